@@ -8,6 +8,7 @@ import type { Link } from "./model/link.ts";
 import { Palette } from "./model/palette.ts";
 import { Run } from "./model/run.ts";
 import type { RunData } from "./model/indexer.ts";
+import { Rush } from "./model/rush.ts";
 import { Session } from "./model/session.ts";
 import type { Details, Shown, Want } from "./model/wire.ts";
 import { clientsPanel } from "./panels/clients.ts";
@@ -46,13 +47,17 @@ export class Viewer implements View {
   readonly #panels: Panel[];
   /** Those that are mostly text, and take their time. */
   readonly #texts: Panel[];
+  /** Those that follow the window: to pan and to zoom concerns no others. */
+  readonly #onWindow: Panel[];
+  #isAllStale = true;
   #textsAt = 0;
   #drawnEvent = -1;
+  readonly #rush = new Rush();
   readonly #latestShown: Latest<Want, Shown>;
   readonly #latestDetails: Latest<number, Details | undefined>;
   #wanted = "";
   #wantedEvent = -1;
-  #detailsAt = 0;
+  #detailsAt = -Infinity;
   #frame = 0;
   #frameAt = 0;
   #isStarted = false;
@@ -84,9 +89,12 @@ export class Viewer implements View {
       this.details = details;
       this.#invalidate();
     });
+    // The worker reads the opening moment while the panels are built.
+    this.#askWorker(0);
     const [header, cluster, state, transport, timeline, clients, inspector, transcript] = [headerPanel(this, actions, scenarios), clusterPanel(this), statePanel(this), transportPanel(this, actions), timelinePanel(this, actions.workshop), clientsPanel(this), inspectorPanel(this), transcriptPanel(this)];
     // The timeline first: a canvas that sets a font makes the browser settle the styles that are changed so far.
     this.#panels = [timeline, clients, header, cluster, transport];
+    this.#onWindow = [timeline, clients];
     this.#texts = [state, inspector, transcript];
     this.element = h("div", { class: "viewer" }, header.element,
       h("main", { class: "desk" },
@@ -98,7 +106,7 @@ export class Viewer implements View {
       ),
     );
     this.#observer = new ResizeObserver(() => this.#resize());
-    this.session.onChange = () => this.#invalidate();
+    this.session.onChange = (only) => this.#invalidate(only);
     onThemeChange(() => this.#resize(), closed);
     window.addEventListener("hashchange", (event) => this.#followAddress(new URL(event.newURL).hash.slice(1)), { signal: closed });
     closed.addEventListener("abort", () => this.#close(), { once: true });
@@ -119,6 +127,7 @@ export class Viewer implements View {
   /** To be called when it leaves the page for a while. */
   hide(): void {
     this.session.playing = false;
+    this.run.pages.pause(false);
     this.#observer.disconnect();
   }
 
@@ -141,7 +150,8 @@ export class Viewer implements View {
     this.#invalidate();
   }
 
-  #invalidate(): void {
+  #invalidate(only?: "window"): void {
+    this.#isAllStale ||= only === undefined;
     if (this.#frame !== 0 || this.closed.aborted || !this.element.isConnected) return;
     this.#frame = requestAnimationFrame((now) => this.#draw(now));
   }
@@ -150,12 +160,19 @@ export class Viewer implements View {
     this.#frame = 0;
     const elapsed = Math.min(LONGEST_FRAME_MS, now - this.#frameAt);
     this.#frameAt = now;
+    this.#writeAddressSoon();
+    if (!this.#isAllStale && !this.session.playing) return this.#onWindow.forEach((panel) => panel.update());
+    this.#isAllStale = false;
     if (this.session.playing) {
       this.session.advance(elapsed);
       this.#invalidate();
     }
-    this.#askWorker(now);
+    const isRushing = this.#rush.at(this.session.event, now) && !this.session.playing && !this.run.pages.isWhole;
+    this.element.classList.toggle("is-rushing", isRushing);
+    if (!isRushing) this.#askWorker(now);
+    this.run.pages.pause(isRushing);
     for (const panel of this.#panels) panel.update();
+    if (isRushing) return this.#invalidate();
     const isMoving = this.session.event !== this.#drawnEvent;
     this.#drawnEvent = this.session.event;
     if (isMoving && now - this.#textsAt < TEXT_MS) this.#invalidate();
@@ -163,7 +180,6 @@ export class Viewer implements View {
       this.#textsAt = now;
       for (const panel of this.#texts) panel.update();
     }
-    this.#writeAddressSoon();
   }
 
   #askWorker(now: number): void {
@@ -183,7 +199,9 @@ export class Viewer implements View {
   }
 
   #writeAddressSoon(): void {
-    if (this.#addressTimer !== 0) return;
+    // Each new address keeps the browser busy, which a gesture would show. Play never settles.
+    if (this.#addressTimer !== 0 && this.session.playing) return;
+    clearTimeout(this.#addressTimer);
     this.#addressTimer = window.setTimeout(() => {
       this.#addressTimer = 0;
       if (!this.element.isConnected) return;

@@ -33,10 +33,11 @@ function ofClients(run: Run): Figure[] {
   const everyNs = Math.max(1, Math.ceil(run.endNs / PARTS));
   const slowest = new Array<number | null>(PARTS).fill(null);
   const [answers, failures] = [new Array<number>(PARTS).fill(0), new Array<number>(PARTS).fill(0)];
+  // Who only takes a last look at everything is no client of the workload.
+  const isOfWorkload = run.endpoints.map((name) => /^c\d+$/.test(name));
   for (let operation = 0; operation < run.operations.count; operation += 1) {
     const end = run.operations.end[operation] as number;
-    // Who only takes a last look at everything is no client of the workload.
-    if (end === NEVER || !/^c\d+$/.test(run.endpoints[run.clientOf(operation)] ?? "")) continue;
+    if (end === NEVER || isOfWorkload[run.clientOf(operation)] !== true) continue;
     const part = Math.min(PARTS - 1, Math.floor(run.timeOf(end) / everyNs));
     const outcome = run.outcomeOf(operation);
     if (outcome === "info" || outcome === "fail") failures[part]! += 1;

@@ -3,19 +3,25 @@
  * their beginning; what is open at every thousandth event is kept, so that what is open at any event, or touches any
  * window, is found by looking at that many only.
  */
-import { firstAbove, firstAtLeast } from "./columns.ts";
+import { firstAbove, firstAtLeast, Numbers } from "./columns.ts";
 
 /** An end that never came. */
 export const NEVER = 0x7fffffff;
 
 const STRIDE = 1024;
 
+/** The lists of all keyframes one after the other, and where each begins. */
+interface Keyframes {
+  readonly open: Int32Array;
+  readonly begins: Int32Array;
+}
+
 export class Intervals {
   /** The event at which each begins, ascending. */
   readonly start: Int32Array;
   /** The event at which each ends, or {@link NEVER}. */
   readonly end: Int32Array;
-  readonly #keyframes: Int32Array[];
+  readonly #keyframes: Keyframes;
 
   constructor(start: Int32Array, end: Int32Array, events: number) {
     this.start = start;
@@ -53,22 +59,28 @@ export class Intervals {
   /** Visits all that began before an event and may be open at it. */
   #visitBegunBefore(event: number, visit: (index: number) => void): void {
     if (event <= 0) return;
-    const frame = Math.min(Math.floor(event / STRIDE), this.#keyframes.length - 1);
-    for (const index of this.#keyframes[frame] as Int32Array) visit(index);
+    const { begins, open } = this.#keyframes;
+    const frame = Math.min(Math.floor(event / STRIDE), begins.length - 2);
+    for (const index of open.subarray(begins[frame], begins[frame + 1])) visit(index);
     const until = firstAtLeast(this.start, event);
     for (let index = firstAtLeast(this.start, frame * STRIDE); index < until; index += 1) visit(index);
   }
 }
 
 /** For every thousandth event, those that began before it and had not ended before it. */
-function keyframes(start: Int32Array, end: Int32Array, events: number): Int32Array[] {
-  const frames: Int32Array[] = [];
-  let open: number[] = [];
+function keyframes(start: Int32Array, end: Int32Array, events: number): Keyframes {
+  const open = new Numbers();
+  const begins = new Int32Array(Math.floor(events / STRIDE) + 2);
   let next = 0;
-  for (let boundary = 0; boundary <= events; boundary += STRIDE) {
-    while (next < start.length && (start[next] as number) < boundary) open.push(next++);
-    open = open.filter((index) => (end[index] as number) >= boundary);
-    frames.push(Int32Array.from(open));
+  for (let frame = 1; frame < begins.length - 1; frame += 1) {
+    const boundary = frame * STRIDE;
+    for (let at = begins[frame - 1] as number; at < (begins[frame] as number); at += 1) {
+      if ((end[open.at(at)] as number) >= boundary) open.push(open.at(at));
+    }
+    for (; next < start.length && (start[next] as number) < boundary; next += 1) {
+      if ((end[next] as number) >= boundary) open.push(next);
+    }
+    begins[frame + 1] = open.length;
   }
-  return frames;
+  return { open: open.values, begins };
 }

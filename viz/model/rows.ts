@@ -53,6 +53,9 @@ export class Pages {
   arrivals = 0;
   /** How often something was looked for that was not there: who finds it unchanged has drawn with all there is. */
   misses = 0;
+  /** Whether all came with the run, which is then a short one. */
+  readonly isWhole: boolean;
+  #isPaused = false;
   readonly #load: LoadRows;
   readonly #there = new Map<number, Rows>();
   readonly #asked = new Set<number>();
@@ -60,7 +63,14 @@ export class Pages {
 
   constructor(first: readonly Rows[], load: LoadRows) {
     this.#load = load;
+    this.isWhole = first.length > 0;
     for (const rows of first) this.#there.set(rows.page, rows);
+  }
+
+  /** While it is paused nothing is asked for. Its end counts as an arrival, so that whoever missed a page asks again. */
+  pause(isPaused: boolean): void {
+    if (this.#isPaused && !isPaused) this.arrivals += 1;
+    this.#isPaused = isPaused;
   }
 
   /** The page of an event; undefined where it is not there yet. It is asked for then, together with all that is asked for at once. */
@@ -84,7 +94,7 @@ export class Pages {
 
   #ask(page: number): void {
     this.misses += 1;
-    if (page < 0 || this.#asked.has(page)) return;
+    if (page < 0 || this.#isPaused || this.#asked.has(page)) return;
     this.#asked.add(page);
     this.#next.push(page);
     if (this.#next.length === 1) queueMicrotask(() => void this.#fetch());

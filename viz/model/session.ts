@@ -45,7 +45,8 @@ export class Session {
   #beganNs = 0;
   /** The field that the state panel has open; undefined: the table of all. */
   tab: string | undefined;
-  onChange: () => void = () => {};
+  /** `only`: set if nothing else has changed. */
+  onChange: (only?: "window") => void = () => {};
 
   /** `clock`: what it shares with other runs that are open. */
   constructor(run: Run, clock = new Clock()) {
@@ -201,7 +202,7 @@ export class Session {
     const middle = (from + to) / 2;
     const start = Math.min(Math.max(0, middle - width / 2), this.axis.length - width);
     this.window = [start, start + width];
-    this.onChange();
+    this.onChange("window");
   }
 
   /** Zooms around a position, or around the present one where that is in view. */

@@ -55,6 +55,8 @@ class ClusterPanel implements Panel {
   #placedFor = "";
   /** What the ground was drawn for. */
   #groundFor = "";
+  /** Until what the nodes hold has come, their places are provisional, and nobody glides. */
+  #hasShown = false;
   #sections: readonly Section[] = [];
 
   constructor(view: View) {
@@ -99,7 +101,8 @@ class ClusterPanel implements Panel {
     const faults = run.faultsAt(session.event);
     this.#nodes.look();
     this.#keys.update();
-    this.#arrange(true, faults);
+    this.#arrange(this.#hasShown, faults);
+    this.#hasShown = shown !== undefined;
     const places = this.#current();
     const groundFor = `${this.#placedFor} ${String(shown?.drawing?.links)} ${session.selectedNode}`;
     if (this.#moving !== undefined || groundFor !== this.#groundFor) {

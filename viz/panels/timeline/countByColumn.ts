@@ -1,25 +1,34 @@
 /** How much there was of something in each column of a picture, where nobody looks closely enough to see it one by one. */
-import type { Tally } from "../../model/activity.ts";
+import { type Counts, SLICE, type Tally } from "../../model/activity.ts";
 import type { Picture } from "./brush.ts";
+
+/** A stretch that takes more columns is looked at more closely, or a burst would be smeared over the calm before it. */
+const WIDEST = 3;
 
 /** By what the tally counts. What was counted together is spread over the columns that it took; they are `wide` pixels each. */
 export function countByColumn(picture: Picture, tally: Tally, wide: number): Float32Array[] {
   const width = Math.ceil(picture.width / wide);
   const columns = Array.from({ length: tally.kinds }, () => new Float32Array(width));
-  const { counts, events } = tally.upTo((picture.lastEvent - picture.firstEvent) / width / 2);
   const last = picture.view.run.count - 1;
-  const columnOf = (event: number): number => Math.min(width - 1, Math.max(0, Math.floor(picture.xOf(Math.min(event, last)) / wide)));
-  const first = Math.floor(picture.firstEvent / events);
-  let from = columnOf(first * events);
-  for (let stretch = first; stretch <= Math.floor(picture.lastEvent / events); stretch += 1) {
-    const to = columnOf((stretch + 1) * events);
-    for (let kind = 0; kind < tally.kinds; kind += 1) {
-      const share = (counts[stretch * tally.kinds + kind] as number) / (to - from + 1);
-      if (share === 0) continue;
-      const column = columns[kind] as Float32Array;
-      for (let at = from; at <= to; at += 1) column[at]! += share;
+  const columnOf = (event: number): number => picture.xOf(Math.min(event, last)) / wide;
+  const add = (level: Counts, firstEvent: number, lastEvent: number): void => {
+    const { events } = level;
+    for (let stretch = Math.floor(firstEvent / events); stretch * events <= lastEvent; stretch += 1) {
+      const from = columnOf(stretch * events);
+      const to = columnOf((stretch + 1) * events);
+      if (to - from > WIDEST && events > SLICE) add(tally.upTo(events - 1), stretch * events, Math.min(last, (stretch + 1) * events - 1));
+      else if (from <= width) spread(level, stretch, from, to, columns);
     }
-    from = to;
-  }
+  };
+  add(tally.upTo((picture.lastEvent - picture.firstEvent) / width), picture.firstEvent, picture.lastEvent);
   return columns;
+}
+
+/** Gives each column its share of a stretch. The run's last events lie on the right edge, and count for the last column. */
+function spread({ counts }: Counts, stretch: number, from: number, to: number, columns: readonly Float32Array[]): void {
+  const width = columns[0]?.length ?? 0;
+  for (let at = Math.max(0, Math.min(Math.floor(from), width - 1)); at <= to && at < width; at += 1) {
+    const share = to > from ? (Math.min(to, at + 1) - Math.max(from, at)) / (to - from) : 1;
+    for (let kind = 0; kind < columns.length; kind += 1) (columns[kind] as Float32Array)[at]! += share * (counts[stretch * columns.length + kind] as number);
+  }
 }

@@ -86,8 +86,9 @@ function paintCourse(picture: Picture, { values, everyNs, greatest }: Figure): v
   const xAt = (timeNs: number): number => picture.x(axis.ofMoment(run.eventAt(timeNs), Math.min(timeNs, run.endNs)));
   const color = picture.color("--term-1");
   context.fillStyle = color;
+  const [fromNs, toNs] = [axis.timeAt(picture.from), axis.timeAt(picture.to)];
   values.forEach((value, part) => {
-    if (value === null || value === 0) return;
+    if (value === null || value === 0 || (part + 1) * everyNs < fromNs || part * everyNs > toNs) return;
     const [left, right] = [xAt(part * everyNs), xAt((part + 1) * everyNs)];
     if (right < 0 || left > width) return;
     const high = Math.max(1.5, (value / greatest) * (HEIGHT - TOP));

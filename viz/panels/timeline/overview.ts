@@ -3,6 +3,7 @@ import * as d3 from "d3";
 import { h, s } from "../../dom.ts";
 import { paintFoundInStrip } from "../../find/paintFound.ts";
 import { Picture } from "./brush.ts";
+import { bucketsOf } from "../../model/columns.ts";
 import { termToken } from "../../model/palette.ts";
 import { NEVER } from "../../model/intervals.ts";
 import type { Span } from "../../model/story.ts";
@@ -146,10 +147,11 @@ function paintOutcomes(picture: Picture): void {
   const width = Math.ceil(picture.width / 2);
   const good = new Uint32Array(width);
   const bad = new Uint32Array(width);
+  const columnOf = bucketsOf(picture.axis.position, (2 * picture.axis.length) / picture.width, width);
   for (let operation = 0; operation < run.operations.count; operation += 1) {
     const end = run.operations.end[operation] as number;
     if (end === NEVER) continue;
-    const column = Math.min(width - 1, Math.floor(picture.xOf(end) / 2));
+    const column = columnOf(end);
     const outcome = run.outcomeOf(operation);
     const of = outcome === "info" || outcome === "fail" ? bad : good;
     of[column] = (of[column] as number) + 1;

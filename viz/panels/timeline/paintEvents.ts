@@ -2,17 +2,20 @@
  * Paints what happened on the lanes: each message as an arrow while there are few enough in the window to follow, and
  * how much went on in each pixel's column while there are more.
  */
+import { quickselect } from "d3";
 import type { EventKind } from "../../../sim/trace/event.ts";
 import { NEVER } from "../../model/intervals.ts";
+import type { MessageStyle } from "../../model/palette.ts";
 import type { Picture } from "./brush.ts";
 import { countByColumn } from "./countByColumn.ts";
 import { faultBand } from "./lanes.ts";
 import { LEADER_BAR } from "./paintLanes.ts";
 
 /** More arrows than these would neither be told apart nor be drawn within a frame. */
-export const ARROWS_UP_TO = 4000;
+export const ARROWS_UP_TO = 2000;
 const DOTS_UP_TO = 6000;
 const HEADS_UP_TO = 900;
+const BOLD_UP_TO = 250;
 /** So few arrows have their names written along them. */
 const NAMES_UP_TO = 40;
 
@@ -104,21 +107,14 @@ export function eventYOf(picture: Picture, event: number): number | undefined {
 function paintArrows(picture: Picture, arrows: readonly Arrow[]): void {
   const { context } = picture;
   const withHeads = arrows.length <= HEADS_UP_TO;
-  const byStyle = new Map<string, Arrow[]>();
-  for (const arrow of arrows) {
-    const style = styleOf(picture, arrow);
-    const group = byStyle.get(style);
-    if (group === undefined) byStyle.set(style, [arrow]);
-    else group.push(arrow);
-  }
+  const byStyle = groupedByStyle(picture, arrows);
   const crowd = Math.min(1, Math.max(0.28, 260 / Math.max(1, arrows.length)));
-  for (const [style, group] of byStyle) {
-    const [token = "", isReply, isLost, isClient] = style.split("|");
-    context.globalAlpha = (isClient === "true" ? 0.5 : isReply === "true" ? 0.55 : 0.95) * crowd;
-    context.strokeStyle = context.fillStyle = picture.color(token);
+  for (const { style, isLost, group } of byStyle) {
+    context.globalAlpha = (style.family === "client" ? 0.5 : style.isReply ? 0.55 : 0.95) * crowd;
+    context.strokeStyle = context.fillStyle = picture.color(style.color);
     // A line of one pixel is drawn several times as fast as a wider one.
-    context.lineWidth = withHeads ? 1.15 : 1;
-    context.setLineDash(isLost === "true" ? [2, 3] : []);
+    context.lineWidth = arrows.length <= BOLD_UP_TO ? 1.15 : 1;
+    context.setLineDash(isLost ? [2, 3] : []);
     context.beginPath();
     for (const { x1, y1, x2, y2 } of group) {
       context.moveTo(x1, y1);
@@ -126,7 +122,7 @@ function paintArrows(picture: Picture, arrows: readonly Arrow[]): void {
     }
     context.stroke();
     context.setLineDash([]);
-    if (isLost === "true") paintCrosses(picture, group);
+    if (isLost) paintCrosses(picture, group);
     else if (withHeads) paintHeads(picture, group);
   }
   context.globalAlpha = 1;
@@ -154,32 +150,42 @@ function paintNames(picture: Picture, arrows: readonly Arrow[]): void {
     context.lineJoin = "round";
     context.strokeStyle = picture.color("--panel");
     context.strokeText(name, 0, -2);
-    context.fillStyle = picture.color((styleOf(picture, arrow).split("|")[0] as string) || "--ink-2");
+    context.fillStyle = picture.color(styleOf(picture, arrow).color);
     context.fillText(name, 0, -2);
     context.restore();
   }
   context.textAlign = "start";
 }
 
-function styleOf(picture: Picture, arrow: Arrow): string {
+function styleOf(picture: Picture, arrow: Arrow): MessageStyle {
   const { run, palette } = picture.view;
   const { type, from, to } = run.wayOf(arrow.flight);
-  const style = palette.styleOf(type, from, to);
-  return `${style.color}|${style.isReply}|${arrow.isLost}|${style.family === "client"}`;
+  return palette.styleOf(type, from, to);
+}
+
+function groupedByStyle(picture: Picture, arrows: readonly Arrow[]): { style: MessageStyle; isLost: boolean; group: Arrow[] }[] {
+  const groups: ReturnType<typeof groupedByStyle> = [];
+  for (const arrow of arrows) {
+    const style = styleOf(picture, arrow);
+    const known = groups.find((one) => one.style.family === style.family && one.style.isReply === style.isReply && one.isLost === arrow.isLost);
+    if (known === undefined) groups.push({ style, isLost: arrow.isLost, group: [arrow] });
+    else known.group.push(arrow);
+  }
+  return groups;
 }
 
 function paintHeads(picture: Picture, arrows: readonly Arrow[]): void {
   const { context } = picture;
-  context.beginPath();
   for (const { x1, y1, x2, y2 } of arrows) {
     const length = Math.hypot(x2 - x1, y2 - y1) || 1;
     const [ux, uy] = [(x2 - x1) / length, (y2 - y1) / length];
     const [tipX, tipY] = [x2 - ux * 3, y2 - uy * 3];
+    context.beginPath();
     context.moveTo(tipX, tipY);
     context.lineTo(tipX - ux * 6 - uy * 2.6, tipY - uy * 6 + ux * 2.6);
     context.lineTo(tipX - ux * 6 + uy * 2.6, tipY - uy * 6 - ux * 2.6);
+    context.fill();
   }
-  context.fill();
 }
 
 function paintCrosses(picture: Picture, arrows: readonly Arrow[]): void {
@@ -220,8 +226,8 @@ export function paintDots(picture: Picture): void {
 }
 
 function markAt(context: CanvasRenderingContext2D, shape: "diamond" | "square" | "dot", x: number, y: number): void {
-  if (shape === "square") context.rect(x - 1.5, y - 1.5, 3, 3);
-  else if (shape === "dot") context.rect(x - 1, y - 1, 2, 2);
+  if (shape === "square") context.fillRect(x - 1.5, y - 1.5, 3, 3);
+  else if (shape === "dot") context.fillRect(x - 1, y - 1, 2, 2);
   else {
     context.moveTo(x, y - 3.5);
     context.lineTo(x + 3.5, y);
@@ -248,22 +254,24 @@ function paintDensity(picture: Picture): void {
 function usuallyAtMost(counts: readonly Float32Array[]): number {
   const width = counts[0]?.length ?? 0;
   const all = new Float32Array(counts.length * width);
-  counts.forEach((columns, node) => all.set(columns, node * width));
-  const some = all.filter((count) => count > 0).sort();
-  return Math.max(1, some[Math.floor(some.length * 0.98)] ?? 1);
+  let some = 0;
+  for (const columns of counts) {
+    for (let column = 0; column < width; column += 1) if ((columns[column] as number) > 0) all[some++] = columns[column] as number;
+  }
+  const rank = Math.floor(some * 0.98);
+  return Math.max(1, quickselect(all, rank, 0, some - 1)[rank] ?? 1);
 }
 
 /** An area over the columns, its height by the root of the count, so that little is still seen beside much. Equal columns are one box. */
 function paintHill(context: CanvasRenderingContext2D, counts: Float32Array, base: number, room: number, most: number, color: string, alpha: number): void {
   const heightOf = (column: number): number => Math.round(Math.min(1, Math.sqrt((counts[column] ?? 0) / most)) * room * 2) / 2;
-  context.beginPath();
+  context.globalAlpha = alpha;
+  context.fillStyle = color;
   for (let column = 0, next = 0; column < counts.length; column = next) {
     const height = heightOf(column);
     for (next = column + 1; next < counts.length && heightOf(next) === height; ) next += 1;
-    if (height !== 0) context.rect(column, base, next - column, height);
+    // Box by box: a path of a thousand boxes takes much longer to fill.
+    if (height !== 0) context.fillRect(column, base, next - column, height);
   }
-  context.globalAlpha = alpha;
-  context.fillStyle = color;
-  context.fill();
   context.globalAlpha = 1;
 }

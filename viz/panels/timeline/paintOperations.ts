@@ -65,9 +65,12 @@ function paintBar(picture: Picture, { operation, left, right, top, height }: Ope
   const bar = Math.max(1.5, height - 2);
   context.fillStyle = picture.color(outcomeTokens[outcome]);
   context.globalAlpha = outcome === "ok" || outcome === "mismatch" ? (height < ROW ? 0.5 : 0.24) : height < ROW ? 0.7 : 0.42;
-  context.beginPath();
-  context.roundRect(from, top, to - from, bar, Math.min(2, bar / 2));
-  context.fill();
+  if (height < ROW) context.fillRect(from, top, to - from, bar);
+  else {
+    context.beginPath();
+    context.roundRect(from, top, to - from, bar, 2);
+    context.fill();
+  }
   context.globalAlpha = 1;
   context.fillRect(from, top, 1.5, bar);
   if (right - left < 34 || height < ROW) return;
@@ -90,15 +93,13 @@ function paintCounts(picture: Picture, lane: Lane): void {
   for (const outcome of answerKinds) {
     context.fillStyle = picture.color(outcomeTokens[outcome]);
     context.globalAlpha = outcome === "ok" ? 0.55 : 0.95;
-    context.beginPath();
     for (let column = 0; column < width; column += 1) {
       const count = counts[outcome][column] as number;
       if (count === 0) continue;
       const high = Math.max(1, (count / most) * room);
-      context.rect(column * 2, lane.top + lane.height - 3 - (base[column] as number) - high, 1.6, high);
+      context.fillRect(column * 2, lane.top + lane.height - 3 - (base[column] as number) - high, 1.6, high);
       base[column] = (base[column] as number) + high;
     }
-    context.fill();
   }
   context.globalAlpha = 1;
 }

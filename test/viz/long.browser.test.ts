@@ -1,0 +1,32 @@
+import { expect } from "vitest";
+import { browserTest, serveViewer } from "./browser.ts";
+import { longRun } from "./long-run.ts";
+
+const SOON = { timeout: 30_000 };
+
+browserTest("a long run opens where its logs part, and its panels catch up after a rush through it", async (page) => {
+  // Frames of 16 ms as the page sees them, however busy the machine is.
+  await page.addInitScript(() => {
+    const request = requestAnimationFrame;
+    let [last, now] = [0, 1000];
+    window.requestAnimationFrame = (draw) => request((real) => {
+      if (real !== last) [last, now] = [real, now + 16];
+      draw(now);
+    });
+  });
+  await page.goto(`${await serveViewer({ long: longRun() })}long/`);
+  await expect.poll(() => page.textContent(".state .table-note"), SOON).toContain("the logs part at");
+  const isRushing = await page.evaluate(async () => {
+    const scrub = document.querySelector(".scrub") as HTMLInputElement;
+    for (const event of [20_000, 40_000, 60_000, 150_000]) {
+      scrub.value = String(event);
+      scrub.dispatchEvent(new Event("input"));
+      await new Promise((drawn) => void requestAnimationFrame(drawn));
+    }
+    return document.querySelector(".viewer.is-rushing") !== null;
+  });
+  expect(isRushing).toBe(true);
+  await expect.poll(() => page.textContent(".inspector"), SOON).toContain("150,000");
+  await expect.poll(() => page.textContent(".state .table-note"), SOON).toMatch(/committed$/);
+  expect(await page.locator(".is-rushing").count()).toBe(0);
+});
