@@ -6,6 +6,7 @@ import { Desk } from "./model/desk.ts";
 import { Indexer, type RunData } from "./model/indexer.ts";
 import { PAGE, type Rows } from "./model/rows.ts";
 import type { TraceFile } from "./model/served.ts";
+import { piecesOf, readPiece } from "./model/survey.ts";
 import type { Answer, Ask } from "./model/wire.ts";
 import type { TaskAsk } from "./edit/tasks.ts";
 import { FileSource } from "./workerBlob.ts";
@@ -18,7 +19,7 @@ import { troublesUnderCuts } from "./workerMissed.ts";
 import { complaintOf, meaningsOf, traceOf, wordsOf } from "./workerRun.ts";
 import { doTask } from "./workerTasks.ts";
 
-const PROGRESS_MS = 80;
+const PROGRESS_MS = 200;
 /** Runs of at most so many pages go to the page whole. */
 const SHORT = 12;
 
@@ -49,18 +50,17 @@ function reportProgress(events: number, share: number): void {
   send({ type: "progress", events, share });
 }
 
-/** Reads the trace through once. What it says in full is read again when somebody asks. */
+/** Reads the trace through once, by its outlines if it has any. What it says in full is read again when somebody asks. */
 async function open(file: TraceFile): Promise<RunData> {
   const source = new FileSource(file, "This file");
   const trace = new Trace(source, undefined, { mayBeCut: true });
   const anew = (): Trace => new Trace(new FileSource(file, "This file"), undefined, { mayBeCut: true });
   const index = new Indexer(trace, meaningsOf(trace.header.protocol));
-  for (const [block, { bytes, event, offset }] of trace.blocks.entries()) {
-    await source.follow(offset, offset + bytes);
-    index.read(block);
+  await source.readAhead(piecesOf(trace), (piece) => {
+    readPiece(trace, piece, index);
+    const event = trace.blocks[piece.block]?.event ?? 0;
     reportProgress(event, event / index.count);
-  }
-  await source.stopFollowing();
+  });
   const { story, ...data } = index.finish({ ...trace.footer, cutShort: trace.cutShort });
   const words = wordsOf(trace.header.protocol);
   const desk = new Desk(trace, index, words);

@@ -1,31 +1,36 @@
 /** Traces that the browser keeps, mostly on its disk, or a server has: only the pieces that are asked for come into memory. Only the worker imports this. */
 import type { ByteSource } from "../sim/trace/source.ts";
 import type { ServedTrace, TraceFile } from "./model/served.ts";
+import { readInto } from "./workerStream.ts";
 
-/** Each look outside takes a while, so it fetches a block's worth at least, and more where one block is read after the other, or the end. */
+/** Each look outside takes a while, so it fetches a block's worth at least, and ever more while one block is read after the other. */
 const LEAST = 2 ** 18;
-const AHEAD = 2 ** 22;
-const END = 2 ** 20;
-/** Of a stream, so much is put together at a time. */
-const PORTION = 2 ** 20;
+const MOST = 2 ** 22;
+const END = 2 ** 19;
+/** Pieces that are on their way while one is read. */
+const AHEAD = 2;
+/** Bytes that stay at hand: several panels ask for the same few blocks in turn. */
+const KEPT = 2 ** 23;
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
-/** Where the pieces come from: at once, or as a stream, which costs a tenth where all is wanted. */
+/** Where the pieces come from: at once, or in the background. */
 interface Outside {
   load(from: number, to: number): Bytes;
-  stream(from: number): Promise<ReadableStream<Bytes>>;
+  stream(from: number, to: number): Promise<ReadableStream<Bytes>>;
+}
+
+interface Held {
+  readonly start: number;
+  readonly bytes: Bytes;
 }
 
 export class FileSource implements ByteSource {
   readonly name: string;
   readonly size: number;
   readonly #outside: Outside;
-  #start = 0;
-  #held: Bytes = new Uint8Array(0);
-  /** Where the pieces of a stream are put together. */
-  #room: Bytes = new Uint8Array(0);
-  #stream: ReadableStreamDefaultReader<Bytes> | undefined;
+  /** The latest first. */
+  #held: Held[] = [];
 
   constructor(file: TraceFile, name: string) {
     this.name = name;
@@ -34,59 +39,46 @@ export class FileSource implements ByteSource {
   }
 
   read(offset: number, length: number): Uint8Array {
-    const end = this.#start + this.#held.length;
-    if (offset < this.#start || offset + length > end) {
-      const isReadingOn = offset >= this.#start && offset <= end && end > 0;
-      const to = Math.min(this.size, offset + Math.max(length, isReadingOn ? AHEAD : LEAST));
-      const from = to === this.size ? Math.min(offset, Math.max(0, to - END)) : offset;
-      this.#held = this.#outside.load(from, to);
-      this.#start = from;
-    }
-    return this.#held.subarray(offset - this.#start, offset - this.#start + length);
+    const { bytes, start } = this.#held.find((held) => covers(held, offset, length)) ?? this.#load(offset, length);
+    return bytes.subarray(offset - start, offset - start + length);
   }
 
-  /** Waits until these bytes can be read at once. To be asked for one piece after the other; nothing else may be read meanwhile. */
-  async follow(from: number, to: number): Promise<void> {
-    if (this.#stream === undefined) {
-      this.#stream = (await this.#outside.stream(from)).getReader();
-      [this.#start, this.#held] = [from, new Uint8Array(0)];
-    }
-    if (this.#start + this.#held.length >= to) return;
-    let held = this.#keep(this.#held.subarray(from - this.#start), 0);
-    while (held < to - from || held < PORTION) {
-      const { done, value } = await this.#stream.read();
-      if (done) break;
-      held = this.#keep(value, held);
-    }
-    this.#held = this.#room.subarray(0, held);
-    this.#start = from;
+  #load(offset: number, length: number): Held {
+    const [last] = this.#held;
+    const wanted = last !== undefined && covers(last, offset, 0) ? Math.min(MOST, 2 * last.bytes.length) : LEAST;
+    const to = Math.min(this.size, offset + Math.max(length, wanted));
+    const start = to === this.size ? Math.min(offset, Math.max(0, to - END)) : offset;
+    const held = { start, bytes: this.#outside.load(start, to) };
+    let room = KEPT - held.bytes.length;
+    this.#held = [held, ...this.#held.filter(({ bytes }) => (room -= bytes.length) >= 0)];
+    return held;
   }
 
-  /** Puts a piece behind what is held; returns how much that is then. The memory is used again: the browser takes longer to give new than to fill it. */
-  #keep(piece: Bytes, held: number): number {
-    const end = held + piece.length;
-    if (end > this.#room.length) {
-      const room = new Uint8Array(Math.max(end, 2 * this.#room.length, 2 * PORTION));
-      room.set(this.#room.subarray(0, held));
-      this.#room = room;
+  /** Calls `use` for one piece after the other when its bytes can be read at once, and fetches the next ones meanwhile. */
+  async readAhead<Piece extends { readonly offset: number; readonly bytes: number }>(pieces: readonly Piece[], use: (piece: Piece) => void): Promise<void> {
+    const coming: Promise<ReadableStream<Bytes>>[] = [];
+    let room = new ArrayBuffer(pieces.reduce((most, { bytes }) => Math.max(most, bytes), 0) + 1);
+    for (const [at, piece] of pieces.entries()) {
+      for (const { bytes, offset } of pieces.slice(at + coming.length, at + 1 + AHEAD)) {
+        const fetched = this.#outside.stream(offset, offset + bytes);
+        fetched.catch(() => {}); // It throws below, when its turn has come.
+        coming.push(fetched);
+      }
+      const bytes = await readInto(room, await coming.shift()!);
+      room = bytes.buffer;
+      this.#held = [{ start: piece.offset, bytes }];
+      use(piece);
     }
-    this.#room.set(piece, held);
-    return end;
-  }
-
-  /** Ends what {@link follow} began. */
-  async stopFollowing(): Promise<void> {
-    await this.#stream?.cancel();
-    this.#stream = undefined;
-    this.#held = this.#room = new Uint8Array(0);
   }
 }
+
+const covers = ({ bytes, start }: Held, offset: number, length: number): boolean => offset >= start && offset + length <= start + bytes.length;
 
 function ofBlob(blob: Blob): Outside {
   const reader = new FileReaderSync();
   return {
     load: (from, to) => new Uint8Array(reader.readAsArrayBuffer(blob.slice(from, to))),
-    stream: async (from) => blob.slice(from).stream(),
+    stream: async (from, to) => blob.slice(from, to).stream(),
   };
 }
 
@@ -109,10 +101,11 @@ function ofServer({ size, url }: ServedTrace): Outside {
       require(request.status, request.getResponseHeader("content-range"));
       return new Uint8Array(request.response as ArrayBuffer);
     },
-    async stream(from) {
-      const { body, headers, status } = await fetch(url, { headers: { range: `bytes=${from}-` } });
-      require(status, headers.get("content-range"));
-      return body as ReadableStream<Bytes>;
+    async stream(from, to) {
+      // Through the cache, requests for one address would wait for each other.
+      const response = await fetch(url, { cache: "no-store", headers: { range: `bytes=${from}-${to - 1}` } });
+      require(response.status, response.headers.get("content-range"));
+      return response.body as ReadableStream<Bytes>;
     },
   };
 }

@@ -8,6 +8,8 @@ import { UsageError } from "./exit.ts";
 const HOST = "127.0.0.1";
 const FIRST_PORT = 4173;
 const PORTS_TRIED = 100;
+/** Files are sent in pieces of this size. With the default of 64 KiB a long trace takes a third longer. */
+const PORTION = 2 ** 20;
 
 const types: { readonly [extension: string]: string } = {
   ".css": "text/css; charset=utf-8",
@@ -114,7 +116,7 @@ function sendFile(request: IncomingMessage, response: ServerResponse, file: stri
   else response.writeHead(206, { ...headers, "content-length": piece.end - piece.start + 1, "content-range": `bytes ${piece.start}-${piece.end}/${stat.size}` });
   if (request.method === "HEAD") return void response.end();
   // Who has seen enough hangs up, and the file is closed.
-  pipeline(createReadStream(file, piece), response, () => {});
+  pipeline(createReadStream(file, { ...piece, highWaterMark: PORTION }), response, () => {});
 }
 
 /** The part of a file that is asked for, its last byte included; undefined: all. A long trace is read by pieces. */

@@ -4,16 +4,16 @@
  * and the annotation before, its type, and how far back the event is that it speaks of.
  */
 import type { Annotation, Change, FieldChange, Violation } from "./event.ts";
-import { type ByteReader, ByteWriter, MalformedError, NameReader, Names, readValue, setField, skipValue, writeValue } from "./value.ts";
+import { type ByteReader, ByteWriter, MalformedError, NameReader, Names, readValue, setField, writeValue } from "./value.ts";
 
-const CHANGE = 0;
-const LOG = 1;
-const VIOLATION = 2;
+export const CHANGE = 0;
+export const LOG = 1;
+export const VIOLATION = 2;
 
 const FIELD_GONE = 0;
 const FIELD_SET = 1;
 const FIELD_RECORD = 2;
-const FIELD_LOG = 3;
+export const FIELD_LOG = 3;
 
 export class AnnotationWriter {
   readonly out = new ByteWriter();
@@ -55,24 +55,7 @@ export class AnnotationWriter {
     this.out.varint(fields.length);
     for (const field of fields) {
       this.#names.write(field, this.out);
-      this.#fieldChange(change[field] as FieldChange);
-    }
-  }
-
-  #fieldChange(how: FieldChange): void {
-    const out = this.out;
-    if (how.type === "set") {
-      out.byte(how.value === undefined ? FIELD_GONE : FIELD_SET);
-      if (how.value !== undefined) writeValue(how.value, out, this.#names);
-    } else if (how.type === "record") {
-      out.byte(FIELD_RECORD);
-      writeValue(how.set, out, this.#names);
-      out.varint(how.gone.length);
-      for (const key of how.gone) this.#names.write(key, out);
-    } else {
-      out.byte(FIELD_LOG);
-      out.varint(how.from);
-      writeValue(how.entries, out, this.#names);
+      writeFieldChange(change[field] as FieldChange, this.out, this.#names);
     }
   }
 
@@ -81,6 +64,22 @@ export class AnnotationWriter {
     this.out.clear();
     this.#names.cut();
     this.#position = 0;
+  }
+}
+
+export function writeFieldChange(how: FieldChange, out: ByteWriter, names: Names): void {
+  if (how.type === "set") {
+    out.byte(how.value === undefined ? FIELD_GONE : FIELD_SET);
+    if (how.value !== undefined) writeValue(how.value, out, names);
+  } else if (how.type === "record") {
+    out.byte(FIELD_RECORD);
+    writeValue(how.set, out, names);
+    out.varint(how.gone.length);
+    for (const key of how.gone) names.write(key, out);
+  } else {
+    out.byte(FIELD_LOG);
+    out.varint(how.from);
+    writeValue(how.entries, out, names);
   }
 }
 
@@ -110,21 +109,6 @@ export class AnnotationReader {
     return annotation;
   }
 
-  /** Passes over the next annotation where it is a line for people; says whether it was one. */
-  passLine(): boolean {
-    const from = this.#from;
-    if (from.bytes[from.at] !== LOG) return false;
-    from.skip(1);
-    // The event and the node.
-    from.skipVarint();
-    from.skipVarint();
-    this.#names.skip(from);
-    from.skip(from.varint());
-    skipValue(from, this.#names);
-    this.#advance(this.next);
-    return true;
-  }
-
   #read(type: number, event: number): Annotation {
     const from = this.#from;
     if (type === VIOLATION) return { type: "violation", event, violation: readValue(from, this.#names) as Violation };
@@ -139,28 +123,27 @@ export class AnnotationReader {
   #change(): Change {
     const change: { [field: string]: FieldChange } = {};
     const fields = this.#from.varint();
-    for (let index = 0; index < fields; index += 1) setField(change, this.#names.read(this.#from), this.#fieldChange());
+    for (let index = 0; index < fields; index += 1) setField(change, this.#names.read(this.#from), readFieldChange(this.#from, this.#names));
     return change;
   }
+}
 
-  #fieldChange(): FieldChange {
-    const from = this.#from;
-    switch (from.byte()) {
-      case FIELD_GONE: return { type: "set", value: undefined };
-      case FIELD_SET: return { type: "set", value: readValue(from, this.#names) };
-      case FIELD_RECORD: {
-        const set = readValue(from, this.#names) as { [key: string]: unknown };
-        return { type: "record", set, gone: this.#gone() };
-      }
-      case FIELD_LOG: return { type: "log", from: from.varint(), entries: readValue(from, this.#names) as unknown[] };
-      default: throw new MalformedError("this is no change of a field");
+export function readFieldChange(from: ByteReader, names: NameReader): FieldChange {
+  switch (from.byte()) {
+    case FIELD_GONE: return { type: "set", value: undefined };
+    case FIELD_SET: return { type: "set", value: readValue(from, names) };
+    case FIELD_RECORD: {
+      const set = readValue(from, names) as { [key: string]: unknown };
+      return { type: "record", set, gone: readGone(from, names) };
     }
+    case FIELD_LOG: return { type: "log", from: from.varint(), entries: readValue(from, names) as unknown[] };
+    default: throw new MalformedError("this is no change of a field");
   }
+}
 
-  #gone(): string[] {
-    const keys: string[] = [];
-    const count = this.#from.varint();
-    for (let index = 0; index < count; index += 1) keys.push(this.#names.read(this.#from));
-    return keys;
-  }
+function readGone(from: ByteReader, names: NameReader): string[] {
+  const keys: string[] = [];
+  const count = from.varint();
+  for (let index = 0; index < count; index += 1) keys.push(names.read(from));
+  return keys;
 }

@@ -136,6 +136,11 @@ export class ByteWriter {
     return this.bytes.slice(start, end);
   }
 
+  /** The same without a copy, valid until something is written. */
+  view(): Uint8Array {
+    return this.bytes.subarray(0, this.length);
+  }
+
   /** Begins anew and keeps the room. */
   clear(): void {
     this.length = 0;
@@ -192,11 +197,11 @@ export class MalformedError extends Error {
 /** Reads what a {@link ByteWriter} wrote, from `at` up to `end`. Throws a {@link MalformedError} on anything else. */
 export class ByteReader {
   readonly bytes: Uint8Array;
-  at: number;
-  readonly end: number;
+  at = 0;
+  readonly end: number = 0;
 
   constructor(bytes: Uint8Array, at = 0, end = bytes.length) {
-    this.bytes = bytes;
+    this.bytes = end === bytes.length ? bytes : bytes.subarray(0, end);
     this.at = at;
     this.end = end;
   }
@@ -206,32 +211,28 @@ export class ByteReader {
   }
 
   byte(): number {
-    if (this.at >= this.end) throw tooShort();
-    return this.bytes[this.at++] as number;
+    return this.bytes[this.at++] ?? endTooEarly();
   }
 
+  /** Most take one byte. Kept this small so that engines inline it; past the end the comparison with undefined is false. */
   varint(): number {
-    // Most take one byte.
-    const first = this.at < this.end ? (this.bytes[this.at] as number) : 128;
-    if (first > 127) return this.at + 4 <= this.end ? this.#shortVarint() : this.#longVarint();
-    this.at += 1;
-    return first;
+    const first = this.bytes[this.at++] as number;
+    return first < 128 ? first : this.#shortVarint(first);
   }
 
   /** Nearly all others take two to four. */
-  #shortVarint(): number {
+  #shortVarint(first: number): number {
     const { at, bytes } = this;
-    const [second, third, fourth] = [bytes[at + 1] as number, bytes[at + 2] as number, bytes[at + 3] as number];
-    let value = ((bytes[at] as number) & 127) | ((second & 127) << 7);
-    if (second < 128) return this.#end(at + 2, value);
-    value |= (third & 127) << 14;
-    if (third < 128) return this.#end(at + 3, value);
-    return fourth < 128 ? this.#end(at + 4, value | (fourth << 21)) : this.#longVarint();
-  }
-
-  #end(at: number, value: number): number {
-    this.at = at;
-    return value;
+    let value = first & 127;
+    for (let next = at, shift = 7; shift < 28; shift += 7) {
+      const byte = bytes[next++] as number;
+      value |= (byte & 127) << shift;
+      if (!(byte < 128)) continue;
+      this.at = next;
+      return value;
+    }
+    this.at = at - 1;
+    return this.#longVarint();
   }
 
   #longVarint(): number {
@@ -239,7 +240,7 @@ export class ByteReader {
     let value = 0;
     let scale = 1;
     for (;;) {
-      if (this.at >= this.end) throw tooShort();
+      if (this.at >= this.end) endTooEarly();
       const byte = bytes[this.at++] as number;
       value += (byte & 127) * scale;
       if (byte < 128) break;
@@ -252,8 +253,11 @@ export class ByteReader {
 
   zigzag(): number {
     const first = this.byte();
-    const rest = first < 128 ? 0 : this.varint();
-    const magnitude = ((first & 127) >> 1) + rest * 64;
+    return first < 128 ? (first >> 1) ^ -(first & 1) : this.#longZigzag(first);
+  }
+
+  #longZigzag(first: number): number {
+    const magnitude = ((first & 127) >> 1) + this.varint() * 64;
     if (magnitude > Number.MAX_SAFE_INTEGER) throw new MalformedError("a number is beyond 2^53");
     return (first & 1) === 1 ? -1 - magnitude : magnitude;
   }
@@ -265,7 +269,8 @@ export class ByteReader {
 
   uint32(): number {
     const at = this.#take(4);
-    return new DataView(this.bytes.buffer, this.bytes.byteOffset).getUint32(at, true);
+    const { bytes } = this;
+    return ((bytes[at] as number) | ((bytes[at + 1] as number) << 8) | ((bytes[at + 2] as number) << 16) | ((bytes[at + 3] as number) << 24)) >>> 0;
   }
 
   string(): string {
@@ -295,24 +300,20 @@ export class ByteReader {
     return this.bytes.subarray(at, at + size);
   }
 
-  skipVarint(): void {
-    while (this.byte() > 127);
-  }
-
   skip(size: number): void {
     this.#take(size);
   }
 
   #take(size: number): number {
     const at = this.at;
-    if (at + size > this.end) throw tooShort();
+    if (at + size > this.end) endTooEarly();
     this.at = at + size;
     return at;
   }
 }
 
-function tooShort(): MalformedError {
-  return new MalformedError("the bytes end too early");
+function endTooEarly(): never {
+  throw new MalformedError("the bytes end too early");
 }
 
 function readWtf8(bytes: Uint8Array, start: number, end: number): string {

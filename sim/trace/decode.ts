@@ -1,14 +1,17 @@
 /** Reads a trace, whole or in pieces: to decode a block takes that block's bytes and the header, and nothing else. */
-import { AnnotationReader } from "./annotations.ts";
+import { AnnotationReader, AnnotationWriter } from "./annotations.ts";
 import { Digest } from "./digest.ts";
 import { TraceError } from "./error.ts";
-import { type Annotation, type TraceBlock, TraceEvent, type TraceFooter, type TraceHeader, type TraceSink } from "./event.ts";
+import { type Annotation, type TraceBlock, TraceEvent, type TraceFooter, type TraceHeader, type TraceOutline, type TraceSink } from "./event.ts";
 import { EventReader, type ReadingPlan, readingPlans } from "./events.ts";
+import type { Gist } from "./gist.ts";
 import { damaged, explainBrokenEnd, readSection, readVersion } from "./integrity.ts";
 import { readKeyframe } from "./keyframe.ts";
 import { type BlockParts, END_MAGIC, parseJson, readBlockParts, TAIL_BYTES, VERSION_END } from "./layout.ts";
+import { Outline, OUTLINE_VERSION } from "./outline.ts";
 import { salvage } from "./salvage.ts";
-import { type EventColumns, skimEvents } from "./skim.ts";
+import { type ChangeVisitor, skimChanges } from "./skim-changes.ts";
+import { EventColumns, skimEvents, type SkimmingPlan, skimmingPlans } from "./skim.ts";
 import { type ByteSource, memorySource } from "./source.ts";
 import { TraceState } from "./state.ts";
 import { type Upgrade, type UpgradeTable, upgradesFrom } from "./upgrade.ts";
@@ -39,7 +42,12 @@ export class Trace {
   readonly cutShort: string | undefined;
   readonly #source: ByteSource;
   readonly #plans: readonly ReadingPlan[];
+  /** Undefined if its events must be read in full. */
+  readonly #skimming: readonly SkimmingPlan[] | undefined;
   readonly #steps: readonly Upgrade[];
+  /** The block that was read last: several passes over it verify its checksum once. */
+  #verified = -1;
+  readonly #columns = new EventColumns();
 
   /** `upgrades` is for tests of the mechanism. Throws as {@link readTrace} does. */
   constructor(source: ByteSource, upgrades?: UpgradeTable, { mayBeCut = false }: TraceOptions = {}) {
@@ -55,6 +63,7 @@ export class Trace {
     this.#source = source;
     this.#steps = steps;
     this.#plans = readingPlans(header.kinds);
+    this.#skimming = steps.length === 0 ? skimmingPlans(this.#plans) : undefined;
     this.header = steps.reduce((old, step) => step.header?.(old) ?? old, header);
     this.footer = footer;
     this.blocks = footer.blocks;
@@ -70,31 +79,51 @@ export class Trace {
     }
   }
 
-  /**
-   * Fills columns with the numbers and names of a block's events, their data left out; then gives `visit` the block's changes and violations, each with the
-   * number of the block's events that came before it.
-   */
-  skim(index: number, into: EventColumns, visit?: VisitAnnotation): void {
+  /** Fills columns with the numbers and names of a block's events, their data left out. */
+  skim(index: number, into: EventColumns): void {
     const parts = this.#block(index);
-    if (this.#steps.length === 0) this.#guard(index, () => skimEvents(parts, this.#plans, into));
-    else {
-      into.begin(parts.firstEvent, parts.count);
-      this.forEach({ event: (event) => into.put(event) }, index, index + 1);
-    }
-    if (visit !== undefined) this.#visit(index, parts, visit, false);
+    const plans = this.#skimming;
+    if (plans !== undefined) return this.#guard(index, () => skimEvents(parts, plans, into));
+    into.begin(parts.firstEvent, parts.count);
+    this.forEach({ event: (event) => into.put(event) }, index, index + 1);
   }
 
-  /** All annotations of a block, as {@link skim} gives them. */
+  gist(index: number, into: Gist): void {
+    this.skim(index, this.#columns);
+    into.take(this.#columns, (event) => this.forEach({ event }, index, index + 1));
+  }
+
+  /** Gives a visitor the changes and violations of a block. */
+  skimChanges(index: number, visitor: ChangeVisitor): void {
+    const { annotations, firstEvent } = this.#block(index);
+    this.#guard(index, () => skimChanges(this.#steps.length === 0 ? annotations : this.#upgradedAnnotations(index, firstEvent), firstEvent, visitor));
+  }
+
+  /** The outlines that this program can read, in order. */
+  get outlines(): readonly TraceOutline[] {
+    return this.#skimming === undefined ? [] : (this.footer.outlines ?? []).filter(({ version }) => version === OUTLINE_VERSION);
+  }
+
+  /** Undefined if it is damaged: its blocks say the same. */
+  outline({ block, blocks, offset }: TraceOutline): Outline | undefined {
+    const section = readSection(this.#source, offset);
+    if (typeof section === "string" || section.kind !== "outline") return undefined;
+    return this.#guard(block, () => new Outline(section.content, block, this.blocks.slice(block, block + blocks)));
+  }
+
+  #upgradedAnnotations(index: number, firstEvent: number): Uint8Array {
+    const writer = new AnnotationWriter();
+    this.annotations(index, (annotation, position) => writer.write(annotation, position, firstEvent + position - 1));
+    return writer.out.slice();
+  }
+
+  /** All annotations of a block, each with the number of the block's events that came before it. */
   annotations(index: number, visit: VisitAnnotation): void {
-    this.#visit(index, this.#block(index), visit, true);
-  }
-
-  #visit(index: number, { annotations, firstEvent }: BlockParts, visit: VisitAnnotation, withLines: boolean): void {
+    const { annotations, firstEvent } = this.#block(index);
     const isOld = this.#steps.length > 0;
     this.#guard(index, () => {
       const reader = new AnnotationReader(new ByteReader(annotations));
       while (reader.next !== Infinity) {
-        if (!withLines && reader.passLine()) continue;
         const position = reader.next;
         const annotation = reader.read(firstEvent + position - 1);
         visit(isOld ? this.#steps.reduce((old: Annotation, step) => step.annotation?.(old) ?? old, annotation) : annotation, position);
@@ -153,8 +182,9 @@ export class Trace {
   #block(index: number): BlockParts {
     const line = this.blocks[index];
     if (line === undefined) throw new RangeError(`the trace has no block ${index}`);
-    const section = readSection(this.#source, line.offset);
+    const section = readSection(this.#source, line.offset, index === this.#verified);
     if (typeof section === "string" || section.kind !== "block") throw damaged(this.#source, `block ${index}`);
+    this.#verified = index;
     const parts = this.#guard(index, () => readBlockParts(section.content));
     if (parts.firstEvent === line.event && parts.count === line.events) return parts;
     throw this.#wrong(`block ${index} is not the one that its footer names`);

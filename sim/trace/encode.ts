@@ -2,11 +2,12 @@
 import { AnnotationWriter } from "./annotations.ts";
 import { Digest } from "./digest.ts";
 import {
-  type Annotation, TRACE_VERSION, type TraceBlock, type TraceEvent, type TraceFooter, type TraceHeader, type TraceSink,
+  type Annotation, TRACE_VERSION, type TraceBlock, type TraceEvent, type TraceFooter, type TraceHeader, type TraceOutline, type TraceSink,
 } from "./event.ts";
 import { EventWriter } from "./events.ts";
 import { writeKeyframe } from "./keyframe.ts";
-import { BLOCK_EVENTS, makeBeginning, makeBlockSection, makeJsonSection, makeTail } from "./layout.ts";
+import { BLOCK_EVENTS, makeBeginning, makeBlockSection, makeJsonSection, makeSection, makeTail } from "./layout.ts";
+import { OUTLINE_VERSION, OutlineWriter } from "./outline.ts";
 import { traceKinds } from "./schema.ts";
 import { TraceState } from "./state.ts";
 
@@ -21,6 +22,11 @@ const KEYFRAME_SPACING = 2;
 const MOST_ELEMENTS = 200_000;
 /** How large a keyframe is taken to be that was left out, so that it is not asked at every block. */
 const LEFT_OUT_BYTES = 20 * MOST_ELEMENTS;
+/** The first blocks have no outline: a short run is quickly read in full. */
+const UNOUTLINED_BLOCKS = 32;
+const BLOCKS_AN_OUTLINE = 56;
+/** An outline that is larger than this share of its blocks saves too little, and is left out. */
+const LARGEST_OUTLINE = 0.4;
 const NO_BYTES = new Uint8Array(0);
 
 /**
@@ -101,7 +107,7 @@ export class TraceEncoder implements TraceSink {
 
   #closeBlock(): void {
     const digest = this.digest();
-    this.#file?.closeBlock(this.#writer.out.slice(), this.events - this.#inBlock, this.#inBlock, digest);
+    this.#file?.closeBlock(this.#writer.out.view(), this.events - this.#inBlock, this.#inBlock, digest);
     this.#writer.clear();
     this.#digested = 0;
     this.#inBlock = 0;
@@ -114,6 +120,10 @@ class BlockFile {
   readonly #annotations = new AnnotationWriter();
   readonly #state: TraceState;
   readonly #blocks: TraceBlock[] = [];
+  readonly #outlines: TraceOutline[] = [];
+  #outline: OutlineWriter | undefined;
+  /** The first block of the outline under way. */
+  #outlineFrom = UNOUTLINED_BLOCKS;
   #offset = 0;
   /** The keyframe of the block under way; empty where it has none. */
   #keyframe: Uint8Array = NO_BYTES;
@@ -159,19 +169,39 @@ class BlockFile {
   closeBlock(events: Uint8Array, firstEvent: number, count: number, digest: string): void {
     const keyframe = this.#keyframe;
     const offset = this.#offset;
-    const annotations = this.#annotations.out.slice();
+    const annotations = this.#annotations.out.view();
     const timeNs = this.#timeNs;
-    const section = makeBlockSection({ firstEvent, count, timeNs, keyframe, events, annotations });
+    const parts = { firstEvent, count, timeNs, keyframe, events, annotations };
+    const section = makeBlockSection(parts);
     this.#put(section);
     const bytes = section.length;
     this.#blocks.push({ offset, bytes, event: firstEvent, timeNs, events: count, keyframe: keyframe.length > 0, digest });
     this.#sinceKeyframe += section.length - keyframe.length;
     this.#annotations.clear();
     this.#isOpen = false;
+    this.#outline?.add(parts);
+    if (this.#blocks.length === UNOUTLINED_BLOCKS) this.#outline = new OutlineWriter();
+    if (this.#blocks.length === this.#outlineFrom + BLOCKS_AN_OUTLINE) this.#putOutline();
+  }
+
+  #putOutline(): void {
+    const block = this.#outlineFrom;
+    const first = this.#blocks[block];
+    if (this.#outline === undefined || first === undefined) return;
+    const { out } = this.#outline;
+    if (out.length <= LARGEST_OUTLINE * (this.#offset - first.offset)) {
+      const section = makeSection("outline", out.view());
+      this.#outlines.push({ version: OUTLINE_VERSION, offset: this.#offset, bytes: section.length, block, blocks: this.#blocks.length - block });
+      this.#put(section);
+    }
+    out.clear();
+    this.#outlineFrom = this.#blocks.length;
   }
 
   finish(end: Omit<TraceFooter, "blocks">): void {
-    const footer = makeJsonSection("footer", { ...end, blocks: this.#blocks } satisfies TraceFooter);
+    this.#putOutline();
+    const outlines = this.#outlines;
+    const footer = makeJsonSection("footer", { ...end, blocks: this.#blocks, ...(outlines.length > 0 && { outlines }) } satisfies TraceFooter);
     this.#put(footer);
     this.#put(makeTail(footer.length));
   }

@@ -242,6 +242,15 @@ export interface TraceBlock {
   readonly digest: string;
 }
 
+/** Where an outline section is in the file, and which blocks it covers: `blocks` of them from number `block` on. */
+export interface TraceOutline {
+  readonly version: number;
+  readonly offset: number;
+  readonly bytes: number;
+  readonly block: number;
+  readonly blocks: number;
+}
+
 /** What a finished trace ends with. */
 export interface TraceFooter {
   readonly digest: string;
@@ -249,6 +258,8 @@ export interface TraceFooter {
   readonly complete: boolean;
   /** Where each block of events stands. */
   readonly blocks: readonly TraceBlock[];
+  /** Only long traces have any. */
+  readonly outlines?: readonly TraceOutline[];
   /** Anything the run's report says, as JSON: verdicts, faults, metrics. */
   readonly result: unknown;
 }

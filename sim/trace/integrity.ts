@@ -1,7 +1,7 @@
 /** What is wrong with a file that has no valid end: whether it is a trace at all, where it stops, or what is damaged. */
 import { TRACE_VERSION } from "./event.ts";
 import { TraceError } from "./error.ts";
-import { isIntact, MAGIC, readBlockParts, readSectionHead, SECTION_HEAD_BYTES, TAIL_BYTES, VERSION_END } from "./layout.ts";
+import { isIntact, MAGIC, readBlockParts, readSectionHead, SECTION_HEAD_BYTES, type SectionKind, TAIL_BYTES, VERSION_END } from "./layout.ts";
 import type { ByteSource } from "./source.ts";
 import { ByteReader } from "./value.ts";
 
@@ -37,6 +37,7 @@ export function explainBrokenEnd(source: ByteSource): TraceError {
       const isCut = source.size - offset < TAIL_BYTES;
       return isCut ? cutShort(source, `it ends within its last bytes, ${complete}`) : damaged(source, "its end");
     }
+    if (section.kind === "outline") continue;
     blocks += 1;
     events += readBlockParts(section.content).count;
   }
@@ -54,19 +55,19 @@ function count(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? "" : "s"}`;
 }
 
-/** A section that begins at an offset, its checksum verified. */
-export function readSection(source: ByteSource, offset: number): Section | "cut" | "damaged" {
+/** A section that begins at an offset, its checksum verified unless it has just been. */
+export function readSection(source: ByteSource, offset: number, isVerified = false): Section | "cut" | "damaged" {
   if (offset + SECTION_HEAD_BYTES > source.size) return "cut";
   const head = readSectionHead(source.read(offset, SECTION_HEAD_BYTES));
   if (head === undefined) return "damaged";
   const bytes = SECTION_HEAD_BYTES + head.size;
   if (offset + bytes > source.size) return "cut";
   const whole = source.read(offset, bytes);
-  return isIntact(whole) ? { kind: head.kind, bytes, content: whole.subarray(SECTION_HEAD_BYTES) } : "damaged";
+  return isVerified || isIntact(whole) ? { kind: head.kind, bytes, content: whole.subarray(SECTION_HEAD_BYTES) } : "damaged";
 }
 
 export interface Section {
-  readonly kind: "header" | "block" | "footer";
+  readonly kind: SectionKind;
   /** Its length in the file, in bytes. */
   readonly bytes: number;
   readonly content: Uint8Array;

@@ -3,7 +3,7 @@
  *
  *     "SPLITBRN", the version as four bytes
  *     header section: JSON
- *     block sections, of up to 4096 events each
+ *     block sections, of up to 4096 events each; in long traces, outline sections between them (outline.ts)
  *     footer section: JSON, with a line for each block
  *     the footer section's length as four bytes, "NRBTILPS"
  *
@@ -25,8 +25,8 @@ export const VERSION_END = MAGIC.length + 4;
 export const TAIL_BYTES = 4 + END_MAGIC.length;
 export const SECTION_HEAD_BYTES = 1 + 4 + 8;
 
-export type SectionKind = "header" | "block" | "footer";
-const sectionBytes: { readonly [kind in SectionKind]: number } = { header: 0x48, block: 0x42, footer: 0x46 };
+export type SectionKind = "header" | "block" | "outline" | "footer";
+const sectionBytes: { readonly [kind in SectionKind]: number } = { header: 0x48, block: 0x42, outline: 0x4f, footer: 0x46 };
 
 const textEncoder = new TextEncoder();
 const textDecoder = new TextDecoder();
@@ -42,7 +42,7 @@ export function makeSection(kind: SectionKind, ...content: readonly Uint8Array[]
   out.uint32(high);
   out.uint32(low);
   for (const part of content) out.raw(part);
-  return out.slice();
+  return out.length === out.bytes.length ? out.bytes : out.slice();
 }
 
 export function makeJsonSection(kind: SectionKind, content: unknown): Uint8Array {

@@ -1,11 +1,12 @@
 /**
  * Passes quickly over the events of a block: their numbers and names as columns, their data left out. Whoever reads a long run
- * through for what happened when, and between whom, needs no more, and has it in a third of the time.
+ * through for what happened when, and between whom, needs no more.
  */
 import { eventKinds, TraceEvent } from "./event.ts";
 import type { ReadingPlan } from "./events.ts";
 import { type BlockParts, BLOCK_EVENTS } from "./layout.ts";
-import { ByteReader, MalformedError, NameReader, skipValue } from "./value.ts";
+import { afterValue, afterVarint } from "./skip.ts";
+import { ByteReader, MalformedError, NameReader } from "./value.ts";
 
 /** The code of a kind that this program does not know. */
 const UNKNOWN = 255;
@@ -68,69 +69,70 @@ export class EventColumns {
   }
 }
 
-/** Fills the columns with the events of a block. Throws a MalformedError on bytes that are no events. */
-export function skimEvents({ count, events, firstEvent }: BlockParts, plans: readonly ReadingPlan[], into: EventColumns): void {
-  into.begin(firstEvent, count);
-  const skimmer = new Skimmer(plans, new ByteReader(events), into);
-  for (let at = 0; at < count; at += 1) skimmer.skim(at);
+/** Fields from this code on are values, like those that this program does not know. */
+const FIRST_VALUE = 14;
+
+/** How the events of a kind are skimmed. */
+export interface SkimmingPlan {
+  /** The kind's place in {@link eventKinds}. */
+  readonly kind: number;
+  /** Its numbers and names as a set of bits, by their codes in the schema. */
+  readonly fields: number;
+  /** How many values follow them. */
+  readonly values: number;
 }
 
-class Skimmer {
-  readonly #plans: readonly ReadingPlan[];
-  readonly #codes: readonly number[];
-  readonly #from: ByteReader;
-  readonly #into: EventColumns;
-  /** Of the data, whose names are passed over. */
-  readonly #keys = new NameReader();
-  #time = 0;
-  #message = 0;
-
-  constructor(plans: readonly ReadingPlan[], from: ByteReader, into: EventColumns) {
-    this.#plans = plans;
-    this.#codes = plans.map(({ kind }) => codes.get(kind) ?? UNKNOWN);
-    this.#from = from;
-    this.#into = into;
+/** Undefined if some kind has its fields in another order than the schema: such a trace must be read in full. */
+export function skimmingPlans(plans: readonly ReadingPlan[]): readonly SkimmingPlan[] | undefined {
+  const skimming: SkimmingPlan[] = [];
+  for (const { kind, fields } of plans) {
+    const plain = fields.filter((code) => code >= 0 && code < FIRST_VALUE);
+    if (plain.some((code, at) => code !== fields[at] || code <= (plain[at - 1] ?? -1))) return undefined;
+    skimming.push({ kind: codes.get(kind) ?? UNKNOWN, fields: plain.reduce((set, code) => set | (1 << code), 0), values: fields.length - plain.length });
   }
+  return skimming;
+}
 
-  skim(at: number): void {
-    const from = this.#from;
-    const into = this.#into;
+/** Fills the columns with the events of a block. Throws a MalformedError on bytes that are no events. */
+export function skimEvents({ count, events: bytes, firstEvent }: BlockParts, plans: readonly SkimmingPlan[], into: EventColumns): void {
+  into.begin(firstEvent, count);
+  const { kind, time, cause, node, operation, message, peer, name, key, reason, texts } = into;
+  const from = new ByteReader(bytes);
+  const keys = new NameReader();
+  let timeNs = 0;
+  let messageId = 0;
+  for (let row = 0; row < count; row += 1) {
     const code = from.byte();
-    const plan = this.#plans[code];
+    const plan = plans[code];
     if (plan === undefined) throw new MalformedError(`${code} is no kind of event`);
-    into.kind[at] = this.#codes[code] as number;
-    into.time[at] = this.#time += from.varint();
-    const ago = from.varint();
-    into.cause[at] = ago === 0 ? -1 : into.first + at - ago;
     const { fields } = plan;
-    for (let index = 0; index < fields.length; index += 1) this.#field(fields[index] as number, at, into, from);
+    kind[row] = plan.kind;
+    time[row] = timeNs += from.varint();
+    const ago = from.varint();
+    cause[row] = ago === 0 ? -1 : firstEvent + row - ago;
+    if (fields & (1 << 0)) node[row] = from.varint() - 1;
+    if (fields & (1 << 1)) from.at = afterVarint(bytes, from.at);
+    if (fields & (1 << 2)) from.at = afterVarint(bytes, from.at);
+    if (fields & (1 << 3)) operation[row] = from.varint() - 1;
+    if (fields & (1 << 4)) from.at = afterVarint(bytes, from.at);
+    if (fields & (1 << 5)) from.at = afterVarint(bytes, from.at);
+    if (fields & (1 << 6)) message[row] = messageId += from.zigzag();
+    if (fields & (1 << 7)) peer[row] = from.varint() - 1;
+    if (fields & (1 << 8)) from.at = afterVarint(bytes, from.at);
+    if (fields & (1 << 9)) from.at = afterVarint(bytes, from.at);
+    if (fields & (1 << 10)) name[row] = readText(from, texts);
+    if (fields & (1 << 11)) key[row] = readText(from, texts);
+    if (fields & (1 << 12)) reason[row] = readText(from, texts);
+    if (fields & (1 << 13)) from.at = afterVarint(bytes, from.at);
+    for (let left = plan.values; left > 0; left -= 1) from.at = afterValue(bytes, from.at, keys);
   }
+  from.skip(0); // Throws if the last event ran past the end.
+}
 
-  /** By the codes of the schema, as an {@link EventReader} does. */
-  #field(field: number, at: number, into: EventColumns, from: ByteReader): void {
-    switch (field) {
-      case 0: return void (into.node[at] = from.varint() - 1);
-      case 3: return void (into.operation[at] = from.varint() - 1);
-      case 6: return void (into.message[at] = this.#message += from.zigzag());
-      case 7: return void (into.peer[at] = from.varint() - 1);
-      case 10: return void (into.name[at] = this.#text(into, from));
-      case 11: return void (into.key[at] = this.#text(into, from));
-      case 12: return void (into.reason[at] = this.#text(into, from));
-      case 1:
-      case 2:
-      case 4:
-      case 5:
-      case 8:
-      case 9:
-      case 13: return from.skipVarint();
-      default: skipValue(from, this.#keys);
-    }
-  }
-
-  #text(into: EventColumns, from: ByteReader): number {
-    const id = from.varint();
-    if (id >= into.texts.length) throw new MalformedError(`name ${id} has not been introduced`);
-    if (id === into.texts.length - 1) into.texts.push(from.string());
-    return id + 1;
-  }
+/** The text's place in `texts`, to which it is added if it is new. */
+function readText(from: ByteReader, texts: string[]): number {
+  const place = from.varint() + 1;
+  if (place > texts.length) throw new MalformedError(`name ${place - 1} has not been introduced`);
+  if (place === texts.length) texts.push(from.string());
+  return place;
 }

@@ -103,20 +103,43 @@ export class Names {
 export class NameReader {
   #texts: string[] = [];
 
-  read(from: ByteReader): string {
-    const id = from.varint();
-    const known = this.#texts[id];
-    if (known !== undefined) return known;
-    if (id !== this.#texts.length) throw new MalformedError(`name ${id} has not been introduced`);
-    const text = from.string();
-    this.#texts.push(text);
-    return text;
+  get size(): number {
+    return this.#texts.length;
   }
 
-  /** Passes over a name, and learns it where it is new. */
-  skip(from: ByteReader): void {
-    if (from.varint() >= this.#texts.length) this.#texts.push(from.string());
+  read(from: ByteReader): string {
+    return this.text(this.id(from));
   }
+
+  /** Reads a name's number, and learns the name if it is new. */
+  id(from: ByteReader): number {
+    const id = from.varint();
+    if (id >= this.#texts.length) this.#learn(id, from);
+    return id;
+  }
+
+  text(id: number): string {
+    return this.#texts[id] as string;
+  }
+
+  #learn(id: number, from: ByteReader): void {
+    if (id !== this.#texts.length) throw new MalformedError(`name ${id} has not been introduced`);
+    this.#texts.push(interned(from.string()));
+  }
+
+  /** The reader as it was when it knew `size` names. */
+  rewound(size: number): NameReader {
+    const earlier = new NameReader();
+    earlier.#texts = this.#texts.slice(0, size);
+    return earlier;
+  }
+}
+
+/** The engine's own copy of a text. As a key, any other copy is looked up each time it is used. */
+function interned(text: string): string {
+  const table = Object.create(null) as { [key: string]: true };
+  table[text] = true;
+  return Object.keys(table)[0] as string;
 }
 
 /** Writes a value. Throws a TypeError that names the path of what is not plain data. */
@@ -262,38 +285,6 @@ function readRecord(count: number, from: ByteReader, names: NameReader): { [key:
   const record: { [key: string]: unknown } = {};
   for (let index = 0; index < count; index += 1) setField(record, names.read(from), readValue(from, names));
   return record;
-}
-
-/** Passes over a value, and keeps only the names that it introduces. Throws as {@link readValue} does. */
-export function skipValue(from: ByteReader, names: NameReader): void {
-  const first = from.byte();
-  if (first < TEXT || first >= SMALL_NEGATIVE) return;
-  if (first < RECORD) return from.skip(first - TEXT);
-  if (first < ARRAY) return skipRecord(first - RECORD, from, names);
-  if (first < NULL) return skipArray(first - ARRAY, from, names);
-  switch (first) {
-    case NULL:
-    case FALSE:
-    case TRUE: return;
-    case POSITIVE:
-    case NEGATIVE: return from.skipVarint();
-    case DOUBLE: return from.skip(8);
-    case LONG_TEXT: return from.skip(from.varint());
-    case LONG_ARRAY: return skipArray(from.varint(), from, names);
-    case LONG_RECORD: return skipRecord(from.varint(), from, names);
-    default: throw new MalformedError(`${first} begins no value`);
-  }
-}
-
-function skipArray(length: number, from: ByteReader, names: NameReader): void {
-  for (let index = 0; index < length; index += 1) skipValue(from, names);
-}
-
-function skipRecord(count: number, from: ByteReader, names: NameReader): void {
-  for (let index = 0; index < count; index += 1) {
-    names.skip(from);
-    skipValue(from, names);
-  }
 }
 
 /**

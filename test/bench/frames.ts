@@ -11,12 +11,15 @@ import { findChromium } from "../../sim/cli/view/chromium.ts";
 import { serve } from "../../sim/cli/serve.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { Run } from "../../sim/scenario/run.ts";
+import { OUTLINE_VERSION } from "../../sim/trace/outline.ts";
 
 const PER_OPERATION = 24;
 const RATE = 2000;
 const MIB = 2 ** 20;
 /** Frames of each gesture. */
 const FRAMES = 240;
+/** A browser that has just started keeps two cores busy for a while. */
+const SETTLING_MS = 2000;
 
 export interface Opening {
   readonly events: number;
@@ -39,7 +42,7 @@ export interface Frames {
 
 /** Writes such a trace where there is none yet. A partition stands in its middle. */
 export function longTrace(folder: string, events: number): string {
-  const path = join(folder, `raft-${events}.trace`);
+  const path = join(folder, `raft-${events}-outline${OUTLINE_VERSION}.trace`);
   if (existsSync(path)) return path;
   const seconds = Math.ceil(events / PER_OPERATION / RATE);
   const middle = Math.floor(seconds / 2);
@@ -69,6 +72,7 @@ export async function measureReplay(viewer: string, trace: string): Promise<{ re
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
     // The browser's own caches and the first start of a renderer are no matter of ours.
     await page.goto(`${server.url}#list`);
+    await page.waitForTimeout(SETTLING_MS);
     const opening = await open(browser, page, server.url);
     const frames: Frames[] = [];
     for (const gesture of ["pan", "zoom", "scrub"] as const) frames.push(await gestureOf(page, gesture));
@@ -83,7 +87,8 @@ async function open(browser: Browser, page: Page, url: string): Promise<Opening>
   const memory = await watchMemory(browser);
   const before = await processorTime(browser);
   await page.goto(url, { waitUntil: "commit" });
-  await page.waitForSelector(".inspector .event-sentence", { timeout: 300_000 });
+  // Not waitForSelector, which soon looks only twice a second.
+  await page.waitForFunction(() => document.querySelector(".inspector .event-sentence") !== null, undefined, { polling: 25, timeout: 300_000 });
   const drawnMs = await page.evaluate(() => performance.now());
   const sentence = await page.textContent(".inspector .event-sentence");
   const box = (await page.locator(".timeline-field").boundingBox())!;

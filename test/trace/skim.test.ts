@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { readTrace, Trace } from "../../sim/trace/decode.ts";
-import { type Annotation, eventKinds, type TraceEvent } from "../../sim/trace/event.ts";
+import { eventKinds, type TraceEvent } from "../../sim/trace/event.ts";
 import { makeBeginning, VERSION_END } from "../../sim/trace/layout.ts";
+import { exactly } from "../../sim/trace/skim-changes.ts";
 import { EventColumns } from "../../sim/trace/skim.ts";
 import { memorySource } from "../../sim/trace/source.ts";
 import { concatBytes } from "../../sim/trace/value.ts";
@@ -13,9 +14,19 @@ const busy = writeBusyTrace(5_000);
 function skimmed(trace: Trace): unknown[] {
   const of = new EventColumns();
   return trace.blocks.flatMap((_, block) => {
-    const notes: [Annotation, number][] = [];
-    trace.skim(block, of, (annotation, position) => void notes.push([annotation, position]));
-    const before = (position: number): Annotation[] => notes.filter((note) => note[1] === position).map(([annotation]) => annotation);
+    const notes: [object, number][] = [];
+    let change = {};
+    trace.skim(block, of);
+    trace.skimChanges(block, {
+      field(position, event, node, field, how, isLast) {
+        change = { ...change, [field]: exactly(how) };
+        if (!isLast) return;
+        notes.push([{ type: "change", event, node, change }, position]);
+        change = {};
+      },
+      violation: (position, violation) => void notes.push([violation, position]),
+    });
+    const before = (position: number): object[] => notes.filter((note) => note[1] === position).map(([annotation]) => annotation);
     const events = Array.from({ length: of.count }, (_, at) => [
       ...before(at),
       { id: of.first + at, kind: eventKinds[of.kind[at]!], time: of.time[at], cause: of.cause[at], node: of.node[at], peer: of.peer[at], operation: of.operation[at], message: of.message[at], name: of.texts[of.name[at]!], key: of.texts[of.key[at]!], reason: of.texts[of.reason[at]!] },
@@ -28,7 +39,7 @@ function read(trace: Trace): unknown[] {
   const recording = new Recording();
   trace.forEach(recording);
   const brief = ({ id, kind, time, cause, node, peer, operation, message, name, key, reason }: TraceEvent): unknown => ({ id, kind, time, cause, node, peer, operation, message, name, key, reason });
-  return recording.records.filter((record) => !("type" in record) || record.type !== "log").map((record) => ("kind" in record ? brief(record) : record));
+  return recording.records.filter((record) => !("type" in record) || record.type !== "log").map((record) => ("kind" in record ? brief(record) : record.type === "violation" ? record.violation : record));
 }
 
 test("to skim a trace gives the numbers and names of every event, and every change and violation in its place", () => {

@@ -22,11 +22,17 @@ const change: fc.Arbitrary<Change> = fc.oneof(
 
 const plain = (value: unknown): unknown => (isLog(value) ? value.slice() : value);
 
+function push(history: FieldHistory, block: number, { change, event, node }: NodeChange): void {
+  for (const [field, how] of Object.entries(change)) {
+    history.push(block, event, node, field, how.type === "log" ? { type: "log", from: how.from, prints: how.entries.map(() => 0), inFull: () => how } : how);
+  }
+}
+
 /** As a trace has them: in blocks of so many events. */
 function historyOf(changes: readonly NodeChange[], nodes: number, blockEvents: number): FieldHistory {
   const blockOf = (event: number): number => Math.floor(event / blockEvents);
   const history = new FieldHistory(nodes, (block) => changes.filter(({ event }) => blockOf(event) === block), blockOf);
-  for (const one of changes) history.push(blockOf(one.event), one);
+  for (const one of changes) push(history, blockOf(one.event), one);
   return history;
 }
 
@@ -57,7 +63,7 @@ test("a record of a thousand keys that changes ten thousand times is read from f
   const changes = Array.from({ length: 10_000 }, (_, event): NodeChange => ({ event, node: 0, change: { kv: { type: "record", set: { [`k${event % 1000}`]: event }, gone: [] } } }));
   let read = 0;
   const history = new FieldHistory(1, (block) => (read += 1, changes.slice(block * 10, block * 10 + 10)), (event) => Math.floor(event / 10));
-  for (const one of changes) history.push(Math.floor(one.event / 10), one);
+  for (const one of changes) push(history, Math.floor(one.event / 10), one);
   expect(history.valueAt(9_999, 0, "kv")).toMatchObject({ k0: 9_000, k999: 9_999 });
   expect(read).toBeLessThanOrEqual(65);
   expect(history.valueAt(5_500, 0, "kv")).toMatchObject({ k500: 5_500, k501: 4_501 });
@@ -70,7 +76,7 @@ test("an entry of a long log is found without the others", () => {
   const changes = Array.from({ length: 4_000 }, (_, event) => append(event, event < 2_000 ? event : event - 1_000));
   const read = new Set<number>();
   const history = new FieldHistory(1, (block) => (read.add(block), changes.slice(block * 100, block * 100 + 100)), (event) => Math.floor(event / 100));
-  for (const one of changes) history.push(Math.floor(one.event / 100), one);
+  for (const one of changes) push(history, Math.floor(one.event / 100), one);
   const log = history.valueAt(3_999, 0, "log") as LogAt;
   expect([log.length, log.at(0), log.at(999), log.at(1_000), log.at(2_999), log.at(3_000)]).toEqual([3_000, 0, 999, 2_000, 3_999, undefined]);
   expect((history.valueAt(1_999, 0, "log") as LogAt).slice(998, 1_002)).toEqual([998, 999, 1_000, 1_001]);

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import type { TraceFooter } from "../../sim/trace/event.ts";
-import { effectsOf } from "../../viz/model/effects.ts";
 import { openingOf } from "../../viz/model/opening.ts";
 import type { Story } from "../../viz/model/story.ts";
 import { Run } from "../../viz/model/run.ts";
@@ -31,7 +30,7 @@ test("changes of leader are the events at which a node began to lead: two in the
 test("the effects of an event are the events that name it as their cause", () => {
   for (const { id } of events.filter((event) => event.id % 97 === 0)) {
     const expected = events.filter((event) => event.cause === id).map((event) => event.id);
-    expect(effectsOf(index.cause, id, 3)).toEqual({ first: expected.slice(0, 3), count: expected.length });
+    expect(index.causes.effectsOf(id, 3)).toEqual({ first: expected.slice(0, 3), count: expected.length });
     expect(run.causeOf(id)).toBe(events[id]!.cause);
   }
 });

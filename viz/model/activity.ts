@@ -1,6 +1,5 @@
 /** How much went on, where nobody looks closely enough to see each event: counts for every few events, by node. */
-import type { EventColumns } from "../../sim/trace/skim.ts";
-import { codeOf } from "./columns.ts";
+import type { Gist } from "../../sim/trace/gist.ts";
 
 /** Events that are counted together. */
 export const SLICE = 32;
@@ -25,15 +24,18 @@ export class Activity {
   }
 
   /** Counts the events of a block. */
-  add({ count, first, kind, node }: EventColumns): void {
-    const [nodes, events, lost, drop] = [this.#nodes, this.#events, this.#lost, codeOf.drop];
+  add({ count, first, node }: Gist): void {
+    const nodes = this.#nodes;
+    const events = this.#events;
     for (let at = 0; at < count; at += 1) {
-      const where = node[at] as number;
-      if (where < 0 || where >= nodes) continue;
-      const cell = ((first + at) >>> SLICE_BITS) * nodes + where;
-      events[cell]! += 1;
-      if (kind[at] === drop) lost[cell]! += 1;
+      const where = (node[at] as number) - 1;
+      if (where >= 0 && where < nodes) events[((first + at) >>> SLICE_BITS) * nodes + where]! += 1;
     }
+  }
+
+  /** Counts a message to an endpoint that was lost. */
+  lose(event: number, to: number): void {
+    if (to >= 0 && to < this.#nodes) this.#lost[(event >>> SLICE_BITS) * this.#nodes + to]! += 1;
   }
 
   data(): ActivityData {
@@ -42,7 +44,7 @@ export class Activity {
 }
 
 /** So many stretches are counted together in the next longer ones. */
-const TOGETHER = 8;
+const TOGETHER = 4;
 
 /** Counts of one stretch of events after the other: `kinds` numbers each. */
 export interface Counts {
@@ -73,8 +75,9 @@ export class Tally {
 function together({ counts, events }: Counts, kinds: number): Counts {
   const stretches = Math.ceil(counts.length / kinds / TOGETHER);
   const sums = new Uint32Array(stretches * kinds);
-  for (let cell = 0; cell < counts.length; cell += 1) {
-    sums[Math.floor(cell / kinds / TOGETHER) * kinds + (cell % kinds)]! += counts[cell] as number;
+  for (let stretch = 0, cell = 0; cell < counts.length; stretch += 1) {
+    const into = Math.floor(stretch / TOGETHER) * kinds;
+    for (let kind = 0; kind < kinds; kind += 1) sums[into + kind]! += counts[cell++] as number;
   }
   return { events: events * TOGETHER, counts: sums };
 }

@@ -6,9 +6,8 @@ import { describeFault, describeFaultEnd, type FaultData } from "../../sim/expla
 import { endpointName } from "../../sim/explain/names.ts";
 import { formatCount, formatDuration } from "../../sim/explain/units.ts";
 import { listOf } from "../../sim/explain/value.ts";
-import type { Change, FieldChange, TraceEvent, TraceHeader } from "../../sim/trace/event.ts";
-
-export type LogChange = Extract<FieldChange, { type: "log" }>;
+import type { Change, TraceEvent, TraceHeader } from "../../sim/trace/event.ts";
+import type { SkimmedLog } from "../../sim/trace/skim-changes.ts";
 
 export interface Beat {
   readonly event: number;
@@ -23,6 +22,8 @@ const MOST = 60;
 
 interface Player {
   role: string;
+  /** The same as a flag, since it is asked at every delivery. */
+  leads: boolean;
   term: number;
   isUp: boolean;
   /** When it last heard from a node that leads; -1 before that. */
@@ -45,7 +46,7 @@ export class Beats {
 
   constructor(header: TraceHeader) {
     this.#header = header;
-    this.#players = header.nodes.map(() => ({ role: "", term: -1, isUp: false, heardNs: -1, asked: undefined, logs: new Map(), hasCut: false }));
+    this.#players = header.nodes.map(() => ({ role: "", leads: false, term: -1, isUp: false, heardNs: -1, asked: undefined, logs: new Map(), hasCut: false }));
   }
 
   event(event: TraceEvent): void {
@@ -65,7 +66,7 @@ export class Beats {
   /** A node has handled a message of another. */
   hear(node: number, peer: number, timeNs: number): void {
     const player = this.#players[node];
-    if (player !== undefined && this.#players[peer]?.role === "leader") player.heardNs = timeNs;
+    if (player !== undefined && this.#players[peer]?.leads === true) player.heardNs = timeNs;
   }
 
   /** To be called for changes of a role or a term. */
@@ -85,6 +86,7 @@ export class Beats {
   #turn(player: Player, node: number, event: number, role: string): void {
     const before = player.role;
     player.role = role;
+    player.leads = role === "leader";
     if (/candidate/i.test(role)) {
       player.asked ??= { event, timeNs: this.#nowNs, silentNs: player.heardNs < 0 ? -1 : this.#nowNs - player.heardNs };
       return;
@@ -140,12 +142,12 @@ export class Beats {
     this.#tell(id, isLast && nodes.length > 0 ? `everybody hears ${listOf(nodes)} again` : describeFaultEnd(name, data));
   }
 
-  changeLog(event: number, node: number, field: string, { entries, from }: LogChange, timeNs: number): void {
+  changeLog(event: number, node: number, field: string, { prints, from }: SkimmedLog, timeNs: number): void {
     this.#nowNs = timeNs;
     const player = this.#players[node];
     if (player === undefined) return;
     const gone = (player.logs.get(field) ?? 0) - from;
-    player.logs.set(field, from + entries.length);
+    player.logs.set(field, from + prints.length);
     if (gone <= 0 || !player.isUp || player.hasCut) return;
     player.hasCut = true;
     this.#tell(event, `${this.#name(node)} gives up ${gone === 1 ? "an entry" : `${formatCount(gone)} entries`} of its ${field} for those of the others`);

@@ -6,7 +6,6 @@ import { eventSchema, TraceEvent } from "../../sim/trace/event.ts";
 import { EventLookup } from "../../sim/trace/lookup.ts";
 import { drawingOf, drawnIn } from "../drawing/drawing.ts";
 import { partingOf } from "./divergence.ts";
-import { effectsOf } from "./effects.ts";
 import type { FieldAt } from "./fields.ts";
 import { NEVER } from "./intervals.ts";
 import type { Indexer } from "./indexer.ts";
@@ -81,7 +80,7 @@ export class Desk {
   details(row: number): Details | undefined {
     if (row < 0 || row >= this.#index.count) return undefined;
     const event = this.eventAt(row);
-    const effects = effectsOf(this.#index.cause, row, EFFECTS_NAMED);
+    const effects = this.#index.causes.effectsOf(row, EFFECTS_NAMED);
     const flight = this.#index.flights.of(event.message);
     const operation = this.#index.operations.of(event.operation);
     return {

@@ -1,6 +1,5 @@
 /** Finds where the nodes' logs part: two nodes hold different entries at the same place. */
-import type { LogChange } from "./beats.ts";
-import { fingerprintOf } from "./fingerprint.ts";
+import type { SkimmedLog } from "../../sim/trace/skim-changes.ts";
 import type { LogAt } from "./logTrack.ts";
 
 /** When they first do. Fed with every change of a log, in order; stops looking, and forgets the logs, once it has found one. */
@@ -10,15 +9,14 @@ export class Divergence {
   /** By field, then by node: the entries' fingerprints. */
   #logs = new Map<string, (number[] | undefined)[]>();
 
-  change(event: number, node: number, field: string, { entries, from }: LogChange): void {
+  change(event: number, node: number, field: string, { prints, from }: SkimmedLog): void {
     if (this.event !== undefined) return;
     let logs = this.#logs.get(field);
     if (logs === undefined) this.#logs.set(field, (logs = []));
     const log = (logs[node] ??= []);
-    log.length = Math.min(log.length, from);
-    for (const entry of entries) {
+    if (from < log.length) log.length = from;
+    for (const print of prints) {
       const place = log.length;
-      const print = fingerprintOf(entry);
       log.push(print);
       const isAlone = logs.every((other) => other === undefined || place >= other.length || other[place] === print);
       if (isAlone) continue;
@@ -41,6 +39,11 @@ export function partingOf(logs: readonly Pick<LogAt, "at" | "length">[]): number
     const differs = (place: number): boolean => !isSame(log.at(place), longest.at(place));
     if (log.length === 0 || !differs(log.length - 1)) return [];
     let [low, high] = [0, log.length - 1];
+    // Logs mostly part near their ends, and each look far back takes another block of the trace.
+    for (let step = 1; step <= high && low === 0; step *= 4) {
+      if (differs(high - step)) high -= step;
+      else low = high - step + 1;
+    }
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (differs(middle)) high = middle;

@@ -1,15 +1,40 @@
 /** What caused what, read from the column that names each event's cause. */
-import { firstAbove } from "./columns.ts";
+import type { Gist } from "../../sim/trace/gist.ts";
+import { firstAbove, Numbers } from "./columns.ts";
 
-/** The events that one caused, in order: the first few, and how many there are. An effect comes after its cause, so only what follows is looked at. */
-export function effectsOf(cause: Int32Array, event: number, limit: number): { readonly first: readonly number[]; readonly count: number } {
-  const first: number[] = [];
-  let count = 0;
-  for (let effect = cause.indexOf(event, event + 1); effect >= 0; effect = cause.indexOf(event, effect + 1)) {
-    count += 1;
-    if (first.length < limit) first.push(effect);
+/** Nearly every cause is at most so many events back, which fits into two bytes. */
+const NEAR = 0xffff;
+
+export class Causes {
+  /** By event: how far back its cause is; 0 if it has none, or a distant one. */
+  readonly #ago: Uint16Array;
+  /** Events with a distant cause, and that cause. */
+  readonly #distant = new Numbers();
+  readonly #distantCause = new Numbers();
+
+  constructor(events: number) {
+    this.#ago = new Uint16Array(events);
   }
-  return { first, count };
+
+  /** To be called for every block, in order. */
+  add({ ago, count, first }: Pick<Gist, "ago" | "count" | "first">): void {
+    this.#ago.set(ago.subarray(0, count), first);
+    for (let at = 0, near = NEAR; at < count; at += 1) {
+      if ((ago[at] as number) <= near) continue;
+      this.#ago[first + at] = 0;
+      this.#distant.push(first + at);
+      this.#distantCause.push(first + at - (ago[at] as number));
+    }
+  }
+
+  /** The events that one caused, in order: the first few, and how many there are. */
+  effectsOf(event: number, limit: number): { readonly first: readonly number[]; readonly count: number } {
+    const effects: number[] = [];
+    const after = this.#ago.subarray(event, event + NEAR + 1);
+    for (let ago = 1; ago < after.length; ago += 1) if (after[ago] === ago) effects.push(event + ago);
+    for (let at = 0; at < this.#distant.length; at += 1) if (this.#distantCause.at(at) === event) effects.push(this.#distant.at(at));
+    return { first: effects.slice(0, limit), count: effects.length };
+  }
 }
 
 /** The first of a list of ascending events after one, or -1. */

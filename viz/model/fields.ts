@@ -3,7 +3,9 @@
  * changed; its values stay in the trace, and are read from there when somebody looks. A log notes the lengths that it had as well, so
  * that any entry is found without the others, and a record is copied now and then, so that few blocks have to be read for it.
  */
+import { FEW_CHANGES } from "../../sim/trace/abridged.ts";
 import type { Change, FieldChange } from "../../sim/trace/event.ts";
+import { exactly, type SkimmedChange } from "../../sim/trace/skim-changes.ts";
 import { setField } from "../../sim/trace/value.ts";
 import { firstAbove } from "./columns.ts";
 import { LogTrack, type LogAt } from "./logTrack.ts";
@@ -13,10 +15,9 @@ const COPY_AFTER_BLOCKS = 64;
 /** Blocks whose changes stay at hand: what a node shows has mostly changed lately. */
 const BLOCKS_KEPT = 24;
 /**
- * What changes so seldom in a block is kept: among many nodes, the last change of each field stands in another block. Of all
+ * What changes seldom in a block is kept: among many nodes, the last change of each field stands in another block. Of all
  * nodes together so many changes are, which take some 100 bytes each.
  */
-const FEW = 4;
 const CHANGES_KEPT = 300_000;
 
 type PlainRecord = { readonly [key: string]: unknown };
@@ -43,12 +44,11 @@ class FieldTrack {
   readonly copies: PlainRecord[] = [];
   readonly copied: number[] = [];
   /** Of a record: its latest contents, changed in place while the run is read. */
-  #working: Record<string, unknown> | undefined;
-  #size = 0;
+  #working: Map<string, unknown> | undefined;
   #changes = 0;
 
   /** `mayKeep`: whether there is room for what changes seldom. Returns how many changes more are kept than before. */
-  push(block: number, event: number, change: FieldChange, mayKeep: boolean): number {
+  push(block: number, event: number, change: SkimmedChange, mayKeep: boolean): number {
     if (this.blocks.at(-1) !== block) {
       this.#copyWhenDue();
       this.blocks.push(block);
@@ -57,44 +57,38 @@ class FieldTrack {
     this.#note(event, change);
     const kept = this.steps.at(-1);
     if (kept === undefined) return 0;
-    if (kept.length < FEW) {
-      kept.push({ event, change });
+    const exact = kept.length < FEW_CHANGES ? exactly(change) : undefined;
+    if (exact !== undefined) {
+      kept.push({ event, change: exact });
       return 1;
     }
     this.steps[this.steps.length - 1] = undefined;
     return -kept.length;
   }
 
-  #note(event: number, change: FieldChange): void {
-    if (change.type === "log") (this.log ??= new LogTrack()).push(event, this.blocks.length - 1, change.from, change.entries.length);
-    else if (change.type === "record") this.#changeRecord(change);
+  #note(event: number, change: SkimmedChange): void {
+    if (change.type === "log") (this.log ??= new LogTrack()).push(event, this.blocks.length - 1, change.from, change.prints.length);
+    else if (change.type === "record") this.#changeRecord(change, change.standsFor ?? 1);
     else this.#begin(change.value);
   }
 
   #begin(value: unknown): void {
     this.log?.clear();
-    this.#working = isPlainRecord(value) ? { ...value } : undefined;
-    this.#size = this.#working === undefined ? 0 : Object.keys(this.#working).length;
+    this.#working = isPlainRecord(value) ? new Map(Object.entries(value)) : undefined;
   }
 
-  #changeRecord({ gone, set }: RecordChange): void {
-    const record = (this.#working ??= {});
-    this.#changes += 1;
-    for (const key of gone) {
-      if (Object.hasOwn(record, key)) this.#size -= 1;
-      delete record[key];
-    }
-    for (const key of Object.keys(set)) {
-      if (!Object.hasOwn(record, key)) this.#size += 1;
-      setField(record, key, set[key]);
-    }
+  #changeRecord({ gone, set }: RecordChange, changes: number): void {
+    const record = (this.#working ??= new Map());
+    this.#changes += changes;
+    for (const key of gone) record.delete(key);
+    for (const key in set) record.set(key, set[key]);
   }
 
   #copyWhenDue(): void {
     if (this.#working === undefined || this.#changes === 0) return;
     const place = this.blocks.length;
-    if (this.#changes < this.#size && place - (this.copied.at(-1) ?? 0) < COPY_AFTER_BLOCKS) return;
-    this.copies.push({ ...this.#working });
+    if (this.#changes < this.#working.size && place - (this.copied.at(-1) ?? 0) < COPY_AFTER_BLOCKS) return;
+    this.copies.push(Object.fromEntries(this.#working));
     this.copied.push(place);
     this.#changes = 0;
   }
@@ -135,15 +129,13 @@ export class FieldHistory {
     this.#blockOf = blockOf;
   }
 
-  /** Notes a change, to be called for all of them in order. */
-  push(block: number, { change, event, node }: NodeChange): void {
+  /** Notes a change of a field, to be called for all of them in order. */
+  push(block: number, event: number, node: number, field: string, change: SkimmedChange): void {
     const tracks = this.#nodes[node];
     if (tracks === undefined) return;
-    for (const field in change) {
-      let track = tracks.get(field);
-      if (track === undefined) tracks.set(field, (track = new FieldTrack()));
-      this.#changes += track.push(block, event, change[field] as FieldChange, this.#changes < CHANGES_KEPT);
-    }
+    let track = tracks.get(field);
+    if (track === undefined) tracks.set(field, (track = new FieldTrack()));
+    this.#changes += track.push(block, event, change, this.#changes < CHANGES_KEPT);
   }
 
   /** The names of a node's fields, in the order in which they were first shown. */
@@ -189,8 +181,11 @@ export class FieldHistory {
   }
 
   #logAt(track: FieldTrack, event: number, node: number, field: string): LogAt | undefined {
+    // Neighbouring entries mostly came in the same block.
+    const byPlace = new Map<number, Step[]>();
     return track.log?.at(event, (place, ordinal) => {
-      const step = this.#stepsOf(track, place, node, field).filter(({ change }) => change.type === "log")[ordinal];
+      if (!byPlace.has(place)) byPlace.set(place, this.#stepsOf(track, place, node, field).filter(({ change }) => change.type === "log"));
+      const step = byPlace.get(place)?.[ordinal];
       return step?.change.type === "log" ? step.change.entries : [];
     });
   }

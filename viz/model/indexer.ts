@@ -4,18 +4,22 @@
  * stays in the trace, and so does what the nodes showed.
  */
 import type { Trace } from "../../sim/trace/decode.ts";
-import { type Annotation, eventKinds, type EventKind, TraceEvent } from "../../sim/trace/event.ts";
+import { eventKinds, TraceEvent, type Violation } from "../../sim/trace/event.ts";
+import { Gist } from "../../sim/trace/gist.ts";
 import { EventLookup } from "../../sim/trace/lookup.ts";
-import { EventColumns } from "../../sim/trace/skim.ts";
+import type { Surveyable } from "../../sim/trace/outline.ts";
+import type { ChangeVisitor, SkimmedChange } from "../../sim/trace/skim-changes.ts";
 import { Activity, type ActivityData } from "./activity.ts";
 import type { Beat } from "./beats.ts";
 import { clientsSaw } from "./clientsSaw.ts";
 import { Words } from "./columns.ts";
+import { Causes } from "./effects.ts";
 import { FieldHistory, type NodeChange } from "./fields.ts";
+import { NEVER } from "./intervals.ts";
 import { type Meanings, News } from "./news.ts";
 import { Pairs } from "./pairs.ts";
 import type { Rows } from "./rows.ts";
-import { StoryTeller, toldKinds } from "./teller.ts";
+import { StoryTeller } from "./teller.ts";
 import { outcomes, type Ending, type Outcome, type Story } from "./story.ts";
 
 /** Where so little is told, and the protocol has no news, what clients saw belongs to the story. */
@@ -35,7 +39,7 @@ export interface RunData {
 
 /** Messages in the order in which they left. */
 export interface FlightColumns {
-  /** The events at which each began and ended its way, and came to wait at a busy node, if it did. */
+  /** The events at which each began and ended its way, and came to wait at a busy node; 0 if it never waited. */
   readonly start: Int32Array;
   readonly arrived: Int32Array;
   readonly end: Int32Array;
@@ -45,6 +49,8 @@ export interface FlightColumns {
   readonly name: Uint16Array;
   readonly names: readonly string[];
   readonly isLost: Uint8Array;
+  /** The types that nodes send to each other, as opposed to what goes to and from clients. */
+  readonly betweenNodes: readonly string[];
 }
 
 /** Client operations in the order of their invocation. */
@@ -55,28 +61,26 @@ export interface OperationColumns {
   readonly client: Int16Array;
 }
 
-export class Indexer {
+export class Indexer implements ChangeVisitor {
   readonly fields: FieldHistory;
-  readonly flights = new Pairs();
-  readonly operations = new Pairs();
+  readonly flights: Pairs;
+  readonly operations: Pairs;
   readonly count: number;
-  /** By event: what caused it. */
-  readonly cause: Int32Array;
+  readonly causes: Causes;
   readonly #trace: Trace;
   readonly #teller: StoryTeller;
   readonly #news = new News();
   readonly #meanings: Meanings;
   readonly #activity: Activity;
   readonly #time: Float64Array;
-  /** The block that is read. */
-  readonly #columns = new EventColumns();
-  #told: ReadonlyMap<number, TraceEvent> = new Map();
-  /** Names of messages over the run, how often each was sent, and by the block's texts their codes. */
+  /** The block that is read, and how many of its notes have been taken. */
+  #block = 0;
+  #noted = 0;
+  readonly #gist = new Gist();
+  /** Names of messages over the run, how often each was sent, and whether between nodes. */
   readonly #names = new Words();
   readonly #sent: number[] = [];
-  #codes: number[] = [];
-  /** By a kind's code: what is noted of such an event, by its place in the block. */
-  readonly #notes: readonly (((at: number) => void) | undefined)[];
+  readonly #isBetweenNodes: boolean[] = [];
 
   /** `meanings`: what the events of its protocol mean, for captions. */
   constructor(trace: Trace, meanings: Meanings = {}) {
@@ -84,30 +88,35 @@ export class Indexer {
     this.#trace = trace;
     this.#meanings = meanings;
     this.count = trace.footer.events;
-    this.cause = new Int32Array(this.count);
+    this.causes = new Causes(this.count);
     this.#time = new Float64Array(this.count);
     this.fields = new FieldHistory(nodes.length, (block) => changesOf(trace, block), (event) => trace.blockOf(event));
     this.#teller = new StoryTeller(trace.header);
     this.#activity = new Activity(nodes.length, this.count);
-    this.#notes = this.#makeNotes();
+    this.flights = new Pairs(this.count / 2);
+    this.operations = new Pairs(this.count / 8);
   }
 
-  /** To be called for every block, in order. */
-  read(block: number): void {
-    const columns = this.#columns;
-    let next = -1;
-    const goTo = (position: number): void => {
-      if (next < 0) {
-        this.#begin(block);
-        next = 0;
-      }
-      while (next < position) this.#note(next++);
-    };
-    this.#trace.skim(block, columns, (annotation, position) => {
-      goTo(position);
-      this.#annotation(block, annotation);
-    });
-    goTo(columns.count);
+  /** To be called for every block, in order. `from`: an outline that covers it, if there is one. */
+  read(block: number, from: Surveyable = this.#trace): void {
+    [this.#block, this.#noted] = [block, 0];
+    from.gist(block, this.#gist);
+    this.#noteTimes();
+    this.causes.add(this.#gist);
+    this.#activity.add(this.#gist);
+    this.#noteDepartures();
+    from.skimChanges(block, this);
+    this.#noteUpTo(this.#gist.count);
+  }
+
+  field(position: number, event: number, node: number, field: string, change: SkimmedChange, isLast: boolean): void {
+    this.#noteUpTo(position);
+    this.fields.push(this.#block, event, node, field, change);
+    this.#teller.field(event, node, field, change, isLast, this.#time[event] ?? 0);
+  }
+
+  violation(_: number, violation: Violation): void {
+    this.#teller.violation(violation);
   }
 
   /** All that the page needs; arrays that are nobody else's, so that they can be transferred. */
@@ -115,11 +124,12 @@ export class Indexer {
     const [flights, operations] = [this.flights.columns(), this.operations.columns()];
     const messageTypes = this.#sent.map((count, code) => ({ name: this.#names.list[code] as string, count })).filter(({ count }) => count > 0).sort((a, b) => b.count - a.count);
     const story = this.#teller.story(ending, this.#time, flights, messageTypes);
+    const betweenNodes = this.#names.list.filter((_, code) => this.#isBetweenNodes[code]);
     const ofClients = { start: operations.start, end: operations.end, outcome: operations.mark, client: operations.from };
     return {
       story: { ...story, news: this.#newsOf(story, ofClients) },
       time: this.#time,
-      flights: { start: flights.start, arrived: flights.arrived, end: flights.end, from: flights.from, to: flights.to, name: flights.word, names: this.#names.list, isLost: flights.mark },
+      flights: { start: flights.start, arrived: flights.arrived, end: flights.end, from: flights.from, to: flights.to, name: flights.word, names: this.#names.list, isLost: flights.mark, betweenNodes },
       operations: ofClients,
       activity: this.#activity.data(),
     };
@@ -134,72 +144,66 @@ export class Indexer {
     return clientsSaw(operations, this.#time, header, (event) => events.at(event));
   }
 
-  #begin(block: number): void {
-    const { cause, count, first, kind, time } = this.#columns;
-    this.#time.set(time.subarray(0, count), first);
-    this.cause.set(cause.subarray(0, count), first);
-    this.#activity.add(this.#columns);
-    this.#codes = [];
-    let at = 0;
-    while (at < count && isTold[kind[at] as number] !== true) at += 1;
-    this.#told = at < count ? toldIn(this.#trace, block) : new Map();
+  #noteTimes(): void {
+    const { count, first, gap } = this.#gist;
+    const time = this.#time;
+    for (let at = 0, timeNs = 0; at < count; at += 1) time[first + at] = timeNs += gap[at] as number;
   }
 
-  #note(at: number): void {
-    this.#notes[this.#columns.kind[at] as number]?.(at);
+  #noteDepartures(): void {
+    const { departures: { at, count, detail, id, peer, text }, first, node, texts } = this.#gist;
+    const nodes = this.#trace.header.nodes.length;
+    // By the block's texts; a code is 0 until it is known.
+    const [codes, sent, betweenNodes] = [new Uint16Array(texts.length), new Int32Array(texts.length), new Uint8Array(texts.length)];
+    for (let row = 0; row < count; row += 1) {
+      const event = first + (at[row] as number);
+      const from = (node[at[row] as number] as number) - 1;
+      const to = (peer[row] as number) - 1;
+      const name = text[row] as number;
+      const code = (codes[name] ||= this.#names.code(texts[name] as string));
+      this.flights.begin(id[row] as number, event, from, to, code, detail[row] === 0 ? NEVER : event + (detail[row] as number));
+      sent[name]! += 1;
+      if (from < nodes && to < nodes) betweenNodes[name] = 1;
+    }
+    codes.forEach((code, name) => {
+      this.#sent[code] = (this.#sent[code] ?? 0) + (sent[name] as number);
+      this.#isBetweenNodes[code] ||= betweenNodes[name] === 1;
+    });
   }
 
-  #annotation(block: number, annotation: Annotation): void {
-    if (annotation.type === "change") {
-      this.fields.push(block, annotation);
-      this.#teller.change(annotation, this.#time[annotation.event] ?? 0);
-    } else if (annotation.type === "violation") {
-      this.#teller.violation(annotation.violation);
+  /** Takes the notes on the block's events before this place. */
+  #noteUpTo(position: number): void {
+    const { at, count } = this.#gist.notes;
+    while (this.#noted < count && (at[this.#noted] as number) < position) this.#note(this.#noted++);
+  }
+
+  #note(row: number): void {
+    const { first, node, notes, texts, told } = this.#gist;
+    const at = notes.at[row] as number;
+    const event = first + at;
+    const id = notes.id[row] as number;
+    const text = texts[notes.text[row] as number] as string;
+    switch (eventKinds[notes.detail[row] as number]) {
+      case "deliver":
+        this.flights.finish(id, event, 0);
+        return this.#teller.hear((node[at] as number) - 1, (notes.peer[row] as number) - 1, this.#time[event] as number);
+      case "invoke": return this.operations.begin(id, event, (node[at] as number) - 1, -1, 0);
+      case "ok": return this.#answer(id, event, "ok");
+      case "info": return this.#answer(id, event, "info");
+      case "fail": return this.#answer(id, event, text === "mismatch" ? "mismatch" : "fail");
+      case "emit": return this.#news.hear(text, event);
+      case "duplicate": return void (this.#sent[this.#names.code(text)]! -= 1); // It departs, but nobody sent it.
+      case "arrive": return this.flights.arrive(id, event);
+      case "drop":
+        this.#activity.lose(event, (node[at] as number) - 1);
+        return this.flights.finish(id, event, 1);
+      default: this.#teller.event(told.shift() ?? new TraceEvent(), event);
     }
   }
 
-  #makeNotes(): ((at: number) => void)[] {
-    const { flights, operations } = this;
-    const of = this.#columns;
-    const begin = (at: number): void => flights.begin(of.message[at] as number, of.first + at, of.node[at] as number, of.peer[at] as number, this.#nameAt(at));
-    const answer = (outcome: Outcome) => (at: number) => operations.finish(of.operation[at] as number, of.first + at, outcomes.indexOf(outcome));
-    const tell = (at: number): void => this.#teller.event(this.#told.get(of.first + at) ?? new TraceEvent(), of.first + at);
-    const notes: { readonly [Kind in EventKind]?: (at: number) => void } = {
-      ...Object.fromEntries(toldKinds.map((kind) => [kind, tell])),
-      send: (at) => {
-        begin(at);
-        const code = this.#nameAt(at);
-        this.#sent[code] = (this.#sent[code] ?? 0) + 1;
-      },
-      duplicate: begin,
-      arrive: (at) => flights.arrive(of.message[at] as number, of.first + at),
-      deliver: (at) => {
-        flights.finish(of.message[at] as number, of.first + at, 0);
-        this.#teller.hear(of.node[at] as number, of.peer[at] as number, of.time[at] as number);
-      },
-      emit: (at) => this.#news.hear(of.texts[of.name[at] as number] as string, of.first + at),
-      drop: (at) => flights.finish(of.message[at] as number, of.first + at, 1),
-      invoke: (at) => operations.begin(of.operation[at] as number, of.first + at, of.node[at] as number, -1, 0),
-      ok: answer("ok"),
-      fail: (at) => answer(of.texts[of.reason[at] as number] === "mismatch" ? "mismatch" : "fail")(at),
-      info: answer("info"),
-    };
-    return eventKinds.map((kind) => notes[kind] as (at: number) => void);
+  #answer(operation: number, event: number, outcome: Outcome): void {
+    this.operations.finish(operation, event, outcomes.indexOf(outcome));
   }
-
-  #nameAt(at: number): number {
-    const text = this.#columns.name[at] as number;
-    return (this.#codes[text] ??= this.#names.code(this.#columns.texts[text] as string));
-  }
-}
-
-const isTold = eventKinds.map((kind) => toldKinds.includes(kind));
-
-/** The events of a block that the story is made of, in full. */
-function toldIn(trace: Trace, block: number): Map<number, TraceEvent> {
-  const told = new Map<number, TraceEvent>();
-  trace.forEach({ event: (event) => void (toldKinds.includes(event.kind) && told.set(event.id, Object.assign(new TraceEvent(), event))) }, block, block + 1);
-  return told;
 }
 
 function changesOf(trace: Trace, block: number): NodeChange[] {

@@ -6,11 +6,12 @@ import { firstAbove, Numbers } from "./columns.ts";
 export type ReadEntries = (place: number, ordinal: number) => readonly unknown[];
 
 export class LogTrack {
-  /** By change: the event after which it came, the block by its place, what it kept of the log, and the length it left. */
+  /** By change: the event after which it came, what it kept of the log, and the length it left. */
   readonly #event = new Numbers();
-  readonly #place = new Numbers();
   readonly #kept = new Numbers();
   readonly #length = new Numbers();
+  /** By the place of a block: its first change. */
+  readonly #firsts = new Numbers();
   /** Changes that cut something off. Between two of them the log only grows. */
   readonly #cuts: number[] = [];
   #latest = 0;
@@ -19,8 +20,8 @@ export class LogTrack {
     const kept = Math.min(from, this.#latest);
     if (kept < this.#latest || this.#event.length === 0) this.#cuts.push(this.#event.length);
     this.#latest = kept + appended;
+    while (this.#firsts.length <= place) this.#firsts.push(this.#event.length);
     this.#event.push(event);
-    this.#place.push(place);
     this.#kept.push(kept);
     this.#length.push(this.#latest);
   }
@@ -50,8 +51,8 @@ export class LogTrack {
     while (cut > 0 && (kept[this.#cuts[cut] as number] as number) > entry) last = (this.#cuts[cut--] as number) - 1;
     const first = this.#cuts[cut] as number;
     const origin = first + firstAbove(kept.subarray(first, last + 1), entry) - 1;
-    const place = this.#place.at(origin);
-    return { place, ordinal: origin - this.#firstOf(place), index: entry - this.#kept.at(origin) };
+    const place = firstAbove(this.#firsts.values, origin, this.#firsts.length) - 1;
+    return { place, ordinal: origin - this.#firsts.at(place), index: entry - this.#kept.at(origin) };
   }
 
   /** The least length that the log had between two changes. */
@@ -59,10 +60,6 @@ export class LogTrack {
     let least = this.#length.at(before);
     for (let change = before + 1; change <= after; change += 1) least = Math.min(least, this.#kept.at(change));
     return least;
-  }
-
-  #firstOf(place: number): number {
-    return firstAbove(this.#place.values, place - 1, this.#place.length);
   }
 }
 

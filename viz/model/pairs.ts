@@ -2,8 +2,6 @@
 import { grown } from "./columns.ts";
 import { NEVER } from "./intervals.ts";
 
-const FIRST_ROOM = 1 << 13;
-
 export interface PairColumns {
   readonly start: Int32Array;
   readonly end: Int32Array;
@@ -16,25 +14,32 @@ export interface PairColumns {
 }
 
 export class Pairs {
-  #start = new Int32Array(FIRST_ROOM);
-  #end = new Int32Array(FIRST_ROOM);
-  /** Where it stopped on its way to wait, or NEVER. */
-  #arrived = new Int32Array(FIRST_ROOM);
-  #from = new Int16Array(FIRST_ROOM);
-  #to = new Int16Array(FIRST_ROOM);
-  #word = new Uint16Array(FIRST_ROOM);
-  #mark = new Uint8Array(FIRST_ROOM);
+  #start: Int32Array;
+  #end: Int32Array;
+  /** Where it stopped on its way to wait; else 0, which takes no memory. */
+  #arrived: Int32Array;
+  #from: Int16Array;
+  #to: Int16Array;
+  #word: Uint16Array;
+  #mark: Uint8Array;
   /** By number; undefined while the numbers are those of the rows, as they mostly are to the end. */
   #rowOf: Int32Array | undefined;
   #count = 0;
 
-  begin(id: number, event: number, from: number, to: number, word: number): void {
+  /** `expected`: about how many there will be. Room that is never touched takes no memory, while growing takes a copy. */
+  constructor(expected: number) {
+    const room = Math.ceil(expected) + 1;
+    [this.#start, this.#end, this.#arrived] = [new Int32Array(room), new Int32Array(room), new Int32Array(room)];
+    [this.#from, this.#to, this.#word, this.#mark] = [new Int16Array(room), new Int16Array(room), new Uint16Array(room), new Uint8Array(room)];
+  }
+
+  begin(id: number, event: number, from: number, to: number, word: number, end = NEVER): void {
     if (id < 0) return;
     if (this.#count === this.#start.length) this.#grow();
     const row = this.#count++;
     if (id !== row || this.#rowOf !== undefined) this.#place(id, row);
     this.#start[row] = event;
-    this.#end[row] = this.#arrived[row] = NEVER;
+    this.#end[row] = end;
     this.#from[row] = from;
     this.#to[row] = to;
     this.#word[row] = word;

@@ -198,7 +198,11 @@ export class Run {
 
   /** The event at which a message reached its node: where it was handled or lost, or came to wait before that. */
   endOfWay(flight: number): number {
-    return Math.min(this.#flights.arrived[flight] as number, this.flights.end[flight] as number);
+    return Math.min(this.#arrival(flight), this.flights.end[flight] as number);
+  }
+
+  #arrival(flight: number): number {
+    return this.#flights.arrived[flight] || NEVER;
   }
 
   /** Between whom a message goes, what it is called, and whether it is lost on its way. */
@@ -208,13 +212,8 @@ export class Run {
   }
 
   /** The types that nodes send to each other, as opposed to what goes to and from clients. */
-  typesBetweenNodes(): string[] {
-    const { from, to, name, names } = this.#flights;
-    const seen = new Set<number>();
-    for (let flight = 0; flight < name.length; flight += 1) {
-      if (!this.isClient(from[flight] as number) && !this.isClient(to[flight] as number)) seen.add(name[flight] as number);
-    }
-    return [...seen].map((code) => names[code] as string);
+  typesBetweenNodes(): readonly string[] {
+    return this.#flights.betweenNodes;
   }
 
   /** How many operations ended as hoped, without anybody's knowing, and failed, for the {@link answerKinds}. */
@@ -237,14 +236,14 @@ export class Run {
     const waiting = this.nodes.map(() => 0);
     for (const flight of this.flights.openAt(event)) {
       const to = this.#flights.to[flight] as number;
-      if ((this.#flights.arrived[flight] as number) <= event && to < waiting.length) waiting[to] = (waiting[to] as number) + 1;
+      if (this.#arrival(flight) <= event && to < waiting.length) waiting[to] = (waiting[to] as number) + 1;
     }
     return waiting;
   }
 
   /** Where the messages are that left at or before an event and are still on their way. At most `limit`, the latest. */
   inFlight(event: number, timeNs: number, limit: number): { flights: Flight[]; total: number } {
-    const open = this.flights.openAt(event).filter((flight) => (this.#flights.arrived[flight] as number) > event);
+    const open = this.flights.openAt(event).filter((flight) => this.#arrival(flight) > event);
     return { flights: open.slice(-limit).map((flight) => this.flightAt(flight, timeNs)), total: open.length };
   }
 

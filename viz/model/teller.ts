@@ -1,9 +1,9 @@
 /** Folds a run into its story: roles and terms, faults, troubles. */
 import type { RunResult } from "../../sim/scenario/result.ts";
-import type { EventKind, FieldChange, TraceEvent, TraceHeader, Violation } from "../../sim/trace/event.ts";
+import type { Change, TraceEvent, TraceHeader, Violation } from "../../sim/trace/event.ts";
+import { isTurn, type SkimmedChange } from "../../sim/trace/skim-changes.ts";
 import { Beats } from "./beats.ts";
 import { Divergence } from "./divergence.ts";
-import type { NodeChange } from "./fields.ts";
 import { cutsOf, groupsOf, numbersOf, type FaultData } from "./faults.ts";
 import { NEVER } from "./intervals.ts";
 import type { PairColumns } from "./pairs.ts";
@@ -17,9 +17,6 @@ interface Now {
   term: number;
 }
 
-/** The kinds of events that a story is made of, beside what nodes show and whom they hear. */
-export const toldKinds: readonly EventKind[] = ["boot", "crash", "pause", "resume", "fault", "faultEnd"];
-
 export class StoryTeller {
   readonly #header: TraceHeader;
   readonly #now: Now[];
@@ -31,6 +28,7 @@ export class StoryTeller {
   readonly #fields = new Map<string, "scalar" | "record" | "log">();
   readonly #divergence = new Divergence();
   readonly #beats: Beats;
+  #turning: Change | undefined;
 
   constructor(header: TraceHeader) {
     this.#header = header;
@@ -39,7 +37,7 @@ export class StoryTeller {
     this.#spans = header.nodes.map(() => []);
   }
 
-  /** To be called for all events of the {@link toldKinds}. */
+  /** To be called for all events of the kinds that an outline has in full. */
   event(event: TraceEvent, row: number): void {
     this.#beats.event(event);
     if (event.kind === "boot") this.#start(event, row);
@@ -55,19 +53,21 @@ export class StoryTeller {
     this.#beats.hear(node, peer, timeNs);
   }
 
-  change({ change, event, node }: NodeChange, timeNs: number): void {
-    let isTurn = false;
-    for (const field in change) {
-      const of = change[field] as FieldChange;
-      const shape = this.#fields.get(field);
-      const isPlain = shape !== undefined && of.type === "set" && typeof of.value !== "object";
-      if (!isPlain && shape !== of.type) this.#fields.set(field, shapeOf(of, shape));
-      if (of.type === "log") {
-        this.#beats.changeLog(event, node, field, of, timeNs);
-        this.#divergence.change(event, node, field, of);
-      } else if (field === "role" || field === "term" || field === "currentTerm") isTurn = true;
-    }
-    if (!isTurn) return;
+  /** One field of a change. A role and a term that change together are one turn, so they wait for the last field. */
+  field(event: number, node: number, field: string, change: SkimmedChange, isLast: boolean, timeNs: number): void {
+    const shape = this.#fields.get(field);
+    const isPlain = shape !== undefined && change.type === "set" && typeof change.value !== "object";
+    if (!isPlain && shape !== change.type) this.#fields.set(field, shapeOf(change, shape));
+    if (change.type === "log") {
+      this.#beats.changeLog(event, node, field, change, timeNs);
+      this.#divergence.change(event, node, field, change);
+    } else if (isTurn(field)) this.#turning = { ...this.#turning, [field]: change };
+    if (!isLast || this.#turning === undefined) return;
+    this.#turn(event, node, this.#turning, timeNs);
+    this.#turning = undefined;
+  }
+
+  #turn(event: number, node: number, change: Change, timeNs: number): void {
     this.#beats.change(event, node, change, timeNs);
     const role = change["role"];
     const term = change["term"] ?? change["currentTerm"];
@@ -154,7 +154,7 @@ export class StoryTeller {
   }
 }
 
-function shapeOf(change: FieldChange, before: "scalar" | "record" | "log" | undefined): "scalar" | "record" | "log" {
+function shapeOf(change: SkimmedChange, before: "scalar" | "record" | "log" | undefined): "scalar" | "record" | "log" {
   if (change.type === "log" || before === "log") return "log";
   if (change.type === "record" || before === "record") return "record";
   const value = change.value;

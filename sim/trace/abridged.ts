@@ -1,0 +1,170 @@
+/**
+ * The changes and violations of a block in short, for its outline. A field that changes a few times in the block is kept as it is,
+ * and so are roles and terms. Of a busier field, consecutive changes are merged into the first of them, and log entries are
+ * replaced by their fingerprints. Either way every field ends the block with its true value.
+ *
+ * Each item starts with the number of events since the item before, and a byte for its form. A field's change goes on with how far
+ * back its event is, the node, the field's name, and the change.
+ */
+import { readFieldChange, writeFieldChange } from "./annotations.ts";
+import type { FieldChange, Violation } from "./event.ts";
+import { PrintReader } from "./prints.ts";
+import { type ChangeVisitor, isTurn, skimChanges, skimFieldChange, type SkimmedChange } from "./skim-changes.ts";
+import { ByteReader, ByteWriter, MalformedError, NameReader, Names, readValue, setField, writeValue } from "./value.ts";
+
+/** A field with no more changes in a block keeps them all. */
+export const FEW_CHANGES = 4;
+
+const WHOLE = 0;
+const MERGED = 1;
+const PRINTS = 2;
+const VIOLATION = 3;
+/** Added to the form if more fields of the same change follow. */
+const MORE = 4;
+
+interface FieldItem {
+  readonly position: number;
+  readonly event: number;
+  readonly node: number;
+  readonly field: string;
+  /** Numbers the annotations of the block. */
+  readonly annotation: number;
+  change: SkimmedChange;
+  form: number;
+  /** How many changes it stands for; 0 once it has been merged into another. */
+  changes: number;
+}
+
+type Item = FieldItem | { readonly position: number; readonly violation: Violation };
+
+/** `hasTurns`: whether some role or term changes. */
+export function abridgeChanges(annotations: Uint8Array, firstEvent: number): { readonly changes: ByteWriter; readonly hasTurns: boolean } {
+  const collector = new Collector();
+  skimChanges(annotations, firstEvent, collector);
+  let hasTurns = false;
+  for (const fields of collector.byNode.values()) {
+    for (const [field, items] of fields) {
+      if (isTurn(field)) hasTurns = true;
+      else if (items.length > FEW_CHANGES) shorten(items);
+    }
+  }
+  return { changes: encode(collector.items.filter((item) => "violation" in item || item.changes > 0), firstEvent), hasTurns };
+}
+
+class Collector implements ChangeVisitor {
+  readonly items: Item[] = [];
+  readonly byNode = new Map<number, Map<string, FieldItem[]>>();
+  #annotation = 0;
+
+  field(position: number, event: number, node: number, field: string, change: SkimmedChange, isLast: boolean): void {
+    const item = { position, event, node, field, annotation: this.#annotation, change, form: WHOLE, changes: 1 };
+    this.items.push(item);
+    if (isLast) this.#annotation += 1;
+    let fields = this.byNode.get(node);
+    if (fields === undefined) this.byNode.set(node, (fields = new Map()));
+    const items = fields.get(field);
+    if (items === undefined) fields.set(field, [item]);
+    else items.push(item);
+  }
+
+  violation(position: number, violation: Violation): void {
+    this.items.push({ position, violation });
+  }
+}
+
+/** `items`: all changes of one field of one node. */
+function shorten(items: readonly FieldItem[]): void {
+  let kept: FieldItem | undefined;
+  for (const item of items) {
+    item.form = item.change.type === "log" ? PRINTS : MERGED;
+    const both = kept && merged(kept.change, item.change);
+    if (kept === undefined || both === undefined) kept = item;
+    else {
+      kept.change = both;
+      kept.changes += 1;
+      item.changes = 0;
+    }
+  }
+}
+
+/** One change for two, which may be the first, changed in place. Undefined if it would hide that the field was a record or a log. */
+function merged(first: SkimmedChange, next: SkimmedChange): SkimmedChange | undefined {
+  if (first.type === "set" && next.type === "set") return isRecord(first.value) === isRecord(next.value) ? next : undefined;
+  if (first.type !== "record" || next.type !== "record") return undefined;
+  const set = first.set as { [key: string]: unknown };
+  for (const key of next.gone) {
+    delete set[key];
+    (first.gone as string[]).push(key);
+  }
+  for (const key in next.set) setField(set, key, next.set[key]);
+  return first;
+}
+
+const isRecord = (value: unknown): boolean => typeof value === "object" && value !== null && !Array.isArray(value);
+
+function encode(items: readonly Item[], firstEvent: number): ByteWriter {
+  const out = new ByteWriter();
+  const names = new Names();
+  let position = 0;
+  items.forEach((item, at) => {
+    out.varint(item.position - position);
+    position = item.position;
+    if ("violation" in item) {
+      out.byte(VIOLATION);
+      return writeValue(item.violation, out, names);
+    }
+    const next = items[at + 1];
+    out.byte(item.form + (next !== undefined && "annotation" in next && next.annotation === item.annotation ? MORE : 0));
+    out.zigzag(firstEvent + position - 1 - item.event);
+    out.varint(item.node + 1);
+    names.write(item.field, out);
+    encodeChange(item, out, names);
+  });
+  return out;
+}
+
+function encodeChange({ change, changes, form }: FieldItem, out: ByteWriter, names: Names): void {
+  if (form === MERGED) out.varint(changes);
+  if (change.type !== "log") return writeFieldChange(change, out, names);
+  if (form === WHOLE) return writeFieldChange(change.inFull?.() as FieldChange, out, names);
+  out.varint(change.from);
+  out.varint(change.prints.length);
+  for (const print of change.prints) out.uint32(print);
+}
+
+/** Reads what {@link abridgeChanges} wrote. Throws a MalformedError on anything else. */
+export function skimAbridged(bytes: Uint8Array, firstEvent: number, visitor: ChangeVisitor): void {
+  const from = new ByteReader(bytes);
+  const names = new NameReader();
+  const prints = new PrintReader(from, names);
+  let position = 0;
+  while (!from.isAtEnd) {
+    position += from.varint();
+    const first = from.byte();
+    if (first === VIOLATION) {
+      visitor.violation(position, readValue(from, names) as Violation);
+      continue;
+    }
+    const event = firstEvent + position - 1 - from.zigzag();
+    const node = from.varint() - 1;
+    const field = names.read(from);
+    const form = first & ~MORE;
+    const change = form === PRINTS ? readPrints(from) : form === MERGED ? readMerged(from, names) : skimFieldChange(from, names, prints);
+    visitor.field(position, event, node, field, change, first < MORE);
+  }
+}
+
+function readPrints(reader: ByteReader): SkimmedChange {
+  const from = reader.varint();
+  const count = reader.varint();
+  const prints = count === 1 ? [reader.uint32() | 0] : [];
+  while (prints.length < count) prints.push(reader.uint32() | 0);
+  return { type: "log", from, prints };
+}
+
+function readMerged(from: ByteReader, names: NameReader): SkimmedChange {
+  const standsFor = from.varint();
+  const change = readFieldChange(from, names);
+  if (change.type === "log") throw new MalformedError("changes of a log are never merged");
+  return change.type === "set" ? { type: "set", value: change.value, standsFor } : { type: "record", set: change.set, gone: change.gone, standsFor };
+}

@@ -1,0 +1,147 @@
+/** What a survey of a run needs of a block's events. It is made from the block, or read from the block's outline. */
+import { type EventKind, eventKinds, TraceEvent } from "./event.ts";
+import { BLOCK_EVENTS } from "./layout.ts";
+import { pack, unpack } from "./packed.ts";
+import type { EventColumns } from "./skim.ts";
+import { type ByteReader, type ByteWriter, MalformedError, NameReader, Names, readValue, writeValue } from "./value.ts";
+
+/** Events of these kinds are rare and tell a run's story: they are kept in full. */
+export const toldKinds: readonly EventKind[] = ["boot", "crash", "pause", "resume", "fault", "faultEnd"];
+const notedKinds: readonly EventKind[] = [...toldKinds, "duplicate", "deliver", "drop", "arrive", "emit", "invoke", "ok", "fail", "info"];
+
+const isTold = eventKinds.map((kind) => toldKinds.includes(kind));
+const isNoted = eventKinds.map((kind) => notedKinds.includes(kind));
+const [SEND, DUPLICATE, DELIVER, EMIT, FAIL] = (["send", "duplicate", "deliver", "emit", "fail"] as const).map((kind) => eventKinds.indexOf(kind));
+
+/** Calls `visit` with each event of the block in full. */
+export type ReadInFull = (visit: (event: TraceEvent) => void) => void;
+
+/** Some of a block's events, in order. */
+class Selection {
+  count = 0;
+  /** Its place in the block. */
+  readonly at = new Int32Array(BLOCK_EVENTS);
+  /** Its message; if it has none, its operation. */
+  readonly id = new Int32Array(BLOCK_EVENTS);
+  /** Its peer's number plus one. */
+  readonly peer = new Int32Array(BLOCK_EVENTS);
+  /** A place in the gist's `texts`. */
+  readonly text = new Int32Array(BLOCK_EVENTS);
+  readonly detail = new Int32Array(BLOCK_EVENTS);
+
+  push(at: number, id: number, peer: number, text: number, detail: number): void {
+    const row = this.count++;
+    this.at[row] = at;
+    this.id[row] = id;
+    this.peer[row] = peer;
+    this.text[row] = text;
+    this.detail[row] = detail;
+  }
+
+  /** Places and ids are written as their distance from the successor of the one before, the sign in the lowest bit. */
+  write(out: ByteWriter): void {
+    const values = new Float64Array(this.count);
+    out.varint(this.count);
+    for (const column of [this.at, this.id]) {
+      for (let row = 0, last = -1; row < values.length; last = column[row++] as number) {
+        const step = (column[row] as number) - last - 1;
+        values[row] = ((step << 1) ^ (step >> 31)) >>> 0;
+      }
+      pack(values, out);
+    }
+    for (const column of [this.peer, this.text, this.detail]) {
+      values.set(column.subarray(0, this.count));
+      pack(values, out);
+    }
+  }
+
+  read(from: ByteReader): void {
+    const count = (this.count = from.varint());
+    for (const column of [this.at, this.id]) {
+      unpack(from, count, column);
+      for (let row = 0, last = -1; row < count; row += 1) {
+        const step = column[row] as number;
+        column[row] = last = (last + 1 + ((step >>> 1) ^ -(step & 1))) | 0;
+      }
+    }
+    for (const column of [this.peer, this.text, this.detail]) unpack(from, count, column);
+  }
+}
+
+/** Filled again for each block. */
+export class Gist {
+  first = 0;
+  count = 0;
+  /** By event: the time since the one before, or since 0 for the first; how far back its cause is, or 0; its node's number plus one. */
+  readonly gap = new Float64Array(BLOCK_EVENTS);
+  readonly ago = new Int32Array(BLOCK_EVENTS);
+  readonly node = new Int32Array(BLOCK_EVENTS);
+  /** Messages that leave, copies included. `text`: the type. `detail`: how many events later it is delivered, if no note says so; else 0. */
+  readonly departures = new Selection();
+  /** Other events that matter. `detail`: the kind's code. `text`: the name of a copy or of what is emitted, or why an operation failed. */
+  readonly notes = new Selection();
+  texts: readonly string[] = [];
+  /** The events of the {@link toldKinds}, in order. */
+  told: TraceEvent[] = [];
+
+  take(columns: EventColumns, readInFull: ReadInFull): void {
+    const { cause, count, first, kind, message, name, node, operation, peer, reason, time } = columns;
+    const { ago, departures, gap, notes } = this;
+    [this.first, this.count, this.texts, this.told] = [first, count, columns.texts, []];
+    departures.count = notes.count = 0;
+    let hasTold = false;
+    for (let at = 0, lastNs = 0; at < count; lastNs = time[at++] as number) {
+      gap[at] = (time[at] as number) - lastNs;
+      ago[at] = (cause[at] as number) < 0 ? 0 : first + at - (cause[at] as number);
+      this.node[at] = (node[at] as number) + 1;
+      const code = kind[at] as number;
+      const id = message[at] as number;
+      if (code === SEND || code === DUPLICATE) departures.push(at, id, (peer[at] as number) + 1, name[at] as number, 0);
+      if (isNoted[code] !== true) continue;
+      const text = code === EMIT || code === DUPLICATE ? name[at] : code === FAIL ? reason[at] : 0;
+      notes.push(at, id < 0 ? (operation[at] as number) : id, (peer[at] as number) + 1, text as number, code);
+      hasTold ||= isTold[code] === true;
+    }
+    if (hasTold) readInFull((event) => void (toldKinds.includes(event.kind) && this.told.push(Object.assign(new TraceEvent(), event))));
+  }
+
+  /** Moves deliveries from the notes to their departures. The last one between two endpoints stays: it says when one last heard the other. */
+  pairDeliveries(): void {
+    const { departures, notes } = this;
+    const { at, count, detail, id, peer, text } = notes;
+    const wayOf = (row: number): number => ((this.node[at[row] as number] as number) << 15) ^ (peer[row] as number);
+    const lastOn = new Map<number, number>();
+    for (let row = 0; row < count; row += 1) if (detail[row] === DELIVER) lastOn.set(wayOf(row), row);
+    const stays = new Uint8Array(count);
+    for (const row of lastOn.values()) stays[row] = 1;
+    notes.count = 0;
+    for (let row = 0; row < count; row += 1) {
+      const departure = (id[row] as number) - (departures.id[0] as number);
+      const isPaired = detail[row] === DELIVER && stays[row] === 0 && departure >= 0 && departure < departures.count && departures.id[departure] === id[row];
+      if (isPaired) departures.detail[departure] ||= (at[row] as number) - (departures.at[departure] as number);
+      else notes.push(at[row] as number, id[row] as number, peer[row] as number, text[row] as number, detail[row] as number);
+    }
+  }
+
+  write(out: ByteWriter): void {
+    for (const column of [this.gap, this.ago, this.node]) pack(new Float64Array(column.subarray(0, this.count)), out);
+    // Most texts of a block are keys, which nothing here refers to.
+    const texts = this.texts.map(() => "");
+    for (const selection of [this.departures, this.notes]) {
+      selection.write(out);
+      for (const place of selection.text.subarray(0, selection.count)) texts[place] = this.texts[place] as string;
+    }
+    writeValue([texts, this.told.map((event) => ({ ...event }))], out, new Names());
+  }
+
+  /** Throws a MalformedError on bytes that {@link write} did not write. */
+  read(from: ByteReader, first: number, count: number): void {
+    [this.first, this.count] = [first, count];
+    for (const column of [this.gap, this.ago, this.node]) unpack(from, count, column);
+    this.departures.read(from);
+    this.notes.read(from);
+    const rest = readValue(from, new NameReader());
+    if (!Array.isArray(rest)) throw new MalformedError("an array was expected");
+    [this.texts, this.told] = rest as [string[], TraceEvent[]];
+  }
+}
