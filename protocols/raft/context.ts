@@ -12,6 +12,7 @@ export interface Options {
   readonly checkQuorum: boolean;
   readonly reads: "readIndex" | "log";
   readonly maxEntries: number;
+  readonly replication?: "pipelined" | "batched";
   readonly recovery: Recovery;
 }
 
@@ -40,6 +41,12 @@ export const options: OptionShapes<Options> = {
     summary: "How reads are linearizable: by a round of heartbeats (dissertation §6.4), or as entries of the log.",
   },
   maxEntries: { type: "integer", min: 1, max: 10_000, default: 64, summary: "How many entries one message carries at most." },
+  replication: {
+    type: "choice",
+    of: ["pipelined", "batched"],
+    default: "pipelined",
+    summary: "Send each entry at once, or collect entries until the follower has acknowledged the last ones: fewer messages, longer waits (dissertation §10.2.2).",
+  },
   recovery: {
     type: "choice",
     of: ["halt", "discard", "truncate"],

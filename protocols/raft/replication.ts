@@ -18,10 +18,12 @@ export function probe(state: State, peer: NodeId, ctx: RaftCtx): void {
 
 /**
  * Sends what comes next without waiting for the answer to what was sent before. If a message is lost, the follower
- * refuses the one after it (at the latest, the next heartbeat), and nextIndex goes back.
+ * refuses the one after it (at the latest, the next heartbeat), and nextIndex goes back. In batches it does wait; if that
+ * answer is lost, the answer to the next heartbeat stands in for it.
  */
 export function stream(state: State, peer: NodeId, ctx: RaftCtx, last?: AppendEntries): AppendEntries | undefined {
   if (state.probing[peer] || state.nextIndex[peer]! > lastLogIndex(state.log)) return last;
+  if (ctx.options.replication === "batched" && state.matchIndex[peer]! < state.nextIndex[peer]! - 1) return last;
   const sent = sendEntries(state, peer, ctx.options.maxEntries, ctx, last);
   state.nextIndex[peer] = state.nextIndex[peer]! + sent.entries.length;
   return sent;

@@ -9,6 +9,7 @@ import { elleRows, printElleRow } from "./check-elle.ts";
 import { checkRows, firstMs, sessionRows, simulated } from "./check.ts";
 import { printTransactions } from "./check-txn.ts";
 import { busyness, campaignRows } from "./campaign.ts";
+import { commitRows } from "./commits.ts";
 import { growRows } from "./grow.ts";
 import { busyWords, longTrace, measureReplay } from "./frames.ts";
 import { printGuided } from "./guided.ts";
@@ -35,6 +36,12 @@ function printSteady(): void {
   console.log("\nSteady five-node Raft, 10 s at 500 operations a second (goal: 0.40 of bare with history, digest and invariants, 0.25 with the trace)\n");
   row("", "events/s", "commits/s", "of bare");
   for (const { mode, eventsPerSecond, commitsPerSecond, ofBare } of steadyRaft()) row(modeWords[mode], figure(eventsPerSecond), figure(commitsPerSecond), ratio(ofBare));
+}
+
+function printCommits(other: string | undefined): void {
+  console.log("\nFive-node Raft, writes only (goal beside etcd's Raft core: 1.0 bare, 0.5 recorded)\n");
+  row("", "events/commit", "commits/s", other === undefined ? "" : "of the other");
+  for (const { what, eventsPerCommit, commitsPerSecond, ofOther } of commitRows(other)) row(what, ratio(eventsPerCommit), figure(commitsPerSecond), ofOther === undefined ? "" : ratio(ofOther));
 }
 
 function printPingPong(): void {
@@ -159,6 +166,7 @@ else if (process.argv[2] === "elle") printElle(Number(process.argv[3] ?? 1_000_0
 else if (process.argv[2] === "--elle") printElleRow(process.argv[3] as TransactionModel, process.argv[4] as string, Number(process.argv[5]));
 else if (process.argv[2] === "ping") printPingPong();
 else if (process.argv[2] === "steady") printSteady();
+else if (process.argv[2] === "commits") printCommits(process.argv[3]);
 else if (process.argv[2] === "grow") printGrow();
 else if (process.argv[2] === "before") await printBefore();
 else if (process.argv[2] === "whole") printWhole();

@@ -135,6 +135,7 @@ describe("against any order of deliveries, losses, copies, timeouts and crashes"
     ["5 nodes", 5, {}],
     ["4 nodes with pre-vote and one entry a message", 4, { preVote: true, maxEntries: 1 }],
     ["3 nodes with check-quorum", 3, { checkQuorum: true }],
+    ["3 nodes that replicate in batches", 3, { replication: "batched" as const }],
   ])("%s keep every invariant", (_, size, options) => {
     let won = 0;
     let acknowledged = 0;
