@@ -26,7 +26,8 @@ export function applyCommand(state: State, command: Command): Reply | undefined 
 export const remembered = (state: State, { client, sequence }: Command): Reply | undefined => replyAmong(state.replies[client] ?? nobody, sequence);
 
 function replyAmong(replies: readonly Remembered[], wanted: number): Reply | undefined {
-  for (const { sequence, reply } of replies) if (sequence === wanted) return reply;
+  // By index, here and below: `for … of` over a frozen array takes several times as long.
+  for (let at = 0; at < replies.length; at += 1) if (replies[at]!.sequence === wanted) return replies[at]!.reply;
   return undefined;
 }
 
@@ -36,7 +37,11 @@ function stillOpen(state: State, { client, sequence: own, firstOpen }: Command):
   const first = Math.max(state.sessions[client] ?? 1, Math.min(firstOpen, own));
   state.sessions[client] = first;
   const open: Remembered[] = [];
-  for (const one of state.replies[client] ?? nobody) if (one.sequence >= first) open.push(one);
+  const replies = state.replies[client] ?? nobody;
+  for (let at = 0; at < replies.length; at += 1) {
+    const one = replies[at]!;
+    if (one.sequence >= first) open.push(one);
+  }
   return open;
 }
 

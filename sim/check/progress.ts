@@ -34,6 +34,7 @@ type Fate = "on" | "late" | "open";
 
 /** The moment from which clients must get on: the last at which a fault ended, or began that stays. */
 export class Progress implements TraceSink {
+  readonly takesRoutine = false;
   #sinceNs = 0;
   #sinceEvent = -1;
   #since: "start" | "fault" | "faultEnd" = "start";

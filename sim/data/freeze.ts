@@ -30,14 +30,14 @@ export function freeze<T>(value: T, path = "it"): T {
 function freezeList<T>(list: T, path: string): T {
   if (Object.isFrozen(list)) return list;
   Object.freeze(list);
-  for (const item of list as readonly unknown[]) if (isWorthALook(item)) freeze(item, `an item of ${path}`);
+  const items = list as readonly unknown[];
+  for (let index = 0; index < items.length; index += 1) if (isWorthALook(items[index])) freeze(items[index], `an item of ${path}`);
   return list;
 }
 
 /** False for the scalars, which is what most plain data is made of. */
 function isWorthALook(item: unknown): boolean {
-  const type = typeof item;
-  return type !== "number" && type !== "string" && type !== "boolean";
+  return typeof item !== "number" && typeof item !== "string" && typeof item !== "boolean" && item !== null;
 }
 
 function notPlain(path: string, what: string): TypeError {

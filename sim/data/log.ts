@@ -76,7 +76,9 @@ export class Log<Entry> extends Immutable {
     const end = to < 0 ? this.length + to : Math.min(to, this.length);
     if (begin >= end) return [];
     const { chunks } = this.#buffer;
-    const [first, last] = [begin >>> BITS, (end - 1) >>> BITS];
+    const first = begin >>> BITS;
+    const last = (end - 1) >>> BITS;
+    if (end === begin + 1) return [this.at(begin) as Entry];
     const upTo = end - (last << BITS);
     if (first === last) return (chunks[first] as Entry[]).slice(begin & (CHUNK - 1), upTo);
     return (chunks[first] as Entry[]).slice(begin & (CHUNK - 1)).concat(...chunks.slice(first + 1, last), (chunks[last] as Entry[]).slice(0, upTo));

@@ -27,7 +27,7 @@ export class ClientWaits {
     const wait = this.#waits.get(event.node);
     if (wait === undefined || (wait.pending === 0 && wait.waitedNs === 0)) {
       this.#waits.set(event.node, { pending: 1, sinceNs: event.time, waitedNs: 0, began: { event: event.id, timeNs: event.time } });
-    } else this.#waits.set(event.node, { ...wait, waitedNs: waitedNs(wait, event.time), sinceNs: event.time, pending: wait.pending + 1 });
+    } else this.#waits.set(event.node, { pending: wait.pending + 1, sinceNs: event.time, waitedNs: waitedNs(wait, event.time), began: wait.began });
   }
 
   /** An operation of its has ended; `isAnswer`: by an answer. */

@@ -10,6 +10,7 @@ import type { FaultResult } from "./result.ts";
 /** Collects what the clients saw, with the versions that their protocol reports. */
 export class HistoryLog implements TraceSink, Iterable<HistoryEvent> {
   readonly takesAnnotations = "lines";
+  readonly takesRoutine = false;
   readonly #columns = new HistoryColumns();
   readonly #nodes: number;
   readonly #clients: readonly string[];
@@ -70,6 +71,7 @@ interface FaultData {
 
 /** Collects what each fault did. */
 export class FaultLog implements TraceSink {
+  readonly takesRoutine = false;
   /** The end of the last fault that ended by itself or was healed; 0 where none did. Nanoseconds. */
   lastEndNs = 0;
   readonly #results = new Map<number, Omit<FaultResult, keyof FaultCost>>();

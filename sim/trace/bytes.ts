@@ -16,7 +16,10 @@ export class ByteWriter {
 
   /** Makes room for at least `count` more bytes. */
   reserve(count: number): void {
-    if (this.length + count <= this.bytes.length) return;
+    if (this.length + count > this.bytes.length) this.#grow(count);
+  }
+
+  #grow(count: number): void {
     const grown = new Uint8Array(Math.max(this.bytes.length * 2, this.length + count));
     grown.set(this.bytes.subarray(0, this.length));
     this.bytes = grown;
@@ -131,6 +134,13 @@ export class ByteWriter {
     this.length += end - start;
   }
 
+  /** Appends a copy of what has been written between two positions. */
+  repeat(start: number, end: number): void {
+    this.reserve(end - start);
+    this.bytes.copyWithin(this.length, start, end);
+    this.length += end - start;
+  }
+
   /** A copy of what has been written. */
   slice(start = 0, end = this.length): Uint8Array {
     return this.bytes.slice(start, end);
@@ -149,6 +159,13 @@ export class ByteWriter {
 
 /** Writes a varint where there is room, see {@link ByteWriter.varint}, and returns the position after it. */
 export function putVarint(bytes: Uint8Array, position: number, value: number): number {
+  // Kept this small so that engines inline it.
+  if ((value & 127) !== value) return putLongVarint(bytes, position, value);
+  bytes[position] = value;
+  return position + 1;
+}
+
+function putLongVarint(bytes: Uint8Array, position: number, value: number): number {
   let at = position;
   let rest = value;
   if (rest >>> 0 !== rest) {
@@ -163,7 +180,10 @@ export function putVarint(bytes: Uint8Array, position: number, value: number): n
 /** Writes a signed varint where there is room, see {@link ByteWriter.zigzag}, and returns the position after it. */
 export function putZigzag(bytes: Uint8Array, position: number, value: number): number {
   const isSmall = (value | 0) === value && value < 0x40000000 && value >= -0x40000000;
-  if (isSmall) return putVarint(bytes, position, (value << 1) ^ (value >> 31));
+  return isSmall ? putVarint(bytes, position, (value << 1) ^ (value >> 31)) : putLongZigzag(bytes, position, value);
+}
+
+function putLongZigzag(bytes: Uint8Array, position: number, value: number): number {
   if (!Number.isSafeInteger(value)) throw new RangeError(`${value} is not a whole number within 2^53`);
   // Doubling could leave the safe integers, so the lowest byte, with the sign, is cut off first.
   const magnitude = value < 0 ? -1 - value : value;

@@ -4,6 +4,7 @@
  * what was shown before is kept as a snapshot, one level deep; a snapshot is never changed.
  */
 import { copyOfRecord } from "../data/copy.ts";
+import { Log } from "../data/log.ts";
 import { RecordVersion, versionOf, walked } from "../data/noted-record.ts";
 import { type MapChange, SortedMap } from "../data/sorted-map.ts";
 import type { Change, FieldChange } from "./event.ts";
@@ -83,6 +84,7 @@ function held(record: PlainRecord, key: string): unknown {
 /** How a field changed whose values are not identical; undefined where they are equal after all. */
 export function diffField(before: unknown, after: unknown): FieldChange | undefined {
   if (typeof after !== "object" || after === null) return Object.is(before, after) ? undefined : { type: "set", value: after };
+  if (after instanceof Log) return diffLog(before, after);
   if (Array.isArray(after)) {
     return Array.isArray(before) && sameArray(before, after) ? undefined : { type: "set", value: after.slice() };
   }
@@ -113,6 +115,7 @@ function diffRecord(before: PlainRecord, after: PlainRecord): FieldChange | unde
 
 /** Whether {@link diffField} would find a change: it need not be said which. */
 export function differs(before: unknown, after: unknown): boolean {
+  if (typeof after !== "object") return !Object.is(before, after);
   if (after instanceof SortedMap || after instanceof RecordVersion || before instanceof RecordVersion) return diffField(before, after) !== undefined;
   return isLog(after) ? !isLog(before) || !sameLog(before, after) : !same(before, after);
 }

@@ -14,7 +14,7 @@ import { TraceState } from "./state.ts";
 /** Bytes are taken into the digest in portions of this size, while they are still near. */
 const DIGEST_PORTION = 8192;
 /** A keyframe is written when the trace has grown by this many times the size of the last one. */
-const KEYFRAME_SPACING = 2;
+const KEYFRAME_SPACING = 8;
 /**
  * A larger state is not written: logs of a million entries on five nodes would take a gigabyte of memory each time. Who reads the
  * end of such a trace goes on from the last keyframe before.
@@ -154,7 +154,7 @@ class BlockFile {
     this.#state.annotation(a);
   }
 
-  /** Keyframes cost at most about as much as what lies between them, however long the logs of the nodes become. */
+  /** Keyframes cost a fraction of what lies between them, however long the logs of the nodes become. */
   #openBlock(timeNs: number): void {
     this.#isOpen = true;
     this.#timeNs = timeNs;

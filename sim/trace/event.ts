@@ -190,6 +190,8 @@ export interface TraceSink {
   annotation?(annotation: Annotation): void;
   /** False where it would pass every annotation over, so that none need be made for it; `lines`: all but lines for people. */
   readonly takesAnnotations?: boolean | "lines";
+  /** False if it ignores sends, deliveries, timers, saves and syncs, which most events are. It may be given them all the same. */
+  readonly takesRoutine?: boolean;
   /** True where it replaces `bytes` that are {@link UNMEASURED} by the size of the event's data. */
   readonly measures?: boolean;
 }

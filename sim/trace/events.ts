@@ -19,6 +19,13 @@ interface KindPlan {
 
 const plans = new Map<EventKind, KindPlan>(eventKinds.map((kind, code) => [kind, { code, fields: fieldSet(kind) }]));
 
+const [ofSend, ofDeliver, ofPersist, ofSynced] = (["send", "deliver", "persist", "synced"] as const).map((kind) => plans.get(kind));
+
+/** Nine events in ten are of four kinds, and to compare is quicker than to look up. */
+function planOf(kind: EventKind): KindPlan {
+  return (kind === "send" ? ofSend : kind === "deliver" ? ofDeliver : kind === "persist" ? ofPersist : kind === "synced" ? ofSynced : plans.get(kind)) as KindPlan;
+}
+
 function fieldSet(kind: EventKind): number {
   const codes = eventSchema[kind].fields.map(fieldCode);
   if (codes.some((code, index) => index > 0 && code <= (codes[index - 1] as number))) throw new Error(`the fields of ${kind} do not stand in the schema's order`);
@@ -67,7 +74,7 @@ export class EventWriter {
     const out = this.out;
     const begin = out.length;
     if (begin < this.#lastEnd) this.#last = undefined; // What was written before has been taken away.
-    const { code, fields } = plans.get(e.kind) as KindPlan;
+    const { code, fields } = planOf(e.kind);
     out.reserve(MOST_NUMBER_BYTES);
     const bytes = out.bytes;
     bytes[out.length] = code;
@@ -103,7 +110,7 @@ export class EventWriter {
     if (e.bytes !== UNMEASURED) return writeValue(e.data, out, this.#keys);
     // What a node sends to several at once is written once, and copied.
     const isSame = e.data === this.#last && eventBegin === this.#lastEnd && Object.isFrozen(e.data);
-    if (isSame) out.raw(out.bytes, this.#lastEnd - this.#lastLength, this.#lastEnd);
+    if (isSame) out.repeat(this.#lastEnd - this.#lastLength, this.#lastEnd);
     else this.#measure(e.data, out);
     e.bytes = this.#lastBytes;
     out.fillIn(this.#sizeAt, e.bytes);

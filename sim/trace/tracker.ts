@@ -1,4 +1,5 @@
 /** Follows what nodes show from one handler to the next. */
+import { Log } from "../data/log.ts";
 import { RecordVersion, versionOf, versionWith } from "../data/noted-record.ts";
 import { SortedMap } from "../data/sorted-map.ts";
 import { diffField, diffShown, differs, sameArray, same, type Shown, snapshotShown, snapshotValue } from "./change.ts";
@@ -61,17 +62,25 @@ export class ShownTracker {
     if (this.#held === undefined) return this.#begin(next);
     const fields = this.#fields;
     const values = this.#values;
-    let differing: number[] | undefined;
+    let differing: Differing[] | undefined;
+    let hasGaps = false;
     let index = 0;
     for (const field in next) {
       const value = next[field];
-      if (value === undefined) continue;
+      if (value === undefined) {
+        hasGaps = true;
+        continue;
+      }
       if (fields[index] !== field) return this.#lookAnew(next);
-      if (values[index] !== value && !this.#isAsSeen(index, value)) (differing ??= []).push(index);
+      if (values[index] !== value && !this.#isAsSeen(index, value)) {
+        const one = { index, value, how: undefined };
+        if (differing === undefined) differing = [one];
+        else differing.push(one);
+      }
       index += 1;
     }
     if (index !== fields.length) return this.#lookAnew(next);
-    return differing !== undefined && this.#take(next, differing);
+    return differing !== undefined && this.#take(next, differing, hasGaps);
   }
 
   #begin(next: Shown): boolean {
@@ -89,6 +98,7 @@ export class ShownTracker {
   }
 
   #isAsSeen(index: number, value: unknown): boolean {
+    if (typeof value !== "object") return false;
     const now = versionOf(value);
     return now === value ? isAsSeen(this.#contents[index], value) : now === this.#values[index];
   }
@@ -110,30 +120,46 @@ export class ShownTracker {
     return true;
   }
 
-  /** Makes these fields, by their places, current, where they do differ. */
-  #take(next: Shown, places: readonly number[]): boolean {
-    let after: { [field: string]: unknown } | undefined;
-    const differing: Differing[] = [];
-    for (const index of places) {
-      const field = this.#fields[index] as string;
-      const value = versionOf(next[field]);
-      const record = changeOfRecord(this.#contents[index], value);
-      const isOther = record !== undefined || differs(this.#values[index], value);
-      if (!isOther && !(value instanceof RecordVersion)) continue;
-      const isLarge = record !== undefined && record.contents.values.length > FEW;
-      const snapshot = isLarge ? versionWith(this.#values[index] as RecordVersion | Shown, record.set) : record?.isPlain ? { ...(value as object) } : snapshotValue(value);
-      this.#values[index] = snapshot;
-      this.#hasMaps ||= isMap(snapshot);
-      this.#contents[index] = record?.contents ?? contentsOf(snapshot);
-      if (!isOther) continue;
-      after ??= { ...this.#held };
-      setField(after, field, snapshot);
-      differing.push({ index, how: record && { type: "record", set: record.set, gone: [] } });
+  /** Makes these fields current, where they do differ. `hasGaps`: some field of `next` is undefined. */
+  #take(next: Shown, candidates: Differing[], hasGaps: boolean): boolean {
+    let kept = 0;
+    for (const one of candidates) if (this.#takeField(one)) candidates[kept++] = one;
+    if (kept === 0) return false;
+    this.#differing = kept === candidates.length ? candidates : candidates.slice(0, kept);
+    // A copy of a copy gets a shape of its own in the engine, and invariants that meet many shapes are slow.
+    const after: { [field: string]: unknown } = hasGaps ? { ...this.#held } : { ...next };
+    let index = 0;
+    for (const field in next) {
+      const value = next[field];
+      if (value === undefined) continue;
+      const snapshot = this.#values[index++];
+      if (hasGaps || snapshot !== value) setField(after, field, snapshot);
     }
-    if (after === undefined) return false;
-    this.#differing = differing;
     this.#hold(after);
     return true;
+  }
+
+  /** Says whether the field does differ, and notes how if that comes for free. */
+  #takeField(field: Differing): boolean {
+    const { index } = field;
+    const before = this.#values[index];
+    if (typeof field.value !== "object" || field.value instanceof Log) {
+      if (!differs(before, field.value)) return false;
+      this.#values[index] = field.value;
+      this.#contents[index] = undefined;
+      return true;
+    }
+    const value = versionOf(field.value);
+    const record = changeOfRecord(this.#contents[index], value);
+    const isOther = record !== undefined || differs(before, value);
+    if (!isOther && !(value instanceof RecordVersion)) return false;
+    const isLarge = record !== undefined && record.contents.values.length > FEW;
+    const snapshot = isLarge ? versionWith(before as RecordVersion | Shown, record.set) : record?.isPlain ? { ...(value as object) } : snapshotValue(value);
+    this.#values[index] = snapshot;
+    this.#hasMaps ||= isMap(snapshot);
+    this.#contents[index] = record?.contents ?? contentsOf(snapshot);
+    field.how = record && { type: "record", set: record.set, gone: [] };
+    return isOther;
   }
 
   copy(): ShownTracker {
@@ -162,7 +188,8 @@ const VERY_FEW = 32;
 /** A field that differs, by its place, and how, where that is known already. */
 interface Differing {
   readonly index: number;
-  readonly how: FieldChange | undefined;
+  readonly value: unknown;
+  how: FieldChange | undefined;
 }
 
 /** The same, in which large records are made when somebody looks at them. */

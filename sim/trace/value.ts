@@ -50,14 +50,17 @@ export class Names {
 
   /** Writes a text's number, and the text itself where it is new. */
   write(text: string, out: ByteWriter): void {
-    let id = this.#followers[this.#last];
-    if (id === undefined || this.#texts[id] !== text) {
-      id = this.#ids.get(text);
-      if (id === undefined) return this.#introduce(text, out);
-      this.#followers[this.#last] = id;
-    }
+    const id = this.#followers[this.#last];
+    if (id === undefined || id > 127 || this.#texts[id] !== text) return this.#lookUp(text, out);
     this.#last = id;
-    if (id < 128) return out.byte(id);
+    out.byte(id);
+  }
+
+  #lookUp(text: string, out: ByteWriter): void {
+    const id = this.#ids.get(text);
+    if (id === undefined) return this.#introduce(text, out);
+    this.#followers[this.#last] = id;
+    this.#last = id;
     this.surplus += varintSize(id) - 1;
     out.varint(id);
   }
@@ -214,7 +217,8 @@ function writeRecord(record: { readonly [key: string]: unknown }, out: ByteWrite
     const value = record[key];
     if (value === undefined) continue;
     names.write(key, out);
-    if (!write(value, out, names, depth + 1)) return false;
+    if (typeof value === "number") writeNumber(value, out);
+    else if (!write(value, out, names, depth + 1)) return false;
     count += 1;
   }
   if (count < SHORT_LIST) out.bytes[first] = RECORD + count;

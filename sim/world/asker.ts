@@ -34,7 +34,7 @@ export interface AskerHost extends Sender {
   readonly retries: Stream;
   readonly hedges: () => Stream;
   /** What it sends along with every request. */
-  readonly token: Value;
+  token(): Value;
   /** A node has answered, in this event. */
   onAnswer(pending: PendingOperation, reply: Exclude<Reply, { readonly type: "redirect" }>, from: number, event: number): void;
   /** Nobody is asked any more: all that is known is that nodes were redirecting, until this event. */
@@ -171,11 +171,11 @@ export class Asker {
       f: pending.f,
       key: pending.key,
       value: pending.value,
-      token: this.#host.token,
+      token: this.#host.token(),
     });
     pending.request = request;
     pending.underWay = [...pending.underWay, { attempt: pending.attempt, node }];
-    this.#world.post.send(this.#host, node, pending.f, { type: "request", request, ...(isHedge && { hedge: true }) }, cause, pending.operation, pending.attempt);
+    this.#world.post.send(this.#host, node, pending.f, isHedge ? { type: "request", request, hedge: true } : { type: "request", request }, cause, pending.operation, pending.attempt);
   }
 
   /** Takes what another attempt costs from the budget; false where none is to be made. */

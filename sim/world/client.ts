@@ -100,7 +100,6 @@ export class Client {
   }
 
   #askerHost(): AskerHost {
-    const self = this;
     return {
       index: this.index,
       incarnation: 0,
@@ -108,9 +107,7 @@ export class Client {
       id: this.id,
       retries: this.#streams.retry,
       hedges: this.#streams.hedge,
-      get token() {
-        return self.#token;
-      },
+      token: () => this.#token,
       onAnswer: (pending, reply, from, event) => this.#onAnswer(pending, reply, from, event),
       onGivenUp: (pending, event) => void this.#complete(pending, "info", pending.value, "redirected", event),
     };

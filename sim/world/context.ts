@@ -77,6 +77,8 @@ export class NodeContext implements SystemCtx<AnyMessage, string, unknown, unkno
   #unsaved = new Map<string, Log<Value>>();
   /** What the handler that is running has captured last. */
   #captured: Capture | undefined;
+  /** The last message: what goes to several nodes is frozen once. */
+  #sent: AnyMessage | undefined;
   readonly #host: ContextHost;
   readonly #isStrict: boolean;
   readonly #stream: Stream;
@@ -109,7 +111,8 @@ export class NodeContext implements SystemCtx<AnyMessage, string, unknown, unkno
   }
 
   send(to: NodeId, message: AnyMessage): void {
-    const sent = this.#isStrict ? freeze(message) : message;
+    const sent = this.#isStrict && message !== this.#sent ? freeze(message) : message;
+    this.#sent = sent;
     requireText((sent as AnyMessage | undefined)?.type, "send", "a message has a type, by which its handler is found");
     const session = this.#host.sessionFor?.(to);
     if (session === undefined) this.#ask({ type: "message", to: this.#host.nodeNamed(to), message: sent });
@@ -219,7 +222,8 @@ export class NodeContext implements SystemCtx<AnyMessage, string, unknown, unkno
   }
 
   #draw(name: string, after: DurationRange): number {
-    const [min, max] = typeof after === "number" ? [after, after] : after;
+    const min = typeof after === "number" ? after : after[0];
+    const max = typeof after === "number" ? after : after[1];
     if (!(Number.isSafeInteger(min) && Number.isSafeInteger(max) && min >= 0 && min <= max)) {
       throw new RangeError(`ctx.setTimer("${name}"): a time to wait is a whole number of nanoseconds from 0, or such a range, not ${String(after)}`);
     }

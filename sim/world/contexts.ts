@@ -1,5 +1,5 @@
 import type { Stream } from "../kernel/stream.ts";
-import type { AnyProtocol, Completion, Operation } from "../protocol.ts";
+import type { AnyProtocol, Completion, Log, Operation, Value } from "../protocol.ts";
 import { NodeContext, type ContextHost } from "./context.ts";
 import { freeze } from "../data/freeze.ts";
 import type { Place } from "./actor.ts";
@@ -27,25 +27,60 @@ export class ClientContext extends NodeContext {
 }
 
 /** The context of a process from its present boot on. */
-export function contextFor(world: World, node: Node, { rules, parts = {} }: AnyProtocol, stream: Stream, capture: ContextHost["capture"], { nodes, options, prefix }: Place): NodeContext {
-  const host: ContextHost = {
-    id: node.session,
-    isStrict: world.isStrict,
-    get clockNow(): number {
-      return node.clockNow;
-    },
-    capture,
-    nodeNamed: (name) => world.nodeNamed(name),
-    clientNamed: (name) => world.clientNamed(name),
-    ...(world.hasPrograms && { sessionFor: (to: string) => world.sessionFor(node, to) }),
-    readFile: (file) => node.storage.read(`${prefix}${file}`),
-    role: world.roleOf(node.index),
-    nodesOf: (role) => nodes.filter((_, index) => world.roleOf(world.nodeNamed(nodes[index] as string)) === role),
-    parts: Object.keys(parts),
-    ...(world.isClient(node.index) && { isPending: (operation: number) => world.clientAt(node.index).asker.find(operation) !== undefined }),
-  };
+export function contextFor(world: World, node: Node, { rules, parts = {} }: AnyProtocol, stream: Stream, capture: ContextHost["capture"], place: Place): NodeContext {
   const Context = world.isClient(node.index) ? ClientContext : NodeContext;
-  return new Context(host, nodes, options, rules, stream);
+  return new Context(new Host(world, node, Object.keys(parts), capture, place), place.nodes, place.options, rules, stream);
+}
+
+/** A class, because engines keep an object literal with a getter as a table, and every send comes through here. */
+class Host implements ContextHost {
+  readonly id: string;
+  readonly isStrict: boolean;
+  readonly role: string | undefined;
+  readonly parts: readonly string[];
+  readonly capture: ContextHost["capture"];
+  readonly #world: World;
+  readonly #node: Node;
+  readonly #place: Place;
+
+  constructor(world: World, node: Node, parts: readonly string[], capture: ContextHost["capture"], place: Place) {
+    this.id = node.session;
+    this.isStrict = world.isStrict;
+    this.role = world.roleOf(node.index);
+    this.parts = parts;
+    this.capture = capture;
+    this.#world = world;
+    this.#node = node;
+    this.#place = place;
+  }
+
+  get clockNow(): number {
+    return this.#node.clockNow;
+  }
+
+  nodeNamed(name: string): number {
+    return this.#world.nodeNamed(name);
+  }
+
+  clientNamed(name: string): number {
+    return this.#world.clientNamed(name);
+  }
+
+  sessionFor(to: string): ReturnType<World["sessionFor"]> {
+    return this.#world.hasPrograms ? this.#world.sessionFor(this.#node, to) : undefined;
+  }
+
+  readFile(file: string): Log<Value> {
+    return this.#node.storage.read(`${this.#place.prefix}${file}`);
+  }
+
+  nodesOf(role: string): readonly string[] {
+    return this.#place.nodes.filter((name) => this.#world.roleOf(this.nodeNamed(name)) === role);
+  }
+
+  isPending(operation: number): boolean {
+    return this.#world.clientAt(this.#node.index).asker.find(operation) !== undefined;
+  }
 }
 
 /** What no compiler has looked at may be anything. */

@@ -90,7 +90,7 @@ export class Inquirer {
     return {
       index: node.index,
       id: sessionName(node.id, node.incarnation),
-      token: null,
+      token: () => null,
       retries: this.#stream(part, "retry"),
       hedges: () => this.#stream(part, "hedge"),
       get incarnation() {

@@ -36,7 +36,7 @@ export class Operator {
       incarnation: 0,
       clockNow: 0,
       id: OPERATOR,
-      token: null,
+      token: () => null,
       retries: streams.get("operator/retry"),
       hedges: (): Stream => streams.get("operator/hedge"),
       onAnswer: (pending: PendingOperation, reply: Reply, from: number, event: number) => this.#end(pending, reply, from, event),

@@ -7,6 +7,7 @@ import { sizeOf } from "../trace/value.ts";
  */
 export class Recorder {
   readonly #sinks: readonly TraceSink[];
+  readonly #ofRoutine: readonly TraceSink[];
   readonly #annotated: readonly TraceSink[];
   /** Those who hear lines for people: these, and who takes nothing else. */
   readonly #listening: readonly TraceSink[];
@@ -17,6 +18,7 @@ export class Recorder {
 
   constructor(sinks: readonly TraceSink[]) {
     this.#sinks = sinks;
+    this.#ofRoutine = sinks.filter((sink) => sink.takesRoutine !== false);
     this.#listening = sinks.filter((sink) => sink.annotation !== undefined && sink.takesAnnotations !== false);
     this.#annotated = this.#listening.filter((sink) => sink.takesAnnotations !== "lines");
     this.#isMeasured = sinks[0]?.measures === true;
@@ -64,7 +66,8 @@ export class Recorder {
 
   /** Hands the event begun last to the watchers, if there are any; its id. */
   commit(): number {
-    const sinks = this.#sinks;
+    const { kind } = this.#event;
+    const sinks = kind === "send" || kind === "deliver" || kind === "persist" || kind === "synced" || kind === "timer" ? this.#ofRoutine : this.#sinks;
     for (let index = 0; index < sinks.length; index += 1) (sinks[index] as TraceSink).event(this.#event);
     return this.#nextId++;
   }

@@ -81,7 +81,7 @@ export class World {
   readonly #programs: { [version: number]: AnyProtocol } = {};
   /** By node. */
   readonly #diskStreams: { readonly writes: Stream; readonly syncs: Stream }[] = [];
-  readonly #syncLatencies: readonly ((stream: Stream) => number)[];
+  readonly #syncLatencies: { readonly [what in "write" | "sync"]: (stream: Stream) => number };
   #nextOperation = 0;
   #nextProcess = 0;
   #nextValue = 1;
@@ -95,7 +95,7 @@ export class World {
     const outside = outsiders(config);
     this.#names = [...config.nodes, ...outside];
     this.#byName = new Map(this.#names.map((name, index) => [name, index]));
-    this.#syncLatencies = [sampler(config.disk.write), sampler(config.disk.sync)];
+    this.#syncLatencies = { write: sampler(config.disk.write), sync: sampler(config.disk.sync) };
     const sinks = options.sinks ?? [];
     const run = (event: WorldEvent): void => this.#dispatch(event);
 
@@ -311,7 +311,7 @@ export class World {
 
   /** How long a node's disk takes for so many writes and the sync that makes them durable. Nanoseconds. */
   syncLatency(node: number, writes: number): number {
-    const [write, sync] = this.#syncLatencies as [(stream: Stream) => number, (stream: Stream) => number];
+    const { write, sync } = this.#syncLatencies;
     const { writes: ofWrites, syncs } = (this.#diskStreams[node] ??= diskStreams(this.streams, this.nameOf(node)));
     let latency = sync(syncs);
     for (let count = 0; count < writes; count += 1) latency += write(ofWrites);

@@ -21,7 +21,7 @@ interface Applied extends Holdings {
 export const stateMachineSafety: Invariant<Shown, Applied> = {
   name: "state machine safety",
   summary: "No two nodes ever apply different entries at the same index (§5.4.3).",
-  begin: () => ({ ...noHoldings(), first: runsBy(0), reached: {} }),
+  begin: () => ({ first: runsBy(0), reached: {}, ...noHoldings() }),
   onChange(memory, node, view) {
     const { first, reached } = memory;
     const { log, lastApplied } = view.shown(node)!;
@@ -70,7 +70,7 @@ interface Acknowledgements {
   readonly acknowledged: Runs;
   readonly terms: Runs;
   /** By node, requests whose replies left before what the node shows was looked at. */
-  readonly early: { [node: NodeId]: readonly Request[] };
+  readonly early: { [node: NodeId]: readonly Request[] | undefined };
 }
 
 export const nothingAcknowledgedIsLost: Invariant<Shown, Acknowledgements> = {
@@ -87,7 +87,7 @@ export const nothingAcknowledgedIsLost: Invariant<Shown, Acknowledgements> = {
     noteCommitted(memory, view.shown(node)!);
     const early = memory.early[node];
     if (early !== undefined) {
-      delete memory.early[node];
+      memory.early[node] = undefined;
       const untrue = early.find((request) => !acknowledge(memory, node, request, view));
       const message = untrue && `${node} acknowledged ${nameRequest(untrue)}, which nobody had committed`;
       if (message !== undefined) return { message, nodes: [node] };

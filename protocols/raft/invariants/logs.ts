@@ -35,7 +35,7 @@ interface Seen extends Holdings {
 export const logMatching: Invariant<Shown, Seen> = {
   name: "log matching",
   summary: "Two logs with an entry of the same index and term are the same up to there (§5.3).",
-  begin: () => ({ ...noHoldings(), first: runsBy(0), others: {} }),
+  begin: () => ({ first: runsBy(0), others: {}, ...noHoldings() }),
   onChange(seen, node, view) {
     const { log } = view.shown(node)!;
     const before = view.before(node)?.log;
