@@ -45,7 +45,7 @@ export const options: OptionShapes<Options> = {
     type: "choice",
     of: ["pipelined", "batched"],
     default: "pipelined",
-    summary: "Send each entry at once, or collect entries until the follower has acknowledged the last ones: fewer messages, longer waits (dissertation §10.2.2).",
+    summary: "Send each entry at once, or collect entries until a message is full or the last one is acknowledged: fewer messages, longer waits (dissertation §10.2.2).",
   },
   recovery: {
     type: "choice",

@@ -18,15 +18,23 @@ export function probe(state: State, peer: NodeId, ctx: RaftCtx): void {
 
 /**
  * Sends what comes next without waiting for the answer to what was sent before. If a message is lost, the follower
- * refuses the one after it (at the latest, the next heartbeat), and nextIndex goes back. In batches it does wait; if that
- * answer is lost, the answer to the next heartbeat stands in for it.
+ * refuses the one after it (at the latest, the next heartbeat), and nextIndex goes back.
  */
 export function stream(state: State, peer: NodeId, ctx: RaftCtx, last?: AppendEntries): AppendEntries | undefined {
   if (state.probing[peer] || state.nextIndex[peer]! > lastLogIndex(state.log)) return last;
-  if (ctx.options.replication === "batched" && state.matchIndex[peer]! < state.nextIndex[peer]! - 1) return last;
+  if (ctx.options.replication === "batched" && isCollecting(state, peer, ctx)) return last;
   const sent = sendEntries(state, peer, ctx.options.maxEntries, ctx, last);
   state.nextIndex[peer] = state.nextIndex[peer]! + sent.entries.length;
   return sent;
+}
+
+/**
+ * Entries are collected until those before them are acknowledged; if that answer is lost, the answer to the next heartbeat stands in
+ * for it. A full message never waits, or a follower that lags would gain only one message a round trip.
+ */
+function isCollecting(state: State, peer: NodeId, ctx: RaftCtx): boolean {
+  const sent = state.nextIndex[peer]! - 1;
+  return state.matchIndex[peer]! < sent && lastLogIndex(state.log) - sent < ctx.options.maxEntries;
 }
 
 export function streamToAll(state: State, ctx: RaftCtx): void {

@@ -26,3 +26,7 @@ test("batches take one message and one reply a follower and round trip, and half
 test("batches go on after lost messages and lost replies", () => {
   expect(resultOf("batched", { network: { latency: "5ms", loss: "10%" } }).verdict).toBe("pass");
 });
+
+test("a full batch leaves at once, so ten writes a round trip get through two at a time", () => {
+  expect(resultOf("batched", { options: { replication: "batched", maxEntries: 2 } }).verdict).toBe("pass");
+});
