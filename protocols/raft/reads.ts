@@ -35,8 +35,8 @@ export const readIndex = (state: State): number => Math.max(state.commitIndex, s
 
 /** 3. The newest round that a majority has answered, this node included: nobody else led when that round began. */
 export function confirmedRound(state: State, ctx: RaftCtx): number {
-  const answered = [state.round];
-  for (const peer of ctx.peers) answered.push(state.answeredRound[peer]!);
+  const answered = Object.values(state.answeredRound);
+  answered.push(state.round);
   return reachedByMajority(answered, ctx.rules.majority(ctx.nodes.length));
 }
 

@@ -93,7 +93,7 @@ export class ShownTracker {
   #see(snapshot: Shown): void {
     this.#fields = Object.keys(snapshot);
     this.#values = Object.values(snapshot);
-    this.#contents = this.#values.map(contentsOf);
+    this.#contents = this.#values.map((value) => contentsOf(value, false));
     this.#hasMaps = this.#values.some(isMap);
   }
 
@@ -153,11 +153,10 @@ export class ShownTracker {
     const record = changeOfRecord(this.#contents[index], value);
     const isOther = record !== undefined || differs(before, value);
     if (!isOther && !(value instanceof RecordVersion)) return false;
-    const isLarge = record !== undefined && record.contents.values.length > FEW;
-    const snapshot = isLarge ? versionWith(before as RecordVersion | Shown, record.set) : record?.isPlain ? { ...(value as object) } : snapshotValue(value);
+    const snapshot = record === undefined ? snapshotValue(value) : snapshotAfter(before as RecordVersion | Shown, value as Shown, record);
     this.#values[index] = snapshot;
     this.#hasMaps ||= isMap(snapshot);
-    this.#contents[index] = record?.contents ?? contentsOf(snapshot);
+    this.#contents[index] = record?.contents ?? contentsOf(snapshot, true);
     field.how = record && { type: "record", set: record.set, gone: [] };
     return isOther;
   }
@@ -185,6 +184,12 @@ const FEW = 100;
 /** With more keys a record may be kept as a table, see {@link snapshotValue}. */
 const VERY_FEW = 32;
 
+/** The quickest way to a record's next snapshot depends on its size. */
+function snapshotAfter(before: RecordVersion | Shown, record: Shown, { contents, isPlain, set }: RecordChange): unknown {
+  if (contents.values.length > FEW) return versionWith(before, set);
+  return isPlain ? { ...record } : snapshotValue(record);
+}
+
 /** A field that differs, by its place, and how, where that is known already. */
 interface Differing {
   readonly index: number;
@@ -208,13 +213,15 @@ interface Contents {
   /** Of a record: the names of its fields. */
   readonly keys: readonly string[] | undefined;
   readonly values: readonly unknown[];
+  /** Whether keys have come or gone one by one, which is what makes a table of a record. */
+  readonly hasGrown: boolean;
 }
 
 /** Undefined where a value of a snapshot is neither array nor record. */
-function contentsOf(value: unknown): Contents | undefined {
+function contentsOf(value: unknown, hasGrown: boolean): Contents | undefined {
   if (typeof value !== "object" || value === null) return undefined;
-  if (Array.isArray(value)) return { keys: undefined, values: value };
-  return isRecord(value) ? { keys: Object.keys(value), values: Object.values(value) } : undefined;
+  if (Array.isArray(value)) return { keys: undefined, values: value, hasGrown };
+  return isRecord(value) ? { keys: Object.keys(value), values: Object.values(value), hasGrown } : undefined;
 }
 
 /** Whether a value has the contents that were seen. False may also mean that only a longer look can tell. */
@@ -237,7 +244,7 @@ function isAsSeen(seen: Contents | undefined, value: unknown): boolean {
 interface RecordChange {
   readonly set: { readonly [key: string]: unknown };
   readonly contents: Contents;
-  /** It is small, and all of its keys have values: spread it is copied fastest. */
+  /** It is hardly a table, and all of its keys have values: spread it is copied fastest. */
   readonly isPlain: boolean;
 }
 
@@ -265,5 +272,6 @@ function changeOfRecord(seen: Contents | undefined, value: unknown): RecordChang
     }
     index += 1;
   }
-  return hasChanged && index === keys.length ? { set, contents: { keys, values }, isPlain: !hasGaps && index <= VERY_FEW } : undefined;
+  const hasGrown = seen.hasGrown || keys !== seen.keys;
+  return hasChanged && index === keys.length ? { set, contents: { keys, values, hasGrown }, isPlain: !hasGaps && (index <= VERY_FEW || !hasGrown) } : undefined;
 }

@@ -86,9 +86,12 @@ export const countedIsHeld: Invariant<Shown, null> = {
     const before = view.before(node);
     const counted = before?.term === term ? before.matchIndex : undefined;
     if (role !== "leader" || counted === matchIndex) return undefined;
+    // Within a term the peers keep their order, and in a large cluster to go by it is much quicker than by their names.
+    const countedBefore = Object.values(counted ?? {});
+    let place = 0;
     for (const peer in matchIndex) {
       const index = matchIndex[peer]!;
-      if (index === (counted?.[peer] ?? 0)) continue;
+      if (index === (countedBefore[place++] ?? 0)) continue;
       const held = view.shown(peer);
       if (held === undefined || held.term > term) continue;
       if (held.log.at(index - 1)?.term === log.at(index - 1)?.term) continue;
