@@ -53,7 +53,7 @@ export class Viewer implements View {
   #textsAt = 0;
   #drawnEvent = -1;
   readonly #rush = new Rush();
-  readonly #latestShown: Latest<Want, Shown>;
+  readonly #latestShown: Latest<Want, Shown | undefined>;
   readonly #latestDetails: Latest<number, Details | undefined>;
   #wanted = "";
   #wantedEvent = -1;
@@ -83,6 +83,7 @@ export class Viewer implements View {
     this.find = new Finder(this.run, this.session, link);
     this.#latestShown = new Latest((want) => link.shown(want), (shown) => {
       this.shown = shown;
+      this.element.classList.toggle("is-unreadable", shown === undefined);
       this.#invalidate();
     });
     this.#latestDetails = new Latest((event) => link.details(event), (details) => {
@@ -127,6 +128,8 @@ export class Viewer implements View {
   /** To be called when it leaves the page for a while. */
   hide(): void {
     this.session.playing = false;
+    cancelAnimationFrame(this.#frame);
+    this.#frame = 0;
     this.run.pages.pause(false);
     this.#observer.disconnect();
   }

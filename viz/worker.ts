@@ -120,7 +120,8 @@ self.onmessage = ({ data: ask }: MessageEvent<Ask | TaskAsk | BringAsk>): void =
   try {
     reply(ask, opened);
   } catch (error) {
-    send({ type: "failed", title: "This run cannot be read any longer", message: error instanceof Error ? error.message : String(error) });
+    const title = error instanceof TraceError ? "A part of this trace is damaged" : "This run cannot be read any longer";
+    send({ type: "failed", title, unanswered: ask.ticket, message: error instanceof Error ? error.message : String(error) });
   }
 };
 

@@ -1,7 +1,7 @@
 /**
  * The changes and violations of a block in short, for its outline. A field that changes a few times in the block is kept as it is,
- * and so are roles and terms. Of a busier field, consecutive changes are merged into the first of them, and log entries are
- * replaced by their fingerprints. Either way every field ends the block with its true value.
+ * and so are roles and terms. Of a busier field, consecutive changes are merged into the first of them; a log keeps its changes,
+ * with the entries replaced by their fingerprints. Either way every field ends the block with its true value.
  *
  * Each item starts with the number of events since the item before, and a byte for its form. A field's change goes on with how far
  * back its event is, the node, the field's name, and the change.

@@ -105,10 +105,8 @@ export class Names {
 /** The reading side of {@link Names}. */
 export class NameReader {
   #texts: string[] = [];
-
-  get size(): number {
-    return this.#texts.length;
-  }
+  /** How many of them have been introduced: a rewound reader has more. */
+  size = 0;
 
   read(from: ByteReader): string {
     return this.text(this.id(from));
@@ -117,7 +115,7 @@ export class NameReader {
   /** Reads a name's number, and learns the name if it is new. */
   id(from: ByteReader): number {
     const id = from.varint();
-    if (id >= this.#texts.length) this.#learn(id, from);
+    if (id >= this.size) this.#learn(id, from);
     return id;
   }
 
@@ -126,14 +124,15 @@ export class NameReader {
   }
 
   #learn(id: number, from: ByteReader): void {
-    if (id !== this.#texts.length) throw new MalformedError(`name ${id} has not been introduced`);
-    this.#texts.push(interned(from.string()));
+    if (id !== this.size) throw new MalformedError(`name ${id} has not been introduced`);
+    this.#texts[this.size++] = interned(from.string());
   }
 
-  /** The reader as it was when it knew `size` names. */
+  /** The reader as it was when it knew `size` names, to read the same bytes again. */
   rewound(size: number): NameReader {
     const earlier = new NameReader();
-    earlier.#texts = this.#texts.slice(0, size);
+    earlier.#texts = this.#texts;
+    earlier.size = size;
     return earlier;
   }
 }

@@ -1,4 +1,5 @@
 import { expect } from "vitest";
+import { readTrace } from "../../sim/trace/decode.ts";
 import { browserTest, serveViewer } from "./browser.ts";
 import { longRun } from "./long-run.ts";
 
@@ -29,4 +30,16 @@ browserTest("a long run opens where its logs part, and its panels catch up after
   await expect.poll(() => page.textContent(".inspector"), SOON).toContain("150,000");
   await expect.poll(() => page.textContent(".state .table-note"), SOON).toMatch(/committed$/);
   expect(await page.locator(".is-rushing").count()).toBe(0);
+});
+
+browserTest("a damaged block is named when somebody looks at it, and the rest of the run can still be read", async (page) => {
+  const damaged = Uint8Array.from(longRun());
+  const { event, offset } = readTrace(damaged).blocks[35]!;
+  damaged[offset + 1000]! ^= 1;
+  await page.goto(`${await serveViewer({ damaged })}damaged/#e=${event + 2000}`);
+  await expect.poll(() => page.textContent(".is-lost[role=alert]"), SOON).toContain("block 35 does not match its checksum");
+  await expect.poll(() => page.isVisible(".state-body"), SOON).toBe(false);
+  await page.locator(".scrub").fill("20000");
+  await expect.poll(() => page.textContent(".inspector"), SOON).toContain("20,000");
+  await expect.poll(() => page.isVisible(".state-body"), SOON).toBe(true);
 });

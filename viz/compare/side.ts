@@ -17,7 +17,7 @@ export class Side implements View {
   readonly details: Details | undefined = undefined;
   rows: View["rows"] = { top: "tail", count: 0 };
   key: string | undefined;
-  readonly #latest: Latest<Want, Shown>;
+  readonly #latest: Latest<Want, Shown | undefined>;
   #wanted = "";
 
   /** `onChange`: something is to be drawn. */

@@ -2,6 +2,9 @@
 import type { SkimmedLog } from "../../sim/trace/skim-changes.ts";
 import type { LogAt } from "./logTrack.ts";
 
+/** Entries; about what a block of a busy trace appends. */
+const NEAR_THE_END = 128;
+
 /** When they first do. Fed with every change of a log, in order; stops looking, and forgets the logs, once it has found one. */
 export class Divergence {
   /** The event after which it shows; undefined where the logs never part. */
@@ -40,7 +43,7 @@ export function partingOf(logs: readonly Pick<LogAt, "at" | "length">[]): number
     if (log.length === 0 || !differs(log.length - 1)) return [];
     let [low, high] = [0, log.length - 1];
     // Logs mostly part near their ends, and each look far back takes another block of the trace.
-    for (let step = 1; step <= high && low === 0; step *= 4) {
+    for (let step = NEAR_THE_END; step <= high && low === 0; step *= 2) {
       if (differs(high - step)) high -= step;
       else low = high - step + 1;
     }

@@ -22,7 +22,7 @@ export type Opened = Extract<Answer, { type: "opened" }>;
 /** Every run has a worker of its own, so that several can be open at a time, and closing one gives all of its memory back. */
 export class Link {
   readonly #worker: Worker;
-  readonly #waiting = new Map<number, (answer: any) => void>();
+  readonly #waiting = new Map<number, { readonly resolve: (answer: any) => void; readonly mayBeEmpty: boolean }>();
   #ticket = 0;
   /** Told when a run that is open can be asked no more, as when the server of its trace has gone. */
   onLost: (title: string, message: string) => void = () => {};
@@ -41,7 +41,7 @@ export class Link {
         else if (answer.type === "opened") {
           isOpen = true;
           resolve(answer);
-        } else if (answer.type === "failed" && isOpen) this.onLost(answer.title, answer.message);
+        } else if (answer.type === "failed" && isOpen) this.#fail(answer);
         else if (answer.type === "failed") reject(new OpenError(answer.title, answer.message));
         else if (answer.type !== "compared") this.#settle(answer);
       };
@@ -60,16 +60,17 @@ export class Link {
     return this.#ask((ticket) => ({ type: "rows", ticket, pages })).then((answer) => answer.rows);
   }
 
-  shown(want: Want): Promise<Shown> {
-    return this.#ask((ticket) => ({ type: "shown", ticket, want })).then((answer) => answer.shown);
+  /** Undefined if the trace cannot be read there, as with `details`. */
+  shown(want: Want): Promise<Shown | undefined> {
+    return this.#ask((ticket) => ({ type: "shown", ticket, want }), true).then((answer) => answer.shown);
   }
 
   details(event: number): Promise<Details | undefined> {
-    return this.#ask((ticket) => ({ type: "details", ticket, event })).then((answer) => answer.details);
+    return this.#ask((ticket) => ({ type: "details", ticket, event }), true).then((answer) => answer.details);
   }
 
   sentences(events: readonly number[]): Promise<readonly string[]> {
-    return this.#ask((ticket) => ({ type: "sentences", ticket, events })).then((answer) => answer.sentences);
+    return this.#ask((ticket) => ({ type: "sentences", ticket, events }), true).then((answer) => answer.sentences ?? events.map(() => "(cannot be read)"));
   }
 
   /** What the clients saw, and the verdict on it; a text where it cannot be judged: why. */
@@ -86,16 +87,24 @@ export class Link {
     return this.#ask((ticket) => ({ type: "changed", ticket, change })).then((answer) => answer.changed);
   }
 
-  #ask(make: (ticket: number) => Ask): Promise<any> {
+  #ask(make: (ticket: number) => Ask, mayBeEmpty = false): Promise<any> {
     const ticket = ++this.#ticket;
     return new Promise((resolve) => {
-      this.#waiting.set(ticket, resolve);
+      this.#waiting.set(ticket, { resolve, mayBeEmpty });
       this.#worker.postMessage(make(ticket));
     });
   }
 
+  /** Whoever asks one question at a time gets an empty answer, and so goes on with the parts of the trace that are whole. */
+  #fail({ message, title, unanswered = -1 }: Extract<Answer, { type: "failed" }>): void {
+    const waiting = this.#waiting.get(unanswered);
+    this.#waiting.delete(unanswered);
+    if (waiting?.mayBeEmpty === true) waiting.resolve({});
+    this.onLost(title, message);
+  }
+
   #settle(answer: Extract<Answer, { ticket: number }>): void {
-    this.#waiting.get(answer.ticket)?.(answer);
+    this.#waiting.get(answer.ticket)?.resolve(answer);
     this.#waiting.delete(answer.ticket);
   }
 }

@@ -194,6 +194,7 @@ export class Session {
     this.axis = this.run.axis(kind);
     const [from, to] = events.map((event) => this.axis.position[Math.max(0, event)] ?? 0) as [number, number];
     this.setWindow(isWhole ? 0 : from, isWhole ? this.axis.length : to);
+    this.onChange();
   }
 
   /** Takes the nearest window that lies on the axis. */
@@ -279,6 +280,7 @@ export class Session {
     this.timeNs = Math.min(timeNs, this.run.endNs);
     this.event = this.run.eventAt(this.timeNs);
     this.keepInView();
+    this.onChange();
   }
 
   /** While time runs, the moment glides to the window's three quarters, and then the window glides along. */

@@ -27,7 +27,7 @@ export type Ask =
 export type Answer =
   | { readonly type: "progress"; readonly events: number; readonly share: number }
   | { readonly type: "opened"; readonly data: RunData; readonly tookMs: number; /** Of a run that was made here: its trace file. */ readonly trace: Blob | undefined }
-  | { readonly type: "failed"; readonly title: string; readonly message: string }
+  | { readonly type: "failed"; readonly title: string; readonly message: string; /** Of the question that will have no answer. */ readonly unanswered?: number }
   | { readonly type: "compared"; readonly compared: Compared }
   | { readonly type: "rows"; readonly ticket: number; readonly rows: readonly Rows[] }
   | { readonly type: "shown"; readonly ticket: number; readonly shown: Shown }
