@@ -15,6 +15,8 @@ import { isRecord, setField } from "./value.ts";
 export type Shown = { readonly [field: string]: unknown };
 type PlainRecord = { readonly [key: string]: unknown };
 
+const MANY_KEYS = 500;
+
 /** What a change needs of a log; `Log` of sim/protocol.ts is one, and so is {@link ShownLog}. */
 interface LogLike {
   readonly length: number;
@@ -126,7 +128,8 @@ function diffMap(before: unknown, after: SortedMap<any, unknown> | RecordVersion
   if (!isComparable) return after instanceof RecordVersion ? diffField(before, after.toJSON()) : { type: "set", value: after.toJSON() };
   const changes = after.changes(before as SortedMap<any, unknown> & RecordVersion).filter(isRealChange);
   if (changes.length === 0) return undefined;
-  const set: { [key: string]: unknown } = {};
+  // A table from the start: otherwise the engine makes a shape for each of thousands of keys.
+  const set: { [key: string]: unknown } = after.size > MANY_KEYS ? Object.create(null) : {};
   const gone: string[] = [];
   for (const change of changes) {
     if (change.after === undefined) gone.push(String(change.key));
