@@ -1,4 +1,5 @@
 /** The page with a run open: panels around one session, drawn once a frame in which something changed. */
+import { besideIn } from "./compare/address.ts";
 import { h } from "./dom.ts";
 import { Finder } from "./find/finder.ts";
 import { addressText, parseAddress } from "./model/address.ts";
@@ -205,9 +206,11 @@ export class Viewer implements View {
     // Each new address keeps the browser busy, which a gesture would show. Play never settles.
     if (this.#addressTimer !== 0 && this.session.playing) return;
     clearTimeout(this.#addressTimer);
+    const { href } = location;
     this.#addressTimer = window.setTimeout(() => {
       this.#addressTimer = 0;
-      if (!this.element.isConnected) return;
+      // The page may be on its way to another run or to a comparison, whose address must stand.
+      if (!this.element.isConnected || location.href !== href || besideIn(location.hash) !== undefined) return;
       const text = this.#prefix + addressText({ ...this.session.address, ...this.find.address });
       if (text === this.#address) return;
       this.#address = text;

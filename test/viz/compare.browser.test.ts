@@ -58,3 +58,12 @@ browserTest("what if: both runs stand side by side where they part, can be chang
   await expect.poll(() => headline.textContent()).toContain("then in b everything mends");
   await expect.poll(() => page.locator(".run-tab.is-open strong").allTextContents()).toEqual(["n1 crashes at 1s · Steady", "healed at 1s"]);
 });
+
+browserTest("a run that is still shown leaves the address of a coming comparison alone", async (page) => {
+  await page.goto(`${await serveViewer({})}?scenario=raft/figure-8`);
+  await page.waitForSelector(".inspector .event-sentence");
+  await page.evaluate(() => history.pushState(null, "", "#beside=other"));
+  await page.keyboard.press("ArrowRight");
+  await page.waitForTimeout(1000);
+  expect(new URL(page.url()).hash).toBe("#beside=other");
+});
