@@ -76,21 +76,19 @@ function finalReads(part: readonly Operation[], model: Kind, settledNs: number):
 }
 
 function lostOfRegister(part: readonly Operation[], left: Left, model: Kind): number | "unknown" | undefined {
+  const present = new Set<string>();
+  for (const value of new Set(left)) for (const text of textsIn(value)) present.add(text);
   const endedBy = new Map<string, number>();
   let newest = -1;
   for (const operation of part) {
     const value = writtenBy(model.access?.(operation));
     if (value === undefined) continue;
-    endedBy.set(value, operation.returned);
+    if (present.has(value)) endedBy.set(value, operation.returned);
     if (operation.outcome === "ok") newest = Math.max(newest, operation.invoked);
   }
   if (newest < 0) return undefined;
   if (left.length === 0) return "unknown";
-  const isOlder = (value: unknown): boolean => {
-    const ended = textsIn(value).map((text) => endedBy.get(text)).filter((one) => one !== undefined);
-    return ended.every((one) => one < newest);
-  };
-  return left.every(isOlder) ? 1 : 0;
+  return [...endedBy.values()].every((ended) => ended < newest) ? 1 : 0;
 }
 
 interface Container {

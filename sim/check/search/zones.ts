@@ -14,7 +14,7 @@
  */
 import type { Operation } from "../history.ts";
 import { FAIL, type FastOutcome, type FastWay, UNDECIDED } from "../fast/way.ts";
-import type { Access } from "../models/model.ts";
+import { type Access, foundBy } from "../models/model.ts";
 
 /**
  * What must be done without a break. Of two chains, one must come first if one of its operations returned before one of
@@ -59,11 +59,45 @@ function judge(part: readonly Operation[], { access, initial }: Register): FastO
   const does = part.map((operation) => access(operation));
   const written = writersOf(part, does, initial);
   if (written === undefined) return UNDECIDED;
+  const alone = takeUnseen(part, does);
   const blocks = blocksOf(part, does, written, initial);
-  const chains = blocks === undefined ? undefined : chainsOf(blocks, initial);
+  const chains = blocks === undefined ? undefined : chainsOf(blocks, initial)?.concat(alone);
   if (chains === undefined || !apart(chains)) return FAIL;
   const isOpen = does.some((what) => what?.type === "mismatch" && (what.expected === initial || written.has(what.expected)));
   return isOpen ? UNDECIDED : passWith(chains);
+}
+
+/** A write whose value nobody saw is a chain by itself. In a long history most are, so it keeps nothing but the operation. */
+class Unseen implements Chain {
+  readonly #write: Operation;
+
+  constructor(write: Operation) {
+    this.#write = write;
+  }
+
+  get operations(): readonly Operation[] {
+    return [this.#write];
+  }
+
+  get firstReturn(): number {
+    return this.#write.returned;
+  }
+
+  get lastInvoked(): number {
+    return this.#write.invoked;
+  }
+}
+
+/** Takes the acknowledged writes that nobody saw out of `does`. */
+function takeUnseen(part: readonly Operation[], does: (Access | undefined)[]): Chain[] {
+  const seen = new Set(does.map(foundBy));
+  const chains: Chain[] = [];
+  does.forEach((what, position) => {
+    if (what?.type !== "write" || part[position]!.outcome !== "ok" || seen.has(what.value)) return;
+    chains.push(new Unseen(part[position]!));
+    does[position] = undefined;
+  });
+  return chains;
 }
 
 /** By itself, so that whoever keeps the order keeps the chains alone. */
