@@ -1,44 +1,104 @@
-/** So many keys may go before the map is made anew. */
-const GONE = 256;
+/** Fewer gaps than these are not worth closing. */
+const FEW_GAPS = 32;
 
 /**
- * A map whose keys come and go all the time. An engine's own leaves its outgrown tables behind, each of which leads to the next: once
- * one of them is counted among what is old, whatever was in those after it stays in memory until all of that is looked through.
+ * A map for things that are numbered as they come and soon go again, such as operations and messages: two lists, sorted by number.
+ * The engine's own Map rebuilds its table all the time under such use, and the outgrown tables keep each other in memory.
  */
-export class PassingMap<Key, Value> implements Iterable<[Key, Value]> {
-  #map: Map<Key, Value>;
-  #gone = 0;
+export class PassingMap<Value extends object | string> implements Iterable<[number, Value]> {
+  size = 0;
+  readonly #keys: number[] = [];
+  /** Undefined where a key was deleted. */
+  readonly #values: (Value | undefined)[] = [];
+  /** The part of the lists that is in use. It does not begin with a gap. */
+  #begin = 0;
+  #end = 0;
 
-  constructor(entries?: Iterable<readonly [Key, Value]>) {
-    this.#map = new Map(entries);
+  constructor(entries: Iterable<readonly [number, Value]> = []) {
+    for (const [key, value] of entries) this.set(key, value);
   }
 
-  get size(): number {
-    return this.#map.size;
+  /** The value of the lowest key. */
+  get first(): Value | undefined {
+    return this.size === 0 ? undefined : this.#values[this.#begin];
   }
 
-  get(key: Key): Value | undefined {
-    return this.#map.get(key);
+  get(key: number): Value | undefined {
+    const place = this.#placeOf(key);
+    return place < 0 ? undefined : this.#values[place];
   }
 
-  set(key: Key, value: Value): void {
-    this.#map.set(key, value);
+  set(key: number, value: Value): void {
+    if (this.size > 0 && key <= (this.#keys[this.#end - 1] as number)) return this.#insert(key, value);
+    if (this.#end > 2 * this.size + FEW_GAPS) this.#closeGaps();
+    this.#keys[this.#end] = key;
+    this.#values[this.#end++] = value;
+    this.size += 1;
   }
 
-  /** Not while somebody goes through the map. */
-  delete(key: Key): void {
-    if (!this.#map.delete(key)) return;
-    this.#gone += 1;
-    if (this.#gone < GONE) return;
-    this.#gone = 0;
-    this.#map = new Map(this.#map);
+  delete(key: number): void {
+    const place = this.#placeOf(key);
+    const values = this.#values;
+    if (place < 0 || values[place] === undefined) return;
+    values[place] = undefined;
+    this.size -= 1;
+    while (this.#begin < this.#end && values[this.#begin] === undefined) this.#begin += 1;
   }
 
-  values(): IterableIterator<Value> {
-    return this.#map.values();
+  /** In the order of the keys. Set no key meanwhile. */
+  *[Symbol.iterator](): Iterator<[number, Value]> {
+    for (let place = this.#begin; place < this.#end; place += 1) {
+      const value = this.#values[place];
+      if (value !== undefined) yield [this.#keys[place] as number, value];
+    }
   }
 
-  [Symbol.iterator](): IterableIterator<[Key, Value]> {
-    return this.#map[Symbol.iterator]();
+  keys(): number[] {
+    return Array.from(this, ([key]) => key);
+  }
+
+  values(): Value[] {
+    return Array.from(this, ([, value]) => value);
+  }
+
+  /** -1 where the key is not listed. */
+  #placeOf(key: number): number {
+    const keys = this.#keys;
+    let low = this.#begin;
+    let high = this.#end - 1;
+    if (low > high) return -1;
+    if (keys[low] === key) return low;
+    const ifConsecutive = high - ((keys[high] as number) - key);
+    if (ifConsecutive > low && ifConsecutive <= high && keys[ifConsecutive] === key) return ifConsecutive;
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((keys[middle] as number) < key) low = middle + 1;
+      else high = middle;
+    }
+    return keys[low] === key ? low : -1;
+  }
+
+  #insert(key: number, value: Value): void {
+    this.delete(key);
+    this.#closeGaps();
+    let place = this.#end++;
+    for (; place > 0 && (this.#keys[place - 1] as number) > key; place -= 1) this.#move(place - 1, place);
+    this.#keys[place] = key;
+    this.#values[place] = value;
+    this.size += 1;
+  }
+
+  #closeGaps(): void {
+    let kept = 0;
+    for (let place = this.#begin; place < this.#end; place += 1) if (this.#values[place] !== undefined) this.#move(place, kept++);
+    this.#begin = 0;
+    this.#end = kept;
+  }
+
+  #move(from: number, to: number): void {
+    const value = this.#values[from];
+    this.#values[from] = undefined;
+    this.#keys[to] = this.#keys[from] as number;
+    this.#values[to] = value;
   }
 }

@@ -11,11 +11,11 @@ export const clientMetrics = {
 
 /** One client's wait since its last answer. */
 interface Wait {
-  readonly pending: number;
+  pending: number;
   /** Since when something has been pending without a change; meaningful while something is. */
-  readonly sinceNs: number;
-  readonly waitedNs: number;
-  readonly began: MetricMoment;
+  sinceNs: number;
+  waitedNs: number;
+  began: MetricMoment;
 }
 
 export class ClientWaits {
@@ -25,9 +25,11 @@ export class ClientWaits {
 
   invoke(event: TraceEvent): void {
     const wait = this.#waits.get(event.node);
-    if (wait === undefined || (wait.pending === 0 && wait.waitedNs === 0)) {
-      this.#waits.set(event.node, { pending: 1, sinceNs: event.time, waitedNs: 0, began: { event: event.id, timeNs: event.time } });
-    } else this.#waits.set(event.node, { pending: wait.pending + 1, sinceNs: event.time, waitedNs: waitedNs(wait, event.time), began: wait.began });
+    if (wait === undefined) return void this.#waits.set(event.node, { pending: 1, sinceNs: event.time, waitedNs: 0, began: { event: event.id, timeNs: event.time } });
+    if (wait.pending === 0 && wait.waitedNs === 0) wait.began = { event: event.id, timeNs: event.time };
+    wait.waitedNs = waitedNs(wait, event.time);
+    wait.sinceNs = event.time;
+    wait.pending += 1;
   }
 
   /** An operation of its has ended; `isAnswer`: by an answer. */
@@ -36,9 +38,10 @@ export class ClientWaits {
     if (wait === undefined) return;
     const lastedNs = waitedNs(wait, event.time);
     this.#note(lastedNs, wait);
-    const pending = Math.max(0, wait.pending - 1);
-    const began = isAnswer ? { event: event.id, timeNs: event.time } : wait.began;
-    this.#waits.set(event.node, { pending, sinceNs: event.time, waitedNs: isAnswer ? 0 : lastedNs, began });
+    wait.pending = Math.max(0, wait.pending - 1);
+    wait.sinceNs = event.time;
+    wait.waitedNs = isAnswer ? 0 : lastedNs;
+    if (isAnswer) wait.began = { event: event.id, timeNs: event.time };
   }
 
   /** With what is under way at `nowNs`. */
@@ -54,7 +57,7 @@ export class ClientWaits {
 
   copy(): ClientWaits {
     const copy = new ClientWaits();
-    copy.#waits = new Map(this.#waits);
+    copy.#waits = new Map(Array.from(this.#waits, ([client, wait]) => [client, { ...wait }]));
     copy.#longestNs = this.#longestNs;
     copy.#longest = this.#longest;
     return copy;

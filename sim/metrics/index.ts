@@ -92,7 +92,7 @@ export class Metrics implements TraceSink {
   #nowNs = 0;
   #operations = new Operations();
   /** By the operation's number. */
-  #pending = new PassingMap<number, Invocation>();
+  #pending = new PassingMap<Invocation>();
   #latency = new Latency();
   #outages = new Outages();
   #clients = new ClientWaits();

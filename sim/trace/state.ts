@@ -1,6 +1,6 @@
 /** The state of the cluster at a moment, as a fold over its trace: what a replay draws, and what a keyframe holds. */
 import { Log } from "../data/log.ts";
-import type { PassingMap } from "../data/passing-map.ts";
+import { PassingMap } from "../data/passing-map.ts";
 import { applyChange, type Shown } from "./change.ts";
 import type { Annotation, TraceEvent, TraceSink } from "./event.ts";
 import { ShownLog } from "./log.ts";
@@ -61,9 +61,6 @@ export interface PlainTraceState {
   readonly operations: readonly (readonly [id: number, operation: PendingOperation])[];
 }
 
-/** So many messages may have arrived before the map of them is made anew, see {@link PassingMap}. */
-const ARRIVED = 4096;
-
 const newNode: NodeState = { status: "down", incarnation: 0, shown: undefined };
 
 export class TraceState implements TraceSink {
@@ -76,13 +73,12 @@ export class TraceState implements TraceSink {
   /** By node number. */
   nodes: NodeState[];
   /** By id, in the order in which they came up. */
-  messages = new Map<number, MessageInFlight>();
+  messages = new PassingMap<MessageInFlight>();
   faults = new Map<number, ActiveFault>();
-  operations = new Map<number, PendingOperation>();
+  operations = new PassingMap<PendingOperation>();
 
   /** By node and field, records that nobody else has; undefined where what is shown at a moment must stay as it is. */
   readonly #own: Map<string, unknown>[] | undefined;
-  #arrived = 0;
 
   /**
    * The state before the first event. `fleeting`: who asks looks at it now and then and keeps nothing of it, so that records
@@ -112,7 +108,7 @@ export class TraceState implements TraceSink {
     switch (e.kind) {
       case "send": return this.#send(e);
       case "deliver":
-      case "drop": return this.#arrive(e);
+      case "drop": return this.messages.delete(e.message);
       case "duplicate": return this.#duplicate(e);
       case "boot": return this.#turn(e, "up");
       case "crash": return this.#turn(e, "down");
@@ -121,7 +117,7 @@ export class TraceState implements TraceSink {
       case "invoke": return this.#invoke(e);
       case "ok":
       case "fail":
-      case "info": return void this.operations.delete(e.operation);
+      case "info": return this.operations.delete(e.operation);
       case "fault": return this.#fault(e);
       case "faultEnd": return void this.faults.delete(e.fault);
     }
@@ -143,14 +139,6 @@ export class TraceState implements TraceSink {
 
   #send(e: TraceEvent): void {
     this.#launch(e, e.node, e.peer);
-  }
-
-  #arrive(e: TraceEvent): void {
-    this.messages.delete(e.message);
-    this.#arrived += 1;
-    if (this.#arrived % ARRIVED > 0) return;
-    this.messages = new Map(this.messages);
-    this.operations = new Map(this.operations);
   }
 
   #duplicate(e: TraceEvent): void {
@@ -181,9 +169,9 @@ export class TraceState implements TraceSink {
     copy.time = this.time;
     copy.violations = this.violations;
     copy.nodes = this.nodes.slice();
-    copy.messages = new Map(this.messages);
+    copy.messages = new PassingMap(this.messages);
     copy.faults = new Map(this.faults);
-    copy.operations = new Map(this.operations);
+    copy.operations = new PassingMap(this.operations);
     return copy;
   }
 
@@ -206,9 +194,9 @@ export class TraceState implements TraceSink {
     state.time = plain.time;
     state.violations = plain.violations;
     state.nodes = plain.nodes.map(({ status, incarnation, shown, logs }) => ({ status, incarnation, shown: withLogs(shown, logs) }));
-    state.messages = new Map(plain.messages);
+    state.messages = new PassingMap(plain.messages);
     state.faults = new Map(plain.faults);
-    state.operations = new Map(plain.operations);
+    state.operations = new PassingMap(plain.operations);
     return state;
   }
 }

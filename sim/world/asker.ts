@@ -49,7 +49,7 @@ export class Asker {
   readonly #targets: Targets;
   #budget: RetryBudget;
   /** By operation, in their order: the first is the lowest still open. */
-  #pending = new PassingMap<number, PendingOperation>();
+  #pending = new PassingMap<PendingOperation>();
 
   constructor(world: World, host: AskerHost, config: AskerConfig, targets: Targets) {
     this.#world = world;
@@ -60,7 +60,7 @@ export class Asker {
   }
 
   get pending(): readonly PendingOperation[] {
-    return [...this.#pending.values()];
+    return this.#pending.values();
   }
 
   /** Undefined where it is over. */
@@ -75,8 +75,15 @@ export class Asker {
 
   /** It is over, and nothing that was to come of it does. */
   remove(pending: PendingOperation): void {
-    for (const handle of [pending.timeout, pending.impatience, pending.hedge, pending.retry]) this.#world.cancel(handle);
+    this.#world.cancel(pending.timeout);
+    this.#stopWaiting(pending);
     this.#pending.delete(pending.operation);
+  }
+
+  #stopWaiting({ impatience, hedge, retry }: PendingOperation): void {
+    this.#world.cancel(impatience);
+    this.#world.cancel(hedge);
+    this.#world.cancel(retry);
   }
 
   /** An operation begins, which earns its share of what may be asked again. */
@@ -144,7 +151,7 @@ export class Asker {
 
   /** Asks `pending.node`, and begins to wait. */
   attempt(pending: PendingOperation, cause: number): void {
-    for (const handle of [pending.impatience, pending.hedge, pending.retry]) this.#world.cancel(handle); // A late redirection came before the pause was over.
+    this.#stopWaiting(pending); // A late redirection came before the pause was over.
     pending.retry = 0;
     this.#send(pending, pending.node, cause, false);
     this.#scheduleHedge(pending);
@@ -161,7 +168,7 @@ export class Asker {
 
   #send(pending: PendingOperation, node: number, cause: number, isHedge: boolean): void {
     pending.attempt += 1;
-    const first = this.#pending.values().next().value ?? pending;
+    const first = this.#pending.first ?? pending;
     const request: Request = Object.freeze({
       operation: pending.operation,
       attempt: pending.attempt,
@@ -174,7 +181,8 @@ export class Asker {
       token: this.#host.token(),
     });
     pending.request = request;
-    pending.underWay = [...pending.underWay, { attempt: pending.attempt, node }];
+    const sent = { attempt: pending.attempt, node };
+    pending.underWay = pending.underWay.length === 0 ? [sent] : [...pending.underWay, sent];
     this.#world.post.send(this.#host, node, pending.f, isHedge ? { type: "request", request, hedge: true } : { type: "request", request }, cause, pending.operation, pending.attempt);
   }
 
@@ -197,7 +205,7 @@ export class Asker {
     pending.hops = 0;
     const pause = Math.max(least, backoff(this.#config.retry, pending.pauses, this.#host.retries.double()));
     pending.pauses += 1;
-    for (const handle of [pending.impatience, pending.hedge, pending.retry]) this.#world.cancel(handle);
+    this.#stopWaiting(pending);
     pending.retry = this.#world.schedule(pause, { type: "retry", client: this.#host.index, operation: pending.operation });
   }
 
