@@ -4,7 +4,7 @@ import { Immutable } from "./immutable.ts";
  * Freezes plain data all the way down; what is frozen already is taken to be so below. A TypeError names what is not
  * plain data: a function, a Map, an object with a class.
  */
-export function freeze<T>(value: T, path = "it"): T {
+export function freeze<T>(value: T, path: string | number = "it"): T {
   if (typeof value !== "object" || value === null) {
     if (typeof value === "function" || typeof value === "symbol" || typeof value === "bigint") throw notPlain(path, `a ${typeof value}`);
     return value;
@@ -15,19 +15,22 @@ export function freeze<T>(value: T, path = "it"): T {
     throw notPlain(path, `a ${(prototype as { constructor?: { name?: string } }).constructor?.name ?? "class instance"}`);
   }
   // To ask whether something is frozen costs as much as to freeze it, and most messages hold nothing but scalars.
-  let isFrozen = false;
-  for (const key in value) {
-    const item = value[key];
-    if (!isWorthALook(item)) continue;
-    if (!isFrozen && Object.isFrozen(value)) return value;
-    if (!isFrozen) Object.freeze(value);
-    isFrozen = true;
-    freeze(item, key);
-  }
-  return isFrozen ? value : Object.freeze(value);
+  for (const key in value) if (isWorthALook(value[key])) return freezeNested(value);
+  return Object.freeze(value);
 }
 
-function freezeList<T>(list: T, path: string): T {
+/** Freezing changes a record's shape: done in the middle of a `for … in`, it would slow that loop down for good. */
+function freezeNested<T extends object>(record: T): T {
+  if (Object.isFrozen(record)) return record;
+  Object.freeze(record);
+  for (const key in record) {
+    const item = record[key];
+    if (isWorthALook(item)) freeze(item, key);
+  }
+  return record;
+}
+
+function freezeList<T>(list: T, path: string | number): T {
   if (Object.isFrozen(list)) return list;
   Object.freeze(list);
   const items = list as readonly unknown[];
@@ -40,6 +43,6 @@ function isWorthALook(item: unknown): boolean {
   return typeof item !== "number" && typeof item !== "string" && typeof item !== "boolean" && item !== null;
 }
 
-function notPlain(path: string, what: string): TypeError {
+function notPlain(path: string | number, what: string): TypeError {
   return new TypeError(`what is sent, replied, emitted or kept must be plain data, and ${path} is ${what}`);
 }

@@ -5,6 +5,10 @@ import { Immutable } from "./immutable.ts";
 const CHUNK = 1024;
 const BITS = 10;
 
+/** The entries appended last to any log, by position modulo this power of two. Replicas append them again, and they are frozen already. */
+const RECENT = 128;
+const frozen: unknown[] = Array.from({ length: RECENT });
+
 /** The entries that logs of one history share, of which each sees a beginning. */
 interface Buffer<Entry> {
   /** Full ones, which never change, and the last, which grows. */
@@ -20,8 +24,6 @@ interface Buffer<Entry> {
  */
 export class Log<Entry> extends Immutable {
   static readonly #empty = new Log<never>({ chunks: [], length: 0 }, 0);
-  /** The entry that was appended last to any log: replicated, it comes again at once, and has been frozen. */
-  static #frozen: unknown = undefined;
   readonly #buffer: Buffer<Entry>;
   readonly length: number;
 
@@ -44,8 +46,8 @@ export class Log<Entry> extends Immutable {
   }
 
   append(entry: Entry): Log<Entry> {
-    if (Log.#frozen !== entry) Log.#frozen = freeze(entry, "an entry");
     const { length } = this;
+    if (frozen[length & (RECENT - 1)] !== entry) frozen[length & (RECENT - 1)] = freeze(entry, "an entry");
     const buffer = length > 0 && this.#buffer.length === length ? this.#buffer : this.#copy();
     const place = length & (CHUNK - 1);
     if (place === 0) buffer.chunks.push([entry]);

@@ -18,7 +18,11 @@ const Tree = EmptyBTree.constructor as typeof BTree;
 const { default: compareTrees } = typeof differ.default === "function" ? differ : (differ.default as unknown as typeof differ);
 
 /** Numbers by size, texts by their code units. Trees are compared only where they share this very function. */
-const inOrder = (a: unknown, b: unknown): number => (a === b ? 0 : (a as number) < (b as number) ? -1 : 1);
+function inOrder(a: unknown, b: unknown): number {
+  // Each type has a comparison of its own, which the engine then compiles for that type.
+  if (typeof a === "string" && typeof b === "string") return a < b ? -1 : a === b ? 0 : 1;
+  return a === b ? 0 : (a as number) < (b as number) ? -1 : 1;
+}
 
 const NO_CHANGES: readonly never[] = Object.freeze([]);
 
@@ -32,9 +36,13 @@ const REMEMBERED = 128;
 interface Course<K, V> {
   /** As the latest map has it, which goes on with it in place: to copy a part of the tree at each step took most of its time. */
   tree: BTree<K, V>;
+  /** New values of keys that the tree has, until somebody needs the tree: a few busy keys are set again and again without it. */
+  overwritten: Map<K, { value: V }> | undefined;
   /** What was set and deleted, in turn. What lies between two maps are the steps that only one has seen. */
   readonly steps: MapChange<K, V>[];
 }
+
+const courseOf = <K, V>(tree: BTree<K, V>): Course<K, V> => ({ tree, overwritten: undefined, steps: [] });
 
 /** What all keys of a map are; empty while it has none. */
 type Kind = "number" | "string" | "";
@@ -46,7 +54,7 @@ type Kind = "number" | "string" | "";
  * it as a record.
  */
 export class SortedMap<K extends number | string, V> extends Immutable {
-  static readonly #empty = new SortedMap<any, any>({ tree: new Tree(undefined, inOrder), steps: [] }, 0, "");
+  static readonly #empty = new SortedMap<any, any>(courseOf(new Tree(undefined, inOrder)), 0, "");
   readonly #course: Course<K, V>;
   readonly #seen: number;
   readonly #kind: Kind;
@@ -73,7 +81,11 @@ export class SortedMap<K extends number | string, V> extends Immutable {
   }
 
   get(key: K): V | undefined {
-    return this.#tree.get(keyOf(key, this.#kind));
+    const own = keyOf(key, this.#kind);
+    const { tree, steps, overwritten } = this.#course;
+    if (steps.length !== this.#seen) return this.#tree.get(own);
+    const cell = overwritten?.get(own);
+    return cell === undefined ? tree.get(own) : cell.value;
   }
 
   has(key: K): boolean {
@@ -82,11 +94,14 @@ export class SortedMap<K extends number | string, V> extends Immutable {
 
   set(key: K, value: V): SortedMap<K, V> {
     const own = keyOf(key, this.#kind);
-    const before = this.#tree.get(own);
+    const cell = this.#mayGoOn ? this.#course.overwritten?.get(own) : undefined;
+    const before = cell === undefined ? this.get(own) : cell.value;
     const after = plain(own, value);
     if (Object.is(before, after)) return this;
     const course = this.#goingOn();
-    course.tree.set(own, after);
+    if (cell !== undefined) cell.value = after;
+    else if (before === undefined || this.size > REMEMBERED) course.tree.set(own, after);
+    else (course.overwritten ??= new Map()).set(own, { value: after });
     course.steps.push({ key: own, before, after });
     return new SortedMap(course, course.tree.size, typeof own as Kind);
   }
@@ -106,7 +121,7 @@ export class SortedMap<K extends number | string, V> extends Immutable {
       steps.push({ key: own, before, after });
     }
     if (steps.length === 0) return this;
-    if (steps.length > REMEMBERED) return new SortedMap({ tree, steps: [] }, tree.size, kind);
+    if (steps.length > REMEMBERED) return new SortedMap(courseOf(tree), tree.size, kind);
     const course = this.#goingOn();
     course.tree = tree;
     for (const step of steps) course.steps.push(step);
@@ -125,13 +140,18 @@ export class SortedMap<K extends number | string, V> extends Immutable {
 
   /** What the next map is made of. Only the latest may go on with its course; what begins one belongs to many. */
   #goingOn(): Course<K, V> {
-    const isLatest = this.#course.steps.length === this.#seen && this.#seen > 0 && this.#seen < REMEMBERED;
-    return isLatest ? this.#course : { tree: this.#tree.clone(), steps: [] };
+    return this.#mayGoOn ? this.#course : courseOf(this.#tree.clone());
+  }
+
+  get #mayGoOn(): boolean {
+    return this.#course.steps.length === this.#seen && this.#seen > 0 && this.#seen < REMEMBERED;
   }
 
   /** To be read at once: the next map may change it. */
   get #tree(): BTree<K, V> {
-    const { tree, steps } = this.#course;
+    const { tree, steps, overwritten } = this.#course;
+    overwritten?.forEach(({ value }, key) => tree.set(key, value));
+    this.#course.overwritten = undefined;
     if (steps.length === this.#seen) return tree;
     return (this.#earlier ??= this.#takenBack());
   }
@@ -197,8 +217,9 @@ export class SortedMap<K extends number | string, V> extends Immutable {
     if (this === since) return NO_CHANGES;
     const last = SortedMap.#compared;
     if (last?.now === this && last.since === since) return last.changes;
-    const changes = Object.freeze(this.#changesSince(since));
+    const changes = this.#changesSince(since);
     for (const change of changes) Object.freeze(change);
+    Object.freeze(changes);
     SortedMap.#compared = { since, now: this, changes };
     return changes;
   }
@@ -233,7 +254,7 @@ export class SortedMap<K extends number | string, V> extends Immutable {
 
 /** What comes of one step after the other, by key and in order. */
 function sumOf<K extends number | string, V>(steps: MapChange<K, V>[]): MapChange<K, V>[] {
-  if (steps.length === 1) return steps;
+  if (steps.every((step, at) => at === 0 || inOrder(steps[at - 1]?.key, step.key) < 0)) return steps;
   const byKey = new Map<K, MapChange<K, V>>();
   for (const step of steps) {
     const earlier = byKey.get(step.key);
@@ -247,7 +268,7 @@ const undone = <K, V>({ key, before, after }: MapChange<K, V>): MapChange<K, V> 
 /** A value as it may stand in a map: plain data, and frozen. */
 function plain<V>(key: number | string, value: V): V {
   if (value === undefined) throw new TypeError(`a value is plain data, and that of ${String(key)} is undefined: delete() takes a key out`);
-  return freeze(value, String(key));
+  return freeze(value, key);
 }
 
 /** The key, if it may stand beside those of a map. Throws a TypeError otherwise. */

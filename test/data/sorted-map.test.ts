@@ -131,3 +131,16 @@ describe("a sorted map", () => {
     expect(first.get(7)).toBe(0);
   });
 });
+
+test("a few keys that are set again and again read right in every version, whenever one is looked at", () => {
+  fc.assert(fc.property(fc.array(fc.tuple(fc.nat(3), fc.nat(40)), { minLength: 300 }), (writes) => {
+    const versions = [{ map: SortedMap.of<Key, number>(), model: new Map<Key, number>() }];
+    for (const [key, value] of writes) {
+      const { map, model } = versions.at(-1)!;
+      expect(map.get(key)).toBe(model.get(key));
+      versions.push({ map: map.set(key, value), model: new Map(model).set(key, value) });
+      if (value === 0) expect([...map.set(key, -1)]).toEqual(entriesOf(new Map(model).set(key, -1)));
+    }
+    for (const { map, model } of versions) expect([map.get(0), ...map]).toEqual([model.get(0), ...entriesOf(model)]);
+  }), { numRuns: cases(10) });
+});
