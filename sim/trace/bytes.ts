@@ -122,9 +122,8 @@ export class ByteWriter {
     }
     const end = this.length;
     this.varint(value);
-    const varint = this.bytes.slice(end, this.length);
-    this.bytes.copyWithin(position + varint.length, position + 1, end);
-    this.bytes.set(varint, position);
+    this.bytes.copyWithin(position + this.length - end, position + 1, end);
+    putVarint(this.bytes, position, value);
     this.length -= 1;
   }
 
@@ -166,15 +165,21 @@ export function putVarint(bytes: Uint8Array, position: number, value: number): n
 }
 
 function putLongVarint(bytes: Uint8Array, position: number, value: number): number {
+  let rest = value & 0x7fffffff;
+  if (rest !== value) return putHugeVarint(bytes, position, value);
   let at = position;
-  let rest = value;
-  if (rest >>> 0 !== rest) {
-    if (!Number.isSafeInteger(rest) || rest < 0) throw new RangeError(`${value} is not a whole number from 0 to 2^53 - 1`);
-    for (; rest > 0x7fffffff; rest = Math.floor(rest / 128)) bytes[at++] = (rest % 128) | 128;
-  }
-  for (; rest > 127; rest >>>= 7) bytes[at++] = (rest & 127) | 128;
+  for (; rest > 127; rest >>= 7) bytes[at++] = rest | 128;
   bytes[at] = rest;
   return at + 1;
+}
+
+/** Apart from the others, which would otherwise be reckoned in floating point too. */
+function putHugeVarint(bytes: Uint8Array, position: number, value: number): number {
+  let at = position;
+  let rest = value;
+  if (!Number.isSafeInteger(rest) || rest < 0) throw new RangeError(`${value} is not a whole number from 0 to 2^53 - 1`);
+  for (; rest > 0x7fffffff; rest = Math.floor(rest / 128)) bytes[at++] = (rest % 128) | 128;
+  return putLongVarint(bytes, at, rest);
 }
 
 /** Writes a signed varint where there is room, see {@link ByteWriter.zigzag}, and returns the position after it. */

@@ -36,7 +36,7 @@ export function snapshotShown(shown: Shown): Shown {
 
 export function snapshotValue(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return value.slice();
+  if (Array.isArray(value)) return Object.isFrozen(value) ? value : value.slice();
   return isRecord(value) ? copyRecord(value) : value;
 }
 
@@ -118,6 +118,8 @@ function diffRecord(before: PlainRecord, after: PlainRecord): FieldChange | unde
 /** Whether {@link diffField} would find a change: it need not be said which. */
 export function differs(before: unknown, after: unknown): boolean {
   if (typeof after !== "object") return !Object.is(before, after);
+  if (after instanceof Log && before instanceof Log) return !sameLog(before, after);
+  if (after instanceof SortedMap && before instanceof SortedMap) return after.size !== before.size || after.changes(before).some(isRealChange);
   if (after instanceof SortedMap || after instanceof RecordVersion || before instanceof RecordVersion) return diffField(before, after) !== undefined;
   return isLog(after) ? !isLog(before) || !sameLog(before, after) : !same(before, after);
 }
@@ -126,16 +128,20 @@ export function differs(before: unknown, after: unknown): boolean {
 function diffMap(before: unknown, after: SortedMap<any, unknown> | RecordVersion): FieldChange | undefined {
   const isComparable = after instanceof RecordVersion ? before instanceof RecordVersion : before instanceof SortedMap;
   if (!isComparable) return after instanceof RecordVersion ? diffField(before, after.toJSON()) : { type: "set", value: after.toJSON() };
-  const changes = after.changes(before as SortedMap<any, unknown> & RecordVersion).filter(isRealChange);
-  if (changes.length === 0) return undefined;
+  const changes = after.changes(before as SortedMap<any, unknown> & RecordVersion);
   // A table from the start: otherwise the engine makes a shape for each of thousands of keys.
   const set: { [key: string]: unknown } = after.size > MANY_KEYS ? Object.create(null) : {};
   const gone: string[] = [];
-  for (const change of changes) {
+  let hasChanged = false;
+  // By index: the list is frozen, which makes `filter` and `for … of` slow.
+  for (let at = 0; at < changes.length; at += 1) {
+    const change = changes[at] as MapChange<unknown, unknown>;
+    if (!isRealChange(change)) continue;
+    hasChanged = true;
     if (change.after === undefined) gone.push(String(change.key));
     else setField(set, String(change.key), change.after);
   }
-  return { type: "record", set, gone };
+  return hasChanged ? { type: "record", set, gone } : undefined;
 }
 
 /** A map compares its values by identity. */
@@ -158,7 +164,7 @@ function isLog(value: unknown): value is LogLike {
   return typeof value === "object" && value !== null && typeof (value as { commonPrefix?: unknown }).commonPrefix === "function";
 }
 
-function isPlainRecord(value: unknown): value is PlainRecord {
+export function isPlainRecord(value: unknown): value is PlainRecord {
   return typeof value === "object" && value !== null && !Array.isArray(value) && isRecord(value);
 }
 

@@ -2,9 +2,10 @@
 import { Log } from "../data/log.ts";
 import { RecordVersion, versionOf, versionWith } from "../data/noted-record.ts";
 import { SortedMap } from "../data/sorted-map.ts";
-import { diffField, diffShown, differs, sameArray, same, type Shown, snapshotShown, snapshotValue } from "./change.ts";
+import { diffField, diffShown, differs, isPlainRecord, sameArray, type Shown, snapshotShown, snapshotValue } from "./change.ts";
 import type { Change, FieldChange } from "./event.ts";
-import { isRecord, setField } from "./value.ts";
+import { isIdentical, SeenRecord } from "./seen-record.ts";
+import { setField } from "./value.ts";
 
 /**
  * Follows what one node shows. `current` and `previous` are snapshots: they stay as they are. Most handlers change
@@ -17,13 +18,28 @@ export class ShownTracker {
   #heldBefore: Shown | undefined = undefined;
   #current: Shown | undefined = undefined;
   #previous: Shown | undefined = undefined;
-  // The fields of `#held` in the order in which they were seen: their names, their values, and what stands in those.
+  // The fields of `#held` in the order in which they were seen: their names, their values, and what stands in records.
   #fields: string[] = [];
   #values: unknown[] = [];
-  #contents: (Contents | undefined)[] = [];
+  #records: (SeenRecord | undefined)[] = [];
   #hasMaps = false;
-  /** The fields that differed at the last look, by their places; undefined where the fields themselves were others. */
-  #differing: readonly Differing[] | undefined;
+  /** The places of the fields that differed at the last change: the first `#count` of these, or none where the fields themselves were others. */
+  #differing: number[] = [];
+  #count = 0;
+  /** During a look, the places of the fields whose snapshots are copies. */
+  readonly #copied: number[] = [];
+
+  /** The names of the fields. The list is replaced when they change. */
+  get fields(): readonly string[] {
+    return this.#fields;
+  }
+
+  /** Given a set of bits for each of {@link fields}, the union over those that changed last; all bits where any may have. */
+  changedOf(bits: readonly number[]): number {
+    let union = this.#count === 0 ? -1 : 0;
+    for (let at = 0; at < this.#count; at += 1) union |= bits[this.#differing[at] as number] as number;
+    return union;
+  }
 
   get current(): Shown | undefined {
     return (this.#current ??= this.#hasMaps ? withRecords(this.#held) : this.#held);
@@ -47,11 +63,13 @@ export class ShownTracker {
   /** What changed at the last look that saw a change. It is told apart from the look, because not everyone wants to know. */
   change(): Change {
     const before = this.#heldBefore;
-    if (this.#differing === undefined || before === undefined) return diffShown(before, this.#held as Shown) ?? {};
+    if (this.#count === 0 || before === undefined) return diffShown(before, this.#held as Shown) ?? {};
     const change: { [field: string]: FieldChange } = {};
-    for (const { index, how } of this.#differing) {
+    for (let at = 0; at < this.#count; at += 1) {
+      const index = this.#differing[at] as number;
       const field = this.#fields[index] as string;
-      const told = how ?? diffField(before[field], this.#values[index]);
+      const record = this.#records[index];
+      const told: FieldChange | undefined = record?.hasChanged ? { type: "record", set: record.lastSet(), gone: [] } : diffField(before[field], this.#values[index]);
       if (told !== undefined) setField(change, field, told);
     }
     return change;
@@ -62,7 +80,8 @@ export class ShownTracker {
     if (this.#held === undefined) return this.#begin(next);
     const fields = this.#fields;
     const values = this.#values;
-    let differing: Differing[] | undefined;
+    let count = 0;
+    let copied = 0;
     let hasGaps = false;
     let index = 0;
     for (const field in next) {
@@ -71,16 +90,34 @@ export class ShownTracker {
         hasGaps = true;
         continue;
       }
-      if (fields[index] !== field) return this.#lookAnew(next);
-      if (values[index] !== value && !this.#isAsSeen(index, value)) {
-        const one = { index, value, how: undefined };
-        if (differing === undefined) differing = [one];
-        else differing.push(one);
+      if (index === fields.length || fields[index] !== field) return this.#lookAnew(next);
+      if (!isIdentical(values[index], value)) {
+        if (this.#take(index, value)) this.#differing[count++] = index;
+        if (typeof value === "object" && values[index] !== value) this.#copied[copied++] = index;
       }
       index += 1;
     }
     if (index !== fields.length) return this.#lookAnew(next);
-    return differing !== undefined && this.#take(next, differing, hasGaps);
+    if (count === 0) return false;
+    this.#count = count;
+    this.#hold(hasGaps ? this.#withAllFields() : this.#withCopies(next, copied));
+    return true;
+  }
+
+  /** From `next`, not the last snapshot: a copy of a copy gets a shape of its own in the engine, and invariants that meet many shapes are slow. */
+  #withCopies(next: Shown, copied: number): Shown {
+    const snapshot = { ...next };
+    for (let at = 0; at < copied; at += 1) {
+      const index = this.#copied[at] as number;
+      setField(snapshot, this.#fields[index] as string, this.#values[index]);
+    }
+    return snapshot;
+  }
+
+  #withAllFields(): Shown {
+    const snapshot = { ...this.#held };
+    this.#fields.forEach((field, index) => setField(snapshot, field, this.#values[index]));
+    return snapshot;
   }
 
   #begin(next: Shown): boolean {
@@ -93,14 +130,9 @@ export class ShownTracker {
   #see(snapshot: Shown): void {
     this.#fields = Object.keys(snapshot);
     this.#values = Object.values(snapshot);
-    this.#contents = this.#values.map((value) => contentsOf(value, false));
+    this.#records = this.#values.map((value) => seenOf(value, false));
+    this.#count = 0;
     this.#hasMaps = this.#values.some(isMap);
-  }
-
-  #isAsSeen(index: number, value: unknown): boolean {
-    if (typeof value !== "object") return false;
-    const now = versionOf(value);
-    return now === value ? isAsSeen(this.#contents[index], value) : now === this.#values[index];
   }
 
   #hold(snapshot: Shown): void {
@@ -115,50 +147,39 @@ export class ShownTracker {
     const fresh = snapshotShown(next);
     this.#see(fresh);
     if (diffShown(this.#held, fresh) === undefined) return false;
-    this.#differing = undefined;
     this.#hold(fresh);
     return true;
   }
 
-  /** Makes these fields current, where they do differ. `hasGaps`: some field of `next` is undefined. */
-  #take(next: Shown, candidates: Differing[], hasGaps: boolean): boolean {
-    let kept = 0;
-    for (const one of candidates) if (this.#takeField(one)) candidates[kept++] = one;
-    if (kept === 0) return false;
-    this.#differing = kept === candidates.length ? candidates : candidates.slice(0, kept);
-    // A copy of a copy gets a shape of its own in the engine, and invariants that meet many shapes are slow.
-    const after: { [field: string]: unknown } = hasGaps ? { ...this.#held } : { ...next };
-    let index = 0;
-    for (const field in next) {
-      const value = next[field];
-      if (value === undefined) continue;
-      const snapshot = this.#values[index++];
-      if (hasGaps || snapshot !== value) setField(after, field, snapshot);
-    }
-    this.#hold(after);
+  /** Makes a field's value current, and says whether it does differ. */
+  #take(index: number, value: unknown): boolean {
+    const before = this.#values[index];
+    if (typeof value === "object" && !(value instanceof Log)) return this.#takeNested(index, before, versionOf(value));
+    if (!differs(before, value)) return false;
+    this.#values[index] = value;
+    this.#records[index] = undefined;
     return true;
   }
 
-  /** Says whether the field does differ, and notes how if that comes for free. */
-  #takeField(field: Differing): boolean {
-    const { index } = field;
-    const before = this.#values[index];
-    if (typeof field.value !== "object" || field.value instanceof Log) {
-      if (!differs(before, field.value)) return false;
-      this.#values[index] = field.value;
-      this.#contents[index] = undefined;
+  #takeNested(index: number, before: unknown, value: unknown): boolean {
+    const seen = this.#records[index];
+    const changes = seen !== undefined && isPlainRecord(value) ? seen.follow(value) : -1;
+    if (changes === 0) return false;
+    if (changes > 0) {
+      this.#keep(index, snapshotAfter(before as RecordVersion | Shown, value as Shown, seen as SeenRecord));
       return true;
     }
-    const value = versionOf(field.value);
-    const record = changeOfRecord(this.#contents[index], value);
-    const isOther = record !== undefined || differs(before, value);
+    if (value === before || (Array.isArray(value) && Array.isArray(before) && sameArray(before, value))) return false;
+    const isOther = differs(before, value);
     if (!isOther && !(value instanceof RecordVersion)) return false;
-    const snapshot = record === undefined ? snapshotValue(value) : snapshotAfter(before as RecordVersion | Shown, value as Shown, record);
+    this.#keep(index, snapshotValue(value));
+    this.#records[index] = seenOf(this.#values[index], true);
+    return isOther;
+  }
+
+  #keep(index: number, snapshot: unknown): void {
     this.#values[index] = snapshot;
     this.#hasMaps ||= isMap(snapshot);
-    this.#contents[index] = record?.contents ?? contentsOf(snapshot, true);
-    field.how = record && { type: "record", set: record.set, gone: [] };
-    return isOther;
   }
 
   copy(): ShownTracker {
@@ -169,9 +190,10 @@ export class ShownTracker {
     copy.#heldBefore = this.#heldBefore;
     copy.#fields = this.#fields.slice();
     copy.#values = this.#values.slice();
-    copy.#contents = this.#contents.slice();
+    copy.#records = this.#records.map((record) => record?.copy());
     copy.#hasMaps = this.#hasMaps;
-    copy.#differing = this.#differing;
+    copy.#differing = this.#differing.slice();
+    copy.#count = this.#count;
     return copy;
   }
 }
@@ -181,20 +203,11 @@ const isMap = (value: unknown): boolean => value instanceof SortedMap || value i
 
 /** Of a record with more keys, a version takes less than a copy. */
 const FEW = 100;
-/** With more keys a record may be kept as a table, see {@link snapshotValue}. */
-const VERY_FEW = 32;
 
 /** The quickest way to a record's next snapshot depends on its size. */
-function snapshotAfter(before: RecordVersion | Shown, record: Shown, { contents, isPlain, set }: RecordChange): unknown {
-  if (contents.values.length > FEW) return versionWith(before, set);
-  return isPlain ? { ...record } : snapshotValue(record);
-}
-
-/** A field that differs, by its place, and how, where that is known already. */
-interface Differing {
-  readonly index: number;
-  readonly value: unknown;
-  how: FieldChange | undefined;
+function snapshotAfter(before: RecordVersion | Shown, record: Shown, seen: SeenRecord): unknown {
+  if (seen.size > FEW) return versionWith(before, seen.lastSet());
+  return seen.isPlain ? { ...record } : snapshotValue(record);
 }
 
 /** The same, in which large records are made when somebody looks at them. */
@@ -208,70 +221,7 @@ function withRecords(held: Shown | undefined): Shown | undefined {
   return shown;
 }
 
-/** The elements of an array or a record, in order. */
-interface Contents {
-  /** Of a record: the names of its fields. */
-  readonly keys: readonly string[] | undefined;
-  readonly values: readonly unknown[];
-  /** Whether keys have come or gone one by one, which is what makes a table of a record. */
-  readonly hasGrown: boolean;
-}
-
-/** Undefined where a value of a snapshot is neither array nor record. */
-function contentsOf(value: unknown, hasGrown: boolean): Contents | undefined {
-  if (typeof value !== "object" || value === null) return undefined;
-  if (Array.isArray(value)) return { keys: undefined, values: value, hasGrown };
-  return isRecord(value) ? { keys: Object.keys(value), values: Object.values(value), hasGrown } : undefined;
-}
-
-/** Whether a value has the contents that were seen. False may also mean that only a longer look can tell. */
-function isAsSeen(seen: Contents | undefined, value: unknown): boolean {
-  if (seen === undefined || typeof value !== "object" || value === null) return false;
-  const { keys, values } = seen;
-  if (keys === undefined) return Array.isArray(value) && sameArray(values, value);
-  if (Array.isArray(value) || !isRecord(value)) return false;
-  let index = 0;
-  for (const key in value) {
-    const element = value[key];
-    if (element === undefined) continue;
-    if (keys[index] !== key || values[index] !== element) return false;
-    index += 1;
-  }
-  return index === keys.length;
-}
-
-/** What was set in a record, and what stands in it now. */
-interface RecordChange {
-  readonly set: { readonly [key: string]: unknown };
-  readonly contents: Contents;
-  /** It is hardly a table, and all of its keys have values: spread it is copied fastest. */
-  readonly isPlain: boolean;
-}
-
-/** What changed in a record whose keys are those that were seen, and perhaps some behind them. Undefined: only a longer look can tell. */
-function changeOfRecord(seen: Contents | undefined, value: unknown): RecordChange | undefined {
-  if (seen?.keys === undefined || typeof value !== "object" || value === null || Array.isArray(value) || !isRecord(value)) return undefined;
-  const set: { [key: string]: unknown } = {};
-  const values = seen.values.slice();
-  let { keys } = seen;
-  let hasChanged = false;
-  let hasGaps = false;
-  let index = 0;
-  for (const key in value) {
-    const element = value[key];
-    if (element === undefined) {
-      hasGaps = true;
-      continue;
-    }
-    if (index >= seen.keys.length) keys = [...keys, key];
-    else if (keys[index] !== key) return undefined;
-    if (values[index] !== element && !same(values[index], element)) {
-      setField(set, key, element);
-      values[index] = element;
-      hasChanged = true;
-    }
-    index += 1;
-  }
-  const hasGrown = seen.hasGrown || keys !== seen.keys;
-  return hasChanged && index === keys.length ? { set, contents: { keys, values, hasGrown }, isPlain: !hasGaps && (index <= VERY_FEW || !hasGrown) } : undefined;
+/** Undefined where a value of a snapshot is no plain record. */
+function seenOf(value: unknown, hasGrown: boolean): SeenRecord | undefined {
+  return isPlainRecord(value) ? new SeenRecord(Object.keys(value), Object.values(value), hasGrown) : undefined;
 }

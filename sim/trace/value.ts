@@ -14,6 +14,7 @@
  */
 import { setField } from "../data/copy.ts";
 import { Immutable } from "../data/immutable.ts";
+import { interned } from "../data/interned.ts";
 import { type ByteReader, type ByteWriter, MalformedError, utf8Length } from "./bytes.ts";
 
 export { setField } from "../data/copy.ts";
@@ -37,29 +38,40 @@ const SHORT_TEXT = 32;
 const SHORT_LIST = 16;
 /** Data that nests deeper is taken for a circle, and refused. */
 const DEEPEST = 200;
+const GUESSES = 64 * 16;
 
 /** Numbers for texts that come again, from 0 in the order of their first appearance. */
 export class Names {
   #ids = new Map<string, number>();
   #texts: string[] = [];
-  /** By a text's number, the number of the one that followed it last: records of one kind have the same names in turn. */
-  #followers: number[] = [];
+  /** By a text's number and the length of the next, which one that was last time: records of one kind have the same names in turn. */
+  #guesses = new Uint8Array(GUESSES);
   #last = 0;
   /** How many bytes more than one each the texts have taken that were written so far. */
   surplus = 0;
 
   /** Writes a text's number, and the text itself where it is new. */
   write(text: string, out: ByteWriter): void {
-    const id = this.#followers[this.#last];
-    if (id === undefined || id > 127 || this.#texts[id] !== text) return this.#lookUp(text, out);
-    this.#last = id;
+    const id = this.guess(text);
+    if (id < 0) return this.#lookUp(text, out);
     out.byte(id);
+  }
+
+  /** A text's number, for the caller to write as one byte; -1 where it takes {@link write} to find it. */
+  guess(text: string): number {
+    const id = this.#guesses[this.#slotOf(text)] as number;
+    if (id >= this.#texts.length || this.#texts[id] !== text) return -1;
+    return (this.#last = id);
+  }
+
+  #slotOf(text: string): number {
+    return ((this.#last & 63) << 4) | (text.length & 15);
   }
 
   #lookUp(text: string, out: ByteWriter): void {
     const id = this.#ids.get(text);
     if (id === undefined) return this.#introduce(text, out);
-    this.#followers[this.#last] = id;
+    if (id < 128) this.#guesses[this.#slotOf(text)] = id;
     this.#last = id;
     this.surplus += varintSize(id) - 1;
     out.varint(id);
@@ -73,8 +85,6 @@ export class Names {
     this.surplus += out.length - begin - 1;
     this.#ids.set(text, id);
     this.#texts.push(text);
-    this.#followers.push(id);
-    if (this.#last < id) this.#followers[this.#last] = id;
     this.#last = id;
   }
 
@@ -87,7 +97,6 @@ export class Names {
     if (size === 0) this.#ids.clear();
     for (let id = this.#texts.length - 1; id >= size && size > 0; id -= 1) this.#ids.delete(this.#texts[id] as string);
     this.#texts.length = size;
-    this.#followers = this.#texts.map((_, id) => id);
     this.#last = 0;
   }
 
@@ -95,7 +104,6 @@ export class Names {
     const copy = new Names();
     copy.#ids = new Map(this.#ids);
     copy.#texts = this.#texts.slice();
-    copy.#followers = this.#followers.slice();
     copy.#last = this.#last;
     copy.surplus = this.surplus;
     return copy;
@@ -135,13 +143,6 @@ export class NameReader {
     earlier.size = size;
     return earlier;
   }
-}
-
-/** The engine's own copy of a text. As a key, any other copy is looked up each time it is used. */
-function interned(text: string): string {
-  const table = Object.create(null) as { [key: string]: true };
-  table[text] = true;
-  return Object.keys(table)[0] as string;
 }
 
 /** Writes a value. Throws a TypeError that names the path of what is not plain data. */
@@ -215,14 +216,44 @@ function writeRecord(record: { readonly [key: string]: unknown }, out: ByteWrite
   for (const key in record) {
     const value = record[key];
     if (value === undefined) continue;
-    names.write(key, out);
-    if (typeof value === "number") writeNumber(value, out);
-    else if (!write(value, out, names, depth + 1)) return false;
     count += 1;
+    // Room for a name and a short scalar is made once, and not for each byte.
+    out.reserve(SHORT_TEXT + 1);
+    const name = names.guess(key);
+    if (name < 0) names.write(key, out);
+    else {
+      const { bytes, length } = out;
+      bytes[length] = name;
+      const end = putShort(value, bytes, length + 1);
+      out.length = end < 0 ? length + 1 : end;
+      if (end >= 0) continue;
+    }
+    if (!write(value, out, names, depth + 1)) return false;
   }
   if (count < SHORT_LIST) out.bytes[first] = RECORD + count;
   else insertLength(count, first, out);
   return true;
+}
+
+/** Writes a count or a short ASCII text where there is room, and returns the position after it; -1 for any other value. */
+function putShort(value: unknown, bytes: Uint8Array, position: number): number {
+  let at = position;
+  if (typeof value === "number") {
+    let rest = value & 0x7fffffff;
+    if (rest !== value || Object.is(value, -0)) return -1;
+    if (rest > 127) bytes[at++] = POSITIVE;
+    for (; rest > 127; rest >>= 7) bytes[at++] = rest | 128;
+    bytes[at] = rest;
+    return at + 1;
+  }
+  if (typeof value !== "string" || value.length >= SHORT_TEXT) return -1;
+  bytes[at++] = TEXT + value.length;
+  for (let index = 0; index < value.length; index += 1) {
+    const unit = value.charCodeAt(index);
+    if (unit > 127) return -1;
+    bytes[at++] = unit;
+  }
+  return at;
 }
 
 /** Moves a long record's fields up to make place for their number. */
@@ -313,7 +344,8 @@ function measure(value: unknown, depth: number): number {
   return plain === undefined ? NaN : measure(plain, depth);
 }
 
-function numberSize(value: number): number {
+export function numberSize(value: number): number {
+  if (value > 0 && (value & 0x1fffff) === value) return value < 0x80 ? 1 : value < 0x4000 ? 3 : 4;
   if (!Number.isSafeInteger(value) || Object.is(value, -0)) return 9;
   if (value < 128 && value >= -32) return 1;
   return 1 + varintSize(value < 0 ? -1 - value : value);
@@ -330,8 +362,13 @@ function textSize(text: string): number {
   return length + (length < SHORT_TEXT ? 1 : 1 + varintSize(length));
 }
 
+/** What an array or a record takes besides its contents. */
+export function lengthSize(length: number): number {
+  return length < SHORT_LIST ? 1 : 1 + varintSize(length);
+}
+
 function arraySize(list: readonly unknown[], depth: number): number {
-  let size = list.length < SHORT_LIST ? 1 : 1 + varintSize(list.length);
+  let size = lengthSize(list.length);
   // Stops at the first NaN: a circle with two ways round would otherwise be walked in all its combinations.
   for (let index = 0; index < list.length && size === size; index += 1) size += measure(list[index], depth + 1);
   return size;
@@ -347,7 +384,7 @@ function recordSize(record: { readonly [key: string]: unknown }, depth: number):
     if (size !== size) return NaN;
     count += 1;
   }
-  return size + (count < SHORT_LIST ? 1 : 1 + varintSize(count));
+  return size + lengthSize(count);
 }
 
 /** Looks for what cannot be encoded, slowly, for the message's sake. */
