@@ -226,6 +226,11 @@ export interface Invariant<Shown = any, Memory = any> {
   readonly name: string;
   readonly summary: string;
   begin(nodes: readonly NodeId[]): Memory;
+  /**
+   * The shown fields whose changes matter to `onChange`: a change of others alone may skip it, which makes a run faster. Without
+   * this, or until nodes have shown each of them, no change skips it.
+   */
+  readonly fields?: readonly string[];
   /** Called when what `node` shows has changed, and at each of its boots. */
   onChange?(memory: Memory, node: NodeId, view: View<Shown>): Breach | undefined;
   /** Called when a reply of `node` leaves for a client. */

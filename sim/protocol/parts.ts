@@ -146,6 +146,7 @@ function invariantsOf(part: string, parts: Table<unknown>): (invariant: Invarian
     return {
       ...invariant,
       name: outside(part, invariant.name),
+      ...(invariant.fields !== undefined && { fields: invariant.fields.map((field) => outside(part, field)) }),
       ...(onChange !== undefined && {
         onChange(memory, node, view) {
           const own = within(view);

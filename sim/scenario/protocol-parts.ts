@@ -32,7 +32,7 @@ const isRecord = (value: unknown): value is Fields => typeof value === "object" 
 const isTable: Check = (value) => isRecord(value) && Object.values(value).every(isFunction);
 const isTextList: Check = (value) => Array.isArray(value) && value.every((item) => typeof item === "string");
 const isText: Check = (value) => typeof value === "string";
-const isInvariant: Check = (value) => isRecord(value) && typeof value["name"] === "string" && isFunction(value["begin"]) && [value["onChange"], value["onReply"], value["onEnd"]].every((part) => part === undefined || isFunction(part));
+const isInvariant: Check = (value) => isRecord(value) && typeof value["name"] === "string" && isFunction(value["begin"]) && isTextList(value["fields"] ?? []) && [value["onChange"], value["onReply"], value["onEnd"]].every((part) => part === undefined || isFunction(part));
 
 const isModel: Check = (value) => {
   if (isOwnModel(value)) return true;
@@ -101,7 +101,7 @@ const parts: { readonly [Name in keyof Required<AnyProtocol>]: Part } = {
   words: { check: isTable, must: "a table of functions by message type" },
   drawn: { check: isRecord, must: 'what the replay draws, by the fields that `inspect` shows: drawn: { replicas: { field: "items", version: "stamp" } }' },
   mutants: { check: isRecord, must: "a table of mutants by name" },
-  invariants: { check: (value) => Array.isArray(value) && value.every(isInvariant), must: "a list of { name, summary, begin, onChange }" },
+  invariants: { check: (value) => Array.isArray(value) && value.every(isInvariant), must: "a list of { name, summary, begin, onChange }, whose fields, if any, are a list of names" },
   promises: { check: isRecord, must: "what a scenario's `expect` says: { linearizable: true }" },
   promisesWith: { check: isFunction, must: "a function of the options: what else it promises under them" },
   recovery: { check: (value) => isText(value) || isFunction(value), must: "halt, discard or truncate, or a function of the options" },
@@ -114,7 +114,7 @@ const parts: { readonly [Name in keyof Required<AnyProtocol>]: Part } = {
   wireVersion: { check: (value) => typeof value === "number", must: "a number" },
 };
 
-const ofInvariant: { readonly [Name in keyof Required<Invariant>]: true } = { name: true, summary: true, begin: true, onChange: true, onReply: true, onEnd: true };
+const ofInvariant: { readonly [Name in keyof Required<Invariant>]: true } = { name: true, summary: true, begin: true, fields: true, onChange: true, onReply: true, onEnd: true };
 const ofClient: { readonly [Name in keyof Required<ClientSide & ClientProgram>]: true } = {
   target: true, token: true, onReply: true, boot: true, onOperation: true, onMessage: true, onTimer: true,
 };

@@ -3,6 +3,7 @@ import type { AnyProtocol, Breach, Invariant, NodeId, Reply, Request, View } fro
 import type { Shown } from "../trace/change.ts";
 import type { Violation } from "../trace/event.ts";
 import { ShownTracker } from "../trace/tracker.ts";
+import { bitOf, Concerns } from "./concerns.ts";
 import { Fingerprint } from "./fingerprint.ts";
 import { isForbidden } from "./forbidden.ts";
 import { CopyTracker, type Keeper } from "./copies.ts";
@@ -38,6 +39,9 @@ export class Watch {
   /** Those of them that look at changes, and at replies. */
   readonly #ofChanges: readonly Evaluated[];
   readonly #ofReplies: readonly Evaluated[];
+  readonly #concerns: Concerns;
+  /** Which of them the change concerns that is being checked. */
+  #concerned = 0;
   readonly #trackers: readonly ShownTracker[];
   readonly #fingerprints: readonly Fingerprint[];
   readonly #copies: readonly CopyTracker[];
@@ -62,6 +66,7 @@ export class Watch {
     this.#evaluated = invariants.map((invariant) => ({ invariant, memory: invariant.begin(names) }));
     this.#ofChanges = this.#evaluated.filter(({ invariant }) => invariant.onChange !== undefined);
     this.#ofReplies = this.#evaluated.filter(({ invariant }) => invariant.onReply !== undefined);
+    this.#concerns = new Concerns(this.#ofChanges.map(({ invariant }) => invariant), nodes.length);
     this.#trackers = nodes.map(() => new ShownTracker());
     this.#fingerprints = nodes.map(() => new Fingerprint());
     this.#copies = nodes.map((node) => new CopyTracker(() => node.acting, (error) => this.#onThrown(error, "holds", node, this.#event, this.#time)));
@@ -93,6 +98,7 @@ export class Watch {
       const isBoot = this.#incarnations[node.index] !== node.incarnation;
       if (!isChanged && !isBoot) return;
       this.#incarnations[node.index] = node.incarnation;
+      this.#concerned = isBoot || this.#ofChanges.length === 0 ? -1 : this.#concerns.of(node.index, tracker);
       this.#changing = node;
       this.#id = node.id;
       this.#now = tracker.current;
@@ -107,6 +113,7 @@ export class Watch {
   onHandled(node: WatchedNode, event: number, time: number): void {
     if (this.#changing === undefined) return;
     for (let index = 0; index < this.#ofChanges.length; index += 1) {
+      if ((this.#concerned & bitOf(index)) === 0) continue;
       const { invariant, memory } = this.#ofChanges[index] as Evaluated;
       try {
         const breach = invariant.onChange?.(memory, node.id, this.#view);

@@ -8,8 +8,17 @@ import { append, numberAt, runsBy, type Runs } from "./runs.ts";
 
 /** How far a node has come, and in which incarnation. */
 interface Reached {
-  readonly index: number;
+  index: number;
   readonly incarnation: number;
+}
+
+/** Notes how far a node has come, and returns how far it was before in this incarnation. */
+function advance(reached: { [node: NodeId]: Reached }, node: NodeId, incarnation: number, index: number): number {
+  let last = reached[node];
+  if (last?.incarnation !== incarnation) reached[node] = last = { index: 0, incarnation };
+  const before = last.index;
+  last.index = index;
+  return before;
 }
 
 interface Applied extends Holdings {
@@ -21,16 +30,16 @@ interface Applied extends Holdings {
 export const stateMachineSafety: Invariant<Shown, Applied> = {
   name: "state machine safety",
   summary: "No two nodes ever apply different entries at the same index (§5.4.3).",
+  fields: ["lastApplied"],
   begin: () => ({ first: runsBy(0), reached: {}, ...noHoldings() }),
   onChange(memory, node, view) {
     const { first, reached } = memory;
     const { log, lastApplied } = view.shown(node)!;
-    const incarnation = view.incarnation(node);
-    const from = reached[node]?.incarnation === incarnation ? reached[node].index : 0;
+    const from = advance(reached, node, view.incarnation(node), lastApplied);
     if (lastApplied === from) return undefined;
-    reached[node] = { index: lastApplied, incarnation };
     const number = numberOf(memory, node, log);
-    for (let position = from; position < lastApplied; position += 1) {
+    // A breach ends this loop early, so entries before `from` may not have been noted yet.
+    for (let position = Math.min(from, first.length); position < lastApplied; position += 1) {
       const entry = log.at(position);
       if (entry === undefined) return { message: `${node} applied entry ${position + 1}, which it does not hold`, nodes: [node] };
       if (position === first.length) append(first, number);
@@ -47,15 +56,12 @@ export const stateMachineSafety: Invariant<Shown, Applied> = {
 export const commitIndexNeverGoesBack: Invariant<Shown, { readonly reached: { [node: NodeId]: Reached } }> = {
   name: "commit index never goes back",
   summary: "While a node is up, its commit index never falls, and never passes the end of its log.",
+  fields: ["commitIndex", "log"],
   begin: () => ({ reached: {} }),
   onChange({ reached }, node, view) {
     const { commitIndex, log } = view.shown(node)!;
-    const incarnation = view.incarnation(node);
-    const last = reached[node];
-    if (last?.index !== commitIndex || last.incarnation !== incarnation) reached[node] = { index: commitIndex, incarnation };
-    if (last?.incarnation === incarnation && commitIndex < last.index) {
-      return { message: `${node}'s commit index went back from ${last.index} to ${commitIndex}`, nodes: [node] };
-    }
+    const before = advance(reached, node, view.incarnation(node), commitIndex);
+    if (commitIndex < before) return { message: `${node}'s commit index went back from ${before} to ${commitIndex}`, nodes: [node] };
     if (commitIndex <= log.length) return undefined;
     return { message: `${node}'s commit index is ${commitIndex}, and its log ends at ${log.length}`, nodes: [node] };
   },
@@ -70,24 +76,25 @@ interface Acknowledgements {
   readonly acknowledged: Runs;
   readonly terms: Runs;
   /** By node, requests whose replies left before what the node shows was looked at. */
-  readonly early: { [node: NodeId]: readonly Request[] | undefined };
+  readonly early: Map<NodeId, readonly Request[]>;
 }
 
 export const nothingAcknowledgedIsLost: Invariant<Shown, Acknowledgements> = {
   name: "nothing acknowledged is lost",
   summary: "A write that a client was told of is committed, and stays in the logs of all later leaders.",
-  begin: () => ({ committed: Log.of(), indexes: {}, acknowledged: runsBy(1), terms: runsBy(0), early: {} }),
+  begin: () => ({ committed: Log.of(), indexes: {}, acknowledged: runsBy(1), terms: runsBy(0), early: new Map() }),
   onReply(memory, node, request, reply, view) {
     if (reply.type !== "ok" || isRead(request)) return undefined;
-    // A reply may leave in the very event that commits the entry: it is looked at again when that event is over.
-    if (!acknowledge(memory, node, request, view)) memory.early[node] = [...(memory.early[node] ?? []), request];
+    // A reply may leave in the very event that commits the entry. If the node does not show that yet, it is looked at again later.
+    noteCommitted(memory, view.shown(node)!);
+    if (!acknowledge(memory, node, request, view)) memory.early.set(node, [...(memory.early.get(node) ?? []), request]);
     return undefined;
   },
   onChange(memory, node, view) {
     noteCommitted(memory, view.shown(node)!);
-    const early = memory.early[node];
+    const early = memory.early.size === 0 ? undefined : memory.early.get(node);
     if (early !== undefined) {
-      memory.early[node] = undefined;
+      memory.early.delete(node);
       const untrue = early.find((request) => !acknowledge(memory, node, request, view));
       const message = untrue && `${node} acknowledged ${nameRequest(untrue)}, which nobody had committed`;
       if (message !== undefined) return { message, nodes: [node] };

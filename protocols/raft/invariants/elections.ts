@@ -6,6 +6,7 @@ import { newLeader } from "./entries.ts";
 export const electionSafety: Invariant<Shown, { readonly leaders: Map<number, NodeId> }> = {
   name: "election safety",
   summary: "At most one node is elected in a term, over all time (§5.2).",
+  fields: ["role", "term"],
   begin: () => ({ leaders: new Map() }),
   onChange({ leaders }, node, view) {
     const now = newLeader(node, view);
@@ -29,6 +30,7 @@ interface Votes {
 export const oneVote: Invariant<Shown, Votes> = {
   name: "one vote a term",
   summary: "Nobody's vote counts for two candidates of one term (§5.2).",
+  fields: ["votes"],
   begin: () => ({ last: {} }),
   onChange({ last }, node, view) {
     const now = view.shown(node)!;
@@ -57,6 +59,7 @@ interface Ballots {
 export const voteStands: Invariant<Shown, Ballots> = {
   name: "a vote stands",
   summary: "Whoever has voted for a candidate has voted for it until the term is over (§5.2).",
+  fields: ["term", "votedFor"],
   begin: () => ({ cast: {} }),
   onChange({ cast }, node, view) {
     const { term, votedFor } = view.shown(node)!;
@@ -73,6 +76,7 @@ export const voteStands: Invariant<Shown, Ballots> = {
 export const whoTakesEntriesFollows: Invariant<Shown, null> = {
   name: "who takes entries follows",
   summary: "Whoever takes entries from a leader, or hears from it what is committed, is its follower (§5.2).",
+  fields: ["log", "commitIndex"],
   begin: () => null,
   onChange(_, node, view) {
     const now = view.shown(node)!;
@@ -97,6 +101,7 @@ interface Terms {
 export const termsNeverGoBack: Invariant<Shown, Terms> = {
   name: "terms never go back",
   summary: "A node's term never falls; after a restart, not below any in which another has heard of it (§5.1).",
+  fields: ["role", "term", "votedFor", "leader", "votes", "matchIndex"],
   begin: () => ({ shown: {}, heard: {}, heardAll: {} }),
   onChange({ shown, heard, heardAll }, node, view) {
     const now = view.shown(node)!;

@@ -8,6 +8,7 @@ import { append, numberAt, runsBy, type Runs } from "./runs.ts";
 export const leaderAppendOnly: Invariant<Shown, null> = {
   name: "leader append-only",
   summary: "A leader never overwrites or deletes entries in its log; it only appends (§5.3).",
+  fields: ["log"],
   begin: () => null,
   onChange(_, node, view) {
     const now = view.shown(node)!;
@@ -35,6 +36,7 @@ interface Seen extends Holdings {
 export const logMatching: Invariant<Shown, Seen> = {
   name: "log matching",
   summary: "Two logs with an entry of the same index and term are the same up to there (§5.3).",
+  fields: ["log"],
   begin: () => ({ first: runsBy(0), others: {}, ...noHoldings() }),
   onChange(seen, node, view) {
     const { log } = view.shown(node)!;
@@ -42,6 +44,7 @@ export const logMatching: Invariant<Shown, Seen> = {
     if (before === log) return undefined;
     const number = numberOf(seen, node, log);
     for (let position = before?.commonPrefix(log) ?? 0; position < log.length; position += 1) {
+      if (isAsFirstSeen(seen, position, log)) continue;
       const other = meet(seen, position, number);
       if (other === undefined || isSameUpTo(position, other.log, log)) continue;
       const shared = nameEntry(position + 1, log.at(position)!);
@@ -51,6 +54,14 @@ export const logMatching: Invariant<Shown, Seen> = {
     return undefined;
   },
 };
+
+/** The usual case: the very entry that was seen here first, behind the very same one. */
+function isAsFirstSeen({ all, first }: Seen, position: number, log: Log<Entry>): boolean {
+  const number = numberAt(first, position);
+  if (number === undefined) return false;
+  const other = all[number]!.log;
+  return other.at(position) === log.at(position) && other.at(position - 1) === log.at(position - 1);
+}
 
 /** Who held an entry of this position and term before; where nobody did, it is noted. */
 function meet({ all, first, others }: Seen, position: number, number: number): Holding | undefined {
@@ -80,6 +91,7 @@ function isSameUpTo(position: number, a: Log<Entry>, b: Log<Entry>): boolean {
 export const countedIsHeld: Invariant<Shown, null> = {
   name: "what is counted is held",
   summary: "A follower holds what its leader counts it to hold, as long as it follows (§5.3).",
+  fields: ["role", "term", "matchIndex"],
   begin: () => null,
   onChange(_, node, view) {
     const { role, term, log, matchIndex = {} } = view.shown(node)!;
@@ -115,6 +127,7 @@ interface Certificates {
 export const leaderCompleteness: Invariant<Shown, Certificates> = {
   name: "leader completeness",
   summary: "An entry that was committed in a term is in the logs of the leaders of all later terms (§5.4).",
+  fields: ["role", "term", "commitIndex"],
   begin: () => ({ committed: new Map(), leaders: new Map() }),
   onChange(memory, node, view) {
     const now = view.shown(node)!;

@@ -167,6 +167,14 @@ describe("leader completeness", () => {
 });
 
 describe("state machine safety", () => {
+  it("goes on judging the entries behind a breach", () => {
+    const play = stage(stateMachineSafety);
+    play.shows("n1", { log: logOf(1), lastApplied: 1 });
+    expect(play.shows("n2", { log: logOf(2, 2, 2), lastApplied: 2 })).toBe("n2 applied entry 1 of term 2, where n1 had applied an entry of term 1");
+    expect(play.shows("n2", { lastApplied: 3 })).toBeUndefined();
+    expect(play.shows("n1", { log: logOf(1, 1), lastApplied: 2 })).toBe("n1 applied entry 2 of term 1, where n2 had applied an entry of term 2");
+  });
+
   it("is broken by two nodes that apply different entries at an index", () => {
     const play = stage(stateMachineSafety);
     play.shows("n1", { log: logOf(1, 2), lastApplied: 2 });

@@ -1,0 +1,38 @@
+import type { Invariant } from "../protocol.ts";
+import type { ShownTracker } from "../trace/tracker.ts";
+
+/** Invariants as a set of bits. Those from the 33rd on share the bits of earlier ones, which only means that they are asked more often. */
+export const bitOf = (invariant: number): number => 1 << invariant;
+
+/** Which invariants a change concerns, by the `fields` that they name. */
+export class Concerns {
+  readonly #invariants: readonly Invariant[];
+  /** The fields that any node has shown so far. */
+  readonly #known = new Set<string>();
+  /** Those that name no fields, or one that nobody has shown: a misspelt name must not switch an invariant off. */
+  #always = -1;
+  readonly #byNode: ({ readonly fields: readonly string[]; readonly bits: readonly number[] } | undefined)[];
+
+  constructor(invariants: readonly Invariant[], nodes: number) {
+    this.#invariants = invariants;
+    this.#byNode = Array.from({ length: nodes });
+  }
+
+  /** Of the last change that a node's tracker saw. */
+  of(node: number, tracker: ShownTracker): number {
+    const { fields } = tracker;
+    let last = this.#byNode[node];
+    if (last?.fields !== fields) this.#byNode[node] = last = { fields, bits: this.#learn(fields) };
+    return this.#always | tracker.changedOf(last.bits);
+  }
+
+  #learn(shown: readonly string[]): number[] {
+    for (const field of shown) this.#known.add(field);
+    this.#always = this.#where(({ fields = [] }) => fields.length === 0 || fields.some((field) => !this.#known.has(field)));
+    return shown.map((field) => this.#where(({ fields }) => fields?.includes(field) === true));
+  }
+
+  #where(fits: (invariant: Invariant) => boolean): number {
+    return this.#invariants.reduce((bits, invariant, index) => (fits(invariant) ? bits | bitOf(index) : bits), 0);
+  }
+}

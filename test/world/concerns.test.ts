@@ -1,0 +1,38 @@
+import { expect, test } from "vitest";
+import { ms } from "../../sim/kernel/time.ts";
+import { protocols, run as runScenario } from "../../sim/library.ts";
+import type { Invariant } from "../../sim/protocol.ts";
+import { puppet, run, type Act } from "./build.ts";
+
+const acts: Act[] = [(state) => (state.x = 1), (state) => (state.y.a = 1), (state) => (state.x = 2), (state) => delete state.x];
+
+/** What an invariant that names these fields is shown, as `x y.a`, behind so many others. */
+function shownTo(fields: readonly string[], others = 0): string[] {
+  const shown: string[] = [];
+  const idle: Invariant = { name: "idle", summary: "", fields: ["x"], begin: () => null, onChange: () => undefined };
+  const own: Invariant = { ...idle, fields, onChange: (_, node, view) => void shown.push(`${view.shown(node).x} ${view.shown(node).y.a}`) };
+  const invariants = [...Array.from({ length: others }, () => idle), own];
+  run(puppet({ n1: acts.map((act, at) => [ms(at + 1), act]) }, { boot: () => ({ x: 0, y: { a: 0 } }), invariants }), { nodes: 1 });
+  return shown;
+}
+
+test("an invariant that names fields is asked at boot, when one of them changes, and when a field goes", () => {
+  expect(shownTo(["x"])).toEqual(["0 0", "1 0", "2 1", "undefined 1"]);
+  expect(shownTo(["y"])).toEqual(["0 0", "1 1", "undefined 1"]);
+});
+
+test.each([[["x", "z"]], [[]]])("with a misspelt field or none (%j) it is asked at every change", (fields) => {
+  expect(shownTo(fields)).toEqual(["0 0", "1 0", "1 1", "2 1", "undefined 1"]);
+});
+
+test.each([31, 32, 70])("behind %i others it misses nothing", (others) => {
+  expect(shownTo(["y"], others)).toContain("1 1");
+});
+
+test.each([["quorum-off-by-one", 3], ["no-up-to-date-check", 1]])("Raft's invariants report the same of %s as without their fields", (mutant, seed) => {
+  const raft = protocols["raft"]!;
+  const unfiltered = { ...raft, invariants: (raft.invariants ?? []).map((one) => ({ ...one, fields: [] })) };
+  const [some, all] = [raft, unfiltered].map((one) => runScenario("raft/random-faults", { mutant, seed, protocols: { raft: one } }).violations);
+  expect(all?.length).toBeGreaterThan(0);
+  expect(some).toEqual(all);
+});
