@@ -71,7 +71,12 @@ export function exp(x: number): number {
   // 2^k may lie outside the normal numbers where y × 2^k does not, and a subnormal result must be rounded only once.
   if (k > 1023) return y * 2 * powerOfTwo(k - 1);
   if (k < -1022) return (y * powerOfTwo(k + 54)) / TWO_54;
-  return y * powerOfTwo(k);
+  return y * (k >= -30 && k <= 30 ? smallPowerOfTwo(k) : powerOfTwo(k));
+}
+
+/** As {@link powerOfTwo}, where the processor stalls: it reads as one number what it has just written as two. */
+function smallPowerOfTwo(exponent: number): number {
+  return exponent < 0 ? 1 / (1 << -exponent) : 1 << exponent;
 }
 
 /** (e^r - 1 - r) / r² for |r| up to 0.347: 1/2! + r/3! + …; the first term left out is below 2^-57. */

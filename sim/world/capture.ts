@@ -1,6 +1,8 @@
 import { copyOfRecord } from "../data/copy.ts";
+import { readField, writeField } from "../data/field.ts";
 import { freeze } from "../data/freeze.ts";
 import { Immutable } from "../data/immutable.ts";
+import { Log } from "../data/log.ts";
 import { RecordVersion, revived, versionOf, walked } from "../data/noted-record.ts";
 import { copyState } from "../protocol.ts";
 
@@ -15,21 +17,26 @@ export function captureOf(fields: readonly string[], state: Capture, last: Captu
   if (fields.length === 0) return undefined;
   if (last !== undefined && isAsSaved(fields, state, last)) return undefined;
   const part: { [field: string]: unknown } = {};
-  for (const field of fields) {
-    const value = versionOf(state[field]);
-    if (isStrict) freezeWithin(value, last?.[field]);
-    part[field] = copyOf(value);
+  for (let nth = 0; nth < fields.length; nth += 1) {
+    const field = fields[nth] as string;
+    const value = versionOf(readField(state, field, nth));
+    const isFixed = typeof value !== "object" || value === null || value instanceof Immutable;
+    if (isStrict && !isFixed) freezeWithin(value, last?.[field]);
+    writeField(part, field, nth, isFixed ? value : copyOf(value));
   }
   return part;
 }
 
 function isAsSaved(fields: readonly string[], state: Capture, last: Capture): boolean {
-  for (const field of fields) if (state[field] !== last[field] && !isSame(last[field], versionOf(state[field]))) return false;
+  for (let nth = fields.length - 1; nth >= 0; nth -= 1) {
+    const now = readField(state, fields[nth] as string, nth);
+    const saved = readField(last, fields[nth] as string, nth);
+    if (now !== saved && (now instanceof Log || !isSame(saved, versionOf(now)))) return false;
+  }
   return true;
 }
 
-function copyOf(value: unknown): unknown {
-  if (typeof value !== "object" || value === null || value instanceof Immutable) return value;
+function copyOf(value: object): unknown {
   return Array.isArray(value) ? value.slice() : copyOfRecord(value);
 }
 
@@ -50,8 +57,7 @@ export function mustHold(state: object, durable: readonly string[]): void {
 }
 
 /** Freezes what a record or an array holds; what was saved in its place before is frozen already. */
-function freezeWithin(now: unknown, saved: unknown): void {
-  if (typeof now !== "object" || now === null || now instanceof Immutable) return;
+function freezeWithin(now: object, saved: unknown): void {
   let count = 0;
   for (const key in now) {
     const item = (now as Capture)[key];

@@ -49,8 +49,19 @@ export function contentsOf(body: Flight["body"]): unknown {
 /** A reply without its version, which nobody sends: it is for whoever judges the history. */
 function sentOf(reply: Reply): Reply {
   if (reply.type !== "ok" || reply.version === undefined) return reply;
+  if (isUsual(reply)) return "value" in reply ? { type: "ok", value: reply.value } : { type: "ok" };
   const { version: _, ...sent } = reply;
   return sent;
+}
+
+/** Whether it has its type first, and then only a value and a version: a literal copies it much faster than a rest pattern. */
+function isUsual(reply: Reply): boolean {
+  let isFirst = true;
+  for (const key in reply) {
+    if (isFirst ? key !== "type" : key !== "value" && key !== "version") return false;
+    isFirst = false;
+  }
+  return true;
 }
 
 /** The size of a message, by the canonical encoding of its contents. */

@@ -25,6 +25,9 @@ export interface Passage {
   copyLatency: number;
 }
 
+/** So many directions have their places from the start: filled at random, a list turns into a slower table. */
+const MOST_LISTED = 2 ** 15;
+
 /**
  * The network between endpoints: what becomes of each message, and which directions are cut or worsened by faults. A
  * message has a latency of its own, so that messages overtake each other, and is lost, doubled or corrupted by chance.
@@ -38,14 +41,14 @@ export class Network {
    * By direction, as all that follows; made when first used. Of ten thousand nodes each talks to a few: these lists have gaps, and no
    * place for what was never used.
    */
-  readonly #links: (Link | undefined)[] = [];
+  readonly #links: (Link | undefined)[];
   /** The faults that cut it. Cuts add up: it is open when none is left. */
   readonly #cuts = new Map<number, number[]>();
   readonly #troubles = new Map<number, Suffered[]>();
   /** How many cuts and troubles there are on all links: mostly none, and then nobody need look for them. */
   #afflictions = 0;
   /** Latencies of second copies that are still to be drawn: one a message, and most are never asked for. */
-  #owed: number[] = [];
+  #owed: number[];
   readonly #passage: Passage = {
     lost: false, lostBy: -1, copiedBy: -1, corrupt: false, corruptBy: -1, overflow: false, latency: 0, waiting: 0, waitNs: 0, copyLatency: -1,
   };
@@ -56,6 +59,9 @@ export class Network {
     this.#names = names;
     this.#nodes = world.nodes.length;
     this.#streams = streams;
+    const directions = this.#direction(names.length, 0);
+    this.#links = new Array(directions <= MOST_LISTED ? directions : 0);
+    this.#owed = new Array(this.#links.length);
   }
 
   /** How long a message takes to which nothing can happen but that, as {@link pass} would draw it; -1 where something may. */

@@ -68,7 +68,10 @@ export class Recorder {
   commit(): number {
     const { kind } = this.#event;
     const sinks = kind === "send" || kind === "deliver" || kind === "persist" || kind === "synced" || kind === "timer" ? this.#ofRoutine : this.#sinks;
-    for (let index = 0; index < sinks.length; index += 1) (sinks[index] as TraceSink).event(this.#event);
+    // The first two, mostly the encoder and the metrics, have a line each: a call that always meets one class is a direct one.
+    if (sinks.length > 0) (sinks[0] as TraceSink).event(this.#event);
+    if (sinks.length > 1) (sinks[1] as TraceSink).event(this.#event);
+    for (let index = 2; index < sinks.length; index += 1) (sinks[index] as TraceSink).event(this.#event);
     return this.#nextId++;
   }
 

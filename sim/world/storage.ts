@@ -1,8 +1,7 @@
+import { Fifo } from "../data/fifo.ts";
 import type { Stream } from "../kernel/stream.ts";
 import type { DiskError, Log, Recovery, Value } from "../protocol.ts";
-import { diffShown } from "../trace/change.ts";
 import type { EventKind, TraceEvent } from "../trace/event.ts";
-import { sizeOf } from "../trace/value.ts";
 import type { Stop } from "./ambush.ts";
 import type { Capture } from "./capture.ts";
 import type { Effect, Origin } from "./context.ts";
@@ -48,7 +47,7 @@ export class Storage {
   #store = new Store();
   #troubles: DiskTroubles;
   /** In the order of what they wait for. */
-  #held: HeldEffect[] = [];
+  #held = new Fifo<HeldEffect>();
   #syncTokens: { readonly version: number; readonly token: Value }[] = [];
   /** The kernel's handle of the sync under way, 0 while there is none or it hangs; and when it is due, or how long it has still to go. */
   #syncHandle = 0;
@@ -105,7 +104,7 @@ export class Storage {
     const before = this.#store.kept;
     this.#store.capture(saved);
     const record = this.#host.begin("persist", cause);
-    if (record !== undefined) record.bytes = sizeOf(diffShown(before ?? {}, saved) ?? null);
+    if (record !== undefined) record.bytes = this.#world.savedBytes.between(before ?? {}, saved);
     this.#syncIfNeeded(this.#world.recorder.commit());
   }
 
@@ -171,7 +170,7 @@ export class Storage {
     const failing = this.#store.hasWork ? this.#troubles.failing(this.#world.streams) : undefined;
     if (failing === undefined) {
       const landing = this.#troubles.landing(this.#world.streams);
-      this.#store.endSync(landing, (damage, fault) => this.#recordDamage(damage, fault, cause));
+      this.#store.endSync(landing, landing && ((damage, fault) => this.#recordDamage(damage, fault, cause)));
       return { cause };
     }
     // Whoever waits for this sync hears that it failed, and nothing else.
@@ -200,12 +199,9 @@ export class Storage {
     const event = this.#world.recorder.commit();
     const { confirmed } = this.#store;
     const held = this.#held;
-    let released = 0;
-    while (released < held.length && (held[released] as HeldEffect).until <= confirmed) released += 1;
-    this.#held = released === held.length ? [] : held.slice(released);
-    for (let index = 0; index < released; index += 1) {
+    while (held.first !== undefined && held.first.until <= confirmed) {
       if (!this.#host.isUp()) return event; // The one before was a stop.
-      const { effect, origin } = held[index] as HeldEffect;
+      const { effect, origin } = held.shift() as HeldEffect;
       this.#host.leave(effect, origin);
     }
     if (this.#syncTokens.length === 0) return event;
@@ -286,7 +282,7 @@ export class Storage {
     this.#refusalHandle = 0;
     this.#refusals = [];
     this.#store.crash(lose, lose === "torn" ? this.#world.streams.get(`${root}/torn/${this.#world.nameOf(this.#host.index)}`) : undefined);
-    this.#held = [];
+    this.#held = new Fifo();
     this.#syncTokens = [];
   }
 
@@ -318,7 +314,7 @@ export class Storage {
     const copy = new Storage(world, host);
     copy.#store = this.#store.copy();
     copy.#troubles = this.#troubles.copy();
-    copy.#held = this.#held.slice();
+    copy.#held = new Fifo(this.#held);
     copy.#syncTokens = this.#syncTokens.slice();
     copy.#syncHandle = this.#syncHandle;
     copy.#syncDue = this.#syncDue;

@@ -1,3 +1,4 @@
+import { Fifo } from "../data/fifo.ts";
 import type { Stream } from "../kernel/stream.ts";
 import { Log, type Recovery, type Value } from "../protocol.ts";
 import type { Capture } from "./capture.ts";
@@ -45,7 +46,7 @@ export class Store {
   #refused: Capture | undefined;
   #refusedVersion = 0;
   /** What was written and is not durable, in the order in which it was. */
-  #pending: Write[] = [];
+  #pending = new Fifo<Write>();
   #medium = new Medium();
 
   /** What was asked to be saved last; after a crash, what the node is restored from. */
@@ -137,13 +138,14 @@ export class Store {
 
   /** Whether the sync under way has anything to write. */
   get hasWork(): boolean {
-    const first = this.#pending[0];
+    const { first } = this.#pending;
     return first !== undefined && first.version <= this.syncing;
   }
 
   /** The disk says that the sync is done. What did not land where it belongs is told to `onDamage`. */
   endSync(landingOf?: (write: Write) => Landing, onDamage?: (damage: Damage, fault: number) => void): void {
-    for (const write of this.#takeSynced()) {
+    while (this.hasWork) {
+      const write = this.#pending.shift() as Write;
       const landing = landingOf?.(write);
       if (landing === undefined || landing.type === "here") this.#medium.apply(write);
       else onDamage?.(this.#land(write, landing), landing.fault);
@@ -160,20 +162,12 @@ export class Store {
   failSync(pages: Pages, onDamage?: (damage: Damage) => void): void {
     this.failed = this.syncing;
     if (pages === "clean") {
-      for (const write of this.#takeSynced()) {
-        const damage = this.#medium.lose(write, false);
+      while (this.hasWork) {
+        const damage = this.#medium.lose(this.#pending.shift() as Write, false);
         onDamage?.(damage);
       }
     }
     this.syncing = -1;
-  }
-
-  /** What the sync under way covers. */
-  #takeSynced(): Write[] {
-    const pending = this.#pending;
-    const count = pending.findIndex(({ version }) => version > this.syncing);
-    this.#pending = count < 0 ? [] : pending.slice(count);
-    return count < 0 ? pending : pending.slice(0, count);
   }
 
   // Crashes and starts
@@ -184,9 +178,9 @@ export class Store {
    */
   crash(lose: Loss, stream?: Stream): void {
     const kept = this.#survivors(lose, stream);
-    for (const write of this.#pending.slice(0, kept)) this.#medium.apply(write);
+    for (const write of [...this.#pending].slice(0, kept)) this.#medium.apply(write);
     if (lose === "disk") this.#medium.wipe();
-    this.#pending = [];
+    this.#pending = new Fifo();
     this.#refused = undefined;
     this.syncing = -1;
     this.failed = 0;
@@ -237,7 +231,7 @@ export class Store {
     copy.#files = new Map(this.#files);
     copy.#refused = this.#refused;
     copy.#refusedVersion = this.#refusedVersion;
-    copy.#pending = this.#pending.slice();
+    copy.#pending = new Fifo(this.#pending);
     copy.#medium = this.#medium.copy();
     return copy;
   }

@@ -1,4 +1,5 @@
-import { sampler } from "../kernel/distribution.ts";
+import { interned } from "../data/interned.ts";
+import { median, sampler, type Distribution } from "../kernel/distribution.ts";
 import { Kernel } from "../kernel/loop.ts";
 import { Streams, type Stream } from "../kernel/stream.ts";
 import type { AnyProtocol, ClientId, NodeId } from "../protocol.ts";
@@ -21,6 +22,7 @@ import { Operator } from "./operator.ts";
 import { Post } from "./post.ts";
 import { clientProgram, readSession, sessionName } from "./program.ts";
 import { Recorder } from "./record.ts";
+import { SavedBytes } from "./saved-bytes.ts";
 import { Schedules } from "./schedule.ts";
 import { Watch } from "./watch.ts";
 
@@ -67,6 +69,7 @@ export class World {
   readonly #operator: Operator | undefined;
   readonly schedules: Schedules;
   readonly watch: Watch;
+  readonly savedBytes = new SavedBytes();
   /** The event that is being handled: the cause of what the world does now. -1 between events. */
   cause = -1;
   readonly #options: WorldOptions;
@@ -93,9 +96,9 @@ export class World {
     this.protocol = protocol;
     this.#options = options;
     const outside = outsiders(config);
-    this.#names = [...config.nodes, ...outside];
+    this.#names = original === undefined ? [...config.nodes, ...outside].map(interned) : original.#names;
     this.#byName = new Map(this.#names.map((name, index) => [name, index]));
-    this.#syncLatencies = { write: sampler(config.disk.write), sync: sampler(config.disk.sync) };
+    this.#syncLatencies = { write: diskSampler(config.disk.write), sync: diskSampler(config.disk.sync) };
     const sinks = options.sinks ?? [];
     const run = (event: WorldEvent): void => this.#dispatch(event);
 
@@ -106,7 +109,7 @@ export class World {
     this.post = original?.post.copy(this) ?? new Post(this);
     this.connections = original?.connections.copy(this) ?? new Connections(this);
     this.clogs = original?.clogs.copy() ?? new Clogs(this.#names.length);
-    this.founders = Object.freeze(config.nodes.slice(0, config.nodes.length - (config.newcomers ?? 0)));
+    this.founders = Object.freeze(this.#names.slice(0, config.nodes.length - (config.newcomers ?? 0)));
     const program = clientProgram(protocol);
     this.hasPrograms = program !== undefined;
     this.#processes = this.#names.map((id, index) => {
@@ -463,6 +466,13 @@ export class World {
     this.#isSettling = true;
     for (const node of this.nodes) this.#tellReplicated(node, Math.max(0, this.events - 1));
   }
+}
+
+/** Nothing else draws from a disk's streams, so a constant can skip its draw. */
+function diskSampler(latency: Distribution): (stream: Stream) => number {
+  if (latency.type !== "constant") return sampler(latency);
+  const constant = median(latency);
+  return () => constant;
 }
 
 const diskStreams = (streams: Streams, name: string): { readonly writes: Stream; readonly syncs: Stream } => ({ writes: streams.get(`disk/${name}/write`), syncs: streams.get(`disk/${name}/sync`) });

@@ -1,0 +1,53 @@
+import { readField } from "../data/field.ts";
+import { Log } from "../data/log.ts";
+import { diffShown } from "../trace/change.ts";
+import { lengthSize, numberSize, sizeOf } from "../trace/value.ts";
+import type { Capture } from "./capture.ts";
+
+/** How many sizes of entries are kept; a power of two. */
+const RECENT = 256;
+/** A change of one log, without its position and its entries. */
+const FRAME_BYTES = sizeOf({ field: { type: "log", from: 0, entries: [] } }) - numberSize(0) - lengthSize(0);
+
+/**
+ * How many bytes a `persist()` writes: the size of the change between two captures. Mostly one log has grown, by entries that
+ * another node has just saved; that change is not built, and its entries are not measured again.
+ */
+export class SavedBytes {
+  /** By position in their log, modulo {@link RECENT}. */
+  readonly #entries: unknown[] = [];
+  readonly #sizes: number[] = [];
+
+  between(before: Capture, after: Capture): number {
+    return this.#ofOneLog(before, after) ?? sizeOf(diffShown(before, after) ?? null);
+  }
+
+  /** Undefined where anything else may have changed. */
+  #ofOneLog(before: Capture, after: Capture): number | undefined {
+    let bytes: number | undefined;
+    let fields = 0;
+    for (const field in after) {
+      const now = after[field];
+      const old = readField(before, field, fields++);
+      if (old === now && now !== undefined) continue;
+      if (bytes !== undefined || !(old instanceof Log && now instanceof Log) || now.length <= old.length) return undefined;
+      bytes = this.#ofEntries(now, old.commonPrefix(now));
+    }
+    for (const _ in before) fields -= 1;
+    return fields === 0 ? bytes : undefined;
+  }
+
+  #ofEntries(log: Log<unknown>, from: number): number {
+    let bytes = FRAME_BYTES + numberSize(from) + lengthSize(log.length - from);
+    for (let position = from; position < log.length; position += 1) {
+      const entry = log.at(position);
+      const slot = position & (RECENT - 1);
+      if (entry === undefined || this.#entries[slot] !== entry) {
+        this.#sizes[slot] = sizeOf(entry);
+        this.#entries[slot] = entry;
+      }
+      bytes += this.#sizes[slot] as number;
+    }
+    return bytes;
+  }
+}
