@@ -9,9 +9,7 @@ import type { State } from "./state.ts";
  * leader holds itself counts too: it is on its disk before a follower hears of it.
  */
 export function advanceCommitIndex(state: State, heldHere: number, ctx: RaftCtx): void {
-  const held = [heldHere];
-  for (const peer of ctx.peers) held.push(ctx.rules.heldBy(state, peer));
-  const index = reachedByMajority(held, ctx.rules.majority(ctx.nodes.length));
+  const index = reachedByMajority(heldHere, heldByPeers(state, ctx), ctx.rules.majority(ctx.nodes.length), state.commitIndex);
   if (index <= state.commitIndex || !ctx.rules.mayCommit(state, index)) return;
 
   if (termAt(state.log, state.commitIndex + 1) !== state.currentTerm) ctx.sometimes("entry.committed-late");
@@ -20,6 +18,11 @@ export function advanceCommitIndex(state: State, heldHere: number, ctx: RaftCtx)
   }
   state.commitIndex = index;
   applyCommitted(state, ctx);
+}
+
+/** Asking the rule about each peer at each reply is slow in a large cluster, so only a mutant's is asked. */
+function heldByPeers(state: State, { rules, peers }: RaftCtx): State["matchIndex"] {
+  return rules.heldBy === heldBy ? state.matchIndex : Object.fromEntries(peers.map((peer) => [peer, rules.heldBy(state, peer)]));
 }
 
 /** What a follower has acknowledged, and not what it was sent. */

@@ -87,7 +87,7 @@ export const isVoteForThisTerm = (state: State, m: RequestVoteReply): boolean =>
 
 /** The network may deliver a vote twice: votes are counted by voter. */
 export const countVote = (votes: readonly NodeId[], voter: NodeId): readonly NodeId[] =>
-  votes.includes(voter) ? votes : [...votes, voter];
+  votes.includes(voter) ? votes : Object.freeze([...votes, voter]);
 
 function winIfMajority(state: State, ctx: RaftCtx): void {
   if (state.votes.length >= ctx.rules.majority(ctx.nodes.length)) becomeLeader(state, ctx);

@@ -1,7 +1,7 @@
 /** The replicated state machine: a map of keys, and the sessions that apply each command once (§8, dissertation §6.3). */
 import type { Reply, Request, Step, Value } from "../../sim/protocol.ts";
-import { nobody } from "./state.ts";
-import type { Command, Remembered, State } from "./state.ts";
+import { replyAmong, withReply } from "./session.ts";
+import type { Command, State } from "./state.ts";
 import { valueOf, versionOf, write } from "./store.ts";
 import { runSteps, TXN } from "./transactions.ts";
 
@@ -14,35 +14,24 @@ const mismatch: Reply = Object.freeze({ type: "fail", error: "mismatch" });
  */
 export function applyCommand(state: State, command: Command): Reply | undefined {
   const { client, sequence } = command;
-  const open = stillOpen(state, command);
-  const known = replyAmong(open, sequence);
-  const reply = known ?? (sequence < state.sessions[client]! ? undefined : execute(state, command));
-  if (known === undefined && reply !== undefined) open.push({ sequence, reply });
-  state.replies[client] = Object.freeze(open);
+  const before = state.sessions[client];
+  // What it asks for is open itself; a number that was changed on its way must not have us count to it.
+  const firstOpen = Math.max(before ?? 1, Math.min(command.firstOpen, sequence));
+  if (firstOpen !== before) state.sessions[client] = firstOpen;
+  if (sequence < firstOpen) return undefined;
+
+  const replies = state.replies[client] ?? null;
+  const known = replyAmong(replies, sequence);
+  if (known !== undefined) return known;
+  const reply = execute(state, command);
+  state.replies[client] = withReply(replies, sequence, reply, firstOpen);
   return reply;
 }
 
 /** The reply to a command that was applied before, and that its session still waits for. */
-export const remembered = (state: State, { client, sequence }: Command): Reply | undefined => replyAmong(state.replies[client] ?? nobody, sequence);
-
-function replyAmong(replies: readonly Remembered[], wanted: number): Reply | undefined {
-  // By index, here and below: `for … of` over a frozen array takes several times as long.
-  for (let at = 0; at < replies.length; at += 1) if (replies[at]!.sequence === wanted) return replies[at]!.reply;
-  return undefined;
-}
-
-/** A client has many operations open at once: every reply that it may still ask for is kept, and no other. */
-function stillOpen(state: State, { client, sequence: own, firstOpen }: Command): Remembered[] {
-  // What it asks for is open itself; a number that was changed on its way must not have us count to it.
-  const first = Math.max(state.sessions[client] ?? 1, Math.min(firstOpen, own));
-  state.sessions[client] = first;
-  const open: Remembered[] = [];
-  const replies = state.replies[client] ?? nobody;
-  for (let at = 0; at < replies.length; at += 1) {
-    const one = replies[at]!;
-    if (one.sequence >= first) open.push(one);
-  }
-  return open;
+export function remembered(state: State, { client, sequence }: Command): Reply | undefined {
+  const reply = replyAmong(state.replies[client] ?? null, sequence);
+  return reply !== undefined && sequence >= state.sessions[client]! ? reply : undefined;
 }
 
 /** Does what the command says, whether it was done before or not. */
@@ -61,7 +50,7 @@ export function look(state: State, { f, key, value }: Pick<Request, "f" | "key" 
 }
 
 function put(state: State, key: string, value: Value): Reply {
-  return Object.freeze({ type: "ok", version: write(state, key, value) });
+  return { type: "ok", version: write(state, key, value) };
 }
 
 function sameValue(a: Value, b: Value): boolean {

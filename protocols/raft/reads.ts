@@ -35,9 +35,7 @@ export const readIndex = (state: State): number => Math.max(state.commitIndex, s
 
 /** 3. The newest round that a majority has answered, this node included: nobody else led when that round began. */
 export function confirmedRound(state: State, ctx: RaftCtx): number {
-  const answered = Object.values(state.answeredRound);
-  answered.push(state.round);
-  return reachedByMajority(answered, ctx.rules.majority(ctx.nodes.length));
+  return reachedByMajority(state.round, state.answeredRound, ctx.rules.majority(ctx.nodes.length));
 }
 
 /** 4, 5. Answers the reads whose round is confirmed and whose index is applied, and starts the next round if one is asked for. */

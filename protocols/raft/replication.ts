@@ -21,10 +21,11 @@ export function probe(state: State, peer: NodeId, ctx: RaftCtx): void {
  * refuses the one after it (at the latest, the next heartbeat), and nextIndex goes back.
  */
 export function stream(state: State, peer: NodeId, ctx: RaftCtx, last?: AppendEntries): AppendEntries | undefined {
-  if (state.probing[peer] || state.nextIndex[peer]! > lastLogIndex(state.log)) return last;
-  if (ctx.options.replication === "batched" && isCollecting(state, peer, ctx)) return last;
+  const next = state.nextIndex[peer]!;
+  if (next > lastLogIndex(state.log)) return last;
+  if ((ctx.options.replication === "batched" && isCollecting(state, peer, next - 1, ctx)) || state.probing[peer]) return last;
   const sent = sendEntries(state, peer, ctx.options.maxEntries, ctx, last);
-  state.nextIndex[peer] = state.nextIndex[peer]! + sent.entries.length;
+  state.nextIndex[peer] = next + sent.entries.length;
   return sent;
 }
 
@@ -32,14 +33,14 @@ export function stream(state: State, peer: NodeId, ctx: RaftCtx, last?: AppendEn
  * Entries are collected until those before them are acknowledged; if that answer is lost, the answer to the next heartbeat stands in
  * for it. A full message never waits, or a follower that lags would gain only one message a round trip.
  */
-function isCollecting(state: State, peer: NodeId, ctx: RaftCtx): boolean {
-  const sent = state.nextIndex[peer]! - 1;
+function isCollecting(state: State, peer: NodeId, sent: number, ctx: RaftCtx): boolean {
   return state.matchIndex[peer]! < sent && lastLogIndex(state.log) - sent < ctx.options.maxEntries;
 }
 
 export function streamToAll(state: State, ctx: RaftCtx): void {
   let last: AppendEntries | undefined;
-  for (const peer of ctx.peers) last = stream(state, peer, ctx, last);
+  // By index, here and below: `for … of` over a frozen array takes several times as long.
+  for (let at = 0; at < ctx.peers.length; at += 1) last = stream(state, ctx.peers[at]!, ctx, last);
 }
 
 /** A heartbeat is an AppendEntries without entries. */
@@ -56,7 +57,7 @@ function sendEntries(state: State, peer: NodeId, atMost: number, ctx: RaftCtx, l
     term: state.currentTerm,
     prevLogIndex,
     prevLogTerm: termAt(state.log, prevLogIndex),
-    entries: state.log.slice(prevLogIndex, prevLogIndex + atMost),
+    entries: Object.freeze(state.log.slice(prevLogIndex, prevLogIndex + atMost)), // Spares the send a look at each.
     leaderCommit: state.commitIndex,
     round: state.round,
   };
@@ -88,8 +89,9 @@ export function onAppendEntries(state: State, m: AppendEntries, from: NodeId, ct
 
 /** Whether an existing entry has another term than the new one of its index (§5.3). */
 function conflicts(log: Log<Entry>, { prevLogIndex, entries }: AppendEntries): boolean {
-  if (log.length <= prevLogIndex) return false;
-  return entries.some(({ term }, at) => prevLogIndex + at < log.length && termAt(log, prevLogIndex + at + 1) !== term);
+  const overlap = Math.min(entries.length, log.length - prevLogIndex);
+  for (let at = 0; at < overlap; at += 1) if (termAt(log, prevLogIndex + at + 1) !== entries[at]!.term) return true;
+  return false;
 }
 
 /** 1. Its sender has been deposed, and does not know it yet (§5.1). */
@@ -112,9 +114,9 @@ export const holdsEntry = (log: Log<Entry>, index: number, term: number): boolea
  */
 export function mergeEntries(log: Log<Entry>, prevLogIndex: number, entries: readonly Entry[]): Log<Entry> {
   let merged = log;
-  let index = prevLogIndex;
-  for (const entry of entries) {
-    index += 1;
+  for (let at = 0; at < entries.length; at += 1) {
+    const entry = entries[at]!;
+    const index = prevLogIndex + at + 1;
     if (termAt(merged, index) !== entry.term) merged = merged.truncate(index - 1).append(entry);
   }
   return merged;

@@ -17,7 +17,7 @@ export function onAppendEntriesReply(state: State, m: AppendEntriesReply, from: 
   if (!m.success && m.retryFrom === 0) return; // It refuses a message of an earlier term in which this node led.
 
   state.heard[from] = true;
-  state.answeredRound[from] = Math.max(state.answeredRound[from]!, m.round);
+  if (m.round > state.answeredRound[from]!) state.answeredRound[from] = m.round;
   state.matchIndex[from] = ctx.rules.matchAfterReply(state.matchIndex[from]!, m);
   if (m.success) advanceNextIndex(state, m, from, ctx);
   else backUp(state, m, from, ctx);
@@ -38,8 +38,7 @@ function advanceNextIndex(state: State, m: AppendEntriesReply, from: NodeId, ctx
     state.nextIndex[from] = m.matchIndex + 1;
   }
   // Two messages for each that was acknowledged: a follower that lags is sent more and more at a time, until one is lost.
-  stream(state, from, ctx);
-  stream(state, from, ctx);
+  if (stream(state, from, ctx) !== undefined) stream(state, from, ctx);
   if (state.matchIndex[from]! > state.commitIndex) advanceCommitIndex(state, lastLogIndex(state.log), ctx);
 }
 

@@ -54,5 +54,5 @@ export function replicate(state: State, ctx: RaftCtx): void {
 }
 
 function commandOf({ f, key, value, client, sequence, firstOpen }: Request): Command {
-  return Object.freeze({ f, key, value, client, sequence, firstOpen });
+  return { f, key, value, client, sequence, firstOpen };
 }

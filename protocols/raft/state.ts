@@ -1,6 +1,7 @@
 /** What a Raft node keeps (Figure 2, State), and the questions that every rule asks of it. */
 import { Log, SortedMap } from "../../sim/protocol.ts";
-import type { ClientId, NodeId, Reply, Request, Value } from "../../sim/protocol.ts";
+import type { ClientId, NodeId, Request, Value } from "../../sim/protocol.ts";
+import type { Remembered } from "./session.ts";
 
 /** `preCandidate` asks whether it could win before it disturbs anybody (dissertation §9.6). */
 export type Role = "follower" | "preCandidate" | "candidate" | "leader";
@@ -39,12 +40,6 @@ export interface Read {
   readonly round: number;
 }
 
-/** What a command was answered. */
-export interface Remembered {
-  readonly sequence: number;
-  readonly reply: Reply;
-}
-
 export interface State {
   // Persistent on all nodes.
   currentTerm: number;
@@ -66,8 +61,8 @@ export interface State {
   kv: SortedMap<string, Held>;
   /** The lowest sequence number that each session still waits for. */
   sessions: Record<ClientId, number>;
-  /** By session: the replies to the commands that it still waits for. */
-  replies: Record<ClientId, readonly Remembered[]>;
+  /** By session: the replies to the commands that it still waits for, and some older ones. */
+  replies: Record<ClientId, Remembered>;
 
   // Volatile on candidates and pre-candidates.
   votes: readonly NodeId[];
@@ -96,6 +91,13 @@ export const durable = ["currentTerm", "votedFor", "log"] as const satisfies rea
 
 export const nobody: readonly never[] = Object.freeze([]);
 
+/** Once it has had so high a key, the engine keeps a record as a table. Otherwise it keeps making lists as long as the log. */
+export function noneWaiting(): State["waiting"] {
+  const waiting: Record<number, Request | null> = { [2 ** 30]: null };
+  delete waiting[2 ** 30];
+  return waiting as State["waiting"];
+}
+
 export function boot(): State {
   return {
     currentTerm: 0,
@@ -118,7 +120,7 @@ export function boot(): State {
     heard: {},
     round: 0,
     answeredRound: {},
-    waiting: {},
+    waiting: noneWaiting(),
     reads: [],
     handOver: null,
   };
@@ -133,18 +135,20 @@ export const termAt = (log: Log<Entry>, index: number): number => (index === 0 ?
 export const lastLogIndex = (log: Log<Entry>): number => log.length;
 export const lastLogTerm = (log: Log<Entry>): number => termAt(log, log.length);
 
-/** The highest of these numbers that `majority` of them reach or exceed. */
-export function reachedByMajority(values: readonly number[], majority: number): number {
-  let highest = 0;
-  let missed = Infinity; // The least that too few reach: mostly many are there at once.
-  for (const value of values) {
-    if (value <= highest || value >= missed) continue;
-    let reached = 0;
-    for (const other of values) if (other >= value) reached += 1;
-    if (reached >= majority) highest = value;
-    else missed = value;
+/** The highest number that `majority` of the nodes have reached, this one included; `floor` where that is higher. */
+export function reachedByMajority(own: number, peers: Readonly<Record<NodeId, number>>, majority: number, floor = 0): number {
+  for (let reached = floor; ; ) {
+    let ahead = own > reached ? 1 : 0;
+    let next = own > reached ? own : Infinity;
+    for (const peer in peers) {
+      const value = peers[peer]!;
+      if (value <= reached) continue;
+      ahead += 1;
+      if (value < next) next = value;
+    }
+    if (ahead < majority || next === Infinity) return reached;
+    reached = next;
   }
-  return highest;
 }
 
 /** What viewers and invariants may see. */

@@ -1,7 +1,7 @@
 /** Terms and the way back to being a follower (§5.1). */
 import type { DurationRange, NodeId } from "../../sim/protocol.ts";
 import type { Options, RaftCtx } from "./context.ts";
-import { nobody } from "./state.ts";
+import { nobody, noneWaiting } from "./state.ts";
 import type { State } from "./state.ts";
 
 /** More than half of the cluster. */
@@ -61,7 +61,7 @@ export function sendClientsAway(state: State, ctx: RaftCtx): void {
   if (state.reads.length > 0) ctx.sometimes("read.sent-away");
   for (const index in state.waiting) ctx.reply(state.waiting[index]!, { type: "redirect", to });
   for (const read of state.reads) ctx.reply(read.request, { type: "redirect", to });
-  state.waiting = {};
+  state.waiting = noneWaiting();
   state.reads = [];
 }
 

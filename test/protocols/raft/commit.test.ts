@@ -25,7 +25,9 @@ describe("a majority", () => {
         for (let index = 1; index <= 20; index += 1) {
           if (held.filter((end) => end >= index).length * 2 > held.length) highest = index;
         }
-        expect(reachedByMajority(held, majority(held.length))).toBe(highest);
+        const peers = Object.fromEntries(held.slice(1).map((end, at) => [`n${at}`, end]));
+        expect(reachedByMajority(held[0]!, peers, majority(held.length))).toBe(highest);
+        expect(reachedByMajority(held[0]!, peers, majority(held.length), 10)).toBe(Math.max(10, highest));
       }),
     );
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import fc from "fast-check";
-import { applyCommand, replicated } from "../../../protocols/raft/machine.ts";
+import { applyCommand, remembered, replicated } from "../../../protocols/raft/machine.ts";
 import { boot } from "../../../protocols/raft/state.ts";
 import type { Command, State } from "../../../protocols/raft/state.ts";
 import { raft } from "../../../protocols/raft/index.ts";
@@ -12,7 +12,8 @@ const command = (f: string, value: Value, sequence: number, { client = "c1", fir
   return { f, key, value, client, sequence, firstOpen };
 };
 /** Whose replies to which commands are kept: `c1/3`. */
-const rememberedOf = ({ replies }: State): string[] => Object.entries(replies).flatMap(([client, kept]) => kept.map(({ sequence }) => `${client}/${sequence}`));
+const rememberedOf = (state: State): string[] =>
+  ["c1", "c2"].flatMap((client) => [1, 2, 3, 4, 5].filter((sequence) => remembered(state, command("write", 0, sequence, { client }))).map((sequence) => `${client}/${sequence}`));
 
 const machine = () => {
   const state = boot();
@@ -66,7 +67,7 @@ describe("client sessions (§8, dissertation §6.3)", () => {
     const { state, apply } = machine();
     for (const sequence of [3, 1, 2]) apply(command("write", sequence, sequence));
     apply(command("write", 9, 1, { client: "c2" }));
-    expect([valuesOf(state), rememberedOf(state)]).toEqual([{ x: 9 }, ["c1/3", "c1/1", "c1/2", "c2/1"]]);
+    expect([valuesOf(state), rememberedOf(state)]).toEqual([{ x: 9 }, ["c1/1", "c1/2", "c1/3", "c2/1"]]);
   });
 
   it("forget what a session has stopped waiting for, and do not apply it any more", () => {
@@ -96,6 +97,19 @@ describe("client sessions (§8, dissertation §6.3)", () => {
         expect(valuesOf(state)["x"] ?? null).toBe(last);
       }),
     );
+  });
+
+  it.each([4, 300])("keep every open reply and few others through a long session with %i operations open", (open) => {
+    const state = boot();
+    for (let step = 2; step < 3_000; step += 1) {
+      const firstOpen = Math.max(2, step - open);
+      state.lastApplied = step;
+      applyCommand(state, command("write", step, step ^ 1, { firstOpen })); // Each pair arrives in reverse.
+      if (step > 2) expect(applyCommand(state, command("write", 0, firstOpen))).toEqual({ type: "ok", version: firstOpen ^ 1 });
+    }
+    let kept = 0;
+    for (let one = state.replies["c1"] ?? null; one !== null; one = one.earlier) kept += 1;
+    expect(kept).toBeLessThan(2 * open + 100);
   });
 
   it("let the leader answer a retry of what is applied at once, without a new entry", () => {
