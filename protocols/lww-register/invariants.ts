@@ -27,31 +27,32 @@ export const stampsNeverGoBack: Invariant<Shown, { readonly incarnation: { [node
 function setBack(node: NodeId, view: View<Shown>): MapChange<string, Register>[] {
   const before = view.before(node)?.registers;
   if (before === undefined) return [];
-  return view.shown(node)!.registers.changes(before).filter((change) => change.before !== undefined && (change.after === undefined || isNewer(change.before, change.after)));
+  // Copied first, because to filter a frozen list is slow.
+  return [...view.shown(node)!.registers.changes(before)].filter((change) => change.before !== undefined && (change.after === undefined || isNewer(change.before, change.after)));
 }
 
 /** By key, the newest write that a client was told of. */
 interface Acknowledged {
-  readonly newest: { [key: string]: Register };
+  readonly newest: Map<string, Register>;
 }
 
 /** Older writes give way to newer ones, but the newest that was acknowledged is held somewhere, or something newer is. */
 export const nothingAcknowledgedIsLost: Invariant<Shown, Acknowledged> = {
   name: "nothing acknowledged is lost",
   summary: "Of each key, some node holds the newest write that a client was told of, or a newer one.",
-  begin: () => ({ newest: {} }),
+  begin: () => ({ newest: new Map() }),
   onReply({ newest }, node, request, reply) {
     if (reply.type !== "ok" || request.f === "read") return undefined;
     // What the node holds by now may be the same write once more, which its client has sent again, and not yet be on disk.
     const [stamp] = reply.version as readonly [number, number];
     const value = request.f === "cas" ? (request.value as readonly Value[])[1]! : request.value;
     const register = { value, stamp, node };
-    if (isNewer(register, newest[request.key])) newest[request.key] = register;
+    if (isNewer(register, newest.get(request.key))) newest.set(request.key, register);
     return undefined;
   },
   onChange({ newest }, node, view) {
     for (const { key } of setBack(node, view)) {
-      const lost = newest[key];
+      const lost = newest.get(key);
       if (lost === undefined || isHeld(lost, key, view)) continue;
       const message = `no node holds ${describe(lost)} for ${key} any more, which ${lost.node} had acknowledged`;
       return { message, nodes: [node] };

@@ -85,8 +85,10 @@ export const knownTo = (state: State, peer: NodeId): number => state.told[peer] 
 /** What the peer has told itself is no news to it, unless it has forgotten everything. */
 export function news({ registers, held, latest }: State, peer: NodeId, since: number): Gossip["registers"] {
   const known = since === NEVER ? {} : (latest[peer] ?? {});
-  const told: Record<string, Register> = {};
-  for (const { key, after } of registers.changes(held.get(since) ?? nothing)) {
+  const changes = registers.changes(held.get(since) ?? nothing);
+  // A table from the start where there are many keys: otherwise the engine makes a shape for each order of them.
+  const told: Record<string, Register> = changes.length > 32 ? Object.create(null) : {};
+  for (const { key, after } of changes) {
     if (after !== undefined && !isSameWrite(after, known[key])) told[key] = after;
   }
   return told;

@@ -65,7 +65,7 @@ export class Client {
   /** Processes of the history that have no operation pending. */
   #idle: number[] = [];
   /** What it saw last of each key, which is what its next `cas` expects. */
-  #seen: { [key: string]: Value } = {};
+  #seen = new Map<string, Value>();
   /** What it can speak of, where some operation does. */
   #received = new Received();
   /** When it began its last operation; -1 before the first. Virtual nanoseconds. */
@@ -171,7 +171,7 @@ export class Client {
   onCrash(event: number): void {
     for (const pending of this.asker.pending) this.#complete(pending, "info", pending.value, "crash", event);
     this.#idle = [];
-    this.#seen = {};
+    this.#seen.clear();
     this.#received.clear();
   }
 
@@ -220,8 +220,8 @@ export class Client {
 
   #remember(pending: PendingOperation, value: Value): void {
     if (this.#showing.includes(pending.f)) this.#received.note(pending.f, pending.key, value);
-    if (pending.f === "read" || pending.f === "write" || pending.f === "delete") this.#seen[pending.key] = value;
-    else if (pending.f === "cas") this.#seen[pending.key] = (value as readonly Value[])[1] ?? null;
+    if (pending.f === "read" || pending.f === "write" || pending.f === "delete") this.#seen.set(pending.key, value);
+    else if (pending.f === "cas") this.#seen.set(pending.key, (value as readonly Value[])[1] ?? null);
   }
 
   // Operations
@@ -278,7 +278,7 @@ export class Client {
     if (usual !== undefined) return usual;
     const fresh = this.#makeValue(this.#world.nextValue(), this.#streams.values);
     const isExchange = f === "cas" || (f === "replace" && this.#world.protocol.model === "mv-register");
-    return isExchange ? freeze([this.#seen[key] ?? null, fresh]) : fresh;
+    return isExchange ? freeze([this.#seen.get(key) ?? null, fresh]) : fresh;
   }
 
   /** Of a transaction, drawn where no script says them. What it writes is unique as well. */
@@ -331,7 +331,7 @@ export class Client {
     copy.#isOverdue = this.#isOverdue;
     copy.#look = this.#look?.copy();
     copy.#idle = this.#idle.slice();
-    copy.#seen = { ...this.#seen };
+    copy.#seen = new Map(this.#seen);
     copy.#received = this.#received.copy();
     copy.#invokedAt = this.#invokedAt;
     copy.#token = this.#token;

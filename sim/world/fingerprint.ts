@@ -25,15 +25,24 @@ interface Entry extends Sum {
   readonly value: unknown;
 }
 
+/** The last entry digested for each key. The nodes of a run share it: they mostly hold the very same values. */
+export type KnownDigests = Map<string | number, Entry>;
+const MOST_KNOWN = 2 ** 17;
+
 type Plain = { readonly [key: string]: unknown };
 
 /** What one node holds, as texts that are equal where the data is. */
 export class Fingerprint {
+  readonly #known: KnownDigests;
   #last: unknown = undefined;
   #text = "";
   #sum: Sum = { high: 0, low: 0 };
   /** Of a plain record or array, which changes in place: its entries when it was looked at last. */
   #entries = new Map<string, Entry>();
+
+  constructor(known: KnownDigests = new Map()) {
+    this.#known = known;
+  }
 
   of(value: unknown): string {
     const now = versionOf(value);
@@ -55,10 +64,21 @@ export class Fingerprint {
   #ofMap(map: SortedMap<any, unknown>): string {
     const last = this.#last instanceof SortedMap && this.#last.size > SMALL ? this.#last : this.#restart(SortedMap.of<any, unknown>());
     for (const { key, before, after } of map.changes(last)) {
-      if (before !== undefined) this.#add(digestOf(key, before), -1);
-      if (after !== undefined) this.#add(digestOf(key, after), 1);
+      if (before !== undefined) this.#add(this.#digestOf(key, before), -1);
+      if (after !== undefined) this.#add(this.#digestOf(key, after), 1);
     }
     return this.#told("{", map.size);
+  }
+
+  /** Of an entry of a map, whose value is frozen. */
+  #digestOf(key: string | number, value: unknown): Sum {
+    const known = this.#known.get(key);
+    if (known !== undefined && known.value === value) return known;
+    const { high, low } = digestOf(key, value);
+    const entry = { value, high, low };
+    if (this.#known.size === MOST_KNOWN) this.#known.clear();
+    this.#known.set(key, entry);
+    return entry;
   }
 
   #ofVersion(version: RecordVersion): string {

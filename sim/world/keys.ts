@@ -56,10 +56,12 @@ function newChooser({ count, distribution }: WorkloadConfig["keys"]): KeyChooser
 
 /** Names a key when it is chosen first: of many keys, a short run meets few. */
 function evenly(count: number): KeyChooser {
-  const names: { [index: number]: string } = {};
+  const names = new Map<number, string>();
   return (stream) => {
     const index = Math.floor(stream.double() * count);
-    return (names[index] ??= `k${index + 1}`);
+    let name = names.get(index);
+    if (name === undefined) names.set(index, (name = `k${index + 1}`));
+    return name;
   };
 }
 

@@ -4,7 +4,7 @@ import type { Shown } from "../trace/change.ts";
 import type { Violation } from "../trace/event.ts";
 import { ShownTracker } from "../trace/tracker.ts";
 import { bitOf, Concerns } from "./concerns.ts";
-import { Fingerprint } from "./fingerprint.ts";
+import { Fingerprint, type KnownDigests } from "./fingerprint.ts";
 import { isForbidden } from "./forbidden.ts";
 import { CopyTracker, type Keeper } from "./copies.ts";
 import type { Recorder } from "./record.ts";
@@ -68,7 +68,8 @@ export class Watch {
     this.#ofReplies = this.#evaluated.filter(({ invariant }) => invariant.onReply !== undefined);
     this.#concerns = new Concerns(this.#ofChanges.map(({ invariant }) => invariant), nodes.length);
     this.#trackers = nodes.map(() => new ShownTracker());
-    this.#fingerprints = nodes.map(() => new Fingerprint());
+    const known: KnownDigests = new Map();
+    this.#fingerprints = nodes.map(() => new Fingerprint(known));
     this.#copies = nodes.map((node) => new CopyTracker(() => node.acting, (error) => this.#onThrown(error, "holds", node, this.#event, this.#time)));
     this.#incarnations = nodes.map(() => 0);
     this.#view = this.#makeView(nodes);
