@@ -1,6 +1,6 @@
-/** Commits a second of the five-node Raft with nothing but writes, in turns with another implementation if one is named. */
+/** Commits a second of the five-node Raft with nothing but writes, in turns with version 0.1 and with another implementation if one is named. */
 import { execFileSync } from "node:child_process";
-import type { Scenario } from "../../sim/scenario/scenario.ts";
+import type { Steady } from "./before.ts";
 import { median } from "./median.ts";
 import { modes, runOnce, steadyScenario, type Mode } from "./steady.ts";
 
@@ -15,11 +15,17 @@ export interface CommitRow {
   readonly commitsPerSecond: number;
   /** The median of the ratios within a round; undefined without another implementation. */
   readonly ofOther: number | undefined;
+  /** The same beside version 0.1 at this rate, which is always pipelined. */
+  readonly ofBefore: number | undefined;
 }
 
-function writesOnly(replication: string, rate: number): Scenario {
-  const { world, ...rest } = steadyScenario(WRITES / rate);
-  return { ...rest, world: { ...world, options: { ...world.options, replication }, workload: { ...world.workload, rate, operations: [{ f: "write", weight: 1 }] } } };
+type Setting = (typeof SETTINGS)[number];
+
+function runWrites(version: Steady, [replication, rate]: Setting, mode: Mode): { readonly events: number; readonly speed: number } {
+  const { world, ...rest } = version.steadyScenario(WRITES / rate);
+  const workload = { ...world.workload, rate, operations: [{ f: "write", weight: 1 }] };
+  const { commits, events, milliseconds } = version.runOnce({ ...rest, world: { ...world, options: { ...world.options, replication }, workload } }, mode);
+  return { events: events / commits, speed: commits / (milliseconds / 1000) };
 }
 
 function speedOf(program: string): number {
@@ -28,21 +34,22 @@ function speedOf(program: string): number {
   return Number(printed);
 }
 
-function measure(scenario: Scenario, mode: Mode, other: string | undefined): Omit<CommitRow, "what"> {
+function measure(setting: Setting, mode: Mode, other: string | undefined, before: Steady | undefined): Omit<CommitRow, "what"> {
   const rounds = Array.from({ length: WARM_UP + ROUNDS }, () => {
-    const { commits, events, milliseconds } = runOnce(scenario, mode);
-    return { events: events / commits, ours: commits / (milliseconds / 1000), theirs: other === undefined ? NaN : speedOf(other) };
+    const { events, speed: ours } = runWrites({ runOnce, steadyScenario }, setting, mode);
+    return { events, ours, earlier: before === undefined ? NaN : runWrites(before, setting, mode).speed, theirs: other === undefined ? NaN : speedOf(other) };
   }).slice(WARM_UP);
   return {
     eventsPerCommit: median(rounds.map(({ events }) => events)),
     commitsPerSecond: median(rounds.map(({ ours }) => ours)),
     ofOther: other === undefined ? undefined : median(rounds.map(({ ours, theirs }) => ours / theirs)),
+    ofBefore: before && median(rounds.map(({ ours, earlier }) => ours / earlier)),
   };
 }
 
 /** `other`: a program whose first printed number is its commits a second. */
-export function* commitRows(other: string | undefined): Generator<CommitRow> {
+export function* commitRows(other: string | undefined, before: Steady | undefined): Generator<CommitRow> {
   for (const mode of modes) {
-    for (const [replication, rate] of SETTINGS) yield { what: `${mode}, ${replication}, ${rate} writes a second`, ...measure(writesOnly(replication, rate), mode, other) };
+    for (const setting of SETTINGS) yield { what: `${mode}, ${setting.join(", ")} writes a second`, ...measure(setting, mode, other, before) };
   }
 }

@@ -4,7 +4,7 @@ import { closeSync, mkdtempSync, openSync, rmSync, statSync, writeSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { BEFORE, timeOverBefore } from "./before.ts";
+import { BEFORE, steadyBefore, timeOverBefore } from "./before.ts";
 import { elleRows, printElleRow } from "./check-elle.ts";
 import { checkRows, firstMs, sessionRows, simulated } from "./check.ts";
 import { printTransactions } from "./check-txn.ts";
@@ -38,10 +38,13 @@ function printSteady(): void {
   for (const { mode, eventsPerSecond, commitsPerSecond, ofBare } of steadyRaft()) row(modeWords[mode], figure(eventsPerSecond), figure(commitsPerSecond), ratio(ofBare));
 }
 
-function printCommits(other: string | undefined): void {
+async function printCommits(other: string | undefined): Promise<void> {
+  const before = await steadyBefore(fileURLToPath(new URL("../..", import.meta.url)));
   console.log("\nFive-node Raft, writes only (goal beside etcd's Raft core: 1.0 bare, 0.5 recorded)\n");
-  row("", "events/commit", "commits/s", other === undefined ? "" : "of the other");
-  for (const { what, eventsPerCommit, commitsPerSecond, ofOther } of commitRows(other)) row(what, ratio(eventsPerCommit), figure(commitsPerSecond), ofOther === undefined ? "" : ratio(ofOther));
+  row("", "events/commit", "commits/s", `of ${BEFORE}`, other === undefined ? "" : "of the other");
+  for (const { what, eventsPerCommit, commitsPerSecond, ofBefore, ofOther } of commitRows(other, before)) {
+    row(what, ratio(eventsPerCommit), figure(commitsPerSecond), ...[ofBefore, ofOther].map((one) => (one === undefined ? "" : ratio(one))));
+  }
 }
 
 function printPingPong(): void {
@@ -166,7 +169,7 @@ else if (process.argv[2] === "elle") printElle(Number(process.argv[3] ?? 1_000_0
 else if (process.argv[2] === "--elle") printElleRow(process.argv[3] as TransactionModel, process.argv[4] as string, Number(process.argv[5]));
 else if (process.argv[2] === "ping") printPingPong();
 else if (process.argv[2] === "steady") printSteady();
-else if (process.argv[2] === "commits") printCommits(process.argv[3]);
+else if (process.argv[2] === "commits") await printCommits(process.argv[3]);
 else if (process.argv[2] === "grow") printGrow();
 else if (process.argv[2] === "before") await printBefore();
 else if (process.argv[2] === "whole") printWhole();
