@@ -76,25 +76,24 @@ interface Acknowledgements {
   readonly acknowledged: Runs;
   readonly terms: Runs;
   /** By node, requests whose replies left before what the node shows was looked at. */
-  readonly early: Map<NodeId, readonly Request[]>;
+  readonly early: { [node: NodeId]: Request[] | undefined };
 }
 
 export const nothingAcknowledgedIsLost: Invariant<Shown, Acknowledgements> = {
   name: "nothing acknowledged is lost",
   summary: "A write that a client was told of is committed, and stays in the logs of all later leaders.",
-  begin: () => ({ committed: Log.of(), indexes: {}, acknowledged: runsBy(1), terms: runsBy(0), early: new Map() }),
+  begin: () => ({ committed: Log.of(), indexes: {}, acknowledged: runsBy(1), terms: runsBy(0), early: {} }),
   onReply(memory, node, request, reply, view) {
     if (reply.type !== "ok" || isRead(request)) return undefined;
-    // A reply may leave in the very event that commits the entry. If the node does not show that yet, it is looked at again later.
-    noteCommitted(memory, view.shown(node)!);
-    if (!acknowledge(memory, node, request, view)) memory.early.set(node, [...(memory.early.get(node) ?? []), request]);
+    // A reply may leave in the very event that commits the entry: it is looked at again when that event is over.
+    if (!acknowledge(memory, node, request, view)) postpone(memory, node, request);
     return undefined;
   },
   onChange(memory, node, view) {
     noteCommitted(memory, view.shown(node)!);
-    const early = memory.early.size === 0 ? undefined : memory.early.get(node);
+    const early = memory.early[node];
     if (early !== undefined) {
-      memory.early.delete(node);
+      memory.early[node] = undefined;
       const untrue = early.find((request) => !acknowledge(memory, node, request, view));
       const message = untrue && `${node} acknowledged ${nameRequest(untrue)}, which nobody had committed`;
       if (message !== undefined) return { message, nodes: [node] };
@@ -103,6 +102,12 @@ export const nothingAcknowledgedIsLost: Invariant<Shown, Acknowledgements> = {
     return leader === undefined ? undefined : lostBy(memory, node, leader);
   },
 };
+
+function postpone({ early }: Acknowledgements, node: NodeId, request: Request): void {
+  const requests = early[node];
+  if (requests === undefined) early[node] = [request];
+  else requests.push(request);
+}
 
 function noteCommitted(memory: Acknowledgements, { log, commitIndex }: Shown): void {
   while (memory.committed.length < commitIndex) {
