@@ -26,9 +26,14 @@ export class Concerns {
     return this.#always | tracker.changedOf(last.bits);
   }
 
+  /** In a copy of the world, knows what the original does. */
+  continueFrom(original: Concerns): void {
+    for (const field of original.#known) this.#known.add(field);
+  }
+
   #learn(shown: readonly string[]): number[] {
     for (const field of shown) this.#known.add(field);
-    this.#always = this.#where(({ fields = [] }) => fields.length === 0 || fields.some((field) => !this.#known.has(field)));
+    this.#always = this.#where(({ fields }) => !fields?.length || fields.some((field) => !this.#known.has(field)));
     return shown.map((field) => this.#where(({ fields }) => fields?.includes(field) === true));
   }
 

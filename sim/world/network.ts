@@ -25,8 +25,8 @@ export interface Passage {
   copyLatency: number;
 }
 
-/** So many directions have their places from the start: filled at random, a list turns into a slower table. */
-const MOST_LISTED = 2 ** 15;
+/** So many directions have their places from the start: filled at random, a list turns into a slower table. More would slow down copying. */
+const MOST_LISTED = 2 ** 13;
 
 /**
  * The network between endpoints: what becomes of each message, and which directions are cut or worsened by faults. A

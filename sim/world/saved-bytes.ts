@@ -42,7 +42,8 @@ export class SavedBytes {
     for (let position = from; position < log.length; position += 1) {
       const entry = log.at(position);
       const slot = position & (RECENT - 1);
-      if (entry === undefined || this.#entries[slot] !== entry) {
+      // Only objects are known by their identity: 0 and -0 are equal, and differ in size.
+      if (typeof entry !== "object" || this.#entries[slot] !== entry) {
         this.#sizes[slot] = sizeOf(entry);
         this.#entries[slot] = entry;
       }

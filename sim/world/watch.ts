@@ -195,6 +195,7 @@ export class Watch {
     this.#trackers.forEach((tracker, index) => ((copy.#trackers as ShownTracker[])[index] = tracker.copy()));
     this.#incarnations.forEach((incarnation, index) => (copy.#incarnations[index] = incarnation));
     this.#evaluated.forEach(({ memory }, index) => ((copy.#evaluated[index] as Evaluated).memory = copyMemory(memory)));
+    copy.#concerns.continueFrom(this.#concerns);
     copy.violations.push(...this.violations);
     for (const reported of this.#reported) copy.#reported.add(reported);
     return copy;

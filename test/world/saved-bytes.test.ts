@@ -28,3 +28,9 @@ test("a persist takes as many bytes as its change does encoded, whether logs gro
     }
   }));
 });
+
+test("0 and -0 at the same position each have their own size: one byte, and a tag with a double", () => {
+  const saved = new SavedBytes();
+  const [zero, negative] = [0, -0].map((entry) => saved.between({ log: Log.of() }, { log: Log.of([entry]) }));
+  expect(negative! - zero!).toBe(8);
+});
