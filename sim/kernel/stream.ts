@@ -5,7 +5,8 @@
 import alea from "seedrandom/lib/alea.js";
 import type { Alea, AleaState } from "seedrandom/lib/alea.js";
 
-export type StreamState = AleaState;
+/** `ahead`: samples that were drawn and not handed out yet, the next one last. */
+export type StreamState = AleaState & { readonly ahead?: readonly number[] };
 
 /**
  * Alea mixes the last letters of its seed poorly: the first draws of `1/node/n1` to `1/node/n5` lie close together in
@@ -14,18 +15,43 @@ export type StreamState = AleaState;
  */
 const WARM_UP = 8;
 
+/** How many samples are drawn at a time, at most. */
+const BATCH = 32;
+
 /** One stream. Each method takes a fixed number of draws from the generator: next() one, all others two. */
 export class Stream {
   #generator: Alea;
+  #ahead: number[] | undefined;
+  #sampled = 0;
 
   /** A stream that begins from a seed, or goes on from the state of another. */
   constructor(from: string | StreamState) {
     this.#generator = typeof from === "string" ? seeded(from) : alea("", { state: from });
+    this.#ahead = typeof from === "string" ? undefined : from.ahead?.slice();
   }
 
   /** Begins anew from a seed, for all who hold it. */
   renew(seed: string): void {
     this.#generator = seeded(seed);
+    this.#ahead = undefined;
+  }
+
+  /**
+   * `draw(this)`, for a stream that serves this one distribution and nothing else. A busy stream draws a batch ahead: a sample
+   * is a long chain of arithmetic, and the processor can work on several at once.
+   */
+  sample(draw: (stream: Stream) => number): number {
+    const ahead = this.#ahead;
+    return ahead !== undefined && ahead.length > 0 ? (ahead.pop() as number) : this.#drawAhead(draw);
+  }
+
+  #drawAhead(draw: (stream: Stream) => number): number {
+    const next = draw(this);
+    if (++this.#sampled < BATCH) return next;
+    const ahead = (this.#ahead ??= []);
+    while (ahead.length < BATCH) ahead.push(draw(this));
+    ahead.reverse();
+    return next;
   }
 
   /** From 0 up to, and without, 1: a multiple of 2^-32. */
@@ -56,7 +82,7 @@ export class Stream {
 
   /** What the stream would go on from. */
   state(): StreamState {
-    return this.#generator.state();
+    return this.#ahead === undefined ? this.#generator.state() : { ...this.#generator.state(), ahead: this.#ahead.slice() };
   }
 }
 

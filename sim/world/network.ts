@@ -186,7 +186,8 @@ export class Network {
 }
 
 function latencyOf(link: Link, message: string): number {
-  const draw = link.latencyOf?.[message] ?? link.latency;
+  if (link.latencyOf === undefined) return link.latencies.sample(link.latency);
+  const draw = link.latencyOf[message] ?? link.latency;
   return draw(link.latencies);
 }
 

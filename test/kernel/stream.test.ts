@@ -144,6 +144,29 @@ describe("streams", () => {
   });
 });
 
+describe("samples that are drawn ahead", () => {
+  const draw = (stream: Stream): number => stream.below(1_000_000);
+
+  test("are those that single draws give, through copies and other luck at any point", () => {
+    fc.assert(
+      fc.property(fc.nat(), fc.array(fc.tuple(fc.nat(1_200), fc.constantFrom("copy", "luck")), { maxLength: 4 }), (seed, steps) => {
+        const singly = new Streams(seed);
+        let ahead = new Streams(seed);
+        for (const [count, next] of [...steps, [100, "copy"] as const]) {
+          const original = ahead;
+          expect(take(count, () => original.get("a").sample(draw))).toEqual(take(count, () => draw(singly.get("a"))));
+          if (next === "luck") for (const streams of [singly, original]) streams.renew(count);
+          ahead = original.copy();
+          // The original goes on by itself, and takes nothing from the copy.
+          const reference = singly.copy();
+          expect(take(40, () => original.get("a").sample(draw))).toEqual(take(40, () => draw(reference.get("a"))));
+        }
+      }),
+      { numRuns: cases(50) },
+    );
+  });
+});
+
 describe("the streams of names that differ in one letter", () => {
   test("begin independently: five first draws lie within 35/300 of the earliest as often as the closed form says", () => {
     // Of n even draws, all others are within d of the least with probability n·d^(n-1) - (n-1)·d^n. For n = 5 and
