@@ -97,7 +97,7 @@ export class SortedMap<K extends number | string, V> extends Immutable {
     const cell = this.#mayGoOn ? this.#course.overwritten?.get(own) : undefined;
     const before = cell === undefined ? this.get(own) : cell.value;
     const after = plain(own, value);
-    if (Object.is(before, after)) return this;
+    if (typeof after === "object" ? before === after : Object.is(before, after)) return this;
     const course = this.#goingOn();
     if (cell !== undefined) cell.value = after;
     else if (before === undefined || this.size > REMEMBERED) course.tree.set(own, after);

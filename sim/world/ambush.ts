@@ -86,7 +86,7 @@ export class Ambushes {
 
   /** A sync of so many nanoseconds begins: one that waits for it strikes before it is done. */
   onSyncBegins(latency: number, cause: number): void {
-    const ambush = this.#free("sync", () => true);
+    const ambush = this.isEmpty ? undefined : this.#free("sync", () => true);
     if (ambush === undefined) return;
     const after = Math.floor(this.#world.streams.get(ambush.stream).double() * latency);
     const handle = this.#world.schedule(after, { type: "ambush", node: this.#host.index, fault: ambush.fault, cause });

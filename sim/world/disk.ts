@@ -45,6 +45,10 @@ export class DiskTroubles {
     this.#samplers.delete(fault);
   }
 
+  get isEmpty(): boolean {
+    return this.#all.length === 0;
+  }
+
   includes(fault: number): boolean {
     return this.#all.some((trouble) => trouble.fault === fault);
   }

@@ -1,12 +1,12 @@
 import type { Stream } from "../kernel/stream.ts";
-import type { AnyMessage, AnyProtocol, Answer, DiskError, NodeId, Value } from "../protocol.ts";
+import type { AnyMessage, AnyProtocol, Answer, DiskError, NodeId, Request, Value } from "../protocol.ts";
 import { hasHandler, outside, recoveryOf } from "../protocol/parts.ts";
 import type { Acting, State } from "./actor.ts";
 import { Ambushes, type AmbushHost } from "./ambush.ts";
 import type { Clock } from "./clock.ts";
 import type { Disconnection } from "./connection.ts";
 import { Cpu, type CpuHost, type Inquiry, type Task } from "./cpu.ts";
-import type { Origin } from "./context.ts";
+import type { Effect, Origin } from "./context.ts";
 import { Diary } from "./diary.ts";
 import { Effects } from "./effects.ts";
 import { OPERATOR } from "./endpoints.ts";
@@ -327,10 +327,11 @@ export class Node {
     const origin = { event, operation: flight.operation, attempt: flight.attempt };
     if (body.type === "message") this.#onMessage(body.message, this.#world.senderOf(flight), flight.name, origin);
     else if (body.type === "reply") this.#inquirer.onReply(flight, body.reply, event);
-    else {
-      const { request } = body;
-      this.#handle(origin, request.client === OPERATOR ? "onCommand" : "onRequest", request.f, () => this.#actor.onRequest(request));
-    }
+    else this.#onRequest(body.request, origin);
+  }
+
+  #onRequest(request: Request, origin: Origin): void {
+    this.#handle(origin, request.client === OPERATOR ? "onCommand" : "onRequest", request.f, () => this.#actor.onRequest(request));
   }
 
   fireTimer(id: string, serial: number): void {
@@ -410,7 +411,7 @@ export class Node {
     const asked = this.#actor.take();
     this.#world.onChanged(this, origin.event);
     if (!this.#ambushes.isEmpty) this.#ambushes.apply(asked === undefined ? [] : [asked].flat(), origin);
-    else if (Array.isArray(asked)) for (const effect of asked) this.#effects.apply(effect, origin);
+    else if (Array.isArray(asked)) for (let at = 0; at < asked.length; at += 1) this.#effects.apply(asked[at] as Effect, origin);
     else if (asked !== undefined) this.#effects.apply(asked, origin);
     this.#world.onHandled(this, origin.event);
   }

@@ -153,7 +153,7 @@ export class Storage {
 
   #beginSync(cause: number): void {
     const onDisk = this.#world.syncLatency(this.#host.index, this.#store.beginSync());
-    this.#syncLeft = this.#troubles.slowed(onDisk, this.#world.streams);
+    this.#syncLeft = this.#troubles.isEmpty ? onDisk : this.#troubles.slowed(onDisk, this.#world.streams);
     this.#syncCause = cause;
     this.#host.onSyncBegins(this.#syncLeft, cause); // First, for what strikes amid a sync comes before its end.
     if (!this.#troubles.isStalled) this.#continueSync();
@@ -167,6 +167,12 @@ export class Storage {
   /** The disk has done the sync under way, or failed to; the node's process hears of it by `hear`. */
   endSync(cause: number): DiskNews {
     this.#syncHandle = 0;
+    if (!this.#troubles.isEmpty) return this.#endTroubledSync(cause);
+    this.#store.endSync();
+    return { cause };
+  }
+
+  #endTroubledSync(cause: number): DiskNews {
     const failing = this.#store.hasWork ? this.#troubles.failing(this.#world.streams) : undefined;
     if (failing === undefined) {
       const landing = this.#troubles.landing(this.#world.streams);
@@ -204,15 +210,17 @@ export class Storage {
       const { effect, origin } = held.shift() as HeldEffect;
       this.#host.leave(effect, origin);
     }
-    if (this.#syncTokens.length === 0) return event;
+    if (this.#syncTokens.length > 0) this.#tellSynced(confirmed, event);
+    return event;
+  }
 
+  #tellSynced(confirmed: number, event: number): void {
     const done = this.#syncTokens.filter((wait) => wait.version <= confirmed);
     this.#syncTokens = this.#syncTokens.filter((wait) => wait.version > confirmed);
     for (const { token } of done) {
       if (!this.#host.isUp()) break; // The one before threw.
       this.#host.onSynced(event, token);
     }
-    return event;
   }
 
   #hearError(error: DiskError, fault: number, cause: number): number {

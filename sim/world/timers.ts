@@ -1,20 +1,20 @@
 import type { Clock } from "./clock.ts";
 import type { World } from "./world.ts";
 
-/** A timer that is set. */
+/** A timer that is set. Setting it again changes it in place. */
 export interface SetTimer {
   readonly name: string;
   readonly key: string;
   /** Tells this setting of the timer from others of the same name. */
-  readonly serial: number;
+  serial: number;
   /** When the steady part of the node's clock will have come so far. */
-  readonly due: number;
+  due: number;
   /** The kernel's handle; 0 where it is due, or the clock stands still. */
-  readonly handle: number;
+  handle: number;
   /** It is due, and waits for a paused or busy node. */
-  readonly isDue: boolean;
+  isDue: boolean;
   /** The event whose handler set it. */
-  readonly setBy: number;
+  setBy: number;
 }
 
 /** The timers of one node. They run on the steady part of its clock, and follow its rate when that changes. */
@@ -34,11 +34,14 @@ export class Timers {
   /** Sets a timer, in place of one of the same name and key. */
   set(name: string, key: string, after: number, setBy: number): void {
     const id = timerId(name, key);
-    const before = this.#timers.get(id);
-    if (before !== undefined) this.#world.cancel(before.handle);
-    const serial = this.#serial++;
-    const due = this.#clock.steadyAt(this.#world.now) + after;
-    this.#timers.set(id, { name, key, serial, due, handle: this.#schedule(id, serial, after), isDue: false, setBy });
+    let timer = this.#timers.get(id);
+    if (timer === undefined) this.#timers.set(id, (timer = { name, key, serial: 0, due: 0, handle: 0, isDue: false, setBy }));
+    this.#world.cancel(timer.handle);
+    timer.serial = this.#serial++;
+    timer.due = this.#clock.steadyAt(this.#world.now) + after;
+    timer.handle = this.#schedule(id, timer.serial, after);
+    timer.isDue = false;
+    timer.setBy = setBy;
   }
 
   cancel(name: string, key: string): void {
@@ -80,7 +83,7 @@ export class Timers {
   /** The same timers in a copy of the world, whose kernel has them under the same handles. */
   copy(world: World, clock: Clock): Timers {
     const copy = new Timers(world, this.#node, clock);
-    copy.#timers = new Map(this.#timers);
+    for (const [id, timer] of this.#timers) copy.#timers.set(id, { ...timer });
     copy.#serial = this.#serial;
     return copy;
   }
