@@ -94,7 +94,7 @@ export const nothingAcknowledgedIsLost: Invariant<Shown, Acknowledgements> = {
     const early = memory.early[node];
     if (early !== undefined) {
       memory.early[node] = undefined;
-      const untrue = early.find((request) => !acknowledge(memory, node, request, view));
+      const untrue = firstUntrue(memory, node, early, view);
       const message = untrue && `${node} acknowledged ${nameRequest(untrue)}, which nobody had committed`;
       if (message !== undefined) return { message, nodes: [node] };
     }
@@ -102,6 +102,10 @@ export const nothingAcknowledgedIsLost: Invariant<Shown, Acknowledgements> = {
     return leader === undefined ? undefined : lostBy(memory, node, leader);
   },
 };
+
+function firstUntrue(memory: Acknowledgements, node: NodeId, requests: readonly Request[], view: View<Shown>): Request | undefined {
+  return requests.find((request) => !acknowledge(memory, node, request, view));
+}
 
 function postpone({ early }: Acknowledgements, node: NodeId, request: Request): void {
   const requests = early[node];

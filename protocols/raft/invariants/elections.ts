@@ -123,12 +123,13 @@ export const termsNeverGoBack: Invariant<Shown, Terms> = {
 
 /** Who has voted has heard from its candidate, a follower from its leader, and a candidate from its voters; a leader from those who hold its entries. */
 function noteWhoWasHeard(heard: Terms["heard"], node: NodeId, now: Shown, before: Shown | undefined): void {
-  const note = (other: NodeId): void => {
-    if (other !== node && now.term > (heard[other] ?? 0)) heard[other] = now.term;
-  };
-  if (now.votedFor !== null && now.votedFor !== before?.votedFor) note(now.votedFor);
-  if (now.leader !== null && now.leader !== before?.leader) note(now.leader);
-  if ((now.role === "candidate" || now.role === "leader") && now.votes !== before?.votes) now.votes.forEach(note);
+  if (now.votedFor !== null && now.votedFor !== before?.votedFor) noteHeard(heard, now.votedFor, node, now.term);
+  if (now.leader !== null && now.leader !== before?.leader) noteHeard(heard, now.leader, node, now.term);
+  if ((now.role === "candidate" || now.role === "leader") && now.votes !== before?.votes) for (const voter of now.votes) noteHeard(heard, voter, node, now.term);
+}
+
+function noteHeard(heard: Terms["heard"], other: NodeId, by: NodeId, term: number): void {
+  if (other !== by && term > (heard[other] ?? 0)) heard[other] = term;
 }
 
 /** Whether they are all. */

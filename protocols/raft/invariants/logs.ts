@@ -127,6 +127,7 @@ interface Certificates {
 export const leaderCompleteness: Invariant<Shown, Certificates> = {
   name: "leader completeness",
   summary: "An entry that was committed in a term is in the logs of the leaders of all later terms (§5.4).",
+  fields: ["role", "term", "commitIndex", "log"],
   begin: () => ({ committed: new Map(), leaders: new Map() }),
   onChange(memory, node, view) {
     const now = view.shown(node)!;
