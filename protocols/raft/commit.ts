@@ -3,6 +3,7 @@ import type { NodeId } from "../../sim/protocol.ts";
 import type { RaftCtx, SyncToken } from "./context.ts";
 import { entryAt, lastLogIndex, reachedByMajority, termAt } from "./state.ts";
 import type { State } from "./state.ts";
+import { takeWaiting } from "./waiting.ts";
 
 /**
  * Rules for Servers, leaders: the highest index that a majority holds, if its entry is of the current term. What the
@@ -46,9 +47,7 @@ export function applyCommitted(state: State, ctx: RaftCtx): void {
     if (entry === undefined) return; // Committed elsewhere, and not here yet.
     state.lastApplied += 1;
     const reply = entry.command === null ? undefined : ctx.rules.applyCommand(state, entry.command);
-    const request = state.waiting[state.lastApplied];
-    if (request === undefined) continue;
-    delete state.waiting[state.lastApplied];
-    if (reply !== undefined) ctx.reply(request, reply);
+    const request = takeWaiting(state, state.lastApplied);
+    if (request !== undefined && reply !== undefined) ctx.reply(request, reply);
   }
 }

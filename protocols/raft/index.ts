@@ -4,7 +4,7 @@
  * are numbered here are numbered in Figure 2.
  *
  * Where to look: `state` and `messages` for the data; `terms`, `election` and `leadership` for who leads; `replication`,
- * `replies` and `commit` for the log; `requests`, `reads`, `machine`, `session`, `transactions` and `store` for the clients; `mutants`
+ * `replies` and `commit` for the log; `requests`, `waiting`, `reads`, `machine`, `session`, `transactions` and `store` for the clients; `mutants`
  * for what goes wrong without a rule; `invariants` for what must hold.
  */
 import { defineProtocol } from "../../sim/protocol.ts";

@@ -13,6 +13,7 @@ import { entryAt, lastLogIndex, lastLogTerm } from "./state.ts";
 import type { State } from "./state.ts";
 import { resetElectionTimer } from "./terms.ts";
 import { isReadOnly } from "./transactions.ts";
+import { allWaiting } from "./waiting.ts";
 
 interface RaftMutant {
   readonly summary: string;
@@ -304,9 +305,9 @@ export const mutants: { readonly [name: string]: RaftMutant } = {
     summary: "A leader that steps down tells its clients that their commands failed; the next leader may still commit them.",
     rules: {
       sendClientsAway(state, ctx) {
-        for (const index in state.waiting) ctx.reply(state.waiting[index]!, { type: "fail", error: "deposed" });
+        for (const request of allWaiting(state)) ctx.reply(request, { type: "fail", error: "deposed" });
         for (const read of state.reads) ctx.reply(read.request, { type: "redirect" });
-        state.waiting = {};
+        state.waiting = [];
         state.reads = [];
       },
     },

@@ -16,8 +16,8 @@ export function onAppendEntriesReply(state: State, m: AppendEntriesReply, from: 
   if (state.role !== "leader" || ctx.rules.isReplyOfEarlierTerm(state, m)) return;
   if (!m.success && m.retryFrom === 0) return; // It refuses a message of an earlier term in which this node led.
 
-  state.heard[from] = true;
-  if (m.round > state.answeredRound[from]!) state.answeredRound[from] = m.round;
+  if (ctx.options.checkQuorum) state.heard[from] = true;
+  if (m.round > 0 && m.round > state.answeredRound[from]!) state.answeredRound[from] = m.round;
   state.matchIndex[from] = ctx.rules.matchAfterReply(state.matchIndex[from]!, m);
   if (m.success) advanceNextIndex(state, m, from, ctx);
   else backUp(state, m, from, ctx);

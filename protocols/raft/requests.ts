@@ -8,6 +8,7 @@ import { streamToAll } from "./replication.ts";
 import { lastLogIndex } from "./state.ts";
 import type { Command, State } from "./state.ts";
 import { isReadOnly } from "./transactions.ts";
+import { waitAt } from "./waiting.ts";
 
 export function onRead(state: State, request: Request, ctx: RaftCtx): void {
   if (state.role !== "leader") return redirect(state, request, ctx);
@@ -42,7 +43,7 @@ function propose(state: State, request: Request, ctx: RaftCtx): void {
   if (state.handOver !== null) return ctx.reply(request, { type: "redirect" }); // Its successor must catch up (dissertation §3.10).
 
   state.log = state.log.append({ term: state.currentTerm, command });
-  state.waiting[lastLogIndex(state.log)] = request;
+  waitAt(state, lastLogIndex(state.log), request);
   ctx.rules.replicate(state, ctx);
   commitAlone(state, ctx);
 }

@@ -79,8 +79,9 @@ export interface State {
   /** The newest round of heartbeats, and the newest round that each follower has answered. */
   round: number;
   answeredRound: Record<NodeId, number>;
-  /** Requests that wait for the entry at an index to be applied. */
-  waiting: Record<number, Request>;
+  /** For each entry from the index `waitingFrom` on, the request that waits for it to be applied, if any does. */
+  waiting: (Request | undefined)[];
+  waitingFrom: number;
   reads: Read[];
   /** To whom it hands over, and the request of the operator who wants that; null where it does not. */
   handOver: { readonly to: NodeId; readonly request: Request } | null;
@@ -90,13 +91,6 @@ export interface State {
 export const durable = ["currentTerm", "votedFor", "log"] as const satisfies readonly (keyof State)[];
 
 export const nobody: readonly never[] = Object.freeze([]);
-
-/** Once it has had so high a key, the engine keeps a record as a table. Otherwise it keeps making lists as long as the log. */
-export function noneWaiting(): State["waiting"] {
-  const waiting: Record<number, Request | null> = { [2 ** 30]: null };
-  delete waiting[2 ** 30];
-  return waiting as State["waiting"];
-}
 
 export function boot(): State {
   return {
@@ -120,7 +114,8 @@ export function boot(): State {
     heard: {},
     round: 0,
     answeredRound: {},
-    waiting: noneWaiting(),
+    waiting: [],
+    waitingFrom: 0,
     reads: [],
     handOver: null,
   };

@@ -1,8 +1,9 @@
 /** Terms and the way back to being a follower (§5.1). */
 import type { DurationRange, NodeId } from "../../sim/protocol.ts";
 import type { Options, RaftCtx } from "./context.ts";
-import { nobody, noneWaiting } from "./state.ts";
+import { nobody } from "./state.ts";
 import type { State } from "./state.ts";
+import { allWaiting } from "./waiting.ts";
 
 /** More than half of the cluster. */
 export const majority = (nodes: number): number => Math.floor(nodes / 2) + 1;
@@ -59,9 +60,9 @@ function stepDown(state: State, ctx: RaftCtx): void {
 export function sendClientsAway(state: State, ctx: RaftCtx): void {
   const to = state.leader ?? undefined;
   if (state.reads.length > 0) ctx.sometimes("read.sent-away");
-  for (const index in state.waiting) ctx.reply(state.waiting[index]!, { type: "redirect", to });
+  for (const request of allWaiting(state)) ctx.reply(request, { type: "redirect", to });
   for (const read of state.reads) ctx.reply(read.request, { type: "redirect", to });
-  state.waiting = noneWaiting();
+  state.waiting = [];
   state.reads = [];
 }
 

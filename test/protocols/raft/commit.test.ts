@@ -76,7 +76,24 @@ describe("applying (§5.3)", () => {
     expect(one.ctx.replies()).toEqual([]);
     acknowledge(one, "n2", 2);
     expect(one.ctx.replies()).toEqual([[1, { type: "ok" }]]);
-    expect([valuesOf(one.state), one.state.waiting]).toEqual([{ x: 7 }, {}]);
+    expect([valuesOf(one.state), one.state.waiting]).toEqual([{ x: 7 }, []]);
+  });
+
+  it("answers each of many clients once and in order, behind a long log that a new leader has yet to apply", () => {
+    fc.assert(
+      fc.property(fc.array(fc.record({ asks: fc.nat(6), commits: fc.nat(6) }), { maxLength: 12 }), (steps) => {
+        const one = leader({ nodes: 3, currentTerm: 1, log: logOf(...Array<number>(2_000).fill(1)) });
+        let asked = 0;
+        let committed = 0;
+        for (const { asks, commits } of steps) {
+          for (const last = asked + asks; asked < last; asked += 1) raft.onRequest["write"]!(one.state, request("write", "x", asked, { sequence: asked + 1 }), one.ctx);
+          committed = Math.min(asked, committed + commits);
+          acknowledge(one, "n2", one.state.termStart + committed);
+        }
+        one.receive("n3", { type: "AppendEntries", term: 3, prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0, round: 0 });
+        expect(one.ctx.replies().map(([sequence, { type }]) => [sequence, type])).toEqual(Array.from({ length: asked }, (_, at) => [at + 1, at < committed ? "ok" : "redirect"]));
+      }),
+    );
   });
 
   it("sends waiting clients away when the leader steps down: their commands may still be committed, so none has failed", () => {
@@ -89,7 +106,7 @@ describe("applying (§5.3)", () => {
       [1, { type: "redirect", to: undefined }],
       [2, { type: "redirect", to: undefined }],
     ]);
-    expect([one.state.waiting, one.state.reads]).toEqual([{}, []]);
+    expect([one.state.waiting, one.state.reads]).toEqual([[], []]);
   });
 
   it("redirects a client to the leader that a follower knows, and to nobody where it knows none", () => {

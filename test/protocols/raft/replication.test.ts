@@ -184,7 +184,7 @@ describe("what a leader sends", () => {
   });
 
   it("ignores replies to what it sent in an earlier term", () => {
-    const one = leader({ currentTerm: 4 });
+    const one = leader({ currentTerm: 4, options: { checkQuorum: true } });
     one.receive("n2", { ...success(3), term: 4 });
     one.receive("n2", { ...mismatch(0, 0), term: 5, round: 7 });
     expect([one.state.matchIndex["n2"], one.state.answeredRound["n2"], one.state.heard]).toEqual([0, 0, {}]);
