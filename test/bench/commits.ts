@@ -1,4 +1,4 @@
-/** Commits a second of the five-node Raft with nothing but writes, in turns with version 0.1 and with another implementation if one is named. */
+/** Commits a second of the five-node Raft with nothing but writes, in turns with version 0.1 and with the other implementations that are named. */
 import { execFileSync } from "node:child_process";
 import type { Steady } from "./before.ts";
 import { median } from "./median.ts";
@@ -13,8 +13,8 @@ export interface CommitRow {
   readonly what: string;
   readonly eventsPerCommit: number;
   readonly commitsPerSecond: number;
-  /** The median of the ratios within a round; undefined without another implementation. */
-  readonly ofOther: number | undefined;
+  /** The median of the ratios within a round, for each other implementation. */
+  readonly ofOthers: readonly number[];
   /** The same beside version 0.1 at this rate, which is always pipelined. */
   readonly ofBefore: number | undefined;
 }
@@ -34,22 +34,22 @@ function speedOf(program: string): number {
   return Number(printed);
 }
 
-function measure(setting: Setting, mode: Mode, other: string | undefined, before: Steady | undefined): Omit<CommitRow, "what"> {
+function measure(setting: Setting, mode: Mode, others: readonly string[], before: Steady | undefined): Omit<CommitRow, "what"> {
   const rounds = Array.from({ length: WARM_UP + ROUNDS }, () => {
     const { events, speed: ours } = runWrites({ runOnce, steadyScenario }, setting, mode);
-    return { events, ours, earlier: before === undefined ? NaN : runWrites(before, setting, mode).speed, theirs: other === undefined ? NaN : speedOf(other) };
+    return { events, ours, earlier: before === undefined ? NaN : runWrites(before, setting, mode).speed, theirs: others.map(speedOf) };
   }).slice(WARM_UP);
   return {
     eventsPerCommit: median(rounds.map(({ events }) => events)),
     commitsPerSecond: median(rounds.map(({ ours }) => ours)),
-    ofOther: other === undefined ? undefined : median(rounds.map(({ ours, theirs }) => ours / theirs)),
+    ofOthers: others.map((_, at) => median(rounds.map(({ ours, theirs }) => ours / (theirs[at] as number)))),
     ofBefore: before && median(rounds.map(({ ours, earlier }) => ours / earlier)),
   };
 }
 
-/** `other`: a program whose first printed number is its commits a second. */
-export function* commitRows(other: string | undefined, before: Steady | undefined): Generator<CommitRow> {
+/** `others`: programs whose first printed number is their commits a second. */
+export function* commitRows(others: readonly string[], before: Steady | undefined): Generator<CommitRow> {
   for (const mode of modes) {
-    for (const setting of SETTINGS) yield { what: `${mode}, ${setting.join(", ")} writes a second`, ...measure(setting, mode, other, before) };
+    for (const setting of SETTINGS) yield { what: `${mode}, ${setting.join(", ")} writes a second`, ...measure(setting, mode, others, before) };
   }
 }

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { closeSync, mkdtempSync, openSync, rmSync, statSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { BEFORE, steadyBefore, timeOverBefore } from "./before.ts";
 import { elleRows, printElleRow } from "./check-elle.ts";
@@ -38,12 +38,12 @@ function printSteady(): void {
   for (const { mode, eventsPerSecond, commitsPerSecond, ofBare } of steadyRaft()) row(modeWords[mode], figure(eventsPerSecond), figure(commitsPerSecond), ratio(ofBare));
 }
 
-async function printCommits(other: string | undefined): Promise<void> {
+async function printCommits(others: readonly string[]): Promise<void> {
   const before = await steadyBefore(fileURLToPath(new URL("../..", import.meta.url)));
   console.log("\nFive-node Raft, writes only (goal beside etcd's Raft core: 1.0 bare, 0.5 recorded)\n");
-  row("", "events/commit", "commits/s", `of ${BEFORE}`, other === undefined ? "" : "of the other");
-  for (const { what, eventsPerCommit, commitsPerSecond, ofBefore, ofOther } of commitRows(other, before)) {
-    row(what, ratio(eventsPerCommit), figure(commitsPerSecond), ...[ofBefore, ofOther].map((one) => (one === undefined ? "" : ratio(one))));
+  row("", "events/commit", "commits/s", `of ${BEFORE}`, ...others.map((program) => `of ${basename(program)}`));
+  for (const { what, eventsPerCommit, commitsPerSecond, ofBefore, ofOthers } of commitRows(others, before)) {
+    row(what, ratio(eventsPerCommit), figure(commitsPerSecond), ...[ofBefore, ...ofOthers].map((one) => (one === undefined ? "" : ratio(one))));
   }
 }
 
@@ -169,7 +169,7 @@ else if (process.argv[2] === "elle") printElle(Number(process.argv[3] ?? 1_000_0
 else if (process.argv[2] === "--elle") printElleRow(process.argv[3] as TransactionModel, process.argv[4] as string, Number(process.argv[5]));
 else if (process.argv[2] === "ping") printPingPong();
 else if (process.argv[2] === "steady") printSteady();
-else if (process.argv[2] === "commits") await printCommits(process.argv[3]);
+else if (process.argv[2] === "commits") await printCommits(process.argv.slice(3));
 else if (process.argv[2] === "grow") printGrow();
 else if (process.argv[2] === "before") await printBefore();
 else if (process.argv[2] === "whole") printWhole();
