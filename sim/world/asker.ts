@@ -33,6 +33,8 @@ export interface AskerHost extends Sender {
   /** Draws whom to ask next, and how long to pause. */
   readonly retries: Stream;
   readonly hedges: () => Stream;
+  /** Who can be asked for this operation, where that is not everybody whom it asks. */
+  among?(pending: PendingOperation): readonly number[];
   /** What it sends along with every request. */
   token(): Value;
   /** A node has answered, in this event. */
@@ -197,7 +199,7 @@ export class Asker {
     if (pending.bound !== undefined && pending.bound >= 0) return pending.bound;
     const asked = this.#config.isOrdered ? [...pending.asked, ...pending.underWay.map(({ node }) => node)] : [];
     pending.asked = new Set(asked).size < this.#targets.count ? asked : [];
-    return this.#targets.another(last, pending.asked, this.#host.retries);
+    return this.#targets.another(last, pending.asked, this.#host.retries, this.#host.among?.(pending));
   }
 
   #pauseBeforeRetry(pending: PendingOperation, next: number, least = 0): void {

@@ -1,8 +1,10 @@
 import type { Reply, Value } from "../protocol.ts";
+import { insideOf } from "../protocol/parts.ts";
 import type { Stream } from "../kernel/stream.ts";
 import { Asker, USUAL_RETRY } from "./asker.ts";
 import { OPERATOR } from "./endpoints.ts";
 import type { PendingOperation } from "./operation.ts";
+import { select } from "./select.ts";
 import { Targets } from "./targets.ts";
 import type { World } from "./world.ts";
 
@@ -37,6 +39,7 @@ export class Operator {
       clockNow: 0,
       id: OPERATOR,
       token: () => null,
+      among: ({ f }: PendingOperation) => world.present.filter((node) => this.serves(node, f)),
       retries: streams.get("operator/retry"),
       hedges: (): Stream => streams.get("operator/hedge"),
       onAnswer: (pending: PendingOperation, reply: Reply, from: number, event: number) => this.#end(pending, reply, from, event),
@@ -59,9 +62,22 @@ export class Operator {
     this.asker.attempt(pending, event);
   }
 
-  /** Whom it asks who is told nothing else, where nobody shows itself as leader. */
-  anybody(): number {
-    return this.#targets.first(this.#world.streams.get("operator/target"));
+  /** Whether a node can be asked for a command: one of a part only where that runs. */
+  serves(node: number, command: string): boolean {
+    const part = this.#partOf(command);
+    return !this.#world.isClient(node) && (part === undefined || this.#world.runsPart(node, part));
+  }
+
+  /** Whom it asks who is told nothing else, the best first: the leader, of the part whose command it is, or anybody who serves it. */
+  candidates(command: string, stream: Stream): number[] {
+    const world = this.#world;
+    const part = this.#partOf(command);
+    const leaders = select(world, { type: "leader", ...(part !== undefined && { part }) }, stream);
+    return [...leaders, this.#targets.first(world.streams.get("operator/target")), ...world.present].filter((node) => this.serves(node, command));
+  }
+
+  #partOf(command: string): string | undefined {
+    return insideOf(this.#world.protocol.parts, command)?.part;
   }
 
   /** Its time is over. */

@@ -42,8 +42,7 @@ export class Targets {
   }
 
   /** Some node but the last one and, as long as there is one, those without which to do; the last where there is no other. One draw. */
-  another(last: number, without: readonly number[], stream: Stream): number {
-    const present = this.#of.present();
+  another(last: number, without: readonly number[], stream: Stream, present = this.#of.present()): number {
     const at = present.indexOf(last);
     const others = [...present.slice(at + 1), ...present.slice(0, Math.max(0, at))];
     const left = others.filter((node) => !without.includes(node));

@@ -94,7 +94,7 @@ export class Troupe implements Acting {
 
   knows(name: string, request: Request | undefined): boolean {
     const inside = insideOf(this.protocol.parts, name);
-    return inside === undefined ? this.#main.knows(name, request) : this.#part(inside.part).knows(inside.name, request && { ...request, f: inside.name });
+    return inside === undefined ? this.#main.knows(name, request) : this.#parts.get(inside.part)?.knows(inside.name, request && { ...request, f: inside.name }) === true;
   }
 
   #part(part: string): Acting {

@@ -104,4 +104,16 @@ describe("roles", () => {
     expect(seen.of("fault")[0]?.data).toMatchObject({ nodes: ["controller-1", "controller-2", "controller-3"] });
     expect(seen.of("ok").length).toBeGreaterThan(50);
   });
+
+  it("have a part's command asked of its leader, and of nobody who does not run it", () => {
+    const faults = [
+      { at: "0s", "config/transfer": "controller-1" }, // Nobody leads yet, and the operator asks around.
+      { at: "2s", "config/transfer": "follower(config)" },
+      { at: "3s", "config/transfer": "follower(config)", to: "broker-1" },
+    ];
+    const result = run(scenario(offices, { roles: { broker: 9 }, faults }));
+    expect(result.violations).toEqual([]);
+    expect(result.faults.map(({ answer }) => answer?.type)).toEqual(["ok", "ok", undefined]);
+    expect(result.faults.slice(1).map(({ nodes }) => nodes)).toEqual([["controller-1"], []]);
+  });
 });

@@ -17,7 +17,7 @@ export const command: FaultDefinition = {
   choose(world, fault) {
     const value = valueOf(world, shapeOfCommand(world.protocol.commands?.[fault.kind] ?? {}), fault.params.value, fault);
     const to = fault.params["to"] as Selector | undefined;
-    const [node] = to === undefined ? [...select(world, { type: "leader" }, fault.stream), world.operator.anybody()] : select(world, to, fault.stream);
+    const [node] = to === undefined ? world.operator.candidates(fault.kind, fault.stream) : select(world, to, fault.stream).filter((one) => world.operator.serves(one, fault.kind));
     return value === undefined || node === undefined ? NOBODY : { nodes: [node], did: true, data: { command: value } };
   },
   begin(world, fault, { nodes: [node], data }) {
