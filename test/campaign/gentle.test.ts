@@ -42,7 +42,7 @@ const breaks = (data: ScenarioData): boolean => cuts(data).some(({ link, from, u
 const lostIn = (data: ScenarioData): number => cuts(data).reduce((sum, { from, until }) => sum + (until - from) / 1e6, 0);
 
 const attemptHere = (text: string): Outcome => ({ ...withoutResult({ index: 0, seed: 1 }, { kind: "pass" }), ...(breaks(readData(text)) && { kind: "fail", failures: [target] }) });
-const lookHere = (data: ScenarioData): Observation | undefined => (breaks(data) ? { failedNs: 0, message: "", nodes, operations: [], faults: [], disturbed: lostIn(data) } : undefined);
+const lookHere = (data: ScenarioData): Observation | undefined => (breaks(data) ? { failedNs: 0, message: "", nodes, operations: [], faults: [], forGood: [], isPromised: false, disturbed: lostIn(data) } : undefined);
 
 async function gentled(fault: Fields): Promise<Fields> {
   const search = new Search({ nodes: 3, faults: [fault] }, { attempt: attemptHere, target, mostAttempts: 500, mostEvents: Infinity });

@@ -18,7 +18,7 @@ async function after(pass: Pass, data: ScenarioData, ends: (data: ScenarioData) 
     return { ...withoutResult({ index: 0, seed: 1 }, { kind }), failures: kind === "fail" ? [target] : [] };
   };
   const search = new Search(data, { attempt, target, mostAttempts: 1000, mostEvents: Infinity });
-  const observe = (one: ScenarioData): Observation => ({ failedNs: 0, message: "", nodes: ["n1", "n2"], operations: [], faults: [], disturbed: 0, ...seen(one) });
+  const observe = (one: ScenarioData): Observation => ({ failedNs: 0, message: "", nodes: ["n1", "n2"], operations: [], faults: [], disturbed: 0, forGood: [], isPromised: false, ...seen(one) });
   await pass({ search, observe, leastNodes: 1, expectation: "broken", seeds: 3 });
   return search.data;
 }

@@ -1,8 +1,10 @@
 /** Looks closely at one run: when it failed, what its clients asked, and whom its faults struck. */
 import { parseScenario } from "../../scenario/parse.ts";
+import { promisesUnder } from "../../scenario/promises.ts";
 import { Run } from "../../scenario/run.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { outsiders } from "../../world/endpoints.ts";
+import { stays } from "../../world/faults/index.ts";
 import { isProgram } from "../../world/program.ts";
 import { TXN } from "../../world/steps.ts";
 import type { Failure } from "../job.ts";
@@ -21,6 +23,10 @@ export interface Observation {
   readonly faults: readonly (readonly ObservedFault[])[];
   /** Messages that were lost, and those that took far longer than most. */
   readonly disturbed: number;
+  /** Faults that were not over when the run was, and nodes that left. */
+  readonly forGood: readonly { readonly fault: string; readonly nodes: readonly string[] }[];
+  /** Whether the protocol promises under these options what has failed, or an option of that name gives it. */
+  readonly isPromised: boolean;
 }
 
 export interface ObservedOperation {
@@ -117,7 +123,7 @@ export function observe(text: string, target: Failure, protocols: Registry): Obs
     protocols: (name) => (Object.hasOwn(protocols, name) ? protocols[name] : undefined),
     protocolNames: Object.keys(protocols),
   });
-  const { nodes, workload } = scenario.world;
+  const { nodes, workload, options } = scenario.world;
   const observer = new Observer([...nodes, ...outsiders(scenario.world)], nodes.length + workload.clients, faultsOf(data).length);
   const run = new Run(scenario, { sinks: [observer], history: false });
   run.advance(MOST_STEPS);
@@ -128,5 +134,7 @@ export function observe(text: string, target: Failure, protocols: Registry): Obs
   const expectation = result.expectations.find(({ name }) => name === failure.name);
   const failedNs = violation?.atNs ?? expectation?.atNs ?? result.virtualTimeNs;
   const operations = [...observer.operations.values()].map((operation) => (isProgram(scenario.protocol.client) ? { ...operation, to: "" } : operation)); // A program decides whom it asks.
-  return { failedNs, message: failure.message, nodes, operations, faults: observer.faults, disturbed: observer.disturbed };
+  const forGood = result.faults.filter(({ did, fault, untilNs }) => did && (fault === "leave" || (untilNs === null && stays(fault))));
+  const isPromised = options[target.name] === true || Object.hasOwn(promisesUnder(scenario.protocol, options), target.name);
+  return { failedNs, message: failure.message, nodes, operations, faults: observer.faults, disturbed: observer.disturbed, forGood, isPromised };
 }

@@ -24,6 +24,8 @@ export interface SearchOptions {
   readonly mostAttempts: number;
   /** Of all attempts together. */
   readonly mostEvents: number;
+  /** Asked of what fails the same way: false where that is no wonder, and says nothing of the mistake. */
+  readonly isFair?: ((candidate: ScenarioData) => boolean) | undefined;
   readonly onAttempt?: ((attempts: number, isSmaller: boolean) => void) | undefined;
 }
 
@@ -91,7 +93,7 @@ export class Search {
     this.attempts += 1;
     const outcome = await this.#options.attempt(text);
     this.#events += outcome.events;
-    const isSame = outcome.kind === "fail" && outcome.failures.some((failure) => isSameFailure(failure, this.#options.target));
+    const isSame = outcome.kind === "fail" && outcome.failures.some((failure) => isSameFailure(failure, this.#options.target)) && this.#options.isFair?.(candidate) !== false;
     this.#options.onAttempt?.(this.attempts, isSame);
     if (!isSame) {
       this.#refuted.add(text);

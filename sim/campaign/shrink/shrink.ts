@@ -14,6 +14,7 @@ import { calmWorld, fewerSettings, lowestOptions } from "./calm.ts";
 import { asScript, earlierEnd, fewerClients, fewerFaults, fewerNodes, fewerOperations, fewerSteps, lastOperations, lighterLoad, onlyWhatFails, plainerOperations } from "./cut.ts";
 import { faultsOf, readData, scriptOf, without, writeData, type Fields, type ScenarioData } from "./data.ts";
 import { described } from "./describe.ts";
+import { fairness } from "./fair.ts";
 import { explicitFaults, fewerVictims, plainerKinds, plainerLists, plainerWaits, singleStrikes } from "./kinds.ts";
 import { fewerDisturbed } from "./gentle.ts";
 import { observe } from "./observe.ts";
@@ -67,17 +68,19 @@ const last: readonly Pass[] = [fewerDisturbed, rounderTimes, plainerLists];
 /** Throws an Error where the text does not fail in this way to begin with. */
 export async function shrink(text: string, { attempt, protocols, target, mostAttempts, mostEvents = USUAL_EVENTS, onProgress }: ShrinkOptions): Promise<Shrunk> {
   const original = readData(text);
+  const look = (data: ScenarioData): ReturnType<typeof observe> => observe(JSON.stringify(data), target, protocols);
+  const found = look(original);
+  if (found === undefined) throw new Error(`this scenario does not fail by “${target.name}”`);
   const search = new Search(original, {
     attempt,
     target,
     mostAttempts,
     mostEvents,
+    isFair: fairness(target, original, found, look),
     onAttempt: (attempts) => onProgress?.({ attempts, mostAttempts, faults: faultsOf(search.data).length, operations: scriptOf(search.data)?.length }),
   });
-  const look = (data: ScenarioData): ReturnType<typeof observe> => observe(JSON.stringify(data), target, protocols);
   const expects = (original["expect"] ?? {}) as object;
   const bench: Bench = { search, observe: look, leastNodes: await leastFor(original, attempt), expectation: Object.hasOwn(expects, target.name) ? target.name : "invariants", seeds: 3 };
-  if (look(original) === undefined) throw new Error(`this scenario does not fail by “${target.name}”`);
   search.share = 0.6; // Something is left for what makes a scenario plain, also where it does not become small.
   for (const pass of first) await pass(bench);
   search.share = 1;

@@ -1,0 +1,36 @@
+/**
+ * What a smaller scenario must not do to fail. Any protocol's nodes differ if their clocks stand still for good, none serves clients without
+ * its majority, and none keeps what its options do not promise: such a failure has the name of the one that was found, and another cause.
+ */
+import type { Failure } from "../job.ts";
+import type { ScenarioData } from "./data.ts";
+import type { Observation } from "./observe.ts";
+
+/** What is to come about when the trouble is over. */
+const AFTER_TROUBLE = ["converged", "progress", "eventual", "delivered"];
+
+/** Whether a scenario that fails asks no more of the protocol than the original does, which was `found` so. */
+export function fairness({ name }: Failure, original: ScenarioData, found: Observation, look: (data: ScenarioData) => Observation | undefined): (candidate: ScenarioData) => boolean {
+  const needsCalm = AFTER_TROUBLE.includes(name);
+  return (candidate) => {
+    const mayBeUnpromised = found.isPromised && JSON.stringify(candidate["options"]) !== JSON.stringify(original["options"]);
+    if (!needsCalm && !mayBeUnpromised) return true;
+    const seen = look(candidate);
+    return seen !== undefined && (seen.isPromised || !found.isPromised) && (!needsCalm || endsNoWorse(seen, found));
+  };
+}
+
+/** No more faults of any kind stay, and where those of the original leave a majority well, so do these. */
+function endsNoWorse(seen: Observation, found: Observation): boolean {
+  const count = ({ forGood }: Observation, kind: string): number => forGood.filter(({ fault }) => fault === kind).length;
+  if (seen.forGood.some(({ fault }) => count(seen, fault) > count(found, fault))) return false;
+  return seen.nodes.map(groupOf).every((group) => hasMajority(seen, group) || !hasMajority(found, group));
+}
+
+/** Nodes of one role have one name, but for their number. */
+const groupOf = (node: string): string => node.replace(/\d+$/, "");
+
+function hasMajority({ nodes, forGood }: Observation, group: string): boolean {
+  const members = nodes.filter((node) => groupOf(node) === group);
+  return 2 * members.filter((node) => forGood.some((fault) => fault.nodes.includes(node))).length < members.length;
+}
