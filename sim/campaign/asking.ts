@@ -1,5 +1,6 @@
 /** What a hunt asks of each run beside what its scenario expects: the protocol's promises. */
 import { isMap, type YAMLMap } from "yaml";
+import { lastOperationNs, notAskedAtEnd } from "../scenario/calm.ts";
 import { InputError } from "../scenario/diagnostics.ts";
 import { ScenarioDocument } from "../scenario/document.ts";
 import { applyOverrides, type Override } from "../scenario/overrides.ts";
@@ -7,14 +8,14 @@ import { promisesUnder } from "../scenario/promises.ts";
 import { formatDuration } from "../scenario/quantities.ts";
 import type { NotAsked } from "../scenario/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
-import { faults as kinds } from "../world/faults/index.ts";
+import { faults as kinds, stays } from "../world/faults/index.ts";
 import type { CampaignPlan } from "./job.ts";
 import { scenarioOf, type Registry } from "./run-job.ts";
 import { isFreeStorm } from "./variation.ts";
 
 export interface Asking {
   readonly plan: CampaignPlan;
-  /** The promises that the runs have no room for. */
+  /** The promises, and the invariants of the end, that the runs have no room for. */
   readonly notAsked: readonly NotAsked[];
 }
 
@@ -23,7 +24,8 @@ export interface Asking {
  * a protocol that never answers breaks nothing else. Each makes room for itself where it can: the workload ends earlier for
  * replicas to converge, and the storm for clients to get on.
  */
-export function askingForPromises(plan: CampaignPlan, { protocol, world, stop }: Scenario, registry: Registry): Asking {
+export function askingForPromises(plan: CampaignPlan, scenario: Scenario, registry: Registry): Asking {
+  const { protocol, world, stop } = scenario;
   const document = new ScenarioDocument(plan.text, plan.file);
   const expected = expectedIn(document);
   const wanted = Object.entries(promisesUnder(protocol, world.options as { readonly [name: string]: unknown }))
@@ -42,7 +44,15 @@ export function askingForPromises(plan: CampaignPlan, { protocol, world, stop }:
       asked[name] = value;
     }
   }
-  return { plan: asking, notAsked };
+  const hunted = asking === plan ? scenario : scenarioOf(asking, { index: 0, seed: world.seed }, registry); // A promise may have made room.
+  return { plan: asking, notAsked: [...notAsked, ...notAskedOfEnd(hunted, document)] };
+}
+
+/** Invariants that look at the end, where it is known beforehand that no run ends in calm. */
+function notAskedOfEnd({ protocol, world, stop, invariants }: Scenario, document: ScenarioDocument): NotAsked[] {
+  if (invariants !== "on") return [];
+  const settledNs = isStormFree(document) ? world.workload.until : lastOperationNs(world.workload);
+  return notAskedAtEnd(protocol, { lasting: withoutEnd(document).filter(stays), settledNs, endNs: world.duration, isCutShort: stop !== undefined });
 }
 
 /** The names of what the scenario expects; undefined where it does not say. */
@@ -77,11 +87,15 @@ function isStormFree(document: ScenarioDocument): boolean {
 
 /** Nobody has promised to serve clients while a fault of the scenario's own goes on. Of a random schedule that is known: it leaves a majority. */
 function lastingFault(document: ScenarioDocument): string | undefined {
-  const { faults } = document.yaml.toJS() as { readonly faults?: unknown };
-  if (!Array.isArray(faults) || faults.some((fault) => has(fault, "heal"))) return undefined;
-  const lasting = faults.filter((fault) => !has(fault, "for") && !has(fault, "random")).flatMap((fault) => Object.keys(kinds).filter((kind) => has(fault, kind)));
-  const [first] = lasting.filter((kind) => kinds[kind]?.instant !== true && kind !== "restart");
+  const first = withoutEnd(document).find((kind) => stays(kind) || kind === "bitrot"); // It may halt a node for good.
   return first === undefined ? undefined : `the scenario's own ${first} lasts to the end of the run`;
+}
+
+/** The kinds of the faults that nothing ends. */
+function withoutEnd(document: ScenarioDocument): string[] {
+  const { faults } = document.yaml.toJS() as { readonly faults?: unknown };
+  if (!Array.isArray(faults) || faults.some((fault) => has(fault, "heal"))) return [];
+  return faults.filter((fault) => !has(fault, "for") && !has(fault, "random")).flatMap((fault) => Object.keys(kinds).filter((kind) => has(fault, kind)));
 }
 
 const has = (fault: unknown, key: string): boolean => typeof fault === "object" && fault !== null && Object.hasOwn(fault, key);

@@ -2,10 +2,20 @@
 import { formatTime } from "../explain/units.ts";
 import { seconds } from "../kernel/time.ts";
 import type { AnyProtocol } from "../protocol.ts";
+import type { WorkloadConfig } from "../world/config.ts";
 import type { NotAsked } from "./result.ts";
 
 /** So long the workload and the faults must have been over. */
-const CALM = seconds(2);
+export const CALM = seconds(2);
+
+/** Whether an invariant looks at the end. */
+export const looksAtEnd = ({ invariants = [] }: AnyProtocol): boolean => invariants.some(({ onEnd }) => onEnd !== undefined);
+
+/** When the last operation may begin: of a script that is known, and without clients there is none. */
+export function lastOperationNs({ clients, script, until }: WorkloadConfig): number {
+  if (clients === 0) return 0;
+  return script === undefined ? until : script.reduce((last, { at }) => Math.max(last, at), 0);
+}
 
 export interface Ending {
   /** Faults that had not ended, by kind. */

@@ -17,7 +17,7 @@ import { judgeAnswers } from "./answers.ts";
 import { checkShown, neverDrawn } from "./drawn.ts";
 import { judgeGivenUp } from "./given-up.ts";
 import { judge, verdictOf, type Facts } from "./expectations.ts";
-import { notAskedAtEnd, type Ending } from "./calm.ts";
+import { lastOperationNs, notAskedAtEnd, type Ending } from "./calm.ts";
 import { FaultLog, HistoryLog } from "./logs.ts";
 import { withoutMachine } from "./guard.ts";
 import { LevelVerdicts } from "./implied.ts";
@@ -169,7 +169,8 @@ export class Run {
   /** Ends the run, judges what it left, and closes the trace. */
   finish(): RunOutcome {
     const interrupted = !this.#isOver;
-    const notAsked = this.scenario.invariants === "on" ? notAskedAtEnd(this.scenario.protocol, this.#ending) : [];
+    const settledNs = Math.max(lastOperationNs(this.scenario.world.workload), this.#faults.lastEndNs);
+    const notAsked = this.scenario.invariants === "on" ? notAskedAtEnd(this.scenario.protocol, { ...this.#ending, settledNs }) : [];
     if (notAsked.length === 0 && this.scenario.invariants === "on") withoutMachine(() => this.world.watch.onEnd(this.world.events - 1, this.world.now));
     withoutMachine(() => this.world.finish(interrupted ? "interrupted" : this.#isStopped ? "stop" : "duration"));
     for (const node of this.world.nodes) node.seal();

@@ -1,7 +1,10 @@
 /** Drawn scenarios for protocols whose clients are programs, that have commands, and that are upgraded. */
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { askingForPromises } from "../../sim/campaign/asking.ts";
+import { commonScenario } from "../../sim/campaign/run-job.ts";
 import { run, scenarios } from "../../sim/index.ts";
+import { planOf, registry } from "./shrink-support.ts";
 
 const kinds = (faults: readonly object[] = []): string[] => faults.flatMap((fault) => Object.keys(fault));
 
@@ -25,4 +28,10 @@ it("commands and upgrades are drawn where they are named", () => {
   expect(sample("raft", ["transfer"])).toContain("transfer");
   expect(sample("counter", ["upgrade"])).toContain("upgrade");
   expect(() => scenarios("raft", { faults: ["upgrade"] })).toThrow("there is no kind of fault 'upgrade' to draw");
+});
+
+it("a hunt asks for progress after an upgrade, which is over at once", () => {
+  const plan = planOf(JSON.stringify({ version: 1, protocol: "counter", duration: "10s", faults: [{ at: "1s", upgrade: "n1", to: 2 }], expect: { invariants: true } }));
+  const asking = askingForPromises(plan, commonScenario(plan, 1, registry), registry);
+  expect([asking.notAsked, commonScenario(asking.plan, 1, registry).expect.map(({ type }) => type)]).toEqual([[], ["invariants", "progress"]]);
 });

@@ -1,5 +1,8 @@
+import fc from "fast-check";
 import { expect, test } from "vitest";
-import { defineProtocol, run } from "../../sim/index.ts";
+import { askingForPromises } from "../../sim/campaign/asking.ts";
+import { commonScenario } from "../../sim/campaign/run-job.ts";
+import { defineProtocol, run, scenarios } from "../../sim/index.ts";
 
 /** Takes what is written as a job, and never does it. */
 const idle = defineProtocol<{ jobs: number }>({
@@ -42,4 +45,27 @@ test.each([
   const { violations, notAsked } = run({ protocol: idle, nodes: 1, duration, workload, faults });
   expect(violations).toEqual([]);
   expect(notAsked?.map(({ name }) => name)).toContain("drained");
+});
+
+test.each([
+  ["without clients", { clients: 0 }, []],
+  ["two seconds after the last operation of a script", { clients: 1, script: [{ at: "1s", client: "c1", write: "k1" }] }, ["drained"]],
+])("it is asked %s, though the workload does not say when it ends", (_when, own, broken) => {
+  const { violations, notAsked } = run({ protocol: idle, nodes: 1, duration: "3s", workload: own });
+  expect([violations.map(({ invariant }) => invariant), notAsked]).toEqual([broken, undefined]);
+});
+
+test("drawn scenarios end in calm, unless they are to be too short for that", () => {
+  const notAsked = (duration?: string): unknown[] => fc.sample(scenarios(idle, duration === undefined ? {} : { duration }), { numRuns: 10, seed: 1 }).map((scenario) => run(scenario).notAsked?.[0]?.name);
+  expect(notAsked()).toEqual(Array(10).fill(undefined));
+  expect(notAsked("2s")).toEqual(Array(10).fill("drained"));
+});
+
+test.each([
+  ["the workload goes on", {}, ["drained"]],
+  ["a fault stays", { workload, faults: [{ at: "1s", pause: "n1" }] }, ["drained"]],
+  ["all is calm after a restart", { workload, faults: [{ at: "500ms", restart: "n1" }] }, []],
+])("a hunt says whether it is left out where %s", (_when, more, names) => {
+  const plan = { text: JSON.stringify({ version: 1, protocol: "idle", duration: "4s", ...more }), file: "-", overrides: [], mostEvents: 1 };
+  expect(askingForPromises(plan, commonScenario(plan, 1, { idle }), { idle }).notAsked.map(({ name }) => name)).toEqual(names);
 });

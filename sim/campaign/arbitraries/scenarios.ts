@@ -10,6 +10,7 @@
 import fc from "fast-check";
 import { ms } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
+import { looksAtEnd } from "../../scenario/calm.ts";
 import { didYouMean } from "../../scenario/diagnostics.ts";
 import { singleOperations } from "../../scenario/transactions.ts";
 import { textOfObject, type ScenarioObject } from "../../scenario/object.ts";
@@ -39,7 +40,7 @@ export interface ScenariosOptions {
   readonly faults?: readonly string[];
   /** How many faults there are at most. Default: 24. */
   readonly mostFaults?: number;
-  /** How long a run takes, in virtual time: `4s`, `2s..10s`. Default: up to three seconds, and what `expect` needs. */
+  /** How long a run takes, in virtual time: `4s`, `2s..10s`. Default: up to three seconds, and what `expect` and invariants with `onEnd` need. */
   readonly duration?: string;
   /** Values of the protocol's options, as a scenario would say them: `{ preVote: [false, true], mutant: ["double-vote"] }`. */
   readonly options?: Choices;
@@ -81,7 +82,7 @@ interface Raw {
 /** Scenarios for a protocol. Throws a RangeError where the options allow none. */
 export function scenarios(protocol: AnyProtocol, options: ScenariosOptions = {}): fc.Arbitrary<DrawnScenario> {
   const { workload: given } = options.fixed ?? {};
-  const wanted = { duration: options.duration, hasClients: given === undefined ? singleOperations(protocol).length > 0 : (given as { readonly clients?: unknown }).clients !== 0, lookAfter: canBeLookedAt(protocol) ? Math.ceil((SLOWEST * finalAfter(protocol)) / ms(1)) : undefined };
+  const wanted = { duration: options.duration, looksAtEnd: looksAtEnd(protocol), hasClients: given === undefined ? singleOperations(protocol).length > 0 : (given as { readonly clients?: unknown }).clients !== 0, lookAfter: canBeLookedAt(protocol) ? Math.ceil((SLOWEST * finalAfter(protocol)) / ms(1)) : undefined };
   const expect = options.expect ?? promisesFor(protocol.promises ?? {}, wanted);
   const times = timesFor({ ...wanted, expect });
   const sizes = sizesOf(protocol, options);
@@ -122,10 +123,11 @@ function kindsOf({ faults }: ScenariosOptions, scene: Scene, coped: readonly str
   return faults ?? [...usualKinds(scene), ...coped];
 }
 
-function scenarioOf(protocol: AnyProtocol, raw: Raw, around: Surroundings, { calm, quiet, look }: Times, expect: DrawnScenario["expect"]): DrawnScenario {
+function scenarioOf(protocol: AnyProtocol, raw: Raw, around: Surroundings, { calm, quiet, look, endsEarly }: Times, expect: DrawnScenario["expect"]): DrawnScenario {
   const { faults, trouble, nodes, options, seed, load } = raw;
   const scene = sceneOf(protocol, nodes, around);
   const items = faultItems(faults, scene, trouble);
+  const ends = { ...(look !== undefined && { final: { after: formatDuration(ms(look)) } }), ...(endsEarly === true && !("script" in (load ?? {})) && { until: formatDuration(ms(trouble + calm)) }) };
   const scenario: DrawnScenario = {
     version: 1,
     protocol,
@@ -134,7 +136,7 @@ function scenarioOf(protocol: AnyProtocol, raw: Raw, around: Surroundings, { cal
     seed,
     duration: formatDuration(ms(trouble + calm + quiet)),
     ...Object.fromEntries(Object.entries(around).filter(([, part]) => part !== undefined)),
-    ...(load !== undefined && { workload: look === undefined ? load : { final: { after: formatDuration(ms(look)) }, ...load } }),
+    ...(load !== undefined && { workload: { ...ends, ...load } }),
     ...(items.length > 0 && { faults: items }),
     expect,
   };

@@ -1,5 +1,6 @@
 /** How long the parts of a drawn run take: trouble, the calm that expectations ask for after it, and the workload. */
 import { NS_PER_MS } from "../../kernel/time.ts";
+import { CALM } from "../../scenario/calm.ts";
 import { CONVERGED_WITHIN, PROGRESS_WITHIN } from "../../scenario/format/index.ts";
 import { READING } from "../../scenario/workload.ts";
 import { formatDuration, parseDuration, parseDurationRange } from "../../scenario/quantities.ts";
@@ -14,6 +15,8 @@ export interface Times {
   readonly quiet: number;
   /** How long after them a last look at everything begins, where one is needed. */
   readonly look?: number;
+  /** The workload has to say when it ends: nothing that is expected makes it end so early. */
+  readonly endsEarly?: boolean;
 }
 
 /** So long clients go on after the trouble, in milliseconds: a run in which nobody was answered says nothing. */
@@ -31,16 +34,25 @@ export interface Wanted {
   readonly hasClients: boolean;
   /** How long after the workload a last look at everything comes, where it can be had. */
   readonly lookAfter: number | undefined;
+  /** Whether an invariant looks at the end, which it does only after some calm. */
+  readonly looksAtEnd: boolean;
 }
 
 /** What is judged by a last look at everything. */
 const OF_LAST_LOOK = ["delivered", "eventual"];
 
 /** Throws a RangeError where the duration leaves no time for trouble. */
-export function timesFor({ expect, duration, hasClients, lookAfter }: Wanted): Times {
+export function timesFor({ expect, duration, hasClients, lookAfter, looksAtEnd }: Wanted): Times {
   const look = hasClients && OF_LAST_LOOK.some((name) => expect[name] !== undefined) ? lookAfter : undefined;
   const quiet = Math.max(within(expect["converged"], CONVERGED_WITHIN), look === undefined ? 0 : look + READING / NS_PER_MS);
-  return { ...troubleFor({ expect, duration, hasClients }, quiet), quiet, ...(look !== undefined && { look }) };
+  const ending = (time: number): Times => ({ ...troubleFor({ expect, duration, hasClients }, time), quiet: time, ...(look !== undefined && { look }) });
+  if (!looksAtEnd || quiet >= CALM / NS_PER_MS) return ending(quiet);
+  try {
+    return { ...ending(CALM / NS_PER_MS), endsEarly: true };
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    return ending(quiet); // In so short a run it is not asked, and the result says so.
+  }
 }
 
 function troubleFor({ expect, duration, hasClients }: Pick<Wanted, "expect" | "duration" | "hasClients">, quiet: number): Pick<Times, "trouble" | "calm"> {
