@@ -160,6 +160,21 @@ describe("shrinking", () => {
     expect((await attempt(small)).failures.some((one) => isSameFailure(one, target))).toBe(true);
   });
 
+  it("leaves out what is said of an outage, whose cure names what a smaller scenario lacks", async () => {
+    const incident = { date: "2020-11-02", source: "https://example.org", cure: { "faults.1.for": "1ms" } };
+    const faults = [{ at: "1s", for: "2s", isolate: "leader" }, { at: "1s", for: "1s", slow: { nodes: "all", by: "1ms" } }];
+    const found = failing(JSON.stringify({ ...readData(storm("local-reads")), duration: "4s", workload: { rate: "30/s", keys: { count: 1 }, target: "any" }, faults, incident }), 1);
+    const { text, faults: left } = await shrunk(found.source, found.target, 60);
+    expect([readData(text)["incident"], left]).toEqual([undefined, 1]);
+  });
+
+  it("counts down the nodes of a role that stand in zones", async () => {
+    const scenario = { version: 1, protocol: "chain", options: { mutant: "head-answers" }, roles: { controller: 3, server: { eu: 3, us: 2 } }, duration: "2s", workload: { rate: "100/s", keys: { count: 1 } }, expect: { linearizable: true } };
+    const found = failing(JSON.stringify(scenario), 1);
+    const { roles } = readData((await shrunk(found.source, found.target, 150)).text);
+    expect((roles as { server: unknown }).server).toBeLessThan(5);
+  });
+
   it("says so where there is nothing to shrink", async () => {
     const target = { name: "one vote a term", message: "", shape: "", event: -1 };
     await expect(shrunk(JSON.stringify({ version: 1, protocol: "raft", duration: "1s" }), target)).rejects.toThrow("this scenario does not fail by “one vote a term”");

@@ -8,17 +8,20 @@ const MS = 1_000_000;
 /** Of more operations than these none is tried by itself. */
 const MOST_TRIED = 60;
 
+/** What is said of the scenario as it was found, and not of a smaller one. */
+const BESIDE = ["cost", "experiment", "alerts", "sometimes", "incident", "question"];
+
 /** Nothing is kept that has nothing to do with how it fails. */
 export const onlyWhatFails: Pass = async ({ search, observe, expectation }) => {
   const expect = (search.data["expect"] ?? {}) as Fields;
   const isOff = expectation !== "invariants" && expect["invariants"] === "off";
   const kept = { ...(isOff && { invariants: "off" }), [expectation]: expect[expectation] ?? true };
-  const only = { ...without(search.data, "cost", "experiment", "alerts", "sometimes"), expect: kept };
+  const only = { ...without(search.data, ...BESIDE), expect: kept };
   const failedNs = observe(search.data)?.failedNs ?? Infinity;
   const end = roundUp(failedNs, 100 * MS);
   if (end < (timeOf(search.data["duration"]) ?? 0) && (await search.accepts(until(only, end)))) return;
   if (await search.accepts(only)) return;
-  await search.accepts(without(search.data, "cost", "experiment", "alerts", "sometimes"));
+  await search.accepts(without(search.data, ...BESIDE));
 };
 
 /** The run ends soon after it has failed. */
@@ -188,6 +191,13 @@ function numberedIn(data: ScenarioData): Numbered[] {
   if (typeof nodes === "number") return [{ prefix: "n", count: nodes, sized: (count) => ({ ...data, nodes: count }) }];
   return Object.entries((roles ?? {}) as Fields).flatMap(([role, of]) => (typeof of !== "number" ? [] : [{ prefix: `${role}-`, count: of, sized: (count) => ({ ...data, roles: { ...(roles as Fields), [role]: count } }) }]));
 }
+
+/** Roles without zones: their nodes keep their names, and can then be counted down. */
+export const plainerRoles: Pass = async ({ search, seeds }) => {
+  const total = (of: unknown): number => (typeof of === "number" ? of : Object.values(of as Fields).reduce((sum: number, one) => sum + total(one), 0));
+  const roles = Object.entries((search.data["roles"] ?? {}) as Fields);
+  if (roles.some(([, of]) => typeof of !== "number")) await search.accepts({ ...search.data, roles: Object.fromEntries(roles.map(([role, of]) => [role, total(of)])) }, seeds);
+};
 
 /** Fewer nodes, all of them named anew. */
 export const fewerNodes: Pass = async ({ search, seeds, leastNodes }: Bench) => {

@@ -11,7 +11,7 @@ import type { Failure, Outcome, CampaignPlan } from "../job.ts";
 import { runJob, type Means, type Registry } from "../run-job.ts";
 import { calmText } from "../least-nodes.ts";
 import { calmWorld, fewerSettings, lowestOptions } from "./calm.ts";
-import { asScript, earlierEnd, fewerClients, fewerFaults, fewerNodes, fewerOperations, fewerSteps, lastOperations, lighterLoad, onlyWhatFails, plainerOperations } from "./cut.ts";
+import { asScript, earlierEnd, fewerClients, fewerFaults, fewerNodes, fewerOperations, fewerSteps, lastOperations, lighterLoad, onlyWhatFails, plainerOperations, plainerRoles } from "./cut.ts";
 import { faultsOf, readData, scriptOf, without, writeData, type Fields, type ScenarioData } from "./data.ts";
 import { described } from "./describe.ts";
 import { fairness } from "./fair.ts";
@@ -57,9 +57,9 @@ export interface Shrunk {
 const USUAL_EVENTS = 6_000_000;
 
 /** Cuts that shift what is drawn: they may try other seeds. */
-const first: readonly Pass[] = [onlyWhatFails, lowestOptions, lighterLoad, earlierEnd, calmWorld, earlierEnd, fewerFaults, earlierEnd, fewerNodes, asScript, fewerOperations];
+const first: readonly Pass[] = [onlyWhatFails, lowestOptions, lighterLoad, earlierEnd, calmWorld, earlierEnd, fewerFaults, earlierEnd, plainerRoles, fewerNodes, asScript, fewerOperations];
 const then: readonly Pass[] = [
-  fewerFaults, earlierEnd, calmWorld, asScript, lastOperations, fewerOperations, earlierEnd, fewerNodes, singleStrikes, explicitFaults, plainerWaits, plainerKinds, fewerVictims, shorterFaults, fewerSettings,
+  fewerFaults, earlierEnd, calmWorld, asScript, lastOperations, fewerOperations, earlierEnd, plainerRoles, fewerNodes, singleStrikes, explicitFaults, plainerWaits, plainerKinds, fewerVictims, shorterFaults, fewerSettings,
   fewerClients, plainerOperations, fewerSteps, shorterPauses, rounderTimes, earlierEnd, inOrder, plainerLists,
 ];
 /** When it is as small as it gets: what is left disturbs no more than it must. */
