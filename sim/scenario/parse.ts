@@ -34,7 +34,7 @@ import { checkQuestion, questionOf } from "./question.ts";
 import { checkRandom } from "./random/check.ts";
 import { Reader } from "./reader.ts";
 import { readers } from "./readers.ts";
-import { withRoles } from "./roles.ts";
+import { misspeltRoles, withRoles } from "./roles.ts";
 import type { Scenario } from "./scenario.ts";
 import { checkSelected } from "./selectors.ts";
 import { checkProgress, checkSettled } from "./settling.ts";
@@ -65,11 +65,12 @@ export interface ParseContext {
 export function parseScenario(text: string, context: ParseContext): Scenario {
   const { file, protocol, reader, paths } = readText(text, context);
   const others = paths.length === 0 ? [] : mistakesOfOthers(text, context);
-  const { mistakes, warnings } = protocol === undefined ? { mistakes: [], warnings: [] } : checkParts(protocol);
+  const { mistakes, warnings: ofParts } = protocol === undefined ? { mistakes: [], warnings: [] } : checkParts(protocol);
   const ofProtocol = mistakes.map(({ message, hint }): Diagnostic => ({ file: `the protocol ${protocol?.name}`, line: 1, column: 1, message, hint }));
   const diagnostics = withoutTwins([...reader.diagnostics, ...others, ...ofProtocol]);
   if (diagnostics.length > 0 || protocol === undefined) throw new InputError(withSlips(inOrder(diagnostics, context.file), reader.document.source));
 
+  const warnings = [...ofParts, ...misspeltRoles(protocol, reader)];
   const experiment = takeExperiment(file, reader, paths, context.overrides ?? []);
   const drawn = drawRandom(file, protocol, reader);
   // Where faults are drawn, the text that has them is read below, so that both runs meet the same.

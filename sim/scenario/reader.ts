@@ -17,6 +17,7 @@ export interface Selected {
   readonly zone?: string;
   readonly count?: number;
   readonly part?: string;
+  readonly role?: string;
 }
 
 export class Reader {

@@ -58,3 +58,12 @@ export function withRoles(file: ScenarioFile, protocol: AnyProtocol | undefined,
   if (made.some(({ zone }) => zone !== "")) reader.zones.push(...made.map(({ zone }) => zone));
   return { ...file, nodes: made.map(({ name }) => name), roleOf: made.map(({ role }) => role) };
 }
+
+/** Selectors that nearly name a role of the protocol. No mistake: nodes may show any role. */
+export function misspeltRoles({ roles = {} }: AnyProtocol, { selected }: Reader): string[] {
+  const others = new Set(selected.flatMap(({ role }) => (role === undefined || Object.hasOwn(roles, role) ? [] : [role])));
+  return [...others].flatMap((role) => {
+    const meant = didYouMean(role, Object.keys(roles));
+    return meant === "" ? [] : [`\`role(${role})\` finds only nodes that show such a role${meant}`];
+  });
+}

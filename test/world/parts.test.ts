@@ -105,6 +105,11 @@ describe("roles", () => {
     expect(seen.of("ok").length).toBeGreaterThan(50);
   });
 
+  it("are warned of where a selector nearly names one, and so strikes nobody", () => {
+    const faults = ["brokers", "broker", "candidate"].map((role) => ({ at: "2s", for: "10ms", pause: `role(${role})` }));
+    expect(run(scenario(offices, { faults })).warnings).toEqual(["`role(brokers)` finds only nodes that show such a role, did you mean `broker`?"]);
+  });
+
   it("have a part's command asked of its leader, and of nobody who does not run it", () => {
     const faults = [
       { at: "0s", "config/transfer": "controller-1" }, // Nobody leads yet, and the operator asks around.
