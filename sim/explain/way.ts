@@ -17,11 +17,12 @@ export interface Broken {
   readonly kind: string;
   readonly name: string;
   readonly event?: number | undefined;
+  readonly atNs?: number | undefined;
 }
 
 /** A run that has been read through. */
 export interface ReadRun {
-  readonly header: Names;
+  readonly header: Names & { readonly durationNs: number };
   readonly words: Words;
   readonly influence: Influence;
   readonly waits: Pick<Waits, "first">;
@@ -29,7 +30,9 @@ export interface ReadRun {
 }
 
 /** The shortest way, in order of time; empty where no fault leads there. What broke is told elsewhere; here it is the last event. */
-export function wayTo({ kind, event, name }: Broken, { influence, events, waits, header, words }: ReadRun): Told[] {
+export function wayTo({ kind, event, name, atNs }: Broken, { influence, events, waits, header, words }: ReadRun): Told[] {
+  // What an invariant finds at the end stands at the run's last event, which has nothing to do with it.
+  if (kind === "violation" && atNs === header.durationNs) return [];
   const steps = kind === "wait" && waits.first !== undefined ? influence.wayToAnswer(waits.first) : event === undefined ? undefined : influence.wayTo(event);
   const outcome = kind === "violation" ? `: ${name} is violated` : kind === "wait" ? ", and the wait is over" : "";
   return (steps ?? []).flatMap((step) => {

@@ -25,6 +25,16 @@ function folder(): string {
 }
 
 describe("splitbrain explain", () => {
+  it("does not lead to the run's last event what an invariant has found at the end", async () => {
+    const cwd = emptyFolder();
+    const invariant = `{ name: "drained", summary: "Nothing waits.", begin: () => 0, onEnd: () => ({ message: "n1 still waits", nodes: ["n1"] }) }`;
+    writeFileSync(join(cwd, "idle.mjs"), `export default { name: "idle", boot: () => ({}), onMessage: {}, onRequest: {}, invariants: [${invariant}] };`);
+    writeFileSync(join(cwd, "idle.yaml"), "{ version: 1, protocol: ./idle.mjs, duration: 4s, faults: [{ at: 1s, for: 100ms, crash: n2 }] }");
+    const told = JSON.parse((await splitbrain(["explain", "idle.yaml", "--chances", "2", "--json"], { cwd })).stdout) as PostMortem;
+    expect([told.trouble?.name, told.path]).toEqual(["drained", []]);
+    expect(told.summary[1]).toBe("Before it came the crash, which struck n2 at 1s; no single chain of messages leads from there.");
+  });
+
   it("leads from the fault to the violation, and says what prevents it", async () => {
     const cwd = folder();
     const { code, stdout, stderr } = await splitbrain(["explain", "stale.yaml", "--chances", "2", "--json"], { cwd });
