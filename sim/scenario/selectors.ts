@@ -136,6 +136,7 @@ function checkName(reader: Reader, spot: Spot, name: string, { nodes, clients, h
   if (nodes === undefined || nodes.includes(name)) return;
   const [part, kind] = spot.where.split(".") as [string, string];
   const client = /^c([1-9]\d*)$/.exec(name);
+  if (client !== null && spot.where === "faults.to") return reader.report(spot, `an operator asks a node, and ${quote(name)} is a client`, "`to` takes a node's name, leader, follower or random");
   const strikes = ({ strikesClients, strikesPrograms }: FaultDefinition): boolean => strikesClients === true || (hasPrograms && strikesPrograms === true);
   if (client !== null && part === "faults" && (faults[kind] === undefined || !strikes(faults[kind]))) {
     const striking = Object.values(faults).filter(strikes);

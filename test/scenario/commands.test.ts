@@ -30,6 +30,7 @@ describe("a protocol's commands stand among the faults", () => {
     ["{ at: 1s, transfer: all }", "3:30 expected one node, found `all`"],
     ["{ at: 1s, transfer: n9 }", "3:30 there is no node `n9`"],
     ["{ at: 1s, transfer: c1 }", "3:30 a fault of the kind `transfer` cannot strike a client"],
+    ["{ at: 1s, transfer: n1, to: c1 }", "3:38 an operator asks a node, and `c1` is a client"],
     ["{ at: 1s, wait: 2s }", "3:26 `2s` is too long: at most 1s is expected here"],
     ["{ at: 1s, reconfigure: { ad: n1 } }", "3:35 unknown key `ad`, did you mean `add`?"],
     ["{ transfer: n1 }", "3:10 one of the keys `at`, `every` or `when` is missing"],
