@@ -2,6 +2,7 @@
 import { worst } from "../check/verdict.ts";
 import type { ScenarioFile } from "./file.ts";
 import { readOtherwise, type Parse } from "./otherwise.ts";
+import { quote } from "./quantities.ts";
 import type { Reader } from "./reader.ts";
 import type { RunResult } from "./result.ts";
 import type { Incident } from "./scenario.ts";
@@ -12,6 +13,14 @@ export function incidentOf({ incident }: ScenarioFile, reader: Reader, parse: Pa
   const { date = "", source = "", reported: { note, ...figures } = {} } = incident;
   const { settings, scenario } = readOtherwise(reader, ["incident", "cure"], "with the cure", parse, (yaml) => yaml.getIn(["incident", "cured"], true));
   return { date, source, ...(note !== undefined && { note: String(note) }), reported: figures as Incident["reported"], cure: settings, cured: scenario };
+}
+
+const DATE = /^\d{4}-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])$/;
+
+/** A date that is none. No mistake: it is only printed. */
+export function misdated({ incident }: ScenarioFile): string[] {
+  const date = incident?.date;
+  return date === undefined || DATE.test(date) ? [] : [`\`incident.date\` is ${quote(date)}, which is no date such as 2020-11-02`];
 }
 
 /** The result as it was, with that of the cured run under it; the worse verdict counts. */

@@ -18,7 +18,7 @@ import { applyCell, cellsToCheck, variedPaths, type Cell, type VariedPath } from
 import type { ScenarioFile } from "./file.ts";
 import { checkFinal, finalConfig, withFinal } from "./final.ts";
 import { scenarioShape } from "./format/index.ts";
-import { incidentOf } from "./incident.ts";
+import { incidentOf, misdated } from "./incident.ts";
 import { checkSettings, type Parse } from "./otherwise.ts";
 import type { Override } from "./overrides.ts";
 import { checkKnownOperations } from "./known-operations.ts";
@@ -70,7 +70,7 @@ export function parseScenario(text: string, context: ParseContext): Scenario {
   const diagnostics = withoutTwins([...reader.diagnostics, ...others, ...ofProtocol]);
   if (diagnostics.length > 0 || protocol === undefined) throw new InputError(withSlips(inOrder(diagnostics, context.file), reader.document.source));
 
-  const warnings = [...ofParts, ...misspeltRoles(protocol, reader)];
+  const warnings = [...ofParts, ...misspeltRoles(protocol, reader), ...misdated(file)];
   const experiment = takeExperiment(file, reader, paths, context.overrides ?? []);
   const drawn = drawRandom(file, protocol, reader);
   // Where faults are drawn, the text that has them is read below, so that both runs meet the same.

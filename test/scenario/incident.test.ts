@@ -30,6 +30,15 @@ describe("a scenario that stands for a public outage", () => {
     expect(told).toEqual({ date: "2025-10-20", source: "https://example.org/report", reported: { "unavailable.longest": 360e9, availability: 0.75 } });
   });
 
+  test("runs with a warning where its date is none", () => {
+    const warningsOf = (date: string) => run({ ...scenario, incident: { ...incident, date } }).warnings;
+    expect(["2025-10-20", "yesterday", "2025-20-10"].map(warningsOf)).toEqual([
+      undefined,
+      ["`incident.date` is `yesterday`, which is no date such as 2020-11-02"],
+      ["`incident.date` is `2025-20-10`, which is no date such as 2020-11-02"],
+    ]);
+  });
+
   test.each([
     ["a setting that does not exist", { "options.compareWhenWritng": true }, /with the cure: .*did you mean `compareWhenWriting`/],
     ["nothing", {}, /expected settings by their path/],
