@@ -50,8 +50,8 @@ export interface ContextHost {
   /** Where nodes have roles: this one's, and who has one. */
   readonly role: string | undefined;
   nodesOf(role: string): readonly NodeId[];
-  /** The parts of its protocol. */
-  readonly parts: readonly string[];
+  /** The parts of its protocol, each with the operations that it serves. */
+  readonly parts: ReadonlyMap<string, readonly string[]>;
   /** Of a client that is a program: whether this operation of its has not ended. */
   isPending?(operation: number): boolean;
 }
@@ -154,8 +154,10 @@ export class NodeContext implements SystemCtx<AnyMessage, string, unknown, unkno
 
   ask(part: string, question: Question, about: Value | Request = null): void {
     const { parts } = this.#host;
-    if (!parts.includes(part)) throw new RangeError(`ctx.ask: there is no part ${String(part)}; parts: ${parts.join(", ") || "none"}`);
+    const served = parts.get(part);
+    if (served === undefined) throw new RangeError(`ctx.ask: there is no part ${String(part)}; parts: ${[...parts.keys()].join(", ") || "none"}`);
     requireText(question?.f, "ask", "a question names an operation that the part serves, { f: \"read\", key: \"k\" }");
+    if (!served.includes(question.f)) throw new RangeError(`ctx.ask: the part ${part} does not serve ${question.f}; it serves ${served.join(", ") || "nothing"}`);
     this.#ask({ type: "ask", part, question: freeze(question), about: freeze(about) as Value });
   }
 

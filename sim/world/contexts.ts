@@ -1,5 +1,6 @@
 import type { Stream } from "../kernel/stream.ts";
 import type { AnyProtocol, Completion, Log, Operation, Value } from "../protocol.ts";
+import { atVersion } from "../protocol/version.ts";
 import { NodeContext, type ContextHost } from "./context.ts";
 import { freeze } from "../data/freeze.ts";
 import type { Place } from "./actor.ts";
@@ -29,7 +30,12 @@ export class ClientContext extends NodeContext {
 /** The context of a process from its present boot on. */
 export function contextFor(world: World, node: Node, { rules, parts = {} }: AnyProtocol, stream: Stream, capture: ContextHost["capture"], place: Place): NodeContext {
   const Context = world.isClient(node.index) ? ClientContext : NodeContext;
-  return new Context(new Host(world, node, Object.keys(parts), capture, place), place.nodes, place.options, rules, stream);
+  return new Context(new Host(world, node, servedBy(parts), capture, place), place.nodes, place.options, rules, stream);
+}
+
+/** In any of their versions: the node that is asked may run a later one than the node that asks. */
+function servedBy(parts: NonNullable<AnyProtocol["parts"]>): ContextHost["parts"] {
+  return new Map(Object.entries(parts).map(([part, one]) => [part, Object.keys(atVersion(one, Infinity).onRequest)]));
 }
 
 /** A class, because engines keep an object literal with a getter as a table, and every send comes through here. */
@@ -37,13 +43,13 @@ class Host implements ContextHost {
   readonly id: string;
   readonly isStrict: boolean;
   readonly role: string | undefined;
-  readonly parts: readonly string[];
+  readonly parts: ContextHost["parts"];
   readonly capture: ContextHost["capture"];
   readonly #world: World;
   readonly #node: Node;
   readonly #place: Place;
 
-  constructor(world: World, node: Node, parts: readonly string[], capture: ContextHost["capture"], place: Place) {
+  constructor(world: World, node: Node, parts: ContextHost["parts"], capture: ContextHost["capture"], place: Place) {
     this.id = node.session;
     this.isStrict = world.isStrict;
     this.role = world.roleOf(node.index);

@@ -85,6 +85,13 @@ describe("a protocol that is made of others", () => {
     expect(() => run(scenario(defineSystem<State>({ ...desk, name: "nested", parts: { desk } }), {}))).toThrow("the part `desk` is made of parts itself");
   });
 
+  it("may ask for what only a later version of its part serves", () => {
+    const later = { ...counter, versions: { 2: { onRequest: { peek: (_: unknown, request: Request, ctx: SystemCtx) => ctx.reply(request, { type: "ok", value: 0 }) } } } };
+    const peeking = defineSystem<State>({ ...desk, name: "peeking", model: "counter", parts: { sums: later as AnyProtocol }, onRequest: { read: (_, request, ctx) => ctx.ask("sums", { f: "peek" }, request) } });
+    const result = run(scenario(peeking, { faults: [{ at: "2s", upgrade: "n1", to: 2 }] }));
+    expect([result.verdict, result.violations]).toEqual(["pass", []]);
+  });
+
   it("shows the part's mistakes: a mutant of it is caught by its invariants", () => {
     const faults = [{ every: "400ms", crash: "leader(config)", for: "100ms" }];
     const of = (mutant: string | undefined) => [1, 2].flatMap((seed) => run(scenario(desk, { seed, faults, options: { mutant } })).violations.map(({ invariant }) => invariant));
@@ -94,6 +101,13 @@ describe("a protocol that is made of others", () => {
 });
 
 describe("roles", () => {
+  it("leave a question that the part does not serve with the node that asks it", () => {
+    const mistaken = defineSystem<State>({ ...offices, onRequest: { read: handOn, write: (_, request, ctx) => ctx.ask("config", { f: "put" }, request) } });
+    const { violations } = run(scenario(mistaken, {}));
+    expect(violations[0]?.message).toContain("ctx.ask: the part config does not serve put; it serves read, write, cas");
+    expect(violations.flatMap(({ nodes }) => nodes).filter((node) => !node.startsWith("broker-"))).toEqual([]);
+  });
+
   it("say who runs a part and who serves clients; others ask for it from afar", () => {
     const { world, seen } = worldOf(offices as AnyProtocol, { roles: { broker: { eu: 1, us: 2 } }, faults: [{ at: "2s", for: "300ms", pause: "role(controller)" }, { at: "3s", join: "broker-4" }] });
     expect(world.config.nodes).toEqual(["controller-1", "controller-2", "controller-3", "broker-1", "broker-2", "broker-3", "broker-4"]);
