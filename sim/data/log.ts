@@ -29,6 +29,7 @@ export class Log<Entry> extends Immutable {
 
   private constructor(buffer: Buffer<Entry>, length: number) {
     super();
+    if (length === undefined) throw new TypeError("a log is made by Log.of() or Log.of(entries), not by new");
     this.#buffer = buffer;
     this.length = length;
   }

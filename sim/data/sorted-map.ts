@@ -66,6 +66,7 @@ export class SortedMap<K extends number | string, V> extends Immutable {
 
   private constructor(course: Course<K, V>, size: number, kind: Kind) {
     super();
+    if (size === undefined) throw new TypeError("a map is made by SortedMap.of() or SortedMap.of(entries), not by new");
     this.#course = course;
     this.#seen = course.steps.length;
     this.#kind = size === 0 ? "" : kind;

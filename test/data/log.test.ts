@@ -43,3 +43,7 @@ test("a log takes plain data alone, and freezes it", () => {
   expect(() => (entry.command.key = "b")).toThrow(TypeError);
   expect(() => Log.of<unknown>().append(new Map())).toThrow("an entry is a Map");
 });
+
+test("`new`, which JavaScript allows, says how a log is made", () => {
+  for (const given of [[], [[1, 2]]]) expect(() => Reflect.construct(Log, given)).toThrow("a log is made by Log.of() or Log.of(entries), not by new");
+});

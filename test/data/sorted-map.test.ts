@@ -144,3 +144,7 @@ test("a few keys that are set again and again read right in every version, whene
     for (const { map, model } of versions) expect([map.get(0), ...map]).toEqual([model.get(0), ...entriesOf(model)]);
   }), { numRuns: cases(10) });
 });
+
+test("`new`, which JavaScript allows, says how a map is made", () => {
+  for (const given of [[], [[["a", 1]]]]) expect(() => Reflect.construct(SortedMap, given)).toThrow("a map is made by SortedMap.of() or SortedMap.of(entries), not by new");
+});
