@@ -1,7 +1,8 @@
+import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { counter } from "../../protocols/counter/index.ts";
 import { raft } from "../../protocols/raft/index.ts";
-import { defineSystem, run, type AnyProtocol, type Request, type SystemCtx } from "../../sim/index.ts";
+import { defineSystem, run, scenarios, type AnyProtocol, type Request, type SystemCtx } from "../../sim/index.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { World } from "../../sim/world/world.ts";
 import { Recording } from "./build.ts";
@@ -122,6 +123,19 @@ describe("roles", () => {
   it("are warned of where a selector nearly names one, and so strikes nobody", () => {
     const faults = ["brokers", "broker", "candidate"].map((role) => ({ at: "2s", for: "10ms", pause: `role(${role})` }));
     expect(run(scenario(offices, { faults })).warnings).toEqual(["`role(brokers)` finds only nodes that show such a role, did you mean `broker`?"]);
+  });
+
+  it("have a part's command drawn about the nodes that run it", () => {
+    const namedIn = (faults: readonly object[] = []): string[] => faults.flatMap((fault) => (fault as { "config/transfer"?: string })["config/transfer"] ?? []);
+    const scheduled = (random: object): string[] =>
+      [1, 2, 3, 4].flatMap((seed) => {
+        const text = JSON.stringify({ version: 1, protocol: "offices", seed, duration: "30s", faults: [{ random: { kinds: ["config/transfer"], ...random } }] });
+        return namedIn(parseScenario(text, { file: "-", protocols: () => offices as AnyProtocol, protocolNames: ["offices"] }).random?.schedule);
+      });
+    const drawn = fc.sample(scenarios(offices, { faults: ["config/transfer"] }), { numRuns: 50, seed: 7 }).flatMap(({ faults }) => namedIn(faults));
+    const controllers = new Set(["controller-1", "controller-2", "controller-3"]);
+    expect([scheduled({}), scheduled({ nodes: "role(broker)" }), drawn].map((names) => new Set(names))).toEqual([controllers, controllers, controllers]);
+    expect(new Set(scheduled({ nodes: ["controller-2", "broker-1"] }))).toEqual(new Set(["controller-2"]));
   });
 
   it("have a part's command asked of its leader, and of nobody who does not run it", () => {

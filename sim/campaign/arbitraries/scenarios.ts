@@ -19,7 +19,7 @@ import { run } from "../../scenario/run.ts";
 import { canBeLookedAt, finalAfter } from "../../scenario/final.ts";
 import { formatDuration } from "../../scenario/quantities.ts";
 import { namesByRole, rolesFor, usualCount } from "../../scenario/roles.ts";
-import { commandsOf } from "../../scenario/random/item.ts";
+import { commandsOf, nodesByPart } from "../../scenario/random/item.ts";
 import { drawableFor, drawableIn } from "../../scenario/random/kinds.ts";
 import { copedWith } from "../../scenario/random/members.ts";
 import type { Scene } from "../../scenario/random/victims.ts";
@@ -163,14 +163,16 @@ export function scenarioText(scenario: ScenarioObject): string {
 }
 
 function sceneOf(protocol: AnyProtocol, nodes: number, { cpu }: Surroundings): Scene {
+  const names = protocol.roles === undefined ? Array.from({ length: nodes }, (_, index) => `n${index + 1}`) : namesByRole(rolesFor(protocol.roles, nodes));
   return {
-    nodes: protocol.roles === undefined ? Array.from({ length: nodes }, (_, index) => `n${index + 1}`) : namesByRole(rolesFor(protocol.roles, nodes)),
+    nodes: names,
     zones: [],
     events: Object.keys(protocol.events ?? {}),
     hasLeader: Object.hasOwn(protocol.events ?? {}, "election.won"),
     hasServiceTime: cpu !== undefined,
     hasChecksum: true,
     commands: commandsOf(protocol),
+    parts: nodesByPart(protocol, names),
     programs: isProgram(protocol.client) ? ["c1"] : [],
     versions: Object.keys(protocol.versions ?? {}).map(Number),
     haltsOnDamage: false, // Nobody sees to it here that no more than a minority is damaged for good.

@@ -1,14 +1,29 @@
 /** How a protocol's commands are drawn: by the shapes that they declare. */
 import type { Shape } from "../../protocol.ts";
+import { insideOf } from "../../protocol/parts.ts";
 import type { Dice } from "./dice.ts";
 import type { DrawableKind } from "./kinds.ts";
 import { victim, victims, type Scene } from "./victims.ts";
 
 /** A command as a kind of what may be drawn. */
-export const drawableCommand = (shape: Shape): DrawableKind => ({
+export const drawableCommand = (name: string, shape: Shape): DrawableKind => ({
   isOnlyNamed: () => true,
-  draw: (dice, scene) => ({ value: drawValue(shape, dice, scene) }),
+  lacks: (scene) => (runnersOf(name, scene)?.length === 0 ? "a node that runs its part" : undefined),
+  draw: (dice, scene) => ({ value: drawValue(shape, dice, narrowed(scene, runnersOf(name, scene))) }),
 });
+
+/** The nodes that run the part whose command it is; undefined where it is the protocol's own. */
+function runnersOf(command: string, { parts }: Scene): readonly string[] | undefined {
+  const part = insideOf(parts, command)?.part;
+  return part === undefined ? undefined : parts?.[part];
+}
+
+/** With none but these to be named: of them those that the schedule is about, if it is about any. */
+function narrowed(scene: Scene, runners: readonly string[] | undefined): Scene {
+  if (runners === undefined) return scene;
+  const meant = runners.filter((node) => [scene.target ?? scene.reach?.among].flat().includes(node));
+  return { ...scene, target: undefined, reach: { among: meant.length > 0 ? meant : runners, atMost: Infinity } };
+}
 
 const NS_PER_MS = 1_000_000;
 

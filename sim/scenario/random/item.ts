@@ -31,8 +31,9 @@ export const paramsOf = (item: FaultItem): RandomParams => (item.params.value ??
 /** Of a file that may have mistakes elsewhere: what is not known is left out. `zones`: of each node. */
 export function sceneOf(file: ScenarioFile, protocol: AnyProtocol, zones: readonly string[]): Scene {
   const schedules = randomItems(file);
+  const nodes = (file.nodes ?? []).slice(0, -(file.newcomers ?? 0) || undefined);
   return {
-    nodes: (file.nodes ?? []).slice(0, -(file.newcomers ?? 0) || undefined),
+    nodes,
     zones: [...new Set(zones)],
     events: Object.keys(protocol.events ?? {}),
     // Metrics and stories know an election by this event as well.
@@ -41,6 +42,7 @@ export function sceneOf(file: ScenarioFile, protocol: AnyProtocol, zones: readon
     // Who stays broken is drawn for one schedule; another's would have to damage the same few nodes.
     haltsOnDamage: (schedules.length === 1 || schedules.every(([, item]) => paramsOf(item).heal !== "quorum")) && saysRecovery(protocol) && recoveryOf(protocol, file.options ?? {}) === "halt",
     commands: commandsOf(protocol),
+    parts: nodesByPart(protocol, nodes),
     programs: isProgram(protocol.client) ? Array.from({ length: file.workload?.clients ?? 0 }, (_, index) => `c${index + 1}`) : [],
     versions: Object.keys(protocol.versions ?? {}).map(Number),
     hasChecksum: (file.network as { readonly checksum?: boolean } | undefined)?.checksum !== false,
@@ -50,4 +52,10 @@ export function sceneOf(file: ScenarioFile, protocol: AnyProtocol, zones: readon
 /** What operators may ask of a protocol, with the shape of what each command takes. */
 export function commandsOf({ commands = {} }: AnyProtocol): { [command: string]: Shape } {
   return Object.fromEntries(Object.entries(commands).map(([name, declared]) => [name, shapeOfCommand(declared)]));
+}
+
+/** Who runs each part: all nodes, or those whose role names it. Such nodes are called after their role, `controller-1`. */
+export function nodesByPart({ parts = {}, roles }: AnyProtocol, nodes: readonly string[]): { [part: string]: string[] } {
+  const runs = (node: string, part: string): boolean => roles === undefined || roles[node.replace(/-\d+$/, "")]?.parts?.includes(part) === true;
+  return Object.fromEntries(Object.keys(parts).map((part) => [part, nodes.filter((node) => runs(node, part))]));
 }

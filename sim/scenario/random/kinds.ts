@@ -118,7 +118,7 @@ export const drawable: { readonly [kind: string]: DrawableKind } = Object.fromEn
 
 /** Drawn only where it is named: who joins and leaves, a protocol's commands, and its later versions. */
 function ownKinds({ commands = {}, versions = [] }: Scene): { [kind: string]: DrawableKind } {
-  const own = { ...memberKinds, ...Object.fromEntries(Object.entries(commands).map(([name, shape]) => [name, drawableCommand(shape)])) };
+  const own = { ...memberKinds, ...Object.fromEntries(Object.entries(commands).map(([name, shape]) => [name, drawableCommand(name, shape)])) };
   const latest = Math.max(...versions);
   return versions.length === 0 ? own : { ...own, upgrade: { isOnlyNamed: named, draw: (dice, scene) => ({ value: victims(dice, scene), beside: { to: latest } }) } };
 }

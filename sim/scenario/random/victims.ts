@@ -20,6 +20,8 @@ export interface Scene {
   readonly haltsOnDamage: boolean;
   /** What operators may ask, by command. */
   readonly commands?: { readonly [command: string]: Shape };
+  /** By part of the protocol: the nodes that run it. */
+  readonly parts?: { readonly [part: string]: readonly string[] };
   /** Clients that are programs: they crash and pause too. */
   readonly programs?: readonly string[];
   /** To which later versions nodes may be upgraded. */
