@@ -8,6 +8,8 @@ import { formatCount, formatDuration } from "./units.ts";
 /** Faults whose end says nothing: what changed shows at the nodes, or stays. */
 const toldByTheirNodes: ReadonlySet<string> = new Set(["crash", "restart", "upgrade", "join", "leave", "bitrot"]);
 
+const WON_IN_PART = "/election.won";
+
 /** In order of importance. */
 export const momentKinds = ["violation", "fault", "outage", "leader", "node"] as const;
 export type MomentKind = (typeof momentKinds)[number];
@@ -20,6 +22,8 @@ export interface Moment {
   readonly kind: MomentKind;
   /** One sentence, without a full stop. */
   readonly text: string;
+  /** Of an election in a part of the protocol: that part. */
+  readonly part?: string;
 }
 
 export interface StoryOptions {
@@ -143,12 +147,19 @@ export class Story implements TraceSink {
   }
 
   #emit(event: TraceEvent): void {
+    if (event.name.endsWith(WON_IN_PART)) return this.#electInPart(event, event.name.slice(0, -WON_IN_PART.length));
     if (event.name !== "election.won") return;
-    if (!this.#hasElections) this.#moments.leader.length = 0;
+    if (!this.#hasElections) this.#moments.leader = this.#moments.leader.filter(({ part }) => part !== undefined);
     this.#hasElections = true;
     const { term } = (event.data ?? {}) as { readonly term?: number };
     const ofTerm = term === undefined ? "" : ` of term ${term}`;
     this.#tell("leader", event.time, event.id, `${endpointName(event.node, this.#names)} is elected leader${ofTerm}`);
+  }
+
+  #electInPart({ data, id, node, time }: TraceEvent, part: string): void {
+    const { term } = (data ?? {}) as { readonly term?: number };
+    const inTerm = term === undefined ? "" : ` in term ${term}`;
+    this.#tell("leader", time, id, `${endpointName(node, this.#names)} is elected leader of ${part}${inTerm}`, part);
   }
 
   #change({ change: { role }, node, event }: Extract<Annotation, { readonly type: "change" }>): void {
@@ -174,9 +185,9 @@ export class Story implements TraceSink {
     this.#tell("fault", event.time, event.id, name === undefined ? phrase : `${name}: ${phrase}`);
   }
 
-  #tell(kind: MomentKind, timeNs: number, event: number, text: string): void {
+  #tell(kind: MomentKind, timeNs: number, event: number, text: string, part?: string): void {
     const told = this.#moments[kind];
-    if (told.length < this.#atMost) told.push({ timeNs, event, kind, text });
+    if (told.length < this.#atMost) told.push({ timeNs, event, kind, text, ...(part !== undefined && { part }) });
     else this.#leftOut[kind] += 1;
   }
 }

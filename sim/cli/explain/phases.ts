@@ -35,7 +35,8 @@ function ofFault(fault: FaultResult, { events, header, moments, words }: Evidenc
     const noticed = at(events, noticedNs, ({ kind }) => kind === "emit") ?? at(events, noticedNs, () => true);
     phases.push({ phase: "detection", timeNs: noticedNs, event: noticed?.id ?? null, text: `${noticed === undefined ? "the cluster notices" : describeEvent(noticed, header, words)}, ${formatDuration(detectionNs)} after the fault` });
   }
-  const reaction = moments.find(({ kind, timeNs }) => kind === "leader" && timeNs >= Math.min(noticedNs, untilNs ?? Infinity));
+  // An election in a part may be far from whom the fault struck.
+  const reaction = moments.find(({ kind, part, timeNs }) => kind === "leader" && part === undefined && timeNs >= Math.min(noticedNs, untilNs ?? Infinity));
   if (reaction !== undefined) phases.push({ phase: "reaction", timeNs: reaction.timeNs, event: reaction.event, text: reaction.text });
   if (untilNs !== null) phases.push({ phase: "fault ends", timeNs: untilNs, event: at(events, untilNs, ({ kind }) => kind === "faultEnd")?.id ?? null, text: `after ${formatDuration(untilNs - fromNs)}` });
   if (recoveryNs !== null && recoveryNs > 0) phases.push({ phase: "recovery", timeNs: fromNs + recoveryNs, event: null, text: `clients are answered again for good, after ${formatDuration(unavailableNs ?? 0)} without` });
