@@ -30,3 +30,13 @@ browserTest("the cluster's picture has what nodes hold, zones with their names, 
   const [, ...counts] = /: newest (\d+)(?: · older (\d+))?/.exec((await page.textContent(".cluster-counts")) ?? "") ?? [];
   expect(Number(counts[0])).toBeGreaterThan(0);
 });
+
+browserTest("nodes that are not in the cluster are told from those that are down", async (page) => {
+  const faults = "faults: [{ at: 100ms, leave: n2 }, { at: 200ms, crash: n3 }, { at: 900ms, join: n4 }]";
+  const base = await serveViewer({ members: traceOf(`protocol: counter\nnodes: 3\n${faults}\nexpect: { invariants: true }`) });
+  await page.goto(`${base}members/#t=500000000&sel=n2`);
+  const after = async (selector: string): Promise<string[]> => (await page.locator(selector).allTextContents()).slice(1);
+  await expect.poll(() => after(".node-role")).toEqual(["left", "down", "not joined"]);
+  await expect.poll(() => after(".lane-role")).toEqual(["left", "down", "to join"]);
+  await expect.poll(() => page.textContent(".event-sentence")).toBe("n2 has left");
+});

@@ -8,7 +8,7 @@ import { eventYOf, paintDots, paintEvents } from "../panels/timeline/paintEvents
 import { paintFaults, paintGround, paintRoles, paintTroubles } from "../panels/timeline/paintLanes.ts";
 import { paintNow } from "../panels/timeline/paintNow.ts";
 import { Tooltip } from "../panels/timeline/tooltip.ts";
-import { roleWords } from "../panels/clusterWords.ts";
+import { laneWords } from "../panels/clusterWords.ts";
 import { paintLikeness } from "./glyph.ts";
 import type { Merged } from "./merged.ts";
 import type { Side } from "./side.ts";
@@ -167,7 +167,7 @@ export class Strip {
       setAttribute(label, "style", `top:${top}px;height:${height}px;--term:var(${termToken(span?.term ?? -1)})`);
       setAttribute(label, "class", `lane-label role-${role || "none"}${session.selectedNode === node ? " is-selected" : ""}`);
       setAttribute(label, "aria-pressed", String(session.selectedNode === node));
-      setText(label.lastElementChild as Element, role === "leader" && (span?.term ?? -1) >= 0 ? `leader ${span?.term}` : roleWords(role));
+      setText(label.lastElementChild as Element, laneWords(span));
     });
   }
 

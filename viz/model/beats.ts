@@ -6,7 +6,7 @@ import { describeFault, describeFaultEnd, type FaultData } from "../../sim/expla
 import { endpointName } from "../../sim/explain/names.ts";
 import { formatCount, formatDuration } from "../../sim/explain/units.ts";
 import { listOf } from "../../sim/explain/value.ts";
-import type { Change, TraceEvent, TraceHeader } from "../../sim/trace/event.ts";
+import { LEAVES, type Change, type TraceEvent, type TraceHeader } from "../../sim/trace/event.ts";
 import type { SkimmedLog } from "../../sim/trace/skim-changes.ts";
 
 export interface Beat {
@@ -119,7 +119,7 @@ export class Beats {
   #crash({ id, node, reason }: TraceEvent): void {
     const player = this.#players[node];
     if (player !== undefined) player.isUp = false;
-    if (reason !== "") this.#tell(id, `${this.#name(node)} crashes${reason.startsWith("amid ") ? ` ${reason}` : `: ${reason}`}`);
+    if (reason !== "" && reason !== LEAVES) this.#tell(id, `${this.#name(node)} crashes${reason.startsWith("amid ") ? ` ${reason}` : `: ${reason}`}`);
   }
 
   #fault({ data, fault, id, name }: TraceEvent): void {

@@ -18,6 +18,13 @@ export interface Span {
   readonly role: string;
   /** -1 where it shows none. */
   readonly term: number;
+  /** Of a node that is down because it is no part of the cluster. */
+  readonly away?: "not joined" | "left";
+}
+
+/** What a node's status is called. */
+export function statusWords(span: Span | undefined): string {
+  return span === undefined || span.status === "down" ? (span?.away ?? "down") : span.status;
 }
 
 /** One occurrence of a fault. */

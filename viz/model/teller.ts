@@ -15,6 +15,7 @@ interface Now {
   status: NodeStatus;
   role: string;
   term: number;
+  away?: "left";
 }
 
 export class StoryTeller {
@@ -25,6 +26,8 @@ export class StoryTeller {
   readonly #open = new Map<number, number>();
   readonly #violations: Violation[] = [];
   readonly #stops: number[] = [];
+  /** The nodes that the cluster began with: no fault started them. */
+  readonly #founders = new Set<number>();
   readonly #fields = new Map<string, "scalar" | "record" | "log">();
   readonly #divergence = new Divergence();
   readonly #beats: Beats;
@@ -90,7 +93,7 @@ export class StoryTeller {
       complete: ending.complete,
       cutShort: ending.cutShort,
       result,
-      spans: this.#spans,
+      spans: this.#spans.map((spans, node) => (this.#founders.has(node) ? spans : ofNewcomer(spans))),
       faults: this.#faults,
       troubles: troublesOf(this.#violations, result, time.length),
       beats: [...this.#beats.beats].sort((a, b) => a.event - b.event),
@@ -104,6 +107,7 @@ export class StoryTeller {
   }
 
   #start(event: TraceEvent, row: number): void {
+    if (event.incarnation === 1 && event.fault < 0) this.#founders.add(event.node);
     if (event.time > 0) this.#stops.push(row);
     this.#become(event.node, row, { status: "up" });
   }
@@ -117,20 +121,22 @@ export class StoryTeller {
     const now = this.#now[node];
     if (now === undefined) return;
     const next = { ...now, ...become };
-    if (next.status === now.status && next.role === now.role && next.term === now.term) return;
+    if (next.status === now.status && next.role === now.role && next.term === now.term && next.away === now.away) return;
     this.#close(node, row);
     this.#now[node] = { ...next, from: row };
   }
 
   #close(node: number, until: number): void {
-    const { from, status, role, term } = this.#now[node] as Now;
-    if (until > from) this.#spans[node]?.push({ node, from, until, status, role, term });
+    const now = this.#now[node] as Now;
+    if (until > now.from) this.#spans[node]?.push({ node, ...now, until });
   }
 
   #beginFault(event: TraceEvent, row: number): void {
     const data = (event.data ?? {}) as FaultData;
     const endpoints = [...this.#header.nodes, ...this.#header.clients];
     const groups = groupsOf(event.name, data, endpoints, this.#header.nodes.length);
+    // A node that is down when it leaves has no event of its own for that.
+    if (event.name === "leave") for (const node of numbersOf(data.nodes, endpoints)) this.#become(node, row, { away: "left" });
     this.#open.set(event.fault, this.#faults.length);
     this.#faults.push({
       fault: event.fault,
@@ -152,6 +158,11 @@ export class StoryTeller {
     this.#open.delete(event.fault);
     this.#faults[index] = { ...(this.#faults[index] as FaultSpan), end: row };
   }
+}
+
+/** Its first span is the time before its first boot. */
+function ofNewcomer(spans: readonly Span[]): Span[] {
+  return spans.map((span, at) => (at === 0 ? { ...span, away: "not joined" } : span));
 }
 
 function shapeOf(change: SkimmedChange, before: "scalar" | "record" | "log" | undefined): "scalar" | "record" | "log" {

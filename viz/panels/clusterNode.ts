@@ -3,8 +3,8 @@ import { s, setAttribute, setText } from "../dom.ts";
 import type { Line, Shape } from "../drawing/figure.ts";
 import type { Point } from "../model/cluster.ts";
 import { termToken } from "../model/palette.ts";
-import type { Span } from "../model/story.ts";
-import { roleTexts, roleWords } from "./clusterWords.ts";
+import { statusWords, type Span } from "../model/story.ts";
+import { roleTexts, roleWords, statusSentence } from "./clusterWords.ts";
 
 const LINE = 13;
 
@@ -68,7 +68,7 @@ export class NodeMark {
     setAttribute(this.#focus, "r", String(radius + 8));
     setAttribute(this.#halo, "r", String(radius + 4));
     setAttribute(this.#disc, "r", String(radius));
-    setAttribute(this.#glyph, "d", glyphOf(status, radius));
+    setAttribute(this.#glyph, "d", span?.away === undefined ? glyphOf(status, radius) : "");
     let y = radius + 5;
     for (const part of ["name", "role", "progress"] as const) {
       setText(this.#below[part], look[part]);
@@ -85,7 +85,7 @@ export class NodeMark {
   #inWords({ span, nameSize, name, role, progress, figure, waiting, faults }: NodeLook): string {
     const held = figure.flatMap(({ shapes }) => shapes.map(({ text = "" }) => text));
     const seen = [nameSize === 0 ? "" : this.#short, name, role, progress, ...held, waiting === 0 ? "" : String(waiting)].filter((text) => text !== "").join(" ");
-    const rest = [this.#name, span?.status ?? "down", roleWords(span?.role ?? ""), faults].filter((text) => !seen.includes(text));
+    const rest = [this.#name, statusWords(span), roleWords(span?.role ?? ""), faults].filter((text) => !seen.includes(text));
     return [seen, ...rest].join(", ");
   }
 
@@ -120,9 +120,8 @@ export function elementOf({ type, is, x, y, width = 0, height = 0, text = "", d 
 }
 
 export function inWords(name: string, span: Span | undefined): string {
-  const status = span?.status ?? "down";
-  const role = status === "up" ? roleTexts(span)[0] : "";
-  return `${name} is ${status}${role === "" || role === undefined ? "" : `, ${role}`}`;
+  const role = span?.status === "up" ? roleTexts(span)[0] : "";
+  return `${statusSentence(name, span)}${role === "" || role === undefined ? "" : `, ${role}`}`;
 }
 
 /** A cross over what is down, two bars over what is paused. */

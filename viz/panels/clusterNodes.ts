@@ -4,7 +4,7 @@ import { textLine } from "../drawing/figure.ts";
 import { Figures } from "../drawing/figures.ts";
 import { Persona } from "../drawing/persona.ts";
 import type { Point } from "../model/cluster.ts";
-import type { Span } from "../model/story.ts";
+import { statusWords, type Span } from "../model/story.ts";
 import type { View } from "../view.ts";
 import type { Places } from "./cluster.ts";
 import { Callout } from "./clusterCallout.ts";
@@ -133,8 +133,8 @@ export class ClusterNodes {
   #counted(): string {
     const { run, shown } = this.#view;
     const roles = run.nodes.map((_, node) => {
-      const { status = "down", role = "" } = this.spanOf(node) ?? {};
-      return status !== "up" ? status : roleWords(role) || "up";
+      const span = this.spanOf(node);
+      return span?.status !== "up" ? statusWords(span) : roleWords(span.role) || "up";
     });
     const copies = (shown?.drawing?.nodes ?? []).flatMap(({ copy }) => (copy === undefined ? [] : [copy.state === "none" ? "without" : copy.state]));
     const ofCopies = copies.length === 0 ? [] : [`${shown?.drawing?.key ?? ""}: ${countsOf(copies)}`];

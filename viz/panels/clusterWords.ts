@@ -3,7 +3,7 @@ import type { Figures } from "../drawing/figures.ts";
 import type { Persona } from "../drawing/persona.ts";
 import type { Said } from "../model/arrange.ts";
 import type { Run } from "../model/run.ts";
-import type { Span } from "../model/story.ts";
+import { statusWords, type Span } from "../model/story.ts";
 import type { FieldShown } from "../model/wire.ts";
 import { textWidth } from "../theme.ts";
 
@@ -25,10 +25,21 @@ export function roleWords(role: string): string {
 
 /** The role in as many words as there may be room for, the longest first. */
 export function roleTexts(span: Span | undefined): string[] {
-  if (span === undefined || span.status === "down") return ["down"];
-  if (span.status === "paused") return ["paused"];
+  if (span?.status !== "up") return [statusWords(span)];
   const role = roleWords(span.role);
   return span.term < 0 || role === "" ? [role] : [`${role} · term ${span.term}`, `${role} ${span.term}`, role];
+}
+
+/** `n1 is down`, `n2 has left`. */
+export function statusSentence(name: string, span: Span | undefined): string {
+  const status = statusWords(span);
+  return `${name} ${status === span?.away ? "has" : "is"} ${status}`;
+}
+
+/** Beside a node's name on its lane, where there is room for some eight letters. */
+export function laneWords(span: Span | undefined): string {
+  if (span?.away === "not joined") return "to join";
+  return roleTexts(span)[span?.status === "up" && span.role === "leader" && span.term >= 0 ? 1 : 2] ?? roleTexts(span)[0] ?? "";
 }
 
 /** `12 / 14`: committed, and in the log; where a node shows both. */
@@ -91,7 +102,7 @@ export class NodeWords {
     const inShort = (span: Span): string => roleTexts(span)[span.role.length > LONG_ROLE ? 2 : 1] ?? roleTexts(span)[0] ?? "";
     this.#widths = { full: room((span) => roleTexts(span)[0] ?? ""), short: room(inShort), role: room(inShort, 0) };
     const { drawn } = run.story.header;
-    this.#has = { role: spans.some((span) => span?.role !== ""), log: drawn === undefined && run.story.fields.some(({ shape }) => shape === "log"), figure: drawn !== undefined };
+    this.#has = { role: spans.some((span) => span?.role !== "" || span.away !== undefined), log: drawn === undefined && run.story.fields.some(({ shape }) => shape === "log"), figure: drawn !== undefined };
   }
 
   /** For figures that take so much room. */

@@ -7,6 +7,7 @@ import { entryText, termOf } from "../model/entries.ts";
 import { termToken } from "../model/palette.ts";
 import type { Details, FieldDifference, FieldShown, Mention } from "../model/wire.ts";
 import type { Panel, View } from "../view.ts";
+import { statusSentence } from "./clusterWords.ts";
 import { tree } from "./tree.ts";
 import { BROKEN_AS_EXPECTED } from "./verdicts.ts";
 
@@ -141,8 +142,7 @@ function changeLine(view: View, { node, field, before, after, log }: FieldDiffer
 function nodeParts(view: View, node: number, fields: readonly FieldShown[]): HTMLElement[] {
   const { run, session } = view;
   const span = run.spanAt(node, session.event);
-  const status = span === undefined || span.status === "down" ? "down" : span.status;
-  const head = h("p", { class: "event-sentence" }, `${run.nodes[node]} is ${status}${span?.role ? `, ${span.role}` : ""}${span !== undefined && span.term >= 0 ? ` in term ${span.term}` : ""}`);
+  const head = h("p", { class: "event-sentence" }, `${statusSentence(run.nodes[node] ?? "", span)}${span?.role ? `, ${span.role}` : ""}${span !== undefined && span.term >= 0 ? ` in term ${span.term}` : ""}`);
   const since = span === undefined ? undefined : h("p", { class: "event-means" }, "since ", link(view, span.from, momentText(run.timeOf(span.from))));
   const rows = fields.map((field) => nodeField(view, field));
   return [head, ...(since === undefined ? [] : [since]), h("div", { class: "node-fields" }, ...rows)];

@@ -2,6 +2,7 @@
 import { h, setAttribute } from "../dom.ts";
 import { termToken } from "../model/palette.ts";
 import type { Run } from "../model/run.ts";
+import { statusWords } from "../model/story.ts";
 import type { View } from "../view.ts";
 import { initialsOf } from "./clusterWords.ts";
 
@@ -44,7 +45,7 @@ export class NodeHeads {
       const role = span === undefined || span.status === "down" ? "down" : span.role || "none";
       setAttribute(cell, "class", `node-head role-${role}${session.selectedNode === node ? " is-selected" : ""}`);
       setAttribute(cell, "style", `--term: var(${termToken(span?.term ?? -1)})`);
-      setAttribute(cell, "title", `${run.nodes[node]}: ${role === "none" ? "up" : role}`);
+      setAttribute(cell, "title", `${run.nodes[node]}: ${role === "none" ? "up" : role === "down" ? statusWords(span) : role}`);
     });
   }
 }

@@ -1,7 +1,7 @@
 /** Paints the lanes themselves: who led when, what was down, which faults were under way. */
 import { termToken } from "../../model/palette.ts";
 import { NEVER } from "../../model/intervals.ts";
-import type { FaultSpan, Span } from "../../model/story.ts";
+import { statusWords, type FaultSpan, type Span } from "../../model/story.ts";
 import type { Box, Picture } from "./brush.ts";
 import { faultBand, FAULTS_TOP } from "./lanes.ts";
 
@@ -95,7 +95,7 @@ function paintSpan(picture: Picture, span: Span): void {
   const isLast = span.until >= picture.view.run.count;
   const [left, right] = [Math.max(-8, picture.xOf(span.from)), Math.min(width + 8, isLast ? picture.x(picture.axis.length) : picture.xOf(span.until))];
   if (right <= left) return;
-  if (span.status === "down") return paintGap(picture, left, right, lane.top, lane.height, "down");
+  if (span.status === "down") return paintGap(picture, left, right, lane.top, lane.height, statusWords(span), span.away === undefined);
   if (span.status === "paused") paintGap(picture, left, right, lane.top, lane.height, "paused");
 
   const isCandidate = /candidate/i.test(span.role);
@@ -129,11 +129,11 @@ function paintSpan(picture: Picture, span: Span): void {
   context.globalAlpha = 1;
 }
 
-/** A stretch in which a node does nothing. */
-function paintGap(picture: Picture, left: number, right: number, top: number, height: number, words: string): void {
+/** A stretch in which a node does nothing. The lane of one that is not there stays empty. */
+function paintGap(picture: Picture, left: number, right: number, top: number, height: number, words: string, isHatched = true): void {
   const { context } = picture;
   const inset = Math.min(5, height / 5);
-  picture.hatch(left, top + inset, right - left, height - 2 * inset, words === "down" ? 6 : 10, "--ink-3", words === "down" ? 0.45 : 0.3);
+  if (isHatched) picture.hatch(left, top + inset, right - left, height - 2 * inset, words === "down" ? 6 : 10, "--ink-3", words === "down" ? 0.45 : 0.3);
   if (right - left < 54) return;
   context.font = picture.font(10.5, 500);
   const room = context.measureText(words).width + 12;

@@ -10,7 +10,7 @@ import { termToken } from "../../model/palette.ts";
 import type { Workshop } from "../../edit/pool.ts";
 import type { Panel, View } from "../../view.ts";
 import { hasTerms } from "../cluster.ts";
-import { roleWords } from "../clusterWords.ts";
+import { laneWords } from "../clusterWords.ts";
 import { legendButton, timelineLegend } from "../legend.ts";
 import { Picture, type Box } from "./brush.ts";
 import { ChanceStrip } from "./chanceStrip.ts";
@@ -229,11 +229,10 @@ class TimelinePanel implements Panel {
     const { run, session } = this.#view;
     this.#labels.forEach((label, node) => {
       const span = run.spanAt(node, session.event);
-      const status = span === undefined || span.status === "down" ? "down" : span.status === "paused" ? "paused" : span.role;
       setAttribute(label, "style", `top:${this.#lanes.nodes[node]?.top ?? 0}px;height:${this.#lanes.nodes[node]?.height ?? 0}px;--term:var(${termToken(span?.term ?? -1)})`);
-      setAttribute(label, "class", `lane-label role-${status === "down" ? "down" : span?.role || "none"}${session.selectedNode === node ? " is-selected" : ""}`);
+      setAttribute(label, "class", `lane-label role-${span === undefined || span.status === "down" ? "down" : span.role || "none"}${session.selectedNode === node ? " is-selected" : ""}`);
       setAttribute(label, "aria-pressed", String(session.selectedNode === node));
-      setText(label.lastElementChild as Element, status === "leader" && (span?.term ?? -1) >= 0 ? `leader ${span?.term}` : roleWords(status));
+      setText(label.lastElementChild as Element, laneWords(span));
     });
   }
 
