@@ -40,3 +40,12 @@ browserTest("nodes that are not in the cluster are told from those that are down
   await expect.poll(() => after(".lane-role")).toEqual(["left", "down", "to join"]);
   await expect.poll(() => page.textContent(".event-sentence")).toBe("n2 has left");
 });
+
+browserTest("a node that was upgraded shows its version", async (page) => {
+  const base = await serveViewer({ upgraded: traceOf("protocol: counter\nnodes: 3\nfaults: [{ at: 100ms, upgrade: n2, to: 2 }]\nexpect: { invariants: true }") });
+  await page.goto(`${base}upgraded/#t=500000000&sel=n2`);
+  const shows = async (selector: string): Promise<boolean[]> => (await page.locator(selector).allTextContents()).map((text) => text.endsWith("v2"));
+  await expect.poll(() => shows(".node-role")).toEqual([false, true, false]);
+  await expect.poll(() => shows(".lane-role")).toEqual([false, true, false]);
+  await expect.poll(() => page.textContent(".event-sentence")).toBe("n2 is up, version 2");
+});

@@ -49,3 +49,9 @@ faults:
 test("outlines tell who joins and who leaves", () => {
   expect(wordsOf(storyOf(longTrace("[{ at: 6s, join: n5 }, { at: 7s, leave: n2 }]")))).toMatchObject({ n2: ["up", "left"], n5: ["not joined", "up"] });
 });
+
+test("outlines tell the version with which a node starts after an upgrade, and after a way back", () => {
+  const { spans } = storyOf(longTrace("[{ at: 6s, for: 100ms, upgrade: n3, to: 2 }, { at: 6500ms, for: 100ms, crash: n3 }, { at: 7s, upgrade: n3, to: 1 }]"));
+  const versions = spans.map((of) => of.filter(({ status }) => status === "up").map(({ version }) => version));
+  expect(versions).toEqual([[undefined], [undefined], [undefined, 2, 2, 1], [undefined]]);
+});

@@ -20,6 +20,8 @@ export interface Span {
   readonly term: number;
   /** Of a node that is down because it is no part of the cluster. */
   readonly away?: "not joined" | "left";
+  /** Of the protocol, once the node has started after an upgrade. */
+  readonly version?: number;
 }
 
 /** What a node's status is called. */

@@ -16,6 +16,7 @@ interface Now {
   role: string;
   term: number;
   away?: "left";
+  version?: number;
 }
 
 export class StoryTeller {
@@ -28,6 +29,8 @@ export class StoryTeller {
   readonly #stops: number[] = [];
   /** The nodes that the cluster began with: no fault started them. */
   readonly #founders = new Set<number>();
+  /** By node that has been upgraded: the version with which it starts. */
+  readonly #installed = new Map<number, number>();
   readonly #fields = new Map<string, "scalar" | "record" | "log">();
   readonly #divergence = new Divergence();
   readonly #beats: Beats;
@@ -109,7 +112,8 @@ export class StoryTeller {
   #start(event: TraceEvent, row: number): void {
     if (event.incarnation === 1 && event.fault < 0) this.#founders.add(event.node);
     if (event.time > 0) this.#stops.push(row);
-    this.#become(event.node, row, { status: "up" });
+    const version = this.#installed.get(event.node);
+    this.#become(event.node, row, { status: "up", ...(version !== undefined && { version }) });
   }
 
   #stop(event: TraceEvent, row: number): void {
@@ -135,8 +139,10 @@ export class StoryTeller {
     const data = (event.data ?? {}) as FaultData;
     const endpoints = [...this.#header.nodes, ...this.#header.clients];
     const groups = groupsOf(event.name, data, endpoints, this.#header.nodes.length);
+    const nodes = numbersOf(data.nodes, endpoints);
+    if (event.name === "upgrade") for (const node of nodes) this.#installed.set(node, (event.data as { readonly to: number }).to);
     // A node that is down when it leaves has no event of its own for that.
-    if (event.name === "leave") for (const node of numbersOf(data.nodes, endpoints)) this.#become(node, row, { away: "left" });
+    if (event.name === "leave") for (const node of nodes) this.#become(node, row, { away: "left" });
     this.#open.set(event.fault, this.#faults.length);
     this.#faults.push({
       fault: event.fault,
@@ -146,7 +152,7 @@ export class StoryTeller {
       // To heal takes no time, and nothing tells its end.
       end: event.name === "heal" ? row : NEVER,
       did: data.did !== false,
-      nodes: numbersOf(data.nodes, endpoints),
+      nodes,
       groups,
       cuts: data.did === false ? [] : cutsOf(event.name, groups, this.#header.nodes.length),
     });

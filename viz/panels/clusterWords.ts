@@ -27,7 +27,8 @@ export function roleWords(role: string): string {
 export function roleTexts(span: Span | undefined): string[] {
   if (span?.status !== "up") return [statusWords(span)];
   const role = roleWords(span.role);
-  return span.term < 0 || role === "" ? [role] : [`${role} · term ${span.term}`, `${role} ${span.term}`, role];
+  const texts = span.term < 0 || role === "" ? [role] : [`${role} · term ${span.term}`, `${role} ${span.term}`, role];
+  return span.version === undefined ? texts : texts.map((text) => `${text}${text === "" ? "" : " · "}v${span.version}`);
 }
 
 /** `n1 is down`, `n2 has left`. */
@@ -102,7 +103,7 @@ export class NodeWords {
     const inShort = (span: Span): string => roleTexts(span)[span.role.length > LONG_ROLE ? 2 : 1] ?? roleTexts(span)[0] ?? "";
     this.#widths = { full: room((span) => roleTexts(span)[0] ?? ""), short: room(inShort), role: room(inShort, 0) };
     const { drawn } = run.story.header;
-    this.#has = { role: spans.some((span) => span?.role !== "" || span.away !== undefined), log: drawn === undefined && run.story.fields.some(({ shape }) => shape === "log"), figure: drawn !== undefined };
+    this.#has = { role: spans.some((span) => span?.role !== "" || span.away !== undefined || span.version !== undefined), log: drawn === undefined && run.story.fields.some(({ shape }) => shape === "log"), figure: drawn !== undefined };
   }
 
   /** For figures that take so much room. */
