@@ -8,7 +8,7 @@ import { eventKinds, TraceEvent, type Violation } from "../../sim/trace/event.ts
 import { Gist } from "../../sim/trace/gist.ts";
 import { EventLookup } from "../../sim/trace/lookup.ts";
 import type { Surveyable } from "../../sim/trace/outline.ts";
-import type { ChangeVisitor, SkimmedChange } from "../../sim/trace/skim-changes.ts";
+import { exactly, type ChangeVisitor, type SkimmedChange } from "../../sim/trace/skim-changes.ts";
 import { Activity, type ActivityData } from "./activity.ts";
 import type { Beat } from "./beats.ts";
 import { clientsSaw } from "./clientsSaw.ts";
@@ -18,6 +18,7 @@ import { FieldHistory, type NodeChange } from "./fields.ts";
 import { NEVER } from "./intervals.ts";
 import { type Meanings, News } from "./news.ts";
 import { Pairs } from "./pairs.ts";
+import { isTurnOfPart } from "./partTurns.ts";
 import type { Rows } from "./rows.ts";
 import { StoryTeller } from "./teller.ts";
 import { outcomes, type Ending, type Outcome, type Story } from "./story.ts";
@@ -76,6 +77,8 @@ export class Indexer implements ChangeVisitor {
   /** The block that is read, and how many of its notes have been taken. */
   #block = 0;
   #noted = 0;
+  /** Its changes in full, if they were needed. */
+  #changes: readonly NodeChange[] | undefined;
   readonly #gist = new Gist();
   /** Names of messages over the run, how often each was sent, and whether between nodes. */
   readonly #names = new Words();
@@ -99,7 +102,7 @@ export class Indexer implements ChangeVisitor {
 
   /** To be called for every block, in order. `from`: an outline that covers it, if there is one. */
   read(block: number, from: Surveyable = this.#trace): void {
-    [this.#block, this.#noted] = [block, 0];
+    [this.#block, this.#noted, this.#changes] = [block, 0, undefined];
     from.gist(block, this.#gist);
     this.#noteTimes();
     this.causes.add(this.#gist);
@@ -113,6 +116,15 @@ export class Indexer implements ChangeVisitor {
     this.#noteUpTo(position);
     this.fields.push(this.#block, event, node, field, change);
     this.#teller.field(event, node, field, change, isLast, this.#time[event] ?? 0);
+    if (isTurnOfPart(field)) this.#turnOfPart(event, node, field, change);
+  }
+
+  /** An outline merges these where a block has many. Then the block is read, which takes a storm of elections. */
+  #turnOfPart(event: number, node: number, field: string, change: SkimmedChange): void {
+    const { parts } = this.#teller;
+    if (exactly(change) !== undefined) return parts.change(event, node, field, change);
+    this.#changes ??= changesOf(this.#trace, this.#block);
+    for (const one of this.#changes) if (one.node === node) parts.change(one.event, node, field, one.change[field] as SkimmedChange | undefined);
   }
 
   violation(_: number, violation: Violation): void {

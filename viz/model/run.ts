@@ -72,7 +72,7 @@ export class Run {
     this.#jumps = {
       fault: distinct([...this.story.faults.map((fault) => fault.begin), ...this.story.faults.map((fault) => fault.end).filter((end) => end !== NEVER), ...this.story.stops]),
       violation: distinct(this.story.troubles.map((trouble) => trouble.event)),
-      leader: distinct(this.story.elections),
+      leader: distinct([...this.story.elections, ...this.story.partElections]),
     };
   }
 

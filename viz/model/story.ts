@@ -22,6 +22,8 @@ export interface Span {
   readonly away?: "not joined" | "left";
   /** Of the protocol, once the node has started after an upgrade. */
   readonly version?: number;
+  /** Where role and term are those of a part of the protocol: that part. */
+  readonly part?: string;
 }
 
 /** What a node's status is called. */
@@ -77,6 +79,9 @@ export interface Story {
   readonly news: readonly Beat[];
   /** Events at which a node became leader. */
   readonly elections: readonly number[];
+  /** Who led a part of the protocol when, and the events at which they began to. */
+  readonly partLeaders: readonly Span[];
+  readonly partElections: readonly number[];
   /** The event after which two nodes first hold different entries at the same place of their logs. */
   readonly divergence: number | undefined;
   /** Events at which a node stopped or started after its first boot. */

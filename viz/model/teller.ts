@@ -7,6 +7,7 @@ import { Divergence } from "./divergence.ts";
 import { cutsOf, groupsOf, numbersOf, type FaultData } from "./faults.ts";
 import { NEVER } from "./intervals.ts";
 import type { PairColumns } from "./pairs.ts";
+import { PartTurns } from "./partTurns.ts";
 import type { Ending, FaultSpan, NodeStatus, Span, Story, Trouble } from "./story.ts";
 
 /** A node as it is now, and since when. */
@@ -20,6 +21,7 @@ interface Now {
 }
 
 export class StoryTeller {
+  readonly parts = new PartTurns();
   readonly #header: TraceHeader;
   readonly #now: Now[];
   readonly #spans: Span[][];
@@ -90,6 +92,7 @@ export class StoryTeller {
   story(ending: Ending, time: Float64Array, flights: PairColumns, messageTypes: Story["messageTypes"]): Omit<Story, "news"> {
     const result = isRunResult(ending.result) ? ending.result : undefined;
     this.#now.forEach((_, node) => this.#close(node, time.length));
+    const ofParts = this.parts.spans(this.#spans, time.length);
     return {
       header: this.#header,
       digest: ending.digest,
@@ -101,6 +104,8 @@ export class StoryTeller {
       troubles: troublesOf(this.#violations, result, time.length),
       beats: [...this.#beats.beats].sort((a, b) => a.event - b.event),
       elections: electionsOf(this.#spans),
+      partLeaders: ofParts.flat().filter(leads).sort((a, b) => a.from - b.from),
+      partElections: electionsOf(ofParts),
       divergence: this.#divergence.event,
       stops: this.#stops,
       messageTypes,
@@ -178,9 +183,10 @@ function shapeOf(change: SkimmedChange, before: "scalar" | "record" | "log" | un
   return typeof value === "object" && value !== null && !Array.isArray(value) ? "record" : "scalar";
 }
 
+const leads = (span: Span | undefined): boolean => span?.role === "leader" && span.status !== "down";
+
 /** Where a node leads that did not lead just before. What it showed when it went down says nothing. */
 function electionsOf(spans: readonly (readonly Span[])[]): number[] {
-  const leads = (span: Span | undefined): boolean => span?.role === "leader" && span.status !== "down";
   const won = spans.flatMap((of) => of.filter((span, at) => leads(span) && (!leads(of[at - 1]) || of[at - 1]?.term !== span.term)));
   return won.map((span) => span.from).sort((a, b) => a - b);
 }

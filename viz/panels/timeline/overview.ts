@@ -125,10 +125,11 @@ function paintFaultStrip(picture: Picture): void {
   context.globalAlpha = 1;
 }
 
-/** Leaders of all nodes in one line; where two lead at a time, one above the other. */
+/** Leaders of all nodes in one line; where two lead at a time, one above the other. Those of parts, where the protocol has none of its own. */
 function paintLeaders(picture: Picture): void {
   const { context, view } = picture;
-  const leading = view.run.story.spans.flat().filter((span: Span) => span.role === "leader" && span.status !== "down");
+  const own = view.run.story.spans.flat().filter((span: Span) => span.role === "leader" && span.status !== "down");
+  const leading = own.length > 0 ? own : [...view.run.story.partLeaders];
   leading.sort((a, b) => a.term - b.term || a.from - b.from);
   for (const span of leading) {
     const [left, right] = [picture.xOf(span.from), span.until >= view.run.count ? picture.width : picture.xOf(span.until)];

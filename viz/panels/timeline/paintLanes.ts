@@ -75,6 +75,17 @@ export function paintRoles(picture: Picture): void {
       paintSpan(picture, span);
     }
   });
+  for (const span of run.story.partLeaders) {
+    // A lane has room for one bar: who leads the protocol itself keeps that one.
+    if (span.until >= picture.firstEvent && span.from <= picture.lastEvent) for (const piece of besideOwnLead(span, run.story.spans[span.node] ?? [])) paintSpan(picture, piece);
+  }
+}
+
+/** The pieces of a span in which its node is not the protocol's own leader. */
+function besideOwnLead(span: Span, own: readonly Span[]): Span[] {
+  const led = own.filter(({ from, role, until }) => role === "leader" && from < span.until && until > span.from);
+  const starts = [span.from, ...led.map(({ until }) => until)];
+  return starts.map((from, at) => ({ ...span, from, until: led[at]?.from ?? span.until })).filter(({ from, until }) => from < until);
 }
 
 function firstSpan(spans: readonly Span[], event: number): number {
@@ -120,7 +131,8 @@ function paintSpan(picture: Picture, span: Span): void {
     // What is marked at its beginning, as an election mostly is, must not cover the words.
     const x = Math.max(6, left + 11);
     const room = right - x - 4;
-    const words = span.term < 0 ? ["leader"] : [`leader · term ${span.term}`, `term ${span.term}`, String(span.term)];
+    const [leader, short] = span.part === undefined ? ["leader", "term"] : [`leader of ${span.part}`, span.part];
+    const words = span.term < 0 ? [leader] : [`${leader} · term ${span.term}`, `${short} ${span.term}`, String(span.term)];
     const fitting = words.find((text) => context.measureText(text).width <= room);
     if (fitting !== undefined) context.fillText(fitting, x, lane.middle + 0.5);
   } else {

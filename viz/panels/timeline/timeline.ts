@@ -93,7 +93,7 @@ class TimelinePanel implements Panel {
       h("h2", {}, "Timeline"),
       h("div", { class: "segmented", role: "group", "aria-label": "Axis" }, ...this.#axisButtons),
       this.#caption,
-      legendButton("What the timeline shows", () => timelineLegend(hasTerms(this.#view.run))),
+      legendButton("What the timeline shows", () => timelineLegend(hasTerms(this.#view.run) || this.#view.run.story.partLeaders.length > 0)),
       h("div", { class: "head-buttons" },
         iconButton("minus", "Zoom out", "−", () => session.zoom(1.6)),
         iconButton("plus", "Zoom in", "+", () => session.zoom(1 / 1.6)),
