@@ -35,6 +35,16 @@ describe("splitbrain explain", () => {
     expect(told.summary[1]).toBe("Before it came the crash, which struck n2 at 1s; no single chain of messages leads from there.");
   });
 
+  it("does not say that no write was lost where that was not counted", async () => {
+    const cwd = emptyFolder();
+    const onRequest = `{ enqueue: (_, request, ctx) => ctx.reply(request, { type: "ok" }), dequeue: (_, request, ctx) => ctx.reply(request, { type: "ok", value: null }) }`;
+    writeFileSync(join(cwd, "sieve.mjs"), `export default { name: "sieve", model: "bag", boot: () => ({}), onMessage: {}, onRequest: ${onRequest} };`);
+    writeFileSync(join(cwd, "sieve.yaml"), "{ version: 1, protocol: ./sieve.mjs, duration: 4s, workload: { clients: 1, rate: 10/s }, expect: { delivered: true } }");
+    const told = JSON.parse((await splitbrain(["explain", "sieve.yaml", "--runs", "0", "--json"], { cwd })).stdout) as PostMortem;
+    expect(told.trouble?.message).toMatch(/^Lost: /);
+    expect(told.impact.filter(({ what }) => what === "writes")).toEqual([]);
+  });
+
   it("leads from the fault to the violation, and says what prevents it", async () => {
     const cwd = folder();
     const { code, stdout, stderr } = await splitbrain(["explain", "stale.yaml", "--chances", "2", "--json"], { cwd });

@@ -99,7 +99,8 @@ function impactOf({ metrics }: RunResult): PostMortem["impact"] {
     ["longest wait", `${formatDuration(value("unavailable.longestNs"))} without an answer to anybody`],
     ["slowest 1%", `${formatDuration(value("latency.p99Ns"))} or more, where half took less than ${formatDuration(value("latency.p50Ns"))}`],
     ...(value("staleness.share") === 0 ? [] : [["reads", `${formatRatio(value("staleness.share"))} of them returned an old value`] as [string, string]]),
-    ["writes", value("writes.lost") === 0 ? "no acknowledged one lost" : `${formatCount(value("writes.lost"))} acknowledged and lost`],
   ];
+  const lost = metrics["writes.lost"];
+  if (lost != null) rows.push(["writes", lost === 0 ? "no acknowledged one lost" : `${formatCount(lost)} acknowledged and lost`]);
   return rows.map(([what, text]) => ({ what, value: text }));
 }
