@@ -46,6 +46,11 @@ describe("expectations go by the levels that check knows", () => {
     expect(() => run({ ...scenario, protocol: served("bag", { ...jobs, push: jobs.enqueue }), expect: { delivered: true } })).toThrow("`delivered` is judged by the model bag, which has no `push`; it has enqueue, dequeue, ack");
   });
 
+  test("who expects `delivered` of a queue with another model, or with none, is told which one it takes", () => {
+    const queue = served("queue", { enqueue: () => null, dequeue: () => null });
+    for (const protocol of [queue, { ...queue, model: undefined }]) expect(() => run({ ...scenario, protocol: protocol as never, expect: { delivered: true } })).toThrow('a queue that delivers at least once declares `model: "bag"`');
+  });
+
   test("a refusal counts against availability, unless the protocol declares it as an answer", () => {
     const shop = (refusals?: { readonly [error: string]: string }) => ({
       ...served("counter", {}),
