@@ -41,9 +41,23 @@ export class SeenRecord {
     let place = 0;
     // A `for … in` that has once met a table stays slow for all records, so those that may be one have their own loop.
     if (this.#hasGrown) for (const key of Object.keys(record)) place = this.#step(place, key, record[key]);
-    else for (const key in record) place = this.#step(place, key, record[key]);
+    else place = this.#walk(record);
     if (this.#found > 0) this.#count = this.#found;
     return place === this.size ? this.#found : -1;
+  }
+
+  /** Such a record often has a number for each node, so numbers that have not changed take a shortcut. */
+  #walk(record: Plain): number {
+    const keys = this.#keys;
+    const values = this.#values;
+    let place = 0;
+    for (const key in record) {
+      const value = record[key];
+      const old = place < keys.length && keys[place] === key ? values[place] : undefined;
+      if (typeof value === "number" && typeof old === "number" && value === old) place += 1;
+      else if ((place = this.#step(place, key, value)) < 0) break;
+    }
+    return place;
   }
 
   /** The next place; -1 once a key is not where it was. */
