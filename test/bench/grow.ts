@@ -1,12 +1,16 @@
 /**
  * What an event costs as a run grows: with the keys that a state holds, with the nodes of the cluster, and with the length of a log.
- * All watch as a user's run does: trace, digest, invariants, and whether the nodes converge. Sizes run in turns, and of each the
- * fastest round counts: whatever else the machine does only adds to it.
+ * All watch as a user's run does: trace, digest, invariants, and whether the nodes converge. Sizes run in turns, and the median of
+ * the ratios within a round counts: a shared machine changes its pace from one second to the next.
  */
+import { execFileSync } from "node:child_process";
 import { protocols } from "../../protocols/index.ts";
 import { defineProtocol, Log, type AnyProtocol, type Value } from "../../sim/protocol.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { Run } from "../../sim/scenario/run.ts";
+import { median } from "./median.ts";
+
+const WARM_UP = 2;
 
 export interface GrowRow {
   readonly what: string;
@@ -70,21 +74,29 @@ function costOf(text: string, protocol?: AnyProtocol): number {
 }
 
 function row(what: string, goal: string, sizes: readonly number[], measure: (size: number) => number, rounds: number): GrowRow {
-  const costs = Array.from({ length: rounds }, () => sizes.map(measure));
-  const fastest = sizes.map((_, at) => Math.min(...costs.map((round) => round[at] as number)));
-  return { what, goal, sizes, ratios: fastest.map((cost) => cost / (fastest[0] as number)) };
+  const costs = Array.from({ length: WARM_UP + rounds }, () => sizes.map(measure)).slice(WARM_UP);
+  return { what, goal, sizes, ratios: sizes.map((_, at) => median(costs.map((round) => (round[at] as number) / (round[0] as number)))) };
 }
 
-export function growRows(rounds = 6): GrowRow[] {
-  const keys = [10, 1_000, 100_000];
-  const byKeys = (protocol: string) => (count: number) => costOf(scenarioOf(protocol, 5, 2_000, count));
-  const entries = [10_000, 100_000, 1_000_000];
-  const ofLog = (count: number): number => costOf(`{ version: 1, protocol: diary, nodes: 3, duration: ${count / 100 + 100}ms, workload: { clients: 0 } }`, diary(count)) / 100;
-  return [
-    row("lww-register, by keys", "3", keys, byKeys("lww-register"), rounds),
-    row("raft, by keys", "3", keys, byKeys("raft"), rounds),
-    row("a plain record, by keys", "", keys, byKeys("hearsay"), rounds),
-    row("raft, by nodes", "1.5", [9, 81], (nodes) => costOf(scenarioOf("raft", nodes, nodes === 9 ? 1_000 : 100, 10)), rounds),
-    row("a log, by entries", "", entries, ofLog, 2),
-  ];
+const ROUNDS = 11;
+const KEYS = [10, 1_000, 100_000];
+const byKeys = (protocol: string) => (count: number) => costOf(scenarioOf(protocol, 5, 2_000, count));
+const ofLog = (count: number): number => costOf(`{ version: 1, protocol: diary, nodes: 3, duration: ${count / 100 + 100}ms, workload: { clients: 0 } }`, diary(count)) / 100;
+
+const rows: readonly (() => GrowRow)[] = [
+  () => row("lww-register, by keys", "3", KEYS, byKeys("lww-register"), ROUNDS),
+  () => row("raft, by keys", "3", KEYS, byKeys("raft"), ROUNDS),
+  () => row("a plain record, by keys", "", KEYS, byKeys("hearsay"), ROUNDS),
+  () => row("raft, by nodes", "1.5", [9, 81], (nodes) => costOf(scenarioOf("raft", nodes, nodes === 9 ? 1_000 : 100, 10)), ROUNDS),
+  () => row("a log, by entries", "", [10_000, 100_000, 1_000_000], ofLog, 3),
+];
+
+/** Measures one row in this process, and prints it as JSON. */
+export function printGrowRow(index: number): void {
+  console.log(JSON.stringify(rows[index]?.()));
+}
+
+/** Each in a process of its own, as a user's run is: after other protocols' records the engine copies Raft's more slowly. `program`: this bench, bundled. */
+export function growRows(program: string): GrowRow[] {
+  return rows.map((_, index) => JSON.parse(execFileSync(process.execPath, [program, "--grow", String(index)], { encoding: "utf8" })) as GrowRow);
 }

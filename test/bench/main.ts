@@ -10,7 +10,7 @@ import { checkRows, firstMs, sessionRows, simulated } from "./check.ts";
 import { printTransactions } from "./check-txn.ts";
 import { busyness, campaignRows } from "./campaign.ts";
 import { commitRows } from "./commits.ts";
-import { growRows } from "./grow.ts";
+import { growRows, printGrowRow } from "./grow.ts";
 import { busyWords, longTrace, measureReplay } from "./frames.ts";
 import { printGuided } from "./guided.ts";
 import { holdModel, holdTable } from "./hold.ts";
@@ -68,7 +68,7 @@ function printGrown(): void {
 
 function printGrow(): void {
   console.log("\nProcessor time of an event as a run grows, over that at the first size; with trace, invariants and convergence\n");
-  for (const { what, sizes, ratios, goal } of growRows()) row(what, ...sizes.map((size, at) => `${figure(size)}: ${ratio(ratios[at] as number)}`), goal === "" ? "" : `goal: ${goal}`);
+  for (const { what, sizes, ratios, goal } of growRows(fileURLToPath(import.meta.url))) row(what, ...sizes.map((size, at) => `${figure(size)}: ${ratio(ratios[at] as number)}`), goal === "" ? "" : `goal: ${goal}`);
 }
 
 async function printBefore(): Promise<void> {
@@ -171,6 +171,7 @@ else if (process.argv[2] === "ping") printPingPong();
 else if (process.argv[2] === "steady") printSteady();
 else if (process.argv[2] === "commits") await printCommits(process.argv.slice(3));
 else if (process.argv[2] === "grow") printGrow();
+else if (process.argv[2] === "--grow") printGrowRow(Number(process.argv[3]));
 else if (process.argv[2] === "before") await printBefore();
 else if (process.argv[2] === "whole") printWhole();
 else if (process.argv[2] === "--first") console.log(firstMs(process.argv[3] as string));
