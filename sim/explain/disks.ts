@@ -29,16 +29,6 @@ export function diskPhrase(kind: string, data: FaultData): string | undefined {
   }
 }
 
-/** What they are called when they end. */
-export const diskNouns: { readonly [kind: string]: string } = {
-  diskSlow: "disk slowdown",
-  diskStall: "disk stall",
-  diskFull: "disk-full fault",
-  diskError: "sync-error fault",
-  lostWrite: "lost-write fault",
-  misdirected: "misdirected-write fault",
-};
-
 const some = (data: FaultData, what: string): string => (data["rate"] === undefined || data["rate"] === 1 ? what : `${formatShare(data["rate"])} of ${what}`);
 
 const noticed = ({ detected }: FaultData): string => (detected === undefined ? "" : detected === true ? " (a checksum detects it at the next boot)" : " (no checksum detects it)");

@@ -1,5 +1,6 @@
 /** Faults as phrases: whom they struck, and what that means. */
-import { diskNouns, diskPhrase } from "./disks.ts";
+import { faultRecord, hasEffect } from "../faults/kinds.ts";
+import { diskPhrase } from "./disks.ts";
 import { linkPhrase } from "./links.ts";
 import { formatDrift, formatTimeSpan } from "./quantity.ts";
 import { formatValue, listOf } from "./value.ts";
@@ -21,14 +22,7 @@ export interface FaultData {
 const told = ["name", "nodes", "did", "groups", "away", "text"];
 
 const phrases: { readonly [kind: string]: (struck: string, data: FaultData, isOne: boolean) => string } = {
-  isolate: (struck, _, isOne) => `${struck} ${isOne ? "is" : "are"} isolated from all other nodes`,
   crash: (struck, data, isOne) => crashPhrase(struck, data, isOne),
-  restart: (struck, _, isOne) => `${struck} ${isOne ? "restarts" : "restart"}`,
-  join: (struck, _, isOne) => `${struck} ${isOne ? "joins" : "join"} the cluster`,
-  leave: (struck, _, isOne) => `${struck} ${isOne ? "leaves" : "leave"} the cluster`,
-  upgrade: (struck, data, isOne) => `${struck} ${isOne ? "restarts" : "restart"} with version ${parameter(data, "to", "?")}`,
-  pause: (struck, _, isOne) => `${struck} ${isOne ? "is" : "are"} paused`,
-  slowCpu: (struck, data, isOne) => `${struck} ${isOne ? "takes" : "take"} ${parameter(data, "by", "?")}× as long to process each message`,
   skew: (struck, data, isOne) => skewPhrase(isOne ? `the clock of ${struck}` : `the clocks of ${struck}`, data, isOne),
   heal: (_, { only }) => (only === undefined ? "all faults are healed: links recover, and nodes restart or resume" : `“${String(only)}” is healed early`),
 };
@@ -45,6 +39,8 @@ export function describeFault(kind: string, data: unknown, nodes: readonly strin
   const whole = linkPhrase(kind, fault, nodes.filter((name) => !fault.away?.includes(name))) ?? diskPhrase(kind, fault);
   if (whole !== undefined) return whole;
 
+  const brief = faultRecord(kind)?.phrase;
+  if (typeof brief === "function") return brief({ nodes: listOf(struck), isOne: struck.length === 1, parameter: (name) => parameter(fault, name, "?") });
   const phrase = phrases[kind];
   // Clients have no disk, whatever their names are.
   const areClients = nodes.length > 0 && !struck.some((name) => nodes.includes(name));
@@ -53,35 +49,17 @@ export function describeFault(kind: string, data: unknown, nodes: readonly strin
   return [`${kind} affects ${listOf(struck)}`, ...parameters].join(", ");
 }
 
-/** What a fault is called when it ends, where its kind is not a noun. */
-const nouns: { readonly [kind: string]: string } = {
-  isolate: "isolation",
-  block: "one-way partition",
-  bridge: "bridge partition",
-  ring: "ring partition",
-  slow: "added latency",
-  flaky: "packet loss",
-  duplicate: "message duplication",
-  corrupt: "message corruption",
-  burst: "bursty packet loss",
-  clog: "network stall",
-  swizzle: "staggered network stall",
-  skew: "clock skew",
-  slowCpu: "CPU slowdown",
-  ...diskNouns,
-};
-
 /** How a fault's end reads: it undoes itself alone, so what it undid may still hold for another reason. */
 export function describeFaultEnd(kind: string, data: unknown): string {
   const { name, nodes = [], answer } = (data ?? {}) as FaultData & { readonly answer?: Answer | null };
   if (answer !== undefined) return answerPhrase(name ?? commandText(kind, data as FaultData), answer);
-  const noun = nouns[kind] ?? kind;
+  const noun = faultRecord(kind)?.noun ?? kind;
   const called = name === undefined ? `the ${noun}` : `the ${noun} “${name}”`;
   const isPartition = noun.endsWith("partition");
   const ends = isPartition ? "heals" : "ends";
   if (nodes.length === 0 || (isPartition && name !== undefined)) return `${called} ${ends}`;
   if (name !== undefined) return `${called} ends on ${listOf(nodes)}`;
-  return `${called} ${isPartition || kind === "isolate" || kind === "pause" ? "of" : "on"} ${listOf(nodes)} ${ends}`;
+  return `${called} ${hasEffect(kind, "partition", "freeze") ? "of" : "on"} ${listOf(nodes)} ${ends}`;
 }
 
 interface Answer {

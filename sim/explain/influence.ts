@@ -2,6 +2,7 @@
  * How a fault came to matter: the shortest way, in messages, from something that a fault did to an event. What a node does depends on all
  * that happened to it before, and what it hears on what its sender had lived through when it sent that.
  */
+import { hasEffect } from "../faults/kinds.ts";
 import type { TraceEvent, TraceSink } from "../trace/event.ts";
 import type { Names } from "./names.ts";
 import type { Wait } from "./wait.ts";
@@ -32,9 +33,6 @@ interface Struck {
   readonly event: number;
   readonly fault: number;
 }
-
-/** Faults that take nothing away, and make what comes from and to a node late. */
-const delaying: ReadonlySet<string> = new Set(["slow", "clog", "swizzle", "slowCpu", "diskSlow", "diskStall"]);
 
 /** Reads a run through once, and then answers for any event. */
 export class Influence implements TraceSink {
@@ -88,7 +86,7 @@ export class Influence implements TraceSink {
   #begin({ id, fault, name, data }: TraceEvent): void {
     this.#begun.set(fault, id);
     const { nodes = [] } = data as { readonly nodes?: readonly string[] };
-    if (delaying.has(name)) this.#slowed.set(fault, new Set(nodes.map((node) => this.#names.indexOf(node))));
+    if (hasEffect(name, "delay")) this.#slowed.set(fault, new Set(nodes.map((node) => this.#names.indexOf(node))));
   }
 
   #strike({ id: event, kind, node, peer, fault, time: timeNs }: TraceEvent, operation: number): void {

@@ -1,4 +1,5 @@
 /** The key moments of a run: what a report prints and a viewer marks. */
+import { hasEffect } from "../faults/kinds.ts";
 import { LEAVES, type Annotation, type TraceEvent, type TraceSink } from "../trace/event.ts";
 import { longPollOf, OutageClock } from "../trace/outage.ts";
 import { describeRecovery } from "./disks.ts";
@@ -9,7 +10,7 @@ import { countOf, formatDuration } from "./units.ts";
 import { workloadSteps, type WorkloadOptions, type WorkloadStep } from "./workload.ts";
 
 /** Faults whose end says nothing: what changed shows at the nodes, or stays. */
-const toldByTheirNodes: ReadonlySet<string> = new Set(["crash", "restart", "upgrade", "join", "leave", "bitrot"]);
+const isToldByItsNodes = (kind: string): boolean => hasEffect(kind, "shutdown", "membership", "diskDamage");
 
 const WON_IN_PART = "/election.won";
 const PROMOTED = "primary.promoted";
@@ -77,7 +78,7 @@ export class Story implements TraceSink {
         return this.#fault(event);
       case "faultEnd":
         // What ends a crash is the node's boot: it may still be held down by another fault. What has rotted stays so.
-        if (toldByTheirNodes.has(event.name)) return;
+        if (isToldByItsNodes(event.name)) return;
         return this.#tell("fault", event.time, event.id, describeFaultEnd(event.name, event.data));
       case "end":
         return this.#outage(this.#clock.began, this.#clock.unfinishedNs(event.time));

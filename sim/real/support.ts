@@ -1,5 +1,6 @@
 /** What a scenario may ask of the real host. */
 import { countOf, listOf } from "../explain/index.ts";
+import { kindsWhere } from "../faults/kinds.ts";
 import { seconds } from "../kernel/time.ts";
 import type { FaultConfig, WorldConfig } from "../world/config.ts";
 import { takesTime } from "../world/node/cpu.ts";
@@ -8,19 +9,7 @@ import { RealHostError } from "./error.ts";
 const MAX_NODES = 32;
 const MAX_DURATION_NS = seconds(3600);
 
-const supportedFaults = [
-  "crash",
-  "restart",
-  "pause",
-  "partition",
-  "isolate",
-  "block",
-  "bridge",
-  "ring",
-  "slow",
-  "flaky",
-  "heal",
-];
+const supportedFaults = kindsWhere(({ onRealHost }) => onRealHost);
 
 /** Throws a RealHostError that names what is not supported. */
 export function requireSupport({ nodes, duration, faults, schedule }: WorldConfig): void {

@@ -5,6 +5,7 @@ import { importsOf, sourceFiles, type Import } from "./source.ts";
 const floors: readonly { readonly floor: string; readonly is: RegExp; readonly may: readonly string[] }[] = [
   { floor: "sim/version.ts", is: /^sim\/version\.ts$/, may: [] },
   { floor: "sim/kernel", is: /^sim\/kernel\//, may: [] },
+  { floor: "sim/faults", is: /^sim\/faults\//, may: [] },
   { floor: "sim/data", is: /^sim\/data\//, may: [] },
   { floor: "sim/protocol.ts", is: /^sim\/protocol(\.ts$|\/)/, may: ["sim/kernel", "sim/data"] },
   { floor: "sim/trace", is: /^sim\/trace\//, may: ["types:sim/kernel", "sim/data"] },
@@ -59,6 +60,7 @@ function isAllowed({ from, to, typesOnly }: Import): boolean {
   if (other === undefined) return true; // A package, or a file that is not code.
   if (own.floor === "protocols" && other.floor === "protocols") return from.split("/")[1] === to.split("/")[1] || /^protocols\/[^/]+\/index\.ts$/.test(to);
   if (own.floor === other.floor) return true;
+  if (other.floor === "sim/faults") return !/^(protocols|sim\/(kernel|data|protocol|trace|runtime))\b/.test(from);
   if (from.startsWith("viz/") && other.floor === "sim/cli") return false;
   const names = other.floor.startsWith("sim/") ? ["sim", other.floor] : [other.floor];
   if (other.floor === "sim/explain/units.ts" && own.floor === "sim/explain") return true;

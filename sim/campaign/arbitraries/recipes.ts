@@ -1,4 +1,5 @@
 /** Translates the options of `scenarios()` for the hunt's generator, and lists the simpler forms of a scenario. */
+import { kindsWhere } from "../../faults/kinds.ts";
 import { Stream } from "../../kernel/stream.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
@@ -150,8 +151,7 @@ function checkOptions(protocol: AnyProtocol, { nodes, faults = [], duration, exp
     throw new RangeError(`\`nodes\` must list cluster sizes of at least 1, not ${JSON.stringify(nodes)}`);
   const kinds = [
     ...Object.keys(drawable),
-    "join",
-    "leave",
+    ...kindsWhere(({ effect }) => effect === "membership"),
     ...Object.keys(protocol.commands ?? {}),
     ...actionsOf(protocol),
   ];

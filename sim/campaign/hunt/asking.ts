@@ -1,5 +1,6 @@
 /** What a hunt asks of each run beside what its scenario expects: the protocol's promises. */
 import { isMap, type YAMLMap } from "yaml";
+import { hasEffect } from "../../faults/kinds.ts";
 import { lastOperationNs, notAskedAtEnd } from "../../run/calm.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
@@ -99,7 +100,7 @@ function isStormFree(document: ScenarioDocument): boolean {
 
 /** Nobody has promised to serve clients while a fault of the scenario's own goes on. Of a random schedule that is known: it leaves a majority. */
 function lastingFault(document: ScenarioDocument): string | undefined {
-  const first = withoutEnd(document).find((kind) => stays(kind) || kind === "bitrot"); // It may halt a node for good.
+  const first = withoutEnd(document).find((kind) => stays(kind) || hasEffect(kind, "diskDamage")); // It may halt a node for good.
   return first === undefined ? undefined : `the scenario's ${first} fault is still active at the end of the run`;
 }
 

@@ -1,4 +1,5 @@
 /** Faults that say plainly whom they strike, when, and how. */
+import { kindsRankedBy } from "../../faults/kinds.ts";
 import { faults as definitions } from "../../world/faults/index.ts";
 import { faultsOf, timeOf, timeText, without, withFaults, type Fields, type ScenarioData } from "./data.ts";
 import type { ObservedFault } from "./observe.ts";
@@ -94,7 +95,7 @@ export const plainerWaits: Pass = async ({ search }) => {
 };
 
 /** From the plainest on: a fault is not replaced by one that stands after it. */
-const plainness = ["crash", "isolate", "pause", "partition", "restart", "block", "flaky", "slow", "bridge", "ring"];
+const plainness = kindsRankedBy("shrinkRank");
 
 /** Another kind that says less, with what stood beside it left out. */
 export const plainerKinds: Pass = async ({ search, seeds }) => {

@@ -2,6 +2,7 @@
  * Pins all of a run's timing, so that operations and faults can be removed without reshuffling the rest, and then removes
  * the pins that the failure does not need.
  */
+import { faultRecord } from "../../faults/kinds.ts";
 import { scripted } from "./cut.ts";
 import { faultsOf, pinsOf, scriptOf, timeOf, timeText, without, withFaults, withPins, withScript } from "./data.ts";
 import type { Fields, ScenarioData } from "./data.ts";
@@ -39,8 +40,7 @@ export const likelyOperations: Pass = async ({ search, observe }) => {
 };
 
 /** Faults that act through samples. With all timing pinned, their effects would stay without them. */
-const SAMPLED = new Set(["flaky", "slow", "burst", "duplicate"]);
-const isSampled = (fault: Fields): boolean => SAMPLED.has(kindOf(fault));
+const isSampled = (fault: Fields): boolean => faultRecord(kindOf(fault))?.samplesMessages === true;
 
 export const fewerPinnedFaults: Pass = ({ search }) =>
   search.reduce(

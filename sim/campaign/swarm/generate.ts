@@ -1,4 +1,5 @@
 /** Generates a complete scenario from a seed: the cluster, options, environment, workload, faults and expectations. */
+import { hasEffect } from "../../faults/kinds.ts";
 import { Stream } from "../../kernel/stream.ts";
 import type { AnyProtocol, Swarm } from "../../protocol.ts";
 import { withInstances } from "../../protocol/parts.ts";
@@ -184,7 +185,7 @@ function generatesFaults({ faults }: SwarmData): boolean {
 }
 
 const isPermanent = (item: Fields): boolean =>
-  !("for" in item) && Object.keys(item).some((key) => stays(key) || key === "bitrot");
+  !("for" in item) && Object.keys(item).some((key) => stays(key) || hasEffect(key, "diskDamage"));
 
 function expectationsOf({ protocol, stated, exact }: RunContext, data: SwarmData, { recovers }: Ending): Fields {
   if (exact?.includes("expect") === true) return stated.expect ?? {};

@@ -2,6 +2,7 @@
  * Fault patterns for generated runs. Times are in milliseconds, for a protocol that reacts to a fault within 300 ms;
  * the caller scales them.
  */
+import { hasEffect } from "../../faults/kinds.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
 import { drawableIn } from "../../scenario/random/kinds.ts";
 import type { Scene } from "../../scenario/random/victims.ts";
@@ -63,7 +64,7 @@ function slowLinks(stage: Stage): Fields[] {
 export function scattered(stage: Stage): Fields[] {
   const { scene, dice, from, until } = stage;
   // Only the random schedule keeps permanent damage to a minority.
-  const usable = stage.kinds.filter((kind) => kind !== "bitrot" || !scene.haltsOnDamage);
+  const usable = stage.kinds.filter((kind) => !hasEffect(kind, "diskDamage") || !scene.haltsOnDamage);
   if (usable.length === 0) return [];
   const kinds = dice.some(usable, dice.whole(1, 3));
   return Array.from({ length: dice.whole(1, 6) }, () => {
@@ -211,7 +212,7 @@ export function repeated(kind: string): Pattern {
       .sort((a, b) => a - b)
       .flatMap((at) => {
         const item = { [kind]: drawableIn(scene, kind).draw(dice, scene).value };
-        return kind === "join" || kind === "leave" ? [{ at: time(at), ...item }] : fault(stage, at, 1_000, item);
+        return hasEffect(kind, "membership") ? [{ at: time(at), ...item }] : fault(stage, at, 1_000, item);
       });
   };
 }

@@ -1,4 +1,5 @@
 /** A Maelstrom workload as a protocol: its clients, services, model and options. A host supplies the nodes. */
+import { kindsWhere } from "../../faults/kinds.ts";
 import type { AnyProtocol, Invariant, TransactionModel } from "../../protocol.ts";
 import { clientProgram } from "./client.ts";
 import { topologies } from "./topology.ts";
@@ -21,7 +22,7 @@ const followsProtocol: Invariant<Shown, null> = {
   },
 };
 
-const UNEXPECTED_FAULTS = ["crash", "restart", "duplicate", "corrupt", "skew"];
+const UNEXPECTED_FAULTS = kindsWhere(({ inMaelstrom }) => !inMaelstrom);
 
 export function maelstromProtocol(name: WorkloadName): AnyProtocol {
   const workload: Workload = workloads[name];

@@ -1,5 +1,6 @@
 /** What no machine would come to the end of is refused before a run begins: as a rule a unit is wrong. */
 import { formatCount } from "../../explain/units.ts";
+import { kindsWhere } from "../../faults/kinds.ts";
 import type { RateStage } from "../../world/config.ts";
 import type { FaultTimes, ScenarioFile } from "../file.ts";
 import type { Reader } from "../reading/reader.ts";
@@ -9,7 +10,7 @@ const MOST_OPERATIONS = 10_000_000;
 const MOST_FAULTS = 100_000;
 /** With more nodes than that, what comes between each two of them is more than a machine remembers. */
 const MOST_DIVIDED = 1_000;
-const DIVIDING: readonly string[] = ["partition", "bridge", "ring", "swizzle", "random"];
+const DIVIDING: readonly string[] = [...kindsWhere(({ isPairwise }) => isPairwise), "random"];
 const NS_PER_S = 1e9;
 /** The rate of a clock with the largest allowed drift. */
 const FASTEST_CLOCK = 1.5;

@@ -1,4 +1,5 @@
 /** How each kind of fault is drawn for a random schedule, in the words of a scenario file: a small function a kind. */
+import { kindsWhere, type KindWith } from "../../faults/kinds.ts";
 import { faults } from "../../world/faults/index.ts";
 import { drawableCommand } from "./commands.ts";
 import type { Dice } from "./dice.ts";
@@ -65,7 +66,7 @@ function skew(dice: Dice, scene: Scene): DrawnParams {
   return { value: { nodes, drift: `${sign}${dice.pick([200, 1_000, 10_000, 100_000])}ppm` } };
 }
 
-const all: { readonly [kind: string]: DrawableKind } = {
+const all: { readonly [kind in KindWith<{ random: "custom" }>]: DrawableKind } = {
   partition: { lacks: two, draw: (dice, scene) => ({ value: sides(dice, scene) }), lasting: (nodes) => ({ value: [nodes, "rest"] }) },
   isolate: { lacks: two, draw: (dice, scene) => ({ value: victims(dice, scene) }), lasting: (nodes) => ({ value: nodes }) },
   block: {
@@ -113,8 +114,10 @@ const all: { readonly [kind: string]: DrawableKind } = {
   misdirected: { isOnlyNamed: named, draw: (dice, scene) => ({ value: victim(dice, scene), beside: { rate: dice.share(5, 50) } }) },
 };
 
-/** By kind, those that the world can bring. A kind that is missing here is never drawn. */
-export const drawable: { readonly [kind: string]: DrawableKind } = Object.fromEntries(Object.entries(all).filter(([kind]) => Object.hasOwn(faults, kind)));
+const whenNamed: DrawableKind = { isOnlyNamed: named, draw: (dice, scene) => ({ value: anyProcess(dice, scene) }) };
+
+/** The kinds that random schedules can generate for any protocol. */
+export const drawable: { readonly [kind: string]: DrawableKind } = { ...all, ...Object.fromEntries(kindsWhere(({ random }) => random === "whenNamed").map((kind) => [kind, whenNamed])) };
 
 /** Drawn only where it is named: who joins and leaves, a protocol's commands, and its later versions. */
 function ownKinds({ commands = {}, versions = [] }: Scene): { [kind: string]: DrawableKind } {

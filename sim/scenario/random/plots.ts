@@ -1,4 +1,5 @@
 /** What strikes in a gambit: the same in the same way, again and again. */
+import { hasEffect, kindsRankedBy } from "../../faults/kinds.ts";
 import type { Dice } from "./dice.ts";
 import type { Plot, Stage } from "./gambit.ts";
 import { drawableIn, type DrawnParams } from "./kinds.ts";
@@ -21,13 +22,13 @@ const LATER: Span = [6, 24];
 const FORGOTTEN: readonly (readonly [by: string, turn: Span])[] = [["10ms..30ms", REIGN], ["20ms..60ms", [120, 300]]];
 
 /** Kinds that make sense again and again, each time for a while. */
-const sudden = ["crash", "restart", "pause", "isolate", "block", "clog", "diskStall"];
+const sudden = kindsRankedBy("burstRank");
 
 /** Whom all of a gambit's strikes meet: mostly whoever leads then, or one node. Many at once of what nodes come back from by themselves. */
 function drawTarget(kind: string, scene: Scene, dice: Dice): SelectorText {
   const { nodes, hasLeader } = scene;
   if (scene.reach !== undefined) return victim(dice, scene);
-  const isOfMany = (kind === "crash" || kind === "restart") && nodes.length > 1 && dice.chance(0.3);
+  const isOfMany = hasEffect(kind, "shutdown") && nodes.length > 1 && dice.chance(0.3);
   if (isOfMany) return dice.pick(["minority", "majority", "all", "random(2)"]);
   if (!hasLeader) return dice.chance(0.3) ? "random" : dice.pick(nodes);
   return dice.pick(["leader", "leader", "leader", "follower", "random", dice.pick(nodes)]);

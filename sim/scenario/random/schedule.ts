@@ -5,6 +5,7 @@
  * the others (Groce et al., “Swarm testing”, ISSTA 2012); and trouble comes in phases, because what follows a trouble
  * shows as much as what meets it (Zhou et al., “FoundationDB”, SIGMOD 2021, §4; TigerBeetle's VOPR).
  */
+import { hasEffect } from "../../faults/kinds.ts";
 import type { Stream } from "../../kernel/stream.ts";
 import { ms, NS_PER_MS } from "../../kernel/time.ts";
 import { formatDuration } from "../values/quantities.ts";
@@ -132,7 +133,7 @@ const breakable = ({ nodes, reach }: Scene): readonly string[] => (reach === und
 const mostBroken = ({ nodes, reach }: Scene): number => Math.max(1, Math.min(nodes.length - majorityOf(nodes), reach?.atMost ?? Infinity));
 
 function withinMinority(item: Item, frail: readonly string[], dice: Dice): Item {
-  return item.kind === "bitrot" ? { ...item, params: { value: dice.pick(frail), beside: { detected: true } } } : item;
+  return hasEffect(item.kind, "diskDamage") ? { ...item, params: { value: dice.pick(frail), beside: { detected: true } } } : item;
 }
 
 /** Some of them wait for an event. Who lies in wait has waited enough, and a series has many moments. */

@@ -1,4 +1,5 @@
 /** Every kind of fault that the world can bring, by the key that names it in a scenario. */
+import type { FaultKind } from "../../faults/kinds.ts";
 import { bitrot } from "./bitrot.ts";
 import { block } from "./block.ts";
 import { bridge } from "./bridge.ts";
@@ -64,4 +65,4 @@ export const faults: { readonly [kind: string]: FaultDefinition } = {
   leave,
   upgrade,
   heal,
-};
+} satisfies { readonly [kind in FaultKind]: FaultDefinition };

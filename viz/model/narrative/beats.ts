@@ -6,6 +6,7 @@ import { describeFault, describeFaultEnd, type FaultData } from "../../../sim/ex
 import { endpointName } from "../../../sim/explain/names.ts";
 import { countOf, formatDuration } from "../../../sim/explain/units.ts";
 import { listOf } from "../../../sim/explain/value.ts";
+import { hasEffect } from "../../../sim/faults/kinds.ts";
 import { LEAVES, type Change, type TraceEvent, type TraceHeader } from "../../../sim/trace/event.ts";
 import type { SkimmedLog } from "../../../sim/trace/skim-changes.ts";
 
@@ -16,7 +17,6 @@ export interface Beat {
   readonly text: string;
 }
 
-const CUTS: ReadonlySet<string> = new Set(["partition", "isolate", "block", "bridge", "ring"]);
 /** More than these are no story; a storm of faults is told from its beginning. */
 const MOST = 60;
 
@@ -143,7 +143,7 @@ export class Beats {
   #fault({ data, fault, id, name }: TraceEvent): void {
     const said = (data ?? {}) as FaultData;
     if (said.did === false) return;
-    if (CUTS.has(name)) this.#cuts.add(fault);
+    if (hasEffect(name, "partition")) this.#cuts.add(fault);
     // From now on logs may part, and give way again.
     for (const player of this.#players) player.hasCut = false;
     if (said.name === undefined) return this.#tell(id, describeFault(name, data, this.#header.nodes));
@@ -154,7 +154,7 @@ export class Beats {
 
   #faultEnd({ data, fault, id, name }: TraceEvent): void {
     // What ends a crash is the node's boot.
-    if (name === "crash" || name === "restart" || name === "bitrot") return;
+    if (hasEffect(name, "shutdown", "diskDamage")) return;
     const { nodes = [] } = (data ?? {}) as FaultData;
     const isLast = this.#cuts.delete(fault) && this.#cuts.size === 0;
     this.#tell(

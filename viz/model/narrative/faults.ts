@@ -1,4 +1,5 @@
 /** Which links a fault cuts, read from what its event says that it struck. */
+import { hasEffect } from "../../../sim/faults/kinds.ts";
 
 /** What the event of a fault that begins carries. Nodes come by name or by number. */
 export interface FaultData {
@@ -19,7 +20,7 @@ export function numbersOf(names: readonly (string | number)[] | undefined, endpo
 /** The groups of a fault that separates: those that it names, and each node that it forgets, alone. */
 export function groupsOf(kind: string, data: FaultData, endpoints: readonly string[], nodes: number): number[][] {
   if (kind === "isolate") return numbersOf(data.nodes, endpoints).map((node) => [node]);
-  if (kind !== "partition" && kind !== "block" && kind !== "bridge" && kind !== "ring") return [];
+  if (!hasEffect(kind, "partition")) return [];
   const named = (data.groups ?? []).map((group) => numbersOf(group, endpoints));
   if (kind === "block" || kind === "ring") return named;
 
