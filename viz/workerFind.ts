@@ -2,7 +2,7 @@
 import { troubleOf } from "../sim/campaign/hunt/trouble.ts";
 import type { Words } from "../sim/explain/event.ts";
 import { Influence } from "../sim/explain/influence.ts";
-import { Waits } from "../sim/explain/wait.ts";
+import { recordedOutages, Waits } from "../sim/explain/wait.ts";
 import type { Broken } from "../sim/explain/way.ts";
 import type { RunResult } from "../sim/scenario/outcome/result.ts";
 import type { Trace } from "../sim/trace/decode.ts";
@@ -33,7 +33,11 @@ export class Finds {
     this.#trace = trace;
     this.#words = words;
     this.#anew = anew;
-    this.#waits = new Waits({ names: trace.header, refusals: refusalsOf(trace.header.protocol) });
+    this.#waits = new Waits({
+      names: trace.header,
+      refusals: refusalsOf(trace.header.protocol),
+      outages: recordedOutages(trace),
+    });
     this.#events = new EventLookup(trace);
     this.#influence = new Influence(trace.header);
   }

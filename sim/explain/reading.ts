@@ -5,7 +5,7 @@ import { EventLookup } from "../trace/lookup.ts";
 import { describeEvent, type Words } from "./event.ts";
 import { Influence } from "./influence.ts";
 import { Story, type Moment } from "./story.ts";
-import { Waits } from "./wait.ts";
+import { recordedOutages, Waits } from "./wait.ts";
 import { type Broken, type ReadRun, type Told, wayTo } from "./way.ts";
 import type { WorkloadOptions } from "./workload.ts";
 
@@ -18,7 +18,7 @@ export interface Reading extends ReadRun {
 
 export function readThrough(trace: Trace, words: Words, refusals?: WorkloadOptions["refusals"]): Reading {
   const { header } = trace;
-  const workload = { names: header, refusals };
+  const workload = { names: header, refusals, outages: recordedOutages(trace) };
   const [influence, waits, story] = [new Influence(header), new Waits(workload), new Story(workload)];
   const all: readonly TraceSink[] = [influence, waits, story];
   trace.forEach({

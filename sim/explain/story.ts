@@ -1,13 +1,15 @@
 /** The key moments of a run: what a report prints and a viewer marks. */
 import { hasEffect } from "../faults/kinds.ts";
+import type { Outage } from "../metrics/outages/outage.ts";
 import { LEAVES, type Annotation, type TraceEvent, type TraceSink } from "../trace/event.ts";
-import { longPollOf, OutageClock } from "../trace/outage.ts";
 import { describeRecovery } from "./disks.ts";
 import { failoverPhrase } from "./failover.ts";
 import { crashTiming, describeFault, describeFaultEnd } from "./fault.ts";
 import { endpointName, type Names } from "./names.ts";
-import { countOf, formatDuration } from "./units.ts";
-import { workloadSteps, type WorkloadOptions, type WorkloadStep } from "./workload.ts";
+import { outageText } from "./outages.ts";
+import { countOf } from "./units.ts";
+import { Waits } from "./wait.ts";
+import type { WorkloadOptions } from "./workload.ts";
 
 /** Faults whose end says nothing: what changed shows at the nodes, or stays. */
 const isToldByItsNodes = (kind: string): boolean => hasEffect(kind, "shutdown", "membership", "diskDamage");
@@ -35,19 +37,15 @@ export interface StoryOptions extends WorkloadOptions {
   readonly names: Names;
   /** At most so many moments are told. */
   readonly atMost?: number;
-  /** How long clients must wait without an answer for it to be told, in nanoseconds. */
-  readonly outageNs?: number;
 }
 
 /** Collects the moments of a run as it goes, within a bounded memory. */
 export class Story implements TraceSink {
   readonly #names: Names;
   readonly #atMost: number;
-  readonly #outageNs: number;
   readonly #moments: Record<MomentKind, Moment[]> = { violation: [], fault: [], outage: [], leader: [], node: [] };
   readonly #leftOut: Record<MomentKind, number> = { violation: 0, fault: 0, outage: 0, leader: 0, node: 0 };
-  readonly #stepOf: (event: TraceEvent) => WorkloadStep | undefined;
-  readonly #clock = new OutageClock();
+  readonly #waits: Waits;
   #nowNs = 0;
   /** Whether the protocol says who is elected. Of any other, the roles that its nodes show tell who leads. */
   #hasElections = false;
@@ -56,15 +54,13 @@ export class Story implements TraceSink {
 
   constructor(options: StoryOptions) {
     this.#names = options.names;
-    this.#stepOf = workloadSteps(options);
+    this.#waits = new Waits(options);
     this.#atMost = options.atMost ?? 40;
-    this.#outageNs = options.outageNs ?? 500_000_000;
   }
 
   event(event: TraceEvent): void {
     this.#nowNs = event.time;
-    const step = this.#stepOf(event);
-    if (step !== undefined) return this.#operation(step, event);
+    this.#waits.event(event);
     switch (event.kind) {
       case "emit":
         return this.#emit(event);
@@ -80,8 +76,6 @@ export class Story implements TraceSink {
         // What ends a crash is the node's boot: it may still be held down by another fault. What has rotted stays so.
         if (isToldByItsNodes(event.name)) return;
         return this.#tell("fault", event.time, event.id, describeFaultEnd(event.name, event.data));
-      case "end":
-        return this.#outage(this.#clock.began, this.#clock.unfinishedNs(event.time));
     }
   }
 
@@ -93,9 +87,12 @@ export class Story implements TraceSink {
   }
 
   /** What is told, in order of time, and how many moments of each kind are not. */
-  tell(): { readonly moments: readonly Moment[]; readonly leftOut: Readonly<Record<MomentKind, number>> } {
+  tell(outages: readonly Outage[] = this.#waits.outages): { readonly moments: readonly Moment[]; readonly leftOut: Readonly<Record<MomentKind, number>> } {
     const moments: Moment[] = [];
-    const leftOut = { ...this.#leftOut };
+    const leftOut = { ...this.#leftOut, outage: Math.max(0, outages.length - this.#atMost) };
+    // The longest first, so that those left out are the short ones.
+    const longest = outages.toSorted((a, b) => b.untilNs - b.fromNs - (a.untilNs - a.fromNs)).slice(0, this.#atMost);
+    this.#moments.outage = longest.map((outage) => ({ timeNs: outage.fromNs, event: outage.event, kind: "outage", text: outageText(outage) }));
     // One of each kind in turn, so that a hundred violations leave room for what led to them.
     for (let turn = 0; turn < this.#atMost; turn += 1) {
       for (const kind of momentKinds) {
@@ -108,21 +105,7 @@ export class Story implements TraceSink {
     return { moments: moments.sort((a, b) => a.timeNs - b.timeNs || a.event - b.event), leftOut };
   }
 
-  #operation(step: WorkloadStep, { id, time, operation }: TraceEvent): void {
-    if (step === "invoke") return this.#clock.invoke(id, time);
-    this.#clock.endPoll(operation, time);
-    if (step === "failure") this.#clock.fail(time);
-    else this.#outage(this.#clock.began, this.#clock.succeed(id, time));
-  }
-
-  #outage(began: OutageClock["began"], lengthNs: number): void {
-    if (began === undefined || lengthNs < this.#outageNs) return;
-    this.#tell("outage", began.timeNs, began.event, `no operation succeeds for ${formatDuration(lengthNs)}`);
-  }
-
   #emit(event: TraceEvent): void {
-    const poll = longPollOf(event);
-    if (poll !== undefined) return this.#clock.startPoll(poll);
     if (event.name === PROMOTED || event.name.endsWith(`/${PROMOTED}`)) return this.#promote(event);
     const phrase = failoverPhrase(event);
     if (phrase !== undefined) return this.#tell("node", event.time, event.id, `${endpointName(event.node, this.#names)} ${phrase}`);

@@ -1,4 +1,7 @@
-/** The times in which clients waited and none was answered. */
+/** The outages of a trace. */
+import { lengthOf, type Outage } from "../metrics/outages/outage.ts";
+import { OutageTracker } from "../metrics/outages/tracker.ts";
+import type { Trace } from "../trace/decode.ts";
 import type { TraceEvent, TraceSink } from "../trace/event.ts";
 import { longPollOf } from "../trace/outage.ts";
 import { workloadSteps, type WorkloadOptions, type WorkloadStep } from "./workload.ts";
@@ -6,82 +9,63 @@ import { workloadSteps, type WorkloadOptions, type WorkloadStep } from "./worklo
 export interface Wait {
   readonly fromNs: number;
   readonly untilNs: number;
-  /** The event that ended it: an answer, or the last operation that was given up. */
+  /** The event that ended it: a success, or the last failure. */
   readonly event: number;
 }
 
-/** Shorter waits are what a cluster always has, in nanoseconds. */
-export const LONG_WAIT = 100_000_000;
-
-/** Until a cluster answers for the first time it may take so long. */
-const START = 1_000_000_000;
-
-export const lengthOf = ({ fromNs, untilNs }: Wait): number => untilNs - fromNs;
+/** Undefined for a trace that was cut short, or written by a version that did not record them. */
+export const recordedOutages = ({ footer }: Pick<Trace, "footer">): readonly Outage[] | undefined =>
+  (footer.result as { readonly outages?: readonly Outage[] } | null)?.outages;
 
 export class Waits implements TraceSink {
-  /** Each that is at least half as long as the longest before it: those in between explain nothing more. */
-  readonly #notable: Wait[] = [];
-  #longestNs = LONG_WAIT;
-  readonly #pending = new Set<number>();
-  /** When each long poll is due, by operation. Until then it does not count as waiting. */
-  readonly #dueNs = new Map<number, number>();
-  #sinceNs = 0;
-  /** Whoever gives up was not answered: the wait goes on with the next operation. */
-  #wasAnswered = true;
-  #hasBegun = false;
+  readonly #tracker = new OutageTracker();
+  /** By pending operation: when it was invoked. */
+  readonly #invokedNs = new Map<number, number>();
   readonly #stepOf: (event: TraceEvent) => WorkloadStep | undefined;
+  readonly #known: readonly Outage[] | undefined;
+  #nowNs = 0;
 
   constructor(options: WorkloadOptions = {}) {
     this.#stepOf = workloadSteps(options);
+    this.#known = options.outages;
   }
 
   event(event: TraceEvent): void {
-    const { time, operation } = event;
+    if (this.#known !== undefined) return;
+    this.#nowNs = event.time;
+    if (event.kind === "fault") return this.#tracker.fault();
     const poll = longPollOf(event);
-    if (poll !== undefined && this.#pending.delete(poll.operation)) this.#dueNs.set(poll.operation, poll.dueNs);
+    if (poll !== undefined && this.#invokedNs.has(poll.operation)) return this.#tracker.startPoll(event.node, poll);
     const step = this.#stepOf(event);
     if (step === undefined) return;
     if (step === "invoke") {
-      if (this.#pending.size === 0 && this.#wasAnswered) this.#sinceNs = time;
-      this.#pending.add(operation);
-      return;
+      this.#invokedNs.set(event.operation, event.time);
+      return this.#tracker.invoke(event);
     }
-    const dueNs = this.#dueNs.get(operation);
-    this.#dueNs.delete(operation);
-    if (dueNs !== undefined && this.#pending.size === 0 && this.#wasAnswered)
-      this.#sinceNs = Math.max(this.#sinceNs, Math.min(dueNs, time));
-    this.#pending.delete(operation);
-    this.#wasAnswered = step === "success";
-    this.#note({ fromNs: this.#sinceNs, untilNs: time, event: event.id });
-    if (this.#wasAnswered && !this.#hasBegun) this.#begin(time);
-    if (this.#wasAnswered) this.#sinceNs = time;
+    const invokedNs = this.#invokedNs.get(event.operation) ?? event.time;
+    this.#invokedNs.delete(event.operation);
+    if (step === "success") this.#tracker.succeed(event, invokedNs);
+    else this.#tracker.fail(event, invokedNs);
   }
 
-  /** The first answer of all. */
-  #begin(timeNs: number): void {
-    this.#hasBegun = true;
-    if (timeNs - this.#sinceNs > START) return;
-    this.#notable.length = 0;
-    this.#longestNs = LONG_WAIT;
+  get outages(): readonly Outage[] {
+    return this.#known ?? this.#tracker.outages(this.#nowNs);
   }
 
-  #note(wait: Wait): void {
-    if (lengthOf(wait) * 2 < this.#longestNs) return;
-    // One that goes on after somebody has given up is the same, and longer.
-    if (this.#notable.at(-1)?.fromNs === wait.fromNs) this.#notable.pop();
-    this.#notable.push(wait);
-    this.#longestNs = Math.max(this.#longestNs, lengthOf(wait));
-  }
-
-  /** Undefined where nobody waited long. */
-  get longest(): Wait | undefined {
-    const [longest] = this.#notable.slice().sort((a, b) => lengthOf(b) - lengthOf(a));
-    return longest === undefined || lengthOf(longest) < LONG_WAIT ? undefined : longest;
-  }
-
-  /** The first that is at least half as long as the longest. */
+  /** The first outage that is at least half as long as the longest. */
   get first(): Wait | undefined {
-    const { longest } = this;
-    return longest && this.#notable.find((wait) => lengthOf(wait) * 2 >= lengthOf(longest));
+    const { outages } = this;
+    const longestNs = outages.reduce((most, outage) => Math.max(most, lengthOf(outage)), 0);
+    const first = outages.find((outage) => lengthOf(outage) * 2 >= longestNs);
+    return first && { fromNs: first.fromNs, untilNs: first.untilNs, event: first.endEvent };
   }
+}
+
+/** Reads the whole trace if it has not recorded them. */
+export function outagesOf(trace: Trace): readonly Outage[] {
+  const recorded = recordedOutages(trace);
+  if (recorded !== undefined) return recorded;
+  const waits = new Waits({ names: trace.header });
+  trace.forEach(waits);
+  return waits.outages;
 }

@@ -1,4 +1,5 @@
 /** Which events count towards an outage. The rule is that of the availability metrics, but needs only a trace's names. */
+import type { Outage } from "../metrics/outages/outage.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import type { Names } from "./names.ts";
 
@@ -6,6 +7,8 @@ export interface WorkloadOptions {
   readonly names?: Names | undefined;
   /** The errors that the protocol declares as normal replies. They count as successes. */
   readonly refusals?: { readonly [error: string]: unknown } | undefined;
+  /** The outages in the run's result. Traces of earlier versions lack them, so they are then derived from the events. */
+  readonly outages?: readonly Outage[] | undefined;
 }
 
 export type WorkloadStep = "invoke" | "success" | "failure";

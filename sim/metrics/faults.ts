@@ -7,9 +7,15 @@
  * another's. Where faults overlap, each answers for all of it, because nothing tells whose it is.
  */
 import type { TraceEvent } from "../trace/event.ts";
-import type { Outages } from "./availability.ts";
 import { partOf as partOfName, withinPart } from "./leaderships.ts";
 import type { MetricInfo, MetricValues } from "./metric.ts";
+import { lengthOf, MIN_OUTAGE_NS, overlapOf, type Outage } from "./outages/outage.ts";
+
+/** How many operations have been invoked so far, and how many are pending. */
+interface Load {
+  readonly invoked: number;
+  readonly pending: number;
+}
 
 const detection = (which: string): MetricInfo => ({ unit: "duration", summary: `An estimate of the time to detect: from the start of a fault to the next election, membership event, disconnect or disk error that involves its nodes. The fault need not have caused that event. The ${which} over the faults that had one.` });
 const unavailability = (which: string): MetricInfo => ({ unit: "duration", isHarmful: true, summary: `The total outage attributed to a fault. The ${which} over all faults during which clients were active.` });
@@ -56,22 +62,19 @@ interface Struck {
   readonly names: readonly string[];
   readonly nodes: readonly number[];
   readonly sparedLeaders: readonly string[];
-  /** What was so at its beginning: operations begun, and pending; the number of the wait under way, and its length. */
+  /** What was so at its beginning: operations begun, and pending. */
   readonly invoked: number;
   readonly pending: number;
-  readonly wait: number;
-  readonly waitedNs: number;
   hasEnded: boolean;
   detectionNs: number | null;
-  unavailableNs: number;
-  /** From its beginning to the end of the last outage. */
-  recoveryNs: number;
+  /** Set when a later fault takes over: the time, and the operations invoked until then. */
+  settled?: { readonly atNs: number; readonly invoked: number };
 }
 
 export class FaultCosts {
-  /** Those that still answer for what happens, and the costs of the others. */
+  /** Those that still answer for what happens, and the others. */
   #open = new Map<number, Struck>();
-  #settled = new Map<number, FaultCost>();
+  #settled = new Map<number, Struck>();
   /** Those that have begun and lie in wait for the middle of something, with whom they are to strike. */
   #lurking = new Map<number, readonly string[]>();
   readonly #names: readonly string[];
@@ -82,26 +85,29 @@ export class FaultCosts {
   }
 
   /** `leaders`: the number of the node that leads each part, as far as one is known. */
-  begin(event: TraceEvent, outages: Outages, leaders: ReadonlyMap<string, number>): void {
+  begin(event: TraceEvent, load: Load, leaders: ReadonlyMap<string, number>): void {
     const { did, amid, nodes = [] } = (event.data ?? {}) as { readonly did?: boolean; readonly amid?: string; readonly nodes?: readonly string[] };
     if (did === false || event.name === "heal") return; // To heal costs nobody anything.
-    if (amid === undefined) this.#strike(event, nodes, outages, leaders);
+    if (amid === undefined) this.#strike(event, nodes, load, leaders);
     else this.#lurking.set(event.fault, nodes);
   }
 
   /** A node has crashed, perhaps of a fault that lay in wait. */
-  crash(event: TraceEvent, outages: Outages, leaders: ReadonlyMap<string, number>): void {
+  crash(event: TraceEvent, load: Load, leaders: ReadonlyMap<string, number>): void {
     const names = this.#lurking.get(event.fault);
-    if (this.#lurking.delete(event.fault)) this.#strike(event, names ?? [], outages, leaders);
+    if (this.#lurking.delete(event.fault)) this.#strike(event, names ?? [], load, leaders);
   }
 
-  #strike(event: TraceEvent, names: readonly string[], outages: Outages, leaders: ReadonlyMap<string, number>): void {
-    for (const [fault, struck] of this.#open) if (struck.hasEnded) this.#settle(fault, struck, outages, event.time);
-    const { invoked, pending, answers: wait } = outages;
-    const waitedNs = outages.waitedNs(event.time);
+  #strike(event: TraceEvent, names: readonly string[], load: Load, leaders: ReadonlyMap<string, number>): void {
+    const { invoked, pending } = load;
+    for (const [fault, struck] of this.#open) {
+      if (!struck.hasEnded) continue;
+      this.#open.delete(fault);
+      this.#settled.set(fault, { ...struck, settled: { atNs: event.time, invoked } });
+    }
     const nodes = names.map((name) => this.#names.indexOf(name));
     const sparedLeaders = [...leaders].filter(([, leader]) => !nodes.includes(leader)).map(([part]) => part);
-    this.#open.set(event.fault, { beganNs: event.time, names, nodes, sparedLeaders, invoked, pending, wait, waitedNs, hasEnded: false, detectionNs: null, unavailableNs: 0, recoveryNs: 0 });
+    this.#open.set(event.fault, { beganNs: event.time, names, nodes, sparedLeaders, invoked, pending, hasEnded: false, detectionNs: null });
   }
 
   end(event: TraceEvent): void {
@@ -121,22 +127,13 @@ export class FaultCosts {
     }
   }
 
-  /** An outage has ended; it was the wait of that number. */
-  outage(outageNs: number, wait: number, nowNs: number): void {
-    for (const struck of this.#open.values()) {
-      struck.unavailableNs += partOf(struck, outageNs, wait);
-      struck.recoveryNs = nowNs - struck.beganNs;
-    }
+  costOf(fault: number, load: Load, outages: readonly Outage[]): FaultCost {
+    const struck = this.#open.get(fault) ?? this.#settled.get(fault);
+    return struck === undefined ? NO_COST : costOf(struck, load, outages);
   }
 
-  /** With what is under way at `nowNs`. */
-  costOf(fault: number, outages: Outages, nowNs: number): FaultCost {
-    const struck = this.#open.get(fault);
-    return struck === undefined ? (this.#settled.get(fault) ?? NO_COST) : costNow(struck, outages, nowNs);
-  }
-
-  report(values: MetricValues, outages: Outages, nowNs: number): void {
-    const costs = [...this.#settled.values(), ...[...this.#open.values()].map((struck) => costNow(struck, outages, nowNs))];
+  report(values: MetricValues, load: Load, outages: readonly Outage[]): void {
+    const costs = [...this.#settled.values(), ...this.#open.values()].map((struck) => costOf(struck, load, outages));
     for (const name of ["detection", "unavailable", "recovery"] as const) {
       const times = costs.map((cost) => cost[`${name}Ns`]).filter((ns) => ns !== null);
       const sum = times.reduce((all, ns) => all + ns, 0);
@@ -152,11 +149,6 @@ export class FaultCosts {
     copy.#lurking = new Map(this.#lurking);
     return copy;
   }
-
-  #settle(fault: number, struck: Struck, outages: Outages, nowNs: number): void {
-    this.#open.delete(fault);
-    this.#settled.set(fault, costNow(struck, outages, nowNs));
-  }
 }
 
 /** Whether an event is about somebody that the fault struck: it happens there, it names them, or the leader is missed that it struck. */
@@ -167,15 +159,14 @@ function isAbout({ node, peer, name, kind, data }: TraceEvent, { names, nodes, s
   return told.some((value) => names.includes(value as string)) || (!sparedLeaders.includes(partOfName(name)) && OF_LEADERS.test(withinPart(name)));
 }
 
-/** What a fault had cost, if it answers for nothing that comes. */
-function costNow(struck: Struck, outages: Outages, nowNs: number): FaultCost {
-  const { detectionNs } = struck;
-  if (struck.pending === 0 && outages.invoked === struck.invoked) return { detectionNs, unavailableNs: null, recoveryNs: null };
-  const ongoingNs = partOf(struck, outages.outageNs(nowNs), outages.answers);
-  return { detectionNs, unavailableNs: struck.unavailableNs + ongoingNs, recoveryNs: ongoingNs > 0 ? null : struck.recoveryNs };
-}
-
-/** Of an outage, what came after the fault's beginning. */
-function partOf(struck: Struck, outageNs: number, wait: number): number {
-  return wait === struck.wait ? Math.max(0, outageNs - struck.waitedNs) : outageNs;
+function costOf({ beganNs, detectionNs, invoked, pending, settled }: Struck, load: Load, outages: readonly Outage[]): FaultCost {
+  if (pending === 0 && (settled ?? load).invoked === invoked) return { detectionNs, unavailableNs: null, recoveryNs: null };
+  const untilNs = settled?.atNs ?? Infinity;
+  // An outage starts with an operation that was in flight, so up to one latency before its fault.
+  const isOwn = (outage: Outage): boolean => beganNs - outage.fromNs < MIN_OUTAGE_NS;
+  const own = outages.filter((outage) => outage.untilNs > beganNs && untilNs - outage.fromNs >= Math.min(MIN_OUTAGE_NS, lengthOf(outage), untilNs - beganNs));
+  const unavailableNs = own.reduce((sum, outage) => sum + overlapOf(outage, { fromNs: isOwn(outage) ? 0 : beganNs, untilNs }), 0);
+  const last = own.at(-1);
+  if (last === undefined) return { detectionNs, unavailableNs, recoveryNs: 0 };
+  return { detectionNs, unavailableNs, recoveryNs: last.isOpen || last.untilNs > untilNs ? null : last.untilNs - beganNs };
 }

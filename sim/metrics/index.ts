@@ -5,8 +5,6 @@ import { PassingMap } from "../data/passing-map.ts";
 import { LEAVES, type TraceEvent, type TraceSink } from "../trace/event.ts";
 import { longPollOf } from "../trace/outage.ts";
 import { alertMetrics } from "./alerts/metrics.ts";
-import { availabilityMetrics, Outages } from "./availability.ts";
-import { clientMetrics, PartialOutages } from "./clients.ts";
 import { Cluster, clusterMetrics } from "./cluster.ts";
 import { convergenceMetrics } from "./convergence.ts";
 import { costMetrics, costOf, reportCost, type Cost, type Prices } from "./cost.ts";
@@ -22,6 +20,9 @@ import { lostMetrics } from "./lost.ts";
 import { messageMetrics, Messages } from "./messages.ts";
 import type { Invocation, MetricInfo, MetricMoment, MetricValues } from "./metric.ts";
 import { isAnswer, operationMetrics, Operations } from "./operations.ts";
+import { availabilityMetrics, availabilityValues, outageMoment } from "./outages/metrics.ts";
+import type { Outage } from "./outages/outage.ts";
+import { OutageTracker, type OutageOptions } from "./outages/tracker.ts";
 import { partInfo, PartMetrics } from "./parts.ts";
 import { progressMetrics } from "./progress.ts";
 import { replicationMetrics } from "./replication.ts";
@@ -38,7 +39,6 @@ export type { MetricInfo, MetricMoment, MetricUnit, MetricValues } from "./metri
 export const metrics: Readonly<Record<string, MetricInfo>> = {
   ...operationMetrics,
   ...availabilityMetrics,
-  ...clientMetrics,
   ...lostMetrics,
   ...latencyMetrics,
   ...stalenessMetrics,
@@ -91,6 +91,7 @@ export interface MetricsConfig {
   readonly refusals?: { readonly [reason: string]: unknown } | undefined;
   /** How long the run is to last; for the course of declared metrics. */
   readonly durationNs?: number | undefined;
+  readonly outages?: OutageOptions | undefined;
 }
 
 /**
@@ -111,8 +112,9 @@ export class Metrics implements TraceSink {
   /** By the operation's number. */
   #pending = new PassingMap<Invocation>();
   #latency = new Latency();
-  #outages = new Outages();
-  #clients = new PartialOutages();
+  #outages: OutageTracker;
+  /** Cached until the next event. */
+  #outageList: readonly Outage[] | undefined;
   #staleness = new Staleness();
   #messages = new Messages();
   #traffic: Traffic;
@@ -130,6 +132,7 @@ export class Metrics implements TraceSink {
     this.#config = config;
     this.#outside = config.clients === undefined ? Infinity : config.nodes + config.clients;
     this.#processes = config.hasPrograms === true ? this.#outside : config.nodes;
+    this.#outages = new OutageTracker(config.outages);
     this.#traffic = new Traffic(config.zones ?? []);
     this.#elections = new Leaderships(config.nodes, config.partSizes);
     if (Object.keys(config.partSizes ?? {}).length > 0) this.#parts = new PartMetrics(config.nodes, config.partSizes ?? {});
@@ -140,6 +143,7 @@ export class Metrics implements TraceSink {
 
   event(event: TraceEvent): void {
     this.#nowNs = event.time;
+    this.#outageList = undefined;
     if (event.kind === "invoke" && event.node >= this.#outside) this.#lastLook = Math.min(this.#lastLook, event.operation);
     if (event.operation >= this.#lastLook) return;
     this.#parts?.event(event);
@@ -189,8 +193,7 @@ export class Metrics implements TraceSink {
     this.#operations.report(values, Math.min(nowNs, this.#config.untilNs) - this.#config.fromNs);
     // A client program retries with messages of its own, which cannot be told from first attempts.
     if (this.#config.hasPrograms === true) for (const name of ["retries", "redirects", "hedges"]) values[`operations.${name}`] = null;
-    this.#outages.report(values, answered, nowNs);
-    this.#clients.report(values, nowNs);
+    Object.assign(values, availabilityValues(this.#outages, this.outages(), answered, nowNs));
     this.#latency.report(values);
     this.#staleness.report(values);
     this.#messages.report(values, answered);
@@ -200,12 +203,17 @@ export class Metrics implements TraceSink {
     this.#links.report(values);
     this.#elections.report(values);
     this.#cluster.report(values);
-    this.#faults.report(values, this.#outages, nowNs);
+    this.#faults.report(values, this.#outages, this.outages());
     this.#declared.report(values);
     this.#parts?.report(values);
     reportCost(values, this.cost());
     for (const [name, value] of this.#extra) values[name] = value;
     return values;
+  }
+
+  /** In order of time, including the one in progress. */
+  outages(): readonly Outage[] {
+    return (this.#outageList ??= this.#outages.outages(this.#nowNs));
   }
 
   /** How many of the workload's operations failed, not counting mismatches. */
@@ -230,7 +238,7 @@ export class Metrics implements TraceSink {
 
   /** What a fault has cost so far, by its number in the run. */
   faultCost(fault: number): FaultCost {
-    return this.#faults.costOf(fault, this.#outages, this.#nowNs);
+    return this.#faults.costOf(fault, this.#outages, this.outages());
   }
 
   /** What the run has cost so far; undefined without prices. */
@@ -250,8 +258,7 @@ export class Metrics implements TraceSink {
   /** The event that shows best why a metric is as it is, where one event does. */
   momentOf(name: string): MetricMoment | undefined {
     if (name === "availability" || name === "operations.fail" || name === "operations.info") return this.#operations.firstRefused;
-    if (name === "unavailable.longest") return this.#outages.longestBegan(this.#nowNs);
-    if (Object.hasOwn(clientMetrics, name)) return this.#clients.began(name, this.#nowNs);
+    if (name.startsWith("unavailable.")) return outageMoment(name, this.#outages, this.#nowNs);
     if (name === "leader.changes" || name === "election.time") return this.#elections.lastWon;
     if (name.startsWith("staleness.")) return this.#staleness.worst;
     return name.startsWith("latency.") ? this.#latency.slowest(name) : this.#declared.momentOf(name);
@@ -266,7 +273,6 @@ export class Metrics implements TraceSink {
     copy.#pending = new PassingMap(this.#pending);
     copy.#latency = this.#latency.copy();
     copy.#outages = this.#outages.copy();
-    copy.#clients = this.#clients.copy();
     copy.#staleness = this.#staleness.copy();
     copy.#messages = this.#messages.copy();
     copy.#traffic = this.#traffic.copy();
@@ -308,8 +314,7 @@ export class Metrics implements TraceSink {
     this.#pending.delete(event.operation);
     if (!isAnswer(event, this.#config.refusals)) {
       this.#operations.refuse(event);
-      this.#clients.fail(event);
-      return this.#outages.refuse(event);
+      return this.#outages.fail(event, invocation?.timeNs ?? event.time);
     }
     if (event.kind === "ok") this.#operations.ok += 1;
     else if (event.reason === "mismatch") this.#operations.mismatch += 1;
@@ -318,10 +323,7 @@ export class Metrics implements TraceSink {
       this.#latency.answer(event, event.time - invocation.timeNs);
       if (event.kind === "ok") this.#staleness.complete(event, invocation);
     }
-    this.#clients.succeed(event);
-    const wait = this.#outages.answers;
-    const outageNs = this.#outages.answer(event, invocation && event.time - invocation.timeNs);
-    if (outageNs > 0) this.#faults.outage(outageNs, wait, event.time);
+    this.#outages.succeed(event, invocation?.timeNs ?? event.time);
   }
 
   #invoke(event: TraceEvent): void {
@@ -329,14 +331,12 @@ export class Metrics implements TraceSink {
     this.#pending.set(event.operation, { event: event.id, timeNs: event.time });
     this.#staleness.invoke(event);
     this.#outages.invoke(event);
-    this.#clients.invoke(event);
   }
 
   #startPoll(event: TraceEvent): void {
     const poll = longPollOf(event);
     if (poll === undefined || this.#pending.get(poll.operation) === undefined) return;
-    this.#outages.startPoll(poll);
-    this.#clients.startPoll(event.node, poll);
+    this.#outages.startPoll(event.node, poll);
   }
 
   /** What happens seldom: to nodes, by faults, and what protocols say of themselves. */
@@ -372,6 +372,7 @@ export class Metrics implements TraceSink {
       case "fault":
         this.#declared.follow("fault", event);
         this.#cluster.fault(event);
+        this.#outages.fault();
         return this.#faults.begin(event, this.#outages, this.#elections.leaders);
       case "faultEnd":
         this.#declared.follow("faultEnd", event);

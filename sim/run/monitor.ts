@@ -8,6 +8,7 @@ import { alertValues, sloValues, type SloResult } from "../metrics/alerts/metric
 import { selectorsIn, type Selector } from "../metrics/alerts/promql/ast.ts";
 import { evaluateRules, type Rule } from "../metrics/alerts/rules.ts";
 import type { MetricMoment, MetricValues } from "../metrics/index.ts";
+import type { Outage } from "../metrics/outages/outage.ts";
 import { NAME, seriesKey, type Labels } from "../metrics/series/labels.ts";
 import { Scraper, type SeriesSource } from "../metrics/series/scraper.ts";
 import { SeriesStore, type Sample } from "../metrics/series/store.ts";
@@ -65,7 +66,7 @@ export class Monitor {
   }
 
   /** Call it once, when the run has ended. */
-  finish(endNs: number, faults: readonly FaultResult[]): Monitored {
+  finish(endNs: number, faults: readonly FaultResult[], outages: readonly Outage[]): Monitored {
     const { rules, scrapeIntervalNs, minOutageNs } = this.#config;
     const slo = this.#slo(endNs);
     if (rules === undefined)
@@ -75,7 +76,7 @@ export class Monitor {
       scrapeIntervalNs,
       minOutageNs,
       rules: [...new Set(rules.filter(({ type }) => type === "alert").map(({ name }) => name))],
-      ...grade(episodes, this.#impact.outages(endNs), spansOf(faults, endNs), scrapeIntervalNs),
+      ...grade(episodes, this.#impact.outages(outages), spansOf(faults, endNs), scrapeIntervalNs),
     };
     const failures = [...errors].map(
       ([{ name }, { timeMs, message }]) =>

@@ -109,6 +109,7 @@ export class Run {
     this.#metrics = new Metrics({
       nodes: config.nodes.length, names: config.nodes, clientNames: outsiders(config), clients: config.workload.clients, fromNs: config.workload.from, untilNs: config.workload.until, zones: config.zones, prices: scenario.prices,
       declared: protocol.metrics, refusals: protocol.refusals, durationNs: config.duration, hasPrograms: isProgram(protocol.client), ownOperations: ownOperationsOf(protocol),
+      outages: { minErrorRatio: scenario.monitoring?.minErrorRatio, slowNs: scenario.monitoring?.slo?.latencyNs },
       partSizes: Object.fromEntries(Object.entries(nodesByPart(protocol, config.nodes)).map(([part, nodes]) => [part, nodes.length])),
     });
     const asked = [...scenario.expect, ...(scenario.promised ?? []).map(({ expectation }) => expectation)];
@@ -224,7 +225,7 @@ export class Run {
     this.#metrics.set("recovery.time", this.#progress.timeToRecover());
     this.#metrics.set("writes.lost", this.#writesLost());
     const faults = this.#faults.results((fault) => this.#metrics.faultCost(fault));
-    const monitored = this.#monitor?.finish(endNs, faults);
+    const monitored = this.#monitor?.finish(endNs, faults, this.#metrics.outages());
     const values = { ...this.#metrics.values(), ...this.#replication.values(), ...monitored?.values };
     const { expectations, notAsked: skipped } = this.#judgeExpectations(this.#ending.settledNs, {
       invariants: scenario.protocol.invariants?.length ?? 0,
@@ -258,6 +259,7 @@ export class Run {
       ...(this.#sometimes !== undefined && { sometimes: this.#sometimes.results(scenario.sometimes ?? [], values) }),
       violations: this.#violations(),
       faults,
+      outages: this.#metrics.outages(),
       ...(scenario.random !== undefined && { schedule: scenario.random.schedule }),
       metrics: metricsJson(values),
       ...this.#timeSeries(), ...monitored?.result,

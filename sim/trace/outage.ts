@@ -1,4 +1,4 @@
-/** The one definition of an outage, shared by the metrics, the report and the viewer. */
+/** How long operations wait for a success. `sim/metrics/outages` decides which waits are outages. */
 import type { TraceEvent } from "./event.ts";
 
 /** An event of the trace, and its virtual time. */

@@ -56,7 +56,11 @@ test("slow-follower: nothing fails, and the latency alert fires when over 1% of 
   const isSlow = ({ took }: Ended) => took > 0.1;
   const slow = ended.filter(isSlow);
   expect([ended.filter(hasFailed), firedAt(result)]).toEqual([[], []]);
-  expect(result.metrics["alerts.missedTimeNs"]! / 1e9).toBeCloseTo(slow.at(-1)!.at - slow[0]!.at, 6);
+  const invoked = slow.map(({ at, took }) => at - took);
+  // The outage may also include the wait for the last slow operation.
+  const extra = result.metrics["alerts.missedTimeNs"]! / 1e9 - (Math.max(...invoked) - invoked[0]!);
+  expect(extra).toBeGreaterThan(-1e-6);
+  expect(extra).toBeLessThanOrEqual(Math.max(...slow.map(({ took }) => took)));
   const expected = firings(
     seconds.map((second) => share(ended, isSlow, second, 5) > 0.01),
     2,

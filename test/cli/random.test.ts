@@ -67,7 +67,7 @@ it("the report says how many faults of which kinds were drawn, and where they ar
   expect(stdout).toMatch(/\n {2}\d+ random faults?: \d+ [a-zA-Z]+/);
   expect(stdout).toMatch(/\n {2}faults +\.splitbrain\/storm-seed5\.faults\.yaml\n/);
   expect(stdout).toMatch(/\n {2}✓ progress +Every client completed an operation within/);
-  expect(stdout).toMatch(/\n {2}recovery +every client was served again \d/);
+  expect(stdout).toMatch(/\n {2}outages +\d+, lasting \d/);
 });
 
 it("a module of one's own is found from the folder that the schedule is written to", async () => {

@@ -20,16 +20,16 @@ describe("the table of faults", () => {
       fault("nobody asked", 9_500 * MS, { unavailableNs: null, recoveryNs: null }),
     );
     expect(lines).toEqual([
-      "  at      fault                  detected in  downtime  recovered in",
-      "  5.000s  the leader is cut off  193ms        215ms     220ms",
-      "  9.000s  isolate n1             –            3s        no recovery",
+      "  at      fault                  detected in  outage",
+      "  5.000s  the leader is cut off  193ms        215ms",
+      "  9.000s  isolate n1             –            3s, no recovery",
     ]);
   });
 
   it("does not claim that there was no recovery if the next fault only ended the measurement", () => {
     const first = fault("first", 1_000 * MS, { untilNs: 2_000 * MS, unavailableNs: 1_500 * MS, recoveryNs: null });
     expect(linesOf(first).at(-1)).toMatch(/no recovery$/);
-    expect(linesOf(first, fault("second", 2_500 * MS)).at(-1)).toMatch(/1\.5s +–$/);
+    expect(linesOf(first, fault("second", 2_500 * MS)).at(-1)).toMatch(/1\.5s$/);
   });
 
   it("is not there where no fault struck anybody", () => {
@@ -42,7 +42,7 @@ describe("the table of faults", () => {
     const lines = linesOf(...series);
     expect(lines).toHaveLength(1 + 8 + 1);
     expect(lines.slice(1, -1).map((line) => line.trim().split(" ")[0])).toEqual([1, 2, 4, 6, 7, 8, 9, 11].map((seconds) => `${seconds}.000s`));
-    expect(lines.at(-1)).toBe("  … and 3 more with the same or less downtime (see --json)");
+    expect(lines.at(-1)).toBe("  … and 3 more with the same outage or a shorter one (see --json)");
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80);
   });
 });

@@ -31,8 +31,8 @@ test("requests are told where some were sent again or to hedge", () => {
 });
 
 test("an outage of writes is shown even though reads succeed", () => {
-  const rows = clientRows(figures({ ...served, "unavailable.longestNs": 20 * MS, "unavailable.readsNs": 20 * MS, "unavailable.writesNs": 4_000 * MS }));
-  expect(rowOf(rows, "longest wait")).toBe("20ms with no successful operation, 4s for writes");
+  const outage = { scope: "writes", fromNs: 1e9, untilNs: 5e9, longestNs: 4e9, event: 1, endEvent: 2, isOpen: false } as const;
+  expect(rowOf(clientRows({ ...figures(served), outages: [outage] }), "outages")).toBe("1, lasting 4s (no write succeeded)");
 });
 
 test("queues before links and nodes, with what they turned away", () => {

@@ -89,5 +89,5 @@ test("a wait goes on while operations are given up, and ends with an answer", ()
     { kind: "ok", operation: 2, time: 4e9 },
   );
   for (const one of run) waits.event(one);
-  expect(waits.longest).toEqual({ fromNs: 1e9, untilNs: 4e9, event: 5 });
+  expect(waits.first).toEqual({ fromNs: 1e9, untilNs: 4e9, event: 5 });
 });

@@ -78,7 +78,7 @@ test("a crash is told by its fault and by the node's return; a handler that thro
 
 test("an outage that lasts to the end of the run is told at its end", () => {
   const told = story([{ kind: "invoke", node: 3, operation: 0, time: S }, { kind: "end", time: 4 * S }]);
-  expect(texts(told)).toEqual(["1 outage: no operation succeeds for 3s"]);
+  expect(texts(told)).toEqual(["1 outage: no operation succeeds for 3s, without recovery"]);
 });
 
 describe("of a long run", () => {
@@ -144,7 +144,7 @@ describe("an outage", () => {
 
   test("is not ended by a final read, and without a success it ends with the last failure", () => {
     const told = story([...failures, ...operation(9, "ok", "", 4), { kind: "end", time: 10 * S }], { names: { ...names, clients: ["c1", "final-n1"] } });
-    expect(texts(told)).toEqual(["1 outage: no operation succeeds for 2s"]);
+    expect(texts(told)).toEqual(["1 outage: no operation succeeds for 2s, without recovery"]);
   });
 
   test("does not include errors that the protocol declares as normal replies", () => {

@@ -98,7 +98,7 @@ describe("what a fault costs", () => {
 });
 
 describe("an outage", () => {
-  const total = (took: number): number | null => fold(...operation(0, 0, took, "ok")).values()["unavailable.total"] as number | null;
+  const total = (took: number): number | null => fold(...operation(0, 0, MS, "ok"), ...operation(1, S, S + took, "ok")).values()["unavailable.total"] as number | null;
 
   test("is a wait of 100 ms or more", () => {
     expect([total(99 * MS), total(100 * MS)]).toEqual([0, 100 * MS]);
@@ -106,9 +106,8 @@ describe("an outage", () => {
 
   test("is none that is usual: where operations take 300 ms one after the other, the wait for each is not, and one of 2 s is", () => {
     const slow = Array.from({ length: 20 }, (_, n) => operation(n, n * 300 * MS, (n + 1) * 300 * MS, "ok")).flat();
-    const first = 300 * MS; // Nothing is usual yet.
-    expect(fold(...slow).values()["unavailable.total"]).toBe(first);
-    expect(fold(...slow, ...operation(99, 6 * S, 8 * S, "ok")).values()["unavailable.total"]).toBe(first + 2 * S);
+    expect(fold(...slow).values()["unavailable.total"]).toBe(0);
+    expect(fold(...slow, ...operation(99, 6 * S, 8 * S, "ok")).values()["unavailable.total"]).toBe(2 * S);
   });
 });
 

@@ -1,6 +1,8 @@
 /** What one asks the reason of: the first thing that broke in a run, or else the longest wait of its clients. */
 import { countOf, formatDuration, formatInstant } from "../../explain/index.ts";
-import { lengthOf, LONG_WAIT, type Waits } from "../../explain/wait.ts";
+import { outageText } from "../../explain/outages.ts";
+import type { Waits } from "../../explain/wait.ts";
+import { lengthOf, MIN_OUTAGE_NS } from "../../metrics/outages/outage.ts";
 import { isLevel } from "../../scenario/format/index.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { RunOptions, RunOutcome } from "../../run/run.ts";
@@ -19,7 +21,7 @@ export interface Trouble {
 }
 
 /** Undefined where a run had nothing of the kind. */
-export function troubleOf(result: RunResult, { first: wait, longest }: Waits): Trouble | undefined {
+export function troubleOf(result: RunResult, { first: wait, outages }: Waits): Trouble | undefined {
   const [violation] = result.violations;
   const isExpected = result.expectations.every(({ name, verdict }) => name !== "invariants" || verdict === "pass");
   if (violation !== undefined)
@@ -55,12 +57,13 @@ export function troubleOf(result: RunResult, { first: wait, longest }: Waits): T
       message: `${countOf(lost, "acknowledged write")} ${lost === 1 ? "was" : "were"} lost.`,
       isExpected: false,
     };
-  if (wait === undefined || longest === undefined) return undefined;
-  const totalNs = result.metrics["unavailable.totalNs"] ?? 0;
-  const isOne = totalNs <= lengthOf(longest);
-  const message = isOne
-    ? `No operation succeeded for ${formatDuration(lengthOf(longest))}, starting at ${formatInstant(longest.fromNs)}.`
-    : `Outages started at ${formatInstant(wait.fromNs)} and lasted ${formatDuration(totalNs)} in total; the longest lasted ${formatDuration(lengthOf(longest))}.`;
+  if (wait === undefined) return undefined;
+  const longest = outages.reduce((most, outage) => (lengthOf(outage) > lengthOf(most) ? outage : most));
+  const totalNs = outages.reduce((sum, outage) => sum + lengthOf(outage), 0);
+  const message =
+    outages.length === 1
+      ? sentence(`${outageText(longest, "past")}, starting at ${formatInstant(longest.fromNs)}`)
+      : `Outages started at ${formatInstant(wait.fromNs)} and lasted ${formatDuration(totalNs)} in total; the longest lasted ${formatDuration(lengthOf(longest))}.`;
   return { kind: "wait", name: "wait", message, event: wait.event, atNs: wait.fromNs, isExpected: false };
 }
 
@@ -138,7 +141,7 @@ export function remainsIn({ result, levels }: RunOutcome, trouble: Trouble, befo
       const [was, is] = [before, result].map(({ metrics }) =>
         Math.max(metrics["unavailable.longestNs"] ?? 0, metrics["unavailable.totalNs"] ?? 0),
       ) as [number, number];
-      const outcome = is * 2 > was ? "remains" : is < LONG_WAIT || is * 10 < was ? "gone" : "less";
+      const outcome = is * 2 > was ? "remains" : is < MIN_OUTAGE_NS || is * 10 < was ? "gone" : "less";
       return { outcome, detail: `outages last ${formatDuration(is)}` };
     }
   }

@@ -65,7 +65,7 @@ function ofFault(fault: FaultResult, { events, header }: Evidence): Phase[] {
       phase: "recovery",
       timeNs: fromNs + recoveryNs,
       event: null,
-      text: `operations succeed again, after ${formatDuration(unavailableNs ?? 0)} of downtime in total`,
+      text: `operations succeed again, after ${formatDuration(unavailableNs ?? 0)} of outage in total`,
     });
   return phases;
 }

@@ -1,4 +1,5 @@
 /** The JSON Schema of what `run --json` prints. Fields are only ever added within a version, so further ones are allowed. */
+import { outageScopes } from "../../metrics/outages/outage.ts";
 import { alertsSchema, sloSchema } from "./alerts-schema.ts";
 
 const verdict = { enum: ["pass", "fail", "unknown"] } as const;
@@ -50,6 +51,18 @@ const fault = object({
   answer,
 }, ["command", "answer"]);
 
+const outage = object({
+  scope: { enum: outageScopes, description: "The operations that its longest disruption affected. `some` means that a share of them failed." },
+  fromNs: nanoseconds("Virtual time at which it started."),
+  untilNs: nanoseconds("Virtual time at which it ended, or was last observed."),
+  event: eventId,
+  endEvent: eventId,
+  isOpen: { type: "boolean", description: "True if no recovery was seen." },
+  longestNs: nanoseconds("The length of its longest disruption."),
+  clients: count,
+  share: { type: "number", minimum: 0, maximum: 1 },
+}, ["clients", "share"]);
+
 const cost = object({
   currency: { type: "string" },
   items: {
@@ -93,6 +106,7 @@ export const resultSchema: object = {
       sometimes: { type: "array", items: object({ name: { type: "string" }, reached: { type: "boolean" } }), description: "The scenario's `sometimes` conditions, and whether this run reached each. They do not affect the verdict." },
       violations: { type: "array", items: violation },
       faults: { type: "array", items: fault },
+      outages: { type: "array", items: outage },
       schedule: { type: "array", items: { type: "object" }, description: "For a scenario with random faults: the complete list of generated faults. Using it as `faults` gives the same digest." },
       metrics: { type: "object", additionalProperties: { type: ["number", "null"] }, description: "Metrics by name. Durations are in nanoseconds, and their names end in Ns. Null means not measured." },
       courses: { type: "object", additionalProperties: object({ everyNs: { type: "integer" }, unit: { type: "string" }, values: { type: "array", items: { type: ["number", "null"] } } }), description: "A time series for each metric that the protocol declares: the maximum, or the number of events, in each interval of `everyNs`." },
@@ -105,6 +119,6 @@ export const resultSchema: object = {
       cost: { ...cost, description: "The cost of the run, if the scenario has prices." },
       files: object({ trace: { type: "string" }, history: { type: "string" }, scenario: { type: "string" }, schedule: { type: "string" } }, ["trace", "history", "scenario", "schedule"]),
     },
-    ["mutant", "host", "interrupted", "givenUp", "stopped", "notAsked", "warnings", "sometimes", "schedule", "courses", "series", "alerts", "slo", "incident", "question", "cured", "cost"],
+    ["mutant", "host", "interrupted", "givenUp", "stopped", "notAsked", "warnings", "sometimes", "outages", "schedule", "courses", "series", "alerts", "slo", "incident", "question", "cured", "cost"],
   ),
 };

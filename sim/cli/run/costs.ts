@@ -14,17 +14,17 @@ export function faultCostLines({ faults }: RunResult, { paint, columns }: Report
   if (struck.length === 0) return [];
   const shown = dearest(struck);
   const starts = formatTimeColumn(shown.map(({ fromNs }) => fromNs));
-  const table = (room: number): string[] => alignRows([["  at", "fault", "detected in", "downtime", "recovered in"], ...shown.map((fault, at) => faultRow(fault, starts[at] as string, room, faults))]);
+  const table = (room: number): string[] => alignRows([["  at", "fault", "detected in", "outage"], ...shown.map((fault, at) => faultRow(fault, starts[at] as string, room, faults))]);
   const room = columns - Math.max(...table(LEAST_NAME).map(width)) + LEAST_NAME;
   const [head = "", ...rows] = table(room);
   const lines = room >= LEAST_NAME ? [paint.dim(head), ...rows] : shown.map((fault, at) => faultSentence(faultRow(fault, starts[at] as string, Infinity, faults), columns));
   const left = struck.length - shown.length;
-  return left > 0 ? [...lines, paint.dim(paragraph(`… and ${left} more with the same or less downtime (see --json)`, columns, "  "))] : lines;
+  return left > 0 ? [...lines, paint.dim(paragraph(`… and ${left} more with the same outage or a shorter one (see --json)`, columns, "  "))] : lines;
 }
 
 /** A row of the table, for a terminal that is too narrow for it. */
-function faultSentence([at = "", name, detected, outage, recovered]: readonly string[], columns: number): string {
-  return paragraph(`${name} at ${at.trim()}: detected in ${detected}, downtime ${outage}, recovered in ${recovered}`, columns, "  ", "    ");
+function faultSentence([at = "", name, detected, outage]: readonly string[], columns: number): string {
+  return paragraph(`${name} at ${at.trim()}: detected in ${detected}, outage ${outage}`, columns, "  ", "    ");
 }
 
 /** Those that cost most, in order of time. */
@@ -34,13 +34,22 @@ function dearest(faults: readonly FaultResult[]): FaultResult[] {
   return byCost.slice(0, MOST_FAULTS).sort((a, b) => a.fromNs - b.fromNs);
 }
 
-function faultRow({ name, fault, nodes, untilNs, detectionNs, unavailableNs, recoveryNs }: FaultResult, start: string, room: number, all: readonly FaultResult[]): string[] {
-  const whole = name === fault ? `${name} ${nodes.join(", ")}`.trimEnd() : name;
+function faultRow({ name, fault, nodes, command, untilNs, detectionNs, unavailableNs, recoveryNs }: FaultResult, start: string, room: number, all: readonly FaultResult[]): string[] {
+  // A command's `nodes` only received it.
+  const subject = command === undefined ? nodes.join(", ") : argumentText(command);
+  const whole = name === fault ? `${name} ${subject}`.trimEnd() : name;
   const called = width(whole) <= room ? whole : `${[...whole].slice(0, room - 1).join("").trimEnd()}…`;
   // A fault's effects are measured only until the next fault starts, so then its recovery is unknown.
   const isFollowed = untilNs !== null && all.some((other) => other.did && other.fromNs >= untilNs);
   const isOngoing = unavailableNs !== null && recoveryNs === null && !isFollowed;
-  return [`  ${start}`, called, durationOr(detectionNs), durationOr(unavailableNs), isOngoing ? "no recovery" : durationOr(recoveryNs || null)];
+  return [`  ${start}`, called, durationOr(detectionNs), `${unavailableNs === 0 ? "none" : durationOr(unavailableNs)}${isOngoing ? ", no recovery" : ""}`];
+}
+
+function argumentText(argument: unknown): string {
+  if (argument === null || argument === true) return "";
+  if (Array.isArray(argument)) return argument.map(argumentText).join(", ");
+  if (typeof argument !== "object") return String(argument);
+  return Object.entries(argument).map(([key, value]) => `${key} ${argumentText(value)}`.trimEnd()).join(", ");
 }
 
 function durationOr(ns: number | null): string {

@@ -1,9 +1,11 @@
 /** The parts of a run's report about figures: of the clients, and of the cluster. A metric that stayed at zero is left out unless it is expected. */
-import { countOf, formatMetric } from "../../explain/index.ts";
+import { countOf, formatDuration, formatMetric } from "../../explain/index.ts";
+import { outageSymptom } from "../../explain/outages.ts";
 import { metricInfo } from "../../metrics/index.ts";
+import { lengthOf } from "../../metrics/outages/outage.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 
-export type Figures = Pick<RunResult, "metrics"> & Partial<Pick<RunResult, "expectations">>;
+export type Figures = Pick<RunResult, "metrics"> & Partial<Pick<RunResult, "expectations" | "outages">>;
 
 /** Metrics by the names that they have in expectations. */
 interface Figure {
@@ -56,26 +58,22 @@ export function clientRows(result: Figures): string[][] {
     ...row("operations", breakdown(text("operations.invoked"), outcomes.length === 1 && number("operations.ok") > 1 ? ["all ok"] : outcomes)),
     ...row("requests", breakdown(text("operations.requests"), resent)),
     ...row("availability", [text("availability")]),
-    ...row("longest wait", waitParts(result)),
+    ...row("outages", outageParts(result)),
     ...row("durability", when(isShown("writes.lost"), `acknowledged writes lost: ${text("writes.lost")}`)),
     ...row("stale reads", when(number("staleness.share") > 0, `${text("staleness.share")} of reads, up to ${text("staleness.time.max")} and ${versions} behind`)),
     ...row("latency", when(result.metrics["latency.p50Ns"] != null, `p50 ${text("latency.p50")}, p99 ${text("latency.p99")}, max ${text("latency.max")}`)),
-    ...row("recovery", when(isShown("recovery.time"), `every client was served again ${text("recovery.time")} after the last fault`)),
   ];
 }
 
-/** The longest time without any success, and the outages that this hides: of reads, of writes, or of one client. */
-function waitParts(result: Figures): string[] {
-  const { number, text, isShown } = figuresOf(result);
-  const worse = (name: string, label: string): string[] => when(number(name) > 1.5 * number("unavailable.longest") && number(name) >= NOTICEABLE_NS, `${text(name)} for ${label}`);
-  const partial = [...worse("unavailable.reads", "reads"), ...worse("unavailable.writes", "writes"), ...worse("unavailable.worstClient", "one client")];
-  const isExpected = result.expectations?.some(({ name }) => name === "unavailable.longest") === true;
-  const isNotable = isExpected || partial.length > 0 || number("unavailable.longest") >= NOTICEABLE_NS;
-  return [...when(isNotable && isShown("unavailable.longest"), `${text("unavailable.longest")} with no successful operation`), ...partial];
+/** `1, lasting 2m (no write succeeded)`. The timeline has the details. */
+function outageParts({ outages = [] }: Figures): string[] {
+  if (outages.length === 0) return [];
+  const longest = outages.reduce((most, outage) => (lengthOf(outage) > lengthOf(most) ? outage : most));
+  const total = formatDuration(outages.reduce((sum, outage) => sum + lengthOf(outage), 0));
+  const partial = longest.scope === "all" ? "" : ` (${outageSymptom(longest, "past")})`;
+  const lengths = outages.length === 1 ? total : `${total} in total, the longest ${formatDuration(lengthOf(longest))}`;
+  return [`${outages.length}, lasting ${lengths}${partial}`, ...when(outages.at(-1)?.isOpen === true, "no recovery")];
 }
-
-/** A shorter wait is ordinary latency, which has its own row. */
-const NOTICEABLE_NS = 100_000_000;
 
 export function clusterRows(result: Figures): string[][] {
   const { number, text, isShown, part, counted } = figuresOf(result);

@@ -105,13 +105,13 @@ async function runToFiles(loaded: LoadedScenario, folder: string, budget: Budget
 
 export async function runWith(files: RunFiles, { scenario }: Pick<LoadedScenario, "scenario">, texts: Texts, execute: Execute, args: Args, terminal: Terminal): Promise<ScenarioRun> {
   const names = { nodes: scenario.world.nodes, clients: outsiders(scenario.world) };
-  const story = new Story({ names, refusals: scenario.protocol.refusals, atMost: MOST_MOMENTS });
+  const story = new Story({ names, outages: [], atMost: MOST_MOMENTS });
   const logs = new LogPrinter(args.text("log-level"), names.nodes, terminal);
   const begun = performance.now();
   const { result, events } = await execute({ write: files.write, sinks: [story, logs] });
   const written = files.finish(events, texts);
   const wallTimeMs = Math.round((performance.now() - begun) * 10) / 10;
-  const { moments, leftOut } = story.tell();
+  const { moments, leftOut } = story.tell(result.outages);
   return { scenario, result: { ...result, wallTimeMs, files: written }, moments, leftOut };
 }
 

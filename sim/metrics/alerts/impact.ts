@@ -2,7 +2,7 @@
 import type { EventMetric } from "../../protocol/metric.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { longPollOf } from "../../trace/outage.ts";
-import { Outages } from "../availability.ts";
+import type { Outage } from "../outages/outage.ts";
 import { Workload } from "../series/requests.ts";
 import type { SeriesSource } from "../series/scraper.ts";
 import type { MonitoringConfig } from "./config.ts";
@@ -18,35 +18,19 @@ export interface Disruption {
   readonly symptoms: Symptom[];
 }
 
-const SECOND_NS = 1_000_000_000;
-
-/** The operations that ended in one second of the run. */
-interface Bucket {
-  readonly second: number;
-  total: number;
-  bad: number;
-  /** From the first bad one to the last. */
-  span?: Disruption;
-}
-
 export class Impact implements TraceSink {
   readonly takesRoutine = false;
   /** Operations that ended, and those of them that failed, timed out or were slower than the SLO allows. */
   total = 0;
   bad = 0;
+  #slow = 0;
   readonly #config: MonitoringConfig;
   readonly #workload: Workload;
   readonly #freshness: EventMetric | undefined;
-  readonly #stalls = new Outages();
   /** By pending operation: how long it may block as a long poll. */
   readonly #allowedNs = new Map<number, number>();
+  /** The periods in which the SLO's freshness was exceeded. */
   readonly #disruptions: Disruption[] = [];
-  /** The event from which the current wait for a success counts. */
-  #waitEvent = -1;
-  #lastFailureNs = 0;
-  #bucket: Bucket = { second: 0, total: 0, bad: 0 };
-  /** The disruption that the previous non-empty bucket belongs to. */
-  #degraded: Disruption | undefined;
 
   constructor(source: SeriesSource, config: MonitoringConfig) {
     this.#config = config;
@@ -58,19 +42,17 @@ export class Impact implements TraceSink {
     const { kind } = event;
     if (kind === "emit") this.#emit(event);
     else if (kind === "ok" || kind === "fail" || kind === "info") this.#complete(event);
-    else if (kind === "invoke" && this.#workload.invoke(event)) {
-      if (this.#stalls.pending === 0 && this.#stalls.waitedNs(event.time) === 0) this.#waitEvent = event.id;
-      this.#allowedNs.set(event.operation, 0);
-      this.#stalls.invoke(event);
-    }
+    else if (kind === "invoke" && this.#workload.invoke(event)) this.#allowedNs.set(event.operation, 0);
   }
 
-  /** The disruptions that are long enough to be outages, in order and without overlaps. Call it once, at the end. */
-  outages(endNs: number): Disruption[] {
-    this.#closeBucket();
-    this.#addStall(this.#stalls.outageNs(endNs), this.#stalls.pending > 0 ? endNs : this.#lastFailureNs);
+  /** The run's outages and its periods of stale data that are long enough to need an alert, in order and without overlaps. */
+  outages(ofClients: readonly Outage[]): Disruption[] {
+    const all = ofClients.map(({ fromNs, untilNs, event, scope }): Disruption => {
+      const symptom = scope === "all" ? "unavailable" : this.#slow > this.bad / 2 ? "latency" : "errors";
+      return { fromNs, untilNs, event, symptoms: [symptom] };
+    });
     const merged: Disruption[] = [];
-    for (const one of this.#disruptions.sort((a, b) => a.fromNs - b.fromNs)) {
+    for (const one of [...all, ...this.#disruptions].sort((a, b) => a.fromNs - b.fromNs)) {
       const last = merged.at(-1);
       if (last === undefined || one.fromNs > last.untilNs) merged.push(one);
       else extend(last, one.untilNs, one.symptoms);
@@ -80,10 +62,8 @@ export class Impact implements TraceSink {
 
   #emit(event: TraceEvent): void {
     const poll = longPollOf(event);
-    if (poll !== undefined && this.#allowedNs.has(poll.operation)) {
+    if (poll !== undefined && this.#allowedNs.has(poll.operation))
       this.#allowedNs.set(poll.operation, poll.dueNs - event.time);
-      this.#stalls.startPoll(poll);
-    }
     if (event.name !== this.#freshness?.event) return;
     const ageNs = (event.data as { readonly [field: string]: unknown } | null)?.[this.#freshness.field ?? ""];
     const overNs = typeof ageNs === "number" ? ageNs - (this.#config.slo?.freshness?.withinNs ?? 0) : 0;
@@ -100,45 +80,9 @@ export class Impact implements TraceSink {
     const { tookNs, isError } = completion;
     const isSlow = tookNs - (this.#allowedNs.get(event.operation) ?? 0) > (this.#config.slo?.latencyNs ?? Infinity);
     this.#allowedNs.delete(event.operation);
-    if (isError) {
-      this.#stalls.refuse(event);
-      this.#lastFailureNs = event.time;
-    } else {
-      this.#addStall(this.#stalls.answer(event, tookNs), event.time);
-      this.#waitEvent = event.id;
-    }
-    this.#count(event, isError ? "errors" : isSlow ? "latency" : undefined);
-  }
-
-  #addStall(lengthNs: number, untilNs: number): void {
-    if (lengthNs > 0)
-      this.#disruptions.push({
-        fromNs: untilNs - lengthNs,
-        untilNs,
-        event: this.#waitEvent,
-        symptoms: ["unavailable"],
-      });
-  }
-
-  #count({ time, id }: TraceEvent, symptom: Symptom | undefined): void {
-    const second = Math.floor(time / SECOND_NS);
-    if (second !== this.#bucket.second) {
-      this.#closeBucket();
-      this.#bucket = { second, total: 0, bad: 0 };
-    }
     this.total += 1;
-    this.#bucket.total += 1;
-    if (symptom === undefined) return;
-    this.bad += 1;
-    this.#bucket.bad += 1;
-    extend((this.#bucket.span ??= { fromNs: time, untilNs: time, event: id, symptoms: [] }), time, [symptom]);
-  }
-
-  #closeBucket(): void {
-    const { total, bad, span } = this.#bucket;
-    if (span === undefined || bad / total < this.#config.minErrorRatio) this.#degraded = undefined;
-    else if (this.#degraded === undefined) this.#disruptions.push((this.#degraded = span));
-    else extend(this.#degraded, span.untilNs, span.symptoms);
+    if (isError || isSlow) this.bad += 1;
+    if (!isError && isSlow) this.#slow += 1;
   }
 }
 

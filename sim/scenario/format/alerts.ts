@@ -79,12 +79,12 @@ export const monitoring: FileShape = {
       type: "duration",
       min: ms(1),
       default: monitoringDefaults.minOutage,
-      summary: "The shortest disruption that counts as an outage and needs an alert.",
+      summary: "The shortest outage that needs an alert.",
     },
     minErrorRatio: {
       type: "ratio",
       default: monitoringDefaults.minErrorRatio,
-      summary: "A second in which at least this share of operations is bad counts as a disruption.",
+      summary: "The share of operations that must be bad for a partial outage.",
     },
   },
 };

@@ -3,6 +3,7 @@ import type { VerdictKind } from "../../check/verdict.ts";
 import type { AlertGrades } from "../../metrics/alerts/grade.ts";
 import type { SloResult } from "../../metrics/alerts/metrics.ts";
 import type { Cost, Course, Series } from "../../metrics/index.ts";
+import type { Outage } from "../../metrics/outages/outage.ts";
 
 export interface RunResult {
   readonly version: 1;
@@ -33,6 +34,8 @@ export interface RunResult {
   readonly warnings?: readonly string[] | undefined;
   readonly violations: readonly ViolationResult[];
   readonly faults: readonly FaultResult[];
+  /** In order of time, including partial ones. Results of earlier versions lack them. */
+  readonly outages?: readonly Outage[] | undefined;
   /** Where the scenario asks for a random schedule: its whole list of faults as it was drawn. In their place it gives the same digest. */
   readonly schedule?: readonly object[] | undefined;
   /** By name; durations in nanoseconds under a name that ends in `Ns`; null where nothing was measured. */

@@ -21,7 +21,7 @@ expect: { invariants: true }`);
   const waits = new Waits();
   const { metrics } = run(scenario, { sinks: [story, waits] }).result;
   const outages = story.tell().moments.filter(({ kind }) => kind === "outage");
-  return { metrics, longest: waits.longest, outages: outages.map(({ timeNs, text }) => [timeNs, text]) };
+  return { metrics, longest: waits.first, outages: outages.map(({ timeNs, text }) => [timeNs, text]) };
 }
 
 it("a long poll on an idle queue is no outage", () => {
@@ -35,7 +35,7 @@ it("a long poll on an idle queue is no outage", () => {
 it("a long poll that gets no response is an outage from the end of its wait until its timeout", () => {
   const { metrics, longest, outages } = poll({ faults: "{ at: 2s, crash: n1 }" });
   expect(metrics["unavailable.longestNs"]).toBe(seconds(2));
-  expect(outages).toEqual([[seconds(4), "no operation succeeds for 2s"]]);
+  expect(outages).toEqual([[seconds(4), "no operation succeeds for 2s, without recovery"]]);
   expect(longest).toMatchObject({ fromNs: seconds(4), untilNs: seconds(6) });
 });
 

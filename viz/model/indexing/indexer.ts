@@ -3,6 +3,7 @@
  * which messages and operations were under way, where the nodes' fields changed, and how much went on. What an event says in full
  * stays in the trace, and so does what the nodes showed.
  */
+import { outagesOf } from "../../../sim/explain/wait.ts";
 import type { Trace } from "../../../sim/trace/decode.ts";
 import { eventKinds, TraceEvent, type Violation } from "../../../sim/trace/event.ts";
 import { Gist } from "../../../sim/trace/gist.ts";
@@ -181,7 +182,7 @@ export class Indexer implements ChangeVisitor {
     const events = new EventLookup(this.#trace);
     const news = this.#news.tell(this.#time, header, this.#meanings, (event) => events.at(event));
     if (news.length > 0 || beats.length + troubles.length > LITTLE) return news;
-    return clientsSaw(operations, this.#time, header, (event) => events.at(event));
+    return clientsSaw(operations, outagesOf(this.#trace), header, (event) => events.at(event));
   }
 
   #noteTimes(): void {

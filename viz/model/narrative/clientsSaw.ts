@@ -2,19 +2,16 @@
 import { describeCall } from "../../../sim/explain/event.ts";
 import { endpointName } from "../../../sim/explain/names.ts";
 import { formatDuration } from "../../../sim/explain/units.ts";
+import { lengthOf, type Outage } from "../../../sim/metrics/outages/outage.ts";
 import type { TraceEvent, TraceHeader } from "../../../sim/trace/event.ts";
 import type { Beat } from "./beats.ts";
-import { firstAbove } from "../indexing/columns.ts";
 import type { OperationColumns } from "../indexing/indexer.ts";
 import { NEVER } from "../indexing/intervals.ts";
 import { outcomes } from "./story.ts";
 
-/** Without any answer for so long, while operations fail. */
-const OUTAGE_NS = 500_000_000;
-
 export function clientsSaw(
-  { start, end, outcome }: OperationColumns,
-  time: Float64Array,
+  { end, outcome }: OperationColumns,
+  outages: readonly Outage[],
   header: TraceHeader,
   eventAt: (event: number) => TraceEvent | undefined,
 ): Beat[] {
@@ -38,20 +35,12 @@ export function clientsSaw(
     },
   ];
 
-  const answers = endsOf("ok", "mismatch");
-  for (let at = Math.max(1, firstAbove(answers, failure.id)); at < answers.length; at += 1) {
-    const [last, next] = [answers[at - 1] as number, answers[at] as number];
-    if ((time[next] as number) - (time[last] as number) < OUTAGE_NS) continue;
-    // As in the metrics, the wait begins when an operation is first pending after the last success.
-    const began = Math.max(last, start[end.findIndex((event) => event > last)] as number);
-    const silentNs = (time[next] as number) - (time[began] as number);
-    if (silentNs < OUTAGE_NS || (failures[firstAbove(failures, last)] ?? Infinity) > next) continue;
+  const outage = outages.find(({ endEvent, isOpen }) => !isOpen && endEvent > failure.id);
+  if (outage !== undefined)
     beats.push({
-      event: next,
-      timeNs: time[next] as number,
-      text: `operations succeed again after ${formatDuration(silentNs)}`,
+      event: outage.endEvent,
+      timeNs: eventAt(outage.endEvent)?.time ?? outage.untilNs,
+      text: `operations succeed again after ${formatDuration(lengthOf(outage))}`,
     });
-    break;
-  }
   return beats;
 }

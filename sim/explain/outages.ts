@@ -1,0 +1,29 @@
+/** Wording for outages, shared by the report, the post-mortem and the replay. */
+import { lengthOf, type Outage } from "../metrics/outages/outage.ts";
+import { formatDuration } from "./units.ts";
+
+type Tense = "present" | "past";
+
+/** `no write succeeds`, `2 clients complete no operation` */
+export function outageSymptom({ scope, clients = 1, share = 1 }: Outage, tense: Tense = "present"): string {
+  const isPast = tense === "past";
+  if (scope === "some")
+    return `${Math.round(share * 100)}% of operations ${isPast ? "failed or were too slow" : "fail or are too slow"}`;
+  if (scope === "client")
+    return clients === 1
+      ? `one client complete${isPast ? "d" : "s"} no operation`
+      : `${clients} clients complete${isPast ? "d" : ""} no operation`;
+  const noun = { all: "operation", writes: "write", reads: "read" }[scope];
+  return `no ${noun} ${isPast ? "succeeded" : "succeeds"}`;
+}
+
+/** `no write succeeds for 2m`, or `outage of 53s: no operation succeeds for up to 1.6s at a time` */
+export function outageText(outage: Outage, tense: Tense = "present"): string {
+  const { scope, longestNs, isOpen, clients = 1 } = outage;
+  const [length, symptom] = [formatDuration(lengthOf(outage)), outageSymptom(outage, tense)];
+  const ending = isOpen ? ", without recovery" : "";
+  const isUniform = longestNs >= 0.95 * lengthOf(outage);
+  if (isUniform) return `${symptom} for ${clients > 1 ? "up to " : ""}${length}${ending}`;
+  const longest = formatDuration(longestNs);
+  return `outage of ${length}${ending}: ${symptom} for ${scope === "some" ? longest : `up to ${longest} at a time`}`;
+}

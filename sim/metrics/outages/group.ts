@@ -1,0 +1,101 @@
+/** The disruptions of one group of operations: all of them, the reads, the writes, or those of one client. */
+import type { TraceEvent } from "../../trace/event.ts";
+import { OutageClock } from "../../trace/outage.ts";
+import { MIN_OUTAGE_NS, MIN_PARTIAL_NS, type Disruption } from "./outage.ts";
+
+/** A wait is abnormal from this multiple of the median latency, which is high in a wide-area cluster. */
+const ABNORMAL = 4;
+/** Fewer failures with idle time between them are no evidence of a partial outage. */
+const MIN_FAILURES = 3;
+
+type Identity = Pick<Disruption, "scope" | "client">;
+
+export class OperationGroup {
+  clock = new OutageClock();
+  readonly #identity: Identity;
+  /** By power of two: how many operations succeeded with that latency. */
+  #latencies = new Float64Array(54);
+  #successes = 0;
+  /** The median when the first fault started. A fault that slows everything must not become the norm. */
+  #baselineNs = Infinity;
+  /** Of the current wait: its failures, its slowest operation and its last event. */
+  #failures = 0;
+  #slowestNs = 0;
+  #lastEvent = -1;
+
+  constructor(identity: Identity) {
+    this.#identity = identity;
+  }
+
+  fixBaseline(): void {
+    if (this.#successes > 0) this.#baselineNs = Math.min(this.#baselineNs, this.#medianNs());
+  }
+
+  isAbnormal(ns: number): boolean {
+    if (ns < (this.#identity.scope === "all" ? MIN_OUTAGE_NS : MIN_PARTIAL_NS)) return false;
+    return ns >= ABNORMAL * Math.min(this.#baselineNs, this.#medianNs());
+  }
+
+  /** Returns the disruption that this success ends. */
+  succeed({ operation, id, time }: TraceEvent, tookNs: number): Disruption | undefined {
+    this.clock.endPoll(operation, time);
+    this.#slowestNs = Math.max(this.#slowestNs, tookNs);
+    this.#lastEvent = id;
+    const ended = this.#disruption(this.clock.elapsedNs(time), false);
+    this.clock.succeed(id, time);
+    this.#failures = 0;
+    this.#slowestNs = 0;
+    this.#latencies[powerOf(tookNs)]! += 1;
+    this.#successes += 1;
+    return ended;
+  }
+
+  fail({ operation, id, time }: TraceEvent, tookNs: number): void {
+    this.clock.endPoll(operation, time);
+    this.clock.fail(time);
+    this.#failures += 1;
+    this.#slowestNs = Math.max(this.#slowestNs, tookNs);
+    this.#lastEvent = id;
+  }
+
+  /** The disruption in progress if the run ends now. */
+  unfinished(nowNs: number): Disruption | undefined {
+    return this.#disruption(this.clock.unfinishedNs(nowNs), true);
+  }
+
+  copy(): OperationGroup {
+    const copy = new OperationGroup(this.#identity);
+    copy.clock = this.clock.copy();
+    copy.#latencies = this.#latencies.slice();
+    copy.#successes = this.#successes;
+    copy.#baselineNs = this.#baselineNs;
+    copy.#failures = this.#failures;
+    copy.#slowestNs = this.#slowestNs;
+    copy.#lastEvent = this.#lastEvent;
+    return copy;
+  }
+
+  #disruption(lengthNs: number, isOpen: boolean): Disruption | undefined {
+    const { began, pending } = this.clock;
+    if (began === undefined || !this.isAbnormal(lengthNs)) return undefined;
+    const isEvident = this.#failures >= MIN_FAILURES || this.isAbnormal(this.#slowestNs) || (isOpen && pending > 0);
+    if (this.#identity.scope !== "all" && !isEvident) return undefined;
+    const { event, timeNs: fromNs } = began;
+    const endEvent = Math.max(event, this.#lastEvent);
+    return { ...this.#identity, fromNs, untilNs: fromNs + lengthNs, event, endEvent, isOpen };
+  }
+
+  /** Rounded down to a power of two; 0 before the first success. */
+  #medianNs(): number {
+    if (this.#successes === 0) return 0;
+    let leastNs = 1;
+    for (let power = 0, below = 0; 2 * (below += this.#latencies[power]!) < this.#successes; power += 1) leastNs *= 2;
+    return leastNs;
+  }
+}
+
+/** The exponent of the power of two at or below a number of nanoseconds. */
+function powerOf(ns: number): number {
+  if (ns < 4_294_967_296) return 31 - Math.clz32(Math.max(1, ns));
+  return 63 - Math.clz32(Math.floor(ns / 4_294_967_296));
+}

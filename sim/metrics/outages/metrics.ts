@@ -1,0 +1,51 @@
+/** Availability and outages as metrics. */
+import { ratio, type MetricInfo, type MetricMoment, type MetricValues } from "../metric.ts";
+import { lengthOf, type Outage } from "./outage.ts";
+import type { OutageTracker } from "./tracker.ts";
+
+const harm = (summary: string): MetricInfo => ({ unit: "duration", isHarmful: true, summary });
+
+export const availabilityMetrics = {
+  availability: {
+    unit: "ratio",
+    isWelcome: true,
+    summary:
+      "The share of operations that completed: (ok + mismatch + refused) / invoked. Timeouts, errors and operations still pending at the end count against it.",
+  },
+  "unavailable.longest": harm(
+    "The longest time in which no operation succeeded: from the first one that had to wait or failed until the next success, including any idle time between failures.",
+  ),
+  "unavailable.total": harm("The total length of all outages, including partial ones."),
+  "unavailable.worstClient": harm("Like unavailable.longest, for the operations of a single client."),
+  "unavailable.reads": harm("Like unavailable.longest, for read-only operations."),
+  "unavailable.writes": harm("Like unavailable.longest, for operations that change data."),
+} as const satisfies Record<string, MetricInfo>;
+
+const SCOPES = new Map<string, Parameters<OutageTracker["clockOf"]>[0]>([
+  ["unavailable.longest", "all"],
+  ["unavailable.worstClient", "client"],
+  ["unavailable.reads", "reads"],
+  ["unavailable.writes", "writes"],
+]);
+
+export function availabilityValues(
+  tracker: OutageTracker,
+  outages: readonly Outage[],
+  answered: number,
+  nowNs: number,
+): MetricValues {
+  const values: MetricValues = {
+    availability: ratio(answered, tracker.invoked),
+    "unavailable.total": tracker.invoked === 0 ? null : outages.reduce((sum, outage) => sum + lengthOf(outage), 0),
+  };
+  for (const [name, scope] of SCOPES) values[name] = tracker.clockOf(scope, nowNs)?.longestNs(nowNs) ?? null;
+  return values;
+}
+
+/** The event with which the wait behind one of these metrics started. */
+export function outageMoment(metric: string, tracker: OutageTracker, nowNs: number): MetricMoment | undefined {
+  const scope = SCOPES.get(metric);
+  if (scope !== undefined) return tracker.clockOf(scope, nowNs)?.longestBegan(nowNs);
+  const [first] = tracker.outages(nowNs);
+  return first && { event: first.event, timeNs: first.fromNs };
+}

@@ -1,0 +1,82 @@
+/** Outages on workloads whose failures are planted, so the right answer is known. */
+import { expect, test } from "vitest";
+import { outageText } from "../../sim/explain/outages.ts";
+import { Metrics } from "../../sim/metrics/index.ts";
+import type { TraceEvent } from "../../sim/trace/event.ts";
+import { byTime, operation } from "./events.ts";
+
+const MS = 1_000_000;
+const S = 1_000 * MS;
+
+interface Planned {
+  readonly index: number;
+  readonly second: number;
+  readonly name: string;
+  readonly client: number;
+}
+
+/** Three clients take turns for 60 s, reading and writing. `fate` gives an operation's latency in ms, or fails it. */
+function measure(perSecond: number, fate: (planned: Planned) => number | "fail"): Metrics {
+  const events: Partial<TraceEvent>[] = [{ kind: "fault", fault: 0, time: 10 * S, data: { did: true, nodes: [] } }];
+  for (let index = 0; index < 60 * perSecond; index += 1) {
+    const planned = { index, second: index / perSecond, name: index % 2 === 0 ? "read" : "write", client: index % 3 };
+    const [outcome, fromNs] = [fate(planned), (index * S) / perSecond];
+    const untilNs = fromNs + (outcome === "fail" ? 1 : outcome) * MS;
+    const fields = { name: planned.name, node: 5 + planned.client };
+    events.push(...operation(index, fromNs, untilNs, outcome === "fail" ? "fail" : "ok", fields));
+  }
+  const metrics = new Metrics({ nodes: 5, fromNs: 0, untilNs: 60 * S });
+  for (const event of byTime(events)) metrics.event(event);
+  return metrics;
+}
+
+const texts = (metrics: Metrics): string[] => metrics.outages().map((outage) => outageText(outage));
+const isDuring = (second: number): boolean => second >= 10 && second < 40;
+
+test.each([2, 10, 100])("failing writes are one outage at %d operations a second", (rate) => {
+  const metrics = measure(rate, ({ second, name }) => (isDuring(second) && name === "write" ? "fail" : 1));
+  expect(texts(metrics)).toEqual(["no write succeeds for 30s"]);
+  expect([metrics.values()["unavailable.total"], metrics.faultCost(0).unavailableNs]).toEqual([
+    30_001 * MS,
+    30_001 * MS,
+  ]);
+});
+
+test("a client that fails while the others are served has an outage", () => {
+  const metrics = measure(100, ({ second, client }) => (isDuring(second) && client === 1 ? "fail" : 1));
+  expect(texts(metrics)).toEqual(["one client completes no operation for 30s"]);
+});
+
+test("one operation in five failing is an outage, and one in a hundred is none", () => {
+  const failing = (every: number): Metrics =>
+    measure(100, ({ second, index }) => (isDuring(second) && index % every === 0 ? "fail" : 1));
+  expect(failing(5).outages()).toMatchObject([{ scope: "some", fromNs: 10 * S, untilNs: 39_950 * MS, isOpen: false }]);
+  expect(failing(100).outages()).toEqual([]);
+});
+
+test("a stray failure does not extend a later outage, and two outages stay apart", () => {
+  const fails = (second: number): boolean =>
+    second === 7 || (second >= 10 && second < 15) || (second >= 20 && second < 22);
+  expect(texts(measure(20, ({ second }) => (fails(second) ? "fail" : 1)))).toEqual([
+    "no operation succeeds for 5s",
+    "no operation succeeds for 2s",
+  ]);
+});
+
+test("a client that returns a little later than the others does not extend the outage", () => {
+  const metrics = measure(100, ({ second, client }) =>
+    second >= 10 && second < (client === 0 ? 17.1 : 16) ? "fail" : 1,
+  );
+  expect(texts(metrics)).toEqual(["no operation succeeds for 6s"]);
+});
+
+test("a fault that slows every operation until the end does not become the norm", () => {
+  const metrics = measure(1, ({ second }) => (second < 10 ? 1 : 600));
+  expect(texts(metrics)).toEqual(["outage of 49.6s: no operation succeeds for up to 600ms at a time"]);
+});
+
+test("an outage that lasts to the end is open, and its fault has no recovery", () => {
+  const metrics = measure(10, ({ second, name }) => (second >= 10 && name === "read" ? "fail" : 1));
+  expect(texts(metrics)).toEqual(["no read succeeds for 49.8s, without recovery"]);
+  expect(metrics.faultCost(0).recoveryNs).toBeNull();
+});
