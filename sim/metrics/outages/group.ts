@@ -5,7 +5,7 @@ import { MIN_OUTAGE_NS, MIN_PARTIAL_NS, type Disruption } from "./outage.ts";
 
 /** A wait is abnormal from this multiple of the median latency, which is high in a wide-area cluster. */
 const ABNORMAL = 4;
-/** Fewer failures with idle time between them are no evidence of a partial outage. */
+/** Fewer failures with idle time between them are no evidence of an outage. */
 const MIN_FAILURES = 3;
 
 type Identity = Pick<Disruption, "scope" | "client">;
@@ -79,7 +79,7 @@ export class OperationGroup {
     const { began, pending } = this.clock;
     if (began === undefined || !this.isAbnormal(lengthNs)) return undefined;
     const isEvident = this.#failures >= MIN_FAILURES || this.isAbnormal(this.#slowestNs) || (isOpen && pending > 0);
-    if (this.#identity.scope !== "all" && !isEvident) return undefined;
+    if (!isEvident) return undefined;
     const { event, timeNs: fromNs } = began;
     const endEvent = Math.max(event, this.#lastEvent);
     return { ...this.#identity, fromNs, untilNs: fromNs + lengthNs, event, endEvent, isOpen };

@@ -65,7 +65,7 @@ function isTail(disruption: Disruption, wider: readonly Cluster[]): boolean {
   let low = 0;
   for (let high = wider.length; low < high;) {
     const middle = (low + high) >> 1;
-    if (wider[middle]!.untilNs <= disruption.fromNs) low = middle + 1;
+    if (wider[middle]!.untilNs + MIN_PARTIAL_NS <= disruption.fromNs) low = middle + 1;
     else high = middle;
   }
   for (let at = low; at < wider.length && wider[at]!.fromNs < disruption.untilNs; at += 1) {
