@@ -411,11 +411,7 @@ export interface Protocol<
   readonly drawn?: Drawn;
   /** How its messages read in words: `AppendEntries term 1 prev 1/2`. */
   readonly words?: { readonly [Type in Message["type"]]?: (message: Extract<Message, { readonly type: Type }>) => string };
-  /**
-   * Small and abstract: what distinguishes states, for coverage. Best a flat record without names of nodes
-   * and clients: of each field, numbers count by their order among the nodes alone, and everything else as it is. Without
-   * it, the role and the term that `inspect` shows.
-   */
+  /** @deprecated Accepted, and never called. */
   signature?(state: State): Value;
   readonly mutants?: { readonly [name: string]: any };
 }

@@ -170,10 +170,6 @@ const crdt = (type: DataType): AnyProtocol =>
       valuesFollow(type),
       ...(type.refuse === undefined ? [] : [nothingIsOversold]),
     ],
-    signature: ({ context, waiting }) => ({
-      seen: Object.values(context.upTo).reduce((sum, one) => sum + one, 0),
-      waiting: waiting.length,
-    }),
     words: {
       Whole: ({ objects }) => `Whole objects ${countIn(objects)}`,
       Changes: ({ objects, since, until }) => `Changes objects ${countIn(objects)} since ${since} until ${until}`,

@@ -132,12 +132,6 @@ export const kafka = defineSystem<State, Message, Timer, Options, Rules, Shown>(
       offsets: "offsets",
     },
   },
-  signature: ({ partitions, groups: all }) => ({
-    isr: Object.values(partitions)
-      .map(({ role, isr }) => `${role} ${isr.length}`)
-      .join(),
-    rebalancing: Object.values(all).some(({ rebalance }) => rebalance !== null),
-  }),
   model: "kafka",
   promises: { delivered: true },
   promisesWith: (chosen) => {

@@ -8,7 +8,7 @@ import { comparesByValue, nothingAcknowledgedIsLost, stampsNeverGoBack } from ".
 import type { Shown } from "./invariants.ts";
 import { mutants } from "./mutants.ts";
 import { acknowledge, confidants, hasGap, isNewer, knownTo, matches, news, onCas, onGossip, onGossipTimeout, onRead, onWrite, received, startGossip } from "./rules.ts";
-import { boot, options, signature } from "./state.ts";
+import { boot, options } from "./state.ts";
 import type { Gossip, Options, Rules, State } from "./state.ts";
 
 export const rules: Rules = { isNewer, matches, knownTo, news, confidants, received, hasGap, acknowledge };
@@ -41,7 +41,6 @@ export const lwwRegister = defineProtocol<State, Gossip, "gossip", Options, Rule
     "stamps.tied": "A node received a write with the same timestamp as its own version, and the node name broke the tie.",
     "write.overtaken": "A node received a write that a newer one had already replaced.",
   },
-  signature,
   words: { Gossip: (m) => `Gossip registers ${Object.keys(m.registers).length}` },
   swarm: {
     // With the shortest period, an outage can outlast the rounds that a node remembers.

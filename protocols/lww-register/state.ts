@@ -37,17 +37,6 @@ export function boot(ctx: GossipCtx): State {
   return { registers: SortedMap.of(), round: ctx.pick(lives), held: SortedMap.of(), heard: {}, told: {}, latest: {} };
 }
 
-/** Who holds more than whom, and who heard of the newest write. */
-export function signature({ registers }: State): Value {
-  let newest = 0;
-  let total = 0;
-  registers.forEach(({ stamp }) => {
-    newest = Math.max(newest, stamp);
-    total += stamp / registers.size;
-  });
-  return { keys: registers.size, newest, total: Math.floor(total) };
-}
-
 /** What a node holds that the other may not know, from time to time. */
 export interface Gossip {
   readonly type: "Gossip";

@@ -21,7 +21,7 @@ import { applyNext, earlierReply, isChosenValue, onCatchUp, onChosen } from "./l
 import { words, type Message } from "./messages.ts";
 import { mutants } from "./mutants.ts";
 import { confirmedRound, hasRecovered, onHeartbeatReply } from "./reads.ts";
-import { boot, durable, inspect, signature, type Shown, type State } from "./state.ts";
+import { boot, durable, inspect, type Shown, type State } from "./state.ts";
 import { swarm } from "./swarm.ts";
 
 export const multiPaxos = defineProtocol<State, Message, Timer, Options, Rules, Shown>({
@@ -98,7 +98,6 @@ export const multiPaxos = defineProtocol<State, Message, Timer, Options, Rules, 
     "value.recovered": "A new leader repeated a proposal of an earlier ballot.",
     "gap.filled": "A new leader filled a gap in the log with a no-op.",
   },
-  signature,
   words,
   mutants,
   swarm,

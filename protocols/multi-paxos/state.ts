@@ -1,6 +1,6 @@
 /** Every node is an acceptor, a learner and, at times, the proposer. */
 import { Log, SortedMap } from "../../sim/protocol.ts";
-import type { ClientId, NodeId, Reply, Request, Value } from "../../sim/protocol.ts";
+import type { ClientId, NodeId, Reply, Request } from "../../sim/protocol.ts";
 import { keyValueStore } from "../raft/index.ts";
 
 /** A client's operation, with the session that identifies its retries. */
@@ -108,9 +108,4 @@ export interface Shown extends Pick<State, "role" | "leader" | "votes" | "accept
 export function inspect({ role, promised, leader, votes, accepted, log }: State): Shown {
   const lastSlot = accepted.last()?.[0] ?? log.length;
   return { role, term: promised, leader, votes, accepted, log, commitIndex: log.length, lastSlot };
-}
-
-export function signature({ role, promised, accepted, log }: State): Value {
-  const hasGap = accepted.size > 0 && accepted.last()![0] > log.length + accepted.size;
-  return { role, term: promised, chosen: log.length, hasAccepted: accepted.size > 0, hasGap };
 }

@@ -42,7 +42,7 @@ import { needsSnapshot } from "./snapshots/sending.ts";
 import { sometimes } from "./sometimes.ts";
 import { checkMachine, inspectWith, MachineHost } from "./state-machine.ts";
 import type { StateMachine } from "./state-machine.ts";
-import { durable, inspect, mustConverge, signature } from "./state.ts";
+import { durable, inspect, mustConverge } from "./state.ts";
 import type { Shown, State } from "./state.ts";
 import { swarm } from "./swarm.ts";
 import { isReadyToLead, onTimeoutNow, onTransfer, onTransferTimeout, takeOver } from "./transfer.ts";
@@ -183,7 +183,6 @@ const core = {
   },
   optionalEvents: ["configuration.appended", "configuration.committed", "snapshot.taken", "snapshot.installed", "session.expired"],
   sometimes,
-  signature,
   explore,
   words,
   mutants: { ...mutants, ...snapshotMutants, ...membershipMutants },

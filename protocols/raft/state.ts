@@ -286,31 +286,3 @@ export const isMember = (state: State): boolean => state.membership !== "none" &
 
 /** A learner whose configuration is not committed may have been added by a deposed leader, and then hears no more. */
 export const mustConverge = (state: State): boolean => isMember(state) && (state.membership !== "learner" || state.configurationIndex <= state.commitIndex);
-
-/**
- * Who is what, who is ahead of whom by term and by log, and whether anything waits to be committed. Of how long the logs are
- * and what they hold, nothing: that is new in every run.
- */
-export function signature(state: State): Value {
-  const { role, currentTerm, votedFor, leader, log, commitIndex, configuration } = state;
-  const last = lastLogTerm(log);
-  const open = log.length - commitIndex;
-  return {
-    role,
-    term: currentTerm,
-    hasVoted: votedFor !== null,
-    hasLeader: leader !== null,
-    lastTerm: last,
-    length: log.length,
-    isOfThisTerm: last === currentTerm,
-    open: open <= 0 ? "nothing" : open < 8 ? "some" : "much",
-    ...(state.snapshot !== undefined && { hasSnapshot: true }),
-    ...(state.incoming !== undefined && { isReceivingSnapshot: true }),
-    ...(configuration !== null && {
-      membership: state.membership,
-      configuration: state.configurationIndex,
-      isJoint: configuration.oldVoters.length > 0,
-      isChanging: state.configurationIndex > commitIndex,
-    }),
-  };
-}

@@ -126,11 +126,6 @@ export class Actor implements Acting {
     return this.protocol.replicated?.(this.#state);
   }
 
-  /** What tells its states apart; undefined where the protocol does not say. */
-  signature(): Value | undefined {
-    return this.protocol.signature?.(this.#state);
-  }
-
   // What comes to it
 
   /** Creates fresh state, restores the durable fields, and calls `onStart`. */

@@ -134,14 +134,6 @@ export class Composite implements Acting {
     return this.#main.replicated();
   }
 
-  signature(): Value | undefined {
-    const parts = [...this.#parts]
-      .map(([part, actor]) => [part, actor.signature()] as const)
-      .filter(([, value]) => value !== undefined);
-    const own = this.#main.signature();
-    return parts.length === 0 ? own : (Object.fromEntries([["", own ?? null], ...parts]) as Value);
-  }
-
   /** The parts start first, so that the protocol may ask them. */
   boot(): unknown {
     const later = [...this.#parts.keys()].map((part) => this.#part(part).boot());

@@ -1,5 +1,5 @@
 /** Read-only access to a node's state, whether it is live or was received from another process. */
-import type { AnyProtocol, Value } from "../protocol.ts";
+import type { AnyProtocol } from "../protocol.ts";
 import { fieldsOf, outside } from "../protocol/parts.ts";
 import type { Topology } from "./topology.ts";
 
@@ -13,7 +13,6 @@ export interface Observable {
   show(): State;
   /** The data that must converge; undefined if the protocol declares none. */
   replicated(): ReturnType<NonNullable<AnyProtocol["replicated"]>> | undefined;
-  signature(): Value | undefined;
   /** One of its parts; undefined if the node does not run it. */
   part?(part: string): Pick<Observable, "protocol" | "state" | "replicated"> | undefined;
 }
@@ -59,9 +58,5 @@ export class Snapshot implements Observable {
   part(part: string): ReturnType<NonNullable<Observable["part"]>> {
     const found = this.#parts.find(([name]) => name === part)?.[1];
     return found && { ...found, replicated: () => found.protocol.replicated?.(found.state) };
-  }
-
-  signature(): Value | undefined {
-    return this.protocol.signature?.(this.state);
   }
 }

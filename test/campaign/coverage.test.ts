@@ -1,7 +1,5 @@
-import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Coverage } from "../../sim/campaign/guidance/coverage.ts";
-import { clusterSignature, type NodeSignature } from "../../sim/campaign/guidance/signature.ts";
 import { TraceEvent } from "../../sim/trace/event.ts";
 
 /** Three nodes; clients are numbered from 3 on. */
@@ -44,26 +42,5 @@ describe("what a run came by", () => {
     const coverage = new Coverage(3);
     for (const level of ["info", "sometimes"]) coverage.annotation({ type: "log", event: 0, node: 0, level, text: level, fields: null });
     expect(coverage.covered).toEqual(["sometimes sometimes"]);
-  });
-});
-
-describe("a cluster's signature", () => {
-  const nodes = fc.array(fc.option(fc.record({ role: fc.constantFrom("follower", "leader"), term: fc.nat(4), length: fc.nat(4) }), { nil: undefined }), { minLength: 1, maxLength: 6 });
-
-  it("is the same whichever node is which", () => {
-    fc.assert(fc.property(nodes, fc.nat(5), (some, by) => clusterSignature([...some.slice(by), ...some.slice(0, by)]) === clusterSignature(some)));
-    fc.assert(fc.property(nodes, (some) => clusterSignature([...some].reverse()) === clusterSignature(some)));
-  });
-
-  it("goes by the order of numbers alone", () => {
-    const grown = (some: readonly NodeSignature[]): NodeSignature[] => (some as readonly ({ term: number; length: number } | undefined)[]).map((one) => one && { ...one, term: one.term * 7 + 3, length: one.length + 100 });
-    fc.assert(fc.property(nodes, (some) => clusterSignature(grown(some)) === clusterSignature(some)));
-  });
-
-  it("tells order, roles, and who is down", () => {
-    const [low, high] = [{ role: "follower", term: 1 }, { role: "follower", term: 2 }];
-    const different = [[low, low], [low, high], [low, { ...high, role: "leader" }], [{ ...low, role: "leader" }, high], [low, undefined], [undefined, undefined], ["up", "up"]];
-    expect(new Set(different.map(clusterSignature)).size).toBe(different.length);
-    expect(clusterSignature([low, low])).toBe(clusterSignature([high, high]));
   });
 });

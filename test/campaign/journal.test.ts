@@ -123,7 +123,6 @@ describe("a journal", () => {
     ["scenario", { text: "version: 1\n" }, 1, "0.1.0", "it differs in the scenario, including overrides"],
     ["mutant", { mutant: "double-vote" }, 1, "0.1.0", "it differs in the mutant (none and double-vote)"],
     ["seed", {}, 7, "0.1.0", "it differs in the first seed (1 and 7)"],
-    ["version", {}, 1, "0.2.0", "it differs in the version of Splitbrain (0.1.0 and 0.2.0)"],
     ["budget and events", { budget: 5, mostEvents: 7 }, 1, "0.1.0", "it differs in --budget; --run-events"],
     ["module", { module: { name: "./a.ts", path: "/a.ts", file: "a.ts", text: "1", map: "{}" } }, 1, "0.1.0", "it differs in the protocol module"],
   ])("of another %s is refused, and what differs is told", (_, change, seed, version, message) => {

@@ -161,12 +161,10 @@ describe("merging", () => {
 
   it.each<[string, () => FoundShard[], RegExp]>([
     ["nothing", () => [], /^no shard journals to merge$/],
-    ["a whole campaign's journal", () => [first, { name: "whole", journal: readJournal([journalLine(journalHeader(program, plan, 1)).trimEnd()], "whole") }], /^whole is the journal of a whole hunt, not of a shard$/],
+    ["a whole campaign's journal", () => [first, { name: "whole", journal: readJournal([journalLine(journalHeader(program, plan, 1)).trimEnd()], "whole") }], /^whole is the journal of a whole hunt or sweep, and cannot be combined with others$/],
     ["shards of different numbers", () => [first, journalOf({ number: 2, of: 3 }, two, [])], /^shard2of3 and shard1of2 belong to different hunts: they differ in the number of shards \(3 and 2\)$/],
     ["shards of different --runs", () => [first, journalOf(other, { ...two, runs: 8 }, [])], /they differ in --runs \(8 and 4\)$/],
     ["shards with and without --keep-going", () => [first, journalOf(other, { ...two, keepGoing: true }, [])], /they differ in --keep-going$/],
-    ["another version's", () => [first, { name: "z", journal: { ...first.journal, header: { ...first.journal.header, program: "0.2.0" } } }], /^z and shard1of2 belong to different hunts: they differ in the version of Splitbrain \(0\.2\.0 and 0\.1\.0\)$/],
-    ["another state's of the same version", () => [first, { name: "z", journal: { ...first.journal, header: { ...first.journal.header, shard: { ...first.journal.header.shard!, state: "0.1.0+2" } } } }], /they differ in the build of Splitbrain \(0\.1\.0\+2 and 0\.1\.0\+1\)$/],
     ["a run that is another shard's", () => [journalOf(one, two, [entry(passed(1))])], /^shard1of2 contains a run that does not belong to shard1of2: run 2, seed 2$/],
     ["a run with another seed", () => [journalOf(one, two, [entry({ ...passed(0), seed: 9 })])], /run 1, seed 9$/],
     ["a run twice that differs", () => [first, journalOf(one, two, [entry({ ...passed(0), digest: "other" })], "z")], /^the run with seed 1 was executed twice with different results: in shard1of2 it has the digest d0 and the verdict pass, in z it has the digest other and the verdict pass$/],

@@ -96,7 +96,7 @@ describe("--resume", () => {
     writeFileSync(path, [header, ...other].map((entry) => journalLine(entry as never)).join(""));
     const { code, stderr } = await splitbrain(["hunt", "quick.yaml", "--runs", "3", "--resume"], { cwd });
     expect(code).toBe(2);
-    expect(stderr).toMatch(/was written by a different build of Splitbrain 0\.1\.0 or of the protocol: the run with seed 1 had the digest 0123456789abcdef, but now has [0-9a-f]{16}\n/);
+    expect(stderr).toMatch(/was written by a different build of Splitbrain \([\d.]+\) or of the protocol: the run with seed 1 had the digest 0123456789abcdef, but now has [0-9a-f]{16}\n/);
   });
 });
 

@@ -5,6 +5,7 @@ import { describe, expect, it } from "vitest";
 import type { HuntResult } from "../../sim/cli/hunt/result.ts";
 import { journalHeader, journalLine } from "../../sim/campaign/journal/journal.ts";
 import { shardName, type Shard } from "../../sim/campaign/journal/shard.ts";
+import { programState } from "../../sim/cli/program-state.ts";
 import { VERSION } from "../../sim/version.ts";
 import { passed } from "../campaign/outcomes.ts";
 import { emptyFolder, program, splitbrain, type Outcome } from "./cli.ts";
@@ -29,7 +30,7 @@ const nameOf = (shard: string, slug = "mine"): string => `.splitbrain/${slug}-se
 /** A journal as a shard of `quick.yaml` leaves it when all of its runs have passed, made up: nobody asks for its digests. */
 function madeUp(shard: Shard, runs: number): string {
   const { module: _, ...plan } = journalHeader(VERSION, { text: quick, file: "quick.yaml", overrides: [], mostEvents: 1000 }, 1).plan;
-  const header = { ...journalHeader(VERSION, plan, 1), shard: { ...shard, state: VERSION, runs, keepGoing: false, slug: "quick", leftOut: [], folder: ".", command: ["hunt", "quick.yaml", "--runs", String(runs)] } };
+  const header = { ...journalHeader(VERSION, plan, 1), shard: { ...shard, state: programState(), runs, keepGoing: false, slug: "quick", leftOut: [], folder: ".", command: ["hunt", "quick.yaml", "--runs", String(runs)] } };
   const outcomes = Array.from({ length: runs }, (_one, index) => passed(index)).filter(({ index }) => index % shard.of === shard.number - 1);
   return [header, ...outcomes.map((outcome) => ({ outcome, atMs: 1 })), { end: true as const, by: "runs" }].map((entry) => journalLine(entry)).join("");
 }
@@ -111,9 +112,9 @@ describe("splitbrain merge", { timeout: 180_000 }, () => {
 
   it.each<[string, readonly string[], RegExp]>([
     ["no file", ["nowhere.jsonl"], /^error: journal nowhere\.jsonl does not exist\n/],
-    ["a folder without shards", ["empty"], /^error: no shard journals found in empty\n/],
+    ["a folder without shards", ["empty"], /^error: no journals found in empty\n/],
     ["what is no journal", ["quick.yaml"], /^error: quick\.yaml is not a journal of a hunt or sweep, or its first line is damaged\n$/],
-    ["a whole campaign's journal", ["ours", "whole.jsonl"], /^error: whole\.jsonl is the journal of a whole hunt, not of a shard\n {2}`splitbrain hunt --shard 1\/4` writes a shard journal\.\n$/],
+    ["a whole campaign's journal", ["ours", "whole.jsonl"], /^error: whole\.jsonl is the journal of a whole hunt or sweep, and cannot be combined with others\n {2}Name it alone to print its report\.\n$/],
     ["shards of different campaigns", ["ours", "other"], /^error: ours\/quick-seed1\.shard1of2\.hunt\.jsonl and other\/quick-seed1\.shard2of2\.hunt\.jsonl belong to different hunts: they differ in --runs \(4 and 6\)\n/],
   ])("refuses %s with exit code 2", async (_, paths, message) => {
     const cwd = folderWith(journals);

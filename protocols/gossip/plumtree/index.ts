@@ -92,11 +92,6 @@ export const gossipPlumtree = defineProtocol<State, Message, Timer, Options, Rul
       summary: "The number of full writes that nodes send, excluding announcements.",
     },
   },
-  signature: ({ items, active, lazy }) => ({
-    items: items.size,
-    neighbours: active.length,
-    lazy: Object.keys(lazy).length,
-  }),
   words: {
     ForwardJoin: ({ node, left }) => `ForwardJoin ${node} left ${left}`,
     Shuffle: ({ origin, left }) => `Shuffle of ${origin} left ${left}`,

@@ -79,7 +79,6 @@ export const gossipRumours = defineProtocol<
       summary: "The number of rumours that nodes send, excluding anti-entropy.",
     },
   },
-  signature: ({ items, rumours }) => ({ items: items.size, telling: rumours.size }),
   words: {
     Rumours: ({ items }) => `Rumours ${Object.keys(items).join(" ")}`,
     Feedback: ({ news, known }) => `Feedback news ${news.length} known ${known.length}`,

@@ -101,7 +101,6 @@ export const gossipSwim = defineProtocol<State, Message, Timer, Options, Rules, 
       summary: "The time from a member's crash until a node declares it dead.",
     },
   },
-  signature: ({ members, awareness }) => ({ known: members.size, doubt: awareness }),
   words: {
     Ping: ({ asker, news }) => `Ping${asker === null ? "" : ` for ${asker}`}${updatesText(news)}`,
     Ack: ({ asker, news }) => `Ack${asker === null ? "" : ` for ${asker}`}${updatesText(news)}`,

@@ -46,7 +46,7 @@ export interface Job {
   /** Its place in the campaign, from 0: outcomes are merged in this order, whoever made them and when. */
   readonly index: number;
   readonly seed: number;
-  /** Settings for this run alone: a cell of an experiment, or where the search is steered to. */
+  /** Settings for this run alone: a cell of an experiment. */
   readonly overrides?: readonly Override[] | undefined;
 }
 
@@ -79,7 +79,7 @@ export interface Outcome {
   readonly faults: { readonly [kind: string]: number };
   /** Set if the scenario's fixed faults took effect but none of its random faults did. */
   readonly onlyFixedFaults?: true | undefined;
-  /** What the run came by: states, moments, and whatever else is counted as covered. */
+  /** What the run came by: moments, and whatever else is counted as covered. */
   readonly covered: readonly string[];
   readonly metrics: { readonly [name: string]: number | null };
   /** What its clients asked, as far as it was judged. */

@@ -132,7 +132,6 @@ function runGuarded({ measure, mostEvents, budget }: CampaignPlan, scenario: Sce
   const whereabouts = Whereabouts.of(scenario);
   const guarded = <Result>(part: () => Result): Result => guard(part, () => String(whereabouts));
   const run = guarded(() => new Run(scenario, { sinks: [coverage, whereabouts], budget, history: measure?.includes("writes.lost") === true, levels: measure?.filter(isLevel), measuresConvergence: measure?.some((name) => name.startsWith("convergence.time")) }));
-  coverage.watch(run.world);
   const [pace, patience] = [new Pace(), new Patience(patienceMs)];
   let left = mostEvents;
   for (let isGoingOn = true; isGoingOn; ) {

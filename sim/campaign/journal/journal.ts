@@ -18,7 +18,7 @@ interface NamedModule {
 /** What must be the same for a campaign to be carried on. */
 export interface JournalHeader {
   readonly journal: number;
-  /** The version of the program. */
+  /** The version that began it. Not compared: rerunning a recorded seed shows whether it matters. */
   readonly program: string;
   readonly firstSeed: number;
   /** Modules as their names and digests of their texts. */
@@ -111,6 +111,21 @@ function headerOf(entry: JournalEntry | undefined, name: string): JournalHeader 
   throw new JournalError(`${name} was written by a newer version of Splitbrain (journal format ${entry.journal}); this version reads formats up to ${JOURNAL_VERSION}`);
 }
 
+/** Earlier releases could run a guided hunt. Only its first runs follow from their seeds alone. */
+export const GUIDED = "guided";
+const UNGUIDED_RUNS = 16;
+
+/** The recorded runs that have a digest and that their seeds alone can repeat, in order. */
+export function repeatableRuns({ header, outcomes }: Pick<Journal, "header" | "outcomes">): Outcome[] {
+  const limit = header.steering === GUIDED ? UNGUIDED_RUNS : Infinity;
+  return [...outcomes.values()].filter(({ digest, index }) => digest !== "" && index < limit).sort((a, b) => a.index - b.index);
+}
+
+/** What to do with a journal that `--resume` refuses. */
+export function cannotResumeHint(path: string): string {
+  return `\`splitbrain merge ${/^[\w./@+-]+$/.test(path) ? path : JSON.stringify(path)}\` prints its report. Leave out --resume to start over, or use --out to choose another folder.`;
+}
+
 /** How the steering of a sweep begins: its cells follow. */
 export const MATRIX = "matrix ";
 
@@ -119,7 +134,6 @@ export function differencesOf(journal: JournalHeader, ours: JournalHeader): stri
   const differs = (a: unknown, b: unknown): boolean => JSON.stringify(a) !== JSON.stringify(b);
   const { plan } = ours;
   const rows: readonly (readonly [isDifferent: boolean, words: string])[] = [
-    [journal.program !== ours.program, `the version of Splitbrain (${journal.program} and ${ours.program})`],
     [journal.plan.text !== plan.text, "the scenario, including overrides"],
     [differs(journal.plan.overrides, plan.overrides), "the --set overrides"],
     [differs(journal.plan.varied, plan.varied), "the settings that vary between runs"],

@@ -70,7 +70,6 @@ function checkSameCampaign(first: FoundShard, shards: readonly FoundShard[]): Sh
     const theirs = shardOf(other);
     const differences = [
       ...differencesOf(withoutShard(other.journal.header), withoutShard(first.journal.header)),
-      ...(theirs.state === ours.state ? [] : [`the build of Splitbrain (${theirs.state} and ${ours.state})`]),
       ...(theirs.of === ours.of ? [] : [`the number of shards (${theirs.of} and ${ours.of})`]),
       ...(theirs.runs === ours.runs ? [] : [`--runs (${theirs.runs ?? "unlimited"} and ${ours.runs ?? "unlimited"})`]),
       ...(theirs.keepGoing === ours.keepGoing ? [] : ["--keep-going"]),
@@ -84,7 +83,7 @@ function checkSameCampaign(first: FoundShard, shards: readonly FoundShard[]): Sh
 function shardOf({ name, journal }: FoundShard): ShardHeader {
   const { shard } = journal.header;
   if (shard !== undefined) return shard;
-  throw new JournalError(`${name} is the journal of a whole hunt, not of a shard`, "`splitbrain hunt --shard 1/4` writes a shard journal.");
+  throw new JournalError(`${name} is the journal of a whole hunt or sweep, and cannot be combined with others`, "Name it alone to print its report.");
 }
 
 const withoutShard = ({ shard: _, ...header }: JournalHeader): JournalHeader => header;
@@ -117,7 +116,7 @@ function checkPlace({ index, seed }: Outcome, own: Shard, { name, journal }: Fou
 }
 
 function checkEqual(known: Known, outcome: Outcome, name: string): void {
-  if (JSON.stringify(known.outcome) === JSON.stringify(outcome)) return;
+  if (known.outcome.digest === outcome.digest && known.outcome.kind === outcome.kind) return;
   const said = (one: Outcome): string => (one.digest === "" ? `ended with “${one.message ?? one.kind}”` : `has the digest ${one.digest} and the verdict ${one.kind}`);
   throw new JournalError(
     `the run with seed ${outcome.seed} was executed twice with different results: in ${known.name} it ${said(known.outcome)}, in ${name} it ${said(outcome)}`,

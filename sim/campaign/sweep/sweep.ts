@@ -49,7 +49,7 @@ export async function sweep(executor: Executor, plan: SweepPlan, options: Pick<H
   return { cells: sweptCells(plan, samples), campaign };
 }
 
-function sweptCells({ cells, measure, firstSeed }: SweepPlan, samples: readonly CellSamples[]): SweptCell[] {
+export function sweptCells({ cells, measure, firstSeed }: SweepPlan, samples: readonly CellSamples[]): SweptCell[] {
   // The resampling has the experiment's seed as well: the same experiment has the same intervals.
   const streams = new Streams(firstSeed);
   const bases = basesOf(cells);

@@ -2,7 +2,7 @@
 import { closeSync, existsSync, fdatasync, fdatasyncSync, fstatSync, ftruncateSync, openSync, readdirSync, readSync, renameSync, rmSync, writeSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { getSystemErrorMap } from "node:util";
-import { differencesOf, JournalError, journalLine, readJournal, type Journal, type JournalEntry, type JournalHeader } from "../journal/journal.ts";
+import { cannotResumeHint, differencesOf, JournalError, journalLine, readJournal, type Journal, type JournalEntry, type JournalHeader } from "../journal/journal.ts";
 
 /** A line is on the disk at the latest when so many others have been written after it. */
 const LINES_PER_SYNC = 64;
@@ -112,7 +112,7 @@ export function findJournal(path: string, ours: JournalHeader): FoundJournal | u
   const differences = differencesOf(journal.header, ours);
   if (differences.length === 0) return journal;
   const what = differences.join("; ");
-  throw new JournalError(`${path} belongs to a different hunt or sweep: it differs in ${what}`, "Leave out --resume to start over, or use --out to choose another folder.");
+  throw new JournalError(`${path} belongs to a different hunt or sweep: it differs in ${what}`, cannotResumeHint(path));
 }
 
 function readToGoOn(path: string): FoundJournal | undefined {

@@ -21,7 +21,7 @@ export const huntCommand: Command = {
     workers: { ...text, describe: "Number of worker processes", defaultDescription: "one per core" },
     "keep-going": { type: "boolean", describe: "Continue after a failure, and report every distinct failure" },
     resume: { type: "boolean", describe: "Continue an interrupted or finished hunt from its journal" },
-    search: { ...text, choices: searches, describe: "Has no effect: a new hunt tries consecutive seeds, and --resume keeps the search that a journal began with" },
+    search: { ...text, choices: searches, describe: "Has no effect: a hunt tries consecutive seeds" },
     guided: { type: "boolean", describe: "Has no effect, like --search" },
     seed: { ...options.seed, describe: "Seed of the first run, instead of the scenario's seed" },
     mutant: { ...text, describe: "Hunt with this mutant (an injected bug). With a comma-separated list, `all`, or `own` (those that a module did not inherit from a bundled protocol), hunt each mutant until it is caught, and exit 1 if any is missed; --runs and --time then apply per mutant" },
@@ -53,7 +53,7 @@ export const huntCommand: Command = {
     const terminal = withPipedProgress(given);
     const [scenario, isAll] = [args.text("scenario"), isMutantSelection(args.text("mutant"))];
     if (scenario === undefined && !isAll) throw new UsageError("hunt needs a scenario or a protocol", "`splitbrain list scenarios` and `splitbrain list protocols` list the bundled ones. Only --mutant all works without one.");
-    if ((args.flag("guided") || args.text("search") === "guided") && !args.flag("quiet")) terminal.say("note: a new hunt always tries consecutive seeds, because guided search found bugs no faster; only the journal of an earlier guided hunt resumes with it");
+    if ((args.flag("guided") || args.text("search") === "guided") && !args.flag("quiet")) terminal.say("note: a hunt always tries consecutive seeds, because guided search found bugs no faster");
     const { huntSettings } = await import("../hunt/options.ts");
     const { huntScenario } = await import("../hunt/scenario.ts");
     if (scenario !== undefined && !isAll) return huntScenario(scenario, args, huntSettings(args), terminal);

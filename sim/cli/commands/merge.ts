@@ -7,8 +7,8 @@ import { withPipedProgress } from "../hunt/piped-progress.ts";
 export const mergeCommand: Command = {
   name: "merge",
   usage: "merge <journals..>",
-  summary: "Combine the shards of a hunt into one report",
-  positionals: { journals: { type: "string", array: true, describe: "Journals written by `hunt --shard`, or folders that contain them, in any order" } },
+  summary: "Print the report of a hunt or sweep from its journal or its shards",
+  positionals: { journals: { type: "string", array: true, describe: "One journal of a hunt or sweep, or the journals written by `hunt --shard`, or folders that contain them" } },
   options: {
     reporter: { type: "string", requiresArg: true, choices: reporters, describe: "Output format", defaultDescription: "text" },
     out: options.out,
@@ -18,6 +18,7 @@ export const mergeCommand: Command = {
   examples: [
     ["$0 merge .splitbrain", "Merge all shard journals in this folder and its subfolders"],
     ["$0 merge a.shard1of2.hunt.jsonl b.shard2of2.hunt.jsonl --reporter junit", "Merge two shards and print JUnit XML"],
+    ["$0 merge raft-seed1.hunt.jsonl", "Print the report of a stored hunt, from any release"],
   ],
 
   async run(args, terminal) {

@@ -2,13 +2,10 @@
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { Executor } from "../../campaign/jobs/executor.ts";
-import { guidedBy } from "../../campaign/guidance/guided.ts";
-import { schedulesOf } from "../../campaign/guidance/schedules.ts";
 import { hunt } from "../../campaign/hunt/hunt.ts";
 import type { CampaignPlan, Job, Outcome } from "../../campaign/jobs/job.ts";
-import { JournalError, journalHeader, type JournalHeader } from "../../campaign/journal/journal.ts";
+import { cannotResumeHint, GUIDED, JournalError, journalHeader, repeatableRuns, type JournalHeader } from "../../campaign/journal/journal.ts";
 import { commonScenario } from "../../campaign/jobs/run-job.ts";
-import { plainly, type Steering } from "../../campaign/guidance/steering.ts";
 import { inShard, inWhole, runsOf, shardName, steeringOf as shardSteering, WHOLE, type Shard, type ShardHeader } from "../../campaign/journal/shard.ts";
 import type { HuntReport } from "../../campaign/hunt/tally.ts";
 import { findJournal, JournalFile, readJournalFile, type FoundJournal } from "../../campaign/workers/journal-file.ts";
@@ -33,6 +30,8 @@ export interface HuntCampaign {
   readonly journal: string;
   /** Of a campaign in shards: what is not there. */
   readonly missing?: readonly MissingPart[] | undefined;
+  /** Set if another build recorded some of the runs, so that a failure may not recur. */
+  readonly hasForeignRuns?: boolean | undefined;
 }
 
 /** With --keep-going and a failure, the search gets this share of --time, and shrinking the rest. */
@@ -45,7 +44,7 @@ export async function runCampaign(planned: PlannedHunt, settings: HuntSettings, 
   const { path, journal, found: inJournal } = openJournal(journalPath(planned, settings), headerOf(planned, settings), settings, terminal);
   // The journal knows a run by its place in the whole campaign, and the hunt by its place in what is done here.
   const found = inJournal === undefined ? undefined : { ...inJournal, outcomes: inShard(shard, inJournal.outcomes) };
-  const steering = steeringOf(planned, settings, inJournal?.header);
+  const steering = shardSteering(shard, planned.firstSeed);
   const runs = runsOf(shard, settings.runs);
   const clock = new Clock(found?.elapsedMs ?? 0, settings.timeMs);
   let hasFailed = [...(found?.outcomes.values() ?? [])].some(({ kind }) => kind === "fail");
@@ -64,7 +63,7 @@ export async function runCampaign(planned: PlannedHunt, settings: HuntSettings, 
   });
   const watchdog = abandonLateRuns(executor, clock, settings);
   try {
-    if (found !== undefined) await checkSame(beforeLearning(found, steering), executor, path);
+    if (found !== undefined) await checkSame(found, executor, path);
     const report = await hunt(executor, {
       firstSeed: planned.firstSeed,
       runs,
@@ -80,7 +79,7 @@ export async function runCampaign(planned: PlannedHunt, settings: HuntSettings, 
     });
     const ended = isInterrupted ? "interrupted" : endOf(report, runs, settings);
     if (!isInterrupted) journal.write({ end: true, by: ended });
-    return { report, ended, elapsedMs: clock.elapsedMs, journal: path };
+    return { report, ended, elapsedMs: clock.elapsedMs, journal: path, hasForeignRuns: found !== undefined && found.header.program !== VERSION };
   } finally {
     clearInterval(watchdog);
     progress.clear();
@@ -122,9 +121,7 @@ function journalPath({ slug, firstSeed }: PlannedHunt, { folder, shard }: HuntSe
   return join(folder, `${slug}-seed${firstSeed}${shard === undefined ? "" : `.${shardName(shard)}`}.hunt.jsonl`);
 }
 
-/** No new hunt is guided. The journal of an earlier one needs the same search to repeat its runs. */
-const GUIDED = "guided";
-
+/** The journal of a guided hunt keeps its runs, and continues with consecutive seeds. */
 function headerOf(planned: PlannedHunt, settings: HuntSettings): JournalHeader {
   const path = journalPath(planned, settings);
   const wasGuided = settings.resume && existsSync(path) && readJournalFile(path)?.header.steering === GUIDED;
@@ -136,16 +133,6 @@ function headerOf(planned: PlannedHunt, settings: HuntSettings): JournalHeader {
 function shardHeaderOf(shard: Shard, { plan, slug, leftOut, notAsked, loaded }: PlannedHunt, { runs, keepGoing, command }: HuntSettings): ShardHeader {
   const folder = relative(process.cwd(), loaded.folder);
   return { ...shard, state: programState(), runs: runs === Infinity ? null : runs, keepGoing, slug, leftOut, ...(notAsked.length > 0 && { notAsked }), folder: folder === "" ? "." : folder, command, module: plan.module, ...(plan.model !== undefined && { model: plan.model }) };
-}
-
-function steeringOf({ plan, firstSeed, registry }: PlannedHunt, { shard }: HuntSettings, resumed: JournalHeader | undefined): Steering {
-  if (shard !== undefined) return shardSteering(shard, firstSeed);
-  return resumed?.steering === GUIDED ? guidedBy(firstSeed, schedulesOf(plan, registry)) : plainly(firstSeed);
-}
-
-/** The runs that were planned before any feedback. Only their settings are known before the hunt is replayed. */
-function beforeLearning(found: FoundJournal, { batch, ahead }: Steering): FoundJournal {
-  return { ...found, outcomes: new Map([...found.outcomes].filter(([index]) => index < batch * ahead)) };
 }
 
 function endOf(report: HuntReport, runs: number, { keepGoing }: HuntSettings): HuntCampaign["ended"] {
@@ -200,14 +187,13 @@ function resumption(path: string, found: FoundJournal | undefined): string {
 
 /** The version's number does not tell every change of the program: one of the runs is done again, and must be what it was. */
 export async function checkSame({ header, outcomes }: FoundJournal, executor: Executor, path: string, overridesOf: (index: number) => Job["overrides"] = () => undefined): Promise<void> {
-  const known = [...outcomes.values()].filter(({ digest }) => digest !== "");
-  const [first] = known.sort((a, b) => a.index - b.index);
+  const [first] = repeatableRuns({ header, outcomes });
   if (first === undefined) return;
   const again: Outcome | undefined = await executor.run({ index: first.index, seed: first.seed, overrides: overridesOf(first.index) });
   if (again === undefined || again.digest === first.digest) return;
   const change = again.digest === "" ? `now ends with “${again.message ?? again.kind}”` : `now has ${again.digest}`;
   throw new JournalError(
-    `${path} was written by a different build of Splitbrain ${header.program} or of the protocol: the run with seed ${first.seed} had the digest ${first.digest}, but ${change}`,
-    "Leave out --resume to start over, or use --out to choose another folder.",
+    `${path} was written by a different build of Splitbrain (${header.program}) or of the protocol: the run with seed ${first.seed} had the digest ${first.digest}, but ${change}`,
+    cannotResumeHint(path),
   );
 }

@@ -30,6 +30,8 @@ export interface WrittenFailure extends FoundFailure {
   readonly beyondGuarantees?: true | undefined;
   /** False where the run, done again by itself, did not fail in this way: then it depends on more than its seed. */
   readonly isReproduced: boolean;
+  /** Set if only a journal has this failure, and no files were written. */
+  readonly recordedOnly?: true | undefined;
 }
 
 /** A failing scenario with its faults written out, made smaller as far as it fails the same way. Returns its text. */

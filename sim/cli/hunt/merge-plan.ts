@@ -14,7 +14,7 @@ import type { ProtocolModule } from "../load/module.node.ts";
 import { writeWhole } from "../output/output.ts";
 
 /** What the shards were planned by. */
-export async function planOfShards({ header, campaign }: MergedShards): Promise<PlannedHunt> {
+export async function planOfShards({ header, campaign }: { readonly header: MergedShards["header"]; readonly campaign: Pick<MergedShards["campaign"], "module" | "model" | "folder" | "slug" | "leftOut" | "notAsked"> }): Promise<PlannedHunt> {
   const { module, model, folder, slug, leftOut, notAsked = [] } = campaign;
   const plan: CampaignPlan = { ...header.plan, module, model };
   const opened = { module: module && (await open(module)), model: model && (await openModel(model)) };

@@ -1,46 +1,57 @@
 /** `splitbrain merge` from its words to the campaign's report and exit code. */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { JournalError } from "../../campaign/journal/journal.ts";
-import { mergeShards, type FoundShard, type MergedShards } from "../../campaign/journal/merge.ts";
+import { JournalError, MATRIX } from "../../campaign/journal/journal.ts";
+import type { FoundShard, MergedShards } from "../../campaign/journal/merge.ts";
 import { JournalFile, readJournalFile } from "../../campaign/workers/journal-file.ts";
 import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
+import { reportStoredSweep } from "../sweep/stored.ts";
 import type { HuntCampaign } from "./campaign.ts";
-import { missingPart } from "./missing.ts";
+import type { FailureSettings } from "./failures.ts";
 import { reporterOf } from "./options.ts";
+import { recordedFailure } from "./recorded.ts";
 import { report } from "./reporters.ts";
-import { huntExitCode, huntResult } from "./result.ts";
+import { huntExitCode, huntResult, type HuntResult } from "./result.ts";
 import { refuseWrongInput, writeFailures } from "./scenario.ts";
-import { planForFiles, planOfShards } from "./merge-plan.ts";
+import { planForFiles } from "./merge-plan.ts";
+import { openShards, openWholeHunt, resultAsRecorded, type StoredHunt } from "./stored.ts";
 import { DEFAULT_FOLDER, prepareFolder, systemReason } from "../output/output.ts";
 import type { Terminal } from "../output/terminal.ts";
 
 const SHARD = /\.shard\d+of\d+\.hunt\.jsonl$/;
+const JOURNAL = /\.(hunt|sweep)\.jsonl$/;
 
-/** Throws before anything is written where the journals are not those of one campaign's shards. */
+/** Throws before anything is written where the journals are not one whole journal, or those of one campaign's shards. */
 export async function mergeJournals(args: Args, terminal: Terminal): Promise<number> {
   const settings = { reporter: reporterOf(args), quiet: args.flag("quiet"), folder: args.text("out") ?? DEFAULT_FOLDER };
   try {
-    const merged = mergeShards(findShards(args.texts("journals"), settings.quiet ? undefined : terminal));
-    const planned = await planOfShards(merged);
-    const removeFolder = prepareFolder(settings.folder);
-    try {
-      const path = join(settings.folder, `${merged.campaign.slug}-seed${merged.header.firstSeed}.hunt.jsonl`);
-      const campaign: HuntCampaign = { ...merged, missing: merged.missing.map((one) => missingPart(one, merged.campaign)), journal: path };
-      refuseWrongInput(campaign);
-      writeJournal(path, merged);
-      const writing = merged.report.failures.length === 0 ? planned : await planForFiles(planned, settings.folder);
-      const { failures, isInterrupted } = await writeFailures(campaign, writing, { ...settings, mostEvents: planned.plan.mostEvents }, terminal);
-      const result = huntResult(planned, isInterrupted ? { ...campaign, ended: "interrupted" } : campaign, failures);
-      report(result, settings, terminal);
-      return huntExitCode(result);
-    } catch (error) {
-      removeFolder();
-      throw error;
-    }
+    const found = findShards(args.texts("journals"), settings.quiet ? undefined : terminal);
+    const whole = found.length === 1 ? found.find(({ journal }) => journal.header.shard === undefined) : undefined;
+    if (whole?.journal.header.steering?.startsWith(MATRIX) === true) return reportStoredSweep(whole, settings, terminal);
+    const stored = await (whole === undefined ? openShards(found, settings.folder) : openWholeHunt(whole));
+    const result = await resultOf(stored, settings, terminal);
+    report(result, settings, terminal);
+    return huntExitCode(result);
   } catch (error) {
     throw error instanceof JournalError ? new UsageError(error.message, error.hint) : error;
+  }
+}
+
+async function resultOf(stored: StoredHunt, settings: Omit<FailureSettings, "mostEvents">, terminal: Terminal): Promise<HuntResult> {
+  const { campaign, planned, merged } = stored;
+  const removeFolder = prepareFolder(settings.folder);
+  try {
+    if (planned !== undefined) refuseWrongInput(campaign);
+    if (merged !== undefined) writeJournal(campaign.journal, merged);
+    if (planned === undefined) return resultAsRecorded(stored, campaign.report.failures.map(recordedFailure));
+    const writing = campaign.report.failures.length === 0 ? planned : await planForFiles(planned, settings.folder);
+    const { failures, isInterrupted } = await writeFailures(campaign, writing, { ...settings, mostEvents: planned.plan.mostEvents }, terminal);
+    const ended: HuntCampaign = isInterrupted ? { ...campaign, ended: "interrupted" } : campaign;
+    return stored.obstacle === undefined ? huntResult(planned, ended, failures) : resultAsRecorded({ ...stored, campaign: ended }, failures);
+  } catch (error) {
+    removeFolder();
+    throw error;
   }
 }
 
@@ -58,11 +69,14 @@ function findShards(paths: readonly string[], terminal: Terminal | undefined): F
 
 function journalsAt(path: string): string[] {
   const stat = statSync(path, { throwIfNoEntry: false });
-  if (stat === undefined) throw new UsageError(`journal ${path} does not exist`, "`splitbrain hunt --shard 1/4` writes one journal per shard, to .splitbrain/ or to the folder given with --out.");
+  if (stat === undefined) throw new UsageError(`journal ${path} does not exist`, "A hunt or sweep writes its journal to .splitbrain/ or to the folder given with --out.");
   if (!stat.isDirectory()) return [path];
-  const found = readNames(path).filter((name) => SHARD.test(name)).map((name) => join(path, name));
-  if (found.length === 0) throw new UsageError(`no shard journals found in ${path}`, "Their names end like this: .shard1of4.hunt.jsonl");
-  return found;
+  const journals = readNames(path).filter((name) => JOURNAL.test(name)).map((name) => join(path, name)).sort();
+  const shards = journals.filter((name) => SHARD.test(name));
+  if (shards.length > 0) return shards;
+  if (journals.length === 0) throw new UsageError(`no journals found in ${path}`, "Their names end in .hunt.jsonl or .sweep.jsonl.");
+  if (journals.length > 1) throw new UsageError(`${path} contains the journals of ${journals.length} hunts or sweeps, and no shards`, `Name one of them: ${journals.slice(0, 5).join(", ")}${journals.length > 5 ? ", …" : ""}`);
+  return journals;
 }
 
 function readNames(folder: string): string[] {

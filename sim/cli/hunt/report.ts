@@ -60,7 +60,9 @@ function failureLines(failure: HuntFailure, result: HuntResult, { paint, columns
     ...(also.length > 0 ? [`The original run also violated: ${also.join(", ")}.`] : []),
     ...(failure.beyondGuarantees === true ? [BEYOND_GUARANTEES] : []),
     ...(failure.options === undefined ? [] : [optionsNote(failure.options)]),
-    reproduced
+    failure.recordedOnly === true
+      ? RECORDED_ONLY
+      : reproduced
       ? `Shrunk to ${countOf(failure.faults, "fault")} and ${countOf(operations, "operation")}.`
       : "This failure did not recur when the run was repeated on its own. The protocol probably keeps state between runs, for example in a module-level variable.",
   ];
@@ -68,10 +70,11 @@ function failureLines(failure: HuntFailure, result: HuntResult, { paint, columns
     paragraph(`${paint.red(paint.bold(name))} (seed ${seed}${frequency})`, columns, `  ${paint.red("✗")} `),
     ...notes.map((note) => paragraph(note, columns, "    ")),
     // Commands are never wrapped, so that they can be copied.
-    `    rerun   ${program} run ${scenario}`,
-    `    replay  ${paint.bold(`${program} view ${trace}`)}`,
+    ...(failure.recordedOnly === true ? [] : [`    rerun   ${program} run ${scenario}`, `    replay  ${paint.bold(`${program} view ${trace}`)}`]),
   ];
 }
+
+const RECORDED_ONLY = "This is the failure as the journal recorded it. This build cannot repeat the run, so no scenario or trace was written.";
 
 const BEYOND_GUARANTEES = "The scenario expects more than the protocol guarantees with this run's settings, so this need not be a bug. State the settings that the expectation depends on to hold them fixed.";
 

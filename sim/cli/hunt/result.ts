@@ -103,21 +103,45 @@ export interface HuntFailure {
   readonly beyondGuarantees?: true | undefined;
   /** False where the run did not fail in this way when it was done again by itself. */
   readonly reproduced: boolean;
+  /** Set if a journal recorded it and this build cannot repeat it. Then the paths are empty and the counts are 0. */
+  readonly recordedOnly?: true | undefined;
 }
 
 const ONLY_FIXED_FAULTS =
   "no random fault affected any node, so the runs tested only the scenario's fixed faults; check `nodes` under `random`, or try more runs";
 
-export function huntResult({ plan, scenario, firstSeed, leftOut, notAsked, unmet: { needs, asks } }: PlannedHunt, { report, ended, elapsedMs, journal, missing }: HuntCampaign, failures: readonly WrittenFailure[], shard?: Shard): HuntResult {
-  const moments = coveredBy(report, "emit");
+export function huntResult({ plan, scenario, firstSeed, leftOut, notAsked, unmet: { needs, asks } }: PlannedHunt, campaign: HuntCampaign, failures: readonly WrittenFailure[], shard?: Shard): HuntResult {
+  const { report } = campaign;
+  const recorded = recordedResult({ scenario: scenario.name, protocol: scenario.protocolName, mutant: scenario.mutant, firstSeed, isGenerated: plan.swarm !== undefined }, campaign, failures);
   const known = Object.keys(scenario.protocol.events ?? {});
-  const warnings = [...(scenario.warnings ?? []), ...(report.onlyFixedFaults === true && failures.length === 0 ? [ONLY_FIXED_FAULTS] : [])];
-  const verdict = ended === "incomplete" && report.failures.length === 0 ? "unknown" : verdictOf(report, plan.swarm !== undefined);
+  const warnings = [...(scenario.warnings ?? []), ...(recorded.warnings ?? [])];
+  return {
+    ...recorded,
+    momentsNeverSeen: known.filter((event) => recorded.moments[event] === undefined),
+    ...reachedBy(scenario, report),
+    // Of runs whose workers died nobody knows what they called.
+    rulesNeverReached: report.events === 0 ? [] : rulesOf(scenario.protocol).filter((rule) => report.covered[rule] === undefined && (plan.swarm !== undefined || mayBeReached(rule, scenario))),
+    ...(plan.swarm === undefined && { expected: scenario.expect.map(expectationName) }),
+    untested: untestedBy(plan, scenario.protocol, report),
+    leftOut,
+    ...(notAsked.length > 0 && { notAsked }),
+    ...(warnings.length > 0 && { warnings }),
+    ...(Object.keys(needs).length > 0 && { needs }),
+    ...(asks.length > 0 && { asks }),
+    ...(shard !== undefined && { shard: `${shard.number}/${shard.of}` }),
+  };
+}
+
+export type HuntSubject = Pick<HuntResult, "scenario" | "protocol" | "mutant" | "firstSeed"> & { readonly isGenerated: boolean };
+
+/** The part of the result that a journal holds, and that needs neither the scenario nor the protocol. */
+export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenerated }: HuntSubject, { report, ended, elapsedMs, journal, missing }: HuntCampaign, failures: readonly WrittenFailure[]): HuntResult {
+  const verdict = ended === "incomplete" && report.failures.length === 0 ? "unknown" : verdictOf(report, isGenerated);
   return {
     version: 1,
-    scenario: scenario.name,
-    protocol: scenario.protocolName,
-    ...(scenario.mutant !== undefined && { mutant: scenario.mutant }),
+    scenario,
+    protocol,
+    ...(mutant !== undefined && { mutant }),
     verdict,
     ended,
     firstSeed,
@@ -130,23 +154,18 @@ export function huntResult({ plan, scenario, firstSeed, leftOut, notAsked, unmet
     failures: failures.map(failureJson),
     withoutVerdict: report.withoutVerdict.map(({ kind, message, seed, runs }) => ({ kind, message, seed, runs })),
     faults: report.faults,
-    moments,
-    momentsNeverSeen: known.filter((event) => moments[event] === undefined),
-    ...reachedBy(scenario, report),
-    // Of runs whose workers died nobody knows what they called.
-    rulesNeverReached: report.events === 0 ? [] : rulesOf(scenario.protocol).filter((rule) => report.covered[rule] === undefined && (plan.swarm !== undefined || mayBeReached(rule, scenario))),
+    moments: coveredBy(report, "emit"),
+    momentsNeverSeen: [],
+    reached: { ...coveredBy(report, "sometimes"), ...coveredBy(report, "reached") },
+    neverReached: [],
+    rulesNeverReached: [],
     phases: coveredBy(report, "fault"),
     ...(report.acted !== undefined && { acted: report.acted }),
-    ...(plan.swarm === undefined ? { expected: scenario.expect.map(expectationName) } : generatedChecks(report)),
-    untested: untestedBy(plan, scenario.protocol, report),
-    leftOut,
-    ...(notAsked.length > 0 && { notAsked }),
-    ...(warnings.length > 0 && { warnings }),
-    ...(Object.keys(needs).length > 0 && { needs }),
-    ...(asks.length > 0 && { asks }),
+    ...(isGenerated && generatedChecks(report)),
+    leftOut: [],
+    ...(report.onlyFixedFaults === true && failures.length === 0 && { warnings: [ONLY_FIXED_FAULTS] }),
     ...(failures.length === 0 && report.outcomes.pass > 0 && whyUntested(report).length === 0 && { failureRate: { atMost: failureRateBound(report.outcomes.pass), confidence: CONFIDENCE } }),
     ...(ended === "interrupted" && { interrupted: true }),
-    ...(shard !== undefined && { shard: `${shard.number}/${shard.of}` }),
     ...(missing !== undefined && missing.length > 0 && { missing }),
     wallTimeMs: Math.round(elapsedMs * 10) / 10,
     files: { journal },
@@ -176,8 +195,8 @@ function reachedBy({ sometimes = [], protocol }: Scenario, report: HuntCampaign[
   return { reached, neverReached: report.runs === 0 ? [] : wanted.filter((name) => known[name] === undefined) };
 }
 
-function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees }: WrittenFailure): HuntFailure {
-  return { seed: job.seed, name, message, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), reproduced: isReproduced };
+function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly }: WrittenFailure): HuntFailure {
+  return { seed: job.seed, name, message, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), reproduced: isReproduced, ...(recordedOnly && { recordedOnly }) };
 }
 
 /** Some generated runs complete no operation, or exhaust the checker's budget. This share of them is tolerated. */

@@ -9,6 +9,7 @@ import { writeFailure, type FailureSettings, type WrittenFailure } from "./failu
 import type { HuntSettings } from "./options.ts";
 import { auditMutants } from "./mutants.ts";
 import { planHunt, type HuntTarget, type PlannedHunt } from "./plan.ts";
+import { failsAgain, recordedFailure } from "./recorded.ts";
 import { report } from "./reporters.ts";
 import { huntExitCode, huntResult, type HuntResult } from "./result.ts";
 import { shrinker } from "./shrink.ts";
@@ -64,7 +65,7 @@ export function refuseWrongInput({ report: { failures, withoutVerdict } }: HuntC
 }
 
 /** Ctrl-C ends the search for a smaller scenario, and what there is then is written; a second one does not wait for that. */
-export async function writeFailures({ report: { failures }, ended }: HuntCampaign, planned: PlannedHunt, settings: FailureSettings, terminal: Terminal, deadlineMs = Infinity): Promise<{ readonly failures: WrittenFailure[]; readonly isInterrupted: boolean }> {
+export async function writeFailures({ report: { failures }, ended, hasForeignRuns }: HuntCampaign, planned: PlannedHunt, settings: FailureSettings, terminal: Terminal, deadlineMs = Infinity): Promise<{ readonly failures: WrittenFailure[]; readonly isInterrupted: boolean }> {
   let isInterrupted = ended === "interrupted";
   const release = onInterrupt(() => {
     if (isInterrupted) process.exit(exitCodes.interrupted);
@@ -77,7 +78,7 @@ export async function writeFailures({ report: { failures }, ended }: HuntCampaig
     for (const failure of failures) {
       const nowMs = performance.now();
       ownDeadlineMs = nowMs + (deadlineMs - nowMs) / (failures.length - written.length);
-      written.push(await writeFailure(failure, planned, settings, shrink));
+      written.push(hasForeignRuns === true && !failsAgain(planned, failure) ? recordedFailure(failure) : await writeFailure(failure, planned, settings, shrink));
     }
   } finally {
     terminal.progress("");

@@ -14,8 +14,13 @@ import type { SweepCampaign } from "./campaign.ts";
 import type { PlannedSweep } from "./plan.ts";
 import { alignRows, fitRows, wrap, type Paint } from "../output/terminal.ts";
 
+/** What a report says about the experiment itself. A journal has enough for it. */
+export type SweepSubject = Pick<PlannedSweep, "sweep" | "protocol" | "reference" | "published" | "guarantees"> & {
+  readonly scenario: Pick<PlannedSweep["scenario"], "name" | "description" | "mutant">;
+};
+
 export interface SweepReportInput {
-  readonly planned: PlannedSweep;
+  readonly planned: SweepSubject;
   readonly campaign: SweepCampaign;
   readonly comparisons: readonly Comparison[];
   readonly besides: readonly Beside[];
@@ -31,9 +36,9 @@ interface Style {
 const NS_PER_MS = 1_000_000;
 
 export function formatSweep(input: SweepReportInput, style: Style): string {
-  const { sweep: { measure }, experiment: { axes } } = input.planned;
+  const { sweep: { measure } } = input.planned;
   const { cells } = input.campaign.report;
-  const isListed = axes.some(({ path }) => path === CELL) && cells.length <= MOST_COLUMNS;
+  const isListed = cells.some(({ settings }) => CELL in settings) && cells.length <= MOST_COLUMNS;
   const tables = isListed ? [overview(measure, cells, style), consistency(input, style)] : measure.map((metric) => table(metric, cells, style));
   if (style.isQuiet) return summaryLine(input.json);
   const sections = [header(input, style), ...tables, outcomes(input, style), published(input, style), beside(input, style), ending(input, style)];
@@ -226,6 +231,6 @@ function verdictLine({ json, campaign: { report, isInterrupted } }: SweepReportI
 
 function ending(input: SweepReportInput, style: Style): string {
   const { files } = input.json;
-  const rows = [["  table", files.table ?? ""], ["  result", files.result ?? ""], ["  page", style.paint.bold(files.page ?? "")]];
+  const rows = [["  table", files.table ?? ""], ["  result", files.result ?? ""], ["  page", style.paint.bold(files.page ?? "")]].filter((row) => row[0] !== "  page" || files.page !== undefined);
   return `${[verdictLine(input, style), ...alignRows(rows)].join("\n")}\n\n${summaryLine(input.json)}`;
 }

@@ -16,7 +16,7 @@ import { parseOverride } from "../run/scenario.ts";
 import { runSweep, type SweepCampaign } from "./campaign.ts";
 import { pageOf } from "./page.ts";
 import { planSweep, type PlannedSweep } from "./plan.ts";
-import { formatSweep } from "./report.ts";
+import { formatSweep, type SweepSubject } from "./report.ts";
 import type { Terminal } from "../output/terminal.ts";
 
 /** Throws before anything is written where the input is wrong. */
@@ -65,7 +65,7 @@ function report(name: string, planned: PlannedSweep, campaign: SweepCampaign, se
   return json;
 }
 
-function jsonOf({ scenario, sweep, reference, published, protocol }: PlannedSweep, { report: swept, isInterrupted, elapsedMs }: SweepCampaign, comparisons: readonly Comparison[], besides: readonly Beside[], files: SweepJson["files"]): SweepJson {
+export function jsonOf({ scenario, sweep, reference, published, protocol }: SweepSubject, { report: swept, isInterrupted, elapsedMs }: SweepCampaign, comparisons: readonly Comparison[], besides: readonly Beside[], files: SweepJson["files"]): SweepJson {
   const { campaign, cells } = swept;
   return {
     version: 1,

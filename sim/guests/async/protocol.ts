@@ -41,7 +41,7 @@ export function protocolOfNode(bundle: NodeBundle, name?: string): { protocol: A
 }
 
 function declaredParts(declaration: NodeDeclaration, { path }: NodeBundle): Partial<AnyProtocol> {
-  const { operations: _, maelstrom: __, model, replicated, holds, signature, words, ...others } = declaration;
+  const { operations: _, maelstrom: __, model, replicated, holds, words, ...others } = declaration;
   return {
     name: builtin("path").parse(path).name,
     ...others,
@@ -49,7 +49,6 @@ function declaredParts(declaration: NodeDeclaration, { path }: NodeBundle): Part
     ...(model !== undefined && { model: typeof model === "object" ? asModel(model) : model }),
     ...(replicated && { replicated: ({ shown }: GuestState) => replicated(shown) }),
     ...(holds && { holds: ({ shown }: GuestState, key: string) => holds(shown, key) }),
-    ...(signature && { signature: ({ shown }: GuestState) => signature(shown) }),
   };
 }
 

@@ -1,4 +1,4 @@
-import type { NodeId, Reply, Request, Value } from "../../protocol.ts";
+import type { NodeId, Reply, Request } from "../../protocol.ts";
 import { outside } from "../../protocol/parts.ts";
 import type { Body } from "../../runtime/body.ts";
 import type { Origin } from "../../runtime/context.ts";
@@ -119,15 +119,6 @@ export abstract class Node {
   /** What runs there; undefined while the node is down. */
   get acting(): Observable | undefined {
     return this.#isBooted ? this.observed : undefined;
-  }
-
-  /** What tells its states apart; where the protocol does not say, its role and term. Undefined while it is down. */
-  signature(): Value | undefined {
-    if (!this.#isBooted) return undefined;
-    const own = this.observed.signature();
-    if (own !== undefined) return own;
-    const { role, term } = this.standing();
-    return typeof role === "string" ? { role, term } : "up";
   }
 
   // Starting and stopping

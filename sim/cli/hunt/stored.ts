@@ -1,0 +1,107 @@
+/** A hunt read back from its journal or its shards. Its report needs only the journal; its failures' files need a plan. */
+import { existsSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { isEnd } from "../../campaign/hunt/hunt.ts";
+import { Tally } from "../../campaign/hunt/tally.ts";
+import { JournalError, type Journal, type JournalHeader } from "../../campaign/journal/journal.ts";
+import { mergeShards, type FoundShard, type MergedShards } from "../../campaign/journal/merge.ts";
+import { stemOf, subjectOf } from "../../campaign/journal/subject.ts";
+import { loadSource } from "../load/load-scenario.ts";
+import { programState } from "../program-state.ts";
+import type { HuntCampaign } from "./campaign.ts";
+import type { WrittenFailure } from "./failures.ts";
+import { planOfShards } from "./merge-plan.ts";
+import { missingPart } from "./missing.ts";
+import type { PlannedHunt } from "./plan.ts";
+import { differenceOnRerun } from "./recorded.ts";
+import { recordedResult, type HuntResult } from "./result.ts";
+
+interface Rerun {
+  /** Undefined if the scenario cannot be loaded. */
+  readonly planned?: PlannedHunt;
+  /** Why this build does not repeat the recorded runs; undefined if it does. */
+  readonly obstacle?: string | undefined;
+}
+
+export type StoredHunt = Rerun & {
+  readonly header: JournalHeader;
+  readonly campaign: HuntCampaign;
+  readonly merged?: MergedShards;
+};
+
+/** Throws a JournalError if they are not the shards of one hunt. */
+export async function openShards(found: readonly FoundShard[], folder: string): Promise<StoredHunt> {
+  const merged = mergeShards(found);
+  const { header } = merged;
+  const builds = new Map(found.map(({ journal }) => [journal.header.shard?.state, journal]));
+  const foreign = [...builds].flatMap(([build, journal]) => (build === programState() ? [] : [journal]));
+  const rerun = await tryRerun(() => planOfShards(merged), foreign);
+  if (rerun.obstacle !== undefined && builds.size > 1) {
+    const names = [...builds.keys()].toSorted().join(" and ");
+    throw new JournalError(
+      `the shards were written by different builds of Splitbrain (${names}), and ${rerun.obstacle}`,
+      "Run all shards with one build, or merge each build's shards separately.",
+    );
+  }
+  const campaign: HuntCampaign = {
+    ...merged,
+    missing: merged.missing.map((one) => missingPart(one, merged.campaign)),
+    journal: join(folder, `${merged.campaign.slug}-seed${header.firstSeed}.hunt.jsonl`),
+    hasForeignRuns: foreign.length > 0,
+  };
+  return { ...rerun, header, campaign, merged };
+}
+
+export async function openWholeHunt({ name, journal }: FoundShard): Promise<StoredHunt> {
+  const { header, elapsedMs, endedBy } = journal;
+  const outcomes = [...journal.outcomes.values()].toSorted((a, b) => a.index - b.index);
+  // Other workers may have finished later runs, which a hunt that stops at its first failure does not count.
+  const last = endedBy === "failure" ? (outcomes.find(isEnd)?.index ?? Infinity) : Infinity;
+  const tally = new Tally();
+  for (const outcome of outcomes.filter(({ index }) => index <= last))
+    tally.add(outcome, { index: outcome.index, seed: outcome.seed });
+  const campaign = { report: tally.report(), ended: endOf(journal), elapsedMs, journal: name, hasForeignRuns: true };
+  return { ...(await tryRerun(() => planOfWhole(header, stemOf(name)), [journal])), header, campaign };
+}
+
+function endOf({ isEnded, endedBy, damaged }: Journal): HuntCampaign["ended"] {
+  if (!isEnded || damaged.length > 0) return "incomplete";
+  return endedBy === "failure" || endedBy === "time" ? endedBy : "runs";
+}
+
+async function tryRerun(plan: () => Promise<PlannedHunt>, journals: readonly Journal[]): Promise<Rerun> {
+  let planned: PlannedHunt;
+  try {
+    planned = await plan();
+  } catch (error) {
+    const [reason] = (error instanceof Error ? error.message : String(error)).split("\n");
+    return { obstacle: `its scenario cannot be loaded: ${reason}` };
+  }
+  const obstacle = journals.map((journal) => differenceOnRerun(planned, journal)).find((one) => one !== undefined);
+  return { planned, obstacle };
+}
+
+/** Unlike a shard, a whole journal only names the user's modules, so they are loaded from their files. */
+async function planOfWhole(header: JournalHeader, slug: string): Promise<PlannedHunt> {
+  const { text, file, module: named } = header.plan;
+  const folder = resolve(existsSync(file) ? dirname(file) : ".");
+  const complain = (message: string) => ({ file, line: 1, column: 1, message });
+  const { loadProtocolModule } = await import("../load/module.node.ts");
+  const module = named && (await loadProtocolModule({ name: named.name, folder, complain })).bundled;
+  const given = { seed: header.firstSeed, mutant: undefined, overrides: [] };
+  const model = header.model && (await loadSource({ text, file, folder, slug }, given)).model?.bundled;
+  return planOfShards({ header, campaign: { module, model, folder, slug, leftOut: [] } });
+}
+
+/** Leaves out what depends on today's protocol, such as the rules that never ran. */
+export function resultAsRecorded(
+  { header, campaign, obstacle }: StoredHunt,
+  failures: readonly WrittenFailure[],
+): HuntResult {
+  const { name, protocol, mutant, expected } = subjectOf(header);
+  const isGenerated = header.plan.swarm !== undefined;
+  const subject = { scenario: name, protocol, mutant, firstSeed: header.firstSeed, isGenerated };
+  const result = recordedResult(subject, campaign, failures);
+  const warning = `these are the results that Splitbrain ${header.program} recorded, and they may not apply to this build: ${obstacle}`;
+  return { ...result, expected: result.expected ?? expected, warnings: [warning, ...(result.warnings ?? [])] };
+}

@@ -1,0 +1,76 @@
+/** A sweep's report from its journal alone: nothing is run, so the journal of any release opens. */
+import { join } from "node:path";
+import { Tally } from "../../campaign/hunt/tally.ts";
+import { MATRIX, type Journal, type JournalHeader } from "../../campaign/journal/journal.ts";
+import type { FoundShard } from "../../campaign/journal/merge.ts";
+import { stemOf, subjectOf } from "../../campaign/journal/subject.ts";
+import type { SweepCell } from "../../campaign/sweep/matrix.ts";
+import { CellSamples } from "../../campaign/sweep/samples.ts";
+import { resultName, sweptCells, type SweepPlan, type SweepReport } from "../../campaign/sweep/sweep.ts";
+import { tableOf } from "../../campaign/sweep/table.ts";
+import { UsageError } from "../exit.ts";
+import type { HuntSettings } from "../hunt/options.ts";
+import { prepareFolder, writeWhole } from "../output/output.ts";
+import type { Terminal } from "../output/terminal.ts";
+import { formatSweep, type SweepSubject } from "./report.ts";
+import { jsonOf, sweepExitCode } from "./scenario.ts";
+
+type Settings = Pick<HuntSettings, "reporter" | "quiet" | "folder">;
+
+/** Prints the report and returns the exit code. */
+export function reportStoredSweep({ name, journal }: FoundShard, settings: Settings, terminal: Terminal): number {
+  const { reporter, quiet, folder } = settings;
+  if (reporter !== "text" && reporter !== "json")
+    throw new UsageError(`a sweep has no ${reporter} report`, "Use --reporter text or --reporter json.");
+  const planned = sweepSubject(journal);
+  const isInterrupted = !journal.isEnded || journal.damaged.length > 0;
+  const campaign = { report: reportOf(journal, planned.sweep), isInterrupted, elapsedMs: journal.elapsedMs };
+  // The sweep's own files also have its comparison with a reference, so they are not overwritten.
+  const base = join(folder, `${stemOf(name)}-seed${journal.header.firstSeed}.recorded`);
+  const files = { table: `${base}.csv`, result: `${base}.json` };
+  const complete = jsonOf(planned, campaign, [], [], files);
+  const json = isInterrupted && complete.verdict === "pass" ? { ...complete, verdict: "unknown" as const } : complete;
+  const text = JSON.stringify(json, null, 2);
+  prepareFolder(folder);
+  writeWhole(files.table, tableOf(campaign.report.cells, planned.sweep.measure), "the table");
+  writeWhole(files.result, `${text}\n`, "the result");
+  if (!quiet) terminal.say(`note: these are the results that Splitbrain ${journal.header.program} recorded`);
+  const style = { paint: terminal.paint, columns: terminal.columns, isQuiet: quiet };
+  const input = { planned, campaign, comparisons: [], besides: [], json };
+  terminal.print(reporter === "json" ? text : formatSweep(input, style));
+  return sweepExitCode({ ...json, interrupted: false });
+}
+
+function sweepSubject({ header, outcomes }: Journal): SweepSubject {
+  const cells = JSON.parse(header.steering?.slice(MATRIX.length) ?? "") as SweepCell[];
+  let runs = 0;
+  for (const index of outcomes.keys()) runs = Math.max(runs, index + 1);
+  const measure = (header.plan.measure ?? []).map(metricOf);
+  const sweep = { cells, repeat: Math.ceil(runs / cells.length), firstSeed: header.firstSeed, measure };
+  const protocol = protocolsOf(cells, header);
+  return { scenario: subjectOf(header), sweep, protocol, reference: undefined, published: undefined, guarantees: [] };
+}
+
+/** The inverse of `resultName`. */
+function metricOf(name: string): string {
+  const metric = name.replace(/Ns$/, "");
+  return resultName(metric) === name ? metric : name;
+}
+
+function protocolsOf(cells: readonly SweepCell[], header: JournalHeader): string {
+  const varied = cells.flatMap(({ overrides }) => overrides.filter(({ path }) => path === "protocol"));
+  return [...new Set(varied.map(({ value }) => value.replaceAll('"', "")))].join(", ") || subjectOf(header).protocol;
+}
+
+function reportOf({ outcomes }: Journal, plan: SweepPlan): SweepReport {
+  const { cells, measure, repeat } = plan;
+  const samples = cells.map(() => new CellSamples(measure.map(resultName)));
+  const tally = new Tally();
+  for (let round = 0; round < repeat; round += 1) {
+    const runs = cells.flatMap((_, cell) => outcomes.get(round * cells.length + cell) ?? []);
+    for (const outcome of runs) tally.add(outcome, { index: outcome.index, seed: outcome.seed });
+    // Cells are compared seed by seed, so a seed that any cell lacks is left out of the statistics.
+    if (runs.length === cells.length) for (const [cell, outcome] of runs.entries()) samples[cell]?.add(outcome);
+  }
+  return { cells: sweptCells(plan, samples), campaign: tally.report() };
+}
