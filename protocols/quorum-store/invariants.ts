@@ -2,7 +2,7 @@
 import { equal, type Invariant, type NodeId, type Reply, type Request, type View } from "../../sim/protocol.ts";
 import { isReached } from "./levels.ts";
 import { replicasIn } from "./replication.ts";
-import { preferenceList, ringOf } from "./ring.ts";
+import { pendingRings, preferenceList, ringOf } from "./ring.ts";
 import type { Hint, Item, OkReply, State } from "./state.ts";
 import { isTombstone } from "./tombstones.ts";
 
@@ -124,7 +124,7 @@ type Begun = { [node: NodeId]: Set<number> };
 const writesReachNextRing = (versioning: Versioning): Invariant<Shown, Begun> => ({
   name: "writes reach pending replicas",
   summary:
-    "A write that begins during a ring change is acknowledged only when W replicas of the next ring store it. Not checked in a sloppy quorum or at `ANY`.",
+    "A write that begins during a ring change is acknowledged only when W replicas of each ring that can follow store it. Not checked in a sloppy quorum or at `ANY`.",
   onceShown: "ringChange",
   begin: () => ({}),
   onChange(begun, node, view) {
@@ -139,16 +139,17 @@ const writesReachNextRing = (versioning: Versioning): Invariant<Shown, Begun> =>
     const { N, W, quorum } = shown.options;
     if (ringChange === undefined || quorum === "sloppy" || W === "ANY") return undefined;
     const { key } = request;
-    const replicas = replicasSeenBy({ ...shown, members: ringChange.next }, key);
     const item = versioning.acknowledged(request, reply);
     // A replica that has not heard of the change yet hands the key over and drops it.
     const isHandedOver = hintsFor(key, view).some((hint) => includes(versioning, hint.item, item));
-    const storing = replicas.filter(
-      (replica) =>
-        includes(versioning, view.shown(replica)?.items.get(key), item) ||
-        (isHandedOver && hasCleanedUp(replica, key, view)),
-    );
-    if (isReached(W, storing, { replicas, coordinator: node, N })) return undefined;
+    const hasStored = (replica: NodeId): boolean =>
+      includes(versioning, view.shown(replica)?.items.get(key), item) ||
+      (isHandedOver && hasCleanedUp(replica, key, view));
+    const replicas = pendingRings(shown.members, ringChange.next)
+      .map((members) => replicasSeenBy({ ...shown, members }, key))
+      .find((some) => !isReached(W, some.filter(hasStored), { replicas: some, coordinator: node, N }));
+    if (replicas === undefined) return undefined;
+    const storing = replicas.filter(hasStored);
     const where = storing.length === 0 ? "on none" : `only on ${storing.join(" and ")}`;
     const message = `${node} acknowledged a ${request.f} of ${key} at W=${W} during a ring change, but it is stored ${where} of the next replicas ${replicas.join(", ")}`;
     return { message, nodes: [node] };

@@ -1,7 +1,7 @@
 /**
  * Bootstrap and decommission. A node gossips that it is joining or leaving, and until it has finished, a write needs W
- * acknowledgements on both the current and the next ring. Meanwhile the current replicas stream their data to the
- * pending ones as hints. Afterwards, former replicas drop the keys that they no longer own.
+ * acknowledgements on the current ring and on each that can follow it. Meanwhile the current replicas stream their data
+ * to the pending ones as hints. Afterwards, former replicas drop the keys that they no longer own.
  */
 import type { NodeId, Request } from "../../sim/protocol.ts";
 import { storeHint } from "./hints.ts";
@@ -38,6 +38,7 @@ function updateRings(state: State, ctx: StoreCtx): void {
   const [members, next] = [withStatus("in", "leaving"), withStatus("in", "joining")];
   state.members = members;
   state.next = String(members) === String(next) ? members : next;
+  state.pending = ctx.rules.pendingRings(state.members, state.next);
   ctx.setTimer("cleanup", ctx.options.ringDelay);
 }
 

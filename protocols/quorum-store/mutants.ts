@@ -77,6 +77,10 @@ export const mutants: Mutants<StampRules> = {
     summary: "A joining node serves reads before it has received its data.",
     rules: { isReady: () => true },
   },
+  "plans-for-last-ring-only": {
+    summary: "While ring changes overlap, data goes only to the ring with all of them, although one finishes first.",
+    rules: { pendingRings: (members, next) => (next === members ? [] : [next]) },
+  },
   "news-of-members-ignored": {
     summary: "Nodes ignore ring changes, so a new node and the old nodes use different replicas for a key.",
     onMessage: {

@@ -8,9 +8,16 @@ import type { State, StoreCtx } from "./state.ts";
 export const replicasOf = (state: State, key: string, ctx: StoreCtx): readonly NodeId[] =>
   replicasIn(ctx.rules.preferenceList(state.members, key, ctx), ctx.options.N);
 
-/** The replicas once all joining and leaving nodes have finished. On a stable ring these are the current replicas. */
-export const nextReplicasOf = (state: State, key: string, ctx: StoreCtx): readonly NodeId[] =>
-  replicasIn(ctx.rules.preferenceList(state.next, key, ctx), ctx.options.N);
+/** The key's replicas in each ring that the changes in progress can lead to, without repeats. */
+export function pendingReplicaSets(state: State, key: string, ctx: StoreCtx): (readonly NodeId[])[] {
+  const sets = state.pending.map((ring) => replicasIn(ctx.rules.preferenceList(ring, key, ctx), ctx.options.N));
+  return [...new Map(sets.map((replicas) => [String(replicas), replicas])).values()];
+}
+
+/** The nodes that are replicas in one of those rings. On a stable ring there are none. */
+export const nextReplicasOf = (state: State, key: string, ctx: StoreCtx): readonly NodeId[] => [
+  ...new Set(pendingReplicaSets(state, key, ctx).flat()),
+];
 
 /** Whether this node is a current or pending replica of the key. */
 export const owns = (state: State, key: string, ctx: StoreCtx): boolean =>

@@ -81,3 +81,25 @@ function spread(nodes: readonly NodeId[]): readonly NodeId[] {
 export const zoneOf = (node: NodeId): string => node.slice(0, Math.max(0, node.lastIndexOf("-")));
 /** `eu` for `eu-a-1`. This is the node's data centre unless `N` names a more specific one. */
 export const regionOf = (node: NodeId): string => node.slice(0, Math.max(0, node.indexOf("-")));
+
+/** Beyond this many overlapping changes, their combinations are too many to list. */
+const MOST_COMBINED = 6;
+
+/**
+ * The rings that can follow `members` on the way to `next`, which is the last. Overlapping joins and decommissions finish
+ * in any order, so each subset of them is a ring that may serve reads. Of very many changes, only those that can come
+ * first are listed.
+ */
+export function pendingRings(members: readonly NodeId[], next: readonly NodeId[]): (readonly NodeId[])[] {
+  const all = [...new Set([...members, ...next])];
+  const changing = all.filter((node) => members.includes(node) !== next.includes(node));
+  if (changing.length === 0) return [];
+  const subsets =
+    changing.length > MOST_COMBINED
+      ? changing.map((node) => [node])
+      : changing
+          .reduce<NodeId[][]>((found, node) => [...found, ...found.map((some) => [...some, node])], [[]])
+          .slice(1, -1);
+  const partial = subsets.map((finished) => all.filter((node) => members.includes(node) !== finished.includes(node)));
+  return [...partial.filter((ring) => ring.length > 0), next];
+}

@@ -93,6 +93,8 @@ export interface State {
   /** The current ring, and the ring after all pending changes. They are the same array while the ring is stable. */
   members: readonly NodeId[];
   next: readonly NodeId[];
+  /** The rings that can follow the current one, ending with `next`. Empty while the ring is stable. */
+  pending: readonly (readonly NodeId[])[];
   /** When this node began to join or leave, and the nodes that have finished streaming to it. */
   changingSince: number;
   streamed: Record<NodeId, true>;
@@ -125,6 +127,7 @@ export function boot(ctx: StoreCtx): State {
     memberships: SortedMap.of(),
     members,
     next: members,
+    pending: [],
     changingSince: 0,
     streamed: {},
     writes: {},
@@ -148,6 +151,7 @@ export interface Rules {
   merge(stored: Item, other: Item, ctx: StoreCtx): Item;
   /** All members, in the order in which they are chosen as replicas of a key. */
   preferenceList(members: readonly NodeId[], key: string, ctx: StoreCtx): readonly NodeId[];
+  pendingRings(members: readonly NodeId[], next: readonly NodeId[]): readonly (readonly NodeId[])[];
   /** Whether this node may complete its join or decommission. */
   isReady(state: State, ctx: StoreCtx): boolean;
   /** Whether this node responds to a read of the key. */

@@ -12,7 +12,7 @@ import { words, type Message } from "./messages.ts";
 import type { Options } from "./options.ts";
 import * as reads from "./reads.ts";
 import { replicasIn } from "./replication.ts";
-import { preferenceList, ringOf } from "./ring.ts";
+import { pendingRings, preferenceList, ringOf } from "./ring.ts";
 import { boot, type Rules, type State, type StoreCtx, type Timer } from "./state.ts";
 import { isOutdated, onPurgeTimeout } from "./tombstones.ts";
 import { validate } from "./validate.ts";
@@ -31,6 +31,7 @@ export const commonRules = {
   repairsFirst: reads.repairsFirst,
   isCompared: () => true,
   isReached,
+  pendingRings,
   isReady: members.isReady,
 } satisfies Partial<Rules>;
 

@@ -17,14 +17,20 @@ const REPAIR_MS = 2_000;
 
 const at = (milliseconds: number): string => `${Math.floor(milliseconds)}ms`;
 
-/** One node joins, or one is decommissioned. Overlapping ring changes can leave a new replica without data. */
-const changeRing: SwarmAction<Options> = ({ nodes, options: { N, proxies }, faultsEndMs }, random) => {
+/** One node joins, or one is decommissioned. In some runs another node joins before that has finished. */
+const changeRing: SwarmAction<Options> = ({ nodes, options: { N, proxies, ringDelay }, faultsEndMs }, random) => {
   const start = random.whole(0, Math.floor(faultsEndMs * 0.7));
   const ring = nodes.slice(0, nodes.length - proxies);
   const node = random.pick(ring);
   const canShrink = typeof N === "number" && ring.length > N;
-  if (canShrink && random.chance(0.5)) return [{ at: at(start), for: at(faultsEndMs - start), decommission: node }];
-  return [{ at: at(start), join: node.replace(/\d+$/, String(nodes.length + 1)) }];
+  const newcomer = (nth: number): string => node.replace(/\d+$/, String(nodes.length + nth));
+  const first =
+    canShrink && random.chance(0.5)
+      ? { at: at(start), for: at(faultsEndMs - start), decommission: node }
+      : { at: at(start), join: newcomer(1) };
+  if (random.chance(0.6)) return [first];
+  const soon = Math.min(faultsEndMs - 1, start + random.whole(0, Math.floor(ringDelay / ms(1))));
+  return [first, { at: at(soon), join: newcomer(2) }];
 };
 
 /** A cluster with fewer nodes than replicas may be valid only because of a join, and unavailable until that finishes. */

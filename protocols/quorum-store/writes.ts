@@ -6,7 +6,7 @@ import { storeHint } from "./hints.ts";
 import { applyLocally } from "./items.ts";
 import { digestOf } from "./merkle.ts";
 import type { Coordinate, Put, PutReply } from "./messages.ts";
-import { fallbacksOf, nextReplicasOf, planOf, replicasOf, writeTargets } from "./placement.ts";
+import { fallbacksOf, pendingReplicaSets, planOf, replicasOf, writeTargets } from "./placement.ts";
 import type { PendingWrite, State, StoreCtx } from "./state.ts";
 import { canWrite, rejectAsUnavailable } from "./unavailable.ts";
 import { onAppliedEverywhere, traceWrite } from "./visibility.ts";
@@ -21,7 +21,7 @@ export function onWrite(state: State, request: Request, ctx: StoreCtx): void {
   if (pending !== undefined) return advance(state, { ...pending, request, hasReplied: false }, ctx);
 
   const replicas = replicasOf(state, key, ctx);
-  const replicaSets = state.next === state.members ? [replicas] : [replicas, nextReplicasOf(state, key, ctx)];
+  const replicaSets = state.next === state.members ? [replicas] : [replicas, ...pendingReplicaSets(state, key, ctx)];
   const wasRejected = state.rejected[operation] === request.attempt;
   if (wasRejected || !replicaSets.every((nodes) => canWrite(state, nodes, ctx))) return reject(state, request, ctx);
   if (!ctx.rules.mayWriteAgain(request, ctx)) return;

@@ -22,6 +22,7 @@ export interface Options {
   readonly snapshotTrailing: number;
   readonly snapshotChunk: number;
   readonly membership: "joint" | "single";
+  readonly strictReconfigCheck?: boolean;
   readonly sessionTimeout: number;
   readonly recovery: Recovery;
 }
@@ -98,6 +99,11 @@ export const options: OptionShapes<Options> = {
     default: "joint",
     summary: "How voters are changed: all at once by joint consensus (dissertation §4.3), or a single server at a time (dissertation §4.1).",
   },
+  strictReconfigCheck: {
+    type: "boolean",
+    default: true,
+    summary: "The leader refuses an addVoter or removeMember that would leave no quorum of live voters, as etcd does. A single node may always add one.",
+  },
   sessionTimeout: {
     type: "duration",
     retention: true,
@@ -115,7 +121,7 @@ export const options: OptionShapes<Options> = {
 /** What a cluster of one waits for: its vote in a term, or its log up to an index, to be on its disk. */
 export type SyncToken = readonly ["vote" | "log", number];
 
-export type Timer = "election" | "heartbeat" | "quorum" | "transfer" | "catchUp";
+export type Timer = "election" | "heartbeat" | "quorum" | "transfer" | "catchUp" | "liveQuorum";
 
 /** The rules that mutants replace. Each is written down beside the rules that ask it. */
 export interface Rules {
@@ -159,6 +165,7 @@ export interface Rules {
   commitQuorums(configuration: Configuration, leader: NodeId): Quorums;
   affectsConfiguration(state: State, message: AppendEntries): boolean;
   mayChangeConfiguration(state: State): boolean;
+  keepsLiveQuorum(before: readonly NodeId[], after: readonly NodeId[], live: readonly NodeId[]): boolean;
   mayCampaign(state: State, ctx: RaftCtx): boolean;
   mustResign(state: State): boolean;
   mustProveIdentity(state: State, node: NodeId): boolean;

@@ -22,8 +22,9 @@ import { keyValueStore } from "./key-value.ts";
 import { hasApplied, onReadIndexReply } from "./follower-reads.ts";
 import { ignoresCandidate, isLeaseRevoked, leaseDuration } from "./lease.ts";
 import { applyOnce } from "./machine.ts";
-import { mayChangeConfiguration, onCatchUpTimeout, onMembershipCommand, onRejoinReply } from "./membership/changes.ts";
+import { mayChangeConfiguration, onCatchUpTimeout, onLiveQuorumTimeout, onMembershipCommand, onRejoinReply } from "./membership/changes.ts";
 import { adoptLatestConfiguration, affectsConfiguration, quorums } from "./membership/configuration.ts";
+import { keepsLiveQuorum } from "./membership/live-quorum.ts";
 import { membershipMutants } from "./membership/mutants.ts";
 import { mayCampaign, mustProveIdentity, mustResign, onRejoin, onRemoved } from "./membership/removal.ts";
 import { words } from "./messages.ts";
@@ -97,6 +98,7 @@ const rules = {
   commitQuorums: quorums,
   affectsConfiguration,
   mayChangeConfiguration,
+  keepsLiveQuorum,
   mayCampaign,
   mustResign,
   mustProveIdentity,
@@ -124,6 +126,7 @@ const core = {
     "heartbeat-interval": "heartbeat",
     "election-timeout": "electionTimeout",
     "pre-vote": "preVote",
+    "strict-reconfig-check": "strictReconfigCheck",
     HeartbeatTick: "heartbeat",
     ElectionTick: "electionTimeout",
     MaxSizePerMsg: "maxEntries",
@@ -149,7 +152,7 @@ const core = {
     Rejoin: onRejoin,
     RejoinReply: onRejoinReply,
   },
-  onTimer: { election: onElectionTimeout, heartbeat: onHeartbeatTimeout, quorum: onQuorumTimeout, transfer: onTransferTimeout, catchUp: onCatchUpTimeout },
+  onTimer: { election: onElectionTimeout, heartbeat: onHeartbeatTimeout, quorum: onQuorumTimeout, transfer: onTransferTimeout, catchUp: onCatchUpTimeout, liveQuorum: onLiveQuorumTimeout },
   commands: {
     transfer: { type: "node", summary: "Transfers leadership to this node (dissertation §3.10)." },
     reconfigure: {
@@ -163,8 +166,10 @@ const core = {
     addLearner: { type: "selector", summary: "Adds nodes that receive the log but do not vote (dissertation §4.2.1)." },
     promote: { type: "selector", summary: "Makes learners voters once they have caught up." },
     snapshot: { type: "node", summary: "Makes this node take a snapshot and compact its log (§7)." },
+    addVoter: { type: "node", summary: "Makes a node a voter at once, whether or not it is running, like `etcdctl member add`." },
+    removeMember: { type: "node", summary: "Removes a voter or learner in one step, like `etcdctl member remove`." },
   },
-  onCommand: { transfer: onTransfer, reconfigure: onMembershipCommand, addLearner: onMembershipCommand, promote: onMembershipCommand, snapshot: onSnapshotCommand },
+  onCommand: { transfer: onTransfer, reconfigure: onMembershipCommand, addLearner: onMembershipCommand, promote: onMembershipCommand, snapshot: onSnapshotCommand, addVoter: onMembershipCommand, removeMember: onMembershipCommand },
   onSynced,
   recovery: (chosen) => chosen.recovery,
   durable,

@@ -4,6 +4,7 @@ import { advanceCommitIndex } from "./commit.ts";
 import type { RaftCtx, SyncToken } from "./context.ts";
 import { becomeLeader } from "./leadership.ts";
 import { advanceMembership } from "./membership/changes.ts";
+import { noteLive } from "./membership/live-quorum.ts";
 import type { AppendEntriesReply, InstallSnapshotReply } from "./messages.ts";
 import { answerReads } from "./reads.ts";
 import { probe, stream } from "./replication.ts";
@@ -42,6 +43,7 @@ const isFromFormerMember = (state: State, from: NodeId): boolean =>
 
 function noteReply(state: State, round: number, from: NodeId, ctx: RaftCtx): void {
   if (ctx.options.checkQuorum) state.heard[from] = true;
+  noteLive(state, from);
   if (round > 0 && round > state.answeredRound[from]!) state.answeredRound[from] = round;
 }
 

@@ -14,6 +14,7 @@ export const sometimes = {
   "read.sent-away": "A leader was deposed while a read was waiting for confirmation (dissertation §6.4).",
   "read.leased": "A leader served a read under its lease (dissertation §6.4.1).",
   "window.full": "A leader held back entries because a follower's window was full.",
+  "reconfiguration.refused": "A leader refused a membership change that would have lost the live quorum.",
   "vote.ignored": "A node ignored a candidate because it still heard from a leader (dissertation §4.2.3).",
   "leader.removed": "A leader stepped down after it had committed its own removal (dissertation §4.2.2).",
   "snapshot.resumed": "A leader resumed a snapshot transfer after a chunk was lost (§7).",

@@ -148,6 +148,8 @@ export interface State {
   catchUp: CatchUp | null;
   /** Former voters that have shown, for that command, that they still have their data. */
   verified: readonly NodeId[];
+  /** While that command waits for the strict reconfiguration check: this node, and those that have responded since. */
+  livePeers: readonly NodeId[] | null;
 }
 
 /** What survives a crash. */
@@ -196,6 +198,7 @@ export function boot(): State {
     changes: [],
     catchUp: null,
     verified: nobody,
+    livePeers: null,
   };
 }
 

@@ -72,6 +72,18 @@ const promote: SwarmAction<Options> = ({ nodes, faultsEndMs }, random) => {
   ];
 };
 
+const addVoter: SwarmAction<Options> = ({ nodes, faultsEndMs }, random) => {
+  const voter = newcomers(nodes, [5]);
+  // The voter may start only after it has been added.
+  const join = { at: time(random.pick([1, 1, 0.9 * faultsEndMs])), join: voter };
+  return [join, command({ addVoter: voter[0]! }, faultsEndMs, random), ...interruptions(nodes, faultsEndMs, random)];
+};
+
+const removeMember: SwarmAction<Options> = ({ nodes, faultsEndMs }, random) => [
+  command({ removeMember: random.pick([...nodes, "leader"]) }, faultsEndMs, random),
+  ...interruptions(nodes, faultsEndMs, random),
+];
+
 /**
  * With so few entries for each round trip, retries are appended faster than entries commit. A follower rejects a
  * message that overtakes another, so a network that reorders allows about two at a time, whatever the window.
@@ -83,8 +95,10 @@ function isThrottled({ options: { maxInflight, maxEntries }, uses }: SwarmRun<Op
 
 /** A removed node hears of its removal only from a member that it knows, and every node knows the initial ones. */
 function keepsAnInitialVoter({ nodes, faults }: SwarmRun<Options>): boolean {
-  const changes = faults.filter((fault) => "reconfigure" in fault);
-  const removed = changes.flatMap(({ reconfigure: change }) => [(change as Settings | null)?.["remove"] ?? []].flat());
+  const changes = faults.filter((fault) => "reconfigure" in fault || "removeMember" in fault);
+  const removed = changes.flatMap((fault) =>
+    [fault["removeMember"] ?? (fault["reconfigure"] as Settings | null)?.["remove"] ?? []].flat(),
+  );
   const names = [...nodes, ...faults.flatMap(({ join }) => [join ?? []].flat())];
   const selectors = removed.filter((one) => !names.includes(one));
   if (changes.some((fault) => "every" in fault) || selectors.some((one) => one !== "leader")) return false;
@@ -110,8 +124,9 @@ export const swarm: Swarm<Options> = {
     snapshotChunk: [null, 1, 3],
     sessionTimeout: [null, "20ms", "300ms"],
     recovery: [],
+    strictReconfigCheck: [true, true, false],
   },
-  actions: { reconfigure, addLearner, promote },
+  actions: { reconfigure, addLearner, promote, addVoter, removeMember },
   // Leases are chosen here because a system with a Raft part inherits `options`, but would not avoid clock faults.
   plan: ({ options }, random) => ({
     workload: { retry: retriesFor(options, random) },

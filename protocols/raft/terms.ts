@@ -57,6 +57,8 @@ function stepDown(state: State, ctx: RaftCtx): void {
   state.leaseRounds = nobody;
   if (state.catchUp !== null) ctx.cancelTimer("catchUp");
   state.catchUp = null;
+  if (state.livePeers !== null) ctx.cancelTimer("liveQuorum");
+  state.livePeers = null;
   state.verified = nobody;
 }
 

@@ -104,6 +104,7 @@ const hunts: { readonly [mutant: string]: Hunt } = {
   "raft/joint-commits-with-old": { scenario: history("raft/joint-without-new"), by: ["decisions have a quorum"] },
   "raft/truncated-configuration-kept": { scenario: history("raft/joint-without-old"), by: ["the latest configuration is used"] },
   "raft/wiped-node-readded": { scenario: history("raft/wiped-and-readded"), by: ["leader completeness"] },
+  "raft/checks-old-quorum-only": { scenario: history("raft/voter-down"), by: ["availability"] },
   "raft/learners-counted": { scenario: history("raft/joint-without-old"), by: ["decisions have a quorum"] },
   "raft/learner-refuses-to-vote": { scenario: history("raft/promotion-missed"), by: ["progress"] },
   "raft/removed-leader-counts-itself": { scenario: history("raft/joint-without-new"), by: ["decisions have a quorum"] },

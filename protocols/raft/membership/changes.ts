@@ -1,6 +1,7 @@
 /**
  * The commands `reconfigure`, `addLearner` and `promote` (dissertation §4). A command states a goal, and the leader
  * appends one configuration at a time until it is met. A new leader therefore resumes a retried command.
+ * `addVoter` and `removeMember` are etcd's `member add` and `member remove`: one step, without a learner phase.
  */
 import type { NodeId, Reply, Request } from "../../../sim/protocol.ts";
 import { commitAlone } from "../commit.ts";
@@ -13,16 +14,20 @@ import type { Configuration, State } from "../state.ts";
 import { becomeFollower } from "../terms.ts";
 import { haveCaughtUp, MAX_STRIKES, noteTimeout, startRound, stopCatchUp } from "./catch-up.ts";
 import { adoptLatestConfiguration, isJoint, membersOf, orInitial, peersOf } from "./configuration.ts";
+import { passesCheck, stopCheck } from "./live-quorum.ts";
 
 interface Goal {
   readonly add: readonly NodeId[];
   readonly remove: readonly NodeId[];
   readonly learners: readonly NodeId[];
+  readonly isDirect?: true;
 }
 
 function goalOf({ f, value }: Request): Goal {
   const none = { add: nobody, remove: nobody, learners: nobody };
   if (f === "reconfigure") return { ...none, ...(value as Partial<Goal> | null) };
+  if (f === "addVoter") return { ...none, add: [value as NodeId], isDirect: true };
+  if (f === "removeMember") return { ...none, remove: [value as NodeId], isDirect: true };
   return { ...none, [f === "promote" ? "add" : "learners"]: value as readonly NodeId[] };
 }
 
@@ -83,6 +88,7 @@ function problemWith(request: Request, current: Configuration): string | undefin
   if (without([...current.voters, ...add], remove).length === 0) return "the last voter cannot be removed";
   const voter = learners.find((node) => current.voters.includes(node));
   if (voter !== undefined) return `${voter} is already a voter`;
+  if (request.f === "addVoter" && current.learners.includes(add[0]!)) return `${add[0]} is a learner; use promote`;
   const [stranger] = request.f === "promote" ? without(add, membersOf(current)) : [];
   return stranger === undefined ? undefined : `${stranger} is not a learner; use addLearner first`;
 }
@@ -96,6 +102,11 @@ function nextConfiguration(state: State, goal: Goal, current: Configuration, ctx
     return undefined;
   }
   const learners = without(current.learners, goal.remove);
+  if (goal.isDirect && learners.length === current.learners.length) {
+    const voters = [...without(current.voters, goal.remove), ...newcomers];
+    if (String(voters) === String(current.voters)) return undefined;
+    return passesCheck(state, current.voters, voters, ctx) ? withVoters(current, voters) : undefined;
+  }
   if (newcomers.length > 0 || learners.length < current.learners.length)
     return { ...current, learners: [...learners, ...newcomers] };
 
@@ -123,6 +134,7 @@ function append(state: State, configuration: Configuration, ctx: RaftCtx): true 
   state.log = state.log.append({ term: state.currentTerm, command: null, configuration });
   adoptLatestConfiguration(state, ctx);
   stopCatchUp(state, ctx);
+  stopCheck(state, ctx);
   const { voters, oldVoters, learners } = configuration;
   ctx.emit("configuration.appended", { index: state.configurationIndex, voters, oldVoters, learners });
 
@@ -146,8 +158,17 @@ function append(state: State, configuration: Configuration, ctx: RaftCtx): true 
 function finish(state: State, reply: Reply, ctx: RaftCtx): true {
   ctx.reply(state.changes.shift()!, reply);
   stopCatchUp(state, ctx);
+  stopCheck(state, ctx);
   state.verified = nobody;
   return true;
+}
+
+export function onLiveQuorumTimeout(state: State, ctx: RaftCtx): void {
+  if (state.livePeers === null) return;
+  const silent = without(orInitial(state.configuration, ctx).voters, state.livePeers).join(", ");
+  ctx.sometimes("reconfiguration.refused");
+  finish(state, { type: "fail", error: `the change would lose the live quorum: no response from ${silent}` }, ctx);
+  advanceMembership(state, ctx);
 }
 
 /** A node that is down or too slow must not block other changes. If it has become a learner, it stays one. */

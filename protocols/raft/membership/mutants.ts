@@ -3,6 +3,7 @@ import { ignoresCandidate } from "../lease.ts";
 import type { RaftMutant } from "../mutants.ts";
 import type { Configuration } from "../state.ts";
 import { isJoint, quorums } from "./configuration.ts";
+import { keepsLiveQuorum } from "./live-quorum.ts";
 import { mayCampaign } from "./removal.ts";
 
 const union = ({ voters, oldVoters }: Configuration) => [[...new Set([...oldVoters, ...voters])]];
@@ -44,6 +45,11 @@ export const membershipMutants: { readonly [name: string]: RaftMutant } = {
       "A removed voter is added again with an empty disk, and then votes for a node that lacks committed entries.",
     requires: "a node that loses its disk, which Raft tolerates only if the node stays down",
     rules: { mustProveIdentity: () => false },
+  },
+  "checks-old-quorum-only": {
+    summary: "The strict reconfiguration check counts the current voters' quorum, although the change needs another.",
+    requires: "a voter that stays down during addVoter or removeMember",
+    rules: { keepsLiveQuorum: (before, _, live) => keepsLiveQuorum(before, before, live) },
   },
   "learners-counted": {
     summary: "Learners count towards the majority that commits an entry.",

@@ -25,6 +25,7 @@ const lastWriter: { readonly [mutant: string]: Hunt } = {
   "answers-before-repair": { scenario: history("strict-quorums"), by: ["linearizable"] },
   "takes-its-place-at-once": { scenario: history("newcomers"), by: ["readYourWrites"] },
   "news-of-members-ignored": { scenario: history("newcomers"), by: ["readYourWrites"] },
+  "plans-for-last-ring-only": { scenario: history("overlapping-joins"), by: ["writes reach pending replicas"] },
   "sessions-take-what-comes": { scenario: history("sessions"), by: ["readYourWrites", "monotonicReads"] },
   "sessions-compare-timestamps-only": { scenario: history("equal-timestamps"), by: ["monotonicReads"] },
   "waits-for-purged-tombstone": {

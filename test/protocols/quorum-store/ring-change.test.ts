@@ -51,3 +51,26 @@ it("a coordinator that ignores pending replicas violates an invariant", () => {
     "writes reach pending replicas",
   );
 });
+
+it.each([
+  ["a join", { join: "n4" }, { join: "n5" }],
+  ["a decommission", { decommission: "n2" }, { join: "n4" }],
+  ["a decommission that overlaps another", { decommission: "n2" }, { decommission: "n3" }],
+])("writes stay readable when %s finishes before a later ring change", (_, first, second) => {
+  const script = (f: string, fromMs: number) =>
+    keys.map((key, at) => ({ at: `${fromMs + at}ms`, client: "c1", to: "n1", [f]: key }));
+  const { verdict } = run({
+    protocol: store,
+    nodes: 3,
+    options: { N: 1, R: 1, W: 1, antiEntropy: "0s" },
+    duration: "2s",
+    network: { latency: "2ms" },
+    workload: { clients: 1, retry: false, script: [...script("write", 920), ...script("read", 1450)] },
+    faults: [
+      { at: "100ms", ...first },
+      { at: "900ms", ...second },
+    ] as any[],
+    expect: { linearizable: true },
+  });
+  expect(verdict).toBe("pass");
+});
