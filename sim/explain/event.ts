@@ -2,6 +2,7 @@
 import { LEAVES, type TraceEvent } from "../trace/event.ts";
 import { describeDisk } from "./disks.ts";
 import { crashTiming, describeFault, describeFaultEnd, lossPhrase } from "./fault.ts";
+import { isProcessEnd } from "./process-end.ts";
 import { endpointName, isClient, type Names } from "./names.ts";
 import { stepsText } from "./operation.ts";
 import { withReadableTimes } from "./time-fields.ts";
@@ -87,6 +88,7 @@ export function lossText(reason: string): string {
 function describeCrash({ name, reason }: TraceEvent, who: string): string {
   const lost = lossPhrase(name);
   if (reason === LEAVES) return `${who} leaves the cluster`;
+  if (isProcessEnd(reason)) return `${who} ${reason}`;
   if (reason === "") return `${who} crashes${lost}`;
   return reason.startsWith("amid ") ? `${who} crashes ${crashTiming(reason)}${lost}` : `${who} crashes: ${reason}`;
 }

@@ -5,6 +5,7 @@ import { LEAVES, type Annotation, type TraceEvent, type TraceSink } from "../tra
 import { describeRecovery } from "./disks.ts";
 import { failoverPhrase } from "./failover.ts";
 import { crashTiming, describeFault, describeFaultEnd } from "./fault.ts";
+import { isProcessEnd } from "./process-end.ts";
 import { endpointName, type Names } from "./names.ts";
 import { outageText } from "./outages.ts";
 import { countOf } from "./units.ts";
@@ -74,7 +75,7 @@ export class Story implements TraceSink {
         return this.#fault(event);
       case "faultEnd":
         // What ends a crash is the node's boot: it may still be held down by another fault. What has rotted stays so.
-        if (isToldByItsNodes(event.name)) return;
+        if (isToldByItsNodes(event.name) && !("answer" in Object(event.data))) return;
         return this.#tell("fault", event.time, event.id, describeFaultEnd(event.name, event.data));
     }
   }
@@ -143,6 +144,7 @@ export class Story implements TraceSink {
   #crash(event: TraceEvent): void {
     // A fault reports its own crashes. Those of an explicit schedule have no fault.
     if ((event.reason === "" && event.fault >= 0) || event.reason === LEAVES) return;
+    if (isProcessEnd(event.reason)) return this.#tell("node", event.time, event.id, `${endpointName(event.node, this.#names)} ${event.reason}`);
     const how = event.reason === "" ? "" : event.reason.startsWith("amid ") ? ` ${crashTiming(event.reason)}` : `: ${event.reason}`;
     this.#tell("node", event.time, event.id, `${endpointName(event.node, this.#names)} crashes${how}`);
   }

@@ -89,6 +89,8 @@ function propertiesOf(scenario: Scenario, invariants: readonly Invariant[]): Pic
 function requireSupport({ scenario, topology, workload, isOrdered }: Setup): void {
   const { protocol, protocolName: name, model, world } = scenario;
   const instead = "Use `splitbrain hunt`, which samples schedules.";
+  if (scenario.deployment !== undefined)
+    throw new ExploreError("the state of services cannot be copied or compared", instead);
   if (isAsyncNode(protocol))
     throw new ExploreError(`${name} is an async node, whose state cannot be copied or compared`, instead);
   if (world.schedule !== undefined)

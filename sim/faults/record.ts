@@ -28,11 +28,13 @@ export interface FaultRecord {
    * How random schedules generate it. "custom" kinds have a generator in `sim/scenario/random/kinds.ts`. "whenNamed"
    * targets a random process, and only if `random.kinds` names it, so adding one changes no existing digest.
    */
-  readonly random: "custom" | "whenNamed" | "protocol" | "never";
+  readonly random: "custom" | "whenNamed" | "protocol" | "services" | "never";
   /** Whether `--host real` can inject it. */
   readonly onRealHost: boolean;
   /** Whether a node written for Maelstrom, which never injects some faults, can be expected to tolerate it. */
   readonly inMaelstrom: boolean;
+  /** A protocol may have a command of the same name, which then takes its place. */
+  readonly yieldsToCommand?: true;
   /** It acts by sampling each message, so pinning the messages' timing preserves its effect. */
   readonly samplesMessages?: true;
   /** It keeps state for each pair of nodes, which limits the cluster's size. */

@@ -12,7 +12,9 @@ const MAX_DURATION_NS = seconds(3600);
 const supportedFaults = kindsWhere(({ onRealHost }) => onRealHost);
 
 /** Throws a RealHostError that names what is not supported. */
-export function requireSupport({ nodes, duration, faults, schedule }: WorldConfig): void {
+export function requireSupport({ nodes, duration, faults, schedule, options }: WorldConfig): void {
+  if ("deployment" in options && "checkFromNs" in options)
+    throw new RealHostError("--host real cannot run `services`", "Run the scenario without --host real.");
   if (schedule !== undefined)
     throw new RealHostError("--host real cannot follow a `schedule`", "Run the scenario without --host real.");
   if (process.platform === "win32")

@@ -55,8 +55,8 @@ export function comparedFromNs({ nodes, workload, faults }: WorldConfig, isExpec
   if ((workload.clients === 0 || workload.script !== undefined) && nodes.length <= SMALL_CLUSTER) return 0;
   const beforeLastWrite = Math.max(0, Math.floor(beforeLastWriteNs(workload)));
   if (!isExpected) return Math.max(beforeLastWrite, workload.until - seconds(1));
-  const permanent = faults.flatMap(({ kind, start, lasts }) =>
-    lasts === undefined && stays(kind) && start.type === "at" ? [start.at[0]] : [],
+  const permanent = faults.flatMap(({ kind, start, lasts, isCommand }) =>
+    lasts === undefined && isCommand !== true && stays(kind) && start.type === "at" ? [start.at[0]] : [],
   );
   return Math.min(beforeLastWrite, ...permanent);
 }

@@ -80,7 +80,7 @@ export class FaultLog implements TraceSink {
 
   /** The kinds of those that had not ended, where they do something as long as they last. */
   get lasting(): string[] {
-    return [...this.#results.values()].filter(({ did, untilNs, fault }) => did && untilNs === null && stays(fault)).map(({ fault }) => fault);
+    return [...this.#results.values()].filter(({ did, untilNs, fault, command }) => did && untilNs === null && command === undefined && stays(fault)).map(({ fault }) => fault);
   }
 
   /** With what each of them cost, by its number. */

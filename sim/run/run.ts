@@ -31,6 +31,7 @@ import { nodesByPart } from "../scenario/random/item.ts";
 import type { ExpectationResult, NotAsked, RunResult, ViolationResult } from "../scenario/outcome/result.ts";
 import type { Scenario, Stop } from "../scenario/scenario.ts";
 import { SometimesWatch } from "../scenario/outcome/sometimes.ts";
+import { ServicesJudge } from "./services.ts";
 import { StopWatch } from "./stop.ts";
 import { drawnWithParts } from "../protocol/drawn.ts";
 import { VERSION } from "../version.ts";
@@ -91,6 +92,7 @@ export class Run {
   readonly #stop: StopWatch | undefined;
   readonly #sometimes: SometimesWatch | undefined;
   readonly #monitor: Monitor | undefined;
+  readonly #services: ServicesJudge | undefined;
   readonly #levels: LevelVerdicts;
   #isInterrupted = false;
   #givenUp: string | undefined;
@@ -124,8 +126,9 @@ export class Run {
     this.#stop = stop && new StopWatch(stop, () => (this.world as World | undefined)?.interrupt());
     this.#sometimes = scenario.sometimes && new SometimesWatch();
     this.#monitor = scenario.monitoring && new Monitor(scenario, scenario.monitoring);
+    this.#services = scenario.deployment && new ServicesJudge(scenario, () => (this.world as World | undefined)?.supervisor.notes ?? []);
     const optional = (sink: TraceSink | undefined): TraceSink[] => (sink === undefined ? [] : [sink]);
-    const sinks = [...optional(this.#stop), this.#encoder, this.#metrics, ...optional(this.#history), this.#faults, this.#lastWrite, this.#progress, ...optional(this.#sometimes), ...(this.#monitor?.sinks ?? []), ...(options.sinks ?? [])];
+    const sinks = [...optional(this.#stop), this.#encoder, this.#metrics, ...optional(this.#history), this.#faults, this.#lastWrite, this.#progress, ...optional(this.#sometimes), ...optional(this.#services), ...(this.#monitor?.sinks ?? []), ...(options.sinks ?? [])];
     const { convergence, told } = convergenceOf(protocol, config.nodes.length, this.#drainedNs);
     this.#convergence = convergence;
     const watched = { ...told, replicatedFromNs: comparedFromNs(config, options.measuresConvergence === true || expectsConvergence(scenario)) };
@@ -221,9 +224,7 @@ export class Run {
     const endNs = world.now;
     const settledNs = Math.max(this.#lastWrite.endedNs(endNs), this.#faults.lastChangeNs);
     const isCutShort = this.#isStopped && endNs < settledNs;
-    this.#metrics.set("convergence.time", isCutShort ? null : this.#convergence.timeToConverge(settledNs));
-    this.#metrics.set("recovery.time", this.#progress.timeToRecover());
-    this.#metrics.set("writes.lost", this.#writesLost());
+    this.#setFinalMetrics(isCutShort ? null : this.#convergence.timeToConverge(settledNs));
     const faults = this.#faults.results((fault) => this.#metrics.faultCost(fault));
     const monitored = this.#monitor?.finish(endNs, faults, this.#metrics.outages());
     const values = { ...this.#metrics.values(), ...this.#replication.values(), ...monitored?.values };
@@ -237,7 +238,7 @@ export class Run {
       momentOf: (metric) => alertMoment(metric, monitored?.result.alerts) ?? this.#metrics.momentOf(metric),
     });
     const notAsked = [...skipped, ...notAskedAtEnd];
-    const warnings = [...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
+    const warnings = [...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...(this.#services?.warnings() ?? []), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
     return {
       version: 1,
       scenario: scenario.name,
@@ -258,6 +259,7 @@ export class Run {
       ...(warnings.length > 0 && { warnings }),
       ...(this.#sometimes !== undefined && { sometimes: this.#sometimes.results(scenario.sometimes ?? [], values) }),
       violations: this.#violations(),
+      ...(this.#services && { services: this.#services.result() }),
       faults,
       outages: this.#metrics.outages(),
       ...(scenario.random !== undefined && { schedule: scenario.random.schedule }),
@@ -266,6 +268,13 @@ export class Run {
       cost: this.#metrics.cost(),
       files: {},
     };
+  }
+
+  #setFinalMetrics(convergenceNs: number | null): void {
+    this.#metrics.set("convergence.time", convergenceNs);
+    this.#metrics.set("recovery.time", this.#progress.timeToRecover());
+    this.#metrics.set("writes.lost", this.#writesLost());
+    this.#metrics.set("process.crashes", this.#services?.crashes ?? null);
   }
 
   #timeSeries(): Pick<RunResult, "courses" | "series"> {
@@ -290,6 +299,7 @@ export class Run {
     const { expect, promised = [], stop, world } = this.scenario;
     if (this.#givenUp !== undefined) return { expectations: judgeGivenUp([...expect, ...promised.map(({ expectation }) => expectation)], facts), notAsked: [] };
     const own = judge(expect, facts);
+    if (this.#services !== undefined) return { expectations: this.#services.expectations(own, facts.metrics, this.#isOver && !this.#isStopped), notAsked: [] };
     const { clients } = world.workload;
     const stoppedBy = this.#isStopped ? stop?.event : undefined;
     const { results, notAsked } = judgePromises(promised, facts, { clients, lasting: this.#faults.lasting, settledNs, endNs: this.world.now, stoppedBy });

@@ -63,6 +63,7 @@ class Lookups implements ContextHost {
         return host.steadyNow ?? host.clockNow;
       },
       lostUnsynced: host.lostUnsynced === true,
+      orchestrator: host.orchestrator,
       random: () => this.#place.choices.double(),
       hasNode: (name) => topology.find(name) !== undefined && !topology.isClient(topology.find(name) as number),
     };

@@ -1,6 +1,7 @@
 /** The interface between the runtime and a host: the inputs that a host supplies, and the services that it provides. */
 import type { AnyMessage, Answer, DiskError, NodeId, Operation, Reply, Request, Value } from "../protocol.ts";
 import type { Effect, Origin } from "./context.ts";
+import type { Orchestrator } from "./process.ts";
 import type { Transport } from "./requests/requester.ts";
 
 /** One call of a handler. `name` is a message's type, prefixed with its part if it has one. */
@@ -37,6 +38,7 @@ export interface Machine {
   /** A number in [0, 1). */
   random(): number;
   hasNode(name: string): boolean;
+  readonly orchestrator?: Orchestrator | undefined;
 }
 
 /** The effects that the runtime passes to its host unchanged. */
@@ -60,6 +62,7 @@ export interface Host extends Transport {
   readonly steadyNow?: number;
   /** Whether the node's last crash lost the writes that were not synced. */
   readonly lostUnsynced?: boolean;
+  readonly orchestrator?: Orchestrator;
   /** Whether messages and nested state are frozen, which exposes a handler that modifies them later. */
   readonly isStrict: boolean;
   /** The nodes that have joined and not left. */

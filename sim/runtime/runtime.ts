@@ -25,9 +25,11 @@ export class HandlerFailure {
   readonly reason: string;
   /** For the report. */
   readonly message: string;
+  readonly restart: ProcessExit["restart"];
 
   constructor(node: string, handler: string, error: unknown) {
     const isExit = error instanceof ProcessExit;
+    this.restart = isExit ? error.restart : undefined;
     this.reason = isExit ? error.reason : `${handler} threw ${thrownInRun(error)}`;
     this.message = isExit ? `${node} ${error.message}` : `${node}'s ${handler} threw ${thrownInWords(error)}`;
   }

@@ -3,9 +3,12 @@
 /** A guest's process ended. Both texts follow the node's name; `reason` is the same in every JavaScript engine. */
 export class ProcessExit extends Error {
   readonly reason: string;
+  /** Set if the exit is no violation: the delay before a restart in nanoseconds, or "never". */
+  readonly restart: number | "never" | undefined;
 
-  constructor(reason: string, message: string) {
+  constructor(reason: string, message: string, restart?: number | "never") {
     super(message);
+    this.restart = restart;
     this.reason = reason;
   }
 }

@@ -9,6 +9,8 @@ import type { End } from "./values/ends.ts";
 import type { ExperimentFile, StopFile } from "./experiment/experiment.ts";
 import type { stepKinds } from "./format/explore.ts";
 import type { ExploreConfig } from "./scenario.ts";
+import type { CodeFacts, Deployment } from "./services/config.ts";
+import type { ServiceFile } from "./services/read.ts";
 import type { Comparison } from "./reading/leaves.ts";
 
 type Range = readonly [number, number];
@@ -105,6 +107,12 @@ export interface ScenarioFile {
   readonly name?: string;
   readonly description?: string;
   readonly protocol?: string;
+  readonly services?: { readonly [name: string]: ServiceFile | undefined };
+  readonly test?: string;
+  readonly folder?: string;
+  /** Not keys: the three above once they have been checked, and what the services' code shows. */
+  readonly deployment?: Deployment;
+  readonly codeFacts?: CodeFacts | undefined;
   /** One that there is, or the path of one's own, which the protocol has in the place of its model. */
   readonly model?: string;
   readonly options?: { readonly [name: string]: unknown };

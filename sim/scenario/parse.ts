@@ -41,6 +41,8 @@ import { Reader } from "./reading/reader.ts";
 import { readers } from "./reading/readers.ts";
 import { misspeltRoles, withRoles } from "./cluster/roles.ts";
 import type { Scenario } from "./scenario.ts";
+import { SERVICES } from "./services/config.ts";
+import { withDeployment, withServices } from "./services/read.ts";
 import { checkSelected, type Cast } from "./values/selectors.ts";
 import { checkProgress, checkSettled } from "./outcome/settling.ts";
 import { checkSometimes, sometimesOf } from "./outcome/sometimes.ts";
@@ -129,8 +131,8 @@ function readCell(document: ScenarioDocument, paths: readonly VariedPath[], cell
   const protocol = declared && withScenarioInstances(declared, document);
   declareMetrics(protocol?.metrics);
   const names = protocol === undefined ? context.protocolNames : [...context.protocolNames, protocolName as string];
-  const read = reader.read(scenarioShape(protocol, names), root) as ScenarioFile;
-  const file = withFinal(withNewcomers(withClientKinds(withRoles(read, protocol, reader), protocol, reader), reader), protocol, reader);
+  const read = reader.read(scenarioShape(protocol, names, root.node.has(SERVICES)), root) as ScenarioFile;
+  const file = withFinal(withNewcomers(withClientKinds(withRoles(withServices(read, protocol, reader), protocol, reader), protocol, reader), reader), protocol, reader);
   checkWhole(file, protocol, reader, context);
   const monitoringConfig = protocol && readMonitoring(file, protocol, reader);
   return { file: { ...file, monitoringConfig }, protocol, reader };
@@ -188,6 +190,7 @@ function notAScenario(root: Spot): Diagnostic {
 /** Also under a misspelt key, so that one slip does not hide the options' mistakes. */
 function protocolNameOf(root: Node | null): string | undefined {
   if (!isMap(root)) return undefined;
+  if (root.has(SERVICES)) return SERVICES;
   const named = (name: string): unknown => root.items.find(({ key }) => isScalar(key) && key.value === name)?.value;
   const misspelt = root.items.find(({ key }) => isScalar(key) && closest(String(key.value), ["protocol"]) !== undefined)?.value;
   const value = named("protocol") ?? misspelt;
@@ -199,7 +202,7 @@ function checkWhole(file: ScenarioFile, protocol: AnyProtocol | undefined, reade
   checkFaults(file, reader);
   checkCost(file, reader);
   const clients = protocol === undefined ? undefined : clientsOf(file, protocol, reader);
-  checkSelected(reader, { ...namedBy(file, protocol, reader), nodes: file.nodes, clients, hasPrograms: isProgram(protocol?.client), zones: knownZones(file, reader), parts: protocol && Object.keys({ ...protocol.parts, ...protocol.instances }) });
+  checkSelected(reader, { ...namedBy(file, protocol, reader), nodes: file.nodes, clients, hasPrograms: isProgram(protocol?.client) && file.services === undefined, zones: knownZones(file, reader), parts: protocol && Object.keys({ ...protocol.parts, ...protocol.instances }) });
   checkNetwork(file, clients, reader);
   checkLimits(file, reader);
   if (protocol === undefined) return;
@@ -226,7 +229,7 @@ function checkWhole(file: ScenarioFile, protocol: AnyProtocol | undefined, reade
 function namedBy(file: ScenarioFile, protocol: AnyProtocol | undefined, reader: Reader): Pick<Cast, "clientNames" | "roles" | "partitions"> {
   const hasOptions = !reader.diagnostics.length;
   const partitions = protocol?.partitions && (hasOptions ? protocol.partitions.names(file.options ?? {}) : "unknown");
-  return { clientNames: file.clientNames, roles: [...Object.keys(protocol?.roles ?? {}), ...countedKinds(protocol).map(([kind]) => kind)], partitions };
+  return { clientNames: file.clientNames, roles: [...Object.keys(protocol?.roles ?? file.services ?? {}), ...countedKinds(protocol).map(([kind]) => kind)], partitions };
 }
 
 /** As the text runs: the file first, then what the command line put in. */
@@ -261,10 +264,10 @@ function scenario(file: ScenarioFile, protocol: AnyProtocol, reader: Reader, con
     name: file.name ?? baseName(context.file),
     description: file.description as string,
     protocol: mutant === undefined ? protocol : withMutant(protocol, mutant),
-    protocolName: file.protocol as string,
+    protocolName: file.protocol ?? SERVICES,
     mutant,
     model: modelOfHistory(file, protocol),
-    world,
+    ...(file.deployment === undefined ? { world } : { world: withDeployment(world, file.deployment, reader), deployment: file.deployment }),
     prices: pricesOf(file, reader),
     expect: expectations(file, reader),
     ...(reader.at("expect") === undefined && { promised: promisesFor(file, protocol) }),

@@ -19,6 +19,7 @@ import { drawSchedule, type DrawnFault } from "./random/schedule.ts";
 import type { Scene } from "./random/victims.ts";
 import { windowOf } from "./random/window.ts";
 import type { Reader } from "./reading/reader.ts";
+import { forServices, isUsualForServices } from "./services/random.ts";
 import type { RandomSchedule } from "./scenario.ts";
 
 /** A file whose random schedules have been drawn. */
@@ -57,7 +58,7 @@ export function drawRandom(file: ScenarioFile, protocol: AnyProtocol, reader: Re
     const settings = { ...params, kinds, isUsual: asked === undefined, name, fromNs, untilNs };
     const frail = new Streams(file.seed as number).get("faults/random/frail");
     const drawn = drawSchedule(settings, scene, { all: stream, moments: streams.get(`${root}/moments`), gambits: streams.get(`${root}/gambits`), frail });
-    return [position, members.settle(drawn)];
+    return [position, forServices(members.settle(drawn), settings, scene, new Dice(streams.get(`${root}/services`)))];
   });
   const list = reader.spotOf("faults").node as YAMLSeq<Node>;
   const byPosition = new Map(schedules);
@@ -71,6 +72,7 @@ export function drawRandom(file: ScenarioFile, protocol: AnyProtocol, reader: Re
 /** Where `kinds` is left out: what makes sense for the scenario, and what a protocol can be asked to survive. */
 function isUsual(kind: string, scene: Scene): boolean {
   const { lacks, isOnlyNamed } = drawableIn(scene, kind);
+  if (scene.services !== undefined && !isUsualForServices(kind, scene.services)) return false;
   return lacks?.(scene) === undefined && isOnlyNamed?.(scene) !== true;
 }
 

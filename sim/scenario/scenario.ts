@@ -5,6 +5,7 @@ import type { Prices } from "../metrics/index.ts";
 import type { AnyProtocol, Bounds } from "../protocol.ts";
 import type { WorldConfig } from "../world/config.ts";
 import type { Luck } from "./cluster/luck.ts";
+import type { Deployment } from "./services/config.ts";
 import type { Override } from "./reading/overrides.ts";
 
 export interface Scenario {
@@ -18,6 +19,8 @@ export interface Scenario {
   /** What the clients' history means: the protocol's model, or that of its transactions. */
   readonly model?: string | Model | undefined;
   readonly world: WorldConfig;
+  /** Set if the scenario has `services` in place of a protocol. */
+  readonly deployment?: Deployment | undefined;
   /** What things cost; undefined where nothing is said of it. */
   readonly prices?: Prices | undefined;
   readonly expect: readonly Expectation[];

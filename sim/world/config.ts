@@ -9,6 +9,8 @@ import type { ScheduleStep } from "./schedule/step.ts";
 import type { Pin } from "./timing.ts";
 
 export interface WorldConfig {
+  /** Holds back the workload and the faults until `Orchestrator.start`. */
+  readonly waitsForSetup?: boolean | undefined;
   readonly seed: number;
   /** Virtual time at which the run ends. */
   readonly duration: Nanoseconds;

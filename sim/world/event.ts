@@ -1,6 +1,7 @@
 import type { RequestTimer } from "../runtime/requests/requester.ts";
 import type { ConnectionEvent } from "./network/connection.ts";
 import type { Flight } from "./network/message.ts";
+import type { SupervisorEvent } from "./node/supervisor.ts";
 
 /** What the kernel's queue holds: plain and immutable, so that copies of a world may share it. */
 export type WorldEvent =
@@ -9,6 +10,7 @@ export type WorldEvent =
   /** What arrives is corrupt, and its checksum tells. */
   | { readonly type: "corrupt"; readonly flight: Flight; readonly fault: number }
   | ConnectionEvent
+  | SupervisorEvent
   | { readonly type: "timer"; readonly node: number; readonly timer: string; readonly serial: number }
   | { readonly type: "synced"; readonly node: number; readonly cause: number }
   /** A node hears of what found no space on its disk. */

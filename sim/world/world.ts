@@ -24,6 +24,7 @@ import { SavedBytes } from "../runtime/durability/saved-bytes.ts";
 import { Schedules } from "./faults/schedule.ts";
 import { Stepper } from "./schedule/stepper.ts";
 import { SimulatedNode } from "./node/simulated-node.ts";
+import { Supervisor } from "./node/supervisor.ts";
 import { PinnedStreams, timingOf, type SampleListener, type Timing } from "./timing.ts";
 import { Watch } from "./observe/watch.ts";
 
@@ -83,6 +84,7 @@ export class World {
   readonly #operator: Operator | undefined;
   readonly schedules: Schedules;
   readonly watch: Watch;
+  readonly supervisor: Supervisor;
   readonly savedBytes = new SavedBytes();
   /** The event that is being handled: the cause of what the world does now. -1 between events. */
   cause = -1;
@@ -107,6 +109,7 @@ export class World {
     this.config = config;
     this.protocol = protocol;
     this.#options = options;
+    this.supervisor = new Supervisor(this, config.waitsForSetup === true);
     const outside = outsiders(config);
     this.topology = original?.topology ?? new Topology(config, protocol, outside);
     const { names, founders, hasPrograms } = this.topology;
@@ -195,6 +198,7 @@ export class World {
 
   /** Ends the run: what clients wait for ends as `info`. */
   finish(reason: "duration" | "interrupted" | "stop"): void {
+    this.supervisor.finish();
     for (const client of this.clients) client.finish("end of run");
     if (!this.recorder.isWatched) return void this.recorder.skip();
     const record = this.recorder.begin("end", this.now, -1);
@@ -394,7 +398,9 @@ export class World {
       case "diskError":
         return this.simulated(event.node).onDiskRefused();
       case "fault":
-        return this.schedules.onDue(event.index, event.occurrence, event.cause, event.emitter);
+        return this.supervisor.holds(event) ? undefined : this.schedules.onDue(event.index, event.occurrence, event.cause, event.emitter);
+      case "supervise":
+        return this.supervisor.onEvent(event);
       case "release":
         for (const flight of this.clogs.release()) this.post.deliver(flight);
         return;
@@ -418,7 +424,7 @@ export class World {
   #dispatchToClient(event: Extract<WorldEvent, { client: number }>): void {
     switch (event.type) {
       case "arrival":
-        return this.clientAt(event.client).onArrival();
+        return this.supervisor.holds(event) ? undefined : this.clientAt(event.client).onArrival();
       case "impatience":
       case "hedge":
       case "retry":

@@ -30,6 +30,8 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
     may: ["sim/kernel", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check", "sim/metrics", "sim/explain", "sim/scenario", "sim/version.ts"],
   },
   { floor: "sim/guests/async", is: /^sim\/guests\/async\//, may: ["sim/guests/maelstrom", "sim/kernel", "sim/data", "sim/protocol.ts", "sim/runtime", "types:sim/check", "sim/scenario", "sim/run"] },
+  { floor: "sim/guests/services", is: /^sim\/guests\/services\//, may: ["sim/guests/async", "sim/kernel", "sim/protocol.ts", "sim/runtime", "sim/scenario", "sim/input"] },
+  { floor: "sim/assert.ts", is: /^sim\/assert\.ts$/, may: [] },
   { floor: "sim/export", is: /^sim\/export\//, may: ["sim/data", "sim/trace", "sim/runtime", "sim/metrics", "sim/explain", "sim/run", "types:sim/scenario"] },
   { floor: "sim/input", is: /^sim\/input\//, may: ["sim/check", "sim/scenario"] },
   {
@@ -102,7 +104,7 @@ test("only the command line, the real host and the files named *.node.ts import 
 });
 
 test("no source file is dead: something imports it, or it is an entry", () => {
-  const entries = new Set(["sim/index.ts", "sim/cli/main.node.ts", "sim/cli/campaign-worker.node.ts", "sim/cli/mutation-worker.node.ts", "sim/cli/real-node.node.ts", "sim/cli/reference/docs.mjs", "sim/cli/reference/pages.ts", "sim/cli/build.mjs", "sim/guests/async/env/main.ts", "sim/cli/schemas.ts", "viz/vite.config.ts", "viz/main.ts", "viz/worker.ts", "viz/sweep/main.ts", "viz/history/main.ts"]);
+  const entries = new Set(["sim/index.ts", "sim/assert.ts", "sim/cli/main.node.ts", "sim/cli/campaign-worker.node.ts", "sim/cli/mutation-worker.node.ts", "sim/cli/real-node.node.ts", "sim/cli/reference/docs.mjs", "sim/cli/reference/pages.ts", "sim/cli/build.mjs", "sim/guests/async/env/main.ts", "sim/cli/schemas.ts", "viz/vite.config.ts", "viz/main.ts", "viz/worker.ts", "viz/sweep/main.ts", "viz/history/main.ts"]);
   const used = new Set([...files, ...sourceFiles("test")].flatMap(importsOf).map(({ to }) => to));
   const usedBySource = new Set(files.flatMap(importsOf).map(({ to }) => to));
   const dead = files.filter((file) => !entries.has(file) && !usedBySource.has(file));

@@ -1,6 +1,7 @@
 /** What a hunt asks of each run beside what its scenario expects: the protocol's promises. */
 import { isMap, type YAMLMap } from "yaml";
 import { hasEffect } from "../../faults/kinds.ts";
+import type { AnyProtocol } from "../../protocol.ts";
 import { lastOperationNs, notAskedAtEnd } from "../../run/calm.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
@@ -32,7 +33,7 @@ export function askingForPromises(plan: CampaignPlan, scenario: Scenario, regist
   const wanted = Object.entries(promisesUnder(protocol, world.options as { readonly [name: string]: unknown })).filter(
     ([name]) => expected === undefined || (name === "progress" && !expected.includes(name)),
   );
-  const whyNot = stop !== undefined ? `runs stop at the event ${stop.event}` : lastingFault(document);
+  const whyNot = stop !== undefined ? `runs stop at the event ${stop.event}` : lastingFault(document, protocol);
   let asking = plan;
   const asked: { [name: string]: unknown } = {};
   const notAsked: NotAsked[] = [];
@@ -58,7 +59,7 @@ function notAskedOfEnd({ protocol, world, stop, invariants }: Scenario, document
   if (invariants !== "on") return [];
   const settledNs = isStormFree(document) ? world.workload.until : lastOperationNs(world.workload);
   return notAskedAtEnd(protocol, {
-    lasting: withoutEnd(document).filter(stays),
+    lasting: withoutEnd(document, protocol).filter(stays),
     settledNs,
     endNs: world.duration,
     isCutShort: stop !== undefined,
@@ -99,18 +100,18 @@ function isStormFree(document: ScenarioDocument): boolean {
 }
 
 /** Nobody has promised to serve clients while a fault of the scenario's own goes on. Of a random schedule that is known: it leaves a majority. */
-function lastingFault(document: ScenarioDocument): string | undefined {
-  const first = withoutEnd(document).find((kind) => stays(kind) || hasEffect(kind, "diskDamage")); // It may halt a node for good.
+function lastingFault(document: ScenarioDocument, protocol: AnyProtocol): string | undefined {
+  const first = withoutEnd(document, protocol).find((kind) => stays(kind) || hasEffect(kind, "diskDamage")); // It may halt a node for good.
   return first === undefined ? undefined : `the scenario's ${first} fault is still active at the end of the run`;
 }
 
 /** The kinds of the faults that nothing ends. */
-function withoutEnd(document: ScenarioDocument): string[] {
+function withoutEnd(document: ScenarioDocument, { commands = {} }: AnyProtocol): string[] {
   const { faults } = document.yaml.toJS() as { readonly faults?: unknown };
   if (!Array.isArray(faults) || faults.some((fault) => has(fault, "heal"))) return [];
   return faults
     .filter((fault) => !has(fault, "for") && !has(fault, "random"))
-    .flatMap((fault) => Object.keys(kinds).filter((kind) => has(fault, kind)));
+    .flatMap((fault) => Object.keys(kinds).filter((kind) => has(fault, kind) && !has(commands, kind)));
 }
 
 const has = (fault: unknown, key: string): boolean =>

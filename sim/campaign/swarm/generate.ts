@@ -1,5 +1,5 @@
 /** Generates a complete scenario from a seed: the cluster, options, environment, workload, faults and expectations. */
-import { hasEffect } from "../../faults/kinds.ts";
+import { faultRecord, hasEffect } from "../../faults/kinds.ts";
 import { Stream } from "../../kernel/stream.ts";
 import type { AnyProtocol, Swarm } from "../../protocol.ts";
 import { withInstances } from "../../protocol/parts.ts";
@@ -185,7 +185,10 @@ function generatesFaults({ faults }: SwarmData): boolean {
 }
 
 const isPermanent = (item: Fields): boolean =>
-  !("for" in item) && Object.keys(item).some((key) => stays(key) || hasEffect(key, "diskDamage"));
+  !("for" in item) &&
+  Object.keys(item).some(
+    (key) => (stays(key) && faultRecord(key)?.yieldsToCommand !== true) || hasEffect(key, "diskDamage"),
+  );
 
 function expectationsOf({ protocol, stated, exact }: RunContext, data: SwarmData, { recovers }: Ending): Fields {
   if (exact?.includes("expect") === true) return stated.expect ?? {};

@@ -9,6 +9,7 @@ import { applyOverrides, type Override } from "../../scenario/reading/overrides.
 import { withModel } from "../../scenario/protocol/own-model.ts";
 import { parseScenario, protocolsOf, type ParseContext } from "../../scenario/parse.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { SERVICES } from "../../scenario/services/config.ts";
 import type { ModelModule } from "../check/model-module.node.ts";
 import { UsageError } from "../exit.ts";
 import type { ModuleReference, ProtocolModule } from "./module.node.ts";
@@ -52,9 +53,10 @@ export async function loadSource(source: ScenarioSource, options: LoadOptions): 
 
 async function load(source: ScenarioSource, { seed, mutant, overrides, say }: LoadOptions): Promise<LoadedScenario> {
   const context: ParseContext = { file: source.file, protocols: lookup(protocols), protocolNames: Object.keys(protocols), bundled: Object.values(protocols), overrides, seed, mutant, files: (name) => readBeside(source, name) };
-  const [protocolName, modelName] = [protocolsOf(source.text, overrides).find(isModuleName), modelIn(source, overrides)];
+  const named = protocolsOf(source.text, overrides);
+  const [protocolName, modelName] = [named.find(isModuleName), modelIn(source, overrides)];
   const ofProtocol = protocolName === undefined ? undefined : referenceTo(protocolName, source, overrides);
-  const module = ofProtocol && (await loadModule(ofProtocol, source, context));
+  const module = named.includes(SERVICES) ? await loadServices(source) : ofProtocol && (await loadModule(ofProtocol, source, context));
   const model = modelName === undefined ? undefined : await loadModel(referenceTo(modelName, source, overrides));
   const registry = registryOf({ module, model });
   const scenario = parseScenario(source.text, { ...context, protocols: lookup(registry) });
@@ -62,6 +64,11 @@ async function load(source: ScenarioSource, { seed, mutant, overrides, say }: Lo
   if (module === undefined || scenario.protocolName !== protocolName) return { ...loaded, scenario };
   const warning = await (await import("./outside-state.ts")).outsideState(scenario, module.files, module.renew, say);
   return { ...loaded, scenario: warning === undefined ? scenario : { ...scenario, warnings: [...(scenario.warnings ?? []), warning] } };
+}
+
+async function loadServices({ folder }: ScenarioSource): Promise<ProtocolModule> {
+  const [{ openServices }, { Loader }] = await Promise.all([import("./services.ts"), import("../../guests/services/loader.ts")]);
+  return openServices(new Loader(folder));
 }
 
 const lookup = (known: Registry) => (name: string): AnyProtocol | undefined => (Object.hasOwn(known, name) ? known[name] : undefined);

@@ -17,6 +17,8 @@ import { tellPlacesBy } from "../../runtime/thrown.ts";
 import { moduleExtensions } from "../../input/module-name.ts";
 import { bundleNode, encodingProblem, isNodeBundle } from "../../guests/async/bundle.ts";
 import { definesNode, openNodeModule } from "./async-node.ts";
+import { isDeployment, loaderFrom } from "../../guests/services/module.ts";
+import { openServices } from "./services.ts";
 import type { SourceFile } from "./outside-state.ts";
 import { displayPath } from "./scenario-source.ts";
 
@@ -51,6 +53,7 @@ export async function loadProtocolModule(reference: ModuleReference): Promise<Pr
 
 /** Loads and checks what has been bundled already, here or elsewhere. Throws an InputError. */
 export async function openProtocolModule(bundled: PlannedModule): Promise<ProtocolModule> {
+  if (isDeployment(bundled)) return openServices(loaderFrom(bundled));
   if (isNodeBundle(bundled)) return openNodeModule(bundled);
   const { bundle, exports: loaded } = await loadBundle(bundled, "protocol");
   const library: unknown = await import("../../library.ts");

@@ -2,6 +2,7 @@
 import { byCount, countOf, describeLeftOut, formatCount, formatDuration, formatInstant, formatTimeColumn, listOf, type Moment, type MomentKind } from "../../explain/index.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Experiment, RandomSchedule, Scenario } from "../../scenario/scenario.ts";
+import { servicesSections } from "../../scenario/services/describe.ts";
 import { alertLines, sloLines } from "./alerts.ts";
 import { billLines, faultCostLines } from "./costs.ts";
 import { incidentLines } from "./incident.ts";
@@ -38,6 +39,7 @@ export function formatReport(input: ReportInput, style: ReportStyle): string {
     section(result.question?.asks ?? "", answerLines(result, style)),
     [verdictLine(input, style), ...expectationLines(result, style), ...warningLines(result, style)].join("\n"),
     section("Violated invariants", violationLines(result, style)),
+    ...servicesSections(result.services).map(([title, lines]) => section(title, lines)),
     section("Compared with the real outage", incidentLines(result, scenario.incident, style)),
     section("Scenario", scenarioLines(input, style)),
     section("Timeline", timelineLines(input, style)),

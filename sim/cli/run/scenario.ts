@@ -133,6 +133,7 @@ function textsOf({ scenario, folder: from }: LoadedScenario, folder: string, has
 export function explicitText({ source, file }: Pick<Scenario, "source" | "file">, from: string, folder: string): string {
   const document = new ScenarioDocument(source, file);
   const modules = ["protocol", "model"].map((key) => [key, document.yaml.get(key)] as const).filter((entry): entry is [string, string] => typeof entry[1] === "string" && isModuleName(entry[1]));
+  if (document.yaml.has("services")) modules.push(["folder", String(document.yaml.get("folder") ?? ".")]);
   if (modules.length === 0) return source;
   for (const [key, name] of modules) document.yaml.set(key, relativeModule(resolve(from, name), folder));
   return document.yaml.toString({ lineWidth: 0 });

@@ -2,6 +2,7 @@
  * The boundary of a node's context. The environment inside it can call only the `Bridge`, and keeps both the bridge and
  * the objects that it returns away from the user's code.
  */
+import type { ServiceBoot, ServiceBridge, ServiceEntries } from "./service-bridge.ts";
 
 /** Message types that the environment uses itself. A user's message of such a type travels inside a `Message`. */
 export const socketTypes = ["UDP", "SYN", "SYN-ACK", "ACK", "FIN", "RST", "TCP", "HTTP", "HTTPResponse"];
@@ -32,7 +33,7 @@ export interface Computations {
   isHeapNearlyFull(): boolean;
 }
 
-export interface Bridge extends Computations {
+export interface Bridge extends Computations, ServiceBridge {
   /** The node's clock, which may jump, in nanoseconds. */
   clock(): number;
   /** The steady part of that clock, on which timers run. */
@@ -73,6 +74,8 @@ export interface BootInfo {
   readonly name: string | undefined;
   /** Set while the module is loaded only to read its declaration. */
   readonly isProbe: boolean;
+  /** Set for a service or a test, which do not call `defineNode`. */
+  readonly service?: ServiceBoot;
 }
 
 /** The compiled bundle. It returns the module's exports, or a promise of them. */
@@ -90,6 +93,7 @@ export interface Entries {
   /** Undefined until the module has loaded. */
   declaration(): { readonly [part: string]: unknown } | undefined;
   operations(): string[];
+  readonly service: ServiceEntries;
 }
 
 export type Install = (bridge: Bridge, bootJson: string) => Entries;

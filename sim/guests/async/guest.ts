@@ -8,6 +8,8 @@ import type { NodeBundle } from "./bundle.ts";
 import { computationsFor } from "./computations.ts";
 import { environmentScript, type Script } from "./environment.ts";
 import { builtin, withTimeLimit } from "./machine.ts";
+import type { ServiceReport } from "./service-bridge.ts";
+import { SocketTable } from "./sockets.ts";
 import { Sources } from "./sources.ts";
 import { copyOut } from "./values.ts";
 
@@ -65,17 +67,28 @@ export class Program {
 export class Guest {
   /** Set once the process has ended. */
   crash: Crash | undefined;
+  /** Set once it has been sent SIGTERM. */
+  isTerminating = false;
   readonly entries: Entries;
+  readonly sockets = new SocketTable();
   readonly #program: Program;
   readonly #ctx: GuestCtx;
   readonly #state: GuestState;
   readonly #context: object;
   readonly #requests = new Map<number, Request>();
   #requestCount = 0;
+  /** How often each fault point has been passed in the event in progress. */
+  readonly #faultPoints = new Map<string, number>();
   #timer: string | undefined;
   #refusal: UnsupportedError | undefined;
 
-  constructor(program: Program, ctx: GuestCtx, state: GuestState, boot: Pick<BootInfo, "name" | "isProbe">) {
+  constructor(
+    program: Program,
+    ctx: GuestCtx,
+    state: GuestState,
+    boot: Pick<BootInfo, "name" | "isProbe" | "service">,
+    hooks: Partial<Bridge> = {},
+  ) {
     const { createContext, constants } = builtin("vm");
     this.#program = program;
     this.#ctx = ctx;
@@ -84,7 +97,7 @@ export class Guest {
     const file = builtin("path").basename(program.bundle.path);
     const info: BootInfo = { ...boot, id: ctx.self, nodes: ctx.nodes, options: ctx.options, file };
     const install = program.environment.runInContext(this.#context) as Install;
-    this.entries = install(this.#bridge(), JSON.stringify(info));
+    this.entries = install({ ...this.#bridge(), ...hooks }, JSON.stringify(info));
   }
 
   boot(): void {
@@ -103,6 +116,7 @@ export class Guest {
   }
 
   onMessage(message: AnyMessage, from: string): void {
+    this.sockets.onReceived(from, message);
     this.entries.message(message, from);
     this.#finish();
   }
@@ -124,6 +138,17 @@ export class Guest {
     this.#finish();
   }
 
+  terminate(): void {
+    this.isTerminating = true;
+    this.enter(({ service }) => service.terminate());
+  }
+
+  /** Handles one event. */
+  enter(act: (entries: Entries) => void): void {
+    act(this.entries);
+    this.#finish();
+  }
+
   #finish(): void {
     for (let round = 0; this.entries.finish(); round += 1) {
       this.#program.drain?.runInContext(this.#context);
@@ -131,6 +156,7 @@ export class Guest {
         this.crash ??= { reason: "endless loop", message: "is in an endless loop", stack: "" };
       if (this.crash !== undefined) break;
     }
+    if (this.#faultPoints.size > 0) this.#faultPoints.clear();
     if (this.#refusal !== undefined) throw this.#refusal;
   }
 
@@ -144,7 +170,10 @@ export class Guest {
       random: () => machine.random(),
       hasNode: (name) => machine.hasNode(name),
       setTimer: (kind, afterNs) => this.#setTimer(kind, afterNs),
-      send: (to, message) => ctx.send(to, copyOut(message, true) as unknown as AnyMessage),
+      send: (to, message) => this.#send(to, copyOut(message, true) as unknown as AnyMessage),
+      resolveService: () => "",
+      report: (json) => this.#onReport(JSON.parse(json) as ServiceReport),
+      faultPoint: (name) => this.#onFaultPoint(name),
       reply: (number, reply) => this.#reply(number, reply),
       show: (fields) => this.#show(fields),
       emit: (event, fields) => ctx.emit(event, copyOut(fields, false) as Fields | undefined),
@@ -164,6 +193,25 @@ export class Guest {
         this.#refusal ??= new UnsupportedError(this.#program.sources.diagnostic(stack, message, hint));
       },
     };
+  }
+
+  #send(to: string, message: AnyMessage): void {
+    this.sockets.onSent(to, message);
+    this.#ctx.send(to, message);
+  }
+
+  /** In a node of `defineNode`, a false `always` is a crash, which fails the run. */
+  #onReport(report: ServiceReport): void {
+    if (report.type !== "violated") return;
+    const message = `violated always(): ${report.error.message}`;
+    this.crash ??= { reason: "violated always()", message, stack: report.error.stack };
+  }
+
+  #onFaultPoint(name: string): boolean {
+    const count = (this.#faultPoints.get(name) ?? 0) + 1;
+    this.#faultPoints.set(name, count);
+    this.#ctx.emit(name);
+    return this.#ctx.machine.orchestrator?.isKilledAt(this.#ctx.self, name, count) === true;
   }
 
   #setTimer(kind: string | undefined, afterNs: number): void {

@@ -1,6 +1,7 @@
 /** Presents an async node to the runtime as an ordinary protocol. */
 import type { AnyMessage, AnyProtocol, Request } from "../../protocol.ts";
 import { forAnyMessage } from "../../runtime/any-message.ts";
+import { SIGTERM, SOCKETS, type SocketLayer } from "../../runtime/process.ts";
 import { ProcessExit } from "../../runtime/thrown.ts";
 import { asModel } from "../../scenario/protocol/own-model.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
@@ -12,6 +13,7 @@ import { Guest, Program, type Crash, type GuestCtx, type GuestState } from "./gu
 import { builtin } from "./machine.ts";
 import { handlerParts, type NodeDeclaration } from "./node.ts";
 import { probe } from "./probe.ts";
+import { refuseSegment } from "./sockets.ts";
 
 /** The runtime discards the effects of a handler that throws. A process's last output counts, so a timer ends it. */
 const EXIT = "exit";
@@ -22,6 +24,16 @@ const boots = new WeakSet<object>();
 
 export const isAsyncNode = (protocol: AnyProtocol): boolean => boots.has(protocol.boot);
 
+export function markAsync(protocol: AnyProtocol): AnyProtocol {
+  boots.add(protocol.boot);
+  return protocol;
+}
+
+const sockets: SocketLayer = {
+  close: (state) => guests.get(state as GuestState)?.sockets.close() ?? [],
+  refuse: refuseSegment,
+};
+
 /** `name` selects one of a module's several nodes. Throws an InputError. */
 export function protocolOfNode(bundle: NodeBundle, name?: string): { protocol: AnyProtocol; program: Program } {
   const program = new Program(bundle);
@@ -31,8 +43,8 @@ export function protocolOfNode(bundle: NodeBundle, name?: string): { protocol: A
     const hint = "It belongs to defineProtocol. An async node has its main function, and `node.show` for its state.";
     throw new InputError([program.sources.diagnostic("", `an async node cannot declare \`${part}\``, hint)]);
   }
-  const protocol = { ...declaredParts(declaration, bundle), ...handlers(program, name, operations) } as AnyProtocol;
-  boots.add(protocol.boot);
+  const parts = { ...declaredParts(declaration, bundle), ...handlers(program, name, operations), [SOCKETS]: sockets };
+  const protocol = markAsync(parts as AnyProtocol);
   const { maelstrom } = declaration as NodeDeclaration;
   if (maelstrom === undefined) return { protocol, program };
   if (Object.hasOwn(workloads, maelstrom)) return { protocol: asMaelstromGuest(protocol, maelstrom), program };
@@ -59,7 +71,7 @@ function httpWords({ text = "" }: { text?: string }): string {
   return `${line} ${body.replace(/\s+/g, " ").slice(0, 80)}`.trim();
 }
 
-const socketWords = { HTTP: httpWords, HTTPResponse: httpWords };
+export const socketWords = { HTTP: httpWords, HTTPResponse: httpWords };
 
 function handlers(program: Program, name: string | undefined, operations: readonly string[]): Partial<AnyProtocol> {
   const onMessage = (state: GuestState, message: AnyMessage, from: string, ctx: GuestCtx): void =>
@@ -79,7 +91,7 @@ function handlers(program: Program, name: string | undefined, operations: readon
     inspect: ({ shown }: GuestState) => shown,
     onMessage: forAnyMessage(onMessage),
     onRequest: table(operations, onRequest),
-    onTimer: { ...table(timerKinds, onTimer), [EXIT]: exit },
+    onTimer: { ...table(timerKinds, onTimer), [EXIT]: exit, [SIGTERM]: terminate },
     onSynced: (state: GuestState, token, ctx: GuestCtx) =>
       enter(state, ctx, (guest) => guest.onSynced(token as number)),
   };
@@ -95,8 +107,12 @@ function enter(state: GuestState, ctx: GuestCtx, act: (guest: Guest) => void): v
   ctx.setTimer(EXIT, 0);
 }
 
+const terminate = (state: GuestState, ctx: GuestCtx): void => enter(state, ctx, (guest) => guest.terminate());
+
 function exit(state: GuestState): never {
-  const { reason, message, stack } = guests.get(state)?.crash as Crash;
+  const guest = guests.get(state) as Guest;
+  const { reason, message, stack } = guest.crash as Crash;
+  const isAsked = guest.isTerminating && /^(exited|was ended by)/.test(reason);
   const frames = stack.split("\n").flatMap((frame) => frame.trim() || []);
-  throw new ProcessExit(reason, [message, ...frames.slice(0, MAX_FRAMES)].join(", "));
+  throw new ProcessExit(reason, [message, ...frames.slice(0, MAX_FRAMES)].join(", "), isAsked ? 0 : undefined);
 }

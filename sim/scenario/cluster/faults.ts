@@ -9,6 +9,7 @@ import type { FaultTimes, ScenarioFile } from "../file.ts";
 import { didYouMean, oneOf } from "../reading/diagnostics.ts";
 import { formatDuration, quote } from "../values/quantities.ts";
 import type { Reader } from "../reading/reader.ts";
+import { workloadUntil } from "../workload/workload.ts";
 
 /** Notes faults whose times contradict themselves, or the run's end. */
 export function checkFaults(file: ScenarioFile, reader: Reader): void {
@@ -51,7 +52,7 @@ const needs: readonly (readonly [key: string, ...others: string[]])[] = [
   ["applied", "amid"],
 ];
 
-function checkCompany({ kind }: FaultItem, path: string, reader: Reader): void {
+function checkCompany({ kind, isCommand }: FaultItem, path: string, reader: Reader): void {
   if (kind === "random") return; // What is drawn has times of its own.
   for (const [name, ...others] of needs) {
     const key = reader.keyAt(`${path}.${name}`);
@@ -59,7 +60,7 @@ function checkCompany({ kind }: FaultItem, path: string, reader: Reader): void {
     reader.report(key, `\`${name}\` requires ${oneOf(others.map(quote))}`);
   }
   const lasts = reader.keyAt(`${path}.for`);
-  if (lasts === undefined || kinds[kind]?.instant !== true) return;
+  if (lasts === undefined || isCommand === true || kinds[kind]?.instant !== true) return;
   reader.report(lasts, `\`${kind}\` is instantaneous, so it takes no \`for\``);
 }
 
@@ -86,7 +87,8 @@ export function faultConfigs(file: ScenarioFile, reader: Reader): FaultConfig[] 
   return (file.faults ?? []).map((item, position) => {
     const { kind, isCommand, params, common } = item as FaultItem;
     const times = common as FaultTimes;
-    const start = startOf(times, file.duration as number);
+    // A test's `check` waits for the faults, so a series ends with the workload.
+    const start = startOf(times, (file.test === undefined ? file.duration : workloadUntil(file, reader)) as number);
     return { kind, ...(isCommand && { isCommand }), name: times.name, start, lasts: times.for, params, text: faultText(kind, position, reader) };
   });
 }

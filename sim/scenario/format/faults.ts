@@ -1,9 +1,12 @@
 /** `faults`: what goes wrong. */
+import { faultRecord } from "../../faults/kinds.ts";
 import type { AnyProtocol, Shape } from "../../protocol.ts";
 import { ACKNOWLEDGEMENT } from "../../world/clients/operation.ts";
 import { shapeOfCommand } from "../../world/faults/command.ts";
 import { faults } from "../../world/faults/index.ts";
 import type { FaultKind, FileShape } from "../reading/shape.ts";
+import { serviceFaults } from "../random/kinds.ts";
+import { loaderOf } from "../services/config.ts";
 import { random, randomWith } from "./random.ts";
 
 /** What an item may name: the world's faults, and what is made of them. */
@@ -22,7 +25,9 @@ function commandKinds({ name, commands = {} }: AnyProtocol): { [command: string]
 function kindsFor(protocol: AnyProtocol | undefined): { readonly [kind: string]: FaultKind } {
   if (protocol === undefined) return { ...faultKinds, random: randomWith(undefined) };
   const commands = commandKinds(protocol);
-  return { ...commands, ...faultKinds, random: randomWith([...Object.keys(commands), ...(protocol.versions === undefined ? [] : ["upgrade"])]) };
+  const kinds = Object.entries(faultKinds).filter(([kind]) => !Object.hasOwn(commands, kind) || faultRecord(kind)?.yieldsToCommand !== true);
+  const ofServices = loaderOf(protocol) === undefined ? [] : Object.keys(serviceFaults);
+  return { ...commands, ...Object.fromEntries(kinds), random: randomWith([...Object.keys(commands), ...ofServices, ...(protocol.versions === undefined ? [] : ["upgrade"])]) };
 }
 
 export function faultItem(protocol: AnyProtocol | undefined): FileShape {

@@ -15,6 +15,7 @@ import { clocks, cpu, disk } from "./machine.ts";
 import { network } from "./network.ts";
 import { question } from "./question.ts";
 import { declaredParts } from "../../protocol/parts.ts";
+import { servicesFields } from "./services.ts";
 import { sometimes } from "./sometimes.ts";
 import { timing } from "./timing.ts";
 import { workload } from "./workload.ts";
@@ -46,16 +47,17 @@ function optionPaths(protocol: AnyProtocol): { [name: string]: string } {
 }
 
 /** The whole file, for one protocol, or for any where it is not known. */
-export function scenarioShape(protocol: AnyProtocol | undefined, protocolNames: readonly string[]): FieldsShape {
+export function scenarioShape(protocol: AnyProtocol | undefined, protocolNames: readonly string[], hasServices = false): FieldsShape {
   return {
     type: "fields",
-    required: ["version", "protocol"],
+    required: hasServices ? ["version"] : ["version", "protocol"],
     aliases: protocol && optionPaths(protocol),
     fields: {
       version: { type: "version", summary: "The version of the file format. Always 1." },
       name: { type: "text", summary: "A one-line title. Default: the file name." },
       description: { type: "text", default: "", summary: "What the scenario shows, in a sentence or two." },
       protocol: { type: "protocol", names: protocolNames, summary: "The name of a bundled protocol, or the path of your own module, such as ./my-protocol.ts." },
+      ...servicesFields,
       model: { type: "model", names: Object.keys({ ...models, ...transactionModels }), isOwn: typeof protocol?.model === "object", summary: "The data type that the history is checked against: a name from `splitbrain list models`, or the path of your own module. Default: the protocol's model." },
       options: protocol === undefined ? { type: "anything", summary: "The protocol's options. See `splitbrain describe PROTOCOL`." } : optionsShape(protocol),
       nodes: { type: "nodes", default: 3, max: MOST_NODES, summary: "A node count (named n1, n2, …), a list of names, or counts by zone: { eu: 3, us: 2 } (eu-1, …) or { eu: { a: 2, b: 1 } } (eu-a-1, …)." },

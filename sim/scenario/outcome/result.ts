@@ -4,6 +4,7 @@ import type { AlertGrades } from "../../metrics/alerts/grade.ts";
 import type { SloResult } from "../../metrics/alerts/metrics.ts";
 import type { Cost, Course, Series } from "../../metrics/index.ts";
 import type { Outage } from "../../metrics/outages/outage.ts";
+import type { ServicesResult } from "../services/result.ts";
 
 export interface RunResult {
   readonly version: 1;
@@ -33,6 +34,8 @@ export interface RunResult {
   /** What looks wrong in the protocol and changes nothing, such as a field that nobody reads. */
   readonly warnings?: readonly string[] | undefined;
   readonly violations: readonly ViolationResult[];
+  /** Set if the scenario has `services`. */
+  readonly services?: ServicesResult | undefined;
   readonly faults: readonly FaultResult[];
   /** In order of time, including partial ones. Results of earlier versions lack them. */
   readonly outages?: readonly Outage[] | undefined;

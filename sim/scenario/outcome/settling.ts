@@ -78,9 +78,9 @@ function enough(until: number, file: ScenarioFile, reader: Reader): string {
 }
 
 /** The latest that a fault may end; undefined where it stays, or where nobody knows when it begins or strikes. */
-function endOf({ kind, params, common }: FaultItem, file: ScenarioFile): number | undefined {
+function endOf({ kind, params, common, isCommand }: FaultItem, file: ScenarioFile): number | undefined {
   const times = common as FaultTimes;
-  if (params["amid"] !== undefined || !isTemporary(kind, times, file)) return undefined;
+  if (params["amid"] !== undefined || !isTemporary(isCommand === true ? "" : kind, times, file)) return undefined;
   if (times.when !== undefined) return times.between?.[1];
   if (times.every !== undefined) return times.between?.[1] ?? file.duration;
   if (times.at === undefined) return undefined;
@@ -95,8 +95,8 @@ function isTemporary(kind: string, times: FaultTimes, file: ScenarioFile): boole
   return Object.hasOwn(faults, kind) && !stays(kind);
 }
 
-function isOpen({ kind, common }: FaultItem): boolean {
-  return common["for"] === undefined && stays(kind);
+function isOpen({ kind, common, isCommand }: FaultItem): boolean {
+  return isCommand !== true && common["for"] === undefined && stays(kind);
 }
 
 /** The first certain `heal` at or after a time, which ends what is under way. */

@@ -6,6 +6,7 @@ import type { AnyProtocol, Invariant, Mutant, Role } from "../../protocol.ts";
 import { closest, didYouMean } from "../reading/diagnostics.ts";
 import { ofClient, wrongClients } from "./client-mistakes.ts";
 import { drawnFields, wrongDrawn } from "./drawn.ts";
+import { faultRecord } from "../../faults/kinds.ts";
 import { faultItem, faultKinds } from "../format/faults.ts";
 import { nameProblem } from "../values/node-name.ts";
 import { instancesField, wrongInstances } from "./instances.ts";
@@ -378,7 +379,11 @@ function functionsIn(value: unknown, name: string): [name: string, part: unknown
 /** A command has a handler, and a name that means nothing else among the faults of a scenario. */
 function wrongCommands({ commands = {}, onCommand = {} }: AnyProtocol): PartMistake[] {
   const { common } = faultItem(undefined) as ShapeOf<"fault">;
-  const taken = [...Object.keys(faultKinds), ...Object.keys(common), "to"];
+  const taken = [
+    ...Object.keys(faultKinds).filter((kind) => faultRecord(kind)?.yieldsToCommand !== true),
+    ...Object.keys(common),
+    "to",
+  ];
   const [declared, handled] = [Object.keys(commands), Object.keys(onCommand)];
   return [
     ...declared

@@ -34,7 +34,10 @@ export function sceneOf(file: ScenarioFile, protocol: AnyProtocol, zones: readon
   const schedules = randomItems(file);
   const optional = optionalEventsOf(protocol);
   const nodes = (file.nodes ?? []).slice(0, -(file.newcomers ?? 0) || undefined);
+  const clients = Array.from({ length: (file.workload?.clients ?? 0) - (file.joiningClients ?? 0) }, (_, index) => file.clientNames?.[index] ?? `c${index + 1}`);
+  const { deployment, codeFacts = { faultPoints: [], sometimes: [], usesDisk: false } } = file;
   return {
+    ...(deployment !== undefined && { services: { ...codeFacts, services: deployment.services, clients } }),
     nodes,
     zones: [...new Set(zones)],
     events: Object.keys(protocol.events ?? {}).filter((event) => !optional.includes(event)),
@@ -45,7 +48,7 @@ export function sceneOf(file: ScenarioFile, protocol: AnyProtocol, zones: readon
     haltsOnDamage: (schedules.length === 1 || schedules.every(([, item]) => paramsOf(item).heal !== "quorum")) && saysRecovery(protocol) && recoveryOf(protocol, file.options ?? {}) === "halt",
     commands: commandsOf(protocol),
     parts: nodesByPart(protocol, nodes),
-    programs: isProgram(protocol.client) ? Array.from({ length: (file.workload?.clients ?? 0) - (file.joiningClients ?? 0) }, (_, index) => file.clientNames?.[index] ?? `c${index + 1}`) : [],
+    programs: isProgram(protocol.client) && deployment === undefined ? clients : [],
     versions: Object.keys(protocol.versions ?? {}).map(Number),
     hasChecksum: (file.network as { readonly checksum?: boolean } | undefined)?.checksum !== false,
   };

@@ -119,9 +119,15 @@ const whenNamed: DrawableKind = { isOnlyNamed: named, draw: (dice, scene) => ({ 
 /** The kinds that random schedules can generate for any protocol. */
 export const drawable: { readonly [kind: string]: DrawableKind } = { ...all, ...Object.fromEntries(kindsWhere(({ random }) => random === "whenNamed").map((kind) => [kind, whenNamed])) };
 
+/** A short grace period keeps a process that ignores SIGTERM from delaying the test's `check`. */
+export const serviceFaults: { readonly [kind in KindWith<{ random: "services" }>]: DrawableKind } = {
+  kill: { draw: (dice, scene) => ({ value: anyVictims(dice, scene) }) },
+  stop: { draw: (dice, scene) => ({ value: victims(dice, scene), beside: { grace: dice.pick(["200ms", "1s"]) } }) },
+};
+
 /** Drawn only where it is named: who joins and leaves, a protocol's commands, and its later versions. */
-function ownKinds({ commands = {}, versions = [] }: Scene): { [kind: string]: DrawableKind } {
-  const own = { ...memberKinds, ...Object.fromEntries(Object.entries(commands).map(([name, shape]) => [name, drawableCommand(name, shape)])) };
+function ownKinds({ commands = {}, versions = [], services }: Scene): { [kind: string]: DrawableKind } {
+  const own = { ...memberKinds, ...(services && serviceFaults), ...Object.fromEntries(Object.entries(commands).map(([name, shape]) => [name, drawableCommand(name, shape)])) };
   const latest = Math.max(...versions);
   return versions.length === 0 ? own : { ...own, upgrade: { isOnlyNamed: named, draw: (dice, scene) => ({ value: victims(dice, scene), beside: { to: latest } }) } };
 }

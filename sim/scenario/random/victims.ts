@@ -1,5 +1,6 @@
 /** Whom a drawn fault strikes: nodes by name, or by selectors such as `leader`, which find their victim when it hurts. */
 import type { Shape } from "../../protocol.ts";
+import type { ServicesScene } from "../services/random.ts";
 import type { Dice } from "./dice.ts";
 import type { Reach } from "./reach.ts";
 
@@ -28,6 +29,8 @@ export interface Scene {
   readonly targetedClients?: { readonly names: readonly string[]; readonly arePrograms: boolean } | undefined;
   /** To which later versions nodes may be upgraded. */
   readonly versions?: readonly number[];
+  /** Set if the scenario has `services`. */
+  readonly services?: ServicesScene | undefined;
   /** Where a schedule may not strike everybody. */
   readonly reach?: Reach | undefined;
   /** Whoever is to be struck each time; undefined: it is drawn. */

@@ -12,6 +12,7 @@ import type { Reader } from "../reading/reader.ts";
 import type { ShapeOf } from "../reading/shape.ts";
 import type { Spot } from "../reading/spot.ts";
 import { found, textOf } from "../reading/spot.ts";
+import { namesService } from "../services/service-name.ts";
 import { checkZone } from "../cluster/zones.ts";
 
 export const selectorWords = ["leader", "followers", "follower", "random", "minority", "majority", "all", "rest"] as const;
@@ -51,6 +52,7 @@ function readOne(spot: Spot, reader: Reader): Selector | undefined {
   if (text === undefined) return reader.report(spot, `expected a node or a selector, found ${found(spot)}`, words);
   if (text === "random") return { type: "random", count: 1 };
   if (isSelectorWord(text)) return { type: text } as Selector;
+  if (namesService(text, reader)) return { type: "role", role: text };
   try {
     const call = readCall(text, Object.keys(CALL) as Call[]);
     reader.selected.push({ spot, ...(call ?? { name: text }) });

@@ -12,6 +12,7 @@ import { plainLink } from "../cluster/network.ts";
 import { operationsOf } from "./operations.ts";
 import { formatDuration } from "../values/quantities.ts";
 import type { Reader } from "../reading/reader.ts";
+import { timeForCheck } from "../services/read.ts";
 import { checkScript, scriptConfig } from "./script.ts";
 import { checkTransactions, modelOfHistory, singleOperations, transactionConfig } from "./transactions.ts";
 
@@ -38,7 +39,7 @@ export const READING = seconds(1);
 /** How long the run goes on after the workload, where the file says nothing of when that ends. */
 export function quietFor(file: ScenarioFile): number {
   const after = file.workload?.final?.after;
-  return Math.max(convergedWithin(file) ?? 0, after === undefined ? 0 : after + READING);
+  return Math.max(convergedWithin(file) ?? 0, after === undefined ? 0 : after + READING, timeForCheck(file));
 }
 
 /** Client operations begin before this. Undefined where the file is wrong about it. */
@@ -62,7 +63,7 @@ export function checkWorkload(file: ScenarioFile, protocol: AnyProtocol, reader:
   checkScript(file, protocol, clients, workloadUntil(file, reader), reader);
   checkTransactions(file, protocol, reader);
   checkCrossShard(file, protocol, reader);
-  if (isProgram(protocol.client)) checkProgram(file, protocol, reader);
+  if (isProgram(protocol.client) && file.services === undefined) checkProgram(file, protocol, reader);
   if (clients === 0) return;
   if (clients !== undefined && !hasWork(protocol)) {
     reader.report(reader.spotOf("workload.clients"), `the protocol ${protocol.name} supports no operations, so it cannot have clients`);

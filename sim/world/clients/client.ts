@@ -256,7 +256,7 @@ export class Client {
   }
 
   #scheduleScripted(next: ScriptedOperation | undefined): void {
-    if (next !== undefined) this.#world.scheduleAt(next.at, { type: "arrival", client: this.index });
+    if (next !== undefined) this.#world.scheduleAt(Math.max(next.at, this.#world.now), { type: "arrival", client: this.index });
   }
 
   #pause(think: (stream: Stream) => number, after: number): number {

@@ -7,6 +7,7 @@ import { burst } from "./burst.ts";
 import { clog } from "./clog.ts";
 import { corrupt } from "./corrupt.ts";
 import { crash } from "./crash.ts";
+import { deploy } from "./deploy.ts";
 import { diskError } from "./diskError.ts";
 import { diskFull } from "./diskFull.ts";
 import { diskSlow } from "./diskSlow.ts";
@@ -17,6 +18,7 @@ import { flaky } from "./flaky.ts";
 import { heal } from "./heal.ts";
 import { isolate } from "./isolate.ts";
 import { join } from "./join.ts";
+import { kill } from "./kill.ts";
 import { leave } from "./leave.ts";
 import { lostWrite } from "./lostWrite.ts";
 import { misdirected } from "./misdirected.ts";
@@ -26,6 +28,7 @@ import { restart } from "./restart.ts";
 import { ring } from "./ring.ts";
 import { skew } from "./skew.ts";
 import { slow } from "./slow.ts";
+import { stop } from "./stop.ts";
 import { swizzle } from "./swizzle.ts";
 import { upgrade } from "./upgrade.ts";
 import { slowCpu } from "./slowCpu.ts";
@@ -64,5 +67,8 @@ export const faults: { readonly [kind: string]: FaultDefinition } = {
   join,
   leave,
   upgrade,
+  kill,
+  stop,
+  deploy,
   heal,
 } satisfies { readonly [kind in FaultKind]: FaultDefinition };

@@ -4,6 +4,7 @@ import type { FaultConfig } from "../config.ts";
 import { command } from "./command.ts";
 import { faults } from "./index.ts";
 import type { ActiveFault, FaultDefinition, FaultParams, Struck, FaultWorld } from "./fault.ts";
+import { EMITTER } from "./select.ts";
 import { HALTED } from "../node/node.ts";
 import type { World } from "../world.ts";
 
@@ -58,6 +59,23 @@ export class Schedules {
       this.#seen[index] = (this.#seen[index] as number) + 1;
       if (this.#seen[index] !== fault.start.nth) return;
       this.#world.scheduleAt(this.#world.now + this.#draw(index, fault.start.after), { type: "fault", index, occurrence: 0, cause, emitter });
+    });
+  }
+
+  /** Whether a fault that ends by itself is in progress. */
+  get isAnyEnding(): boolean {
+    return [...this.#underway.values()].some(({ end }) => end !== 0);
+  }
+
+  /** Whether a fault ends the process of a node as soon as that node has emitted the event `count` more times. */
+  killsAt(node: string, event: string, count: number): boolean {
+    const role = this.#world.topology.roleOf(this.#world.endpoint(node));
+    return this.#world.config.faults.some((config, index) => {
+      const { start, kind, params, lasts } = config;
+      if (start.type !== "when" || start.event !== event || start.after[1] > 0 || !this.#counts(start.between)) return false;
+      const isKill = (kind === "kill" || kind === "crash") && params.amid === undefined && this.#fits(config, lasts?.[1] ?? 0);
+      const isTarget = params.value?.type === "role" ? params.value.role === role : [EMITTER, node].includes(params.value?.node);
+      return isKill && isTarget && (this.#seen[index] as number) + count === start.nth;
     });
   }
 

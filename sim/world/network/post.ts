@@ -145,6 +145,7 @@ export class Post {
     if (cutBy >= 0) return this.drop(flight, "cut", cutBy);
     const receiver = this.#world.processOf(flight.to);
     if (receiver === undefined) return this.#deliverReply(flight);
+    if (!receiver.isUp && receiver.refuses(flight)) return;
     if (!receiver.isUp || !receiver.hears(flight)) return this.drop(flight, "down", -1);
     receiver.deliver(flight);
   }

@@ -20,6 +20,8 @@ export const HALTED = -1;
 export const DAMAGED = -2;
 /** The same: it has not joined yet, or has left for good. */
 const AWAY = -3;
+/** The same: its process has exited, and waits for its restart. */
+export const EXITED = -4;
 
 /** Why and how a node stops. */
 export interface Crash {
@@ -210,7 +212,7 @@ export abstract class Node {
   }
 
   #startIfFree(fault: number): void {
-    if (this.mayStart) this.boot(this.#world.cause, fault);
+    if (this.mayStart) this.boot(this.#world.cause, fault === EXITED ? -1 : fault);
   }
 
   // What happens to it
@@ -218,6 +220,11 @@ export abstract class Node {
   /** False where a message is for an earlier session of this client. */
   hears({ body }: Flight): boolean {
     return body.type !== "message" || body.session === undefined || !this.#world.isClient(this.index) || body.session === this.incarnation;
+  }
+
+  /** Called while it is down. True if its machine is still up, and has answered the message. */
+  refuses(_flight: Flight): boolean {
+    return false;
   }
 
   /** A connection of its is made anew; its kernel does that, whatever the process is at. */

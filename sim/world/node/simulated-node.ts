@@ -1,6 +1,7 @@
 import type { DiskError } from "../../protocol.ts";
 import type { Origin } from "../../runtime/context.ts";
 import { originAt, type Choices, type Host, type HostEffect, type Input, type Marker } from "../../runtime/host.ts";
+import { SIGTERM, socketsOf, type Orchestrator, type Packet } from "../../runtime/process.ts";
 import { programOf, STOP } from "../../runtime/program.ts";
 import type { PendingOperation } from "../../runtime/requests/pending.ts";
 import type { RequestTimer } from "../../runtime/requests/requester.ts";
@@ -11,8 +12,9 @@ import type { Clock } from "./clock.ts";
 import { lostMessages, type Disconnection } from "../network/connection.ts";
 import { Cpu, type CpuHost, type Task, type CpuWorld } from "./cpu.ts";
 import type { Flight } from "../network/message.ts";
-import { DAMAGED, Node, type Crash, type NodeWorld } from "./node.ts";
+import { DAMAGED, EXITED, Node, type Crash, type NodeWorld } from "./node.ts";
 import { Storage, type DiskNews, type StorageHost, type StorageWorld } from "../disk/storage.ts";
+import type { Loss } from "../disk/store.ts";
 import { Timers, type SetTimer, type TimerWorld } from "./timers.ts";
 import type { World } from "../world.ts";
 
@@ -39,6 +41,7 @@ export type SimulatedNodeWorld = NodeWorld &
     | "schedule"
     | "schedules"
     | "streams"
+    | "supervisor"
     | "topology"
   >;
 
@@ -53,6 +56,10 @@ export class SimulatedNode extends Node implements Host {
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #runtime: Runtime;
+  /** While it is down: whether only its process has ended, so that the machine still answers. */
+  #isMachineUp = false;
+  /** The fault that has sent SIGTERM to the running process. */
+  #stoppedBy: number | undefined;
 
   constructor(world: SimulatedNodeWorld, index: number, clock: Clock, original?: SimulatedNode) {
     super(world, index);
@@ -86,6 +93,14 @@ export class SimulatedNode extends Node implements Host {
     return this.#runtime.version;
   }
 
+  get orchestrator(): Orchestrator {
+    return this.#world.supervisor;
+  }
+
+  get isStopping(): boolean {
+    return this.#stoppedBy !== undefined;
+  }
+
   protected get observed(): Observable {
     return this.#runtime.actor;
   }
@@ -116,7 +131,71 @@ export class SimulatedNode extends Node implements Host {
     this.ambushes.onCrash();
     this.#runtime.stop();
     this.#world.onRunningChanged(this, event);
+    this.#stoppedBy = undefined;
+    this.#isMachineUp = crash.lose === "nothing";
+    const closing = socketsOf(this.#world.protocol)?.close(this.#runtime.actor.fields()) ?? [];
+    if (this.#isMachineUp) for (const packet of closing) this.#sendPacket(packet, event);
     return event;
+  }
+
+  /** A machine can be lost while its process is down. */
+  override holdDown(fault: number, lose: Loss, stream: string): boolean {
+    if (!this.isUp && this.#isMachineUp && lose !== "nothing" && socketsOf(this.#world.protocol) !== undefined) {
+      [this.#isMachineUp, this.lostUnsynced] = [false, true];
+      this.storage.crash(lose, stream);
+    }
+    return super.holdDown(fault, lose, stream);
+  }
+
+  override refuses(flight: Flight): boolean {
+    if (!this.#isMachineUp || flight.body.type !== "message") return false;
+    const message = socketsOf(this.#world.protocol)?.refuse(flight.body.message);
+    if (message === undefined) return false;
+    this.#world.post.drop(flight, "down", -1);
+    this.#sendPacket({ to: this.#world.nameOf(flight.from), message }, flight.sentBy);
+    return true;
+  }
+
+  #sendPacket({ to, message }: Packet, cause: number): void {
+    this.send(this.#world.topology.endpoint(to), message.type, { type: "message", message }, cause, -1, 0);
+  }
+
+  /** Keeps the node down for a fault once its process has ended. */
+  holdAfterExit(fault: number): void {
+    this.keepDown(fault);
+  }
+
+  /** Sends SIGTERM, and says whether a process received it. A protocol has no signal handler, so its node ends at once. */
+  terminate(fault: number, cause: number): boolean {
+    if (!this.isUp || this.isStopping) return false;
+    if (socketsOf(this.#world.protocol) === undefined) {
+      this.shutDown();
+      this.crash({ lose: "nothing", fault, reason: "", cause });
+      return false;
+    }
+    this.#stoppedBy = fault;
+    this.#timers.set(SIGTERM, "", 0, cause);
+    return true;
+  }
+
+  killAfterGrace(fault: number, cause: number): void {
+    this.#exit("was killed after the grace period", 0, fault, cause);
+  }
+
+  restartAfterExit(): void {
+    this.releaseDown(EXITED);
+  }
+
+  #exit(reason: string, restart: number | "never", fault: number, cause: number): void {
+    this.keepDown(EXITED);
+    const event = this.crash({ lose: "nothing", fault, reason, cause });
+    if (restart !== "never")
+      this.#world.schedule(restart, { type: "supervise", step: "restart", node: this.index, fault, cause: event });
+  }
+
+  #onFailure(failure: HandlerFailure, cause: number): void {
+    if (failure.restart === undefined) this.halt(failure, cause, (crash) => this.crash(crash));
+    else this.#exit(failure.reason, failure.restart, this.#stoppedBy ?? -1, cause);
   }
 
   protected pause(): void {
@@ -255,8 +334,9 @@ export class SimulatedNode extends Node implements Host {
 
   /** The state change is recorded before the effects, and invariants are checked after them. */
   handle(input: Input, origin: Origin): void {
+    this.#world.supervisor.cause = origin.event;
     const effects = this.#runtime.step(input);
-    if (effects instanceof HandlerFailure) return this.halt(effects, origin.event, (crash) => this.crash(crash));
+    if (effects instanceof HandlerFailure) return this.#onFailure(effects, origin.event);
     this.#world.onChanged(this, origin.event);
     if (this.ambushes.isEmpty) this.#runtime.performAll(effects, origin);
     else this.ambushes.apply(effects === undefined ? [] : [effects].flat(), origin);

@@ -6,6 +6,7 @@ import { describeFault, describeFaultEnd, type FaultData } from "../../../sim/ex
 import { endpointName } from "../../../sim/explain/names.ts";
 import { countOf, formatDuration } from "../../../sim/explain/units.ts";
 import { listOf } from "../../../sim/explain/value.ts";
+import { isProcessEnd } from "../../../sim/explain/process-end.ts";
 import { hasEffect } from "../../../sim/faults/kinds.ts";
 import { LEAVES, type Change, type TraceEvent, type TraceHeader } from "../../../sim/trace/event.ts";
 import type { SkimmedLog } from "../../../sim/trace/skim-changes.ts";
@@ -137,7 +138,12 @@ export class Beats {
     const player = this.#players[node];
     if (player !== undefined) player.isUp = false;
     if (reason !== "" && reason !== LEAVES)
-      this.#tell(id, `${this.#name(node)} crashes${reason.startsWith("amid ") ? ` ${reason}` : `: ${reason}`}`);
+      this.#tell(
+        id,
+        isProcessEnd(reason)
+          ? `${this.#name(node)} ${reason}`
+          : `${this.#name(node)} crashes${reason.startsWith("amid ") ? ` ${reason}` : `: ${reason}`}`,
+      );
   }
 
   #fault({ data, fault, id, name }: TraceEvent): void {
@@ -154,7 +160,7 @@ export class Beats {
 
   #faultEnd({ data, fault, id, name }: TraceEvent): void {
     // What ends a crash is the node's boot.
-    if (hasEffect(name, "shutdown", "diskDamage")) return;
+    if (hasEffect(name, "shutdown", "diskDamage") && !("answer" in Object(data))) return;
     const { nodes = [] } = (data ?? {}) as FaultData;
     const isLast = this.#cuts.delete(fault) && this.#cuts.size === 0;
     this.#tell(

@@ -5,6 +5,8 @@ import { GENERAL_HINT } from "../builtins.ts";
 export const host = {} as Bridge;
 export const boot = {} as BootInfo;
 export const status = { hasEnded: false };
+/** `flush` passes to the kernel what sockets have buffered, because a real write would have reached it. */
+export const beforeEnd = { flush: (): void => undefined };
 
 /** Thrown to unwind the user's code once the process has ended. */
 const ENDED = new Error("the process has ended");
@@ -39,12 +41,20 @@ export function framesOf(error: unknown): string {
 }
 
 export function endProcess(reason: string, message: string, origin: unknown = new Error()): void {
+  if (!status.hasEnded) beforeEnd.flush();
   if (!status.hasEnded) host.crash(reason, message, framesOf(origin));
   status.hasEnded = true;
 }
 
 export function abort(reason: string, message = reason): never {
   endProcess(reason, message);
+  throw ENDED;
+}
+
+/** Stops the code where it is, because a fault is about to kill the process. */
+export function halt(): never {
+  beforeEnd.flush();
+  status.hasEnded = true;
   throw ENDED;
 }
 

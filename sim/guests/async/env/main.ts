@@ -18,6 +18,9 @@ import {
 import { runAsyncGenerator } from "./scheduling/async-generator.ts";
 import { runAsync } from "./scheduling/promise.ts";
 import { beginEvent, onUncaught, refuel } from "./scheduling/tasks.ts";
+import { serviceEntries } from "./service/entries.ts";
+import { exitIfDone, prepareProcess } from "./service/life-cycle.ts";
+import { loadTest } from "./service/test.ts";
 
 export { runAsync, runAsyncGenerator };
 
@@ -49,6 +52,10 @@ function scope(): object {
 async function start(load: LoadBundle): Promise<void> {
   // As in an ES module, the top level runs in a microtask.
   await undefined;
+  if (boot.service !== undefined) {
+    prepareProcess(boot.service);
+    return void (await (boot.service.isTest ? loadTest(() => load(scope())) : load(scope())));
+  }
   const exports = (await load(scope())) as { default?: Definition } | undefined;
   definition = chosenDefinition(exports?.default);
   if (definition !== undefined) return void (boot.isProbe || (await runMain(definition)));
@@ -79,7 +86,7 @@ function onMessage(message: any, from: string): void {
 
 function finish(): boolean {
   if (status.hasEnded) return false;
-  if (runLoop()) return true;
+  if (runLoop() || exitIfDone()) return true;
   try {
     publishFields();
     wait();
@@ -104,6 +111,7 @@ export const install: Install = (bridge, bootJson): Entries => {
     synced: (token) =>
       queueIo(() => (require("./files/journal.ts") as typeof import("./files/journal.ts")).onSynced(token)),
     finish,
+    service: serviceEntries,
     declaration: () => definition?.declaration,
     operations: () => [...requestHandlers.keys()],
   };

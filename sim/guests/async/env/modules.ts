@@ -4,6 +4,7 @@ import { performance } from "./scheduling/clock.ts";
 import { codedError } from "./errors.ts";
 import { refuse, refusing, withRefused } from "./host.ts";
 import { library } from "./node.ts";
+import { assertions } from "./service/assert.ts";
 import { promises, timers } from "./scheduling/timers.ts";
 
 const small = () => require("./library/small-modules.ts") as typeof import("./library/small-modules.ts");
@@ -57,7 +58,10 @@ function isBuiltin(name: string): boolean {
   return name.startsWith("node:") || isSupported(name) || Object.hasOwn(unsupportedModules, name) || others.has(name);
 }
 
-const loaded = new Map<string, any>([["splitbrain", library]]);
+const loaded = new Map<string, any>([
+  ["splitbrain", library],
+  ["splitbrain/assert", assertions],
+]);
 
 /** Packages load optional dependencies in a `try`, so a missing one is an ordinary error. */
 export function loadModule(specifier: string): any {

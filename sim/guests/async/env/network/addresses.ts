@@ -42,10 +42,18 @@ export function warnOutside(name: string): void {
   warned.add(name);
 }
 
+/** The addresses of a service's instances; none if no service has this name. */
+export function instancesOf(name: string): string[] {
+  const nodes = host.resolveService(name);
+  return nodes === "" ? [] : nodes.split(" ").map(addressOf);
+}
+
 /** The address for a host name or an address, or the error of a failed lookup. */
 export function resolveHost(name: string | undefined | null): string | Error {
   if (!name || name === "localhost") return LOOPBACK;
   const bare = name.replace(/^\[(.*)\]$/, "$1").replace(/^::ffff:(?=\d+\.)/, "");
+  const instances = instancesOf(bare);
+  if (instances.length > 0) return instances[instances.length > 1 ? Math.floor(host.random() * instances.length) : 0]!;
   if (host.hasNode(bare)) return addressOf(bare);
   // URLs have their host names in lower case.
   const node = boot.nodes.find((one) => one.toLowerCase() === bare.toLowerCase());

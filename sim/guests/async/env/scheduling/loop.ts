@@ -1,7 +1,7 @@
 /** The event loop: timers, then I/O callbacks, then immediates. All timers share the node's one simulated timer. */
 import TinyQueue from "tinyqueue";
 import type { TimerKind } from "../../bridge.ts";
-import { host, status } from "../host.ts";
+import { beforeEnd, host, status } from "../host.ts";
 import { hasPendingTasks, runCallback, settle, taskOf, type Task } from "./tasks.ts";
 
 export const MS = 1_000_000;
@@ -29,6 +29,8 @@ let lastNs = 0;
 
 /** Called when the loop has nothing left to run, such as to send what was written to a socket. */
 const beforeWaiting = new Set<() => void>();
+
+beforeEnd.flush = () => beforeWaiting.forEach((flush) => beforeWaiting.delete(flush) && flush());
 
 /** The steady clock. A timer on a drifting clock can fire a nanosecond early. */
 export const steadyNs = (): number => (lastNs = Math.max(lastNs, host.steadyClock()));

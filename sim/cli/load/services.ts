@@ -1,0 +1,28 @@
+/** A scenario's `services`, loaded as a protocol module. */
+import { UnsupportedError } from "../../guests/async/guest.ts";
+import type { Loader } from "../../guests/services/loader.ts";
+import { moduleOf } from "../../guests/services/module.ts";
+import { servicesProtocol } from "../../guests/services/protocol.ts";
+import { InputError } from "../../scenario/reading/diagnostics.ts";
+import type { ProtocolModule } from "./module.node.ts";
+
+export function openServices(loader: Loader): ProtocolModule {
+  const protocol = servicesProtocol(loader);
+  let packed: { readonly size: number; readonly module: ProtocolModule["bundled"] } | undefined;
+  return {
+    protocol,
+    // Programs are bundled while the scenario is parsed, which is later.
+    get bundled() {
+      if (packed?.size !== loader.bundles.size) packed = { size: loader.bundles.size, module: moduleOf(loader) };
+      return packed.module;
+    },
+    files: [],
+    renew: () => protocol,
+    locate: (error) =>
+      new InputError([
+        error instanceof UnsupportedError
+          ? error.diagnostic
+          : { file: "services", line: 1, column: 1, message: error.message },
+      ]),
+  };
+}

@@ -1,0 +1,18 @@
+/** The host's calls for signals, services and their test. */
+import type { ServiceEntries } from "../../service-bridge.ts";
+import { counts } from "./assert.ts";
+import { terminate } from "./life-cycle.ts";
+import { currentMachine } from "./machine.ts";
+import { callTest } from "./test.ts";
+import { transports } from "../network/packets.ts";
+
+const tcp = () => require("../network/tcp.ts") as typeof import("../network/tcp.ts");
+
+export const serviceEntries: ServiceEntries = {
+  terminate,
+  isListening: () => transports.tcp !== undefined && tcp().listeners.size > 0,
+  call: callTest,
+  machine: currentMachine,
+  evaluations: () => counts.evaluations,
+  unsettled: () => "[]",
+};

@@ -1,0 +1,45 @@
+/** How a process starts and ends: its arguments and environment, signals, and the exit when its event loop is empty. */
+import type { ServiceBoot } from "../../service-bridge.ts";
+import { boot, endProcess } from "../host.ts";
+import { loadModule } from "../modules.ts";
+import { queueIo } from "../scheduling/loop.ts";
+
+const hasRefs = (): boolean => true;
+
+let isTerminating = false;
+let hasEmittedBeforeExit = false;
+
+export function prepareProcess({ argv, env }: ServiceBoot): void {
+  const process = loadModule("process") as NodeJS.Process;
+  process.argv.splice(1, Infinity, ...argv);
+  Object.assign(process.env, env);
+}
+
+/** Without a listener, a signal ends the process. */
+export function signal(name: NodeJS.Signals): void {
+  const process = loadModule("process") as NodeJS.Process;
+  if (name === "SIGKILL" || !process.emit(name, name)) endProcess(`was ended by ${name}`, `was ended by ${name}`, null);
+}
+
+export function terminate(): void {
+  isTerminating = true;
+  queueIo(() => signal("SIGTERM"));
+}
+
+/**
+ * Called when the event loop has nothing to run. Returns true if it has queued a step of the exit. A node of `defineNode`
+ * waits for messages and requests, so it exits this way only after SIGTERM.
+ */
+export function exitIfDone(): boolean {
+  const mayExit = boot.service === undefined ? isTerminating : !boot.service.isTest;
+  if (!mayExit) return false;
+  if (hasRefs()) return (hasEmittedBeforeExit = false);
+  const process = loadModule("process") as NodeJS.Process;
+  const code = (): number => Number(process.exitCode ?? 0);
+  const exit = (): void => {
+    process.emit("exit", code());
+    endProcess(`exited with code ${code()}`, `exited with code ${code()}, because its event loop was empty`, null);
+  };
+  queueIo(hasEmittedBeforeExit ? exit : () => process.emit("beforeExit", code()));
+  return (hasEmittedBeforeExit = true);
+}

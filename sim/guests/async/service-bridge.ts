@@ -1,0 +1,52 @@
+/** The part of a context's boundary that services, their test and `splitbrain/assert` use. */
+import type { TestStage, UserError } from "../../runtime/process.ts";
+
+export interface ServiceBoot {
+  /** The entry file's path on the simulated disk, followed by the arguments. */
+  readonly argv: readonly string[];
+  readonly env: { readonly [name: string]: string };
+  readonly isTest: boolean;
+}
+
+export interface TestError extends UserError {
+  readonly isAssertion: boolean;
+}
+
+export type ServiceReport =
+  | { readonly type: "loaded"; readonly stages: readonly TestStage[] }
+  /** A call of the test has ended. Call 0 is the loading of its module. */
+  | { readonly type: "settled"; readonly call: number; readonly error?: TestError }
+  | { readonly type: "uncaught"; readonly error: TestError }
+  /** `always` was false. */
+  | { readonly type: "violated"; readonly error: UserError };
+
+export interface ServiceBridge {
+  /** The nodes that a service's name resolves to, separated by spaces; empty if there is no such service. */
+  resolveService(name: string): string;
+  /** Takes a `ServiceReport` as JSON. */
+  report(json: string): void;
+  /** Emits the fault point's event, and says whether a fault ends the process right there. */
+  faultPoint(name: string): boolean;
+}
+
+/** A promise that is still pending. */
+export interface Unsettled {
+  /** `file:line:column` */
+  readonly place: string;
+  /** On the node's steady clock. */
+  readonly createdNs: number;
+}
+
+export interface ServiceEntries {
+  /** Delivers SIGTERM. */
+  terminate(): void;
+  isListening(): boolean;
+  /** Calls a function of the test. `machine` is where its connections start. */
+  call(call: number, stage: TestStage, machine: string, argumentJson: string): void;
+  /** The machine of the test's call that is running; undefined outside one. */
+  machine(): string | undefined;
+  /** How often `always` has been evaluated. */
+  evaluations(): number;
+  /** A list of `Unsettled`, as JSON. */
+  unsettled(): string;
+}

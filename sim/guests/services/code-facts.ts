@@ -1,0 +1,33 @@
+/** What a program's own source files show before it runs. A miss only makes a hunt or the wait for `setup` less exact. */
+import type { CodeFacts } from "../../scenario/services/config.ts";
+import type { Program } from "../async/guest.ts";
+
+export interface ProgramFacts extends CodeFacts {
+  /** It starts a server, with `net`, `http` or one of the common frameworks. */
+  readonly listens: boolean;
+}
+
+const LISTENS = /\.listen\(|\bserve\(|\bcreateServer\(|\bnew (WebSocket\.?)?Server\(/;
+const USES_DISK = /["'](node:)?fs(\/promises|-extra)?["']|\b(lowdb|nedb|node-persist|write-file-atomic)\b/;
+/** Compilers turn the call of an import into `(0, assert_1.faultPoint)(…)`. */
+const FAULT_POINT = /\bfaultPoint\)?\(\s*(["'`])([^"'`$\\\n]+)\1/g;
+const SOMETIMES = /\bsometimes\)?\((?:[^;\n]*?,)?\s*(["'`])((?:(?!\1)[^$\\\n])+)\1\s*\)/g;
+const COMMENT = /^\s*(\/\/|\/?\*).*$/gm;
+
+const known = new WeakMap<Program, ProgramFacts>();
+
+export function factsOf(program: Program): ProgramFacts {
+  if (!known.has(program)) {
+    const texts = program.sources.own.map(({ text }) => text.replace(COMMENT, ""));
+    const marked = texts.some((text) => text.includes("splitbrain/assert")) ? texts : [];
+    const literals = (call: RegExp): string[] =>
+      marked.flatMap((text) => [...text.matchAll(call)].map((match) => match[2] as string));
+    known.set(program, {
+      faultPoints: literals(FAULT_POINT),
+      sometimes: literals(SOMETIMES),
+      listens: texts.some((text) => LISTENS.test(text)),
+      usesDisk: texts.some((text) => USES_DISK.test(text)),
+    });
+  }
+  return known.get(program) as ProgramFacts;
+}

@@ -1,0 +1,58 @@
+/** What a kind of service provides. A scenario selects the kind by a key: `run`, `postgres` or `redis`. */
+import type { AnyMessage, Value } from "../../protocol.ts";
+import type { Packet } from "../../runtime/process.ts";
+import type { ServiceConfig } from "../../scenario/services/config.ts";
+import type { Crash, GuestCtx, GuestState } from "../async/guest.ts";
+import type { Workspace } from "./workspace.ts";
+
+/** One boot of one instance. */
+export interface Instance {
+  readonly service: ServiceConfig;
+  /** Valid during any call of the process except `close`. `ctx.self` is the instance's name. */
+  readonly ctx: GuestCtx;
+  readonly state: GuestState;
+  /** Shared by all boots of all instances in one run. */
+  readonly run: ServicesRun;
+}
+
+export interface ServicesRun {
+  /** The instances that a host name resolves to; none if the name is unknown. */
+  resolve(host: string): readonly string[];
+  /** Whether a node or one of the test's machines has this name. */
+  hasMachine(name: string): boolean;
+  /** Calls `dispose` when the run has finished. */
+  onEnd(dispose: () => void): void;
+}
+
+/** A running process. It talks to other machines in the segments of `async/env/network/tcp.ts`. */
+export interface ServiceProcess {
+  /** Set once the process has ended by itself. It is then closed, reported and restarted. */
+  readonly crash: Crash | undefined;
+  /** True once it accepts connections. The test's `setup` waits for this. */
+  readonly isListening: boolean;
+  /** False if it may never listen, in which case `setup` waits only until it is idle. */
+  readonly mayListen: boolean;
+  boot(): void;
+  /** `from` is an instance, a client such as `c1`, or `test`. `ctx.send` accepts each of them. */
+  onMessage(message: AnyMessage, from: string): void;
+  /** For timers of any name that does not start with a parenthesis. */
+  onTimer(name: string, key: string): void;
+  onSynced(token: Value): void;
+  /** SIGTERM. The process ends by setting `crash`, or is killed after the grace period. */
+  terminate(): void;
+  /**
+   * The process is gone, for any reason. Returns the segments with which the kernel closes its sockets; they are
+   * discarded if the machine was lost as well. The next boot reads that from `ctx.machine.lostUnsynced`.
+   */
+  close(): readonly Packet[];
+  /** The run has finished while the process is running. */
+  onRunEnd?(): void;
+}
+
+export interface ServiceKind {
+  /**
+   * Checks a service and does its expensive set-up, outside any run. It is called once in each process for each distinct
+   * service. Throws an InputError. The result creates a process at every boot.
+   */
+  open(service: ServiceConfig, workspace: Workspace): (instance: Instance) => ServiceProcess;
+}

@@ -1,0 +1,5 @@
+/** How each kind of service runs. `sim/scenario/services/kinds.ts` has their keys and formats. */
+import type { ServiceKind } from "./kind.ts";
+import { program } from "./program.ts";
+
+export const kinds: { readonly [key: string]: ServiceKind } = { run: program };

@@ -1,0 +1,50 @@
+/** Finds, bundles and opens what a scenario's services name. Its caches last as long as the scenario's protocol. */
+import type { CodeFacts, Deployment, DeploymentLoader, ServiceConfig } from "../../scenario/services/config.ts";
+import type { NodeBundle } from "../async/bundle.ts";
+import { builtin } from "../async/machine.ts";
+import { factsOf } from "./code-facts.ts";
+import type { Instance, ServiceKind, ServiceProcess } from "./kind.ts";
+import { kinds } from "./kinds.ts";
+import { Workspace, type Bundles } from "./workspace.ts";
+
+export class Loader implements DeploymentLoader {
+  /** The scenario's folder. */
+  readonly base: string;
+  readonly bundles: Bundles;
+  readonly #workspaces = new Map<string, Workspace>();
+  readonly #opened = new Map<string, (instance: Instance) => ServiceProcess>();
+
+  constructor(base: string, bundles: Iterable<readonly [string, NodeBundle]> = []) {
+    this.base = base;
+    this.bundles = new Map(bundles);
+  }
+
+  workspace(folder: string): Workspace {
+    if (!this.#workspaces.has(folder))
+      this.#workspaces.set(folder, new Workspace(builtin("path").resolve(this.base, folder), this.bundles));
+    return this.#workspaces.get(folder) as Workspace;
+  }
+
+  problemWith(folder: string, path: string, mayBeFolder: boolean): string | undefined {
+    return this.workspace(folder).problemWith(path, mayBeFolder);
+  }
+
+  open(service: ServiceConfig, workspace: Workspace): (instance: Instance) => ServiceProcess {
+    const key = JSON.stringify([workspace.folder, service]);
+    if (!this.#opened.has(key)) this.#opened.set(key, (kinds[service.kind] as ServiceKind).open(service, workspace));
+    return this.#opened.get(key) as (instance: Instance) => ServiceProcess;
+  }
+
+  load({ folder, services, test, releases }: Deployment): CodeFacts {
+    const workspace = this.workspace(folder);
+    for (const service of services) this.open(service, workspace);
+    const programs = services.filter(({ kind }) => kind === "run").map(({ spec }) => spec as string);
+    const facts = [...programs, ...releases].map((entry) => factsOf(workspace.program(entry)));
+    const tested = test === undefined ? [] : factsOf(workspace.testProgram(test)).sometimes;
+    return {
+      faultPoints: [...new Set(facts.flatMap(({ faultPoints }) => faultPoints))],
+      sometimes: [...new Set([...facts.flatMap(({ sometimes }) => sometimes), ...tested])],
+      usesDisk: facts.some(({ usesDisk }) => usesDisk),
+    };
+  }
+}

@@ -1,0 +1,87 @@
+/** The service kind `run`: an unchanged Node.js program in a simulated context. */
+import type { AnyMessage, Value } from "../../protocol.ts";
+import type { Orchestrator, Packet } from "../../runtime/process.ts";
+import { Guest, type Crash, type Program } from "../async/guest.ts";
+import type { ServiceBoot, ServiceReport } from "../async/service-bridge.ts";
+import { factsOf } from "./code-facts.ts";
+import type { Instance, ServiceKind, ServiceProcess } from "./kind.ts";
+import { noteFindings } from "./findings.ts";
+
+export const program: ServiceKind = {
+  open(service, workspace) {
+    const env = { ...workspace.readEnv(service.envFile), ...service.env };
+    workspace.program(service.spec as string, service.files);
+    return (instance) => {
+      const { self, machine } = instance.ctx;
+      const entry = machine.orchestrator?.deployedOn(self) ?? (service.spec as string);
+      const argv = [workspace.simulatedPath(entry), ...service.args];
+      const boot = { argv, env: { HOSTNAME: self, ...env }, isTest: false };
+      return new ProgramProcess(workspace.program(entry, service.files), instance, boot);
+    };
+  },
+};
+
+class ProgramProcess implements ServiceProcess {
+  readonly #program: Program;
+  readonly #guest: Guest;
+  readonly #node: string;
+  readonly #orchestrator: Orchestrator;
+
+  constructor(code: Program, { ctx, state, run }: Instance, service: ServiceBoot) {
+    this.#program = code;
+    this.#node = ctx.self;
+    this.#orchestrator = ctx.machine.orchestrator as Orchestrator;
+    const hooks = {
+      hasNode: (name: string) => run.hasMachine(name),
+      resolveService: (name: string) => run.resolve(name).join(" "),
+      report: (json: string) => this.#onReport(JSON.parse(json) as ServiceReport),
+    };
+    this.#guest = new Guest(code, ctx, state, { name: undefined, isProbe: false, service }, hooks);
+  }
+
+  get crash(): Crash | undefined {
+    return this.#guest.crash;
+  }
+
+  get isListening(): boolean {
+    return this.#guest.entries.service.isListening();
+  }
+
+  get mayListen(): boolean {
+    return factsOf(this.#program).listens;
+  }
+
+  boot(): void {
+    this.#guest.boot();
+  }
+
+  onMessage(message: AnyMessage, from: string): void {
+    this.#guest.onMessage(message, from);
+  }
+
+  onTimer(): void {
+    this.#guest.onTimer();
+  }
+
+  onSynced(token: Value): void {
+    this.#guest.onSynced(token as number);
+  }
+
+  terminate(): void {
+    this.#guest.terminate();
+  }
+
+  close(): readonly Packet[] {
+    this.#orchestrator.note({ type: "evaluated", node: this.#node, count: this.#guest.entries.service.evaluations() });
+    return this.#guest.sockets.close();
+  }
+
+  onRunEnd(): void {
+    noteFindings(this.#guest, this.#node, this.#orchestrator);
+  }
+
+  #onReport(report: ServiceReport): void {
+    if (report.type === "violated")
+      this.#orchestrator.note({ type: "failed", stage: "always", node: this.#node, ...report.error });
+  }
+}

@@ -1,0 +1,134 @@
+/** Presents a scenario's services and test to the runtime as one protocol. The scenario arrives as its options. */
+import type { AnyMessage, AnyProtocol, ClientProgram, Operation, Value } from "../../protocol.ts";
+import { forAnyMessage } from "../../runtime/any-message.ts";
+import { SIGTERM, SOCKETS, type Orchestrator, type SocketLayer } from "../../runtime/process.ts";
+import { ProcessExit } from "../../runtime/thrown.ts";
+import { CALL, LOADER, SERVICES, type DeploymentOptions } from "../../scenario/services/config.ts";
+import type { Crash, GuestCtx, GuestState } from "../async/guest.ts";
+import { markAsync, socketWords } from "../async/protocol.ts";
+import { refuseSegment } from "../async/sockets.ts";
+import type { ServiceProcess } from "./kind.ts";
+import type { Loader } from "./loader.ts";
+import { RunningServices, type Member } from "./run.ts";
+import { TestDriver } from "./test-driver.ts";
+import type { ClientCtx } from "./test-process.ts";
+
+/** The runtime discards the effects of a handler that throws. A process's last output counts, so a timer ends it. */
+const EXIT = "(exit)";
+
+const runs = new WeakMap<Orchestrator, RunningServices>();
+const tests = new WeakMap<RunningServices, TestDriver>();
+const members = new WeakMap<object, Member>();
+
+export function servicesProtocol(loader: Loader): AnyProtocol {
+  const protocol = {
+    name: SERVICES,
+    words: socketWords,
+    boot: (): GuestState => ({ shown: {}, syncs: 0 }),
+    onStart: (state: GuestState, ctx: GuestCtx) => start(loader, state, ctx),
+    durable: ["syncs"],
+    inspect: ({ shown }: GuestState) => shown,
+    onMessage: forAnyMessage(onMessage),
+    onRequest: {},
+    onTimer: new Proxy({}, { get: timerHandler }),
+    onSynced: (state: GuestState, token: Value, ctx: GuestCtx) => enter(state, ctx, (one) => one.onSynced(token)),
+    client: clientProgram(loader),
+    [SOCKETS]: sockets,
+    [LOADER]: loader,
+  };
+  return markAsync(protocol as AnyProtocol);
+}
+
+function runOf(loader: Loader, ctx: GuestCtx): RunningServices {
+  const orchestrator = ctx.machine.orchestrator as Orchestrator;
+  if (!runs.has(orchestrator)) {
+    const options = ctx.options as DeploymentOptions;
+    runs.set(orchestrator, new RunningServices(options, orchestrator, loader.workspace(options.deployment.folder)));
+  }
+  return runs.get(orchestrator) as RunningServices;
+}
+
+function start(loader: Loader, state: GuestState, ctx: GuestCtx): void {
+  const run = runOf(loader, ctx);
+  const member = run.members.get(ctx.self) as Member;
+  const { service } = member;
+  members.set(state, member);
+  member.process = loader.open(service, run.workspace)({ service, ctx, state, run });
+  member.bootedNs = member.activeNs = run.orchestrator.now;
+  member.isTerminating = member.hasExitedForGood = false;
+  enter(state, ctx, (process) => process.boot());
+}
+
+function onMessage(state: GuestState, message: AnyMessage, from: string, ctx: GuestCtx): void {
+  (members.get(state) as Member).activeNs = (ctx.machine.orchestrator as Orchestrator).now;
+  enter(state, ctx, (process) => process.onMessage(message, from));
+}
+
+/** A kind of service names its own timers. */
+function timerHandler(_: object, name: string | symbol): unknown {
+  if (typeof name === "symbol") return undefined;
+  if (name === EXIT) return exit;
+  return (state: GuestState, ctx: GuestCtx, key: string): void => {
+    if (name === SIGTERM) (members.get(state) as Member).isTerminating = true;
+    enter(state, ctx, (process) => (name === SIGTERM ? process.terminate() : process.onTimer(name, key)));
+  };
+}
+
+function enter(state: GuestState, ctx: GuestCtx, act: (process: ServiceProcess) => void): void {
+  const process = members.get(state)?.process as ServiceProcess;
+  if (process.crash !== undefined) return;
+  act(process);
+  const crash = process.crash as Crash | undefined;
+  if (crash === undefined) return;
+  ctx.log(isClean(crash) ? "info" : "error", `${ctx.self} ${crash.message}\n${crash.stack}`.trimEnd());
+  ctx.emit("process.exited", { reason: crash.reason });
+  ctx.setTimer(EXIT, 0);
+}
+
+const isClean = ({ reason }: Crash): boolean => reason === "exited with code 0" || reason === "was ended by SIGTERM";
+
+function exit(state: GuestState, ctx: GuestCtx): never {
+  const member = members.get(state) as Member;
+  const { service, isTerminating } = member;
+  const crash = member.process?.crash as Crash;
+  const orchestrator = ctx.machine.orchestrator as Orchestrator;
+  // A clean exit is normal after SIGTERM, and for a job that runs once.
+  const isCrash = !isClean(crash) || (!isTerminating && service.restart);
+  orchestrator.note({ type: "exit", node: ctx.self, message: crash.message, stack: crash.stack, isCrash });
+  member.hasExitedForGood = !isTerminating && !service.restart;
+  const restart = isTerminating ? 0 : service.restart ? member.nextRestartDelay(orchestrator.now) : "never";
+  throw new ProcessExit(crash.reason, crash.message, restart);
+}
+
+const sockets: SocketLayer = {
+  close(state) {
+    const member = members.get(state);
+    const packets = member?.process?.close() ?? [];
+    if (member !== undefined) member.process = undefined;
+    return packets;
+  },
+  refuse: refuseSegment,
+};
+
+function clientProgram(loader: Loader): ClientProgram {
+  const testOf = (ctx: ClientCtx): TestDriver => {
+    const run = runOf(loader, ctx);
+    if (!tests.has(run)) tests.set(run, new TestDriver(run));
+    return tests.get(run) as TestDriver;
+  };
+  const onTimer = (name: string) => [name, (_: object, ctx: ClientCtx) => testOf(ctx).onTimer(ctx, name)];
+  return {
+    boot(ctx: ClientCtx) {
+      testOf(ctx).onBoot(ctx);
+      return {};
+    },
+    onOperation: {
+      [CALL]: (_: object, operation: Operation, ctx: ClientCtx) => testOf(ctx).onOperation(ctx, operation),
+    },
+    onMessage: forAnyMessage((_: object, message: AnyMessage, from: string, ctx: ClientCtx) =>
+      testOf(ctx).onMessage(ctx, message, from),
+    ),
+    onTimer: Object.fromEntries(TestDriver.timers.map(onTimer)),
+    generator: () => (operation: Operation) => ({ f: operation.f, key: "", value: null }),
+  } as unknown as ClientProgram;
+}

@@ -1,0 +1,186 @@
+/** Decides when the test's `setup`, `client` and `check` are called, and records how each call ends. */
+import { ms, seconds } from "../../kernel/time.ts";
+import type { AnyMessage, Operation } from "../../protocol.ts";
+import type { Orchestrator, TestStage } from "../../runtime/process.ts";
+import { TEST_MACHINE } from "../../scenario/services/config.ts";
+import { UnsupportedError } from "../async/guest.ts";
+import type { ServiceReport, TestError } from "../async/service-bridge.ts";
+import { noteFindings } from "./findings.ts";
+import type { RunningServices } from "./run.ts";
+import { TestProcess, type ClientCtx } from "./test-process.ts";
+
+const READY = "ready";
+const CHECK = "check";
+const POLL_NS = { ready: ms(10), check: ms(100) };
+const RETRY_NS = { first: ms(100), max: seconds(1) };
+
+interface Call {
+  readonly stage: TestStage;
+  readonly machine: string;
+  readonly startedNs: number;
+  readonly operation?: Operation;
+  readonly iteration?: number;
+}
+
+export class TestDriver {
+  static readonly timers = [READY, CHECK, ...TestProcess.timers];
+  readonly #run: RunningServices;
+  readonly #orchestrator: Orchestrator;
+  readonly #calls = new Map<number, Call>();
+  readonly #iterations = new Map<string, number>();
+  #process: TestProcess | undefined;
+  #stages: readonly TestStage[] | undefined;
+  #lastCall = 0;
+  #attempts = 0;
+  #hasStarted = false;
+  /** Set if a call of `client` has ended since the last attempt of `check` started. */
+  #isCheckStale = false;
+  /** When `check` stops waiting for calls of `client`. */
+  #deadlineNs: number | undefined;
+
+  constructor(run: RunningServices) {
+    this.#run = run;
+    this.#orchestrator = run.orchestrator;
+    run.onEnd(() => this.#onRunEnd());
+  }
+
+  onBoot(ctx: ClientCtx): void {
+    this.#run.addClient(ctx.self);
+    if (ctx.self === TEST_MACHINE) ctx.setTimer(READY, ms(1));
+  }
+
+  onTimer(ctx: ClientCtx, name: string): void {
+    if (name === READY) return this.#onReady(ctx);
+    this.#enter(ctx, (process) => (name === CHECK ? this.#tryCheck() : process.onTimer(name)));
+  }
+
+  onMessage(ctx: ClientCtx, message: AnyMessage, from: string): void {
+    this.#enter(ctx, ({ guest }) => guest.onMessage(message, from));
+  }
+
+  onOperation(ctx: ClientCtx, operation: Operation): void {
+    const iteration = this.#iterations.get(ctx.self) ?? 0;
+    this.#iterations.set(ctx.self, iteration + 1);
+    const argument = { id: Number(ctx.self.slice(1)), iteration };
+    this.#enter(ctx, () => this.#call({ stage: "client", machine: ctx.self, operation, iteration }, argument));
+  }
+
+  /** The module is loaded this late because its top level may connect to a service. */
+  #onReady(ctx: ClientCtx): void {
+    if (this.#process !== undefined) return this.#enter(ctx, () => this.#call({ stage: "setup" }));
+    if (!this.#run.isReady) return ctx.setTimer(READY, POLL_NS.ready);
+    this.#process = new TestProcess(this.#run, ctx, (report) => this.#onReport(report));
+    this.#calls.set(0, { stage: "setup", machine: TEST_MACHINE, startedNs: this.#orchestrator.now });
+    this.#enter(ctx, ({ guest }) => guest.boot());
+  }
+
+  #enter(ctx: ClientCtx, act: (process: TestProcess) => void): void {
+    const process = this.#process;
+    process?.enter(ctx);
+    if (process === undefined || process.guest.crash !== undefined) return;
+    act(process);
+    const { crash } = process.guest as TestProcess["guest"];
+    if (crash !== undefined) this.#fail("client", ctx.self, { ...crash, message: `the test ${crash.message}` });
+    if (this.#stages?.some((stage) => stage !== "setup") === false) this.#refuseExports();
+  }
+
+  #refuseExports(): never {
+    const { workspace, options } = this.#run;
+    const { sources } = workspace.testProgram(options.deployment.test as string);
+    const hint = "Export at least one: export async function client({ id, iteration }) { … }";
+    throw new UnsupportedError(sources.diagnostic("", "the test exports neither `client` nor `check`", hint));
+  }
+
+  #call(call: Pick<Call, "stage"> & Partial<Call>, argument = {}): void {
+    this.#calls.set((this.#lastCall += 1), { machine: TEST_MACHINE, ...call, startedNs: this.#orchestrator.now });
+    this.#process?.call(this.#lastCall, call.stage, argument);
+  }
+
+  #onReport(report: ServiceReport): void {
+    const node = TEST_MACHINE;
+    if (report.type === "settled") return this.#onSettled(report.call, report.error);
+    if (report.type === "violated")
+      return this.#orchestrator.note({ ...report.error, type: "failed", stage: "always", node });
+    if (report.type === "uncaught" && report.error.isAssertion) return this.#fail("client", node, report.error);
+    if (report.type === "uncaught")
+      return this.#orchestrator.note({ ...report.error, type: "error", isUncaught: true, node });
+    this.#calls.delete(0);
+    this.#stages = report.stages;
+    this.#orchestrator.note({ ...report, node });
+    this.#orchestrator.setTimer(node, READY, 0);
+  }
+
+  #onSettled(number: number, error: TestError | undefined): void {
+    const call = this.#calls.get(number) as Call;
+    const { stage } = call;
+    this.#calls.delete(number);
+    if (stage === "client") return this.#onClientSettled(call, error);
+    if (error !== undefined) this.#fail(stage, TEST_MACHINE, error);
+    else this.#orchestrator.note({ type: "passed", stage, node: TEST_MACHINE });
+    this.#process?.on(TEST_MACHINE, (ctx) => ctx.emit(`test.${stage}`, { passed: error === undefined }));
+    if (stage === "setup") return error === undefined ? this.#start() : undefined;
+    const delayNs = Math.min(RETRY_NS.max, RETRY_NS.first * 2 ** (this.#attempts - 1));
+    if (error !== undefined || this.#isCheckStale) this.#checkAfter(delayNs);
+  }
+
+  #start(): void {
+    this.#hasStarted = true;
+    this.#orchestrator.start(this.#stages?.includes("client") === true);
+    if (this.#stages?.includes("check") === true)
+      this.#checkAfter(Math.max(POLL_NS.ready, this.#run.options.checkFromNs - this.#orchestrator.now + 1));
+  }
+
+  #onClientSettled({ machine, operation, iteration }: Call, error: TestError | undefined): void {
+    if (error?.isAssertion === true) this.#fail("client", machine, error, `iteration ${iteration}`);
+    else if (error !== undefined)
+      this.#orchestrator.note({ ...error, type: "error", isUncaught: false, node: machine });
+    // An engine's own errors read differently in each version of Node.js, and the reason is part of the digest.
+    const reason = error?.message.replace(/^((?:Type|Range|Reference|Syntax)Error): (?!fetch failed).*/s, "$1");
+    const completion = reason === undefined ? { type: "ok" as const } : { type: "fail" as const, error: reason };
+    this.#process?.on(machine, (ctx) => ctx.complete(operation as Operation, completion));
+    if (this.#attempts === 0) return;
+    this.#isCheckStale = true;
+    if (this.#pending("check").length === 0) this.#checkAfter(POLL_NS.check);
+  }
+
+  #fail(stage: TestStage, node: string, { message, stack }: Omit<TestError, "isAssertion">, call?: string): void {
+    this.#orchestrator.note({ type: "failed", stage, node, message, stack, ...(call !== undefined && { call }) });
+  }
+
+  #checkAfter(delayNs: number): void {
+    this.#orchestrator.setTimer(TEST_MACHINE, CHECK, delayNs);
+  }
+
+  #pending(stage: TestStage): Call[] {
+    return [...this.#calls.values()].filter((call) => call.stage === stage);
+  }
+
+  /** A call that hangs gets half of the remaining time, so that `check` can still run. */
+  #tryCheck(): void {
+    const { now, hasActiveFaults } = this.#orchestrator;
+    const { durationNs, timeoutNs } = this.#run.options;
+    if (hasActiveFaults) return this.#checkAfter(POLL_NS.check);
+    this.#deadlineNs ??= (now + durationNs) / 2;
+    const isWaiting = this.#pending("client").some(({ startedNs }) => now < startedNs + timeoutNs);
+    if (isWaiting && now < this.#deadlineNs) return this.#checkAfter(POLL_NS.check);
+    this.#attempts += 1;
+    this.#isCheckStale = false;
+    this.#call({ stage: "check" });
+  }
+
+  #onRunEnd(): void {
+    const note = (stage: TestStage, count: number, reason?: string): void =>
+      this.#orchestrator.note({ type: "unfinished", node: TEST_MACHINE, stage, count, ...(reason && { reason }) });
+    if (this.#process !== undefined) noteFindings(this.#process.guest, TEST_MACHINE, this.#orchestrator);
+    for (const stage of ["setup", "client", "check"] as const)
+      if (this.#pending(stage).length > 0) note(stage, this.#pending(stage).length);
+    if (!this.#hasStarted || this.#attempts > 0) return;
+    const { checkFromNs, durationNs } = this.#run.options;
+    const isLate = checkFromNs >= durationNs || !this.#orchestrator.hasActiveFaults;
+    note(
+      "check",
+      0,
+      isLate ? "the workload or a series of faults lasted until the end" : "a fault lasted until the end",
+    );
+  }
+}

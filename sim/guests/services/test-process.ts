@@ -1,0 +1,106 @@
+/**
+ * The test's one JavaScript context, spread over several machines. Clients share the module's variables, as the calls of
+ * an ordinary test do, but each connection belongs to the machine whose call opened it.
+ */
+import { Log, type AnyMessage, type Completion, type Operation, type Value } from "../../protocol.ts";
+import type { TestStage } from "../../runtime/process.ts";
+import { TEST_MACHINE } from "../../scenario/services/config.ts";
+import { timerKinds } from "../async/bridge.ts";
+import { Guest, type GuestCtx } from "../async/guest.ts";
+import type { ServiceReport } from "../async/service-bridge.ts";
+import type { RunningServices } from "./run.ts";
+
+export type ClientCtx = GuestCtx & { complete(operation: Operation, completion: Completion): void };
+type Action = (ctx: ClientCtx) => void;
+
+/** Runs what another machine's event has queued for this one. */
+const WAKE = "wake";
+const SYNCED = "synced";
+
+export class TestProcess {
+  static readonly timers = [WAKE, SYNCED, ...timerKinds];
+  readonly guest: Guest;
+  readonly #run: RunningServices;
+  readonly #queued = new Map<string, Action[]>();
+  /** The machine of each local port. */
+  readonly #owners = new Map<number, string>();
+  readonly #syncs: number[] = [];
+  /** The context of the event in progress. */
+  #ctx: ClientCtx;
+
+  constructor(run: RunningServices, ctx: ClientCtx, onReport: (report: ServiceReport) => void) {
+    const { workspace, options } = run;
+    const entry = options.deployment.test as string;
+    this.#run = run;
+    this.#ctx = ctx;
+    const service = { argv: ["/app/test-runner"], env: {}, isTest: true };
+    const hooks = {
+      hasNode: (name: string) => run.members.has(name) || name === TEST_MACHINE,
+      resolveService: (name: string) => run.resolve(name).join(" "),
+      report: (json: string) => onReport(JSON.parse(json) as ServiceReport),
+    };
+    const boot = { name: undefined, isProbe: false, service };
+    this.guest = new Guest(workspace.testProgram(entry), this.#sharedCtx(), { shown: {}, syncs: 0 }, boot, hooks);
+  }
+
+  /** Begins an event on a machine. */
+  enter(ctx: ClientCtx): void {
+    this.#ctx = ctx;
+    for (const action of this.#queued.get(ctx.self)?.splice(0) ?? []) action(ctx);
+  }
+
+  /** Acts on a machine: at once if the event in progress is its own, and otherwise at the same instant. */
+  on(machine: string, action: Action): void {
+    if (machine === this.#ctx.self) return action(this.#ctx);
+    const queue = this.#queued.get(machine) ?? [];
+    this.#queued.set(machine, queue);
+    if (queue.push(action) === 1) this.#run.orchestrator.setTimer(machine, WAKE, 0);
+  }
+
+  call(call: number, stage: TestStage, argument: object): void {
+    this.guest.enter(({ service }) => service.call(call, stage, this.#ctx.self, JSON.stringify(argument)));
+  }
+
+  onTimer(name: string): void {
+    if (name === SYNCED) for (const token of this.#syncs.splice(0)) this.guest.onSynced(token);
+    else if (name !== WAKE) this.guest.onTimer();
+  }
+
+  #send(to: string, message: AnyMessage): void {
+    const { fromPort } = message as AnyMessage & { readonly fromPort: number };
+    const isNew = message.type === "SYN" || message.type === "UDP";
+    if (isNew && !this.#owners.has(fromPort))
+      this.#owners.set(fromPort, this.guest.entries.service.machine() ?? this.#ctx.self);
+    this.on(this.#owners.get(fromPort) ?? this.#ctx.self, (ctx) => ctx.send(to, message));
+  }
+
+  /** The test has one exact clock, and a disk that no fault affects. */
+  #sharedCtx(): GuestCtx {
+    const { orchestrator } = this.#run;
+    const { machine, nodes } = this.#ctx;
+    const ignore = (): void => undefined;
+    const sync = (token?: Value): void => {
+      this.#syncs.push(token as number);
+      orchestrator.setTimer(TEST_MACHINE, SYNCED, 0);
+    };
+    return {
+      self: TEST_MACHINE,
+      nodes,
+      options: {},
+      get now() {
+        return orchestrator.now;
+      },
+      machine: Object.create(machine, { steadyNow: { get: () => orchestrator.now } }) as GuestCtx["machine"],
+      disk: { append: ignore, truncate: ignore, sync, read: () => Log.of() },
+      setTimer: (name, after) => orchestrator.setTimer(TEST_MACHINE, name, after as number),
+      cancelTimer: (name) => orchestrator.cancelTimer(TEST_MACHINE, name),
+      send: (to, message) => this.#send(to, message),
+      reply: ignore,
+      persist: ignore,
+      emit: (event, fields) => this.#ctx.emit(event, fields),
+      sometimes: (name) => this.#ctx.sometimes(name),
+      log: (level, text) =>
+        this.on(this.guest.entries.service.machine() ?? this.#ctx.self, (ctx) => ctx.log(level, text)),
+    };
+  }
+}

@@ -1,0 +1,67 @@
+/** What a host provides when its nodes are operating-system processes, as async nodes and services are. */
+import type { AnyMessage, AnyProtocol } from "../protocol.ts";
+
+export interface Packet {
+  readonly to: string;
+  readonly message: AnyMessage;
+}
+
+/** The part of a machine's operating system that outlives its process. */
+export interface SocketLayer {
+  /** The process is gone. Returns the segments that close its connections. */
+  close(state: object): readonly Packet[];
+  /** The reply to a segment that arrives while no process runs. */
+  refuse(message: AnyMessage): AnyMessage | undefined;
+}
+
+/** The key of a protocol's `SocketLayer`. It is a symbol because protocol authors cannot declare one. */
+export const SOCKETS = Symbol.for("splitbrain.sockets");
+
+export const socketsOf = (protocol: AnyProtocol): SocketLayer | undefined => Reflect.get(protocol, SOCKETS);
+
+/** The signal arrives as the timer of this name. */
+export const SIGTERM = "(SIGTERM)";
+
+/** What the services of one run can do across machines. Only the simulator provides it. */
+export interface Orchestrator {
+  /** Virtual time in nanoseconds, which no clock skew affects. */
+  readonly now: number;
+  /** True while a fault that will end, a graceful stop or a deploy is in progress. */
+  readonly hasActiveFaults: boolean;
+  isUp(endpoint: string): boolean;
+  /** The entry file that a deploy has installed on a node. */
+  deployedOn(node: string): string | undefined;
+  setTimer(endpoint: string, name: string, afterNs: number): void;
+  cancelTimer(endpoint: string, name: string): void;
+  /** Lets the faults start, and the workload too if `hasWorkload` is set. */
+  start(hasWorkload: boolean): void;
+  /** Whether a fault ends this node's process as soon as the event has occurred `count` more times. */
+  isKilledAt(node: string, event: string, count: number): boolean;
+  /** Records a finding for the run's report. It is not part of the digest. */
+  note(note: ProcessNote): void;
+  onEnd(listener: () => void): void;
+}
+
+/** An error in the user's code. `stack` has one source-mapped frame per line. */
+export interface UserError {
+  readonly message: string;
+  readonly stack: string;
+}
+
+export type TestStage = "setup" | "client" | "check";
+
+export type ProcessNote = { readonly node: string } & (
+  | ({ readonly type: "exit"; readonly isCrash: boolean } & UserError)
+  /** The test module has loaded, and exports these functions. */
+  | { readonly type: "loaded"; readonly stages: readonly TestStage[] }
+  | { readonly type: "passed"; readonly stage: "setup" | "check" }
+  | ({ readonly type: "failed"; readonly stage: TestStage | "always"; readonly call?: string } & UserError)
+  /** An error that does not fail the run: that of a call of `client`, or one that the test did not catch. */
+  | ({ readonly type: "error"; readonly isUncaught: boolean } & UserError)
+  /** At the end of the run: calls that have not returned, and why a stage has not started. */
+  | { readonly type: "unfinished"; readonly stage: TestStage; readonly count: number; readonly reason?: string }
+  /** At the end of the run: promises that were created at one place and are still pending. */
+  | { readonly type: "unsettled"; readonly place: string; readonly count: number; readonly sinceNs: number }
+  /** At the end of the run: how often `always` was evaluated. */
+  | { readonly type: "evaluated"; readonly count: number }
+);

@@ -1,0 +1,60 @@
+/** `services`, `test` and `folder`: a deployment of unchanged programs, in place of a protocol. */
+import type { FieldsShape, FileShape } from "../reading/shape.ts";
+import { serviceKinds } from "../services/kinds.ts";
+
+/** Each instance has its own JavaScript context. */
+const MAX_INSTANCES = 100;
+
+const texts = (summary: string): FileShape => ({ type: "oneOrMany", of: { type: "scalar" }, summary });
+
+const service: FieldsShape = {
+  type: "fields",
+  noun: "key of a service",
+  oneOf: [Object.keys(serviceKinds)],
+  aliases: {
+    command: "run",
+    image: "run",
+    environment: "env",
+    env_file: "envFile",
+    replicas: "count",
+    volumes: "files",
+  },
+  fields: {
+    ...Object.fromEntries(Object.entries(serviceKinds).map(([key, { shape }]) => [key, shape])),
+    count: {
+      type: "integer",
+      min: 1,
+      max: MAX_INSTANCES,
+      default: 1,
+      summary: "The number of instances. One is named `api`; several are named `api-1`, `api-2`, …",
+    },
+    args: texts("Command-line arguments after the entry file."),
+    env: {
+      type: "map",
+      values: { type: "scalar" },
+      summary: "Environment variables. They override those of `envFile`.",
+    },
+    envFile: texts("Files of environment variables, in the format of `node --env-file`."),
+    files: texts("Files and folders that are on each instance's disk, at the same path below /app."),
+    hosts: texts("Further host names that resolve to the service, such as api.payments.example."),
+    reliable: {
+      type: "boolean",
+      summary: "Random faults only delay, pause or partition it. Use it for a fake that keeps its state in memory.",
+    },
+    restart: {
+      type: "switch",
+      words: ["no", "always"],
+      default: true,
+      summary: "Whether a process that exits is restarted. The delay starts at 100ms, and doubles up to 5s.",
+    },
+  },
+};
+
+export const servicesFields: { readonly [key: string]: FileShape } = {
+  services: { type: "map", values: service, summary: "Programs and servers by name, used instead of `protocol`." },
+  test: { type: "text", summary: "With `services`, the module that exports `setup`, `client` and `check`." },
+  folder: {
+    type: "text",
+    summary: "With `services`, the folder where paths start, which programs see as /app. Default: the scenario's.",
+  },
+};

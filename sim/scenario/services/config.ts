@@ -1,0 +1,67 @@
+/** A scenario's `services` and `test`, checked and with defaults filled in. */
+import type { AnyProtocol } from "../../protocol.ts";
+
+/** The name of the protocol that runs services. */
+export const SERVICES = "services";
+/** The machine that runs the test's `setup` and `check`. */
+export const TEST_MACHINE = "test";
+/** The workload's one operation: a call of the test's `client`. */
+export const CALL = "call";
+
+export interface ServiceConfig {
+  readonly name: string;
+  /** The key that selects its kind, such as `run`. */
+  readonly kind: string;
+  /** The value of that key, read by the kind's shape. */
+  readonly spec: unknown;
+  /** The names of its nodes: `db`, or `api-1` and `api-2`. */
+  readonly instances: readonly string[];
+  readonly hosts: readonly string[];
+  readonly env: { readonly [name: string]: string };
+  readonly envFile: readonly string[];
+  readonly files: readonly string[];
+  readonly args: readonly string[];
+  readonly restart: boolean;
+  /** Random schedules do not make it lose its memory or its data. */
+  readonly isReliable: boolean;
+}
+
+export interface Deployment {
+  /** Where paths start, relative to the scenario's folder. */
+  readonly folder: string;
+  readonly services: readonly ServiceConfig[];
+  readonly test: string | undefined;
+  /** The entry files that `deploy` faults install. */
+  readonly releases: readonly string[];
+}
+
+/** What the protocol receives as its options. Times are in nanoseconds. */
+export interface DeploymentOptions {
+  readonly deployment: Deployment;
+  /** When the workload has ended and the last fault has started. */
+  readonly checkFromNs: number;
+  readonly durationNs: number;
+  readonly timeoutNs: number;
+}
+
+/** What the services' own source files show, without their packages. */
+export interface CodeFacts {
+  /** The string literals that are passed to `faultPoint` and `sometimes`. */
+  readonly faultPoints: readonly string[];
+  readonly sometimes: readonly string[];
+  readonly usesDisk: boolean;
+}
+
+/** Access to a deployment's files, which only Node.js has. */
+export interface DeploymentLoader {
+  /** Why a path cannot be used; undefined if it can. */
+  problemWith(folder: string, path: string, mayBeFolder: boolean): string | undefined;
+  /** Bundles the programs. Throws an InputError. */
+  load(deployment: Deployment): CodeFacts;
+}
+
+export const LOADER = Symbol.for("splitbrain.deploymentLoader");
+
+/** Undefined unless the protocol is the one that runs services. */
+export const loaderOf = (protocol: AnyProtocol | undefined): DeploymentLoader | undefined =>
+  protocol && Reflect.get(protocol, LOADER);

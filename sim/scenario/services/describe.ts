@@ -1,0 +1,56 @@
+/** A test's failures and the exits of processes as lines of text, for the command line and for the library's errors. */
+import { countOf, formatCount, formatInstant } from "../../explain/index.ts";
+import type { ProcessExitResult, ServicesResult, TestFailure } from "./result.ts";
+
+const MAX_FRAMES = 6;
+const MAX_EXITS = 10;
+const MAX_ERRORS = 5;
+
+const indented = (text: string, indent: string): string[] => text.split("\n").map((line) => (indent + line).trimEnd());
+
+/** Packages' frames are left out, unless there are no others. */
+function frameLines(stack: string): string[] {
+  const frames = stack.split("\n").flatMap((frame) => frame.trim() || []);
+  const own = frames.filter((frame) => !frame.includes("node_modules/"));
+  return (own.length > 0 ? own : frames).slice(0, MAX_FRAMES).map((frame) => `    ${frame}`);
+}
+
+export const errorLines = ({ message, stack }: TestFailure): string[] => [
+  ...indented(message.trimEnd(), "  "),
+  ...frameLines(stack),
+];
+
+export function logLines({ logs }: TestFailure): string[] {
+  const width = Math.max(...logs.map(({ node }) => node.length));
+  return logs.flatMap(({ node, atNs, text }) => {
+    const prefix = `  ${formatInstant(atNs).padStart(8)}  ${node.padEnd(width)}  `;
+    return text.split("\n").map((line, at) => (at === 0 ? prefix : " ".repeat(prefix.length)) + line);
+  });
+}
+
+/** Exits with the same cause share one stack. */
+export function exitLines({ exits }: ServicesResult): string[] {
+  const groups = new Map<string, ProcessExitResult[]>();
+  for (const exit of exits) {
+    const key = `${exit.node}\n${exit.message}\n${exit.stack}`;
+    groups.set(key, [...(groups.get(key) ?? []), exit]);
+  }
+  const lines = [...groups.values()].slice(0, MAX_EXITS).flatMap((group) => {
+    const { node, message, stack } = group[0] as ProcessExitResult;
+    const times = group.slice(0, 3).map(({ atNs }) => formatInstant(atNs));
+    const more = group.length > times.length ? ` and ${countOf(group.length - times.length, "more time")}` : "";
+    return [...indented(`At ${times.join(", ")}${more}: ${node} ${message}`, "  "), ...frameLines(stack)];
+  });
+  return groups.size > MAX_EXITS ? [...lines, `  … and ${formatCount(groups.size - MAX_EXITS)} more`] : lines;
+}
+
+export function servicesSections(result: ServicesResult | undefined): [title: string, lines: string[]][] {
+  if (result === undefined) return [];
+  const { failures, errors } = result;
+  return [
+    ...failures.map((failure): [string, string[]] => [`Failure in ${failure.name}`, errorLines(failure)]),
+    ["Last log lines", failures.slice(0, 1).flatMap(logLines)],
+    ["Process exits", exitLines(result)],
+    ["Failed calls", errors.slice(0, MAX_ERRORS).map(({ message, count }) => `  ${formatCount(count)} × ${message}`)],
+  ];
+}

@@ -1,0 +1,178 @@
+/** Reads `services` and `test`: the nodes that they make, their mistakes, and what they change in a run. */
+import { NS_PER_MS } from "../../kernel/time.ts";
+import type { AnyProtocol } from "../../protocol.ts";
+import type { FaultConfig, Selector, WorldConfig } from "../../world/config.ts";
+import type { ScenarioFile } from "../file.ts";
+import { didYouMean } from "../reading/diagnostics.ts";
+import type { Reader } from "../reading/reader.ts";
+import { nameProblem } from "../values/node-name.ts";
+import { quote } from "../values/quantities.ts";
+import { loaderOf, TEST_MACHINE, type Deployment, type DeploymentLoader } from "./config.ts";
+import type { DeploymentOptions, ServiceConfig } from "./config.ts";
+import { serviceKinds } from "./kinds.ts";
+
+export interface ServiceFile {
+  readonly count?: number;
+  readonly args?: readonly string[];
+  readonly env?: { readonly [name: string]: string };
+  readonly envFile?: readonly string[];
+  readonly files?: readonly string[];
+  readonly hosts?: readonly string[];
+  readonly reliable?: boolean;
+  readonly restart?: boolean | string;
+  readonly [kind: string]: unknown;
+}
+
+/** Calls per second, unless the workload sets `rate`, `think` or `script`. */
+const DEFAULT_RATE = 10;
+
+const unusedKeys = ["protocol", "nodes", "roles", "model", "options", "explore", "schedule"];
+const unusedWorkloadKeys = ["keys", "values", "txn", "crossShard", "final", "retry", "hedge", "target"];
+
+/** The file with the nodes that its services make. */
+export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefined, reader: Reader): ScenarioFile {
+  if (reader.keyAt("services") === undefined) {
+    for (const key of ["test", "folder"]) refuseKey(reader, key, `\`${key}\` requires \`services\``);
+    for (const [at, item] of (file.faults ?? []).entries())
+      if (item?.kind === "deploy" && item.isCommand !== true)
+        refuseKey(reader, `faults.${at}.deploy`, "`deploy` requires `services`", "a protocol has `upgrade` instead");
+    return file;
+  }
+  for (const key of unusedKeys) refuseKey(reader, key, `\`${key}\` and \`services\` cannot be used together`);
+  const loader = loaderOf(protocol);
+  if (protocol === undefined)
+    refuseKey(reader, "services", "services run only in Node.js", "run the scenario with `npx splitbrain run`");
+  if (loader === undefined || file.services === undefined) return { ...file, nodes: undefined as never };
+  for (const key of unusedWorkloadKeys)
+    refuseKey(reader, `workload.${key}`, `\`${key}\` has no effect: the test's \`client\` makes the requests`);
+  if (reader.keyAt("test") === undefined) refuseKey(reader, "workload", "`workload` requires a `test` to call");
+
+  const services = Object.entries(file.services).map(([name, one = {}]) => serviceOf(name, one));
+  const deploys = (file.faults ?? []).flatMap((item) => (item?.kind === "deploy" ? [item.params["to"]] : []));
+  const releases = deploys.filter((entry) => typeof entry === "string");
+  const deployment = { folder: file.folder ?? ".", services, test: file.test, releases };
+  checkNames(services, reader);
+  checkPaths(file, deployment, loader, reader);
+  checkDeploys(file, services, reader);
+  const codeFacts = reader.diagnostics.length === 0 ? loader.load(deployment) : undefined;
+  if (codeFacts !== undefined) checkEvents(file, codeFacts.faultPoints, reader);
+  return {
+    ...file,
+    deployment,
+    codeFacts,
+    nodes: services.flatMap(({ instances }) => instances),
+    roleOf: services.flatMap(({ name, instances }) => instances.map(() => name)),
+    workload: { rate: DEFAULT_RATE, ...file.workload, ...(file.test === undefined && { clients: 0 }) },
+  };
+}
+
+function refuseKey(reader: Reader, path: string, message: string, hint?: string): void {
+  const key = reader.keyAt(path);
+  if (key !== undefined) reader.report(key, message, hint);
+}
+
+function serviceOf(name: string, file: ServiceFile): ServiceConfig {
+  const { count = 1, hosts = [], env = {}, envFile = [], files = [], args = [], restart } = file;
+  const kinds = Object.keys(serviceKinds);
+  // A kind whose keys all have defaults is filled in although the file does not name it.
+  const kind = (Object.keys(file).find((key) => kinds.includes(key)) ?? kinds[0]) as string;
+  const instances = count === 1 ? [name] : Array.from({ length: count }, (_, at) => `${name}-${at + 1}`);
+  const restarts = restart !== false && restart !== "no";
+  return {
+    name,
+    kind,
+    spec: file[kind],
+    instances,
+    hosts,
+    env,
+    envFile,
+    files,
+    args,
+    restart: restarts,
+    isReliable: file.reliable === true,
+  };
+}
+
+const HOST_NAME = /^(?!localhost$)(?=.*[a-z])[a-z\d_-]+(\.[a-z\d_-]+)*$/i;
+
+/** Host names ignore case. */
+function checkNames(services: readonly ServiceConfig[], reader: Reader): void {
+  const taken = new Set<string>();
+  for (const { name, instances, hosts } of services) {
+    const path = `services.${name}`;
+    const problem = nameProblem(name, [])?.replace("node name", "service name");
+    if (problem !== undefined) refuseKey(reader, path, problem);
+    else if ([TEST_MACHINE, "localhost", "operator", "emitter"].includes(name.toLowerCase()))
+      refuseKey(reader, path, `${quote(name)} is not a valid service name: it is reserved`);
+    for (const host of hosts.filter((one) => one !== undefined && !HOST_NAME.test(one)))
+      reader.report(
+        reader.spotOf(`${path}.hosts`),
+        `${quote(host)} is not a host name`,
+        "leave out the scheme and port",
+      );
+    for (const host of new Set([name, ...instances, ...hosts].map((one) => String(one).toLowerCase()))) {
+      if (taken.has(host)) refuseKey(reader, path, `two services have the host name ${quote(host)}`);
+      taken.add(host);
+    }
+  }
+}
+
+function checkPaths(file: ScenarioFile, deployment: Deployment, loader: DeploymentLoader, reader: Reader): void {
+  const check = (path: unknown, mayBeFolder: boolean, ...where: string[]): void => {
+    const problem = typeof path === "string" ? loader.problemWith(deployment.folder, path, mayBeFolder) : undefined;
+    if (problem !== undefined) reader.report(reader.spotOf(...where), problem);
+  };
+  check(deployment.test, false, "test");
+  for (const { name, kind, spec, envFile, files } of deployment.services) {
+    const path = `services.${name}`;
+    if (kind === "run") check(spec, false, `${path}.run`);
+    envFile.forEach((one, at) => check(one, false, `${path}.envFile.${at}`, `${path}.envFile`));
+    files.forEach((one, at) => check(one, true, `${path}.files.${at}`, `${path}.files`));
+  }
+  file.faults?.forEach((item, at) => item?.kind === "deploy" && check(item.params["to"], false, `faults.${at}.to`));
+}
+
+function checkDeploys({ faults = [] }: ScenarioFile, services: readonly ServiceConfig[], reader: Reader): void {
+  const names = services.filter(({ kind }) => kind === "run").flatMap(({ name, instances }) => [name, ...instances]);
+  for (const [at, item] of faults.entries()) {
+    const selector = item?.kind === "deploy" ? (item.params.value as Selector | undefined) : undefined;
+    const targets = selector?.type === "list" ? selector.of : selector === undefined ? [] : [selector];
+    if (targets.every((one) => names.includes(one.type === "node" ? one.node : one.type === "role" ? one.role : "")))
+      continue;
+    const hint = `services and instances with \`run\`: ${[...new Set(names)].join(", ")}`;
+    reader.report(reader.spotOf(`faults.${at}.deploy`), "`deploy` takes the name of a program", hint);
+  }
+}
+
+/** The events of every deployment. Each fault point is one too. */
+const ownEvents = ["acknowledgement", "process.exited", "test.setup"];
+
+function checkEvents({ faults = [] }: ScenarioFile, faultPoints: readonly string[], reader: Reader): void {
+  const known = [...faultPoints, ...ownEvents];
+  for (const [at, item] of faults.entries()) {
+    const event = item?.common["when"];
+    if (typeof event !== "string" || known.includes(event)) continue;
+    const place = reader.spotOf(`faults.${at}.when`);
+    const message = `no service calls faultPoint(${JSON.stringify(event)})${didYouMean(event, known)}`;
+    reader.report(place, message, `events: ${known.join(", ")}`);
+  }
+}
+
+/** The last third of a run is left for the test's `check`, unless the workload sets `until`. */
+export const timeForCheck = ({ test, duration = 0 }: ScenarioFile): number =>
+  test === undefined ? 0 : Math.floor(duration / 3 / NS_PER_MS) * NS_PER_MS;
+
+function lastStartOf({ start }: FaultConfig): number {
+  return start.type === "at" ? start.at[1] : (start.between?.[1] ?? 0);
+}
+
+export function withDeployment(world: WorldConfig, deployment: Deployment, reader: Reader): WorldConfig {
+  const { duration, workload, faults } = world;
+  // Nothing but the test's own code gives up on a request.
+  const timeout = reader.at("workload.timeout") === undefined ? duration + 1 : workload.timeout;
+  const checkFromNs = Math.max(workload.until, ...faults.map(lastStartOf));
+  const options = { deployment, checkFromNs, durationNs: duration, timeoutNs: timeout } satisfies DeploymentOptions;
+  const hasTest = deployment.test !== undefined;
+  const services = hasTest ? [TEST_MACHINE] : [];
+  return { ...world, options, waitsForSetup: hasTest, workload: { ...workload, timeout, services } };
+}

@@ -1,0 +1,37 @@
+/** What a run of services adds to its result. Times are in nanoseconds. */
+
+export interface ServicesResult {
+  /** Each time that a process ended by itself. */
+  readonly exits: readonly ProcessExitResult[];
+  /** The first failure of each expectation of the test; of `check`, its last attempt. */
+  readonly failures: readonly TestFailure[];
+  /** The errors that calls of `client` threw, other than failed assertions, the most frequent first. */
+  readonly errors: readonly { readonly message: string; readonly count: number }[];
+}
+
+export interface ProcessExitResult {
+  readonly node: string;
+  readonly atNs: number;
+  readonly message: string;
+  /** Source-mapped frames, one per line. */
+  readonly stack: string;
+  /** False for a clean exit after SIGTERM, or of a service with `restart: no`. */
+  readonly isCrash: boolean;
+}
+
+export interface TestFailure {
+  /** The expectation: `setup`, `client`, `check` or `always`. */
+  readonly name: string;
+  readonly node: string;
+  readonly atNs: number;
+  readonly message: string;
+  readonly stack: string;
+  /** The last lines that any process logged before it. */
+  readonly logs: readonly LogLine[];
+}
+
+export interface LogLine {
+  readonly node: string;
+  readonly atNs: number;
+  readonly text: string;
+}

@@ -1,0 +1,157 @@
+/** Restarts, stops and deploys processes, and holds back the workload and the faults until a test's setup has run. */
+import { ms } from "../../kernel/time.ts";
+import type { Orchestrator, ProcessNote } from "../../runtime/process.ts";
+import type { WorldEvent } from "../event.ts";
+import type { SimulatedNode } from "./simulated-node.ts";
+
+interface SupervisorWorld {
+  readonly now: number;
+  readonly events: number;
+  readonly schedules: {
+    readonly isAnyEnding: boolean;
+    killsAt(node: string, event: string, count: number): boolean;
+  };
+  endpoint(name: string): number;
+  simulated(index: number): SimulatedNode;
+  schedule(after: number, event: WorldEvent): number;
+  inEvent(event: number, act: () => void): void;
+}
+
+/** A rolling deploy. `nodes` have yet to be replaced, and `previous` is being replaced. */
+export interface Rollout {
+  readonly nodes: readonly number[];
+  readonly previous?: number | undefined;
+  readonly entry: string;
+  readonly graceNs: number;
+  readonly intervalNs: number;
+}
+
+export type SupervisorEvent = { readonly type: "supervise"; readonly fault: number; readonly cause: number } & (
+  | { readonly step: "restart"; readonly node: number }
+  | { readonly step: "kill"; readonly node: number; readonly incarnation: number }
+  | { readonly step: "deploy"; readonly rollout: Rollout }
+);
+
+export type TimedNote = ProcessNote & { readonly atNs: number; readonly event: number };
+
+/** How often a deploy checks whether the old process has ended. */
+const POLL_NS = ms(50);
+
+export class Supervisor implements Orchestrator {
+  readonly notes: TimedNote[] = [];
+  /** The event whose handler is running. */
+  cause = -1;
+  readonly #world: SupervisorWorld;
+  readonly #entries = new Map<number, string>();
+  readonly #endListeners: (() => void)[] = [];
+  /** The nodes that have been sent SIGTERM. */
+  readonly #signalled = new Set<number>();
+  #rollouts = 0;
+  /** Undefined once the run has started. */
+  #held: WorldEvent[] | undefined;
+  #hasWorkload = true;
+
+  constructor(world: SupervisorWorld, waitsForSetup: boolean) {
+    this.#world = world;
+    this.#held = waitsForSetup ? [] : undefined;
+  }
+
+  get now(): number {
+    return this.#world.now;
+  }
+
+  get hasActiveFaults(): boolean {
+    const isAnyStopping = [...this.#signalled].some((node) => this.#world.simulated(node).isStopping);
+    return this.#rollouts > 0 || isAnyStopping || this.#world.schedules.isAnyEnding;
+  }
+
+  isUp(endpoint: string): boolean {
+    return this.#named(endpoint).isUp;
+  }
+
+  deployedOn(node: string): string | undefined {
+    return this.#entries.get(this.#world.endpoint(node));
+  }
+
+  setTimer(endpoint: string, name: string, after: number): void {
+    const origin = { event: this.cause, operation: -1, attempt: 0 };
+    this.#named(endpoint).apply({ type: "setTimer", name, key: "", after }, origin);
+  }
+
+  cancelTimer(endpoint: string, name: string): void {
+    this.#named(endpoint).apply({ type: "cancelTimer", name, key: "" }, { event: -1, operation: -1, attempt: 0 });
+  }
+
+  start(hasWorkload: boolean): void {
+    const held = this.#held ?? [];
+    this.#held = undefined;
+    this.#hasWorkload = hasWorkload;
+    for (const event of held) this.#world.schedule(0, event);
+  }
+
+  /** Whether a fault or an operation that is due must not start now. */
+  holds(event: Extract<WorldEvent, { readonly type: "fault" | "arrival" }>): boolean {
+    this.#held?.push(event);
+    return this.#held !== undefined || (event.type === "arrival" && !this.#hasWorkload);
+  }
+
+  isKilledAt(node: string, event: string, count: number): boolean {
+    return this.#held === undefined && this.#world.schedules.killsAt(node, event, count);
+  }
+
+  note(note: ProcessNote): void {
+    this.notes.push({ ...note, atNs: this.now, event: Math.max(0, this.cause) });
+  }
+
+  onEnd(listener: () => void): void {
+    this.#endListeners.push(listener);
+  }
+
+  finish(): void {
+    this.cause = this.#world.events - 1;
+    for (const listener of this.#endListeners.splice(0)) listener();
+  }
+
+  /** Sends SIGTERM, and kills the process if it is still running after the grace period. */
+  stop(node: number, graceNs: number, fault: number, cause: number): void {
+    const target = this.#world.simulated(node);
+    if (!target.terminate(fault, cause)) return;
+    this.#signalled.add(node);
+    const { incarnation } = target;
+    this.#world.schedule(graceNs, { type: "supervise", step: "kill", node, incarnation, fault, cause });
+  }
+
+  deploy(rollout: Rollout, fault: number, cause: number): void {
+    this.#rollouts += 1;
+    this.#continue(rollout, fault, cause);
+  }
+
+  onEvent(event: SupervisorEvent): void {
+    const { fault, cause } = event;
+    this.#world.inEvent(cause, () => {
+      if (event.step === "deploy") return this.#continue(event.rollout, fault, cause);
+      const target = this.#world.simulated(event.node);
+      if (event.step === "restart") target.restartAfterExit();
+      else if (target.isUp && target.incarnation === event.incarnation) target.killAfterGrace(fault, cause);
+    });
+  }
+
+  #continue(rollout: Rollout, fault: number, cause: number): void {
+    const { nodes, previous, entry, graceNs, intervalNs } = rollout;
+    const later = (after: number, rest: Rollout): void =>
+      void this.#world.schedule(after, { type: "supervise", step: "deploy", rollout: rest, fault, cause });
+    if (previous !== undefined) {
+      if (this.#world.simulated(previous).isStopping) return later(POLL_NS, rollout);
+      return later(nodes.length === 0 ? 0 : intervalNs, { ...rollout, previous: undefined });
+    }
+    const [next, ...rest] = nodes;
+    if (next === undefined) return void (this.#rollouts -= 1);
+    this.#entries.set(next, entry);
+    this.stop(next, graceNs, fault, cause);
+    later(POLL_NS, { ...rollout, nodes: rest, previous: next });
+  }
+
+  #named(endpoint: string): SimulatedNode {
+    return this.#world.simulated(this.#world.endpoint(endpoint));
+  }
+}
