@@ -10,14 +10,15 @@ import { drawable, drawableFor, drawableIn } from "../../scenario/random/kinds.t
 import { copedWith, Members } from "../../scenario/random/members.ts";
 import { drawSchedule } from "../../scenario/random/schedule.ts";
 import type { Scene } from "../../scenario/random/victims.ts";
+import { FAILURE_NS } from "../../world/disk/disk.ts";
 import type { FaultWindow, RunContext } from "./context.ts";
-import { clientCount, omit, scaleTimes, time, type Fields, type SwarmData } from "./data.ts";
+import { clientCount, isFields, millisecondsOf, omit, scaleTimes, time, type Fields, type SwarmData } from "./data.ts";
 import { callDeclared } from "./declared.ts";
 import { featuresOfFault } from "./features.ts";
 import { DEFAULT_TIMESCALE_MS } from "./options.ts";
 import * as patterns from "./patterns.ts";
 import type { Pattern, Stage } from "./patterns.ts";
-import { badNetwork, cascades, interruptions } from "./reactions.ts";
+import { backlogOnFullDisk, badNetwork, cascades, interruptions } from "./reactions.ts";
 
 /** The schedule that a scenario's `random` fault generates, with its own patterns for elections. */
 function randomSchedule({ scene, kinds, from, until, dice }: Stage): Fields[] {
@@ -62,6 +63,7 @@ const FOR_PROGRAMS = { item: patterns.clientFaults, weight: 5 };
 /** The share of the commands, actions and membership changes that a run uses. Many runs use none. */
 const ACTION_SHARES = [0, 0, 0.3, 0.5, 0.8];
 const NAMED_ACTION_SHARE = 0.8;
+const BACKLOG_SHARE = 0.5;
 const SHORTEST_WINDOW = 50;
 const MAX_PATTERN_ATTEMPTS = 8;
 
@@ -80,7 +82,16 @@ export function generateFaults(context: RunContext, data: SwarmData, window: Fau
   const sequences = actionItems(context, stage, actions, window);
   // An action may be harmless only as a whole, so it is never truncated.
   const kept = sequences.length <= maxFaults ? sequences : [];
-  return withHeal(faults, maxFaults - kept.length, window).concat(kept);
+  const backlog = scaleTimes(backlogItems(data, stage), factor);
+  return withHeal([...faults, ...backlog], maxFaults - kept.length, window).concat(kept);
+}
+
+/** Only for a disk on which a sync can complete between a failed write and its error. */
+function backlogItems({ disk }: SwarmData, stage: Stage): Fields[] {
+  const syncMs = isFields(disk) ? millisecondsOf(disk["sync"]) : undefined;
+  const isFast = syncMs !== undefined && ms(syncMs) < FAILURE_NS;
+  const isAllowed = stage.kinds.includes("pause") && stage.kinds.includes("diskFull");
+  return isFast && isAllowed && stage.dice.chance(BACKLOG_SHARE) ? backlogOnFullDisk(stage) : [];
 }
 
 /** A crash that waits for a sync or a handler could strike after the window, unless a `heal` ends it. */

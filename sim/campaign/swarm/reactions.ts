@@ -51,3 +51,15 @@ export function badNetwork(stage: Stage): Fields[] {
   const uneven = { slow: { nodes: "all", by: "mix(70% constant(1ms) 30% uniform(50ms 400ms))" } };
   return fault(stage, from, until, dice.pick([lossy, uneven]));
 }
+
+/**
+ * A paused node resumes on a full disk, so its backlog causes several failed writes before it learns of the first. At
+ * the usual rates, two writes hardly ever fall into that millisecond.
+ */
+export function backlogOnFullDisk(stage: Stage): Fields[] {
+  const { scene, dice } = stage;
+  return starts(stage, 600, 1_000).flatMap((at) => {
+    const [target, length] = [anyTarget(stage), dice.whole(100, scene.nodes.length > 1 ? 250 : 500)];
+    return [...fault(stage, at, length, { pause: target }), ...fault(stage, at + length - 5, 30, { diskFull: target })];
+  });
+}

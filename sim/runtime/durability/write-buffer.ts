@@ -16,6 +16,12 @@ export type Write = { readonly version: number } & (
     }
 );
 
+/** The versions from a refused capture up to the capture that replaced it, which is at Infinity until there is one. */
+interface Gap {
+  readonly from: number;
+  readonly until: number;
+}
+
 const EMPTY = Log.of<Value>();
 
 /**
@@ -42,7 +48,8 @@ export class WriteBuffer {
   #latest: Capture | undefined;
   #files = new Map<string, Log<Value>>();
   #refused: Capture | undefined;
-  #refusedVersion = 0;
+  /** The gaps that no sync has closed, oldest first. */
+  #gaps: readonly Gap[] = [];
 
   /** The last capture, even if the disk was full. After a crash, the capture to restore. */
   get latest(): Capture | undefined {
@@ -60,9 +67,11 @@ export class WriteBuffer {
   }
 
   capture(capture: Capture): void {
+    this.written += 1;
+    if (this.#refused !== undefined)
+      this.#gaps = this.#gaps.map(({ from, until }) => ({ from, until: Math.min(until, this.written) }));
     this.#latest = capture;
     this.#refused = undefined;
-    this.written += 1;
     this.captured = this.written;
     this.wanted = this.written;
     this.pending.push({ type: "save", version: this.written, capture });
@@ -70,9 +79,9 @@ export class WriteBuffer {
 
   /** The disk is full: later sends wait until a newer capture is durable. */
   refuse(capture: Capture): void {
-    this.#refused = capture;
     this.written += 1;
-    this.#refusedVersion = this.written;
+    if (this.#refused === undefined) this.#gaps = [...this.#gaps, { from: this.written, until: Infinity }];
+    this.#refused = capture;
     this.captured = this.written;
   }
 
@@ -96,9 +105,13 @@ export class WriteBuffer {
     this.failed = 0;
   }
 
-  /** The highest version up to which every write is durable. A refused capture caps it. */
+  /**
+   * The highest version up to which every write is durable. A sync passes over a refused capture without writing it, so
+   * that version counts only once a later capture is durable.
+   */
   get confirmed(): number {
-    return this.#refused === undefined ? this.durable : Math.min(this.durable, this.#refusedVersion - 1);
+    const gap = this.#gaps[0];
+    return gap === undefined ? this.durable : Math.min(this.durable, gap.from - 1);
   }
 
   /** True while the last capture is not durable. */
@@ -136,6 +149,7 @@ export class WriteBuffer {
   markSynced(): void {
     this.durable = this.syncing;
     this.syncing = -1;
+    if (this.#gaps.length > 0) this.#gaps = this.#gaps.filter(({ until }) => until > this.durable);
   }
 
   markFailed(): void {
@@ -147,6 +161,7 @@ export class WriteBuffer {
   discard(): void {
     this.pending = new Fifo();
     this.#refused = undefined;
+    this.#gaps = [];
     this.syncing = -1;
     this.failed = 0;
     this.durable = this.written;
@@ -169,6 +184,6 @@ export class WriteBuffer {
     copy.pending = new Fifo(this.pending);
     copy.load(this.#latest, this.#files);
     copy.#refused = this.#refused;
-    copy.#refusedVersion = this.#refusedVersion;
+    copy.#gaps = this.#gaps;
   }
 }
