@@ -117,7 +117,7 @@ export const abd = defineProtocol<Replica, Message, never, {}, typeof rules>({
   model: "kv",
   promises: { linearizable: true, progress: { within: "3s" } },
   explore: {
-    bounds: [{ operations: 3 }, { operations: 2, crashes: 1 }],
+    bounds: [{ operations: 3 }, { operations: 2, crashes: 1 }, { operations: 1, timeouts: 1 }],
     symmetric: true,
     symmetricClients: true,
     isObsolete,

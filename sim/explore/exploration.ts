@@ -4,8 +4,10 @@ import type { Bounds } from "../protocol.ts";
 import { withoutMachine } from "../run/guard.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { BoundsPlan } from "./bounds.ts";
+import { outsideState } from "./cluster/audit.ts";
 import { clusterOf, syncsAtOnce, type Cluster } from "./cluster/cluster.ts";
 import { costs } from "./cluster/layout.ts";
+import type { Doubts } from "./cluster/processes.ts";
 import { ClusterSpace, type Move } from "./cluster/space.ts";
 import { resultOf, summaryOf, type ExploreResult, type Round, type RoundSummary } from "./result.ts";
 import { Search } from "./search/search.ts";
@@ -34,6 +36,8 @@ export class Exploration {
   readonly #plan: BoundsPlan;
   /** By whether syncs complete at once. Rounds share them, and so their memoised steps. */
   readonly #clusters = new Map<boolean, Cluster>();
+  readonly #renew: (() => Scenario) | undefined;
+  readonly #doubts: Doubts = {};
   #round: Round;
   /** The rounds that ended without a violation. An automatic round replaces the smaller one before it. */
   #finished: RoundSummary[] = [];
@@ -49,8 +53,12 @@ export class Exploration {
   #isOver = false;
   #stopped: string | undefined;
 
-  /** Throws an ExploreError if the scenario cannot be explored. `advance` may do so too. */
-  constructor(scenario: Scenario, settings: ExploreSettings = {}) {
+  /**
+   * Throws an ExploreError if the scenario cannot be explored. `advance` may do so too. `renew` returns the same scenario
+   * with its protocol's module loaded again.
+   */
+  constructor(scenario: Scenario, settings: ExploreSettings = {}, renew?: () => Scenario) {
+    this.#renew = renew;
     this.#setup = setupOf(scenario);
     this.#settings = settings;
     this.#plan = new BoundsPlan(this.#setup);
@@ -63,10 +71,24 @@ export class Exploration {
 
   /** Expands at most so many states. Returns true while there is more to do. */
   advance(count: number): boolean {
+    if (this.#isOver) return false;
     withoutMachine(() => {
       for (let left = count; left > 0 && !this.#isOver; left -= 1) this.#expandOne();
     });
+    if (this.#isOver && this.#stopped === undefined && !this.#round.search.hasFailed) this.#audit();
     return !this.#isOver;
+  }
+
+  #audit(): void {
+    for (const order of [...this.#clusters.values()].flatMap(({ audit }) => audit.orders())) {
+      const setup = this.#renew === undefined ? this.#setup : setupOf(this.#renew());
+      withoutMachine(() => {
+        for (const repeat of order) {
+          const difference = repeat(setup);
+          if (difference !== undefined) throw outsideState(setup, difference);
+        }
+      });
+    }
   }
 
   /** Ends the search early. `reason` completes the sentence "The search stopped because …". */
@@ -102,6 +124,7 @@ export class Exploration {
   }
 
   #onComplete(): void {
+    if (this.#doubts.identity !== undefined && !this.#round.cluster.speculates) return this.#speculate();
     const summary = summaryOf(this.#round);
     if (summary.bounds.timeouts === 0 && summary.reached.operations > 0) this.#operationsNeedTimeouts = false;
     if (this.#isFaultFree) this.#faultFree.push(summary);
@@ -110,6 +133,12 @@ export class Exploration {
       this.#exhausted = this.#round.space.exhausted;
     }
     this.#startNextRound(undefined);
+  }
+
+  /** No pass is possible any more, but the results that the round left out may lead to a real violation. */
+  #speculate(): void {
+    this.#clusters.clear();
+    this.#round = this.#roundOf(this.#round.bounds);
   }
 
   #onTooLarge(): void {
@@ -150,7 +179,7 @@ export class Exploration {
   #roundOf(bounds: Bounds): Round {
     const { symmetry = true, partialOrder = true } = this.#settings;
     const atOnce = partialOrder && syncsAtOnce(this.#setup, bounds);
-    const cluster = this.#clusters.get(atOnce) ?? clusterOf(this.#setup, symmetry, atOnce);
+    const cluster = this.#clusters.get(atOnce) ?? clusterOf(this.#setup, symmetry, atOnce, this.#doubts);
     this.#clusters.set(atOnce, cluster);
     this.#workOfCluster = workOf(cluster);
     const space = new ClusterSpace(cluster, bounds, partialOrder);

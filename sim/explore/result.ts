@@ -5,6 +5,7 @@ import type { RunResult } from "../scenario/outcome/result.ts";
 import type { Cluster } from "./cluster/cluster.ts";
 import type { ClusterSpace, Move } from "./cluster/space.ts";
 import { counterexampleText, scheduleOf } from "./counterexample.ts";
+import { gapsOf } from "./coverage.ts";
 import { collisionProbability } from "./search/fingerprint.ts";
 import type { Search } from "./search/search.ts";
 import type { Setup } from "./setup.ts";
@@ -36,6 +37,12 @@ export interface RoundSummary {
     readonly events: readonly string[];
     /** The levels for which some history got a verdict. */
     readonly levels: readonly string[];
+    /** The most operations that were in progress at once. */
+    readonly concurrency: number;
+    /** The names of the messages that arrived, of the timers that fired, and of those that `timeouts` held back. */
+    readonly messages: readonly string[];
+    readonly timersFired: readonly string[];
+    readonly timersHeld: readonly string[];
   };
 }
 
@@ -56,6 +63,10 @@ export interface ExploreResult {
   readonly verdict: VerdictKind;
   /** Why the verdict is unknown. */
   readonly reason?: string;
+  /** What a pass does not cover because of the bounds that were given. */
+  readonly warnings?: readonly string[];
+  /** Where the protocol was seen to compare objects by identity. */
+  readonly identityDependence?: string;
   readonly nodes: number;
   readonly clients: number;
   /** The operations and keys that the clients may use. */
@@ -105,6 +116,10 @@ export const summaryOf = ({ bounds, cluster, space, search }: Round): RoundSumma
     succeeded: [...space.succeeded].sort(),
     events: [...space.emitted].sort(),
     levels: cluster.setup.levels.filter((_, at) => (space.satisfied & (1 << at)) !== 0),
+    concurrency: space.mostPending,
+    messages: [...space.arrived].sort(),
+    timersFired: [...space.timersFired].sort(),
+    timersHeld: [...space.timersHeld].sort(),
   },
 });
 
@@ -117,19 +132,14 @@ export function resultOf(last: Round, finished: readonly RoundSummary[], method:
   const total = (of: (one: RoundSummary) => number): number => searches.reduce((sum, one) => sum + of(one), 0);
   const moves = search.counterexample();
   const steps = moves && scheduleOf(setup, moves);
-  const reason =
-    method.stopped === undefined ? whyEmpty(cluster, searches) : `the search stopped because ${method.stopped}`;
   const undecided = steps === undefined ? undecidedOf(cluster, searches) : [];
   return {
     version: 1,
     scenario: scenario.name,
     protocol: scenario.protocolName,
     mutant: scenario.mutant,
-    ...(steps !== undefined
-      ? { verdict: "fail" }
-      : reason === undefined
-        ? { verdict: "pass" }
-        : { verdict: "unknown", reason }),
+    ...(steps === undefined ? verdictOf(cluster, searches, method.stopped) : { verdict: "fail" }),
+    ...(cluster.doubts.identity !== undefined && { identityDependence: cluster.doubts.identity }),
     nodes: topology.nodeCount,
     clients: workload.clients,
     ...operationsOf(setup),
@@ -137,7 +147,7 @@ export function resultOf(last: Round, finished: readonly RoundSummary[], method:
     automaticBounds: method.isAutomatic,
     tooLarge: method.tooLarge,
     network: setup.isOrdered.nodes ? "ordered" : "unordered",
-    clocks: setup.allowsClocks && processes.clockReadings > 0 ? "stopped" : "unused",
+    clocks: setup.allowsClocks && processes.probe.clockReadings > 0 ? "stopped" : "unused",
     reductions: { permutations: fingerprints.count, partialOrder: method.partialOrder },
     invariants: setup.invariants.map(({ name }) => name),
     levels: setup.levels.filter((level) => !undecided.includes(level)),
@@ -149,6 +159,32 @@ export function resultOf(last: Round, finished: readonly RoundSummary[], method:
     ...(method.stopped !== undefined && { variety: varietyOf(cluster) }),
     ...(steps !== undefined && { counterexample: { steps, scenario: counterexampleText(setup, steps), failures: [] } }),
   };
+}
+
+/** Of searches that found no violation. */
+function verdictOf(
+  cluster: Cluster,
+  searches: readonly RoundSummary[],
+  stopped: string | undefined,
+): Pick<ExploreResult, "verdict" | "reason" | "warnings"> {
+  if (stopped !== undefined) return { verdict: "unknown", reason: `the search stopped because ${stopped}` };
+  const gaps = gapsOf(cluster.setup, searches);
+  const reason =
+    whyEmpty(cluster, searches) ?? whyDoubtful(cluster, searches) ?? gaps.find(({ isChosen }) => !isChosen)?.text;
+  const warnings = gaps.map(({ text }) => text).filter((text) => text !== reason);
+  return {
+    ...(reason === undefined ? { verdict: "pass" } : { verdict: "unknown", reason }),
+    ...(warnings.length > 0 && { warnings }),
+  };
+}
+
+const byIdentity = (where: string): string =>
+  `${where} depends on whether equal objects are the same object, which explore does not track; compare their fields instead of using ===, includes, indexOf or a Set of objects`;
+
+function whyDoubtful({ doubts }: Cluster, searches: readonly RoundSummary[]): string | undefined {
+  if (doubts.identity !== undefined) return byIdentity(doubts.identity);
+  if (doubts.downtime === undefined || searches.every(({ bounds }) => bounds.crashes === 0)) return undefined;
+  return `${doubts.downtime} has another result when view.isUp is false, but in explore a crashed node restarts at once; use \`splitbrain hunt\``;
 }
 
 function operationsOf({
@@ -189,6 +225,10 @@ export function confirmed(result: ExploreResult, counterexample: Counterexample,
     .filter(({ verdict }) => verdict === "fail")
     .map(({ name, detail }) => ({ name, detail }));
   if (failures.length > 0) return { ...result, counterexample: { ...counterexample, failures } };
+  if (result.identityDependence !== undefined) {
+    const { counterexample: _speculative, ...rest } = result;
+    return { ...rest, verdict: "unknown", reason: byIdentity(result.identityDependence) };
+  }
   const reason =
     "the search found a violation that does not occur when its schedule is run; the protocol may keep data outside its state, compare objects by identity, or declare a `memoryKey` that omits too much";
   return { ...result, verdict: "unknown", reason };

@@ -345,7 +345,10 @@ function invariantsOf(part: string, parts: Table<unknown>): (invariant: Invarian
 }
 
 /** Whether a protocol, or one of its parts, hears of it. */
-export function hasHandler({ parts = {}, ...protocol }: AnyProtocol, handler: "onDisconnect" | "onDiskError"): boolean {
+export function hasHandler(
+  { parts = {}, ...protocol }: AnyProtocol,
+  handler: "onDisconnect" | "onDiskError" | "onSynced",
+): boolean {
   return protocol[handler] !== undefined || Object.values(parts).some((part) => part[handler] !== undefined);
 }
 

@@ -119,6 +119,7 @@ export class Actor implements Acting {
   restore(fields: State): void {
     this.#state = fields;
     this.#hasState = true;
+    this.#freezer = new StateFreezer();
   }
 
   /** What must converge; undefined where the protocol does not say. */

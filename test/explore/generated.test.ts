@@ -1,5 +1,5 @@
 /** Small random protocols: the reductions, the plain search and the simulator must agree on what is reachable. */
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { Stream } from "../../sim/kernel/stream.ts";
 import { explore, ms, run } from "../../sim/library.ts";
 import { cases, isNightly, sampled } from "../cases.ts";
@@ -102,4 +102,93 @@ test.for(seeds(1))("the search reaches what simulated runs reach, in protocol %i
     run({ ...scenario, protocol: protocolOf(seed, simulated) }, { seed: at });
   }
   expect([...simulated].filter((view) => !searched.has(view))).toEqual([]);
+});
+
+/** Ways to remember the records that arrived. Each returns how many it has seen, and is created once per protocol. */
+type Tally = (own: any, record: object) => number;
+const NOBODY = Object.freeze({ voter: null });
+const tallies: { readonly [name: string]: () => Tally } = {
+  includes: () => (own, record) => (own.list = own.list.includes(record) ? own.list : [...own.list, record]).length,
+  "a Set of objects": () => (own, record) => new Set((own.list = [...own.list, record])).size,
+  "!==": () => (own, record) => ((own.count += Number(own.list[0] !== record)), (own.list = [record]), own.count),
+  "a constant": () => (own) => ((own.count += 2 * Number(own.list[0] === NOBODY)), (own.list = [NOBODY]), own.count),
+  "a constant that is not frozen": () => {
+    const none = { voter: null };
+    return (own) => ((own.count += 2 * Number(own.last === none)), (own.last = none), own.count);
+  },
+  "two references": () => (own) => ((own.first.count += 1), own.second.count),
+  "a counter outside": () => {
+    let count = 0;
+    return () => (count += 1);
+  },
+  "a Map outside": () => {
+    const seen = new Map<number, object>();
+    return (own, record) => seen.set((own.count += 1), record).size;
+  },
+  "a flag outside": () => {
+    let wasCalled = false;
+    return (own) => {
+      const count = wasCalled ? 2 : 1;
+      wasCalled = (own.count += 1) === 1;
+      return count;
+    };
+  },
+};
+
+/** n2 repeats one vote on a timer, and n1 or an invariant tallies them. Counting `limit` votes is a violation. */
+function tallyingProtocol(tally: Tally, place: string, limit: number): any {
+  const begin = () => {
+    const first = { count: 0 };
+    return { list: [], last: null, count: 0, tally: 0, first, second: first };
+  };
+  const breach = (count: number) => (count >= limit ? { message: "too many", nodes: ["n1"] } : undefined);
+  const hooks =
+    place === "an invariant"
+      ? { onEvent: { voted: (memory: any, _: string, { vote }: any) => breach(tally(memory, vote)) } }
+      : { onChange: (_: any, node: string, view: any) => breach(view.shown(node).tally) };
+  return {
+    name: "tally",
+    boot: begin,
+    onStart: (_: any, ctx: any) => ctx.self === "n2" && ctx.setTimer("vote", ms(1)),
+    onTimer: {
+      vote: (_: any, ctx: any) => (
+        ctx.send("n1", { type: "Vote", vote: { voter: "n2" } }),
+        ctx.setTimer("vote", ms(1))
+      ),
+    },
+    onMessage: {
+      Vote(state: any, { vote }: any, _: string, ctx: any) {
+        if (place === "an invariant") ctx.emit("voted", { vote });
+        else state.tally = tally(state, vote);
+      },
+    },
+    onRequest: {},
+    invariants: [{ name: "tally", summary: "", begin, ...hooks }],
+  };
+}
+
+const hazards = Object.keys(tallies).flatMap((name) =>
+  ["a handler", "an invariant"].map((place) => [name, place] as const),
+);
+
+test.for(hazards)("the search does not pass what a run breaks through %s in %s", ([name, place]) => {
+  const vote = [
+    { timer: "vote", node: "n2" },
+    { deliver: "Vote", from: "n2", to: "n1" },
+  ];
+  const scenario = (limit: number) => ({ protocol: tallyingProtocol(tallies[name]!(), place, limit), nodes: 2 });
+  vi.spyOn(console, "warn").mockImplementation(() => {});
+  onTestFinished(() => void vi.restoreAllMocks());
+  expect(run({ ...scenario(2), duration: "5ms", schedule: [...vote, ...vote] }).verdict).toBe("fail");
+  const verdictOf = (limit: number): string => {
+    try {
+      return explore({ ...scenario(limit), explore: { timeouts: 2 } }).verdict;
+    } catch (error) {
+      return (error as Error).message;
+    }
+  };
+  expect(verdictOf(2)).toMatch(name.endsWith("outside") ? /^fail$|outside its state/ : /^fail$/);
+  // Without a violation to find, only what the search models exactly may pass.
+  if (name === "two references") expect(verdictOf(1_000)).toBe("pass");
+  else if (place === "a handler") expect(verdictOf(1_000)).toMatch(/^unknown$|outside its state/);
 });

@@ -12,7 +12,15 @@ const STEPS = ["persist", "send", "sync", "finish", "fill", "free"] as const;
 /** A node counts and persists. Each send or sync token claims that the count at that time is on disk. */
 function follow(steps: readonly (typeof STEPS)[number][]): { early: number[]; open: number } {
   const buffer = new WriteBuffer();
-  const device = { buffer, isUp: true, isFull: false, onSaved: () => 0, onWritten() {}, onRefused() {}, startSync() {} };
+  const device = {
+    buffer,
+    isUp: true,
+    isFull: false,
+    onSaved: () => 0,
+    onWritten() {},
+    onRefused() {},
+    startSync() {},
+  };
   const early: number[] = [];
   let [count, onDisk, open] = [0, 0, 0];
   const claim = (claimed: number): void => {
@@ -25,7 +33,10 @@ function follow(steps: readonly (typeof STEPS)[number][]): { early: number[]; op
   });
   const actions = {
     persist: () => durability.persist({ count: (count += 1) }, 0),
-    send: () => ((open += 1), durability.holdOrRelease({ type: "message", to: 1, message: { type: "Ack" } }, originAt(count))),
+    send: () => (
+      (open += 1),
+      durability.holdOrRelease({ type: "message", to: 1, message: { type: "Ack" } }, originAt(count))
+    ),
     sync: () => ((open += 1), durability.sync(count, 0)),
     fill: () => (device.isFull = true),
     free: () => (device.isFull = false),

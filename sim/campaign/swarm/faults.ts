@@ -2,7 +2,7 @@
 import { Stream } from "../../kernel/stream.ts";
 import { ms } from "../../kernel/time.ts";
 import type { AnyProtocol, Shape } from "../../protocol.ts";
-import { insideOf, recoveryOf, saysRecovery } from "../../protocol/parts.ts";
+import { hasHandler, insideOf, recoveryOf, saysRecovery } from "../../protocol/parts.ts";
 import { isProgram } from "../../runtime/program.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
 import { commandsOf, nodesByPart } from "../../scenario/random/item.ts";
@@ -82,12 +82,13 @@ export function generateFaults(context: RunContext, data: SwarmData, window: Fau
   const sequences = actionItems(context, stage, actions, window);
   // An action may be harmless only as a whole, so it is never truncated.
   const kept = sequences.length <= maxFaults ? sequences : [];
-  const backlog = scaleTimes(backlogItems(data, stage), factor);
+  const backlog = scaleTimes(backlogItems(protocol, data, stage), factor);
   return withHeal([...faults, ...backlog], maxFaults - kept.length, window).concat(kept);
 }
 
-/** Only for a disk on which a sync can complete between a failed write and its error. */
-function backlogItems({ disk }: SwarmData, stage: Stage): Fields[] {
+/** Only if a sync can complete between a failed write and its error, and the protocol has a handler for either. */
+function backlogItems(protocol: AnyProtocol, { disk }: SwarmData, stage: Stage): Fields[] {
+  if (!hasHandler(protocol, "onSynced") && !hasHandler(protocol, "onDiskError")) return [];
   const syncMs = isFields(disk) ? millisecondsOf(disk["sync"]) : undefined;
   const isFast = syncMs !== undefined && ms(syncMs) < FAILURE_NS;
   const isAllowed = stage.kinds.includes("pause") && stage.kinds.includes("diskFull");

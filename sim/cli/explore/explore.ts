@@ -1,4 +1,5 @@
 /** An exploration from the command line's words to its files, report and exit code. */
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { asOverrides } from "../../campaign/audit/audit.ts";
 import { boundNames } from "../../explore/bounds.ts";
@@ -32,15 +33,12 @@ export async function explore(args: Args, terminal: Terminal): Promise<number> {
   const folder = args.text("out") ?? DEFAULT_FOLDER;
   const removeFolder = prepareFolder(folder);
   try {
-    const exploration = new Exploration(loaded.scenario, settings);
+    const exploration = new Exploration(loaded.scenario, settings, loaded.renew);
     const isSilent = args.flag("quiet") || args.flag("json");
     const ended = await searchWithin(exploration, limits, isSilent ? undefined : terminal);
-    const { warnings } = loaded.scenario;
-    const report = {
-      ...(await withFiles(exploration.result(), loaded, folder)),
-      ...ended,
-      ...(warnings && { warnings }),
-    };
+    const result = await withFiles(exploration.result(), loaded, folder);
+    const warnings = [...(result.warnings ?? []), ...(loaded.scenario.warnings ?? [])];
+    const report = { ...result, ...ended, ...(warnings.length > 0 && { warnings }) };
     const style = { paint: terminal.paint, columns: terminal.columns, program: programName() };
     if (args.flag("json")) terminal.print(JSON.stringify(report, null, 2));
     else terminal.print(args.flag("quiet") ? summaryLine(report) : formatExploration(report, style));
@@ -97,6 +95,10 @@ async function withFiles(
     const outcome = run.finish();
     files.finish(outcome.events);
     const checked = confirmed(result, { ...counterexample, scenario: text }, outcome.result);
+    if (checked.counterexample === undefined) {
+      for (const file of [path, files.trace, files.history]) if (file !== undefined) rmSync(file, { force: true });
+      return { ...checked, files: {} };
+    }
     return { ...checked, files: { scenario: path, trace: files.trace, history: files.history } };
   } catch (error) {
     files.abort();

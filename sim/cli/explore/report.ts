@@ -10,7 +10,6 @@ import type { ReportStyle } from "../run/report.ts";
 export interface ExploreReport extends ExploreResult {
   readonly wallTimeMs: number;
   readonly interrupted?: true;
-  readonly warnings?: readonly string[];
   /** Of the counterexample. */
   readonly files: { readonly scenario?: string; readonly trace?: string; readonly history?: string };
 }

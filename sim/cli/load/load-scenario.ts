@@ -32,6 +32,8 @@ export interface LoadedScenario {
   /** Where it has a model of the user's own. */
   readonly model?: ModelModule | undefined;
   readonly registry: Registry;
+  /** The same scenario with its protocol's module evaluated again; undefined for a bundled protocol. */
+  readonly renew?: (() => Scenario) | undefined;
   readonly slug: string | undefined;
   /** Where what the scenario names is looked for. */
   readonly folder: string;
@@ -60,7 +62,8 @@ async function load(source: ScenarioSource, { seed, mutant, overrides, say }: Lo
   const model = modelName === undefined ? undefined : await loadModel(referenceTo(modelName, source, overrides));
   const registry = registryOf({ module, model });
   const scenario = parseScenario(source.text, { ...context, protocols: lookup(registry) });
-  const loaded = { module, model, registry, slug: source.slug, folder: source.folder };
+  const renew = module && (() => parseScenario(source.text, { ...context, protocols: lookup(registryOf({ module: { ...module, protocol: module.renew() }, model })) }));
+  const loaded = { module, model, registry, renew, slug: source.slug, folder: source.folder };
   if (module === undefined || scenario.protocolName !== protocolName) return { ...loaded, scenario };
   const warning = await (await import("./outside-state.ts")).outsideState(scenario, module.files, module.renew, say);
   return { ...loaded, scenario: warning === undefined ? scenario : { ...scenario, warnings: [...(scenario.warnings ?? []), warning] } };

@@ -1,11 +1,13 @@
 import type { Bounds } from "../../protocol.ts";
 import type { Setup } from "../setup.ts";
+import { Constants } from "../values/identity.ts";
 import { Interner } from "../values/interner.ts";
+import { Audit } from "./audit.ts";
 import { Fingerprints } from "./fingerprints.ts";
 import { Histories } from "./histories.ts";
 import { Messages } from "./messages.ts";
 import { Monitor } from "./monitor.ts";
-import { Processes, type Tables } from "./processes.ts";
+import { Processes, type Doubts, type Tables } from "./processes.ts";
 
 /** The numbered components of a cluster's states, with their memoised steps. */
 export interface Cluster extends Tables {
@@ -14,11 +16,13 @@ export interface Cluster extends Tables {
   readonly histories: Histories;
 }
 
-export function clusterOf(setup: Setup, usesSymmetry: boolean, syncsEagerly: boolean): Cluster {
+export function clusterOf(setup: Setup, usesSymmetry: boolean, syncsEagerly: boolean, doubts: Doubts = {}): Cluster {
   const interner = new Interner();
   const fingerprints = new Fingerprints(setup, interner, usesSymmetry);
   const messages = new Messages(setup, interner, fingerprints);
-  const tables = { interner, fingerprints, messages, monitor: new Monitor(setup, interner, fingerprints) };
+  const speculates = doubts.identity !== undefined;
+  const shared = { interner, fingerprints, constants: new Constants(interner), audit: new Audit(), doubts, speculates };
+  const tables = { ...shared, messages, monitor: new Monitor(setup, shared) };
   return {
     ...tables,
     setup,

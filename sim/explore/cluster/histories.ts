@@ -21,6 +21,8 @@ export interface History extends Contents {
   readonly invoked: number;
   /** The names of the operations that have succeeded, one for each. */
   readonly succeeded: readonly string[];
+  /** How many operations of the workload are in progress. */
+  readonly pending: number;
   readonly isViolation: boolean;
   /** A bit for each of the levels that it is known to satisfy. */
   readonly satisfies: number;
@@ -203,6 +205,7 @@ export class Histories {
       id: this.all.length,
       invoked: operations.filter(({ sequence }) => sequence > 0).length,
       succeeded: operations.filter(({ end }) => end?.type === "ok" || end?.error === "mismatch").map(({ f }) => f),
+      pending: operations.filter(({ sequence, end }) => sequence > 0 && end === undefined).length,
       isViolation: verdicts.some(({ verdict }) => verdict === "fail"),
       satisfies: verdicts.reduce((bits, { verdict }, at) => (verdict === "pass" ? bits | (1 << at) : bits), 0),
       hashes: fingerprints.ofState(value),

@@ -1,19 +1,14 @@
 /** Evaluates the invariants. Their memories are part of the explored state, and each evaluation is memoised. */
-import type { Breach, Invariant, Reply, Request, View } from "../../protocol.ts";
-import { isForbidden } from "../../runtime/forbidden.ts";
-import { programOf } from "../../runtime/program.ts";
+import type { Invariant } from "../../protocol.ts";
+import { copyMemory } from "../../runtime/invariants/memory.ts";
 import type { State } from "../../runtime/snapshot.ts";
 import { declared } from "../refusal.ts";
 import type { Setup } from "../setup.ts";
-import type { Interner } from "../values/interner.ts";
+import { aliasesOf } from "../values/aliases.ts";
 import { Tuples } from "../values/tuples.ts";
-import type { Fingerprints } from "./fingerprints.ts";
-
-export type Observation = { readonly before: State | undefined; readonly now: State | undefined } & (
-  | { readonly type: "change" }
-  | { readonly type: "reply"; readonly request: Request; readonly reply: Reply }
-  | { readonly type: "event"; readonly event: string; readonly fields: unknown }
-);
+import { outsideState } from "./audit.ts";
+import { evaluate, type Conditions, type Observation } from "./evaluation.ts";
+import type { Tables } from "./processes.ts";
 
 /** What invariants see of one step. Steps that look the same share it, and with it the memoised results. */
 export interface Observed {
@@ -36,7 +31,8 @@ export type Lookup = (endpoint: number) => {
 interface Memory {
   readonly id: number;
   readonly invariant: number;
-  readonly value: number;
+  /** Never modified: an evaluation gets a copy. */
+  readonly value: unknown;
   /** Its row in `Fingerprints.table`. */
   readonly hashes: number;
 }
@@ -55,30 +51,32 @@ export class Monitor {
   /** How many evaluations were run rather than looked up. */
   computed = 0;
   readonly #setup: Setup;
-  readonly #interner: Interner;
-  readonly #fingerprints: Fingerprints;
+  readonly #tables: Omit<Tables, "messages" | "monitor">;
   readonly #combinations = new Tuples();
   readonly #byKey = new Map<number, Memory>();
   readonly #observed = new Map<number, Observed>();
   #readsOthers = false;
 
-  constructor(setup: Setup, interner: Interner, fingerprints: Fingerprints) {
+  constructor(setup: Setup, tables: Omit<Tables, "messages" | "monitor">) {
     this.#setup = setup;
-    this.#interner = interner;
-    this.#fingerprints = fingerprints;
+    this.#tables = tables;
     const { founders } = setup.topology;
     const begun = setup.invariants.map((one, index) =>
-      declared(nameOf(one), () => this.#memoryOf(index, one.begin(founders))),
+      declared(nameOf(one), () => {
+        const memory = one.begin(founders);
+        tables.constants.learn(memory, one.begin(founders));
+        return this.#memoryOf(index, memory);
+      }),
     );
     this.initial = this.#combine(begun.map(({ id }) => id));
   }
 
   observedOf(endpoint: number, incarnation: number, observations: readonly Observation[]): Observed | undefined {
     if (observations.length === 0) return undefined;
-    const value = this.#interner.idOf([endpoint, incarnation, observations]);
+    const value = this.#tables.interner.idOf([endpoint, incarnation, observations]);
     let observed = this.#observed.get(value);
     if (observed === undefined) {
-      const interned = this.#interner.intern(observations);
+      const interned = this.#tables.interner.intern(observations);
       observed = { endpoint, incarnation, observations: interned, results: new Map(), byMemory: new Map() };
       this.#observed.set(value, observed);
     }
@@ -114,66 +112,63 @@ export class Monitor {
   #describeOthers({ endpoint }: Observed, lookup: Lookup): string {
     let text = "";
     for (let other = 0; other < this.#setup.processes; other += 1)
-      if (other !== endpoint) text += `${this.#interner.idOf(lookup(other).shown)}.${lookup(other).state.incarnation} `;
+      if (other !== endpoint)
+        text += `${this.#tables.interner.idOf(lookup(other).shown)}.${lookup(other).state.incarnation} `;
     return text;
   }
 
   #evaluate(id: number, observed: Observed, lookup: Lookup): number {
     const { invariant: index, value } = this.memories[id] as Memory;
     const invariant = this.#setup.invariants[index] as Invariant;
-    const memory = this.#interner.valueOf(value);
-    this.#readsOthers = false;
+    const processes = Array.from({ length: this.#setup.processes }, (_, endpoint) => lookup(endpoint));
+    const call = { index, memory: value, observed, processes };
+    const after = (memory: unknown): number => declared(nameOf(invariant), () => this.#memoryOf(index, memory).id);
+    const resultUnder = (conditions: Conditions, setup = this.#setup): number => {
+      const again = evaluate(setup, call, conditions);
+      if (again.isViolated) return VIOLATED;
+      const result = after(again.memory);
+      if (conditions.separates === true) this.#tables.constants.learn(first.memory, again.memory);
+      return result;
+    };
+    const first = evaluate(this.#setup, call, {});
+    this.#readsOthers = first.readsOthers;
     this.computed += 1;
-    try {
-      for (const observation of observed.observations)
-        if (this.#call(invariant, memory, observed, observation, lookup) !== undefined) return VIOLATED;
-    } catch (error) {
-      if (isForbidden(error)) throw error;
-      return VIOLATED;
-    }
-    return declared(nameOf(invariant), () =>
-      this.#interner.idOf(memory, true) === value ? id : this.#memoryOf(index, memory).id,
-    );
+    if (first.isViolated) return VIOLATED;
+    const result = after(first.memory);
+    const subject = `the invariant “${invariant.name}”`;
+    this.#tables.audit.add(subject, (setup) => (resultUnder({}, setup) === result ? undefined : subject));
+    const other = this.#otherResult(subject, result, resultUnder);
+    if (first.askedIsUp.some((node) => resultUnder({ down: [node] }) !== result))
+      this.#tables.doubts.downtime ??= subject;
+    if (first.askedIsUp.length > 1 && resultUnder({ down: first.askedIsUp }) !== result)
+      this.#tables.doubts.downtime ??= subject;
+    return this.#tables.speculates ? other : result;
   }
 
-  #call(
-    invariant: Invariant,
-    memory: unknown,
-    observed: Observed,
-    seen: Observation,
-    lookup: Lookup,
-  ): Breach | undefined {
-    const { topology } = this.#setup;
-    const name = topology.nameOf(observed.endpoint);
-    const other = (node: string): ReturnType<Lookup> | undefined => {
-      const endpoint = topology.find(node) ?? Infinity;
-      this.#readsOthers = true;
-      return endpoint < this.#setup.processes ? lookup(endpoint) : undefined;
-    };
-    const view: View<unknown> = {
-      nodes: topology.founders,
-      clients: programOf(topology.protocol)?.inspect === undefined ? [] : topology.names.slice(topology.nodeCount),
-      shown: (node) => (node === name ? seen.now : other(node)?.shown),
-      before: (node) => (node === name ? seen.before : other(node)?.shown),
-      isUp: (node) => view.incarnation(node) > 0,
-      incarnation: (node) => (node === name ? observed.incarnation : (other(node)?.state.incarnation ?? 0)),
-    };
-    if (seen.type === "reply") return invariant.onReply?.(memory, name, seen.request, seen.reply, view);
-    if (seen.type === "event") return invariant.onEvent?.[seen.event]?.(memory, name, seen.fields, view);
-    return topology.isClient(observed.endpoint)
-      ? invariant.onClientChange?.(memory, name, view)
-      : invariant.onChange?.(memory, name, view);
+  /** The result if equal objects are kept apart or are constants of the module, should that differ. */
+  #otherResult(subject: string, result: number, resultUnder: (conditions: Conditions) => number): number {
+    const { constants, doubts } = this.#tables;
+    let other = resultUnder({ separates: true });
+    if (other === result && !constants.isEmpty) other = resultUnder({ constants });
+    if (other === result) return result;
+    if (resultUnder({}) !== result) throw outsideState(this.#setup, subject);
+    doubts.identity ??= subject;
+    return other;
   }
 
   /** The first memory with a key stands for all later ones. */
   #memoryOf(invariant: number, memory: unknown): Memory {
+    const { interner, fingerprints } = this.#tables;
     const { memoryKey } = this.#setup.invariants[invariant] as Invariant;
-    const keyed = this.#interner.idOf([invariant, memoryKey === undefined ? memory : memoryKey(memory)]);
-    const key = this.#fingerprints.memoryKey(keyed, memoryKey !== undefined);
+    const keyed = interner.idOf(
+      memoryKey === undefined ? [invariant, memory, aliasesOf(memory)] : [invariant, memoryKey(memory)],
+    );
+    const key = fingerprints.memoryKey(keyed, memoryKey !== undefined);
     let known = this.#byKey.get(key);
     if (known === undefined) {
-      const value = this.#interner.idOf(memory, true);
-      const hashes = this.#fingerprints.ofMemory(keyed, memoryKey !== undefined);
+      interner.idOf(memory); // Throws unless it is plain data.
+      const value = copyMemory(memory, (leaf) => interner.intern(leaf));
+      const hashes = fingerprints.ofMemory(keyed, memoryKey !== undefined);
       known = { id: this.memories.length, invariant, value, hashes };
       this.memories.push(known);
       this.#byKey.set(key, known);
@@ -183,7 +178,9 @@ export class Monitor {
 
   #combine(memories: readonly number[]): number {
     const combination = this.#combinations.idOf(memories);
-    this.hashes[combination] ??= this.#fingerprints.sumOf(memories.map((id) => (this.memories[id] as Memory).hashes));
+    this.hashes[combination] ??= this.#tables.fingerprints.sumOf(
+      memories.map((id) => (this.memories[id] as Memory).hashes),
+    );
     return combination;
   }
 }

@@ -6,25 +6,18 @@ import { withParts, type State } from "../../runtime/snapshot.ts";
 import { declared, ExploreError } from "../refusal.ts";
 import type { Setup } from "../setup.ts";
 import type { Interner } from "../values/interner.ts";
+import type { Constants } from "../values/identity.ts";
+import type { Audit } from "./audit.ts";
 import { Enumerator, MAX_COMBINATIONS } from "./choices.ts";
 import { EMPTY_DISK } from "./disk.ts";
 import type { Fingerprints } from "./fingerprints.ts";
 import type { Message, Messages } from "./messages.ts";
 import type { Monitor, Observed } from "./monitor.ts";
+import { describeStep, Probe, type Step, type Trial } from "./probe.ts";
 import { StepHost, type ClientEvent, type Effects, type LocalInput, type ProcessState } from "./step-host.ts";
+import type { Start } from "./variants.ts";
 
 const MAX_OUTCOMES = 128;
-
-/**
- * A step that reads the clock is repeated at other times, from 2 ms to 12 days, to see whether the reading matters. They
- * are not round, so that they differ from 0 modulo any likely period.
- */
-const LATER_NS = [
-  1_037_493_817_265_413, 2_345_671, 37_654_323, 317_283_949, 1_728_394_507, 13_579_246_801, 197_530_864_219,
-];
-
-/** So many steps are run twice, and so many readings of the clock are repeated at all the times rather than the first. */
-const THOROUGH = 300;
 
 const UNBOOTED: ProcessState = {
   incarnation: 0,
@@ -73,7 +66,19 @@ export interface Outcome {
   readonly isNoOp: boolean;
 }
 
+/** What the protocol depends on although the search does not model it. Each says where that was first seen. */
+export interface Doubts {
+  identity?: string;
+  /** An invariant has another result while a node is down. */
+  downtime?: string;
+}
+
 export interface Tables {
+  readonly constants: Constants;
+  readonly audit: Audit;
+  readonly doubts: Doubts;
+  /** A step that depends on the identity of objects has both results, although the simulator may have only one. */
+  readonly speculates: boolean;
   readonly interner: Interner;
   readonly fingerprints: Fingerprints;
   readonly messages: Messages;
@@ -84,13 +89,13 @@ export class Processes {
   readonly all: Local[] = [];
   /** How many steps were run rather than looked up. */
   computed = 0;
-  /** How many of them read the clock. */
-  clockReadings = 0;
+  readonly probe: Probe;
   readonly syncsAtOnce: boolean;
   readonly #setup: Setup;
   readonly #tables: Tables;
   readonly #choices: Enumerator;
-  readonly #hosts: readonly StepHost[];
+  /** For the search's own copy of the protocol, and for those that the audit loads. */
+  readonly #hosts = new WeakMap<Setup, StepHost[]>();
   readonly #byValue = new Map<number, Local>();
 
   /** The first states, one per process, are those before the first boot. */
@@ -99,11 +104,8 @@ export class Processes {
     this.#setup = setup;
     this.#tables = tables;
     this.#choices = new Enumerator(setup.topology.nodeCount);
-    this.#hosts = Array.from(
-      { length: setup.processes },
-      (_, index) => new StepHost(setup, index, tables.interner, tables.messages, this.#choices),
-    );
-    this.#hosts.forEach((_, endpoint) => this.#localOf(endpoint, UNBOOTED, undefined));
+    this.probe = new Probe(setup, tables);
+    for (let endpoint = 0; endpoint < setup.processes; endpoint += 1) this.#localOf(endpoint, UNBOOTED, undefined);
   }
 
   outcomes(local: Local, input: LocalInput, nextOperation: number): readonly Outcome[] {
@@ -119,20 +121,23 @@ export class Processes {
   }
 
   #enumerate(local: Local, input: LocalInput, nextOperation: number): Outcome[] {
-    // Picks often lead to the same result, as when one of a thousand values decides a coin toss.
     const outcomes = new Map<number, Outcome>();
-    for (let picks: number[] | undefined = []; picks !== undefined;) {
-      const effects = this.#run(local, input, picks, nextOperation, 0);
-      if (this.#choices.hasTooMany || outcomes.size > MAX_OUTCOMES) throw this.#tooManyPicks(local, input);
-      picks = this.#choices.next();
-      const outcome = this.#outcomeOf(local, input, effects, nextOperation);
-      if (!effects.hasThrown) this.#probe(local, outcome, effects, nextOperation);
-      const { next, operations, syncs } = outcome;
-      const result =
-        outcome.picks.length === 0
-          ? 0
-          : this.#tables.interner.idOf([next.id, operations, syncs, this.#summary(effects)]);
-      if (!outcomes.has(result)) outcomes.set(result, outcome);
+    const starts: Start[] = [{ state: local.state, input }];
+    for (const start of starts) {
+      for (let picks: number[] | undefined = []; picks !== undefined;) {
+        const trial = this.#run(local, start, picks, nextOperation, 0, this.#setup);
+        if (this.#choices.hasTooMany || outcomes.size > MAX_OUTCOMES) throw this.#tooManyPicks(local, input);
+        picks = this.#choices.next();
+        const outcome = this.#outcomeOf(local, input, trial, nextOperation);
+        const summary = this.#summary(trial.effects);
+        if (!outcome.hasThrown && start === starts[0]) {
+          const variant = this.probe.check(this.#stepOf(local, outcome, summary, nextOperation), trial);
+          if (variant !== undefined && this.#tables.speculates) starts[1] ??= variant;
+        }
+        // Picks often lead to the same result, as when one of a thousand values decides a coin toss.
+        const result = this.#tables.interner.idOf([outcome.next.id, outcome.operations, outcome.syncs, summary]);
+        if (!outcomes.has(result)) outcomes.set(result, outcome);
+      }
     }
     return [...outcomes.values()];
   }
@@ -142,23 +147,27 @@ export class Processes {
   }
 
   #run(
-    { endpoint, state, shown }: Local,
-    input: LocalInput,
+    { endpoint, shown }: Local,
+    { state, input }: Start,
     picks: readonly number[],
     nextOperation: number,
     now: number,
-  ): Effects {
-    const host = this.#hosts[endpoint] as StepHost;
+    setup: Setup,
+  ): Trial {
+    const { interner, messages } = this.#tables;
+    const hosts = this.#hosts.get(setup) ?? [];
+    this.#hosts.set(setup, hosts);
+    const host = (hosts[endpoint] ??= new StepHost(setup, endpoint, interner, messages, this.#choices));
     this.#choices.begin(picks);
     const effects = host.run(state, shown, input, nextOperation, now);
     if (this.syncsAtOnce) host.completeSyncs();
-    return effects;
+    return { effects, state: effects.hasThrown ? undefined : host.save() };
   }
 
-  #outcomeOf(local: Local, input: LocalInput, effects: Effects, nextOperation: number): Outcome {
+  #outcomeOf(local: Local, input: LocalInput, { effects, state }: Trial, nextOperation: number): Outcome {
     const { endpoint } = local;
     const { sends, observations, clientEvents, emitted, syncs, hasThrown, shown } = effects;
-    const next = hasThrown ? local : this.#localOf(endpoint, (this.#hosts[endpoint] as StepHost).save(), shown);
+    const next = state === undefined ? local : this.#localOf(endpoint, state, shown);
     const operations = effects.nextOperation - nextOperation;
     const observed = this.#tables.monitor.observedOf(endpoint, next.state.incarnation, observations);
     const isSilent =
@@ -237,45 +246,21 @@ export class Processes {
     );
   }
 
-  /** Refuses the protocol if the step has another result when it is repeated, now or at a later time. */
-  #probe(local: Local, outcome: Outcome, effects: Effects, nextOperation: number): void {
-    const { scenario, allowsClocks } = this.#setup;
-    const differenceAt = (now: number): string | undefined => {
-      const what = this.#differenceAt(now, local, outcome, effects, nextOperation);
-      return what && `when ${this.#describe(local, outcome.input)}, ${what}`;
+  #stepOf(local: Local, { input, picks, next }: Outcome, summary: number, nextOperation: number): Step {
+    return {
+      endpoint: local.endpoint,
+      state: local.state,
+      input,
+      run: (start, now = 0, setup = this.#setup) => this.#run(local, start, picks, nextOperation, now, setup),
+      differenceOf: (trial) => this.#differenceOf(trial, next, summary),
     };
-    const repeated = this.computed <= THOROUGH ? differenceAt(0) : undefined;
-    if (repeated !== undefined)
-      throw new ExploreError(
-        `${scenario.protocolName} is not deterministic: ${repeated} depends on something outside its state`,
-        "Move module-level variables into the state that `boot` returns.",
-      );
-    if (!effects.readsClock) return;
-    this.clockReadings += 1;
-    for (const now of allowsClocks ? [] : LATER_NS.slice(0, this.clockReadings <= THOROUGH ? undefined : 1)) {
-      const later = differenceAt(now);
-      if (later !== undefined)
-        throw new ExploreError(
-          `${scenario.protocolName} depends on clocks, which explore does not model: ${later} depends on ctx.now`,
-          "`splitbrain hunt` tests it with skewed clocks. To explore only the schedules in which every clock stays at 0, add --clocks stopped.",
-        );
-    }
   }
 
-  /** Runs a step again at this time, and names what differs. */
-  #differenceAt(
-    now: number,
-    local: Local,
-    { input, picks, next }: Outcome,
-    effects: Effects,
-    nextOperation: number,
-  ): string | undefined {
+  #differenceOf({ effects, state }: Trial, next: Local, summary: number): string | undefined {
     const { interner } = this.#tables;
-    const { endpoint } = local;
-    const again = this.#run(local, input, picks, nextOperation, now);
-    if (again.hasThrown) return "whether it throws";
-    const state = (this.#hosts[endpoint] as StepHost).save();
-    if (this.#summary(again) === this.#summary(effects) && this.#keyOf(endpoint, state) === next.key) return undefined;
+    const { endpoint } = next;
+    if (state === undefined) return "whether it throws";
+    if (this.#summary(effects) === summary && this.#keyOf(endpoint, state) === next.key) return undefined;
     const [first, second] = [this.keyedFields(endpoint, next.state.fields), this.keyedFields(endpoint, state.fields)];
     const field = Object.keys(first).find((one) => interner.idOf(first[one]) !== interner.idOf(second[one]));
     return field === undefined ? "what it does" : `its \`${field}\``;
@@ -283,17 +268,9 @@ export class Processes {
 
   #tooManyPicks(local: Local, input: LocalInput): ExploreError {
     return new ExploreError(
-      `when ${this.#describe(local, input)}, its calls of ctx.pick have too many results`,
+      `when ${describeStep(this.#setup, local.endpoint, input)}, its calls of ctx.pick have too many results`,
       `explore tries up to ${MAX_COMBINATIONS} combinations of picks per step, with up to ${MAX_OUTCOMES} different effects. That rules out random identifiers, and loops that pick until a value fits. Use \`splitbrain hunt\` for those.`,
     );
-  }
-
-  #describe({ endpoint }: Local, input: LocalInput): string {
-    const name = this.#setup.topology.nameOf(endpoint);
-    if (input.type === "message") return `${name} receives ${input.name}`;
-    if (input.type === "timer") return `${name}'s timer ${input.name} fires`;
-    if (input.type === "operation") return `${name} invokes ${input.operation.f}`;
-    return input.type === "sync" ? `${name} completes a sync` : `${name} boots`;
   }
 }
 

@@ -51,6 +51,12 @@ export class ClusterSpace implements StateSpace<Move> {
   mostSucceeded = 0;
   /** The names of the operations that have succeeded in any state. */
   readonly succeeded = new Set<string>();
+  /** The most operations in progress in one state. */
+  mostPending = 0;
+  /** The names of the timers that the bounds held back, of those that fired, and of the protocol's messages that arrived. */
+  readonly timersHeld = new Set<string>();
+  readonly timersFired = new Set<string>();
+  readonly arrived = new Set<string>();
   /** A bit for each level that some history has satisfied. */
   satisfied = 0;
   /** The bits of the `costs` that were due when nothing was left of their bound. */
@@ -119,7 +125,9 @@ export class ClusterSpace implements StateSpace<Move> {
   #expandProcess(endpoint: number): void {
     for (const input of this.#local(endpoint).inputs) {
       const cost = input.type === "timer" ? costs.timeouts : input.type === "crash" ? costs.crashes : 0;
-      if (this.#canAfford(cost)) this.#step(endpoint, input, cost, NOWHERE, undefined);
+      const isAffordable = this.#canAfford(cost);
+      if (input.type === "timer") (isAffordable ? this.timersFired : this.timersHeld).add(input.name);
+      if (isAffordable) this.#step(endpoint, input, cost, NOWHERE, undefined);
     }
   }
 
@@ -143,6 +151,7 @@ export class ClusterSpace implements StateSpace<Move> {
 
   /** `removed`: the position of the message, unless it stays in flight. */
   #deliver(message: Message, cost: number, removed: number): void {
+    if (message.body.type === "message") this.arrived.add(message.name);
     if (message.to < this.#cluster.setup.processes) return this.#step(message.to, message, cost, removed, undefined);
     const history = this.#cluster.histories.afterReply(this.#history, message);
     if (this.#reduces && history === this.#history && !message.isOrdered) return;
@@ -216,7 +225,8 @@ export class ClusterSpace implements StateSpace<Move> {
     next[FOCUS] = NO_FOCUS;
   }
 
-  #noteReached({ succeeded, satisfies }: History): void {
+  #noteReached({ succeeded, pending, satisfies }: History): void {
+    this.mostPending = Math.max(this.mostPending, pending);
     this.mostSucceeded = Math.max(this.mostSucceeded, succeeded.length);
     for (const name of succeeded) this.succeeded.add(name);
     this.satisfied |= satisfies;

@@ -13,9 +13,9 @@ import type { Setup } from "../setup.ts";
 import type { Interner } from "../values/interner.ts";
 import type { Enumerator } from "./choices.ts";
 import { Disk, type DiskState } from "./disk.ts";
+import type { Observation } from "./evaluation.ts";
 import { restoredFields, sharingOf, type Sharing } from "./fields.ts";
 import type { Message, Messages } from "./messages.ts";
-import type { Observation } from "./monitor.ts";
 
 /** Everything about a node or client program that affects its future. It holds names, not endpoint numbers. */
 export interface ProcessState {
@@ -46,6 +46,8 @@ export type ClientEvent =
 /** What one input did besides changing the process. */
 export interface Effects {
   readonly sends: Message[];
+  /** What was sent, before it was interned. */
+  readonly bodies: Body[];
   readonly observations: Observation[];
   readonly clientEvents: ClientEvent[];
   readonly emitted: string[];
@@ -191,7 +193,11 @@ export class StepHost implements Host, Device {
     [this.#before, this.#effects.shown] = [before, now];
     this.#runtime.performAll(asked, ORIGIN);
     if (now !== before || (now !== undefined && input.type === "boot"))
-      this.#effects.observations.push({ type: "change", before, now });
+      this.#effects.observations.push({
+        type: this.#setup.topology.isClient(this.#index) ? "clientChange" : "change",
+        before,
+        now,
+      });
     this.#before = this.#effects.shown;
   }
 
@@ -229,6 +235,7 @@ export class StepHost implements Host, Device {
   }
 
   send(to: number, name: string, body: Body, _cause: number, operation: number, attempt: number): number {
+    this.#effects.bodies.push(body);
     this.#effects.sends.push(this.#messages.of(this.#index, to, name, body, operation, attempt));
     return 0;
   }
@@ -288,6 +295,7 @@ export class StepHost implements Host, Device {
 
 const noEffects = (shown: State | undefined, nextOperation: number): Effects => ({
   sends: [],
+  bodies: [],
   observations: [],
   clientEvents: [],
   emitted: [],

@@ -18,8 +18,6 @@ export interface Shape {
   readonly kind: "scalar" | "array" | "record" | "log" | "sorted" | "map" | "set";
   /** The keys of a record. */
   readonly keys: readonly string[];
-  /** Part of an invariant's memory that the invariant may modify. */
-  readonly isMutable: boolean;
 }
 
 const NO_KEYS: readonly string[] = [];
@@ -32,8 +30,8 @@ export class Interner {
   readonly #ids = new Map<unknown, number>();
   readonly #values = new Map<number, unknown>();
 
-  /** Throws NotPlainData if the value is not plain data. With `keepsMutable`, `valueOf` returns unfrozen objects as copies. */
-  idOf(value: unknown, keepsMutable = false): number {
+  /** Throws NotPlainData if the value is not plain data. */
+  idOf(value: unknown): number {
     const known = this.#ids.get(value);
     if (known !== undefined) return known;
     if (typeof value === "function" || typeof value === "symbol")
@@ -41,10 +39,9 @@ export class Interner {
     if (typeof value !== "object" || value === null)
       return this.#remember(this.tuples.idOf([this.shapeId("scalar"), this.tuples.size]), value);
     if (value instanceof RecordVersion) return this.idOf(value.toJSON());
-    const isMutable = keepsMutable && !(value instanceof Immutable) && !Object.isFrozen(value);
     const [kind, items, keys] = partsOf(value);
-    const tuple = [this.shapeId(kind, keys, isMutable)];
-    for (let at = 0; at < items.length; at += 1) tuple.push(this.idOf(items[at], isMutable));
+    const tuple = [this.shapeId(kind, keys)];
+    for (let at = 0; at < items.length; at += 1) tuple.push(this.idOf(items[at]));
     return this.tuples.idOf(tuple);
   }
 
@@ -57,7 +54,7 @@ export class Interner {
       shape,
       tuple.map((item) => this.valueOf(item)),
     );
-    if (!shape.isMutable) this.#remember(id, value instanceof Immutable ? value : Object.freeze(value));
+    this.#remember(id, value instanceof Immutable ? value : Object.freeze(value));
     return value as Value;
   }
 
@@ -66,10 +63,15 @@ export class Interner {
     return this.valueOf(this.idOf(value));
   }
 
-  shapeId(kind: Shape["kind"], keys = NO_KEYS, isMutable = false): number {
-    const name = `${kind}${isMutable ? "!" : ""}${keys.length === 0 ? "" : JSON.stringify(keys)}`;
+  /** Whether this is the one object for its value. */
+  has(value: object): boolean {
+    return this.#ids.has(value);
+  }
+
+  shapeId(kind: Shape["kind"], keys = NO_KEYS): number {
+    const name = `${kind}${keys.length === 0 ? "" : JSON.stringify(keys)}`;
     let id = this.#shapeIds.get(name);
-    if (id === undefined) this.#shapeIds.set(name, (id = this.shapes.push({ kind, keys, isMutable }) - 1));
+    if (id === undefined) this.#shapeIds.set(name, (id = this.shapes.push({ kind, keys }) - 1));
     return id;
   }
 
@@ -80,10 +82,11 @@ export class Interner {
   }
 }
 
-function partsOf(value: object): [Shape["kind"], items: readonly unknown[], keys?: readonly string[]] {
+export function partsOf(value: object): [Shape["kind"], items: readonly unknown[], keys?: readonly string[]] {
   if (Array.isArray(value)) return ["array", value];
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype === Object.prototype || prototype === null) return ["record", Object.values(value), Object.keys(value)];
+  if (value instanceof RecordVersion) return partsOf(value.toJSON() as object);
   if (value instanceof Log) return ["log", [value.base, ...value.slice()]];
   if (value instanceof SortedMap) return ["sorted", [...value].flat()];
   if (value instanceof Map) return ["map", [...value].flat()];
@@ -91,7 +94,7 @@ function partsOf(value: object): [Shape["kind"], items: readonly unknown[], keys
   throw new NotPlainData(`a ${value.constructor?.name ?? "class instance"} is not plain data`);
 }
 
-function build({ kind, keys }: Shape, items: unknown[]): object {
+export function build({ kind, keys }: Shape, items: unknown[]): object {
   if (kind === "array") return items;
   if (kind === "set") return new Set(items);
   if (kind === "map") return new Map(inPairs(items));

@@ -1,12 +1,11 @@
 /** Evaluates a protocol's invariants against what its nodes show. It only observes: a run is the same without it. */
-import { Immutable } from "../../data/immutable.ts";
 import type { Breach, Invariant, NodeId, Reply, Request, View } from "../../protocol.ts";
 import type { Shown } from "../../trace/change.ts";
 import type { Violation } from "../../trace/event.ts";
 import { ShownTracker } from "../../trace/tracker.ts";
-import { isForbidden } from "../forbidden.ts";
-import { thrownInWords } from "../thrown.ts";
+import { breachOf, dispatch, type Occasion } from "./dispatch.ts";
 import { bitOf, FieldFilter } from "./field-filter.ts";
+import { copyMemory } from "./memory.ts";
 
 export interface CheckedNode {
   readonly index: number;
@@ -21,6 +20,9 @@ interface Evaluated {
   readonly invariant: Invariant;
   memory: unknown;
 }
+
+const CHANGE: Occasion = { type: "change" };
+const CLIENT_CHANGE: Occasion = { type: "clientChange" };
 
 export class Invariants {
   readonly violations: Violation[] = [];
@@ -106,61 +108,46 @@ export class Invariants {
     if (this.#changing === undefined) return;
     const isClient = node.index >= this.#nodeCount;
     const evaluated = isClient ? this.#ofClients : this.#ofChanges;
-    for (let index = 0; index < evaluated.length; index += 1) {
-      if ((this.#affected & bitOf(index)) === 0) continue;
-      const { invariant, memory } = evaluated[index] as Evaluated;
-      try {
-        const breach = isClient
-          ? invariant.onClientChange?.(memory, node.id, this.#view)
-          : invariant.onChange?.(memory, node.id, this.#view);
-        if (breach !== undefined) this.report(invariant.name, breach, event, time);
-      } catch (error) {
-        this.onThrown(error, invariant.name, node.id, event, time);
-      }
-    }
+    for (let index = 0; index < evaluated.length; index += 1)
+      if ((this.#affected & bitOf(index)) !== 0)
+        this.#check(evaluated[index] as Evaluated, node.id, isClient ? CLIENT_CHANGE : CHANGE, event, time);
     this.#changing = undefined;
     this.#id = undefined;
   }
 
   checkReply(node: NodeId, request: Request, reply: Reply, event: number, time: number): void {
-    for (const { invariant, memory } of this.#ofReplies) {
-      try {
-        const breach = invariant.onReply?.(memory, node, request, reply, this.#view);
-        if (breach !== undefined) this.report(invariant.name, breach, event, time);
-      } catch (error) {
-        this.onThrown(error, invariant.name, node, event, time);
-      }
-    }
+    for (const one of this.#ofReplies) this.#check(one, node, { type: "reply", request, reply }, event, time);
   }
 
   checkEvent(source: NodeId, name: string, fields: unknown, event: number, time: number): void {
     if (this.#ofEvents.size === 0) return;
-    for (const { invariant, memory } of this.#ofEvents.get(name) ?? []) {
-      try {
-        const breach = invariant.onEvent?.[name]?.(memory, source, fields, this.#view);
-        if (breach !== undefined) this.report(invariant.name, breach, event, time);
-      } catch (error) {
-        this.onThrown(error, invariant.name, source, event, time);
-      }
-    }
+    for (const one of this.#ofEvents.get(name) ?? [])
+      this.#check(one, source, { type: "event", event: name, fields }, event, time);
   }
 
   checkEnd(event: number, time: number): void {
-    for (const { invariant, memory } of this.#all) {
-      try {
-        const breach = invariant.onEnd?.(memory, this.#view);
-        if (breach !== undefined) this.report(invariant.name, breach, event, time);
-      } catch (error) {
-        this.onThrown(error, invariant.name, undefined, event, time);
-      }
+    for (const one of this.#all) this.#check(one, undefined, { type: "end" }, event, time);
+  }
+
+  #check(
+    { invariant, memory }: Evaluated,
+    node: NodeId | undefined,
+    occasion: Occasion,
+    event: number,
+    time: number,
+  ): void {
+    const breach = dispatch(invariant, memory, node, occasion, this.#view);
+    if (breach === undefined) return;
+    try {
+      this.report(invariant.name, breach, event, time);
+    } catch (error) {
+      this.onThrown(error, invariant.name, node, event, time); // It returned something that is not a breach.
     }
   }
 
   /** An exception in an invariant, or in a function that reads a node's state, is a violation. */
   onThrown(error: unknown, name: string, node: NodeId | undefined, event: number, time: number): void {
-    if (isForbidden(error)) throw error;
-    const nodes = node === undefined ? [] : [node];
-    this.report(name, { message: `${name} threw ${thrownInWords(error)}`, nodes }, event, time);
+    this.report(name, breachOf(error, name, node), event, time);
   }
 
   report(invariant: string, breach: Breach, event: number, time: number): void {
@@ -187,15 +174,4 @@ export class Invariants {
     for (const reported of this.#reported) copy.#reported.add(reported);
     return copy;
   }
-}
-
-/** A deep copy that shares frozen and immutable values. */
-function copyMemory(value: unknown): unknown {
-  if (typeof value !== "object" || value === null || value instanceof Immutable || Object.isFrozen(value)) return value;
-  if (Array.isArray(value)) return value.map(copyMemory);
-  if (value instanceof Map) return new Map([...value].map(([key, item]) => [key, copyMemory(item)]));
-  if (value instanceof Set) return new Set([...value].map(copyMemory));
-  const copy: { [field: string]: unknown } = { ...value };
-  for (const field in copy) copy[field] = copyMemory(copy[field]);
-  return copy;
 }

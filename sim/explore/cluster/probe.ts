@@ -1,0 +1,118 @@
+/** Repeats a step under other conditions, to find out whether it depends on something that the search does not model. */
+import type { State } from "../../runtime/snapshot.ts";
+import { ExploreError } from "../refusal.ts";
+import type { Setup } from "../setup.ts";
+import { outsideState } from "./audit.ts";
+import type { Tables } from "./processes.ts";
+import type { Effects, LocalInput, ProcessState } from "./step-host.ts";
+import { separatedStart, startWithConstants, type Start } from "./variants.ts";
+
+/**
+ * A step that reads the clock is repeated at other times, from 2 ms to 12 days, to see whether the reading matters. They
+ * are not round, so that they differ from 0 modulo any likely period.
+ */
+const LATER_NS = [
+  1_037_493_817_265_413, 2_345_671, 37_654_323, 317_283_949, 1_728_394_507, 13_579_246_801, 197_530_864_219,
+];
+/** So many readings of the clock are repeated at all the times rather than the first. */
+const THOROUGH = 300;
+
+/** One run of a step. `state` is undefined if it threw. */
+export interface Trial {
+  readonly effects: Effects;
+  readonly state: ProcessState | undefined;
+}
+
+/** A step that has been run once, without throwing. */
+export interface Step extends Start {
+  readonly endpoint: number;
+  /** Runs it with the same picks, by default at time 0 and with the search's own copy of the protocol. */
+  run(start: Start, now?: number, setup?: Setup): Trial;
+  /** Names what differs from the first run. */
+  differenceOf(trial: Trial): string | undefined;
+}
+
+export function describeStep({ topology }: Setup, endpoint: number, input: LocalInput): string {
+  const name = topology.nameOf(endpoint);
+  if (input.type === "message") return `${name} receives ${input.name}`;
+  if (input.type === "timer") return `${name}'s timer ${input.name} fires`;
+  if (input.type === "operation") return `${name} invokes ${input.operation.f}`;
+  return input.type === "sync" ? `${name} completes a sync` : `${name} boots`;
+}
+
+export class Probe {
+  /** How many steps read the clock. */
+  clockReadings = 0;
+  readonly #setup: Setup;
+  readonly #tables: Tables;
+  readonly #holders = new Set<string>();
+
+  constructor(setup: Setup, tables: Tables) {
+    this.#setup = setup;
+    this.#tables = tables;
+  }
+
+  /**
+   * Throws an ExploreError if the step depends on the clock or on data outside the state. Returns the variant of its start
+   * with which it has another result, if it depends on the identity of objects.
+   */
+  check(step: Step, first: Trial): Start | undefined {
+    const when = `when ${describeStep(this.#setup, step.endpoint, step.input)}`;
+    const differenceWith = (...args: Parameters<Step["run"]>): string | undefined => {
+      const what = step.differenceOf(step.run(...args));
+      return what && `${when}, ${what}`;
+    };
+    const variant = this.#otherResult(step, first, when);
+    if (variant !== undefined) {
+      const repeated = differenceWith(step);
+      if (repeated !== undefined) throw outsideState(this.#setup, repeated);
+      this.#tables.doubts.identity ??= `${when}, ${variant.what}`;
+    }
+    this.#tables.audit.add(when, (setup) => differenceWith(step, 0, setup));
+    if (first.effects.readsClock) this.#checkClock((now) => differenceWith(step, now));
+    return variant?.start;
+  }
+
+  #otherResult(step: Step, first: Trial, when: string): { start: Start; what: string } | undefined {
+    const { constants, interner } = this.#tables;
+    const apart = separatedStart(step);
+    const second = step.run(apart);
+    const difference = step.differenceOf(second);
+    if (difference !== undefined) return { start: apart, what: difference };
+    this.#learnConstants(first, second, when);
+    const start = startWithConstants(step, constants, this.#holders);
+    if (start === undefined) return undefined;
+    const what = step.differenceOf(step.run(start));
+    const { fields } = start.state;
+    const modified = [...this.#holders].find(
+      (one) => interner.idOf(fields[one]) !== interner.idOf(step.state.fields[one]),
+    );
+    if (modified !== undefined) throw outsideState(this.#setup, `${when}, its \`${modified}\``);
+    return what === undefined ? undefined : { start, what };
+  }
+
+  #learnConstants(first: Trial, second: Trial, when: string): void {
+    const { constants } = this.#tables;
+    const [one, other] = [first.state, second.state] as [ProcessState, ProcessState];
+    if (one.fields === other.fields && isModifiable(one.fields))
+      throw outsideState(this.#setup, `${when}, the object that \`boot\` returns`);
+    for (const [field, value] of Object.entries(one.fields))
+      if (constants.learn(value, other.fields[field])) this.#holders.add(field);
+    constants.learn([one.held, first.effects.bodies], [other.held, second.effects.bodies]);
+  }
+
+  #checkClock(differenceAt: (now: number) => string | undefined): void {
+    const { scenario, allowsClocks } = this.#setup;
+    this.clockReadings += 1;
+    for (const now of allowsClocks ? [] : LATER_NS.slice(0, this.clockReadings <= THOROUGH ? undefined : 1)) {
+      const later = differenceAt(now);
+      if (later !== undefined)
+        throw new ExploreError(
+          `${scenario.protocolName} depends on clocks, which explore does not model: ${later} depends on ctx.now`,
+          "`splitbrain hunt` tests it with skewed clocks. To explore only the schedules in which every clock stays at 0, add --clocks stopped.",
+        );
+    }
+  }
+}
+
+const isModifiable = (fields: State): boolean => !Object.isFrozen(fields) && Object.keys(fields).length > 0;

@@ -1,0 +1,68 @@
+/** What the completed searches never exercised. A pass that rests on so little is unknown, or needs a warning. */
+import { listOf } from "../explain/index.ts";
+import type { Bounds } from "../protocol.ts";
+import { programOf } from "../runtime/program.ts";
+import type { RoundSummary } from "./result.ts";
+import type { Setup } from "./setup.ts";
+
+export interface Gap {
+  /** Completes the sentence "The verdict is unknown because …". */
+  readonly text: string;
+  /** The user's own setting causes it, so a warning is enough. */
+  readonly isChosen: boolean;
+}
+
+export function gapsOf(setup: Setup, searches: readonly RoundSummary[]): Gap[] {
+  const timers = unfiredTimers(setup, searches);
+  return [timers, noMessages(setup, searches, timers), noOverlap(setup, searches)].filter((gap) => gap !== undefined);
+}
+
+/** By a flag, in the scenario or in the protocol's own declaration. */
+function isStated({ scenario }: Setup, bound: keyof Bounds): boolean {
+  const declared = [scenario.protocol.explore?.bounds ?? []].flat();
+  return [scenario.explore, ...declared].some((bounds) => bounds?.[bound] !== undefined);
+}
+
+const highest = (searches: readonly RoundSummary[], bound: keyof Bounds): number =>
+  Math.max(...searches.map(({ bounds }) => bounds[bound]));
+
+function unfiredTimers(setup: Setup, searches: readonly RoundSummary[]): Gap | undefined {
+  const fired = searches.flatMap(({ reached }) => reached.timersFired);
+  const unfired = [...new Set(searches.flatMap(({ reached }) => reached.timersHeld))].filter(
+    (one) => !fired.includes(one),
+  );
+  if (unfired.length === 0) return undefined;
+  const names = listOf(unfired.map((name) => `\`${name}\``));
+  const subject = unfired.length === 1 ? `the timer ${names} was` : `the timers ${names} were`;
+  return {
+    text: `${subject} set but could never fire within these bounds; try --timeouts ${highest(searches, "timeouts") + 1}`,
+    isChosen: isStated(setup, "timeouts"),
+  };
+}
+
+function noMessages(setup: Setup, searches: readonly RoundSummary[], timers: Gap | undefined): Gap | undefined {
+  const { protocol, nodeCount } = setup.topology;
+  const programs = [protocol, programOf(protocol), ...Object.values(protocol.parts ?? {})];
+  const hasHandlers = programs.some((one) => Object.keys(one?.onMessage ?? {}).length > 0);
+  if (!hasHandlers || searches.some(({ reached }) => reached.messages.length > 0)) return undefined;
+  const hasNoOperations = servesOperations(setup) && highest(searches, "operations") === 0;
+  return {
+    text: "no message arrived within these bounds, so no `onMessage` handler was checked",
+    isChosen: timers?.isChosen === true || hasNoOperations || nodeCount === 1,
+  };
+}
+
+const servesOperations = ({ topology: { protocol }, workload }: Setup): boolean =>
+  workload.clients > 0 || Object.keys(protocol.onRequest).length > 0;
+
+function noOverlap(setup: Setup, searches: readonly RoundSummary[]): Gap | undefined {
+  if (!servesOperations(setup) || searches.some(({ reached }) => reached.concurrency > 1)) return undefined;
+  const { clients, script } = setup.workload;
+  const isSerial = clients < 2 || script !== undefined;
+  const isTooFew = highest(searches, "operations") < 2;
+  const advice = isSerial ? "; that takes two clients" : isTooFew ? "; try --operations 2" : "";
+  return {
+    text: `no two operations overlapped within these bounds, so races between clients were not checked${advice}`,
+    isChosen: isSerial || (isTooFew && isStated(setup, "operations")),
+  };
+}
