@@ -1,6 +1,7 @@
 /** Every protocol that comes with the simulator, by the name that a scenario gives. */
 import type { AnyProtocol } from "../sim/protocol.ts";
 import { abd } from "./abd/index.ts";
+import { causalStore } from "./causal-store/index.ts";
 import { chain } from "./chain/index.ts";
 import { counter } from "./counter/index.ts";
 import { crdts } from "./crdt/index.ts";
@@ -10,9 +11,10 @@ import { kafka } from "./kafka/index.ts";
 import { lwwRegister } from "./lww-register/index.ts";
 import { multiPaxos } from "./multi-paxos/index.ts";
 import { outbox, saga } from "./outbox/index.ts";
-import { primaryBackup } from "./primary-backup/index.ts";
+import { primaryBackup, primaryBackupKv } from "./primary-backup/index.ts";
 import { quorumStore, quorumStoreSiblings } from "./quorum-store/index.ts";
 import { raft } from "./raft/index.ts";
+import { replicaSet } from "./replica-set/index.ts";
 import { shardedTransactions } from "./sharded-transactions/index.ts";
 import { workQueue } from "./work-queue/index.ts";
 
@@ -33,6 +35,9 @@ export const protocols: Readonly<Record<string, AnyProtocol>> = {
   outbox,
   "outbox-saga": saga,
   "primary-backup": primaryBackup,
+  "primary-backup-kv": primaryBackupKv,
+  "replica-set": replicaSet,
+  "causal-store": causalStore,
   "sharded-transactions": shardedTransactions,
   "work-queue": workQueue,
   kafka,

@@ -2,10 +2,12 @@
 import { SortedMap } from "../../sim/protocol.ts";
 import { append, lastEpoch } from "./log.ts";
 import { backupsOf, commitAndReply, proposeStandby, sendEntries } from "./primary.ts";
+import { resetReplica } from "./replica.ts";
 import { isPrimary, type Config, type Context, type State } from "./state.ts";
 
 export function onStart(state: State): void {
   state.inherited = state.log.length;
+  state.isRecovering = state.log.length > 0;
 }
 
 export function onHeartbeat(state: State, ctx: Context): void {
@@ -48,6 +50,7 @@ export function onConfig(state: State, config: Config, ctx: Context): void {
   if (config.epoch <= state.config.epoch) return;
   const wasPrimary = isPrimary(state);
   Object.assign(state, { config, since: ctx.now, acked: {}, matched: 0, primaryLength: 0, buffered: SortedMap.of() });
+  resetReplica(state);
   if (isPrimary(state)) return beginEpoch(state, wasPrimary, ctx);
   if (wasPrimary) demote(state, ctx);
   ctx.persist();

@@ -6,16 +6,20 @@ import { defineSystem } from "../../sim/protocol.ts";
 import { raft } from "../raft/index.ts";
 import { onAppend } from "./backup.ts";
 import { onConfig, onHeartbeat, onStart } from "./database.ts";
+import { valuesOf } from "./log.ts";
 import { monitor, onAlive, onAnswer } from "./failover.ts";
 import { invariants } from "./invariants.ts";
-import { mutants } from "./mutants.ts";
+import { mutants, replicaMutants } from "./mutants.ts";
 import { aliases, options, validate, type Options } from "./options.ts";
-import { onAcknowledgement, onRequest, onResend, onSemiSyncTimeout } from "./primary.ts";
-import { rules, type Rules } from "./rules.ts";
+import { onAcknowledgement, onRead, onRequest, onResend, onSemiSyncTimeout } from "./primary.ts";
+import { mergeToken, onApply, onPositionTimeout } from "./replica.ts";
+import { lastRow, rules, type Rules } from "./rules.ts";
 import { boot, durable, inspect, type Message, type Shown, type State, type Timer } from "./state.ts";
-import { swarm } from "./swarm.ts";
+import { replicaSwarm, swarm } from "./swarm.ts";
 
-export const primaryBackup = defineSystem<State, Message, Timer, Options, Rules, Shown>({
+const define = defineSystem<State, Message, Timer, Options, Rules, Shown>;
+
+const definition: Parameters<typeof define>[0] = {
   name: "primary-backup",
   summary:
     "Primary-replica replication with automatic failover, as in MySQL, PostgreSQL with Patroni, or Redis Sentinel: asynchronous, semi-synchronous or synchronous.",
@@ -54,14 +58,16 @@ export const primaryBackup = defineSystem<State, Message, Timer, Options, Rules,
       else onHeartbeat(state, ctx);
     },
     semiSync: onSemiSyncTimeout,
+    apply: onApply,
+    position: onPositionTimeout,
   },
-  onRequest: { add: onRequest, read: onRequest },
+  onRequest: { add: onRequest, read: onRead },
   onAnswer,
   inspect,
-  drawn: { log: { field: "log", safe: "safe" } },
+  drawn: { log: { field: "log", safe: "safe" }, notes: ["applied"] },
   replicated: (state) => (state.isController ? undefined : state.rows),
   model: "set",
-  client: { target: "sticky" },
+  client: { target: "sticky", onReply: mergeToken },
   promises: { "writes.lost": "== 0", converged: { within: "3s" }, progress: { within: "5s" } },
   events: {
     "primary.lost": "A controller declares the primary dead. epoch: the new epoch, which has no primary.",
@@ -72,7 +78,11 @@ export const primaryBackup = defineSystem<State, Message, Timer, Options, Rules,
     "replication.restored": "A primary resumes semi-synchronous replication. backup: the one that caught up.",
     "replication.measured":
       "A primary measures its replication lag. behind: log entries that no backup has acknowledged; lag: the age of the oldest.",
+    "replica.read": "A backup serves a read. wait: how long the read waited for its session's position.",
+    "replica.timed-out": "A backup redirects a read that has waited for `positionTimeout`.",
+    "primary.read": "The primary serves a read, although backups may serve reads too.",
   },
+  optionalEvents: ["replica.read", "replica.timed-out", "primary.read"],
   metrics: {
     "replication.lag": {
       event: "replication.measured",
@@ -103,8 +113,37 @@ export const primaryBackup = defineSystem<State, Message, Timer, Options, Rules,
       harm: true,
       summary: "Writes that a database rolled back after a failover, whether or not they had been acknowledged.",
     },
+    "replica.wait": {
+      event: "replica.read",
+      field: "wait",
+      unit: "duration",
+      sum: true,
+      summary: "Reads that a backup served, and how long each waited for its session's position.",
+    },
+    "replica.timeouts": {
+      event: "replica.timed-out",
+      summary: "Reads that a backup redirected to the primary after `positionTimeout`.",
+    },
+    "primary.reads": { event: "primary.read", summary: "Reads that the primary served, if backups serve reads too." },
   },
   invariants,
   swarm,
   mutants,
+};
+
+export const primaryBackup = define(definition);
+
+/** The checkers for staleness and session guarantees need registers. */
+export const primaryBackupKv = define({
+  ...definition,
+  name: "primary-backup-kv",
+  summary:
+    "primary-backup as a key-value store, for read replicas: apply lag, stale reads, and the usual ways to read your own writes.",
+  resembles: ["read replicas", "PostgreSQL hot standby", "ProxySQL"],
+  rules: { ...rules, readResult: lastRow },
+  onRequest: { read: onRead, write: onRequest },
+  replicated: (state) => (state.isController ? undefined : valuesOf(state)),
+  model: "kv",
+  swarm: replicaSwarm,
+  mutants: replicaMutants,
 });

@@ -38,7 +38,7 @@ const failoverKeepsWrites: Invariant<Shown, (Observation & { readonly id: number
     "A promoted database has every write that was acknowledged in an earlier epoch. Not checked with asynchronous or semi-synchronous replication.",
   begin: () => [],
   onReply(acknowledged, node, { f, operation, key }, reply, view) {
-    if (f === "add" && reply.type === "ok") acknowledged.push({ id: operation, key, node, epoch: epochOf(node, view) });
+    if (f !== "read" && reply.type === "ok") acknowledged.push({ id: operation, key, node, epoch: epochOf(node, view) });
     return undefined;
   },
   onChange(acknowledged, node, view) {
@@ -57,12 +57,14 @@ const failoverKeepsWrites: Invariant<Shown, (Observation & { readonly id: number
 const failoverKeepsReads: Invariant<Shown, (Observation & { readonly index: number; readonly row: Value })[]> = {
   name: "no dirty reads",
   summary:
-    "A promoted database has every row that a read returned in an earlier epoch. Not checked with asynchronous or semi-synchronous replication.",
+    "A promoted database has every row that a primary returned in an earlier epoch. Not checked with asynchronous or semi-synchronous replication.",
   begin: () => [],
   onReply(reads, node, { f, key }, reply, view) {
-    const rows = f === "read" && reply.type === "ok" ? (reply.value as readonly Value[]) : [];
-    const row = rows.at(-1);
-    if (row !== undefined) reads.push({ key, index: rows.length - 1, row, node, epoch: epochOf(node, view) });
+    if (f !== "read" || reply.type !== "ok" || view.shown(node)?.applied !== undefined) return undefined;
+    // A key-value read returns only the last row, and the number of rows as its version.
+    const { value = null, version = 0 } = reply;
+    const [count, row] = Array.isArray(value) ? [value.length, value.at(-1)] : [version as number, value];
+    if (count > 0) reads.push({ key, index: count - 1, row, node, epoch: epochOf(node, view) });
     return undefined;
   },
   onChange(reads, node, view) {
@@ -171,6 +173,23 @@ const logMatching: Invariant<
   },
 };
 
+const appliesWhatItHas: Invariant<Shown, null> = {
+  name: "replicas apply the primary's log",
+  summary: "A backup that serves reads applies only entries that it has stored, and goes back only in a rollback.",
+  onceShown: "applied",
+  begin: () => null,
+  onChange(_, node, view) {
+    const { applied, log } = view.shown(node) as Shown;
+    if (applied === undefined) return undefined;
+    if (applied > log.length)
+      return { message: `${node} has applied ${applied} entries, but stores only ${log.length}`, nodes: [node] };
+    // A restart begins at 0.
+    const kept = Math.min(view.before(node)?.applied ?? 0, changedFrom(node, view));
+    if (applied === 0 || applied >= kept) return undefined;
+    return { message: `${node} went back from ${kept} applied entries to ${applied}`, nodes: [node] };
+  },
+};
+
 export const invariants = [
   onePrimary,
   failoverKeepsWrites,
@@ -178,4 +197,5 @@ export const invariants = [
   commitsAreReplicated,
   appliedOnce,
   logMatching,
+  appliesWhatItHas,
 ];

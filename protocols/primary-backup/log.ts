@@ -22,6 +22,7 @@ export function rollBack(state: State, length: number, ctx: Context): void {
   if (writes.length > 0) ctx.emit("writes.cut-off", { count: writes.length });
   state.log = state.log.truncate(length);
   state.matched = Math.min(state.matched, length);
+  state.applied = Math.min(state.applied, length);
   for (const { id, key } of writes) {
     const rows = state.rows.get(key) as Log<Value>;
     state.positions = state.positions.delete(id);
@@ -29,11 +30,10 @@ export function rollBack(state: State, length: number, ctx: Context): void {
   }
 }
 
-/** The rows of a key that the first `length` entries wrote. */
-export function rowsOf({ log, rows }: State, key: string, length: number): Value[] {
-  const all = rows.get(key) ?? Log.of<Value>();
+/** How many rows of a key the first `length` entries wrote. */
+export function rowCount({ log, rows }: State, key: string, length: number): number {
   const later = log.slice(length).filter((entry) => isWrite(entry) && entry.key === key);
-  return all.slice(0, all.length - later.length);
+  return (rows.get(key)?.length ?? 0) - later.length;
 }
 
 /** How many entries belong to `epoch` or an earlier one. Epochs never decrease along a log. */
@@ -46,3 +46,7 @@ export function endOfEpoch(log: Log<Entry>, epoch: number): number {
   }
   return low;
 }
+
+/** Each key's last row. */
+export const valuesOf = ({ rows }: State): Value =>
+  Object.fromEntries([...rows.entries()].map(([key, own]) => [key, own.at(own.length - 1) ?? null]));

@@ -1,8 +1,46 @@
 /** Primary-backup with one rule broken. */
 import type { Mutant } from "../../sim/protocol.ts";
+import { rowCount } from "./log.ts";
+import { isAtLeast, positionAt } from "./replica.ts";
 import type { Rules } from "./rules.ts";
 
-export const mutants: { readonly [name: string]: Mutant & { readonly rules: Partial<Rules> } } = {
+type Mutants = { readonly [name: string]: Mutant & { readonly rules: Partial<Rules> } };
+
+const needs = { readFrom: "backups", staleReads: "wait-for-position" };
+
+export const replicaMutants: Mutants = {
+  "position-dropped-after-read": {
+    summary: "A session drops its position once one backup has caught up, although others may not have.",
+    needs,
+    asks: ["read"],
+    rules: { tokenAfterRead: () => null },
+  },
+  "reads-keep-position": {
+    summary: "Only writes advance a session's position, so its next read can go to a backup with more lag.",
+    needs,
+    asks: ["read"],
+    rules: { tokenAfterRead: () => undefined },
+  },
+  "waits-for-receipt": {
+    summary: "A read waits until the backup has stored the session's position, not until it has applied it.",
+    needs,
+    asks: ["read"],
+    rules: { hasReached: (state, session) => isAtLeast(positionAt(state, state.log.length), session) },
+  },
+  "applies-out-of-order": {
+    summary: "A backup shows a write as soon as its own lag has elapsed, so it exposes commits in another order.",
+    needs,
+    asks: ["read"],
+    rules: {
+      visibleRows(state, key, length) {
+        const due = [...state.unapplied.entries()].filter(([, isDue]) => isDue).map(([end]) => end);
+        return rowCount(state, key, Math.max(length, ...due));
+      },
+    },
+  },
+};
+
+export const mutants: Mutants = {
   "promotes-anybody": {
     summary: "The controllers promote the first backup that reports, however far behind it is.",
     rules: { isBetter: () => false, reportsNeeded: () => 1 },

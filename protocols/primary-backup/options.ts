@@ -1,5 +1,5 @@
 /** The options of primary-backup, and the names that real systems use for them. */
-import { ms, type OptionProblem, type OptionShapes } from "../../sim/protocol.ts";
+import { ms, seconds, type Distribution, type OptionProblem, type OptionShapes } from "../../sim/protocol.ts";
 
 const MODES = [
   "asynchronous",
@@ -17,6 +17,11 @@ export interface Options {
   readonly fencing: boolean;
   readonly heartbeat: number;
   readonly deadAfter: number;
+  readonly readFrom: "primary" | "backups" | "any";
+  readonly applyLag?: Distribution;
+  readonly staleReads: "accept" | "primary-after-write" | "wait-for-position";
+  readonly primaryWindow: number;
+  readonly positionTimeout: number;
 }
 
 export const options: OptionShapes<Options> = {
@@ -56,6 +61,41 @@ export const options: OptionShapes<Options> = {
     weakens: true,
     summary: "How long the primary may miss heartbeats before a failover starts. Also the length of its lease.",
   },
+  readFrom: {
+    type: "choice",
+    of: ["primary", "backups", "any"],
+    default: "primary",
+    weakens: true,
+    summary:
+      "Which databases serve reads. With backups, the primary redirects reads to a random backup. With any, the database that the client contacts serves them.",
+  },
+  applyLag: {
+    type: "distribution",
+    summary: "The time from a backup storing a write until its reads see it. Writes are applied in order. Default: 0.",
+  },
+  staleReads: {
+    type: "choice",
+    of: ["accept", "primary-after-write", "wait-for-position"],
+    default: "accept",
+    weakens: true,
+    summary:
+      "The policy for reads on a backup: return what it has (accept), send a session to the primary for `primaryWindow` after it writes (primary-after-write), or wait until the backup has applied the log position that the session carries (wait-for-position).",
+  },
+  primaryWindow: {
+    type: "duration",
+    min: ms(1),
+    default: seconds(2),
+    retention: true,
+    weakens: true,
+    summary: "With primary-after-write: how long a session reads from the primary after a write.",
+  },
+  positionTimeout: {
+    type: "duration",
+    min: ms(1),
+    default: seconds(1),
+    retention: true,
+    summary: "With wait-for-position: how long a read waits on a backup before it is redirected to the primary.",
+  },
 };
 
 export const aliases = {
@@ -65,6 +105,8 @@ export const aliases = {
   rpl_semi_sync_source_wait_for_replica_count: "replication",
   rpl_semi_sync_source_timeout: "semiSyncTimeout",
   rpl_semi_sync_master_timeout: "semiSyncTimeout",
+  SOURCE_DELAY: "applyLag",
+  WAIT_FOR_EXECUTED_GTID_SET: "staleReads",
   // PostgreSQL and Patroni
   synchronous_commit: "replication",
   synchronous_standby_names: "replication",
@@ -72,10 +114,14 @@ export const aliases = {
   synchronous_mode_strict: "replication",
   loop_wait: "heartbeat",
   ttl: "deadAfter",
+  hot_standby: "readFrom",
+  recovery_min_apply_delay: "applyLag",
   // Redis Sentinel
   "down-after-milliseconds": "deadAfter",
   "min-replicas-to-write": "fencing",
 };
+
+export const hasReplicas = ({ readFrom }: Options): boolean => readFrom !== "primary";
 
 export const usesStandby = ({ replication }: Options): boolean =>
   replication === "synchronous-standby" || replication === "synchronous-standby-strict";
@@ -84,8 +130,22 @@ export const usesStandby = ({ replication }: Options): boolean =>
 export const isLossless = ({ replication }: Pick<Options, "replication">): boolean =>
   replication !== "asynchronous" && replication !== "semi-synchronous";
 
-export function validate({ replication, semiSyncTimeout, heartbeat, deadAfter }: Options): OptionProblem[] {
-  const problems: OptionProblem[] = [];
+function unusedReplicaOptions(chosen: Options): OptionProblem[] {
+  if (hasReplicas(chosen)) return [];
+  const given = { applyLag: chosen.applyLag !== undefined, staleReads: chosen.staleReads !== "accept" };
+  return Object.entries(given)
+    .filter(([, isGiven]) => isGiven)
+    .map(([option]) => ({
+      option,
+      severity: "warning",
+      message: `\`${option}\` has no effect, because only the primary serves reads`,
+      hint: "set `readFrom: backups`",
+    }));
+}
+
+export function validate(chosen: Options): OptionProblem[] {
+  const { replication, semiSyncTimeout, heartbeat, deadAfter } = chosen;
+  const problems = unusedReplicaOptions(chosen);
   if (semiSyncTimeout !== undefined && replication !== "semi-synchronous")
     problems.push({
       option: "semiSyncTimeout",

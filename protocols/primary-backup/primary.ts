@@ -1,7 +1,8 @@
 /** The primary serves clients, streams its log to the backups, and commits entries as they are acknowledged. */
 import type { NodeId, Request } from "../../sim/protocol.ts";
-import { append, endOfEpoch, epochBefore, rowsOf } from "./log.ts";
-import { usesStandby } from "./options.ts";
+import { append, endOfEpoch, epochBefore } from "./log.ts";
+import { hasReplicas, usesStandby } from "./options.ts";
+import { hasJustWritten, onReplicaRead, readReply, tokenOf, waitsForPosition, writeReply } from "./replica.ts";
 import { isPrimary, type Context, type Of, type State } from "./state.ts";
 
 /** The most entries in one message to a backup that is catching up. */
@@ -12,9 +13,26 @@ export const backupsOf = (ctx: Context): NodeId[] => ctx.nodesOf("database").fil
 export function onRequest(state: State, request: Request, ctx: Context): void {
   if (!isPrimary(state)) return ctx.reply(request, { type: "redirect", to: state.config.primary ?? undefined });
   if (!ctx.rules.mayServe(ctx.now, state.leaseUntil, ctx.options)) return ctx.reply(request, { type: "redirect" });
-  const length = request.f === "add" ? write(state, request, ctx) + 1 : state.inherited;
+  const length = request.f === "read" ? readLength(state, request, ctx) : write(state, request, ctx) + 1;
   state.waiting = [...state.waiting, { request, length }];
   commitAndReply(state, ctx);
+}
+
+/** The primary redirects only a first attempt, so it serves the reads that a backup has refused or has not answered. */
+export function onRead(state: State, request: Request, ctx: Context): void {
+  if (!hasReplicas(ctx.options)) return onRequest(state, request, ctx);
+  if (!isPrimary(state)) return onReplicaRead(state, request, ctx);
+  if (ctx.options.readFrom === "backups" && request.attempt === 1 && !hasJustWritten(request, ctx))
+    return ctx.reply(request, { type: "redirect", to: ctx.pick(backupsOf(ctx)) });
+  const isDeposed = waitsForPosition(ctx) && (tokenOf(request)?.epoch ?? 0) > state.config.epoch;
+  if (isDeposed) ctx.reply(request, { type: "redirect" });
+  else onRequest(state, request, ctx);
+}
+
+/** How many entries must be committed before a read. Its session may have seen uncommitted ones on a backup. */
+function readLength({ inherited, log }: State, request: Request, ctx: Context): number {
+  const seen = waitsForPosition(ctx) ? (tokenOf(request)?.length ?? 0) : 0;
+  return Math.max(inherited, Math.min(seen, log.length));
 }
 
 /** Returns the write's position in the log. Every mode streams it at once; they differ only in what they wait for. */
@@ -67,8 +85,9 @@ export function commitAndReply(state: State, ctx: Context): void {
   if (ready.length === 0) return;
   state.waiting = state.waiting.filter(({ length }) => length > state.committed);
   for (const { request } of ready) {
-    if (request.f === "add") ctx.reply(request, { type: "ok" });
-    else ctx.reply(request, { type: "ok", value: rowsOf(state, request.key, ctx.rules.visibleLength(state)) });
+    const isRead = request.f === "read";
+    if (isRead && hasReplicas(ctx.options)) ctx.emit("primary.read");
+    ctx.reply(request, isRead ? readReply(state, request, ctx.rules.visibleLength(state), ctx) : writeReply(state, ctx));
   }
 }
 

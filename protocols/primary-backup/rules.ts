@@ -1,7 +1,11 @@
 /** The rules that mutants replace. */
-import type { NodeId } from "../../sim/protocol.ts";
+import type { Log, NodeId, Value } from "../../sim/protocol.ts";
+import { rowCount } from "./log.ts";
 import type { Options } from "./options.ts";
-import type { Config, Entry, Report, State } from "./state.ts";
+import { isAtLeast, positionAt } from "./replica.ts";
+import type { Config, Entry, Position, Report, State } from "./state.ts";
+
+type ReadResult = { readonly value: Value; readonly version?: number };
 
 export const rules = {
   /** How many backups must acknowledge a write. `databases` includes the primary. */
@@ -39,6 +43,17 @@ export const rules = {
   /** Without this check a backup would keep diverged entries in front of the new ones. */
   previousMatches: (primaryEpoch: number, ownEpoch: number): boolean => primaryEpoch === ownEpoch,
   acceptsEpoch: (epoch: number, current: number): boolean => epoch === current,
+  visibleRows: rowCount,
+  /** What a read returns of a key whose first `count` rows are visible. */
+  readResult: (rows: Log<Value> | undefined, count: number): ReadResult => ({ value: rows?.slice(0, count) ?? [] }),
+  /** Whether a backup has applied everything that a session has written or read. */
+  hasReached: (state: State, session: Position): boolean => isAtLeast(positionAt(state, state.applied), session),
+  /** A read advances the session's position too. Null clears it, and undefined leaves it as it is. */
+  tokenAfterRead: (read: Position): Position | null | undefined => read,
 };
+
+/** In `primary-backup-kv` a key's last row is its value. */
+export const lastRow = (rows: Log<Value> | undefined, count: number): ReadResult =>
+  count === 0 ? { value: null } : { value: rows?.at(count - 1) ?? null, version: count };
 
 export type Rules = typeof rules;

@@ -1,6 +1,6 @@
 /** The state of databases and controllers, and the messages between them. */
 import { Log, SortedMap, type NodeId, type Request, type SystemCtx, type Value } from "../../sim/protocol.ts";
-import { isLossless, usesStandby, type Options } from "./options.ts";
+import { hasReplicas, isLossless, usesStandby, type Options } from "./options.ts";
 import type { Rules } from "./rules.ts";
 
 /** A client's write. `id` is its operation number, and `at` is the time on the primary's clock. */
@@ -48,6 +48,12 @@ interface Waiting {
   readonly length: number;
 }
 
+/** A place in the log: its first `length` entries, the last of which has this epoch. */
+export type Position = { readonly epoch: number; readonly length: number };
+
+/** What a session carries: the furthest position that it has seen, and the primary's clock at its last write. */
+export type Token = Position & { readonly wroteAt?: number };
+
 export interface State {
   self: NodeId;
   isController: boolean;
@@ -83,6 +89,17 @@ export interface State {
   /** Entries that arrived after a gap, by position. */
   buffered: SortedMap<number, Entry>;
 
+  // Backups that serve reads.
+  isReplica: boolean;
+  /** How many entries reads can see. `applied <= log.length`. */
+  applied: number;
+  /** The log lengths that are still to be applied, each with whether its lag has elapsed. */
+  unapplied: SortedMap<number, boolean>;
+  /** After a restart, until an entry is known to match the primary's. */
+  isRecovering: boolean;
+  /** Reads that wait for their session's position, by operation and attempt. */
+  parked: SortedMap<string, { readonly request: Request; readonly since: number }>;
+
   // Controllers.
   reports: Record<NodeId, Report & { readonly at: number }>;
   isAsking: boolean;
@@ -99,7 +116,7 @@ export type Message =
   | { type: "Primary"; config: Config };
 
 export type Of<Type extends Message["type"]> = Extract<Message, { readonly type: Type }>;
-export type Timer = "tick" | "semiSync";
+export type Timer = "tick" | "semiSync" | "apply" | "position";
 export type Context = SystemCtx<Message, Timer, Options, Rules>;
 
 export function boot(ctx: Context): State {
@@ -125,6 +142,11 @@ export function boot(ctx: Context): State {
     matched: 0,
     primaryLength: 0,
     buffered: SortedMap.of(),
+    isReplica: ctx.role === "database" && hasReplicas(ctx.options),
+    applied: 0,
+    unapplied: SortedMap.of(),
+    isRecovering: false,
+    parked: SortedMap.of(),
     reports: {},
     isAsking: false,
   };
@@ -139,6 +161,8 @@ export interface Shown {
   readonly role: "primary" | "backup" | "controller";
   readonly config: Config;
   readonly log: Log<Entry>;
+  /** On a backup that serves reads: how many entries they can see. */
+  readonly applied?: number;
   /** On the primary: how many entries are committed. */
   readonly safe?: number;
   /** On the primary: whether the replication mode guarantees that a failover keeps acknowledged writes. */
@@ -151,6 +175,7 @@ export interface Shown {
 
 export function inspect(state: State): Shown {
   const { config, log, databases } = state;
+  if (!isPrimary(state) && state.isReplica) return { role: "backup", config, log, applied: state.applied };
   if (!isPrimary(state)) return { role: state.isController ? "controller" : "backup", config, log };
   const replication = state.isDegraded ? "asynchronous" : state.replication;
   return { role: "primary", config, log, safe: state.committed, lossless: isLossless(state), replication, databases };

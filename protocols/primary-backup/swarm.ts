@@ -1,6 +1,6 @@
 /** How hunts vary primary-backup, and what each replication mode guarantees. */
-import { ms, type Settings, type Swarm, type SwarmAction } from "../../sim/protocol.ts";
-import { isLossless, type Options } from "./options.ts";
+import { ms, type Settings, type Swarm, type SwarmAction, type SwarmRun } from "../../sim/protocol.ts";
+import { hasReplicas, isLossless, type Options } from "./options.ts";
 
 const PRIMARY = "role(primary)";
 
@@ -27,6 +27,14 @@ const splitBrain: SwarmAction<Options> = ({ faultsEndMs }, random) => {
   return links.map((to) => ({ ...timing, block: { from: PRIMARY, to } }));
 };
 
+/** What sessions that carry their position can rely on. Nothing else holds for reads on backups. */
+function sessionGuarantees({ options, nodes }: SwarmRun<Options>): Settings {
+  if (options.staleReads !== "wait-for-position" ) return {};
+  // With a second backup, a failover can roll back a row that the first has already returned.
+  const hasOneBackup = nodes.filter((node) => node.startsWith("database-")).length === 2;
+  return hasOneBackup ? { monotonicReads: true, readYourWrites: true, monotonicWrites: true } : { readYourWrites: true };
+}
+
 export const swarm: Swarm<Options> = {
   roles: { controller: [3], database: [2, 3, 3, 3, 4] },
   options: {
@@ -42,6 +50,7 @@ export const swarm: Swarm<Options> = {
     fencing: [true, true, false],
     heartbeat: ["100ms"],
     deadAfter: ["300ms", "500ms"],
+    positionTimeout: ["50ms", "1s"],
     // The controllers' own heartbeats are most of a run's events.
     "config.heartbeat": ["100ms"],
     "config.electionTimeout": ["250ms..500ms"],
@@ -55,9 +64,27 @@ export const swarm: Swarm<Options> = {
     timescaleMs: deadAfter / ms(1),
     settleMs: 2_000,
   }),
-  guarantees: ({ options, uses }) => ({
-    ...(!isLossless(options) && { "writes.lost": undefined }),
+  guarantees(run) {
+    const { options, uses } = run;
+    if (!isLossless(options)) return { "writes.lost": undefined };
+    if (hasReplicas(options)) return sessionGuarantees(run);
     // A clock error can make a deposed primary's lease last too long.
-    ...(isLossless(options) && options.fencing && !uses("skew") && { linearizable: true }),
-  }),
+    return options.fencing && !uses("skew") ? { linearizable: true } : {};
+  },
+};
+
+/** Most runs of `primary-backup-kv` read from backups. */
+export const replicaSwarm: Swarm<Options> = {
+  ...swarm,
+  roles: { controller: [3], database: [2, 2, 3, 3, 4] },
+  plan(setup, random) {
+    const { options, ...rest } = swarm.plan?.(setup, random) ?? {};
+    const replicas = {
+      readFrom: random.pick(["backups", "any"]),
+      applyLag: random.pick([undefined, "exponential(10ms)", "exponential(40ms)", "50ms..150ms"]),
+      staleReads: random.pick(["accept", "primary-after-write", "wait-for-position", "wait-for-position"]),
+      primaryWindow: "200ms",
+    };
+    return { ...rest, options: { ...options, ...(random.chance(0.85) && replicas) } };
+  },
 };

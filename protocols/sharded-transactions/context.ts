@@ -1,7 +1,7 @@
 /** The state and options of coordinators and storage nodes, outside the shards' Raft groups. */
 import { ms } from "../../sim/protocol.ts";
-import type { OptionShapes, Request, SortedMap, Step, SystemCtx, Value } from "../../sim/protocol.ts";
-import type { Identity, Outcome, Requests, Timestamp } from "./shard.ts";
+import type { OptionProblem, OptionShapes, Request, SortedMap, Step, SystemCtx, Value } from "../../sim/protocol.ts";
+import type { Identity, Outcome, Requests, Response, Timestamp } from "./shard.ts";
 import type { Bank, Versions } from "./steps.ts";
 
 export interface Options extends Bank {
@@ -10,6 +10,9 @@ export interface Options extends Bank {
   readonly restarts: number;
   readonly backoff: number;
   readonly deadline: number;
+  readonly clocks: "none" | "commit-wait" | "uncertainty-interval";
+  readonly epsilon: number;
+  readonly maxOffset: number;
 }
 
 export const options: OptionShapes<Options> = {
@@ -56,10 +59,38 @@ export const options: OptionShapes<Options> = {
     summary: "The number of accounts in the bank workload, named k1, k2, …",
   },
   openingBalance: { type: "integer", min: 0, default: 100, summary: "The initial balance of each account." },
+  clocks: {
+    type: "choice",
+    of: ["none", "commit-wait", "uncertainty-interval"],
+    default: "none",
+    weakens: true,
+    summary:
+      "Takes timestamps from the coordinators' clocks, so that read-only transactions need no locks. commit-wait waits out `epsilon` before it acknowledges, as Spanner does. uncertainty-interval rereads if it finds a write up to `maxOffset` ahead, as CockroachDB does.",
+  },
+  epsilon: {
+    type: "duration",
+    default: ms(4),
+    retention: true,
+    weakens: true,
+    summary: "With commit-wait: the assumed bound on each clock's distance from the true time (TrueTime's ε).",
+  },
+  maxOffset: {
+    type: "duration",
+    default: ms(500),
+    retention: true,
+    weakens: true,
+    summary: "With uncertainty-interval: the assumed bound on the difference between any two clocks.",
+  },
 };
 
+export function validate({ isolation, clocks }: Options): OptionProblem[] {
+  if (clocks === "none" || isolation === "serializable") return [];
+  const message = `\`clocks: ${clocks}\` needs \`isolation: serializable\`; snapshot isolation takes its timestamps from the first shard`;
+  return [{ option: "clocks", severity: "error", message }];
+}
+
 /** A phase is named after the operation whose responses the coordinator awaits. */
-export type Phase = Exclude<keyof Requests, "resolve"> | "backoff";
+export type Phase = Exclude<keyof Requests, "resolve"> | "backoff" | "commitWait";
 
 export interface Transaction extends Identity {
   readonly request: Request;
@@ -74,11 +105,16 @@ export interface Transaction extends Identity {
   readonly awaited: readonly string[];
   /** The shards that voted to commit, and so hold locks. */
   readonly prepared: readonly string[];
-  readonly refused: "locked" | "conflict" | null;
+  readonly refused: Response["refused"] | null;
   readonly startTs: Timestamp;
   readonly read: Versions;
   /** Set once a shard reports that the operation has ended. */
   readonly outcome: Outcome | null;
+  /** With `clocks`: the latest timestamp that the coordinator or a shard has given it. */
+  readonly timestamp?: number;
+  /** With `clocks`, if it only reads: its snapshot's timestamp, the end of its uncertainty interval, and what it has read. */
+  readonly snapshot?: { readonly readTs: number; readonly limit: number };
+  readonly timestamps?: Response["timestamps"];
 }
 
 export interface State {
@@ -91,9 +127,13 @@ export interface State {
   /** On a storage node, by shard and transaction: when this leader first saw its locks, or null once it resolves them. */
   lockedSince: Record<string, { readonly [id: string]: number | null }>;
   lockTimeout: number;
+  /** On a coordinator with `clocks: uncertainty-interval`: the latest timestamp that it has issued or seen. */
+  clock: number;
 }
 
 export interface Rules {
+  commitWait(timestamp: number, ctx: TransactionsCtx): number;
+  readTimestamp(state: State, ctx: TransactionsCtx): number;
   mayCommit(transaction: Transaction): boolean;
   /** All shards have voted to commit. */
   onPrepared(state: State, transaction: Transaction, ctx: TransactionsCtx): void;
@@ -101,7 +141,7 @@ export interface Rules {
   onLockExpired(shard: string, id: string, primary: string, ctx: TransactionsCtx): void;
 }
 
-export type Timer = "backoff" | "checkLocks";
+export type Timer = "backoff" | "commitWait" | "checkLocks";
 export type TransactionsCtx = SystemCtx<never, Timer, Options, Rules>;
 
 /** Who awaits a shard's response: a transaction on a coordinator, an expired lock on a storage node, or no one. */

@@ -3,14 +3,18 @@
  *
  *     serializable, one shard      read or execute
  *     serializable, several        prepare → commit → finish
- *     snapshot                     now → read → prepare → tick → commit → finish
+ *     read-only, with `clocks`     snapshot
+ *     snapshot isolation           now → read → prepare → tick → commit → finish
  */
 import type { Request, Step } from "../../sim/protocol.ts";
+import { timestampNow, uncertaintyLimit, usesClocks } from "./clocks.ts";
 import { call, type Phase, type State, type Transaction, type TransactionsCtx as Ctx } from "./context.ts";
 import { ABORTED, CONFLICT, type Outcome, type Requests, type Response, type Timestamp } from "./shard.ts";
 import { execute, isWrite, keysOf, shardIndex, stepsOf, success } from "./steps.ts";
 
 const MAX_DOUBLINGS = 4;
+/** If the shards refuse for different reasons, the first of these counts. */
+const REFUSALS = ["conflict", "uncertain", "locked"] as const;
 
 function shardOf(key: string, ctx: Ctx): string {
   const shards = ctx.instancesOf("shard");
@@ -41,18 +45,28 @@ type Received = Pick<Transaction, "operation" | "request" | "steps" | "primary" 
 function begin(state: State, received: Received, ctx: Ctx): void {
   const id = `${received.operation}#${ctx.nodes.indexOf(ctx.self) + 1}.${state.boots}.${++state.started}`;
   const fresh = { waits: 0, awaited: [], prepared: [], refused: null, startTs: null, read: {}, outcome: null };
-  const txn: Transaction = { ...received, ...fresh, id, phase: "backoff" };
-  const { operation, steps, primary, request } = txn;
+  const { operation, request, steps, primary, receivedAt, restarts } = received;
+  const txn: Transaction = { operation, request, steps, primary, receivedAt, restarts, ...fresh, id, phase: "backoff" };
+  if (usesClocks(ctx.options) && !steps.some(isWrite)) return beginSnapshot(state, txn, ctx);
   if (ctx.options.isolation === "snapshot") return enter(state, txn, "now", [[oracle(ctx), null]], ctx);
   if (byShard(steps, ctx).size > 1) return prepare(state, txn, steps, ctx);
   if (!steps.some(isWrite)) return read(state, txn, ctx);
-  enter(state, txn, "execute", [[primary, { id, operation, steps, returnsReads: request.f === "txn" }]], ctx);
+  const returnsReads = request.f === "txn";
+  enter(state, txn, "execute", [[primary, { id, operation, steps, returnsReads, ...notBefore(state, ctx) }]], ctx);
+}
+
+const notBefore = (state: State, ctx: Ctx) => usesClocks(ctx.options) && { notBefore: timestampNow(state, ctx) };
+
+function beginSnapshot(state: State, txn: Transaction, ctx: Ctx): void {
+  const readTs = ctx.rules.readTimestamp(state, ctx);
+  ctx.emit("snapshot.started", { id: txn.id, keys: keysOf(txn.steps) });
+  read(state, { ...txn, snapshot: { readTs, limit: uncertaintyLimit(readTs, ctx.options) } }, ctx);
 }
 
 const oracle = (ctx: Ctx): string => ctx.instancesOf("shard")[0] as string;
 
 /** Sends a phase's requests. `advance` continues when all of them have a response. */
-function enter<F extends Exclude<Phase, "backoff">>(
+function enter<F extends Exclude<Phase, "backoff" | "commitWait">>(
   state: State,
   txn: Transaction,
   phase: F,
@@ -72,16 +86,18 @@ function enter<F extends Exclude<Phase, "backoff">>(
 /** Reads the keys that have not been read yet. */
 function read(state: State, txn: Transaction, ctx: Ctx): void {
   const unread = txn.steps.filter(([, key]) => !Object.hasOwn(txn.read, key));
-  const requests = [...byShard(unread, ctx)].map(
-    ([shard, steps]) => [shard, { keys: keysOf(steps), startTs: txn.startTs }] as const,
-  );
-  enter(state, txn, "read", requests, ctx);
+  const { snapshot, startTs } = txn;
+  const requests = <Rest>(rest: Rest) =>
+    [...byShard(unread, ctx)].map(([shard, steps]) => [shard, { keys: keysOf(steps), ...rest }] as const);
+  if (snapshot === undefined) enter(state, txn, "read", requests({ startTs }), ctx);
+  else enter(state, txn, "snapshot", requests(snapshot), ctx);
 }
 
 function prepare(state: State, txn: Transaction, steps: readonly Step[], ctx: Ctx): void {
   const { id, operation, primary, startTs } = txn;
+  const timed = notBefore(state, ctx);
   const requests = [...byShard(steps, ctx)].map(
-    ([shard, own]) => [shard, { id, operation, primary, startTs, steps: own }] as const,
+    ([shard, own]) => [shard, { id, operation, primary, startTs, steps: own, ...timed }] as const,
   );
   ctx.emit("transaction.preparing", { id, shards: requests.length });
   enter(state, txn, "prepare", requests, ctx);
@@ -94,9 +110,13 @@ export function onResponse(state: State, operation: string, shard: string, respo
     ...before,
     awaited: before.awaited.filter((other) => other !== shard),
     prepared: isYesVote ? [...before.prepared, shard] : before.prepared,
-    refused: before.refused === "conflict" ? "conflict" : (response.refused ?? before.refused),
+    refused: REFUSALS.find((refusal) => refusal === before.refused || refusal === response.refused) ?? null,
     read: { ...before.read, ...response.read },
     outcome: response.outcome ?? before.outcome,
+    ...(usesClocks(ctx.options) && {
+      timestamp: Math.max(before.timestamp ?? -Infinity, response.timestamp ?? -Number.MAX_SAFE_INTEGER),
+      timestamps: { ...before.timestamps, ...response.timestamps },
+    }),
   };
   if (txn.awaited.length > 0) state.running = state.running.set(operation, txn);
   else advance(state, txn, response, ctx);
@@ -108,6 +128,7 @@ function advance(state: State, txn: Transaction, last: Response, ctx: Ctx): void
     case "now":
       return read(state, { ...txn, startTs: last.timestamp as number }, ctx);
     case "read":
+    case "snapshot":
       return afterReads(state, txn, ctx);
     case "prepare":
       return ctx.rules.mayCommit(txn) ? ctx.rules.onPrepared(state, txn, ctx) : rollBack(state, txn, ctx);
@@ -124,17 +145,26 @@ function advance(state: State, txn: Transaction, last: Response, ctx: Ctx): void
 function afterReads(state: State, txn: Transaction, ctx: Ctx): void {
   if (txn.refused === "conflict" || (txn.refused === "locked" && isOverdue(txn, ctx))) return restart(state, txn, ctx);
   if (txn.refused === "locked") return backOff(state, { ...txn, waits: txn.waits + 1 }, txn.waits, ctx);
+  if (txn.refused === "uncertain") return rereadHigher(state, txn, ctx);
   const execution = execute(txn.steps, txn.read);
   const writes = Object.entries(execution.writes).map(([key, { value }]): Step => ["w", key, value]);
   if (writes.length === 0) complete(state, txn, success(txn.request, execution, ctx.options), ctx);
   else prepare(state, txn, writes, ctx);
 }
 
+/** CockroachDB's ReadWithinUncertaintyIntervalError. The limit stays, so a read is not pushed up for ever. */
+function rereadHigher(state: State, txn: Transaction, ctx: Ctx): void {
+  const [readTs, limit] = [txn.timestamp as number, txn.snapshot?.limit as number];
+  state.clock = Math.max(state.clock, readTs);
+  ctx.emit("snapshot.uncertain", { id: txn.id });
+  read(state, { ...txn, snapshot: { readTs, limit }, read: {}, timestamps: {} }, ctx);
+}
+
 export const mayCommit = ({ refused, outcome }: Transaction): boolean => refused === null && outcome === null;
 
 export function onPrepared(state: State, txn: Transaction, ctx: Ctx): void {
   ctx.emit("transaction.prepared", { id: txn.id });
-  if (txn.startTs === null) commit(state, txn, null, ctx);
+  if (txn.startTs === null) commit(state, txn, txn.timestamp ?? null, ctx);
   else enter(state, txn, "tick", [[oracle(ctx), null]], ctx);
 }
 
@@ -146,7 +176,8 @@ export const successOf = ({ request, steps, read: versions }: Transaction, ctx: 
 
 function commit(state: State, txn: Transaction, commitTs: Timestamp, ctx: Ctx): void {
   const { id, operation, primary } = txn;
-  enter(state, txn, "commit", [[primary, { id, operation, commitTs, outcome: successOf(txn, ctx) }]], ctx);
+  const outcome = { ...successOf(txn, ctx), ...(usesClocks(ctx.options) && { token: commitTs }) };
+  enter(state, txn, "commit", [[primary, { id, operation, commitTs, outcome }]], ctx);
 }
 
 /** The client need not wait for phase 2: the other shards' locks hide the old values until then. */
@@ -188,7 +219,34 @@ export function onBackoff(state: State, ctx: Ctx, operation: string): void {
   else begin(state, txn, ctx);
 }
 
+/** With `clocks`: the commit timestamp, or for a read-only transaction that of the newest version that it returns. */
+function newestTimestamp({ snapshot, timestamps = {} }: Transaction, outcome: Outcome): number {
+  return snapshot === undefined ? (outcome.token as number) : Math.max(...Object.values(timestamps));
+}
+
+export function onCommitWait(state: State, ctx: Ctx, operation: string): void {
+  const txn = state.running.get(operation) as Transaction;
+  complete(state, txn, txn.outcome as Outcome, ctx);
+}
+
+/** No client may see a write until its timestamp has passed on every clock. Replication has used up part of that wait. */
 function complete(state: State, txn: Transaction, outcome: Outcome, ctx: Ctx): void {
+  if (!usesClocks(ctx.options) || outcome.type === "fail") return acknowledge(state, txn, outcome, ctx);
+  const timestamp = newestTimestamp(txn, outcome);
+  const wait = ctx.rules.commitWait(timestamp, ctx);
+  if (wait > 0) {
+    if (txn.phase !== "commitWait") ctx.emit("transaction.waiting", { id: txn.id, durationNs: wait });
+    state.running = state.running.set(txn.operation, { ...txn, phase: "commitWait", outcome });
+    // The clock may be set forward meanwhile.
+    return ctx.setTimer("commitWait", Math.min(wait, ctx.options.deadline), txn.operation);
+  }
+  state.clock = Math.max(state.clock, timestamp);
+  if (txn.snapshot !== undefined) ctx.emit("snapshot.read", { id: txn.id, versions: txn.timestamps ?? {} });
+  else ctx.emit("transaction.acknowledged", { keys: keysOf(txn.steps.filter(isWrite)), commitTs: timestamp });
+  acknowledge(state, txn, outcome, ctx);
+}
+
+function acknowledge(state: State, txn: Transaction, outcome: Outcome, ctx: Ctx): void {
   state.running = state.running.delete(txn.operation);
   ctx.reply(txn.request, outcome);
   if (outcome.type === "fail") return ctx.emit("transaction.failed", { id: txn.id });

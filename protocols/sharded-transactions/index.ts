@@ -5,8 +5,9 @@
  */
 import { defineSystem, SortedMap } from "../../sim/protocol.ts";
 import { raftWith } from "../raft/index.ts";
-import { options, type About, type Options, type Rules, type State, type Timer } from "./context.ts";
-import { commitTimestamp, mayCommit, onBackoff, onPrepared, onRequest, onResponse } from "./coordinator.ts";
+import { commitWait, staleReads, timestampNow } from "./clocks.ts";
+import { options, validate, type About, type Options, type Rules, type State, type Timer } from "./context.ts";
+import { commitTimestamp, mayCommit, onBackoff, onCommitWait, onPrepared, onRequest, onResponse } from "./coordinator.ts";
 import { exclusiveLocks, invariants } from "./invariants.ts";
 import { machineMutants, mutantsWith } from "./mutants.ts";
 import { checkLocks, onLockExpired, onPartEvent, onResolved } from "./recovery.ts";
@@ -27,13 +28,21 @@ const shard = raftWith<Shard>({
 /** The state machine's mutants are listed as the protocol's own, so `shard/NAME` is left with Raft's. */
 const raftMutants = Object.entries(shard.mutants ?? {}).filter(([name]) => !Object.hasOwn(machineMutants, name));
 
+const clockEvents = {
+  "transaction.waiting": "A coordinator starts a commit wait. id: the transaction; durationNs: what is left to wait.",
+  "transaction.acknowledged": "With `clocks`, a coordinator acknowledges writes. keys: those written; commitTs.",
+  "snapshot.started": "With `clocks`, a coordinator starts a read-only transaction. id, keys.",
+  "snapshot.uncertain": "A read-only transaction finds a write in its uncertainty interval, and reads again. id.",
+  "snapshot.read": "A read-only transaction completes. id; versions: the commit timestamp of each key's value.",
+};
+
 const duration = { field: "durationNs", unit: "duration" } as const;
 
 export const shardedTransactions = defineSystem<State, never, Timer, Options, Rules>({
   name: "sharded-transactions",
   summary:
     "Transactions across shards: two-phase commit over Raft groups, either serializable with two-phase locking or with Percolator's snapshot isolation.",
-  resembles: ["Spanner", "Percolator", "TiKV", "TiDB"],
+  resembles: ["Spanner", "Percolator", "TiKV", "TiDB", "CockroachDB"],
   parts: { shard: { ...shard, mutants: Object.fromEntries(raftMutants) } },
   instances: { shard: { count: 3, replicas: 3 } },
   roles: {
@@ -41,8 +50,9 @@ export const shardedTransactions = defineSystem<State, never, Timer, Options, Ru
     storage: { summary: "Holds replicas of the shards.", atLeast: 3, parts: ["shard"] },
   },
   options,
-  aliases: { "lock-ttl": "lockTimeout", transaction_isolation: "isolation" },
-  rules: { mayCommit, onPrepared, commitTimestamp, onLockExpired },
+  aliases: { "lock-ttl": "lockTimeout", transaction_isolation: "isolation", "max-offset": "maxOffset", TrueTime: "clocks" },
+  validate,
+  rules: { mayCommit, onPrepared, commitTimestamp, onLockExpired, commitWait, readTimestamp: timestampNow },
   boot: (ctx) => ({
     role: ctx.role as string,
     boots: 0,
@@ -50,6 +60,7 @@ export const shardedTransactions = defineSystem<State, never, Timer, Options, Ru
     running: SortedMap.of(),
     lockedSince: {},
     lockTimeout: ctx.options.lockTimeout,
+    clock: -Number.MAX_SAFE_INTEGER,
   }),
   durable: ["boots"],
   onStart(state, ctx) {
@@ -59,7 +70,7 @@ export const shardedTransactions = defineSystem<State, never, Timer, Options, Ru
   },
   onMessage: {},
   onRequest: { txn: onRequest, transfer: onRequest, read: onRequest },
-  onTimer: { backoff: onBackoff, checkLocks },
+  onTimer: { backoff: onBackoff, commitWait: onCommitWait, checkLocks },
   onPartEvent,
   onAnswer(state, { part, question, about, reply }, ctx) {
     if (reply.type === "fail") return ctx.ask(part, question, about); // The Raft session has expired.
@@ -75,8 +86,11 @@ export const shardedTransactions = defineSystem<State, never, Timer, Options, Ru
   model: "bank",
   transactions: ["list-append", "rw-register"],
   promises: { constantTotal: true, progress: { within: "3s" } },
-  promisesWith: ({ isolation }) =>
-    isolation === "snapshot" ? { strongSessionSnapshotIsolation: true } : { strictSerializable: true },
+  promisesWith({ isolation, clocks }) {
+    if (isolation === "snapshot") return { strongSessionSnapshotIsolation: true };
+    if (clocks === "uncertainty-interval") return { serializable: true, "txn.staleReads.count": "== 0" };
+    return { strictSerializable: true, ...(clocks === "commit-wait" && { "txn.staleReads.count": "== 0" }) };
+  },
   refusals: { conflict: "The transaction conflicted with others in every execution, and was aborted." },
   client: { target: "sticky" },
   invariants,
@@ -91,7 +105,9 @@ export const shardedTransactions = defineSystem<State, never, Timer, Options, Ru
     "transaction.failed": "A coordinator reports a conflict to the client. id: the last execution.",
     "locks.rolled-forward": "A shard's leader learns that a transaction with expired locks has committed. shard, id.",
     "locks.rolled-back": "A shard's leader learns that a transaction with expired locks has aborted. shard, id.",
+    ...clockEvents,
   },
+  optionalEvents: Object.keys(clockEvents),
   metrics: {
     "txn.singleShard": {
       event: "transaction.single-shard",
@@ -110,6 +126,21 @@ export const shardedTransactions = defineSystem<State, never, Timer, Options, Ru
     "txn.failed": {
       event: "transaction.failed",
       summary: "Transactions that ran out of restarts or time, and failed with `conflict`.",
+    },
+    "txn.commitWait": {
+      event: "transaction.waiting",
+      ...duration,
+      summary: "With commit-wait: the time that a transaction still had to wait after it was replicated, if any.",
+    },
+    "txn.uncertain": {
+      event: "snapshot.uncertain",
+      summary: "With uncertainty-interval: reads that were repeated at a later timestamp.",
+    },
+    "txn.staleReads": {
+      event: "snapshot.stale",
+      derivedBy: staleReads,
+      harm: true,
+      summary: "With `clocks`: read-only transactions that missed a write which was acknowledged before they arrived.",
     },
     "locks.rolledForward": {
       event: "locks.rolled-forward",

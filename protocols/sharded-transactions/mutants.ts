@@ -2,11 +2,14 @@ import type { Mutant } from "../../sim/protocol.ts";
 import { call, type Rules } from "./context.ts";
 import { onPrepared, successOf } from "./coordinator.ts";
 import { ABORTED, finish, operations, shardRules, type ShardRules } from "./shard.ts";
+import { intentOn, uncertainVersion } from "./snapshot.ts";
 
 type About = Pick<Mutant, "summary" | "needs" | "asks">;
 
 const serializable = { isolation: "serializable" };
 const snapshot = { isolation: "snapshot" };
+const commitWait = { ...serializable, clocks: "commit-wait" };
+const uncertainty = { ...serializable, clocks: "uncertainty-interval" };
 
 const outsideShards: { readonly [name: string]: About & { readonly rules: Partial<Rules> } } = {
   "no-vote-ignored": {
@@ -36,6 +39,16 @@ const outsideShards: { readonly [name: string]: About & { readonly rules: Partia
     needs: snapshot,
     rules: { commitTimestamp: ({ startTs }) => (startTs ?? 0) + 1 },
   },
+  "no-commit-wait": {
+    summary: "A coordinator acknowledges a transaction before its timestamp has passed on every clock.",
+    needs: commitWait,
+    rules: { commitWait: () => 0 },
+  },
+  "reads-at-earliest": {
+    summary: "A read-only transaction takes the earliest time of its TrueTime interval, not the latest.",
+    needs: commitWait,
+    rules: { readTimestamp: (_, { now, options }) => now - options.epsilon },
+  },
 };
 
 const insideShards: { readonly [name: string]: About & { readonly rules: Partial<ShardRules> } } = {
@@ -62,6 +75,21 @@ const insideShards: { readonly [name: string]: About & { readonly rules: Partial
   "retry-applied-twice": {
     summary: "The primary shard forgets which operations have ended, so a client's retry commits again.",
     rules: { outcomeOf: () => undefined },
+  },
+  "uncertain-intent-ignored": {
+    summary: "A read skips a prepared write in its uncertainty interval, which may already have been acknowledged.",
+    needs: uncertainty,
+    rules: { mayPrecede: (prepareTs, { readTs }) => prepareTs <= readTs },
+  },
+  "uncertain-value-under-intent": {
+    summary: "A read that skips a newer prepared write also skips the committed value beneath it that is uncertain.",
+    needs: uncertainty,
+    rules: { uncertainVersion: (shard, key, read) => (intentOn(shard, key) ? undefined : uncertainVersion(shard, key, read)) },
+  },
+  "reads-not-recorded": {
+    summary: "A shard forgets the timestamps at which it was read, so a later write can commit beneath a snapshot.",
+    needs: uncertainty,
+    rules: { noteRead() {} },
   },
 };
 

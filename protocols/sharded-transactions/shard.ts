@@ -5,12 +5,10 @@
 import { SortedMap } from "../../sim/protocol.ts";
 import type { Reply, Step, Value } from "../../sim/protocol.ts";
 import type { StateMachine } from "../raft/index.ts";
+import { nextTimestamp, noteTimestamp, readSnapshot, uncertainVersion, VERSIONS_KEPT } from "./snapshot.ts";
 import { execute, isWrite, keysOf, UNWRITTEN, type Version, type Versions } from "./steps.ts";
 
-/** A snapshot that needs an older version of a key restarts its transaction. */
-const VERSIONS_KEPT = 8;
-
-/** Timestamps are used only under snapshot isolation. Under two-phase locking they are null. */
+/** Under two-phase locking there is no start timestamp, and a commit timestamp only with `clocks`. */
 export type Timestamp = number | null;
 
 /** One execution of a client's operation. A restart or a client's retry makes another one. */
@@ -26,7 +24,11 @@ export interface Prepared {
   readonly startTs: Timestamp;
   readonly readLocks: readonly string[];
   readonly writes: Versions;
+  /** With `clocks`: the least timestamp at which it may commit. */
+  readonly prepareTs?: number;
 }
+
+export type Stored = Version & { readonly commitTs: Timestamp };
 
 export interface Decision {
   readonly isCommitted: boolean;
@@ -35,24 +37,30 @@ export interface Decision {
 
 export const ABORTED: Decision = Object.freeze({ isCommitted: false, commitTs: null });
 
-/** What the client is told, whichever execution decided it. */
+/** What the client is told, whichever execution decided it. With `clocks`, its `token` is the commit timestamp. */
 export type Outcome = Exclude<Reply, { readonly type: "redirect" }>;
 
 export interface Shard {
   /** By key, newest first. */
-  data: SortedMap<string, readonly (Version & { readonly commitTs: Timestamp })[]>;
+  data: SortedMap<string, readonly Stored[]>;
   prepared: SortedMap<string, Prepared>;
   decisions: SortedMap<string, Decision>;
   /** By operation, on its primary shard. */
   outcomes: SortedMap<string, Outcome>;
+  /** With `clocks`: the latest timestamp at which any key was read or written. */
+  highWater: number | undefined;
 }
+
+/** With `clocks`: the coordinator's timestamp, below which the transaction does not commit. */
+type NotBefore = { readonly notBefore?: number };
 
 /** The value of each operation. */
 export interface Requests {
   readonly read: { readonly keys: readonly string[]; readonly startTs: Timestamp };
-  readonly prepare: Identity & Pick<Prepared, "primary" | "startTs"> & { readonly steps: readonly Step[] };
+  readonly snapshot: { readonly keys: readonly string[]; readonly readTs: number; readonly limit: number };
+  readonly prepare: Identity & NotBefore & Pick<Prepared, "primary" | "startTs"> & { readonly steps: readonly Step[] };
   readonly commit: Identity & { readonly commitTs: Timestamp; readonly outcome: Outcome };
-  readonly execute: Identity & { readonly steps: readonly Step[]; readonly returnsReads: boolean };
+  readonly execute: Identity & NotBefore & { readonly steps: readonly Step[]; readonly returnsReads: boolean };
   readonly finish: { readonly id: string; readonly decision: Decision };
   readonly resolve: { readonly id: string };
   readonly giveUp: Pick<Identity, "operation">;
@@ -62,9 +70,11 @@ export interface Requests {
 
 /** Every operation responds with some of these fields. */
 export interface Response {
-  /** `locked` may pass if the caller waits. `conflict` will not. */
-  readonly refused?: "locked" | "conflict";
+  /** `locked` may pass if the caller waits, and `uncertain` if it reads at `timestamp`. `conflict` will not. */
+  readonly refused?: "locked" | "uncertain" | "conflict";
   readonly read?: Versions;
+  /** The commit timestamp of each version in a snapshot. */
+  readonly timestamps?: { readonly [key: string]: number };
   readonly decision?: Decision;
   /** The operation has ended, through this execution or another. */
   readonly outcome?: Outcome;
@@ -77,6 +87,10 @@ export interface ShardRules {
   blocksRead(lock: Prepared, key: string, startTs: Timestamp): boolean;
   abortUndecided(shard: Shard, id: string): void;
   outcomeOf(shard: Shard, operation: string): Outcome | undefined;
+  noteRead(shard: Shard, readTs: number): void;
+  /** Whether a read must wait for a prepared write, because that may belong in its snapshot. */
+  mayPrecede(prepareTs: number, read: Requests["snapshot"]): boolean;
+  uncertainVersion(shard: Shard, key: string, read: Requests["snapshot"]): Stored | undefined;
 }
 
 export const shardRules: ShardRules = {
@@ -89,6 +103,10 @@ export const shardRules: ShardRules = {
   /** Recorded even if the transaction is unknown here, so that its delayed `prepare` is refused. */
   abortUndecided: (shard, id) => finish(shard, id, ABORTED),
   outcomeOf: (shard, operation) => shard.outcomes.get(operation),
+  noteRead: noteTimestamp,
+  /** A write in the uncertainty interval may have been acknowledged already, although this shard has not heard so. */
+  mayPrecede: (prepareTs, { limit }) => prepareTs <= limit,
+  uncertainVersion,
 };
 
 const latest = (shard: Shard, keys: readonly string[]): Versions =>
@@ -124,20 +142,22 @@ const isLocked = (shard: Shard, wanted: Locks): boolean =>
 
 /** Phase 1. A transaction never waits for a lock while it holds others, so there are no deadlocks. */
 function prepare(shard: Shard, request: Requests["prepare"], rules: ShardRules): Response {
-  const { id, operation, primary, startTs, steps } = request;
+  const { id, operation, primary, startTs, steps, notBefore } = request;
   const outcome = rules.outcomeOf(shard, operation);
   if (outcome !== undefined) return { outcome };
   if (shard.decisions.has(id)) return { refused: "conflict" };
   const keys = keysOf(steps);
   const vote = startTs === null ? { read: latest(shard, keys) } : {};
-  if (shard.prepared.has(id)) return vote;
+  const voteOf = ({ prepareTs }: Prepared): Response => (prepareTs === undefined ? vote : { ...vote, timestamp: prepareTs });
+  if (shard.prepared.has(id)) return voteOf(shard.prepared.get(id) as Prepared);
   if (startTs !== null && keys.some((key) => rules.hasWriteConflict(shard, key, startTs)))
     return { refused: "conflict" };
   const { writes } = execute(steps, latest(shard, keys));
   const prepared = { primary, startTs, readLocks: rules.readLocks(steps), writes };
   if (isLocked(shard, prepared)) return { refused: "locked" };
-  shard.prepared = shard.prepared.set(id, prepared);
-  return vote;
+  const timed = notBefore === undefined ? prepared : { ...prepared, prepareTs: nextTimestamp(shard, notBefore) };
+  shard.prepared = shard.prepared.set(id, timed);
+  return voteOf(timed);
 }
 
 /** The commit point, on the primary shard. It fails if the locks have expired, or another execution came first. */
@@ -158,7 +178,9 @@ function commit(shard: Shard, { id, operation, commitTs, outcome }: Requests["co
 /** Phase 2: applies or discards the writes, and releases the locks. */
 export function finish(shard: Shard, id: string, decision: Decision): void {
   if (shard.decisions.has(id)) return;
-  if (decision.isCommitted) install(shard, shard.prepared.get(id)?.writes ?? {}, decision.commitTs);
+  const prepared = shard.prepared.get(id);
+  if (decision.isCommitted) install(shard, prepared?.writes ?? {}, decision.commitTs);
+  if (prepared?.prepareTs !== undefined && decision.commitTs !== null) noteTimestamp(shard, decision.commitTs);
   shard.prepared = shard.prepared.delete(id);
   shard.decisions = shard.decisions.set(id, decision);
 }
@@ -172,14 +194,16 @@ function install(shard: Shard, writes: Versions, commitTs: Timestamp): void {
 
 /** A transaction on one shard needs no two-phase commit: one log entry runs it. */
 function executeAtOnce(shard: Shard, request: Requests["execute"], rules: ShardRules): Response {
-  const { id, operation, steps, returnsReads } = request;
+  const { id, operation, steps, returnsReads, notBefore } = request;
   const earlier = rules.outcomeOf(shard, operation);
   if (earlier !== undefined) return { outcome: earlier };
   const { results, numbers, writes } = execute(steps, latest(shard, keysOf(steps)));
   if (isLocked(shard, { readLocks: rules.readLocks(steps), writes })) return { refused: "locked" };
-  const outcome: Outcome = returnsReads ? { type: "ok", value: results, version: numbers } : { type: "ok" };
-  const decision = { isCommitted: true, commitTs: null };
-  install(shard, writes, null);
+  const commitTs = notBefore === undefined ? null : nextTimestamp(shard, notBefore);
+  const result = returnsReads && { value: results, version: numbers };
+  const outcome: Outcome = { type: "ok", ...result, ...(commitTs !== null && { token: commitTs }) };
+  const decision = { isCommitted: true, commitTs };
+  install(shard, writes, commitTs);
   shard.decisions = shard.decisions.set(id, decision);
   shard.outcomes = shard.outcomes.set(operation, outcome);
   return { decision, outcome };
@@ -218,6 +242,7 @@ export function operations(rules: ShardRules): Pick<StateMachine<Shard, {}>, "ap
       finish: serve((shard, { id, decision }: Requests["finish"]) => finish(shard, id, decision)),
       resolve: serve(resolve),
       giveUp: serve(giveUp),
+      snapshot: serve(readSnapshot),
       tick: timestamp,
     },
     queries: { read: serve(read), now: timestamp },
@@ -229,4 +254,5 @@ export const emptyShard = (): Shard => ({
   prepared: SortedMap.of(),
   decisions: SortedMap.of(),
   outcomes: SortedMap.of(),
+  highWater: undefined,
 });

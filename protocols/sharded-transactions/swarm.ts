@@ -1,4 +1,4 @@
-import { ms, type Swarm, type SwarmRun } from "../../sim/protocol.ts";
+import { ms, type Settings, type Swarm, type SwarmAction, type SwarmRandom, type SwarmRun } from "../../sim/protocol.ts";
 import type { Options } from "./context.ts";
 
 /** An ordered link retransmits after 200 ms or more, and delivers no heartbeat until then. */
@@ -9,6 +9,33 @@ function keepsDeposingLeaders({ network, options, uses }: SwarmRun): boolean {
   const isLossy = Number.parseFloat(String(network["loss"] ?? 0)) > 0;
   return uses("fifo") && isLossy && options.shard.electionTimeout[0] <= RETRANSMISSION;
 }
+
+const WITHIN_BOUND = "offset within the bound";
+
+/** Sets each coordinator's clock as far off as the options allow, or leaves it. */
+const offsetsWithinBound: SwarmAction<Options> = ({ options: { clocks, epsilon, maxOffset }, nodes }, random) => {
+  if (clocks === "none") return [];
+  const bound = Math.floor(clocks === "commit-wait" ? epsilon : maxOffset / 2);
+  return nodes
+    .filter((node) => node.startsWith("coordinator-") && bound > 0 && random.chance(0.8))
+    .map((node) => ({ at: "0s", name: `${WITHIN_BOUND} on ${node}`, skew: { nodes: node, by: `${random.pick([-bound, bound])}ns` } }));
+};
+
+function clockOptions({ isolation, clocks }: Options, random: SwarmRandom): Settings {
+  const isUsed = clocks !== "none" || (isolation === "serializable" && random.chance(0.5));
+  const chosen = { clocks: random.pick(["commit-wait", "uncertainty-interval"]), epsilon: random.pick(["4ms", "30ms"]) };
+  return isUsed ? { ...chosen, isolation: "serializable", maxOffset: random.pick(["10ms", "60ms", "500ms"]) } : {};
+}
+
+/** Whether a clock can be further off than the options assume. */
+function exceedsBound({ faults, uses, clocks }: SwarmRun<Options>): boolean {
+  const others = faults.filter(({ name }) => !String(name).startsWith(WITHIN_BOUND));
+  const mayDrift = (fault: Settings): boolean => "skew" in fault || "random" in fault;
+  return uses("skew") && (others.some(mayDrift) || Object.keys(clocks).length > 0);
+}
+
+/** Beyond the bound, reads can be stale and a commit wait can take any time. Transactions stay serializable. */
+const BEYOND_BOUND = { serializable: true, strictSerializable: undefined, "txn.staleReads.count": undefined, progress: undefined };
 
 export const swarm: Swarm<Options> = {
   roles: { coordinator: [1, 2, 3], storage: [3, 3, 4, 5] },
@@ -37,8 +64,14 @@ export const swarm: Swarm<Options> = {
     crossShard: [null, null, "50%", "100%"],
   },
   // A transaction takes several consensus rounds, so the generator's bursts would cost minutes and test only overload.
-  plan: (_, random) => ({
+  plan: ({ options }, random) => ({
     workload: random.pick([{ rate: "15/s" }, { think: "10ms..250ms" }, { think: "100ms..500ms" }]),
+    options: clockOptions(options, random),
+    without: options.clocks === "none" ? ["offsetsWithinBound"] : random.chance(0.7) ? ["skew"] : [],
   }),
-  guarantees: (run) => (keepsDeposingLeaders(run) ? { progress: undefined } : {}),
+  actions: { offsetsWithinBound },
+  guarantees: (run) => ({
+    ...(keepsDeposingLeaders(run) && { progress: undefined }),
+    ...(run.options.clocks !== "none" && exceedsBound(run) && BEYOND_BOUND),
+  }),
 };

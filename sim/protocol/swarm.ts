@@ -49,6 +49,7 @@ export interface SwarmSetup<Options = any> {
 /** A complete run. */
 export interface SwarmRun<Options = any> extends SwarmSetup<Options> {
   readonly network: Settings;
+  readonly clocks: Settings;
   readonly workload: Settings;
   readonly faults: readonly Settings[];
   /** When the last fault has ended. */

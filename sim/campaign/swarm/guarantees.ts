@@ -21,6 +21,7 @@ export function guaranteesOf(protocol: AnyProtocol, data: SwarmData): Fields {
     options,
     nodes: nodeNames(protocol, data),
     network: (data.network ?? {}) as Settings,
+    clocks: (data["clocks"] ?? {}) as Settings,
     workload: (data.workload ?? {}) as Settings,
     faults: (data.faults ?? []) as readonly Settings[],
     faultsEndMs: faultsEndMs(data),

@@ -1,0 +1,81 @@
+/** The safety properties of causal-store. Causal consistency itself is checked on the history. */
+import { SortedMap, type Breach, type Invariant, type NodeId, type View } from "../../sim/protocol.ts";
+import { ALL_SITES, idOf, type Shown, type Update } from "./state.ts";
+import { nodesIn, ownerOf, replicasOf, siteOf } from "./topology.ts";
+import { isNewer } from "./visibility.ts";
+
+/** By node: each node of its site, with each of that node's replicas. */
+type Streams = { readonly [node: NodeId]: readonly (readonly [receiver: NodeId, sender: NodeId])[] };
+
+function missingBelowStable(streams: Streams, node: NodeId, view: View<Shown>): Breach | undefined {
+  const stable = view.shown(node)?.stable;
+  if (stable === undefined) return undefined;
+  for (const [receiver, sender] of streams[node] ?? []) {
+    const site = siteOf(sender);
+    const missing = view.shown(sender)?.outbox.at(view.shown(receiver)?.received[site] ?? 0);
+    if (missing === undefined || missing.time > (stable[site] ?? stable[ALL_SITES] ?? 0)) continue;
+    const message = `${node}'s stable time has passed ${sender}'s write to ${missing.key}, which ${receiver} has not received`;
+    return { message, nodes: [...new Set([node, receiver, sender])] };
+  }
+  return undefined;
+}
+
+const stableTimeIsSafe: Invariant<Shown, Streams> = {
+  name: "the stable time is safe",
+  summary: "Every remote write up to a node's stable time has been received by its partition in that site.",
+  onceShown: "stable",
+  begin(nodes) {
+    const streamsOf = (node: NodeId) =>
+      nodesIn(siteOf(node), nodes).flatMap((receiver) => replicasOf(receiver, nodes).map((sender) => [receiver, sender] as const));
+    return Object.fromEntries(nodes.map((node) => [node, streamsOf(node)]));
+  },
+  onChange(streams, node, view) {
+    const hasWritten = view.shown(node)?.outbox !== view.before(node)?.outbox;
+    for (const one of hasWritten ? view.nodes : [node]) {
+      const breach = missingBelowStable(streams, one, view);
+      if (breach !== undefined) return breach;
+    }
+    return undefined;
+  },
+};
+
+const changedValues = (node: NodeId, view: View<Shown>) =>
+  (view.shown(node) as Shown).values.changes(view.before(node)?.values ?? SortedMap.of<string, Update>());
+
+const dependenciesFirst: Invariant<Shown, null> = {
+  name: "dependencies are visible first",
+  summary: "With explicit dependencies, a site shows a remote write only after it has applied each write that it lists.",
+  fields: ["values"],
+  begin: () => null,
+  onChange(_, node, view) {
+    const site = siteOf(node);
+    for (const { key, after: update } of changedValues(node, view))
+      for (const dependency of update?.after ?? []) {
+        const owner = ownerOf(dependency.key, nodesIn(site, view.nodes));
+        const [shown, origin] = [view.shown(owner), siteOf(dependency.origin)];
+        const hasArrived = dependency.sequence <= (shown?.received[origin] ?? 0);
+        if (origin === site || (hasArrived && shown?.waiting.has(idOf(dependency)) === false)) continue;
+        const message = `${node} shows a write to ${key} before ${owner} has applied the write to ${dependency.key} that it depends on`;
+        return { message, nodes: [...new Set([node, owner])] };
+      }
+    return undefined;
+  },
+};
+
+/** By node: the incarnation of its last change. */
+const valuesOnlyAdvance: Invariant<Shown, { [node: NodeId]: number }> = {
+  name: "values never go back",
+  summary: "While a node is up, it replaces a key's value only by a write with a later timestamp.",
+  begin: () => ({}),
+  onChange(incarnations, node, view) {
+    const hasRestarted = incarnations[node] !== view.incarnation(node);
+    incarnations[node] = view.incarnation(node);
+    if (hasRestarted) return undefined;
+    for (const { key, before, after } of changedValues(node, view))
+      if (after === undefined || !isNewer(after, before))
+        return { message: `${node} replaced its value of ${key} by an older one`, nodes: [node] };
+    return undefined;
+  },
+};
+
+export const invariants = [stableTimeIsSafe, dependenciesFirst, valuesOnlyAdvance];

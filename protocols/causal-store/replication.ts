@@ -1,0 +1,93 @@
+/** Each node streams the writes that it accepts to its replicas in the other sites, in order and without waiting. */
+import { ms, type NodeId } from "../../sim/protocol.ts";
+import { usesStableTime } from "./options.ts";
+import { idOf, type Context, type Of, type State } from "./state.ts";
+import { siteOf } from "./topology.ts";
+import { checkDependencies, reveal, updateStable } from "./visibility.ts";
+
+/** The most writes in one message to a replica that is catching up. */
+const MAX_BATCH = 200;
+/** How far ahead of the clock the durable ceiling is set, so that few heartbeats wait for a sync. */
+const CEILING_STEP = ms(500);
+
+export function onStart(state: State, ctx: Context): void {
+  state.clock = Math.max(state.ceiling, state.outbox.at(state.outbox.length - 1)?.time ?? 0);
+  if (state.replicas.length === 0) return;
+  const { retryAfter, heartbeatInterval, stabilizationInterval } = ctx.options;
+  ctx.setTimer("retry", [0, retryAfter]);
+  if (!usesStableTime(ctx.options)) return;
+  ctx.setTimer("heartbeat", [0, heartbeatInterval]);
+  if (state.partitions.length > 1) ctx.setTimer("stabilize", [0, stabilizationInterval]);
+}
+
+export function sendFrom({ outbox }: State, replica: NodeId, from: number, ctx: Context): void {
+  const updates = outbox.slice(from, Math.min(outbox.length, from + MAX_BATCH));
+  const last = updates.at(-1);
+  if (last !== undefined) ctx.send(replica, { type: "Replicate", from, updates, time: last.time });
+}
+
+/** A heartbeat promises that no later write has an earlier timestamp, even after a restart with a clock that is behind. */
+export function onHeartbeat(state: State, ctx: Context): void {
+  ctx.setTimer("heartbeat", ctx.options.heartbeatInterval);
+  state.clock = Math.max(state.clock, ctx.now);
+  if (state.clock > state.ceiling) {
+    state.ceiling = state.clock + CEILING_STEP;
+    ctx.persist();
+  }
+  for (const replica of state.replicas)
+    ctx.send(replica, { type: "Replicate", from: state.outbox.length, updates: [], time: state.clock });
+}
+
+/** Resends what was sent before the last check and is still unacknowledged. */
+export function onRetry(state: State, ctx: Context): void {
+  ctx.setTimer("retry", ctx.options.retryAfter);
+  for (const replica of state.replicas) {
+    const acked = state.acked[replica] ?? 0;
+    if (acked < state.sentBefore) sendFrom(state, replica, acked, ctx);
+  }
+  state.sentBefore = state.outbox.length;
+  if (state.mode === "explicit") checkDependencies(state, state.hidden.values(), ctx);
+  if (state.hidden.size > 0) reveal(state, ctx);
+}
+
+export function onReplicate(state: State, batch: Of<"Replicate">, replica: NodeId, ctx: Context): void {
+  const site = siteOf(replica);
+  const count = (): number => state.received[site] ?? 0;
+  const before = count();
+  state.clock = Math.max(state.clock, batch.time);
+  if (batch.from > before && batch.updates.length > 0) state.early = state.early.set(`${site}/${batch.from}`, batch);
+  if (!ctx.rules.isInOrder(batch, before)) return;
+
+  const arrived = take(state, site, batch);
+  for (let at = before; at <= count(); at += 1) {
+    const next = state.early.get(`${site}/${at}`);
+    if (next === undefined) continue;
+    state.early = state.early.delete(`${site}/${at}`);
+    arrived.push(...take(state, site, next));
+  }
+  if (arrived.length > 0) {
+    reveal(state, ctx);
+    ctx.persist(); // Before the acknowledgement, and before the site learns that these writes are here.
+    checkDependencies(state, arrived, ctx);
+  }
+  if (batch.updates.length > 0)
+    ctx.send(replica, { type: "Received", count: count(), wantsMore: arrived.length > 0 && batch.updates.length === MAX_BATCH });
+  if (usesStableTime(ctx.options)) updateStable(state, ctx);
+}
+
+/** Returns the writes that are new. */
+function take(state: State, site: string, { from, updates, time }: Of<"Replicate">) {
+  const count = state.received[site] ?? 0;
+  const arrived = updates.slice(Math.max(0, count - from));
+  if (arrived.length > 0) {
+    state.hidden = state.hidden.setAll(arrived.map((update) => [idOf(update), update] as const));
+    state.received[site] = count + arrived.length;
+  }
+  state.heard[site] = Math.max(state.heard[site] ?? 0, time);
+  return arrived;
+}
+
+export function onReceived(state: State, { count, wantsMore }: Of<"Received">, replica: NodeId, ctx: Context): void {
+  state.acked[replica] = Math.max(state.acked[replica] ?? 0, count);
+  if (wantsMore) sendFrom(state, replica, count, ctx);
+}

@@ -1,0 +1,113 @@
+/**
+ * Read replicas. A backup stores an entry, applies it after `applyLag`, and serves reads from what it has applied. As in
+ * PostgreSQL and MySQL it does not wait for the entry to commit, so it can return a row that a failover rolls back.
+ */
+import { sample, SortedMap, type Reply, type Request, type Value } from "../../sim/protocol.ts";
+import { epochBefore } from "./log.ts";
+import { hasReplicas } from "./options.ts";
+import type { Context, Position, State, Token } from "./state.ts";
+
+export const tokenOf = ({ token }: Request): Token | null => token as Token | null;
+
+export const positionAt = ({ log }: State, length: number): Position => ({ epoch: epochBefore(log, length), length });
+
+/** Epochs come first, because a deposed primary's log can be longer than its successor's. */
+export const isAtLeast = (one: Position, other: Position): boolean =>
+  one.epoch > other.epoch || (one.epoch === other.epoch && one.length >= other.length);
+
+/** Replies can overtake each other, so the session keeps the later of each. */
+export function mergeToken(token: Value, _: Request, reply: Reply): Value {
+  if (reply.type !== "ok" || reply.token === undefined) return token;
+  const [known, news] = [token as Token | null, reply.token as Token | null];
+  if (known === null || news === null) return news;
+  const times = [known.wroteAt, news.wroteAt].filter((time) => time !== undefined);
+  return { ...(isAtLeast(news, known) ? news : known), ...(times.length > 0 && { wroteAt: Math.max(...times) }) };
+}
+
+/** The reply to a write that is committed. */
+export function writeReply(state: State, ctx: Context): Reply {
+  if (!hasReplicas(ctx.options) || ctx.options.staleReads === "accept") return { type: "ok" };
+  return { type: "ok", token: { ...positionAt(state, state.committed), wroteAt: ctx.now } };
+}
+
+/** The reply to a read of the first `length` entries. */
+export function readReply(state: State, { key }: Request, length: number, ctx: Context): Reply {
+  const result = ctx.rules.readResult(state.rows.get(key), ctx.rules.visibleRows(state, key, length));
+  if (!waitsForPosition(ctx)) return { type: "ok", ...result };
+  const token = ctx.rules.tokenAfterRead(positionAt(state, length));
+  return { type: "ok", ...result, ...(token !== undefined && { token }) };
+}
+
+export const waitsForPosition = ({ options }: Context): boolean =>
+  hasReplicas(options) && options.staleReads === "wait-for-position";
+
+export function hasJustWritten(request: Request, { now, options }: Context): boolean {
+  const wroteAt = tokenOf(request)?.wroteAt;
+  return options.staleReads === "primary-after-write" && wroteAt !== undefined && now - wroteAt < options.primaryWindow;
+}
+
+const toPrimary = ({ config }: State): Reply => ({ type: "redirect", to: config.primary ?? undefined });
+
+export function onReplicaRead(state: State, request: Request, ctx: Context): void {
+  if (state.isRecovering || hasJustWritten(request, ctx)) return ctx.reply(request, toPrimary(state));
+  if (mayRead(state, request, ctx)) return serve(state, request, 0, ctx);
+  const id = `${request.operation}/${request.attempt}`;
+  state.parked = state.parked.set(id, { request, since: ctx.now });
+  ctx.setTimer("position", ctx.options.positionTimeout, id);
+}
+
+function mayRead(state: State, request: Request, ctx: Context): boolean {
+  const token = tokenOf(request);
+  return !waitsForPosition(ctx) || token === null || ctx.rules.hasReached(state, token);
+}
+
+function serve(state: State, request: Request, wait: number, ctx: Context): void {
+  ctx.emit("replica.read", { wait });
+  ctx.reply(request, readReply(state, request, state.applied, ctx));
+}
+
+export function onPositionTimeout(state: State, ctx: Context, id: string): void {
+  const parked = state.parked.get(id);
+  if (parked === undefined) return;
+  state.parked = state.parked.delete(id);
+  ctx.emit("replica.timed-out");
+  ctx.reply(parked.request, toPrimary(state));
+}
+
+/** The log matches the primary's further than before. */
+export function scheduleApply(state: State, ctx: Context): void {
+  const { applyLag } = ctx.options;
+  if (!hasReplicas(ctx.options) || (state.matched <= state.applied && !state.isRecovering)) return;
+  if (applyLag === undefined) return applyUpTo(state, state.matched, ctx);
+  state.unapplied = state.unapplied.set(state.matched, false);
+  ctx.setTimer("apply", sample(ctx, applyLag), `${state.config.epoch}/${state.matched}`);
+}
+
+/** Entries are applied in log order, so one with a long lag holds back those behind it. */
+export function onApply(state: State, ctx: Context, key: string): void {
+  const [epoch, due = 0] = key.split("/").map(Number);
+  if (epoch !== state.config.epoch) return;
+  state.unapplied = state.unapplied.set(due, true);
+  for (const [length, isDue] of state.unapplied.entries()) {
+    if (!isDue) return;
+    state.unapplied = state.unapplied.delete(length);
+    applyUpTo(state, length, ctx);
+  }
+}
+
+function applyUpTo(state: State, length: number, ctx: Context): void {
+  state.applied = Math.max(state.applied, length);
+  state.isRecovering = false;
+  for (const [id, { request, since }] of state.parked.entries()) {
+    if (!mayRead(state, request, ctx)) continue;
+    state.parked = state.parked.delete(id);
+    ctx.cancelTimer("position", id);
+    serve(state, request, Math.max(0, ctx.now - since), ctx);
+  }
+}
+
+/** In a new epoch nothing is known to match. A former primary has applied what it had committed. */
+export function resetReplica(state: State): void {
+  state.applied = Math.max(state.applied, state.committed);
+  state.unapplied = SortedMap.of();
+}

@@ -1,0 +1,74 @@
+/** What a member does with a driver's commands. */
+import type { ClientId } from "../../sim/protocol.ts";
+import { opTimeAt, timeAt } from "./oplog.ts";
+import { advanceCommitPoint, appendEntry, replicate } from "./primary.ts";
+import { requestNote, resultAt, serveReads } from "./reads.ts";
+import type { Context, Of, Read, Result, State, Write } from "./state.ts";
+
+export function onHello(state: State, { sentAt }: Of<"Hello">, driver: ClientId, ctx: Context): void {
+  state.drivers[driver] = true;
+  ctx.send(driver, { type: "HelloOk", term: state.term, isPrimary: state.role === "primary", sentAt });
+}
+
+export function onUpdate(state: State, { write, clusterTime }: Of<"Update">, client: ClientId, ctx: Context): void {
+  const { operation } = write;
+  const { w, j, wtimeout } = ctx.options;
+  state.clusterTime = Math.max(state.clusterTime, clusterTime);
+  if (state.role !== "primary") return ctx.send(client, { type: "NotWritablePrimary", operation });
+  const known = ctx.rules.earlierAttempt(state, operation);
+  if (known === undefined && isTooOld(state, write)) return;
+  if (known === undefined) appendEntry(state, write, ctx);
+
+  const length = known ?? state.oplog.length;
+  const result: Result = { operation, operationTime: timeAt(state.oplog, length), opTime: opTimeAt(state.oplog, length) };
+  if (w === "1" && !j) ctx.send(client, { type: "Ok", result, clusterTime: state.clusterTime });
+  else {
+    if (wtimeout !== undefined && !state.awaited.has(operation)) ctx.setTimer("wtimeout", wtimeout, String(operation));
+    state.awaited = state.awaited.set(operation, { client, result, length, w });
+  }
+  if (known === undefined) replicate(state, ctx);
+  else advanceCommitPoint(state, ctx);
+}
+
+/** A delayed attempt must not overwrite a write that its session began after it (MongoDB's `TransactionTooOld`). */
+function isTooOld({ sessions }: State, { session, sequence }: Write): boolean {
+  const latest = sessions.get(session);
+  return latest !== undefined && sequence < latest.sequence && !latest.open.includes(sequence);
+}
+
+/** The write stays in the oplog, and may still commit. */
+export function onWriteConcernTimeout(state: State, ctx: Context, key: string): void {
+  const operation = Number(key);
+  const awaited = state.awaited.get(operation);
+  if (awaited === undefined) return;
+  state.awaited = state.awaited.delete(operation);
+  ctx.send(awaited.client, { type: "WriteConcernTimeout", operation });
+}
+
+export function onFind(state: State, { read, clusterTime }: Of<"Find">, client: ClientId, ctx: Context): void {
+  const { readPreference, readConcern } = ctx.options;
+  state.clusterTime = Math.max(state.clusterTime, clusterTime);
+  if (readPreference === "primary" && state.role !== "primary")
+    return ctx.send(client, { type: "NotWritablePrimary", operation: read.operation });
+  if (readConcern === "linearizable") return readLinearizably(state, read, client, ctx);
+  state.reads = state.reads.set(read.operation, { client, read, since: ctx.now });
+  if (state.role === "primary") appendNote(state, read.afterClusterTime, ctx);
+  else if (read.afterClusterTime > timeAt(state.oplog, state.oplog.length)) requestNote(state, ctx);
+  serveReads(state, ctx);
+}
+
+/** Reads the latest value, then commits a no-op. That shows that no other primary had acknowledged a later write. */
+function readLinearizably(state: State, read: Read, client: ClientId, ctx: Context): void {
+  const result = resultAt(state, read, state.oplog.length);
+  if (!ctx.rules.confirmsLeadership()) return ctx.send(client, { type: "Ok", result, clusterTime: state.clusterTime });
+  appendEntry(state, undefined, ctx);
+  state.awaited = state.awaited.set(read.operation, { client, result, length: state.oplog.length, w: "majority" });
+  replicate(state, ctx);
+}
+
+export function appendNote(state: State, clusterTime: number, ctx: Context): void {
+  if (state.role !== "primary" || timeAt(state.oplog, state.oplog.length) >= clusterTime) return;
+  state.clusterTime = Math.max(state.clusterTime, clusterTime);
+  appendEntry(state, undefined, ctx);
+  replicate(state, ctx);
+}

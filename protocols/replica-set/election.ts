@@ -1,0 +1,63 @@
+/** Elections as in MongoDB's protocol version 1: a dry run, then a vote in the next term. */
+import type { NodeId } from "../../sim/protocol.ts";
+import { opTimeAt, reindex, timeAt } from "./oplog.ts";
+import { majorityOf } from "./options.ts";
+import { becomePrimary } from "./primary.ts";
+import { adoptTerm, resetElectionTimer } from "./roles.ts";
+import type { Context, Of, State } from "./state.ts";
+
+/** The first member calls an election at once, as after `rs.initiate()`. */
+export function onStart(state: State, ctx: Context): void {
+  reindex(state);
+  const isInitiating = state.term === 0 && ctx.self === ctx.nodes[0];
+  if (isInitiating || ctx.peers.length === 0) onElectionTimeout(state, ctx);
+  else resetElectionTimer(ctx);
+}
+
+export function onElectionTimeout(state: State, ctx: Context): void {
+  if (state.role === "primary") return;
+  resetElectionTimer(ctx);
+  state.role = "secondary";
+  requestVotes(state, true, ctx);
+}
+
+function requestVotes(state: State, isDryRun: boolean, ctx: Context): void {
+  const { oplog } = state;
+  const term = isDryRun ? state.term + 1 : state.term;
+  Object.assign(state, { isDryRun, votes: [ctx.self] });
+  const last = opTimeAt(oplog, oplog.length);
+  for (const peer of ctx.peers)
+    ctx.send(peer, { type: "RequestVotes", term, isDryRun, last, lastTime: timeAt(oplog, oplog.length) });
+  countVotes(state, ctx);
+}
+
+export function onRequestVotes(state: State, request: Of<"RequestVotes">, candidate: NodeId, ctx: Context): void {
+  const { term, isDryRun } = request;
+  adoptTerm(state, isDryRun ? term - 1 : term, ctx);
+  const mayVote = isDryRun ? term > state.term : term === state.term && (state.votedFor ?? candidate) === candidate;
+  const isGranted = mayVote && ctx.rules.isUpToDate(request, state);
+  if (isGranted && !isDryRun) {
+    state.votedFor = candidate;
+    ctx.persist();
+    resetElectionTimer(ctx);
+  }
+  ctx.send(candidate, { type: "Vote", term: state.term, forTerm: term, isDryRun, isGranted });
+}
+
+export function onVote(state: State, vote: Of<"Vote">, voter: NodeId, ctx: Context): void {
+  adoptTerm(state, vote.term, ctx);
+  const isCurrent = vote.isDryRun === state.isDryRun && vote.forTerm === state.term + Number(vote.isDryRun);
+  if (!vote.isGranted || !isCurrent || state.votes.length === 0 || state.votes.includes(voter)) return;
+  state.votes = [...state.votes, voter];
+  countVotes(state, ctx);
+}
+
+function countVotes(state: State, ctx: Context): void {
+  if (state.votes.length < majorityOf(ctx.nodes.length)) return;
+  if (!state.isDryRun) return becomePrimary(state, ctx);
+  adoptTerm(state, state.term + 1, ctx);
+  Object.assign(state, { role: "candidate", votedFor: ctx.self });
+  ctx.persist();
+  ctx.emit("election.started", { term: state.term });
+  requestVotes(state, false, ctx);
+}

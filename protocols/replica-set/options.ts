@@ -1,0 +1,129 @@
+/** The options of replica-set, under MongoDB's names and with its defaults. */
+import { ms, seconds, type Cluster, type OptionProblem, type OptionShapes } from "../../sim/protocol.ts";
+
+const READ_PREFERENCES = ["primary", "primaryPreferred", "secondary", "secondaryPreferred", "nearest"] as const;
+
+/** Durations are in nanoseconds. */
+export interface Options {
+  readonly w: string;
+  readonly j: boolean;
+  readonly wtimeout?: number;
+  readonly readConcern: "local" | "majority" | "linearizable";
+  readonly readPreference: (typeof READ_PREFERENCES)[number];
+  readonly causalConsistency: boolean;
+  readonly localThreshold: number;
+  readonly retryAfter: number;
+  readonly heartbeatInterval: number;
+  readonly electionTimeout: number;
+}
+
+export const options: OptionShapes<Options> = {
+  w: {
+    type: "choice",
+    of: ["majority", "1", "2", "3", "4", "5", "6", "7"],
+    default: "majority",
+    weakens: true,
+    summary: "The write concern: how many members must have a write before it is acknowledged.",
+  },
+  j: {
+    type: "boolean",
+    default: false,
+    summary: "With `w: 1`, whether the primary syncs its journal before it acknowledges. Any other `w` implies it.",
+  },
+  wtimeout: {
+    type: "duration",
+    min: ms(1),
+    weakens: true,
+    summary: "How long a write waits for its write concern. After that its outcome is unknown. Default: no limit.",
+  },
+  readConcern: {
+    type: "choice",
+    of: ["local", "majority", "linearizable"],
+    default: "local",
+    summary:
+      "What a read sees: the member's latest data, which may be rolled back (local); its majority-committed snapshot (majority); or the primary's latest data, once a majority has confirmed that it is still the primary (linearizable).",
+  },
+  readPreference: {
+    type: "choice",
+    of: READ_PREFERENCES,
+    default: "primary",
+    summary: "Which members the driver sends reads to.",
+  },
+  causalConsistency: {
+    type: "boolean",
+    default: false,
+    summary:
+      "Each client uses a causally consistent session: a read waits until the member has reached the session's latest operation time.",
+  },
+  localThreshold: {
+    type: "duration",
+    default: ms(15),
+    summary: "The driver picks at random among the suitable members whose round trip is within this of the fastest.",
+  },
+  retryAfter: {
+    type: "duration",
+    min: ms(1),
+    default: ms(500),
+    summary: "How long the driver waits for a response before it checks all members again and retries.",
+  },
+  heartbeatInterval: {
+    type: "duration",
+    min: ms(1),
+    default: seconds(2),
+    summary: "How often the primary contacts each secondary, and the driver each member.",
+  },
+  electionTimeout: {
+    type: "duration",
+    min: ms(2),
+    default: seconds(10),
+    summary:
+      "How long a secondary waits for the primary before it calls an election, plus up to 15% at random. A primary steps down if it has not reached a majority for as long.",
+  },
+};
+
+export const aliases = {
+  writeConcern: "w",
+  journal: "j",
+  wtimeoutMS: "wtimeout",
+  readConcernLevel: "readConcern",
+  afterClusterTime: "causalConsistency",
+  localThresholdMS: "localThreshold",
+  socketTimeoutMS: "retryAfter",
+  heartbeatIntervalMillis: "heartbeatInterval",
+  electionTimeoutMillis: "electionTimeout",
+};
+
+export const majorityOf = (members: number): number => Math.floor(members / 2) + 1;
+
+export function validate(chosen: Options, { nodes }: Cluster): OptionProblem[] {
+  const problems: OptionProblem[] = [];
+  const refuse = (option: string, message: string, hint: string): void =>
+    void problems.push({ option, severity: "error", message, hint });
+  if (Number(chosen.w) > nodes.length)
+    refuse("w", `\`w: ${chosen.w}\` needs more members than the ${nodes.length} of this replica set`, "use `w: majority`");
+  if (chosen.readConcern === "linearizable" && chosen.readPreference !== "primary")
+    refuse("readPreference", "only the primary serves `readConcern: linearizable`", "use `readPreference: primary`");
+  if (chosen.readConcern === "linearizable" && chosen.causalConsistency)
+    refuse("causalConsistency", "a causally consistent session cannot use `readConcern: linearizable`", "remove one of them");
+  if (chosen.readPreference === "secondary" && nodes.length === 1)
+    refuse("readPreference", "a replica set with one member has no secondary to read from", "use `secondaryPreferred`");
+  if (chosen.heartbeatInterval >= chosen.electionTimeout)
+    problems.push({
+      option: "electionTimeout",
+      severity: "warning",
+      message: "`electionTimeout` is not longer than `heartbeatInterval`, so an idle primary is replaced",
+      hint: "allow for at least three heartbeats",
+    });
+  return problems;
+}
+
+/** The table in MongoDB's manual, under "Causal Consistency and Read and Write Concerns". */
+export function guaranteesWith({ w, readConcern, causalConsistency }: Options) {
+  const [writesLast, readsLast] = [w === "majority", causalConsistency && readConcern === "majority"];
+  return {
+    ...(!writesLast && { "writes.lost": undefined, "writes.outOfOrder.count": undefined }),
+    ...(readsLast && { monotonicReads: true, writesFollowReads: true }),
+    ...(readsLast && writesLast && { readYourWrites: true, monotonicWrites: true }),
+    ...(readConcern === "linearizable" && writesLast && { linearizable: true }),
+  };
+}

@@ -1,0 +1,108 @@
+/** The primary appends to the oplog, streams it to the secondaries, and advances the majority commit point. */
+import { ms, type NodeId } from "../../sim/protocol.ts";
+import { append, termAt } from "./oplog.ts";
+import { majorityOf } from "./options.ts";
+import { serveReads } from "./reads.ts";
+import { adoptTerm, becomeSecondary, notifyDrivers } from "./roles.ts";
+import type { Context, Of, Progress, State, Write } from "./state.ts";
+
+/** The most entries in one catch-up. */
+export const MAX_BATCH = 200;
+/** MongoDB replicates over TCP, which resends a lost packet after about this long. */
+const RETRANSMISSION = ms(200);
+
+export function becomePrimary(state: State, ctx: Context): void {
+  const progress = { matched: 0, next: state.oplog.length, committed: 0, heardAt: ctx.now, checked: null };
+  Object.assign(state, { role: "primary", primary: ctx.self, votes: [] });
+  state.progress = Object.fromEntries(ctx.peers.map((peer) => [peer, progress]));
+  ctx.emit("election.won", { term: state.term });
+  appendEntry(state, undefined, ctx); // Committing this no-op commits the entries of earlier terms.
+  ctx.persist();
+  notifyDrivers(state, ctx);
+  onHeartbeat(state, ctx);
+  onRetransmit(state, ctx);
+  advanceCommitPoint(state, ctx);
+}
+
+/** The cluster time is a hybrid logical clock, so it increases even if this member's clock is behind. */
+export function appendEntry(state: State, write: Write | undefined, ctx: Context): void {
+  append(state, { term: state.term, time: ctx.rules.nextTime(state.clusterTime, ctx.now), ...(write && { write }) });
+}
+
+/** Syncs the last entry and streams it. */
+export function replicate(state: State, ctx: Context): void {
+  ctx.persist();
+  for (const peer of ctx.peers) send(state, peer, state.oplog.length - 1, false, ctx);
+  advanceCommitPoint(state, ctx);
+  serveReads(state, ctx);
+}
+
+function send({ term, oplog, committed }: State, to: NodeId, from: number, isCatchUp: boolean, ctx: Context): void {
+  const entries = oplog.slice(from, Math.min(oplog.length, from + MAX_BATCH));
+  ctx.send(to, { type: "Oplog", term, from, previousTerm: termAt(oplog, from), entries, committed, isCatchUp });
+}
+
+export function onHeartbeat(state: State, ctx: Context): void {
+  if (state.role !== "primary") return;
+  const reachable = Object.values(state.progress).filter(({ heardAt }) => ctx.now - heardAt < ctx.options.electionTimeout);
+  if (reachable.length + 1 < majorityOf(ctx.nodes.length)) return becomeSecondary(state, ctx);
+  ctx.setTimer("heartbeat", ctx.options.heartbeatInterval);
+  for (const [peer, { next }] of Object.entries(state.progress)) send(state, peer, next, true, ctx);
+}
+
+/** Resends to a secondary that is behind and has made no progress since the last check. */
+export function onRetransmit(state: State, ctx: Context): void {
+  if (state.role !== "primary" || ctx.options.heartbeatInterval <= RETRANSMISSION) return;
+  ctx.setTimer("retransmit", RETRANSMISSION);
+  for (const [peer, progress] of Object.entries(state.progress)) {
+    const reached = progress.matched + progress.committed;
+    const isBehind = reached < state.oplog.length + state.committed;
+    if (isBehind && reached === progress.checked) send(state, peer, progress.next, true, ctx);
+    state.progress[peer] = { ...progress, checked: isBehind ? reached : null };
+  }
+}
+
+export function onUpdatePosition(state: State, position: Of<"UpdatePosition">, secondary: NodeId, ctx: Context): void {
+  adoptTerm(state, position.term, ctx);
+  if (state.role !== "primary" || position.term !== state.term) return;
+  const known = state.progress[secondary] as Progress;
+  const { resumeFrom } = position;
+  // A secondary asks for entries that it has acknowledged only in a reordered message, or after it has lost its disk.
+  const matched = Math.max(Math.min(known.matched, resumeFrom ?? Infinity), position.matched);
+  const next = Math.min(state.oplog.length, Math.max(matched, resumeFrom ?? (matched > 0 ? 0 : known.next)));
+  const committed = Math.max(known.committed, position.committed);
+  state.progress[secondary] = { ...known, matched, next, committed, heardAt: ctx.now };
+  if (resumeFrom !== undefined && next !== known.next) send(state, secondary, next, true, ctx);
+  advanceCommitPoint(state, ctx);
+}
+
+/** The most entries that this many members have, the primary included. */
+function lengthOn(members: number, { oplog, progress }: State): number {
+  const lengths = [oplog.length, ...Object.values(progress).map(({ matched }) => matched)];
+  return Math.min(oplog.length, lengths.sort((a, b) => b - a)[members - 1] ?? 0);
+}
+
+export function advanceCommitPoint(state: State, ctx: Context): void {
+  const length = lengthOn(majorityOf(ctx.nodes.length), state);
+  // An entry of an earlier term can be on a majority and still be rolled back (Figure 8 of the Raft paper).
+  if (length > state.committed && termAt(state.oplog, length) === state.term) {
+    reportOutOfOrder(state, length, ctx);
+    state.committed = length;
+    for (const peer of ctx.peers) send(state, peer, state.oplog.length, false, ctx);
+    serveReads(state, ctx);
+  }
+  for (const [operation, { client, result, length: needed, w }] of state.awaited.entries()) {
+    if (needed > (w === "majority" ? state.committed : lengthOn(Number(w), state))) continue;
+    state.awaited = state.awaited.delete(operation);
+    ctx.send(client, { type: "Ok", result, clusterTime: state.clusterTime });
+  }
+}
+
+/** A write is about to become durable, although the session's previous one is not in the oplog before it. */
+function reportOutOfOrder({ oplog, committed, written }: State, length: number, ctx: Context): void {
+  for (let at = committed; at < length; at += 1) {
+    const { write } = oplog.at(at) ?? {};
+    if (write === undefined || write.follows === null || (written.get(write.follows) ?? Infinity) <= at) continue;
+    ctx.emit("write.out-of-order", { operation: write.operation, session: write.session });
+  }
+}

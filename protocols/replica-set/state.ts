@@ -1,0 +1,171 @@
+/** A member's state, and the messages between members and drivers. */
+import { Log, SortedMap, type ClientId, type Ctx, type NodeId, type ToClient, type Value } from "../../sim/protocol.ts";
+import type { Options } from "./options.ts";
+import type { Rules } from "./rules.ts";
+
+/** Identifies an oplog entry: the last of the first `length`, written in `term`. */
+export type OpTime = { readonly term: number; readonly length: number };
+
+export interface Write {
+  /** The operation's number in the run. */
+  readonly operation: number;
+  readonly key: string;
+  readonly value: Value;
+  readonly session: ClientId;
+  readonly sequence: number;
+  /** The sequence numbers of the session's earlier writes that were in progress when this one began. */
+  readonly open: readonly number[];
+  /** The operation number of the session's last acknowledged write at that time. Only `writes.outOfOrder` reads it. */
+  readonly follows: number | null;
+}
+
+/** Without a write it is a no-op. `time` is the cluster time, which increases along every oplog. */
+export interface Entry {
+  readonly term: number;
+  readonly time: number;
+  readonly write?: Write;
+}
+
+export interface Read {
+  readonly operation: number;
+  readonly key: string;
+  readonly afterClusterTime: number;
+}
+
+export type Result = {
+  readonly operation: number;
+  readonly operationTime: number;
+  readonly value?: Value;
+  /** The entry that was written, or that wrote the value that was read. */
+  readonly opTime?: OpTime;
+};
+
+/** A response that the primary sends once the first `length` entries are on enough members. */
+export interface Awaited {
+  readonly client: ClientId;
+  readonly result: Result;
+  readonly length: number;
+  readonly w: string;
+}
+
+/** What the primary knows about a secondary. `matched <= next`. */
+export interface Progress {
+  readonly matched: number;
+  /** Where a catch-up starts. */
+  readonly next: number;
+  readonly committed: number;
+  readonly heardAt: number;
+  /** `matched + committed` at the last check for lost messages, or null if nothing was outstanding then. */
+  readonly checked: number | null;
+}
+
+export type Role = "primary" | "secondary" | "candidate";
+
+export interface State {
+  // Durable.
+  term: number;
+  votedFor: NodeId | null;
+  oplog: Log<Entry>;
+
+  role: Role;
+  primary: NodeId | null;
+  /** The greatest cluster time seen in any message. At least that of the last entry. */
+  clusterTime: number;
+  /** The majority commit point. `committed <= oplog.length`. */
+  committed: number;
+  /** Drivers, which are notified when this member's role changes. */
+  drivers: Record<ClientId, true>;
+  /** Reads that wait for their `afterClusterTime`, or for a first commit point. By operation. */
+  reads: SortedMap<number, { readonly client: ClientId; readonly read: Read; readonly since: number }>;
+
+  // Derived from the oplog.
+  /** By key: the oplog's length after each write to it. */
+  documents: SortedMap<string, Log<number>>;
+  /** The same by operation, so that a retried write is applied once. */
+  written: SortedMap<number, number>;
+  /** The write with the highest sequence number in each session. */
+  sessions: SortedMap<ClientId, Write>;
+
+  // Elections.
+  votes: readonly NodeId[];
+  isDryRun: boolean;
+
+  // The primary.
+  progress: Record<NodeId, Progress>;
+  /** By operation. */
+  awaited: SortedMap<number, Awaited>;
+
+  // Secondaries.
+  /** How many entries are known to match the primary's in this term. */
+  matched: number;
+  /** Batches that overtook an earlier one, by position. */
+  early: SortedMap<number, Of<"Oplog">>;
+}
+
+export type Message =
+  /** Entries from position `from`. The primary streams each new entry; a catch-up resends from the secondary's position. */
+  | {
+      type: "Oplog";
+      term: number;
+      from: number;
+      previousTerm: number;
+      entries: readonly Entry[];
+      committed: number;
+      isCatchUp: boolean;
+    }
+  /** A secondary's progress. With `resumeFrom` it asks for a catch-up from there. */
+  | { type: "UpdatePosition"; term: number; matched: number; committed: number; resumeFrom?: number }
+  | { type: "RequestVotes"; term: number; isDryRun: boolean; last: OpTime; lastTime: number }
+  | { type: "Vote"; term: number; forTerm: number; isDryRun: boolean; isGranted: boolean }
+  /** Asks the primary for a no-op, so that a read at this cluster time need not wait for the next write. */
+  | { type: "AppendOplogNote"; clusterTime: number }
+  | { type: "Hello"; sentAt: number }
+  | { type: "Find"; read: Read; clusterTime: number }
+  | { type: "Update"; write: Write; clusterTime: number }
+  /** `sentAt` is null if the member reports a change of role on its own. */
+  | ToClient<{ type: "HelloOk"; term: number; isPrimary: boolean; sentAt: number | null }>
+  | ToClient<{ type: "Ok"; result: Result; clusterTime: number }>
+  | ToClient<{ type: "NotWritablePrimary"; operation: number }>
+  | ToClient<{ type: "WriteConcernTimeout"; operation: number }>;
+
+export type Of<Type extends Message["type"]> = Extract<Message, { readonly type: Type }>;
+export type Timer = "election" | "heartbeat" | "retransmit" | "wtimeout";
+export type Context = Ctx<Message, Timer, Options, Rules>;
+
+export const boot = (): State => ({
+  term: 0,
+  votedFor: null,
+  oplog: Log.of(),
+  role: "secondary",
+  primary: null,
+  clusterTime: 0,
+  committed: 0,
+  drivers: {},
+  reads: SortedMap.of(),
+  documents: SortedMap.of(),
+  written: SortedMap.of(),
+  sessions: SortedMap.of(),
+  votes: [],
+  isDryRun: false,
+  progress: {},
+  awaited: SortedMap.of(),
+  matched: 0,
+  early: SortedMap.of(),
+});
+
+/** What invariants and the replay see. The primary is the `leader` of selectors, and the others are its `followers`. */
+export interface Shown {
+  readonly role: "leader" | "follower" | "candidate";
+  readonly term: number;
+  readonly oplog: Log<Entry>;
+  readonly committed: number;
+}
+
+const SELECTOR_ROLES = { primary: "leader", secondary: "follower", candidate: "candidate" } as const;
+
+export const inspect = ({ role, term, oplog, committed }: State): Shown => ({
+  role: SELECTOR_ROLES[role],
+  term,
+  oplog,
+  committed,
+});
