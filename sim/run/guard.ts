@@ -7,7 +7,7 @@ const OUTSIDE = "a protocol can use only its state and ctx";
 
 type Globals = { [name: string]: unknown };
 
-/** What gives back each thing that is out of reach now. */
+/** What gives back each thing that is out of reach now. A second call takes it away again. */
 const undo: (() => void)[] = [];
 
 /**
@@ -19,9 +19,14 @@ export function withoutMachine<T>(act: () => T, mayPromise = false): T {
   const taken = undo.length;
   const replace = (target: object | undefined, name: string, value: unknown): void => {
     if (target === undefined || (target as Globals)[name] === undefined) return;
-    const before = Object.getOwnPropertyDescriptor(target, name);
-    Object.defineProperty(target, name, { value, configurable: true, writable: true, enumerable: before?.enumerable ?? false });
-    undo.push(() => (before === undefined ? delete (target as Globals)[name] : Object.defineProperty(target, name, before)));
+    let other = Object.getOwnPropertyDescriptor(target, name);
+    Object.defineProperty(target, name, { value, configurable: true, writable: true, enumerable: other?.enumerable ?? false });
+    undo.push(() => {
+      const present = Object.getOwnPropertyDescriptor(target, name);
+      if (other === undefined) delete (target as Globals)[name];
+      else Object.defineProperty(target, name, other);
+      other = present;
+    });
   };
   const ban = (target: object | undefined, name: string, what: string, cure: string): void =>
     replace(target, name, () => {
@@ -53,6 +58,18 @@ export function withoutMachine<T>(act: () => T, mayPromise = false): T {
  */
 export function restoreMachine(kept = 0): void {
   while (undo.length > kept) undo.pop()?.();
+}
+
+/** Lifts the bans for work of the simulator's own that happens during a run, such as compiling a module. */
+export function withMachine<T>(act: () => T): T {
+  const swaps = undo.splice(0);
+  for (const swap of swaps.toReversed()) swap();
+  try {
+    return act();
+  } finally {
+    for (const swap of swaps) swap();
+    undo.push(...swaps);
+  }
 }
 
 /** A Date that can be made of a given time and not of the present one. */

@@ -64,6 +64,7 @@ class Lookups implements ContextHost {
       },
       lostUnsynced: host.lostUnsynced === true,
       orchestrator: host.orchestrator,
+      takeDiskFaults: () => host.takeDiskFaults?.(),
       random: () => this.#place.choices.double(),
       hasNode: (name) => topology.find(name) !== undefined && !topology.isClient(topology.find(name) as number),
     };

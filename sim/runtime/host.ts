@@ -39,6 +39,15 @@ export interface Machine {
   random(): number;
   hasNode(name: string): boolean;
   readonly orchestrator?: Orchestrator | undefined;
+  /** From this call on, the disk itself never fails, and the guest reports its faults to the code. */
+  takeDiskFaults?(): DiskFaults | undefined;
+}
+
+/** The faults of a disk, for a guest whose calls must fail at once. */
+export interface DiskFaults {
+  isFull(): boolean;
+  /** Decides whether a sync fails, and returns what then happens to its pages. */
+  failSync(): "clean" | "dirty" | undefined;
 }
 
 /** The effects that the runtime passes to its host unchanged. */
@@ -63,6 +72,7 @@ export interface Host extends Transport {
   /** Whether the node's last crash lost the writes that were not synced. */
   readonly lostUnsynced?: boolean;
   readonly orchestrator?: Orchestrator;
+  takeDiskFaults?(): DiskFaults;
   /** Whether messages and nested state are frozen, which exposes a handler that modifies them later. */
   readonly isStrict: boolean;
   /** The nodes that have joined and not left. */

@@ -16,7 +16,10 @@ export const BUNDLE_FILE = "splitbrain:bundle";
 /** Loop iterations between two calls of `refuel`. */
 export const FUEL = 100_000;
 
-/** Computations that are cheaper or more exact in the host's Node.js. None has an effect. Results are text. */
+/** `unlisted` is a file of the project that the node does not get. */
+export type BaseKind = "file" | "folder" | "unlisted" | "";
+
+/** Computations that are cheaper or more exact in the host's Node.js. None has an effect. */
 export interface Computations {
   /** The URL's parts as JSON, after setting `field` if there is one; empty if the URL is invalid. */
   parseUrl(input: string, base?: string, field?: string, value?: string): string;
@@ -26,10 +29,23 @@ export interface Computations {
   scrypt(password: Uint8Array, salt: Uint8Array, length: number, optionsJson: string): string;
   /** Arguments and results are JSON. */
   parseArgs(configJson: string): string;
+  parseEnv(text: string): string;
   querystring(method: "parse" | "stringify" | "escape" | "unescape", argumentsJson: string): string;
+  domainToUnicode(domain: string): string;
   isIP(text: string): number;
   /** `file:line:column` in the user's sources for a position in the bundle; empty if there is none. */
-  sourcePosition(line: number, column: number): string;
+  sourcePosition(line: number, column: number, script: string): string;
+  /** The path of the module that a computed specifier names; empty if there is none. */
+  resolveModule(specifier: string, from: string, isImport: boolean): string;
+  /** The text of a `LoadBundle` that defines a module which is not in the bundle. */
+  moduleScript(path: string): string;
+  /** The files that the disk starts with. */
+  baseKind(path: string): BaseKind;
+  /** As JSON. */
+  baseNames(folder: string): string;
+  baseBytes(path: string): Uint8Array;
+  /** Calls a method of `node:crypto`, `node:net` or `node:zlib`, or of an object that such a call returned. A class is constructed. */
+  callNative(target: "crypto" | "net" | "zlib" | object, method: string, parameters: unknown[]): unknown;
   isHeapNearlyFull(): boolean;
 }
 
@@ -54,6 +70,10 @@ export interface Bridge extends Computations, ServiceBridge {
   appendJournal(entry: object): void;
   /** Whether the last crash lost the page cache. */
   lostUnsynced(): boolean;
+  /** Whether a write fails with `ENOSPC`. Always false for a node that a disk fault stops instead. */
+  isDiskFull(): boolean;
+  /** Decides whether an fsync fails with `EIO`, and returns what then happens to its pages. */
+  failSync(): "clean" | "dirty" | undefined;
   /** Starts a sync, which ends with `Entries.synced`. */
   sync(token: number): void;
   /** Starts a sync, and holds back the node's later messages until it ends. */
@@ -76,6 +96,8 @@ export interface BootInfo {
   readonly isProbe: boolean;
   /** Set for a service or a test, which do not call `defineNode`. */
   readonly service?: ServiceBoot;
+  /** Whether disk faults reach the code as errors. Default: true for a service, and false for `defineNode`. */
+  readonly diskErrors?: boolean | undefined;
 }
 
 /** The compiled bundle. It returns the module's exports, or a promise of them. */

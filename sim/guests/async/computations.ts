@@ -1,5 +1,7 @@
 import type { Computations } from "./bridge.ts";
 import { builtin } from "./machine.ts";
+import { BaseFiles } from "./modules/base-files.ts";
+import { OnDemandModules } from "./modules/on-demand.ts";
 import type { Sources } from "./sources.ts";
 
 const urlFields = "href origin protocol username password host hostname port pathname search hash".split(" ");
@@ -21,7 +23,7 @@ function isHeapNearlyFull(): boolean {
   return used > 0.6 * limit;
 }
 
-export const computationsFor = (sources: Sources): Computations => ({
+const pure = {
   parseUrl,
   hash,
   isHeapNearlyFull,
@@ -32,8 +34,30 @@ export const computationsFor = (sources: Sources): Computations => ({
   scrypt: (password, salt, length, options) =>
     builtin("crypto").scryptSync(password, salt, length, JSON.parse(options)).toString("hex"),
   parseArgs: (config) => JSON.stringify(builtin("util").parseArgs({ args: [], ...JSON.parse(config) })),
+  parseEnv: (text) => JSON.stringify(builtin("util").parseEnv(text)),
+  domainToUnicode: (domain) => builtin("url").domainToUnicode(domain),
   querystring: (method, parameters) =>
     JSON.stringify(Reflect.apply(builtin("querystring")[method], undefined, JSON.parse(parameters))),
   isIP: (text) => builtin("net").isIP(text),
-  sourcePosition: (line, column) => sources.position(line, column),
-});
+  callNative(target, method, parameters) {
+    const owner = (typeof target === "string" ? builtin(target) : target) as object;
+    const member: unknown = Reflect.get(owner, method);
+    if (typeof member !== "function") return member;
+    return /^[A-Z]/.test(method) ? Reflect.construct(member, parameters) : Reflect.apply(member, owner, parameters);
+  },
+} satisfies Partial<Computations>;
+
+/** `files` are the real paths of the files and folders that the disk starts with, besides sources and packages. */
+export function computationsFor(sources: Sources, files?: readonly string[]): Computations {
+  const modules = new OnDemandModules(sources);
+  const base = new BaseFiles(sources.layout, files);
+  return {
+    ...pure,
+    sourcePosition: (line, column, script) => sources.position(line, column, script),
+    resolveModule: (specifier, from, isImport) => modules.resolve(specifier, from, isImport),
+    moduleScript: (path) => modules.script(path),
+    baseKind: (path) => base.kindOf(path),
+    baseNames: (folder) => JSON.stringify(base.list(folder)),
+    baseBytes: (path) => base.read(path),
+  };
+}

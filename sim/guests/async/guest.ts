@@ -1,9 +1,9 @@
 /** One boot of an async node: a fresh context, and the bridge between it and the runtime's `Ctx`. */
 import type { AnyMessage, Ctx, Reply, Request, Value } from "../../protocol.ts";
 import { ForbiddenError } from "../../runtime/forbidden.ts";
-import type { Machine } from "../../runtime/host.ts";
+import type { DiskFaults, Machine } from "../../runtime/host.ts";
 import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
-import { BUNDLE_FILE, type BootInfo, type Bridge, type Entries, type Install, type LoadBundle } from "./bridge.ts";
+import { BUNDLE_FILE, type BootInfo, type Bridge, type Computations, type Entries, type Install, type LoadBundle } from "./bridge.ts";
 import type { NodeBundle } from "./bundle.ts";
 import { computationsFor } from "./computations.ts";
 import { environmentScript, type Script } from "./environment.ts";
@@ -50,17 +50,21 @@ const MAX_NATIVE_ROUNDS = 100_000;
 export class Program {
   readonly bundle: NodeBundle;
   readonly sources: Sources;
+  readonly computations: Computations;
   readonly environment = environmentScript();
   readonly script: Script;
   /** Evaluating any script drains a context's native microtasks. Only code that is compiled at run time has any. */
   readonly drain: Script | undefined;
 
-  constructor(bundle: NodeBundle) {
+  /** `files` are the real paths of files and folders that every disk starts with. */
+  constructor(bundle: NodeBundle, { files }: { readonly files?: readonly string[] } = {}) {
     const { Script } = builtin("vm");
     this.bundle = bundle;
     this.sources = new Sources(bundle);
-    this.script = new Script(bundle.text, { filename: BUNDLE_FILE });
-    this.drain = /\b(eval|Function)\(/.test(bundle.text) ? new Script("") : undefined;
+    this.computations = computationsFor(this.sources, files);
+    const map = builtin("inspector").url() === undefined ? "" : this.sources.inlineMap();
+    this.script = new Script(bundle.text + map, { filename: BUNDLE_FILE });
+    this.drain = /(\beval|Function)\(/.test(bundle.text) ? new Script("") : undefined;
   }
 }
 
@@ -76,6 +80,7 @@ export class Guest {
   readonly #state: GuestState;
   readonly #context: object;
   readonly #requests = new Map<number, Request>();
+  readonly #diskFaults: DiskFaults | undefined;
   #requestCount = 0;
   /** How often each fault point has been passed in the event in progress. */
   readonly #faultPoints = new Map<string, number>();
@@ -86,7 +91,7 @@ export class Guest {
     program: Program,
     ctx: GuestCtx,
     state: GuestState,
-    boot: Pick<BootInfo, "name" | "isProbe" | "service">,
+    boot: Pick<BootInfo, "name" | "isProbe" | "service" | "diskErrors">,
     hooks: Partial<Bridge> = {},
   ) {
     const { createContext, constants } = builtin("vm");
@@ -94,6 +99,7 @@ export class Guest {
     this.#ctx = ctx;
     this.#state = state;
     this.#context = createContext(Reflect.get(constants, "DONT_CONTEXTIFY"), { microtaskMode: "afterEvaluate" });
+    this.#diskFaults = (boot.diskErrors ?? boot.service !== undefined) ? ctx.machine.takeDiskFaults?.() : undefined;
     const file = builtin("path").basename(program.bundle.path);
     const info: BootInfo = { ...boot, id: ctx.self, nodes: ctx.nodes, options: ctx.options, file };
     const install = program.environment.runInContext(this.#context) as Install;
@@ -164,7 +170,7 @@ export class Guest {
     const ctx = this.#ctx;
     const { machine } = ctx;
     return {
-      ...computationsFor(this.#program.sources),
+      ...this.#program.computations,
       clock: () => ctx.now,
       steadyClock: () => machine.steadyNow,
       random: () => machine.random(),
@@ -182,6 +188,8 @@ export class Guest {
       readJournal: () => JSON.stringify(ctx.disk.read(JOURNAL)),
       appendJournal: (entry) => ctx.disk.append(JOURNAL, copyOut(entry, false) as Value),
       lostUnsynced: () => machine.lostUnsynced,
+      isDiskFull: () => this.#diskFaults?.isFull() ?? false,
+      failSync: () => this.#diskFaults?.failSync(),
       sync: (token) => ctx.disk.sync(token),
       syncAndHold: () => {
         this.#state.syncs += 1;

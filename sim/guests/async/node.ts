@@ -84,6 +84,8 @@ export interface NodeDeclaration<Options = any, Shown = any> extends Omit<
   readonly operations?: readonly string[];
   /** Makes it a Maelstrom node for this workload, which supplies its clients, model and guarantees. */
   readonly maelstrom?: WorkloadName;
+  /** Makes the faults `diskFull` and `diskError` reach the code as `ENOSPC` and `EIO`. Otherwise they stop the node. */
+  readonly diskErrors?: boolean;
   readonly invariants?: readonly Invariant<Shown, any>[];
   replicated?(shown: Shown): Value | undefined;
   holds?(shown: Shown, key: string): boolean;

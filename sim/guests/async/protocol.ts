@@ -43,7 +43,8 @@ export function protocolOfNode(bundle: NodeBundle, name?: string): { protocol: A
     const hint = "It belongs to defineProtocol. An async node has its main function, and `node.show` for its state.";
     throw new InputError([program.sources.diagnostic("", `an async node cannot declare \`${part}\``, hint)]);
   }
-  const parts = { ...declaredParts(declaration, bundle), ...handlers(program, name, operations), [SOCKETS]: sockets };
+  const boot = { name, isProbe: false, diskErrors: declaration["diskErrors"] === true };
+  const parts = { ...declaredParts(declaration, bundle), ...handlers(program, boot, operations), [SOCKETS]: sockets };
   const protocol = markAsync(parts as AnyProtocol);
   const { maelstrom } = declaration as NodeDeclaration;
   if (maelstrom === undefined) return { protocol, program };
@@ -53,7 +54,7 @@ export function protocolOfNode(bundle: NodeBundle, name?: string): { protocol: A
 }
 
 function declaredParts(declaration: NodeDeclaration, { path }: NodeBundle): Partial<AnyProtocol> {
-  const { operations: _, maelstrom: __, model, replicated, holds, words, ...others } = declaration;
+  const { operations: _, maelstrom: __, diskErrors: ___, model, replicated, holds, words, ...others } = declaration;
   return {
     name: builtin("path").parse(path).name,
     ...others,
@@ -73,7 +74,9 @@ function httpWords({ text = "" }: { text?: string }): string {
 
 export const socketWords = { HTTP: httpWords, HTTPResponse: httpWords };
 
-function handlers(program: Program, name: string | undefined, operations: readonly string[]): Partial<AnyProtocol> {
+type Boot = ConstructorParameters<typeof Guest>[3];
+
+function handlers(program: Program, boot: Boot, operations: readonly string[]): Partial<AnyProtocol> {
   const onMessage = (state: GuestState, message: AnyMessage, from: string, ctx: GuestCtx): void =>
     enter(state, ctx, (guest) => guest.onMessage(message, from));
   const onRequest = (state: GuestState, request: Request, ctx: GuestCtx): void =>
@@ -84,7 +87,7 @@ function handlers(program: Program, name: string | undefined, operations: readon
   return {
     boot: (): GuestState => ({ shown: {}, syncs: 0 }),
     onStart(state: GuestState, ctx: GuestCtx) {
-      guests.set(state, new Guest(program, ctx, state, { name, isProbe: false }));
+      guests.set(state, new Guest(program, ctx, state, boot));
       enter(state, ctx, (guest) => guest.boot());
     },
     durable: ["syncs"],

@@ -1,7 +1,9 @@
-/** Maps positions in a node's bundle back to the user's files. */
+/** Maps positions in a node's scripts back to the user's files. */
 import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
+import { BUNDLE_FILE } from "./bridge.ts";
 import type { NodeBundle } from "./bundle.ts";
 import { builtin, displayPath } from "./machine.ts";
+import { isInPackage, Layout, type SavedLayout } from "./modules/layout.ts";
 
 interface SourceMap {
   findEntry(line: number, column: number): { originalSource?: string; originalLine?: number; originalColumn?: number };
@@ -12,6 +14,13 @@ interface Payload {
   readonly sourcesContent?: readonly (string | null)[];
 }
 
+/** One module's part of an index map. Its mappings are decoded on first use. */
+export interface Section {
+  readonly offset: { readonly line: number };
+  readonly map: Payload;
+  decoded?: SourceMap;
+}
+
 /** A source map's names are URLs. */
 const decoded = (source: string): string => builtin("querystring").unescape(source);
 
@@ -19,42 +28,77 @@ const decoded = (source: string): string => builtin("querystring").unescape(sour
 const shortName = (source: string): string => decoded(source).replace(/^.*(?=node_modules\/)/, "");
 
 export class Sources {
+  readonly layout: Layout;
   readonly #bundle: NodeBundle;
-  readonly #payload: Payload;
-  #map: SourceMap | undefined;
+  /** By the script's name in stack frames. */
+  readonly #scripts = new Map<string, readonly Section[]>();
+  readonly #positions = new Map<string, string>();
 
   constructor(bundle: NodeBundle) {
+    const { existsSync, realpathSync } = builtin("fs");
+    const { dirname, resolve } = builtin("path");
+    // A bundle of version 0.3 has one flat map.
+    const map = JSON.parse(bundle.map) as Payload & { sections?: Section[]; x_layout?: SavedLayout };
+    const { root = ".", isFlat = true, mounts } = map.x_layout ?? {};
+    const folder = dirname(bundle.path);
+    this.layout = new Layout(resolve(existsSync(folder) ? realpathSync(folder) : folder, root), isFlat, mounts);
     this.#bundle = bundle;
-    this.#payload = JSON.parse(bundle.map) as Payload;
+    this.add(BUNDLE_FILE, map.sections ?? [{ offset: { line: 0 }, map }]);
+  }
+
+  add(script: string, sections: readonly Section[]): void {
+    this.#scripts.set(script, sections);
+  }
+
+  get #files(): { readonly name: string; readonly text: string }[] {
+    return [...this.#scripts.values()]
+      .flat()
+      .flatMap(({ map }) => map.sources.map((name, at) => ({ name, text: map.sourcesContent?.[at] ?? "" })));
   }
 
   /** The user's own files, without packages. */
   get own(): { readonly name: string; readonly text: string }[] {
-    const { sources, sourcesContent = [] } = this.#payload;
-    return sources.flatMap((name, at) =>
-      name.includes("node_modules/") ? [] : { name, text: sourcesContent[at] ?? "" },
-    );
+    return this.#files.filter(({ name }) => !isInPackage(name));
   }
 
-  /** `file:line:column`, relative to the module's folder; empty for code that the bundler added. */
-  position(line: number, column: number): string {
-    this.#map ??= new (builtin("module").SourceMap)(this.#payload as never);
-    const { originalSource, originalLine = 0, originalColumn = 0 } = this.#map.findEntry(line - 1, column - 1);
+  /** A comment that gives a debugger the script's source map, with the real paths of its files. */
+  inlineMap(script = BUNDLE_FILE): string {
+    const { resolve } = builtin("path");
+    const urlOf = (name: string): string => builtin("url").pathToFileURL(resolve(this.layout.root, decoded(name))).href;
+    const sections = this.#scripts
+      .get(script)
+      ?.map(({ offset, map }) => ({ offset: { ...offset, column: 0 }, map: { ...map, sources: map.sources.map(urlOf) } }));
+    const data = Buffer.from(JSON.stringify({ version: 3, sections })).toString("base64");
+    return `\n//# sourceMappingURL=data:application/json;base64,${data}`;
+  }
+
+  /** `file:line:column`, relative to the root folder; empty for code that the compiler added. */
+  position(line: number, column: number, script = BUNDLE_FILE): string {
+    const key = `${script}:${line}:${column}`;
+    const position = this.#positions.get(key) ?? this.#find(line - 1, column - 1, script);
+    this.#positions.set(key, position);
+    return position;
+  }
+
+  #find(line: number, column: number, script: string): string {
+    const section = this.#scripts.get(script)?.findLast(({ offset }) => offset.line <= line);
+    if (section === undefined) return "";
+    section.decoded ??= new (builtin("module").SourceMap)(section.map as never) as SourceMap;
+    const entry = section.decoded.findEntry(line - section.offset.line, column);
+    const { originalSource, originalLine = 0, originalColumn = 0 } = entry;
     return originalSource === undefined ? "" : `${shortName(originalSource)}:${originalLine + 1}:${originalColumn + 1}`;
   }
 
   /** Points at the first frame of a source-mapped stack, or else at the call of `defineNode`. */
   diagnostic(stack: string, message: string, hint?: string): Diagnostic {
-    const { basename, dirname, resolve } = builtin("path");
-    const { sources, sourcesContent = [] } = this.#payload;
+    const { basename, resolve } = builtin("path");
     const [, name, line, column] = /^ +at (?:.*? \()?(.+?):(\d+):(\d+)\)?$/m.exec(stack) ?? [];
-    const at = sources.findIndex((source) => shortName(source) === (name ?? basename(this.#bundle.path)));
-    const lines = (sourcesContent[at] ?? "").split(/\r?\n/);
+    const file = this.#files.find((one) => shortName(one.name) === (name ?? basename(this.#bundle.path)));
+    const lines = file?.text ? file.text.split(/\r?\n/) : [];
     const row = line === undefined ? lines.findIndex((text) => /\bdefineNode\s*[(<]/.test(text)) : Number(line) - 1;
     const excerpt = lines[row];
     return {
-      file:
-        at < 0 ? this.#bundle.file : displayPath(resolve(dirname(this.#bundle.path), decoded(sources[at] as string))),
+      file: file === undefined ? this.#bundle.file : displayPath(resolve(this.layout.root, decoded(file.name))),
       line: Math.max(1, row + 1),
       column: Number(column ?? 1),
       message,

@@ -2,6 +2,7 @@ import type { Stream } from "../../kernel/stream.ts";
 import type { DiskError, Recovery } from "../../protocol.ts";
 import type { Capture } from "../../runtime/durability/capture.ts";
 import type { Device, Durability, FileWrite } from "../../runtime/durability/durability.ts";
+import type { DiskFaults } from "../../runtime/host.ts";
 import type { Diary } from "../node/diary.ts";
 import { DiskTroubles, FAILURE_NS, type DiskTrouble } from "./disk.ts";
 import { SAVED, type Damage, type Flaw } from "./medium.ts";
@@ -42,6 +43,7 @@ export class Storage implements Device {
   /** What found no space, and the node has not heard of; and the kernel's handle of its hearing. */
   #refusals: DiskNews[] = [];
   #refusalHandle = 0;
+  #isDelegated = false;
 
   constructor(world: StorageWorld, host: StorageHost, diary: Diary) {
     this.#diary = diary;
@@ -55,7 +57,16 @@ export class Storage implements Device {
   }
 
   get isFull(): boolean {
-    return this.#troubles.fullBy !== undefined;
+    return this.#troubles.fullBy !== undefined && !this.#isDelegated;
+  }
+
+  /** A guest reports a full disk and failed syncs to its code itself, so they stop affecting this device. */
+  delegateFaults(): DiskFaults {
+    this.#isDelegated = true;
+    return {
+      isFull: () => this.#troubles.fullBy !== undefined,
+      failSync: () => (this.#troubles.isEmpty ? undefined : this.#troubles.failing(this.#world.streams)?.pages),
+    };
   }
 
   get isUp(): boolean {
@@ -115,7 +126,7 @@ export class Storage implements Device {
   }
 
   #endTroubledSync(cause: number): DiskNews {
-    const failing = this.#store.hasWork ? this.#troubles.failing(this.#world.streams) : undefined;
+    const failing = this.#store.hasWork && !this.#isDelegated ? this.#troubles.failing(this.#world.streams) : undefined;
     if (failing === undefined) {
       const landing = this.#troubles.landing(this.#world.streams);
       this.#store.endSync(landing, landing && ((damage, fault) => this.#recordDamage(damage, fault, cause)));

@@ -332,6 +332,10 @@ export class SimulatedNode extends Node implements Host {
 
   // What the runtime needs
 
+  takeDiskFaults(): ReturnType<Storage["delegateFaults"]> {
+    return this.storage.delegateFaults();
+  }
+
   /** The state change is recorded before the effects, and invariants are checked after them. */
   handle(input: Input, origin: Origin): void {
     this.#world.supervisor.cause = origin.event;

@@ -147,10 +147,11 @@ describe("what is not simulated", () => {
     "node_modules/shell/index.js": 'const cp = require("child_process");\nexports.run = () => cp.execSync("true");',
   };
 
-  test("an import in the user's own file is refused at its line", () => {
-    const files = { "db.mjs": '\nimport { Worker } from "node:worker_threads";\nexport { Worker };' };
-    expect(() => nodeOf('await import("./db.mjs");', undefined, files)).toThrow(
-      /db\.mjs:2:24: an async node cannot import `node:worker_threads`/,
+  test("a module may be imported, and is refused at the line that uses it", () => {
+    const files = { "db.mjs": 'import { Worker } from "node:worker_threads";\nexport const start = () => new Worker("a");' };
+    expect(simulate(nodeOf('await import("./db.mjs");', undefined, files)).verdict).toBe("pass");
+    expect(() => simulate(nodeOf('(await import("./db.mjs")).start();', undefined, files))).toThrow(
+      /db\.mjs:2:28: an async node cannot use `worker_threads\.Worker`/,
     );
   });
 

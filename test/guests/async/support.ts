@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll } from "vitest";
 import { bundleNode } from "../../../sim/guests/async/bundle.ts";
+import { computationsFor } from "../../../sim/guests/async/computations.ts";
 import { openNode } from "../../../sim/guests/async/define.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
 import { run } from "../../../sim/run/run.ts";
@@ -40,4 +41,12 @@ export function simulate(protocol: AnyProtocol, scenario: object = {}) {
   };
   const { result, history } = run(parsed, { sinks: [sink] });
   return { ...result, history, lines };
+}
+
+/** Runs a program as `node ENTRY` would in its folder, with these files on its disk. Returns what it prints. */
+export function simulateProject(root: string, entry: string, files: readonly string[] = []): string[] {
+  const glue = moduleOf(`process.argv[1] = "/app/${entry}"; await import("./${entry}");`);
+  const { protocol, program } = openNode(bundleNode(join(root, entry), glue, { root }));
+  Object.assign(program, { computations: computationsFor(program.sources, files.map((name) => join(root, name))) });
+  return simulate(protocol).lines;
 }

@@ -22,6 +22,9 @@ export function requireFunction(value: unknown, name = "callback"): void {
   if (typeof value !== "function") throw invalidType(name, "of type function", value);
 }
 
+export const outOfRange = (name: string, range: string, value: unknown): Error =>
+  codedError("ERR_OUT_OF_RANGE", `The value of "${name}" is out of range. It must be ${range}. Received ${value}`, RangeError);
+
 export function abortError(signal: AbortSignal): Error {
   const error = new Error("The operation was aborted", { cause: signal.reason });
   return Object.assign(error, { code: "ABORT_ERR", name: "AbortError" });
@@ -31,11 +34,14 @@ export function abortError(signal: AbortSignal): Error {
 export const systemErrors = {
   EPERM: [-1, "operation not permitted"],
   ENOENT: [-2, "no such file or directory"],
+  EIO: [-5, "i/o error"],
   EBADF: [-9, "bad file descriptor"],
+  EACCES: [-13, "permission denied"],
   EEXIST: [-17, "file already exists"],
   ENOTDIR: [-20, "not a directory"],
   EISDIR: [-21, "illegal operation on a directory"],
   EINVAL: [-22, "invalid argument"],
+  ENOSPC: [-28, "no space left on device"],
   EPIPE: [-32, "broken pipe"],
   ENOTEMPTY: [-39, "directory not empty"],
   EMSGSIZE: [-90, "message too long"],

@@ -1,5 +1,6 @@
 /** The context's global object. Most of Node.js's globals load on first use, which keeps a boot cheap. */
 import { BUNDLE_FILE } from "../bridge.ts";
+import { disguiseAsyncFunctions } from "./scheduling/async-functions.ts";
 import { installClock, performance } from "./scheduling/clock.ts";
 import { host, refusing } from "./host.ts";
 import { loadModule } from "./modules.ts";
@@ -7,7 +8,11 @@ import { SimulatedPromise } from "./scheduling/promise.ts";
 import { queueMicrotask, timers } from "./scheduling/timers.ts";
 
 const members = (names: string, load: () => any): [string, () => unknown][] =>
-  names.split(" ").map((name) => [name, () => load()[name]]);
+  names.split(/\s+/).map((name) => [name, () => load()[name]]);
+
+const WEB_STREAMS = `ReadableStream ReadableStreamDefaultReader ReadableStreamBYOBReader ReadableStreamBYOBRequest
+  ReadableByteStreamController ReadableStreamDefaultController TransformStream TransformStreamDefaultController
+  WritableStream WritableStreamDefaultWriter WritableStreamDefaultController ByteLengthQueuingStrategy CountQueuingStrategy`;
 
 const lazyGlobals: [string, () => unknown][] = [
   ["process", () => loadModule("process")],
@@ -21,18 +26,22 @@ const lazyGlobals: [string, () => unknown][] = [
   ),
   ...members("structuredClone", () => require("./library/clone.ts") as typeof import("./library/clone.ts")),
   ...members("fetch", () => require("./http/fetch.ts") as typeof import("./http/fetch.ts")),
+  ...members("Blob File FormData", () => require("./http/blob.ts") as typeof import("./http/blob.ts")),
+  ...members("Crypto CryptoKey SubtleCrypto", () => require("./crypto/subtle.ts") as typeof import("./crypto/subtle.ts")),
+  ...members("PerformanceObserver", () => loadModule("perf_hooks")),
   ...members(
-    "Headers Request Response Blob",
+    "Headers Request Response",
     () => require("./http/fetch-types.ts") as typeof import("./http/fetch-types.ts"),
   ),
-  ...members("ReadableStream WritableStream TransformStream", () => loadModule("stream/web")),
+  ...members(WEB_STREAMS, () => loadModule("stream/web")),
   ...members(
     "AbortController AbortSignal CustomEvent DOMException Event EventTarget",
     () => require("./library/event-target.ts") as typeof import("./library/event-target.ts"),
   ),
 ];
 
-const REFUSED = "BroadcastChannel CompressionStream DecompressionStream FormData MessageChannel WebSocket";
+const REFUSED = `BroadcastChannel CompressionStream DecompressionStream MessageChannel MessageEvent MessagePort Performance
+  PerformanceEntry PerformanceMark PerformanceMeasure PerformanceObserverEntryList PerformanceResourceTiming`;
 
 function define(name: string, value: unknown): void {
   Object.defineProperty(globalThis, name, { value, writable: true, configurable: true });
@@ -41,17 +50,15 @@ function define(name: string, value: unknown): void {
 export function installGlobals(): void {
   const eager = { ...timers, queueMicrotask, performance, global: globalThis, Promise: SimulatedPromise };
   for (const [name, value] of Object.entries(eager)) define(name, value);
-  for (const name of REFUSED.split(" ")) define(name, refusing(name));
+  for (const name of REFUSED.split(/\s+/)) define(name, refusing(name));
   for (const [name, load] of lazyGlobals) {
-    const get = (): unknown => {
-      const value = load();
-      define(name, value);
-      return value;
-    };
+    let value: unknown;
+    const get = (): unknown => (value ??= load());
     Object.defineProperty(globalThis, name, { get, set: define.bind(undefined, name), configurable: true });
   }
   Math.random = () => host.random();
   installClock();
+  disguiseAsyncFunctions();
   removeNondeterminism();
   Error.stackTraceLimit = 30;
   Error.prepareStackTrace = sourceMappedStack;
@@ -72,6 +79,9 @@ function removeNondeterminism(): void {
   define("WeakRef", WeakRef);
   define("FinalizationRegistry", FinalizationRegistry);
   Reflect.deleteProperty(globalThis, "Temporal");
+  // Node.js defines these itself where the engine lacks them.
+  for (const name of ["dispose", "asyncDispose"])
+    if (!(name in Symbol)) Object.defineProperty(Symbol, name, { value: Symbol.for(`nodejs.${name}`) });
   Object.assign(Atomics, { wait: refusing("Atomics.wait"), waitAsync: refusing("Atomics.waitAsync") });
   Object.defineProperty(Array, "fromAsync", { value: fromAsync, writable: true, configurable: true });
   const { Instance, Module } = WebAssembly;
@@ -93,11 +103,12 @@ async function fromAsync(items: any, map = (item: unknown, _at: number): unknown
 /** Only the user's frames, by their own files. A stack can reach a message, so it must not depend on the machine. */
 function sourceMappedStack(error: Error, frames: NodeJS.CallSite[]): string {
   const lines = frames.flatMap((frame) => {
-    if (frame.getFileName() !== BUNDLE_FILE) return [];
-    const position = host.sourcePosition(frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1);
+    const script = frame.getScriptNameOrSourceURL();
+    if (!script?.startsWith(BUNDLE_FILE)) return [];
+    const position = host.sourcePosition(frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1, script);
     const name = frame.getFunctionName();
     if (position === "") return [];
-    return /^(?!__)[\w$#.]+$/.test(name ?? "") && !position.startsWith(`${name}:`)
+    return /^(?!__|body$)[\w$#.]+$/.test(name ?? "") && !position.startsWith(`${name}:`)
       ? `    at ${name} (${position})`
       : `    at ${position}`;
   });

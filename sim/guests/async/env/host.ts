@@ -7,6 +7,8 @@ export const boot = {} as BootInfo;
 export const status = { hasEnded: false };
 /** `flush` passes to the kernel what sockets have buffered, because a real write would have reached it. */
 export const beforeEnd = { flush: (): void => undefined };
+/** Whether the top level of a package's module is running. */
+export const loading = { isPackage: false };
 
 /** Thrown to unwind the user's code once the process has ended. */
 const ENDED = new Error("the process has ended");
@@ -30,7 +32,7 @@ export function connect(bridge: Bridge, info: BootInfo): void {
 }
 
 function ownError({ name, message, code }: NodeJS.ErrnoException): Error {
-  const Kind = name === "TypeError" ? TypeError : name === "RangeError" ? RangeError : Error;
+  const Kind = name === "TypeError" ? TypeError : name === "RangeError" ? RangeError : name === "SyntaxError" ? SyntaxError : Error;
   return Object.assign(new Kind(message), code !== undefined && { code });
 }
 
@@ -58,12 +60,30 @@ export function halt(): never {
   throw ENDED;
 }
 
-/** Ends the run with an input error, even if the user's code catches the exception. */
+/** The errors that `refuse` has left to a package to catch, each with its report. */
+const probes = new WeakMap<object, () => void>();
+
+/**
+ * Ends the run with an input error, even if the code catches the exception. The exception is a package that is being
+ * loaded: many try an optional feature and fall back, so they get an ordinary error first.
+ */
 export function refuse(what: string, hint = GENERAL_HINT): never {
-  host.refuse(what, hint, framesOf(new Error()));
-  status.hasEnded = true;
+  const error = Object.assign(new Error(`${what} is not simulated`), { code: "ERR_FEATURE_UNAVAILABLE_ON_PLATFORM" });
+  const report = (): void => {
+    host.refuse(what, hint, framesOf(error));
+    status.hasEnded = true;
+  };
+  if (loading.isPackage) {
+    host.log("debug", `a package tried ${what} while it was loaded, and got an error`);
+    probes.set(error, report);
+    throw error;
+  }
+  report();
   throw ENDED;
 }
+
+/** Ends the run if this error is a refusal that a package did not catch. */
+export const reportRefusal = (error: unknown): void => probes.get(error as object)?.();
 
 /** A function or class that refuses to be called. */
 export function refusing(what: string, hint?: string): any {
@@ -72,13 +92,14 @@ export function refusing(what: string, hint?: string): any {
   };
 }
 
-/** Adds a refusing member for each of the space-separated names. */
+/** Adds a refusing member for each of the space-separated names that the module lacks. */
 export function withRefused<Module extends object>(
   module: Module,
   prefix: string,
   names: string,
   hint?: string,
 ): Module {
-  for (const name of names.split(" ")) Reflect.set(module, name, refusing(`${prefix}.${name}`, hint));
+  for (const name of names.match(/\S+/g) ?? [])
+    if (!(name in module)) Reflect.set(module, name, refusing(`${prefix}.${name}`, hint));
   return module;
 }

@@ -4,6 +4,7 @@ import { copyIn } from "./copy-in.ts";
 import { installGlobals } from "./globals.ts";
 import { boot, connect, endProcess, status } from "./host.ts";
 import { onTimerFired, queueIo, runLoop, wait } from "./scheduling/loop.ts";
+import { helpers } from "./loader.ts";
 import { connectStreams } from "./maelstrom.ts";
 import { importBinding, loadModule } from "./modules.ts";
 import {
@@ -17,7 +18,7 @@ import {
 } from "./node.ts";
 import { runAsyncGenerator } from "./scheduling/async-generator.ts";
 import { runAsync } from "./scheduling/promise.ts";
-import { beginEvent, onUncaught, refuel } from "./scheduling/tasks.ts";
+import { beginEvent, onUncaught } from "./scheduling/tasks.ts";
 import { serviceEntries } from "./service/entries.ts";
 import { exitIfDone, prepareProcess } from "./service/life-cycle.ts";
 import { loadTest } from "./service/test.ts";
@@ -27,7 +28,7 @@ export { runAsync, runAsyncGenerator };
 const socketMessages = new Set(socketTypes);
 let definition: Definition | undefined;
 
-/** Every file of the bundle appears to be in this folder of the simulated disk. */
+/** Besides the helpers, a bundle of version 0.3 needs these. All its files appear to be in `/app`. */
 function scope(): object {
   const filename = `/app/${boot.file}`;
   return {
@@ -41,9 +42,7 @@ function scope(): object {
         return loadModule("process").argv[1] === filename;
       },
     },
-    __refuel: refuel,
-    __runAsync: runAsync,
-    __runAsyncGenerator: runAsyncGenerator,
+    ...helpers,
     __dirname: "/app",
     __filename: filename,
   };

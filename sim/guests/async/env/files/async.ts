@@ -1,10 +1,10 @@
 /** The callback and promise forms of `node:fs`. */
 import { Buffer, toBuffer } from "../library/buffer.ts";
-import { requireFunction } from "../errors.ts";
+import { abortError, requireFunction } from "../errors.ts";
 import * as calls from "./calls.ts";
 import { host } from "../host.ts";
 import { sync } from "./journal.ts";
-import { setAlarm } from "../scheduling/loop.ts";
+import { Reference, setAlarm } from "../scheduling/loop.ts";
 import { current, taskOf } from "../scheduling/tasks.ts";
 
 export type Callback = (error: unknown, ...results: any[]) => void;
@@ -14,7 +14,13 @@ type Call = (...parameters: any[]) => unknown;
 const MIN_CALL_NS = 20_000;
 const MAX_CALL_NS = 100_000;
 
-function later(call: () => unknown, done: Callback): void {
+function later(call: () => unknown, callback: Callback): void {
+  const reference = new Reference();
+  reference.isActive = true;
+  const done: Callback = (...outcome) => {
+    reference.isActive = false;
+    callback(...outcome);
+  };
   const run = (): void => {
     const { scope } = current;
     const syncs = (calls.deferred.syncs = []);
@@ -28,9 +34,10 @@ function later(call: () => unknown, done: Callback): void {
     calls.deferred.syncs = undefined;
     const [inode] = syncs;
     if (inode === undefined) return done(...outcome);
-    sync(inode, () => {
+    sync(inode, (error) => {
       current.scope = scope;
-      done(...outcome);
+      if (error === undefined) done(...outcome);
+      else done(error);
     });
   };
   setAlarm("fs", MIN_CALL_NS + host.random() * (MAX_CALL_NS - MIN_CALL_NS), taskOf(run));
@@ -41,8 +48,12 @@ const withCallback =
   (...parameters: any[]): void => {
     const done = parameters.pop();
     requireFunction(done, "cb");
-    later(() => call(...parameters), done);
+    later(() => (throwIfAborted(parameters[1]), call(...parameters)), done);
   };
+
+function throwIfAborted(options: any): void {
+  if (options?.signal?.aborted) throw abortError(options.signal);
+}
 
 /** Opening and writing are separate steps, so a reader or a crash can meet the truncated file. */
 const writing =
@@ -54,11 +65,15 @@ const writing =
     const bytes = toBuffer(data, options.encoding);
     if (typeof file === "number") return later(() => calls.writeFile(file, bytes, options), done);
     const write = (fd: number): void => {
-      calls.writeFile(fd, bytes, options);
-      calls.close(fd);
+      try {
+        throwIfAborted(options);
+        calls.writeFile(fd, bytes, options);
+      } finally {
+        calls.close(fd);
+      }
     };
     later(
-      () => calls.open(file, options.flag ?? usualFlag),
+      () => (throwIfAborted(options), calls.open(file, options.flag ?? usualFlag, options.mode)),
       (error, fd) => (error ? done(error) : later(() => write(fd), done)),
     );
   };
@@ -87,7 +102,7 @@ function transferring(call: Call, count: string): Call {
 const PROMISED = Symbol.for("nodejs.util.promisify.custom");
 
 export const pathCalls =
-  "access chmod chown copyFile link lstat mkdir mkdtemp readFile readdir realpath rename rm rmdir stat truncate unlink utimes".split(
+  "access chmod chown copyFile cp lchown link lstat lutimes mkdir mkdtemp opendir readFile readdir readlink realpath rename rm rmdir stat truncate unlink utimes".split(
     " ",
   );
 const simpleCalls = [...pathCalls, ..."fchmod fchown fdatasync fstat fsync ftruncate futimes open".split(" ")];
@@ -98,6 +113,7 @@ export const callbackCalls: { readonly [name: string]: any } = {
   writeFile: writing("w"),
   appendFile: writing("a"),
   read: transferring(calls.read, "bytesRead"),
+  readv: transferring(calls.readv, "bytesRead"),
   write: transferring(calls.write, "bytesWritten"),
   writev: transferring(calls.writev, "bytesWritten"),
 };

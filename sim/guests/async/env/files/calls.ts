@@ -1,8 +1,11 @@
 /** The synchronous calls of `node:fs`, without their suffix. The other forms are derived from them. */
 import { Buffer, toBuffer } from "../library/buffer.ts";
-import { codedError, fileError, invalidType } from "../errors.ts";
-import { host } from "../host.ts";
-import { names, nextInode, record, recordWrite, sync, type Inode } from "./journal.ts";
+import { codedError, fileError, invalidType, outOfRange } from "../errors.ts";
+import { host, refuse } from "../host.ts";
+import { onReset, perBoot } from "../reset.ts";
+import { inodeAt, record, recordWrite, requireSpace, sync } from "./journal.ts";
+import { Dir, Dirent, statsOf } from "./stats.ts";
+import { below, children, nextInode, usualMode, type Inode } from "./tree.ts";
 import { output } from "../library/output.ts";
 import { path as paths } from "../library/path.ts";
 
@@ -19,10 +22,11 @@ interface OpenFile {
   position: number;
 }
 
-const files = new Map<number, OpenFile>();
+const files = perBoot(new Map<number, OpenFile>());
 
 /** While an asynchronous call runs, its fsyncs are collected here, and its callback waits for them. */
 export const deferred: { syncs: Inode[] | undefined } = { syncs: undefined };
+onReset(() => (deferred.syncs = undefined));
 
 const syncInode = (inode: Inode): void => void (deferred.syncs?.push(inode) ?? sync(inode));
 
@@ -37,12 +41,12 @@ const absolute = (path: unknown): string => paths.resolve("/app", nameOf(path));
 
 /** `ENOTDIR` if a file is in the way, and otherwise `ENOENT`. */
 function missing(full: string): "ENOENT" | "ENOTDIR" {
-  const parent = names.get(paths.dirname(full));
+  const parent = inodeAt(paths.dirname(full));
   return parent === undefined ? missing(paths.dirname(full)) : parent.isDirectory ? "ENOENT" : "ENOTDIR";
 }
 
 function find(path: unknown, syscall: string, dest?: unknown): Inode {
-  const inode = nameOf(path) === "" ? undefined : names.get(absolute(path));
+  const inode = nameOf(path) === "" ? undefined : inodeAt(absolute(path));
   if (inode !== undefined) return inode;
   throw fileError(missing(absolute(path)), syscall, nameOf(path), dest === undefined ? undefined : nameOf(dest));
 }
@@ -50,13 +54,10 @@ function find(path: unknown, syscall: string, dest?: unknown): Inode {
 /** The absolute path, if its folder exists. */
 function inFolder(path: unknown, syscall: string, source?: unknown): string {
   const full = absolute(path);
-  if (names.get(paths.dirname(full))?.isDirectory) return full;
+  if (inodeAt(paths.dirname(full))?.isDirectory) return full;
   const [first, second] = source === undefined ? [nameOf(path)] : [nameOf(source), nameOf(path)];
   throw fileError(missing(full), syscall, first, second);
 }
-
-const below = (full: string): string[] =>
-  [...names.keys()].filter((name) => name !== "/" && name.startsWith(full === "/" ? full : `${full}/`)).sort();
 
 function fileOf(fd: unknown, syscall: string, forbidden?: number): OpenFile {
   if (typeof fd !== "number") throw invalidType("fd", "of type number", fd);
@@ -75,13 +76,29 @@ function flagsOf(flags: string | number): number {
   return access | creation | (flags.includes("x") ? O_EXCL : 0) | (flags.includes("s") ? O_DSYNC : 0);
 }
 
-export function open(path: unknown, mode?: string | number | null): number {
-  const flags = flagsOf(mode ?? "r");
-  const exists = names.has(absolute(path));
+const bitsOf = (mode: string | number): number => (typeof mode === "string" ? Number.parseInt(mode, 8) : mode) & 0o7777;
+
+function create(op: "create" | "mkdir", syscall: string, path: unknown, wanted?: string | number | null): void {
+  const full = inFolder(path, syscall);
+  const mode = bitsOf(wanted ?? (op === "mkdir" ? 0o777 : 0o666)) & ~0o22;
+  requirePermission(inodeAt(paths.dirname(full)) as Inode, constants.W_OK, syscall, path);
+  requireSpace(syscall, nameOf(path));
+  record({ op, path: full, inode: nextInode(), ...(mode !== usualMode(op === "mkdir") && { mode }) });
+}
+
+/** The process owns every file, so only the owner's bits count. */
+function requirePermission(inode: Inode, wanted: number, syscall: string, path: unknown): void {
+  if (((inode.mode >> 6) & wanted) !== wanted) throw fileError("EACCES", syscall, nameOf(path));
+}
+
+export function open(path: unknown, given?: string | number | null, mode?: string | number | null): number {
+  const flags = flagsOf(given ?? "r");
+  const exists = inodeAt(absolute(path)) !== undefined;
   if (exists && flags & O_CREAT && flags & O_EXCL) throw fileError("EEXIST", "open", nameOf(path));
-  if (!exists && flags & O_CREAT) record({ op: "create", path: inFolder(path, "open"), inode: nextInode() });
+  if (!exists && flags & O_CREAT) create("create", "open", path, mode);
   const inode = find(path, "open");
   if (inode.isDirectory && flags & 3) throw fileError("EISDIR", "open", nameOf(path));
+  if (exists) requirePermission(inode, [4, 2, 6][flags & 3] ?? 6, "open", path);
   if (flags & O_TRUNC && inode.size > 0) record({ op: "truncate", inode: inode.number, size: 0 });
   let fd = 20;
   while (files.has(fd)) fd += 1;
@@ -103,10 +120,9 @@ function sliceOf(view: ArrayBufferView, parameters: any[]): { bytes: Buffer; at:
     ? [parameters[0].offset, parameters[0].length, parameters[0].position]
     : parameters;
   const start = offset ?? 0;
-  return {
-    bytes: toBuffer(view, null, "buffer").subarray(start, start + (length ?? Infinity)),
-    at: explicit(position),
-  };
+  const bytes = toBuffer(view, null, "buffer");
+  if (start + (length ?? 0) > bytes.length) throw outOfRange("length", `<= ${bytes.length - start}`, length);
+  return { bytes: bytes.subarray(start, start + (length ?? Infinity)), at: explicit(position) };
 }
 
 export function read(fd: number, view: ArrayBufferView, ...parameters: unknown[]): number {
@@ -140,6 +156,11 @@ export function write(fd: number, data: any, ...parameters: any[]): number {
 export const writev = (fd: number, views: ArrayBufferView[], position?: number): number =>
   write(fd, Buffer.concat(views.map((view) => toBuffer(view))), 0, undefined, position);
 
+export function readv(fd: number, views: ArrayBufferView[], position?: number): number {
+  const at = explicit(position);
+  return views.reduce((count, view) => count + read(fd, view, 0, undefined, at === undefined ? null : at + count), 0);
+}
+
 export const fsync = (fd: number): void => (fd === 1 || fd === 2 ? undefined : syncInode(fileOf(fd, "fsync").inode));
 export const fdatasync = fsync;
 
@@ -149,9 +170,9 @@ export function ftruncate(fd: number, size?: number): void {
   record({ op: "truncate", inode: inode.number, size: Math.max(0, size ?? 0) });
 }
 
-function withFile<Result>(file: unknown, flags: string, act: (fd: number) => Result): Result {
+function withFile<Result>(file: unknown, flags: string, act: (fd: number) => Result, mode?: number): Result {
   if (typeof file === "number") return act(file);
-  const fd = open(file, flags);
+  const fd = open(file, flags, mode);
   try {
     return act(fd);
   } finally {
@@ -172,12 +193,13 @@ export function readFile(file: unknown, options?: unknown): Buffer | string {
 }
 
 export function writeFile(file: unknown, data: unknown, options?: unknown): void {
-  const { encoding, flag = "w", flush } = optionsOf(options);
+  const { encoding, flag = "w", flush, mode } = optionsOf(options);
   const bytes = toBuffer(data, encoding);
-  withFile(file, flag, (fd) => {
+  const writeAll = (fd: number): void => {
     write(fd, bytes);
     if (flush) fsync(fd);
-  });
+  };
+  withFile(file, flag, writeAll, mode);
 }
 
 export const appendFile = (file: unknown, data: unknown, options?: unknown): void =>
@@ -190,54 +212,34 @@ export function copyFile(from: unknown, to: unknown, mode = 0): void {
   writeFile(to, readFile(from), { flag: mode & constants.COPYFILE_EXCL ? "wx" : "w" });
 }
 
-class Kind {
-  readonly #isDirectory: boolean;
-
-  constructor(inode: Inode) {
-    this.#isDirectory = inode.isDirectory;
-  }
-
-  isFile(): boolean {
-    return !this.#isDirectory;
-  }
-
-  isDirectory(): boolean {
-    return this.#isDirectory;
-  }
+export function cp(from: unknown, to: unknown, options: any = {}): void {
+  const { recursive, force = true, errorOnExist, filter } = options;
+  const isWanted = filter?.(nameOf(from), nameOf(to)) ?? true;
+  if (isWanted instanceof Promise) refuse("fs.cp with an asynchronous filter");
+  if (!isWanted) return;
+  const { isDirectory } = find(from, "lstat");
+  if (isDirectory && !recursive) throw codedError("ERR_FS_EISDIR", `Path is a directory: cp returned EISDIR ${nameOf(from)}`);
+  mkdir(isDirectory ? to : paths.dirname(absolute(to)), { recursive: true });
+  if (isDirectory)
+    for (const name of readdir(from) as string[]) cp(paths.join(nameOf(from), name), paths.join(nameOf(to), name), options);
+  else if (force || !exists(to)) copyFile(from, to);
+  else if (errorOnExist) throw codedError("ERR_FS_CP_EEXIST", `Target already exists: cp returned EEXIST ${nameOf(to)}`);
 }
 
-for (const name of ["SymbolicLink", "FIFO", "Socket", "BlockDevice", "CharacterDevice"])
-  Reflect.set(Kind.prototype, `is${name}`, () => false);
-
-export const Dirent = class Dirent extends Kind {};
-export const Stats = class Stats extends Kind {};
-
-function statsOf(inode: Inode): object {
-  const times = ["atime", "mtime", "ctime", "birthtime"].flatMap((name) => [
-    [`${name}Ms`, inode.modifiedMs],
-    [name, new Date(inode.modifiedMs)],
-  ]);
-  const size = inode.isDirectory ? 4096 : inode.size;
-  const sizes = { size, blksize: 4096, blocks: Math.ceil(size / 4096) * 8 };
-  const identity = {
-    dev: 1,
-    ino: inode.number,
-    mode: inode.isDirectory ? 0o40755 : 0o100644,
-    nlink: 1,
-    uid: 1000,
-    gid: 1000,
-  };
-  return Object.assign(new Stats(inode), identity, sizes, Object.fromEntries(times));
+/** There are no symbolic links. */
+export function readlink(path: unknown): never {
+  find(path, "readlink");
+  throw fileError("EINVAL", "readlink", nameOf(path));
 }
 
-const statAs = (syscall: string) => (path: unknown, options?: { throwIfNoEntry?: boolean }) =>
-  options?.throwIfNoEntry === false && !exists(path) ? undefined : statsOf(find(path, syscall));
+const statAs = (syscall: string) => (path: unknown, options?: { throwIfNoEntry?: boolean; bigint?: boolean }) =>
+  options?.throwIfNoEntry === false && !exists(path) ? undefined : statsOf(find(path, syscall), options);
 
 export const stat = statAs("stat");
 export const lstat = statAs("lstat");
-export const fstat = (fd: number): object => statsOf(fileOf(fd, "fstat").inode);
-export const exists = (path: unknown): boolean => Boolean(path) && names.has(absolute(path));
-export const access = (path: unknown): void => void find(path, "access");
+export const fstat = (fd: number, options?: object): object => statsOf(fileOf(fd, "fstat").inode, options);
+export const exists = (path: unknown): boolean => Boolean(path) && inodeAt(absolute(path)) !== undefined;
+export const access = (path: unknown, mode?: number): void => requirePermission(find(path, "access"), mode ?? 0, "access", path);
 export const realpath = (path: unknown): string => (find(path, "realpath"), absolute(path));
 
 /** Lock files are kept alive this way. `mtime` is a date, or seconds. */
@@ -248,20 +250,28 @@ function touch(inode: Inode, mtime: unknown): void {
 export const utimes = (path: unknown, _atime: unknown, mtime: unknown): void => touch(find(path, "utime"), mtime);
 export const futimes = (fd: number, _atime: unknown, mtime: unknown): void => touch(fileOf(fd, "futime").inode, mtime);
 
-// Permissions are accepted and not stored.
-export const chmod = (path: unknown): void => void find(path, "chmod");
+export const lutimes = utimes;
+
+function setMode(inode: Inode, mode: string | number): void {
+  if (bitsOf(mode) !== inode.mode) record({ op: "chmod", inode: inode.number, mode: bitsOf(mode) });
+}
+
+export const chmod = (path: unknown, mode: number): void => setMode(find(path, "chmod"), mode);
+export const fchmod = (fd: number, mode: number): void => setMode(fileOf(fd, "fchmod").inode, mode);
+
+// There is one user, so owners are not stored.
 export const chown = (path: unknown): void => void find(path, "chown");
-export const fchmod = (fd: number): void => void fileOf(fd, "fchmod");
+export const lchown = chown;
 export const fchown = (fd: number): void => void fileOf(fd, "fchown");
 
 /** Returns the first folder that it created, if it is recursive. */
-export function mkdir(path: unknown, options?: { recursive?: boolean }): string | undefined {
-  const found = names.get(absolute(path));
+export function mkdir(path: unknown, options?: { recursive?: boolean; mode?: number }): string | undefined {
+  const found = inodeAt(absolute(path));
   if (found?.isDirectory && options?.recursive) return undefined;
   if (found !== undefined) throw fileError("EEXIST", "mkdir", nameOf(path));
   const parent = paths.dirname(absolute(path));
   const first = options?.recursive && missing(absolute(path)) === "ENOENT" ? mkdir(parent, options) : undefined;
-  record({ op: "mkdir", path: inFolder(path, "mkdir"), inode: nextInode() });
+  create("mkdir", "mkdir", path, typeof options === "object" ? options?.mode : options);
   return options?.recursive ? (first ?? absolute(path)) : undefined;
 }
 
@@ -279,9 +289,7 @@ export function readdir(path: unknown, options?: unknown): unknown[] {
   if (!find(path, "scandir").isDirectory) throw fileError("ENOTDIR", "scandir", nameOf(path));
   const { recursive, withFileTypes } = optionsOf(options);
   const folder = absolute(path);
-  const found = below(folder)
-    .map((full) => paths.relative(folder, full))
-    .filter((name) => recursive || !name.includes("/"));
+  const found = (recursive ? below : children)(folder).map((full) => paths.relative(folder, full));
   if (!withFileTypes) return found;
   return found.map((name) => {
     const parentPath = paths.join(nameOf(path), paths.dirname(name));
@@ -292,6 +300,9 @@ export function readdir(path: unknown, options?: unknown): unknown[] {
     });
   });
 }
+
+export const opendir = (path: unknown, options?: object): Dir =>
+  new Dir(path, readdir(path, { ...options, withFileTypes: true }));
 
 export function unlink(path: unknown): void {
   if (find(path, "unlink").isDirectory) throw fileError("EISDIR", "unlink", nameOf(path));
@@ -316,7 +327,7 @@ export function rm(path: unknown, options?: { recursive?: boolean; force?: boole
 export function rename(from: unknown, to: unknown): void {
   const source = find(from, "rename", to);
   const [path, full] = [absolute(from), inFolder(to, "rename", from)];
-  const target = names.get(full);
+  const target = inodeAt(full);
   if (target === source) return;
   const fail = (code: Parameters<typeof fileError>[0]): Error => fileError(code, "rename", nameOf(from), nameOf(to));
   if (full.startsWith(`${path}/`)) throw fail("EINVAL");
@@ -330,5 +341,6 @@ export function link(from: unknown, to: unknown): void {
   const inode = find(from, "link", to);
   if (exists(to) || inode.isDirectory)
     throw fileError(exists(to) ? "EEXIST" : "EPERM", "link", nameOf(from), nameOf(to));
+  requireSpace("link", nameOf(from), nameOf(to));
   record({ op: "link", path: inFolder(to, "link", from), inode: inode.number });
 }

@@ -1,7 +1,9 @@
 /** `node:fs` and `node:fs/promises`, on the node's simulated disk. */
+import { callable } from "../callable.ts";
 import { codedError } from "../errors.ts";
 import { callbackCalls, pathCalls, promised, syncCalls } from "./async.ts";
-import { constants, Dirent, exists, optionsOf, Stats } from "./calls.ts";
+import { constants, exists, optionsOf } from "./calls.ts";
+import { Dir, Dirent, Stats } from "./stats.ts";
 import { withRefused } from "../host.ts";
 import { queueIo } from "../scheduling/loop.ts";
 
@@ -16,7 +18,7 @@ class FileHandle {
   }
 
   static {
-    const same = ["read", "write", "writev", "readFile", "writeFile"].map((name) => [name, name]);
+    const same = ["read", "readv", "write", "writev", "readFile", "writeFile"].map((name) => [name, name]);
     const prefixed = ["sync", "datasync", "stat", "truncate", "chmod", "chown", "utimes"].map((name) => [
       name,
       `f${name}`,
@@ -63,10 +65,12 @@ class FileHandle {
     );
   }
 
-  [Symbol.asyncDispose ?? Symbol.for("Symbol.asyncDispose")](): Promise<void> {
+  [Symbol.asyncDispose ?? Symbol.for("nodejs.asyncDispose")](): Promise<void> {
     return this.close();
   }
 }
+
+withRefused(FileHandle.prototype, "FileHandle", "readableWebStream");
 
 const targetOf = (file: unknown): unknown => (file instanceof FileHandle ? file.fd : file);
 
@@ -106,42 +110,35 @@ const promiseCalls = [
   ]),
 ];
 
-const REFUSED = "cp glob lchown lutimes opendir readlink statfs symlink";
+const promises = {
+  ...Object.fromEntries(promiseCalls),
+  open: async (path: unknown, flags?: unknown, mode?: unknown) => new FileHandle(await promised("open", path, flags, mode)),
+  constants,
+};
 
-const promises = withRefused(
-  {
-    ...Object.fromEntries(promiseCalls),
-    open: async (path: unknown, flags?: unknown) => new FileHandle(await promised("open", path, flags)),
-    constants,
-  },
-  "fs.promises",
-  `${REFUSED} watch`,
-);
-
-export const fs = withRefused(
-  {
+export const fs = {
     ...callbackCalls,
     ...syncCalls,
     exists: (path: unknown, callback: (found: boolean) => void) => queueIo(() => callback(exists(path))),
     createReadStream: (path: unknown, options?: unknown) => new (streams().ReadStream)(path, options),
     createWriteStream: (path: unknown, options?: unknown) => new (streams().WriteStream)(path, options),
-    get ReadStream() {
-      return streams().ReadStream;
-    },
-    get WriteStream() {
-      return streams().WriteStream;
-    },
     promises,
     constants,
     F_OK: constants.F_OK,
     R_OK: constants.R_OK,
     W_OK: constants.W_OK,
     X_OK: constants.X_OK,
+    Dir,
     Dirent,
     Stats,
-  },
-  "fs",
-  `${REFUSED} ${REFUSED.replace(/\w+/g, "$&Sync")} openAsBlob readv readvSync watch watchFile unwatchFile`,
-);
+};
+
+// graceful-fs wraps these, and calls them without `new`.
+for (const name of ["ReadStream", "WriteStream"] as const) {
+  let Kind: unknown;
+  const get = (): unknown => (Kind ??= callable(streams()[name]));
+  const set = (value: unknown): unknown => Object.defineProperty(fs, name, { value, writable: true });
+  for (const key of [name, `File${name}`]) Object.defineProperty(fs, key, { get, set, enumerable: true, configurable: true });
+}
 
 for (const realpath of [callbackCalls["realpath"], syncCalls["realpathSync"]]) realpath.native = realpath;

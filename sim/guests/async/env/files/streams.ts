@@ -1,4 +1,5 @@
 /** `fs.ReadStream` and `fs.WriteStream`. */
+import { adoptable } from "../callable.ts";
 import { Buffer } from "../library/buffer.ts";
 import { callbackCalls as fs, type Callback } from "./async.ts";
 import { optionsOf } from "./calls.ts";
@@ -6,9 +7,9 @@ import { stream } from "../library/stream.ts";
 
 type FileStream = ReadStream | WriteStream;
 
-function openFile(self: FileStream, flags: string, done: (error?: any) => void): void {
+function openFile(self: FileStream, { flags, mode }: { flags: string; mode?: number }, done: (error?: any) => void): void {
   if (self.fd !== null) return done();
-  fs["open"](self.path, flags, (error: unknown, fd: number) => {
+  fs["open"](self.path, flags, mode, (error: unknown, fd: number) => {
     if (error) return done(error);
     self.fd = fd;
     done();
@@ -24,7 +25,7 @@ function closeFile(self: FileStream, error: Error | null, done: (error: any) => 
   else fs["close"](fd, (closing: unknown) => done(error ?? closing));
 }
 
-export class ReadStream extends stream.Readable {
+export class ReadStream extends adoptable(stream.Readable) {
   readonly path: unknown;
   fd: number | null;
   bytesRead = 0;
@@ -37,8 +38,12 @@ export class ReadStream extends stream.Readable {
     [this.path, this.fd, this.#options] = [path, options.fd?.fd ?? options.fd ?? null, options];
   }
 
+  get pending(): boolean {
+    return this.fd === null;
+  }
+
   override _construct(done: () => void): void {
-    openFile(this, this.#options.flags ?? "r", done);
+    openFile(this, { ...this.#options, flags: this.#options.flags ?? "r" }, done);
   }
 
   override _read(size: number): void {
@@ -63,7 +68,7 @@ export class ReadStream extends stream.Readable {
   }
 }
 
-export class WriteStream extends stream.Writable {
+export class WriteStream extends adoptable(stream.Writable) {
   readonly path: unknown;
   fd: number | null;
   bytesWritten = 0;
@@ -76,8 +81,12 @@ export class WriteStream extends stream.Writable {
     [this.path, this.fd, this.#options] = [path, options.fd?.fd ?? options.fd ?? null, options];
   }
 
+  get pending(): boolean {
+    return this.fd === null;
+  }
+
   override _construct(done: () => void): void {
-    openFile(this, this.#options.flags ?? "w", done);
+    openFile(this, { ...this.#options, flags: this.#options.flags ?? "w" }, done);
   }
 
   override _write(bytes: Buffer, _encoding: string, done: (error?: any) => void): void {
@@ -100,7 +109,7 @@ export class WriteStream extends stream.Writable {
   }
 
   override _destroy(error: Error | null, done: () => void): void {
-    if (this.#options.flush && this.fd !== null) fs["fsync"](this.fd, () => closeFile(this, error, done));
+    if (this.#options.flush && this.fd !== null) fs["fsync"](this.fd, (failure: Error | null) => closeFile(this, error ?? failure, done));
     else closeFile(this, error, done);
   }
 

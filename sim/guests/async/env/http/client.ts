@@ -1,90 +1,42 @@
-/** `http.Agent` and `http.ClientRequest`. */
+/** `http.ClientRequest`. */
 import { Buffer } from "../library/buffer.ts";
 import { abortError, codedError } from "../errors.ts";
-import { EventEmitter } from "../library/events.ts";
+import { refuse } from "../host.ts";
+import { Agent, keepAliveHints } from "./agent.ts";
 import { connectionReset, MessageReader, type IncomingMessage, type MessageListener } from "./incoming.ts";
 import { OutgoingMessage } from "./outgoing.ts";
-import { connect, type Socket } from "../network/net.ts";
+import type { Socket } from "../network/net.ts";
 import { current } from "../scheduling/tasks.ts";
 import { nextTick } from "../scheduling/timers.ts";
 import { URL, urlToHttpOptions } from "../library/url.ts";
 
 type Callback = (...parameters: any[]) => void;
-type Target = { readonly host: string; readonly port: number };
 
-interface Pool {
-  readonly busy: Set<Socket>;
-  /** Each with the function that takes it out of the pool. */
-  readonly idle: Map<Socket, () => void>;
-  readonly waiting: (() => void)[];
+/** The options of `request`, from any of its signatures. */
+export function optionsOf([first, second]: any[]): any {
+  if (typeof first !== "string" && !(first instanceof URL)) return { ...first };
+  return { ...urlToHttpOptions(first), ...(typeof second === "object" && second) };
 }
 
-/** An idle connection is closed before a server with the default of 5 s would close it. */
-const IDLE_MS = 4_000;
-
-export class Agent extends EventEmitter {
-  readonly protocol = "http:";
-  readonly options: any;
-  keepAlive: boolean;
-  maxSockets: number;
-  /** By host and port. */
-  readonly #pools = new Map<string, Pool>();
-
-  constructor(options: any = {}) {
-    super();
-    this.options = options;
-    this.keepAlive = options.keepAlive ?? false;
-    this.maxSockets = options.maxSockets || Infinity;
-  }
-
-  createConnection({ host, port }: Target): Socket {
-    return connect({ host, port });
-  }
-
-  /** Not part of Node.js's interface. `use` gets a socket, and a function that gives it back for reuse. */
-  acquire(target: Target, use: (socket: Socket, isReused: boolean, release: () => void) => void): void {
-    const key = `${target.host}:${target.port}`;
-    const pool: Pool = this.#pools.get(key) ?? { busy: new Set(), idle: new Map(), waiting: [] };
-    this.#pools.set(key, pool);
-    if (pool.busy.size >= this.maxSockets) return void pool.waiting.push(() => this.acquire(target, use));
-    const reused = [...pool.idle.keys()].findLast((one) => one.writable && one.readable);
-    if (reused !== undefined) pool.idle.get(reused)?.();
-    const socket: Socket = reused ?? this.createConnection(target);
-    const vacate = (): void => void (pool.busy.delete(socket) && pool.waiting.shift()?.());
-    if (reused === undefined) socket.on("close", () => (pool.idle.get(socket)?.(), vacate()));
-    pool.busy.add(socket);
-    use(socket, reused !== undefined, () => {
-      const drop = (): void => void socket.destroy();
-      socket.on("error", drop).on("data", drop).setTimeout(IDLE_MS, drop);
-      pool.idle.set(socket, () => {
-        pool.idle.delete(socket);
-        socket.off("error", drop).off("data", drop).setTimeout(0, drop);
-      });
-      vacate();
-    });
-  }
-
-  destroy(): void {
-    for (const { busy, idle } of this.#pools.values()) for (const socket of [...busy, ...idle.keys()]) socket.destroy();
-  }
+/** Undefined if the request makes its own connection. */
+function agentOf({ agent, createConnection, protocol, _defaultAgent: usual }: any): Agent | undefined {
+  const chosen = agent === false ? new usual.constructor() : (agent ?? (createConnection ? undefined : usual));
+  const [wanted, expected] = [protocol || usual.protocol, chosen?.protocol ?? usual.protocol];
+  if (wanted === expected) return chosen;
+  throw codedError("ERR_INVALID_PROTOCOL", `Protocol "${wanted}" not supported. Expected "${expected}"`, TypeError);
 }
 
-export const globalAgent = new Agent({ keepAlive: true });
-
-function optionsOf(parameters: any[]): any {
-  const [first, second] = parameters.filter((one) => typeof one !== "function");
-  const options =
-    typeof first === "string" || first instanceof URL ? { ...urlToHttpOptions(first), ...second } : { ...first };
-  if ((options.protocol ?? "http:") === "http:") return options;
-  throw codedError("ERR_INVALID_PROTOCOL", `Protocol "${options.protocol}" not supported. Expected "http:"`, TypeError);
-}
+/** `http.ts` sets it. */
+export const defaults = { agent: (): Agent => new Agent() };
 
 export class ClientRequest extends OutgoingMessage {
-  readonly protocol = "http:";
+  readonly protocol: string;
   readonly method: string;
   readonly host: string;
-  readonly agent: Agent;
+  readonly agent: Agent | undefined;
+  readonly maxHeaderSize: number | undefined;
   path: string;
+  timeout: number | undefined;
   res: IncomingMessage | null = null;
   aborted = false;
   reusedSocket = false;
@@ -93,26 +45,40 @@ export class ClientRequest extends OutgoingMessage {
   constructor(...parameters: any[]) {
     super();
     const options = optionsOf(parameters);
-    const port = Number(options.port || options.defaultPort || 80);
+    options._defaultAgent ??= defaults.agent();
+    this.agent = agentOf(options);
+    const usualPort = options.defaultPort || this.agent?.defaultPort || options._defaultAgent.defaultPort;
+    const port = Number(options.port || usualPort);
+    this.protocol = options.protocol || options._defaultAgent.protocol;
     this.method = String(options.method || "GET").toUpperCase();
     this.host = options.hostname || options.host || "localhost";
     this.path = options.path || "/";
+    this.timeout = options.timeout;
+    this.maxHeaderSize = options.maxHeaderSize;
     if (/[^\u0021-\u00ff]/.test(this.path))
       throw codedError("ERR_UNESCAPED_CHARACTERS", "Request path contains unescaped characters", TypeError);
-    this.agent = options.agent || (options.agent === false || options.createConnection ? new Agent() : globalAgent);
-    if (!options.agent && options.createConnection)
-      this.agent.createConnection = () => options.createConnection(options);
-    this.shouldKeepAlive = this.agent.keepAlive;
+    this.shouldKeepAlive = this.agent !== undefined && (this.agent.keepAlive || Number.isFinite(this.agent.maxSockets));
     this.setAll(options.headers);
-    if (!this.hasHeader("host")) this.setHeader("Host", port === 80 ? this.host : `${this.host}:${port}`);
-    if (options.auth) this.setHeader("Authorization", `Basic ${Buffer.from(options.auth).toString("base64")}`);
+    if (!this.hasHeader("host") && options.setHost !== false)
+      this.setHeader("Host", port === Number(usualPort) ? this.host : `${this.host}:${port}`);
+    if (options.auth && !this.hasHeader("authorization"))
+      this.setHeader("Authorization", `Basic ${Buffer.from(options.auth).toString("base64")}`);
     if (typeof parameters.at(-1) === "function") this.once("response", parameters.at(-1));
-    if (options.timeout ?? this.agent.options.timeout) this.setTimeout(options.timeout ?? this.agent.options.timeout);
+    if (this.hasHeader("expect")) this.flushHeaders();
     this.#abortOn(options.signal);
-    this.agent.acquire({ host: this.host, port }, (socket, isReused, release) => {
-      this.reusedSocket = isReused;
-      nextTick(() => this.#onSocket(socket, release));
-    });
+    this.#connect(Object.assign(options, { host: this.host, port, path: options.socketPath, signal: undefined }));
+  }
+
+  #connect(options: any): void {
+    if (options.socketPath) refuse("a Unix domain socket", "Use a TCP port.");
+    if (this.agent !== undefined) return this.agent.addRequest(this, options);
+    let isCreated = false;
+    const onCreated = (error: Error | null, socket?: Socket): void => {
+      if (!isCreated) this.onSocket(socket, error);
+      isCreated = true;
+    };
+    const socket = options.createConnection(options, onCreated);
+    if (socket) onCreated(null, socket);
   }
 
   #abortOn(signal: AbortSignal | undefined): void {
@@ -123,12 +89,35 @@ export class ClientRequest extends OutgoingMessage {
     this.once("close", () => signal.removeEventListener("abort", abort));
   }
 
-  #onSocket(socket: Socket, release: () => void): void {
-    void new Exchange(this, socket, release);
-    this.socket = socket;
-    if (this.destroyed) return void socket.destroy(this.#error);
-    this.emit("socket", socket);
-    this.flushOutput();
+  /** An agent calls this with the request's socket, or with why there is none. */
+  onSocket(socket: Socket | undefined, error?: Error | null): void {
+    nextTick(() => {
+      if (socket === undefined) {
+        this.emit("error", error ?? this.#error ?? connectionReset("socket hang up"));
+        return this.emitClose();
+      }
+      void new Exchange(this, socket);
+      this.assignSocket(socket);
+      if (this.destroyed) return void socket.destroy(this.#error);
+      const timeoutMs = this.timeout ?? this.agent?.options?.timeout ?? 0;
+      if (timeoutMs > 0 || socket.timeout) socket.setTimeout(timeoutMs);
+      this.emit("socket", socket);
+      this.flushOutput();
+    });
+  }
+
+  /** Unlike the option `timeout`, this starts once the socket has connected. */
+  override setTimeout(timeoutMs: number, callback?: () => void): this {
+    if (callback !== undefined) this.once("timeout", callback);
+    this.#withSocket((socket) =>
+      socket.connecting ? socket.once("connect", () => socket.setTimeout(timeoutMs)) : socket.setTimeout(timeoutMs),
+    );
+    return this;
+  }
+
+  #withSocket(act: (socket: Socket) => unknown): void {
+    if (this.socket === null) this.once("socket", act);
+    else act(this.socket);
   }
 
   override _implicitHeader(): void {
@@ -154,14 +143,15 @@ export class ClientRequest extends OutgoingMessage {
 
   setNoDelay(): void {}
 
-  setSocketKeepAlive(): void {}
+  setSocketKeepAlive(isEnabled?: boolean, delayMs?: number): void {
+    this.#withSocket((socket) => socket.setKeepAlive(isEnabled, delayMs));
+  }
 }
 
 /** One request and its response on a socket. */
 class Exchange implements MessageListener {
   readonly #request: ClientRequest;
   readonly #socket: Socket;
-  readonly #release: () => void;
   readonly #reader: MessageReader;
   readonly #scope = current.scope;
   #keepsAlive = false;
@@ -180,11 +170,10 @@ class Exchange implements MessageListener {
     close: () => this.#onClose(),
   };
 
-  constructor(request: ClientRequest, socket: Socket, release: () => void) {
+  constructor(request: ClientRequest, socket: Socket) {
     this.#request = request;
     this.#socket = socket;
-    this.#release = release;
-    this.#reader = new MessageReader("RESPONSE", socket, this);
+    this.#reader = new MessageReader("RESPONSE", socket, this, { maxHeaderSize: request.maxHeaderSize });
     for (const [event, handler] of Object.entries(this.#handlers)) socket.on(event, handler);
   }
 
@@ -195,7 +184,12 @@ class Exchange implements MessageListener {
   onHead(response: IncomingMessage, keepsAlive: boolean): boolean {
     const request = this.#request;
     if (response.statusCode === 100) request.emit("continue");
-    if ((response.statusCode as number) < 200) return true;
+    if ((response.statusCode as number) < 200) {
+      request.emit("information", response);
+      return true;
+    }
+    const hint = /^timeout=(\d+)/.exec(response.headers["keep-alive"] ?? "")?.[1];
+    if (hint !== undefined) keepAliveHints.set(this.#socket, Number(hint) * 1000);
     this.#keepsAlive = keepsAlive && request.shouldKeepAlive;
     request.res = Object.assign(response, { req: request });
     if (!request.emit("response", response)) response.resume();
@@ -207,19 +201,34 @@ class Exchange implements MessageListener {
     if (response !== request.res) return;
     if (!this.#keepsAlive || !request.finished || request.destroyed) return void this.#socket.destroy();
     this.#detach();
-    request.socket = null;
+    request.detachSocket(this.#socket);
     response.once("end", () => nextTick(() => request.emitClose()));
-    nextTick(this.#release);
+    // A body that the caller has not read keeps its socket, which is how a pool runs dry.
+    const release = (): void => nextTick(() => this.#socket.resume().emit("free"));
+    if (request.agent === undefined) this.#socket.destroy();
+    else if (response.readableLength === 0 || request.agent.options?.releasesEarly) release();
+    else {
+      const abandon = (): void => void this.#socket.destroy();
+      this.#socket.on("error", abandon);
+      response.once("close", () => {
+        this.#socket.off("error", abandon);
+        if (response.readableEnded) release();
+        else abandon();
+      });
+    }
   }
 
-  acceptsUpgrade(): boolean {
-    return this.#request.listenerCount("upgrade") > 0;
+  leavesHttp(response: IncomingMessage): boolean {
+    return this.#request.method === "CONNECT" || (response.upgrade && this.#request.listenerCount("upgrade") > 0);
   }
 
   onUpgrade(response: IncomingMessage, rest: Buffer): void {
     this.#detach();
     Reflect.set(this.#socket, "readableFlowing", null);
-    this.#request.emit("upgrade", response, this.#socket, rest);
+    this.#request.detachSocket(this.#socket);
+    this.#socket.emit("agentRemove");
+    if (!this.#request.emit(this.#request.method === "CONNECT" ? "connect" : "upgrade", response, this.#socket, rest))
+      this.#socket.destroy();
     this.#request.emitClose();
   }
 

@@ -1,5 +1,6 @@
-/** `Headers`, `Request`, `Response` and `Blob`. */
+/** `Headers`, `Request` and `Response`. */
 import { Buffer, toBuffer } from "../library/buffer.ts";
+import { Blob, blobBytes, FormData, formOf, multipartOf } from "./blob.ts";
 import { AbortSignal } from "../library/event-target.ts";
 import { consumers, webStreamOf } from "../library/stream.ts";
 import { URL, URLSearchParams } from "../library/url.ts";
@@ -66,26 +67,9 @@ export class Headers {
   [Symbol.iterator](): IterableIterator<Pair> {
     return this.entries();
   }
-}
 
-const blobBytes = new WeakMap<object, Buffer>();
-
-export class Blob {
-  readonly size: number;
-  readonly type: string;
-
-  constructor(parts: any[] = [], { type = "" } = {}) {
-    const bytes = Buffer.concat(parts.map((part) => blobBytes.get(part) ?? toBuffer(part)));
-    blobBytes.set(this, bytes);
-    [this.size, this.type] = [bytes.length, type];
-  }
-
-  arrayBuffer(): Promise<ArrayBufferLike> {
-    return new Response(this).arrayBuffer();
-  }
-
-  text(): Promise<string> {
-    return new Response(this).text();
+  get [Symbol.toStringTag](): string {
+    return "Headers";
   }
 }
 
@@ -94,6 +78,7 @@ type Content = Buffer | AsyncIterable<Uint8Array> | null;
 function contentOf(body: any, headers: Headers): Content {
   if (body === undefined || body === null || Symbol.asyncIterator in Object(body)) return body ?? null;
   if (ArrayBuffer.isView(body) || body instanceof ArrayBuffer) return Buffer.from(toBuffer(body));
+  if (body instanceof FormData) return contentOf(multipartOf(body), headers);
   const textType =
     body instanceof URLSearchParams ? "application/x-www-form-urlencoded;charset=UTF-8" : "text/plain;charset=UTF-8";
   const type = body instanceof Blob ? body.type : textType;
@@ -160,6 +145,10 @@ class Body {
     return new Blob([await this.#read()], { type: this.headers.get("content-type") ?? "" });
   }
 
+  async formData(): Promise<FormData> {
+    return formOf(await this.#read(), this.headers.get("content-type") ?? "");
+  }
+
   async text(): Promise<string> {
     return (await this.#read()).toString().replace(/^\uFEFF/, "");
   }
@@ -211,6 +200,10 @@ export class Response extends Body {
     const headers = new Headers(init.headers);
     if (!headers.has("content-type")) headers.set("content-type", "application/json");
     return new Response(JSON.stringify(value), { ...init, headers });
+  }
+
+  static error(): Response {
+    return Object.assign(new Response(), { type: "error", status: 0 });
   }
 
   static redirect(location: unknown, status = 302): Response {

@@ -4,7 +4,9 @@ import { codedError } from "../errors.ts";
 import type { AbortSignal } from "../library/event-target.ts";
 import { contentOfBody, Headers, Request, Response } from "./fetch-types.ts";
 import { refuse } from "../host.ts";
-import { Agent, ClientRequest } from "./client.ts";
+import { perBoot } from "../reset.ts";
+import { Agent, connectSecurely, HINT_MARGIN_MS, keepAliveHints } from "./agent.ts";
+import { ClientRequest } from "./client.ts";
 import type { IncomingMessage } from "./incoming.ts";
 import type { Socket } from "../network/net.ts";
 import { consumers } from "../library/stream.ts";
@@ -15,7 +17,31 @@ const CONNECT_TIMEOUT_MS = 10_000;
 const RESPONSE_TIMEOUT_MS = 300_000;
 const MAX_REDIRECTS = 20;
 
-const agent = new Agent({ keepAlive: true });
+/** undici's pool: it closes an idle connection by the server's hint, and frees one as soon as a response has arrived. */
+class Dispatcher extends Agent {
+  override getName(options: any): string {
+    return `${options.protocol}//${options.host}:${options.port}`;
+  }
+
+  override createConnection(options: any): Socket | undefined {
+    const socket = options.protocol === "https:" ? connectSecurely(options) : super.createConnection(options);
+    return socket?.setKeepAlive(true, 60_000);
+  }
+
+  override keepSocketAlive(socket: Socket): boolean {
+    const idleMs = Math.min(600_000, (keepAliveHints.get(socket) ?? 5_000) - HINT_MARGIN_MS);
+    socket.setTimeout(idleMs).unref();
+    return idleMs > 0;
+  }
+}
+
+const agents = perBoot(new Map<string, Agent>());
+
+function agentFor(protocol: string): Agent {
+  const agent = agents.get(protocol) ?? new Dispatcher({ keepAlive: true, releasesEarly: true });
+  agents.set(protocol, Object.assign(agent, { protocol, defaultPort: protocol === "https:" ? 443 : 80 }));
+  return agent;
+}
 
 interface Hop {
   readonly url: string;
@@ -29,8 +55,7 @@ const failure = (cause: unknown, message = "fetch failed"): Error => new TypeErr
 export async function fetch(input: unknown, init?: unknown): Promise<Response> {
   const request = new Request(input, init);
   const { signal, url, method, headers } = request;
-  if (url.startsWith("https:"))
-    refuse(`fetch("${url}")`, "The simulated network has no TLS, and reaches only the scenario's nodes.");
+  if ((init as RequestInit & { dispatcher?: unknown })?.dispatcher) refuse("fetch with a `dispatcher`", "Use the fetch of the package undici.");
   const content = contentOfBody(request);
   const body =
     content === null || content instanceof Buffer
@@ -54,14 +79,17 @@ export async function fetch(input: unknown, init?: unknown): Promise<Response> {
 
 function exchange({ url, method, headers, body }: Hop, signal: AbortSignal): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    if (!url.startsWith("http:")) throw failure(new Error("unknown scheme"));
+    const protocol = /^https?:/.exec(url)?.[0];
+    if (protocol === undefined) throw failure(new Error("unknown scheme"));
     const sent = {
       accept: "*/*",
       "user-agent": "node",
       ...Object.fromEntries(headers),
       ...(body && { "content-length": body.length }),
     };
-    const request = new ClientRequest(url, { method, headers: sent, agent, timeout: RESPONSE_TIMEOUT_MS }, resolve);
+    const agent = agentFor(protocol);
+    const options = { method, headers: sent, agent, _defaultAgent: agent, timeout: RESPONSE_TIMEOUT_MS };
+    const request = new ClientRequest(url, options, resolve);
     const abort = (): void => {
       reject(signal.reason);
       request.destroy();
@@ -98,8 +126,9 @@ function responseOf(
   const isEmpty = method === "HEAD" || status === 204 || status === 304;
   const body = isEmpty ? null : message.complete ? (message.read() ?? Buffer.alloc(0)) : chunksOf(message, signal);
   if (isEmpty || message.complete) message.resume();
-  const isZipped = body !== null && /^(gzip|deflate)$/.test(message.headers["content-encoding"] ?? "");
-  const response = new Response(isZipped ? unzipped(body) : body, { status, statusText, headers });
+  const encoding = message.headers["content-encoding"] ?? "";
+  const isZipped = body !== null && /^(gzip|deflate|br)$/.test(encoding);
+  const response = new Response(isZipped ? unzipped(body, encoding) : body, { status, statusText, headers });
   return Object.assign(response, { type: "basic", url: url.replace(/#.*/, ""), redirected });
 }
 
@@ -111,7 +140,7 @@ async function* chunksOf(message: IncomingMessage, signal: AbortSignal): AsyncGe
   }
 }
 
-async function* unzipped(body: Buffer | AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* unzipped(body: Buffer | AsyncIterable<Uint8Array>, encoding: string): AsyncGenerator<Uint8Array> {
   const bytes = body instanceof Buffer ? body : await consumers.buffer(body as AsyncIterable<Uint8Array>);
-  yield (require("../library/zlib.ts") as typeof import("../library/zlib.ts")).zlib.unzipSync(bytes);
+  yield (require("../library/zlib.ts") as typeof import("../library/zlib.ts")).zlib[encoding === "br" ? "brotliDecompressSync" : "unzipSync"](bytes);
 }

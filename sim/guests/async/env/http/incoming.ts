@@ -1,5 +1,6 @@
 /** Parsing HTTP/1.1 from a socket, and `http.IncomingMessage`. */
 import type { Buffer } from "../library/buffer.ts";
+import { adoptable } from "../callable.ts";
 import { codedError } from "../errors.ts";
 import type { Socket } from "../network/net.ts";
 import { stream } from "../library/stream.ts";
@@ -17,7 +18,26 @@ const single = new Set(
   ),
 );
 
-export class IncomingMessage extends stream.Readable {
+/** Messages whose unread body has paused their socket. */
+const pausing = new WeakSet<IncomingMessage>();
+
+function distinct(raw: readonly string[]): object {
+  const headers: { [name: string]: unknown[] } = Object.create(null);
+  for (let at = 0; at < raw.length; at += 2) (headers[String(raw[at]).toLowerCase()] ??= []).push(raw[at + 1]);
+  return headers;
+}
+
+function joinInto(headers: { [name: string]: any }, raw: readonly string[], joinsAll = false): void {
+  for (let at = 0; at < raw.length; at += 2) {
+    const name = (raw[at] as string).toLowerCase();
+    const value = raw[at + 1];
+    if (name === "set-cookie") (headers[name] ??= []).push(value);
+    else if (typeof headers[name] !== "string") headers[name] = value;
+    else if (joinsAll || !single.has(name)) headers[name] += `${name === "cookie" ? ";" : ","} ${value}`;
+  }
+}
+
+export class IncomingMessage extends adoptable(stream.Readable) {
   socket: Socket;
   httpVersionMajor = 1;
   httpVersionMinor = 1;
@@ -28,7 +48,7 @@ export class IncomingMessage extends stream.Readable {
   rawHeaders: string[] = [];
   headers: { [name: string]: any } = {};
   rawTrailers: string[] = [];
-  trailers = {};
+  trailers: { [name: string]: any } = {};
   url = "";
   method: string | null = null;
   statusCode: number | null = null;
@@ -43,13 +63,27 @@ export class IncomingMessage extends stream.Readable {
     return this.socket;
   }
 
+  set connection(socket: Socket) {
+    this.socket = socket;
+  }
+
+  get headersDistinct(): object {
+    return distinct(this.rawHeaders);
+  }
+
+  get trailersDistinct(): object {
+    return distinct(this.rawTrailers);
+  }
+
   setTimeout(timeoutMs: number, callback?: () => void): this {
     if (callback !== undefined) this.on("timeout", callback);
     this.socket.setTimeout(timeoutMs);
     return this;
   }
 
-  override _read(): void {}
+  override _read(): void {
+    if (pausing.delete(this)) this.socket.resume();
+  }
 
   override _destroy(error: Error | null, done: (error?: Error | null) => void): void {
     if (!this.readableEnded || !this.complete) {
@@ -63,7 +97,17 @@ export class IncomingMessage extends stream.Readable {
 
 export const connectionReset = (message: string): Error => codedError("ECONNRESET", message);
 
-function messageOf(socket: Socket, head: any, Kind: typeof IncomingMessage): IncomingMessage {
+export const MAX_HEADER_BYTES = 16_384;
+
+export interface ReaderOptions {
+  readonly IncomingMessage?: typeof IncomingMessage | undefined;
+  readonly maxHeaderSize?: number | undefined;
+  readonly maxHeadersCount?: number | null | undefined;
+  readonly joinDuplicateHeaders?: boolean | undefined;
+}
+
+function messageOf(socket: Socket, head: any, options: ReaderOptions): IncomingMessage {
+  const Kind = options.IncomingMessage ?? IncomingMessage;
   const message = new Kind(socket);
   message.httpVersionMajor = head.versionMajor;
   message.httpVersionMinor = head.versionMinor;
@@ -72,13 +116,8 @@ function messageOf(socket: Socket, head: any, Kind: typeof IncomingMessage): Inc
   message.rawHeaders = head.headers;
   if (head.url === undefined) [message.statusCode, message.statusMessage] = [head.statusCode, head.statusMessage];
   else [message.method, message.url] = [HTTPParser.methods[head.method], head.url];
-  const { headers } = message;
-  for (let at = 0; at < head.headers.length; at += 2) {
-    const [name, value] = [head.headers[at].toLowerCase(), head.headers[at + 1]];
-    if (name === "set-cookie") (headers[name] ??= []).push(value);
-    else if (typeof headers[name] !== "string") headers[name] = value;
-    else if (!single.has(name)) headers[name] += `${name === "cookie" ? ";" : ","} ${value}`;
-  }
+  const count = options.maxHeadersCount;
+  joinInto(message.headers, count ? head.headers.slice(0, 2 * count) : head.headers, options.joinDuplicateHeaders);
   return message;
 }
 
@@ -89,39 +128,71 @@ export interface MessageListener {
   /** The connection leaves HTTP. `rest` followed the message's head. */
   onUpgrade(message: IncomingMessage, rest: Buffer): void;
   onError(error: Error): void;
-  acceptsUpgrade(): boolean;
+  /** Whether the bytes after this head belong to another protocol. */
+  leavesHttp(message: IncomingMessage): boolean;
 }
 
-/** The parser counts all of a read that completes a message against its limit of 80 KiB for the next one's head. */
+/** The parser counts all of a read that completes a message against its own limit for the next one's head. */
 const MAX_READ_BYTES = 65_536;
+
+const parseError = (code: string, reason: string): Error => Object.assign(codedError(code, `Parse Error: ${reason}`), { reason });
+const overflow = (): Error => parseError("HPE_HEADER_OVERFLOW", "Header overflow");
 
 export class MessageReader {
   readonly #parser: any;
   readonly #listener: MessageListener;
   #message: IncomingMessage | undefined;
+  #error: Error | undefined;
 
-  constructor(type: "REQUEST" | "RESPONSE", socket: Socket, listener: MessageListener, Kind = IncomingMessage) {
+  constructor(type: "REQUEST" | "RESPONSE", socket: Socket, listener: MessageListener, options: ReaderOptions) {
     const parser = (this.#parser = new HTTPParser(type));
+    const limit = options.maxHeaderSize ?? MAX_HEADER_BYTES;
     this.#listener = listener;
+    // The parser resets this field after every message.
+    Object.defineProperty(parser, "maxHeaderSize", { get: () => limit + MAX_READ_BYTES, set: Object });
     parser[HTTPParser.kOnHeadersComplete] = (head: any): number => {
-      const message = (this.#message = messageOf(socket, head, Kind));
-      message.upgrade &&= listener.acceptsUpgrade();
+      const size = (head.headers as string[]).reduce((sum, text) => sum + text.length, head.url?.length ?? 0);
+      if (size >= limit) this.#error = overflow();
+      if (this.#error !== undefined) return 2;
+      const message = (this.#message = messageOf(socket, head, options));
+      message.upgrade = listener.leavesHttp(message);
       return message.upgrade ? 2 : Number(listener.onHead(message, head.shouldKeepAlive));
     };
-    parser[HTTPParser.kOnBody] = (chunk: Buffer): void => void this.#message?.push(chunk);
+    parser[HTTPParser.kOnBody] = (chunk: Buffer): void => {
+      const message = this.#message as IncomingMessage;
+      if (message.push(chunk) || message.destroyed) return;
+      pausing.add(message);
+      socket.pause();
+    };
+    parser[HTTPParser.kOnHeaders] = (trailers: string[]): void => {
+      const message = this.#message as IncomingMessage;
+      joinInto(message.trailers, (message.rawTrailers = trailers));
+    };
     parser[HTTPParser.kOnMessageComplete] = (): void => {
+      if (this.#error !== undefined) return;
       const message = this.#message as IncomingMessage;
       message.complete = true;
       message.push(null);
+      if (pausing.delete(message)) socket.resume();
       if (!message.upgrade) listener.onComplete(message);
     };
   }
 
+  /** The part of a message that has begun to arrive and is incomplete. */
+  get reading(): "head" | "body" | undefined {
+    const { state, line } = this.#parser as { state: string; line: string };
+    if (state.startsWith("BODY")) return "body";
+    return state === "HEADER" || line !== "" ? "head" : undefined;
+  }
+
   read(bytes: Buffer): void {
-    for (let at = 0; at < bytes.length; at += MAX_READ_BYTES) {
-      const consumed = this.#parser.execute(bytes.subarray(at, at + MAX_READ_BYTES));
-      if (consumed instanceof Error)
-        return this.#listener.onError(Object.assign(consumed, { code: "HPE_INVALID_CONSTANT" }));
+    for (let at = 0; at < bytes.length && this.#error === undefined; at += MAX_READ_BYTES) {
+      const consumed = this.#parser.execute(bytes.length > MAX_READ_BYTES ? bytes.subarray(at, at + MAX_READ_BYTES) : bytes);
+      if (consumed instanceof Error) {
+        const { code = "HPE_INVALID_CONSTANT", message } = consumed as NodeJS.ErrnoException;
+        this.#error = message.startsWith("max header") ? overflow() : parseError(code, "Invalid HTTP");
+      }
+      if (this.#error !== undefined) return this.#listener.onError(this.#error);
       if (this.#message?.upgrade) return this.#listener.onUpgrade(this.#message, bytes.subarray(at + consumed));
     }
   }

@@ -1,5 +1,6 @@
 /** `http.OutgoingMessage`: the headers and body framing that requests and responses share. */
 import { Buffer, toBuffer } from "../library/buffer.ts";
+import { adoptable } from "../callable.ts";
 import { codedError, invalidType } from "../errors.ts";
 import type { Socket } from "../network/net.ts";
 import { stream } from "../library/stream.ts";
@@ -33,7 +34,7 @@ export interface Framing {
   readonly extra: string;
 }
 
-export abstract class OutgoingMessage extends stream.Stream {
+export abstract class OutgoingMessage extends adoptable(stream.Stream) {
   socket: Socket | null = null;
   writable = true;
   finished = false;
@@ -42,6 +43,8 @@ export abstract class OutgoingMessage extends stream.Stream {
   closed = false;
   shouldKeepAlive = true;
   chunkedEncoding = false;
+  strictContentLength = false;
+  writableNeedDrain = false;
   /** The head, once it is fixed. Packages read this field. */
   _header: string | null = null;
   /** The length of a body that is passed to `end` as a whole. */
@@ -50,6 +53,8 @@ export abstract class OutgoingMessage extends stream.Stream {
   #output: [bytes: Buffer, done: Callback | undefined][] = [];
   #hasBody = true;
   #isHeadSent = false;
+  #bodyBytes = 0;
+  #trailers = "";
 
   /** Fixes the head, if the user has not. */
   abstract _implicitHeader(): void;
@@ -64,6 +69,46 @@ export abstract class OutgoingMessage extends stream.Stream {
 
   get writableEnded(): boolean {
     return this.finished;
+  }
+
+  get writableLength(): number {
+    return this.#output.reduce((sum, [bytes]) => sum + bytes.length, this.socket?.writableLength ?? 0);
+  }
+
+  get writableHighWaterMark(): number {
+    return this.socket?.writableHighWaterMark ?? 16_384;
+  }
+
+  get writableCorked(): number {
+    return this.socket?.writableCorked ?? 0;
+  }
+
+  get writableObjectMode(): boolean {
+    return false;
+  }
+
+  assignSocket(socket: Socket): void {
+    this.socket = socket;
+  }
+
+  detachSocket(socket: Socket): void {
+    socket.off("drain", this.#onDrain);
+    this.socket = null;
+  }
+
+  readonly #onDrain = (): void => {
+    if (!this.writableNeedDrain || this.finished) return;
+    this.writableNeedDrain = false;
+    this.emit("drain");
+  };
+
+  addTrailers(trailers: any): void {
+    const pairs: [string, unknown][] = Array.isArray(trailers) ? trailers : Object.entries(trailers);
+    this.#trailers = pairs.map(([name, value]) => `${name}: ${value}\r\n`).join("");
+  }
+
+  getRawHeaderNames(): string[] {
+    return [...this.#headers.values()].map(([name]) => name);
   }
 
   setHeader(name: string, value: unknown): this {
@@ -114,14 +159,15 @@ export abstract class OutgoingMessage extends stream.Stream {
 
   protected fixHead({ firstLine, hasBody, announcesBody, connection, extra }: Framing): void {
     let head = `${firstLine}\r\n`;
-    for (const [name, value] of this.#headers.values()) for (const one of [value].flat()) head += `${name}: ${one}\r\n`;
+    for (const [name, value] of this.#headers.values())
+      for (const one of Array.isArray(value) ? value : [value]) head += `${name}: ${one}\r\n`;
     head += extra;
     if (this.hasHeader("connection")) this.shouldKeepAlive = !/close/i.test(this.getHeader("connection"));
     else head += connection;
     this.#hasBody = hasBody;
     this.chunkedEncoding = /chunked/i.test(this.getHeader("transfer-encoding") ?? "");
     if (hasBody && announcesBody && !this.chunkedEncoding && !this.hasHeader("content-length")) {
-      this.chunkedEncoding = this.contentLength === undefined;
+      this.chunkedEncoding = this.contentLength === undefined || this.hasHeader("trailer");
       head += this.chunkedEncoding ? "Transfer-Encoding: chunked\r\n" : `Content-Length: ${this.contentLength}\r\n`;
     }
     this._header = `${head}\r\n`;
@@ -137,8 +183,19 @@ export abstract class OutgoingMessage extends stream.Stream {
     const bytes = bodyOf(chunk, encoding);
     if (this.finished || this.destroyed) return this.#refuseWrite(done);
     if (!this.headersSent) this._implicitHeader();
-    this.#send(this.#framed(bytes), done);
-    return true;
+    this.#countBody(bytes.length, false);
+    const hasRoom = this.#send(this.#framed(bytes), done);
+    if (!hasRoom) this.writableNeedDrain = true;
+    return hasRoom;
+  }
+
+  #countBody(length: number, isLast: boolean): void {
+    this.#bodyBytes += length;
+    if (!this.strictContentLength || !this.#hasBody || !this.hasHeader("content-length")) return;
+    const stated = Number(this.getHeader("content-length"));
+    if (isLast ? this.#bodyBytes === stated : this.#bodyBytes <= stated) return;
+    const message = `Response body's content-length of ${this.#bodyBytes} byte(s) does not match the content-length of ${stated} byte(s) set in header`;
+    throw codedError("ERR_HTTP_CONTENT_LENGTH_MISMATCH", message);
   }
 
   #refuseWrite(done: Callback | undefined): false {
@@ -171,9 +228,12 @@ export abstract class OutgoingMessage extends stream.Stream {
       this.contentLength = bytes.length;
       this._implicitHeader();
     }
+    this.#countBody(bytes.length, true);
     this.finished = true;
-    const last = this.chunkedEncoding && this.#hasBody ? [Buffer.from("0\r\n\r\n")] : [];
-    this.#send(Buffer.concat([this.#framed(bytes), ...last]), (error) => {
+    const isChunked = this.chunkedEncoding && this.#hasBody;
+    const last = isChunked ? Buffer.concat([this.#framed(bytes), Buffer.from(`0\r\n${this.#trailers}\r\n`)]) : this.#framed(bytes);
+    while (this.writableCorked > 0) this.uncork();
+    this.#send(last, (error) => {
       if (error) return;
       this.writableFinished = true;
       this.emit("finish");
@@ -181,16 +241,22 @@ export abstract class OutgoingMessage extends stream.Stream {
     return this;
   }
 
-  #send(bytes: Buffer, done?: Callback): void {
-    const head = this.#isHeadSent ? [] : [Buffer.from(this._header as string, "latin1")];
+  /** Returns false if the caller should wait for `drain`. */
+  #send(bytes: Buffer, done?: Callback): boolean {
+    this.#output.push([this.#isHeadSent ? bytes : Buffer.concat([Buffer.from(this._header as string, "latin1"), bytes]), done]);
     this.#isHeadSent = true;
-    this.#output.push([Buffer.concat([...head, bytes]), done]);
-    this.flushOutput();
+    return this.flushOutput();
   }
 
   /** Not part of Node.js's interface. Output waits until the message has its socket. */
-  flushOutput(): void {
-    if (this.socket?.writable) for (const [bytes, done] of this.#output.splice(0)) this.socket.write(bytes, done);
+  flushOutput(): boolean {
+    const { socket } = this;
+    if (!socket?.writable) return this.writableLength < this.writableHighWaterMark;
+    let hasRoom = true;
+    for (const [bytes, done] of this.#output.splice(0)) hasRoom = socket.write(bytes, done);
+    if (!hasRoom) socket.off("drain", this.#onDrain).once("drain", this.#onDrain);
+    else if (this.writableNeedDrain) nextTick(this.#onDrain);
+    return hasRoom;
   }
 
   /** Not part of Node.js's interface. */
@@ -213,9 +279,13 @@ export abstract class OutgoingMessage extends stream.Stream {
     return this;
   }
 
-  cork(): void {}
+  cork(): void {
+    this.socket?.cork();
+  }
 
-  uncork(): void {}
+  uncork(): void {
+    this.socket?.uncork();
+  }
 }
 
 function bodyOf(chunk: unknown, encoding: unknown): Buffer {

@@ -1,11 +1,12 @@
 /** `http.Server` and `http.ServerResponse`. */
 import type { Buffer } from "../library/buffer.ts";
-import { codedError } from "../errors.ts";
-import { connectionReset, IncomingMessage, MessageReader, type MessageListener } from "./incoming.ts";
+import { codedError, outOfRange } from "../errors.ts";
+import { connectionReset, type IncomingMessage, MessageReader, type MessageListener, type ReaderOptions } from "./incoming.ts";
 import { headersSentError, OutgoingMessage } from "./outgoing.ts";
 import { STATUS_CODES } from "./status.ts";
 import { Server as NetServer, type Socket } from "../network/net.ts";
-import { nextTick } from "../scheduling/timers.ts";
+import { MS, steadyNs } from "../scheduling/loop.ts";
+import { nextTick, setTimeout, type Timeout } from "../scheduling/timers.ts";
 
 type Callback = (...parameters: any[]) => void;
 
@@ -15,6 +16,7 @@ export class ServerResponse extends OutgoingMessage {
   sendDate = true;
   req: IncomingMessage;
   _keepAliveTimeout = 0;
+  maxRequestsOnConnectionReached = false;
 
   constructor(request: IncomingMessage) {
     super();
@@ -39,14 +41,29 @@ export class ServerResponse extends OutgoingMessage {
       firstLine: `HTTP/1.1 ${code} ${this.statusMessage}`,
       hasBody: this.req.method !== "HEAD" && code !== 204 && code !== 304 && code >= 200,
       announcesBody: this.req.httpVersionMinor > 0 || this.shouldKeepAlive,
-      connection: this.shouldKeepAlive ? `Connection: keep-alive\r\n${timeout}` : "Connection: close\r\n",
+      connection: this.shouldKeepAlive && !this.maxRequestsOnConnectionReached ? `Connection: keep-alive\r\n${timeout}` : "Connection: close\r\n",
       extra: this.sendDate && !this.hasHeader("date") ? `Date: ${new Date().toUTCString()}\r\n` : "",
     });
     return this;
   }
 
-  writeContinue(): void {
-    this.req.socket.write("HTTP/1.1 100 Continue\r\n\r\n");
+  override assignSocket(socket: Socket): void {
+    super.assignSocket(socket);
+    this.emit("socket", socket);
+    this.flushOutput();
+  }
+
+  writeContinue(done?: Callback): void {
+    this.req.socket.write("HTTP/1.1 100 Continue\r\n\r\n", done);
+  }
+
+  writeProcessing(done?: Callback): void {
+    this.req.socket.write("HTTP/1.1 102 Processing\r\n\r\n", done);
+  }
+
+  writeEarlyHints({ link, ...others }: { link?: string | string[] }, done?: Callback): void {
+    const lines = Object.entries({ Link: [link].flat().join(", "), ...others }).map(([name, value]) => `${name}: ${value}\r\n`);
+    if (link?.length) this.req.socket.write(`HTTP/1.1 103 Early Hints\r\n${lines.join("")}\r\n`, done);
   }
 }
 
@@ -58,8 +75,12 @@ class Session implements MessageListener {
   readonly #socket: Socket;
   readonly #reader: MessageReader;
   readonly #responses: ServerResponse[] = [];
+  #requestCount = 0;
+  /** When the request that is being read began. The first one begins with the connection. */
+  #startedNs: number | undefined = steadyNs();
+  #deadline: Timeout | undefined;
   readonly #handlers: { readonly [event: string]: Callback } = {
-    data: (bytes: Buffer) => this.#reader.read(bytes),
+    data: (bytes: Buffer) => this.#onData(bytes),
     end: () => this.#socket.end(),
     error: (error: Error) => this.#server.emit("clientError", error, this.#socket),
     timeout: () => this.#onTimeout(),
@@ -69,44 +90,88 @@ class Session implements MessageListener {
   constructor(server: Server, socket: Socket) {
     this.#server = server;
     this.#socket = socket;
-    this.#reader = new MessageReader("REQUEST", socket, this, server.kinds.IncomingMessage);
+    this.#reader = new MessageReader("REQUEST", socket, this, { ...server.options, maxHeadersCount: server.maxHeadersCount });
     for (const [event, handler] of Object.entries(this.#handlers)) socket.on(event, handler);
     socket.setTimeout(server.timeout);
     server.sessions.set(socket, this);
+    this.#watchRequest();
   }
 
   get isIdle(): boolean {
-    return this.#responses.length === 0;
+    return this.#responses.length === 0 && this.#reader.reading === undefined;
+  }
+
+  #onData(bytes: Buffer): void {
+    this.#reader.read(bytes);
+    if (this.#reader.reading !== undefined) this.#startedNs ??= steadyNs();
+    this.#watchRequest();
+  }
+
+  /** Node.js looks for requests that are overdue only once in every `connectionsCheckingInterval`. */
+  #watchRequest(): void {
+    const { headersTimeout, requestTimeout, connectionsCheckingInterval: interval, listeningSinceNs } = this.#server;
+    this.#deadline?.close();
+    const limitMs = Math.min((this.#reader.reading !== "body" && headersTimeout) || Infinity, requestTimeout || Infinity);
+    if (this.#startedNs === undefined || limitMs === Infinity || this.#socket.destroyed) return;
+    const checks = Math.floor(((this.#startedNs - listeningSinceNs) / MS + limitMs) / interval) + 1;
+    const onOverdue = (): void => this.onError(codedError("ERR_HTTP_REQUEST_TIMEOUT", "Request timeout"));
+    this.#deadline = setTimeout(onOverdue, Math.ceil(checks * interval - (steadyNs() - listeningSinceNs) / MS)).unref();
   }
 
   onHead(request: IncomingMessage, keepsAlive: boolean): boolean {
-    const response = new this.#server.kinds.ServerResponse(request);
+    const response = new (this.#server.options.ServerResponse ?? ServerResponse)(request);
     response.shouldKeepAlive = keepsAlive;
     response._keepAliveTimeout = this.#server.keepAliveTimeout;
     response.on("finish", () => this.#onFinish(response));
-    if (this.#responses.push(response) === 1) response.socket = this.#socket;
+    if (this.#responses.push(response) === 1) response.assignSocket(this.#socket);
     this.#socket.setTimeout(this.#server.timeout);
-    if (/100-continue/i.test(request.headers["expect"] ?? "")) response.writeContinue();
-    this.#server.emit("request", request, response);
+    if (request.httpVersion !== "1.1" || this.#admits(request, response)) this.#server.emit("request", request, response);
     return false;
   }
 
-  onComplete(): void {}
+  /** Returns false if the server, or a listener for an expectation, answers the request instead. */
+  #admits(request: IncomingMessage, response: ServerResponse): boolean {
+    const server = this.#server;
+    const { host, expect } = request.headers;
+    const limit = server.maxRequestsPerSocket || Infinity;
+    response.maxRequestsOnConnectionReached = (this.#requestCount += 1) >= limit;
+    if (host === undefined && server.options.requireHostHeader !== false)
+      response.writeHead(400, { Connection: "close" }).end();
+    else if (this.#requestCount > limit) {
+      server.emit("dropRequest", request, this.#socket);
+      response.writeHead(503).end();
+    } else if (expect === undefined) return true;
+    else if (!/100-continue/i.test(expect)) {
+      if (!server.emit("checkExpectation", request, response)) response.writeHead(417).end();
+    } else if (!server.emit("checkContinue", request, response)) {
+      response.writeContinue();
+      return true;
+    }
+    return false;
+  }
 
-  acceptsUpgrade(): boolean {
-    return this.#server.listenerCount("upgrade") > 0;
+  onComplete(): void {
+    this.#startedNs = undefined;
+  }
+
+  leavesHttp({ upgrade, method }: IncomingMessage): boolean {
+    return method === "CONNECT" || (upgrade && this.#server.listenerCount("upgrade") > 0);
   }
 
   onUpgrade(request: IncomingMessage, rest: Buffer): void {
     for (const [event, handler] of Object.entries(this.#handlers)) this.#socket.off(event, handler);
+    this.#startedNs = undefined;
     this.#server.sessions.delete(this.#socket);
     Reflect.set(this.#socket, "readableFlowing", null);
-    this.#server.emit("upgrade", request, this.#socket, rest);
+    if (!this.#server.emit(request.method === "CONNECT" ? "connect" : "upgrade", request, this.#socket, rest))
+      this.#socket.destroy();
   }
 
-  onError(error: Error): void {
+  onError(error: NodeJS.ErrnoException): void {
     if (this.#server.emit("clientError", error, this.#socket)) return;
-    this.#socket.write("HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n");
+    const status = error.code === "HPE_HEADER_OVERFLOW" ? 431 : error.code === "ERR_HTTP_REQUEST_TIMEOUT" ? 408 : 400;
+    if (this.#socket.writable && this.#responses[0]?.headersSent !== true)
+      this.#socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\n\r\n`);
     this.#socket.destroy();
   }
 
@@ -114,25 +179,22 @@ class Session implements MessageListener {
     this.#responses.shift();
     // An unread body is discarded.
     if (response.req.readableFlowing === null) response.req.resume();
-    response.socket = null;
+    response.detachSocket(this.#socket);
     nextTick(() => response.emitClose());
     const [next] = this.#responses;
     if (!response.shouldKeepAlive) this.#socket.destroySoon();
-    else if (next === undefined)
-      this.#socket.setTimeout(this.#server.keepAliveTimeout && this.#server.keepAliveTimeout + 1000);
-    else {
-      next.socket = this.#socket;
-      next.flushOutput();
-    }
+    else if (next !== undefined) next.assignSocket(this.#socket);
+    else this.#socket.setTimeout(this.#server.keepAliveTimeout && this.#server.keepAliveTimeout + 1000);
   }
 
   #onTimeout(): void {
     const [response] = this.#responses;
-    const handled = [response?.req, response, this.#server].map((one) => one?.emit("timeout", this.#socket));
+    const handled = [response?.req.complete === false ? response.req : undefined, response, this.#server].map((one) => one?.emit("timeout", this.#socket));
     if (!handled.includes(true)) this.#socket.destroy();
   }
 
   #onClose(): void {
+    this.#deadline?.close();
     this.#server.sessions.delete(this.#socket);
     for (const response of this.#responses.splice(0)) {
       response.req.destroy(connectionReset("aborted"));
@@ -141,24 +203,37 @@ class Session implements MessageListener {
   }
 }
 
+interface ServerOptions extends ReaderOptions {
+  readonly ServerResponse?: typeof ServerResponse;
+  readonly requireHostHeader?: boolean;
+}
+
 export class Server extends NetServer {
   timeout = 0;
   keepAliveTimeout: number;
-  headersTimeout = 60_000;
-  requestTimeout = 300_000;
-  /** Not part of Node.js's interface. */
+  headersTimeout: number;
+  requestTimeout: number;
+  connectionsCheckingInterval: number;
+  maxHeadersCount: number | null = null;
+  maxRequestsPerSocket = 0;
+  // These are not part of Node.js's interface.
   readonly sessions = new Map<Socket, Session>();
-  readonly kinds: { readonly IncomingMessage: typeof IncomingMessage; readonly ServerResponse: typeof ServerResponse };
+  readonly options: ServerOptions;
+  listeningSinceNs = 0;
 
-  constructor(options?: any, onRequest?: Callback) {
-    super({ allowHalfOpen: true });
-    const listener = typeof options === "function" ? options : onRequest;
-    this.keepAliveTimeout = options?.keepAliveTimeout ?? 5_000;
-    this.kinds = {
-      IncomingMessage: options?.IncomingMessage ?? IncomingMessage,
-      ServerResponse: options?.ServerResponse ?? ServerResponse,
-    };
+  constructor(given?: any, onRequest?: Callback) {
+    const options = typeof given === "object" ? { ...given } : {};
+    super({ ...options, allowHalfOpen: true });
+    const listener = typeof given === "function" ? given : onRequest;
+    this.options = options;
+    this.keepAliveTimeout = options.keepAliveTimeout ?? 5_000;
+    this.requestTimeout = options.requestTimeout ?? 300_000;
+    this.headersTimeout = options.headersTimeout ?? Math.min(60_000, this.requestTimeout);
+    this.connectionsCheckingInterval = options.connectionsCheckingInterval ?? 30_000;
+    if (this.requestTimeout > 0 && this.headersTimeout > this.requestTimeout)
+      throw outOfRange("headersTimeout", "<= requestTimeout", this.headersTimeout);
     if (listener !== undefined) this.on("request", listener);
+    this.on("listening", () => (this.listeningSinceNs = steadyNs()));
     this.on("connection", (socket: Socket) => void new Session(this, socket));
   }
 

@@ -61,6 +61,7 @@ export const isUtf8 = (bytes: Uint8Array): boolean => Buffer.from(toBuffer(bytes
 
 export const buffer = {
   ...base,
+  kStringMaxLength: 536_870_888,
   isUtf8,
   isAscii: (bytes: Uint8Array) => toBuffer(bytes).every((byte) => byte < 128),
   atob: (text: unknown) => Buffer.from(String(text), "base64").toString("latin1"),
@@ -68,5 +69,8 @@ export const buffer = {
   constants: { MAX_LENGTH: base.kMaxLength, MAX_STRING_LENGTH: 536_870_888 },
   get Blob() {
     return Blob;
+  },
+  get File() {
+    return File;
   },
 };

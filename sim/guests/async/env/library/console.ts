@@ -28,6 +28,11 @@ function consoleOver(print: Print): object {
     groupCollapsed: log,
     groupEnd() {},
     clear() {},
+    dirxml: log,
+    // These act only in a debugger.
+    profile() {},
+    profileEnd() {},
+    timeStamp() {},
     trace: (...values: unknown[]) => error(`Trace: ${format(...values)}\n${framesOf(new Error())}`),
     assert: (holds: unknown, ...values: unknown[]) => void (holds || error(`Assertion failed: ${format(...values)}`)),
     count: (label = "default") => log(`${label}: ${counts.set(label, (counts.get(label) ?? 0) + 1).get(label)}`),

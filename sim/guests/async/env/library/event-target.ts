@@ -118,7 +118,7 @@ export class AbortSignal extends EventTarget {
     setTimeout(
       () => abort(signal, new DOMException("The operation was aborted due to timeout", "TimeoutError")),
       delayMs,
-    );
+    ).unref();
     return signal;
   }
 

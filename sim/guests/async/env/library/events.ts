@@ -1,8 +1,36 @@
 /** `node:events`: the `events` package, with the helpers that Node.js has added since. */
 import type * as NodeEvents from "node:events";
 import { abortError } from "../errors.ts";
+import { onReset } from "../reset.ts";
+import { nextTick } from "../scheduling/timers.ts";
 
-export const EventEmitter = require("events/") as typeof NodeEvents.EventEmitter;
+const Base = require("events/") as typeof NodeEvents.EventEmitter;
+const errorMonitor = Symbol("events.errorMonitor");
+const captureRejectionSymbol = Symbol.for("nodejs.rejection");
+const { emit } = Base.prototype;
+
+/** The package's constructor ignores its options. */
+export const EventEmitter = function EventEmitter(this: any, options?: { captureRejections?: boolean }) {
+  Reflect.apply(Base, this, []);
+  if (options?.captureRejections === true || Reflect.get(EventEmitter, "captureRejections") === true)
+    this[capturing] = true;
+} as unknown as typeof Base;
+
+const capturing = Symbol("captureRejections");
+
+Object.defineProperties(EventEmitter, Object.getOwnPropertyDescriptors(Base));
+Base.prototype.constructor = EventEmitter;
+onReset(() => (Base.defaultMaxListeners = 10));
+
+Base.prototype.emit = function (this: any, name: string | symbol, ...values: unknown[]): boolean {
+  if (name === "error" && this._events?.[errorMonitor] !== undefined) this.emit(errorMonitor, ...values);
+  if (this[capturing] !== true || name === "error") return emit.call(this, name, ...values);
+  const onRejected = (error: unknown): void =>
+    nextTick(() => (this[captureRejectionSymbol] ? this[captureRejectionSymbol](error, name, ...values) : this.emit("error", error)));
+  const listeners = this.rawListeners(name);
+  for (const listener of listeners) listener.apply(this, values)?.then?.(undefined, onRejected);
+  return listeners.length > 0;
+};
 
 type Listener = (...parameters: any[]) => void;
 type Options = { readonly signal?: AbortSignal; readonly close?: readonly string[] };
@@ -79,8 +107,10 @@ export function on(source: unknown, name: string, { signal, close = [] }: Option
 Object.assign(EventEmitter, {
   on,
   once,
-  errorMonitor: Symbol("events.errorMonitor"),
-  captureRejectionSymbol: Symbol.for("nodejs.rejection"),
+  EventEmitter,
+  errorMonitor,
+  captureRejectionSymbol,
+  captureRejections: false,
   getEventListeners: (emitter: any, name: string) => emitter.listeners?.(name) ?? [],
   getMaxListeners: (emitter: any) => emitter.getMaxListeners?.() ?? 10,
   setMaxListeners: (count: number, ...emitters: any[]) => emitters.forEach((one) => one.setMaxListeners?.(count)),

@@ -1,19 +1,7 @@
 /** `util.inspect` and `util.format`, from Node.js's own source. They load only when a value needs them. */
 import type * as NodeUtil from "node:util";
 
-let loaded: typeof NodeUtil | undefined;
-
-export function extracted(): typeof NodeUtil {
-  if (loaded !== undefined) return loaded;
-  // The package looks up the prototypes of an async generator, which no longer has them once it is lowered.
-  const { getPrototypeOf } = Reflect;
-  Reflect.getPrototypeOf = (value) => getPrototypeOf(value ?? {});
-  try {
-    return (loaded = require("node-inspect-extracted"));
-  } finally {
-    Reflect.getPrototypeOf = getPrototypeOf;
-  }
-}
+export const extracted = (): typeof NodeUtil => require("node-inspect-extracted");
 
 const isSimple = (value: unknown): boolean =>
   typeof value === "string" || (typeof value === "number" && !Object.is(value, -0));

@@ -2,8 +2,11 @@
 import type { Readable } from "node:stream";
 import { uptimeNs } from "../scheduling/clock.ts";
 import { EventEmitter } from "./events.ts";
-import { abort, host, refusing, withRefused } from "../host.ts";
+import { abort, host, refuse } from "../host.ts";
 import { output } from "./output.ts";
+import { codedError } from "../errors.ts";
+import { queueIo } from "../scheduling/loop.ts";
+import { signal } from "../service/life-cycle.ts";
 import { listeners } from "../scheduling/tasks.ts";
 import { nextTick } from "../scheduling/timers.ts";
 
@@ -33,7 +36,7 @@ const env = new Proxy<NodeJS.ProcessEnv>({}, { set: (target, name, value) => Ref
 const description = {
   title: "node",
   version: "v20.19.0",
-  versions: { node: "20.19.0" },
+  versions: { node: "20.19.0", v8: "11.3.244.8", uv: "1.46.0", modules: "115" },
   release: { name: "node" },
   platform: "linux",
   arch: "x64",
@@ -64,12 +67,22 @@ export const process = Object.assign(new EventEmitter(), description, {
   umask: () => 0o22,
   getuid: () => 1000,
   getgid: () => 1000,
+  geteuid: () => 1000,
+  getegid: () => 1000,
+  getgroups: () => [1000],
+  resourceUsage: () => ({ userCPUTime: 0, systemCPUTime: 0, maxRSS: MEMORY_BYTES / 1024 }),
+  constrainedMemory: () => 0,
+  availableMemory: () => 2 ** 31,
+  hasUncaughtExceptionCaptureCallback: () => false,
   emitWarning: (warning: string | Error) => host.log("warn", String(warning)),
   setSourceMapsEnabled() {},
-  kill: refusing("process.kill", "Use the faults `crash` and `pause`, or process.exit."),
+  kill(pid: number, name: NodeJS.Signals | 0 = "SIGTERM"): true {
+    if (Number(pid) !== description.pid) throw Object.assign(codedError("ESRCH", "kill ESRCH"), { errno: -3, syscall: "kill" });
+    if (typeof name !== "string" && name !== 0) refuse("process.kill with a signal's number", "Use its name.");
+    if (name !== 0) queueIo(() => signal(name));
+    return true;
+  },
 });
-
-withRefused(process, "process", "chdir dlopen loadEnvFile resourceUsage");
 
 Object.defineProperties(process, {
   [Symbol.toStringTag]: { value: "process" },
@@ -82,5 +95,8 @@ Object.defineProperties(process, {
   },
 });
 
-listeners.uncaughtException = (error, origin) => process.emit("uncaughtException", error, origin);
+listeners.uncaughtException = (error, origin) => {
+  process.emit("uncaughtExceptionMonitor", error, origin);
+  return process.emit("uncaughtException", error, origin);
+};
 listeners.unhandledRejection = (reason, promise) => process.emit("unhandledRejection", reason, promise);

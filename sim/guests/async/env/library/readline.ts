@@ -60,4 +60,6 @@ export class Interface extends EventEmitter {
 
 withRefused(Interface.prototype, "readline.Interface", "prompt question setPrompt write", "A node has no terminal.");
 
-export const readline = { Interface, createInterface: (options: unknown) => new Interface(options) };
+const promises = { Interface, createInterface: (options: unknown) => new Interface(options) };
+
+export const readline = { ...promises, promises };

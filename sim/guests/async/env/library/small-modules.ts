@@ -1,7 +1,8 @@
-/** `node:os`, `node:dns`, `node:querystring` and `node:diagnostics_channel`. */
-import { addressOf, LOOPBACK, resolveHost } from "../network/addresses.ts";
+/** `node:os`, `node:dns` and `node:querystring`. */
+import { addressOf, instancesOf, LOOPBACK, resolveHost } from "../network/addresses.ts";
+import { systemErrors } from "../errors.ts";
 import { uptimeNs } from "../scheduling/clock.ts";
-import { boot, host, withRefused } from "../host.ts";
+import { boot, host } from "../host.ts";
 import { queueIo } from "../scheduling/loop.ts";
 
 const network = (address: string, netmask: string, bits: number): object[] => [
@@ -15,10 +16,18 @@ const network = (address: string, netmask: string, bits: number): object[] => [
   },
 ];
 
+const SIGNALS = "HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP";
+
 export const os = {
   EOL: "\n",
   devNull: "/dev/null",
-  constants: { signals: {}, errno: {} },
+  constants: {
+    signals: Object.fromEntries(SIGNALS.split(" ").map((name, at) => [`SIG${name}`, at + 1])),
+    errno: Object.fromEntries(Object.entries(systemErrors).map(([code, [errno]]) => [code, -errno])),
+  },
+  getPriority: () => 0,
+  machine: () => "x86_64",
+  version: () => "#1 SMP",
   hostname: () => boot.id,
   networkInterfaces: () => ({
     lo: network(LOOPBACK, "255.0.0.0", 8),
@@ -40,11 +49,15 @@ export const os = {
   uptime: () => uptimeNs() / 1e9,
 };
 
+function everyAddress(name: string, first: string): string[] {
+  return [first, ...instancesOf(name).filter((one) => one !== first)];
+}
+
 function lookup(name: string, ...rest: any[]): void {
   const callback = rest.pop();
   const address = resolveHost(name);
   if (typeof address !== "string") queueIo(() => callback(address));
-  else queueIo(() => (rest[0]?.all ? callback(null, [{ address, family: 4 }]) : callback(null, address, 4)));
+  else queueIo(() => (rest[0]?.all ? callback(null, everyAddress(name, address).map((one) => ({ address: one, family: 4 }))) : callback(null, address, 4)));
 }
 
 const lookupPromise = (name: string, options?: object): Promise<any> =>
@@ -55,28 +68,24 @@ const lookupPromise = (name: string, options?: object): Promise<any> =>
   );
 
 const resolve4 = (name: string, ...rest: any[]): void =>
-  lookup(name, (error: unknown, address: string) => (error ? rest.at(-1)(error) : rest.at(-1)(null, [address])));
+  lookup(name, (error: unknown, address: string) => (error ? rest.at(-1)(error) : rest.at(-1)(null, everyAddress(name, address))));
 
-const QUERIES =
-  "Resolver lookupService resolve resolve6 resolveCname resolveMx resolveSrv resolveTxt reverse setServers";
-const HINT = "A node's name is its host name. Use dns.lookup.";
+const dnsCommon = { ADDRCONFIG: 32, ALL: 16, V4MAPPED: 8, NOTFOUND: "ENOTFOUND", NODATA: "ENODATA" };
+// Each name has addresses of one family, so their order does not matter.
+const dnsOrder = { setDefaultResultOrder() {}, getDefaultResultOrder: () => "verbatim" };
 
-export const dns = withRefused(
-  {
-    lookup: Object.assign(lookup, { [Symbol.for("nodejs.util.promisify.custom")]: lookupPromise }),
-    resolve4,
-    setDefaultResultOrder() {},
-    promises: withRefused(
-      { lookup: lookupPromise, resolve4: async (name: string) => [(await lookupPromise(name)).address] },
-      "dns.promises",
-      QUERIES,
-      HINT,
-    ),
+export const dns = {
+  ...dnsCommon,
+  ...dnsOrder,
+  lookup: Object.assign(lookup, { [Symbol.for("nodejs.util.promisify.custom")]: lookupPromise }),
+  resolve4,
+  promises: {
+    ...dnsCommon,
+    ...dnsOrder,
+    lookup: lookupPromise,
+    resolve4: async (name: string) => everyAddress(name, (await lookupPromise(name)).address),
   },
-  "dns",
-  QUERIES,
-  HINT,
-);
+};
 
 const query =
   (method: Parameters<typeof host.querystring>[0]) =>
@@ -100,72 +109,8 @@ export const querystring = {
   unescape: query("unescape"),
 };
 
-type Subscriber = (message: unknown, name: string) => void;
-
-class Channel {
-  readonly name: string;
-  readonly #subscribers = new Set<Subscriber>();
-
-  constructor(name: string) {
-    this.name = name;
-  }
-
-  get hasSubscribers(): boolean {
-    return this.#subscribers.size > 0;
-  }
-
-  subscribe(subscriber: Subscriber): void {
-    this.#subscribers.add(subscriber);
-  }
-
-  unsubscribe(subscriber: Subscriber): boolean {
-    return this.#subscribers.delete(subscriber);
-  }
-
-  publish(message: unknown): void {
-    for (const subscriber of this.#subscribers) subscriber(message, this.name);
-  }
-
-  runStores(
-    message: unknown,
-    act: (...parameters: unknown[]) => unknown,
-    self?: unknown,
-    ...parameters: unknown[]
-  ): unknown {
-    this.publish(message);
-    return act.apply(self, parameters);
-  }
-}
-
-const channels = new Map<string, Channel>();
-const channel = (name: string): Channel =>
-  channels.get(name) ?? (channels.set(name, new Channel(name)).get(name) as Channel);
-const untraced = (
-  act: (...parameters: unknown[]) => unknown,
-  _context: unknown,
-  self: unknown,
-  ...parameters: unknown[]
-): unknown => act.apply(self, parameters);
-
-export const diagnosticsChannel = {
-  channel,
-  hasSubscribers: (name: string) => channel(name).hasSubscribers,
-  subscribe: (name: string, subscriber: Subscriber) => channel(name).subscribe(subscriber),
-  unsubscribe: (name: string, subscriber: Subscriber) => channel(name).unsubscribe(subscriber),
-  tracingChannel: (name: string) =>
-    withRefused(
-      {
-        ...Object.fromEntries(
-          ["start", "end", "asyncStart", "asyncEnd", "error"].map((event) => [
-            event,
-            channel(`tracing:${name}:${event}`),
-          ]),
-        ),
-        hasSubscribers: false,
-        traceSync: untraced,
-        tracePromise: untraced,
-      },
-      "TracingChannel",
-      "subscribe traceCallback",
-    ),
-};
+/** Packages that can also speak HTTP/2 read these when they are loaded. */
+export const http2Constants = Object.fromEntries([
+  ...["authority", "method", "path", "protocol", "scheme", "status"].map((name) => [`HTTP2_HEADER_${name.toUpperCase()}`, `:${name}`]),
+  ...["content-length", "content-type", "expect"].map((name) => [`HTTP2_HEADER_${name.toUpperCase().replace("-", "_")}`, name]),
+]);

@@ -1,7 +1,7 @@
 /** `node:stream`: the `readable-stream` package, which is Node.js's own implementation. */
 import type * as NodeStream from "node:stream";
 import { Buffer, toBuffer } from "./buffer.ts";
-import { withRefused } from "../host.ts";
+import { refusing } from "../host.ts";
 
 type Chunks = AsyncIterable<string | Uint8Array>;
 
@@ -17,8 +17,8 @@ Object.assign(stream.Readable, {
   toWeb: webStreamOf,
   fromWeb: (web: Chunks, options?: object) => stream.Readable.from(web, { objectMode: false, ...options }),
 });
-withRefused(stream.Writable, "stream.Writable", "fromWeb toWeb");
-withRefused(stream.Duplex, "stream.Duplex", "fromWeb toWeb");
+for (const name of ["Writable", "Duplex"] as const)
+  Object.assign(stream[name], { fromWeb: refusing(`stream.${name}.fromWeb`), toWeb: refusing(`stream.${name}.toWeb`) });
 
 async function buffer(chunks: Chunks): Promise<Buffer> {
   const parts: Buffer[] = [];
@@ -28,6 +28,7 @@ async function buffer(chunks: Chunks): Promise<Buffer> {
 
 export const consumers = {
   buffer,
+  blob: async (chunks: Chunks) => new Blob([new Uint8Array(await buffer(chunks))]),
   arrayBuffer: async (chunks: Chunks) => new Uint8Array(await buffer(chunks)).buffer,
   text: async (chunks: Chunks) => (await buffer(chunks)).toString(),
   json: async (chunks: Chunks) => JSON.parse((await buffer(chunks)).toString()),

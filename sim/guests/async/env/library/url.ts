@@ -1,6 +1,6 @@
 /** `URL`, `URLSearchParams` and `node:url`. The host's parser does the parsing. */
 import { codedError } from "../errors.ts";
-import { host, withRefused } from "../host.ts";
+import { host } from "../host.ts";
 
 type Pair = [name: string, value: string];
 
@@ -188,8 +188,7 @@ export function urlToHttpOptions(address: unknown): object {
 
 const legacy = (): any => require("url/");
 
-export const url = withRefused(
-  {
+export const url = {
     URL,
     URLSearchParams,
     fileURLToPath,
@@ -201,7 +200,7 @@ export const url = withRefused(
     get Url() {
       return legacy().Url;
     },
-  },
-  "url",
-  "domainToASCII domainToUnicode",
-);
+  domainToASCII: (domain: string) => (URL.canParse(`http://${domain}`) ? parse(`http://${domain}`)["hostname"] : ""),
+  domainToUnicode: (domain: string) => host.domainToUnicode(domain),
+  resolveObject: (from: string, to: string) => legacy().resolveObject(from, to),
+};

@@ -1,7 +1,7 @@
 /** `node:util`. */
-import { codedError, requireFunction } from "../errors.ts";
+import { codedError, requireFunction, systemErrors } from "../errors.ts";
 import { extracted, format } from "./format.ts";
-import { host, withRefused } from "../host.ts";
+import { host } from "../host.ts";
 import { TextDecoder, TextEncoder } from "./text.ts";
 import { nextTick } from "../scheduling/timers.ts";
 
@@ -36,12 +36,20 @@ function inherits(Kind: AnyFunction, Parent: AnyFunction): void {
 }
 
 const hasTag = (tag: string) => (value: unknown) => Object.prototype.toString.call(value) === `[object ${tag}]`;
-const tags = `ArrayBuffer AsyncFunction BigInt64Array BigUint64Array DataView Date Float32Array Float64Array GeneratorFunction
+const isBoxed = (tag: string) => (value: unknown) => typeof value === "object" && hasTag(tag)(value);
+const tags = `ArrayBuffer BigInt64Array BigUint64Array DataView Date Float32Array Float64Array CryptoKey KeyObject
   Int8Array Int16Array Int32Array Map Promise RegExp Set SharedArrayBuffer Uint8Array Uint8ClampedArray Uint16Array Uint32Array
   WeakMap WeakSet`;
 
 const types = {
   ...Object.fromEntries(tags.split(/\s+/).map((tag) => [`is${tag}`, hasTag(tag)])),
+  ...Object.fromEntries(["BigInt", "Boolean", "Number", "String", "Symbol"].map((tag) => [`is${tag}Object`, isBoxed(tag)])),
+  isAsyncFunction: (value: unknown) => hasTag("AsyncFunction")(value) || hasTag("AsyncGeneratorFunction")(value),
+  isGeneratorFunction: (value: unknown) => hasTag("GeneratorFunction")(value) || hasTag("AsyncGeneratorFunction")(value),
+  isMapIterator: hasTag("Map Iterator"),
+  isSetIterator: hasTag("Set Iterator"),
+  isModuleNamespaceObject: hasTag("Module"),
+  isExternal: () => false,
   isNativeError: hasTag("Error"),
   isGeneratorObject: hasTag("Generator"),
   isArgumentsObject: hasTag("Arguments"),
@@ -58,15 +66,16 @@ function isDeepStrictEqual(a: unknown, b: unknown): boolean {
 
 const inspect = Object.assign((value: unknown, ...options: any[]) => extracted().inspect(value, ...options), {
   custom: Symbol.for("nodejs.util.inspect.custom"),
-  defaultOptions: {},
-  colors: {},
-  styles: {},
 });
+for (const name of ["defaultOptions", "colors", "styles"])
+  Object.defineProperty(inspect, name, {
+    get: () => Reflect.get(extracted().inspect, name),
+    set: (value) => void Reflect.set(extracted().inspect, name, value),
+  });
 
 const debuglog = (): AnyFunction => Object.assign(() => undefined, { enabled: false });
 
-export const util = withRefused(
-  {
+export const util = {
     format,
     formatWithOptions: (options: object, ...values: unknown[]) => extracted().formatWithOptions(options, ...values),
     stripVTControlCharacters: (text: string) => extracted().stripVTControlCharacters(text),
@@ -98,8 +107,13 @@ export const util = withRefused(
     isRegExp: hasTag("RegExp"),
     isString: (value: unknown) => typeof value === "string",
     isUndefined: (value: unknown) => value === undefined,
+    isPrimitive: (value: unknown) => Object(value) !== value,
+    isSymbol: (value: unknown) => typeof value === "symbol",
     _extend: Object.assign,
-  },
-  "util",
-  "MIMEType aborted getSystemErrorMap getSystemErrorName log parseEnv toUSVString",
-);
+    toUSVString: (text: unknown) => String(text).replace(/\p{Surrogate}/gu, "\uFFFD"),
+    aborted: (signal: AbortSignal) =>
+      new Promise<unknown>((resolve) => (signal.aborted ? resolve(undefined) : signal.addEventListener("abort", resolve))),
+    getSystemErrorName: (errno: number) =>
+      Object.entries(systemErrors).find(([, [one]]) => one === errno)?.[0] ?? `Unknown system error ${errno}`,
+    parseEnv: (text: string) => JSON.parse(host.parseEnv(text)),
+};

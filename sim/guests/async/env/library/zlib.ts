@@ -1,6 +1,7 @@
-/** `node:zlib`, for gzip and deflate. The `fflate` package compresses to the same bytes on every machine. */
+/** `node:zlib`. For gzip and deflate, the `fflate` package compresses to the same bytes on every machine. */
 import { Buffer, toBuffer } from "./buffer.ts";
-import { withRefused } from "../host.ts";
+import { refuse, refusing } from "../host.ts";
+import { nativeValue } from "../native.ts";
 import { queueIo } from "../scheduling/loop.ts";
 import { stream } from "./stream.ts";
 
@@ -14,15 +15,25 @@ const methods = {
   deflateRaw: "deflateSync",
   inflateRaw: "inflateSync",
   unzip: "decompressSync",
+  brotliCompress: "brotliCompressSync",
+  brotliDecompress: "brotliDecompressSync",
 };
 
-function convert(method: string, data: unknown): Buffer {
-  const bytes = new Uint8Array(toBuffer(data));
+/** Written to a stream to flush it in order. */
+const FLUSH = Buffer.alloc(0);
+
+function withZlibErrors<Result>(act: () => Result): Result {
   try {
-    return Buffer.from(require("fflate")[method](bytes, method === "gzipSync" ? { mtime: 0 } : undefined));
+    return act();
   } catch (error) {
     throw Object.assign(new Error((error as Error).message), { errno: -3, code: "Z_DATA_ERROR" });
   }
+}
+
+function convert(method: string, data: unknown): Buffer {
+  const bytes = new Uint8Array(toBuffer(data));
+  if (method.startsWith("brotli")) return nativeValue("zlib", method, bytes);
+  return withZlibErrors(() => Buffer.from(require("fflate")[method](bytes, method === "gzipSync" ? { mtime: 0 } : undefined)));
 }
 
 function convertInto(callback: Callback, method: string, data: unknown): void {
@@ -35,16 +46,53 @@ function convertInto(callback: Callback, method: string, data: unknown): void {
   callback(null, result);
 }
 
-/** It produces its output when its input has ended. */
+const streamKinds: { readonly [method: string]: string } = {
+  gzipSync: "Gzip",
+  gunzipSync: "Gunzip",
+  zlibSync: "Zlib",
+  unzlibSync: "Unzlib",
+  deflateSync: "Deflate",
+  inflateSync: "Inflate",
+  decompressSync: "Decompress",
+};
+
+/** A compressor holds its input until it ends or is flushed. A decompressor passes on what it has. Brotli waits for the end. */
 function streamOf(method: string): object {
   const parts: Buffer[] = [];
+  let engine: any;
+  const feed = (isLast: boolean): void => {
+    const onData = (bytes: Uint8Array): unknown => bytes.length > 0 && transform.push(Buffer.from(bytes));
+    const Kind = require("fflate")[streamKinds[method] ?? refuse("flushing a Brotli stream")];
+    engine ??= isDecompressor ? new Kind(onData) : new Kind({ mtime: 0 }, onData);
+    withZlibErrors(() => engine.push(new Uint8Array(Buffer.concat(parts.splice(0))), isLast));
+  };
+  const step = (act: () => void, done: (error?: any) => void): void => {
+    try {
+      act();
+    } catch (error) {
+      return done(error);
+    }
+    done();
+  };
+  const isDecompressor = /^(gunzip|unzlib|inflate|decompress)/.test(method);
   const transform = new stream.Transform({
-    transform: (chunk, _encoding, done) => done(void parts.push(chunk)),
-    flush: (done) => convertInto(done as Callback, method, Buffer.concat(parts)),
+    transform: (chunk, _encoding, done) =>
+      step(() => {
+        parts.push(chunk);
+        if (isDecompressor || chunk === FLUSH) feed(false);
+        if (!isDecompressor && chunk === FLUSH) engine.flush(true);
+      }, done),
+    flush: (done) => (engine === undefined ? convertInto(done as Callback, method, Buffer.concat(parts)) : step(() => feed(true), done)),
   });
   return Object.assign(transform, {
-    close: () => transform.destroy(),
-    flush: (...all: any[]) => all.find((one) => typeof one === "function")?.(),
+    close: (done?: () => void) => void transform.destroy().once("close", done ?? Object),
+    flush(...all: any[]): void {
+      const done = all.find((one) => typeof one === "function");
+      if (!transform.writableEnded) transform.write(FLUSH, done);
+      else if (done !== undefined) queueIo(done);
+    },
+    reset: () => void (engine = undefined),
+    params: refusing("zlib.params"),
   });
 }
 
@@ -63,10 +111,9 @@ function crc32(data: unknown, start = 0): number {
   return ~crc >>> 0;
 }
 
-const constants = { Z_NO_FLUSH: 0, Z_SYNC_FLUSH: 2, Z_FINISH: 4, Z_DEFAULT_COMPRESSION: -1, Z_DEFAULT_WINDOWBITS: 15 };
+const flushes = { Z_NO_FLUSH: 0, Z_PARTIAL_FLUSH: 1, Z_SYNC_FLUSH: 2, Z_FULL_FLUSH: 3, Z_FINISH: 4 };
+const levels = { Z_NO_COMPRESSION: 0, Z_BEST_SPEED: 1, Z_BEST_COMPRESSION: 9, Z_DEFAULT_COMPRESSION: -1 };
+const brotli = { BROTLI_OPERATION_FLUSH: 1, BROTLI_OPERATION_FINISH: 2, BROTLI_PARAM_MODE: 0, BROTLI_PARAM_QUALITY: 1 };
+const constants = { ...flushes, ...levels, Z_DEFAULT_WINDOWBITS: 15 };
 
-export const zlib = withRefused(
-  { ...Object.fromEntries(functions), ...constants, constants, crc32 },
-  "zlib",
-  "brotliCompress brotliCompressSync brotliDecompress brotliDecompressSync createBrotliCompress createBrotliDecompress",
-);
+export const zlib = { ...Object.fromEntries(functions), ...constants, constants: { ...constants, ...brotli }, crc32 };

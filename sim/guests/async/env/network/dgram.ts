@@ -7,6 +7,8 @@ import { withRefused } from "../host.ts";
 import { accepts, bindAddress, ephemeralPort, familyOf } from "./packets.ts";
 import { requirePort, sendPacket, transports, type Packet } from "./packets.ts";
 import { bytesOf, payloadOf } from "../payload.ts";
+import { perBoot } from "../reset.ts";
+import { Reference } from "../scheduling/loop.ts";
 import { nextTick } from "../scheduling/timers.ts";
 
 type Callback = (...parameters: any[]) => void;
@@ -14,7 +16,7 @@ type Address = { address: string; family: string; port: number };
 
 const MAX_BYTES = 65_507;
 const BUFFER_BYTES = 212_992;
-const bound = new Map<number, Socket>();
+const bound = perBoot(new Map<number, Socket>());
 
 const withCallback = (parameters: any[]): Callback | undefined =>
   typeof parameters.at(-1) === "function" ? parameters.pop() : undefined;
@@ -24,6 +26,7 @@ class Socket extends EventEmitter {
   #local: Address | undefined;
   #remote: Address | undefined;
   #isClosed = false;
+  readonly #reference = new Reference();
 
   static {
     transports.udp = (packet: Packet, address) => {
@@ -63,6 +66,7 @@ class Socket extends EventEmitter {
     else {
       this.#local = { address, family: familyOf(address), port };
       bound.set(port, this);
+      this.#reference.isActive = true;
       nextTick(() => this.#isClosed || this.emit("listening"));
     }
     return this;
@@ -115,6 +119,7 @@ class Socket extends EventEmitter {
     if (typeof callback === "function") this.once("close", callback);
     if (this.#local !== undefined) bound.delete(this.#local.port);
     this.#isClosed = true;
+    this.#reference.isActive = false;
     nextTick(() => this.emit("close"));
     return this;
   }
@@ -125,21 +130,31 @@ class Socket extends EventEmitter {
     return { ...this.#local };
   }
 
+  ref(): this {
+    this.#reference.isWanted = true;
+    return this;
+  }
+
+  unref(): this {
+    this.#reference.isWanted = false;
+    return this;
+  }
+
   remoteAddress(): Address {
     if (this.#remote === undefined) throw codedError("ERR_SOCKET_DGRAM_NOT_CONNECTED", "Not connected");
     return { ...this.#remote };
   }
 }
 
-for (const name of "ref unref setBroadcast setTTL setRecvBufferSize setSendBufferSize".split(" "))
+for (const name of "setBroadcast setTTL setRecvBufferSize setSendBufferSize".split(" "))
   Reflect.set(Socket.prototype, name, function (this: Socket) {
     return this;
   });
-Object.assign(Socket.prototype, { getRecvBufferSize: () => BUFFER_BYTES, getSendBufferSize: () => BUFFER_BYTES });
+Object.assign(Socket.prototype, { getRecvBufferSize: () => BUFFER_BYTES, getSendBufferSize: () => BUFFER_BYTES, getSendQueueSize: () => 0, getSendQueueCount: () => 0 });
 withRefused(
   Socket.prototype,
   "dgram.Socket",
-  "addMembership dropMembership addSourceSpecificMembership setMulticastInterface setMulticastLoopback setMulticastTTL",
+  "addMembership dropMembership addSourceSpecificMembership dropSourceSpecificMembership setMulticastInterface setMulticastLoopback setMulticastTTL",
   "The simulated network has no multicast. Send to each of node.peers.",
 );
 

@@ -1,10 +1,12 @@
 /** `node:net`: sockets and servers over `tcp.ts`. */
 import { isLoopback, LOOPBACK, nodeAt, resolveHost, warnOutside } from "./addresses.ts";
 import type { Buffer } from "../library/buffer.ts";
+import { adoptable, callable } from "../callable.ts";
 import { codedError, socketError, systemError, type SystemCode } from "../errors.ts";
 import { EventEmitter } from "../library/events.ts";
-import { host, refuse, withRefused } from "../host.ts";
-import { queueIo } from "../scheduling/loop.ts";
+import { host, refuse } from "../host.ts";
+import { nativeHandle, nativeValue } from "../native.ts";
+import { MS, queueIo, Reference } from "../scheduling/loop.ts";
 import { bindAddress, ephemeralPort, familyOf, localAddressFor, requirePort } from "./packets.ts";
 import { stream } from "../library/stream.ts";
 import { current } from "../scheduling/tasks.ts";
@@ -14,7 +16,7 @@ import { nextTick, setTimeout, type Timeout } from "../scheduling/timers.ts";
 type Callback = (...parameters: any[]) => void;
 
 /** The options and callback of `connect` or `listen`, from any of their signatures. */
-function optionsOf(parameters: any[]): [options: any, callback: Callback | undefined] {
+export function optionsOf(parameters: any[]): [options: any, callback: Callback | undefined] {
   const callback = typeof parameters.at(-1) === "function" ? parameters.pop() : undefined;
   const [first, second] = parameters;
   const isPath = typeof first === "string" && !(Number(first) >= 0);
@@ -24,7 +26,7 @@ function optionsOf(parameters: any[]): [options: any, callback: Callback | undef
   return [given, callback];
 }
 
-export class Socket extends stream.Duplex {
+export class Socket extends adoptable(stream.Duplex) {
   /** Every stream has it, but its types do not. */
   declare private readonly _undestroy: () => void;
   connecting = false;
@@ -36,14 +38,19 @@ export class Socket extends stream.Duplex {
   remoteFamily: string | undefined;
   localAddress: string | undefined;
   localPort: number | undefined;
+  localFamily: string | undefined;
   server: Server | undefined;
   #connection: Connection | undefined;
   #idleTimer: Timeout | undefined;
   #hasPeerEnded = false;
+  #keepAliveNs: number | undefined;
+  readonly #reference = new Reference();
 
   constructor(options: any = {}) {
     const { allowHalfOpen = false, highWaterMark, signal } = options;
     super({ allowHalfOpen, highWaterMark, signal, emitClose: false });
+    if (options.fd !== undefined || options.onread !== undefined) refuse("net.Socket with `fd` or `onread`");
+    if (options.keepAlive) this.setKeepAlive(true, options.keepAliveInitialDelay);
   }
 
   get pending(): boolean {
@@ -64,7 +71,8 @@ export class Socket extends stream.Duplex {
     const port = requirePort(options.port);
     if (callback !== undefined) this.once("connect", callback);
     if (this.destroyed) this._undestroy();
-    this.connecting = true;
+    this.connecting = this.#reference.isActive = true;
+    if (options.keepAlive) this.setKeepAlive(true, options.keepAliveInitialDelay);
     this.#hasPeerEnded = false;
     const resolved = resolveHost(options.host);
     const address = typeof resolved === "string" && isLoopback(resolved) ? LOOPBACK : resolved;
@@ -81,14 +89,17 @@ export class Socket extends stream.Duplex {
   attach(connection: Connection): void {
     const { scope } = current;
     const inScope =
-      <Value>(act: (value: Value) => void) =>
-      (value?: Value): void => {
+      <Value, Result>(act: (value: Value) => Result) =>
+      (value?: Value): Result => {
         current.scope = scope;
-        act(value as Value);
+        return act(value as Value);
       };
     this.#connection = connection;
     this.localAddress = localAddressFor(connection.address);
     this.localPort = connection.localPort;
+    this.localFamily = "IPv4";
+    this.#reference.isActive = true;
+    connection.setKeepAlive(this.#keepAliveNs);
     if (!this.connecting) this.#describePeer(connection);
     connection.endpoint = {
       onConnect: inScope(() => this.#onConnect(connection)),
@@ -96,6 +107,19 @@ export class Socket extends stream.Duplex {
       onEnd: inScope(() => this.#onEnd()),
       onError: inScope((code: SystemCode) => this.#onError(code, connection)),
     };
+  }
+
+  /** Not part of Node.js's interface. Continues on another socket's connection, as a TLS upgrade does. */
+  takeOver(other: Socket): void {
+    const connection = other.#connection;
+    if (connection === undefined) return void this.destroy(codedError("ECONNRESET", "socket hang up"));
+    [this.connecting, this.#keepAliveNs] = [other.connecting, other.#keepAliveNs];
+    other.#connection = undefined;
+    other.#reference.isActive = false;
+    this.attach(connection);
+    if (other.readableLength > 0) this.push(other.read());
+    other.once("close", () => this.destroy());
+    this.once("close", () => other.destroy());
   }
 
   #describePeer({ address, port }: Connection): void {
@@ -110,14 +134,15 @@ export class Socket extends stream.Duplex {
     this.emit("ready");
   }
 
-  #onData(bytes: Buffer): void {
+  #onData(bytes: Buffer): boolean {
     this.bytesRead += bytes.length;
     this.#idleTimer?.refresh();
-    this.push(bytes);
+    return this.push(bytes);
   }
 
   #onEnd(): void {
     this.#hasPeerEnded = true;
+    if (this.writableLength === 0) this.#reference.isActive = false;
     this.push(null);
     this.read(0);
   }
@@ -136,7 +161,9 @@ export class Socket extends stream.Duplex {
     return false;
   }
 
-  override _read(): void {}
+  override _read(): void {
+    this.#connection?.resume();
+  }
 
   override _write(bytes: Buffer, encoding: BufferEncoding, done: Callback): void {
     if (this.connecting) return this.#afterConnect(() => this._write(bytes, encoding, done), done);
@@ -163,7 +190,7 @@ export class Socket extends stream.Duplex {
   }
 
   override _destroy(error: Error | null, done: Callback): void {
-    this.connecting = false;
+    this.connecting = this.#reference.isActive = false;
     this.#idleTimer?.close();
     this.#connection?.close();
     this.#connection = undefined;
@@ -175,8 +202,32 @@ export class Socket extends stream.Duplex {
   setTimeout(timeoutMs: number, callback?: Callback): this {
     this.timeout = timeoutMs;
     this.#idleTimer?.close();
-    this.#idleTimer = timeoutMs > 0 && !this.destroyed ? setTimeout(() => this.emit("timeout"), timeoutMs) : undefined;
+    this.#idleTimer = timeoutMs > 0 && !this.destroyed ? setTimeout(() => this.emit("timeout"), timeoutMs).unref() : undefined;
     if (callback !== undefined) this[timeoutMs > 0 ? "once" : "off"]("timeout", callback);
+    return this;
+  }
+
+  /** A delay under one second leaves the previous one, or Linux's default of two hours. */
+  setKeepAlive(isEnabled = false, delayMs = 0): this {
+    const idleNs = delayMs >= 1000 ? Math.floor(delayMs / 1000) * 1000 * MS : (this.#keepAliveNs ?? 7_200_000 * MS);
+    if ((isEnabled ? idleNs : undefined) === this.#keepAliveNs) return this;
+    this.#keepAliveNs = isEnabled ? idleNs : undefined;
+    this.#connection?.setKeepAlive(this.#keepAliveNs);
+    return this;
+  }
+
+  /** Nagle's algorithm is not simulated, so every socket already sends at once. */
+  setNoDelay(): this {
+    return this;
+  }
+
+  ref(): this {
+    this.#reference.isWanted = true;
+    return this;
+  }
+
+  unref(): this {
+    this.#reference.isWanted = false;
     return this;
   }
 
@@ -196,10 +247,11 @@ export class Socket extends stream.Duplex {
   }
 }
 
-export class Server extends EventEmitter {
+export class Server extends adoptable(EventEmitter) {
   maxConnections: number | undefined;
   protected readonly sockets = new Set<Socket>();
-  readonly #options: object;
+  readonly #options: { readonly pauseOnConnect?: boolean };
+  readonly #reference = new Reference();
   #address: { address: string; family: string; port: number } | null = null;
   #isClosing = false;
 
@@ -227,6 +279,7 @@ export class Server extends EventEmitter {
       nextTick(() => this.emit("error", systemError("EADDRINUSE", "listen", message, { address, port })));
     } else {
       this.#address = { address, family: familyOf(address), port };
+      this.#reference.isActive = true;
       listeners.set(port, { address, accept: (connection) => this.#accept(connection) });
       options.signal?.addEventListener("abort", () => this.close());
       nextTick(() => this.listening && this.emit("listening"));
@@ -235,12 +288,20 @@ export class Server extends EventEmitter {
   }
 
   #accept(connection: Connection): void {
-    if (this.sockets.size >= (this.maxConnections ?? Infinity)) return connection.close();
-    const socket = new Socket(this.#options);
+    if (this.sockets.size >= (this.maxConnections ?? Infinity)) {
+      this.emit("drop", { localPort: connection.localPort, remoteAddress: connection.address, remotePort: connection.port });
+      return connection.close();
+    }
+    const socket = this.createSocket(this.#options);
+    if (this.#options.pauseOnConnect) socket.pause();
     socket.server = this;
     socket.attach(connection);
     this.sockets.add(socket);
     this.emit("connection", socket);
+  }
+
+  protected createSocket(options: object): Socket {
+    return new Socket(options);
   }
 
   /** Not part of Node.js's interface. */
@@ -256,6 +317,7 @@ export class Server extends EventEmitter {
     if (typeof callback === "function") this.once("close", () => callback(...error));
     if (this.#address !== null) listeners.delete(this.#address.port);
     this.#address = null;
+    this.#reference.isActive = false;
     this.#isClosing = true;
     this.release();
     return this;
@@ -269,14 +331,21 @@ export class Server extends EventEmitter {
     nextTick(callback, null, this.sockets.size);
     return this;
   }
-}
 
-function unchanged(this: unknown): unknown {
-  return this;
-}
+  ref(): this {
+    this.#reference.isWanted = true;
+    return this;
+  }
 
-Object.assign(Socket.prototype, { ref: unchanged, unref: unchanged, setNoDelay: unchanged, setKeepAlive: unchanged });
-Object.assign(Server.prototype, { ref: unchanged, unref: unchanged });
+  unref(): this {
+    this.#reference.isWanted = false;
+    return this;
+  }
+
+  [Symbol.asyncDispose](): Promise<unknown> {
+    return new Promise((resolve) => this.close(resolve));
+  }
+}
 
 export function connect(...parameters: any[]): Socket {
   const [options] = optionsOf([...parameters]);
@@ -285,25 +354,39 @@ export function connect(...parameters: any[]): Socket {
   return socket.connect(...parameters);
 }
 
-/** Node.js's older classes can be called without `new`. */
-export const callable = <Class extends new (...parameters: any[]) => unknown>(Kind: Class): Class =>
-  new Proxy(Kind, { apply: (_, __, parameters) => new Kind(...parameters) });
-
 const isIP = (text: unknown): number => host.isIP(String(text));
+const CallableSocket = callable(Socket);
 
-export const net = withRefused(
-  {
-    Socket: callable(Socket),
-    Stream: Socket,
-    Server: callable(Server),
-    connect,
-    createConnection: connect,
-    createServer: (options?: unknown, onConnection?: Callback) => new Server(options, onConnection),
-    isIP,
-    isIPv4: (text: unknown) => isIP(text) === 4,
-    isIPv6: (text: unknown) => isIP(text) === 6,
-    setDefaultAutoSelectFamily: () => undefined,
-  },
-  "net",
-  "BlockList SocketAddress",
-);
+/** The host's, which only compares addresses. */
+class BlockList {
+  readonly #rules = nativeHandle("net", "BlockList");
+
+  static {
+    for (const name of ["addAddress", "addRange", "addSubnet", "check"])
+      Reflect.set(this.prototype, name, function (this: BlockList, ...parameters: unknown[]) {
+        return nativeValue(this.#rules, name, ...parameters);
+      });
+  }
+
+  get rules(): string[] {
+    return nativeValue(this.#rules, "rules");
+  }
+}
+
+export const net = {
+  Socket: CallableSocket,
+  Stream: CallableSocket,
+  Server: callable(Server),
+  BlockList,
+  connect,
+  createConnection: connect,
+  createServer: (options?: unknown, onConnection?: Callback) => new Server(options, onConnection),
+  isIP,
+  isIPv4: (text: unknown) => isIP(text) === 4,
+  isIPv6: (text: unknown) => isIP(text) === 6,
+  // Every host has only IPv4 addresses, so there is no family to select.
+  getDefaultAutoSelectFamily: () => true,
+  setDefaultAutoSelectFamily() {},
+  getDefaultAutoSelectFamilyAttemptTimeout: () => 250,
+  setDefaultAutoSelectFamilyAttemptTimeout() {},
+};

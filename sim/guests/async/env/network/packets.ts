@@ -2,6 +2,7 @@
 import { addressOf, isLoopback, LOOPBACK, nodeAt, resolveHost } from "./addresses.ts";
 import { codedError, socketError } from "../errors.ts";
 import { boot, host } from "../host.ts";
+import { onReset } from "../reset.ts";
 import { queueIo } from "../scheduling/loop.ts";
 import type { Payload } from "../payload.ts";
 
@@ -44,6 +45,7 @@ export function requirePort(port: unknown, name = "Port", min = 0): number {
 }
 
 let lastPort = 0;
+onReset(() => (lastPort = 0));
 
 /** Linux's range, from a random start so that a restarted node uses other ports. */
 export function ephemeralPort(isTaken: (port: number) => boolean): number {

@@ -1,13 +1,15 @@
 /**
  * A reliable, ordered byte stream over the simulated network, which may lose, duplicate and reorder messages. Segments
- * are numbered and acknowledged cumulatively. Retransmission follows Linux's defaults. There is no congestion control.
+ * are numbered and acknowledged cumulatively. Retransmission follows Linux's defaults. A reader that falls behind
+ * stops its peer. There is no congestion control.
  */
 import { Buffer } from "../library/buffer.ts";
 import type { SystemCode } from "../errors.ts";
 import { host } from "../host.ts";
-import { cancelAlarm, MS, queueIo, setAlarm, whenIdle, type Alarm } from "../scheduling/loop.ts";
+import { cancelAlarm, MS, queueIo, setAlarm, steadyNs, whenIdle, type Alarm } from "../scheduling/loop.ts";
 import { accepts, ephemeralPort, refuseSegment, sendPacket, transports, type Packet } from "./packets.ts";
 import { bytesOf, payloadOf } from "../payload.ts";
+import { perBoot } from "../reset.ts";
 import { taskOf } from "../scheduling/tasks.ts";
 
 interface Segment extends Packet {
@@ -17,11 +19,16 @@ interface Segment extends Packet {
   readonly seq?: number;
   /** The next segment that its sender expects. */
   readonly ack: number;
+  /** Its sender's receive buffer is full, as a zero window says. */
+  readonly full?: boolean;
+  /** A keep-alive or window probe, which asks for an acknowledgement. */
+  readonly probe?: boolean;
 }
 
 export interface Endpoint {
   onConnect(): void;
-  onData(bytes: Buffer): void;
+  /** Returns false to get no more until `resume`. */
+  onData(bytes: Buffer): boolean;
   onEnd(): void;
   onError(code: SystemCode): void;
 }
@@ -29,12 +36,27 @@ export interface Endpoint {
 const MAX_SEGMENT_BYTES = 65_536;
 /** A write completes at once while fewer bytes than this are unacknowledged. */
 const SEND_BUFFER_BYTES = 2_500_000;
+/** Linux's default. */
+const RECEIVE_BUFFER_BYTES = 131_072;
+/** libuv sets these when keep-alive is turned on. */
+const KEEP_ALIVE = { intervalNs: 1_000 * MS, probes: 10 };
 const DELAYED_ACK_NS = 40 * MS;
 const MAX_TIMEOUT_NS = 120_000 * MS;
 const retransmission = { handshake: { firstNs: 1_000 * MS, times: 6 }, data: { firstNs: 200 * MS, times: 15 } };
 
-export const listeners = new Map<number, { readonly address: string; accept(connection: Connection): void }>();
-const connections = new Map<string, Connection>();
+interface Listener {
+  readonly address: string;
+  accept(connection: Connection): void;
+}
+
+export const listeners = perBoot(new Map<number, Listener>());
+const connections = perBoot(new Map<string, Connection>());
+
+/** A service without a listener on the port of HTTPS is taken to run behind a proxy that terminates TLS. */
+function listenerOn(port: number): Listener | undefined {
+  if (port !== 443 || listeners.has(port)) return listeners.get(port);
+  return listeners.size === 1 ? listeners.values().next().value : listeners.get(80);
+}
 
 function typeOf(text = ""): string {
   if (text.startsWith("HTTP/1.")) return "HTTPResponse";
@@ -51,16 +73,27 @@ export class Connection {
   #written: Buffer[] = [];
   #unacknowledged: { readonly segment: Omit<Segment, "ack">; readonly bytes: number }[] = [];
   #bufferedBytes = 0;
+  #bytesInFlight = 0;
+  #isPeerFull = false;
   #onRoom: (() => void) | undefined;
   #nextSeq = 0;
   #expected = 0;
   readonly #early = new Map<number, Segment>();
+  /** Received in order, and not read yet. */
+  #unread: Buffer[] = [];
+  #unreadBytes = 0;
+  #isPaused = false;
+  #hasReportedEnd = false;
+  /** Why the connection failed while its reader was paused. */
+  #error: SystemCode | undefined;
   #fin: "no" | "wanted" | "sent" = "no";
   #hasPeerEnded = false;
   #isRemoved = false;
   #retries = 0;
   #retransmitAlarm: Alarm | undefined;
   #ackAlarm: Alarm | undefined;
+  #keepAliveAlarm: Alarm | undefined;
+  #heardNs = 0;
 
   private constructor(address: string, port: number, localPort: number, id: number, opening: "SYN" | "SYN-ACK") {
     this.address = address;
@@ -81,7 +114,7 @@ export class Connection {
     transports.tcp = (segment: Segment, address) => {
       const known = connections.get(`${address}:${segment.fromPort}:${segment.port}:${segment.id}`);
       if (known !== undefined) return known.#receive(segment);
-      const listener = segment.type === "SYN" ? listeners.get(segment.port) : undefined;
+      const listener = segment.type === "SYN" ? listenerOn(segment.port) : undefined;
       if (listener === undefined || !accepts(listener.address, address)) return refuseSegment(segment, address);
       void new Connection(address, segment.fromPort, segment.port, segment.id, "SYN-ACK");
     };
@@ -93,6 +126,7 @@ export class Connection {
 
   /** Writes of one turn of the event loop share a segment. */
   write(bytes: Buffer, done: () => void): void {
+    if (this.#error !== undefined) return this.endpoint?.onError(this.#error);
     this.#written.push(Buffer.from(bytes));
     this.#bufferedBytes += bytes.length;
     whenIdle(this.#flush);
@@ -108,8 +142,52 @@ export class Connection {
   /** As `close(2)`: what was written is still delivered, and data that arrives later is answered with a reset. */
   close(): void {
     this.endpoint = undefined;
-    if (this.#isEstablished) this.end();
+    if (this.#unreadBytes > 0) this.reset();
+    else if (this.#isEstablished) this.end();
     else this.#remove();
+  }
+
+  /** The reader wants data again. */
+  resume(): void {
+    if (this.#isPaused) queueIo(() => this.#catchUp());
+  }
+
+  #catchUp(): void {
+    const wasFull = this.#isFull;
+    this.#isPaused = false;
+    if (wasFull && !this.#isRemoved) {
+      this.#takeInOrder();
+      this.#acknowledge();
+    }
+    this.#deliver();
+  }
+
+  get #isFull(): boolean {
+    return this.#isPaused && this.#unreadBytes >= RECEIVE_BUFFER_BYTES;
+  }
+
+  /** Probes a peer that has been silent for `idleNs` (RFC 1122, 4.2.3.6). Without an argument, stops that. */
+  setKeepAlive(idleNs?: number): void {
+    cancelAlarm(this.#keepAliveAlarm);
+    if (idleNs === undefined || this.#isRemoved) return;
+    let probes = 0;
+    let probedNs = -1;
+    const check = (): void => {
+      const silentNs = steadyNs() - this.#heardNs;
+      if (this.#heardNs >= probedNs) probes = 0;
+      // Retransmission watches a connection that has unacknowledged data.
+      if (silentNs < idleNs || this.#unacknowledged.length > 0) return wait(silentNs < idleNs ? idleNs - silentNs : idleNs);
+      if ((probes += 1) > KEEP_ALIVE.probes) return this.#fail("ETIMEDOUT");
+      probedNs = steadyNs();
+      wait(KEEP_ALIVE.intervalNs);
+      this.#probe();
+    };
+    const wait = (afterNs: number): void => void (this.#keepAliveAlarm = setAlarm("tcp", afterNs, taskOf(check)));
+    wait(idleNs);
+  }
+
+  #probe(): void {
+    this.#send({ type: "ACK", probe: true, port: this.port, fromPort: this.localPort, id: this.#id });
   }
 
   reset(): void {
@@ -120,8 +198,11 @@ export class Connection {
 
   readonly #flush = (): void => {
     if (!this.#isEstablished || this.#isRemoved) return;
-    const bytes = Buffer.concat(this.#written.splice(0));
+    const written = this.#written.splice(0);
+    const bytes = written.length === 1 ? (written[0] as Buffer) : Buffer.concat(written);
     for (let at = 0; at < bytes.length; at += MAX_SEGMENT_BYTES) {
+      if (this.#bytesInFlight >= SEND_BUFFER_BYTES || (this.#isPeerFull && this.#bytesInFlight > 0))
+        return void this.#written.push(bytes.subarray(at));
       const part = bytes.subarray(at, at + MAX_SEGMENT_BYTES);
       const payload = payloadOf(part);
       this.#sendReliably(typeOf(payload.text), payload, part.length);
@@ -134,6 +215,7 @@ export class Connection {
   #sendReliably(type: string, payload: object, bytes: number): void {
     const segment = { type, ...payload, port: this.port, fromPort: this.localPort, id: this.#id, seq: this.#nextSeq };
     this.#nextSeq += 1;
+    this.#bytesInFlight += bytes;
     if (this.#unacknowledged.push({ segment, bytes }) === 1) this.#awaitAck();
     this.#send(segment);
   }
@@ -141,7 +223,8 @@ export class Connection {
   #send(segment: Omit<Segment, "ack">): void {
     cancelAlarm(this.#ackAlarm);
     this.#ackAlarm = undefined;
-    sendPacket(this.address, { ...segment, ack: this.#expected });
+    const ack = this.#expected;
+    sendPacket(this.address, this.#isFull ? { ...segment, ack, full: true } : { ...segment, ack });
   }
 
   readonly #acknowledge = (): void =>
@@ -149,9 +232,14 @@ export class Connection {
 
   #awaitAck(): void {
     const { firstNs, times } = retransmission[this.#isEstablished ? "data" : "handshake"];
+    const sinceNs = steadyNs();
     const retransmit = (): void => {
-      if ((this.#retries += 1) > times) return this.#fail("ETIMEDOUT");
-      for (const { segment } of this.#unacknowledged) this.#send(segment);
+      this.#retries += 1;
+      // A peer that answers window probes is alive, however long it does not read.
+      const isAlive = this.#isPeerFull && this.#heardNs >= sinceNs;
+      if (this.#retries > times && !isAlive) return this.#fail("ETIMEDOUT");
+      if (this.#isPeerFull) this.#probe();
+      else for (const { segment } of this.#unacknowledged) this.#send(segment);
       this.#awaitAck();
     };
     this.#retransmitAlarm = setAlarm("tcp", Math.min(MAX_TIMEOUT_NS, firstNs * 2 ** this.#retries), taskOf(retransmit));
@@ -159,7 +247,10 @@ export class Connection {
 
   #receive(segment: Segment): void {
     if (segment.type === "RST") return this.#fail(this.#isEstablished ? "ECONNRESET" : "ECONNREFUSED");
+    this.#heardNs = steadyNs();
+    this.#isPeerFull = segment.full === true;
     this.#onAcknowledged(segment.ack);
+    if (segment.probe === true && this.#isEstablished) this.#acknowledge();
     if (segment.type === "SYN-ACK" && !this.#isEstablished) return this.#onAccepted();
     if (segment.ack > 0 && !this.#isEstablished) return this.#onHandshakeCompleted(segment);
     if (segment.seq !== undefined) this.#onNumbered(segment, segment.seq);
@@ -179,7 +270,7 @@ export class Connection {
   /** The segment's data arrives in a later callback than the connection. */
   #onHandshakeCompleted(segment: Segment): void {
     this.#isEstablished = true;
-    const listener = listeners.get(this.localPort);
+    const listener = listenerOn(this.localPort);
     if (listener === undefined) return this.reset();
     if (segment.seq !== undefined) queueIo(() => this.#isRemoved || this.#receive(segment));
     listener.accept(this);
@@ -188,7 +279,12 @@ export class Connection {
   #onAcknowledged(ack: number): void {
     const open = this.#unacknowledged;
     if (!((open[0]?.segment.seq ?? Infinity) < ack)) return;
-    while ((open[0]?.segment.seq ?? Infinity) < ack) this.#bufferedBytes -= open.shift()?.bytes ?? 0;
+    while ((open[0]?.segment.seq ?? Infinity) < ack) {
+      const bytes = open.shift()?.bytes ?? 0;
+      this.#bufferedBytes -= bytes;
+      this.#bytesInFlight -= bytes;
+    }
+    if (this.#written.length > 0) whenIdle(this.#flush);
     this.#retries = 0;
     cancelAlarm(this.#retransmitAlarm);
     if (open.length > 0) this.#awaitAck();
@@ -204,22 +300,43 @@ export class Connection {
       return this.#isEstablished ? this.#acknowledge() : this.#unacknowledged.forEach((one) => this.#send(one.segment));
     }
     this.#early.set(seq, segment);
-    const parts: Buffer[] = [];
-    for (let next; (next = this.#early.get(this.#expected)) !== undefined; this.#expected += 1) {
+    this.#takeInOrder();
+    if (this.#unreadBytes > 0 && this.endpoint === undefined) return this.reset();
+    if (this.#hasPeerEnded || this.#isFull) this.#acknowledge();
+    else this.#ackAlarm ??= setAlarm("tcp", DELAYED_ACK_NS, taskOf(this.#acknowledge));
+    this.#deliver();
+  }
+
+  /** A segment for which there is no room stays unacknowledged, so it keeps filling its sender's buffer. */
+  #takeInOrder(): void {
+    for (let next; !this.#isFull && (next = this.#early.get(this.#expected)) !== undefined; this.#expected += 1) {
       this.#early.delete(this.#expected);
       if (next.type === "FIN") this.#hasPeerEnded = true;
-      else parts.push(bytesOf(next));
+      else this.#unreadBytes += (this.#unread[this.#unread.push(bytesOf(next)) - 1] as Buffer).length;
     }
-    if (parts.length > 0 && this.endpoint === undefined) return this.reset();
-    if (this.#hasPeerEnded) this.#acknowledge();
-    else this.#ackAlarm ??= setAlarm("tcp", DELAYED_ACK_NS, taskOf(this.#acknowledge));
-    if (parts.length > 0) this.endpoint?.onData(parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts));
-    if (this.#hasPeerEnded) this.endpoint?.onEnd();
+  }
+
+  #deliver(): void {
+    if (this.#isPaused) return;
+    const parts = this.#unread.splice(0);
+    this.#unreadBytes = 0;
+    if (parts.length > 0) {
+      const bytes = parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts);
+      this.#isPaused = this.endpoint?.onData(bytes) === false;
+    }
+    if (this.#hasPeerEnded && !this.#hasReportedEnd) {
+      this.#hasReportedEnd = true;
+      this.endpoint?.onEnd();
+    }
+    if (this.#error !== undefined) this.endpoint?.onError(this.#error);
   }
 
   #fail(code: SystemCode): void {
     this.#remove();
-    if (!this.#hasPeerEnded || this.#fin === "no") this.endpoint?.onError(code);
+    if (this.#hasPeerEnded && this.#fin !== "no" && this.#onRoom === undefined) return;
+    // A socket that neither reads nor writes does not notice.
+    if (this.#isPaused && this.#onRoom === undefined) this.#error = code;
+    else this.endpoint?.onError(code);
   }
 
   #remove(): void {
@@ -227,5 +344,6 @@ export class Connection {
     connections.delete(this.#key);
     cancelAlarm(this.#retransmitAlarm);
     cancelAlarm(this.#ackAlarm);
+    cancelAlarm(this.#keepAliveAlarm);
   }
 }

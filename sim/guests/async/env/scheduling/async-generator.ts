@@ -2,6 +2,7 @@
  * Replaces esbuild's helper `__asyncGenerator`. After `return()`, that helper resumes every `await` with another
  * return, so a `finally` block ends at its first `await`, and a loop's `break` skips the generator's cleanup.
  */
+import { nativePrototype } from "./async-functions.ts";
 import { SimulatedPromise } from "./promise.ts";
 
 type Method = "next" | "throw" | "return";
@@ -56,6 +57,8 @@ export function runAsyncGenerator(
     const mine: SimulatedPromise = (latest = result.then(release, release));
     return result;
   };
-  const iterator = { next: call("next"), throw: call("throw"), return: call("return") };
-  return Object.assign(iterator, { [Symbol.asyncIterator]: () => iterator });
+  const iterator = Object.create(nativePrototype("generator").prototype);
+  for (const method of ["next", "throw", "return"] as const)
+    Object.defineProperty(iterator, method, { value: call(method), writable: true, configurable: true });
+  return iterator;
 }

@@ -1,5 +1,4 @@
 /** `node:async_hooks`: `AsyncLocalStorage` and `AsyncResource`. */
-import { refusing } from "../host.ts";
 import { current, type Scope } from "./tasks.ts";
 
 type AnyFunction = (...parameters: any[]) => any;
@@ -64,6 +63,3 @@ export class AsyncLocalStorage {
     this.enterWith(undefined);
   }
 }
-
-export const createHook = refusing("async_hooks.createHook");
-export const executionAsyncId = refusing("async_hooks.executionAsyncId");

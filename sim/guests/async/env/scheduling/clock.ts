@@ -27,9 +27,11 @@ export const performance = withRefused(
     measure: ignore,
     clearMarks: ignore,
     clearMeasures: ignore,
+    markResourceTiming: ignore,
+    eventLoopUtilization: () => ({ idle: uptimeNs() / MS, active: 0, utilization: 0 }),
   },
   "performance",
-  "eventLoopUtilization getEntries getEntriesByName getEntriesByType timerify",
+  "getEntries getEntriesByName getEntriesByType timerify",
 );
 
 export function installClock(): void {

@@ -70,6 +70,31 @@ export function runLoop(): boolean {
   return hadWork;
 }
 
+let referenced = 0;
+
+/** Keeps the process alive while it is active, unless the user has called `unref`. */
+export class Reference {
+  #isActive = false;
+  #isWanted = true;
+
+  get isWanted(): boolean {
+    return this.#isWanted;
+  }
+
+  set isWanted(isWanted: boolean) {
+    if (this.#isActive) referenced += Number(isWanted) - Number(this.#isWanted);
+    this.#isWanted = isWanted;
+  }
+
+  set isActive(isActive: boolean) {
+    if (this.#isWanted) referenced += Number(isActive) - Number(this.#isActive);
+    this.#isActive = isActive;
+  }
+}
+
+/** False if Node.js would exit, because no timer, socket, server or file operation is pending. */
+export const hasRefs = (): boolean => referenced > 0 || hasCallbacks();
+
 const hasCallbacks = (): boolean => io.length + immediates.length + beforeWaiting.size > 0;
 
 function turn(): void {

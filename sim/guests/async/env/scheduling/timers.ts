@@ -1,6 +1,6 @@
 /** `setTimeout` and its relatives, and `node:timers/promises`. */
 import { abortError, requireFunction } from "../errors.ts";
-import { cancelAlarm, MS, queueImmediate, setAlarm, type Alarm } from "./loop.ts";
+import { cancelAlarm, MS, queueImmediate, Reference, setAlarm, type Alarm } from "./loop.ts";
 import { current, microtasks, noteOrigin, taskOf, ticks, type Task } from "./tasks.ts";
 
 type Callback = (...parameters: any[]) => void;
@@ -10,23 +10,29 @@ let lastId = 0;
 /** Only timers that were converted to a number. */
 const byId = new Map<number, Timeout>();
 
-/** A node stays up with nothing to wait for, so `unref` changes nothing. */
+const referenceOf = Symbol("reference");
+
 class Handle {
   _destroyed = false;
-  #hasRef = true;
+  readonly [referenceOf] = new Reference();
 
   ref(): this {
-    this.#hasRef = true;
+    this[referenceOf].isWanted = true;
     return this;
   }
 
   unref(): this {
-    this.#hasRef = false;
+    this[referenceOf].isWanted = false;
     return this;
   }
 
   hasRef(): boolean {
-    return this.#hasRef;
+    return this[referenceOf].isWanted;
+  }
+
+  [Symbol.dispose ?? Symbol.for("nodejs.dispose")](): void {
+    clearTimeout(this);
+    clearImmediate(this);
   }
 }
 
@@ -46,7 +52,7 @@ export class Timeout extends Handle {
     this.#kind = kind;
     this.#task = taskOf(() => {
       if (kind === "setInterval") this.refresh();
-      else this._destroyed = true;
+      else [this._destroyed, this[referenceOf].isActive] = [true, false];
       callback.apply(this, parameters);
     });
     this.refresh();
@@ -56,6 +62,7 @@ export class Timeout extends Handle {
     if (this.#isCleared) return this;
     cancelAlarm(this.#alarm);
     this._destroyed = false;
+    this[referenceOf].isActive = true;
     this.#alarm = setAlarm(this.#kind, this._idleTimeout * MS, this.#task);
     return this;
   }
@@ -63,6 +70,7 @@ export class Timeout extends Handle {
   close(): this {
     cancelAlarm(this.#alarm);
     this.#isCleared = this._destroyed = true;
+    this[referenceOf].isActive = false;
     if (this.#id !== undefined) byId.delete(this.#id);
     return this;
   }
@@ -113,6 +121,7 @@ export function queueMicrotask(callback: Callback): void {
 
 interface Options {
   readonly signal?: AbortSignal;
+  readonly ref?: boolean;
 }
 
 /** `start` begins the wait, and returns what cancels it. */
@@ -132,7 +141,11 @@ function abortable<T>(value: T, { signal }: Options, start: (done: () => void) =
 }
 
 const sleep = <T>(delayMs?: number, value?: T, options: Options = {}): Promise<T | undefined> =>
-  abortable(value, options, (done) => clearTimeout.bind(undefined, setTimeout(done, delayMs)));
+  abortable(value, options, (done) => {
+    const timer = setTimeout(done, delayMs);
+    if (options.ref === false) timer.unref();
+    return () => timer.close();
+  });
 
 const pause = <T>(value?: T, options: Options = {}): Promise<T | undefined> =>
   abortable(value, options, (done) => clearImmediate.bind(undefined, setImmediate(done)));
@@ -144,6 +157,7 @@ async function* repeat<T>(delayMs?: number, value?: T, options: Options = {}): A
     due += 1;
     wake?.();
   }, delayMs);
+  if (options.ref === false) interval.unref();
   try {
     for (; ; due -= 1) {
       if (due === 0 || options.signal?.aborted)

@@ -1,27 +1,15 @@
-/** `node:crypto`: randomness from the seed, and hashes. It is not secure. */
+/** `node:crypto`: randomness from the seed, and the host's deterministic algorithms. */
 import type { TransformOptions } from "node:stream";
-import { Buffer, toBuffer } from "./buffer.ts";
+import { Buffer, toBuffer } from "../library/buffer.ts";
 import { codedError } from "../errors.ts";
-import { host, withRefused } from "../host.ts";
+import { host } from "../host.ts";
+import { nativeValue } from "../native.ts";
 import { queueIo } from "../scheduling/loop.ts";
+import * as keys from "./keys.ts";
+import { fill, randomUUID } from "./random.ts";
+import { Crypto } from "./subtle.ts";
 
 type Encoding = BufferEncoding | "buffer" | undefined;
-
-function fill<View extends ArrayBufferView>(view: View, offset = 0, size = view.byteLength - offset): View {
-  const bytes = toBuffer(view).subarray(offset, offset + size);
-  for (let at = 0, word = 0; at < bytes.length; at += 1, word >>>= 8) {
-    if (at % 4 === 0) word = Math.floor(host.random() * 2 ** 32);
-    bytes[at] = word & 255;
-  }
-  return view;
-}
-
-function randomUUID(): string {
-  const bytes = fill(Buffer.alloc(16));
-  bytes[6] = ((bytes[6] as number) & 0x0f) | 0x40;
-  bytes[8] = ((bytes[8] as number) & 0x3f) | 0x80;
-  return bytes.toString("hex").replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
-}
 
 function randomInt(first: number, second?: number): number {
   const [min, max] = second === undefined ? [0, first] : [first, second];
@@ -72,7 +60,7 @@ class Hash {
 
 /** As in Node.js, a hash becomes a stream when it is first used as one. Loading the streams is slow. */
 function becomeStream(hash: Hash): Hash {
-  const { Transform } = (require("./stream.ts") as typeof import("./stream.ts")).stream;
+  const { Transform } = (require("../library/stream.ts") as typeof import("../library/stream.ts")).stream;
   const { update, digest, copy } = Hash.prototype;
   Object.setPrototypeOf(hash, Object.assign(Object.create(Transform.prototype), { update, digest, copy }));
   const options: TransformOptions = {
@@ -101,45 +89,55 @@ function timingSafeEqual(a: Uint8Array, b: Uint8Array): boolean {
   throw codedError("ERR_CRYPTO_TIMING_SAFE_EQUAL_LENGTH", "Input buffers must have the same byte length", RangeError);
 }
 
-async function digest(algorithm: any, data: unknown): Promise<ArrayBuffer> {
-  const name = String(algorithm.name ?? algorithm).replace("-", "");
-  return new Uint8Array(new Hash(name).update(data).digest() as Buffer).buffer;
-}
+const hkdfSync = (digest: string, key: unknown, ...rest: unknown[]): ArrayBufferLike =>
+  new Uint8Array(nativeValue("crypto", "hkdfSync", digest, keys.nativeKey(key), ...rest)).buffer;
 
-const HINT = "Only random values, hashes, HMAC, PBKDF2 and scrypt are available.";
+const generateKeySync = (_type: string, { length }: { length: number }): keys.KeyObject =>
+  keys.createSecretKey(fill(Buffer.alloc(length >> 3)));
 
-const subtle = withRefused(
-  { digest },
-  "crypto.subtle",
-  "decrypt deriveBits deriveKey encrypt exportKey generateKey importKey sign verify",
-  HINT,
-);
-
-const webcrypto = { getRandomValues: (view: ArrayBufferView) => fill(view), randomUUID, subtle };
+const webcrypto = new Crypto();
 const randomBytes = withCallback((size: number) => fill(Buffer.alloc(size)));
+const { KeyObject, Signature, createCipheriv, createDecipheriv, createPrivateKey, createPublicKey, createSecretKey } = keys;
 
-export const crypto = withRefused(
-  {
-    ...webcrypto,
-    webcrypto,
-    randomBytes,
-    pseudoRandomBytes: randomBytes,
-    randomInt: withCallback(randomInt),
-    randomFill: withCallback(fill),
-    randomFillSync: fill,
-    createHash: (algorithm: string) => new Hash(algorithm),
-    createHmac: (algorithm: string, key: unknown) => new Hash(algorithm, toBuffer(key, undefined, "key")),
-    hash: (algorithm: string, data: unknown, encoding: Encoding = "hex") =>
-      new Hash(algorithm).update(data).digest(encoding),
-    getHashes: () => ["md5", "sha1", "sha224", "sha256", "sha384", "sha512"],
-    pbkdf2: withCallback(pbkdf2Sync),
-    pbkdf2Sync,
-    scrypt: withCallback(scryptSync),
-    scryptSync,
-    timingSafeEqual,
-    constants: {},
-  },
-  "crypto",
-  "KeyObject X509Certificate createCipheriv createDecipheriv createDiffieHellman createDiffieHellmanGroup createECDH createPrivateKey createPublicKey createSecretKey createSign createVerify generateKey generateKeyPair generateKeyPairSync generateKeySync generatePrime generatePrimeSync getDiffieHellman hkdf hkdfSync privateDecrypt privateEncrypt publicDecrypt publicEncrypt sign verify",
-  HINT,
-);
+export const crypto = {
+  webcrypto,
+  subtle: webcrypto.subtle,
+  getRandomValues: webcrypto.getRandomValues,
+  randomUUID,
+  randomBytes,
+  pseudoRandomBytes: randomBytes,
+  randomInt: withCallback(randomInt),
+  randomFill: withCallback(fill),
+  randomFillSync: fill,
+  Hash,
+  Hmac: Hash,
+  createHash: (algorithm: string) => new Hash(algorithm),
+  createHmac: (algorithm: string, key: unknown, options?: { encoding?: string }) =>
+    new Hash(algorithm, key instanceof KeyObject ? key.export() : toBuffer(key, options?.encoding, "key")),
+  hash: (algorithm: string, data: unknown, encoding: Encoding = "hex") => new Hash(algorithm).update(data).digest(encoding),
+  getHashes: () => ["md5", "sha1", "sha224", "sha256", "sha3-256", "sha3-512", "sha384", "sha512"],
+  getCiphers: () => [128, 192, 256].flatMap((bits) => ["cbc", "ctr", "gcm"].map((mode) => `aes-${bits}-${mode}`)),
+  getFips: () => 0,
+  pbkdf2: withCallback(pbkdf2Sync),
+  pbkdf2Sync,
+  scrypt: withCallback(scryptSync),
+  scryptSync,
+  hkdf: withCallback(hkdfSync),
+  hkdfSync,
+  generateKey: withCallback(generateKeySync),
+  generateKeySync,
+  timingSafeEqual,
+  KeyObject,
+  createCipheriv,
+  createDecipheriv,
+  createPrivateKey,
+  createPublicKey,
+  createSecretKey,
+  Sign: Signature,
+  Verify: Signature,
+  createSign: (algorithm: string) => new Signature(algorithm),
+  createVerify: (algorithm: string) => new Signature(algorithm),
+  sign: withCallback(keys.sign),
+  verify: withCallback(keys.verify),
+  constants: { RSA_PKCS1_PADDING: 1, RSA_PKCS1_PSS_PADDING: keys.RSA_PKCS1_PSS_PADDING, RSA_PSS_SALTLEN_DIGEST: -1 },
+};

@@ -1,0 +1,162 @@
+/** The Web Crypto API. */
+import { hints } from "../../builtins.ts";
+import { host, refuse, withRefused } from "../host.ts";
+import { Buffer, toBuffer } from "../library/buffer.ts";
+import { DOMException } from "../library/event-target.ts";
+import { nativeValue } from "../native.ts";
+import * as keys from "./keys.ts";
+import { fill, randomUUID } from "./random.ts";
+
+const NAMES = "AES-CBC AES-CTR AES-GCM ECDSA Ed25519 HKDF HMAC PBKDF2 RSA-PSS RSASSA-PKCS1-v1_5 SHA-1 SHA-256 SHA-384 SHA-512";
+
+/** An algorithm as an object, with its name and that of its hash in their standard spelling. */
+function normalized(given: any): any {
+  const algorithm = typeof given === "string" ? { name: given } : given;
+  const name = NAMES.split(" ").find((one) => one.toUpperCase() === String(algorithm.name).toUpperCase());
+  if (name === undefined && !/^(AES-KW|ECDH|Ed448|RSA-OAEP|X25519|X448)$/i.test(algorithm.name))
+    throw new DOMException("Unrecognized algorithm name", "NotSupportedError");
+  if (name === undefined) return refuse(`crypto.subtle with ${algorithm.name}`, hints["crypto"]);
+  return { ...algorithm, name, ...(algorithm.hash !== undefined && { hash: normalized(algorithm.hash) }) };
+}
+
+const hashName = (hash?: { name: string }): string | undefined => hash?.name.replace("-", "");
+const arrayBufferOf = (bytes: Uint8Array): ArrayBuffer => new Uint8Array(bytes).buffer;
+
+export class CryptoKey {
+  readonly type: string;
+  readonly algorithm: any;
+  readonly extractable: boolean;
+  readonly usages: readonly string[];
+
+  constructor(key: keys.KeyObject, algorithm: any, extractable: boolean, usages: readonly string[]) {
+    const size = key.type === "secret" ? { length: key.export().length * 8 } : key.asymmetricKeyDetails;
+    this.type = key.type;
+    this.algorithm = /^(HMAC|AES|RSA)/.test(algorithm.name) ? { ...algorithm, ...size } : algorithm;
+    this.extractable = extractable;
+    this.usages = [...usages];
+    keys.keyObjects.set(this, key);
+  }
+
+  get [Symbol.toStringTag](): string {
+    return "CryptoKey";
+  }
+}
+
+function keyFor(usage: string, { name }: { name: string }, key: CryptoKey): keys.KeyObject {
+  if (key.algorithm.name === name && key.usages.includes(usage)) return keys.KeyObject.from(key);
+  throw new DOMException(`Unable to use this key to ${usage}`, "InvalidAccessError");
+}
+
+function imported(format: string, data: any, name: string): keys.KeyObject {
+  if (format === "spki") return keys.createPublicKey({ key: toBuffer(data), format: "der", type: format });
+  if (format === "pkcs8") return keys.createPrivateKey({ key: toBuffer(data), format: "der", type: format });
+  if (format === "jwk" && data.kty !== "oct")
+    return (data.d === undefined ? keys.createPublicKey : keys.createPrivateKey)({ key: data, format });
+  if (/^(EC|Ed)/.test(name)) refuse(`crypto.subtle.importKey("raw") with ${name}`, "Use spki or jwk.");
+  return keys.createSecretKey(format === "jwk" ? Buffer.from(data.k, "base64url") : toBuffer(data));
+}
+
+/** The key with the options that `sign` and `verify` of `node:crypto` need for this algorithm. */
+function signing(usage: string, algorithm: any, key: CryptoKey): [hash: string | undefined, options: object] {
+  const padding = algorithm.name === "RSA-PSS" && { padding: keys.RSA_PKCS1_PSS_PADDING, saltLength: algorithm.saltLength };
+  const options = { key: keyFor(usage, algorithm, key), dsaEncoding: "ieee-p1363", ...padding };
+  return [hashName(algorithm.hash ?? key.algorithm.hash), options];
+}
+
+const mac = (usage: string, key: CryptoKey, data: unknown): Buffer =>
+  Buffer.from(host.hash(hashName(key.algorithm.hash) as string, toBuffer(data), keyFor(usage, { name: "HMAC" }, key).export()), "hex");
+
+function derived(usage: string, algorithm: any, key: CryptoKey, bits: number): Buffer {
+  const { name, hash, salt, info, iterations } = algorithm;
+  const secret = keyFor(usage, algorithm, key).export();
+  return name === "HKDF"
+    ? nativeValue("crypto", "hkdfSync", hashName(hash), secret, toBuffer(salt), toBuffer(info), bits / 8)
+    : nativeValue("crypto", "pbkdf2Sync", secret, toBuffer(salt), iterations, bits / 8, hashName(hash));
+}
+
+function crypt(usage: "encrypt" | "decrypt", algorithm: any, key: CryptoKey, data: Buffer): ArrayBuffer {
+  const { name, iv, counter, additionalData, tagLength = 128 } = algorithm;
+  const tagBytes = name === "AES-GCM" ? tagLength / 8 : 0;
+  const cipher = (usage === "encrypt" ? keys.createCipheriv : keys.createDecipheriv)(
+    `aes-${key.algorithm.length}-${name.slice("AES-".length)}`.toLowerCase(),
+    keyFor(usage, algorithm, key),
+    toBuffer(iv ?? counter),
+    tagBytes > 0 ? { authTagLength: tagBytes } : {},
+  );
+  if (additionalData !== undefined) cipher.setAAD(toBuffer(additionalData));
+  if (usage === "encrypt")
+    return arrayBufferOf(Buffer.concat([cipher.update(data), cipher.final(), ...(tagBytes > 0 ? [cipher.getAuthTag()] : [])]));
+  try {
+    if (tagBytes > 0) cipher.setAuthTag(data.subarray(-tagBytes));
+    return arrayBufferOf(Buffer.concat([cipher.update(data.subarray(0, data.length - tagBytes)), cipher.final()]));
+  } catch {
+    throw new DOMException("The operation failed for an operation-specific reason", "OperationError");
+  }
+}
+
+/** An HMAC key has the size of its hash's block by default. */
+const bitsOf = ({ length, hash }: any): number => length ?? (/384|512/.test(hash?.name) ? 1024 : 512);
+
+export class SubtleCrypto {
+  async digest(algorithm: unknown, data: unknown): Promise<ArrayBuffer> {
+    return arrayBufferOf(Buffer.from(host.hash(hashName(normalized(algorithm)) as string, toBuffer(data)), "hex"));
+  }
+
+  async importKey(format: string, data: unknown, given: unknown, extractable: boolean, usages: string[]): Promise<CryptoKey> {
+    const algorithm = normalized(given);
+    return new CryptoKey(imported(format, data, algorithm.name), algorithm, extractable, usages);
+  }
+
+  async exportKey(format: string, key: CryptoKey): Promise<unknown> {
+    if (!key.extractable) throw new DOMException("key is not extractable", "InvalidAccessException");
+    const inner = keys.KeyObject.from(key);
+    if (format === "jwk") return { key_ops: [...key.usages], ext: true, ...inner.export({ format }) };
+    return arrayBufferOf(inner.export(format === "raw" ? undefined : { format: "der", type: format }));
+  }
+
+  async generateKey(given: unknown, extractable: boolean, usages: string[]): Promise<CryptoKey> {
+    const algorithm = normalized(given);
+    if (!/^(AES|HMAC)/.test(algorithm.name)) refuse(`crypto.subtle.generateKey with ${algorithm.name}`, hints["crypto"]);
+    return new CryptoKey(keys.createSecretKey(fill(Buffer.alloc(bitsOf(algorithm) / 8))), algorithm, extractable, usages);
+  }
+
+  async sign(given: unknown, key: CryptoKey, data: unknown): Promise<ArrayBuffer> {
+    const algorithm = normalized(given);
+    if (algorithm.name === "HMAC") return arrayBufferOf(mac("sign", key, data));
+    const [hash, options] = signing("sign", algorithm, key);
+    return arrayBufferOf(keys.sign(hash, data, options));
+  }
+
+  async verify(given: unknown, key: CryptoKey, signature: unknown, data: unknown): Promise<boolean> {
+    const algorithm = normalized(given);
+    if (algorithm.name === "HMAC") return mac("verify", key, data).equals(toBuffer(signature));
+    const [hash, options] = signing("verify", algorithm, key);
+    return keys.verify(hash, data, options, signature);
+  }
+
+  async deriveBits(algorithm: unknown, key: CryptoKey, bits: number): Promise<ArrayBuffer> {
+    return arrayBufferOf(derived("deriveBits", normalized(algorithm), key, bits));
+  }
+
+  async deriveKey(algorithm: unknown, key: CryptoKey, kind: unknown, extractable: boolean, usages: string[]): Promise<CryptoKey> {
+    const secret = derived("deriveKey", normalized(algorithm), key, bitsOf(normalized(kind)));
+    return new CryptoKey(keys.createSecretKey(secret), normalized(kind), extractable, usages);
+  }
+
+  async encrypt(algorithm: unknown, key: CryptoKey, data: unknown): Promise<ArrayBuffer> {
+    return crypt("encrypt", normalized(algorithm), key, toBuffer(data));
+  }
+
+  async decrypt(algorithm: unknown, key: CryptoKey, data: unknown): Promise<ArrayBuffer> {
+    return crypt("decrypt", normalized(algorithm), key, toBuffer(data));
+  }
+}
+
+withRefused(SubtleCrypto.prototype, "crypto.subtle", "wrapKey unwrapKey");
+
+export class Crypto {
+  readonly subtle = new SubtleCrypto();
+  readonly CryptoKey = CryptoKey;
+  readonly getRandomValues = (view: ArrayBufferView): ArrayBufferView => fill(view);
+  readonly randomUUID = randomUUID;
+}

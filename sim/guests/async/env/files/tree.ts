@@ -1,0 +1,130 @@
+/** The file system's contents in memory: the project's files, and what the journal's entries have made of them. */
+import { host } from "../host.ts";
+import { Buffer } from "../library/buffer.ts";
+import { bytesOf, type Payload } from "../payload.ts";
+import { onReset, perBoot } from "../reset.ts";
+import { nowMs } from "../scheduling/clock.ts";
+
+export interface Inode {
+  readonly number: number;
+  readonly isDirectory: boolean;
+  /** Has room beyond `size`, which is filled with zeros. */
+  bytes: Buffer;
+  size: number;
+  modifiedMs: number;
+  /** The permission bits. */
+  mode: number;
+  /** The path of a file of the project, until the journal has named it. */
+  base?: string | undefined;
+}
+
+export type Change =
+  | { readonly op: "create" | "mkdir" | "link"; readonly path: string; readonly inode: number; readonly mode?: number }
+  | { readonly op: "remove"; readonly path: string }
+  | { readonly op: "rename"; readonly path: string; readonly to: string }
+  | ({ readonly op: "write"; readonly inode: number; readonly at: number } & Payload)
+  | { readonly op: "truncate"; readonly inode: number; readonly size: number }
+  | { readonly op: "chmod"; readonly inode: number; readonly mode: number }
+  /** Precedes the first change of a file of the project. */
+  | { readonly op: "base"; readonly path: string };
+
+/** Also keeps a damaged entry from asking for a huge buffer. */
+const MAX_FILE_BYTES = 2 ** 28;
+
+/** By absolute path. A file of the project is added when it is first looked up. */
+const names = perBoot(new Map<string, Inode>());
+/** Paths that no longer lead to the project's files, and those that have been reported as missing. */
+const hidden = perBoot(new Set<string>());
+export const inodes = perBoot(new Map<number, Inode>());
+let lastInode = 0;
+onReset(() => (lastInode = 0));
+
+export const nextInode = (): number => lastInode + 1;
+export const usualMode = (isDirectory: boolean): number => (isDirectory ? 0o755 : 0o644);
+
+function addInode(number: number, isDirectory: boolean, mode = usualMode(isDirectory)): Inode {
+  const inode = { number, isDirectory, bytes: Buffer.alloc(0), size: 0, modifiedMs: nowMs(), mode };
+  inodes.set(number, inode);
+  return inode;
+}
+
+/** Its number is a hash of its path, and so the same in every boot. */
+function baseInode(path: string): Inode | undefined {
+  const kind = host.baseKind(path);
+  if (kind === "unlisted") {
+    host.log("warn", `${path} is in the project but not on the node's disk; list it in the service's \`files\``);
+    hidden.add(path);
+  }
+  if (kind !== "file" && kind !== "folder") return undefined;
+  const number = 2 ** 32 + [...path].reduce((sum, letter) => (sum * 131 + letter.charCodeAt(0)) % (2 ** 45 - 55), 0);
+  const bytes = Buffer.from(new Uint8Array(kind === "file" ? host.baseBytes(path) : []).buffer);
+  return inodes.get(number) ?? Object.assign(addInode(number, kind === "folder"), { bytes, size: bytes.length, base: path });
+}
+
+export function lookup(path: string): Inode | undefined {
+  if (names.has(path) || hidden.has(path)) return names.get(path);
+  const inode = baseInode(path);
+  if (inode !== undefined) names.set(path, inode);
+  return inode;
+}
+
+/** The absolute paths in a folder, sorted. */
+export function children(folder: string): string[] {
+  const prefix = folder === "/" ? folder : `${folder}/`;
+  const own = [...names.keys()].filter((path) => path !== "/" && path.startsWith(prefix) && !path.includes("/", prefix.length));
+  const base = (JSON.parse(host.baseNames(folder)) as string[]).map((name) => prefix + name);
+  return [...new Set([...own, ...base.filter((path) => !hidden.has(path))])].sort();
+}
+
+/** Everything in a folder and below it, sorted. */
+export const below = (folder: string): string[] =>
+  children(folder)
+    .flatMap((path) => (lookup(path)?.isDirectory ? [path, ...below(path)] : path))
+    .sort();
+
+export const linkCount = (inode: Inode): number => [...names.values()].filter((one) => one === inode).length;
+
+function setName(path: string, inode: Inode | undefined): void {
+  if (inode !== undefined) names.set(path, inode);
+  else if (names.delete(path) || host.baseKind(path) !== "") hidden.add(path);
+  const folder = names.get(path.slice(0, path.lastIndexOf("/")) || "/");
+  if (folder !== undefined) folder.modifiedMs = nowMs();
+}
+
+export function apply(change: Change): void {
+  if (change.op === "create" || change.op === "mkdir") {
+    lastInode = Math.max(lastInode, change.inode);
+    setName(change.path, addInode(change.inode, change.op === "mkdir", change.mode));
+  } else if (change.op === "remove") setName(change.path, undefined);
+  else if (change.op === "rename") rename(change.path, change.to);
+  else if (change.op === "base") Object.assign(baseInode(change.path) ?? {}, { base: undefined });
+  else applyToFile(change, inodes.get(change.inode));
+}
+
+function rename(from: string, to: string): void {
+  for (const path of lookup(from)?.isDirectory ? [from, ...below(from)] : [from]) {
+    const inode = lookup(path);
+    setName(path, undefined);
+    if (inode !== undefined) setName(to + path.slice(from.length), inode);
+  }
+}
+
+function applyToFile(change: Change, inode: Inode | undefined): void {
+  if (inode === undefined) return;
+  if (change.op === "link") setName(change.path, inode);
+  else if (change.op === "truncate") resize(inode, change.size);
+  else if (change.op === "chmod") inode.mode = change.mode;
+  else if (change.op === "write") {
+    const bytes = bytesOf(change);
+    resize(inode, Math.max(inode.size, change.at + bytes.length));
+    inode.bytes.set(bytes, change.at);
+  }
+}
+
+function resize(inode: Inode, size: number): void {
+  if (size > MAX_FILE_BYTES) throw new RangeError("a simulated file can have at most 256 MiB");
+  if (size > inode.bytes.length) inode.bytes = Buffer.concat([inode.bytes], Math.max(size, 2 * inode.bytes.length));
+  if (size < inode.size) inode.bytes.fill(0, size, inode.size);
+  inode.size = size;
+  inode.modifiedMs = nowMs();
+}

@@ -1,0 +1,82 @@
+/**
+ * Makes lowered async functions look native. Libraries test for one to decide whether to pass it a callback. A lowered
+ * function is recognized by its source, on demand, so creating one costs nothing.
+ */
+
+const { toString, bind } = Function.prototype;
+const { getPrototypeOf } = Object;
+
+type Kind = "function" | "generator";
+let natives: { readonly [kind in Kind]: any } | undefined;
+
+/** `%AsyncFunction.prototype%` or `%AsyncGeneratorFunction.prototype%`. This script is lowered too, hence the text. */
+export function nativePrototype(kind: Kind): any {
+  // oxlint-disable-next-line no-eval
+  const prototypeOf = (source: string): unknown => getPrototypeOf((0, eval)(source));
+  natives ??= { function: prototypeOf("async () => {}"), generator: prototypeOf("(async function* () {})") };
+  return natives[kind];
+}
+
+/** Strings and parentheses, which is enough to find the end of the parameters. */
+const TOKENS = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|[()]/g;
+const BODY = /\s*(?:=>|\{\s*return)\s*__async(Generator)?\d*\(/y;
+
+function loweredKind(value: unknown): Kind | undefined {
+  if (typeof value !== "function") return undefined;
+  const source: string = toString.call(value);
+  if (source.startsWith("class ")) return undefined;
+  TOKENS.lastIndex = 0;
+  for (let depth = 0, token; (token = TOKENS.exec(source)) !== null; ) {
+    if (token[0] === "(") depth += 1;
+    else if (token[0] === ")" && (depth -= 1) === 0) break;
+  }
+  BODY.lastIndex = TOKENS.lastIndex;
+  const body = BODY.exec(source);
+  return body === null ? undefined : body[1] === undefined ? "function" : "generator";
+}
+
+function apparentPrototype(value: unknown): any {
+  const kind = loweredKind(value);
+  return kind === undefined ? undefined : nativePrototype(kind);
+}
+
+function inheritedAccessor(name: string | symbol, usual: unknown): PropertyDescriptor {
+  return {
+    get(this: unknown) {
+      return apparentPrototype(this)?.[name] ?? usual;
+    },
+    set(this: object, value: unknown) {
+      Object.defineProperty(this, name, { value, writable: true, enumerable: true, configurable: true });
+    },
+    configurable: true,
+  };
+}
+
+export function disguiseAsyncFunctions(): void {
+  const methods = {
+    toString(this: unknown): string {
+      return (loweredKind(this) === undefined ? "" : "async ") + toString.call(this);
+    },
+    bind(this: unknown, ...parameters: unknown[]): unknown {
+      const bound: unknown = Reflect.apply(bind, this, parameters);
+      const prototype = apparentPrototype(this);
+      return prototype === undefined ? bound : Object.setPrototypeOf(bound, prototype);
+    },
+  };
+  Object.assign(Function.prototype, methods);
+  Object.defineProperties(Function.prototype, {
+    constructor: inheritedAccessor("constructor", Function),
+    [Symbol.toStringTag]: inheritedAccessor(Symbol.toStringTag, undefined),
+  });
+  for (const owner of [Object, Reflect]) {
+    const native = owner.getPrototypeOf;
+    owner.getPrototypeOf = (value: object) => {
+      const prototype = native(value);
+      return prototype === Function.prototype ? (apparentPrototype(value) ?? prototype) : prototype;
+    };
+  }
+  for (const prototype of [nativePrototype("function"), nativePrototype("generator")]) {
+    const value = (other: unknown): boolean => typeof other === "function" && Object.getPrototypeOf(other) === prototype;
+    Object.defineProperty(prototype.constructor, Symbol.hasInstance, { value, configurable: true });
+  }
+}

@@ -1,0 +1,95 @@
+/**
+ * The files that a node's disk starts with: those of packages, the project's source files, and any that the scenario
+ * lists. They are read on first use and never written. Their contents stay out of the journal, and so out of traces.
+ */
+import type { BaseKind } from "../bridge.ts";
+import { builtin } from "../machine.ts";
+import { isInPackage, type Layout } from "./layout.ts";
+
+const SOURCE = /\.[cm]?[jt]sx?$|^package\.json$/;
+const MAX_DEPTH = 8;
+
+export class BaseFiles {
+  readonly #layout: Layout;
+  readonly #listed: readonly string[];
+  readonly #kinds = new Map<string, BaseKind>();
+  readonly #contents = new Map<string, Uint8Array>();
+
+  /** `listed` are real paths of files and folders. */
+  constructor(layout: Layout, listed: readonly string[] = []) {
+    const { realpathSync } = builtin("fs");
+    const { basename, dirname, join } = builtin("path");
+    this.#layout = layout;
+    this.#listed = listed.map((real) => layout.pathOf(join(realpathSync(dirname(real)), basename(real))));
+  }
+
+  kindOf(path: string): BaseKind {
+    const kind = this.#kinds.get(path) ?? this.#kindOf(path);
+    // Loading a package on demand may add its folder later.
+    if (kind !== "" || !isInPackage(path)) this.#kinds.set(path, kind);
+    return kind;
+  }
+
+  #kindOf(path: string): BaseKind {
+    const { isFlat, mounts } = this.#layout;
+    const real = this.#layout.realOf(path);
+    const isAbove = (other: string): boolean => other.startsWith(`${path}/`);
+    const isFolder = real === undefined ? undefined : statOf(real)?.isDirectory();
+    if (this.#listed.some(isAbove)) return "folder";
+    if (real === undefined || isFolder === undefined)
+      return [...mounts.keys()].some((mount) => isAbove(mount) && (!isFlat || isInPackage(mount))) ? "folder" : "";
+    if (isInPackage(`${path}/`) || this.#listed.some((one) => `${path}/`.startsWith(`${one}/`)))
+      return isFolder ? "folder" : "file";
+    if (isFlat) return "";
+    if (isFolder) return hasSources(real, 0) ? "folder" : "";
+    return SOURCE.test(builtin("path").basename(real)) ? "file" : "unlisted";
+  }
+
+  /** The names in a folder, sorted. */
+  list(folder: string): string[] {
+    const real = this.#layout.realOf(folder);
+    const prefix = folder === "/" ? folder : `${folder}/`;
+    const mounted = [...this.#layout.mounts.keys(), ...this.#listed].filter((path) => path.startsWith(prefix));
+    const names = new Set([
+      ...(real === undefined ? [] : entriesOf(real).map(({ name }) => name)),
+      ...mounted.map((path) => path.slice(prefix.length).split("/")[0] as string),
+    ]);
+    // The working directory of `defineNode` starts empty.
+    if (this.#layout.isFlat && !isInPackage(prefix)) names.delete("node_modules");
+    return [...names].filter((name) => ["file", "folder"].includes(this.kindOf(prefix + name))).sort();
+  }
+
+  read(path: string): Uint8Array {
+    const bytes = this.#contents.get(path) ?? builtin("fs").readFileSync(this.#layout.realOf(path) as string);
+    this.#contents.set(path, bytes);
+    return bytes;
+  }
+}
+
+function statOf(real: string): { isDirectory(): boolean } | undefined {
+  try {
+    const stats = builtin("fs").statSync(real);
+    return stats.isFile() || stats.isDirectory() ? stats : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function entriesOf(real: string): { readonly name: string; isDirectory(): boolean }[] {
+  try {
+    return builtin("fs").readdirSync(real, { withFileTypes: true });
+  } catch {
+    return [];
+  }
+}
+
+/** A folder of data or reports must not appear, because its contents change between runs. */
+function hasSources(real: string, depth: number): boolean {
+  const { basename, join } = builtin("path");
+  if (depth > MAX_DEPTH || basename(real).startsWith(".")) return false;
+  const entries = entriesOf(real);
+  return (
+    entries.some(({ name }) => SOURCE.test(name)) ||
+    entries.some((entry) => entry.isDirectory() && hasSources(join(real, entry.name), depth + 1))
+  );
+}

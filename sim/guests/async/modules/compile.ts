@@ -1,0 +1,126 @@
+/** Compiles each file to a CommonJS module of its own, which the environment's loader evaluates on demand. */
+import type { BuildOptions, Loader } from "esbuild";
+import { builtin, esbuild } from "../machine.ts";
+import { nearest, withDecoratorMetadata } from "./decorators.ts";
+import { inputError, messagesOf } from "./diagnostics.ts";
+import { entryOptions, type SourceFile } from "./graph.ts";
+import { isInPackage } from "./layout.ts";
+import { asAsyncBody, BANNER, rewritten } from "./rewrite.ts";
+
+export interface Compiled extends SourceFile {
+  readonly code: string;
+  /** The source map, as JSON. Its names are relative to the root. */
+  readonly map: string;
+  /** An `async` module is an ES module with a top-level `await`. */
+  readonly format: "cjs" | "esm" | "async";
+}
+
+/** Without native async functions, every promise is the environment's, which can tell whether it was handled. */
+const lowered = {
+  "async-await": false,
+  "async-generator": false,
+  "for-await": false,
+  "dynamic-import": false,
+  "template-literal": false,
+};
+
+const common = (root: string): BuildOptions => ({
+  absWorkingDir: root,
+  write: false,
+  metafile: true,
+  format: "cjs",
+  platform: "neutral",
+  target: "node20.19",
+  supported: lowered,
+  define: { "import.meta": "__meta" },
+  loader: { "": "js" },
+  legalComments: "none",
+  sourcemap: "external",
+  logLevel: "silent",
+  logLimit: 0,
+});
+
+/** Throws an InputError. */
+export function compile(files: readonly SourceFile[], root: string): Compiled[] {
+  const { resolve } = builtin("path");
+  const packages = files.filter(({ file }) => isInPackage(file));
+  const alone: Compiled[] = [];
+  const own = files.filter((source) => {
+    if (isInPackage(source.file)) return false;
+    const text = source.text ?? withDecoratorMetadata(resolve(root, source.file));
+    if (text !== undefined) alone.push(compileAlone({ ...source, text }, root, source.text === undefined ? "js" : "ts"));
+    return text === undefined;
+  });
+  return [...alone, ...compileTogether(own, root, true), ...compileTogether(packages, root, false)];
+}
+
+/** The files that failed only because of a top-level `await`. Throws an InputError for any other failure. */
+function awaitingFiles(error: unknown, root: string): Set<string | undefined> {
+  const messages = messagesOf(error);
+  const others = messages.filter(({ text }) => !text.startsWith("Top-level await"));
+  if (others.length > 0) throw inputError(others, root);
+  return new Set(messages.map(({ location }) => location?.file));
+}
+
+function compileTogether(files: readonly SourceFile[], root: string, sourcesContent: boolean): Compiled[] {
+  if (files.length === 0) return [];
+  const entryPoints = files.map(({ file }, at) => ({ in: builtin("path").resolve(root, file), out: `.module-${at}` }));
+  let built;
+  try {
+    built = esbuild().buildSync({ ...common(root), entryPoints, outdir: root, sourcesContent });
+  } catch (error) {
+    const awaiting = awaitingFiles(error, root);
+    const rest = files.filter(({ file }) => !awaiting.has(file));
+    if (rest.length === files.length) throw inputError(messagesOf(error), root);
+    const asyncModules = files.filter(({ file }) => awaiting.has(file)).map((one) => compileAsync(one, root, "ts"));
+    return [...asyncModules, ...compileTogether(rest, root, sourcesContent)];
+  }
+  const texts = new Map(built.outputFiles?.map(({ path, text }) => [builtin("path").basename(path), text]));
+  return files.map((source, at) => {
+    const format = built.metafile?.inputs[source.file]?.format ?? "cjs";
+    return finished(source, root, texts.get(`.module-${at}.js`), texts.get(`.module-${at}.js.map`), format);
+  });
+}
+
+function buildOne(source: SourceFile, root: string, loader: Loader, options: BuildOptions) {
+  const outfile = builtin("path").join(root, ".module.js");
+  const built = esbuild().buildSync({ ...common(root), ...entryOptions(source, root, loader), outfile, ...options });
+  const text = (end: string): string => built.outputFiles?.find(({ path }) => path.endsWith(end))?.text ?? "";
+  return { code: text(".js"), map: text(".map"), format: Object.values(built.metafile?.inputs ?? {})[0]?.format };
+}
+
+function compileAlone(source: SourceFile, root: string, loader: Loader): Compiled {
+  try {
+    const { code, map, format = "cjs" } = buildOne(source, root, loader, {});
+    return finished(source, root, code, map, format);
+  } catch (error) {
+    awaitingFiles(error, root);
+    return compileAsync(source, root, loader);
+  }
+}
+
+function compileAsync(source: SourceFile, root: string, loader: Loader): Compiled {
+  try {
+    const options = { format: "esm", supported: { "template-literal": false }, banner: { js: BANNER } } as const;
+    const first = buildOne(source, root, loader, options);
+    const mapUrl = `data:application/json;base64,${Buffer.from(first.map).toString("base64")}`;
+    const text = `${asAsyncBody(first.code.replace(/^#!.*/, ""))}\n//# sourceMappingURL=${mapUrl}`;
+    const { code, map } = buildOne({ file: ".async.js", text }, root, "js", { tsconfigRaw: {} });
+    return finished(source, root, code, map, "async");
+  } catch (error) {
+    throw inputError(messagesOf(error), root);
+  }
+}
+
+function finished(source: SourceFile, root: string, code = "", map = "", format: Compiled["format"]): Compiled {
+  const path = builtin("path").resolve(root, source.file);
+  const readSource = (): string => source.text ?? builtin("fs").readFileSync(path, "utf8");
+  return { ...source, code: rewritten(code, format === "async" && isNativeModule(path), readSource), map, format };
+}
+
+/** Whether Node.js would load the file as an ES module. TypeScript in a CommonJS package follows `__esModule` instead. */
+function isNativeModule(path: string): boolean {
+  if (/\.m[jt]s$/.test(path)) return true;
+  const manifest = nearest("package.json", path);
+  return manifest !== undefined && /"type"\s*:\s*"module"/.test(builtin("fs").readFileSync(manifest, "utf8"));
+}
