@@ -50,7 +50,8 @@ export const hints: { readonly [name: string]: string } = {
   child_process: ONE_PROCESS,
   cluster: ONE_PROCESS,
   worker_threads: ONE_PROCESS,
-  crypto: "The seed cannot repeat key generation or randomized signatures. Load fixed keys, and sign with HMAC, RSA or Ed25519.",
+  crypto:
+    "The seed cannot repeat key generation or randomized signatures. Load fixed keys, and sign with HMAC, RSA or Ed25519.",
   dns: "A node's name is its host name. Use dns.lookup.",
   http2: "Use node:http.",
   sqlite: "Native code cannot use the simulated disk. Use node:fs.",

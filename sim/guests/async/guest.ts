@@ -3,7 +3,15 @@ import type { AnyMessage, Ctx, Reply, Request, Value } from "../../protocol.ts";
 import { ForbiddenError } from "../../runtime/forbidden.ts";
 import type { DiskFaults, Machine } from "../../runtime/host.ts";
 import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
-import { BUNDLE_FILE, type BootInfo, type Bridge, type Computations, type Entries, type Install, type LoadBundle } from "./bridge.ts";
+import {
+  BUNDLE_FILE,
+  type BootInfo,
+  type Bridge,
+  type Computations,
+  type Entries,
+  type Install,
+  type LoadBundle,
+} from "./bridge.ts";
 import type { NodeBundle } from "./bundle.ts";
 import { computationsFor } from "./computations.ts";
 import { environmentScript, type Script } from "./environment.ts";

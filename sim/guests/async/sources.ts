@@ -65,9 +65,10 @@ export class Sources {
   inlineMap(script = BUNDLE_FILE): string {
     const { resolve } = builtin("path");
     const urlOf = (name: string): string => builtin("url").pathToFileURL(resolve(this.layout.root, decoded(name))).href;
-    const sections = this.#scripts
-      .get(script)
-      ?.map(({ offset, map }) => ({ offset: { ...offset, column: 0 }, map: { ...map, sources: map.sources.map(urlOf) } }));
+    const sections = this.#scripts.get(script)?.map(({ offset, map }) => ({
+      offset: { ...offset, column: 0 },
+      map: { ...map, sources: map.sources.map(urlOf) },
+    }));
     const data = Buffer.from(JSON.stringify({ version: 3, sections })).toString("base64");
     return `\n//# sourceMappingURL=data:application/json;base64,${data}`;
   }

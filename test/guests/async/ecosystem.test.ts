@@ -8,7 +8,9 @@ import { folders, simulateProject } from "./support.ts";
 
 const read = (name: string): string => readFileSync(new URL(name, import.meta.url), "utf8");
 const groups = (await import(new URL("ecosystem/operations.mjs", import.meta.url).href)) as { [group: string]: object };
-const operations = Object.entries(groups).flatMap(([group, table]) => Object.keys(table).map((key) => ({ group, key })));
+const operations = Object.entries(groups).flatMap(([group, table]) =>
+  Object.keys(table).map((key) => ({ group, key })),
+);
 const packageOf = (specifier: string): string => /^(@[^/]+\/)?[^/]+/.exec(specifier)![0];
 const folderWith = folders();
 
@@ -39,7 +41,8 @@ describe.runIf(isNightly || installation !== undefined)("installed packages", ()
       "config/default.json": '{ "db": { "host": "db" } }',
     };
     const [real, simulated] = [folderWith(files), folderWith(files)];
-    for (const folder of [real, simulated]) symlinkSync(join(installation!, "node_modules"), join(folder, "node_modules"));
+    for (const folder of [real, simulated])
+      symlinkSync(join(installation!, "node_modules"), join(folder, "node_modules"));
     const options = { cwd: real, env: { REAL: "1" }, encoding: "utf8", timeout: 90_000, stdio: "pipe" } as const;
     const expected = execFileSync(process.execPath, ["main.mjs"], options).trim().split("\n").at(-1);
     expect(expected).not.toMatch(/^(undefined|null|false)?$/);

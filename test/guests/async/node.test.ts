@@ -148,7 +148,9 @@ describe("what is not simulated", () => {
   };
 
   test("a module may be imported, and is refused at the line that uses it", () => {
-    const files = { "db.mjs": 'import { Worker } from "node:worker_threads";\nexport const start = () => new Worker("a");' };
+    const files = {
+      "db.mjs": 'import { Worker } from "node:worker_threads";\nexport const start = () => new Worker("a");',
+    };
     expect(simulate(nodeOf('await import("./db.mjs");', undefined, files)).verdict).toBe("pass");
     expect(() => simulate(nodeOf('(await import("./db.mjs")).start();', undefined, files))).toThrow(
       /db\.mjs:2:28: an async node cannot use `worker_threads\.Worker`/,

@@ -47,6 +47,11 @@ export function simulate(protocol: AnyProtocol, scenario: object = {}) {
 export function simulateProject(root: string, entry: string, files: readonly string[] = []): string[] {
   const glue = moduleOf(`process.argv[1] = "/app/${entry}"; await import("./${entry}");`);
   const { protocol, program } = openNode(bundleNode(join(root, entry), glue, { root }));
-  Object.assign(program, { computations: computationsFor(program.sources, files.map((name) => join(root, name))) });
+  Object.assign(program, {
+    computations: computationsFor(
+      program.sources,
+      files.map((name) => join(root, name)),
+    ),
+  });
   return simulate(protocol).lines;
 }

@@ -23,7 +23,11 @@ export function requireFunction(value: unknown, name = "callback"): void {
 }
 
 export const outOfRange = (name: string, range: string, value: unknown): Error =>
-  codedError("ERR_OUT_OF_RANGE", `The value of "${name}" is out of range. It must be ${range}. Received ${value}`, RangeError);
+  codedError(
+    "ERR_OUT_OF_RANGE",
+    `The value of "${name}" is out of range. It must be ${range}. Received ${value}`,
+    RangeError,
+  );
 
 export function abortError(signal: AbortSignal): Error {
   const error = new Error("The operation was aborted", { cause: signal.reason });

@@ -27,7 +27,10 @@ const lazyGlobals: [string, () => unknown][] = [
   ...members("structuredClone", () => require("./library/clone.ts") as typeof import("./library/clone.ts")),
   ...members("fetch", () => require("./http/fetch.ts") as typeof import("./http/fetch.ts")),
   ...members("Blob File FormData", () => require("./http/blob.ts") as typeof import("./http/blob.ts")),
-  ...members("Crypto CryptoKey SubtleCrypto", () => require("./crypto/subtle.ts") as typeof import("./crypto/subtle.ts")),
+  ...members(
+    "Crypto CryptoKey SubtleCrypto",
+    () => require("./crypto/subtle.ts") as typeof import("./crypto/subtle.ts"),
+  ),
   ...members("PerformanceObserver", () => loadModule("perf_hooks")),
   ...members(
     "Headers Request Response",

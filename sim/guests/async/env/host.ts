@@ -32,7 +32,14 @@ export function connect(bridge: Bridge, info: BootInfo): void {
 }
 
 function ownError({ name, message, code }: NodeJS.ErrnoException): Error {
-  const Kind = name === "TypeError" ? TypeError : name === "RangeError" ? RangeError : name === "SyntaxError" ? SyntaxError : Error;
+  const Kind =
+    name === "TypeError"
+      ? TypeError
+      : name === "RangeError"
+        ? RangeError
+        : name === "SyntaxError"
+          ? SyntaxError
+          : Error;
   return Object.assign(new Kind(message), code !== undefined && { code });
 }
 

@@ -84,7 +84,8 @@ function resolve(specifier: string, { path, imports, format }: Importer, isDynam
 function definitionOf(path: string): ModuleDefinition {
   const { definitions } = loaded.registry;
   // Packages catch this, and fall back to JavaScript.
-  if (path.endsWith(".node")) throw codedError("ERR_DLOPEN_FAILED", `A simulated node cannot load the native addon ${path}`);
+  if (path.endsWith(".node"))
+    throw codedError("ERR_DLOPEN_FAILED", `A simulated node cannot load the native addon ${path}`);
   // oxlint-disable-next-line no-eval
   if (!definitions.has(path)) ((0, eval)(host.moduleScript(path)) as LoadBundle)(helpers);
   return definitions.get(path) as ModuleDefinition;
@@ -104,7 +105,16 @@ function evaluate(path: string, parent: Module | null, later?: (rest: () => Prom
   try {
     const { exports, filename, require } = module;
     const meta = definition.format === "cjs" ? undefined : metaOf(definition, module);
-    definition.body.call(exports, exports, require, module, filename, module.path, meta, hooksOf(definition, module, later));
+    definition.body.call(
+      exports,
+      exports,
+      require,
+      module,
+      filename,
+      module.path,
+      meta,
+      hooksOf(definition, module, later),
+    );
   } catch (error) {
     delete cache[path];
     if (!outer) reportRefusal(error);
@@ -164,7 +174,9 @@ function createRequire(file: string | URL): unknown {
   return requireFrom({ path: path.endsWith("/") ? `${path}index.js` : path, imports: {}, format: "cjs" });
 }
 
-provide("module", () => (require("./library/module.ts") as typeof import("./library/module.ts")).moduleWith(createRequire));
+provide("module", () =>
+  (require("./library/module.ts") as typeof import("./library/module.ts")).moduleWith(createRequire),
+);
 
 function metaOf(definition: ModuleDefinition, { filename, path }: Module): object {
   return {

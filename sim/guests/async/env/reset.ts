@@ -6,7 +6,9 @@ const resets: (() => void)[] = [];
 export const onReset = (reset: () => void): void => void resets.push(reset);
 
 /** Returns the collection, which is emptied before every later boot. */
-export function perBoot<Collection extends unknown[] | Map<unknown, unknown> | Set<unknown>>(items: Collection): Collection {
+export function perBoot<Collection extends unknown[] | Map<unknown, unknown> | Set<unknown>>(
+  items: Collection,
+): Collection {
   onReset(() => (Array.isArray(items) ? void (items.length = 0) : items.clear()));
   return items;
 }

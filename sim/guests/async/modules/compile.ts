@@ -48,7 +48,8 @@ export function compile(files: readonly SourceFile[], root: string): Compiled[] 
   const own = files.filter((source) => {
     if (isInPackage(source.file)) return false;
     const text = source.text ?? withDecoratorMetadata(resolve(root, source.file));
-    if (text !== undefined) alone.push(compileAlone({ ...source, text }, root, source.text === undefined ? "js" : "ts"));
+    if (text !== undefined)
+      alone.push(compileAlone({ ...source, text }, root, source.text === undefined ? "js" : "ts"));
     return text === undefined;
   });
   return [...alone, ...compileTogether(own, root, true), ...compileTogether(packages, root, false)];

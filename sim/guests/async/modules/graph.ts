@@ -55,7 +55,7 @@ function scan(options: BuildOptions, { root, alias, external = [] }: Resolution)
 export function reachable(entry: SourceFile, resolution: Resolution): SourceFile[] {
   const absent = new Map<string, string[]>();
   const loader: { [extension: string]: Loader } = { ".node": "empty" };
-  for (let known = -1; ; ) {
+  for (let known = -1; ;) {
     const external = [...absent.values()].flat().map((name) => (/^[./]/.test(name) ? `*${name}` : name));
     try {
       const inputs = scan({ ...entryOptions(entry, resolution.root), external, loader }, resolution);
@@ -94,7 +94,10 @@ function tolerate(
   return true;
 }
 
-function importsOf({ imports }: Metafile["inputs"][string], absent: readonly string[] = []): { [name: string]: string | null } {
+function importsOf(
+  { imports }: Metafile["inputs"][string],
+  absent: readonly string[] = [],
+): { [name: string]: string | null } {
   const entries = imports.flatMap(({ path, kind, external, original = path }) => {
     const target = external === true ? (absent.includes(original) ? null : undefined) : path;
     return target === undefined ? [] : [[kind === "dynamic-import" ? `import:${original}` : original, target]];
@@ -103,7 +106,12 @@ function importsOf({ imports }: Metafile["inputs"][string], absent: readonly str
 }
 
 /** The real path of the file that a computed specifier names; undefined if there is none. */
-export function resolveFile(specifier: string, from: string, isImport: boolean, resolution: Resolution): string | undefined {
+export function resolveFile(
+  specifier: string,
+  from: string,
+  isImport: boolean,
+  resolution: Resolution,
+): string | undefined {
   const { dirname, isAbsolute, resolve } = builtin("path");
   if (!isImport || specifier.startsWith(".") || isAbsolute(specifier)) {
     try {

@@ -45,7 +45,8 @@ const withClassNames = (code: string): string =>
     '$& static { if (typeof this.name === "string") Object.defineProperty(this, "name", { value: "$1" }); }',
   );
 
-const NUMBERED = /(?:\bfunction\*? |\bclass )([\w$]+\d)\b|^ *(?:const|let|var) ([\w$]+\d) = (?:function\b|class\b|\(.*\) => )/gm;
+const NUMBERED =
+  /(?:\bfunction\*? |\bclass )([\w$]+\d)\b|^ *(?:const|let|var) ([\w$]+\d) = (?:function\b|class\b|\(.*\) => )/gm;
 /** Names that esbuild's own code uses, and those of minified code, which no one reads. */
 const MUST_STAY = /^(_|.{1,2}$|(require|module|exports|Promise|Object|Symbol)$)/;
 
@@ -66,7 +67,9 @@ function withOwnNames(code: string, readSource: () => string): string {
       continue;
     originals.set(name, stem.padEnd(name.length));
   }
-  return originals.size === 0 ? code : code.replace(/(?<![\w$])[\w$]+\d(?![\w$])/g, (name) => originals.get(name) ?? name);
+  return originals.size === 0
+    ? code
+    : code.replace(/(?<![\w$])[\w$]+\d(?![\w$])/g, (name) => originals.get(name) ?? name);
 }
 
 /** Makes lowered async functions, generators and imports use the environment's drivers. */

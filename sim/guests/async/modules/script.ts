@@ -33,7 +33,11 @@ function fieldsOf({ file, code, format, imports = {} }: Compiled, layout: Layout
  * The text is an expression for a `LoadBundle`, which defines the modules and then imports `entry`, if there is one.
  * `sections` are those of an index source map, as JSON.
  */
-export function scriptOf(modules: readonly Compiled[], layout: Layout, entry?: string): { text: string; sections: string } {
+export function scriptOf(
+  modules: readonly Compiled[],
+  layout: Layout,
+  entry?: string,
+): { text: string; sections: string } {
   let text = HEAD;
   let line = 1;
   const sections: string[] = [];

@@ -97,7 +97,8 @@ const generateKeySync = (_type: string, { length }: { length: number }): keys.Ke
 
 const webcrypto = new Crypto();
 const randomBytes = withCallback((size: number) => fill(Buffer.alloc(size)));
-const { KeyObject, Signature, createCipheriv, createDecipheriv, createPrivateKey, createPublicKey, createSecretKey } = keys;
+const { KeyObject, Signature, createCipheriv, createDecipheriv, createPrivateKey, createPublicKey, createSecretKey } =
+  keys;
 
 export const crypto = {
   webcrypto,
@@ -114,7 +115,8 @@ export const crypto = {
   createHash: (algorithm: string) => new Hash(algorithm),
   createHmac: (algorithm: string, key: unknown, options?: { encoding?: string }) =>
     new Hash(algorithm, key instanceof KeyObject ? key.export() : toBuffer(key, options?.encoding, "key")),
-  hash: (algorithm: string, data: unknown, encoding: Encoding = "hex") => new Hash(algorithm).update(data).digest(encoding),
+  hash: (algorithm: string, data: unknown, encoding: Encoding = "hex") =>
+    new Hash(algorithm).update(data).digest(encoding),
   getHashes: () => ["md5", "sha1", "sha224", "sha256", "sha3-256", "sha3-512", "sha384", "sha512"],
   getCiphers: () => [128, 192, 256].flatMap((bits) => ["cbc", "ctr", "gcm"].map((mode) => `aes-${bits}-${mode}`)),
   getFips: () => 0,

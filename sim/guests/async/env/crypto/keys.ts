@@ -90,8 +90,12 @@ export function sign(algorithm: string | null | undefined, data: unknown, key: a
   return nativeValue("crypto", "sign", algorithm, toBuffer(data), nativeKey(key));
 }
 
-export const verify = (algorithm: string | null | undefined, data: unknown, key: unknown, signature: unknown): boolean =>
-  nativeValue("crypto", "verify", algorithm, toBuffer(data), nativeKey(key), toBuffer(signature));
+export const verify = (
+  algorithm: string | null | undefined,
+  data: unknown,
+  key: unknown,
+  signature: unknown,
+): boolean => nativeValue("crypto", "verify", algorithm, toBuffer(data), nativeKey(key), toBuffer(signature));
 
 /** `crypto.Sign` and `crypto.Verify`. */
 export class Signature {

@@ -7,7 +7,8 @@ import { nativeValue } from "../native.ts";
 import * as keys from "./keys.ts";
 import { fill, randomUUID } from "./random.ts";
 
-const NAMES = "AES-CBC AES-CTR AES-GCM ECDSA Ed25519 HKDF HMAC PBKDF2 RSA-PSS RSASSA-PKCS1-v1_5 SHA-1 SHA-256 SHA-384 SHA-512";
+const NAMES =
+  "AES-CBC AES-CTR AES-GCM ECDSA Ed25519 HKDF HMAC PBKDF2 RSA-PSS RSASSA-PKCS1-v1_5 SHA-1 SHA-256 SHA-384 SHA-512";
 
 /** An algorithm as an object, with its name and that of its hash in their standard spelling. */
 function normalized(given: any): any {
@@ -58,13 +59,19 @@ function imported(format: string, data: any, name: string): keys.KeyObject {
 
 /** The key with the options that `sign` and `verify` of `node:crypto` need for this algorithm. */
 function signing(usage: string, algorithm: any, key: CryptoKey): [hash: string | undefined, options: object] {
-  const padding = algorithm.name === "RSA-PSS" && { padding: keys.RSA_PKCS1_PSS_PADDING, saltLength: algorithm.saltLength };
+  const padding = algorithm.name === "RSA-PSS" && {
+    padding: keys.RSA_PKCS1_PSS_PADDING,
+    saltLength: algorithm.saltLength,
+  };
   const options = { key: keyFor(usage, algorithm, key), dsaEncoding: "ieee-p1363", ...padding };
   return [hashName(algorithm.hash ?? key.algorithm.hash), options];
 }
 
 const mac = (usage: string, key: CryptoKey, data: unknown): Buffer =>
-  Buffer.from(host.hash(hashName(key.algorithm.hash) as string, toBuffer(data), keyFor(usage, { name: "HMAC" }, key).export()), "hex");
+  Buffer.from(
+    host.hash(hashName(key.algorithm.hash) as string, toBuffer(data), keyFor(usage, { name: "HMAC" }, key).export()),
+    "hex",
+  );
 
 function derived(usage: string, algorithm: any, key: CryptoKey, bits: number): Buffer {
   const { name, hash, salt, info, iterations } = algorithm;
@@ -85,7 +92,9 @@ function crypt(usage: "encrypt" | "decrypt", algorithm: any, key: CryptoKey, dat
   );
   if (additionalData !== undefined) cipher.setAAD(toBuffer(additionalData));
   if (usage === "encrypt")
-    return arrayBufferOf(Buffer.concat([cipher.update(data), cipher.final(), ...(tagBytes > 0 ? [cipher.getAuthTag()] : [])]));
+    return arrayBufferOf(
+      Buffer.concat([cipher.update(data), cipher.final(), ...(tagBytes > 0 ? [cipher.getAuthTag()] : [])]),
+    );
   try {
     if (tagBytes > 0) cipher.setAuthTag(data.subarray(-tagBytes));
     return arrayBufferOf(Buffer.concat([cipher.update(data.subarray(0, data.length - tagBytes)), cipher.final()]));
@@ -102,7 +111,13 @@ export class SubtleCrypto {
     return arrayBufferOf(Buffer.from(host.hash(hashName(normalized(algorithm)) as string, toBuffer(data)), "hex"));
   }
 
-  async importKey(format: string, data: unknown, given: unknown, extractable: boolean, usages: string[]): Promise<CryptoKey> {
+  async importKey(
+    format: string,
+    data: unknown,
+    given: unknown,
+    extractable: boolean,
+    usages: string[],
+  ): Promise<CryptoKey> {
     const algorithm = normalized(given);
     return new CryptoKey(imported(format, data, algorithm.name), algorithm, extractable, usages);
   }
@@ -116,8 +131,14 @@ export class SubtleCrypto {
 
   async generateKey(given: unknown, extractable: boolean, usages: string[]): Promise<CryptoKey> {
     const algorithm = normalized(given);
-    if (!/^(AES|HMAC)/.test(algorithm.name)) refuse(`crypto.subtle.generateKey with ${algorithm.name}`, hints["crypto"]);
-    return new CryptoKey(keys.createSecretKey(fill(Buffer.alloc(bitsOf(algorithm) / 8))), algorithm, extractable, usages);
+    if (!/^(AES|HMAC)/.test(algorithm.name))
+      refuse(`crypto.subtle.generateKey with ${algorithm.name}`, hints["crypto"]);
+    return new CryptoKey(
+      keys.createSecretKey(fill(Buffer.alloc(bitsOf(algorithm) / 8))),
+      algorithm,
+      extractable,
+      usages,
+    );
   }
 
   async sign(given: unknown, key: CryptoKey, data: unknown): Promise<ArrayBuffer> {
@@ -138,7 +159,13 @@ export class SubtleCrypto {
     return arrayBufferOf(derived("deriveBits", normalized(algorithm), key, bits));
   }
 
-  async deriveKey(algorithm: unknown, key: CryptoKey, kind: unknown, extractable: boolean, usages: string[]): Promise<CryptoKey> {
+  async deriveKey(
+    algorithm: unknown,
+    key: CryptoKey,
+    kind: unknown,
+    extractable: boolean,
+    usages: string[],
+  ): Promise<CryptoKey> {
     const secret = derived("deriveKey", normalized(algorithm), key, bitsOf(normalized(kind)));
     return new CryptoKey(keys.createSecretKey(secret), normalized(kind), extractable, usages);
   }

@@ -218,12 +218,15 @@ export function cp(from: unknown, to: unknown, options: any = {}): void {
   if (isWanted instanceof Promise) refuse("fs.cp with an asynchronous filter");
   if (!isWanted) return;
   const { isDirectory } = find(from, "lstat");
-  if (isDirectory && !recursive) throw codedError("ERR_FS_EISDIR", `Path is a directory: cp returned EISDIR ${nameOf(from)}`);
+  if (isDirectory && !recursive)
+    throw codedError("ERR_FS_EISDIR", `Path is a directory: cp returned EISDIR ${nameOf(from)}`);
   mkdir(isDirectory ? to : paths.dirname(absolute(to)), { recursive: true });
   if (isDirectory)
-    for (const name of readdir(from) as string[]) cp(paths.join(nameOf(from), name), paths.join(nameOf(to), name), options);
+    for (const name of readdir(from) as string[])
+      cp(paths.join(nameOf(from), name), paths.join(nameOf(to), name), options);
   else if (force || !exists(to)) copyFile(from, to);
-  else if (errorOnExist) throw codedError("ERR_FS_CP_EEXIST", `Target already exists: cp returned EEXIST ${nameOf(to)}`);
+  else if (errorOnExist)
+    throw codedError("ERR_FS_CP_EEXIST", `Target already exists: cp returned EEXIST ${nameOf(to)}`);
 }
 
 /** There are no symbolic links. */
@@ -239,7 +242,8 @@ export const stat = statAs("stat");
 export const lstat = statAs("lstat");
 export const fstat = (fd: number, options?: object): object => statsOf(fileOf(fd, "fstat").inode, options);
 export const exists = (path: unknown): boolean => Boolean(path) && inodeAt(absolute(path)) !== undefined;
-export const access = (path: unknown, mode?: number): void => requirePermission(find(path, "access"), mode ?? 0, "access", path);
+export const access = (path: unknown, mode?: number): void =>
+  requirePermission(find(path, "access"), mode ?? 0, "access", path);
 export const realpath = (path: unknown): string => (find(path, "realpath"), absolute(path));
 
 /** Lock files are kept alive this way. `mtime` is a date, or seconds. */

@@ -112,25 +112,26 @@ const promiseCalls = [
 
 const promises = {
   ...Object.fromEntries(promiseCalls),
-  open: async (path: unknown, flags?: unknown, mode?: unknown) => new FileHandle(await promised("open", path, flags, mode)),
+  open: async (path: unknown, flags?: unknown, mode?: unknown) =>
+    new FileHandle(await promised("open", path, flags, mode)),
   constants,
 };
 
 export const fs = {
-    ...callbackCalls,
-    ...syncCalls,
-    exists: (path: unknown, callback: (found: boolean) => void) => queueIo(() => callback(exists(path))),
-    createReadStream: (path: unknown, options?: unknown) => new (streams().ReadStream)(path, options),
-    createWriteStream: (path: unknown, options?: unknown) => new (streams().WriteStream)(path, options),
-    promises,
-    constants,
-    F_OK: constants.F_OK,
-    R_OK: constants.R_OK,
-    W_OK: constants.W_OK,
-    X_OK: constants.X_OK,
-    Dir,
-    Dirent,
-    Stats,
+  ...callbackCalls,
+  ...syncCalls,
+  exists: (path: unknown, callback: (found: boolean) => void) => queueIo(() => callback(exists(path))),
+  createReadStream: (path: unknown, options?: unknown) => new (streams().ReadStream)(path, options),
+  createWriteStream: (path: unknown, options?: unknown) => new (streams().WriteStream)(path, options),
+  promises,
+  constants,
+  F_OK: constants.F_OK,
+  R_OK: constants.R_OK,
+  W_OK: constants.W_OK,
+  X_OK: constants.X_OK,
+  Dir,
+  Dirent,
+  Stats,
 };
 
 // graceful-fs wraps these, and calls them without `new`.
@@ -138,7 +139,8 @@ for (const name of ["ReadStream", "WriteStream"] as const) {
   let Kind: unknown;
   const get = (): unknown => (Kind ??= callable(streams()[name]));
   const set = (value: unknown): unknown => Object.defineProperty(fs, name, { value, writable: true });
-  for (const key of [name, `File${name}`]) Object.defineProperty(fs, key, { get, set, enumerable: true, configurable: true });
+  for (const key of [name, `File${name}`])
+    Object.defineProperty(fs, key, { get, set, enumerable: true, configurable: true });
 }
 
 for (const realpath of [callbackCalls["realpath"], syncCalls["realpathSync"]]) realpath.native = realpath;

@@ -35,7 +35,7 @@ export function requireSpace(syscall: string, path?: string, dest?: string): voi
 
 export function recordWrite({ number: inode }: Inode, position: number, bytes: Buffer): void {
   if (bytes.length > 0) requireSpace("write");
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     const at = position + done;
     const page = bytes.subarray(done, done + PAGE_BYTES - (at % PAGE_BYTES));
     record({ op: "write", inode, at, ...payloadOf(page) });

@@ -48,7 +48,10 @@ export function statsOf(inode: Inode, options?: { readonly bigint?: boolean }): 
           ...times.map((name) => [`${name}Ns`, BigInt(Math.floor(modifiedMs)) * 1_000_000n]),
         ]
       : numbers;
-  return Object.assign(new Stats(inode), Object.fromEntries([...fields, ...times.map((name) => [name, new Date(modifiedMs)])]));
+  return Object.assign(
+    new Stats(inode),
+    Object.fromEntries([...fields, ...times.map((name) => [name, new Date(modifiedMs)])]),
+  );
 }
 
 type Callback = (error: null, result: unknown) => void;
@@ -83,6 +86,6 @@ export class Dir {
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator {
-    for (let entry; (entry = await this.read()) !== null; ) yield entry;
+    for (let entry; (entry = await this.read()) !== null;) yield entry;
   }
 }

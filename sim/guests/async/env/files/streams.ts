@@ -7,7 +7,11 @@ import { stream } from "../library/stream.ts";
 
 type FileStream = ReadStream | WriteStream;
 
-function openFile(self: FileStream, { flags, mode }: { flags: string; mode?: number }, done: (error?: any) => void): void {
+function openFile(
+  self: FileStream,
+  { flags, mode }: { flags: string; mode?: number },
+  done: (error?: any) => void,
+): void {
   if (self.fd !== null) return done();
   fs["open"](self.path, flags, mode, (error: unknown, fd: number) => {
     if (error) return done(error);
@@ -109,7 +113,8 @@ export class WriteStream extends adoptable(stream.Writable) {
   }
 
   override _destroy(error: Error | null, done: () => void): void {
-    if (this.#options.flush && this.fd !== null) fs["fsync"](this.fd, (failure: Error | null) => closeFile(this, error ?? failure, done));
+    if (this.#options.flush && this.fd !== null)
+      fs["fsync"](this.fd, (failure: Error | null) => closeFile(this, error ?? failure, done));
     else closeFile(this, error, done);
   }
 

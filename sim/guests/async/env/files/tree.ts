@@ -58,7 +58,9 @@ function baseInode(path: string): Inode | undefined {
   if (kind !== "file" && kind !== "folder") return undefined;
   const number = 2 ** 32 + [...path].reduce((sum, letter) => (sum * 131 + letter.charCodeAt(0)) % (2 ** 45 - 55), 0);
   const bytes = Buffer.from(new Uint8Array(kind === "file" ? host.baseBytes(path) : []).buffer);
-  return inodes.get(number) ?? Object.assign(addInode(number, kind === "folder"), { bytes, size: bytes.length, base: path });
+  return (
+    inodes.get(number) ?? Object.assign(addInode(number, kind === "folder"), { bytes, size: bytes.length, base: path })
+  );
 }
 
 export function lookup(path: string): Inode | undefined {
@@ -71,7 +73,9 @@ export function lookup(path: string): Inode | undefined {
 /** The absolute paths in a folder, sorted. */
 export function children(folder: string): string[] {
   const prefix = folder === "/" ? folder : `${folder}/`;
-  const own = [...names.keys()].filter((path) => path !== "/" && path.startsWith(prefix) && !path.includes("/", prefix.length));
+  const own = [...names.keys()].filter(
+    (path) => path !== "/" && path.startsWith(prefix) && !path.includes("/", prefix.length),
+  );
   const base = (JSON.parse(host.baseNames(folder)) as string[]).map((name) => prefix + name);
   return [...new Set([...own, ...base.filter((path) => !hidden.has(path))])].sort();
 }

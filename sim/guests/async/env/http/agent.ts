@@ -121,7 +121,8 @@ export class Agent extends adoptable(EventEmitter) {
       request.reusedSocket = true;
       return request.onSocket(socket);
     }
-    const hasRoom = (this.freeSockets[name]?.length ?? 0) < this.maxFreeSockets && Object.keys(this.requests).length === 0;
+    const hasRoom =
+      (this.freeSockets[name]?.length ?? 0) < this.maxFreeSockets && Object.keys(this.requests).length === 0;
     if (!this.keepAlive || !hasRoom || !this.keepSocketAlive(socket)) return void socket.destroy();
     remove(this.sockets, name, socket);
     (this.freeSockets[name] ??= []).push(socket);

@@ -12,7 +12,8 @@ export class Blob {
   readonly type: string;
 
   constructor(parts: Iterable<any> = [], { type = "" } = {}) {
-    const toBytes = (part: any): Buffer => toBuffer(ArrayBuffer.isView(part) || part instanceof ArrayBuffer ? part : String(part));
+    const toBytes = (part: any): Buffer =>
+      toBuffer(ArrayBuffer.isView(part) || part instanceof ArrayBuffer ? part : String(part));
     const bytes = Buffer.concat([...parts].map((part) => blobBytes.get(part) ?? toBytes(part)));
     blobBytes.set(this, bytes);
     [this.size, this.type] = [bytes.length, type.toLowerCase()];
@@ -119,7 +120,10 @@ export function multipartOf(form: FormData): Blob {
   const boundary = `----formdata-undici-${Math.floor((1 + host.random()) * 1e11)}`;
   const quoted = (text: string): string => `"${text.replace(/["\r\n]/g, encodeURIComponent)}"`;
   const parts = [...form].flatMap(([name, value]) => {
-    const file = value instanceof File ? `; filename=${quoted(value.name)}\r\nContent-Type: ${value.type || "application/octet-stream"}` : "";
+    const file =
+      value instanceof File
+        ? `; filename=${quoted(value.name)}\r\nContent-Type: ${value.type || "application/octet-stream"}`
+        : "";
     return [`--${boundary}\r\nContent-Disposition: form-data; name=${quoted(name)}${file}\r\n\r\n`, value, "\r\n"];
   });
   return new Blob([...parts, `--${boundary}--\r\n`], { type: `multipart/form-data; boundary=${boundary}` });

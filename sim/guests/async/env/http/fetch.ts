@@ -55,7 +55,8 @@ const failure = (cause: unknown, message = "fetch failed"): Error => new TypeErr
 export async function fetch(input: unknown, init?: unknown): Promise<Response> {
   const request = new Request(input, init);
   const { signal, url, method, headers } = request;
-  if ((init as RequestInit & { dispatcher?: unknown })?.dispatcher) refuse("fetch with a `dispatcher`", "Use the fetch of the package undici.");
+  if ((init as RequestInit & { dispatcher?: unknown })?.dispatcher)
+    refuse("fetch with a `dispatcher`", "Use the fetch of the package undici.");
   const content = contentOfBody(request);
   const body =
     content === null || content instanceof Buffer
@@ -142,5 +143,7 @@ async function* chunksOf(message: IncomingMessage, signal: AbortSignal): AsyncGe
 
 async function* unzipped(body: Buffer | AsyncIterable<Uint8Array>, encoding: string): AsyncGenerator<Uint8Array> {
   const bytes = body instanceof Buffer ? body : await consumers.buffer(body as AsyncIterable<Uint8Array>);
-  yield (require("../library/zlib.ts") as typeof import("../library/zlib.ts")).zlib[encoding === "br" ? "brotliDecompressSync" : "unzipSync"](bytes);
+  yield (require("../library/zlib.ts") as typeof import("../library/zlib.ts")).zlib[
+    encoding === "br" ? "brotliDecompressSync" : "unzipSync"
+  ](bytes);
 }

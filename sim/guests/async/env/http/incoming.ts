@@ -135,7 +135,8 @@ export interface MessageListener {
 /** The parser counts all of a read that completes a message against its own limit for the next one's head. */
 const MAX_READ_BYTES = 65_536;
 
-const parseError = (code: string, reason: string): Error => Object.assign(codedError(code, `Parse Error: ${reason}`), { reason });
+const parseError = (code: string, reason: string): Error =>
+  Object.assign(codedError(code, `Parse Error: ${reason}`), { reason });
 const overflow = (): Error => parseError("HPE_HEADER_OVERFLOW", "Header overflow");
 
 export class MessageReader {
@@ -187,7 +188,9 @@ export class MessageReader {
 
   read(bytes: Buffer): void {
     for (let at = 0; at < bytes.length && this.#error === undefined; at += MAX_READ_BYTES) {
-      const consumed = this.#parser.execute(bytes.length > MAX_READ_BYTES ? bytes.subarray(at, at + MAX_READ_BYTES) : bytes);
+      const consumed = this.#parser.execute(
+        bytes.length > MAX_READ_BYTES ? bytes.subarray(at, at + MAX_READ_BYTES) : bytes,
+      );
       if (consumed instanceof Error) {
         const { code = "HPE_INVALID_CONSTANT", message } = consumed as NodeJS.ErrnoException;
         this.#error = message.startsWith("max header") ? overflow() : parseError(code, "Invalid HTTP");

@@ -231,7 +231,9 @@ export abstract class OutgoingMessage extends adoptable(stream.Stream) {
     this.#countBody(bytes.length, true);
     this.finished = true;
     const isChunked = this.chunkedEncoding && this.#hasBody;
-    const last = isChunked ? Buffer.concat([this.#framed(bytes), Buffer.from(`0\r\n${this.#trailers}\r\n`)]) : this.#framed(bytes);
+    const last = isChunked
+      ? Buffer.concat([this.#framed(bytes), Buffer.from(`0\r\n${this.#trailers}\r\n`)])
+      : this.#framed(bytes);
     while (this.writableCorked > 0) this.uncork();
     this.#send(last, (error) => {
       if (error) return;
@@ -243,7 +245,10 @@ export abstract class OutgoingMessage extends adoptable(stream.Stream) {
 
   /** Returns false if the caller should wait for `drain`. */
   #send(bytes: Buffer, done?: Callback): boolean {
-    this.#output.push([this.#isHeadSent ? bytes : Buffer.concat([Buffer.from(this._header as string, "latin1"), bytes]), done]);
+    this.#output.push([
+      this.#isHeadSent ? bytes : Buffer.concat([Buffer.from(this._header as string, "latin1"), bytes]),
+      done,
+    ]);
     this.#isHeadSent = true;
     return this.flushOutput();
   }

@@ -1,7 +1,13 @@
 /** `http.Server` and `http.ServerResponse`. */
 import type { Buffer } from "../library/buffer.ts";
 import { codedError, outOfRange } from "../errors.ts";
-import { connectionReset, type IncomingMessage, MessageReader, type MessageListener, type ReaderOptions } from "./incoming.ts";
+import {
+  connectionReset,
+  type IncomingMessage,
+  MessageReader,
+  type MessageListener,
+  type ReaderOptions,
+} from "./incoming.ts";
 import { headersSentError, OutgoingMessage } from "./outgoing.ts";
 import { STATUS_CODES } from "./status.ts";
 import { Server as NetServer, type Socket } from "../network/net.ts";
@@ -41,7 +47,10 @@ export class ServerResponse extends OutgoingMessage {
       firstLine: `HTTP/1.1 ${code} ${this.statusMessage}`,
       hasBody: this.req.method !== "HEAD" && code !== 204 && code !== 304 && code >= 200,
       announcesBody: this.req.httpVersionMinor > 0 || this.shouldKeepAlive,
-      connection: this.shouldKeepAlive && !this.maxRequestsOnConnectionReached ? `Connection: keep-alive\r\n${timeout}` : "Connection: close\r\n",
+      connection:
+        this.shouldKeepAlive && !this.maxRequestsOnConnectionReached
+          ? `Connection: keep-alive\r\n${timeout}`
+          : "Connection: close\r\n",
       extra: this.sendDate && !this.hasHeader("date") ? `Date: ${new Date().toUTCString()}\r\n` : "",
     });
     return this;
@@ -62,7 +71,9 @@ export class ServerResponse extends OutgoingMessage {
   }
 
   writeEarlyHints({ link, ...others }: { link?: string | string[] }, done?: Callback): void {
-    const lines = Object.entries({ Link: [link].flat().join(", "), ...others }).map(([name, value]) => `${name}: ${value}\r\n`);
+    const lines = Object.entries({ Link: [link].flat().join(", "), ...others }).map(
+      ([name, value]) => `${name}: ${value}\r\n`,
+    );
     if (link?.length) this.req.socket.write(`HTTP/1.1 103 Early Hints\r\n${lines.join("")}\r\n`, done);
   }
 }
@@ -90,7 +101,10 @@ class Session implements MessageListener {
   constructor(server: Server, socket: Socket) {
     this.#server = server;
     this.#socket = socket;
-    this.#reader = new MessageReader("REQUEST", socket, this, { ...server.options, maxHeadersCount: server.maxHeadersCount });
+    this.#reader = new MessageReader("REQUEST", socket, this, {
+      ...server.options,
+      maxHeadersCount: server.maxHeadersCount,
+    });
     for (const [event, handler] of Object.entries(this.#handlers)) socket.on(event, handler);
     socket.setTimeout(server.timeout);
     server.sessions.set(socket, this);
@@ -111,7 +125,10 @@ class Session implements MessageListener {
   #watchRequest(): void {
     const { headersTimeout, requestTimeout, connectionsCheckingInterval: interval, listeningSinceNs } = this.#server;
     this.#deadline?.close();
-    const limitMs = Math.min((this.#reader.reading !== "body" && headersTimeout) || Infinity, requestTimeout || Infinity);
+    const limitMs = Math.min(
+      (this.#reader.reading !== "body" && headersTimeout) || Infinity,
+      requestTimeout || Infinity,
+    );
     if (this.#startedNs === undefined || limitMs === Infinity || this.#socket.destroyed) return;
     const checks = Math.floor(((this.#startedNs - listeningSinceNs) / MS + limitMs) / interval) + 1;
     const onOverdue = (): void => this.onError(codedError("ERR_HTTP_REQUEST_TIMEOUT", "Request timeout"));
@@ -125,7 +142,8 @@ class Session implements MessageListener {
     response.on("finish", () => this.#onFinish(response));
     if (this.#responses.push(response) === 1) response.assignSocket(this.#socket);
     this.#socket.setTimeout(this.#server.timeout);
-    if (request.httpVersion !== "1.1" || this.#admits(request, response)) this.#server.emit("request", request, response);
+    if (request.httpVersion !== "1.1" || this.#admits(request, response))
+      this.#server.emit("request", request, response);
     return false;
   }
 
@@ -189,7 +207,9 @@ class Session implements MessageListener {
 
   #onTimeout(): void {
     const [response] = this.#responses;
-    const handled = [response?.req.complete === false ? response.req : undefined, response, this.#server].map((one) => one?.emit("timeout", this.#socket));
+    const handled = [response?.req.complete === false ? response.req : undefined, response, this.#server].map((one) =>
+      one?.emit("timeout", this.#socket),
+    );
     if (!handled.includes(true)) this.#socket.destroy();
   }
 

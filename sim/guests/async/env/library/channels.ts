@@ -51,7 +51,8 @@ class Channel {
 }
 
 const byName = perBoot(new Map<string, Channel>());
-const channel = (name: string): Channel => byName.get(name) ?? (byName.set(name, new Channel(name)).get(name) as Channel);
+const channel = (name: string): Channel =>
+  byName.get(name) ?? (byName.set(name, new Channel(name)).get(name) as Channel);
 
 const EVENTS = ["start", "end", "asyncStart", "asyncEnd", "error"] as const;
 type Handlers = { readonly [Event in (typeof EVENTS)[number]]?: AnyFunction };

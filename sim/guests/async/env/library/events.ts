@@ -26,7 +26,9 @@ Base.prototype.emit = function (this: any, name: string | symbol, ...values: unk
   if (name === "error" && this._events?.[errorMonitor] !== undefined) this.emit(errorMonitor, ...values);
   if (this[capturing] !== true || name === "error") return emit.call(this, name, ...values);
   const onRejected = (error: unknown): void =>
-    nextTick(() => (this[captureRejectionSymbol] ? this[captureRejectionSymbol](error, name, ...values) : this.emit("error", error)));
+    nextTick(() =>
+      this[captureRejectionSymbol] ? this[captureRejectionSymbol](error, name, ...values) : this.emit("error", error),
+    );
   const listeners = this.rawListeners(name);
   for (const listener of listeners) listener.apply(this, values)?.then?.(undefined, onRejected);
   return listeners.length > 0;

@@ -8,7 +8,17 @@ const HEAP_BYTES = 64 * 2 ** 20;
 function monitorEventLoopDelay({ resolution = 10 } = {}): object {
   const delayNs = resolution * 1e6;
   const [min, max, mean] = [delayNs, delayNs, delayNs];
-  return { min, max, mean, stddev: 0, exceeds: 0, percentile: () => delayNs, enable: () => true, disable: () => true, reset() {} };
+  return {
+    min,
+    max,
+    mean,
+    stddev: 0,
+    exceeds: 0,
+    percentile: () => delayNs,
+    enable: () => true,
+    disable: () => true,
+    reset() {},
+  };
 }
 
 class PerformanceObserver {

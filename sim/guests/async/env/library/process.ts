@@ -2,11 +2,10 @@
 import type { Readable } from "node:stream";
 import { uptimeNs } from "../scheduling/clock.ts";
 import { EventEmitter } from "./events.ts";
-import { abort, host, refuse } from "../host.ts";
+import { abort, endProcess, host, refuse } from "../host.ts";
 import { output } from "./output.ts";
 import { codedError } from "../errors.ts";
 import { queueIo } from "../scheduling/loop.ts";
-import { signal } from "../service/life-cycle.ts";
 import { listeners } from "../scheduling/tasks.ts";
 import { nextTick } from "../scheduling/timers.ts";
 
@@ -77,9 +76,11 @@ export const process = Object.assign(new EventEmitter(), description, {
   emitWarning: (warning: string | Error) => host.log("warn", String(warning)),
   setSourceMapsEnabled() {},
   kill(pid: number, name: NodeJS.Signals | 0 = "SIGTERM"): true {
-    if (Number(pid) !== description.pid) throw Object.assign(codedError("ESRCH", "kill ESRCH"), { errno: -3, syscall: "kill" });
+    if (Number(pid) !== description.pid)
+      throw Object.assign(codedError("ESRCH", "kill ESRCH"), { errno: -3, syscall: "kill" });
     if (typeof name !== "string" && name !== 0) refuse("process.kill with a signal's number", "Use its name.");
-    if (name !== 0) queueIo(() => signal(name));
+    const reason = `was ended by ${name}`;
+    if (name !== 0) queueIo(() => (name !== "SIGKILL" && process.emit(name, name)) || endProcess(reason, reason, null));
     return true;
   },
 });

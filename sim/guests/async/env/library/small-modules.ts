@@ -57,7 +57,15 @@ function lookup(name: string, ...rest: any[]): void {
   const callback = rest.pop();
   const address = resolveHost(name);
   if (typeof address !== "string") queueIo(() => callback(address));
-  else queueIo(() => (rest[0]?.all ? callback(null, everyAddress(name, address).map((one) => ({ address: one, family: 4 }))) : callback(null, address, 4)));
+  else
+    queueIo(() =>
+      rest[0]?.all
+        ? callback(
+            null,
+            everyAddress(name, address).map((one) => ({ address: one, family: 4 })),
+          )
+        : callback(null, address, 4),
+    );
 }
 
 const lookupPromise = (name: string, options?: object): Promise<any> =>
@@ -68,7 +76,9 @@ const lookupPromise = (name: string, options?: object): Promise<any> =>
   );
 
 const resolve4 = (name: string, ...rest: any[]): void =>
-  lookup(name, (error: unknown, address: string) => (error ? rest.at(-1)(error) : rest.at(-1)(null, everyAddress(name, address))));
+  lookup(name, (error: unknown, address: string) =>
+    error ? rest.at(-1)(error) : rest.at(-1)(null, everyAddress(name, address)),
+  );
 
 const dnsCommon = { ADDRCONFIG: 32, ALL: 16, V4MAPPED: 8, NOTFOUND: "ENOTFOUND", NODATA: "ENODATA" };
 // Each name has addresses of one family, so their order does not matter.
@@ -111,6 +121,12 @@ export const querystring = {
 
 /** Packages that can also speak HTTP/2 read these when they are loaded. */
 export const http2Constants = Object.fromEntries([
-  ...["authority", "method", "path", "protocol", "scheme", "status"].map((name) => [`HTTP2_HEADER_${name.toUpperCase()}`, `:${name}`]),
-  ...["content-length", "content-type", "expect"].map((name) => [`HTTP2_HEADER_${name.toUpperCase().replace("-", "_")}`, name]),
+  ...["authority", "method", "path", "protocol", "scheme", "status"].map((name) => [
+    `HTTP2_HEADER_${name.toUpperCase()}`,
+    `:${name}`,
+  ]),
+  ...["content-length", "content-type", "expect"].map((name) => [
+    `HTTP2_HEADER_${name.toUpperCase().replace("-", "_")}`,
+    name,
+  ]),
 ]);

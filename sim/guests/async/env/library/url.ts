@@ -189,17 +189,17 @@ export function urlToHttpOptions(address: unknown): object {
 const legacy = (): any => require("url/");
 
 export const url = {
-    URL,
-    URLSearchParams,
-    fileURLToPath,
-    urlToHttpOptions,
-    pathToFileURL: (path: string) => new URL(encodeURI(path).replace(/[?#]/g, encodeURIComponent), "file:///app/"),
-    parse: (...parameters: unknown[]) => legacy().parse(...parameters),
-    resolve: (from: string, to: string) => legacy().resolve(from, to),
-    format: (address: unknown) => (address instanceof URL ? address.href : legacy().format(address)),
-    get Url() {
-      return legacy().Url;
-    },
+  URL,
+  URLSearchParams,
+  fileURLToPath,
+  urlToHttpOptions,
+  pathToFileURL: (path: string) => new URL(encodeURI(path).replace(/[?#]/g, encodeURIComponent), "file:///app/"),
+  parse: (...parameters: unknown[]) => legacy().parse(...parameters),
+  resolve: (from: string, to: string) => legacy().resolve(from, to),
+  format: (address: unknown) => (address instanceof URL ? address.href : legacy().format(address)),
+  get Url() {
+    return legacy().Url;
+  },
   domainToASCII: (domain: string) => (URL.canParse(`http://${domain}`) ? parse(`http://${domain}`)["hostname"] : ""),
   domainToUnicode: (domain: string) => host.domainToUnicode(domain),
   resolveObject: (from: string, to: string) => legacy().resolveObject(from, to),

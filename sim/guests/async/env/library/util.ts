@@ -43,9 +43,12 @@ const tags = `ArrayBuffer BigInt64Array BigUint64Array DataView Date Float32Arra
 
 const types = {
   ...Object.fromEntries(tags.split(/\s+/).map((tag) => [`is${tag}`, hasTag(tag)])),
-  ...Object.fromEntries(["BigInt", "Boolean", "Number", "String", "Symbol"].map((tag) => [`is${tag}Object`, isBoxed(tag)])),
+  ...Object.fromEntries(
+    ["BigInt", "Boolean", "Number", "String", "Symbol"].map((tag) => [`is${tag}Object`, isBoxed(tag)]),
+  ),
   isAsyncFunction: (value: unknown) => hasTag("AsyncFunction")(value) || hasTag("AsyncGeneratorFunction")(value),
-  isGeneratorFunction: (value: unknown) => hasTag("GeneratorFunction")(value) || hasTag("AsyncGeneratorFunction")(value),
+  isGeneratorFunction: (value: unknown) =>
+    hasTag("GeneratorFunction")(value) || hasTag("AsyncGeneratorFunction")(value),
   isMapIterator: hasTag("Map Iterator"),
   isSetIterator: hasTag("Set Iterator"),
   isModuleNamespaceObject: hasTag("Module"),
@@ -70,50 +73,54 @@ const inspect = Object.assign((value: unknown, ...options: any[]) => extracted()
 for (const name of ["defaultOptions", "colors", "styles"])
   Object.defineProperty(inspect, name, {
     get: () => Reflect.get(extracted().inspect, name),
-    set: (value) => void Reflect.set(extracted().inspect, name, value),
+    set(value) {
+      Reflect.set(extracted().inspect, name, value);
+    },
   });
 
 const debuglog = (): AnyFunction => Object.assign(() => undefined, { enabled: false });
 
 export const util = {
-    format,
-    formatWithOptions: (options: object, ...values: unknown[]) => extracted().formatWithOptions(options, ...values),
-    stripVTControlCharacters: (text: string) => extracted().stripVTControlCharacters(text),
-    styleText: (_style: unknown, text: string) => text,
-    inspect,
-    promisify: Object.assign(promisify, { custom }),
-    callbackify,
-    inherits,
-    deprecate: (original: AnyFunction) => original,
-    debuglog,
-    debug: debuglog,
-    isDeepStrictEqual,
-    parseArgs: (config?: object) =>
-      JSON.parse(host.parseArgs(JSON.stringify({ args: process.argv.slice(2), ...config }))),
-    types,
-    TextDecoder,
-    TextEncoder,
-    // Deprecated, but older packages still call them.
-    isArray: Array.isArray,
-    isBoolean: (value: unknown) => typeof value === "boolean",
-    isBuffer: (value: unknown) => Buffer.isBuffer(value),
-    isDate: hasTag("Date"),
-    isError: (value: unknown) => value instanceof Error,
-    isFunction: (value: unknown) => typeof value === "function",
-    isNull: (value: unknown) => value === null,
-    isNullOrUndefined: (value: unknown) => value === null || value === undefined,
-    isNumber: (value: unknown) => typeof value === "number",
-    isObject: (value: unknown) => typeof value === "object" && value !== null,
-    isRegExp: hasTag("RegExp"),
-    isString: (value: unknown) => typeof value === "string",
-    isUndefined: (value: unknown) => value === undefined,
-    isPrimitive: (value: unknown) => Object(value) !== value,
-    isSymbol: (value: unknown) => typeof value === "symbol",
-    _extend: Object.assign,
-    toUSVString: (text: unknown) => String(text).replace(/\p{Surrogate}/gu, "\uFFFD"),
-    aborted: (signal: AbortSignal) =>
-      new Promise<unknown>((resolve) => (signal.aborted ? resolve(undefined) : signal.addEventListener("abort", resolve))),
-    getSystemErrorName: (errno: number) =>
-      Object.entries(systemErrors).find(([, [one]]) => one === errno)?.[0] ?? `Unknown system error ${errno}`,
-    parseEnv: (text: string) => JSON.parse(host.parseEnv(text)),
+  format,
+  formatWithOptions: (options: object, ...values: unknown[]) => extracted().formatWithOptions(options, ...values),
+  stripVTControlCharacters: (text: string) => extracted().stripVTControlCharacters(text),
+  styleText: (_style: unknown, text: string) => text,
+  inspect,
+  promisify: Object.assign(promisify, { custom }),
+  callbackify,
+  inherits,
+  deprecate: (original: AnyFunction) => original,
+  debuglog,
+  debug: debuglog,
+  isDeepStrictEqual,
+  parseArgs: (config?: object) =>
+    JSON.parse(host.parseArgs(JSON.stringify({ args: process.argv.slice(2), ...config }))),
+  types,
+  TextDecoder,
+  TextEncoder,
+  // Deprecated, but older packages still call them.
+  isArray: Array.isArray,
+  isBoolean: (value: unknown) => typeof value === "boolean",
+  isBuffer: (value: unknown) => Buffer.isBuffer(value),
+  isDate: hasTag("Date"),
+  isError: (value: unknown) => value instanceof Error,
+  isFunction: (value: unknown) => typeof value === "function",
+  isNull: (value: unknown) => value === null,
+  isNullOrUndefined: (value: unknown) => value === null || value === undefined,
+  isNumber: (value: unknown) => typeof value === "number",
+  isObject: (value: unknown) => typeof value === "object" && value !== null,
+  isRegExp: hasTag("RegExp"),
+  isString: (value: unknown) => typeof value === "string",
+  isUndefined: (value: unknown) => value === undefined,
+  isPrimitive: (value: unknown) => Object(value) !== value,
+  isSymbol: (value: unknown) => typeof value === "symbol",
+  _extend: Object.assign,
+  toUSVString: (text: unknown) => String(text).replace(/\p{Surrogate}/gu, "\uFFFD"),
+  aborted: (signal: AbortSignal) =>
+    new Promise<unknown>((resolve) =>
+      signal.aborted ? resolve(undefined) : signal.addEventListener("abort", resolve),
+    ),
+  getSystemErrorName: (errno: number) =>
+    Object.entries(systemErrors).find(([, [one]]) => one === errno)?.[0] ?? `Unknown system error ${errno}`,
+  parseEnv: (text: string) => JSON.parse(host.parseEnv(text)),
 };

@@ -33,7 +33,9 @@ function withZlibErrors<Result>(act: () => Result): Result {
 function convert(method: string, data: unknown): Buffer {
   const bytes = new Uint8Array(toBuffer(data));
   if (method.startsWith("brotli")) return nativeValue("zlib", method, bytes);
-  return withZlibErrors(() => Buffer.from(require("fflate")[method](bytes, method === "gzipSync" ? { mtime: 0 } : undefined)));
+  return withZlibErrors(() =>
+    Buffer.from(require("fflate")[method](bytes, method === "gzipSync" ? { mtime: 0 } : undefined)),
+  );
 }
 
 function convertInto(callback: Callback, method: string, data: unknown): void {
@@ -82,7 +84,8 @@ function streamOf(method: string): object {
         if (isDecompressor || chunk === FLUSH) feed(false);
         if (!isDecompressor && chunk === FLUSH) engine.flush(true);
       }, done),
-    flush: (done) => (engine === undefined ? convertInto(done as Callback, method, Buffer.concat(parts)) : step(() => feed(true), done)),
+    flush: (done) =>
+      engine === undefined ? convertInto(done as Callback, method, Buffer.concat(parts)) : step(() => feed(true), done),
   });
   return Object.assign(transform, {
     close: (done?: () => void) => void transform.destroy().once("close", done ?? Object),

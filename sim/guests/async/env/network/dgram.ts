@@ -150,7 +150,12 @@ for (const name of "setBroadcast setTTL setRecvBufferSize setSendBufferSize".spl
   Reflect.set(Socket.prototype, name, function (this: Socket) {
     return this;
   });
-Object.assign(Socket.prototype, { getRecvBufferSize: () => BUFFER_BYTES, getSendBufferSize: () => BUFFER_BYTES, getSendQueueSize: () => 0, getSendQueueCount: () => 0 });
+Object.assign(Socket.prototype, {
+  getRecvBufferSize: () => BUFFER_BYTES,
+  getSendBufferSize: () => BUFFER_BYTES,
+  getSendQueueSize: () => 0,
+  getSendQueueCount: () => 0,
+});
 withRefused(
   Socket.prototype,
   "dgram.Socket",

@@ -202,7 +202,8 @@ export class Socket extends adoptable(stream.Duplex) {
   setTimeout(timeoutMs: number, callback?: Callback): this {
     this.timeout = timeoutMs;
     this.#idleTimer?.close();
-    this.#idleTimer = timeoutMs > 0 && !this.destroyed ? setTimeout(() => this.emit("timeout"), timeoutMs).unref() : undefined;
+    this.#idleTimer =
+      timeoutMs > 0 && !this.destroyed ? setTimeout(() => this.emit("timeout"), timeoutMs).unref() : undefined;
     if (callback !== undefined) this[timeoutMs > 0 ? "once" : "off"]("timeout", callback);
     return this;
   }
@@ -289,7 +290,11 @@ export class Server extends adoptable(EventEmitter) {
 
   #accept(connection: Connection): void {
     if (this.sockets.size >= (this.maxConnections ?? Infinity)) {
-      this.emit("drop", { localPort: connection.localPort, remoteAddress: connection.address, remotePort: connection.port });
+      this.emit("drop", {
+        localPort: connection.localPort,
+        remoteAddress: connection.address,
+        remotePort: connection.port,
+      });
       return connection.close();
     }
     const socket = this.createSocket(this.#options);

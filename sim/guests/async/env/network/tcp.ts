@@ -176,7 +176,8 @@ export class Connection {
       const silentNs = steadyNs() - this.#heardNs;
       if (this.#heardNs >= probedNs) probes = 0;
       // Retransmission watches a connection that has unacknowledged data.
-      if (silentNs < idleNs || this.#unacknowledged.length > 0) return wait(silentNs < idleNs ? idleNs - silentNs : idleNs);
+      if (silentNs < idleNs || this.#unacknowledged.length > 0)
+        return wait(silentNs < idleNs ? idleNs - silentNs : idleNs);
       if ((probes += 1) > KEEP_ALIVE.probes) return this.#fail("ETIMEDOUT");
       probedNs = steadyNs();
       wait(KEEP_ALIVE.intervalNs);

@@ -26,7 +26,7 @@ function loweredKind(value: unknown): Kind | undefined {
   const source: string = toString.call(value);
   if (source.startsWith("class ")) return undefined;
   TOKENS.lastIndex = 0;
-  for (let depth = 0, token; (token = TOKENS.exec(source)) !== null; ) {
+  for (let depth = 0, token; (token = TOKENS.exec(source)) !== null;) {
     if (token[0] === "(") depth += 1;
     else if (token[0] === ")" && (depth -= 1) === 0) break;
   }
@@ -76,7 +76,8 @@ export function disguiseAsyncFunctions(): void {
     };
   }
   for (const prototype of [nativePrototype("function"), nativePrototype("generator")]) {
-    const value = (other: unknown): boolean => typeof other === "function" && Object.getPrototypeOf(other) === prototype;
+    const value = (other: unknown): boolean =>
+      typeof other === "function" && Object.getPrototypeOf(other) === prototype;
     Object.defineProperty(prototype.constructor, Symbol.hasInstance, { value, configurable: true });
   }
 }
