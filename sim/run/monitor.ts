@@ -46,7 +46,7 @@ export class Monitor {
   readonly #scenario: Scenario;
   readonly #config: MonitoringConfig;
   readonly #impact: Impact;
-  readonly #store = new SeriesStore();
+  readonly #store: SeriesStore;
   readonly #selectors: readonly Selector[];
   /** By instrument: the positions of the series that some rule selects. Only those are stored. */
   readonly #selected = new WeakMap<Instrument, readonly number[]>();
@@ -57,6 +57,7 @@ export class Monitor {
     const source = seriesSourceOf(scenario);
     this.#scenario = scenario;
     this.#config = config;
+    this.#store = new SeriesStore(config.scrapeIntervalNs / MS);
     this.#impact = new Impact(source, config);
     this.#selectors = (config.rules ?? []).flatMap(({ expr }) => selectorsIn(expr));
     const scraper = new Scraper(source, config.scrapeIntervalNs, (timeNs, instruments) =>

@@ -33,7 +33,7 @@ const labelled = series.map(([name, labels, values]) => ({
   values,
 }));
 
-const store = new SeriesStore();
+const store = new SeriesStore(1000);
 for (const { labels, values } of labelled)
   for (const [second, text] of values.split(" ").entries()) {
     const samples = text === "stale" ? [] : [{ labels, value: Number(text.replace("Inf", "Infinity")) }];
@@ -98,6 +98,17 @@ const written = String.raw`
   abs(lag) ; ceil(lag) ; floor(lag) ; sqrt(lag) ; round(lag) ; round(lag, 5) ; clamp(lag, 0, 5) ; clamp(lag, 5, 0)
   clamp_min(lag, 1) ; clamp_max(lag, 1) ; label_replace(up, "host", "h$1", "node", "n(.*)")
   label_replace(up, "zone", "", "node", "n1") ; label_replace(req, "node", "x", "", "") ; label_replace(up, "a", "$1x", "node", "n(.)")
+  max_over_time(rate(req[3s])[6s:2s]) ; increase(sum(req)[10s:]) ; count_over_time(up[7s:3s] offset 2s) ; up[5s:1s]
+  sum_over_time((req offset 1s)[4s:1s]) ; min_over_time(max_over_time(lag[3s:1s])[5s:2s]) ; rate(req[5s][5s:1s])
+  increase((max without (node) (req) or 0 * absent(req))[15s:1s]) ; count_over_time(vector(1)[1m:7s]) ; rate(1[5s:1s])
+  deriv(vector(time())[40s:3s]) ; avg_over_time(vector(time())[1h:1s]) ; absent_over_time((up == 0)[3s:1s])
+  last_over_time(req[4s:3s]) ; 1 + sum_over_time(up[3s:1s] offset 1s) * 2 ; quantile_over_time(0.3, req[9s:2s])
+  topk(2, req + 0.5 * (req > bool 9)) > 20 ; topk by (op) (1, req) > 9 ; bottomk(1, lag) != 1 ; topk(0, req) ; topk(9, lag) ; topk(req)
+  count_values("v", up) ; count_values by (op) ("v", err) ; count_values without (node) ("v", lag) ; sort(req) ; sort_desc(lag)
+  label_join(req, "id", "-", "node", "op", "none") ; label_join(up, "zone", "") ; timestamp(req) ; timestamp(req > 5)
+  sgn(lag) ; ln(lag) ; log2(lag) ; floor(log10(req)) ; exp(lag) ; pi() ; hour() ; day_of_week() ; year() ; minute(req * 77)
+  hour(req * 7777) ; day_of_week(req * 77777) ; day_of_month(req * 77777777) ; day_of_year(req * 7777777)
+  days_in_month(req * 7777777) ; month(req * -7777777) ; year(req * 777777777)
   rate(req) ; sum(req[5s]) ; 1 > 2 ; up and 1 ; up + bool 1 ; {} ; {node=~".*"} ; up{__name__="up"} ; rate(req[0s]) ; abs()
   sum(req) offset 1s ; up + on (node) 1 ; up and on (node) group_left req ; req{op=~"("} ; req{op=~"(?=r).*"} ; req{op="\d"}
   req * on (node) group_left (node) up ; nothing(up) ; up up ; sum(req ; req{op="read} ; label_replace(up, "1", "", "", "")
@@ -150,10 +161,9 @@ programTest(["promtool"], "generated expressions agree with promtool", () => {
 });
 
 test.each([
-  ["topk(3, up)", "topk", "the aggregation `topk` is not supported"],
+  ["limitk(3, up)", "limitk", "the aggregation `limitk` is not supported"],
   ["up > holt(up)", "holt", "unknown function `holt`"],
-  ["hour() > 9", "hour", "the function `hour` is not supported"],
-  ["max_over_time(rate(req[1m])[5m:10s])", "[5m:10s]", "a subquery is not supported"],
+  ["sin(up) > 0", "sin", "the function `sin` is not supported"],
   ["up @ 100", "@ 100", "the @ modifier is not supported"],
   ["up atan2 up", "atan2", "the operator `atan2` is not supported"],
   ["rate(req) > 1", "req", "expected a range vector, found an instant vector"],

@@ -1,8 +1,9 @@
 /** Evaluates alerting and recording rules over scraped samples, as Prometheus's rule manager does. */
 import { labelsOf, NAME, seriesKey, withLabels, withoutName, type Labels } from "../series/labels.ts";
 import type { Sample, SeriesStore } from "../series/store.ts";
-import { EvaluationError, type Expr } from "./promql/ast.ts";
+import { EvaluationError, selectorsIn, type Expr } from "./promql/ast.ts";
 import { query, requireDistinct } from "./promql/evaluate.ts";
+import { derivePast } from "./promql/samples.ts";
 
 export interface Rule {
   readonly type: "alert" | "record";
@@ -19,6 +20,11 @@ export interface Rule {
   readonly labels: { readonly [name: string]: string };
   /** The `summary` annotation. */
   readonly summary?: string | undefined;
+}
+
+/** A rule of a rule file that uses PromQL which we do not support. */
+export interface SkippedRule extends Omit<Rule, "expr"> {
+  readonly reason: string;
 }
 
 /** One alert, from the evaluation at which its expression first returned it until it is resolved. */
@@ -69,6 +75,33 @@ export function evaluateRules(rules: readonly Rule[], store: SeriesStore, endMs:
     }
   }
   return { episodes, errors };
+}
+
+/** Gives recorded series a past. Call it once the scraped series have theirs. */
+export function recordPast(rules: readonly Rule[], store: SeriesStore): void {
+  const recording = rules.filter(({ type }) => type === "record");
+  for (const rule of inDependencyOrder(recording)) {
+    const resultAt = (timeMs: number): readonly Sample[] => recorded(rule, query(rule.expr, store, timeMs));
+    try {
+      derivePast(store, resultAt, -rule.queryOffsetMs - rule.intervalMs, rule.intervalMs);
+    } catch (error) {
+      // The rule fails in the run too, and that is reported.
+      if (!(error instanceof EvaluationError)) throw error;
+    }
+  }
+}
+
+function inDependencyOrder(rules: readonly Rule[]): Rule[] {
+  const [seen, ordered] = [new Set<Rule>(), [] as Rule[]];
+  const visit = (rule: Rule): void => {
+    if (seen.has(rule)) return;
+    seen.add(rule);
+    const inputs = new Set(selectorsIn(rule.expr).map(({ name }) => name));
+    for (const other of rules) if (inputs.has(other.name)) visit(other);
+    ordered.push(rule);
+  };
+  for (const rule of rules) visit(rule);
+  return ordered;
 }
 
 function recorded({ name, labels: extra }: Rule, result: readonly Sample[]): readonly Sample[] {

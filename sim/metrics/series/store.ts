@@ -1,5 +1,6 @@
 /** Samples in memory, for PromQL to query. Times are milliseconds, as in Prometheus. */
 import { NAME, seriesKey, type Labels } from "./labels.ts";
+import type { Past } from "./past.ts";
 
 export interface StoredSeries {
   readonly labels: Labels;
@@ -7,6 +8,7 @@ export interface StoredSeries {
   readonly values: number[];
   /** The times of its staleness markers: a scrape or rule stopped producing it. */
   readonly staleTimes: number[];
+  past?: Past;
 }
 
 export interface Sample {
@@ -26,10 +28,16 @@ export function countUpTo(times: readonly number[], time: number): number {
 }
 
 export class SeriesStore {
+  /** The time between scrapes. It is also the default step of a subquery. */
+  readonly intervalMs: number;
   readonly #byKey = new Map<string, StoredSeries>();
   readonly #byName = new Map<string, StoredSeries[]>();
   /** By scraper or rule: the series that it wrote last time. */
   readonly #written = new Map<unknown, Set<StoredSeries>>();
+
+  constructor(intervalMs: number) {
+    this.intervalMs = intervalMs;
+  }
 
   /** All series, or those of one metric. */
   series(name?: string): Iterable<StoredSeries> {
@@ -48,6 +56,19 @@ export class SeriesStore {
     }
     for (const series of this.#written.get(writer) ?? []) if (!written.has(series)) series.staleTimes.push(timeMs);
     this.#written.set(writer, written);
+  }
+
+  /** Gives a series samples before the run. They replace any that it has up to then. */
+  setPast(labels: Labels, past: Past): void {
+    const series = this.#find(labels);
+    const replaced = countUpTo(series.times, past.untilMs);
+    series.times.splice(0, replaced);
+    series.values.splice(0, replaced);
+    series.past = past;
+  }
+
+  find(labels: Labels): StoredSeries | undefined {
+    return this.#byKey.get(seriesKey(labels));
   }
 
   #find(labels: Labels): StoredSeries {

@@ -1,4 +1,5 @@
 /** The supported subset of PromQL, after parsing and type checking. Durations are milliseconds. */
+import type { Labels } from "../../series/labels.ts";
 
 export interface Matcher {
   readonly label: string;
@@ -15,6 +16,15 @@ export interface Selector {
   readonly matchers: readonly Matcher[];
   readonly offsetMs: number;
   readonly rangeMs?: number;
+}
+
+export interface Subquery {
+  readonly kind: "subquery";
+  readonly operand: Expr;
+  readonly rangeMs: number;
+  /** The default is the scrape interval. */
+  readonly stepMs: number | undefined;
+  readonly offsetMs: number;
 }
 
 /** `by (…)` and `on (…)` keep the labels; `without (…)` and `ignoring (…)` drop them. */
@@ -53,28 +63,34 @@ export type Expr =
   | { readonly kind: "string"; readonly value: string }
   | { readonly kind: "negate"; readonly operand: Expr }
   | Selector
+  | Subquery
   | Binary
   | Aggregate
   | Call;
 
 export type ValueType = "scalar" | "string" | "instant vector" | "range vector";
 
-export function selectorsIn(expr: Expr): Selector[] {
+export function operandsOf(expr: Expr): readonly Expr[] {
   switch (expr.kind) {
-    case "selector":
-      return [expr];
     case "negate":
-      return selectorsIn(expr.operand);
+    case "subquery":
+      return [expr.operand];
     case "binary":
-      return [expr.left, expr.right].flatMap(selectorsIn);
+      return [expr.left, expr.right];
     case "aggregate":
-      return [expr.operand, ...(expr.parameter === undefined ? [] : [expr.parameter])].flatMap(selectorsIn);
+      return [expr.operand, ...(expr.parameter === undefined ? [] : [expr.parameter])];
     case "call":
-      return expr.args.flatMap(selectorsIn);
+      return expr.args;
     default:
       return [];
   }
 }
+
+export const selectorsIn = (expr: Expr): Selector[] =>
+  expr.kind === "selector" ? [expr] : operandsOf(expr).flatMap(selectorsIn);
+
+export const selects = ({ matchers }: Pick<Selector, "matchers">, labels: Labels): boolean =>
+  matchers.every(({ label, matches }) => matches(labels.get(label) ?? ""));
 
 /** An expression is invalid or unsupported from position `from` up to `to`. */
 export class PromQLError extends Error {
@@ -89,6 +105,9 @@ export class PromQLError extends Error {
     this.hint = hint;
   }
 }
+
+/** Prometheus may accept the expression, but we cannot evaluate it. */
+export class UnsupportedError extends PromQLError {}
 
 /** A valid expression fails on the data, as with a many-to-many match. */
 export class EvaluationError extends Error {}

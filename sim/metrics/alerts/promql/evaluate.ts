@@ -1,13 +1,16 @@
 /** Evaluates an expression at one instant, with the semantics of Prometheus 2. */
-import { seriesKey } from "../../series/labels.ts";
-import { countUpTo, type SeriesStore, type StoredSeries } from "../../series/store.ts";
-import { EvaluationError, type Call, type Expr, type Selector } from "./ast.ts";
+import { seriesKey, withoutName } from "../../series/labels.ts";
+import { SeriesStore } from "../../series/store.ts";
+import { EvaluationError, type Call, type Expr, type Selector, type Subquery } from "./ast.ts";
 import { functions, mapValues, type Vector } from "./functions.ts";
 import { aggregate, binary } from "./operators.ts";
 import type { Window } from "./ranges.ts";
+import { derivePast, latest, select, windowsOf } from "./samples.ts";
 
-/** An instant selector finds samples up to this old, unless their series has been marked stale. */
-const LOOKBACK_MS = 300_000;
+const MOST_SUBQUERY_STEPS = 200_000;
+
+/** Each step of a subquery is evaluated once and stored, like a recording rule. */
+const subqueries = new WeakMap<SeriesStore, Map<Subquery, { readonly results: SeriesStore; nextMs: number }>>();
 
 /** A scalar becomes one sample without labels, as in a rule. Throws an EvaluationError. */
 export function query(expr: Expr, store: SeriesStore, timeMs: number): Vector {
@@ -34,16 +37,20 @@ function evaluate(expr: Expr, store: SeriesStore, timeMs: number): Vector | numb
       return expr.value;
     case "string":
       throw new TypeError("a string is only valid as a function's argument");
+    case "subquery":
+      throw new TypeError("a subquery is only valid as a function's argument");
     case "selector":
-      return latest(expr, store, timeMs - expr.offsetMs);
+      return latest(select(expr, store), timeMs - expr.offsetMs);
     case "negate": {
       const operand = inner(expr.operand);
       return typeof operand === "number" ? -operand : requireDistinct(mapValues(operand, (value) => -value));
     }
     case "binary":
       return distinct(binary(expr, inner(expr.left), inner(expr.right)));
-    case "aggregate":
-      return aggregate(expr, inner(expr.operand) as Vector, expr.parameter ? (inner(expr.parameter) as number) : NaN);
+    case "aggregate": {
+      const { operand, parameter = { kind: "number", value: NaN } } = expr;
+      return aggregate(expr, inner(operand) as Vector, parameter.kind === "string" ? parameter.value : (inner(parameter) as number));
+    }
     case "call":
       return distinct(call(expr, store, timeMs));
   }
@@ -56,31 +63,38 @@ function call({ name, args }: Call, store: SeriesStore, timeMs: number): Vector 
     scalar: (at) => evaluate(args[at]!, store, timeMs) as number,
     vector: (at) => evaluate(args[at]!, store, timeMs) as Vector,
     string: (at) => (args[at] as { readonly value: string }).value,
-    windows: (at) => windows(args[at] as Selector, store, timeMs),
+    windows: (at) => windows(args[at] as Selector | Subquery, store, timeMs),
+    timestamps: (at) => timestamps(args[at]!, store, timeMs),
   });
 }
 
-function select({ name, matchers }: Selector, store: SeriesStore): StoredSeries[] {
-  return [...store.series(name)].filter(({ labels }) =>
-    matchers.every(({ label, matches }) => matches(labels.get(label) ?? "")),
-  );
+function timestamps(expr: Expr, store: SeriesStore, timeMs: number): Vector {
+  if (expr.kind !== "selector") return mapValues(query(expr, store, timeMs), () => timeMs / 1000);
+  const samples = latest(select(expr, store), timeMs - expr.offsetMs);
+  return samples.map(({ labels, sampledMs }) => ({ labels: withoutName(labels), value: sampledMs / 1000 }));
 }
 
-function latest(selector: Selector, store: SeriesStore, timeMs: number): Vector {
-  return select(selector, store).flatMap(({ labels, times, values, staleTimes }) => {
-    const at = countUpTo(times, timeMs) - 1;
-    const staleMs = staleTimes[countUpTo(staleTimes, timeMs) - 1] ?? -Infinity;
-    const isCurrent = at >= 0 && times[at]! >= timeMs - LOOKBACK_MS && times[at]! >= staleMs;
-    return isCurrent ? [{ labels, value: values[at]! }] : [];
-  });
+function windows(expr: Selector | Subquery, store: SeriesStore, timeMs: number): Window[] {
+  const toMs = timeMs - expr.offsetMs;
+  const series = expr.kind === "selector" ? select(expr, store) : [...resultsOf(expr, store, toMs).series()];
+  return windowsOf(series, toMs - (expr.rangeMs ?? 0), toMs);
 }
 
-/** A range includes both of its ends. Prometheus 3 excludes the start. */
-function windows(selector: Selector, store: SeriesStore, timeMs: number): Window[] {
-  const toMs = timeMs - selector.offsetMs;
-  const fromMs = toMs - (selector.rangeMs ?? 0);
-  return select(selector, store).flatMap(({ labels, times, values }) => {
-    const [first, last] = [countUpTo(times, fromMs - 1), countUpTo(times, toMs) - 1];
-    return last < first ? [] : [{ labels, times, values, first, last, fromMs, toMs }];
-  });
+/** The results of a subquery's expression at every multiple of its step, up to `toMs` at least. */
+function resultsOf(subquery: Subquery, store: SeriesStore, toMs: number): SeriesStore {
+  const { operand, stepMs = store.intervalMs } = subquery;
+  if (toMs / stepMs > MOST_SUBQUERY_STEPS)
+    throw new EvaluationError(`a subquery needs more than the limit of ${MOST_SUBQUERY_STEPS} steps`);
+  if (!subqueries.has(store)) subqueries.set(store, new Map());
+  let progress = subqueries.get(store)!.get(subquery);
+  if (progress === undefined) {
+    subqueries.get(store)!.set(subquery, (progress = { results: new SeriesStore(stepMs), nextMs: 0 }));
+    derivePast(progress.results, (atMs) => query(operand, store, atMs), -stepMs, stepMs);
+  }
+  while (progress.nextMs <= toMs) {
+    const atMs = progress.nextMs;
+    progress.nextMs += stepMs;
+    progress.results.write(subquery, atMs, query(operand, store, atMs));
+  }
+  return progress.results;
 }

@@ -1,10 +1,12 @@
 /** The supported PromQL functions, with their signatures. */
+import { exp, ln } from "../../../kernel/math.ts";
 import { filterLabels, labelsOf, NAME, seriesKey, withLabels, withoutName, type Labels } from "../../series/labels.ts";
 import type { Sample } from "../../series/store.ts";
 import type { Expr, ValueType } from "./ast.ts";
+import { calendar } from "./calendar.ts";
 import { patternOf } from "./literals.ts";
 import { rangeFunctions, regression, valuesIn, type RangeFunction, type Window } from "./ranges.ts";
-import { bucketQuantile, quantile } from "./statistics.ts";
+import { bucketQuantile, quantile, weightedQuantile } from "./statistics.ts";
 
 export type Vector = readonly Sample[];
 
@@ -16,12 +18,16 @@ export interface Arguments {
   string(at: number): string;
   vector(at: number): Vector;
   windows(at: number): readonly Window[];
+  /** The vector, with the time of each sample in seconds as its value. */
+  timestamps(at: number): Vector;
 }
 
 export interface PromFunction {
   readonly takes: readonly ValueType[];
   /** How many of the last arguments may be left out. */
   readonly optional?: number;
+  /** The type of any further arguments. */
+  readonly repeats?: ValueType;
   readonly returnsScalar?: true;
   readonly apply: (args: Arguments) => Vector | number;
 }
@@ -85,6 +91,21 @@ function labelReplace(args: Arguments): Vector {
   });
 }
 
+function labelJoin(args: Arguments): Vector {
+  const sources = args.exprs.slice(3).map((_, at) => args.string(at + 3));
+  return args.vector(0).map(({ labels, value }) => {
+    const joined = sources.map((source) => labels.get(source) ?? "").join(args.string(2));
+    return { labels: withLabels(labels, { [args.string(1)]: joined }), value };
+  });
+}
+
+function quantileOverTime(args: Arguments): Vector {
+  const q = args.scalar(0);
+  return reduceWindows(args.windows(1), (window) =>
+    window.weights === undefined ? quantile(q, valuesIn(window)) : weightedQuantile(q, window.values, window.weights),
+  );
+}
+
 function clamp(vector: Vector, least: number, most: number): Vector {
   return most < least ? [] : mapValues(vector, (value) => Math.max(least, Math.min(most, value)));
 }
@@ -106,26 +127,57 @@ const ofRanges = Object.entries(rangeFunctions).map(([name, reduce]): [string, P
   { takes: [RANGE], apply: (args) => reduceWindows(args.windows(0), reduce) },
 ]);
 
-const ofValues = (["abs", "ceil", "floor", "sqrt"] as const).map((name): [string, PromFunction] => [
+const log = (value: number): number => (value > 0 && value < Infinity ? ln(value) : value === 0 ? -Infinity : value > 0 ? value : NaN);
+
+/** The logarithm of an exact power is a whole number, which `floor` and `==` rely on. */
+function logTo(base: number, value: number): number {
+  const result = log(value) / ln(base);
+  return Math.abs(result - Math.round(result)) < 1e-14 ? Math.round(result) : result;
+}
+
+const mathematics: { readonly [name: string]: (value: number) => number } = {
+  abs: Math.abs,
+  ceil: Math.ceil,
+  floor: Math.floor,
+  sqrt: Math.sqrt,
+  sgn: Math.sign,
+  exp,
+  ln: log,
+  log2: (value) => logTo(2, value),
+  log10: (value) => logTo(10, value),
+};
+
+const ofValues = Object.entries(mathematics).map(([name, map]): [string, PromFunction] => [
   name,
-  { takes: [VECTOR], apply: (args) => mapValues(args.vector(0), Math[name]) },
+  { takes: [VECTOR], apply: (args) => mapValues(args.vector(0), map) },
+]);
+
+const secondsIn = (args: Arguments): Vector =>
+  args.exprs.length > 0 ? args.vector(0) : [{ labels: new Map(), value: args.timeMs / 1000 }];
+
+const ofDates = Object.entries(calendar).map(([name, map]): [string, PromFunction] => [
+  name,
+  { takes: [VECTOR], optional: 1, apply: (args) => mapValues(secondsIn(args), (value) => map(Math.trunc(value))) },
 ]);
 
 export const functions: { readonly [name: string]: PromFunction } = {
-  ...Object.fromEntries([...ofRanges, ...ofValues]),
+  ...Object.fromEntries([...ofRanges, ...ofValues, ...ofDates]),
   last_over_time: {
     takes: [RANGE],
     apply: (args) => args.windows(0).map(({ labels, values, last }) => ({ labels, value: values[last]! })),
   },
-  quantile_over_time: {
-    takes: [SCALAR, RANGE],
-    apply: (args) => reduceWindows(args.windows(1), (window) => quantile(args.scalar(0), valuesIn(window))),
-  },
+  quantile_over_time: { takes: [SCALAR, RANGE], apply: quantileOverTime },
   predict_linear: { takes: [RANGE, SCALAR], apply: predictLinear },
   absent: { takes: [VECTOR], apply: (args) => absent(args.vector(0), args.exprs[0]) },
   absent_over_time: { takes: [RANGE], apply: (args) => absent(args.windows(0), args.exprs[0]) },
   histogram_quantile: { takes: [SCALAR, VECTOR], apply: (args) => histogramQuantile(args.scalar(0), args.vector(1)) },
   label_replace: { takes: [VECTOR, STRING, STRING, STRING, STRING], apply: labelReplace },
+  label_join: { takes: [VECTOR, STRING, STRING], repeats: STRING, apply: labelJoin },
+  timestamp: { takes: [VECTOR], apply: (args) => args.timestamps(0) },
+  // The order of a rule's results does not matter.
+  sort: { takes: [VECTOR], apply: (args) => args.vector(0) },
+  sort_desc: { takes: [VECTOR], apply: (args) => args.vector(0) },
+  pi: { takes: [], returnsScalar: true, apply: () => Math.PI },
   clamp: { takes: [VECTOR, SCALAR, SCALAR], apply: (args) => clamp(args.vector(0), args.scalar(1), args.scalar(2)) },
   clamp_min: { takes: [VECTOR, SCALAR], apply: (args) => clamp(args.vector(0), args.scalar(1), Infinity) },
   clamp_max: { takes: [VECTOR, SCALAR], apply: (args) => clamp(args.vector(0), -Infinity, args.scalar(1)) },

@@ -35,15 +35,22 @@ export function stringOf(text: string): string {
   });
 }
 
-/** Syntax that RE2 lacks, or that means something else in JavaScript. */
-const UNSUPPORTED = /^(\\[1-9kpPAzQEC]|\(\?<?[=!]|\[:\w+:\])/;
+/** Syntax that RE2 lacks. */
+const INVALID = /^(\\[1-9k]|\(\?<?[=!])/;
+/** Syntax of RE2 that JavaScript lacks, or that means something else there. */
+const UNSUPPORTED = /^(\\[pPAzQEC]|\[:\w+:\]|\(\?[imsU-]+[:)])/;
+
+export class UnsupportedSyntax extends SyntaxError {}
 
 /** A pattern that must match a whole label value. Throws a SyntaxError. */
 export function patternOf(text: string): RegExp {
   const ignoresCase = text.startsWith("(?i)");
   const source = text.slice(ignoresCase ? "(?i)".length : 0).replaceAll("(?P<", "(?<");
-  for (const [piece] of source.matchAll(/\\.|\(\?<?[=!]|\[:\w+:\]/gs))
-    if (UNSUPPORTED.test(piece)) throw new SyntaxError(`${piece} is not supported in a regular expression`);
+  for (const [piece] of source.matchAll(/\\.|\(\?<?[=!]|\[:\w+:\]|\(\?[imsU-]+[:)]/gs)) {
+    const message = `${piece} is not supported in a regular expression`;
+    if (INVALID.test(piece)) throw new SyntaxError(message);
+    if (UNSUPPORTED.test(piece)) throw new UnsupportedSyntax(message);
+  }
   try {
     // Compiled alone first, because `a)(b` would be balanced inside the anchors.
     return new RegExp(`^(?:${new RegExp(source).source})$`, ignoresCase ? "i" : "");

@@ -1,5 +1,5 @@
 /** From PromQL text to a type-checked expression. What is not supported is an error with its position. */
-import { PromQLError, type Binary, type Expr, type ValueType } from "./ast.ts";
+import { PromQLError, UnsupportedError, type Binary, type Expr, type ValueType } from "./ast.ts";
 import { functions } from "./functions.ts";
 import { numberOf, patternOf } from "./literals.ts";
 import { AGGREGATIONS, arithmetic, comparisons, SET_OPERATORS } from "./operators.ts";
@@ -8,11 +8,17 @@ import { childOf, readAt, syntaxOf, type Syntax } from "./syntax.ts";
 
 const NUMERIC: readonly ValueType[] = ["instant vector", "scalar"];
 
-const UNSUPPORTED: { readonly [type: string]: readonly [what: string, hint?: string] } = {
-  SubqueryExpr: ["a subquery", "record the inner expression with a recording rule, and take a range of that"],
-  StepInvariantExpr: ["the @ modifier"],
-  AnchoredExpr: ["`anchored`"],
-  SmoothedExpr: ["`smoothed`"],
+const PARAMETERS: { readonly [aggregation: string]: readonly ValueType[] } = {
+  quantile: ["scalar"],
+  topk: ["scalar"],
+  bottomk: ["scalar"],
+  count_values: ["string"],
+};
+
+const UNSUPPORTED: { readonly [type: string]: string } = {
+  StepInvariantExpr: "the @ modifier",
+  AnchoredExpr: "`anchored`",
+  SmoothedExpr: "`smoothed`",
 };
 
 /** Throws a PromQLError. */
@@ -28,6 +34,8 @@ function typeOf(expr: Expr): ValueType {
       return "string";
     case "selector":
       return expr.rangeMs === undefined ? "instant vector" : "range vector";
+    case "subquery":
+      return "range vector";
     case "negate":
       return typeOf(expr.operand);
     case "binary":
@@ -69,6 +77,8 @@ function exprAt(node: Syntax): Expr {
     case "MatrixSelector":
     case "OffsetExpr":
       return modifiedAt(node);
+    case "SubqueryExpr":
+      return subqueryAt(node);
     case "BinaryExpr":
       return binaryAt(node);
     case "AggregateExpr":
@@ -76,22 +86,28 @@ function exprAt(node: Syntax): Expr {
     case "FunctionCall":
       return callAt(first, second);
   }
-  const [what, hint] = UNSUPPORTED[node.type] ?? ["this syntax"];
+  const what = UNSUPPORTED[node.type] ?? "this syntax";
   const suffix = {
     from: node.to - node.text.slice((first?.to ?? node.from) - node.from).trimStart().length,
     to: node.to,
   };
-  throw new PromQLError(suffix, `${what} is not supported`, hint);
+  throw new UnsupportedError(suffix, `${what} is not supported`);
+}
+
+function subqueryAt({ children }: Syntax): Expr {
+  const [operand, range, step] = children as [Syntax, Syntax, Syntax?];
+  const [rangeMs, stepMs] = [durationAt(range), step && durationAt(step)];
+  return { kind: "subquery", operand: typed(operand, ["instant vector"]), rangeMs, stepMs, offsetMs: 0 };
 }
 
 /** A selector with a range or an offset. */
 function modifiedAt(node: Syntax): Expr {
   const [operand, ...modifier] = node.children as [Syntax, ...Syntax[]];
   const [selector, isRange] = [exprAt(operand), node.type === "MatrixSelector"];
-  const allowed = isRange ? ["VectorSelector"] : ["VectorSelector", "MatrixSelector"];
-  if (selector.kind !== "selector" || !allowed.includes(operand.type))
+  const allowed = isRange ? ["VectorSelector"] : ["VectorSelector", "MatrixSelector", "SubqueryExpr"];
+  if ((selector.kind !== "selector" && selector.kind !== "subquery") || !allowed.includes(operand.type))
     throw new PromQLError(modifier[0] as Syntax, `${isRange ? "a range" : "an offset"} must follow a selector`);
-  return { ...selector, [isRange ? "rangeMs" : "offsetMs"]: durationAt(modifier.at(-1) as Syntax) };
+  return { ...selector, [isRange ? "rangeMs" : "offsetMs"]: durationAt(modifier.at(-1) as Syntax, !isRange) };
 }
 
 function binaryAt(node: Syntax): Expr {
@@ -99,9 +115,9 @@ function binaryAt(node: Syntax): Expr {
   const operator = sign.text.toLowerCase();
   const isSet = SET_OPERATORS.includes(operator);
   if (!isSet && !(operator in arithmetic) && !(operator in comparisons))
-    throw new PromQLError(sign, `the operator \`${operator}\` is not supported`);
+    throw new UnsupportedError(sign, `the operator \`${operator}\` is not supported`);
   const fill = childOf(node, "FillModifier");
-  if (fill !== undefined) throw new PromQLError(fill, "`fill` is not supported");
+  if (fill !== undefined) throw new UnsupportedError(fill, "`fill` is not supported");
   const types = isSet ? (["instant vector"] as const) : NUMERIC;
   const [left, right] = [typed(leftNode, types), typed(node.children.at(-1) as Syntax, types)];
   const scalars = [left, right].filter((side) => typeOf(side) === "scalar").length;
@@ -147,13 +163,13 @@ function aggregateAt(node: Syntax): Expr {
   const name = node.children[0] as Syntax;
   const operator = name.text.toLowerCase();
   if (!AGGREGATIONS.includes(operator))
-    throw new PromQLError(
+    throw new UnsupportedError(
       name,
       `the aggregation \`${operator}\` is not supported`,
       `supported: ${AGGREGATIONS.join(", ")}`,
     );
   const [keyword, labels] = childOf(node, "AggregateModifier")?.children ?? [];
-  const takes: ValueType[] = operator === "quantile" ? ["scalar", "instant vector"] : ["instant vector"];
+  const takes: ValueType[] = [...(PARAMETERS[operator] ?? []), "instant vector"];
   const [operand, parameter] = argumentsAt(name, childOf(node, "FunctionCallBody") as Syntax, takes).reverse();
   const grouping = { keeps: keyword?.type !== "Without", labels: labelsAt(labels) };
   return { kind: "aggregate", operator, grouping, operand: operand as Expr, ...(parameter && { parameter }) };
@@ -163,9 +179,10 @@ function callAt(name: Syntax, body: Syntax): Expr {
   const known = Object.hasOwn(functions, name.text) ? functions[name.text] : undefined;
   if (known === undefined) {
     const hint = `supported: ${Object.keys(functions).sort().join(", ")}`;
-    throw new PromQLError(name, `the function \`${name.text}\` is not supported`, hint);
+    throw new UnsupportedError(name, `the function \`${name.text}\` is not supported`, hint);
   }
-  const args = argumentsAt(name, body, known.takes, known.optional);
+  const more = known.repeats === undefined ? [] : body.children.slice(known.takes.length).map(() => known.repeats!);
+  const args = argumentsAt(name, body, [...known.takes, ...more], known.optional);
   if (name.text === "label_replace") {
     const [, label = "", , , pattern = ""] = args.map((arg) => (arg.kind === "string" ? arg.value : ""));
     if (!/^[A-Za-z_]\w*$/.test(label))

@@ -1,6 +1,6 @@
 /** Reads selectors, label lists and durations from the syntax tree. */
 import { NAME } from "../../series/labels.ts";
-import { PromQLError, type Matcher, type Selector } from "./ast.ts";
+import { PromQLError, UnsupportedError, type Matcher, type Selector } from "./ast.ts";
 import { numberOf, patternOf, stringOf } from "./literals.ts";
 import { childOf, readAt, type Syntax } from "./syntax.ts";
 
@@ -13,7 +13,11 @@ export const labelsAt = (node: Syntax | undefined): string[] => node?.children.m
 function matcher(label: string, operator: Matcher["operator"], value: string): Matcher {
   const pattern = operator.endsWith("~") ? patternOf(value) : undefined;
   const isPositive = operator.startsWith("=");
-  return { label, operator, value, matches: (text) => (pattern?.test(text) ?? text === value) === isPositive };
+  const accepts = (text: string): boolean => pattern?.test(text) ?? text === value;
+  // Prometheus 2 stores a bucket's bound as the exporter wrote it, such as "1". Prometheus 3 stores "1.0".
+  const acceptsBound = (text: string): boolean => accepts(text) || (/^\d+$/.test(text) && accepts(`${text}.0`));
+  const test = label === "le" ? acceptsBound : accepts;
+  return { label, operator, value, matches: (text) => test(text) === isPositive };
 }
 
 function matcherAt(node: Syntax): Matcher {
@@ -34,10 +38,11 @@ export function selectorAt(node: Syntax): Selector {
   return { kind: "selector", name, matchers, offsetMs: 0 };
 }
 
-/** A range or offset in milliseconds. */
-export function durationAt(node: Syntax): number {
+/** A range, step or offset in milliseconds. */
+export function durationAt(node: Syntax, isOffset = false): number {
   const isLiteral = node.children.length === 1 && node.children[0]?.type === "NumberDurationLiteralInDurationContext";
   const ms = isLiteral ? Math.round(numberOf(node.text) * 1000) : NaN;
   if (ms > 0 && Number.isSafeInteger(ms)) return ms;
-  throw new PromQLError(node, "expected a positive duration such as 30s or 5m");
+  if (ms === 0 && isOffset) return 0;
+  throw new (ms === 0 ? PromQLError : UnsupportedError)(node, "expected a positive duration such as 30s or 5m");
 }

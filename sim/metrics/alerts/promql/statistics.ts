@@ -25,6 +25,37 @@ export const statistics: { readonly [name: string]: (values: Values) => number }
   stdvar,
 };
 
+/** The same where one value can represent several samples. */
+export const weighted: { readonly [name: string]: (values: Values, weights: Values) => number } = {
+  sum: (values, weights) => sum(values.map((value, at) => value * weights[at]!)),
+  avg: weightedAvg,
+  count: (_, weights) => Math.round(sum(weights)),
+  stddev: (values, weights) => Math.sqrt(weightedStdvar(values, weights)),
+  stdvar: weightedStdvar,
+};
+
+function weightedAvg(values: Values, weights: Values): number {
+  if (!values.every(Number.isFinite)) return sum(values);
+  let total = 0;
+  return values.reduce((mean, value, at) => mean + (value - mean) * (weights[at]! / (total += weights[at]!)), 0);
+}
+
+function weightedStdvar(values: Values, weights: Values): number {
+  const mean = weightedAvg(values, weights);
+  return weightedAvg(values.map((value) => (value - mean) * (value - mean)), weights);
+}
+
+export function weightedQuantile(q: number, values: Values, weights: Values): number {
+  const order = [...values.keys()].sort((a, b) => values[a]! - values[b]! || 0);
+  const ranked = (rank: number): number => {
+    let seen = 0;
+    return values[order.find((at) => (seen += weights[at]!) > rank + 0.5) ?? order.at(-1)!]!;
+  };
+  const rank = q * (Math.round(sum(weights)) - 1);
+  const below = Math.floor(rank);
+  return outOfRange(q) ?? ranked(below) + (ranked(below + 1) - ranked(below)) * (rank - below);
+}
+
 /** The result for a quantile outside 0 to 1, or undefined for a valid one. */
 const outOfRange = (q: number): number | undefined => (q >= 0 && q <= 1 ? undefined : q * Infinity);
 

@@ -1,7 +1,8 @@
 /** The syntax tree of an expression, from Prometheus's own grammar. */
 import type { SyntaxNode } from "@lezer/common";
-import { PromQLError } from "./ast.ts";
+import { PromQLError, UnsupportedError } from "./ast.ts";
 import { loadParser } from "./grammar.cjs";
+import { UnsupportedSyntax } from "./literals.ts";
 
 export interface Syntax {
   /** The grammar's name for the node. */
@@ -18,7 +19,7 @@ const MOST_DEPTH = 200;
 /** Throws a PromQLError at the first syntax error. */
 export function syntaxOf(text: string): Syntax {
   if (text.length > MOST_CHARACTERS)
-    throw new PromQLError(
+    throw new UnsupportedError(
       { from: 0, to: 1 },
       `this expression is longer than the limit of ${MOST_CHARACTERS} characters`,
     );
@@ -43,7 +44,7 @@ function withOffsets(text: string, offsets: readonly Syntax[]): Syntax {
     return rest.slice(0, from).padEnd(to) + rest.slice(to);
   }, text);
   const attach = (node: Syntax): Syntax => {
-    const modifier = node.type.endsWith("Selector") ? modifiers.get(node.to) : undefined;
+    const modifier = /Selector$|^SubqueryExpr$|^StepInvariantExpr$/.test(node.type) ? modifiers.get(node.to) : undefined;
     if (modifier === undefined) return { ...node, children: node.children.map(attach) };
     modifiers.delete(node.to);
     return { ...node, type: "OffsetExpr", children: [attach(node), ...modifier] };
@@ -87,6 +88,7 @@ export function readAt<Value>(node: Syntax, read: () => Value): Value {
   try {
     return read();
   } catch (error) {
+    if (error instanceof UnsupportedSyntax) throw new UnsupportedError(node, error.message);
     throw error instanceof SyntaxError ? new PromQLError(node, error.message) : error;
   }
 }
