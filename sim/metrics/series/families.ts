@@ -7,9 +7,11 @@ export interface Family {
   readonly name: string;
   readonly type: "counter" | "gauge" | "histogram";
   readonly help: string;
+  /** The upper bounds of a histogram's buckets. The default is {@link BUCKETS}. */
+  readonly buckets?: readonly number[];
 }
 
-/** The upper bounds of every histogram's buckets, in seconds. */
+/** The usual upper bounds of a histogram's buckets, in seconds. */
 export const BUCKETS = [
   0.001,
   0.0025,

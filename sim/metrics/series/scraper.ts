@@ -2,10 +2,12 @@
 import { LEAVES, type Annotation, type TraceEvent, type TraceSink } from "../../trace/event.ts";
 import type { DeclaredMetrics } from "../declared.ts";
 import { ConsensusSeries } from "./consensus.ts";
+import { ExportedSeries } from "./exported.ts";
+import { exporters } from "./exporters/index.ts";
 import { builtIn } from "./families.ts";
 import { ProtocolSeries } from "./protocol.ts";
 import { RequestSeries } from "./requests.ts";
-import { Instrument, Target } from "./target.ts";
+import { Instrument, Target, type OwnLabels } from "./target.ts";
 
 /** What the series need to know besides the events. */
 export interface SeriesSource {
@@ -18,6 +20,10 @@ export interface SeriesSource {
   readonly declared?: DeclaredMetrics | undefined;
   readonly refusals?: { readonly [reason: string]: unknown } | undefined;
   readonly ownOperations?: readonly string[] | undefined;
+  readonly options?: { readonly [name: string]: unknown } | undefined;
+  readonly exporter?: string | undefined;
+  /** Labels to add to the nodes and the exporter, or to replace. */
+  readonly labels?: OwnLabels | undefined;
 }
 
 /** The instruments keep changing, so a listener copies the values that it keeps. */
@@ -40,24 +46,36 @@ export class Scraper implements TraceSink {
   readonly #requests: RequestSeries;
   readonly #consensus: ConsensusSeries;
   readonly #protocol: ProtocolSeries;
+  readonly #exported: ExportedSeries | undefined;
   #nextNs = 0;
 
   constructor(source: SeriesSource, intervalNs: number, listener: ScrapeListener) {
     const { nodes, roles = [], zones = [], clients, workloadClients } = source;
+    const exporter = source.exporter === undefined ? undefined : exporters[source.exporter];
+    const labelsOf = (node: string, at: number): OwnLabels => ({
+      job: roles[at] || "node",
+      instance: node,
+      node,
+      zone: zones[at] ?? "",
+      ...exporter?.labelsOf(roles[at] ?? "", at),
+      ...source.labels,
+    });
     this.#intervalNs = intervalNs;
     this.#listener = listener;
     this.#nodes = nodes.length;
     this.#targets = [
-      ...nodes.map((node, at) => new Target({ job: roles[at] || "node", instance: node, node, zone: zones[at] ?? "" })),
+      ...nodes.map((node, at) => new Target(labelsOf(node, at))),
       ...clients.slice(0, workloadClients).map((instance) => new Target({ job: "client", instance })),
     ];
     this.#requests = new RequestSeries(source, this.#clients);
     this.#consensus = new ConsensusSeries(this.#targets);
     this.#protocol = new ProtocolSeries(source.declared, this.#simulator);
+    this.#exported = exporter && new ExportedSeries(exporter, source, this.#targets);
   }
 
   event(event: TraceEvent): void {
     while (this.#nextNs < event.time) this.#scrape();
+    this.#exported?.event(event);
     const { kind } = event;
     if (kind === "invoke") return this.#requests.invoke(event);
     if (kind === "ok" || kind === "fail" || kind === "info") return this.#requests.complete(event);
@@ -71,8 +89,9 @@ export class Scraper implements TraceSink {
   }
 
   annotation(annotation: Annotation): void {
-    if (annotation.type === "change" && annotation.node < this.#nodes)
-      this.#consensus.change(annotation.node, annotation.change);
+    if (annotation.type !== "change" || annotation.node >= this.#nodes) return;
+    this.#consensus.change(annotation.node, annotation.change);
+    this.#exported?.change(annotation.node, annotation.change);
   }
 
   #followStatus(event: TraceEvent, target: Target): void {
@@ -119,14 +138,16 @@ export class Scraper implements TraceSink {
 
   #scrape(): void {
     this.#consensus.collect();
+    this.#exported?.collect(this.#nextNs);
     for (const [node, { size }] of this.#inboxes) this.#targets[node]?.of(builtIn.inbox).set(size);
     const instruments = [...this.#clients.instruments(), ...this.#simulator.instruments()];
-    for (const target of this.#targets) {
+    for (const target of [...this.#targets, ...(this.#exported?.targets ?? [])]) {
       if (target.status === "absent") continue;
       const up = this.#up.get(target) ?? new Instrument(builtIn.up, target.labels);
       this.#up.set(target, up);
-      up.set(Number(target.status === "up"));
-      instruments.push(up);
+      const sidecar = this.#exported?.sidecarOf(target);
+      up.set(Number(target.status === "up" || sidecar !== undefined));
+      instruments.push(up, ...(sidecar ?? []));
       if (target.status === "up") for (const instrument of target.instruments()) instruments.push(instrument);
     }
     this.#listener(this.#nextNs, instruments);

@@ -2,7 +2,7 @@
 import { BUCKETS, sampleNames, type Family } from "./families.ts";
 import { labelsOf, NAME, withLabels, type Labels } from "./labels.ts";
 
-type OwnLabels = { readonly [name: string]: string };
+export type OwnLabels = { readonly [name: string]: string };
 
 /** One family with one set of labels. */
 export class Instrument {
@@ -17,7 +17,7 @@ export class Instrument {
     this.labels = labels;
     const [first, ...others] = sampleNames(family).map((name) => withLabels(labels, { [NAME]: name }));
     const bucket = (bound: number): Labels => withLabels(first!, { le: bound === Infinity ? "+Inf" : String(bound) });
-    this.series = family.type === "histogram" ? [...BUCKETS.map(bucket), ...others] : [first!];
+    this.series = family.type === "histogram" ? [...(family.buckets ?? BUCKETS).map(bucket), ...others] : [first!];
     this.values = this.series.map(() => 0);
   }
 
@@ -30,9 +30,10 @@ export class Instrument {
   }
 
   observe(value: number): void {
-    for (let at = BUCKETS.length - 1; at >= 0 && value <= BUCKETS[at]!; at -= 1) this.values[at]! += 1;
-    this.values[BUCKETS.length]! += 1;
-    this.values[BUCKETS.length + 1]! += value;
+    const { buckets = BUCKETS } = this.family;
+    for (let at = buckets.length - 1; at >= 0 && value <= buckets[at]!; at -= 1) this.values[at]! += 1;
+    this.values[buckets.length]! += 1;
+    this.values[buckets.length + 1]! += value;
   }
 }
 
@@ -58,6 +59,14 @@ export class Target {
 
   remove(family: Family, labels?: OwnLabels): void {
     this.#families.get(family)?.delete(keyOf(labels));
+  }
+
+  /** Sets a family's gauges, and removes those with other labels. */
+  replace(family: Family, rows: readonly (readonly [OwnLabels, number])[]): void {
+    const kept = new Set(rows.map(([labels]) => keyOf(labels)));
+    const instruments = this.#families.get(family);
+    for (const key of instruments?.keys() ?? []) if (!kept.has(key)) instruments?.delete(key);
+    for (const [labels, value] of rows) this.of(family, labels).set(value);
   }
 
   /** A process that restarts has lost its counters. */

@@ -127,11 +127,9 @@ const ofRanges = Object.entries(rangeFunctions).map(([name, reduce]): [string, P
   { takes: [RANGE], apply: (args) => reduceWindows(args.windows(0), reduce) },
 ]);
 
-const log = (value: number): number => (value > 0 && value < Infinity ? ln(value) : value === 0 ? -Infinity : value > 0 ? value : NaN);
-
 /** The logarithm of an exact power is a whole number, which `floor` and `==` rely on. */
 function logTo(base: number, value: number): number {
-  const result = log(value) / ln(base);
+  const result = ln(value) / ln(base);
   return Math.abs(result - Math.round(result)) < 1e-14 ? Math.round(result) : result;
 }
 
@@ -142,7 +140,7 @@ const mathematics: { readonly [name: string]: (value: number) => number } = {
   sqrt: Math.sqrt,
   sgn: Math.sign,
   exp,
-  ln: log,
+  ln,
   log2: (value) => logTo(2, value),
   log10: (value) => logTo(10, value),
 };

@@ -1,0 +1,161 @@
+/** The metrics of an etcd member, for Raft. */
+import type { Change, TraceEvent } from "../../../trace/event.ts";
+import { gauge, counter, histogram, replyType, type Collector, type Exporter, type Member } from "./exporter.ts";
+
+interface Shown {
+  readonly role: string;
+  readonly leader: string | null;
+  readonly commitIndex: number;
+  readonly lastApplied: number;
+}
+
+const doubling = (first: number, count: number): number[] => Array.from({ length: count }, (_, at) => first * (1 << at));
+const GRPC_BUCKETS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
+
+const families = {
+  id: gauge("etcd_server_id", "Always 1. The label `server_id` is the node's name."),
+  hasLeader: gauge("etcd_server_has_leader", "1 if the member knows a leader."),
+  isLeader: gauge("etcd_server_is_leader", "1 if the member is the leader."),
+  isLearner: gauge("etcd_server_is_learner", "1 if the member is a learner."),
+  leaderChanges: counter("etcd_server_leader_changes_seen", "Times that the member learned of a new leader."),
+  committed: counter("etcd_server_proposals_committed", "The commit index."),
+  applied: counter("etcd_server_proposals_applied", "The index of the last applied entry."),
+  pending: gauge("etcd_server_proposals_pending", "Writes that wait at the member."),
+  failed: counter("etcd_server_proposals_failed", "Writes that waited at the member until the client gave up."),
+  fsync: histogram("etcd_disk_wal_fsync_duration_seconds", "The latency of completed syncs.", doubling(0.001, 14)),
+  roundTrip: histogram("etcd_network_peer_round_trip_time_seconds", "The network's round trip to a peer.", doubling(0.0001, 16)),
+  sendFailures: counter("etcd_network_peer_sent_failures", "Messages to a peer that is down or partitioned."),
+  handled: counter("grpc_server_handled", "Requests that ended at the member, by code."),
+  handling: histogram("grpc_server_handling_seconds", "The latency of those requests.", GRPC_BUCKETS),
+};
+
+const METHODS = ["Range", "Put", "Txn"] as const;
+/** etcd 3.4 reports `Unknown` for a request whose client has given up. */
+const CODES = ["OK", "Unknown"] as const;
+/** Reasons for a drop that a sender over TCP notices. */
+const SEND_FAILURES = new Set(["down", "cut", "reset"]);
+
+const methodOf = (operation: string): (typeof METHODS)[number] =>
+  operation === "read" ? "Range" : operation === "write" ? "Put" : "Txn";
+const callOf = (grpc_method: string) => ({ grpc_method, grpc_service: "etcdserverpb.KV", grpc_type: "unary" });
+
+/** Where the model redirects a client, etcd forwards the request. So it counts once, at the last member that got it. */
+interface Call {
+  readonly method: string;
+  readonly sinceNs: number;
+  node: number;
+}
+
+class EtcdCollector implements Collector {
+  readonly #members: readonly Member<Shown>[];
+  readonly #calls = new Map<number, Call>();
+  /** The operations that a client still waits for, and that no member has completed. */
+  readonly #open = new Set<number>();
+  /** By node: the times of the events that can have started its current sync. */
+  readonly #syncStarts: readonly Map<number, number>[];
+  readonly #sentNs = new Map<number, number>();
+  /** By sender and receiver: the latency of the last message since the previous scrape. */
+  readonly #latenciesNs: readonly Map<number, number>[];
+
+  constructor(members: readonly Member<Shown>[]) {
+    this.#members = members;
+    this.#syncStarts = members.map(() => new Map());
+    this.#latenciesNs = members.map(() => new Map());
+  }
+
+  event(event: TraceEvent): void {
+    const { kind, node, peer, operation } = event;
+    if (kind === "invoke") this.#open.add(operation);
+    else if (kind === "ok" || kind === "fail" || kind === "info") this.#endCall(event, "Unknown");
+    else if (node < 0 || node >= this.#members.length) return;
+    else if (kind === "crash") this.#forgetCalls(node);
+    else if (kind === "persist" || kind === "synced" || kind === "diskError") this.#followDisk(event);
+    else if (peer >= this.#members.length) this.#followClient(event);
+    else if (peer >= 0) this.#followPeer(event);
+  }
+
+  change(node: number, { leader }: Change): void {
+    if (leader?.type === "set" && typeof leader.value === "string") this.#members[node]?.target.of(families.leaderChanges).add(1);
+  }
+
+  collect(): void {
+    const writes = [...this.#calls.values()].filter(({ method }) => method !== "Range");
+    for (const [node, { name, target, shown }] of this.#members.entries()) {
+      target.of(families.id, { server_id: name }).set(1);
+      target.of(families.hasLeader).set(Number(typeof shown.leader === "string"));
+      target.of(families.isLeader).set(Number(shown.role === "leader"));
+      target.of(families.isLearner).set(Number(shown.role === "learner"));
+      target.of(families.committed).set(shown.commitIndex ?? 0);
+      target.of(families.applied).set(shown.lastApplied ?? 0);
+      target.of(families.pending).set(writes.filter((call) => call.node === node).length);
+      for (const family of [families.leaderChanges, families.failed, families.fsync]) target.of(family);
+      for (const method of METHODS) {
+        target.of(families.handling, callOf(method));
+        for (const grpc_code of CODES) target.of(families.handled, { ...callOf(method), grpc_code });
+      }
+      for (const [peer, thereNs] of this.#latenciesNs[node]!) {
+        const backNs = this.#latenciesNs[peer]!.get(node);
+        if (backNs !== undefined) target.of(families.roundTrip, { To: this.#members[peer]!.name }).observe((thereNs + backNs) / 1e9);
+      }
+    }
+    for (const latencies of this.#latenciesNs) latencies.clear();
+  }
+
+  #followClient(event: TraceEvent): void {
+    const { kind, node, operation, name, time } = event;
+    if (kind === "deliver" && this.#open.has(operation))
+      this.#calls.set(operation, { method: methodOf(name), sinceNs: time, ...this.#calls.get(operation), node });
+    const type = replyType(event, this.#members.length);
+    if (type === "ok" || type === "fail") this.#endCall(event, "OK");
+  }
+
+  #endCall({ operation, time, reason }: TraceEvent, grpc_code: (typeof CODES)[number]): void {
+    const call = this.#calls.get(operation);
+    this.#calls.delete(operation);
+    this.#open.delete(operation);
+    if (call === undefined || reason === "end of run") return;
+    const { target } = this.#members[call.node]!;
+    target.of(families.handled, { ...callOf(call.method), grpc_code }).add(1);
+    target.of(families.handling, callOf(call.method)).observe((time - call.sinceNs) / 1e9);
+    if (grpc_code !== "OK" && call.method !== "Range") target.of(families.failed).add(1);
+  }
+
+  #forgetCalls(node: number): void {
+    for (const [operation, call] of this.#calls) if (call.node === node) this.#calls.delete(operation);
+  }
+
+  /** A sync's cause is the save that started it, or the end of the previous sync. */
+  #followDisk({ kind, node, id, cause, time }: TraceEvent): void {
+    const starts = this.#syncStarts[node]!;
+    const startNs = starts.get(cause);
+    if (kind === "synced") {
+      if (startNs !== undefined) this.#members[node]!.target.of(families.fsync).observe((time - startNs) / 1e9);
+      starts.clear();
+    }
+    starts.set(id, time);
+  }
+
+  #followPeer({ kind, node, peer, message, time, reason }: TraceEvent): void {
+    if (kind === "send") return void this.#sentNs.set(message, time);
+    if (kind !== "deliver" && kind !== "drop") return;
+    const sentNs = this.#sentNs.get(message);
+    this.#sentNs.delete(message);
+    if (kind === "deliver" && sentNs !== undefined) this.#latenciesNs[peer]!.set(node, time - sentNs);
+    if (kind === "drop" && SEND_FAILURES.has(reason))
+      this.#members[peer]!.target.of(families.sendFailures, { To: this.#members[node]!.name }).add(1);
+  }
+}
+
+const WITHOUT_CHECK_QUORUM =
+  "etcd's leader steps down when it loses its majority, but this one does not, so etcd_server_has_leader can stay 1; set options: { checkQuorum: true }";
+
+export const etcd: Exporter = {
+  protocol: "raft",
+  event: "entry.committed",
+  names: /^etcd_/,
+  storage: /^etcd_(mvcc_|debugging_|disk_|server_quota_)/,
+  families: Object.values(families),
+  labelsOf: () => ({ job: "etcd" }),
+  warnings: ({ checkQuorum }) => (checkQuorum === true ? [] : [WITHOUT_CHECK_QUORUM]),
+  create: (members) => new EtcdCollector(members),
+};
