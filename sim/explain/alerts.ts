@@ -1,5 +1,5 @@
 /** Wording for graded alerts, shared by the report, the post-mortem and the replay. */
-import type { AlertGrades, Detection, FiredAlert, GradedOutage } from "../metrics/alerts/grade.ts";
+import type { AlertGrades, BlindRule, Detection, FiredAlert, GradedOutage } from "../metrics/alerts/grade.ts";
 import type { Symptom } from "../metrics/alerts/impact.ts";
 import { formatDuration } from "./units.ts";
 
@@ -10,9 +10,11 @@ const SYMPTOMS: { readonly [Name in Symptom]: string } = {
   freshness: "the backlog was older than the SLO",
 };
 
+const TARGET_LABELS = ["instance", "namespace", "pod", "kubernetes_pod_name", "strimzi_io_name"];
+
 /** `NodeDown{node="n1"}`. The labels that only repeat the node are left out. */
 export function alertName({ name, labels }: FiredAlert): string {
-  const isRepeated = (label: string): boolean => label === "job" || (label === "instance" && "node" in labels);
+  const isRepeated = (label: string): boolean => label === "job" || ("node" in labels && TARGET_LABELS.includes(label));
   const shown = Object.entries(labels).filter(([label]) => !isRepeated(label));
   return shown.length === 0
     ? name
@@ -28,22 +30,44 @@ export function describeDetection(detection: Detection | null): string {
 }
 
 /** `outage of 4 s (operations failed): no alert fired` */
-export function describeOutage({ fromNs, untilNs, symptoms, detection, pending }: GradedOutage): string {
+export function describeOutage(outage: GradedOutage): string {
+  const { fromNs, untilNs, symptoms, detection, pending, unrelated, unknown } = outage;
   const shown = symptoms.filter((symptom) => symptoms.length === 1 || symptom !== "unavailable");
   const what = `outage of ${formatDuration(untilNs - fromNs)} (${shown.map((symptom) => SYMPTOMS[symptom]).join("; ")})`;
-  return `${what}: ${describeDetection(detection)}${pending === undefined ? "" : `; ${pending} was only pending`}`;
+  const notes = [
+    unrelated === undefined ? describeDetection(detection) : `${unrelated} would have fired without this fault too`,
+    ...(pending === undefined ? [] : [`${pending} was only pending`]),
+    ...(unknown === undefined ? [] : [describeUnknown(unknown)]),
+  ];
+  return `${what}: ${notes.join("; ")}`;
 }
 
+const MOST_NAMED = 5;
+
+function some(names: readonly string[]): string {
+  const shown = names.length > MOST_NAMED ? [...names.slice(0, MOST_NAMED - 1), `${names.length - MOST_NAMED + 1} more`] : names;
+  return shown.length < 2 ? shown.join("") : `${shown.slice(0, -1).join(", ")} and ${shown.at(-1)}`;
+}
+
+export function describeUnknown({ reason, rules }: NonNullable<GradedOutage["unknown"]>): string {
+  return reason === "cannot fire"
+    ? `${some(rules)} might have caught it, but cannot fire in this run`
+    : `${some(rules)} ${rules.length === 1 ? "was" : "were"} still pending when the run ended`;
+}
+
+export const describeBlind = ({ lacks, unsupported }: BlindRule): string => unsupported ?? `lacks ${some(lacks)}`;
+
 export function describeAlert(alert: FiredAlert): string {
-  const { firedNs, resolvedNs, isFalseAlarm, summary } = alert;
+  const { firedNs, resolvedNs, isFalseAlarm, firesWithoutFaults, summary } = alert;
   const length = resolvedNs === null ? "until the end" : `for ${formatDuration(resolvedNs - firedNs)}`;
   const note = summary === undefined ? "" : `: ${summary.replace(/[\s\p{Cc}]+/gu, " ").trim()}`;
-  return `${alertName(alert)} fires ${length}${isFalseAlarm ? ", without an outage" : ""}${note}`;
+  const why = !isFalseAlarm ? "" : firesWithoutFaults === true ? ", with or without the faults" : ", without an outage";
+  return `${alertName(alert)} fires ${length}${why}${note}`;
 }
 
 export interface AlertMoment {
   readonly timeNs: number;
-  readonly kind: "missed" | "caught" | "alert" | "false alarm";
+  readonly kind: "missed" | "unknown" | "caught" | "alert" | "false alarm";
   readonly text: string;
 }
 
@@ -52,7 +76,7 @@ export function alertMoments({ outages, fired }: AlertGrades): AlertMoment[] {
   const moments: AlertMoment[] = [
     ...outages.map((outage): AlertMoment => ({
       timeNs: outage.fromNs,
-      kind: outage.detection === null ? "missed" : "caught",
+      kind: outage.detection !== null ? "caught" : outage.unknown === undefined ? "missed" : "unknown",
       text: describeOutage(outage),
     })),
     ...fired.map((alert): AlertMoment => ({

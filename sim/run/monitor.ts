@@ -1,28 +1,31 @@
 /** A run's monitoring: it scrapes while the run goes on, then evaluates the rules and grades the alerts. */
 import { describeOutage } from "../explain/alerts.ts";
 import { formatInstant } from "../explain/index.ts";
+import { assess, type MonitoredRun } from "../metrics/alerts/assess.ts";
 import type { MonitoringConfig } from "../metrics/alerts/config.ts";
-import { grade, type AlertGrades, type FaultSpan } from "../metrics/alerts/grade.ts";
+import { isMissed, type AlertGrades } from "../metrics/alerts/grade.ts";
 import { Impact } from "../metrics/alerts/impact.ts";
 import { alertValues, sloValues, type SloResult } from "../metrics/alerts/metrics.ts";
-import { selectorsIn, type Selector } from "../metrics/alerts/promql/ast.ts";
-import { evaluateRules, type Rule } from "../metrics/alerts/rules.ts";
+import { selectorsIn } from "../metrics/alerts/promql/ast.ts";
+import { Recording } from "../metrics/alerts/recording.ts";
 import type { MetricMoment, MetricValues } from "../metrics/index.ts";
 import type { Outage } from "../metrics/outages/outage.ts";
-import { NAME, seriesKey, type Labels } from "../metrics/series/labels.ts";
-import { Scraper, type SeriesSource } from "../metrics/series/scraper.ts";
-import { SeriesStore, type Sample } from "../metrics/series/store.ts";
-import type { Instrument } from "../metrics/series/target.ts";
+import { seriesKey } from "../metrics/series/labels.ts";
+import type { SeriesSource } from "../metrics/series/scraper.ts";
 import { ownOperationsOf } from "../runtime/program.ts";
-import type { FaultResult } from "../scenario/outcome/result.ts";
+import type { FaultResult, RunResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { TraceSink } from "../trace/event.ts";
 import { outsiders } from "../world/endpoints.ts";
+import { hasEffect } from "../faults/index.ts";
 import { stays } from "../world/faults/index.ts";
 
 const MS = 1_000_000;
 
-export function seriesSourceOf({ world, protocol }: Scenario): SeriesSource {
+/** Runs another scenario for as long as the monitored run lasted. */
+export type Rerun = (scenario: Scenario, sink: TraceSink) => RunResult;
+
+export function seriesSourceOf({ world, protocol, monitoring }: Scenario): SeriesSource {
   return {
     nodes: world.nodes,
     roles: world.roles,
@@ -32,6 +35,9 @@ export function seriesSourceOf({ world, protocol }: Scenario): SeriesSource {
     declared: protocol.metrics,
     refusals: protocol.refusals,
     ownOperations: ownOperationsOf(protocol),
+    options: world.options,
+    exporter: monitoring?.exporter,
+    labels: monitoring?.labels,
   };
 }
 
@@ -46,39 +52,33 @@ export class Monitor {
   readonly #scenario: Scenario;
   readonly #config: MonitoringConfig;
   readonly #impact: Impact;
-  readonly #store: SeriesStore;
-  readonly #selectors: readonly Selector[];
-  /** By instrument: the positions of the series that some rule selects. Only those are stored. */
-  readonly #selected = new WeakMap<Instrument, readonly number[]>();
-  /** By metric: one of its series, as an example for a selector that matches none. */
-  readonly #examples = new Map<string, Labels>();
+  readonly #recording: Recording;
 
   constructor(scenario: Scenario, config: MonitoringConfig) {
-    const source = seriesSourceOf(scenario);
     this.#scenario = scenario;
     this.#config = config;
-    this.#store = new SeriesStore(config.scrapeIntervalNs / MS);
-    this.#impact = new Impact(source, config);
-    this.#selectors = (config.rules ?? []).flatMap(({ expr }) => selectorsIn(expr));
-    const scraper = new Scraper(source, config.scrapeIntervalNs, (timeNs, instruments) =>
-      this.#store.write(this, timeNs / MS, this.#samples(instruments)),
-    );
-    this.sinks = this.#selectors.length === 0 ? [this.#impact] : [this.#impact, scraper];
+    this.#impact = new Impact(seriesSourceOf(scenario), config);
+    this.#recording = this.#newRecording();
+    this.sinks = (config.rules ?? []).length === 0 ? [this.#impact] : [this.#impact, this.#recording.sink];
   }
 
   /** Call it once, when the run has ended. */
-  finish(endNs: number, faults: readonly FaultResult[], outages: readonly Outage[]): Monitored {
-    const { rules, scrapeIntervalNs, minOutageNs } = this.#config;
+  finish(endNs: number, faults: readonly FaultResult[], outages: readonly Outage[], rerun: Rerun | undefined): Monitored {
     const slo = this.#slo(endNs);
-    if (rules === undefined)
+    if (this.#config.rules === undefined)
       return { result: { ...(slo && { slo }) }, values: slo ? sloValues(slo) : {}, warnings: [] };
-    const { episodes, errors } = evaluateRules(rules, this.#store, Math.floor(endNs / MS));
-    const alerts: AlertGrades = {
-      scrapeIntervalNs,
-      minOutageNs,
-      rules: [...new Set(rules.filter(({ type }) => type === "alert").map(({ name }) => name))],
-      ...grade(episodes, this.#impact.outages(outages), spansOf(faults, endNs), scrapeIntervalNs),
-    };
+    const { from, until } = this.#scenario.world.workload;
+    const needsControl = this.#config.rules.length > 0 && faults.some(({ did }) => did);
+    const { grades: alerts, errors } = assess({
+      config: this.#config,
+      source: seriesSourceOf(this.#scenario),
+      endNs,
+      workload: { fromNs: from, untilNs: until },
+      faults: spansOf(faults, endNs),
+      outages: this.#impact.outages(outages),
+      recording: this.#recording,
+      control: needsControl && rerun !== undefined ? this.#control(rerun) : undefined,
+    });
     const failures = [...errors].map(
       ([{ name }, { timeMs, message }]) =>
         `the rule ${name} failed, first at ${formatInstant(timeMs * MS)}: ${message}`,
@@ -86,32 +86,37 @@ export class Monitor {
     return {
       result: { alerts, ...(slo && { slo }) },
       values: { ...alertValues(alerts), ...(slo && sloValues(slo)) },
-      warnings: [...failures, ...rules.flatMap((rule) => this.#unmatched(rule))],
+      warnings: [...failures, ...this.#unmatched(alerts)],
     };
   }
 
-  *#samples(instruments: readonly Instrument[]): Iterable<Sample> {
-    for (const instrument of instruments) {
-      const { series, values } = instrument;
-      if (!this.#selected.has(instrument)) {
-        for (const labels of series) this.#examples.set(labels.get(NAME) ?? "", labels);
-        const isSelected = (at: number): boolean => this.#selectors.some((selector) => selects(selector, series[at]!));
-        this.#selected.set(instrument, [...series.keys()].filter(isSelected));
-      }
-      for (const at of this.#selected.get(instrument) ?? []) yield { labels: series[at]!, value: values[at]! };
-    }
+  #newRecording(): Recording {
+    const { rules = [], scrapeIntervalNs } = this.#config;
+    const selectors = rules.flatMap(({ expr }) => selectorsIn(expr));
+    return new Recording(seriesSourceOf(this.#scenario), scrapeIntervalNs, selectors);
   }
 
-  /** A warning for a selector whose metric exists, but never with its labels. Such a rule is silently blind. */
-  #unmatched({ name, expr }: Rule): string[] {
-    const blind = selectorsIn(expr).find(
-      (selector) =>
-        this.#examples.has(selector.name ?? "") &&
-        ![...this.#store.series(selector.name)].some(({ labels }) => selects(selector, labels)),
+  /** The same run without faults shows what is normal, and which alerts fire anyway. */
+  #control(rerun: Rerun): MonitoredRun["control"] {
+    const { stop: _, ...scenario } = this.#scenario;
+    const recording = this.#newRecording();
+    const unchecked = { expect: [], promised: [], sometimes: undefined, invariants: "off" } as const;
+    const monitoring = { ...this.#config, rules: [], skipped: [] };
+    const result = rerun({ ...scenario, ...unchecked, monitoring, world: { ...scenario.world, faults: [] } }, recording.sink);
+    return { recording, outages: result.alerts?.outages ?? [] };
+  }
+
+  /** A warning for the first selector whose metric exists, but never with its labels. */
+  #unmatched({ blind = [] }: AlertGrades): string[] {
+    const warnings = blind.flatMap(({ name, lacks }) =>
+      lacks.flatMap((lack) => {
+        const metric = lack.replace(/\{.*/s, "");
+        const [example] = this.#recording.scraped.get(metric)?.values() ?? [];
+        if (example === undefined) return [];
+        return `no series of ${metric} has the labels that the rule ${name} selects; they look like ${seriesKey(example)}, and monitoring.labels can set a target's labels`;
+      }),
     );
-    if (blind === undefined) return [];
-    const example = seriesKey(this.#examples.get(blind.name ?? "") as Labels);
-    return [`no series of ${blind.name} has the labels that the rule ${name} selects; they look like ${example}`];
+    return warnings.slice(0, 1);
   }
 
   #slo(endNs: number): SloResult | undefined {
@@ -126,9 +131,9 @@ export class Monitor {
 
 /** The first outage that a metric counts. */
 export function alertMoment(metric: string, grades: AlertGrades | undefined): MetricMoment | undefined {
-  const isMissed = metric.startsWith("alerts.missed");
-  if (!isMissed && metric !== "alerts.outages") return undefined;
-  const first = grades?.outages.find(({ detection }) => !isMissed || detection === null);
+  const wantsMissed = metric.startsWith("alerts.missed");
+  if (!wantsMissed && metric !== "alerts.outages") return undefined;
+  const first = grades?.outages.find((outage) => !wantsMissed || isMissed(outage));
   if (first === undefined) return undefined;
   return {
     event: first.event,
@@ -137,11 +142,8 @@ export function alertMoment(metric: string, grades: AlertGrades | undefined): Me
   };
 }
 
-const selects = ({ matchers }: Selector, labels: Labels): boolean =>
-  matchers.every(({ label, matches }) => matches(labels.get(label) ?? ""));
-
 /** Repairs and operators' commands need no alert. */
-function spansOf(faults: readonly FaultResult[], endNs: number): FaultSpan[] {
+function spansOf(faults: readonly FaultResult[], endNs: number): MonitoredRun["faults"] {
   return faults.flatMap(({ did, fault: kind, command, fromNs, untilNs }, fault) =>
     !did ||
     command !== undefined ||
@@ -149,6 +151,6 @@ function spansOf(faults: readonly FaultResult[], endNs: number): FaultSpan[] {
     kind === "join" ||
     (kind === "restart" && (untilNs ?? fromNs) === fromNs)
       ? []
-      : [{ fault, fromNs, untilNs: untilNs ?? (stays(kind) ? endNs : fromNs) }],
+      : [{ fault, fromNs, untilNs: untilNs ?? (stays(kind) ? endNs : fromNs), affectsDisk: hasEffect(kind, "disk") }],
   );
 }

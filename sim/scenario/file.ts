@@ -139,7 +139,7 @@ export interface ScenarioFile {
   readonly cost?: Partial<Prices>;
   readonly faults?: readonly (FaultItem | undefined)[];
   readonly expect?: ExpectFile;
-  readonly monitoring?: { readonly scrapeInterval?: number; readonly minOutage?: number; readonly minErrorRatio?: number };
+  readonly monitoring?: { readonly scrapeInterval?: number; readonly minOutage?: number; readonly minErrorRatio?: number; readonly exporter?: string; readonly ignore?: readonly (string | undefined)[]; readonly before?: "steady" | "empty" };
   readonly slo?: { readonly objective?: number; readonly latency?: number; readonly freshness?: { readonly metric?: string; readonly within?: number } };
   /** Not a key: `alerts`, `monitoring` and `slo` together, once they have been checked. */
   readonly monitoringConfig?: MonitoringConfig | undefined;

@@ -22,9 +22,17 @@ const fired = {
   firedNs: number,
   resolvedNs: { type: ["number", "null"], description: "Null if it was still firing at the end." },
   isFalseAlarm: { type: "boolean" },
+  firesWithoutFaults: { const: true },
 };
 
 const symptoms = list({ enum: ["unavailable", "errors", "latency", "freshness"] });
+
+const unknown = {
+  description: "Set if the outage is neither caught nor missed: the rules that might have caught it.",
+  ...object({ reason: { enum: ["cannot fire", "still pending"] }, rules: list(text) }),
+};
+
+const outage = { fromNs: number, untilNs: number, event: number, symptoms, detection, pending: text, unrelated: text, unknown };
 
 export const alertsSchema: object = {
   description: "For a scenario with `alerts`: the alerts that fired, and how they relate to outages and faults.",
@@ -32,12 +40,13 @@ export const alertsSchema: object = {
     scrapeIntervalNs: number,
     minOutageNs: number,
     rules: list(text),
-    fired: list(object(fired, ["summary"])),
-    outages: list(
-      object({ fromNs: number, untilNs: number, event: number, symptoms, detection, pending: text }, ["pending"]),
-    ),
+    canFire: number,
+    blind: list(object({ name: text, lacks: list(text), unsupported: text }, ["unsupported"])),
+    before: { enum: ["steady", "empty"] },
+    fired: list(object(fired, ["summary", "firesWithoutFaults"])),
+    outages: list(object(outage, ["pending", "unrelated", "unknown"])),
     faults: list(object({ fault: { ...number, description: "A position in `faults`." }, fromNs: number, detection })),
-  }),
+  }, ["canFire", "blind", "before"]),
 };
 
 export const sloSchema: object = {

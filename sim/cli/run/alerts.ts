@@ -1,5 +1,5 @@
 /** The sections of a run's report that grade its alerts and give the error budget. */
-import { alertMoments, describeDetection, type AlertMoment } from "../../explain/alerts.ts";
+import { alertMoments, describeBlind, describeDetection, type AlertMoment } from "../../explain/alerts.ts";
 import {
   countOf,
   formatCount,
@@ -8,24 +8,29 @@ import {
   formatRatio,
   formatTimeColumn,
 } from "../../explain/index.ts";
-import type { AlertGrades } from "../../metrics/alerts/grade.ts";
+import { isMissed, type AlertGrades } from "../../metrics/alerts/grade.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { fitRows, paragraph } from "../output/terminal.ts";
 import type { ReportStyle } from "./report.ts";
 
 const MOST_ROWS = 16;
+const MOST_BLIND_ROWS = 30;
 /** When rows are left out, the first kinds are kept. */
-const KINDS = ["missed", "caught", "fault", "false alarm", "alert"] as const;
+const KINDS = ["missed", "unknown", "caught", "fault", "false alarm", "alert"] as const;
 
 type Row = Omit<AlertMoment, "kind"> & { readonly kind: (typeof KINDS)[number] };
 
 export function alertSummary({ outages, fired, minOutageNs }: AlertGrades): string {
-  const missed = outages.filter(({ detection }) => detection === null).length;
+  const missed = outages.filter(isMissed).length;
+  const unknown = outages.filter((outage) => outage.unknown !== undefined).length;
   const needless = fired.filter(({ isFalseAlarm }) => isFalseAlarm).length;
-  const caught =
-    outages.length === 0
-      ? `There was no outage of ${formatDuration(minOutageNs)} or more.`
-      : `The alerts ${missed > 0 ? `missed ${formatCount(missed)}` : `caught ${formatCount(outages.length)}`} of ${countOf(outages.length, "outage")}.`;
+  const graded = outages.length - unknown;
+  const sentences = [
+    outages.length === 0 && `There was no outage of ${formatDuration(minOutageNs)} or more.`,
+    graded > 0 && `The alerts ${missed > 0 ? `missed ${formatCount(missed)}` : `caught ${formatCount(graded)}`} of ${countOf(outages.length, "outage")}.`,
+    unknown > 0 && `${countOf(unknown, "outage")} could not be graded.`,
+  ];
+  const caught = sentences.filter(Boolean).join(" ");
   if (fired.length === 0) return `${caught} No alert fired.`;
   return `${caught} ${countOf(fired.length, "alert")} fired${needless === 0 ? "" : `, ${formatCount(needless)} without an outage`}.`;
 }
@@ -54,6 +59,7 @@ export function alertLines(result: RunResult, { paint, columns }: ReportStyle): 
   const times = formatTimeColumn(rows.map(({ timeNs }) => timeNs));
   const colours: { readonly [kind: string]: (text: string) => string } = {
     missed: paint.red,
+    unknown: paint.yellow,
     "false alarm": paint.yellow,
   };
   const table = rows.map(({ kind, text }, at) => [
@@ -62,12 +68,28 @@ export function alertLines(result: RunResult, { paint, columns }: ReportStyle): 
     text,
   ]);
   const more = all.length > rows.length ? ` ${formatCount(all.length - rows.length)} more rows are in --json.` : "";
-  const settings = `${countOf(alerts.rules.length, "alerting rule")}, scraped every ${formatDuration(alerts.scrapeIntervalNs)}.`;
+  const count = (alerts.canFire ?? alerts.rules.length) + (alerts.blind?.length ?? 0);
+  const before = alerts.before === undefined ? "" : ` ${BEFORE[alerts.before]}`;
+  const settings = `${countOf(count, "alerting rule")}, scraped every ${formatDuration(alerts.scrapeIntervalNs)}.${before}`;
   return [
     paragraph(alertSummary(alerts), columns, "  "),
     ...fitRows(table, columns),
+    ...blindLines(alerts, columns),
     paint.dim(paragraph(`${settings}${more}`, columns, "  ")),
   ];
+}
+
+const BEFORE = {
+  steady: "Ranges and offsets treat the time before the run as healthy and steady.",
+  empty: "Ranges and offsets find no samples before the run, so a long range holds only the run so far.",
+};
+
+function blindLines({ canFire = 0, blind = [] }: AlertGrades, columns: ReportStyle["columns"]): string[] {
+  if (blind.length === 0) return [];
+  const rows = blind.slice(0, MOST_BLIND_ROWS).map((rule) => [`    ${rule.name}`, describeBlind(rule)]);
+  const more = blind.length > rows.length ? [`    ${formatCount(blind.length - rows.length)} more are in --json.`] : [];
+  const title = `${formatCount(blind.length)} of ${countOf(canFire + blind.length, "rule")} cannot fire:`;
+  return [paragraph(title, columns, "  "), ...fitRows(rows, columns), ...more];
 }
 
 const DAY_NS = 86_400e9;

@@ -1,5 +1,5 @@
 /** What a scenario says about its monitoring. */
-import type { Rule } from "./rules.ts";
+import type { Rule, SkippedRule } from "./rules.ts";
 
 export interface Slo {
   /** The share of operations that must be good. */
@@ -19,6 +19,12 @@ export interface MonitoringConfig {
   readonly minErrorRatio: number;
   /** Undefined if the scenario has no `alerts`. */
   readonly rules?: readonly Rule[] | undefined;
+  readonly skipped?: readonly SkippedRule[] | undefined;
+  /** The real exporter whose series the run exposes, and labels for its targets. */
+  readonly exporter?: string | undefined;
+  readonly labels?: { readonly [name: string]: string } | undefined;
+  /** What ranges and offsets find before the run. The default is `steady`. */
+  readonly before?: "steady" | "empty" | undefined;
   readonly slo?: Slo | undefined;
 }
 

@@ -1,4 +1,5 @@
 /** Grades a run's alerts against its outages and faults. Times are nanoseconds. */
+import { Credit, overlaps, type Circumstances, type Span } from "./credit.ts";
 import type { Disruption, Symptom } from "./impact.ts";
 import type { Episode } from "./rules.ts";
 
@@ -12,6 +13,8 @@ export interface FiredAlert {
   readonly resolvedNs: number | null;
   /** It belongs to no outage. */
   readonly isFalseAlarm: boolean;
+  /** It also fires in the same run without faults. */
+  readonly firesWithoutFaults?: true | undefined;
 }
 
 /** The first alert for an outage or fault, and how long after the start it fired: 0 if it was firing already. */
@@ -29,6 +32,19 @@ export interface GradedOutage {
   readonly detection: Detection | null;
   /** For a missed outage: a rule that became pending, but did not stay so for its `for`. */
   readonly pending?: string | undefined;
+  /** For a missed outage: a rule that was firing, but would have fired without the outage's fault too. */
+  readonly unrelated?: string | undefined;
+  /** Set if it is neither caught nor missed: the rules that might have caught it, and why that is unknown. */
+  readonly unknown?: { readonly reason: "cannot fire" | "still pending"; readonly rules: readonly string[] } | undefined;
+}
+
+/** An alerting rule that cannot fire in this run. */
+export interface BlindRule {
+  readonly name: string;
+  /** The metrics or series that it reads and the run does not have. */
+  readonly lacks: readonly string[];
+  /** For a rule that was skipped: what is not supported. */
+  readonly unsupported?: string | undefined;
 }
 
 export interface GradedFault {
@@ -43,67 +59,100 @@ export interface AlertGrades {
   readonly minOutageNs: number;
   /** The names of the alerting rules. */
   readonly rules: readonly string[];
+  /** How many alerting rules can fire, and those that cannot. Results of older releases lack both. */
+  readonly canFire?: number | undefined;
+  readonly blind?: readonly BlindRule[] | undefined;
+  /** What ranges and offsets find before the run, if some rule has any. */
+  readonly before?: "steady" | "empty" | undefined;
   readonly fired: readonly FiredAlert[];
   readonly outages: readonly GradedOutage[];
   readonly faults: readonly GradedFault[];
 }
 
-export interface FaultSpan {
+export interface FaultSpan extends Span {
   readonly fault: number;
-  readonly fromNs: number;
-  readonly untilNs: number;
 }
 
-interface Span {
-  readonly fromNs: number;
-  readonly untilNs: number;
+export interface Observed extends Circumstances {
+  readonly episodes: readonly Episode[];
+  readonly outages: readonly Disruption[];
+  readonly faults: readonly FaultSpan[];
+  /** The names of the rules that cannot fire, but might have caught this outage in production. */
+  mightCatch(outage: Span): readonly string[];
 }
 
 const MS = 1_000_000;
+/** An outage starts with its first failed operation, which can have been in flight when the fault began. */
+const IN_FLIGHT_NS = 1_000 * MS;
 
-export function grade(
-  episodes: readonly Episode[],
-  outages: readonly Disruption[],
-  faults: readonly FaultSpan[],
-  scrapeIntervalNs: number,
-): Pick<AlertGrades, "fired" | "outages" | "faults"> {
-  // A watchdog, or a threshold that normal traffic exceeds, would otherwise catch every outage.
-  const firstFaultNs = faults.reduce((first, { fromNs }) => Math.min(first, fromNs), Infinity);
-  const healthyUntilNs = firstFaultNs <= (outages[0]?.fromNs ?? Infinity) ? firstFaultNs : 0;
-  const isConstant = ({ pendingMs, resolvedMs }: Episode): boolean =>
-    resolvedMs === null && (pendingMs * MS < healthyUntilNs || (pendingMs === 0 && firstFaultNs > 0));
-  // The last effect of a span reaches an alert through a scrape, perhaps a recording rule, and its own evaluation.
-  const belongsTo = (episode: Episode, { fromNs, untilNs }: Span): boolean =>
-    !isConstant(episode) &&
-    episode.pendingMs * MS <=
-      untilNs + scrapeIntervalNs + (2 * episode.rule.intervalMs + episode.rule.queryOffsetMs) * MS &&
-    (episode.resolvedMs ?? Infinity) * MS > fromNs;
+export const isMissed = ({ detection, unknown }: GradedOutage): boolean => detection === null && unknown === undefined;
+
+interface Firing {
+  readonly episode: Episode;
+  readonly atNs: number;
+}
+
+const detectionOf = (firing: Firing | undefined, { fromNs }: Span): Detection | null =>
+  firing === undefined ? null : { alert: firing.episode.rule.name, afterNs: Math.max(0, firing.atNs - fromNs) };
+
+export function grade(observed: Observed): Pick<AlertGrades, "fired" | "outages" | "faults"> {
+  const { episodes, outages, faults } = observed;
+  const credit = new Credit(observed);
   const fired = episodes.filter(({ firedMs }) => firedMs !== null).sort((a, b) => a.firedMs! - b.firedMs!);
-  const detection = (episode: Episode | undefined, { fromNs }: Span): Detection | null =>
-    episode === undefined ? null : { alert: episode.rule.name, afterNs: Math.max(0, episode.firedMs! * MS - fromNs) };
-
+  const firingsFor = (span: Span, isOutage: boolean): Firing[] =>
+    fired
+      .flatMap((episode) => [credit.firedFor(episode, span, isOutage)].flatMap((atNs) => (atNs === undefined ? [] : [{ episode, atNs }])))
+      .sort((a, b) => a.atNs - b.atNs);
+  // An alert that caught an outage and still fires is an open incident, so it covers a relapse.
+  const [related, catching] = [new Set<Episode>(), new Set<Episode>()];
   const gradeOutage = (outage: Disruption): GradedOutage => {
-    const first = fired.find((episode) => belongsTo(episode, outage));
-    const pending = first === undefined ? episodes.find((episode) => belongsTo(episode, outage))?.rule.name : undefined;
-    return { ...outage, detection: detection(first, outage), ...(pending !== undefined && { pending }) };
+    const [firings, sinceNs] = [firingsFor(outage, true), triggerNs(outage, faults)];
+    const own = firings.filter(({ episode, atNs }) => atNs >= sinceNs || catching.has(episode));
+    for (const { episode } of firings) related.add(episode);
+    for (const { episode } of own) catching.add(episode);
+    return { ...outage, detection: detectionOf(own[0], outage), ...(own.length === 0 && whyUncaught(outage, observed, credit)) };
   };
   const gradeFault = ({ fault, fromNs, untilNs }: FaultSpan): GradedFault => {
     // An outage can outlast the fault that caused it.
     const outlasting = outages.find((outage) => outage.fromNs <= untilNs && outage.untilNs > untilNs);
     const span = { fromNs, untilNs: outlasting?.untilNs ?? untilNs };
-    const own = fired.filter((episode) => belongsTo(episode, span));
-    return { fault, fromNs, detection: detection(own.find(({ firedMs }) => firedMs! * MS >= fromNs) ?? own[0], span) };
+    const own = firingsFor(span, false);
+    const first = own.find(({ atNs }) => atNs >= fromNs) ?? own.find(({ episode }) => catching.has(episode));
+    return { fault, fromNs, detection: detectionOf(first, span) };
   };
+  const graded = outages.map(gradeOutage);
   return {
-    fired: fired.map((episode) => firedAlert(episode, !outages.some((outage) => belongsTo(episode, outage)))),
-    outages: outages.map(gradeOutage),
+    fired: fired.map((episode) => firedAlert(episode, !related.has(episode), credit.occursAnyway(episode))),
+    outages: graded,
     faults: faults.map(gradeFault),
+  };
+}
+
+/** The start of the last fault that was active when the outage began. An alert that fired earlier did not need it. */
+function triggerNs({ fromNs }: Span, faults: readonly Span[]): number {
+  const active = faults.filter((fault) => overlaps(fault, { fromNs, untilNs: fromNs + IN_FLIGHT_NS }));
+  const lastNs = active.reduce((last, fault) => Math.max(last, fault.fromNs), 0);
+  return Math.min(lastNs, fromNs);
+}
+
+function whyUncaught(outage: Span, observed: Observed, credit: Credit): Pick<GradedOutage, "pending" | "unrelated" | "unknown"> {
+  const near = observed.episodes.filter((episode) => credit.isNear(episode, outage));
+  const pending = near.filter((episode) => episode.firedMs === null && !credit.occursAnyway(episode));
+  const undecided = [...new Set(pending.filter(({ resolvedMs }) => resolvedMs === null).map(({ rule }) => rule.name))];
+  if (undecided.length > 0) return { unknown: { reason: "still pending", rules: undecided } };
+  const rules = observed.mightCatch(outage);
+  const unrelated = near.find(({ firedMs }) => firedMs !== null)?.rule.name;
+  return {
+    ...(pending[0] !== undefined && { pending: pending[0].rule.name }),
+    ...(unrelated !== undefined && { unrelated }),
+    ...(rules.length > 0 && { unknown: { reason: "cannot fire", rules } }),
   };
 }
 
 function firedAlert(
   { rule, labels, summary, pendingMs, firedMs, resolvedMs }: Episode,
   isFalseAlarm: boolean,
+  firesWithoutFaults: boolean,
 ): FiredAlert {
   return {
     name: rule.name,
@@ -113,5 +162,6 @@ function firedAlert(
     firedNs: firedMs! * MS,
     resolvedNs: resolvedMs === null ? null : resolvedMs * MS,
     isFalseAlarm,
+    ...(firesWithoutFaults && { firesWithoutFaults }),
   };
 }

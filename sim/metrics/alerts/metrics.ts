@@ -1,6 +1,6 @@
 /** The grades of a scenario's alerts and its SLO, as metrics for `expect`, `sweep` and `hunt`. */
 import { ratio, type MetricInfo, type MetricValues } from "../metric.ts";
-import type { AlertGrades, Detection } from "./grade.ts";
+import { isMissed, type AlertGrades, type Detection } from "./grade.ts";
 
 const harm = (unit: MetricInfo["unit"], summary: string): MetricInfo => ({ unit, isHarmful: true, summary });
 
@@ -8,6 +8,7 @@ export const alertMetrics: Readonly<Record<string, MetricInfo>> = {
   "alerts.fired": { unit: "count", summary: "Alerts that fired. Each set of labels counts, each time it fires." },
   "alerts.outages": harm("count", "User-visible outages that lasted at least monitoring.minOutage."),
   "alerts.missed": harm("count", "User-visible outages that no alert caught."),
+  "alerts.ungraded": harm("count", "Outages that only a rule that cannot fire, or is still pending, might have caught."),
   "alerts.missedTime": harm("duration", "The total length of the outages that no alert caught."),
   "alerts.falseAlarms": harm("count", "Alerts that fired without a user-visible outage."),
   "alerts.undetectedFaults": harm("count", "Faults for which no alert fired, whether or not they affected users."),
@@ -52,12 +53,13 @@ const delays = (graded: readonly { readonly detection: Detection | null }[]): nu
   graded.flatMap(({ detection }) => (detection === null ? [] : [detection.afterNs]));
 
 export function alertValues({ fired, outages, faults }: AlertGrades): MetricValues {
-  const missed = outages.filter(({ detection }) => detection === null);
+  const missed = outages.filter(isMissed);
   const detected = delays(faults);
   return {
     "alerts.fired": fired.length,
     "alerts.outages": outages.length,
     "alerts.missed": missed.length,
+    "alerts.ungraded": outages.filter(({ unknown }) => unknown !== undefined).length,
     "alerts.missedTime": sum(missed.map(({ fromNs, untilNs }) => untilNs - fromNs)),
     "alerts.falseAlarms": fired.filter(({ isFalseAlarm }) => isFalseAlarm).length,
     "alerts.undetectedFaults": faults.length - detected.length,

@@ -1,15 +1,17 @@
 /** Reads `alerts`, `monitoring` and `slo`, and warns about rules that cannot work in this run. */
 import type { MonitoringConfig, Slo } from "../../metrics/alerts/config.ts";
 import { selectorsIn } from "../../metrics/alerts/promql/ast.ts";
-import type { Rule } from "../../metrics/alerts/rules.ts";
+import type { Rule, SkippedRule } from "../../metrics/alerts/rules.ts";
+import { exporters } from "../../metrics/series/exporters/index.ts";
 import { allFamilies, sampleNames } from "../../metrics/series/families.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import type { ScenarioFile } from "../file.ts";
 import { monitoringDefaults } from "../format/alerts.ts";
 import { didYouMean, oneOf } from "../reading/diagnostics.ts";
 import type { Reader } from "../reading/reader.ts";
-import { formatDuration } from "../values/quantities.ts";
-import { readDuration, readRules } from "./rules.ts";
+import { formatDuration, quote } from "../values/quantities.ts";
+import { checkExporter, suggestExporter } from "./exporter.ts";
+import { readDuration, readRules, readTexts } from "./rules.ts";
 
 const MS = 1_000_000;
 const DEFAULT_WINDOW_MS = 30 * 86_400_000;
@@ -28,7 +30,11 @@ export function readMonitoring(
   const interval = reader.spotOf("monitoring.scrapeInterval", "alerts");
   if (scrapeIntervalNs % MS !== 0)
     reader.report(interval, "the scrape interval must be a whole number of milliseconds");
-  const rules = readRules(reader, scrapeIntervalNs / MS);
+  const read = withoutIgnored(readRules(reader, scrapeIntervalNs / MS), file, reader);
+  const rules = read?.filter((rule) => "expr" in rule);
+  const skipped = read?.filter((rule) => "reason" in rule) ?? [];
+  const { exporter, before } = file.monitoring ?? {};
+  checkExporter(exporter, protocol, file, reader);
   const durationNs = file.duration ?? 0;
   const shortestNs = Math.min(scrapeIntervalNs, ...(rules ?? []).map(({ intervalMs }) => intervalMs * MS));
   if (rules !== undefined && durationNs / shortestNs > MOST_SCRAPES)
@@ -38,14 +44,41 @@ export function readMonitoring(
       `use at least ${formatDuration(Math.ceil(durationNs / MOST_SCRAPES / MS) * MS)}`,
     );
   if (rules !== undefined)
-    reader.warnings.push(...unknownMetrics(rules, protocol), ...misfits(rules, scrapeIntervalNs, durationNs));
+    reader.warnings.push(
+      ...skippedRules(skipped),
+      ...unknownMetrics(rules, skipped, protocol, exporter),
+      ...misfits(rules, scrapeIntervalNs, durationNs),
+    );
   return {
     scrapeIntervalNs,
     minOutageNs: file.monitoring?.minOutage ?? monitoringDefaults.minOutage,
     minErrorRatio: file.monitoring?.minErrorRatio ?? monitoringDefaults.minErrorRatio,
     rules,
+    skipped,
+    exporter,
+    labels: readTexts(reader, "monitoring.labels"),
+    before,
     slo: readSlo(file, reader),
   };
+}
+
+function withoutIgnored<Named extends { readonly name: string }>(
+  rules: readonly Named[] | undefined,
+  { monitoring }: ScenarioFile,
+  reader: Reader,
+): Named[] | undefined {
+  const [ignored, names] = [monitoring?.ignore ?? [], rules?.map(({ name }) => name) ?? []];
+  for (const [at, name] of ignored.entries())
+    if (name !== undefined && !names.includes(name))
+      reader.report(reader.spotOf(`monitoring.ignore.${at}`, "monitoring.ignore"), `there is no rule ${quote(name)}${didYouMean(name, names)}`);
+  return rules?.filter(({ name }) => !ignored.includes(name));
+}
+
+function skippedRules(skipped: readonly SkippedRule[]): string[] {
+  return [...new Set(skipped.map(({ reason }) => reason))].map((reason) => {
+    const names = [...new Set(skipped.filter((rule) => rule.reason === reason).map(({ name }) => name))];
+    return `skipped ${names.length === 1 ? "the rule" : "the rules"} ${oneOf(names, "and")}: ${reason}`;
+  });
 }
 
 function readSlo({ slo }: ScenarioFile, reader: Reader): Slo | undefined {
@@ -60,15 +93,16 @@ function readSlo({ slo }: ScenarioFile, reader: Reader): Slo | undefined {
 }
 
 /** Not an error, because a real rule file also watches things that are not simulated. */
-function unknownMetrics(rules: readonly Rule[], protocol: AnyProtocol): string[] {
-  const recorded = rules.filter(({ type }) => type === "record").map(({ name }) => name);
-  const known = [...allFamilies(protocol.metrics).flatMap(sampleNames), ...recorded, "ALERTS"];
+function unknownMetrics(rules: readonly Rule[], skipped: readonly SkippedRule[], protocol: AnyProtocol, exporter: string | undefined): string[] {
+  const families = [...allFamilies(protocol.metrics), ...(exporters[exporter ?? ""]?.families ?? [])];
+  const recorded = [...rules, ...skipped].filter(({ type }) => type === "record").map(({ name }) => name);
+  const known = [...families.flatMap(sampleNames), ...recorded, "ALERTS"];
   const used = rules.flatMap(({ expr }) => selectorsIn(expr).flatMap(({ name }) => name ?? []));
   const unknown = [...new Set(used)].filter((name) => !known.includes(name));
   const [first] = unknown;
   if (first === undefined) return [];
   const meant = unknown.length === 1 ? didYouMean(first, known) : "";
-  const advice = meant || "; a recording rule can map a simulated metric to your name";
+  const advice = (exporter === undefined && suggestExporter(used, protocol)) || meant || "; a recording rule can map a simulated metric to your name";
   return [
     `the rules use ${unknown.length === 1 ? "a metric" : "metrics"} that this run does not have: ${some(unknown)}${advice}`,
   ];

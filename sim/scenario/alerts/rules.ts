@@ -1,9 +1,9 @@
 /** Reads the rules under `alerts`. Errors point into the expression, in the scenario or in the rule file. */
 import { isMap, isScalar, isSeq } from "yaml";
-import { PromQLError, type Expr } from "../../metrics/alerts/promql/ast.ts";
+import { PromQLError, UnsupportedError, type Expr } from "../../metrics/alerts/promql/ast.ts";
 import { durationMs } from "../../metrics/alerts/promql/literals.ts";
 import { parsePromQL } from "../../metrics/alerts/promql/parse.ts";
-import type { Rule } from "../../metrics/alerts/rules.ts";
+import type { Rule, SkippedRule } from "../../metrics/alerts/rules.ts";
 import type { Reader } from "../reading/reader.ts";
 import { found, textOf, type Spot } from "../reading/spot.ts";
 import { parseDuration, QuantityError, quote } from "../values/quantities.ts";
@@ -11,10 +11,12 @@ import { parseDuration, QuantityError, quote } from "../values/quantities.ts";
 type Texts = { readonly [name: string]: string };
 type Inherited = Pick<Rule, "intervalMs" | "queryOffsetMs" | "limit" | "labels">;
 
+type Read = Rule | SkippedRule;
+
 const RULE_KEYS = ["expr", "for", "keep_firing_for", "labels", "annotations"];
 
 /** Undefined if the scenario has no `alerts`. Rules with errors are reported and left out. */
-export function readRules(reader: Reader, intervalMs: number): Rule[] | undefined {
+export function readRules(reader: Reader, intervalMs: number): Read[] | undefined {
   const spot = reader.at("alerts");
   if (spot === undefined) return undefined;
   return (isSeq(spot.node) ? itemsAt(reader, "alerts") : ["alerts"]).flatMap((path) => {
@@ -34,16 +36,16 @@ function itemsAt(reader: Reader, path: string): string[] {
   return isSeq(node) ? node.items.map((_, at) => `${path}.${at}`) : [];
 }
 
-function readGroup(reader: Reader, path: string, scrapeMs: number): Rule[] {
+function readGroup(reader: Reader, path: string, scrapeMs: number): Read[] {
   const intervalMs = readDuration(reader, `${path}.interval`) || scrapeMs;
   const labels = readTexts(reader, `${path}.labels`);
   const queryOffsetMs = readDuration(reader, `${path}.query_offset`) ?? 0;
   const limitSpot = reader.at(`${path}.limit`);
   const inherited = { intervalMs, queryOffsetMs, limit: Number(limitSpot && textOf(limitSpot)) || 0, labels };
-  return itemsAt(reader, `${path}.rules`).flatMap((rule) => readRule(reader, rule, inherited));
+  return itemsAt(reader, `${path}.rules`).flatMap((rule) => readRule(reader, rule, inherited, true));
 }
 
-function readRule(reader: Reader, path: string, { labels, ...inherited }: Inherited): Rule[] {
+function readRule(reader: Reader, path: string, { labels, ...inherited }: Inherited, maySkip = false): Read[] {
   const record = reader.at(`${path}.record`);
   const nameSpot = record ?? reader.at(`${path}.alert`) ?? reader.at(`${path}.name`);
   const name = nameSpot && textOf(nameSpot);
@@ -52,7 +54,7 @@ function readRule(reader: Reader, path: string, { labels, ...inherited }: Inheri
     reader.report(record, `${quote(name)} is not a valid metric name`, "use letters, digits, _ and :");
   for (const key of ["for", "keep_firing_for", "annotations"].flatMap((one) => reader.keyAt(`${path}.${one}`) ?? []))
     if (record !== undefined) reader.report(key, `a recording rule cannot have ${found(key)}`);
-  const expr = readExpr(reader, `${path}.expr`);
+  const expr = readExpr(reader, `${path}.expr`, maySkip);
   const rest = {
     ...inherited,
     forMs: readDuration(reader, `${path}.for`) ?? 0,
@@ -60,7 +62,8 @@ function readRule(reader: Reader, path: string, { labels, ...inherited }: Inheri
     labels: { ...labels, ...readTexts(reader, `${path}.labels`) },
     summary: readTexts(reader, `${path}.annotations`)["summary"],
   };
-  return name === undefined || expr === undefined ? [] : [{ type: record ? "record" : "alert", name, expr, ...rest }];
+  if (name === undefined || expr === undefined) return [];
+  return [{ type: record ? "record" : "alert", name, ...(typeof expr === "string" ? { reason: expr } : { expr }), ...rest }];
 }
 
 /** Milliseconds, from a Prometheus duration such as `1h30m` or a scenario's such as `1.5s`. */
@@ -77,7 +80,7 @@ export function readDuration(reader: Reader, path: string): number | undefined {
   }
 }
 
-function readTexts(reader: Reader, path: string): Texts {
+export function readTexts(reader: Reader, path: string): Texts {
   const spot = reader.at(path);
   if (spot === undefined || (isScalar(spot.node) && spot.node.value === null)) return {};
   if (!isMap(spot.node)) return reader.report(spot, `expected a map of names and texts, found ${found(spot)}`) ?? {};
@@ -94,7 +97,8 @@ function readTexts(reader: Reader, path: string): Texts {
   return Object.fromEntries(entries);
 }
 
-function readExpr(reader: Reader, path: string): Expr | undefined {
+/** A text says why a rule is skipped: one unsupported rule must not refuse a file that Prometheus accepts. */
+function readExpr(reader: Reader, path: string, maySkip: boolean): Expr | string | undefined {
   const spot = reader.at(path);
   const text = spot && textOf(spot);
   if (spot === undefined || text === undefined) return undefined;
@@ -102,6 +106,7 @@ function readExpr(reader: Reader, path: string): Expr | undefined {
     return parsePromQL(text);
   } catch (error) {
     if (!(error instanceof PromQLError)) throw error;
+    if (maySkip && error instanceof UnsupportedError) return error.message;
     const [from, last] = [positionOf(spot, text, error.from), positionOf(spot, text, error.to - 1)];
     reader.diagnostics.push(spot.source.diagnostic(from, last + 1, error.message, error.hint));
     return undefined;

@@ -1,5 +1,6 @@
 /** `alerts`, `monitoring` and `slo`. */
 import { ms, seconds } from "../../kernel/time.ts";
+import { exporters } from "../../metrics/series/exporters/index.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import type { FieldsShape, FileShape } from "../reading/shape.ts";
 
@@ -69,6 +70,19 @@ export const monitoring: FileShape = {
   summary: "How the run is scraped, and what counts as an outage when alerts are graded.",
   aliases: { scrape_interval: "scrapeInterval" },
   fields: {
+    exporter: {
+      type: "choice",
+      of: Object.keys(exporters),
+      summary: "Adds the series, labels and job of a real system: etcd for raft, kafka, or postgres or redis for primary-backup.",
+    },
+    labels: { type: "anything", summary: "Target labels to add or replace, such as { job: my-etcd, cluster: prod }." },
+    ignore: { type: "oneOrMany", of: { type: "text" }, summary: "The names of rules to leave out." },
+    before: {
+      type: "choice",
+      of: ["steady", "empty"],
+      default: "steady",
+      summary: "What ranges and offsets find before the run: a healthy and steady system, or no samples.",
+    },
     scrapeInterval: {
       type: "duration",
       min: ms(1),

@@ -1,0 +1,113 @@
+/** Evaluates the rules on a run and on its fault-free control, and grades the alerts. Times are nanoseconds. */
+import { exporters } from "../series/exporters/index.ts";
+import type { SeriesSource } from "../series/scraper.ts";
+import { baselinesOf, extendBack, healthyPeriod, type Period } from "../series/steady.ts";
+import { blindRules } from "./blind.ts";
+import type { MonitoringConfig } from "./config.ts";
+import { overlaps, type Span } from "./credit.ts";
+import { grade, type AlertGrades, type BlindRule, type FaultSpan } from "./grade.ts";
+import type { Disruption } from "./impact.ts";
+import { lackingIn } from "./lacking.ts";
+import { operandsOf, type Expr } from "./promql/ast.ts";
+import type { Recording } from "./recording.ts";
+import { evaluateRules, recordPast, type Evaluation, type Rule } from "./rules.ts";
+import { timingsOf, type Timing } from "./timing.ts";
+
+export interface MonitoredRun {
+  readonly config: MonitoringConfig;
+  readonly source: SeriesSource;
+  readonly endNs: number;
+  readonly workload: Span;
+  readonly faults: readonly (FaultSpan & { readonly affectsDisk: boolean })[];
+  readonly outages: readonly Disruption[];
+  readonly recording: Recording;
+  /** The same scenario and seed without faults. Undefined if the run has none, or cannot be repeated. */
+  readonly control: { readonly recording: Recording; readonly outages: readonly Span[] } | undefined;
+}
+
+const MS = 1_000_000;
+
+export function assess(run: MonitoredRun): { grades: AlertGrades; errors: Evaluation["errors"] } {
+  const { config, source, recording, control, faults, outages } = run;
+  const { rules = [], skipped = [], scrapeIntervalNs, minOutageNs } = config;
+  const recordings = [recording, ...(control === undefined ? [] : [control.recording])];
+  const lacks = blindRules(rules, lackingIn(source, recordings));
+  const live = rules.filter((rule) => !lacks.has(rule));
+  const isSteady = config.before !== "empty" && addPast(run, recordings, live);
+  const [own, ofControl] = recordings.map(({ store }) => evaluateRules(live, store, Math.floor(run.endNs / MS)));
+  const timingOf = timingsOf(rules, scrapeIntervalNs / MS);
+  const suspects = suspectsOf(config, lacks, timingOf);
+  const alerting = live.filter(({ type }) => type === "alert");
+  const grades: AlertGrades = {
+    scrapeIntervalNs,
+    minOutageNs,
+    rules: [...new Set([...rules, ...skipped].filter(({ type }) => type === "alert").map(({ name }) => name))],
+    canFire: alerting.length,
+    blind: suspects.map(({ rule }) => rule),
+    ...(live.some(({ expr }) => looksBack(expr)) && { before: isSteady ? "steady" : "empty" }),
+    ...grade({
+      episodes: own!.episodes,
+      outages,
+      faults,
+      control: control && { episodes: ofControl!.episodes, outages: control.outages },
+      timingOf,
+      mightCatch: (outage) => [...new Set(suspects.filter((one) => mightCatch(one, outage, run)).map(({ rule }) => rule.name))],
+    }),
+  };
+  return { grades, errors: own!.errors };
+}
+
+const looksBack = (expr: Expr): boolean =>
+  expr.kind === "subquery" ||
+  (expr.kind === "selector" ? expr.rangeMs !== undefined || expr.offsetMs > 0 : operandsOf(expr).some(looksBack));
+
+const periodOf = ({ fromNs, untilNs }: Span): Period => ({ fromMs: fromNs / MS, untilMs: untilNs / MS });
+
+/** False if there is no healthy period to measure. */
+function addPast(run: MonitoredRun, recordings: readonly Recording[], rules: readonly Rule[]): boolean {
+  const { recording, outages } = run.control ?? run;
+  const { intervalMs } = recording.store;
+  const firstFaultNs = run.faults.reduce((first, { fromNs }) => Math.min(first, fromNs), Infinity);
+  const untilNs = Math.min(run.workload.untilNs, run.endNs, run.control === undefined ? firstFaultNs : Infinity);
+  const period = healthyPeriod(periodOf({ ...run.workload, untilNs }), outages.map(periodOf), intervalMs);
+  if (period === undefined) return false;
+  const baselines = baselinesOf(recording.store, period, (labels) => recording.isCounter(labels));
+  for (const { store } of recordings) {
+    extendBack(store, baselines, firstFaultNs === 0 ? -intervalMs : 0);
+    recordPast(rules, store);
+  }
+  return true;
+}
+
+/** A rule that cannot fire here. */
+interface Suspect {
+  readonly rule: BlindRule;
+  /** An outage must last this long to satisfy its `for`. */
+  readonly needsNs: number;
+  readonly isAboutStorage: boolean;
+}
+
+function suspectsOf(
+  { skipped = [], exporter = "" }: MonitoringConfig,
+  blind: ReadonlyMap<Rule, readonly string[]>,
+  timingOf: (rule: Rule) => Timing,
+): Suspect[] {
+  const isStorage = (lack: string): boolean => exporters[exporter]?.storage.test(lack.replace(/^\{__name__=~"/, "")) === true;
+  return [
+    ...[...blind].map(([rule, lacks]) => ({
+      rule: { name: rule.name, lacks },
+      needsNs: (rule.forMs - timingOf(rule).memoryMs) * MS,
+      isAboutStorage: lacks.some(isStorage),
+    })),
+    ...skipped
+      .filter(({ type }) => type === "alert")
+      .map(({ name, reason }) => ({ rule: { name, lacks: [], unsupported: reason }, needsNs: 0, isAboutStorage: false })),
+  ];
+}
+
+/** A rule reacts to an outage's faults too, and they can last longer than the outage. */
+function mightCatch({ needsNs, isAboutStorage }: Suspect, outage: Span, run: MonitoredRun): boolean {
+  const faults = run.faults.filter((fault) => overlaps(fault, outage));
+  if (isAboutStorage && !faults.some(({ affectsDisk }) => affectsDisk)) return false;
+  return [outage, ...faults].some(({ fromNs, untilNs }) => untilNs - fromNs >= needsNs);
+}

@@ -1,0 +1,34 @@
+/** Decides which selectors match nothing that a run exposes. */
+import { exporters } from "../series/exporters/index.ts";
+import { declaredFamilies, sampleNames, snakeCase } from "../series/families.ts";
+import { NAME, type Labels } from "../series/labels.ts";
+import type { SeriesSource } from "../series/scraper.ts";
+import type { Lacking } from "./blind.ts";
+import { selects, type Matcher } from "./promql/ast.ts";
+import type { Recording } from "./recording.ts";
+
+/** By metric that may appear only at its first event: the labels whose values come from events. */
+function eventLabels({ declared, exporter }: SeriesSource): Map<string, readonly string[]> {
+  const ofProtocol = [...declaredFamilies(declared)].map(([{ by = [] }, family]) => ({ family, labels: by.map(snakeCase) }));
+  const ofExporter = (exporters[exporter ?? ""]?.families ?? []).map((family) => ({ family, labels: [] }));
+  return new Map([...ofProtocol, ...ofExporter].flatMap(({ family, labels }) => sampleNames(family).map((name) => [name, labels] as const)));
+}
+
+const textOf = (matchers: readonly Matcher[]): string =>
+  `{${matchers.map(({ label, operator, value }) => `${label}${operator}${JSON.stringify(value)}`).join(", ")}}`;
+
+export function lackingIn(source: SeriesSource, recordings: readonly Recording[]): Lacking {
+  const late = eventLabels(source);
+  const seriesOf = (name: string | undefined): Labels[] =>
+    recordings.flatMap(({ scraped }) => (name === undefined ? [...scraped.values()] : (scraped.get(name) ?? []))).flatMap((byKey) => [...byKey.values()]);
+  return ({ name, matchers: all }) => {
+    if (name === "ALERTS") return undefined;
+    const series = seriesOf(name);
+    if (name !== undefined && series.length === 0) return late.has(name) ? undefined : name;
+    const matchers = all.filter(({ label }) => late.get(name ?? "")?.includes(label) !== true);
+    if (series.some((labels) => selects({ matchers }, labels))) return undefined;
+    const failing = matchers.filter((one) => !series.some((labels) => selects({ matchers: [one] }, labels)));
+    const shown = failing.length > 0 ? failing : matchers.filter(({ label }) => label !== NAME || name === undefined);
+    return `${name ?? ""}${textOf(shown)}`;
+  };
+}

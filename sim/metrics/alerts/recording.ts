@@ -1,0 +1,52 @@
+/** Stores the scraped samples that some rule selects, and remembers which series exist. */
+import type { TraceSink } from "../../trace/event.ts";
+import { NAME, seriesKey, type Labels } from "../series/labels.ts";
+import { Scraper, type SeriesSource } from "../series/scraper.ts";
+import { SeriesStore, type Sample } from "../series/store.ts";
+import type { Instrument } from "../series/target.ts";
+import { selects, type Selector } from "./promql/ast.ts";
+
+const MS = 1_000_000;
+
+export class Recording {
+  readonly sink: TraceSink;
+  readonly store: SeriesStore;
+  /** By metric and key: every series that was scraped, selected or not. */
+  readonly scraped = new Map<string, Map<string, Labels>>();
+  readonly #selectors: readonly Selector[];
+  /** By instrument: the positions of the series that some rule selects. */
+  readonly #selected = new WeakMap<Instrument, readonly number[]>();
+  readonly #counters = new Set<string>();
+
+  constructor(source: SeriesSource, intervalNs: number, selectors: readonly Selector[]) {
+    this.#selectors = selectors;
+    this.store = new SeriesStore(intervalNs / MS);
+    this.sink = new Scraper(source, intervalNs, (timeNs, instruments) =>
+      this.store.write(this, timeNs / MS, this.#samples(instruments)),
+    );
+  }
+
+  isCounter(labels: Labels): boolean {
+    return this.#counters.has(labels.get(NAME) ?? "");
+  }
+
+  *#samples(instruments: readonly Instrument[]): Iterable<Sample> {
+    for (const instrument of instruments) {
+      const { series, values } = instrument;
+      for (const at of this.#selected.get(instrument) ?? this.#register(instrument))
+        yield { labels: series[at]!, value: values[at]! };
+    }
+  }
+
+  #register(instrument: Instrument): readonly number[] {
+    const { series, family } = instrument;
+    for (const labels of series) {
+      const name = labels.get(NAME) ?? "";
+      this.scraped.set(name, (this.scraped.get(name) ?? new Map<string, Labels>()).set(seriesKey(labels), labels));
+      if (family.type !== "gauge") this.#counters.add(name);
+    }
+    const selected = [...series.keys()].filter((at) => this.#selectors.some((one) => selects(one, series[at]!)));
+    this.#selected.set(instrument, selected);
+    return selected;
+  }
+}
