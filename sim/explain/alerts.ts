@@ -45,7 +45,8 @@ export function describeOutage(outage: GradedOutage): string {
 const MOST_NAMED = 5;
 
 function some(names: readonly string[]): string {
-  const shown = names.length > MOST_NAMED ? [...names.slice(0, MOST_NAMED - 1), `${names.length - MOST_NAMED + 1} more`] : names;
+  const shown =
+    names.length > MOST_NAMED ? [...names.slice(0, MOST_NAMED - 1), `${names.length - MOST_NAMED + 1} more`] : names;
   return shown.length < 2 ? shown.join("") : `${shown.slice(0, -1).join(", ")} and ${shown.at(-1)}`;
 }
 
@@ -65,6 +66,9 @@ export function describeAlert(alert: FiredAlert): string {
   return `${alertName(alert)} fires ${length}${why}${note}`;
 }
 
+export const gradeOf = ({ detection, unknown }: GradedOutage): "caught" | "missed" | "unknown" =>
+  detection !== null ? "caught" : unknown === undefined ? "missed" : "unknown";
+
 export interface AlertMoment {
   readonly timeNs: number;
   readonly kind: "missed" | "unknown" | "caught" | "alert" | "false alarm";
@@ -76,7 +80,7 @@ export function alertMoments({ outages, fired }: AlertGrades): AlertMoment[] {
   const moments: AlertMoment[] = [
     ...outages.map((outage): AlertMoment => ({
       timeNs: outage.fromNs,
-      kind: outage.detection !== null ? "caught" : outage.unknown === undefined ? "missed" : "unknown",
+      kind: gradeOf(outage),
       text: describeOutage(outage),
     })),
     ...fired.map((alert): AlertMoment => ({

@@ -17,7 +17,7 @@ import type { FaultResult, RunResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { TraceSink } from "../trace/event.ts";
 import { outsiders } from "../world/endpoints.ts";
-import { hasEffect } from "../faults/index.ts";
+import { hasEffect } from "../faults/kinds.ts";
 import { stays } from "../world/faults/index.ts";
 
 const MS = 1_000_000;
@@ -63,7 +63,12 @@ export class Monitor {
   }
 
   /** Call it once, when the run has ended. */
-  finish(endNs: number, faults: readonly FaultResult[], outages: readonly Outage[], rerun: Rerun | undefined): Monitored {
+  finish(
+    endNs: number,
+    faults: readonly FaultResult[],
+    outages: readonly Outage[],
+    rerun: Rerun | undefined,
+  ): Monitored {
     const slo = this.#slo(endNs);
     if (this.#config.rules === undefined)
       return { result: { ...(slo && { slo }) }, values: slo ? sloValues(slo) : {}, warnings: [] };
@@ -102,7 +107,10 @@ export class Monitor {
     const recording = this.#newRecording();
     const unchecked = { expect: [], promised: [], sometimes: undefined, invariants: "off" } as const;
     const monitoring = { ...this.#config, rules: [], skipped: [] };
-    const result = rerun({ ...scenario, ...unchecked, monitoring, world: { ...scenario.world, faults: [] } }, recording.sink);
+    const result = rerun(
+      { ...scenario, ...unchecked, monitoring, world: { ...scenario.world, faults: [] } },
+      recording.sink,
+    );
     return { recording, outages: result.alerts?.outages ?? [] };
   }
 
@@ -151,6 +159,13 @@ function spansOf(faults: readonly FaultResult[], endNs: number): MonitoredRun["f
     kind === "join" ||
     (kind === "restart" && (untilNs ?? fromNs) === fromNs)
       ? []
-      : [{ fault, fromNs, untilNs: untilNs ?? (stays(kind) ? endNs : fromNs), affectsDisk: hasEffect(kind, "disk") }],
+      : [
+          {
+            fault,
+            fromNs,
+            untilNs: untilNs ?? (stays(kind) ? endNs : fromNs),
+            affectsDisk: kind.startsWith("disk") || hasEffect(kind, "diskFailure", "diskDamage"),
+          },
+        ],
   );
 }

@@ -20,7 +20,7 @@ import { judge, verdictOf, type Facts } from "../scenario/outcome/expectations.t
 import { lastOperationNs, notAskedAtEnd, type Ending } from "./calm.ts";
 import { convergenceOf, type ConvergenceCheck } from "./convergence.ts";
 import { FaultLog, HistoryLog } from "./logs.ts";
-import { alertMoment, Monitor } from "./monitor.ts";
+import { alertMoment, Monitor, type Rerun } from "./monitor.ts";
 import { withoutMachine } from "./guard.ts";
 import { LevelVerdicts } from "./implied.ts";
 import { comparedFromNs, LastWrite } from "./last-write.ts";
@@ -35,6 +35,9 @@ import { ServicesJudge } from "./services.ts";
 import { StopWatch } from "./stop.ts";
 import { drawnWithParts } from "../protocol/drawn.ts";
 import { VERSION } from "../version.ts";
+
+/** Bounds the fault-free control of a monitored run, in case only a fault ended a livelock. */
+const MOST_RERUN_STEPS = 10_000_000;
 
 /** Runs the nodes outside the simulator. */
 export interface RunHost {
@@ -226,7 +229,7 @@ export class Run {
     const isCutShort = this.#isStopped && endNs < settledNs;
     this.#setFinalMetrics(isCutShort ? null : this.#convergence.timeToConverge(settledNs));
     const faults = this.#faults.results((fault) => this.#metrics.faultCost(fault));
-    const monitored = this.#monitor?.finish(endNs, faults, this.#metrics.outages());
+    const monitored = this.#monitor?.finish(endNs, faults, this.#metrics.outages(), this.#rerun);
     const values = { ...this.#metrics.values(), ...this.#replication.values(), ...monitored?.values };
     const { expectations, notAsked: skipped } = this.#judgeExpectations(this.#ending.settledNs, {
       invariants: scenario.protocol.invariants?.length ?? 0,
@@ -275,6 +278,16 @@ export class Run {
     this.#metrics.set("recovery.time", this.#progress.timeToRecover());
     this.#metrics.set("writes.lost", this.#writesLost());
     this.#metrics.set("process.crashes", this.#services?.crashes ?? null);
+  }
+
+  /** Undefined if another run would not be comparable, or this one was not allowed to finish. */
+  get #rerun(): Rerun | undefined {
+    if (this.#options.host !== undefined || this.#isInterrupted || this.scenario.world.schedule !== undefined) return undefined;
+    return (scenario, sink) => {
+      const other = new Run(scenario, { sinks: [sink], history: false });
+      other.advance(Math.max(MOST_RERUN_STEPS, 4 * this.events), this.world.now);
+      return other.finish().result;
+    };
   }
 
   #timeSeries(): Pick<RunResult, "courses" | "series"> {

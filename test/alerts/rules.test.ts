@@ -23,7 +23,7 @@ const ruleFile = { groups: [{ name: "all", rules }] };
 
 programTest(["promtool"], "a run's series fire the same alerts at the same times in promtool", () => {
   const { result, series } = recorded(
-    scenarioOf(`${RAFT_OUTAGE}alerts: rules.yml`, { "rules.yml": stringify(ruleFile) }),
+    scenarioOf(`${RAFT_OUTAGE}alerts: rules.yml\nmonitoring: { before: empty }`, { "rules.yml": stringify(ruleFile) }),
   );
   const { fired, rules: names } = result.alerts!;
   expect(new Set(fired.map(({ name }) => name))).toEqual(new Set(names));
@@ -134,8 +134,8 @@ describe("grading", () => {
 
 describe("rule files", () => {
   const FILE =
-    "groups:\n  - name: g\n    interval: 2s\n    rules:\n      - alert: A\n        expr: |\n          up == 0 # down\n            or topk(1, up)\n";
-  const VALID = FILE.replace("topk(1, up)", "absent(up)");
+    "groups:\n  - name: g\n    interval: 2s\n    rules:\n      - alert: A\n        expr: |\n          up == 0 # down\n            or day(up)\n";
+  const VALID = FILE.replace("day(up)", "absent(up)");
 
   function errorsIn(text: string, file = FILE): string[] {
     try {
@@ -147,7 +147,7 @@ describe("rule files", () => {
   }
 
   test.each([
-    ["alerts: r.yml", "r.yml:8:16 the aggregation `topk` is not supported"],
+    ["alerts: r.yml", "r.yml:8:16 unknown function `day`"],
     ["alerts: [x.yml]", "test.yaml:3:10 the rule file `x.yml` was not found next to the scenario"],
     ['alerts: { name: A, expr: "up{a=\\"b\\"} > day()" }', "test.yaml:3:41 unknown function `day`"],
     ["alerts: { name: A }", "test.yaml:3:9 the key `expr` is missing"],

@@ -1,6 +1,7 @@
 /** A scenario under random faults: what a hunt runs where the scenario itself has none. */
 import { isMap, isSeq, type YAMLMap } from "yaml";
-import { isMonitoringMetric } from "../../metrics/alerts/metrics.ts";
+import { gradesOutages, isMonitoringMetric } from "../../metrics/alerts/metrics.ts";
+import { longFaults } from "./long-faults.ts";
 import type { ScenarioDocument } from "../../scenario/reading/document.ts";
 import { applyOverrides } from "../../scenario/reading/overrides.ts";
 import type { Expectation, Scenario } from "../../scenario/scenario.ts";
@@ -9,13 +10,20 @@ import type { Expectation, Scenario } from "../../scenario/scenario.ts";
  * Adds a random schedule to the scenario's faults. What it expects of metrics was said of its own faults, and under others
  * fails without telling anything: that is taken out. Returns the names of what was.
  */
-export function putUnderRandomFaults(document: ScenarioDocument, { expect }: Scenario): string[] {
+export function putUnderRandomFaults(document: ScenarioDocument, { expect, monitoring }: Scenario): string[] {
   const leftOut = expect.flatMap((one) => (one.type === "metric" && !limitsMonitoring(one) ? [one.metric] : []));
   const expectations = document.resolve(valueOf(document, "expect"));
   if (isMap(expectations)) for (const metric of leftOut) expectations.delete(metric);
   const faults = document.resolve(valueOf(document, "faults"));
   const count = isSeq(faults) ? faults.items.length : 0;
-  applyOverrides(document, [{ path: `faults.${count}`, value: "{ random: {} }" }]);
+  const limited = expect.flatMap((one) => (one.type === "metric" && limitsMonitoring(one) ? [one.metric] : []));
+  const long = monitoring !== undefined && limited.some(gradesOutages) ? [longFaults(monitoring)] : [];
+  // False alarms come from short faults.
+  const items = long.length === 0 || limited.includes("alerts.falseAlarms") ? [...long, "{ random: {} }"] : long;
+  applyOverrides(
+    document,
+    items.map((value, at) => ({ path: `faults.${count + at}`, value })),
+  );
   return leftOut;
 }
 

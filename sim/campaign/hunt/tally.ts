@@ -1,4 +1,5 @@
 /** What a campaign adds up to, outcome by outcome in the order of their jobs. */
+import { sumOutages, type GradedOutages } from "../jobs/graded-outages.ts";
 import type { Failure, Job, Operations, Outcome, OutcomeKind } from "../jobs/job.ts";
 
 /** A failure, with the first run that showed it and how many did. Of what breaks in one run, the first thing is its failure. */
@@ -36,6 +37,7 @@ export interface HuntReport {
   readonly withoutVerdict: readonly MissingVerdict[];
   /** Of all runs together. */
   readonly operations?: Operations | undefined;
+  readonly outages?: GradedOutages | undefined;
   /** Of runs with a mutant: in how many of them its mistake acted, and how often. */
   readonly acted?: Acted | undefined;
 }
@@ -55,6 +57,7 @@ export class Tally {
   readonly #covered = new Map<string, number>();
   readonly #missing = new Map<string, MissingVerdict>();
   #operations: Operations | undefined;
+  #outages: GradedOutages | undefined;
   #acted: Acted | undefined;
   /** Undefined until a fault takes effect. */
   #onlyFixedFaults: boolean | undefined;
@@ -72,6 +75,7 @@ export class Tally {
     else if (Object.keys(outcome.faults).some((kind) => kind !== "heal")) this.#onlyFixedFaults = false;
     for (const what of outcome.covered) this.#covered.set(what, (this.#covered.get(what) ?? 0) + 1);
     if (outcome.operations !== undefined) this.#operations = sumOf(this.#operations, outcome.operations);
+    if (outcome.outages !== undefined) this.#outages = sumOutages(this.#outages, outcome.outages);
     if (outcome.acted !== undefined) this.#acted = { runs: (this.#acted?.runs ?? 0) + (outcome.acted > 0 ? 1 : 0), times: (this.#acted?.times ?? 0) + outcome.acted };
     this.#fail(outcome, job);
     if (outcome.kind !== "pass" && outcome.kind !== "fail") this.#miss(outcome);
@@ -89,6 +93,7 @@ export class Tally {
       covered: Object.fromEntries([...this.#covered].sort(byName)),
       withoutVerdict: [...this.#missing.values()],
       ...(this.#operations !== undefined && { operations: this.#operations }),
+      ...(this.#outages !== undefined && { outages: this.#outages }),
       ...(this.#acted !== undefined && { acted: this.#acted }),
     };
   }

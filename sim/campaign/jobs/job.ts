@@ -1,4 +1,5 @@
 /** What a campaign is made of, as plain data that goes to workers and files: its plan, its jobs, and their outcomes. */
+import type { GradedOutages } from "./graded-outages.ts";
 import type { VerdictKind } from "../../check/verdict.ts";
 import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
@@ -84,6 +85,7 @@ export interface Outcome {
   readonly metrics: { readonly [name: string]: number | null };
   /** What its clients asked, as far as it was judged. */
   readonly operations?: Operations | undefined;
+  readonly outages?: GradedOutages | undefined;
   /** Of a run with a mutant: how often its mistake acted, see `deeds.ts`. */
   readonly acted?: number | undefined;
   /** Of `endless`, `died` and `error`: what is known. */

@@ -1,4 +1,5 @@
 /** One run of a campaign: from a job to its outcome. */
+import { gradedOutages, verdictInCampaign } from "./graded-outages.ts";
 import type { AnyProtocol, Mutant } from "../../protocol.ts";
 import { InputError, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import { parseScenario } from "../../scenario/parse.ts";
@@ -86,9 +87,10 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means): Omit<O
   const { result, levels, isEndless } = runGuarded(plan, { ...scenario, protocol: watchedProtocol(scenario, means.protocols, coverage) }, coverage, means);
   // Of a run that was cut off, what broke in it is known, and nothing that is asked of its end.
   const failures = failuresOf(result).filter(({ name }) => !isEndless || result.violations.some(({ invariant }) => invariant === name));
+  const [verdict, outages] = [verdictInCampaign(result), gradedOutages(result)];
   const counted = Object.entries(result.metrics).filter(([name]) => plan.measure?.includes(name) === true);
   return {
-    kind: failures.length > 0 ? "fail" : isEndless ? "endless" : result.verdict,
+    kind: failures.length > 0 ? "fail" : isEndless ? "endless" : verdict,
     digest: result.digest,
     events: result.events,
     virtualNs: result.virtualTimeNs,
@@ -98,8 +100,9 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means): Omit<O
     covered: [...coverage.covered, ...(plan.swarm === undefined ? [] : usageOf(scenario)), ...(result.sometimes ?? []).flatMap(({ name, reached }) => (reached ? [`reached ${name}`] : []))].sort(),
     metrics: { ...Object.fromEntries(counted), ...heldIn(levels) },
     operations: operationsOf(result),
+    ...(outages !== undefined && { outages }),
     ...(scenario.mutant !== undefined && { acted: coverage.acted }),
-    ...(result.verdict === "unknown" && !isEndless && { message: openText(result) }),
+    ...(verdict === "unknown" && !isEndless && { message: openText(result) }),
     ...(isEndless && { message: `still running ${placeOf(result.events, result.virtualTimeNs)}` }),
   };
 }

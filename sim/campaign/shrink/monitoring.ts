@@ -2,6 +2,8 @@
  * Shrinks a failure of the alerts or the SLO. The workload stays, and the run lasts until the alerts have had their time:
  * any alert would miss an outage that has no traffic, or that the end of the run cuts short.
  */
+import { isMissed } from "../../metrics/alerts/grade.ts";
+import { timingsOf } from "../../metrics/alerts/timing.ts";
 import { run } from "../../run/run.ts";
 import type { Registry } from "../jobs/run-job.ts";
 import { scenarioFrom } from "./candidate.ts";
@@ -33,17 +35,21 @@ function aroundOutage(protocols: Registry): Pass {
   return async (bench) => {
     const { search, observe } = bench;
     const scenario = scenarioFrom(search.data, protocols);
-    const outage = run(scenario, { history: false }).result.alerts?.outages.find(({ detection }) => detection === null);
+    const outage = run(scenario, { history: false }).result.alerts?.outages.find(isMissed);
     if (outage === undefined || scenario.monitoring === undefined) return;
     const { rules = [], scrapeIntervalNs } = scenario.monitoring;
-    const delayNs =
-      scrapeIntervalNs + Math.max(0, ...rules.map(({ forMs, intervalMs }) => (forMs + 2 * intervalMs) * MS));
+    const timingOf = timingsOf(rules, scrapeIntervalNs / MS);
+    const delayMs = Math.max(0, ...rules.map((rule) => timingOf(rule).delayMs + rule.intervalMs));
+    // An outage is not missed while an alert is still pending, so the shorter end is safe to try.
+    const endsNs = [delayMs, delayMs + Math.max(0, ...rules.map(({ forMs }) => forMs))].map(
+      (ms) => Math.ceil((outage.untilNs + ms * MS) / SECOND) * SECOND,
+    );
     const struck = observe(search.data)?.faults ?? [];
     const during = faultsOf(search.data).filter((_, at) =>
       struck[at]?.some(({ fromNs, untilNs = Infinity }) => fromNs < outage.untilNs && untilNs > outage.fromNs - SECOND),
     );
     const around = withFaults(search.data, during);
-    await search.acceptsOne([endingAt(around, Math.ceil((outage.untilNs + delayNs) / SECOND) * SECOND), around]);
+    await search.acceptsOne([...endsNs.map((endNs) => endingAt(around, endNs)), around]);
     if (faultsOf(search.data).length < 2) return;
     await explicitFaults(bench);
     const [fromNs, untilNs] = [

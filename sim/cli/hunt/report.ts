@@ -117,6 +117,10 @@ function runs(result: HuntResult, style: ReportStyle): string {
   if (operations !== undefined && operations.invoked > 0) {
     rows.push(["  operations", `${formatCount(operations.invoked)}, of which ${formatRatio(operations.answered / operations.invoked)} got a response`]);
   }
+  if (result.outages !== undefined) {
+    const { caught, missed, unknown } = result.outages;
+    rows.push(["  outages", `${formatCount(caught + missed)} graded: ${formatCount(caught)} caught, ${formatCount(missed)} missed${unknown === 0 ? "" : `; ${formatCount(unknown)} could not be graded`}`]);
+  }
   rows.push(["  simulated", `${countOf(result.events, "event")} in ${formatDuration(virtualTimeNs)} of virtual time`]);
   rows.push(["  took", `${seconds.toFixed(1)} s (${formatCount(Math.round(result.events / Math.max(seconds, 0.001)))} events/s)`]);
   return section("Runs", fitRows(rows, style.columns), style);

@@ -1,4 +1,5 @@
 /** What a hunt comes to, as `hunt --json` prints it (version 1; fields are only ever added), and its exit code. */
+import type { GradedOutages } from "../../campaign/jobs/graded-outages.ts";
 import type { VerdictKind } from "../../check/verdict.ts";
 import { CONFIDENCE, failureRateBound } from "../../campaign/hunt/evidence.ts";
 import { expectationName, type AuditedMutant } from "../../campaign/audit/audit.ts";
@@ -35,6 +36,8 @@ export interface HuntResult {
   readonly outcomes: { readonly [Kind in OutcomeKind]: number };
   /** What clients asked in all runs together, and how much of it was answered: where nothing is, little can fail. */
   readonly operations?: Operations | undefined;
+  /** Set if an expectation is about missed outages: how those of all runs were graded. */
+  readonly outages?: GradedOutages | undefined;
   readonly failures: readonly HuntFailure[];
   /** Runs that came to no verdict, by why they did not, with the first of them. */
   readonly withoutVerdict: readonly { readonly kind: OutcomeKind; readonly message: string; readonly seed: number; readonly runs: number }[];
@@ -107,6 +110,9 @@ export interface HuntFailure {
   readonly recordedOnly?: true | undefined;
 }
 
+const NO_OUTAGE =
+  "No run had an outage as long as monitoring.minOutage, so the alerts were not graded. Try more runs or a longer `duration`. If the scenario has its own `random` faults, give them a `length`.";
+
 const ONLY_FIXED_FAULTS =
   "no random fault affected any node, so the runs tested only the scenario's fixed faults; check `nodes` under `random`, or try more runs";
 
@@ -151,6 +157,7 @@ export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenera
     virtualTimeNs: report.virtualNs,
     outcomes: report.outcomes,
     ...(report.operations !== undefined && { operations: report.operations }),
+    ...(report.outages !== undefined && { outages: report.outages }),
     failures: failures.map(failureJson),
     withoutVerdict: report.withoutVerdict.map(({ kind, message, seed, runs }) => ({ kind, message, seed, runs })),
     faults: report.faults,
@@ -211,11 +218,12 @@ function verdictOf(report: HuntCampaign["report"], isGenerated: boolean): Verdic
 }
 
 /** Why the absence of failures means nothing; empty if the runs did test the protocol. */
-export function whyUntested({ operations, faults, outcomes }: Pick<HuntResult, "operations" | "faults" | "outcomes">): string[] {
+export function whyUntested({ operations, outages, faults, outcomes }: Pick<HuntResult, "operations" | "outages" | "faults" | "outcomes">): string[] {
   const isUnanswered = operations !== undefined && operations.invoked > 0 && operations.answered === 0;
   const isFaultFree = outcomes.pass + outcomes.unknown > 0 && Object.keys(faults).every((kind) => kind === "heal");
   return [
     ...(isUnanswered ? ["No operation got a response, so the runs do not show that the protocol works."] : []),
+    ...(outages !== undefined && outages.caught + outages.missed + outages.unknown === 0 ? [NO_OUTAGE] : []),
     ...(isFaultFree ? ["No fault affected any node. Check that `nodes` under `random` matches nodes of this protocol, or try more runs."] : []),
   ];
 }

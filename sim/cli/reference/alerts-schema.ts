@@ -32,21 +32,33 @@ const unknown = {
   ...object({ reason: { enum: ["cannot fire", "still pending"] }, rules: list(text) }),
 };
 
-const outage = { fromNs: number, untilNs: number, event: number, symptoms, detection, pending: text, unrelated: text, unknown };
+const outage = {
+  fromNs: number,
+  untilNs: number,
+  event: number,
+  symptoms,
+  detection,
+  pending: text,
+  unrelated: text,
+  unknown,
+};
 
 export const alertsSchema: object = {
   description: "For a scenario with `alerts`: the alerts that fired, and how they relate to outages and faults.",
-  ...object({
-    scrapeIntervalNs: number,
-    minOutageNs: number,
-    rules: list(text),
-    canFire: number,
-    blind: list(object({ name: text, lacks: list(text), unsupported: text }, ["unsupported"])),
-    before: { enum: ["steady", "empty"] },
-    fired: list(object(fired, ["summary", "firesWithoutFaults"])),
-    outages: list(object(outage, ["pending", "unrelated", "unknown"])),
-    faults: list(object({ fault: { ...number, description: "A position in `faults`." }, fromNs: number, detection })),
-  }, ["canFire", "blind", "before"]),
+  ...object(
+    {
+      scrapeIntervalNs: number,
+      minOutageNs: number,
+      rules: list(text),
+      canFire: number,
+      blind: list(object({ name: text, lacks: list(text), unsupported: text }, ["unsupported"])),
+      before: { enum: ["steady", "empty"] },
+      fired: list(object(fired, ["summary", "firesWithoutFaults"])),
+      outages: list(object(outage, ["pending", "unrelated", "unknown"])),
+      faults: list(object({ fault: { ...number, description: "A position in `faults`." }, fromNs: number, detection })),
+    },
+    ["canFire", "blind", "before"],
+  ),
 };
 
 export const sloSchema: object = {

@@ -27,7 +27,8 @@ export function alertSummary({ outages, fired, minOutageNs }: AlertGrades): stri
   const graded = outages.length - unknown;
   const sentences = [
     outages.length === 0 && `There was no outage of ${formatDuration(minOutageNs)} or more.`,
-    graded > 0 && `The alerts ${missed > 0 ? `missed ${formatCount(missed)}` : `caught ${formatCount(graded)}`} of ${countOf(outages.length, "outage")}.`,
+    graded > 0 &&
+      `The alerts ${missed > 0 ? `missed ${formatCount(missed)}` : `caught ${formatCount(graded)}`} of ${countOf(outages.length, "outage")}.`,
     unknown > 0 && `${countOf(unknown, "outage")} could not be graded.`,
   ];
   const caught = sentences.filter(Boolean).join(" ");

@@ -51,7 +51,9 @@ export function assess(run: MonitoredRun): { grades: AlertGrades; errors: Evalua
       faults,
       control: control && { episodes: ofControl!.episodes, outages: control.outages },
       timingOf,
-      mightCatch: (outage) => [...new Set(suspects.filter((one) => mightCatch(one, outage, run)).map(({ rule }) => rule.name))],
+      mightCatch: (outage) => [
+        ...new Set(suspects.filter((one) => mightCatch(one, outage, run)).map(({ rule }) => rule.name)),
+      ],
     }),
   };
   return { grades, errors: own!.errors };
@@ -92,7 +94,8 @@ function suspectsOf(
   blind: ReadonlyMap<Rule, readonly string[]>,
   timingOf: (rule: Rule) => Timing,
 ): Suspect[] {
-  const isStorage = (lack: string): boolean => exporters[exporter]?.storage.test(lack.replace(/^\{__name__=~"/, "")) === true;
+  const isStorage = (lack: string): boolean =>
+    exporters[exporter]?.storage.test(lack.replace(/^\{__name__=~"/, "")) === true;
   return [
     ...[...blind].map(([rule, lacks]) => ({
       rule: { name: rule.name, lacks },
@@ -101,7 +104,11 @@ function suspectsOf(
     })),
     ...skipped
       .filter(({ type }) => type === "alert")
-      .map(({ name, reason }) => ({ rule: { name, lacks: [], unsupported: reason }, needsNs: 0, isAboutStorage: false })),
+      .map(({ name, reason }) => ({
+        rule: { name, lacks: [], unsupported: reason },
+        needsNs: 0,
+        isAboutStorage: false,
+      })),
   ];
 }
 

@@ -37,7 +37,10 @@ export class Credit {
     this.#circumstances = circumstances;
     this.#firstFaultNs = circumstances.faults.reduce((first, { fromNs }) => Math.min(first, fromNs), Infinity);
     for (const episode of circumstances.control?.episodes ?? []) {
-      const [byLabels, key] = [this.#twins.get(episode.rule) ?? new Map<string, Episode[]>(), seriesKey(episode.labels)];
+      const [byLabels, key] = [
+        this.#twins.get(episode.rule) ?? new Map<string, Episode[]>(),
+        seriesKey(episode.labels),
+      ];
       if (!byLabels.has(key)) byLabels.set(key, []);
       byLabels.get(key)!.push(episode);
       this.#twins.set(episode.rule, byLabels);
@@ -68,13 +71,16 @@ export class Credit {
   occursAnyway(episode: Episode): boolean {
     const startMs = episode.firedMs ?? episode.pendingMs;
     return this.#twinsOf(episode).some(
-      (twin) => (twin.firedMs !== null || episode.firedMs === null) && twin.pendingMs <= startMs && startMs < endMs(twin),
+      (twin) =>
+        (twin.firedMs !== null || episode.firedMs === null) && twin.pendingMs <= startMs && startMs < endMs(twin),
     );
   }
 
   /** The first time from `fromMs` on at which the control does not have this alert. */
   #aloneFromMs(episode: Episode, fromMs: number): number {
-    const twin = this.#twinsOf(episode).find((one) => one.firedMs !== null && one.pendingMs <= fromMs && fromMs < endMs(one));
+    const twin = this.#twinsOf(episode).find(
+      (one) => one.firedMs !== null && one.pendingMs <= fromMs && fromMs < endMs(one),
+    );
     return twin === undefined ? fromMs : endMs(twin);
   }
 

@@ -35,7 +35,9 @@ export interface GradedOutage {
   /** For a missed outage: a rule that was firing, but would have fired without the outage's fault too. */
   readonly unrelated?: string | undefined;
   /** Set if it is neither caught nor missed: the rules that might have caught it, and why that is unknown. */
-  readonly unknown?: { readonly reason: "cannot fire" | "still pending"; readonly rules: readonly string[] } | undefined;
+  readonly unknown?:
+    | { readonly reason: "cannot fire" | "still pending"; readonly rules: readonly string[] }
+    | undefined;
 }
 
 /** An alerting rule that cannot fire in this run. */
@@ -101,7 +103,9 @@ export function grade(observed: Observed): Pick<AlertGrades, "fired" | "outages"
   const fired = episodes.filter(({ firedMs }) => firedMs !== null).sort((a, b) => a.firedMs! - b.firedMs!);
   const firingsFor = (span: Span, isOutage: boolean): Firing[] =>
     fired
-      .flatMap((episode) => [credit.firedFor(episode, span, isOutage)].flatMap((atNs) => (atNs === undefined ? [] : [{ episode, atNs }])))
+      .flatMap((episode) =>
+        [credit.firedFor(episode, span, isOutage)].flatMap((atNs) => (atNs === undefined ? [] : [{ episode, atNs }])),
+      )
       .sort((a, b) => a.atNs - b.atNs);
   // An alert that caught an outage and still fires is an open incident, so it covers a relapse.
   const [related, catching] = [new Set<Episode>(), new Set<Episode>()];
@@ -110,7 +114,11 @@ export function grade(observed: Observed): Pick<AlertGrades, "fired" | "outages"
     const own = firings.filter(({ episode, atNs }) => atNs >= sinceNs || catching.has(episode));
     for (const { episode } of firings) related.add(episode);
     for (const { episode } of own) catching.add(episode);
-    return { ...outage, detection: detectionOf(own[0], outage), ...(own.length === 0 && whyUncaught(outage, observed, credit)) };
+    return {
+      ...outage,
+      detection: detectionOf(own[0], outage),
+      ...(own.length === 0 && whyUncaught(outage, observed, credit)),
+    };
   };
   const gradeFault = ({ fault, fromNs, untilNs }: FaultSpan): GradedFault => {
     // An outage can outlast the fault that caused it.
@@ -135,7 +143,11 @@ function triggerNs({ fromNs }: Span, faults: readonly Span[]): number {
   return Math.min(lastNs, fromNs);
 }
 
-function whyUncaught(outage: Span, observed: Observed, credit: Credit): Pick<GradedOutage, "pending" | "unrelated" | "unknown"> {
+function whyUncaught(
+  outage: Span,
+  observed: Observed,
+  credit: Credit,
+): Pick<GradedOutage, "pending" | "unrelated" | "unknown"> {
   const near = observed.episodes.filter((episode) => credit.isNear(episode, outage));
   const pending = near.filter((episode) => episode.firedMs === null && !credit.occursAnyway(episode));
   const undecided = [...new Set(pending.filter(({ resolvedMs }) => resolvedMs === null).map(({ rule }) => rule.name))];

@@ -9,9 +9,16 @@ import type { Recording } from "./recording.ts";
 
 /** By metric that may appear only at its first event: the labels whose values come from events. */
 function eventLabels({ declared, exporter }: SeriesSource): Map<string, readonly string[]> {
-  const ofProtocol = [...declaredFamilies(declared)].map(([{ by = [] }, family]) => ({ family, labels: by.map(snakeCase) }));
+  const ofProtocol = [...declaredFamilies(declared)].map(([{ by = [] }, family]) => ({
+    family,
+    labels: by.map(snakeCase),
+  }));
   const ofExporter = (exporters[exporter ?? ""]?.families ?? []).map((family) => ({ family, labels: [] }));
-  return new Map([...ofProtocol, ...ofExporter].flatMap(({ family, labels }) => sampleNames(family).map((name) => [name, labels] as const)));
+  return new Map(
+    [...ofProtocol, ...ofExporter].flatMap(({ family, labels }) =>
+      sampleNames(family).map((name) => [name, labels] as const),
+    ),
+  );
 }
 
 const textOf = (matchers: readonly Matcher[]): string =>
@@ -20,7 +27,9 @@ const textOf = (matchers: readonly Matcher[]): string =>
 export function lackingIn(source: SeriesSource, recordings: readonly Recording[]): Lacking {
   const late = eventLabels(source);
   const seriesOf = (name: string | undefined): Labels[] =>
-    recordings.flatMap(({ scraped }) => (name === undefined ? [...scraped.values()] : (scraped.get(name) ?? []))).flatMap((byKey) => [...byKey.values()]);
+    recordings
+      .flatMap(({ scraped }) => (name === undefined ? [...scraped.values()] : (scraped.get(name) ?? [])))
+      .flatMap((byKey) => [...byKey.values()]);
   return ({ name, matchers: all }) => {
     if (name === "ALERTS") return undefined;
     const series = seriesOf(name);

@@ -8,7 +8,10 @@ export const alertMetrics: Readonly<Record<string, MetricInfo>> = {
   "alerts.fired": { unit: "count", summary: "Alerts that fired. Each set of labels counts, each time it fires." },
   "alerts.outages": harm("count", "User-visible outages that lasted at least monitoring.minOutage."),
   "alerts.missed": harm("count", "User-visible outages that no alert caught."),
-  "alerts.ungraded": harm("count", "Outages that only a rule that cannot fire, or is still pending, might have caught."),
+  "alerts.ungraded": harm(
+    "count",
+    "Outages that only a rule that cannot fire, or is still pending, might have caught.",
+  ),
   "alerts.missedTime": harm("duration", "The total length of the outages that no alert caught."),
   "alerts.falseAlarms": harm("count", "Alerts that fired without a user-visible outage."),
   "alerts.undetectedFaults": harm("count", "Faults for which no alert fired, whether or not they affected users."),
@@ -77,5 +80,9 @@ export function sloValues({ objective, windowNs, measuredNs, operations, bad }: 
     "slo.budgetSpent": burnRate === null ? null : (burnRate * measuredNs) / windowNs,
   };
 }
+
+/** These say nothing about a run without an outage. */
+export const gradesOutages = (name: string): boolean =>
+  ["alerts.missed", "alerts.missedTime", "alerts.outageDetection.max"].includes(name);
 
 export const isMonitoringMetric = (name: string): boolean => Object.hasOwn(alertMetrics, name);

@@ -12,7 +12,10 @@ export interface Timing {
 const NONE: Timing = { delayMs: 0, memoryMs: 0 };
 
 const longest = (timings: readonly Timing[]): Timing =>
-  timings.reduce((a, b) => ({ delayMs: Math.max(a.delayMs, b.delayMs), memoryMs: Math.max(a.memoryMs, b.memoryMs) }), NONE);
+  timings.reduce(
+    (a, b) => ({ delayMs: Math.max(a.delayMs, b.delayMs), memoryMs: Math.max(a.memoryMs, b.memoryMs) }),
+    NONE,
+  );
 
 const plus = (timing: Timing, delayMs: number, rangeMs = 0): Timing => ({
   delayMs: timing.delayMs + delayMs,
@@ -23,7 +26,8 @@ const plus = (timing: Timing, delayMs: number, rangeMs = 0): Timing => ({
 export function timingsOf(rules: readonly Rule[], scrapeMs: number): (rule: Rule) => Timing {
   const known = new Map<Rule, Timing>();
   const ofExpr = (expr: Expr): Timing => {
-    if (expr.kind === "subquery") return plus(ofExpr(expr.operand), expr.offsetMs + (expr.stepMs ?? scrapeMs), expr.rangeMs);
+    if (expr.kind === "subquery")
+      return plus(ofExpr(expr.operand), expr.offsetMs + (expr.stepMs ?? scrapeMs), expr.rangeMs);
     if (expr.kind !== "selector") return longest(operandsOf(expr).map(ofExpr));
     const writers = rules.filter(({ type, name }) => (type === "record" ? name : "ALERTS") === expr.name);
     const inputs = writers.map((writer) => plus(ofRule(writer), writer.forMs));

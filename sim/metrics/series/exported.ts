@@ -12,8 +12,19 @@ export class ExportedSeries {
   readonly #collector: Collector;
   readonly #whenDown = new Map<Target, { readonly member: Member<Shown>; readonly instruments: Instrument[] }>();
 
-  constructor(exporter: Exporter, { nodes, roles = [], options = {}, labels = {} }: SeriesSource, targets: readonly Target[]) {
-    this.#members = nodes.map((name, at) => ({ name, role: roles[at] ?? "", target: targets[at]!, shown: {}, status: "absent", bootNs: 0 }));
+  constructor(
+    exporter: Exporter,
+    { nodes, roles = [], options = {}, labels = {} }: SeriesSource,
+    targets: readonly Target[],
+  ) {
+    this.#members = nodes.map((name, at) => ({
+      name,
+      role: roles[at] ?? "",
+      target: targets[at]!,
+      shown: {},
+      status: "absent",
+      bootNs: 0,
+    }));
     this.#ownRecords = nodes.map(() => new Map());
     this.#collector = exporter.create(this.#members as readonly Member<never>[], options, labels);
     for (const member of this.#members) {

@@ -27,7 +27,11 @@ const LEAST_SCRAPES = 3;
 export function healthyPeriod(within: Period, outages: readonly Period[], intervalMs: number): Period | undefined {
   const starts = [within.fromMs, ...outages.map(({ untilMs }) => Math.max(untilMs, within.fromMs))];
   for (const [at, startMs] of starts.entries()) {
-    const endMs = Math.min(outages[at]?.fromMs ?? Infinity, within.untilMs, startMs + MOST_SCRAPES * Math.max(1000, intervalMs));
+    const endMs = Math.min(
+      outages[at]?.fromMs ?? Infinity,
+      within.untilMs,
+      startMs + MOST_SCRAPES * Math.max(1000, intervalMs),
+    );
     const first = Math.floor((startMs + SETTLING_SHARE * (endMs - startMs)) / intervalMs) + 1;
     const last = Math.ceil(endMs / intervalMs) - 1;
     if (last - first + 1 >= LEAST_SCRAPES) return { fromMs: first * intervalMs, untilMs: last * intervalMs };
@@ -45,7 +49,8 @@ function baselineOf({ labels, times, values }: StoredSeries, period: Period, isC
   if (times[last] !== period.untilMs) return undefined;
   const seen = values.slice(first, last + 1);
   const middle = seen[seen.length >> 1]!;
-  const isRising = seen[0]! < middle && middle < seen.at(-1)! && seen.every((value, at) => value >= (seen[at - 1] ?? value));
+  const isRising =
+    seen[0]! < middle && middle < seen.at(-1)! && seen.every((value, at) => value >= (seen[at - 1] ?? value));
   if (!isRising && !isCounter)
     return { labels, isCumulative: false, value: seen.toSorted((a, b) => a - b)[seen.length >> 1]!, slope: 0 };
   const slope = isRising ? (values[last]! - values[first]!) / (times[last]! - times[first]!) : 0;

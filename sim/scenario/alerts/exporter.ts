@@ -8,7 +8,12 @@ import type { Reader } from "../reading/reader.ts";
 
 const fits = ({ event }: Exporter, { events = {} }: AnyProtocol): boolean => Object.hasOwn(events, event);
 
-export function checkExporter(name: string | undefined, protocol: AnyProtocol, file: ScenarioFile, reader: Reader): void {
+export function checkExporter(
+  name: string | undefined,
+  protocol: AnyProtocol,
+  file: ScenarioFile,
+  reader: Reader,
+): void {
   const exporter = exporters[name ?? ""];
   if (exporter === undefined) return;
   if (fits(exporter, protocol)) return void reader.warnings.push(...(exporter.warnings?.(file.options ?? {}) ?? []));
@@ -16,14 +21,20 @@ export function checkExporter(name: string | undefined, protocol: AnyProtocol, f
   reader.report(
     reader.spotOf("monitoring.exporter"),
     `the exporter \`${name}\` needs the protocol ${exporter.protocol}`,
-    fitting.length > 0 ? `this protocol has ${oneOf(fitting, "and")}` : "a recording rule can map a simulated metric to your name",
+    fitting.length > 0
+      ? `this protocol has ${oneOf(fitting, "and")}`
+      : "a recording rule can map a simulated metric to your name",
   );
 }
 
 /** The end of a warning, or "" if no exporter has such names. */
 export function suggestExporter(metrics: readonly string[], protocol: AnyProtocol): string {
   const [best] = Object.entries(exporters)
-    .map(([name, exporter]) => ({ name, exporter, uses: metrics.filter((metric) => exporter.names.test(metric)).length }))
+    .map(([name, exporter]) => ({
+      name,
+      exporter,
+      uses: metrics.filter((metric) => exporter.names.test(metric)).length,
+    }))
     .filter(({ uses }) => uses > 0)
     .sort((a, b) => Number(fits(b.exporter, protocol)) - Number(fits(a.exporter, protocol)) || b.uses - a.uses);
   if (best === undefined) return "";

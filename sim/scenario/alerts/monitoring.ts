@@ -70,7 +70,10 @@ function withoutIgnored<Named extends { readonly name: string }>(
   const [ignored, names] = [monitoring?.ignore ?? [], rules?.map(({ name }) => name) ?? []];
   for (const [at, name] of ignored.entries())
     if (name !== undefined && !names.includes(name))
-      reader.report(reader.spotOf(`monitoring.ignore.${at}`, "monitoring.ignore"), `there is no rule ${quote(name)}${didYouMean(name, names)}`);
+      reader.report(
+        reader.spotOf(`monitoring.ignore.${at}`, "monitoring.ignore"),
+        `there is no rule ${quote(name)}${didYouMean(name, names)}`,
+      );
   return rules?.filter(({ name }) => !ignored.includes(name));
 }
 
@@ -93,7 +96,12 @@ function readSlo({ slo }: ScenarioFile, reader: Reader): Slo | undefined {
 }
 
 /** Not an error, because a real rule file also watches things that are not simulated. */
-function unknownMetrics(rules: readonly Rule[], skipped: readonly SkippedRule[], protocol: AnyProtocol, exporter: string | undefined): string[] {
+function unknownMetrics(
+  rules: readonly Rule[],
+  skipped: readonly SkippedRule[],
+  protocol: AnyProtocol,
+  exporter: string | undefined,
+): string[] {
   const families = [...allFamilies(protocol.metrics), ...(exporters[exporter ?? ""]?.families ?? [])];
   const recorded = [...rules, ...skipped].filter(({ type }) => type === "record").map(({ name }) => name);
   const known = [...families.flatMap(sampleNames), ...recorded, "ALERTS"];
@@ -102,7 +110,8 @@ function unknownMetrics(rules: readonly Rule[], skipped: readonly SkippedRule[],
   const [first] = unknown;
   if (first === undefined) return [];
   const meant = unknown.length === 1 ? didYouMean(first, known) : "";
-  const advice = (exporter === undefined && suggestExporter(used, protocol)) || meant || "; a recording rule can map a simulated metric to your name";
+  const fallback = exporter === undefined ? "; a recording rule can map a simulated metric to your name" : "";
+  const advice = (exporter === undefined && suggestExporter(used, protocol)) || meant || fallback;
   return [
     `the rules use ${unknown.length === 1 ? "a metric" : "metrics"} that this run does not have: ${some(unknown)}${advice}`,
   ];

@@ -63,7 +63,9 @@ function readRule(reader: Reader, path: string, { labels, ...inherited }: Inheri
     summary: readTexts(reader, `${path}.annotations`)["summary"],
   };
   if (name === undefined || expr === undefined) return [];
-  return [{ type: record ? "record" : "alert", name, ...(typeof expr === "string" ? { reason: expr } : { expr }), ...rest }];
+  return [
+    { type: record ? "record" : "alert", name, ...(typeof expr === "string" ? { reason: expr } : { expr }), ...rest },
+  ];
 }
 
 /** Milliseconds, from a Prometheus duration such as `1h30m` or a scenario's such as `1.5s`. */

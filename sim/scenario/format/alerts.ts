@@ -73,7 +73,8 @@ export const monitoring: FileShape = {
     exporter: {
       type: "choice",
       of: Object.keys(exporters),
-      summary: "Adds the series, labels and job of a real system: etcd for raft, kafka, or postgres or redis for primary-backup.",
+      summary:
+        "Adds the series, labels and job of a real system: etcd for raft, kafka, or postgres or redis for primary-backup.",
     },
     labels: { type: "anything", summary: "Target labels to add or replace, such as { job: my-etcd, cluster: prod }." },
     ignore: { type: "oneOrMany", of: { type: "text" }, summary: "The names of rules to leave out." },

@@ -38,6 +38,10 @@ export const random: FaultKind = {
         summary: "The most nodes affected at once: a number, or a minority of `nodes`. Excludes faults that affect every node, such as ring. Default: no limit.",
       },
       intensity: { type: "ratio", default: 0.3, summary: "The percentage of time during which a fault is active, averaged over seeds." },
+      length: {
+        type: "durationRange",
+        summary: "Generates long faults instead: one to three at a time, which start together and last this long. Replaces intensity, phases, moments and gambits.",
+      },
       moments: {
         type: "boolean",
         default: true,

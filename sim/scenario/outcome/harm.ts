@@ -11,7 +11,8 @@ export function demandsHarm(expectation: Expectation): boolean {
     if (comparison === ">") return limit >= 0;
     if (comparison === "!=") return limit === 0;
     // Every operation takes some time, so an exact latency is a measurement and not a complaint.
-    if (comparison === "==") return limit > 0 && !metric.startsWith("latency.");
+    // An exact grade of the alerts likewise tests the rules, and demands no harm to users.
+    if (comparison === "==") return limit > 0 && !metric.startsWith("latency.") && !metric.startsWith("alerts.");
     return comparison === ">=" && limit > 0;
   }
   if (isWelcome !== true) return false;

@@ -14,6 +14,7 @@ import type { Scene } from "./victims.ts";
 export interface RandomParams {
   readonly kinds?: readonly (string | undefined)[];
   readonly intensity?: number;
+  readonly length?: readonly [number, number];
   readonly phases?: boolean;
   readonly moments?: boolean;
   readonly gambits?: boolean;

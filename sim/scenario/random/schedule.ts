@@ -13,6 +13,7 @@ import { drawAimedShare, drawWait, type Wait } from "./aim.ts";
 import { Dice } from "./dice.ts";
 import { withGambits } from "./gambit.ts";
 import { drawable, drawableIn, type DrawnParams } from "./kinds.ts";
+import { longPeriods } from "./long-faults.ts";
 import { isForGood } from "./members.ts";
 import { withinReach } from "./reach.ts";
 import { majorityOf, type Scene } from "./victims.ts";
@@ -35,6 +36,8 @@ export interface RandomSettings {
   readonly kinds: readonly string[];
   /** The share of the time in which something is wrong. */
   readonly intensity: number;
+  /** The range of a long fault's length, in nanoseconds. If set, all faults are long. */
+  readonly length?: readonly [number, number] | undefined;
   readonly phases: boolean;
   readonly heal: "all" | "quorum";
   /** Whether some faults wait for events of the protocol. */
@@ -101,22 +104,24 @@ export function drawSchedule(settings: RandomSettings, scene: Scene, streams: Sc
   const stretch = Math.max(1, (window[1] - window[0]) / LONG);
   const swarm = drawSwarm(settings.kinds, dice);
   const share = Math.min(0.95, settings.intensity * dice.between(0.5, 1.5));
-  const troubles = settings.phases ? drawPhases(window, share, stretch, dice) : [window];
+  const isLong = settings.length !== undefined;
+  const troubles = isLong ? longPeriods(window, settings.length!, dice) : settings.phases ? drawPhases(window, share, stretch, dice) : [window];
   const lanes = dice.whole(1, 3);
 
   const items: Item[] = [];
   for (const trouble of troubles) {
-    if (!settings.phases) items.push(...drawEvenly(trouble, share, stretch, swarm, scene, dice));
+    if (isLong) items.push(...drawTogether(trouble, swarm, scene, dice));
+    else if (!settings.phases) items.push(...drawEvenly(trouble, share, stretch, swarm, scene, dice));
     else for (let lane = 0; lane < lanes; lane += 1) items.push(...drawLane(trouble, lane === 0, stretch, swarm, scene, dice));
   }
   const lasting = settings.heal === "quorum" ? drawLasting(settings.kinds, troubles.at(-1) ?? window, scene, dice) : [];
   const ending = withoutRestarts(items, lasting).map((item) => withoutAmbush(item, window));
-  const aimed = settings.moments ? withWaits(ending, lasting.length > 0, window[1], scene, new Dice(streams.moments)) : ending;
+  const aimed = settings.moments && !isLong ? withWaits(ending, lasting.length > 0, window[1], scene, new Dice(streams.moments)) : ending;
   const plotting = new Dice(streams.gambits);
   const frail = settings.isUsual ? frailOf(lasting, scene, new Dice(streams.frail)) : [];
   const bearable = settings.isUsual ? aimed.map((item) => withinMinority(item, frail, plotting)) : aimed;
   const stage = { kinds: settings.kinds, scene, events: settings.moments ? scene.events : [], frail };
-  const played = settings.gambits && settings.phases ? withoutRestarts(withGambits(bearable, troubles, stage, plotting), lasting) : bearable;
+  const played = settings.gambits && settings.phases && !isLong ? withoutRestarts(withGambits(bearable, troubles, stage, plotting), lasting) : bearable;
   const sorted = withinReach([...lasting, ...played], scene, plotting).sort((a, b) => a.at - b.at);
   return sorted.map((item) => textOf(item, settings.name));
 }
@@ -204,6 +209,10 @@ function drawEvenly([from, until]: Span, share: number, stretch: number, swarm: 
     at += lasts + gapAfter(lasts);
   }
   return items;
+}
+
+function drawTogether([from, until]: Span, swarm: Swarm, scene: Scene, dice: Dice): Item[] {
+  return Array.from({ length: dice.whole(1, 3) }, () => drawItem(from, until - from, swarm, scene, dice));
 }
 
 function drawLength(most: number, stretch: number, dice: Dice): number {

@@ -1,5 +1,5 @@
 /** Outages and firing alerts, below the lanes and on their axis. Clicking a bar goes to its start. */
-import { describeAlert, describeOutage } from "../../../sim/explain/alerts.ts";
+import { describeAlert, describeOutage, gradeOf } from "../../../sim/explain/alerts.ts";
 import { formatInstant } from "../../../sim/explain/times.ts";
 import type { AlertGrades, FiredAlert } from "../../../sim/metrics/alerts/grade.ts";
 import { h } from "../../dom.ts";
@@ -9,10 +9,12 @@ import type { View } from "../../view.ts";
 const MOST_RULE_ROWS = 3;
 const MOST_BARS_IN_ROW = 300;
 
+const UNCAUGHT: { readonly [grade: string]: string } = { missed: "missed by the alerts", unknown: "not graded" };
+
 interface Span {
   readonly fromNs: number;
   readonly untilNs: number | null;
-  readonly kind: "missed" | "caught" | "pending" | "firing" | "false-alarm";
+  readonly kind: "missed" | "unknown" | "caught" | "pending" | "firing" | "false-alarm";
   readonly label: string;
   readonly description: string;
 }
@@ -77,8 +79,8 @@ function rowsOf({ outages, fired }: AlertGrades): { readonly name: string; reado
   const ofOutages = outages.map((outage): Span => ({
     fromNs: outage.fromNs,
     untilNs: outage.untilNs,
-    kind: outage.detection === null ? "missed" : "caught",
-    label: outage.detection === null ? "missed by the alerts" : `caught by ${outage.detection.alert}`,
+    kind: gradeOf(outage),
+    label: outage.detection === null ? UNCAUGHT[gradeOf(outage)]! : `caught by ${outage.detection.alert}`,
     description: describeOutage(outage),
   }));
   const names = [...new Set(fired.map(({ name }) => name))];

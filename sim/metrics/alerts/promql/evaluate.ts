@@ -49,7 +49,11 @@ function evaluate(expr: Expr, store: SeriesStore, timeMs: number): Vector | numb
       return distinct(binary(expr, inner(expr.left), inner(expr.right)));
     case "aggregate": {
       const { operand, parameter = { kind: "number", value: NaN } } = expr;
-      return aggregate(expr, inner(operand) as Vector, parameter.kind === "string" ? parameter.value : (inner(parameter) as number));
+      return aggregate(
+        expr,
+        inner(operand) as Vector,
+        parameter.kind === "string" ? parameter.value : (inner(parameter) as number),
+      );
     }
     case "call":
       return distinct(call(expr, store, timeMs));

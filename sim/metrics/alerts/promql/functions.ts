@@ -55,13 +55,17 @@ function absent(found: readonly unknown[], expr: Expr | undefined): Vector {
   return [{ labels: labelsOf(fixed.map(({ label, value }) => [label, value])), value: 1 }];
 }
 
+/** The same buckets come by at every evaluation. */
+const withoutBound = new WeakMap<Labels, Labels>();
+
 function histogramQuantile(q: number, vector: Vector): Vector {
   const histograms = new Map<string, { labels: Labels; buckets: Map<number, number> }>();
   for (const sample of vector) {
     const le = sample.labels.get("le") ?? "none";
     const bound = /^\+?inf(inity)?$/i.test(le) ? Infinity : Number(le);
     if (Number.isNaN(bound)) continue;
-    const labels = filterLabels(sample.labels, (name) => name !== "le");
+    const labels = withoutBound.get(sample.labels) ?? filterLabels(sample.labels, (name) => name !== "le");
+    withoutBound.set(sample.labels, labels);
     const histogram = histograms.get(seriesKey(labels)) ?? { labels, buckets: new Map<number, number>() };
     histograms.set(seriesKey(labels), histogram);
     histogram.buckets.set(bound, (histogram.buckets.get(bound) ?? 0) + sample.value);

@@ -29,7 +29,8 @@ export const AGGREGATIONS = [...Object.keys(statistics), "group", "quantile", "t
 const groups = new WeakMap<Grouping, WeakMap<Labels, Labels>>();
 
 /** A node's label `node` repeats `instance`. A real target has no such label, so it must not keep series apart. */
-const isAlias = (name: string, labels: Labels): boolean => name === "node" && labels.get(name) === labels.get("instance");
+const isAlias = (name: string, labels: Labels): boolean =>
+  name === "node" && labels.get(name) === labels.get("instance");
 
 function isKept(name: string, labels: Labels, { keeps, labels: listed }: Grouping): boolean {
   if (keeps) return listed.includes(name);
@@ -39,7 +40,8 @@ function isKept(name: string, labels: Labels, { keeps, labels: listed }: Groupin
 /** The labels that identify a series' group. The same series come by at every evaluation, so they are cached. */
 function groupOf(labels: Labels, grouping: Grouping, isMatching = false): Labels {
   const cache = groups.get(grouping) ?? new WeakMap<Labels, Labels>();
-  const isIgnored = (name: string): boolean => !grouping.keeps && (name === NAME || (isMatching && isAlias(name, labels)));
+  const isIgnored = (name: string): boolean =>
+    !grouping.keeps && (name === NAME || (isMatching && isAlias(name, labels)));
   const group = cache.get(labels) ?? filterLabels(labels, (name) => isKept(name, labels, grouping) && !isIgnored(name));
   groups.set(grouping, cache.set(labels, group));
   return group;
@@ -62,7 +64,10 @@ export function aggregate({ operator, grouping }: Aggregate, vector: Vector, par
     return groupsOf(vector, grouping).flatMap(({ samples }) => best(samples, parameter, operator === "topk" ? -1 : 1));
   const reduce = (values: number[]): number =>
     operator === "quantile" ? quantile(parameter, values) : operator === "group" ? 1 : statistics[operator]!(values);
-  return groupsOf(vector, grouping).map(({ labels, samples }) => ({ labels, value: reduce(samples.map(({ value }) => value)) }));
+  return groupsOf(vector, grouping).map(({ labels, samples }) => ({
+    labels,
+    value: reduce(samples.map(({ value }) => value)),
+  }));
 }
 
 /** NaN comes last in both directions. */

@@ -33,7 +33,8 @@ function extrapolated(window: Window, isCounter: boolean, per: number): number |
   const interval = sampled / (weights === undefined ? last - first : weighted["count"]!(values, weights) - 1);
   let before = (times[first]! - fromMs) / 1000;
   // A counter cannot have been negative, except before the run.
-  if (isCounter && change > 0 && values[first]! >= 0 && weights === undefined) before = Math.min(before, sampled * (values[first]! / change));
+  if (isCounter && change > 0 && values[first]! >= 0 && weights === undefined)
+    before = Math.min(before, sampled * (values[first]! / change));
   const covered = (gap: number): number => (gap < interval * EDGE_INTERVALS ? gap : interval / 2);
   return change * ((sampled + covered(before) + covered((toMs - times[last]!) / 1000)) / sampled / per);
 }
@@ -44,7 +45,10 @@ function irate({ times, values, first, last }: Window): number | undefined {
   return (now < before ? now : now - before) / ((times[last]! - times[last - 1]!) / 1000);
 }
 
-function countPairs({ values, weights, first, last }: Window, counts: (before: number, now: number) => boolean): number {
+function countPairs(
+  { values, weights, first, last }: Window,
+  counts: (before: number, now: number) => boolean,
+): number {
   let count = 0;
   for (let at = first; at < last; at += 1) if (counts(values[at]!, values[at + 1]!)) count += weights?.[at + 1] ?? 1;
   return Math.round(count);

@@ -39,7 +39,9 @@ export function windowsOf(series: readonly StoredSeries[], fromMs: number, toMs:
       points.values.push(values[at]!);
       points.weights.push(1);
     }
-    return points.times.length === 0 ? [] : [{ labels, ...points, first: 0, last: points.times.length - 1, fromMs, toMs }];
+    return points.times.length === 0
+      ? []
+      : [{ labels, ...points, first: 0, last: points.times.length - 1, fromMs, toMs }];
   });
 }
 

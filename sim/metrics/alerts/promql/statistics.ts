@@ -42,7 +42,10 @@ function weightedAvg(values: Values, weights: Values): number {
 
 function weightedStdvar(values: Values, weights: Values): number {
   const mean = weightedAvg(values, weights);
-  return weightedAvg(values.map((value) => (value - mean) * (value - mean)), weights);
+  return weightedAvg(
+    values.map((value) => (value - mean) * (value - mean)),
+    weights,
+  );
 }
 
 export function weightedQuantile(q: number, values: Values, weights: Values): number {

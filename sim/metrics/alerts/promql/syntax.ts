@@ -44,7 +44,9 @@ function withOffsets(text: string, offsets: readonly Syntax[]): Syntax {
     return rest.slice(0, from).padEnd(to) + rest.slice(to);
   }, text);
   const attach = (node: Syntax): Syntax => {
-    const modifier = /Selector$|^SubqueryExpr$|^StepInvariantExpr$/.test(node.type) ? modifiers.get(node.to) : undefined;
+    const modifier = /Selector$|^SubqueryExpr$|^StepInvariantExpr$/.test(node.type)
+      ? modifiers.get(node.to)
+      : undefined;
     if (modifier === undefined) return { ...node, children: node.children.map(attach) };
     modifiers.delete(node.to);
     return { ...node, type: "OffsetExpr", children: [attach(node), ...modifier] };

@@ -9,7 +9,8 @@ interface Shown {
   readonly lastApplied: number;
 }
 
-const doubling = (first: number, count: number): number[] => Array.from({ length: count }, (_, at) => first * (1 << at));
+const doubling = (first: number, count: number): number[] =>
+  Array.from({ length: count }, (_, at) => first * (1 << at));
 const GRPC_BUCKETS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
 const families = {
@@ -23,7 +24,11 @@ const families = {
   pending: gauge("etcd_server_proposals_pending", "Writes that wait at the member."),
   failed: counter("etcd_server_proposals_failed", "Writes that waited at the member until the client gave up."),
   fsync: histogram("etcd_disk_wal_fsync_duration_seconds", "The latency of completed syncs.", doubling(0.001, 14)),
-  roundTrip: histogram("etcd_network_peer_round_trip_time_seconds", "The network's round trip to a peer.", doubling(0.0001, 16)),
+  roundTrip: histogram(
+    "etcd_network_peer_round_trip_time_seconds",
+    "The network's round trip to a peer.",
+    doubling(0.0001, 16),
+  ),
   sendFailures: counter("etcd_network_peer_sent_failures", "Messages to a peer that is down or partitioned."),
   handled: counter("grpc_server_handled", "Requests that ended at the member, by code."),
   handling: histogram("grpc_server_handling_seconds", "The latency of those requests.", GRPC_BUCKETS),
@@ -75,7 +80,8 @@ class EtcdCollector implements Collector {
   }
 
   change(node: number, { leader }: Change): void {
-    if (leader?.type === "set" && typeof leader.value === "string") this.#members[node]?.target.of(families.leaderChanges).add(1);
+    if (leader?.type === "set" && typeof leader.value === "string")
+      this.#members[node]?.target.of(families.leaderChanges).add(1);
   }
 
   collect(): void {
@@ -95,7 +101,8 @@ class EtcdCollector implements Collector {
       }
       for (const [peer, thereNs] of this.#latenciesNs[node]!) {
         const backNs = this.#latenciesNs[peer]!.get(node);
-        if (backNs !== undefined) target.of(families.roundTrip, { To: this.#members[peer]!.name }).observe((thereNs + backNs) / 1e9);
+        if (backNs !== undefined)
+          target.of(families.roundTrip, { To: this.#members[peer]!.name }).observe((thereNs + backNs) / 1e9);
       }
     }
     for (const latencies of this.#latenciesNs) latencies.clear();

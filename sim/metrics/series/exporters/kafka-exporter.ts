@@ -53,7 +53,12 @@ export class KafkaExporter {
   #collectPartition(name: string, { leader, replicas, isr }: Partition, image: Image): void {
     const labels = partitionLabels(name);
     this.#add("partitions", { topic: labels.topic }, 1);
-    if (leader !== "") this.#add("leader", labels, this.#servers.findIndex((server) => server.name === leader));
+    if (leader !== "")
+      this.#add(
+        "leader",
+        labels,
+        this.#servers.findIndex((server) => server.name === leader),
+      );
     this.#add("isPreferred", labels, Number(leader === replicas[0]));
     this.#add("replicas", labels, replicas.length);
     this.#add("inSync", labels, isr.length);

@@ -38,4 +38,5 @@ export function partitionLabels(name: string): { topic: string; partition: strin
   return { topic: name.slice(0, at), partition: name.slice(at + 1) };
 }
 
-export const leads = ({ shown }: Server, partition: string): boolean => shown.partitions?.[partition]?.role === "leader";
+export const leads = ({ shown }: Server, partition: string): boolean =>
+  shown.partitions?.[partition]?.role === "leader";

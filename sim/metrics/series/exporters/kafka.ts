@@ -24,7 +24,10 @@ const families = {
   replicas: gauge(`${PARTITION}_replicascount`, "On the leader, the number of replicas."),
   isActive: gauge(`${CONTROLLER}_activecontrollercount`, "1 on the active controller."),
   offline: gauge(`${CONTROLLER}_offlinepartitionscount`, "Partitions without a leader."),
-  imbalance: gauge(`${CONTROLLER}_preferredreplicaimbalancecount`, "Partitions that their preferred replica does not lead."),
+  imbalance: gauge(
+    `${CONTROLLER}_preferredreplicaimbalancecount`,
+    "Partitions that their preferred replica does not lead.",
+  ),
   activeBrokers: gauge(`${CONTROLLER}_activebrokercount`, "Registered brokers that are not fenced."),
   fencedBrokers: gauge(`${CONTROLLER}_fencedbrokercount`, "Fenced brokers."),
   unclean: counter("kafka_controller_controllerstats_uncleanleaderelections", "Unclean leader elections."),
@@ -58,7 +61,10 @@ class KafkaCollector implements Collector {
     // A controller also shrinks an ISR when it fences a broker, and no leader counts that.
     const isShrink = name === "isr.shrunk" && this.#lagging.delete(partition);
     if (isShrink || name === "isr.expanded")
-      this.#servers.find((server) => server.status === "running" && leads(server, partition))?.target.of(isShrink ? families.shrinks : families.expands).add(1);
+      this.#servers
+        .find((server) => server.status === "running" && leads(server, partition))
+        ?.target.of(isShrink ? families.shrinks : families.expands)
+        .add(1);
   }
 
   collect(): void {
@@ -87,10 +93,16 @@ class KafkaCollector implements Collector {
     ] as const;
     for (const [total, each, holds] of conditions) {
       target.of(total).set(count(rows, (row) => row.isLeader && holds(row)));
-      target.replace(each, rows.map((row) => [row.labels, Number(row.isLeader && holds(row))]));
+      target.replace(
+        each,
+        rows.map((row) => [row.labels, Number(row.isLeader && holds(row))]),
+      );
     }
     for (const field of ["inSync", "replicas"] as const)
-      target.replace(families[field], rows.map((row) => [row.labels, row.isLeader ? row[field] : 0]));
+      target.replace(
+        families[field],
+        rows.map((row) => [row.labels, row.isLeader ? row[field] : 0]),
+      );
     target.of(families.state).set(RUNNING);
     target.of(families.partitions).set(rows.length);
     target.of(families.leaders).set(count(rows, ({ isLeader }) => isLeader));

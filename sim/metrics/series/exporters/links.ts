@@ -32,7 +32,8 @@ export class Links {
   event({ kind, node, peer, time }: TraceEvent): void {
     const [member, sender] = [this.#members[node], this.#members[peer]];
     if (member === undefined) return;
-    if (kind === "deliver" && sender !== undefined && sender.status !== "crashed") this.#heardNs.get(member)?.set(sender, time);
+    if (kind === "deliver" && sender !== undefined && sender.status !== "crashed")
+      this.#heardNs.get(member)?.set(sender, time);
     if (kind !== "crash") return;
     this.#heardNs.get(member)?.clear();
     for (const heard of this.#heardNs.values()) heard.delete(member);

@@ -75,6 +75,6 @@ export const postgres: Exporter = {
       [families.error, 1],
     ],
   },
-  labelsOf: (role) => (role === "controller" ? {} : { job: "postgres" }),
+  labelsOf: (role) => ({ job: role === "controller" ? role : "postgres" }),
   create: (members) => new PostgresCollector(members),
 };

@@ -29,7 +29,8 @@ class RedisCollector implements Collector {
 
   event(event: TraceEvent): void {
     this.#links.event(event);
-    if (replyType(event, this.#members.length) !== undefined) this.#members[event.node]?.target.of(families.commands).add(1);
+    if (replyType(event, this.#members.length) !== undefined)
+      this.#members[event.node]?.target.of(families.commands).add(1);
   }
 
   collect(timeNs: number): void {
@@ -62,8 +63,14 @@ class RedisCollector implements Collector {
     const master = this.#links.primaryOf(database);
     const silenceNs = this.#links.silenceNs(database, master, timeNs);
     const labels = isPrimary(database) ? [] : [{ master_host: master?.name ?? "", master_port: PORT }];
-    database.target.replace(families.linkUp, labels.map((own) => [own, Number(silenceNs !== undefined)]));
-    database.target.replace(families.lastIo, labels.map((own) => [own, silenceNs === undefined ? -1 : wholeSeconds(silenceNs)]));
+    database.target.replace(
+      families.linkUp,
+      labels.map((own) => [own, Number(silenceNs !== undefined)]),
+    );
+    database.target.replace(
+      families.lastIo,
+      labels.map((own) => [own, silenceNs === undefined ? -1 : wholeSeconds(silenceNs)]),
+    );
   }
 }
 
@@ -74,6 +81,6 @@ export const redis: Exporter = {
   storage: /^redis_(rdb|aof|memory|total_system_memory|config|evicted|db_keys)/,
   families: Object.values(families),
   sidecar: { role: "database", whenDown: [[families.up, 0]] },
-  labelsOf: (role) => (role === "controller" ? {} : { job: "redis" }),
+  labelsOf: (role) => ({ job: role === "controller" ? role : "redis" }),
   create: (members) => new RedisCollector(members),
 };
