@@ -15,6 +15,9 @@ import { inOrder, rounderTimes } from "./times.ts";
 
 const MS = 1_000_000;
 const SECOND = 1_000 * MS;
+const MANY_EVENTS = 500_000;
+/** Events per second of virtual time. */
+const STORM_RATE = 2_000;
 
 export async function shrinkMonitored(bench: Bench, protocols: Registry): Promise<void> {
   const { search, expectation } = bench;
@@ -35,15 +38,21 @@ function aroundOutage(protocols: Registry): Pass {
   return async (bench) => {
     const { search, observe } = bench;
     const scenario = scenarioFrom(search.data, protocols);
-    const outage = run(scenario, { history: false }).result.alerts?.outages.find(isMissed);
+    const { alerts, events } = run(scenario, { history: false }).result;
+    const outage = alerts?.outages.find(isMissed);
     if (outage === undefined || scenario.monitoring === undefined) return;
     const { rules = [], scrapeIntervalNs } = scenario.monitoring;
     const timingOf = timingsOf(rules, scrapeIntervalNs / MS);
     const delayMs = Math.max(0, ...rules.map((rule) => timingOf(rule).delayMs + rule.intervalMs));
     // An outage is not missed while an alert is still pending, so the shorter end is safe to try.
     const endsNs = [delayMs, delayMs + Math.max(0, ...rules.map(({ forMs }) => forMs))].map(
-      (ms) => Math.ceil((outage.untilNs + ms * MS) / SECOND) * SECOND,
+      (ms) => (Math.ceil((outage.untilNs + ms * MS) / SECOND) + 1) * SECOND,
     );
+    const [fromNs, untilNs] = [Math.floor(outage.fromNs / SECOND) * SECOND, Math.ceil(outage.untilNs / SECOND) * SECOND];
+    const span = { at: timeText(fromNs), for: timeText(untilNs - fromNs) };
+    // A long fault can cause a retry storm that makes every attempt slow. Crashed nodes do not retry.
+    if (events > MANY_EVENTS && events > STORM_RATE * (scenario.world.duration / SECOND))
+      await search.accepts(withFaults(search.data, [{ ...span, crash: "all" }]));
     const struck = observe(search.data)?.faults ?? [];
     const during = faultsOf(search.data).filter((_, at) =>
       struck[at]?.some(({ fromNs, untilNs = Infinity }) => fromNs < outage.untilNs && untilNs > outage.fromNs - SECOND),
@@ -52,11 +61,6 @@ function aroundOutage(protocols: Registry): Pass {
     await search.acceptsOne([...endsNs.map((endNs) => endingAt(around, endNs)), around]);
     if (faultsOf(search.data).length < 2) return;
     await explicitFaults(bench);
-    const [fromNs, untilNs] = [
-      Math.floor(outage.fromNs / SECOND) * SECOND,
-      Math.ceil(outage.untilNs / SECOND) * SECOND,
-    ];
-    const span = { at: timeText(fromNs), for: timeText(untilNs - fromNs) };
     const timed = faultsOf(search.data).filter((fault) => fault["at"] !== undefined && fault["for"] !== undefined);
     // Several faults that take turns on different nodes can act like one on all of them.
     const singles = [...timed, { isolate: "all" }, { crash: "all" }];
