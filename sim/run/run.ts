@@ -282,7 +282,7 @@ export class Run {
 
   /** Undefined if another run would not be comparable, or this one was not allowed to finish. */
   get #rerun(): Rerun | undefined {
-    if (this.#options.host !== undefined || this.#isInterrupted || this.scenario.world.schedule !== undefined) return undefined;
+    if (this.#options.host !== undefined || this.#isInterrupted || this.scenario.world.schedule !== undefined || this.scenario.deployment !== undefined) return undefined;
     return (scenario, sink) => {
       const other = new Run(scenario, { sinks: [sink], history: false });
       other.advance(Math.max(MOST_RERUN_STEPS, 4 * this.events), this.world.now);

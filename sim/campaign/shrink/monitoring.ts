@@ -48,7 +48,10 @@ function aroundOutage(protocols: Registry): Pass {
     const endsNs = [delayMs, delayMs + Math.max(0, ...rules.map(({ forMs }) => forMs))].map(
       (ms) => (Math.ceil((outage.untilNs + ms * MS) / SECOND) + 1) * SECOND,
     );
-    const [fromNs, untilNs] = [Math.floor(outage.fromNs / SECOND) * SECOND, Math.ceil(outage.untilNs / SECOND) * SECOND];
+    const [fromNs, untilNs] = [
+      Math.floor(outage.fromNs / SECOND) * SECOND,
+      Math.ceil(outage.untilNs / SECOND) * SECOND,
+    ];
     const span = { at: timeText(fromNs), for: timeText(untilNs - fromNs) };
     // A long fault can cause a retry storm that makes every attempt slow. Crashed nodes do not retry.
     if (events > MANY_EVENTS && events > STORM_RATE * (scenario.world.duration / SECOND))
