@@ -13,10 +13,12 @@ import type { Drawn } from "./protocol/drawn.ts";
 import type { Explorable } from "./protocol/explore.ts";
 import type { Instances } from "./protocol/instances.ts";
 import type { Invariant } from "./protocol/invariant.ts";
+import type { ModelLimit } from "./protocol/limits.ts";
 import type { EventMetric } from "./protocol/metric.ts";
 import { withPartsOutside, type Answer, type PartEvent, type Role, type SystemCtx } from "./protocol/parts.ts";
+import type { Properties } from "./protocol/properties.ts";
 import type { Swarm } from "./protocol/swarm.ts";
-import type { Cluster, OptionProblem } from "./protocol/validate.ts";
+import type { Cluster, OptionProblem, Setup } from "./protocol/validate.ts";
 import { changed, replaced, type Upgrade } from "./protocol/version.ts";
 
 export { equal } from "./data/equal.ts";
@@ -34,7 +36,9 @@ export type { Instances } from "./protocol/instances.ts";
 export type { Answer, PartEvent, PartView, Question, Role, SystemCtx } from "./protocol/parts.ts";
 export { givesGuarantees, sessionGuarantees, type SessionGuarantees } from "./protocol/sessions.ts";
 export type { Settings, Swarm, SwarmAction, SwarmFeature, SwarmPlan, SwarmRandom, SwarmRun, SwarmSetup, SwarmValues } from "./protocol/swarm.ts";
-export type { Cluster, ClusterNode, OptionProblem } from "./protocol/validate.ts";
+export type { FinishedRun, InjectedFault, ModelLimit } from "./protocol/limits.ts";
+export type { Properties, Property, PropertyReading } from "./protocol/properties.ts";
+export type { Cluster, ClusterNode, OptionProblem, Setup } from "./protocol/validate.ts";
 export type { Upgrade } from "./protocol/version.ts";
 
 /** The name of a node: `n1`, `eu-2`. */
@@ -280,10 +284,14 @@ export interface Protocol<
    * messages and `splitbrain describe` use them, ignoring case and separators.
    */
   readonly aliases?: { readonly [setting: string]: string };
+  /** Settings of the real system that are accepted in place of options, with its own values. */
+  readonly properties?: Properties;
+  /** What the model leaves out. Each adds a note to the report of a run in which it matters. */
+  readonly limits?: readonly ModelLimit<Options>[];
   /** Names of real systems that this protocol resembles, for `splitbrain describe cassandra`. */
   readonly resembles?: readonly string[];
   /** Checks the options, with defaults filled in, against each other and the cluster. Called when a scenario is read. */
-  validate?(options: Options, cluster: Cluster): readonly OptionProblem[];
+  validate?(options: Options, cluster: Cluster, setup: Setup): readonly OptionProblem[];
   readonly rules?: Rules;
   /** The version of the messages on the wire; nodes of different versions may meet. 1 unless said otherwise. */
   readonly wireVersion?: number;

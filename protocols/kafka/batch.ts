@@ -10,7 +10,15 @@ export type KafkaRecord = {
   readonly schema: number;
   /** The number of the send operation; -1 for a consumer's output. Brokers do not read it. */
   readonly id: number;
+  /** The number of partitions that the producer chose from, if the topic had grown. Brokers do not read it. */
+  readonly among?: number;
 };
+
+/**
+ * The history has one log for each key, but a key moves to another partition when the topic grows. Its records there get
+ * higher offsets than all its earlier ones: offset 12 among 6 partitions is 6000000012.
+ */
+export const offsetInHistory = ({ among = 0 }: KafkaRecord, offset: number): number => among * 1e9 + offset;
 
 export type Producer = {
   /** The transactional id, or else the session. */
@@ -51,7 +59,15 @@ export type Transaction = {
 
 /** A record of an internal topic. */
 export type Entry =
-  | { readonly type: "group"; readonly group: string; readonly generation: number; readonly members: Table<Member> }
+  | {
+      readonly type: "group";
+      readonly group: string;
+      readonly generation: number;
+      readonly members: Table<Member>;
+      readonly partitions?: number;
+    }
+  /** The tombstones of all of a group's offsets. */
+  | { readonly type: "expiry"; readonly group: string }
   | {
       readonly type: "offsets";
       readonly group: string;

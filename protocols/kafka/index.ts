@@ -3,13 +3,14 @@
  * partitions, and holds the group and transaction coordinators. `client/` has the producers and consumers.
  */
 import { defineClientKinds, defineSystem } from "../../sim/protocol.ts";
+import { onCreatePartitions } from "./broker/admin.ts";
 import { onHeartbeatTimer, onMetadata, onMetadataUpdate, startBroker } from "./broker/broker.ts";
 import { completeFetch, completeFetches, onFetch, onReplicaFetch } from "./broker/fetch.ts";
 import { fetchFrom, onReplicaFetchResponse } from "./broker/follower.ts";
 import * as groups from "./broker/groups.ts";
 import { onFlushed, onShrinkIsrTimer } from "./broker/leader.ts";
 import { onFlushTimer, onRetentionTimer } from "./broker/log.ts";
-import { onLagTimer, onMeasureLag, onOffsetCommit, onOffsetFetch } from "./broker/offsets.ts";
+import { onExpireOffsetsTimer, onLagTimer, onMeasureLag, onOffsetCommit, onOffsetFetch } from "./broker/offsets.ts";
 import { onMissingRequest, onProduce } from "./broker/produce.ts";
 import * as transactions from "./broker/transactions.ts";
 import { consumer } from "./client/consumer.ts";
@@ -19,14 +20,17 @@ import * as controller from "./controller/controller.ts";
 import { METADATA, quorum } from "./controller/quorum.ts";
 import { followedBy } from "./handlers.ts";
 import { invariants } from "./invariants/index.ts";
+import { limits } from "./limits.ts";
 import { words, type Message } from "./messages.ts";
 import { events, metrics, sometimes } from "./metrics.ts";
 import { mutants } from "./mutants.ts";
-import { aliases, isIdempotent, options, validate, type Options } from "./options.ts";
+import { isIdempotent, MAX_PARTITIONS, options, type Options } from "./options.ts";
+import { aliases, properties } from "./properties.ts";
 import { rules, type Rules } from "./rules.ts";
 import { boot, inspect, type Shown, type State, type Timer } from "./state.ts";
 import { swarm } from "./swarm.ts";
 import { allPartitions, OFFSETS } from "./topics.ts";
+import { validate } from "./validate.ts";
 
 /** These may append to a log or advance a high watermark, which can complete waiting fetches. */
 const writingMessages = {
@@ -48,6 +52,7 @@ const writingTimers = {
   memberSession: groups.onMemberSessionExpired,
   rebalance: groups.onRebalanceTimer,
   abortTransactions: transactions.onAbortTimer,
+  expireOffsets: onExpireOffsetsTimer,
 };
 
 export const kafka = defineSystem<State, Message, Timer, Options, Rules, Shown>({
@@ -57,7 +62,9 @@ export const kafka = defineSystem<State, Message, Timer, Options, Rules, Shown>(
   resembles: ["Apache Kafka", "Amazon MSK", "Kafka Streams", "Apache Flink"],
   options,
   aliases,
+  properties,
   validate,
+  limits,
   rules,
   parts: { [METADATA]: quorum },
   roles: {
@@ -75,6 +82,7 @@ export const kafka = defineSystem<State, Message, Timer, Options, Rules, Shown>(
     ...followedBy(writingMessages, 3, completeFetches),
     BrokerHeartbeat: controller.onBrokerHeartbeat,
     AlterPartition: controller.onAlterPartition,
+    CreatePartitions: controller.onCreatePartitions,
     ReplicaFetchResponse: onReplicaFetchResponse,
     Metadata: onMetadata,
     Fetch: onFetch,
@@ -100,6 +108,15 @@ export const kafka = defineSystem<State, Message, Timer, Options, Rules, Shown>(
   onAnswer: controller.onAnswer,
   onPartEvent: controller.onQuorumEvent,
   onRequest: {},
+  commands: {
+    createPartitions: {
+      type: "integer",
+      min: 1,
+      max: MAX_PARTITIONS,
+      summary: "Raises the number of partitions of `orders` to this, like `kafka-topics --alter --partitions`.",
+    },
+  },
+  onCommand: { createPartitions: onCreatePartitions },
   client: defineClientKinds({
     producer: { program: producer, summary: "Sends the workload's records to the topic `orders`." },
     consumer: { program: consumer, count: 2, summary: "Polls and processes records as a member of a group." },

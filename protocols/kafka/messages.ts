@@ -37,6 +37,8 @@ export type FetchedData = {
   /** How far this consumer may read, and where the leader's log ends. */
   readonly readable: number;
   readonly logEnd: number;
+  /** For the final reader: the open transaction that it waits for, if that is older than its timeout. */
+  readonly overdue?: { readonly id: string; readonly time: number };
 };
 
 export type ProducedBatch = {
@@ -56,6 +58,7 @@ type OfProducer = { readonly transactionalId: string; readonly epoch: number };
 interface ToNodes {
   BrokerHeartbeat: { readonly incarnation: number; readonly version: number };
   AlterPartition: { readonly proposals: readonly Proposal[] };
+  CreatePartitions: { readonly count: number };
   MetadataUpdate: { readonly image: Image };
   ReplicaFetch: Call & { readonly brokerEpoch: number; readonly partitions: Table<ReplicaPosition> };
   ReplicaFetchResponse: Call & { readonly partitions: Table<ReplicaData> };
@@ -71,7 +74,8 @@ interface ToNodes {
     readonly reset: Options["autoOffsetReset"];
     readonly waits: boolean;
   };
-  JoinGroup: Call & Membership & { readonly owned: readonly string[] };
+  /** `partitions`: how many the member knows of, if that is more than the topic began with. */
+  JoinGroup: Call & Membership & { readonly owned: readonly string[]; readonly partitions?: number };
   Heartbeat: Membership;
   LeaveGroup: Membership;
   /** `leaves`: a LeaveGroup follows on the same connection. */
@@ -92,6 +96,7 @@ interface ToClients {
     readonly generation: number;
     readonly assignment: readonly string[];
     readonly members: readonly string[];
+    readonly partitions?: number;
   };
   HeartbeatResponse: Membership & { readonly error: ErrorCode };
   OffsetCommitResponse: Response;

@@ -214,4 +214,44 @@ const streams: Mutants = {
   },
 };
 
-export const mutants: Mutants = { ...replication, ...producers, ...consumers, ...streams };
+const SHORT_RETENTION = { retention: "600ms", retentionCheckInterval: "100ms", segment: "300ms" };
+
+const expiry: Mutants = {
+  "transactions-never-expire": {
+    summary: "The coordinator never aborts a transaction, so one whose producer has crashed hangs.",
+    requires: "a transactional producer that stays down",
+    rules: { hasExpired: () => false },
+  },
+  "segment-expires-with-first-record": {
+    summary: "A segment is deleted when its oldest record expires, together with its younger ones.",
+    needs: SHORT_RETENTION,
+    rules: { segmentTime: ([first]) => first!.time },
+  },
+  "lag-from-log-start": {
+    summary: "Lag leaves out the records that retention deleted before the group read them.",
+    needs: SHORT_RETENTION,
+    rules: { lagStart: (state, partition, committed) => Math.max(committed, state.starts[partition]!) },
+  },
+  "offsets-expire-while-in-use": {
+    summary: "Offsets expire after their last commit, although the group still has members (KIP-211).",
+    needs: { offsetsRetention: "200ms", offsetsRetentionCheckInterval: "100ms" },
+    rules: { offsetsUnusedSince: (state, group) => state.committedAt[group] },
+  },
+  "resets-despite-none": {
+    summary: "A consumer with `autoOffsetReset: none` skips deleted records without an error.",
+    requires: "an expectation on consumers.failed",
+    rules: { mayReset: () => true },
+  },
+  "poll-checked-at-heartbeats": {
+    summary: "A consumer notices a missed poll only when a heartbeat is due.",
+    requires: "an expectation on poll.timeouts",
+    rules: { watchPoll() {} },
+  },
+  "new-partitions-unassigned": {
+    summary: "A consumer that finds new partitions does not rejoin, so they have no consumer.",
+    requires: "an expectation on lag",
+    rules: { findsNewPartitions: () => false },
+  },
+};
+
+export const mutants: Mutants = { ...replication, ...producers, ...consumers, ...streams, ...expiry };

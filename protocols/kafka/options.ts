@@ -1,6 +1,6 @@
 /** Kafka's settings in camel case, without the unit: `max.poll.interval.ms` is `maxPollInterval`. */
 import { ms, seconds } from "../../sim/protocol.ts";
-import type { Cluster, Distribution, OptionProblem, OptionShapes, Shape } from "../../sim/protocol.ts";
+import type { Distribution, OptionShapes, Shape } from "../../sim/protocol.ts";
 
 export const compatibilities = [
   "NONE",
@@ -16,6 +16,9 @@ export interface Options {
   readonly partitions: number;
   readonly replicationFactor: number;
   readonly minInsyncReplicas: number;
+  readonly offsetsTopicReplicationFactor?: number;
+  readonly transactionStateLogReplicationFactor?: number;
+  readonly transactionStateLogMinIsr?: number;
   readonly uncleanLeaderElectionEnable: boolean;
   readonly eligibleLeaderReplicas: boolean;
   readonly replicaLagTimeMax: number;
@@ -26,6 +29,8 @@ export interface Options {
   readonly flushInterval: number;
   readonly retention: number;
   readonly retentionCheckInterval: number;
+  readonly segment: number;
+  readonly segmentRecords: number;
   readonly fetchMaxWait: number;
 
   readonly acks: "0" | "1" | "all";
@@ -44,6 +49,7 @@ export interface Options {
   readonly transactionInterval: number;
   readonly abortRate: number;
   readonly transactionTimeout: number;
+  readonly transactionMaxTimeout: number;
   readonly transactionCleanupInterval: number;
 
   readonly groups: number;
@@ -51,12 +57,17 @@ export interface Options {
   readonly staticMembership: boolean;
   readonly heartbeatInterval: number;
   readonly sessionTimeout: number;
+  readonly groupMinSessionTimeout?: number;
+  readonly groupMaxSessionTimeout: number;
   readonly maxPollInterval: number;
   readonly maxPollRecords: number;
   readonly groupInitialRebalanceDelay: number;
   readonly commit: "auto" | "after" | "before" | "transaction";
   readonly autoCommitInterval: number;
-  readonly autoOffsetReset: "earliest" | "latest";
+  readonly autoOffsetReset: "earliest" | "latest" | "none";
+  readonly initialOffsets: boolean;
+  readonly offsetsRetention: number;
+  readonly offsetsRetentionCheckInterval: number;
   readonly isolationLevel: "read_uncommitted" | "read_committed";
   readonly processingTime: readonly [number, number];
   readonly lagInterval: number;
@@ -72,7 +83,9 @@ export interface Options {
 
 /** The broker remembers this many batches of each producer and partition. */
 export const DEDUPLICATED_BATCHES = 5;
-const MAX_INT = 2_147_483_647;
+export const MAX_INT = 2_147_483_647;
+export const MAX_PARTITIONS = 256;
+const WEEK = seconds(7 * 24 * 3600);
 
 const period = (usual: number, summary: string): Shape => ({ type: "duration", min: ms(1), default: usual, summary });
 const delay = (usual: number, summary: string): Shape => ({ type: "duration", default: usual, summary });
@@ -85,6 +98,11 @@ const count = (usual: number, min: number, max: number, summary: string): Shape 
   default: usual,
   summary,
 });
+const replicas = (summary: string): Shape => ({ type: "integer", min: 1, max: 9, summary });
+/** How long something is kept. Nothing expires within a run by default. */
+const keptFor = (summary: string): Shape => ({ type: "duration", min: ms(1), retention: true, default: WEEK, summary });
+/** A bound on another option. It is no delay, so the time limits of guarantees do not scale with it. */
+const limit = (usual: number, summary: string): Shape => ({ ...keptFor(summary), default: usual }) as Shape;
 /** The first value is the default. */
 const choice = (of: readonly [string, ...string[]], summary: string): Shape => ({
   type: "choice",
@@ -97,14 +115,14 @@ const brokerOptions = {
   partitions: count(
     3,
     1,
-    64,
+    MAX_PARTITIONS,
     "The number of partitions of the topic `orders`. The key k1 goes to orders-0, k2 to orders-1, and so on.",
   ),
   replicationFactor: count(
     3,
     1,
     9,
-    "The number of replicas of each partition, including those of the internal topics.",
+    "The number of replicas of each partition.",
   ),
   minInsyncReplicas: count(
     1,
@@ -112,6 +130,9 @@ const brokerOptions = {
     9,
     "Below this ISR size, `acks: all` writes are rejected and the high watermark stops.",
   ),
+  offsetsTopicReplicationFactor: replicas("The replicas of `__consumer_offsets`. Default: `replicationFactor`."),
+  transactionStateLogReplicationFactor: replicas("The replicas of `__transaction_state`. Default: `replicationFactor`."),
+  transactionStateLogMinIsr: replicas("The minimum ISR of `__transaction_state`. Default: `minInsyncReplicas`."),
   uncleanLeaderElectionEnable: unsafe(
     flag(false, "Elects a replica that may lack committed records if no other is available."),
   ),
@@ -138,15 +159,10 @@ const brokerOptions = {
     seconds(30),
     "How often a broker syncs in the background. Kafka leaves this to the operating system by default.",
   ),
-  retention: {
-    type: "duration",
-    min: ms(1),
-    retention: true,
-    weakens: true,
-    default: seconds(7 * 24 * 3600),
-    summary: "Committed records older than this are deleted, whether or not they were consumed.",
-  },
-  retentionCheckInterval: period(seconds(300), "How often a broker deletes expired records."),
+  retention: unsafe(keptFor("A segment is deleted once its newest record is this old, whether or not it was consumed.")),
+  retentionCheckInterval: period(seconds(300), "How often a broker deletes expired segments."),
+  segment: keptFor("A record starts a new segment if the current one's first record is older than this."),
+  segmentRecords: count(1_000_000, 1, MAX_INT, "The records in a full segment. Kafka's limit is 1 GiB."),
   fetchMaxWait: period(ms(500), "How long a fetch by a consumer or follower waits for new records."),
 } satisfies Partial<OptionShapes<Options>>;
 
@@ -187,6 +203,7 @@ const producerOptions = {
   transactionInterval: period(ms(100), "How long the application keeps a transaction open before it commits."),
   abortRate: { type: "ratio", default: 0, summary: "The share of transactions that the application aborts." },
   transactionTimeout: period(seconds(60), "The coordinator aborts a transaction that has been open for this long."),
+  transactionMaxTimeout: limit(seconds(900), "The highest `transactionTimeout` that brokers accept."),
   transactionCleanupInterval: period(seconds(10), "How often the coordinator looks for transactions to abort."),
 } satisfies Partial<OptionShapes<Options>>;
 
@@ -210,6 +227,11 @@ const consumerOptions = {
     "How often a consumer sends a heartbeat. The response notifies it of a rebalance.",
   ),
   sessionTimeout: period(seconds(45), "The coordinator removes a consumer after this long without a heartbeat."),
+  groupMinSessionTimeout: {
+    type: "duration",
+    summary: "The lowest `sessionTimeout` that brokers accept. If unset, one below Kafka's 6s causes a warning.",
+  },
+  groupMaxSessionTimeout: limit(seconds(1800), "The highest `sessionTimeout` that brokers accept."),
   maxPollInterval: period(
     seconds(300),
     "A consumer that does not poll for this long leaves its group. A rebalance waits this long for members.",
@@ -227,9 +249,12 @@ const consumerOptions = {
   ),
   autoCommitInterval: period(seconds(5), "The period of `commit: auto`."),
   autoOffsetReset: choice(
-    ["earliest", "latest"],
-    "Where a consumer starts if it has no valid offset. Kafka's default is latest.",
+    ["earliest", "latest", "none"],
+    "Where a consumer starts if it has no valid offset. With none, it fails and stops. Kafka's default is latest.",
   ),
+  initialOffsets: flag(false, "Groups start with a committed offset of 0, as if they had existed before the run."),
+  offsetsRetention: unsafe(keptFor("A group's offsets are deleted once it has been empty for this long.")),
+  offsetsRetentionCheckInterval: period(seconds(600), "How often the coordinator deletes expired offsets."),
   isolationLevel: choice(
     ["read_uncommitted", "read_committed"],
     "read_committed skips aborted records, and stops at the oldest open transaction.",
@@ -260,47 +285,6 @@ export const options: OptionShapes<Options> = {
   ...streamOptions,
 };
 
-export const aliases: { readonly [setting: string]: keyof Options } = {
-  "num.partitions": "partitions",
-  "replication.factor": "replicationFactor",
-  "min.insync.replicas": "minInsyncReplicas",
-  "unclean.leader.election.enable": "uncleanLeaderElectionEnable",
-  "eligible.leader.replicas.version": "eligibleLeaderReplicas",
-  "replica.lag.time.max.ms": "replicaLagTimeMax",
-  "broker.heartbeat.interval.ms": "brokerHeartbeatInterval",
-  "broker.session.timeout.ms": "brokerSessionTimeout",
-  "leader.imbalance.check.interval.seconds": "leaderImbalanceCheckInterval",
-  "flush.messages": "flushMessages",
-  "flush.ms": "flushInterval",
-  "retention.ms": "retention",
-  "log.retention.check.interval.ms": "retentionCheckInterval",
-  "fetch.max.wait.ms": "fetchMaxWait",
-  "replica.fetch.wait.max.ms": "fetchMaxWait",
-  "enable.idempotence": "enableIdempotence",
-  "max.in.flight.requests.per.connection": "maxInFlightRequestsPerConnection",
-  "linger.ms": "linger",
-  "batch.size": "batchRecords",
-  "retry.backoff.ms": "retryBackoff",
-  "request.timeout.ms": "requestTimeout",
-  "delivery.timeout.ms": "deliveryTimeout",
-  "metadata.max.age.ms": "metadataMaxAge",
-  "transactional.id": "transactional",
-  "transaction.timeout.ms": "transactionTimeout",
-  "transaction.abort.timed.out.transaction.cleanup.interval.ms": "transactionCleanupInterval",
-  "group.id": "groups",
-  "partition.assignment.strategy": "partitionAssignmentStrategy",
-  "group.instance.id": "staticMembership",
-  "heartbeat.interval.ms": "heartbeatInterval",
-  "session.timeout.ms": "sessionTimeout",
-  "max.poll.interval.ms": "maxPollInterval",
-  "max.poll.records": "maxPollRecords",
-  "group.initial.rebalance.delay.ms": "groupInitialRebalanceDelay",
-  "enable.auto.commit": "commit",
-  "auto.commit.interval.ms": "autoCommitInterval",
-  "auto.offset.reset": "autoOffsetReset",
-  "isolation.level": "isolationLevel",
-};
-
 /** Kafka's producer also turns its default idempotence off if `acks` or `retries` conflicts with it. */
 export const isIdempotent = (chosen: Options): boolean =>
   chosen.enableIdempotence &&
@@ -310,66 +294,6 @@ export const isIdempotent = (chosen: Options): boolean =>
 
 export const usesTransactions = (chosen: Options): boolean => chosen.transactional || chosen.commit === "transaction";
 
-export function validate(chosen: Options, { nodes, joining }: Cluster): OptionProblem[] {
-  const brokers = nodes.filter(({ role }) => role === "broker").length;
-  const { replicationFactor, minInsyncReplicas } = chosen;
-  const problems: OptionProblem[] = [];
-  const report = (severity: "error" | "warning", option: keyof Options, message: string, hint?: string): void =>
-    void problems.push({ option, severity, message, hint });
-  if (replicationFactor > brokers)
-    report(
-      "error",
-      "replicationFactor",
-      `replicationFactor is ${replicationFactor}, but the cluster has only ${brokers} broker${brokers === 1 ? "" : "s"}`,
-      "lower it, or add brokers under `roles`",
-    );
-  if (minInsyncReplicas > replicationFactor)
-    report(
-      "warning",
-      "minInsyncReplicas",
-      `minInsyncReplicas is capped at the replication factor, ${replicationFactor}`,
-    );
-  if (joining.length > 0)
-    report("warning", "partitions", "partitions are not reassigned, so nodes that join stay idle");
-  if (chosen.brokerHeartbeatInterval >= chosen.brokerSessionTimeout)
-    report("error", "brokerSessionTimeout", "brokerSessionTimeout must be longer than brokerHeartbeatInterval");
-  if (chosen.heartbeatInterval >= chosen.sessionTimeout)
-    report("error", "sessionTimeout", "sessionTimeout must be longer than heartbeatInterval");
-  if (chosen.fetchMaxWait > chosen.replicaLagTimeMax)
-    report(
-      "error",
-      "replicaLagTimeMax",
-      "replicaLagTimeMax must be at least fetchMaxWait, or followers would leave the ISR while they wait",
-    );
-  return [...problems, ...producerProblems(chosen)];
-}
-
-function producerProblems(chosen: Options): OptionProblem[] {
-  const problems: OptionProblem[] = [];
-  const report = (severity: "error" | "warning", option: keyof Options, message: string, hint?: string): void =>
-    void problems.push({ option, severity, message, hint });
-  if (chosen.deliveryTimeout < chosen.linger + chosen.requestTimeout)
-    report(
-      "warning",
-      "deliveryTimeout",
-      "deliveryTimeout is shorter than linger + requestTimeout, which Kafka's producer does not allow",
-      "raise deliveryTimeout, or lower requestTimeout",
-    );
-  if (!isIdempotent(chosen) && isIdempotent({ ...chosen, maxInFlightRequestsPerConnection: DEDUPLICATED_BATCHES }))
-    report(
-      "warning",
-      "maxInFlightRequestsPerConnection",
-      "more than 5 requests in flight turn idempotence off, so retries can duplicate and reorder records",
-      "lower it to 5, or set enableIdempotence: false",
-    );
-  if (usesTransactions(chosen) && !isIdempotent(chosen))
-    report(
-      "error",
-      chosen.transactional ? "transactional" : "commit",
-      "transactions need idempotence",
-      "set enableIdempotence: true and acks: all, allow retries, and keep maxInFlightRequestsPerConnection at 5 or less",
-    );
-  if (chosen.sharedTransactionalId && !chosen.transactional)
-    report("error", "sharedTransactionalId", "sharedTransactionalId needs transactional: true");
-  return problems;
-}
+/** Kafka's producer raises its default delivery timeout to fit one attempt. */
+export const deliveryTimeoutOf = ({ deliveryTimeout, linger, requestTimeout }: Options): number =>
+  Math.max(deliveryTimeout, linger + requestTimeout);

@@ -4,12 +4,14 @@ import { findDivergence, isInLeaderEpoch, provesProgress, readableEnd } from "./
 import { commonEnd, endAsNewFollower, isExpected } from "./broker/follower.ts";
 import { checkMembership } from "./broker/groups.ts";
 import { hasCaughtUp, maximalIsr, mayCommit, resetProgress } from "./broker/leader.ts";
-import { lagEnd } from "./broker/offsets.ts";
+import { segmentTime } from "./broker/log.ts";
+import { lagEnd, lagStart, offsetsUnusedSince } from "./broker/offsets.ts";
 import { checkSequence, deduplicatedBatches, hasMarker, isFencedProducer, loadProducers } from "./broker/producers.ts";
-import { epochAfterInit, epochAfterTransaction } from "./broker/transactions.ts";
+import { epochAfterInit, epochAfterTransaction, hasExpired } from "./broker/transactions.ts";
 import { retryCall } from "./client/connection.ts";
 import { rewind } from "./client/consumer.ts";
-import { commitsBeforeRevoking, hasMissedPoll } from "./client/membership.ts";
+import { mayReset } from "./client/fetcher.ts";
+import { commitsBeforeRevoking, findsNewPartitions, hasMissedPoll, watchPoll } from "./client/membership.ts";
 import { applicationVersion, versionsToCheck } from "./client/schemas.ts";
 import { outcomeOfFailure, sequenceOf } from "./client/sender.ts";
 import { commitInTransaction } from "./client/transaction.ts";
@@ -31,6 +33,7 @@ export const rules = {
   commonEnd,
   isExpected,
   readableEnd,
+  segmentTime,
   // Producers and transactions.
   outcomeOfFailure,
   sequenceOf,
@@ -41,6 +44,7 @@ export const rules = {
   hasMarker,
   epochAfterInit,
   epochAfterTransaction,
+  hasExpired,
   retryCall,
   commitInTransaction,
   rewind,
@@ -49,6 +53,11 @@ export const rules = {
   withholdMoving,
   commitsBeforeRevoking,
   hasMissedPoll,
+  watchPoll,
+  findsNewPartitions,
+  mayReset,
+  offsetsUnusedSince,
+  lagStart,
   lagEnd,
   // Streams.
   isIdle,

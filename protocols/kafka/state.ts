@@ -1,5 +1,5 @@
 /** The state of brokers and controllers. A broker rebuilds it from its log files. */
-import type { Log, NodeId, SortedMap, SystemCtx } from "../../sim/protocol.ts";
+import type { Log, NodeId, Request, SortedMap, SystemCtx } from "../../sim/protocol.ts";
 import type { Batch, Member, Proposal, Transaction } from "./batch.ts";
 import type { Message, Of } from "./messages.ts";
 import type { Options } from "./options.ts";
@@ -21,6 +21,7 @@ export type Timer =
   | "rebalance"
   | "abortTransactions"
   | "markers"
+  | "expireOffsets"
   | "lag";
 
 export type Node = SystemCtx<Message, Timer, Options, Rules>;
@@ -30,6 +31,7 @@ export type Change =
   | { readonly type: "heartbeat"; readonly broker: NodeId; readonly incarnation: number }
   | { readonly type: "fence"; readonly broker: NodeId; readonly epoch: number }
   | { readonly type: "alter"; readonly broker: NodeId; readonly proposal: Proposal }
+  | { readonly type: "grow"; readonly count: number }
   | { readonly type: "create" | "balance" };
 
 export interface Leadership {
@@ -74,12 +76,14 @@ export interface Group {
   readonly generation: number;
   readonly members: Table<Member>;
   readonly rebalance: Rebalance | null;
+  /** How many partitions the group shares, if its members have found more than the topic began with. */
+  readonly partitions?: number;
 }
 
 export interface Rebalance {
   readonly startedAt: number;
   /** The JoinGroup requests so far, by member. */
-  readonly joined: Table<{ readonly id: number; readonly owned: readonly string[] }>;
+  readonly joined: Table<{ readonly id: number; readonly owned: readonly string[]; readonly partitions?: number }>;
   /** During an empty group's initial delay, the number of members at its start. Otherwise null. */
   readonly initial: number | null;
 }
@@ -114,6 +118,8 @@ export interface State {
   nextFetch: number;
   /** By leader: the id of the last fetch. */
   fetches: MutableTable<number>;
+  /** The operator's commands that wait for the controller. */
+  commands: readonly Request[];
 
   // A leader.
   leading: MutableTable<Leadership>;
@@ -137,8 +143,12 @@ export interface State {
   groups: MutableTable<Group>;
   offsets: MutableTable<Table<number>>;
   committedAt: MutableTable<number>;
+  /** When the group's last generation began. */
+  changedAt: MutableTable<number>;
   pendingOffsets: MutableTable<{ readonly group: string; readonly offsets: Table<number> }>;
   transactions: MutableTable<Transaction>;
+  /** The heartbeats for which an open transaction has been older than its timeout. */
+  overdue: MutableTable<number>;
 }
 
 export function boot(ctx: Node): State {
@@ -157,6 +167,7 @@ export function boot(ctx: Node): State {
     flushes: 0,
     nextFetch: 1,
     fetches: {},
+    commands: [],
     leading: {},
     progress: {},
     fetchEpochs: {},
@@ -171,8 +182,10 @@ export function boot(ctx: Node): State {
     groups: {},
     offsets: {},
     committedAt: {},
+    changedAt: {},
     pendingOffsets: {},
     transactions: {},
+    overdue: {},
   };
 }
 

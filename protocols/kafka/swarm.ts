@@ -1,5 +1,5 @@
 /** How `splitbrain hunt kafka` varies the model. Timeouts are a twentieth or less of Kafka's, so that runs are short. */
-import type { Settings, Swarm, SwarmAction } from "../../sim/protocol.ts";
+import { seconds, type Settings, type Swarm, type SwarmAction, type SwarmRandom } from "../../sim/protocol.ts";
 import { usesTransactions, options as shapes, type Options } from "./options.ts";
 
 const unvaried = Object.fromEntries(Object.keys(shapes).map((name) => [name, []]));
@@ -23,6 +23,7 @@ const timing = {
   transactionCleanupInterval: ["200ms"],
   heartbeatInterval: ["150ms"],
   sessionTimeout: ["500ms"],
+  groupMinSessionTimeout: ["100ms"],
   maxPollInterval: ["600ms", "1s"],
   groupInitialRebalanceDelay: ["0s", "50ms"],
   autoCommitInterval: ["100ms", "400ms"],
@@ -52,6 +53,19 @@ const lossyRestarts: SwarmAction<Options> = ({ nodes, options, faultsEndMs }, ra
   return faults;
 };
 
+const createPartitions: SwarmAction<Options> = ({ options, faultsEndMs }, random) =>
+  Array.from({ length: random.whole(1, 2) }, (_, nth) => {
+    const at = random.whole(WARM_UP_MS, Math.floor(0.8 * faultsEndMs));
+    return { at: `${at}ms`, for: `${faultsEndMs - at}ms`, createPartitions: options.partitions + nth + 1 };
+  });
+
+/** Records or offsets expire in some runs. A transactional consumer whose offsets have expired repeats its output. */
+function expiry({ commit }: Options, random: SwarmRandom): Settings {
+  const records = { retention: "600ms", retentionCheckInterval: "100ms", segment: random.pick(["100ms", "300ms"]) };
+  const offsets = { offsetsRetention: "100ms", offsetsRetentionCheckInterval: "100ms" };
+  return { ...(random.chance(0.1) && records), ...(random.chance(0.2) && commit !== "transaction" && offsets) };
+}
+
 /**
  * A producer's throughput is one window of records per replication round trip, which takes up to 100 ms here.
  * At a higher rate its backlog would outlast the run, or exceed the timeout of every transaction.
@@ -68,6 +82,9 @@ export const swarm: Swarm<Options> = {
     ...timing,
     partitions: [1, 1, 2, 3],
     minInsyncReplicas: [2, 2, 2, 3],
+    offsetsTopicReplicationFactor: [null, null, 2],
+    transactionStateLogMinIsr: [null, null, 2],
+    segmentRecords: [null, 10],
     flushMessages: [0, 1, 1],
     maxInFlightRequestsPerConnection: [1, 2, 5, 5, 5],
     linger: ["0s", "5ms", "30ms"],
@@ -80,6 +97,7 @@ export const swarm: Swarm<Options> = {
     staticMembership: [false, false, true],
     maxPollRecords: [1, 5, 500],
     commit: ["auto", "auto", "after", "transaction"],
+    autoOffsetReset: ["earliest", "earliest", "earliest", "latest", "none"],
     processingTime: ["0s", "1ms..10ms"],
     window: ["0s", "0s", "0s", "200ms"],
     outOfOrderness: ["0s", "100ms"],
@@ -103,8 +121,8 @@ export const swarm: Swarm<Options> = {
     ...["reconfigure", "addLearner", "promote", "snapshot"].map((command) => `metadata/${command}`),
   ],
   targets: ["leader(orders-0)", "leader(__consumer_offsets-0)"],
-  actions: { lossyRestarts },
-  plan({ options }) {
+  actions: { lossyRestarts, createPartitions },
+  plan({ options }, random) {
     // Without a flush before each response, only one broker may lose its page cache. A disk error crashes a broker too.
     const without =
       options.flushMessages === 1 ? [] : ["crash", "restart", "upgrade", "powerLoss", "diskFull", "diskError"];
@@ -113,7 +131,7 @@ export const swarm: Swarm<Options> = {
     // These settings turn idempotence off, and the duplicates from retries would be reported before any loss.
     const retries = options.acks === "all" ? {} : { retries: 0 };
     return {
-      options: { ...isolation, ...retries },
+      options: { ...isolation, ...retries, ...expiry(options, random), ...(options.autoOffsetReset === "none" && { initialOffsets: true }) },
       workload: sustainableLoad(options),
       without,
       timescaleMs,
@@ -121,6 +139,6 @@ export const swarm: Swarm<Options> = {
       settleMs: 4 * timescaleMs,
     };
   },
-  // Also for settings that give it up, so that a hunt with one of them shows what is lost.
-  guarantees: () => ({ delivered: true }),
+  // Also for settings that give it up, so that a hunt with one of them shows what is lost. Retention deletes by design.
+  guarantees: ({ options }) => ({ delivered: options.retention < seconds(60) ? undefined : true }),
 };

@@ -12,12 +12,19 @@ export const RESULTS = "results-0";
 export const isInternal = (partition: string): boolean => partition.startsWith("__");
 export const isInput = (partition: string): boolean => partition.startsWith("orders-");
 
-export const inputPartitions = ({ partitions }: Options): string[] =>
-  Array.from({ length: partitions }, (_, index) => `orders-${index}`);
+export const inputPartitions = (count: number): string[] =>
+  Array.from({ length: count }, (_, index) => `orders-${index}`);
+
+/** The number of partitions of `orders` in a broker's or client's metadata. New ones are created all at once. */
+export function partitionCount(known: Table<unknown>, { partitions }: Options): number {
+  let count = partitions;
+  while (`orders-${count}` in known) count += 1;
+  return count;
+}
 
 export function allPartitions(options: Options): string[] {
   return [
-    ...inputPartitions(options),
+    ...inputPartitions(options.partitions),
     OFFSETS,
     ...(usesTransactions(options) ? [TRANSACTIONS] : []),
     ...(options.commit === "transaction" ? [RESULTS] : []),
@@ -25,7 +32,7 @@ export function allPartitions(options: Options): string[] {
 }
 
 /** The workload's keys are spread in turn, so that a scenario can predict their partitions. Other keys are hashed. */
-export function partitionOf(key: string, { partitions }: Options): string {
+export function partitionOf(key: string, partitions: number): string {
   if (/^k[1-9]\d{0,8}$/.test(key)) return `orders-${(Number(key.slice(1)) - 1) % partitions}`;
   let hash = 0;
   for (let at = 0; at < key.length; at += 1) hash = (hash * 31 + key.charCodeAt(at)) % 1_000_003;
@@ -74,7 +81,16 @@ export type Image = {
 
 export const EMPTY_IMAGE: Image = { version: 0, brokers: {}, partitions: {} };
 
-export const minIsr = (options: Options): number => Math.min(options.minInsyncReplicas, options.replicationFactor);
+export function replicationFactorOf(partition: string, options: Options): number {
+  if (partition === OFFSETS) return options.offsetsTopicReplicationFactor ?? options.replicationFactor;
+  if (partition === TRANSACTIONS) return options.transactionStateLogReplicationFactor ?? options.replicationFactor;
+  return options.replicationFactor;
+}
+
+export function minIsr(partition: string, options: Options): number {
+  const own = partition === TRANSACTIONS ? options.transactionStateLogMinIsr : undefined;
+  return Math.min(own ?? options.minInsyncReplicas, replicationFactorOf(partition, options));
+}
 
 export function omit<Item>(table: Table<Item>, name: string): Table<Item> {
   return Object.fromEntries(Object.entries(table).filter(([other]) => other !== name));

@@ -10,6 +10,7 @@ import { valuesOf } from "./log.ts";
 import { monitor, onAlive, onAnswer } from "./failover.ts";
 import { invariants } from "./invariants.ts";
 import { mutants, replicaMutants } from "./mutants.ts";
+import { limits } from "./limits.ts";
 import { aliases, options, validate, type Options } from "./options.ts";
 import { onAcknowledgement, onRead, onRequest, onResend, onSemiSyncTimeout } from "./primary.ts";
 import { mergeToken, onApply, onPositionTimeout } from "./replica.ts";
@@ -40,6 +41,7 @@ const definition: Parameters<typeof define>[0] = {
   aliases,
   resembles: ["MySQL", "PostgreSQL", "Patroni", "Redis", "Redis Sentinel"],
   validate,
+  limits,
   rules,
   boot,
   onStart,

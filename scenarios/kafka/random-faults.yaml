@@ -15,6 +15,7 @@ options:
   requestTimeout: 400ms
   heartbeatInterval: 200ms
   sessionTimeout: 700ms
+  groupMinSessionTimeout: 500ms
   groupInitialRebalanceDelay: 0s
   autoCommitInterval: 300ms
   metadata: { electionTimeout: 200ms..400ms, heartbeat: 100ms }

@@ -8,6 +8,7 @@ import { crashTiming, describeFault, describeFaultEnd } from "./fault.ts";
 import { isProcessEnd } from "./process-end.ts";
 import { endpointName, type Names } from "./names.ts";
 import { outageText } from "./outages.ts";
+import { PartitionLines, type PartitionLine } from "./partitions.ts";
 import { countOf } from "./units.ts";
 import { Waits } from "./wait.ts";
 import type { WorkloadOptions } from "./workload.ts";
@@ -47,6 +48,7 @@ export class Story implements TraceSink {
   readonly #moments: Record<MomentKind, Moment[]> = { violation: [], fault: [], outage: [], leader: [], node: [] };
   readonly #leftOut: Record<MomentKind, number> = { violation: 0, fault: 0, outage: 0, leader: 0, node: 0 };
   readonly #waits: Waits;
+  readonly #partitions = new PartitionLines();
   #nowNs = 0;
   /** Whether the protocol says who is elected. Of any other, the roles that its nodes show tell who leads. */
   #hasElections = false;
@@ -110,6 +112,8 @@ export class Story implements TraceSink {
     if (event.name === PROMOTED || event.name.endsWith(`/${PROMOTED}`)) return this.#promote(event);
     const phrase = failoverPhrase(event);
     if (phrase !== undefined) return this.#tell("node", event.time, event.id, `${endpointName(event.node, this.#names)} ${phrase}`);
+    const line = this.#partitions.lineFor(event, () => endpointName(event.node, this.#names));
+    if (line !== undefined) return this.#tellOfPartitions(line, event);
     if (event.name.endsWith(WON_IN_PART)) return this.#electInPart(event, event.name.slice(0, -WON_IN_PART.length));
     if (event.name !== "election.won") return;
     if (!this.#hasElections) this.#moments.leader = this.#moments.leader.filter((moment) => !this.#byRole.has(moment));
@@ -117,6 +121,13 @@ export class Story implements TraceSink {
     const { term } = (event.data ?? {}) as { readonly term?: number };
     const inTerm = term === undefined ? "" : ` in term ${term}`;
     this.#tell("leader", event.time, event.id, `${endpointName(event.node, this.#names)} is elected leader${inTerm}`);
+  }
+
+  #tellOfPartitions({ kind, text, replaces }: PartitionLine, { time, id }: TraceEvent): void {
+    if (replaces === undefined) return this.#tell(kind, time, id, text);
+    const told = this.#moments[kind];
+    const at = told.findLastIndex((moment) => moment.timeNs === time && moment.text === replaces);
+    if (at >= 0) told[at] = { ...told[at]!, text };
   }
 
   /** In traces of earlier versions the controller emits the event, and names the promoted node in `primary`. */

@@ -30,3 +30,13 @@ export interface OptionProblem {
   /** How to fix it. */
   readonly hint?: string | undefined;
 }
+
+/** What else `validate` may need to know of a scenario. */
+export interface Setup {
+  /** Whether the scenario gives the option a value, even if that is the default. */
+  readonly isSet: (option: string) => boolean;
+  /** The number of keys in the workload; undefined if it has a script or no clients. */
+  readonly keys: number | undefined;
+  /** The clients' names, if the protocol has kinds of clients. */
+  readonly clients: readonly string[];
+}

@@ -21,6 +21,7 @@ import { lastOperationNs, notAskedAtEnd, type Ending } from "./calm.ts";
 import { convergenceOf, type ConvergenceCheck } from "./convergence.ts";
 import { FaultLog, HistoryLog } from "./logs.ts";
 import { alertMoment, Monitor, type Rerun } from "./monitor.ts";
+import { withNotes } from "./notes.ts";
 import { withoutMachine } from "./guard.ts";
 import { LevelVerdicts } from "./implied.ts";
 import { comparedFromNs, LastWrite } from "./last-write.ts";
@@ -209,7 +210,7 @@ export class Run {
     if (notAsked.length === 0 && this.scenario.invariants === "on") withoutMachine(() => this.world.watch.onEnd(this.world.events - 1, this.world.now));
     withoutMachine(() => this.world.finish(interrupted ? "interrupted" : this.#isStopped ? "stop" : "duration"));
     for (const node of this.world.nodes) node.seal();
-    const result = this.#judge(interrupted, notAsked);
+    const result = withNotes(this.#judge(interrupted, notAsked), this.scenario);
     this.#encoder.finish(result, !interrupted);
     const levels = Object.fromEntries((this.#options.levels ?? []).map((level) => [level, interrupted ? "unknown" : this.#levels.of(level).verdict]));
     this.#operations = undefined;

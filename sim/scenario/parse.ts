@@ -31,6 +31,7 @@ import { checkTiming, pinOf } from "./cluster/timing.ts";
 import { luckOf } from "./cluster/luck.ts";
 import { checkMessages, checkNetwork, knownZones, networkConfig, placesOf } from "./cluster/network.ts";
 import { promisesFor } from "./protocol/promises.ts";
+import { acceptProperties, embedProperties } from "./protocol/properties.ts";
 import { withScenarioInstances } from "./protocol/instances.ts";
 import { checkParts } from "./protocol/protocol-parts.ts";
 import { checkUpgrades, withNewcomers } from "./cluster/newcomers.ts";
@@ -128,6 +129,7 @@ function readCell(document: ScenarioDocument, paths: readonly VariedPath[], cell
   if (!isMap(root.node)) throw new InputError(slipsOrElse(root.source, [notAScenario(root)]));
   const protocolName = protocolNameOf(root.node);
   const declared = protocolName === undefined ? undefined : context.protocols(protocolName);
+  reader.diagnostics.push(...embedProperties(document, declared, context.files));
   const protocol = declared && withScenarioInstances(declared, document);
   declareMetrics(protocol?.metrics);
   const names = protocol === undefined ? context.protocolNames : [...context.protocolNames, protocolName as string];
@@ -170,6 +172,7 @@ export function protocolsOf(text: string, overrides: readonly Override[] = []): 
 }
 
 function override(document: ScenarioDocument, context: ParseContext): Diagnostic[] {
+  acceptProperties(document, () => context.protocols(protocolNameOf(document.root) ?? ""));
   const mistakes = applyOverrides(document, context.overrides ?? []);
   if (context.seed !== undefined) applyOption(document, "seed", "--seed", context.seed);
   if (context.mutant !== undefined) {

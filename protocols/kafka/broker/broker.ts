@@ -3,9 +3,11 @@ import { equal } from "../../../sim/protocol.ts";
 import type { Leaders, Message, Of } from "../messages.ts";
 import type { Node, ReplicaRole, State } from "../state.ts";
 import { OFFSETS, TRANSACTIONS, type PartitionInfo } from "../topics.ts";
+import { completeCommands } from "./admin.ts";
 import { completeFetch } from "./fetch.ts";
 import { fetchFrom } from "./follower.ts";
 import { loadGroups, unloadGroups } from "./groups.ts";
+import { watchTransactions } from "./hanging.ts";
 import { advanceHighWatermark, sendProposals } from "./leader.ts";
 import { openLog, truncate } from "./log.ts";
 import { loadTransactions } from "./transactions.ts";
@@ -34,12 +36,14 @@ export function onHeartbeatTimer(state: State, ctx: Node): void {
   for (const controller of ctx.nodesOf("controller")) ctx.send(controller, heartbeat);
   const pending = Object.values(state.leading).flatMap(({ proposal }) => proposal ?? []);
   sendProposals(pending, ctx);
+  watchTransactions(state, ctx);
 }
 
 /** Metadata from before its own registration describes the previous process, whose log may have been longer. */
 export function onMetadataUpdate(state: State, { image }: Of<"MetadataUpdate">, _: string, ctx: Node): void {
   if (image.version <= state.image.version || image.brokers[ctx.self]?.incarnation !== state.incarnation) return;
   state.image = image;
+  completeCommands(state, ctx);
   const changed = Object.entries(image.partitions).filter(
     ([partition, info]) => info.replicas.includes(ctx.self) && applyPartition(state, partition, info, ctx),
   );
@@ -89,7 +93,7 @@ function resign(state: State, partition: string, ctx: Node): void {
   delete state.leading[partition];
   delete state.lastStableOffsets[partition];
   if (partition === OFFSETS) unloadGroups(state);
-  if (partition === TRANSACTIONS) state.transactions = {};
+  if (partition === TRANSACTIONS) Object.assign(state, { transactions: {}, overdue: {} });
 }
 
 export function onMetadata({ image }: State, _: Of<"Metadata">, client: string, ctx: Node): void {

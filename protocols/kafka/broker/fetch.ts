@@ -4,6 +4,7 @@ import { endOf, epochEnd, readBatches, type EpochEnd } from "../batch.ts";
 import type { FetchedData, Of, ReplicaData, ReplicaPosition } from "../messages.ts";
 import type { Node, State } from "../state.ts";
 import type { MutableTable } from "../topics.ts";
+import { overdueIn } from "./hanging.ts";
 import { recordFetch } from "./leader.ts";
 
 type Fetch = Of<"Fetch"> | Of<"ReplicaFetch">;
@@ -85,8 +86,11 @@ function respond(state: State, to: string, fetch: Fetch, ctx: Node): void {
   let moved = false;
   for (const partition in fetch.offsets) {
     const from = startOf(state, partition, fetch, ctx);
-    if (from === undefined) moved = true;
-    else partitions[partition] = consumerData(state, partition, fetch.offsets[partition]!, from, ctx);
+    moved ||= from === undefined;
+    if (from === undefined) continue;
+    const data = consumerData(state, partition, fetch.offsets[partition]!, from, ctx);
+    const overdue = !fetch.waits && data.next === data.readable && overdueIn(state, partition, ctx);
+    partitions[partition] = overdue ? { ...data, overdue } : data;
   }
   ctx.send(to, { type: "FetchResponse", id, partitions, moved });
 }
@@ -120,7 +124,7 @@ function startOf(state: State, partition: string, fetch: Of<"Fetch">, ctx: Node)
   if (state.leading[partition] === undefined) return undefined;
   const [offset, start] = [fetch.offsets[partition]!, state.starts[partition]!];
   if (offset >= start && offset <= state.ends[partition]!) return offset;
-  if (fetch.reset === "earliest") return start;
+  if (fetch.reset !== "latest") return start;
   return knowsEnd(state, partition) ? Math.max(start, ctx.rules.readableEnd(state, partition, ctx)) : undefined;
 }
 

@@ -8,7 +8,7 @@ import type { Group, Node, State } from "../state.ts";
 import { clientOf, inputPartitions, OFFSETS, omit, type Table } from "../topics.ts";
 import { assignRanges, assignSticky } from "./assignors.ts";
 import { appendAsLeader, whenCommitted } from "./leader.ts";
-import { applyOffsets } from "./offsets.ts";
+import { applyOffsets, loadInitialOffsets } from "./offsets.ts";
 
 const EMPTY_GROUP: Group = { generation: 0, members: {}, rebalance: null };
 
@@ -16,19 +16,27 @@ export function unloadGroups(state: State): void {
   state.groups = {};
   state.offsets = {};
   state.committedAt = {};
+  state.changedAt = {};
   state.pendingOffsets = {};
 }
 
 export function loadGroups(state: State, ctx: Node): void {
+  loadInitialOffsets(state, ctx);
   for (const batch of state.logs[OFFSETS]!) {
-    const { entry } = batch;
-    if (entry?.type !== "group") applyOffsets(state, batch);
-    else state.groups[entry.group] = { generation: entry.generation, members: entry.members, rebalance: null };
+    applyOffsets(state, batch);
+    if (batch.entry?.type !== "group") continue;
+    const { group, generation, members } = batch.entry;
+    state.groups[group] = { generation, members, rebalance: null, ...grown(batch.entry) };
   }
   for (const [name, { members }] of Object.entries(state.groups))
     for (const member in members) renewSession(name, member, ctx);
   ctx.setTimer("lag", ctx.options.lagInterval);
+  ctx.setTimer("expireOffsets", ctx.options.offsetsRetentionCheckInterval);
 }
+
+/** The field that is present only once the topic has grown. */
+const grown = ({ partitions }: { readonly partitions?: number }): { partitions?: number } =>
+  partitions === undefined ? {} : { partitions };
 
 const renewSession = (group: string, member: string, ctx: Node): void =>
   ctx.setTimer("memberSession", ctx.options.sessionTimeout, `${group} ${member}`);
@@ -65,7 +73,7 @@ export function onJoinGroup(state: State, request: Of<"JoinGroup">, client: stri
   if (rebalance.joined[member]?.id === id) return;
   state.groups[name] = {
     ...group,
-    rebalance: { ...rebalance, joined: { ...rebalance.joined, [member]: { id, owned } } },
+    rebalance: { ...rebalance, joined: { ...rebalance.joined, [member]: { id, owned, ...grown(request) } } },
   };
   maybeCompleteRebalance(state, name, ctx);
 }
@@ -76,7 +84,7 @@ function admit(state: State, { id, group: name, member }: Of<"JoinGroup">, clien
   const isSameInstance = (other: string): boolean => clientOf(group.members[other]!.client) === clientOf(client);
   const replaced = ctx.options.staticMembership ? Object.keys(group.members).find(isSameInstance) : undefined;
   const assigned = Object.values(group.members).flatMap(({ assignment }) => assignment);
-  const isSettled = group.rebalance === null && assigned.length === ctx.options.partitions;
+  const isSettled = group.rebalance === null && assigned.length === (group.partitions ?? ctx.options.partitions);
   const inherited = replaced !== undefined && isSettled ? group.members[replaced]!.assignment : undefined;
   const added = { client, assignment: inherited ?? [], answered: inherited === undefined ? 0 : id };
   const members = { ...omit(group.members, replaced ?? ""), [member]: added };
@@ -122,7 +130,9 @@ function completeRebalance(state: State, name: string, ctx: Node): void {
   const present = Object.keys(group.members).filter((member) => member in joined);
   const owned = Object.fromEntries(present.map((member) => [member, joined[member]!.owned]));
   const assignor = ctx.options.partitionAssignmentStrategy === "range" ? assignRanges : assignSticky;
-  const assignment = ctx.rules.withholdMoving(assignor(inputPartitions(ctx.options), owned), owned);
+  const known = [group, ...Object.values(joined)].map(({ partitions = 0 }) => partitions);
+  const partitions = Math.max(ctx.options.partitions, ...known);
+  const assignment = ctx.rules.withholdMoving(assignor(inputPartitions(partitions), owned), owned);
   const members: Table<Member> = Object.fromEntries(
     present.map((id) => [
       id,
@@ -130,7 +140,7 @@ function completeRebalance(state: State, name: string, ctx: Node): void {
     ]),
   );
   const generation = group.generation + 1;
-  state.groups[name] = { generation, members, rebalance: null };
+  state.groups[name] = { generation, members, rebalance: null, ...(partitions > ctx.options.partitions && { partitions }) };
   ctx.cancelTimer("rebalance", name);
   saveGroup(state, name, ctx);
   for (const member of present) sendAssignment(state, name, member, ctx);
@@ -140,13 +150,14 @@ function completeRebalance(state: State, name: string, ctx: Node): void {
 
 function saveGroup(state: State, group: string, ctx: Node): void {
   const { generation, members } = state.groups[group]!;
-  appendAsLeader(state, OFFSETS, { records: [], entry: { type: "group", group, generation, members } }, ctx);
+  const entry = { type: "group", group, generation, members, ...grown(state.groups[group]!) } as const;
+  applyOffsets(state, appendAsLeader(state, OFFSETS, { records: [], entry }, ctx));
 }
 
 function sendAssignment(state: State, name: string, member: string, ctx: Node): void {
   const { generation, members } = state.groups[name]!;
   const { client, assignment, answered: id } = members[member]!;
-  const response = { type: "JoinGroupResponse", id, error: "", generation, assignment } as const;
+  const response = { type: "JoinGroupResponse", id, error: "", generation, assignment, ...grown(state.groups[name]!) } as const;
   whenCommitted(state, OFFSETS, client, { ...response, members: Object.keys(members) }, ctx);
 }
 

@@ -50,7 +50,7 @@ export function maximalIsr(state: State, partition: string): readonly NodeId[] {
 
 /** While the high watermark stands still, replicas that leave the ISR keep every committed record (KIP-966). */
 export const mayCommit = (state: State, partition: string, ctx: Node): boolean =>
-  state.partitions[partition]!.isr.length >= minIsr(ctx.options);
+  state.partitions[partition]!.isr.length >= minIsr(partition, ctx.options);
 
 export function advanceHighWatermark(state: State, partition: string, ctx: Node): void {
   if (!ctx.rules.mayCommit(state, partition, ctx)) return;

@@ -1,6 +1,6 @@
 /** A broker's log files. Writes go to the page cache, and survive a power loss only after a flush. */
 import type { Log } from "../../../sim/protocol.ts";
-import { endOf, firstWhere, lastOf, positionOf, type Batch } from "../batch.ts";
+import { endOf, lastOf, positionOf, type Batch } from "../batch.ts";
 import type { Node, State } from "../state.ts";
 import { isInternal } from "../topics.ts";
 
@@ -10,10 +10,14 @@ export function loadLog(state: State, partition: string, ctx: Node): void {
   state.ends[partition] = endOf(lastOf(log));
 }
 
+/** Records each log start offset, so that deleted segments stay deleted after a restart. */
+const startFile = (partition: string): string => `${partition}.start`;
+
 export function openLog(state: State, partition: string, ctx: Node): void {
   loadLog(state, partition, ctx);
   state.highWatermarks[partition] = 0;
-  state.starts[partition] = firstRetained(state, partition, ctx);
+  const starts = ctx.disk.read(startFile(partition)) as Log<number>;
+  state.starts[partition] = Math.min(starts.at(starts.length - 1) ?? 0, state.ends[partition]!);
 }
 
 /** Returns true if the append started a flush. Everything that the broker sends afterwards waits for it. */
@@ -48,18 +52,38 @@ export function onFlushTimer(state: State, ctx: Node): void {
   state.unflushed = 0;
 }
 
-/** The internal topics are compacted in Kafka, so they never lose a key's last value. */
-function firstRetained(state: State, partition: string, ctx: Node): number {
-  if (isInternal(partition)) return 0;
-  const log = state.logs[partition]!;
-  return endOf(log.at(firstWhere(log, ({ time }) => ctx.now - time <= ctx.options.retention) - 1));
+/** The position after the segment that starts at `first`. A batch that finds the segment old or full starts the next. */
+function segmentEnd(log: Log<Batch>, first: number, { options }: Node): number {
+  const { time, offset } = log.at(first)!;
+  const isBeyond = (batch: Batch): boolean =>
+    batch.time - time > options.segment || batch.offset - offset >= options.segmentRecords;
+  let end = first + 1;
+  while (end < log.length && !isBeyond(log.at(end)!)) end += 1;
+  return end;
+}
+
+/** A segment is as young as its newest record. */
+export const segmentTime = (segment: readonly Batch[]): number =>
+  segment.reduce((newest, { time }) => Math.max(newest, time), -Infinity);
+
+/** Deletes committed segments that have expired, the active one too. The internal topics are compacted instead. */
+function deleteSegments(state: State, partition: string, ctx: Node): void {
+  const [log, { retention }] = [state.logs[partition]!, ctx.options];
+  for (let first = positionOf(log, state.starts[partition]!); first < log.length; ) {
+    if (ctx.now - log.at(first)!.time <= retention) return;
+    const segment = log.slice(first, segmentEnd(log, first, ctx));
+    const offset = endOf(segment.at(-1));
+    if (offset > state.highWatermarks[partition]! || ctx.now - ctx.rules.segmentTime(segment) <= retention) return;
+    const [records, age] = [offset - state.starts[partition]!, ctx.now - segment.at(-1)!.time];
+    state.starts[partition] = offset;
+    ctx.disk.append(startFile(partition), offset);
+    if (partition in state.leading) ctx.emit("segment.deleted", { partition, offset, records, age, retention });
+    first += segment.length;
+  }
 }
 
 /** Retention advances the log start offset, below which consumers cannot read. */
 export function onRetentionTimer(state: State, ctx: Node): void {
   ctx.setTimer("retention", ctx.options.retentionCheckInterval);
-  for (const partition in state.logs) {
-    const start = Math.min(firstRetained(state, partition, ctx), state.highWatermarks[partition]!);
-    if (start > state.starts[partition]!) state.starts[partition] = start;
-  }
+  for (const partition in state.logs) if (!isInternal(partition)) deleteSegments(state, partition, ctx);
 }

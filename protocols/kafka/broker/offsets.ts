@@ -2,7 +2,7 @@
 import { positionOf, type Batch } from "../batch.ts";
 import type { ErrorCode, Of } from "../messages.ts";
 import type { Node, State } from "../state.ts";
-import { inputPartitions, NO_LEADER, OFFSETS, type MutableTable, type Table } from "../topics.ts";
+import { inputPartitions, NO_LEADER, OFFSETS, partitionCount, type MutableTable, type Table } from "../topics.ts";
 import { knowsEnd, readableEnd } from "./fetch.ts";
 import { appendAsLeader, whenCommitted } from "./leader.ts";
 
@@ -19,6 +19,32 @@ export function applyOffsets(state: State, { entry, producer, marker, time }: Ba
   } else if (entry?.type === "offsets") {
     if (producer === undefined) commit(entry);
     else state.pendingOffsets[producer.id] = entry;
+  } else if (entry?.type === "group") state.changedAt[entry.group] = time;
+  else if (entry?.type === "expiry") state.offsets[entry.group] = {};
+}
+
+export function loadInitialOffsets(state: State, { options }: Node): void {
+  if (!options.initialOffsets) return;
+  const offsets = Object.fromEntries(inputPartitions(options.partitions).map((partition) => [partition, 0]));
+  for (let number = 1; number <= options.groups; number += 1) state.offsets[`group-${number}`] = offsets;
+}
+
+/** Only an empty group's offsets age. A member of a quiet partition may not commit for weeks (KIP-211). */
+export function offsetsUnusedSince(state: State, group: string): number | undefined {
+  const { members, rebalance } = state.groups[group]!;
+  return rebalance === null && Object.keys(members).length === 0 ? state.changedAt[group] : undefined;
+}
+
+export function onExpireOffsetsTimer(state: State, ctx: Node): void {
+  if (state.leading[OFFSETS] === undefined) return;
+  ctx.setTimer("expireOffsets", ctx.options.offsetsRetentionCheckInterval);
+  for (const [group, { members }] of Object.entries(state.groups)) {
+    const since = ctx.rules.offsetsUnusedSince(state, group);
+    if (since === undefined || ctx.now - since < ctx.options.offsetsRetention) continue;
+    const isPending = Object.values(state.pendingOffsets).some((pending) => pending.group === group);
+    if (isPending || Object.keys(state.offsets[group] ?? {}).length === 0) continue;
+    applyOffsets(state, appendAsLeader(state, OFFSETS, { records: [], entry: { type: "expiry", group } }, ctx));
+    ctx.emit("offsets.expired", { group, members: Object.keys(members).length });
   }
 }
 
@@ -58,7 +84,7 @@ export function onLagTimer(state: State, ctx: Node): void {
   ctx.setTimer("lag", ctx.options.lagInterval);
   for (const group in state.groups) {
     const byLeader: MutableTable<MutableTable<number>> = {};
-    for (const partition of inputPartitions(ctx.options)) {
+    for (const partition of inputPartitions(partitionCount(state.image.partitions, ctx.options))) {
       const leader = state.image.partitions[partition]?.leader ?? NO_LEADER;
       if (leader !== NO_LEADER) (byLeader[leader] ??= {})[partition] = state.offsets[group]?.[partition] ?? 0;
     }
@@ -68,6 +94,9 @@ export function onLagTimer(state: State, ctx: Node): void {
   }
 }
 
+/** Lag starts at the committed offset even if retention has deleted it, as in `kafka-consumer-groups --describe`. */
+export const lagStart = (_state: State, _partition: string, committed: number): number => committed;
+
 /** Lag runs to the end that the group could read now, even if it has stopped committing. */
 export const lagEnd = (state: State, partition: string, ctx: Node, _request: Of<"MeasureLag">): number =>
   readableEnd(state, partition, ctx);
@@ -76,11 +105,11 @@ export function onMeasureLag(state: State, request: Of<"MeasureLag">, _: string,
   const { isolationLevel } = ctx.options;
   for (const [partition, committed] of Object.entries(request.offsets)) {
     if (!knowsEnd(state, partition)) continue;
-    const offset = Math.max(committed, state.starts[partition]!);
+    const offset = ctx.rules.lagStart(state, partition, committed);
     const records = Math.max(0, ctx.rules.lagEnd(state, partition, ctx, request) - offset);
     const log = state.logs[partition]!;
     const time = records === 0 ? 0 : Math.max(0, ctx.now - log.at(positionOf(log, offset))!.time);
     const blocked = state.highWatermarks[partition]! - state.lastStableOffsets[partition]!;
-    ctx.emit("lag.measured", { group: request.group, partition, offset, records, time, blocked, isolationLevel });
+    ctx.emit("lag.measured", { group: request.group, partition, offset: committed, records, time, blocked, isolationLevel });
   }
 }

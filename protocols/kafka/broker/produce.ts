@@ -52,7 +52,7 @@ function append(
   ctx: Node,
 ): number | ErrorCode {
   if (state.leading[partition]?.epoch !== leaderEpoch) return "NOT_LEADER_OR_FOLLOWER";
-  const isUnderMinIsr = state.partitions[partition]!.isr.length < minIsr(ctx.options);
+  const isUnderMinIsr = state.partitions[partition]!.isr.length < minIsr(partition, ctx.options);
   if (isUnderMinIsr && ctx.options.acks === "all") return "NOT_ENOUGH_REPLICAS";
   if (producer.sequence >= 0) {
     const known = state.producers[partition]![producer.id];

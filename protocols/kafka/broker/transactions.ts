@@ -88,12 +88,16 @@ export function onMarkerWritten(
   else save(state, marker.id, { ...transaction, status: "Complete", partitions }, ctx);
 }
 
+/** A producer that has crashed never ends its transaction, so the coordinator must. */
+export const hasExpired = ({ status, startedAt }: Transaction, ctx: Node): boolean =>
+  status === "Ongoing" && ctx.now - startedAt >= ctx.options.transactionTimeout;
+
 export function onAbortTimer(state: State, ctx: Node): void {
   if (state.leading[TRANSACTIONS] === undefined) return;
   ctx.setTimer("abortTransactions", ctx.options.transactionCleanupInterval);
-  for (const [id, { status, startedAt }] of Object.entries(state.transactions)) {
-    if (status !== "Ongoing" || ctx.now - startedAt < ctx.options.transactionTimeout) continue;
-    ctx.emit("transaction.expired", { id, time: ctx.now - startedAt });
+  for (const [id, transaction] of Object.entries(state.transactions)) {
+    if (!ctx.rules.hasExpired(transaction, ctx)) continue;
+    ctx.emit("transaction.expired", { id, time: ctx.now - transaction.startedAt });
     end(state, id, "abort", ctx);
   }
 }

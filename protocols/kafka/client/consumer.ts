@@ -1,11 +1,11 @@
 /** The consuming application's poll loop. Rebalances and commits happen between two polls, as in Kafka's consumer. */
-import { ms, seconds, type ClientProgram, type NodeId, type Value } from "../../../sim/protocol.ts";
+import { ms, seconds, type ClientProgram, type NodeId } from "../../../sim/protocol.ts";
 import type { Of } from "../messages.ts";
 import { groupOf, NO_LEADER, OFFSETS, RESULTS, type MutableTable, type Table } from "../topics.ts";
 import { cancelCall, connectionTimers, leaderOf, onMetadataAge } from "./connection.ts";
 import * as fetcher from "./fetcher.ts";
 import * as group from "./membership.ts";
-import { abortTransaction } from "./outcome.ts";
+import { abortTransaction, recordPoll } from "./outcome.ts";
 import { decode } from "./schemas.ts";
 import { enqueue, onExpireTimer, onSenderMetadata, senderMessages, senderTimers } from "./sender.ts";
 import { followedBy } from "../handlers.ts";
@@ -32,8 +32,8 @@ function boot(ctx: Client): Consumer {
   return state;
 }
 
-const isBlocked = ({ processing, awaitsCommit, phase }: Consumer): boolean =>
-  processing > 0 || awaitsCommit || (phase !== "none" && phase !== "open");
+const isBlocked = ({ processing, awaitsCommit, phase, hasStopped }: Consumer): boolean =>
+  hasStopped || processing > 0 || awaitsCommit || (phase !== "none" && phase !== "open");
 
 /** Runs the loop until it has to wait. It follows every handler. */
 function advance(state: Consumer, ctx: Client): void {
@@ -105,17 +105,25 @@ function positionsAfter(items: readonly Item[]): Table<number> {
 
 function poll(state: Consumer, ctx: Client): boolean {
   noteBacklog(state, ctx);
+  if (state.buffer.length === 0 && state.failure !== null) fail(state, ctx);
   if (state.buffer.length === 0) return false;
   const { maxPollRecords, maxPollInterval, commit } = ctx.options;
   if (commit === "transaction") transactions.startTransactionTimer(state, ctx);
   state.polled = state.buffer.splice(0, maxPollRecords);
   state.pollDeadline = ctx.now + maxPollInterval;
-  const byKey: MutableTable<Value[]> = {};
-  for (const { record, next } of state.polled)
-    if (record !== null) (byKey[record.key] ??= []).push([next - 1, record.value]);
-  ctx.complete(ctx.invoke("poll", state.group, [["poll"]]), { type: "ok", value: [["poll", byKey]] });
+  if (maxPollInterval <= ctx.options.heartbeatInterval) ctx.rules.watchPoll(state, ctx);
+  const records = state.polled.flatMap(({ record, next }) => (record === null ? [] : [[record, next - 1] as const]));
+  recordPoll(state.group, records, ctx);
   if (commit === "before") group.commit(state, positionsAfter(state.polled), true, ctx);
   return true;
+}
+
+/** The application does not catch the exception: it closes the consumer and stops. */
+function fail(state: Consumer, ctx: Client): void {
+  ctx.emit("consumer.failed", { group: state.group, ...state.failure });
+  onStop(state, ctx);
+  group.revoke(state, state.owned, true, ctx);
+  Object.assign(state, { hasStopped: true, member: "", generation: -1 });
 }
 
 function noteBacklog(state: Consumer, ctx: Client): void {
@@ -189,6 +197,7 @@ function onStop(state: Consumer, ctx: Client): void {
 
 function onMetadata(state: Consumer, response: Of<"MetadataResponse">, from: NodeId, ctx: Client): void {
   if (onSenderMetadata(state, response, from, ctx).length > 0) state.fetches = {};
+  state.needsJoin ||= ctx.rules.findsNewPartitions(state, ctx);
 }
 
 function onAutoCommitTimer(state: Consumer, ctx: Client): void {
@@ -215,6 +224,7 @@ const messages = {
 
 const timers = {
   heartbeat: group.onHeartbeatTimer,
+  pollDeadline: group.onPollDeadline,
   refetch: fetcher.onRefetchTimer,
   autoCommit: onAutoCommitTimer,
   processed: onProcessed,

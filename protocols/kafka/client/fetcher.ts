@@ -23,6 +23,7 @@ export function onOffsetFetchResponse(
   if (answered(state, "offsets", response, ctx) === undefined) return;
   for (const [partition, offset] of Object.entries(response.offsets)) {
     state.fetchOffsets[partition] = offset;
+    if (offset < 0 && !ctx.rules.mayReset(ctx)) state.failure ??= { partition, error: "NoOffsetForPartitionException" };
     if (offset < 0) continue;
     state.positions[partition] = state.committed[partition] = offset;
     ctx.emit("partition.resumed", { group: state.group, partition, offset });
@@ -34,10 +35,13 @@ export function forgetPositions(state: Consumer, partitions: readonly string[]):
   for (const table of [state.fetchOffsets, state.positions, state.committed, state.readable])
     for (const partition of partitions) delete table[partition];
   state.buffer = state.buffer.filter(({ partition }) => !partitions.includes(partition));
+  if (state.failure !== null && partitions.includes(state.failure.partition)) state.failure = null;
 }
 
+export const mayReset = (ctx: Client): boolean => ctx.options.autoOffsetReset !== "none";
+
 export function sendFetches(state: Consumer, ctx: Client): void {
-  if (state.buffer.length >= ctx.options.maxPollRecords) return;
+  if (state.buffer.length >= ctx.options.maxPollRecords || state.failure !== null) return;
   let wanted: MutableTable<MutableTable<number>> | undefined;
   for (const partition in state.fetchOffsets) {
     const broker = leaderOf(state, partition);
@@ -63,6 +67,10 @@ export function onFetchResponse(state: Consumer, response: Of<"FetchResponse">, 
   for (const partition in response.partitions) {
     const data = response.partitions[partition]!;
     if (data.offset !== state.fetchOffsets[partition] || leaderOf(state, partition) !== broker) continue;
+    if (data.from !== data.offset && !ctx.rules.mayReset(ctx)) {
+      state.failure ??= { partition, error: "OffsetOutOfRangeException" };
+      continue;
+    }
     if (data.from !== data.offset) reset(state, partition, data, ctx);
     state.readable[partition] = data.readable;
     if (data.next > data.from) buffer(state, partition, data);

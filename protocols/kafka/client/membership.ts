@@ -1,7 +1,7 @@
 /** A consumer's membership in its group, and its offset commits. */
-import type { NodeId } from "../../../sim/protocol.ts";
+import { us, type NodeId } from "../../../sim/protocol.ts";
 import type { Membership, Of } from "../messages.ts";
-import { NO_LEADER, OFFSETS, type Table } from "../topics.ts";
+import { NO_LEADER, OFFSETS, partitionCount, type Table } from "../topics.ts";
 import { answered, call, cancelCall, leaderOf, refreshMetadata } from "./connection.ts";
 import { forgetPositions } from "./fetcher.ts";
 import { abortTransaction } from "./outcome.ts";
@@ -12,8 +12,14 @@ export const membershipOf = ({ group, member, generation }: Consumer): Membershi
 export function join(state: Consumer, ctx: Client): void {
   state.needsJoin = false;
   state.member ||= `${ctx.self}/${state.nextId}`;
-  call(state, "join", { type: "JoinGroup", ...membershipOf(state), owned: state.owned }, ctx);
+  const partitions = partitionCount(state.leaders, ctx.options);
+  const grown = partitions > ctx.options.partitions && { partitions };
+  call(state, "join", { type: "JoinGroup", ...membershipOf(state), owned: state.owned, ...grown }, ctx);
 }
+
+/** New partitions have no consumer until a member finds them in its metadata and starts a rebalance. */
+export const findsNewPartitions = (state: Consumer, ctx: Client): boolean =>
+  state.generation >= 0 && state.calls.join === undefined && partitionCount(state.leaders, ctx.options) > state.shared;
 
 export function onJoinResponse(state: Consumer, response: Of<"JoinGroupResponse">, _: NodeId, ctx: Client): void {
   if (answered(state, "join", response, ctx) === undefined) return;
@@ -25,7 +31,10 @@ export function onJoinResponse(state: Consumer, response: Of<"JoinGroupResponse"
   state.transactionOffsets &&= { ...state.transactionOffsets, generation };
   state.assignment = { partitions: response.assignment, members: response.members };
   state.awaitsHeartbeat = false;
+  state.shared = response.partitions ?? ctx.options.partitions;
+  state.needsJoin ||= ctx.rules.findsNewPartitions(state, ctx);
   ctx.setTimer("heartbeat", ctx.options.heartbeatInterval);
+  ctx.rules.watchPoll(state, ctx);
 }
 
 /** The application finds out only at its next poll, and processes the records it already has until then. */
@@ -45,14 +54,24 @@ export function leaveGroup(state: Consumer, ctx: Client): void {
 export const hasMissedPoll = (state: Consumer, ctx: Client): boolean =>
   state.pollDeadline !== null && ctx.now > state.pollDeadline;
 
+/** Kafka's heartbeat thread checks the deadline every `retry.backoff.ms`, not only when a heartbeat is due. */
+export function watchPoll({ pollDeadline }: Consumer, ctx: Client): void {
+  if (pollDeadline === null || pollDeadline > ctx.now + ctx.options.heartbeatInterval) return;
+  ctx.setTimer("pollDeadline", Math.max(0, pollDeadline - ctx.now) + us(1));
+}
+
+export function onPollDeadline(state: Consumer, ctx: Client): void {
+  if (state.generation < 0 || !ctx.rules.hasMissedPoll(state, ctx)) return;
+  ctx.emit("poll.timeout", { group: state.group });
+  leaveGroup(state, ctx);
+  loseMembership(state, ctx);
+}
+
 export function onHeartbeatTimer(state: Consumer, ctx: Client): void {
+  onPollDeadline(state, ctx);
   if (state.generation < 0) return;
-  if (ctx.rules.hasMissedPoll(state, ctx)) {
-    ctx.emit("poll.timeout", { group: state.group });
-    leaveGroup(state, ctx);
-    return loseMembership(state, ctx);
-  }
   ctx.setTimer("heartbeat", ctx.options.heartbeatInterval);
+  ctx.rules.watchPoll(state, ctx);
   const coordinator = leaderOf(state, OFFSETS);
   if (state.calls.join !== undefined) return;
   if (state.awaitsHeartbeat || coordinator === NO_LEADER) refreshMetadata(state, ctx);

@@ -1,12 +1,21 @@
 /** Ends sends and transactions, and reports their outcome to the application. */
-import type { Completion, Operation } from "../../../sim/protocol.ts";
-import type { Outcome } from "../batch.ts";
-import { clientOf } from "../topics.ts";
+import type { Completion, Operation, Value } from "../../../sim/protocol.ts";
+import { offsetInHistory, type KafkaRecord, type Outcome } from "../batch.ts";
+import { clientOf, type MutableTable } from "../topics.ts";
 import { call, cancelCall } from "./connection.ts";
 import type { Client, Sender } from "./state.ts";
 
 export function completeSend(id: number, completion: Completion, ctx: Client): void {
   if (id >= 0) ctx.complete({ operation: id } as Operation, completion);
+}
+
+/** Adds a poll to the history. A key that has moved has no order across its partitions, so each part is its own poll. */
+export function recordPoll(by: string, records: readonly (readonly [KafkaRecord, offset: number])[], ctx: Client): void {
+  const parts: MutableTable<MutableTable<Value[]>> = {};
+  for (const [record, offset] of records)
+    ((parts[record.among ?? 0] ??= {})[record.key] ??= []).push([offsetInHistory(record, offset), record.value]);
+  for (const byKey of records.length === 0 ? [{}] : Object.values(parts))
+    ctx.complete(ctx.invoke("poll", by, [["poll"]]), { type: "ok", value: [["poll", byKey]] });
 }
 
 export const hasSharedId = (ctx: Client): boolean => ctx.options.sharedTransactionalId && ctx.kind === "producer";

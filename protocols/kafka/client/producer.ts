@@ -1,8 +1,8 @@
 /** The producing application: it sends the workload's records, in transactions if the options say so. */
 import { sample, type ClientProgram, type Operation } from "../../../sim/protocol.ts";
 import type { KafkaRecord } from "../batch.ts";
-import type { Options } from "../options.ts";
-import { partitionOf } from "../topics.ts";
+import { deliveryTimeoutOf, type Options } from "../options.ts";
+import { partitionCount, partitionOf } from "../topics.ts";
 import { connectionTimers, onMetadataAge } from "./connection.ts";
 import { completeSend } from "./outcome.ts";
 import { schemaOf } from "./schemas.ts";
@@ -23,8 +23,14 @@ function onSend(state: Producer, { operation, key, value }: Operation, ctx: Clie
   const { eventDelay } = ctx.options;
   const timestamp = ctx.now - (eventDelay === undefined ? 0 : sample(ctx, eventDelay));
   const record: KafkaRecord = { key, value, timestamp, schema: schemaOf(ctx), id: operation };
-  if (state.phase === "none") enqueue(state, partitionOf(key, ctx.options), record, ctx);
+  if (state.phase === "none") place(state, record, ctx);
   else state.waiting.push(record);
+}
+
+/** A producer uses new partitions once its metadata has them. */
+function place(state: Producer, record: KafkaRecord, ctx: Client): void {
+  const among = partitionCount(state.leaders, ctx.options);
+  enqueue(state, partitionOf(record.key, among), among > ctx.options.partitions ? { ...record, among } : record, ctx);
 }
 
 function advance(state: Producer, ctx: Client): void {
@@ -33,7 +39,7 @@ function advance(state: Producer, ctx: Client): void {
     for (const { id } of state.waiting.splice(0)) completeSend(id, { type: "fail", error: "PRODUCER_FENCED" }, ctx);
   if (state.phase === "open" && state.waiting.length > 0) {
     transactions.startTransactionTimer(state, ctx);
-    for (const record of state.waiting.splice(0)) enqueue(state, partitionOf(record.key, ctx.options), record, ctx);
+    for (const record of state.waiting.splice(0)) place(state, record, ctx);
   }
   if (state.phase === "open" && state.isTransactionDue) transactions.finishTransaction(state, ctx);
   transactions.advanceTransaction(state, ctx);
@@ -58,5 +64,5 @@ export const producer: ClientProgram = {
   onStop: sendAll,
   inspect,
   // The producer's own deadline ends a send first.
-  timeout: ({ deliveryTimeout, transactionInterval }: Options) => 2 * deliveryTimeout + transactionInterval,
+  timeout: (options: Options) => 2 * deliveryTimeoutOf(options) + options.transactionInterval,
 };

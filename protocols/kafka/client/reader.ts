@@ -1,8 +1,9 @@
 /** The final reads: a client without a group replays every partition from its start until it has drained the log. */
-import { ms, type ClientProgram, type NodeId, type Operation, type Value } from "../../../sim/protocol.ts";
+import { ms, type ClientProgram, type NodeId, type Operation } from "../../../sim/protocol.ts";
 import type { FetchedData, Of } from "../messages.ts";
-import { inputPartitions, NO_LEADER, type MutableTable } from "../topics.ts";
+import { inputPartitions, isInput, NO_LEADER, type MutableTable } from "../topics.ts";
 import { applyMetadata, brokersOf, leaderOf } from "./connection.ts";
+import { recordPoll } from "./outcome.ts";
 import { decode } from "./schemas.ts";
 import { newConnection, type Client, type Connection } from "./state.ts";
 
@@ -16,11 +17,13 @@ interface Reader extends Connection {
   /** The poll that will show that nothing is left, once another round has confirmed it. */
   lastPoll: Operation | null;
   isDone: boolean;
+  /** By partition and offset: the rounds for which an overdue transaction has blocked it there. */
+  blocked: MutableTable<number>;
 }
 
 function boot(ctx: Client): Reader {
-  const offsets = Object.fromEntries(inputPartitions(ctx.options).map((partition) => [partition, -1]));
-  const state = { ...newConnection(), offsets, drained: [], firstId: 0, lastPoll: null, isDone: false };
+  const offsets = Object.fromEntries(inputPartitions(ctx.options.partitions).map((partition) => [partition, -1]));
+  const state = { ...newConnection(), offsets, drained: [], firstId: 0, lastPoll: null, isDone: false, blocked: {} };
   startRound(state, ctx);
   return state;
 }
@@ -44,6 +47,7 @@ function onMetadata(state: Reader, response: Of<"MetadataResponse">, _: NodeId, 
   if (state.isDone) return;
   for (const partition of applyMetadata(state, response, ctx)) {
     state.drained = state.drained.filter((other) => other !== partition);
+    if (isInput(partition)) state.offsets[partition] ??= -1;
     if (partition in state.offsets) fetch(state, partition, ctx);
   }
 }
@@ -53,29 +57,38 @@ function onFetchResponse(state: Reader, response: Of<"FetchResponse">, broker: N
     if (state.isDone || data.offset !== state.offsets[partition] || broker !== leaderOf(state, partition)) continue;
     state.offsets[partition] = data.next;
     if (data.batches.length > 0) read(state, partition, data, ctx);
+    if (data.overdue !== undefined && data.next < data.logEnd) noteBlocked(state, partition, data, ctx);
     if (data.next < data.readable || (data.next === data.logEnd && response.id < state.firstId))
       fetch(state, partition, ctx);
     else if (data.next === data.logEnd && !state.drained.includes(partition)) state.drained.push(partition);
-    if (state.drained.length === ctx.options.partitions) ctx.setTimer("read", ROUND);
+    if (isDrained(state)) ctx.setTimer("read", ROUND);
   }
 }
 
+const isDrained = ({ drained, offsets }: Reader): boolean => drained.length === Object.keys(offsets).length;
+
+/** A transaction hangs if it outlasts a failover of its coordinator, a cleanup, and some retries of its markers. */
+function noteBlocked(state: Reader, partition: string, { next, overdue }: FetchedData, ctx: Client): void {
+  const { brokerSessionTimeout, transactionCleanupInterval, fetchMaxWait } = ctx.options;
+  const place = `${partition} ${next}`;
+  state.blocked[place] = (state.blocked[place] ?? 0) + 1;
+  if (state.blocked[place] === Math.ceil((brokerSessionTimeout + transactionCleanupInterval) / (2 * fetchMaxWait)) + 5)
+    ctx.emit("transaction.hanging", { ...overdue, partition });
+}
+
 function read(state: Reader, partition: string, { batches }: FetchedData, ctx: Client): void {
-  const byKey: MutableTable<Value[]> = {};
   for (const { offset, records, producer } of batches) {
-    for (const [at, { key, value, schema }] of records.entries()) {
-      (byKey[key] ??= []).push([offset + at, value]);
-      decode(partition, offset + at, schema, ctx);
-    }
+    for (const [at, { schema }] of records.entries()) decode(partition, offset + at, schema, ctx);
     ctx.emit("batch.replayed", { partition, session: producer?.session ?? "", ids: records.map(({ id }) => id) });
   }
-  ctx.complete(ctx.invoke("poll", partition, [["poll"]]), { type: "ok", value: [["poll", byKey]] });
+  const found = batches.flatMap(({ offset, records }) => records.map((record, at) => [record, offset + at] as const));
+  recordPoll(partition, found, ctx);
   if (state.lastPoll !== null) ctx.complete(state.lastPoll, { type: "fail", error: "the log has grown" });
   state.lastPoll = null;
 }
 
 function onRoundOver(state: Reader, ctx: Client): void {
-  if (state.drained.length < ctx.options.partitions) return startRound(state, ctx);
+  if (!isDrained(state)) return startRound(state, ctx);
   if (state.lastPoll === null) {
     state.lastPoll = ctx.invoke("poll", "", [["poll"]]);
     return startRound(state, ctx);

@@ -1,8 +1,8 @@
 /** The producer's batching, pipelining and retries, after Kafka's RecordAccumulator and Sender. */
 import { seconds, type NodeId } from "../../../sim/protocol.ts";
-import type { KafkaRecord, Producer } from "../batch.ts";
+import { offsetInHistory, type KafkaRecord, type Producer } from "../batch.ts";
 import type { ErrorCode, Of, ProducedBatch } from "../messages.ts";
-import { DEDUPLICATED_BATCHES, isIdempotent } from "../options.ts";
+import { DEDUPLICATED_BATCHES, deliveryTimeoutOf, isIdempotent } from "../options.ts";
 import { NO_LEADER } from "../topics.ts";
 import { applyMetadata, leaderOf, refreshMetadata } from "./connection.ts";
 import { abortTransaction, completeSend, transactionalIdOf } from "./outcome.ts";
@@ -105,9 +105,10 @@ const remove = (state: Sender, partition: string, batch: PendingBatch): void =>
 
 function succeed(state: Sender, partition: string, batch: PendingBatch, offset: number, ctx: Client): void {
   remove(state, partition, batch);
-  for (const [at, { id }] of batch.records.entries()) {
-    if (state.phase !== "none") state.written.push({ id, offset: offset + at });
-    else completeSend(id, offset < 0 ? { type: "ok" } : { type: "ok", value: offset + at }, ctx);
+  for (const [at, record] of batch.records.entries()) {
+    const value = offsetInHistory(record, offset + at);
+    if (state.phase !== "none") state.written.push({ id: record.id, offset: value });
+    else completeSend(record.id, offset < 0 ? { type: "ok" } : { type: "ok", value }, ctx);
   }
 }
 
@@ -189,7 +190,7 @@ function giveUp(state: Sender, partition: string, batches: readonly PendingBatch
 }
 
 export function onExpireTimer(state: Sender, ctx: Client): void {
-  const { deliveryTimeout } = ctx.options;
+  const deliveryTimeout = deliveryTimeoutOf(ctx.options);
   ctx.setTimer("expire", Math.min(seconds(1), Math.ceil(deliveryTimeout / 4)));
   for (const partition of Object.keys(state.queues)) {
     const expired = state.queues[partition]?.filter(({ createdAt }) => ctx.now - createdAt >= deliveryTimeout) ?? [];

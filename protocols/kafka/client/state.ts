@@ -16,6 +16,7 @@ export type Timer =
   | "expire"
   | "transaction"
   | "heartbeat"
+  | "pollDeadline"
   | "autoCommit"
   | "processed"
   | "refetch"
@@ -113,6 +114,11 @@ export interface Consumer extends Sender, Windows {
   /** The last JoinGroup response, until the next poll applies it. */
   assignment: { readonly partitions: readonly string[]; readonly members: readonly string[] } | null;
   owned: readonly string[];
+  /** How many partitions its group shared in the last rebalance. */
+  shared: number;
+  /** A partition without a valid offset under `autoOffsetReset: none`. The next poll throws, and the application stops. */
+  failure: { readonly partition: string; readonly error: string } | null;
+  hasStopped: boolean;
   awaitsHeartbeat: boolean;
   heartbeatAt: number;
   /** While it is busy, when it must poll again. */
@@ -184,6 +190,9 @@ export const newConsumer = (group: string): Consumer => ({
   isLost: false,
   assignment: null,
   owned: [],
+  shared: 0,
+  failure: null,
+  hasStopped: false,
   awaitsHeartbeat: false,
   heartbeatAt: 0,
   pollDeadline: null,

@@ -2,16 +2,17 @@
 import { equal, type NodeId } from "../../../sim/protocol.ts";
 import type { Proposal } from "../batch.ts";
 import type { Change, Node } from "../state.ts";
-import { allPartitions, minIsr, NO_LEADER, type Image, type PartitionInfo, type Registration } from "../topics.ts";
+import { allPartitions, inputPartitions, minIsr, NO_LEADER, replicationFactorOf } from "../topics.ts";
+import type { Image, PartitionInfo, Registration } from "../topics.ts";
 
 const isActive = (image: Image, broker: NodeId): boolean => image.brokers[broker]?.fenced === false;
 const without = (brokers: readonly NodeId[], broker: NodeId): NodeId[] => brokers.filter((other) => other !== broker);
 
 /** Replicas that leave the ISR while it is below the minimum stay eligible, because the high watermark has stopped. */
-function withIsr(info: PartitionInfo, isr: readonly NodeId[], ctx: Node): PartitionInfo {
+function withIsr(name: string, info: PartitionInfo, isr: readonly NodeId[], ctx: Node): PartitionInfo {
   // Without ELR, the last member stays in the ISR even when it is down.
   if (!ctx.options.eligibleLeaderReplicas) return isr.length === 0 ? info : { ...info, isr };
-  const candidates = isr.length >= minIsr(ctx.options) ? [] : [...info.elr, ...info.isr];
+  const candidates = isr.length >= minIsr(name, ctx.options) ? [] : [...info.elr, ...info.isr];
   return { ...info, isr, elr: candidates.filter((broker) => !isr.includes(broker)) };
 }
 
@@ -32,9 +33,9 @@ function withLeader(info: PartitionInfo, leader: NodeId): PartitionInfo {
 }
 
 /** Changes each partition, and elects a leader where the change calls for one. */
-function updatePartitions(image: Image, ctx: Node, update: (info: PartitionInfo) => PartitionInfo): Image {
+function updatePartitions(image: Image, ctx: Node, update: (info: PartitionInfo, name: string) => PartitionInfo): Image {
   const partitions = Object.entries(image.partitions).map(([name, before]) => {
-    const updated = update(before);
+    const updated = update(before, name);
     const after = withLeader(updated, chooseLeader(updated, image, ctx));
     return [name, equal(before, after) ? before : { ...after, partitionEpoch: before.partitionEpoch + 1 }];
   });
@@ -49,8 +50,8 @@ const withBroker = (image: Image, broker: NodeId, registration: Registration): I
 function fence(image: Image, broker: NodeId, epoch: number, ctx: Node): Image {
   const registration = image.brokers[broker];
   if (registration?.epoch !== epoch) return image;
-  return updatePartitions(withBroker(image, broker, { ...registration, fenced: true }), ctx, (info) =>
-    info.isr.includes(broker) ? withIsr(info, without(info.isr, broker), ctx) : info,
+  return updatePartitions(withBroker(image, broker, { ...registration, fenced: true }), ctx, (info, name) =>
+    info.isr.includes(broker) ? withIsr(name, info, without(info.isr, broker), ctx) : info,
   );
 }
 
@@ -81,16 +82,16 @@ function alter(image: Image, proposal: Proposal, ctx: Node): Image {
   const info = image.partitions[proposal.partition];
   if (info === undefined || !ctx.rules.isCurrentProposal(info, proposal)) return image;
   const isValid = Object.entries(proposal.isr).every(([id, epoch]) => ctx.rules.mayJoinIsr(image.brokers[id], epoch));
-  const altered = isValid ? withIsr(info, Object.keys(proposal.isr), ctx) : info;
+  const altered = isValid ? withIsr(proposal.partition, info, Object.keys(proposal.isr), ctx) : info;
   const after = { ...altered, partitionEpoch: info.partitionEpoch + 1 };
   return { ...image, partitions: { ...image.partitions, [proposal.partition]: after } };
 }
 
 /** Assigns replicas round-robin. A partition whose replicas are all down is created when one of them registers. */
-function createTopics(image: Image, ctx: Node): Image {
+function createTopics(image: Image, ctx: Node, names = allPartitions(ctx.options)): Image {
   const brokers = ctx.nodesOf("broker");
-  const created = allPartitions(ctx.options).flatMap((name, index): [string, PartitionInfo][] => {
-    const { replicationFactor: length } = ctx.options;
+  const created = names.flatMap((name, index): [string, PartitionInfo][] => {
+    const length = replicationFactorOf(name, ctx.options);
     const replicas = Array.from({ length }, (_, at) => brokers[(index + at) % brokers.length] as NodeId);
     const isr = replicas.filter((broker) => isActive(image, broker));
     const [leader] = isr;
@@ -98,6 +99,14 @@ function createTopics(image: Image, ctx: Node): Image {
     return [[name, { replicas, leader, leaderEpoch: 0, partitionEpoch: 0, isr, elr: [], lastKnownLeader: leader }]];
   });
   return { ...image, partitions: { ...Object.fromEntries(created), ...image.partitions } };
+}
+
+/** Creates all the new partitions or none, so that no client sees a gap. The operator retries. */
+function createPartitions(image: Image, count: number, ctx: Node): Image {
+  if (Object.keys(image.partitions).length === 0) return image;
+  const names = inputPartitions(count);
+  const after = createTopics(image, ctx, names);
+  return names.every((name) => name in after.partitions) ? after : image;
 }
 
 function electPreferredLeaders(image: Image, ctx: Node): Image {
@@ -110,6 +119,7 @@ function electPreferredLeaders(image: Image, ctx: Node): Image {
 export function applyChange(image: Image, change: Change, ctx: Node): Image {
   if (change.type === "fence") return fence(image, change.broker, change.epoch, ctx);
   if (change.type === "alter") return alter(image, change.proposal, ctx);
+  if (change.type === "grow") return createPartitions(image, change.count, ctx);
   if (change.type !== "heartbeat") return (change.type === "create" ? createTopics : electPreferredLeaders)(image, ctx);
   const next = unfence(image, change.broker, change.incarnation, ctx);
   const hasStarted = Object.keys(next.partitions).length > 0;

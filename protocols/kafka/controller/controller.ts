@@ -98,6 +98,10 @@ export function onAlterPartition(state: State, { proposals }: Of<"AlterPartition
   for (const proposal of proposals) propose(state, { type: "alter", broker, proposal }, ctx);
 }
 
+export function onCreatePartitions(state: State, { count }: Of<"CreatePartitions">, _: NodeId, ctx: Node): void {
+  if (refresh(state, ctx)) propose(state, { type: "grow", count }, ctx);
+}
+
 export function onSessionExpired(state: State, ctx: Node, broker: NodeId): void {
   if (!refresh(state, ctx)) return;
   ctx.setTimer("session", ctx.options.brokerSessionTimeout, broker);

@@ -1,5 +1,6 @@
 import type { Invariant } from "../../../sim/protocol.ts";
 import * as consumers from "./consumers.ts";
+import { noHangingTransactions, retention } from "./expiry.ts";
 import { atomicTransactions, exactlyOnce, noDuplicates, producerFencing, producerOrder } from "./producers.ts";
 import { candidateCompleteness, consistentRead, fetchFencing, leaderCompleteness, logMatching } from "./replication.ts";
 
@@ -14,6 +15,8 @@ export const invariants: readonly Invariant[] = [
   producerFencing,
   atomicTransactions,
   exactlyOnce,
+  noHangingTransactions,
+  retention,
   consumers.exclusiveAssignment,
   consumers.generationFencing,
   consumers.atLeastOnce,

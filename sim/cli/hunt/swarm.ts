@@ -14,6 +14,7 @@ import { moduleExtensions } from "../../input/module-name.ts";
 import type { AnyProtocol, Mutant } from "../../protocol.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
+import { acceptProperties, embedProperties } from "../../scenario/protocol/properties.ts";
 import { applyOverrides } from "../../scenario/reading/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { limitsMonitoring } from "../../campaign/hunt/storm.ts";
@@ -39,8 +40,10 @@ export async function planSwarm(name: string, target: HuntTarget): Promise<Plann
   const problem = swarmProblem(protocol);
   if (problem !== undefined) throw new UsageError(`${scenario.protocolName}: ${problem}`);
   const document = new ScenarioDocument(scenario.experiment?.text ?? source.text, source.file);
+  acceptProperties(document, () => protocol);
   applyOverrides(document, target.overrides);
   embedTables(document, (file) => readBeside(source, file));
+  embedProperties(document, protocol, (file) => readBeside(source, file));
   for (const key of ["incident", "question"]) document.yaml.delete(key);
   const leftOut = namesProtocol(name) ? [] : removeMetricLimits(document, scenario, protocol);
   const unmet = { needs: (protocol.mutants?.[scenario.mutant ?? ""] as Mutant | undefined)?.needs ?? {}, asks: [] };

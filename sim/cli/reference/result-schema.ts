@@ -102,6 +102,7 @@ export const resultSchema: object = {
       stopped: { type: "string", description: "The event that ended the run early, as configured by the scenario's `stop`." },
       expectations: { type: "array", items: expectation },
       notAsked: { type: "array", items: object({ name: { type: "string" }, reason: { type: "string" } }), description: "Guarantees and end-of-run invariants that were skipped, each with the reason. They do not affect the verdict." },
+      notes: { type: "array", items: { type: "string" }, description: "Limits of the protocol's model that affect this run." },
       warnings: { type: "array", items: { type: "string" }, description: "Likely problems in the protocol or scenario, such as an unknown field. They do not affect the verdict." },
       sometimes: { type: "array", items: object({ name: { type: "string" }, reached: { type: "boolean" } }), description: "The scenario's `sometimes` conditions, and whether this run reached each. They do not affect the verdict." },
       violations: { type: "array", items: violation },
@@ -119,6 +120,6 @@ export const resultSchema: object = {
       cost: { ...cost, description: "The cost of the run, if the scenario has prices." },
       files: object({ trace: { type: "string" }, history: { type: "string" }, scenario: { type: "string" }, schedule: { type: "string" } }, ["trace", "history", "scenario", "schedule"]),
     },
-    ["mutant", "host", "interrupted", "givenUp", "stopped", "notAsked", "warnings", "sometimes", "outages", "schedule", "courses", "series", "alerts", "slo", "incident", "question", "cured", "cost"],
+    ["mutant", "host", "interrupted", "givenUp", "stopped", "notAsked", "warnings", "notes", "sometimes", "outages", "schedule", "courses", "series", "alerts", "slo", "incident", "question", "cured", "cost"],
   ),
 };

@@ -71,6 +71,7 @@ export function formatVerdictLine({ result, changed }: Pick<ReportInput, "result
     ...(result.cured === undefined ? [] : details(result.cured, "with the fix: ", false)),
     ...(changed?.givenUp === undefined ? [] : details(changed, "with the changed settings: ", false)),
     ...(result.warnings ?? []).map((warning) => `  ${paint.yellow("warning:")} ${warning}`),
+    ...(result.notes ?? []).map((note) => `  ${paint.yellow("note:")} ${note}`),
   ].join("\n");
 }
 
@@ -106,8 +107,9 @@ function verdictLine({ result, changed }: ReportInput, { paint, columns }: Repor
   return painted(verdictSentence(result, changed), columns, (line) => paint.bold(paintVerdict(result, paint, line)));
 }
 
-function warningLines({ warnings = [] }: RunResult, { paint, columns }: ReportStyle): string[] {
-  return warnings.map((warning) => paragraph(warning, columns, `  ${paint.yellow("warning:")} `));
+function warningLines({ warnings = [], notes = [] }: RunResult, { paint, columns }: ReportStyle): string[] {
+  const lines = (label: string, texts: readonly string[]): string[] => texts.map((text) => paragraph(text, columns, `  ${paint.yellow(label)} `));
+  return [...lines("warning:", warnings), ...lines("note:", notes)];
 }
 
 const MOST_VIOLATIONS = 8;

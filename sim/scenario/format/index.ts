@@ -35,6 +35,8 @@ export function optionsShape(protocol: AnyProtocol): FieldsShape {
     type: "fields",
     noun: "option",
     aliases: aliasesOf(protocol),
+    // Properties have been replaced by the time that options are read. Only the JSON Schema sees them.
+    ...(protocol.properties !== undefined && { others: { pattern: "^properties$|\\.", shape: { type: "anything" }, shapeOf: () => undefined } }),
     summary: `The options of ${protocol.name}.`,
     fields: { ...own, ...Object.fromEntries(ofParts), mutant: { type: "mutant", of: mutants, summary: "Injects a known bug into the protocol. See `splitbrain list mutants`." } },
   };

@@ -33,6 +33,8 @@ export interface RunResult {
   readonly sometimes?: readonly { readonly name: string; readonly reached: boolean }[] | undefined;
   /** What looks wrong in the protocol and changes nothing, such as a field that nobody reads. */
   readonly warnings?: readonly string[] | undefined;
+  /** Limits of the protocol's model that affect this run. */
+  readonly notes?: readonly string[] | undefined;
   readonly violations: readonly ViolationResult[];
   /** Set if the scenario has `services`. */
   readonly services?: ServicesResult | undefined;

@@ -147,6 +147,11 @@ const parts: { readonly [Name in keyof Required<AnyProtocol>]: Part } = {
     check: (value) => isRecord(value) && Object.values(value).every(isText),
     must: 'an object that maps settings of the real system to options: aliases: { replication_factor: "N" }',
   },
+  properties: {
+    check: (value) => isRecord(value) && isRecord(value["modelled"]),
+    must: "{ modelled: { NAME: { option, read } } }",
+  },
+  limits: { check: (value) => Array.isArray(value) && value.every(isFunction), must: "a list of functions of a run" },
   resembles: { check: isTextList, must: 'a list of names of real systems: resembles: ["Cassandra"]' },
   validate: { check: isFunction, must: "a function of the options and the cluster that returns a list of problems" },
   rules: { check: isRecord, must: "an object of functions" },

@@ -1,7 +1,7 @@
 /** Calls the `validate` hooks of a protocol and its parts, and positions what they report in the scenario. */
 import { isMap } from "yaml";
 import { us } from "../../kernel/time.ts";
-import type { AnyProtocol, Cluster, ClusterNode, OptionProblem } from "../../protocol.ts";
+import type { AnyProtocol, Cluster, ClusterNode, OptionProblem, Setup } from "../../protocol.ts";
 import { admitsNewcomer, declaredName, optionsOfPart, placePart } from "../../protocol/instances.ts";
 import type { WorldConfig } from "../../world/config.ts";
 import type { ScenarioFile } from "../file.ts";
@@ -20,7 +20,10 @@ export function checkOptions(file: ScenarioFile, protocol: AnyProtocol, reader: 
   const { mutant: _mutant, ...options } = file.options ?? {};
   // A custom protocol may use a duration for something other than a timer.
   if (isBundled && reportNanoseconds(optionsShape(protocol), options, "options", reader)) return;
-  for (const { option, severity, message, hint } of optionProblems(protocol, options, clusterOf(file, reader))) {
+  const { workload, clientNames: clients = [] } = file;
+  const keys = workload?.script === undefined && workload?.clients !== 0 ? workload?.keys?.count : undefined;
+  const setup = { isSet: (option: string) => reader.at(`options.${option}`) !== undefined, keys, clients };
+  for (const { option, severity, message, hint } of optionProblems(protocol, options, clusterOf(file, reader), setup)) {
     if (severity === "warning") reader.warnings.push(hint === undefined ? message : `${message}; ${hint}`);
     else
       reader.report(reader.spotOf(...enclosingPaths(option), "nodes", "roles", "options", "protocol"), message, hint);
@@ -59,22 +62,25 @@ function reportNanoseconds(shape: FileShape, value: unknown, path: string, reade
 /** Whether `validate` accepts a configuration that was changed after parsing. */
 export function hasValidOptions(protocol: AnyProtocol, world: WorldConfig): boolean {
   const cluster = clusterOf({ nodes: world.nodes, roleOf: world.roles, newcomers: world.newcomers }, world);
-  return optionProblems(protocol, world.options, cluster).every(({ severity }) => severity !== "error");
+  const clients = (world.workload.members ?? []).map(({ name }) => name);
+  const setup = { isSet: () => false, keys: world.workload.keys.count, clients };
+  return optionProblems(protocol, world.options, cluster, setup).every(({ severity }) => severity !== "error");
 }
 
 /** What the hooks of the protocol and of its parts report. A part's options are named by their path: `config.preVote`. */
-function optionProblems(protocol: AnyProtocol, options: Options, cluster: Cluster): OptionProblem[] {
+function optionProblems(protocol: AnyProtocol, options: Options, cluster: Cluster, setup: Setup): OptionProblem[] {
   const ofParts = Object.entries(protocol.parts ?? {}).flatMap(([part, one]) =>
-    callHook(one, optionsOfPart(protocol, options, part), clusterOfPart(protocol, part, cluster)).map((problem) => ({
+    callHook(one, optionsOfPart(protocol, options, part), clusterOfPart(protocol, part, cluster), {
+...setup, isSet: (option) => setup.isSet(`${declaredName(protocol, part)}.${option}`) }).map((problem) => ({
       ...problem,
       option: `${declaredName(protocol, part)}.${problem.option}`,
       message: `in the part \`${part}\`: ${problem.message}`,
     })),
   );
-  return [...callHook(protocol, options, cluster), ...ofParts];
+  return [...callHook(protocol, options, cluster, setup), ...ofParts];
 }
 
-function callHook(protocol: AnyProtocol, options: Options, cluster: Cluster): readonly OptionProblem[] {
+function callHook(protocol: AnyProtocol, options: Options, cluster: Cluster, setup: Setup): readonly OptionProblem[] {
   if (typeof protocol?.validate !== "function") return [];
   const broken = (what: string): OptionProblem[] => [
     {
@@ -85,7 +91,7 @@ function callHook(protocol: AnyProtocol, options: Options, cluster: Cluster): re
     },
   ];
   try {
-    const problems: unknown = protocol.validate(options, cluster);
+    const problems: unknown = protocol.validate(options, cluster, setup);
     return Array.isArray(problems) && problems.every(isProblem) ? problems : broken("returned an invalid value");
   } catch (error) {
     return broken(`threw: ${error instanceof Error ? error.message : String(error)}`);

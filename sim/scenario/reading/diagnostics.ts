@@ -134,7 +134,7 @@ export function closest(name: string, candidates: readonly string[]): string | u
 }
 
 /** The optimal string alignment distance: Levenshtein's, with a swap of two neighbours as one step. */
-function spellingDistance(a: string, b: string): number {
+export function spellingDistance(a: string, b: string): number {
   let before: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);
   for (let i = 1; i <= a.length; i += 1) {

@@ -75,6 +75,8 @@ export class ScenarioDocument {
   /** About the tables that were read into the document. */
   readonly warnings = new Set<string>();
   isOverridden = false;
+  /** The key of `options` that a whole path means, if it is a real system's property such as `min.insync.replicas`. */
+  propertyAt: (path: string) => string | undefined = () => undefined;
 
   /** Throws an InputError where the text is no YAML or not one document. */
   constructor(text: string, file: string) {

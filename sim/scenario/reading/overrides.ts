@@ -63,6 +63,12 @@ function put(document: ScenarioDocument, path: string, value: Node, source: Sour
   // Where the file is no map at all, that is the mistake to report.
   if (!isMap(root)) return;
 
+  const property = document.propertyAt(path);
+  if (property !== undefined) {
+    const key = { name: property, from: shift + path.length - property.length, to: shift + path.length };
+    return setChild(document, enter(document, root as Collection, { ...key, name: "options" }, property, source), key, value, source);
+  }
+
   const segments = path.split(".");
   let within: Collection = root as Collection;
   let at = 0;

@@ -34,6 +34,13 @@ const caught = {
   "no-input-means-end-of-time": ["windows", "watermark bound"],
   "late-records-vanish": ["windows", "window conservation"],
   "checks-last-schema-only": ["windows", "schema compatibility"],
+  "transactions-never-expire": ["producer-stays-down", "no hanging transactions"],
+  "segment-expires-with-first-record": ["consumer-returns-late", "retention"],
+  "lag-from-log-start": ["consumer-returns-late", "lag identity"],
+  "offsets-expire-while-in-use": ["quiet-group", "retention"],
+  "resets-despite-none": ["consumer-returns-late", "consumers.failed.count"],
+  "poll-checked-at-heartbeats": ["late-poll", "poll.timeouts.count"],
+  "new-partitions-unassigned": ["topic-grows", "group.lag.last"],
 };
 
 export const kafkaHunts = Object.fromEntries(

@@ -1,0 +1,168 @@
+/** Kafka's own property names and values, as in server.properties, producer.properties and consumer.properties. */
+import type { Properties, Property, PropertyReading } from "../../sim/protocol.ts";
+import { MAX_INT, type Options } from "./options.ts";
+
+type Read = Property["read"];
+type Table = { readonly [name: string]: Property & { readonly option: keyof Options } };
+
+const isWhole = (text: string): boolean => /^[-+]?\d+$/.test(text);
+
+const integer: Read = (text) => (isWhole(text) ? { value: Number(text) } : { expected: "a whole number" });
+
+/** Longer than any run, and still a safe integer in nanoseconds. */
+const FOREVER_MS = 100 * 24 * 3_600_000;
+const UNITS = { milliseconds: 1, seconds: 1000, minutes: 60_000, hours: 3_600_000 };
+
+const time =
+  (unit: keyof typeof UNITS): Read =>
+  (text) =>
+    isWhole(text) && Number(text) >= 0
+      ? { value: `${Math.min(FOREVER_MS, Number(text) * UNITS[unit])}ms` }
+      : { expected: `a whole number of ${unit}` };
+const millis = time("milliseconds");
+
+const except =
+  (read: Read, isSpecial: (number: number) => boolean, reading: PropertyReading): Read =>
+  (text) =>
+    isWhole(text) && isSpecial(Number(text)) ? reading : read(text);
+
+const orForever = (read: Read): Read => except(read, (number) => number < 0, { value: `${FOREVER_MS}ms` });
+const atLeastOneMs = except(millis, (number) => number === 0, { value: "1ms", note: "is simulated as 1ms" });
+/** Kafka's default for both flush settings is the largest long. */
+const flushCount = except(integer, (number) => number > MAX_INT, { value: 0 });
+const flushTime = except(atLeastOneMs, (number) => number > 30_000, { value: "30s" });
+
+/** Kafka ignores the case of most values. */
+const oneOf =
+  (readings: { readonly [text: string]: PropertyReading }): Read =>
+  (text) =>
+    Object.entries(readings).find(([known]) => known === text.toLowerCase())?.[1] ?? {
+      expected: `one of ${Object.keys(readings).join(", ")}`,
+    };
+const choice = (...values: readonly string[]): Read =>
+  oneOf(Object.fromEntries(values.map((value) => [value, { value }])));
+const boolean = oneOf({ true: { value: true }, false: { value: false } });
+const identifier: Read = (text) => (text === "" ? { expected: "an id" } : { value: true });
+
+const acks = oneOf({ all: { value: "all" }, "-1": { value: "all" }, 0: { value: 0 }, 1: { value: 1 } });
+
+const autoCommit = oneOf({
+  true: { value: "auto" },
+  false: { value: "after", note: "is simulated as `commit: after`; set `commit` if your application commits elsewhere" },
+});
+
+/** A group uses the first assignor in the list, and rebalances cooperatively only if all in the list can. */
+const assignors: Read = (text) => {
+  const names = text.split(",").map((name) => name.trim().replace(/^.*\./, ""));
+  if (names.some((name) => !/^[\w$-]+$/.test(name))) return { expected: "a list of assignor classes" };
+  if (names.every((name) => name === "CooperativeStickyAssignor" || name === "cooperative-sticky"))
+    return { value: "cooperative-sticky" };
+  if (names[0] === "RangeAssignor" || names[0] === "range") return { value: "range" };
+  return { value: "range", note: `is simulated as range, because eager rebalances with ${names[0]} are not modelled` };
+};
+
+const sessionTimeout: Read = (text) => ({ ...millis(text), implies: { groupMinSessionTimeout: "6s" } });
+
+/** A topic's setting overrides the broker's, and a finer unit overrides a coarser one. */
+const broker: Table = {
+  "num.partitions": { option: "partitions", read: integer },
+  "replication.factor": { option: "replicationFactor", read: integer },
+  "default.replication.factor": { option: "replicationFactor", read: integer, rank: -1 },
+  "min.insync.replicas": { option: "minInsyncReplicas", read: integer },
+  "offsets.topic.replication.factor": { option: "offsetsTopicReplicationFactor", read: integer },
+  "transaction.state.log.replication.factor": { option: "transactionStateLogReplicationFactor", read: integer },
+  "transaction.state.log.min.isr": { option: "transactionStateLogMinIsr", read: integer },
+  "unclean.leader.election.enable": { option: "uncleanLeaderElectionEnable", read: boolean },
+  "eligible.leader.replicas.version": {
+    option: "eligibleLeaderReplicas",
+    read: oneOf({ 0: { value: false }, 1: { value: true } }),
+  },
+  "replica.lag.time.max.ms": { option: "replicaLagTimeMax", read: millis },
+  "replica.fetch.wait.max.ms": { option: "fetchMaxWait", read: atLeastOneMs },
+  "broker.heartbeat.interval.ms": { option: "brokerHeartbeatInterval", read: millis },
+  "broker.session.timeout.ms": { option: "brokerSessionTimeout", read: millis },
+  "leader.imbalance.check.interval.seconds": { option: "leaderImbalanceCheckInterval", read: time("seconds") },
+  "flush.messages": { option: "flushMessages", read: flushCount },
+  "log.flush.interval.messages": { option: "flushMessages", read: flushCount, rank: -1 },
+  "flush.ms": { option: "flushInterval", read: flushTime },
+  "log.flush.interval.ms": { option: "flushInterval", read: flushTime, rank: -1 },
+  "retention.ms": { option: "retention", read: orForever(atLeastOneMs) },
+  "log.retention.ms": { option: "retention", read: orForever(millis), rank: -1 },
+  "log.retention.minutes": { option: "retention", read: orForever(time("minutes")), rank: -2 },
+  "log.retention.hours": { option: "retention", read: orForever(time("hours")), rank: -3 },
+  "log.retention.check.interval.ms": { option: "retentionCheckInterval", read: millis },
+  "segment.ms": { option: "segment", read: millis },
+  "log.roll.ms": { option: "segment", read: millis, rank: -1 },
+  "log.roll.hours": { option: "segment", read: time("hours"), rank: -2 },
+  "offsets.retention.minutes": { option: "offsetsRetention", read: time("minutes") },
+  "offsets.retention.check.interval.ms": { option: "offsetsRetentionCheckInterval", read: millis },
+  "group.initial.rebalance.delay.ms": { option: "groupInitialRebalanceDelay", read: millis },
+  "group.min.session.timeout.ms": { option: "groupMinSessionTimeout", read: millis },
+  "group.max.session.timeout.ms": { option: "groupMaxSessionTimeout", read: millis },
+  "transaction.max.timeout.ms": { option: "transactionMaxTimeout", read: millis },
+  "transaction.abort.timed.out.transaction.cleanup.interval.ms": { option: "transactionCleanupInterval", read: millis },
+};
+
+const client: Table = {
+  acks: { option: "acks", read: acks },
+  retries: { option: "retries", read: integer },
+  "enable.idempotence": { option: "enableIdempotence", read: boolean },
+  "max.in.flight.requests.per.connection": { option: "maxInFlightRequestsPerConnection", read: integer },
+  "linger.ms": { option: "linger", read: millis },
+  "retry.backoff.ms": { option: "retryBackoff", read: atLeastOneMs },
+  "request.timeout.ms": { option: "requestTimeout", read: millis },
+  "delivery.timeout.ms": { option: "deliveryTimeout", read: millis },
+  "metadata.max.age.ms": { option: "metadataMaxAge", read: atLeastOneMs },
+  "transactional.id": { option: "transactional", read: identifier },
+  "transaction.timeout.ms": { option: "transactionTimeout", read: millis },
+  "fetch.max.wait.ms": { option: "fetchMaxWait", read: atLeastOneMs },
+  "partition.assignment.strategy": { option: "partitionAssignmentStrategy", read: assignors },
+  "group.instance.id": { option: "staticMembership", read: identifier },
+  "heartbeat.interval.ms": { option: "heartbeatInterval", read: millis },
+  "session.timeout.ms": { option: "sessionTimeout", read: sessionTimeout },
+  "max.poll.interval.ms": { option: "maxPollInterval", read: millis },
+  "max.poll.records": { option: "maxPollRecords", read: integer },
+  "enable.auto.commit": { option: "commit", read: autoCommit, rank: -1 },
+  "auto.commit.interval.ms": { option: "autoCommitInterval", read: atLeastOneMs },
+  "auto.offset.reset": { option: "autoOffsetReset", read: choice("earliest", "latest", "none") },
+  "isolation.level": { option: "isolationLevel", read: choice("read_uncommitted", "read_committed") },
+};
+
+const IN_RECORDS = "sizes are counted in records, so set `segmentRecords`";
+
+/** A file that lacks one of these relies on a default of Kafka's that the model does not share. */
+function otherDefaults(names: ReadonlySet<string>, isSet: (option: string) => boolean): string[] {
+  const isBroker = ["log.dirs", "log.dir", "broker.id", "node.id"].some((name) => names.has(name));
+  const defaults = [
+    [names.has("group.id"), "autoOffsetReset", "auto.offset.reset", "earliest", "latest"],
+    [isBroker, "replicationFactor", "default.replication.factor", 3, 1],
+    [isBroker, "partitions", "num.partitions", 3, 1],
+  ] as const;
+  return defaults
+    .filter(([applies, option]) => applies && !isSet(option))
+    .map(([, , name, ours, theirs]) => `${name} is not set, so this run uses ${ours}; Kafka's default is ${theirs}`);
+}
+
+export const properties: Properties = {
+  modelled: { ...broker, ...client },
+  alternatives: {
+    "batch.size": "sizes are counted in records, so set `batchRecords`",
+    "segment.bytes": IN_RECORDS,
+    "log.segment.bytes": IN_RECORDS,
+    "group.protocol": "consumers use the classic protocol",
+    "processing.guarantee": "for exactly-once, set `commit: transaction` and `isolationLevel: read_committed`",
+  },
+  // Kafka Streams, Connect and Spring Boot put a prefix before a client's properties.
+  nameOf: (written) =>
+    written.replace(/^(spring\.kafka\.)?(producer\.|consumer\.)?(properties\.)?/, "").replaceAll("-", "."),
+  warnings: otherDefaults,
+};
+
+export const aliases: { readonly [setting: string]: string } = {
+  ...Object.fromEntries(
+    Object.entries(properties.modelled).flatMap(([name, { option }]) => (name === option ? [] : [[name, option]])),
+  ),
+  "batch.size": "batchRecords",
+  "segment.bytes": "segmentRecords",
+  "group.id": "groups",
+};

@@ -1,0 +1,132 @@
+/** Refuses the settings that Kafka refuses, and warns about those that do not do what they seem to. */
+import { seconds, type Cluster, type OptionProblem, type Setup } from "../../sim/protocol.ts";
+import { DEDUPLICATED_BATCHES, isIdempotent, usesTransactions, type Options } from "./options.ts";
+
+type Problems = Iterable<OptionProblem>;
+
+const problem =
+  (severity: OptionProblem["severity"]) =>
+  (option: keyof Options, message: string, hint?: string): OptionProblem => ({ option, severity, message, hint });
+const [error, warning] = [problem("error"), problem("warning")];
+
+export const validate = (chosen: Options, cluster: Cluster, setup: Setup): OptionProblem[] => [
+  ...brokerProblems(chosen, cluster),
+  ...producerProblems(chosen, setup),
+  ...transactionProblems(chosen),
+  ...consumerProblems(chosen, setup),
+  ...keyProblems(chosen, setup),
+];
+
+function* brokerProblems(chosen: Options, { nodes, joining }: Cluster): Problems {
+  const brokers = nodes.filter(({ role }) => role === "broker").length;
+  const factors = ["replicationFactor", "offsetsTopicReplicationFactor"] as const;
+  for (const option of usesTransactions(chosen) ? [...factors, "transactionStateLogReplicationFactor" as const] : factors)
+    if ((chosen[option] ?? 0) > brokers)
+      yield error(
+        option,
+        `${option} is ${chosen[option]}, but the cluster has only ${brokers} broker${brokers === 1 ? "" : "s"}`,
+        "lower it, or add brokers under `roles`",
+      );
+  if (chosen.minInsyncReplicas > chosen.replicationFactor)
+    yield warning(
+      "minInsyncReplicas",
+      `minInsyncReplicas is capped at the replication factor, ${chosen.replicationFactor}`,
+    );
+  if (joining.length > 0) yield warning("partitions", "partitions are not reassigned, so nodes that join stay idle");
+  if (chosen.brokerHeartbeatInterval >= chosen.brokerSessionTimeout)
+    yield error("brokerSessionTimeout", "brokerSessionTimeout must be longer than brokerHeartbeatInterval");
+  if (chosen.fetchMaxWait > chosen.replicaLagTimeMax)
+    yield error(
+      "replicaLagTimeMax",
+      "replicaLagTimeMax must be at least fetchMaxWait, or followers would leave the ISR while they wait",
+    );
+}
+
+/** ProducerConfig refuses a conflict with an explicit `enable.idempotence=true`. It turns the default off instead. */
+function* producerProblems(chosen: Options, { isSet }: Setup): Problems {
+  if (isSet("deliveryTimeout") && chosen.deliveryTimeout < chosen.linger + chosen.requestTimeout)
+    yield error(
+      "deliveryTimeout",
+      "deliveryTimeout is shorter than linger + requestTimeout, which Kafka's producer refuses",
+      "raise deliveryTimeout, or lower requestTimeout",
+    );
+  const conflicts = [
+    [chosen.acks !== "all", "acks", `acks: ${chosen.acks}`, "set acks: all"],
+    [chosen.retries === 0, "retries", "retries: 0", "allow retries"],
+    [
+      chosen.maxInFlightRequestsPerConnection > DEDUPLICATED_BATCHES,
+      "maxInFlightRequestsPerConnection",
+      "more than 5 requests in flight",
+      "lower maxInFlightRequestsPerConnection to 5",
+    ],
+  ] as const;
+  for (const [applies, option, what, fix] of conflicts) {
+    if (!applies || !chosen.enableIdempotence) continue;
+    const hint = `${fix}, or set enableIdempotence: false`;
+    if (isSet("enableIdempotence"))
+      yield error(option, `Kafka's producer refuses enableIdempotence: true with ${what}`, hint);
+    else if (chosen.retries > 0 && chosen.acks !== "0")
+      yield warning(option, `with ${what}, idempotence is off, so retries can duplicate and reorder records`, hint);
+  }
+}
+
+function* transactionProblems(chosen: Options): Problems {
+  if (chosen.sharedTransactionalId && !chosen.transactional)
+    yield error("sharedTransactionalId", "sharedTransactionalId needs transactional: true");
+  if (!usesTransactions(chosen)) return;
+  if (!isIdempotent(chosen))
+    yield error(
+      chosen.transactional ? "transactional" : "commit",
+      "transactions need idempotence",
+      "set enableIdempotence: true and acks: all, allow retries, and keep maxInFlightRequestsPerConnection at 5 or less",
+    );
+  if (chosen.transactionTimeout > chosen.transactionMaxTimeout)
+    yield error(
+      "transactionTimeout",
+      "brokers refuse a transactionTimeout above transactionMaxTimeout (transaction.max.timeout.ms, 15m by default)",
+    );
+}
+
+const MIN_SESSION_TIMEOUT = seconds(6);
+
+function* consumerProblems(chosen: Options, { clients }: Setup): Problems {
+  const { sessionTimeout, groupMinSessionTimeout } = chosen;
+  if (chosen.heartbeatInterval >= sessionTimeout)
+    yield error("sessionTimeout", "sessionTimeout must be longer than heartbeatInterval");
+  if (!clients.some((client) => client.startsWith("consumer"))) return;
+  if (sessionTimeout < (groupMinSessionTimeout ?? MIN_SESSION_TIMEOUT))
+    yield (groupMinSessionTimeout === undefined ? warning : error)(
+      "sessionTimeout",
+      "Kafka's brokers refuse a sessionTimeout below group.min.session.timeout.ms, 6s by default",
+      "raise it, or set groupMinSessionTimeout to your brokers' value",
+    );
+  if (sessionTimeout > chosen.groupMaxSessionTimeout)
+    yield error(
+      "sessionTimeout",
+      "brokers refuse a sessionTimeout above groupMaxSessionTimeout (group.max.session.timeout.ms, 30m by default)",
+    );
+  if (chosen.autoOffsetReset === "none" && !chosen.initialOffsets)
+    yield warning(
+      "autoOffsetReset",
+      "the groups are new and have no offsets, so with autoOffsetReset: none every consumer fails at once",
+      "set initialOffsets: true to model a group that already exists",
+    );
+}
+
+/** A partition with this many times the mean load can overload its consumer although the group has capacity. */
+const SKEW = 1.5;
+
+/** What is wrong with spreading so many keys over so many partitions, if anything. */
+export function keySpread(keys: number, partitions: number, { processingTime }: Options): string | undefined {
+  const fix = `set workload.keys.count to a multiple of ${partitions}`;
+  const some = keys === 1 ? "1 key leaves" : `${keys} keys leave`;
+  if (keys < partitions) return `${some} ${partitions - keys} of ${partitions} partitions empty; ${fix}`;
+  const skew = (Math.ceil(keys / partitions) * partitions) / keys;
+  if (skew < SKEW || processingTime[1] === 0) return undefined;
+  return `${keys} keys give the busiest of ${partitions} partitions ${skew.toFixed(1)} times the mean load; ${fix}`;
+}
+
+function* keyProblems(chosen: Options, { keys }: Setup): Problems {
+  const message = keys === undefined ? undefined : keySpread(keys, chosen.partitions, chosen);
+  if (message !== undefined) yield warning("partitions", message);
+}

@@ -1,0 +1,29 @@
+/** How a protocol says that a run's result depends on something that its model leaves out. */
+
+/** A fault or command that took effect. */
+export interface InjectedFault {
+  /** Its kind, such as `crash`, or the command's name. */
+  readonly fault: string;
+  readonly nodes: readonly string[];
+  readonly fromNs: number;
+  /** Null if it lasted to the end of the run. */
+  readonly untilNs: number | null;
+  /** Of a command: its argument, and the response if there was one. */
+  readonly command?: unknown;
+  readonly answer?: { readonly type: "ok" | "fail" } | null;
+}
+
+export interface FinishedRun<Options> {
+  readonly options: Options;
+  readonly faults: readonly InjectedFault[];
+  /** As in `run --json`. */
+  readonly metrics: { readonly [name: string]: number | null };
+  readonly endNs: number;
+  /** The number of the workload's keys. */
+  readonly keys: number;
+  /** Whether `workload.network.fifo` is on. */
+  readonly hasClientConnections: boolean;
+}
+
+/** Returns a note for the report if the limit affects this run: what is left out, and what to do about it. */
+export type ModelLimit<Options> = (run: FinishedRun<Options>) => string | undefined;

@@ -1,0 +1,36 @@
+/** How a protocol accepts the configuration of the system that it models, by that system's names and values. */
+
+type Table<Item> = { readonly [name: string]: Item };
+
+/** As a scenario file would have it, such as `"30s"`. */
+type OptionValue = string | number | boolean;
+
+export type PropertyReading =
+  | {
+      readonly value: OptionValue;
+      /** A warning that follows the property's name: "is simulated as 1ms". */
+      readonly note?: string;
+      /** Values for other options, unless something else sets them. */
+      readonly implies?: Table<OptionValue>;
+    }
+  /** The text is invalid. This says what is valid: "a whole number". */
+  | { readonly expected: string };
+
+export interface Property {
+  readonly option: string;
+  read(this: void, text: string): PropertyReading;
+  /** Of several properties for one option, the highest rank wins. Default: 0, which the option itself has. */
+  readonly rank?: number;
+}
+
+/** Properties are keys of `options`, or lines of the Java properties files that `options.properties` names. */
+export interface Properties {
+  /** Every other property causes a warning that names it. */
+  readonly modelled: Table<Property>;
+  /** For properties that are not modelled: what to do instead. */
+  readonly alternatives?: Table<string>;
+  /** The property that a name means, where it may have a prefix or another spelling. */
+  nameOf?(this: void, written: string): string;
+  /** Further warnings, from the names of all given properties. */
+  warnings?(this: void, names: ReadonlySet<string>, isSet: (option: string) => boolean): readonly string[];
+}

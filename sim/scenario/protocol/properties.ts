@@ -1,0 +1,223 @@
+/**
+ * Replaces a real system's properties with the options that model them, before a scenario is read. A trace then needs
+ * no properties file, and holds none of its other values, such as passwords.
+ */
+import { isMap, isScalar, isSeq, Pair, Scalar, type YAMLMap } from "yaml";
+import type { AnyProtocol, Properties, Shape } from "../../protocol.ts";
+import { InputError, spellingDistance, type Diagnostic } from "../reading/diagnostics.ts";
+import { Source, type ScenarioDocument } from "../reading/document.ts";
+import { extent, found, textOf } from "../reading/spot.ts";
+import { readProperties } from "../values/properties-file.ts";
+import { quote } from "../values/quantities.ts";
+import type { Files } from "../values/tables.ts";
+import { normalized } from "./aliases.ts";
+
+/** The key of `options` that names properties files. */
+export const PROPERTIES = "properties";
+/** A file with more is not a configuration. */
+const MOST_PROPERTIES = 2000;
+
+/** A later layer overrides an earlier one. */
+const LAYERS = { implied: 0, file: 1, scenario: 2, override: 3 };
+
+interface Place {
+  readonly source: Source;
+  readonly range: readonly [number, number];
+}
+
+/** A property as the user wrote it. */
+interface Given extends Place {
+  readonly name: string;
+  readonly text: string;
+  readonly layer: number;
+}
+
+/** One value for an option. Without `value`, it is the option's own entry in the scenario. */
+interface Candidate extends Given {
+  readonly option: string;
+  readonly rank: number;
+  readonly value?: string | number | boolean;
+  readonly note?: string | undefined;
+}
+
+const errorAt = ({ source, range }: Place, message: string, hint?: string): Diagnostic =>
+  source.diagnostic(range[0], range[1], message, hint);
+
+const own = <Item>(table: { readonly [name: string]: Item } | undefined, name: string): Item | undefined =>
+  table !== undefined && Object.hasOwn(table, name) ? table[name] : undefined;
+
+/** Whether a key of `options` is a property. `metadata.heartbeat` is not if the option `metadata` is a map. */
+function isProperty(name: string, { properties, options }: AnyProtocol): boolean {
+  if (own(properties?.modelled, name) !== undefined) return true;
+  const type = own(options as { readonly [name: string]: Shape }, name.split(".")[0]!)?.type;
+  return name.includes(".") && !name.startsWith(`${PROPERTIES}.`) && !["fields", "map", "either"].includes(type ?? "");
+}
+
+/** Lets overrides name properties: `options.min.insync.replicas`, or a modelled one without `options`. */
+export function acceptProperties(document: ScenarioDocument, protocolOf: () => AnyProtocol | undefined): void {
+  document.propertyAt = (path) => {
+    const protocol = protocolOf();
+    if (protocol?.properties === undefined) return undefined;
+    if (own(protocol.properties.modelled, path) !== undefined) return path;
+    const name = path.slice("options.".length);
+    return path.startsWith("options.") && isProperty(name, protocol) ? name : undefined;
+  };
+}
+
+/** Returns the errors. What has no effect, or only a similar one, goes to the document's warnings. */
+export function embedProperties(
+  document: ScenarioDocument,
+  protocol: AnyProtocol | undefined,
+  files: Files | undefined,
+): Diagnostic[] {
+  const map = isMap(document.root) ? document.resolve(document.root.get("options", true)) : null;
+  if (protocol?.properties?.modelled === undefined || !isMap(map)) return [];
+  const translation = new Translation(document, protocol.properties, map);
+  for (const pair of [...map.items]) {
+    const name = isScalar(pair.key) ? String(pair.key.value) : "";
+    if (name === PROPERTIES) translation.addFiles(pair, files);
+    else translation.addEntry(name, pair, isProperty(name, protocol));
+  }
+  return translation.finish();
+}
+
+class Translation {
+  readonly #document: ScenarioDocument;
+  readonly #properties: Properties;
+  readonly #map: YAMLMap;
+  readonly #errors: Diagnostic[] = [];
+  readonly #candidates: Candidate[] = [];
+  readonly #names = new Set<string>();
+  readonly #leftOut: Given[] = [];
+
+  constructor(document: ScenarioDocument, properties: Properties, map: YAMLMap) {
+    this.#document = document;
+    this.#properties = properties;
+    this.#map = map;
+  }
+
+  #placeOf(node: unknown, within: unknown = this.#map): Place {
+    const document = this.#document;
+    const source = [node, within, this.#map].map((one) => document.originOf(one)).find(Boolean) ?? document.source;
+    return { source, range: extent(document.resolve(node)) };
+  }
+
+  #remove(pair: Pair): void {
+    this.#map.items.splice(this.#map.items.indexOf(pair), 1);
+    this.#document.isOverridden = true;
+  }
+
+  addFiles(pair: Pair, files: Files | undefined): void {
+    this.#remove(pair);
+    const list = this.#document.resolve(pair.value);
+    for (const item of isSeq(list) ? list.items : [pair.value ?? pair.key]) {
+      try {
+        for (const given of linesOf(this.#document.resolve(item), this.#placeOf(item, pair.value), files)) this.#add(given);
+      } catch (error) {
+        if (!(error instanceof InputError)) throw error;
+        this.#errors.push(...error.diagnostics);
+      }
+    }
+  }
+
+  addEntry(name: string, pair: Pair, isProperty: boolean): void {
+    const place = this.#placeOf(pair.value ?? pair.key);
+    const spot = { node: this.#document.resolve(pair.value), source: place.source, path: "", where: "" };
+    const layer = this.#document.originOf(pair.value) === undefined ? LAYERS.scenario : LAYERS.override;
+    const items = isSeq(spot.node) ? spot.node.items.map(String).join(",") : undefined;
+    const given = { ...place, name, layer, text: textOf(spot) ?? items ?? (isMap(spot.node) ? found(spot) : "") };
+    const property = own(this.#properties.modelled, name);
+    // An option that shares its property's name keeps its entry, unless only the real system spells the value so.
+    const reading = property?.option === name ? property.read(given.text) : undefined;
+    const isKept = reading !== undefined && !("value" in reading && String(reading.value) !== given.text);
+    if (!isProperty || isKept) return void this.#candidates.push({ ...given, option: name, rank: 0 });
+    this.#remove(pair);
+    this.#add(given);
+  }
+
+  #add(given: Given): void {
+    const name = this.#properties.nameOf?.(given.name) ?? given.name;
+    this.#names.add(name);
+    const property = own(this.#properties.modelled, name);
+    if (property === undefined) return this.#leaveOut(given, name);
+    const reading = property.read(given.text);
+    if ("expected" in reading) {
+      const hint = /\s[#!]/.test(given.text) ? "in a properties file, a comment needs its own line" : undefined;
+      const text = given.text === "" ? "nothing" : quote(given.text);
+      return void this.#errors.push(errorAt(given, `\`${name}\` must be ${reading.expected}, found ${text}`, hint));
+    }
+    this.#candidates.push({ ...given, option: property.option, rank: property.rank ?? 0, ...reading });
+    for (const [option, value] of Object.entries(reading.implies ?? {}))
+      this.#candidates.push({ ...given, option, value, layer: LAYERS.implied, rank: 0 });
+  }
+
+  #leaveOut(given: Given, name: string): void {
+    const alternative = own(this.#properties.alternatives, name);
+    const meant = Object.keys(this.#properties.modelled).find((known) => isMisspelling(name, known));
+    const { warnings } = this.#document;
+    if (alternative !== undefined) warnings.add(`${given.name} is not modelled: ${alternative}`);
+    else if (meant === undefined) this.#leftOut.push(given);
+    else if (given.layer === LAYERS.file)
+      warnings.add(`${given.source.file}: ${given.name} has no effect; did you mean ${meant}?`);
+    else this.#errors.push(errorAt(given, `unknown property ${quote(given.name)}, did you mean \`${meant}\`?`));
+  }
+
+  finish(): Diagnostic[] {
+    const options = new Set(this.#candidates.map(({ option }) => option));
+    for (const option of options) this.#settle(this.#candidates.filter((one) => one.option === option));
+    const fileOf = ({ layer, source }: Given): string => (layer === LAYERS.file ? `${source.file}: ` : "");
+    for (const file of new Set(this.#leftOut.map(fileOf))) {
+      const names = new Set(this.#leftOut.filter((one) => fileOf(one) === file).map(({ name }) => name));
+      this.#document.warnings.add(`${file}not modelled, so without effect: ${[...names].join(", ")}`);
+    }
+    const more = this.#properties.warnings?.(this.#names, (option) => options.has(option)) ?? [];
+    for (const warning of more) this.#document.warnings.add(warning);
+    return this.#errors;
+  }
+
+  /** Gives an option the value of its strongest candidate. Of equals, the last wins, as in a properties file. */
+  #settle(candidates: readonly Candidate[]): void {
+    const winner = candidates.toSorted((a, b) => a.layer - b.layer || a.rank - b.rank).at(-1)!;
+    const { option, value, name, text, layer, rank, note, source, range } = winner;
+    const rival = candidates.find(
+      (one) => one.layer === layer && one.rank === rank && one.value !== value && (one.name !== name || one.source !== source),
+    );
+    if (rival !== undefined && layer === LAYERS.scenario)
+      this.#errors.push(errorAt(winner, `\`${name}\` and \`${rival.name}\` set the same option`, "remove one of them"));
+    if (rival !== undefined && layer === LAYERS.file)
+      this.#document.warnings.add(
+        `the model has one ${option}, so ${name}=${text} in ${source.file} overrides ${rival.name}=${rival.text} in ${rival.source.file}`,
+      );
+    if (value === undefined) return;
+    if (note !== undefined) this.#document.warnings.add(`${name}=${text} ${note}`);
+    const [key, scalar] = [option, value].map((one) => Object.assign(new Scalar(one), { range: [...range, range[1]] }));
+    for (const node of [key, scalar]) this.#document.setOrigin(node, source);
+    this.#map.delete(option);
+    this.#map.items.push(new Pair(key, scalar));
+  }
+}
+
+const isMisspelling = (name: string, known: string): boolean =>
+  normalized(name) === normalized(known) ||
+  `${name}.ms` === known ||
+  (Math.abs(name.length - known.length) <= 2 && spellingDistance(name, known) <= (known.length > 12 ? 2 : 1));
+
+/** Throws an InputError if the file is missing, or is not a properties file. */
+function linesOf(node: unknown, place: Place, files: Files | undefined): Given[] {
+  const refusal = (at: Place, message: string, hint?: string): InputError => new InputError([errorAt(at, message, hint)]);
+  if (!isScalar(node) || typeof node.value !== "string")
+    throw refusal(place, "expected the name of a properties file, or a list of them", "single properties go directly under `options`");
+  const file = node.value;
+  const text = files?.(file);
+  if (text === undefined)
+    throw refusal(place, `the file ${quote(file)} ${files === undefined ? "cannot be read here" : "was not found next to the scenario"}`);
+  const [source, lines] = [new Source(file, text), readProperties(text)];
+  if (lines.length === 0) throw refusal(place, `the file ${quote(file)} contains no properties`);
+  if (lines.length > MOST_PROPERTIES)
+    throw refusal(place, `the file ${quote(file)} has ${lines.length} properties; the limit is ${MOST_PROPERTIES}`);
+  return lines.map(({ name, value, from, to }) => {
+    const given = { name, text: value, source, range: [from, to] as const, layer: LAYERS.file };
+    if (/^[\w.$%[\]-]+$/.test(name) && !name.startsWith("[")) return given;
+    throw refusal(given, "expected a property, such as min.insync.replicas=2", "a comment starts with #");
+  });
+}
