@@ -13,7 +13,8 @@ export interface PartitionLine {
 type Fields = { readonly [field: string]: unknown };
 type Phrase = (fields: Fields, source: string) => (partitions: string) => string;
 
-const names = (nodes: unknown): string => (Array.isArray(nodes) && nodes.length > 0 ? nodes.map(String).sort().join(", ") : "no replica");
+const changesTo = (verb: string, isr: unknown): string =>
+  Array.isArray(isr) && isr.length > 0 ? `${verb} to ${isr.map(String).sort().join(", ")}` : "becomes empty";
 
 /** Each with a field that it must have, because a custom protocol may use the same name for another event. */
 const steps: { readonly [event: string]: readonly [needs: string, kind: PartitionLine["kind"], Phrase] } = {
@@ -22,8 +23,8 @@ const steps: { readonly [event: string]: readonly [needs: string, kind: Partitio
   "leader.elected": ["leaderEpoch", "leader", ({ leader }) => (of) => `${String(leader)} becomes leader of ${of}`],
   "leader.unclean": ["partition", "leader", () => (of) => `the election for ${of} is unclean and can lose records`],
   "partition.offline": ["partition", "leader", () => (of) => `no replica can lead ${of}`],
-  "isr.shrunk": ["isr", "node", ({ isr }) => (of) => `the ISR of ${of} shrinks to ${names(isr)}`],
-  "isr.expanded": ["isr", "node", ({ isr }) => (of) => `the ISR of ${of} grows to ${names(isr)}`],
+  "isr.shrunk": ["isr", "node", ({ isr }) => (of) => `the ISR of ${of} ${changesTo("shrinks", isr)}`],
+  "isr.expanded": ["isr", "node", ({ isr }) => (of) => `the ISR of ${of} ${changesTo("grows", isr)}`],
   "member.expired": [
     "consumer",
     "leader",
@@ -34,6 +35,7 @@ const steps: { readonly [event: string]: readonly [needs: string, kind: Partitio
     "leader",
     ({ group }, source) => () => `${source} is evicted from ${String(group)}: it exceeded maxPollInterval`,
   ],
+  "rebalance.started": ["reason", "node", ({ group, reason }) => () => `${String(group)} starts to rebalance: ${String(reason)}`],
   "rebalance.completed": [
     "generation",
     "leader",

@@ -122,6 +122,7 @@ function poll(state: Consumer, ctx: Client): boolean {
 function fail(state: Consumer, ctx: Client): void {
   ctx.emit("consumer.failed", { group: state.group, ...state.failure });
   onStop(state, ctx);
+  cancelCall(state, "join", ctx);
   group.revoke(state, state.owned, true, ctx);
   Object.assign(state, { hasStopped: true, member: "", generation: -1 });
 }

@@ -95,6 +95,63 @@ faults: [{ at: 2s, crash: consumer-2 }]`;
   });
 });
 
+describe("expiry", () => {
+  const sends = (...seconds: number[]) => seconds.map((at) => `{ at: ${at}s, client: producer-1, send: k1 }`).join(", ");
+  const everySecond = `duration: 9s\nworkload: { clients: { producer: 1, consumer: 0 }, script: [${sends(1, 2, 3, 4, 5, 6, 7, 8)}] }`;
+
+  // The last check is at 8.4 s, when the records up to 5 s have expired. Segments of three begin at 1, 4 and 7 s.
+  it.each([
+    ["segment: 2500ms", 3],
+    ["segmentRecords: 3", 3],
+    ["segmentRecords: 1", 5],
+    ["segment: 1h", 0],
+  ])("with %s deletes %i records, in whole segments", (segment, deleted) => {
+    const { metrics, notes = [] } = single(`retention: 3s, retentionCheckInterval: 2100ms, ${segment}`, everySecond);
+    expect([metrics["log.deleted.sum"] ?? 0, notes.length]).toEqual([deleted, deleted === 0 ? 1 : 0]);
+  });
+
+  it.each([
+    ["earliest", { duplicated: 2, skipped: 0, failed: 0 }],
+    ["latest", { duplicated: 0, skipped: 1, failed: 0 }],
+    ["none", { duplicated: 0, skipped: 0, failed: 1 }],
+  ])("of an empty group's offsets makes the next consumer apply %s", (reset, { duplicated, skipped, failed }) => {
+    const { metrics } = single(
+      `autoOffsetReset: ${reset}, initialOffsets: true, groupInitialRebalanceDelay: 0s, offsetsRetention: 1s, offsetsRetentionCheckInterval: 500ms`,
+      `duration: 7s
+workload: { clients: { producer: 1, consumer: 1 }, script: [${sends(1, 2, 4)}] }
+faults: [{ at: 3s, leave: consumer-1 }, { at: 6s, join: consumer-2 }]`,
+    );
+    const names = ["offsets.expired", "records.duplicated", "records.skipped", "consumers.failed"];
+    expect(names.map((name) => metrics[`${name}.count`])).toEqual([1, duplicated, skipped, failed]);
+  });
+
+  it.each([
+    ["stays down", "{ at: 900ms, crash: leader(__transaction_state-0) }"],
+    ["loses its log", "{ at: 900ms, for: 100ms, crash: leader(__transaction_state-0) }"],
+  ])("never ends a transaction whose only coordinator %s, which violates an invariant", (_, fault) => {
+    const { result } = run(
+      parse(`version: 1
+protocol: kafka
+roles: { controller: 1, broker: 3 }
+options: { partitions: 1, replicationFactor: 1, transactional: true, isolationLevel: read_committed, transactionInterval: 5s,
+  transactionTimeout: 1s, transactionCleanupInterval: 200ms, brokerHeartbeatInterval: 100ms, brokerSessionTimeout: 300ms, fetchMaxWait: 100ms }
+duration: 5s
+workload: { clients: { producer: 1, consumer: 0 }, rate: 10/s, keys: { count: 1 }, until: 1s, final: { after: 1s } }
+faults: [${fault}]`),
+    );
+    expect(faultsFound(result)).toContain("no hanging transactions");
+  });
+});
+
+it.each([
+  [12, 5, /5 keys leave 7 of 12 partitions empty/],
+  [12, 13, /busiest of 12 partitions 1\.8 times/],
+  [12, 24, /^$/],
+])("checks the spread of %i partitions with %i keys", (partitions, keys, warning) => {
+  const text = `version: 1\nprotocol: kafka\noptions: { partitions: ${partitions}, processingTime: 1ms }\nworkload: { keys: { count: ${keys} } }`;
+  expect((parse(text).warnings ?? []).join()).toMatch(warning);
+});
+
 describe("assignors", () => {
   const partitions = ["p0", "p1", "p2", "p3", "p4"];
 
@@ -135,15 +192,24 @@ it.each([
   ["replicationFactor: 4", /has only 3 brokers/],
   ["transactional: true, acks: 1", /transactions need idempotence/],
   ["sessionTimeout: 2s", /must be longer than heartbeatInterval/],
-  ["min.insync.replicas: 2", /minInsyncReplicas/],
+  ["offsetsTopicReplicationFactor: 4", /has only 3 brokers/],
+  ["acks: 1, enableIdempotence: true", /refuses enableIdempotence: true with acks: 1/],
+  ["retries: 0, enable.idempotence: true", /refuses enableIdempotence: true with retries: 0/],
+  ["maxInFlightRequestsPerConnection: 6, enableIdempotence: true", /refuses .* more than 5 requests/],
+  ["deliveryTimeout: 30s", /shorter than linger \+ requestTimeout/],
+  ["session.timeout.ms: 5999", /group\.min\.session\.timeout\.ms/],
+  ["sessionTimeout: 31m", /group\.max\.session\.timeout\.ms/],
+  ["transactional: true, transactionTimeout: 16m", /transaction\.max\.timeout\.ms/],
 ])("rejects the options %s", (options, message) => {
   expect(() => parse(`version: 1\nprotocol: kafka\noptions: { ${options} }`)).toThrow(message);
 });
 
 it.each([
-  ["deliveryTimeout: 30s", [/shorter than linger \+ requestTimeout/]],
   ["deliveryTimeout: 30005ms", []],
-  ["maxInFlightRequestsPerConnection: 6", [/turn idempotence off/]],
+  ["requestTimeout: 5m", []],
+  ["sessionTimeout: 5s", [/group\.min\.session\.timeout\.ms/]],
+  ["acks: 1", [/idempotence is off/]],
+  ["maxInFlightRequestsPerConnection: 6", [/idempotence is off/]],
   ["maxInFlightRequestsPerConnection: 6, enableIdempotence: false", []],
 ])("warns about the options %s only if Kafka's producer would", (options, warnings) => {
   const result = single(options, "duration: 100ms");

@@ -8,11 +8,11 @@ options:
   groupInitialRebalanceDelay: 0s
   transactional: true
   isolationLevel: read_committed
-  transactionInterval: 2s
+  transactionInterval: 300ms
   transactionTimeout: 1s
   transactionCleanupInterval: 200ms
   brokerHeartbeatInterval: 100ms
 duration: 3s
-workload: { clients: { producer: 1, consumer: 1 }, rate: 20/s, keys: { count: 1 }, until: 800ms }
-faults: [{ at: 900ms, crash: producer-1 }]
+workload: { clients: { producer: 1, consumer: 1 }, rate: 50/s, arrivals: regular, keys: { count: 1 }, until: 1s }
+faults: [{ when: transaction.ended, after: 100ms, crash: producer-1 }]
 expect: { invariants: true, transactions.expired.count: "== 1" }
