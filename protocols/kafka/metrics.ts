@@ -235,7 +235,11 @@ const consumerMetrics: Metrics = {
     summary: "The time from a consumer's crash until the coordinator removes it.",
   },
   "poll.timeouts": { event: "poll.timeout", harm: true, summary: "Times that a consumer exceeded maxPollInterval." },
-  "consumers.failed": { event: "consumer.failed", harm: true, summary: "Consumers that stopped for lack of an offset." },
+  "consumers.failed": {
+    event: "consumer.failed",
+    harm: true,
+    summary: "Consumers that stopped for lack of an offset.",
+  },
   "offsets.expired": { event: "offsets.expired", harm: true, summary: "Times that a group's offsets expired." },
   "commits.rejected": { event: "commit.rejected", summary: "Offset commits that the coordinator rejected." },
 };

@@ -118,12 +118,7 @@ const brokerOptions = {
     MAX_PARTITIONS,
     "The number of partitions of the topic `orders`. The key k1 goes to orders-0, k2 to orders-1, and so on.",
   ),
-  replicationFactor: count(
-    3,
-    1,
-    9,
-    "The number of replicas of each partition.",
-  ),
+  replicationFactor: count(3, 1, 9, "The number of replicas of each partition."),
   minInsyncReplicas: count(
     1,
     1,
@@ -131,7 +126,9 @@ const brokerOptions = {
     "Below this ISR size, `acks: all` writes are rejected and the high watermark stops.",
   ),
   offsetsTopicReplicationFactor: replicas("The replicas of `__consumer_offsets`. Default: `replicationFactor`."),
-  transactionStateLogReplicationFactor: replicas("The replicas of `__transaction_state`. Default: `replicationFactor`."),
+  transactionStateLogReplicationFactor: replicas(
+    "The replicas of `__transaction_state`. Default: `replicationFactor`.",
+  ),
   transactionStateLogMinIsr: replicas("The minimum ISR of `__transaction_state`. Default: `minInsyncReplicas`."),
   uncleanLeaderElectionEnable: unsafe(
     flag(false, "Elects a replica that may lack committed records if no other is available."),
@@ -159,7 +156,9 @@ const brokerOptions = {
     seconds(30),
     "How often a broker syncs in the background. Kafka leaves this to the operating system by default.",
   ),
-  retention: unsafe(keptFor("A segment is deleted once its newest record is this old, whether or not it was consumed.")),
+  retention: unsafe(
+    keptFor("A segment is deleted once its newest record is this old, whether or not it was consumed."),
+  ),
   retentionCheckInterval: period(seconds(300), "How often a broker deletes expired segments."),
   segment: keptFor("A record starts a new segment if the current one's first record is older than this."),
   segmentRecords: count(1_000_000, 1, MAX_INT, "The records in a full segment. Kafka's limit is 1 GiB."),

@@ -48,7 +48,10 @@ const acks = oneOf({ all: { value: "all" }, "-1": { value: "all" }, 0: { value: 
 
 const autoCommit = oneOf({
   true: { value: "auto" },
-  false: { value: "after", note: "is simulated as `commit: after`; set `commit` if your application commits elsewhere" },
+  false: {
+    value: "after",
+    note: "is simulated as `commit: after`; set `commit` if your application commits elsewhere",
+  },
 });
 
 /** A group uses the first assignor in the list, and rebalances cooperatively only if all in the list can. */

@@ -131,7 +131,12 @@ export const swarm: Swarm<Options> = {
     // These settings turn idempotence off, and the duplicates from retries would be reported before any loss.
     const retries = options.acks === "all" ? {} : { retries: 0 };
     return {
-      options: { ...isolation, ...retries, ...expiry(options, random), ...(options.autoOffsetReset === "none" && { initialOffsets: true }) },
+      options: {
+        ...isolation,
+        ...retries,
+        ...expiry(options, random),
+        ...(options.autoOffsetReset === "none" && { initialOffsets: true }),
+      },
       workload: sustainableLoad(options),
       without,
       timescaleMs,

@@ -20,7 +20,9 @@ export const validate = (chosen: Options, cluster: Cluster, setup: Setup): Optio
 function* brokerProblems(chosen: Options, { nodes, joining }: Cluster): Problems {
   const brokers = nodes.filter(({ role }) => role === "broker").length;
   const factors = ["replicationFactor", "offsetsTopicReplicationFactor"] as const;
-  for (const option of usesTransactions(chosen) ? [...factors, "transactionStateLogReplicationFactor" as const] : factors)
+  for (const option of usesTransactions(chosen)
+    ? [...factors, "transactionStateLogReplicationFactor" as const]
+    : factors)
     if ((chosen[option] ?? 0) > brokers)
       yield error(
         option,

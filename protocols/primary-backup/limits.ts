@@ -10,10 +10,14 @@ const messagesSurviveCrash: ModelLimit<{ readonly replication: string }> = ({ op
   const isPartitioned = ({ fromNs }: InjectedFault, node: string): boolean =>
     faults.some(
       (other) =>
-        DROPS.includes(other.fault) && other.nodes.includes(node) && other.fromNs <= fromNs && (other.untilNs ?? Infinity) > fromNs,
+        DROPS.includes(other.fault) &&
+        other.nodes.includes(node) &&
+        other.fromNs <= fromNs &&
+        (other.untilNs ?? Infinity) > fromNs,
     );
   const crash = faults.find(
-    (one) => STOPS.includes(one.fault) && one.nodes.some((node) => node.startsWith("database-") && !isPartitioned(one, node)),
+    (one) =>
+      STOPS.includes(one.fault) && one.nodes.some((node) => node.startsWith("database-") && !isPartitioned(one, node)),
   );
   if (crash === undefined || !metrics["failovers.count"]) return undefined;
   return (

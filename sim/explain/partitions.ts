@@ -18,34 +18,93 @@ const changesTo = (verb: string, isr: unknown): string =>
 
 /** Each with a field that it must have, because a custom protocol may use the same name for another event. */
 const steps: { readonly [event: string]: readonly [needs: string, kind: PartitionLine["kind"], Phrase] } = {
-  "broker.fenced": ["broker", "leader", ({ broker }) => () => `the controller fences ${String(broker)}`],
-  "broker.unfenced": ["broker", "leader", ({ broker }) => () => `the controller unfences ${String(broker)}`],
-  "leader.elected": ["leaderEpoch", "leader", ({ leader }) => (of) => `${String(leader)} becomes leader of ${of}`],
+  "broker.fenced": [
+    "broker",
+    "leader",
+    ({ broker }) =>
+      () =>
+        `the controller fences ${String(broker)}`,
+  ],
+  "broker.unfenced": [
+    "broker",
+    "leader",
+    ({ broker }) =>
+      () =>
+        `the controller unfences ${String(broker)}`,
+  ],
+  "leader.elected": [
+    "leaderEpoch",
+    "leader",
+    ({ leader }) =>
+      (of) =>
+        `${String(leader)} becomes leader of ${of}`,
+  ],
   "leader.unclean": ["partition", "leader", () => (of) => `the election for ${of} is unclean and can lose records`],
   "partition.offline": ["partition", "leader", () => (of) => `no replica can lead ${of}`],
-  "isr.shrunk": ["isr", "node", ({ isr }) => (of) => `the ISR of ${of} ${changesTo("shrinks", isr)}`],
-  "isr.expanded": ["isr", "node", ({ isr }) => (of) => `the ISR of ${of} ${changesTo("grows", isr)}`],
+  "isr.shrunk": [
+    "isr",
+    "node",
+    ({ isr }) =>
+      (of) =>
+        `the ISR of ${of} ${changesTo("shrinks", isr)}`,
+  ],
+  "isr.expanded": [
+    "isr",
+    "node",
+    ({ isr }) =>
+      (of) =>
+        `the ISR of ${of} ${changesTo("grows", isr)}`,
+  ],
   "member.expired": [
     "consumer",
     "leader",
-    ({ consumer, group }) => () => `${String(consumer)} is evicted from ${String(group)}: its session expired`,
+    ({ consumer, group }) =>
+      () =>
+        `${String(consumer)} is evicted from ${String(group)}: its session expired`,
   ],
   "poll.timeout": [
     "group",
     "leader",
-    ({ group }, source) => () => `${source} is evicted from ${String(group)}: it exceeded maxPollInterval`,
+    ({ group }, source) =>
+      () =>
+        `${source} is evicted from ${String(group)}: it exceeded maxPollInterval`,
   ],
-  "rebalance.started": ["reason", "node", ({ group, reason }) => () => `${String(group)} starts to rebalance: ${String(reason)}`],
+  "rebalance.started": [
+    "reason",
+    "node",
+    ({ group, reason }) =>
+      () =>
+        `${String(group)} starts to rebalance: ${String(reason)}`,
+  ],
   "rebalance.completed": [
     "generation",
     "leader",
-    ({ group, members, time }) => () =>
-      `${String(group)} has ${countOf(Number(members), "member")} after a rebalance of ${formatDuration(Number(time))}`,
+    ({ group, members, time }) =>
+      () =>
+        `${String(group)} has ${countOf(Number(members), "member")} after a rebalance of ${formatDuration(Number(time))}`,
   ],
-  "offsets.expired": ["group", "leader", ({ group }) => () => `the committed offsets of ${String(group)} expire`],
+  "offsets.expired": [
+    "group",
+    "leader",
+    ({ group }) =>
+      () =>
+        `the committed offsets of ${String(group)} expire`,
+  ],
   "offset.reset": ["to", "node", (_, source) => (of) => `${source} has no valid offset for ${of} and resets it`],
-  "consumer.failed": ["error", "leader", ({ error }, source) => (of) => `${source} stops with ${String(error)} on ${of}`],
-  "transaction.expired": ["id", "node", ({ id }) => () => `the transaction of ${String(id)} times out and is aborted`],
+  "consumer.failed": [
+    "error",
+    "leader",
+    ({ error }, source) =>
+      (of) =>
+        `${source} stops with ${String(error)} on ${of}`,
+  ],
+  "transaction.expired": [
+    "id",
+    "node",
+    ({ id }) =>
+      () =>
+        `the transaction of ${String(id)} times out and is aborted`,
+  ],
 };
 
 const MOST_NAMED = 3;

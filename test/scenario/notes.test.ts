@@ -7,10 +7,17 @@ it("a region's crash has a note about messages in flight, and with an isolation 
     run({
       protocol: "primary-backup",
       options: { replication: "asynchronous" },
-      roles: { controller: 1, database: { east: 1, west: 2 } },
+      roles: { controller: 3, database: { east: 1, west: 2 } },
       duration: "5s",
       network: { latency: "1ms", zones: { "east-west": "40ms" } },
-      workload: { rate: "200/s", arrivals: "regular", keys: { count: 1 }, operations: { add: 1 }, from: "1.8s", until: "2s" },
+      workload: {
+        rate: "200/s",
+        arrivals: "regular",
+        keys: { count: 1 },
+        operations: { add: 1 },
+        from: "1.8s",
+        until: "2s",
+      },
       faults: kinds.map((kind) => ({ at: "2s", [kind]: "zone(east)" })),
     } as any);
   const [crashed, isolated] = [resultWith("crash"), resultWith("isolate", "crash")];

@@ -76,7 +76,10 @@ describe("Kafka's properties", () => {
   });
 
   it("that are not modelled are named, and their values stay out of the scenario's text", () => {
-    const files = { a: "ssl.key.password=hunter2\nmax.poll.record=1\nrequest.timeout.ms=1000", b: "request.timeout.ms=2000" };
+    const files = {
+      a: "ssl.key.password=hunter2\nmax.poll.record=1\nrequest.timeout.ms=1000",
+      b: "request.timeout.ms=2000",
+    };
     const { warnings, source } = parse("properties: [a, b], retention.bytes: 1", files);
     expect(warnings).toEqual([
       "a: max.poll.record has no effect; did you mean max.poll.records?",

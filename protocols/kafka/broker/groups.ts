@@ -140,7 +140,12 @@ function completeRebalance(state: State, name: string, ctx: Node): void {
     ]),
   );
   const generation = group.generation + 1;
-  state.groups[name] = { generation, members, rebalance: null, ...(partitions > ctx.options.partitions && { partitions }) };
+  state.groups[name] = {
+    generation,
+    members,
+    rebalance: null,
+    ...(partitions > ctx.options.partitions && { partitions }),
+  };
   ctx.cancelTimer("rebalance", name);
   saveGroup(state, name, ctx);
   for (const member of present) sendAssignment(state, name, member, ctx);
@@ -157,7 +162,14 @@ function saveGroup(state: State, group: string, ctx: Node): void {
 function sendAssignment(state: State, name: string, member: string, ctx: Node): void {
   const { generation, members } = state.groups[name]!;
   const { client, assignment, answered: id } = members[member]!;
-  const response = { type: "JoinGroupResponse", id, error: "", generation, assignment, ...grown(state.groups[name]!) } as const;
+  const response = {
+    type: "JoinGroupResponse",
+    id,
+    error: "",
+    generation,
+    assignment,
+    ...grown(state.groups[name]!),
+  } as const;
   whenCommitted(state, OFFSETS, client, { ...response, members: Object.keys(members) }, ctx);
 }
 

@@ -69,7 +69,7 @@ export const segmentTime = (segment: readonly Batch[]): number =>
 /** Deletes committed segments that have expired, the active one too. The internal topics are compacted instead. */
 function deleteSegments(state: State, partition: string, ctx: Node): void {
   const [log, { retention }] = [state.logs[partition]!, ctx.options];
-  for (let first = positionOf(log, state.starts[partition]!); first < log.length; ) {
+  for (let first = positionOf(log, state.starts[partition]!); first < log.length;) {
     if (ctx.now - log.at(first)!.time <= retention) return;
     const segment = log.slice(first, segmentEnd(log, first, ctx));
     const offset = endOf(segment.at(-1));

@@ -110,6 +110,14 @@ export function onMeasureLag(state: State, request: Of<"MeasureLag">, _: string,
     const log = state.logs[partition]!;
     const time = records === 0 ? 0 : Math.max(0, ctx.now - log.at(positionOf(log, offset))!.time);
     const blocked = state.highWatermarks[partition]! - state.lastStableOffsets[partition]!;
-    ctx.emit("lag.measured", { group: request.group, partition, offset: committed, records, time, blocked, isolationLevel });
+    ctx.emit("lag.measured", {
+      group: request.group,
+      partition,
+      offset: committed,
+      records,
+      time,
+      blocked,
+      isolationLevel,
+    });
   }
 }

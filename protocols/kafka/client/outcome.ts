@@ -10,7 +10,11 @@ export function completeSend(id: number, completion: Completion, ctx: Client): v
 }
 
 /** Adds a poll to the history. A key that has moved has no order across its partitions, so each part is its own poll. */
-export function recordPoll(by: string, records: readonly (readonly [KafkaRecord, offset: number])[], ctx: Client): void {
+export function recordPoll(
+  by: string,
+  records: readonly (readonly [KafkaRecord, offset: number])[],
+  ctx: Client,
+): void {
   const parts: MutableTable<MutableTable<Value[]>> = {};
   for (const [record, offset] of records)
     ((parts[record.among ?? 0] ??= {})[record.key] ??= []).push([offsetInHistory(record, offset), record.value]);

@@ -33,7 +33,11 @@ function withLeader(info: PartitionInfo, leader: NodeId): PartitionInfo {
 }
 
 /** Changes each partition, and elects a leader where the change calls for one. */
-function updatePartitions(image: Image, ctx: Node, update: (info: PartitionInfo, name: string) => PartitionInfo): Image {
+function updatePartitions(
+  image: Image,
+  ctx: Node,
+  update: (info: PartitionInfo, name: string) => PartitionInfo,
+): Image {
   const partitions = Object.entries(image.partitions).map(([name, before]) => {
     const updated = update(before, name);
     const after = withLeader(updated, chooseLeader(updated, image, ctx));

@@ -29,7 +29,9 @@ export const noHangingTransactions: Invariant<Shown, Open> = {
     const replica = partitions?.[TRANSACTIONS];
     if (replica?.role !== "leader" || replica.leaderEpoch < memory.coordinatorEpoch) return undefined;
     memory.coordinatorEpoch = replica.leaderEpoch;
-    const lost = Object.values(memory.open).find(({ id, partition }) => !transactions[id]?.partitions.includes(partition));
+    const lost = Object.values(memory.open).find(
+      ({ id, partition }) => !transactions[id]?.partitions.includes(partition),
+    );
     if (lost === undefined) return undefined;
     const message = `the transaction of ${lost.id} is open at offset ${lost.offset} of ${lost.partition}, but its coordinator ${node} has no record of that and will not end it`;
     return { message, nodes: [node] };
@@ -50,8 +52,13 @@ export const retention: Invariant<Shown, null> = {
     "segment.deleted": (_, broker, { partition, offset, age, retention: kept }) =>
       age > kept
         ? undefined
-        : { message: `${broker} deleted offset ${offset - 1} of ${partition} after only ${inSeconds(age)}`, nodes: [broker] },
+        : {
+            message: `${broker} deleted offset ${offset - 1} of ${partition} after only ${inSeconds(age)}`,
+            nodes: [broker],
+          },
     "offsets.expired": (_, broker, { group, members }) =>
-      members === 0 ? undefined : { message: `${broker} deleted the offsets of ${group}, which has members`, nodes: [broker] },
+      members === 0
+        ? undefined
+        : { message: `${broker} deleted the offsets of ${group}, which has members`, nodes: [broker] },
   },
 };

@@ -112,7 +112,8 @@ class Translation {
     const list = this.#document.resolve(pair.value);
     for (const item of isSeq(list) ? list.items : [pair.value ?? pair.key]) {
       try {
-        for (const given of linesOf(this.#document.resolve(item), this.#placeOf(item, pair.value), files)) this.#add(given);
+        for (const given of linesOf(this.#document.resolve(item), this.#placeOf(item, pair.value), files))
+          this.#add(given);
       } catch (error) {
         if (!(error instanceof InputError)) throw error;
         this.#errors.push(...error.diagnostics);
@@ -180,7 +181,8 @@ class Translation {
     const winner = candidates.toSorted((a, b) => a.layer - b.layer || a.rank - b.rank).at(-1)!;
     const { option, value, name, text, layer, rank, note, source, range } = winner;
     const rival = candidates.find(
-      (one) => one.layer === layer && one.rank === rank && one.value !== value && (one.name !== name || one.source !== source),
+      (one) =>
+        one.layer === layer && one.rank === rank && one.value !== value && (one.name !== name || one.source !== source),
     );
     if (rival !== undefined && layer === LAYERS.scenario)
       this.#errors.push(errorAt(winner, `\`${name}\` and \`${rival.name}\` set the same option`, "remove one of them"));
@@ -204,13 +206,21 @@ const isMisspelling = (name: string, known: string): boolean =>
 
 /** Throws an InputError if the file is missing, or is not a properties file. */
 function linesOf(node: unknown, place: Place, files: Files | undefined): Given[] {
-  const refusal = (at: Place, message: string, hint?: string): InputError => new InputError([errorAt(at, message, hint)]);
+  const refusal = (at: Place, message: string, hint?: string): InputError =>
+    new InputError([errorAt(at, message, hint)]);
   if (!isScalar(node) || typeof node.value !== "string")
-    throw refusal(place, "expected the name of a properties file, or a list of them", "single properties go directly under `options`");
+    throw refusal(
+      place,
+      "expected the name of a properties file, or a list of them",
+      "single properties go directly under `options`",
+    );
   const file = node.value;
   const text = files?.(file);
   if (text === undefined)
-    throw refusal(place, `the file ${quote(file)} ${files === undefined ? "cannot be read here" : "was not found next to the scenario"}`);
+    throw refusal(
+      place,
+      `the file ${quote(file)} ${files === undefined ? "cannot be read here" : "was not found next to the scenario"}`,
+    );
   const [source, lines] = [new Source(file, text), readProperties(text)];
   if (lines.length === 0) throw refusal(place, `the file ${quote(file)} contains no properties`);
   if (lines.length > MOST_PROPERTIES)

@@ -71,7 +71,9 @@ export function hasValidOptions(protocol: AnyProtocol, world: WorldConfig): bool
 function optionProblems(protocol: AnyProtocol, options: Options, cluster: Cluster, setup: Setup): OptionProblem[] {
   const ofParts = Object.entries(protocol.parts ?? {}).flatMap(([part, one]) =>
     callHook(one, optionsOfPart(protocol, options, part), clusterOfPart(protocol, part, cluster), {
-...setup, isSet: (option) => setup.isSet(`${declaredName(protocol, part)}.${option}`) }).map((problem) => ({
+      ...setup,
+      isSet: (option) => setup.isSet(`${declaredName(protocol, part)}.${option}`),
+    }).map((problem) => ({
       ...problem,
       option: `${declaredName(protocol, part)}.${problem.option}`,
       message: `in the part \`${part}\`: ${problem.message}`,

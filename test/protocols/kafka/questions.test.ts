@@ -99,11 +99,10 @@ function openTransaction(run: Recording) {
 }
 
 /** The offsets that a group committed in the end, which with `commit: after` trail by at most a poll for each member. */
-const committed = (run: Recording): number =>
-  Object.values<number>(Object.assign({}, ...run.sent<any>("OffsetCommit").map(({ data }) => data.offsets))).reduce(
-    (a, b) => a + b,
-    0,
-  );
+const committed = (run: Recording, untilNs = Infinity): number =>
+  Object.values<number>(
+    Object.assign({}, ...run.sent<any>("OffsetCommit").map(({ time, data }) => time < untilNs && data.offsets)),
+  ).reduce((a, b) => a + b, 0);
 
 type Counts = { readonly [metric: string]: number | readonly [min: number, max: number] };
 
@@ -126,6 +125,8 @@ const counts: { readonly [name: string]: (run: Recording, isChanged: boolean) =>
     "records.consumed.count": [committed(run), values(run, "consumer").length],
     "operations.ok": sends(run, "ok").length,
     "partitions.unowned.sumNs": unownedNs(run),
+    // Lag is measured once a second, and the workload ends a second before the run.
+    "group.lag.last": [sends(run, "ok").length - committed(run), sends(run, "ok").length - committed(run, 49 * SECOND)],
   }),
   "kafka/backlog-drains": (run, isChanged) => ({
     "backlog.drainTime.maxNs": busyPeriodNs(run, 5 * SECOND, 15 * SECOND, isChanged ? 50e6 : 100e6),
