@@ -13,6 +13,7 @@ import { instancesField, wrongInstances } from "./instances.ts";
 import { isOwnModel } from "./own-model.ts";
 import { operationsOf } from "../workload/operations.ts";
 import { readPromises } from "./promises.ts";
+import { realSystemFields } from "./real-system.ts";
 import type { ShapeOf } from "../reading/shape.ts";
 
 export interface PartMistake {
@@ -143,16 +144,7 @@ const parts: { readonly [Name in keyof Required<AnyProtocol>]: Part } = {
     must: `the result of \`defineModel\`, or the name of a built-in model: ${[...Object.keys(models), ...Object.keys(transactionModels)].join(", ")}`,
   },
   options: { check: isRecord, must: "an object of shapes by option name" },
-  aliases: {
-    check: (value) => isRecord(value) && Object.values(value).every(isText),
-    must: 'an object that maps settings of the real system to options: aliases: { replication_factor: "N" }',
-  },
-  properties: {
-    check: (value) => isRecord(value) && isRecord(value["modelled"]),
-    must: "{ modelled: { NAME: { option, read } } }",
-  },
-  limits: { check: (value) => Array.isArray(value) && value.every(isFunction), must: "a list of functions of a run" },
-  resembles: { check: isTextList, must: 'a list of names of real systems: resembles: ["Cassandra"]' },
+  ...realSystemFields,
   validate: { check: isFunction, must: "a function of the options and the cluster that returns a list of problems" },
   rules: { check: isRecord, must: "an object of functions" },
   copes: {

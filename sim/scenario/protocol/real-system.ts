@@ -1,0 +1,22 @@
+/** What the fields must be in which a protocol relates itself to the system that it models. */
+
+const isRecord = (value: unknown): value is { readonly [name: string]: unknown } =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+const isListOf = (type: string, value: unknown): boolean =>
+  Array.isArray(value) && value.every((item) => typeof item === type);
+
+export const realSystemFields = {
+  aliases: {
+    check: (value: unknown): boolean => isRecord(value) && isListOf("string", Object.values(value)),
+    must: 'an object that maps settings of the real system to options: aliases: { replication_factor: "N" }',
+  },
+  properties: {
+    check: (value: unknown): boolean => isRecord(value) && isRecord(value["modelled"]),
+    must: "{ modelled: { NAME: { option, read } } }",
+  },
+  limits: { check: (value: unknown): boolean => isListOf("function", value), must: "a list of functions of a run" },
+  resembles: {
+    check: (value: unknown): boolean => isListOf("string", value),
+    must: 'a list of names of real systems: resembles: ["Cassandra"]',
+  },
+};
