@@ -8,6 +8,8 @@ import { stepsText } from "./operation.ts";
 import { withReadableTimes } from "./time-fields.ts";
 import { countOf, formatBytes, formatDuration } from "./units.ts";
 import { formatFields, formatValue } from "./value.ts";
+import { describeServerEvent } from "./wire/events.ts";
+import { describeServerTraffic } from "./wire/index.ts";
 
 /** How a protocol's messages read: the `words` of a protocol. */
 export type Words = { readonly [type: string]: ((message: any) => string) | undefined };
@@ -44,7 +46,7 @@ export function describeEvent(event: TraceEvent, names: Names, words: Words = {}
     case "synced":
       return `${who} synced`;
     case "emit":
-      return spaced(`${who} emits ${event.name}`, formatFields(withReadableTimes(event.data)));
+      return describeServerEvent(who, event.name, event.data) ?? spaced(`${who} emits ${event.name}`, formatFields(withReadableTimes(event.data)));
     case "fault":
       return describeFaultLine(event, names);
     case "faultEnd":
@@ -137,6 +139,8 @@ function describeSent(event: TraceEvent, names: Names, words: Words): string {
   const isMessage = type === event.name || event.name.endsWith(`/${type}`); // Of a part: config/AppendEntries.
   if (!isMessage && isClient(event.node, names)) return describeRequest(event);
   if (!isMessage && isClient(event.peer, names)) return describeReply(event);
+  const traffic = describeServerTraffic(event.name, event.data);
+  if (traffic !== undefined) return traffic;
   const inWords = words[event.name];
   if (inWords === undefined) return spaced(event.name, formatFields(withReadableTimes(event.data), ["type"]));
   const text = inWords(event.data);

@@ -142,6 +142,8 @@ export function observe(text: string | ScenarioData, target: Failure, protocols:
 export function record(data: ScenarioData, protocols: Registry): Recording {
   const recording = new Recording();
   const scenario = { ...scenarioFrom(data, protocols), expect: [], promised: undefined, invariants: "off" } as const;
-  new Run(scenario, { history: false, onSample: recording.listener }).advance(MOST_STEPS);
+  const run = new Run(scenario, { history: false, onSample: recording.listener });
+  run.advance(MOST_STEPS);
+  if (scenario.deployment !== undefined) run.finish(); // Releases its servers.
   return recording;
 }

@@ -20,6 +20,8 @@ export interface PoolOptions {
   readonly memoryMiB: number;
   /** A run whose protocol does not come back for so long is given up: milliseconds of wall time. */
   readonly stallMs: number;
+  /** Environment variables that its processes get in addition to ours. */
+  readonly env?: { readonly [name: string]: string };
 }
 
 export function poolExecutor(plan: CampaignPlan, options: PoolOptions): Executor {
@@ -92,7 +94,7 @@ class Pool implements Executor {
       minThreads: options.workers,
       maxThreads: options.workers,
       execArgv: [`--max-old-space-size=${options.memoryMiB}`],
-      env: environment(),
+      env: { ...environment(), ...options.env },
     });
     // A worker that ends while it has nothing to do is replaced.
     this.#pool.on("error", () => this.#watch());

@@ -7,6 +7,8 @@ import type { Job } from "../jobs/job.ts";
 import { poolExecutor } from "./pool.ts";
 import { campaignsIn, MOST_WORKERS_LOST, openQueue, outcomesName, planKey, removeCampaign, removeForgotten, TIMES, workersIn, type CampaignCard, type Delivery, type QueuedPlan, type WorkerCard } from "./queue-data.ts";
 import { checkRedis } from "./check-redis.ts";
+import { REFUSE_SERVERS } from "../../scenario/services/servers.ts";
+import { startsServers } from "../jobs/servers.ts";
 import { Connection } from "./redis.ts";
 import { addressOf, refusalOf } from "./refusal.ts";
 import { PREFIX, type Register } from "./register.ts";
@@ -20,6 +22,8 @@ export interface QueueWorkerOptions {
   readonly workers: number;
   /** For so long a redis that was lost may be away, in milliseconds. */
   readonly patienceMs: number;
+  /** Whether it runs scenarios with real servers, whose statements and commands can start programs. */
+  readonly allowsServers?: boolean;
   /** Takes what is to be told, a sentence each time. */
   readonly say: (text: string) => void;
 }
@@ -125,8 +129,9 @@ class QueueWorker {
   /** A worker of another version leaves a campaign to others. */
   async #meet(id: string, card: CampaignCard): Promise<void> {
     const { version, say } = this.#options;
+    if (this.#refused.has(id)) return;
     if (card.version === version) return this.#join(id, card);
-    if (!this.#refused.has(id)) say(`${card.name}: skipped, because it needs Splitbrain ${card.version} and this worker is ${version}`);
+    say(`${card.name}: skipped, because it needs Splitbrain ${card.version} and this worker is ${version}`);
     this.#refused.add(id);
   }
 
@@ -134,8 +139,12 @@ class QueueWorker {
     const text = await this.#connection.redis.get(planKey(id));
     if (text === null) return;
     const { plan, memoryMiB, stallMs } = JSON.parse(text) as QueuedPlan;
-    const { workers, worker, say } = this.#options;
-    const pool = poolExecutor(plan, { worker, workers, memoryMiB, stallMs });
+    const { workers, worker, say, allowsServers = false } = this.#options;
+    if (!allowsServers && startsServers(plan)) {
+      this.#refused.add(id);
+      return say(`${card.name}: skipped, because it starts PostgreSQL or Redis and this worker was started without --allow-servers`);
+    }
+    const pool = poolExecutor(plan, { worker, workers, memoryMiB, stallMs, env: allowsServers ? {} : { [REFUSE_SERVERS]: "1" } });
     const queue = new Worker<Job>(id, async ({ data }) => this.#do(data, joined), {
       connection: this.#connection.redis,
       prefix: PREFIX,

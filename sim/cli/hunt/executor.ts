@@ -1,6 +1,7 @@
 /** Who does a campaign's runs: processes of this machine, or workers wherever they are. */
 import type { Executor } from "../../campaign/jobs/executor.ts";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
+import { startsServers } from "../../campaign/jobs/servers.ts";
 import { poolExecutor } from "../../campaign/workers/pool.ts";
 import type { HuntSettings } from "./options.ts";
 import { packagePath } from "../package.ts";
@@ -33,5 +34,6 @@ export async function openExecutor({ plan, name, runs, isOver }: CampaignRuns, s
   if (queue === undefined) return poolExecutor(plan, { worker: packagePath(".dist/worker.js"), workers: Math.min(workers, runs), memoryMiB, stallMs });
   const { queueExecutor } = await import("../../campaign/workers/queue.ts");
   const say = (text: string): void => (quiet ? undefined : terminal.say(text));
+  if (startsServers(plan)) say("this scenario starts PostgreSQL or Redis, so only workers started with --allow-servers run it");
   return queueExecutor({ url: queue, name, version: programState(), plan, memoryMiB, stallMs, patienceMs: PATIENCE_MS, isOver, say });
 }

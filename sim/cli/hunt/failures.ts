@@ -8,6 +8,7 @@ import { exceedsGuarantees } from "../../campaign/swarm/guarantees.ts";
 import { undeclaredOptions } from "../../campaign/swarm/untested.ts";
 import type { FoundFailure } from "../../campaign/hunt/tally.ts";
 import { Run, type RunOutcome } from "../../run/run.ts";
+import { rerunWithServers } from "../../run/servers.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { HuntSettings } from "./options.ts";
 import type { PlannedHunt } from "./plan.ts";
@@ -44,12 +45,14 @@ export type FailureSettings = Pick<HuntSettings, "folder" | "mostEvents" | "quie
 export async function writeFailure(failure: FoundFailure, planned: PlannedHunt, settings: FailureSettings, shrink: Shrink): Promise<WrittenFailure> {
   const { folder } = settings;
   const found = scenarioOf(planned.plan, failure.job, planned.registry);
+  const rerun = rerunWithServers(found, failure.digest);
+  const servers = rerun === undefined ? "" : `# Servers: ${rerun.versions.join(", ")}. Another version may give a different run.\n`;
   const shrunk = await shrink(found, failure);
   // A generated scenario is a single line of JSON.
   const small = planned.plan.swarm === undefined || shrunk !== found.source ? shrunk : writeData(readData(shrunk));
   const name = `${planned.slug}-seed${failure.job.seed}.failure`;
   const path = join(folder, `${name}.yaml`);
-  const text = `# Found by \`splitbrain hunt\` with seed ${failure.job.seed}. Run this file with \`splitbrain run\` to reproduce the failure.\n${explicitText({ ...found, source: small }, planned.loaded.folder, folder)}`;
+  const text = `# Found by \`splitbrain hunt\` with seed ${failure.job.seed}. Run this file with \`splitbrain run\` to reproduce the failure.\n${servers}${explicitText({ ...found, source: small }, planned.loaded.folder, folder)}`;
   writeWhole(path, text, "the failure's scenario");
 
   // From here on it is what `run` does with that file, so that what is shown is what others will see.
@@ -64,7 +67,7 @@ export async function writeFailure(failure: FoundFailure, planned: PlannedHunt, 
     const operations = result.metrics["operations.invoked"] ?? 0;
     const options = undeclaredOptions(planned.plan, scenario);
     const isBeyond = planned.plan.swarm !== undefined && exceedsGuarantees(found.protocol, readData(found.source), failure.name);
-    const message = again?.message ?? failure.message;
+    const message = `${again?.message ?? failure.message}${rerun?.warning === undefined ? "" : ` Warning: ${rerun.warning}`}`;
     return { ...failure, message, scenario: path, trace: files.trace, history: files.history, faults: scenario.world.faults.length, operations, isReproduced, ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };
   } catch (error) {
     files.abort();

@@ -16,7 +16,7 @@ export async function workAt(url: string, args: Args, terminal: Terminal): Promi
   const isQuiet = args.flag("quiet");
   const say = (text: string): void => (isQuiet ? undefined : terminal.say(text));
   try {
-    const worker = await queueWorker({ url, version: programState(), worker: packagePath(".dist/worker.js"), workers, patienceMs: PATIENCE_MS, say });
+    const worker = await queueWorker({ url, version: programState(), worker: packagePath(".dist/worker.js"), workers, patienceMs: PATIENCE_MS, allowsServers: args.flag("allow-servers"), say });
     let isAsked = false;
     const release = onInterrupt(() => {
       if (isAsked) process.exit(exitCodes.interrupted);

@@ -13,6 +13,7 @@ import type { RunResult } from "../../scenario/outcome/result.ts";
 import { withCure } from "../../scenario/outcome/incident.ts";
 import { withAnswer } from "../../scenario/outcome/question.ts";
 import { Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
+import { rerunWithServers } from "../../run/servers.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { isForbidden } from "../../runtime/forbidden.ts";
 import type { Args } from "../command.ts";
@@ -53,7 +54,7 @@ export async function runScenario(name: string, args: Args, terminal: Terminal):
     if (!isComplete(outcome.result)) return outcome;
     const runOther = async (scenario: Scenario, what: string): Promise<RunResult> =>
       (await runToFiles({ ...loaded, scenario, slug: `${slugOf(loaded.slug ?? loaded.scenario.name)}-${what}` }, folder, budget, args, terminal)).result;
-    return await withSecondRuns(outcome, runOther);
+    return await withSecondRuns(withRerun(outcome), runOther);
   } catch (error) {
     removeFolder();
     if (isForbidden(error) && loaded.module !== undefined) throw loaded.module.locate(error);
@@ -62,6 +63,12 @@ export async function runScenario(name: string, args: Args, terminal: Terminal):
 }
 
 const isComplete = ({ interrupted, givenUp }: RunResult): boolean => interrupted !== true && givenUp === undefined;
+
+function withRerun(outcome: ScenarioRun): ScenarioRun {
+  const { scenario, result } = outcome;
+  const warning = result.verdict === "fail" ? rerunWithServers(scenario, result.digest)?.warning : undefined;
+  return warning === undefined ? outcome : { ...outcome, result: { ...result, warnings: [...(result.warnings ?? []), warning] } };
+}
 
 /** Adds an outage's run with its fix, and a question's answers. An answer never quotes a run that ended early. */
 async function withSecondRuns(outcome: ScenarioRun, runOther: (scenario: Scenario, what: string) => Promise<RunResult>): Promise<ScenarioRun> {

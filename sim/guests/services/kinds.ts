@@ -1,5 +1,6 @@
 /** How each kind of service runs. `sim/scenario/services/kinds.ts` has their keys and formats. */
+import { postgres, redis } from "../servers/kinds.ts";
 import type { ServiceKind } from "./kind.ts";
 import { program } from "./program.ts";
 
-export const kinds: { readonly [key: string]: ServiceKind } = { run: program };
+export const kinds: { readonly [key: string]: ServiceKind } = { run: program, postgres, redis };

@@ -70,7 +70,10 @@ function clientLinkFaults([from, until]: Window, kinds: readonly string[], scene
 }
 
 function faultPointFaults([from, until]: Window, kinds: readonly string[], scene: Scene, dice: Dice): DrawnFault[] {
-  const { faultPoints } = scene.services as ServicesScene;
+  const { services, faultPoints: inCode } = scene.services as ServicesScene;
+  const faultPoints = [
+    ...new Set([...inCode, ...services.flatMap(({ kind }) => serviceKinds[kind]?.faultPoints ?? [])]),
+  ];
   const usable = ["kill", "kill", "crash", "pause"].filter((kind) => kinds.includes(kind));
   if (faultPoints.length === 0 || usable.length === 0 || scene.reach !== undefined) return [];
   if (!dice.chance(probabilities.faultPoints)) return [];

@@ -10,6 +10,7 @@ import { quote } from "../values/quantities.ts";
 import { loaderOf, TEST_MACHINE, type Deployment, type DeploymentLoader } from "./config.ts";
 import type { DeploymentOptions, ServiceConfig } from "./config.ts";
 import { serviceKinds } from "./kinds.ts";
+import type { PostgresSpec } from "./servers.ts";
 
 export interface ServiceFile {
   readonly count?: number;
@@ -55,7 +56,8 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
   checkPaths(file, deployment, loader, reader);
   checkDeploys(file, services, reader);
   const codeFacts = reader.diagnostics.length === 0 ? loader.load(deployment) : undefined;
-  if (codeFacts !== undefined) checkEvents(file, codeFacts.faultPoints, reader);
+  const events = services.flatMap(({ kind }) => serviceKinds[kind]?.events ?? []);
+  if (codeFacts !== undefined) checkEvents(file, [...new Set([...codeFacts.faultPoints, ...events])], reader);
   return {
     ...file,
     deployment,
@@ -126,6 +128,8 @@ function checkPaths(file: ScenarioFile, deployment: Deployment, loader: Deployme
   for (const { name, kind, spec, envFile, files } of deployment.services) {
     const path = `services.${name}`;
     if (kind === "run") check(spec, false, `${path}.run`);
+    if (kind === "postgres")
+      (spec as PostgresSpec | undefined)?.init?.forEach((one) => check(one, true, `${path}.postgres.init`));
     envFile.forEach((one, at) => check(one, false, `${path}.envFile.${at}`, `${path}.envFile`));
     files.forEach((one, at) => check(one, true, `${path}.files.${at}`, `${path}.files`));
   }

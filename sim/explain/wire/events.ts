@@ -1,0 +1,30 @@
+/** The events of a real PostgreSQL or Redis server in words. */
+import { countOf } from "../units.ts";
+
+type Fields = { readonly [name: string]: string | number | undefined };
+
+const session = ({ client, process }: Fields): string => `${client} (process ${process})`;
+
+/** For each event, a field that distinguishes it from a protocol's event of the same name, and its sentence. */
+const sentences: { readonly [event: string]: readonly [string, (server: string, fields: Fields) => string] } = {
+  "server.started": ["version", (server, { version }) => `${server} starts ${version}`],
+  "postgres.commit": ["process", (server, one) => `${server} commits for ${session(one)}: ${one["statement"]}`],
+  "postgres.execute": ["process", (server, one) => `${server} executes for ${session(one)}: ${one["statement"]}`],
+  "postgres.error": ["process", (server, one) => `${server} fails a statement of ${session(one)}: ${one["message"]}`],
+  "postgres.lock.wait": [
+    "process",
+    (server, one) =>
+      `${session(one)} waits for ${one["lock"]} in ${server}, behind ${one["blockedBy"]}: ${one["statement"]}`,
+  ],
+  "redis.write": ["command", (server, { client, command }) => `${server} writes for ${client}: ${command}`],
+  "redis.failover": [
+    "lostWrites",
+    (server, { lostWrites }) => `${server} fails over to a replica that lacks ${countOf(Number(lostWrites), "write")}`,
+  ],
+};
+
+/** Undefined for any other event. */
+export function describeServerEvent(server: string, event: string, data: unknown): string | undefined {
+  const [field, sentence] = (Object.hasOwn(sentences, event) && sentences[event]) || [];
+  return field !== undefined && field in Object(data) ? sentence?.(server, data as Fields) : undefined;
+}

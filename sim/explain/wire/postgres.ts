@@ -1,0 +1,114 @@
+/** PostgreSQL's frontend/backend protocol, version 3: its framing, and its messages in words. */
+import { abridge, isBinary, utf8 } from "./bytes.ts";
+
+export interface Frame {
+  /** Empty for the first message of a connection, which has no type. */
+  readonly type: string;
+  readonly body: string;
+}
+
+export const PROTOCOL_3 = 0x30000;
+const requestCodes: { readonly [code: number]: string } = { 80877102: "cancel request", 80877103: "SSL request" };
+const MAX_STATEMENT = 200;
+const MAX_VALUE = 40;
+const MAX_ROWS = 3;
+
+const int16 = (bytes: string, at: number): number => (bytes.charCodeAt(at) << 8) | bytes.charCodeAt(at + 1);
+export const int32 = (bytes: string, at: number): number => (int16(bytes, at) << 16) | int16(bytes, at + 2);
+
+/** The complete messages at the start of `bytes`, and what follows them. */
+export function readFrames(bytes: string): { frames: Frame[]; rest: string } {
+  const frames: Frame[] = [];
+  let at = 0;
+  while (bytes.length - at >= 5) {
+    const type = bytes[at] === "\0" ? "" : (bytes[at] as string);
+    const [start, length] = [at + type.length, int32(bytes, at + type.length)];
+    if (length < 4 || start + length > bytes.length) break;
+    frames.push({ type, body: bytes.slice(start + 4, start + length) });
+    at = start + length;
+  }
+  return { frames, rest: bytes.slice(at) };
+}
+
+/** The zero-terminated strings at the start of a body. */
+export const stringsOf = (body: string, count?: number): string[] => body.split("\0", count).map(utf8);
+
+/** The values of a DataRow, or of a Bind from `at`. */
+export function valuesOf(body: string, at = 0): (string | null)[] {
+  const values: (string | null)[] = [];
+  const count = int16(body, at);
+  for (let next = at + 2; values.length < count && next < body.length;) {
+    const length = int32(body, next);
+    values.push(length < 0 ? null : utf8(body.slice(next + 4, next + 4 + length)));
+    next += 4 + Math.max(0, length);
+  }
+  return values;
+}
+
+/** The fields of an ErrorResponse by their codes: `M` is the message, `C` the SQLSTATE. */
+export const fieldsOf = (body: string): { readonly [code: string]: string | undefined } =>
+  Object.fromEntries(stringsOf(body).map((field) => [field.charAt(0), field.slice(1)]));
+
+export function startupParameters(body: string): Map<string, string> {
+  const strings = stringsOf(body.slice(4));
+  return new Map(strings.flatMap((name, at) => (at % 2 === 0 ? [[name, strings[at + 1] ?? ""] as const] : [])));
+}
+
+function describeValues(values: readonly (string | null)[]): string {
+  const shown = values.map((one) => (one === null ? "NULL" : isBinary(one) ? "binary" : abridge(one, MAX_VALUE)));
+  return abridge(shown.join(", "), 3 * MAX_VALUE);
+}
+
+export const describeStatement = (sql: string): string => abridge(sql.replace(/^\s*--.*$/gm, ""), MAX_STATEMENT);
+
+/** The parameters of a Bind, such as ` [7, alice]`. */
+export function describeParameters(body: string): string {
+  const formats = body.indexOf("\0", body.indexOf("\0") + 1) + 1;
+  const values = valuesOf(body, formats + 2 + 2 * int16(body, formats));
+  return values.length === 0 ? "" : ` [${describeValues(values)}]`;
+}
+
+function describeOpening(body: string): string {
+  const parameters = startupParameters(body);
+  const user = parameters.get("user");
+  return requestCodes[int32(body, 0)] ?? `connect as ${user} to ${parameters.get("database") ?? user}`;
+}
+
+/** What a client sent, such as `UPDATE accounts SET balance = $1 [70]`. Undefined if it is part of a longer message. */
+export function describePostgresRequest(bytes: string): string | undefined {
+  const parts: string[] = [];
+  const { frames } = readFrames(bytes);
+  let parsed: string | undefined;
+  for (const { type, body } of frames) {
+    if (type === "") parts.push(describeOpening(body));
+    if (type === "Q") parts.push(describeStatement(utf8(body.slice(0, -1))));
+    if (type === "X") parts.push("disconnect");
+    if (type === "d") parts.push("COPY data");
+    if (type === "P") parts.push(`prepare ${(parsed = describeStatement(stringsOf(body, 2)[1] ?? ""))}`);
+    if (type !== "B") continue;
+    if (parsed !== undefined) parts.pop();
+    parts.push(`${parsed ?? "execute a prepared statement"}${describeParameters(body)}`);
+    parsed = undefined;
+  }
+  return frames.length === 0 ? undefined : abridge(parts.join("; "), 2 * MAX_STATEMENT) || "sync";
+}
+
+/** What the server sent, such as `SELECT 1: (100)` or `ERROR 40P01 deadlock detected`. */
+export function describePostgresReply(bytes: string): string | undefined {
+  if (bytes === "N") return "no SSL";
+  const parts: string[] = [];
+  const { frames } = readFrames(bytes);
+  let rows: string[] = [];
+  for (const { type, body } of frames) {
+    if (type === "D" && rows.length <= MAX_ROWS)
+      rows.push(rows.length < MAX_ROWS ? `(${describeValues(valuesOf(body))})` : "…");
+    if (type === "C") parts.push([stringsOf(body, 1)[0], ...(rows.length > 0 ? [rows.join(" ")] : [])].join(": "));
+    if (type === "C") rows = [];
+    if (type === "K") parts.push(`connected, process ${int32(body, 0)}`);
+    if (type === "A") parts.push(`notification ${stringsOf(body.slice(4), 2).join(" ").trim()}`);
+    if (type !== "E" && type !== "N") continue;
+    const { V: severity, C: code, M: message } = fieldsOf(body);
+    parts.push(`${severity} ${code} ${message}`);
+  }
+  return frames.length === 0 ? undefined : abridge([...parts, ...rows].join("; "), MAX_STATEMENT) || "ready";
+}

@@ -1,0 +1,68 @@
+/** RESP2 and RESP3, the protocols of Redis: their framing, and their values in words. */
+import { abridge, isBinary, utf8 } from "./bytes.ts";
+
+export interface RedisValue {
+  /** Its first byte, such as `$` for a bulk string. */
+  readonly type: string;
+  readonly content: string | null | readonly RedisValue[];
+  /** The offset after it. */
+  readonly end: number;
+}
+
+const MAX_DEPTH = 64;
+const MAX_VALUE = 48;
+const MAX_TEXT = 200;
+
+/** The value at an offset; undefined if it is incomplete. */
+export function readValue(bytes: string, at = 0, depth = 0): RedisValue | undefined {
+  const lineEnd = bytes.indexOf("\r\n", at);
+  if (lineEnd < 0 || depth > MAX_DEPTH) return undefined;
+  const [type, line] = [bytes.charAt(at), bytes.slice(at + 1, lineEnd)];
+  let end = lineEnd + 2;
+  if (type === "_" || ("$*".includes(type) && line === "-1")) return { type, content: null, end };
+  const count = /^\d+$/.test(line) ? Number(line) : undefined;
+  if (count === undefined || !"$=!*~>%".includes(type))
+    return { type, content: "+-:,#(".includes(type) ? line : type + line, end };
+  if ("$=!".includes(type))
+    return end + count + 2 > bytes.length
+      ? undefined
+      : { type, content: bytes.slice(end, end + count), end: end + count + 2 };
+  const content: RedisValue[] = [];
+  while (content.length < (type === "%" ? 2 * count : count)) {
+    const element = readValue(bytes, end, depth + 1);
+    if (element === undefined) return undefined;
+    content.push(element);
+    end = element.end;
+  }
+  return { type, content, end };
+}
+
+/** The complete values at the start of `bytes`, and what follows them. */
+export function readValues(bytes: string): { values: RedisValue[]; rest: string } {
+  const values: RedisValue[] = [];
+  for (let value; (value = readValue(bytes, values.at(-1)?.end)) !== undefined;) values.push(value);
+  return { values, rest: bytes.slice(values.at(-1)?.end) };
+}
+
+function describeValue({ type, content }: RedisValue): string {
+  if (content === null) return "nil";
+  if (typeof content !== "string") return `[${content.slice(0, 20).map(describeValue).join(", ")}]`;
+  const text = utf8(content.slice(0, 8 * MAX_VALUE));
+  return isBinary(text) ? `(${content.length} bytes)` : abridge(text, type === "-" ? MAX_TEXT : MAX_VALUE) || '""';
+}
+
+export function describeCommand(command: RedisValue): string {
+  if (typeof command.content === "string" || command.content === null) return describeValue(command);
+  const [name = "", ...parameters] = command.content.slice(0, 40).map(describeValue);
+  if (/^evalsha/i.test(name)) parameters[0] = parameters[0]?.slice(0, 7) ?? "";
+  return abridge([name.toUpperCase(), ...parameters].join(" "), MAX_TEXT);
+}
+
+function describeAll(bytes: string, describe: (value: RedisValue) => string): string | undefined {
+  const { values } = readValues(bytes);
+  return values.length === 0 ? undefined : abridge(values.slice(0, 40).map(describe).join("; "), MAX_TEXT);
+}
+
+/** What a client sent, such as `SET lock a1 NX PX 1000`. Undefined if it is part of a longer command. */
+export const describeRedisRequest = (bytes: string): string | undefined => describeAll(bytes, describeCommand);
+export const describeRedisReply = (bytes: string): string | undefined => describeAll(bytes, describeValue);

@@ -1,0 +1,8 @@
+version: 1
+name: A BullMQ job credits an account once
+services:
+  worker: { run: ./worker.js, count: 2 }
+  queue: { redis: {} }
+test: ./test.js
+duration: 20s
+workload: { clients: 1, rate: 2/s, until: 8s }

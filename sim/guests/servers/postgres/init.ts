@@ -1,0 +1,92 @@
+/** Creates the scenario's role and database, and runs its `init` files. */
+import { fieldsOf, valuesOf, type Frame } from "../../../explain/wire/postgres.ts";
+import { ServerError } from "../errors.ts";
+import type { SetUpServer } from "../set-up.ts";
+import { EPOCH_SECONDS } from "../supervisor.ts";
+import { framesOf, message, query, startup } from "./messages.ts";
+import { splitScript, type Statement } from "./script.ts";
+
+export const SUPERUSER = "postgres";
+
+export interface InitFile {
+  readonly file: string;
+  readonly text: string;
+}
+
+export interface Initial {
+  readonly user: string;
+  readonly database: string;
+  readonly files: readonly InitFile[];
+}
+
+/** psql commands that change only what psql prints or permits. */
+const IGNORED = /^\\(restrict|unrestrict|echo|timing|pset|encoding|set\s+(ON_ERROR_STOP|QUIET|VERBOSITY))\b/;
+const CONNECT = /^\\c(?:onnect)?\s+(?:"([^"]+)"|([^\s;=-][^\s;=]*))\s*;?\s*$/;
+
+const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+
+class Session {
+  /** `T` in a transaction. */
+  status = "I";
+  readonly #server: SetUpServer;
+
+  constructor(server: SetUpServer) {
+    this.#server = server;
+  }
+
+  connect(user: string, database: string, place?: ServerError["place"]): void {
+    this.#server.connect();
+    this.#send(startup(user, database), "", place);
+  }
+
+  run({ text, rows }: Omit<Statement, "line">, place?: ServerError["place"]): Frame[] {
+    const copy = rows === undefined ? [] : [message("d", rows), message("c")];
+    return this.#send(Buffer.concat([query(text), ...copy]), text, place);
+  }
+
+  #send(bytes: Buffer, sql: string, place: ServerError["place"]): Frame[] {
+    const frames = framesOf(this.#server.send(bytes, (reply) => framesOf(reply).at(-1)?.type === "Z"));
+    this.status = frames.at(-1)?.body ?? "";
+    const error = frames.find(({ type }) => type === "E");
+    if (error === undefined) return frames;
+    const { M: text, D: detail, H: hint, P: position } = fieldsOf(error.body);
+    const lines = sql.slice(0, Number(position ?? 0)).split("\n").length - 1;
+    const advice = [detail, hint].filter((one) => one !== undefined).join(" ") || undefined;
+    throw new ServerError(`PostgreSQL reports: ${text}`, advice, place && { ...place, line: place.line + lines });
+  }
+}
+
+function checkClock(server: SetUpServer, session: Session): void {
+  const row = session.run({ text: "SELECT pg_sleep(0.5), extract(epoch FROM clock_timestamp())" });
+  const seconds = Number(valuesOf(row.find(({ type }) => type === "D")?.body ?? "")[1]);
+  server.requireVirtualTime(server.nowNs > 0 && Math.abs(seconds - EPOCH_SECONDS - server.nowNs / 1e9) < 0.001);
+}
+
+function runFile(session: Session, { file, text }: InitFile, { user, database }: Initial): void {
+  session.connect(user, database);
+  for (const statement of splitScript(text)) {
+    const place = { file, line: statement.line };
+    const connect = CONNECT.exec(statement.text);
+    if (connect !== null) session.connect(user, connect[1] ?? connect[2] ?? "", place);
+    else if (!statement.text.startsWith("\\")) session.run(statement, place);
+    else if (!IGNORED.test(statement.text)) {
+      const hint = "Use SQL or `\\connect DATABASE`. To include a file, list it in `init`.";
+      throw new ServerError(`the psql command \`${statement.text.trim()}\` is not supported`, hint, place);
+    }
+  }
+  const end = { file, line: text.trimEnd().split("\n").length };
+  if (session.status === "T") throw new ServerError("the file ends inside a transaction", "Add COMMIT.", end);
+}
+
+export function initialize(server: SetUpServer, initial: Initial): void {
+  const { user, database, files } = initial;
+  const session = new Session(server);
+  session.connect(SUPERUSER, "postgres");
+  if (user !== SUPERUSER) session.run({ text: `CREATE ROLE ${quoted(user)} LOGIN SUPERUSER` });
+  if (database !== "postgres") session.run({ text: `CREATE DATABASE ${quoted(database)} OWNER ${quoted(user)}` });
+  for (const file of files) runFile(session, file, initial);
+  // Last, so that the rows from `init` are not dated after the start of a run.
+  session.connect(SUPERUSER, "template1");
+  session.run({ text: "SET statement_timeout = 0" });
+  checkClock(server, session);
+}

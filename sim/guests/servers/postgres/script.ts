@@ -1,0 +1,74 @@
+/** Splits an SQL file into statements as psql does, so that the output of pg_dump loads. */
+
+export interface Statement {
+  readonly line: number;
+  /** SQL, or a psql command if it starts with a backslash. */
+  readonly text: string;
+  /** The rows that follow `COPY … FROM stdin`. */
+  readonly rows?: string;
+}
+
+const WORD = /[\w\u0080-\uffff][\w$\u0080-\uffff]*/;
+const TOKEN = new RegExp(
+  [
+    /\s+|--.*|\/\*|\\.*/,
+    /[eE]'(?:[^'\\]+|\\[^]|'')*(?:'|$)|'[^']*(?:'|$)|"[^"]*(?:"|$)/,
+    /(\$(?:[A-Za-z_\u0080-\uffff][\w\u0080-\uffff]*)?\$)[^]*?(?:\1|$)/,
+    WORD,
+    /[^]/,
+  ]
+    .map(({ source }) => source)
+    .join("|"),
+  "y",
+);
+
+/** Block comments nest. */
+function commentEnd(script: string, start: number): number {
+  const marks = /\/\*|\*\//g;
+  marks.lastIndex = start;
+  for (let depth = 0, mark; (mark = marks.exec(script)) !== null;)
+    if ((depth += mark[0] === "/*" ? 1 : -1) === 0) return marks.lastIndex;
+  return script.length;
+}
+
+function tokenAt(script: string, at: number): string {
+  TOKEN.lastIndex = at;
+  const token = TOKEN.exec(script)?.[0] ?? "";
+  return token === "/*" ? script.slice(at, commentEnd(script, at)) : token;
+}
+
+const isBlank = (token: string): boolean => /^(\s|--|\/\*)/.test(token);
+
+/** A semicolon ends a statement unless it is in parentheses, or in the `BEGIN ATOMIC … END` of a function. */
+function statementEnd(script: string, start: number): number {
+  let [at, parentheses, blocks, previous] = [start, 0, 0, ""];
+  while (at < script.length) {
+    const token = tokenAt(script, at);
+    at += token.length;
+    if (isBlank(token)) continue;
+    const word = token.length > 6 ? "" : token.toLowerCase();
+    parentheses += Number(word === "(") - Number(word === ")");
+    if ((word === "atomic" && previous === "begin") || (word === "case" && blocks > 0)) blocks += 1;
+    if (word === "end" && blocks > 0) blocks -= 1;
+    if (word === ";" && parentheses <= 0 && blocks === 0) break;
+    previous = word;
+  }
+  return at;
+}
+
+export function splitScript(script: string): Statement[] {
+  const statements: Statement[] = [];
+  for (let at = 0, line = 1; at < script.length;) {
+    const token = tokenAt(script, at);
+    let end = isBlank(token) || token.startsWith("\\") ? at + token.length : statementEnd(script, at);
+    const text = script.slice(at, end);
+    if (/^copy\b[^]*\bfrom\s+stdin\b/i.test(text)) {
+      const [all = "", rows = ""] = /^.*\r?\n([^]*?)(?:(?<=\n)\\\.(?=\r?\n|$)|$)/.exec(script.slice(end)) ?? [];
+      statements.push({ line, text, rows });
+      end += all.length;
+    } else if (!isBlank(token)) statements.push({ line, text });
+    line += script.slice(at, end).split("\n").length - 1;
+    at = end;
+  }
+  return statements;
+}

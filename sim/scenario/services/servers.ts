@@ -1,0 +1,65 @@
+/** The format of `postgres` and `redis`, the services that are real servers. `sim/guests/servers` runs them. */
+import type { FileShape } from "../reading/shape.ts";
+import type { ServiceKindFormat } from "./kinds.ts";
+
+export type Settings = { readonly [name: string]: string };
+
+export interface PostgresSpec {
+  readonly init?: readonly string[];
+  readonly user?: string;
+  readonly database?: string;
+  readonly settings?: Settings;
+}
+
+export interface RedisSpec {
+  readonly replicaLag?: number;
+  readonly settings?: Settings;
+}
+
+/** The event at each boot of a server. Its field `version` names the build. */
+export const SERVER_STARTED = "server.started";
+/** A process with this environment variable starts no server. */
+export const REFUSE_SERVERS = "SPLITBRAIN_REFUSE_SERVERS";
+
+const settings = (summary: string): FileShape => ({ type: "map", values: { type: "scalar" }, summary });
+
+/** A server's files are real ones, which faults of the simulated disk do not reach. */
+const omits = ["diskSlow", "diskStall", "diskFull", "diskError", "bitrot", "lostWrite", "misdirected", "deploy"];
+
+export const serverKinds: { readonly [key: string]: ServiceKindFormat } = {
+  postgres: {
+    omits,
+    events: [SERVER_STARTED, "postgres.commit", "postgres.error", "postgres.execute", "postgres.lock.wait"],
+    faultPoints: ["postgres.commit"],
+    shape: {
+      type: "fields",
+      summary: "The installed PostgreSQL server, on port 5432. It accepts any password.",
+      fields: {
+        init: {
+          type: "oneOrMany",
+          of: { type: "scalar" },
+          summary: "SQL files, or folders of them. They run once, and every run starts from the result.",
+        },
+        user: { type: "text", summary: "A superuser that is created, and that runs `init`. Default: `postgres`." },
+        database: { type: "text", summary: "A database that is created for `init`. Default: the user's name." },
+        settings: settings("Parameters of postgresql.conf, such as `lock_timeout: 1s`."),
+      },
+    },
+  },
+  redis: {
+    omits,
+    events: [SERVER_STARTED, "redis.write", "redis.failover"],
+    faultPoints: ["redis.write"],
+    shape: {
+      type: "fields",
+      summary: "The installed Redis or Valkey server, on port 6379.",
+      fields: {
+        replicaLag: {
+          type: "duration",
+          summary: "Makes each `crash` a failover to a replica that lags by this much, and lacks the last writes.",
+        },
+        settings: settings("Directives of redis.conf, such as `appendonly: no`."),
+      },
+    },
+  },
+};

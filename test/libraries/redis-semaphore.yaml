@@ -1,0 +1,6 @@
+version: 1
+name: redis-semaphore does not report a released lock as lost
+services:
+  app: { run: ./redis-semaphore.js, env: { PACKAGE: redis-semaphore-5.5.0 } }
+  redis: { redis: {} }
+duration: 15s
