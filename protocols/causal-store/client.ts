@@ -77,5 +77,8 @@ export const client = defineClient<Session, Message, Timer, Options, Rules>({
   },
   onOperation: { read: begin, write: begin },
   onMessage: { Pong: onPong, Ok: onOk },
-  onTimer: { ping, retry: (session, ctx, operation) => send(session, session.pending.get(Number(operation)) as Pending, ctx) },
+  onTimer: {
+    ping,
+    retry: (session, ctx, operation) => send(session, session.pending.get(Number(operation)) as Pending, ctx),
+  },
 });

@@ -57,7 +57,9 @@ export const causalStore = defineProtocol<State, Message, Timer, Options, Rules,
   drawn: { replicas: { field: "values", value: "value", version: "time" }, fields: ["hidden"] },
   words: {
     Replicate: ({ updates }) =>
-      updates.length === 0 ? "Heartbeat" : `Replicate ${updates.length === 1 ? updates[0]?.key : `${updates.length} writes`}`,
+      updates.length === 0
+        ? "Heartbeat"
+        : `Replicate ${updates.length === 1 ? updates[0]?.key : `${updates.length} writes`}`,
     Stabilize: () => "Stabilize",
     Get: ({ key }) => `Get ${key}`,
     Put: ({ key, value }) => `Put ${key} = ${JSON.stringify(value)}`,
@@ -85,12 +87,27 @@ export const causalStore = defineProtocol<State, Message, Timer, Options, Rules,
   },
   invariants,
   swarm: {
-    nodes: [2, 3, { eu: 2, us: 2 }, { eu: 2, us: 2 }, { eu: 3, us: 3 }, { eu: 2, us: 2, asia: 2 }, { eu: 2, us: 2, asia: 2 }],
-    options: { heartbeatInterval: ["50ms", "100ms"], stabilizationInterval: ["50ms", "100ms"], retryAfter: ["100ms", "200ms"] },
+    nodes: [
+      2,
+      3,
+      { eu: 2, us: 2 },
+      { eu: 2, us: 2 },
+      { eu: 3, us: 3 },
+      { eu: 2, us: 2, asia: 2 },
+      { eu: 2, us: 2, asia: 2 },
+    ],
+    options: {
+      heartbeatInterval: ["50ms", "100ms"],
+      stabilizationInterval: ["50ms", "100ms"],
+      retryAfter: ["100ms", "200ms"],
+    },
     workload: { keys: [{ count: 2 }, { count: 3 }, { count: 4 }, { count: 6 }] },
     actions: {
       clockJumpsBack: ({ nodes, faultsEndMs }, random) => [
-        { at: `${random.whole(0, faultsEndMs)}ms`, skew: { nodes: random.pick(nodes), by: `-${random.whole(100, 1000)}ms` } },
+        {
+          at: `${random.whole(0, faultsEndMs)}ms`,
+          skew: { nodes: random.pick(nodes), by: `-${random.whole(100, 1000)}ms` },
+        },
       ],
     },
     plan: () => ({ timescaleMs: 200 }),

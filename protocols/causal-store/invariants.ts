@@ -26,7 +26,9 @@ const stableTimeIsSafe: Invariant<Shown, Streams> = {
   onceShown: "stable",
   begin(nodes) {
     const streamsOf = (node: NodeId) =>
-      nodesIn(siteOf(node), nodes).flatMap((receiver) => replicasOf(receiver, nodes).map((sender) => [receiver, sender] as const));
+      nodesIn(siteOf(node), nodes).flatMap((receiver) =>
+        replicasOf(receiver, nodes).map((sender) => [receiver, sender] as const),
+      );
     return Object.fromEntries(nodes.map((node) => [node, streamsOf(node)]));
   },
   onChange(streams, node, view) {
@@ -44,7 +46,8 @@ const changedValues = (node: NodeId, view: View<Shown>) =>
 
 const dependenciesFirst: Invariant<Shown, null> = {
   name: "dependencies are visible first",
-  summary: "With explicit dependencies, a site shows a remote write only after it has applied each write that it lists.",
+  summary:
+    "With explicit dependencies, a site shows a remote write only after it has applied each write that it lists.",
   fields: ["values"],
   begin: () => null,
   onChange(_, node, view) {

@@ -6,7 +6,8 @@ const scalar = { dependencies: "scalar" };
 
 export const mutants: { readonly [name: string]: Mutant & { readonly rules: Partial<Rules> } } = {
   "clock-moves-backwards": {
-    summary: "Writes are timestamped by the physical clock, as in the original GentleRain, so a backward jump reorders them.",
+    summary:
+      "Writes are timestamped by the physical clock, as in the original GentleRain, so a backward jump reorders them.",
     needs: scalar,
     rules: { nextTime: (_, past, now) => Math.max(past + 1, now) },
   },
@@ -17,7 +18,8 @@ export const mutants: { readonly [name: string]: Mutant & { readonly rules: Part
     rules: { dependsOn: (f) => f === "write" },
   },
   "newer-version-meets-dependency": {
-    summary: "A dependency check accepts any newer write to the same key, which may lack the dependency's own dependencies.",
+    summary:
+      "A dependency check accepts any newer write to the same key, which may lack the dependency's own dependencies.",
     needs: { dependencies: "explicit" },
     rules: {
       hasApplied: (state, dependency) =>

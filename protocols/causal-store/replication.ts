@@ -71,7 +71,11 @@ export function onReplicate(state: State, batch: Of<"Replicate">, replica: NodeI
     checkDependencies(state, arrived, ctx);
   }
   if (batch.updates.length > 0)
-    ctx.send(replica, { type: "Received", count: count(), wantsMore: arrived.length > 0 && batch.updates.length === MAX_BATCH });
+    ctx.send(replica, {
+      type: "Received",
+      count: count(),
+      wantsMore: arrived.length > 0 && batch.updates.length === MAX_BATCH,
+    });
   if (usesStableTime(ctx.options)) updateStable(state, ctx);
 }
 

@@ -1,7 +1,16 @@
 /** Reads and writes. Both are served by one node of the client's site, without waiting for any other. */
 import type { ClientId } from "../../sim/protocol.ts";
 import { sendFrom } from "./replication.ts";
-import { ALL_SITES, idOf, type Context, type Dependency, type Of, type Past, type State, type Update } from "./state.ts";
+import {
+  ALL_SITES,
+  idOf,
+  type Context,
+  type Dependency,
+  type Of,
+  type Past,
+  type State,
+  type Update,
+} from "./state.ts";
 import { siteOf } from "./topology.ts";
 import { raiseStable, show } from "./visibility.ts";
 
@@ -41,7 +50,11 @@ function accept(state: State, { operation, key, value, past }: Of<"Put">, ctx: C
   return update;
 }
 
-function dependenciesOf({ mode, site }: State, { after = [], vector }: Past, time: number): Pick<Update, "after" | "needs"> {
+function dependenciesOf(
+  { mode, site }: State,
+  { after = [], vector }: Past,
+  time: number,
+): Pick<Update, "after" | "needs"> {
   if (mode === "none") return {};
   if (mode === "explicit") return { after };
   return { needs: mode === "scalar" ? { [ALL_SITES]: time } : { ...vector, [site]: time } };

@@ -4,7 +4,8 @@ import type { NodeId } from "../../sim/protocol.ts";
 /** `eu` for `eu-2`. A node without a zone is a site of its own. */
 export const siteOf = (node: NodeId): string => (node.includes("-") ? node.slice(0, node.lastIndexOf("-")) : node);
 
-export const nodesIn = (site: string, nodes: readonly NodeId[]): NodeId[] => nodes.filter((node) => siteOf(node) === site);
+export const nodesIn = (site: string, nodes: readonly NodeId[]): NodeId[] =>
+  nodes.filter((node) => siteOf(node) === site);
 
 export const sitesOf = (nodes: readonly NodeId[]): string[] => [...new Set(nodes.map(siteOf))];
 
@@ -12,7 +13,8 @@ export const sitesOf = (nodes: readonly NodeId[]): string[] => [...new Set(nodes
 export function ownerOf(key: string, site: readonly NodeId[]): NodeId {
   const number = /^k([1-9]\d{0,8})$/.exec(key)?.[1];
   let hash = 0;
-  if (number === undefined) for (let at = 0; at < key.length; at += 1) hash = (hash * 31 + key.charCodeAt(at)) % 1_000_003;
+  if (number === undefined)
+    for (let at = 0; at < key.length; at += 1) hash = (hash * 31 + key.charCodeAt(at)) % 1_000_003;
   return site[(number === undefined ? hash : Number(number) - 1) % site.length] as NodeId;
 }
 

@@ -1,6 +1,16 @@
 /** When a remote write becomes visible: by the stable time (GentleRain, Cure), or by dependency checks (COPS). */
 import type { NodeId } from "../../sim/protocol.ts";
-import { ALL_SITES, idOf, latest, type Context, type Dependency, type Of, type State, type Update, type Vector } from "./state.ts";
+import {
+  ALL_SITES,
+  idOf,
+  latest,
+  type Context,
+  type Dependency,
+  type Of,
+  type State,
+  type Update,
+  type Vector,
+} from "./state.ts";
 import { ownerOf, siteOf } from "./topology.ts";
 
 /** The last writer wins, and the node's name breaks a tie. */
@@ -12,7 +22,8 @@ export function show(state: State, update: Update): void {
 }
 
 function isReady(state: State, { needs = {}, after = [] }: Update, ctx: Context): boolean {
-  for (const site in needs) if (site !== state.site && (needs[site] as number) > (state.stable[site] ?? 0)) return false;
+  for (const site in needs)
+    if (site !== state.site && (needs[site] as number) > (state.stable[site] ?? 0)) return false;
   return after.every((dependency) => isMet(state, dependency, ctx));
 }
 
@@ -25,7 +36,7 @@ function isMet(state: State, dependency: Dependency, ctx: Context): boolean {
 /** Shows every hidden write that is ready. One can be the dependency of another. */
 export function reveal(state: State, ctx: Context): void {
   const hiddenBefore = state.hidden.size;
-  for (let size = Infinity; state.hidden.size < size; ) {
+  for (let size = Infinity; state.hidden.size < size;) {
     size = state.hidden.size;
     for (const [id, update] of state.hidden.entries()) {
       if (!isReady(state, update, ctx)) continue;
@@ -87,10 +98,16 @@ export function checkDependencies(state: State, updates: Iterable<Update>, ctx: 
     if (owner !== ctx.self && dependencies.length > 0) ctx.send(owner, { type: "DependencyCheck", dependencies });
 }
 
-export function onDependencyCheck(state: State, { dependencies }: Of<"DependencyCheck">, asker: NodeId, ctx: Context): void {
+export function onDependencyCheck(
+  state: State,
+  { dependencies }: Of<"DependencyCheck">,
+  asker: NodeId,
+  ctx: Context,
+): void {
   for (const dependency of dependencies) {
     const { askers = [] } = state.checks.get(idOf(dependency)) ?? {};
-    if (!askers.includes(asker)) state.checks = state.checks.set(idOf(dependency), { dependency, askers: [...askers, asker] });
+    if (!askers.includes(asker))
+      state.checks = state.checks.set(idOf(dependency), { dependency, askers: [...askers, asker] });
   }
   answerChecks(state, ctx);
 }

@@ -38,7 +38,8 @@ const failoverKeepsWrites: Invariant<Shown, (Observation & { readonly id: number
     "A promoted database has every write that was acknowledged in an earlier epoch. Not checked with asynchronous or semi-synchronous replication.",
   begin: () => [],
   onReply(acknowledged, node, { f, operation, key }, reply, view) {
-    if (f !== "read" && reply.type === "ok") acknowledged.push({ id: operation, key, node, epoch: epochOf(node, view) });
+    if (f !== "read" && reply.type === "ok")
+      acknowledged.push({ id: operation, key, node, epoch: epochOf(node, view) });
     return undefined;
   },
   onChange(acknowledged, node, view) {

@@ -87,7 +87,10 @@ export function commitAndReply(state: State, ctx: Context): void {
   for (const { request } of ready) {
     const isRead = request.f === "read";
     if (isRead && hasReplicas(ctx.options)) ctx.emit("primary.read");
-    ctx.reply(request, isRead ? readReply(state, request, ctx.rules.visibleLength(state), ctx) : writeReply(state, ctx));
+    ctx.reply(
+      request,
+      isRead ? readReply(state, request, ctx.rules.visibleLength(state), ctx) : writeReply(state, ctx),
+    );
   }
 }
 

@@ -29,10 +29,12 @@ const splitBrain: SwarmAction<Options> = ({ faultsEndMs }, random) => {
 
 /** What sessions that carry their position can rely on. Nothing else holds for reads on backups. */
 function sessionGuarantees({ options, nodes }: SwarmRun<Options>): Settings {
-  if (options.staleReads !== "wait-for-position" ) return {};
+  if (options.staleReads !== "wait-for-position") return {};
   // With a second backup, a failover can roll back a row that the first has already returned.
   const hasOneBackup = nodes.filter((node) => node.startsWith("database-")).length === 2;
-  return hasOneBackup ? { monotonicReads: true, readYourWrites: true, monotonicWrites: true } : { readYourWrites: true };
+  return hasOneBackup
+    ? { monotonicReads: true, readYourWrites: true, monotonicWrites: true }
+    : { readYourWrites: true };
 }
 
 export const swarm: Swarm<Options> = {

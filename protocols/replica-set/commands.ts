@@ -20,7 +20,11 @@ export function onUpdate(state: State, { write, clusterTime }: Of<"Update">, cli
   if (known === undefined) appendEntry(state, write, ctx);
 
   const length = known ?? state.oplog.length;
-  const result: Result = { operation, operationTime: timeAt(state.oplog, length), opTime: opTimeAt(state.oplog, length) };
+  const result: Result = {
+    operation,
+    operationTime: timeAt(state.oplog, length),
+    opTime: opTimeAt(state.oplog, length),
+  };
   if (w === "1" && !j) ctx.send(client, { type: "Ok", result, clusterTime: state.clusterTime });
   else {
     if (wtimeout !== undefined && !state.awaited.has(operation)) ctx.setTimer("wtimeout", wtimeout, String(operation));

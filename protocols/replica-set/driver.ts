@@ -82,7 +82,10 @@ function attempt(driver: Driver, pending: Pending, ctx: Context): void {
   driver.pending = driver.pending.set(operation.operation, { ...pending, sentTo });
   ctx.setTimer("retry", ctx.options.retryAfter, String(operation.operation));
   if (sentTo === null) return;
-  ctx.send(sentTo, "write" in command ? { type: "Update", ...command, clusterTime } : { type: "Find", ...command, clusterTime });
+  ctx.send(
+    sentTo,
+    "write" in command ? { type: "Update", ...command, clusterTime } : { type: "Find", ...command, clusterTime },
+  );
 }
 
 /** The member has not responded, or is no longer the primary. */
@@ -106,10 +109,15 @@ function onOk(driver: Driver, { result, clusterTime }: Of<"Ok">, _: NodeId, ctx:
   end(driver, result.operation, ctx);
   if (!ctx.isOpen(operation)) return;
   driver.clusterTime = Math.max(driver.clusterTime, clusterTime);
-  if (ctx.rules.advancesSession(operation.f)) driver.operationTime = Math.max(driver.operationTime, result.operationTime);
+  if (ctx.rules.advancesSession(operation.f))
+    driver.operationTime = Math.max(driver.operationTime, result.operationTime);
   if ("write" in command) driver.lastWrite = result.operation;
   const { value, opTime } = result;
-  ctx.complete(operation, { type: "ok", ...("read" in command && { value }), ...(opTime && { version: [opTime.term, opTime.length] }) });
+  ctx.complete(operation, {
+    type: "ok",
+    ...("read" in command && { value }),
+    ...(opTime && { version: [opTime.term, opTime.length] }),
+  });
 }
 
 export const driver = defineClient<Driver, Message, Timer, Options, Rules>({
@@ -127,8 +135,18 @@ export const driver = defineClient<Driver, Message, Timer, Options, Rules>({
     },
     write(state, operation, ctx) {
       const { key, value, sequence } = operation;
-      const open = [...state.pending.values()].filter(({ command }) => "write" in command).map((one) => one.operation.sequence);
-      const write = { operation: operation.operation, key, value, session: ctx.self, sequence, open, follows: state.lastWrite };
+      const open = [...state.pending.values()]
+        .filter(({ command }) => "write" in command)
+        .map((one) => one.operation.sequence);
+      const write = {
+        operation: operation.operation,
+        key,
+        value,
+        session: ctx.self,
+        sequence,
+        open,
+        follows: state.lastWrite,
+      };
       attempt(state, { operation, command: { write }, sentTo: null }, ctx);
     },
   },

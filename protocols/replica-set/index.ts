@@ -17,7 +17,11 @@ import { boot, inspect, type Message, type Shown, type State, type Timer } from 
 import { swarm } from "./swarm.ts";
 
 /** Several members can report the same write. */
-function eachWriteOnce(event: string, operations: (fields: any) => readonly number[], derived: string): Observer<Set<number>> {
+function eachWriteOnce(
+  event: string,
+  operations: (fields: any) => readonly number[],
+  derived: string,
+): Observer<Set<number>> {
   return {
     begin: () => new Set(),
     onEvent: {
@@ -33,7 +37,8 @@ function eachWriteOnce(event: string, operations: (fields: any) => readonly numb
 
 export const replicaSet = defineProtocol<State, Message, Timer, Options, Rules, Shown>({
   name: "replica-set",
-  summary: "A replica set like MongoDB's, with write concerns, read concerns, read preferences, rollback and causal sessions.",
+  summary:
+    "A replica set like MongoDB's, with write concerns, read concerns, read preferences, rollback and causal sessions.",
   resembles: ["MongoDB"],
   options,
   aliases,
@@ -52,7 +57,12 @@ export const replicaSet = defineProtocol<State, Message, Timer, Options, Rules, 
     Find: onFind,
     Update: onUpdate,
   },
-  onTimer: { election: onElectionTimeout, heartbeat: onHeartbeat, retransmit: onRetransmit, wtimeout: onWriteConcernTimeout },
+  onTimer: {
+    election: onElectionTimeout,
+    heartbeat: onHeartbeat,
+    retransmit: onRetransmit,
+    wtimeout: onWriteConcernTimeout,
+  },
   onRequest: {},
   client: driver,
   inspect,

@@ -13,7 +13,9 @@ const onePrimary: Invariant<Shown, Map<number, NodeId>> = {
     if (role !== "leader") return undefined;
     const first = primaries.get(term) ?? node;
     primaries.set(term, first);
-    return first === node ? undefined : { message: `${first} and ${node} are both the primary of term ${term}`, nodes: [first, node] };
+    return first === node
+      ? undefined
+      : { message: `${first} and ${node} are both the primary of term ${term}`, nodes: [first, node] };
   },
 };
 
@@ -93,7 +95,10 @@ const appliedOnce: Invariant<Shown, Map<string, number>> = {
       if (write === undefined) continue;
       const earlier = positions.get(`${node}/${write.operation}`) ?? at;
       if (earlier < at && oplog.at(earlier)?.write?.operation === write.operation)
-        return { message: `${node} has the same write to ${write.key} as entries ${earlier + 1} and ${at + 1}`, nodes: [node] };
+        return {
+          message: `${node} has the same write to ${write.key} as entries ${earlier + 1} and ${at + 1}`,
+          nodes: [node],
+        };
       positions.set(`${node}/${write.operation}`, at);
     }
     return undefined;

@@ -31,7 +31,8 @@ export const mutants: { readonly [name: string]: Mutant & { readonly rules?: Par
     rules: { confirmsLeadership: () => false },
   },
   "reads-keep-operation-time": {
-    summary: "Only writes advance a session's operation time, so its next read can go to a member that is further behind.",
+    summary:
+      "Only writes advance a session's operation time, so its next read can go to a member that is further behind.",
     needs: session,
     asks: ["read"],
     rules: { advancesSession: (f) => f === "write" },

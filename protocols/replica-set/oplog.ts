@@ -6,7 +6,8 @@ import type { Context, Entry, OpTime, State } from "./state.ts";
 export const termAt = (oplog: Log<Entry>, length: number): number =>
   length === 0 ? 0 : (oplog.at(length - 1)?.term ?? -1);
 
-export const timeAt = (oplog: Log<Entry>, length: number): number => (length === 0 ? 0 : (oplog.at(length - 1)?.time ?? 0));
+export const timeAt = (oplog: Log<Entry>, length: number): number =>
+  length === 0 ? 0 : (oplog.at(length - 1)?.time ?? 0);
 
 export const opTimeAt = (oplog: Log<Entry>, length: number): OpTime => ({ term: termAt(oplog, length), length });
 
@@ -42,11 +43,16 @@ export function rollBack(state: State, length: number, ctx: Context): void {
 }
 
 /** A document in the snapshot of the first `length` entries, and the entry that wrote it. */
-export function documentAt({ documents, oplog }: State, key: string, length: number): { value: Value; opTime?: OpTime } {
+export function documentAt(
+  { documents, oplog }: State,
+  key: string,
+  length: number,
+): { value: Value; opTime?: OpTime } {
   const writes = documents.get(key) ?? Log.of<number>();
   for (let at = writes.length - 1; at >= 0; at -= 1) {
     const written = writes.at(at) as number;
-    if (written <= length) return { value: oplog.at(written - 1)?.write?.value ?? null, opTime: opTimeAt(oplog, written) };
+    if (written <= length)
+      return { value: oplog.at(written - 1)?.write?.value ?? null, opTime: opTimeAt(oplog, written) };
   }
   return { value: null };
 }

@@ -100,11 +100,19 @@ export function validate(chosen: Options, { nodes }: Cluster): OptionProblem[] {
   const refuse = (option: string, message: string, hint: string): void =>
     void problems.push({ option, severity: "error", message, hint });
   if (Number(chosen.w) > nodes.length)
-    refuse("w", `\`w: ${chosen.w}\` needs more members than the ${nodes.length} of this replica set`, "use `w: majority`");
+    refuse(
+      "w",
+      `\`w: ${chosen.w}\` needs more members than the ${nodes.length} of this replica set`,
+      "use `w: majority`",
+    );
   if (chosen.readConcern === "linearizable" && chosen.readPreference !== "primary")
     refuse("readPreference", "only the primary serves `readConcern: linearizable`", "use `readPreference: primary`");
   if (chosen.readConcern === "linearizable" && chosen.causalConsistency)
-    refuse("causalConsistency", "a causally consistent session cannot use `readConcern: linearizable`", "remove one of them");
+    refuse(
+      "causalConsistency",
+      "a causally consistent session cannot use `readConcern: linearizable`",
+      "remove one of them",
+    );
   if (chosen.readPreference === "secondary" && nodes.length === 1)
     refuse("readPreference", "a replica set with one member has no secondary to read from", "use `secondaryPreferred`");
   if (chosen.heartbeatInterval >= chosen.electionTimeout)

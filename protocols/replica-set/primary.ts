@@ -44,7 +44,9 @@ function send({ term, oplog, committed }: State, to: NodeId, from: number, isCat
 
 export function onHeartbeat(state: State, ctx: Context): void {
   if (state.role !== "primary") return;
-  const reachable = Object.values(state.progress).filter(({ heardAt }) => ctx.now - heardAt < ctx.options.electionTimeout);
+  const reachable = Object.values(state.progress).filter(
+    ({ heardAt }) => ctx.now - heardAt < ctx.options.electionTimeout,
+  );
   if (reachable.length + 1 < majorityOf(ctx.nodes.length)) return becomeSecondary(state, ctx);
   ctx.setTimer("heartbeat", ctx.options.heartbeatInterval);
   for (const [peer, { next }] of Object.entries(state.progress)) send(state, peer, next, true, ctx);

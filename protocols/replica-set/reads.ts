@@ -14,7 +14,10 @@ export function serveReads(state: State, ctx: Context): void {
   for (const [operation, { client, read, since }] of state.reads.entries()) {
     if (read.afterClusterTime > timeAt(state.oplog, length)) continue;
     state.reads = state.reads.delete(operation);
-    ctx.emit("read.served", { wait: Math.max(0, ctx.now - since), member: state.role === "primary" ? "primary" : "secondary" });
+    ctx.emit("read.served", {
+      wait: Math.max(0, ctx.now - since),
+      member: state.role === "primary" ? "primary" : "secondary",
+    });
     ctx.send(client, { type: "Ok", result: resultAt(state, read, length), clusterTime: state.clusterTime });
   }
 }
@@ -23,5 +26,6 @@ export function serveReads(state: State, ctx: Context): void {
 export function requestNote({ reads, oplog, primary }: State, ctx: Context): void {
   let clusterTime = 0;
   for (const { read } of reads.values()) clusterTime = Math.max(clusterTime, read.afterClusterTime);
-  if (primary !== null && clusterTime > timeAt(oplog, oplog.length)) ctx.send(primary, { type: "AppendOplogNote", clusterTime });
+  if (primary !== null && clusterTime > timeAt(oplog, oplog.length))
+    ctx.send(primary, { type: "AppendOplogNote", clusterTime });
 }

@@ -22,7 +22,8 @@ export function becomeSecondary(state: State, ctx: Context): void {
   state.role = "secondary";
   state.votes = [];
   if (!wasPrimary) return;
-  for (const [operation, { client }] of state.awaited.entries()) ctx.send(client, { type: "NotWritablePrimary", operation });
+  for (const [operation, { client }] of state.awaited.entries())
+    ctx.send(client, { type: "NotWritablePrimary", operation });
   Object.assign(state, { primary: null, progress: {}, awaited: SortedMap.of() });
   ctx.emit("primary.stepped-down", { term: state.term });
   notifyDrivers(state, ctx);
@@ -31,5 +32,6 @@ export function becomeSecondary(state: State, ctx: Context): void {
 
 /** Drivers learn of a new role at once, as with MongoDB's streaming `hello`. */
 export function notifyDrivers({ drivers, term, role }: State, ctx: Context): void {
-  for (const driver in drivers) ctx.send(driver, { type: "HelloOk", term, isPrimary: role === "primary", sentAt: null });
+  for (const driver in drivers)
+    ctx.send(driver, { type: "HelloOk", term, isPrimary: role === "primary", sentAt: null });
 }

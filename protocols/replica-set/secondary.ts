@@ -64,6 +64,11 @@ function commonPoint({ oplog, committed }: State, from: number): number {
   return length;
 }
 
-function updatePosition({ term, matched, committed }: State, to: NodeId, resumeFrom: number | undefined, ctx: Context): void {
+function updatePosition(
+  { term, matched, committed }: State,
+  to: NodeId,
+  resumeFrom: number | undefined,
+  ctx: Context,
+): void {
   ctx.send(to, { type: "UpdatePosition", term, matched, committed, ...(resumeFrom !== undefined && { resumeFrom }) });
 }

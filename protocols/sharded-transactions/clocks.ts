@@ -38,10 +38,14 @@ export const staleReads: Observer<Acknowledged> = {
       for (const key of keys) latest.set(key, Math.max(latest.get(key) ?? -Infinity, commitTs));
     },
     "snapshot.started"({ latest, required }, { id, keys }) {
-      required.set(id, (keys as string[]).map((key) => [key, latest.get(key) ?? -Infinity] as const));
+      required.set(
+        id,
+        (keys as string[]).map((key) => [key, latest.get(key) ?? -Infinity] as const),
+      );
     },
     "snapshot.read"({ required }, { id, versions }, at) {
-      if (required.get(id)?.some(([key, commitTs]) => commitTs > (versions[key] ?? -Infinity))) at.emit("snapshot.stale");
+      if (required.get(id)?.some(([key, commitTs]) => commitTs > (versions[key] ?? -Infinity)))
+        at.emit("snapshot.stale");
       required.delete(id);
     },
   },

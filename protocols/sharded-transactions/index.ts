@@ -7,7 +7,15 @@ import { defineSystem, SortedMap } from "../../sim/protocol.ts";
 import { raftWith } from "../raft/index.ts";
 import { commitWait, staleReads, timestampNow } from "./clocks.ts";
 import { options, validate, type About, type Options, type Rules, type State, type Timer } from "./context.ts";
-import { commitTimestamp, mayCommit, onBackoff, onCommitWait, onPrepared, onRequest, onResponse } from "./coordinator.ts";
+import {
+  commitTimestamp,
+  mayCommit,
+  onBackoff,
+  onCommitWait,
+  onPrepared,
+  onRequest,
+  onResponse,
+} from "./coordinator.ts";
 import { exclusiveLocks, invariants } from "./invariants.ts";
 import { machineMutants, mutantsWith } from "./mutants.ts";
 import { checkLocks, onLockExpired, onPartEvent, onResolved } from "./recovery.ts";
@@ -50,7 +58,12 @@ export const shardedTransactions = defineSystem<State, never, Timer, Options, Ru
     storage: { summary: "Holds replicas of the shards.", atLeast: 3, parts: ["shard"] },
   },
   options,
-  aliases: { "lock-ttl": "lockTimeout", transaction_isolation: "isolation", "max-offset": "maxOffset", TrueTime: "clocks" },
+  aliases: {
+    "lock-ttl": "lockTimeout",
+    transaction_isolation: "isolation",
+    "max-offset": "maxOffset",
+    TrueTime: "clocks",
+  },
   validate,
   rules: { mayCommit, onPrepared, commitTimestamp, onLockExpired, commitWait, readTimestamp: timestampNow },
   boot: (ctx) => ({

@@ -84,7 +84,9 @@ const insideShards: { readonly [name: string]: About & { readonly rules: Partial
   "uncertain-value-under-intent": {
     summary: "A read that skips a newer prepared write also skips the committed value beneath it that is uncertain.",
     needs: uncertainty,
-    rules: { uncertainVersion: (shard, key, read) => (intentOn(shard, key) ? undefined : uncertainVersion(shard, key, read)) },
+    rules: {
+      uncertainVersion: (shard, key, read) => (intentOn(shard, key) ? undefined : uncertainVersion(shard, key, read)),
+    },
   },
   "reads-not-recorded": {
     summary: "A shard forgets the timestamps at which it was read, so a later write can commit beneath a snapshot.",

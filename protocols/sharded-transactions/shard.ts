@@ -148,7 +148,8 @@ function prepare(shard: Shard, request: Requests["prepare"], rules: ShardRules):
   if (shard.decisions.has(id)) return { refused: "conflict" };
   const keys = keysOf(steps);
   const vote = startTs === null ? { read: latest(shard, keys) } : {};
-  const voteOf = ({ prepareTs }: Prepared): Response => (prepareTs === undefined ? vote : { ...vote, timestamp: prepareTs });
+  const voteOf = ({ prepareTs }: Prepared): Response =>
+    prepareTs === undefined ? vote : { ...vote, timestamp: prepareTs };
   if (shard.prepared.has(id)) return voteOf(shard.prepared.get(id) as Prepared);
   if (startTs !== null && keys.some((key) => rules.hasWriteConflict(shard, key, startTs)))
     return { refused: "conflict" };

@@ -21,7 +21,11 @@ export const intentOn = (shard: Shard, key: string): Prepared | undefined =>
   [...shard.prepared.values()].find(({ writes }) => Object.hasOwn(writes, key));
 
 /** The newest version in the uncertainty interval, above `readTs` and up to `limit`. */
-export const uncertainVersion = (shard: Shard, key: string, { readTs, limit }: Requests["snapshot"]): Stored | undefined =>
+export const uncertainVersion = (
+  shard: Shard,
+  key: string,
+  { readTs, limit }: Requests["snapshot"],
+): Stored | undefined =>
   shard.data.get(key)?.find(({ commitTs }) => (commitTs as number) > readTs && (commitTs as number) <= limit);
 
 export function readSnapshot(shard: Shard, request: Requests["snapshot"], rules: ShardRules): Response {

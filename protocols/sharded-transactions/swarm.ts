@@ -1,4 +1,11 @@
-import { ms, type Settings, type Swarm, type SwarmAction, type SwarmRandom, type SwarmRun } from "../../sim/protocol.ts";
+import {
+  ms,
+  type Settings,
+  type Swarm,
+  type SwarmAction,
+  type SwarmRandom,
+  type SwarmRun,
+} from "../../sim/protocol.ts";
 import type { Options } from "./context.ts";
 
 /** An ordered link retransmits after 200 ms or more, and delivers no heartbeat until then. */
@@ -18,12 +25,19 @@ const offsetsWithinBound: SwarmAction<Options> = ({ options: { clocks, epsilon, 
   const bound = Math.floor(clocks === "commit-wait" ? epsilon : maxOffset / 2);
   return nodes
     .filter((node) => node.startsWith("coordinator-") && bound > 0 && random.chance(0.8))
-    .map((node) => ({ at: "0s", name: `${WITHIN_BOUND} on ${node}`, skew: { nodes: node, by: `${random.pick([-bound, bound])}ns` } }));
+    .map((node) => ({
+      at: "0s",
+      name: `${WITHIN_BOUND} on ${node}`,
+      skew: { nodes: node, by: `${random.pick([-bound, bound])}ns` },
+    }));
 };
 
 function clockOptions({ isolation, clocks }: Options, random: SwarmRandom): Settings {
   const isUsed = clocks !== "none" || (isolation === "serializable" && random.chance(0.5));
-  const chosen = { clocks: random.pick(["commit-wait", "uncertainty-interval"]), epsilon: random.pick(["4ms", "30ms"]) };
+  const chosen = {
+    clocks: random.pick(["commit-wait", "uncertainty-interval"]),
+    epsilon: random.pick(["4ms", "30ms"]),
+  };
   return isUsed ? { ...chosen, isolation: "serializable", maxOffset: random.pick(["10ms", "60ms", "500ms"]) } : {};
 }
 
@@ -35,7 +49,12 @@ function exceedsBound({ faults, uses, clocks }: SwarmRun<Options>): boolean {
 }
 
 /** Beyond the bound, reads can be stale and a commit wait can take any time. Transactions stay serializable. */
-const BEYOND_BOUND = { serializable: true, strictSerializable: undefined, "txn.staleReads.count": undefined, progress: undefined };
+const BEYOND_BOUND = {
+  serializable: true,
+  strictSerializable: undefined,
+  "txn.staleReads.count": undefined,
+  progress: undefined,
+};
 
 export const swarm: Swarm<Options> = {
   roles: { coordinator: [1, 2, 3], storage: [3, 3, 4, 5] },

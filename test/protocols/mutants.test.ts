@@ -5,6 +5,7 @@
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { ownMutants } from "../../sim/protocol/parts.ts";
+import { causalStoreHunts } from "./causal-store/hunts.ts";
 import { chainHunts } from "./chain/hunts.ts";
 import { crdtHunts } from "./crdt/hunts.ts";
 import { gossipHunts } from "./gossip/hunts.ts";
@@ -13,6 +14,7 @@ import { kafkaHunts } from "./kafka/hunts.ts";
 import { outboxHunts } from "./outbox/hunts.ts";
 import { primaryBackupHunts } from "./primary-backup/hunts.ts";
 import { quorumStoreHunts } from "./quorum-store/hunts.ts";
+import { replicaSetHunts } from "./replica-set/hunts.ts";
 import { isCaught, runFile } from "./running.ts";
 import { shardedTransactionsHunts } from "./sharded-transactions/hunts.ts";
 import { workQueueHunts } from "./work-queue/hunts.ts";
@@ -138,6 +140,8 @@ const hunts: { readonly [mutant: string]: Hunt } = {
   ...kafkaHunts,
   ...outboxHunts,
   ...primaryBackupHunts,
+  ...replicaSetHunts,
+  ...causalStoreHunts,
   ...multiPaxosHunts,
   ...shardedTransactionsHunts,
 };

@@ -13,4 +13,8 @@ export const primaryBackupHunts = {
   "primary-backup/previous-not-compared": { scenario: history("failovers"), by: ["converged"] },
   "primary-backup/lease-too-long": { scenario: history("reads-at-the-old-one"), by: ["linearizable"] },
   "primary-backup/old-primary-obeyed": { scenario: history("late-writes"), by: ["converged"] },
+  "primary-backup-kv/position-dropped-after-read": { scenario: history("lagging-replicas"), by: ["readYourWrites"] },
+  "primary-backup-kv/reads-keep-position": { scenario: history("lagging-replicas"), by: ["monotonicReads"] },
+  "primary-backup-kv/waits-for-receipt": { scenario: history("lagging-replicas"), by: ["readYourWrites"] },
+  "primary-backup-kv/applies-out-of-order": { scenario: history("lagging-replicas"), by: ["monotonicReads"] },
 };

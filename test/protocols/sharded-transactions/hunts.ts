@@ -5,6 +5,7 @@ const snapshots = {
   by: ["strongSessionSnapshotIsolation"],
 };
 const crashes = "scenarios/sharded-transactions/coordinator-crash.yaml";
+const history = (name: string): string => `test/protocols/mutant-histories/sharded-transactions/${name}.yaml`;
 
 export const shardedTransactionsHunts = {
   "sharded-transactions/no-vote-ignored": { scenario: races, by: ["strictSerializable"] },
@@ -17,4 +18,15 @@ export const shardedTransactionsHunts = {
   "sharded-transactions/reads-ignore-locks": snapshots,
   "sharded-transactions/no-rollback-record": { scenario: races, by: ["atomic commit"] },
   "sharded-transactions/retry-applied-twice": { scenario: races, by: ["an operation commits once"] },
+  "sharded-transactions/no-commit-wait": { scenario: history("fast-and-slow-clock"), by: ["strictSerializable"] },
+  "sharded-transactions/reads-at-earliest": { scenario: history("fast-and-slow-clock"), by: ["strictSerializable"] },
+  "sharded-transactions/uncertain-intent-ignored": {
+    scenario: history("slow-phase-two"),
+    by: ["txn.staleReads.count"],
+  },
+  "sharded-transactions/uncertain-value-under-intent": {
+    scenario: history("slow-phase-two"),
+    by: ["txn.staleReads.count"],
+  },
+  "sharded-transactions/reads-not-recorded": { scenario: history("write-under-snapshot"), by: ["serializable"] },
 };

@@ -1,13 +1,17 @@
 version: 1
-name: Reordered replication and a clock that jumps back, with dependencies vector
+name: A reply reaches a third site before the write that it answers
 protocol: causal-store
-options: { dependencies: vector, heartbeatInterval: 30ms, stabilizationInterval: 60ms }
-nodes: { eu: 2, us: 2 }
-duration: 2s
-network: { latency: 500us, zones: { eu-us: 5ms..80ms } }
-workload: { clients: 6, at: { eu: 3, us: 3 }, think: 1ms..20ms, keys: { count: 4 }, operations: { read: 3, write: 1 }, until: 1200ms }
-faults:
-  - { at: 200ms, for: 400ms, clog: { link: [eu-1, us-1] } }
-  - { at: 800ms, skew: { nodes: eu-2, by: -500ms } }
-  - { at: 800ms, skew: { nodes: eu-1, by: -500ms } }
+options: { dependencies: vector }
+nodes: { eu: 1, us: 1, asia: 1 }
+duration: 1s
+network: { latency: 500us, zones: { eu-us: 40ms, eu-asia: 600ms, us-asia: 70ms } }
+workload:
+  clients: 3
+  at: { eu: 1, us: 1, asia: 1 }
+  script:
+    - { at: 100ms, client: c1, write: k1 }
+    - { at: 200ms, client: c2, read: k1 }
+    - { at: 250ms, client: c2, write: k2 }
+    - { at: 450ms, client: c3, read: k2 }
+    - { at: 500ms, client: c3, read: k1 }
 expect: { causalConvergence: true }
