@@ -1,6 +1,7 @@
 /**
  * Builds what is shipped into `.dist/`: the command line and the library by esbuild, in one call, so that both share
- * their chunks and there is one copy of every class; the JSON Schemas; what `list` lists; the viewer by Vite; the library's types by tsc.
+ * their chunks and there is one copy of every class; the JSON Schemas; what `list` lists; the viewer by Vite; the library's types by tsc;
+ * the large libraries of `--queue` and `mutate`; and the licence notices of every package that these contain.
  *
  * Each piece is made beside the old one and moved into its place when it is whole, and is left alone when nothing that it
  * is made of is newer. `--force` makes everything anew; `--without-types` leaves the types as they are.
@@ -8,9 +9,12 @@
 import { spawnSync } from "node:child_process";
 import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { dirname, join, sep } from "node:path";
+import { dirname, join, relative, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { environmentBuild } from "../guests/async/environment-build.mjs";
+import { copyDeclarations } from "./bundling/declarations.mjs";
+import { bundledFiles, noticesOf, withNotices } from "./bundling/notices.mjs";
+import { vendorBuild, vendorImports } from "./bundling/vendor.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const dist = join(root, ".dist");
@@ -18,8 +22,13 @@ const stamps = join(dist, ".stamps");
 const work = join(dist, `.work-${process.pid}`);
 const require = createRequire(import.meta.url);
 
+const own = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+/** Installed beside the package. Everything else that the source imports is bundled. */
+const dependencies = Object.keys(own.dependencies);
+
 const sources = ["sim", "protocols", "scenarios", "package.json"];
 const pieces = [
+  { name: "vendor", from: ["package.json", "package-lock.json", "sim/cli/bundling"], make: makeVendor },
   { name: "code", from: [...sources, "viz/history"], make: makeCode },
   { name: "sweep", from: [...sources, "viz"], make: () => makePage("sweep") },
   { name: "history", from: [...sources, "viz"], make: () => makePage("history") },
@@ -48,6 +57,27 @@ function moveIn(name) {
   renameSync(join(work, name), target);
 }
 
+/** The files in the piece that is being made. */
+const bundled = new Set();
+
+/** esbuild, noting the files that each bundle contains. */
+async function bundler() {
+  const { build: bundle } = await import("esbuild");
+  return {
+    /** @type {(options: import("esbuild").BuildOptions) => Promise<import("esbuild").BuildResult<{ metafile: true, write: false }>>} */
+    async build(options) {
+      const result = await bundle({ ...options, metafile: true });
+      for (const file of bundledFiles(result.metafile, options.absWorkingDir ?? process.cwd())) bundled.add(file);
+      return /** @type {any} */ (result);
+    },
+  };
+}
+
+async function makeVendor() {
+  await (await bundler()).build(vendorBuild(root, join(work, "vendor")));
+  moveIn("vendor");
+}
+
 /** What Vite does for sim/scenario/bundled.ts, for esbuild. */
 const scenarioTexts = {
   name: "scenario texts",
@@ -67,14 +97,14 @@ const smallPackages = {
   setup(build) {
     build.onResolve({ filter: /^yaml$/ }, () => ({ path: join(dirname(require.resolve("yaml/package.json")), "browser/dist/index.js") }));
     build.onResolve({ filter: /^string-width$/ }, () => ({ path: join(root, "sim/cli/output/width.ts") }));
-    build.onResolve({ filter: /^(@babel\/(parser|types)|@stryker-mutator\/instrumenter|bullmq|esbuild|fast-check|ioredis|playwright-core|tinypool)$/ }, ({ path }) => ({ path, external: true }));
+    build.onResolve({ filter: new RegExp(`^(${dependencies.join("|")})$`) }, ({ path }) => ({ path, external: true }));
   },
 };
 
 async function makeCode() {
-  const esbuild = await import("esbuild");
+  const esbuild = await bundler();
   /** @satisfies {import("esbuild").BuildOptions} */
-  const common = { bundle: true, format: "esm", platform: "node", target: "node20.19", absWorkingDir: root, logLevel: "error", plugins: [scenarioTexts, smallPackages] };
+  const common = { bundle: true, format: "esm", platform: "node", target: "node20.19", absWorkingDir: root, logLevel: "error", plugins: [scenarioTexts, smallPackages, vendorImports] };
   const { metafile } = await esbuild.build({
     ...common,
     entryPoints: { cli: "sim/cli/main.node.ts", index: "sim/index.ts", assert: "sim/assert.ts", worker: "sim/cli/campaign-worker.node.ts", "mutation-worker": "sim/cli/mutation-worker.node.ts", "real-node": "sim/cli/real-node.node.ts" },
@@ -112,19 +142,31 @@ async function makeViewer() {
   if (!existsSync(join(root, "viz/index.html"))) return "there is no viz/index.html";
   if (!isInstalled("vite")) return "vite is not installed";
   const vite = await import("vite");
+  /** @type {import("vite").Plugin} */
+  const inputs = {
+    name: "inputs",
+    renderChunk(_, { modules }) {
+      for (const [id, { renderedLength }] of Object.entries(modules)) if (renderedLength > 0) bundled.add(id.replace(/^\0|\?.*$/g, ""));
+    },
+  };
   await vite.build({
+    plugins: [inputs],
+    worker: { plugins: () => [inputs] },
     root: join(root, "viz"),
     configFile: existsSync(join(root, "viz/vite.config.ts")) ? join(root, "viz/vite.config.ts") : false,
     logLevel: "warn",
     build: { outDir: join(work, "viewer"), emptyOutDir: true, rolldownOptions: { checks: { pluginTimings: false } } },
   });
+  // An exported page or site starts from this page, so it carries the notices too.
+  const page = join(work, "viewer/index.html");
+  writeFileSync(page, withNotices(readFileSync(page, "utf8"), bundled));
   moveIn("viewer");
 }
 
 /** A page that a command fills with its data: one file, so that it opens without a network and without a server. */
 async function makePage(name) {
   if (!isInstalled("d3")) return "d3 is not installed";
-  const esbuild = await import("esbuild");
+  const esbuild = await bundler();
   const { outputFiles } = await esbuild.build({
     bundle: true, minify: true, format: "iife", platform: "browser", target: ["es2022", "chrome123", "firefox120", "safari17.5"], absWorkingDir: root, logLevel: "error",
     entryPoints: [`viz/${name}/main.ts`], outdir: work, write: false,
@@ -137,7 +179,7 @@ async function makePage(name) {
   const template = readFileSync(join(root, "viz/page.html"), "utf8");
   // A script in a page ends at the first end tag, wherever that stands.
   const page = template.replace("/*style*/", () => made(".css")).replace("/*script*/", () => made(".js").replaceAll("</script", "<\\/script"));
-  writeFileSync(join(work, `${name}.html`), page);
+  writeFileSync(join(work, `${name}.html`), withNotices(page, bundled));
   moveIn(`${name}.html`);
 }
 
@@ -145,8 +187,10 @@ function makeTypes() {
   if (!isInstalled("typescript")) return "typescript is not installed";
   const manifest = require.resolve("typescript/package.json");
   const tsc = join(dirname(manifest), JSON.parse(readFileSync(manifest, "utf8")).bin.tsc);
-  const { status } = spawnSync(process.execPath, [tsc, "-p", ".tsconfig.types.json", "--outDir", join(work, "types")], { cwd: root, stdio: "inherit" });
+  const { status } = spawnSync(process.execPath, [tsc, "-p", ".tsconfig.types.json", "--outDir", join(work, "all-types")], { cwd: root, stdio: "inherit" });
   if (status !== 0) throw new Error("tsc found errors while generating the library's type declarations");
+  const entries = Object.values(own.exports).flatMap(({ types }) => (types === undefined ? [] : [relative(".dist/types", types)]));
+  copyDeclarations(entries, join(work, "all-types"), join(work, "types"));
   // A declaration that is written by hand is no output of tsc's: it is brought along, and the entry refers to it.
   cpSync(join(root, "sim/kernel/alea.d.ts"), join(work, "types/sim/kernel/alea.d.ts"));
   const entry = join(work, "types/sim/index.d.ts");
@@ -170,11 +214,22 @@ const wanted = pieces.filter((piece) => !(piece.name === "types" && process.argv
 mkdirSync(stamps, { recursive: true });
 mkdirSync(work, { recursive: true });
 
+let hasChanged = false;
+
+/** A piece that was not made again has the inputs that were noted when it was. */
+function makeNotices() {
+  const lists = readdirSync(stamps).filter((name) => name.endsWith(".inputs"));
+  const files = lists.flatMap((name) => readFileSync(join(stamps, name), "utf8").split("\n"));
+  writeFileSync(join(work, "THIRD-PARTY-NOTICES"), noticesOf(files.map((file) => join(root, file))));
+  moveIn("THIRD-PARTY-NOTICES");
+}
+
 /** Makes one piece where it is stale, and says so. A piece that fails does not keep the others from being made. */
 async function build(piece) {
   if (!force && isFresh(piece)) return;
   const begun = new Date();
   const say = (text) => process.stderr.write(`splitbrain build: ${piece.name} … ${text}\n`);
+  bundled.clear();
   try {
     const missing = await piece.make();
     if (missing !== undefined) return say(`skipped: ${missing}`);
@@ -183,6 +238,8 @@ async function build(piece) {
     process.exitCode = 1;
     return say(`failed: ${error instanceof Error ? error.message : error}`);
   }
+  writeFileSync(join(stamps, `${piece.name}.inputs`), [...bundled].filter((file) => file.includes("node_modules")).map((file) => relative(root, file)).join("\n"));
+  hasChanged = true;
   // The stamp bears the time of the beginning: what was saved during the build is newer than it.
   writeFileSync(join(stamps, piece.name), begun.toISOString());
   utimesSync(join(stamps, piece.name), begun, begun);
@@ -190,6 +247,7 @@ async function build(piece) {
 
 try {
   for (const piece of wanted) await build(piece);
+  if (hasChanged) makeNotices();
 } finally {
   rmSync(work, { recursive: true, force: true });
 }

@@ -1,5 +1,5 @@
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, lstatSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
@@ -41,11 +41,43 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
 
   it("holds what is shipped and nothing else", () => {
     expect(readdirSync(installed).sort()).toEqual(expect.arrayContaining([".dist", "CHANGELOG.md", "LICENSE", "package.json", "scenarios"]));
-    expect(readdirSync(join(installed, ".dist")).sort()).toEqual(["catalogue.json", "chunks", "cli.js", "history.html", "index.js", "mutation-worker.js", "node-environment.js", "real-node.js", "schema", "sweep.html", "types", "viewer", "worker.js"]);
+    expect(readdirSync(join(installed, ".dist")).sort()).toEqual(["THIRD-PARTY-NOTICES", "catalogue.json", "chunks", "cli.js", "history.html", "index.js", "mutation-worker.js", "node-environment.js", "real-node.js", "schema", "sweep.html", "types", "vendor", "viewer", "worker.js"]);
     expect(existsSync(join(installed, ".ci"))).toBe(false);
     // Of the sources there are the protocols, to learn from, and what its pages lead to.
     const others = ["sim", "viz", "test"].flatMap((name) => readdirSync(join(installed, name), { recursive: true, encoding: "utf8" })).filter((name) => name.includes("."));
     expect(new Set(others.map((name) => basename(name).replace(/.*\.png$/, "a picture").replace(/.*\.md$/, "a page")))).toEqual(new Set(["a page", "protocol.ts", "swarm.ts", "a picture"]));
+  });
+
+  it("takes at most 60 MB and 20 packages", () => {
+    const { packages } = JSON.parse(readFileSync(join(home, "node_modules/.package-lock.json"), "utf8")) as { readonly packages: object };
+    expect(Object.keys(packages).length).toBeLessThanOrEqual(20);
+    // esbuild's program has two names, which are hard links.
+    const files = readdirSync(join(home, "node_modules"), { recursive: true, encoding: "utf8" }).map((name) => lstatSync(join(home, "node_modules", name)));
+    const bytes = [...new Map(files.map(({ ino, size }) => [ino, size])).values()].reduce((sum, size) => sum + size);
+    expect(bytes).toBeLessThanOrEqual(60e6);
+  });
+
+  it("has the notices of what it bundles, and each page has those of what it contains", () => {
+    const noticed = (file: string): string[] => [...readFileSync(file, "utf8").matchAll(/^-{80}\n\n(\S+) \d/gm)].map(([, name]) => name as string);
+    const all = join(installed, ".dist/THIRD-PARTY-NOTICES");
+    expect(noticed(all)).toEqual(expect.arrayContaining(["bullmq", "@babel/core", "yargs", "readable-stream", "d3-scale", "@lezer/lr"]));
+    // seedrandom has no licence file, and its alea.js has another author.
+    expect(readFileSync(all, "utf8")).toMatch(/Copyright 2019 David Bau[^]*Johannes Baag/);
+    expect(splitbrain("export", "raft/steady", "--out", "steady.html").status).toBe(0);
+    const ofPage = noticed(join(home, "steady.html"));
+    expect(ofPage).toEqual(expect.arrayContaining(["d3-scale", "@lezer/lr", "yaml"]));
+    expect(ofPage).not.toContain("bullmq");
+    for (const page of ["sweep", "history"]) expect(noticed(join(installed, `.dist/${page}.html`))).toContain("d3-scale");
+  });
+
+  it("loads its bundled libraries without any other package", () => {
+    const source = `const { Instrumenter } = await import("#vendor/stryker-mutator-instrumenter");
+      await import("#vendor/bullmq");
+      const files = [{ name: "a.ts", content: "const a: number = b + c;", mutate: true }];
+      const { mutants } = await new Instrumenter(new Proxy({}, { get: () => () => false })).instrument(files, { plugins: null, ignorers: [], excludedMutations: [] });
+      console.log(mutants.map(({ replacement }) => replacement).join());`;
+    const { stdout, stderr } = spawnSync(process.execPath, ["--input-type=module", "-e", source], { cwd: installed, encoding: "utf8" });
+    expect({ stdout, stderr }).toEqual({ stdout: "b - c\n", stderr: "" });
   });
 
   it("has pages that point only to files in it", () => {

@@ -1,0 +1,34 @@
+/** Selects the type declarations to ship: those that the entries reach, and those of `yaml`, which is bundled. */
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join, relative, sep } from "node:path";
+
+const SPECIFIER = /(?<=\b(?:from |import |import\()["'])[^"'\n]+/g;
+const YAML = join(dirname(createRequire(import.meta.url).resolve("yaml/package.json")), "dist");
+
+/** @param {string} path */
+const declarationOf = (path) => `${path.replace(/\.[jt]s$/, "")}.d.ts`;
+
+/**
+ * @param {readonly string[]} entries relative to `from`
+ * @param {string} from the folder that tsc wrote
+ * @param {string} to
+ */
+export function copyDeclarations(entries, from, to) {
+  const copied = new Set();
+  /** @type {(source: string, target: string) => void} */
+  const copy = (source, target) => {
+    if (copied.has(target)) return;
+    copied.add(target);
+    const text = readFileSync(source, "utf8").replace(SPECIFIER, (specifier) => {
+      if (/^\.\.?\/.*\.[jt]s$/.test(specifier))
+        copy(declarationOf(join(dirname(source), specifier)), declarationOf(join(dirname(target), specifier)));
+      if (specifier !== "yaml") return specifier;
+      copy(join(YAML, "index.d.ts"), join(to, "yaml/index.d.ts"));
+      return relative(dirname(target), join(to, "yaml/index.js")).replaceAll(sep, "/");
+    });
+    mkdirSync(dirname(target), { recursive: true });
+    writeFileSync(target, text);
+  };
+  for (const entry of entries) copy(join(from, entry), join(to, entry));
+}

@@ -1,0 +1,81 @@
+/** The licence notices of the packages that a bundle contains, derived from the bundler's own list of its inputs. */
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { join, resolve } from "node:path";
+
+const PACKAGE_FOLDER = /^.*[/\\]node_modules[/\\](@[^/\\]+[/\\])?[^/\\]+/;
+const NOTICE_FILE = /^(licen[cs]e|copying|notice|third.?party)/i;
+const RULE = "-".repeat(80);
+
+/**
+ * The files of which some code reached the output.
+ * @param {import("esbuild").Metafile} metafile
+ * @param {string} workingFolder
+ */
+export function bundledFiles({ outputs }, workingFolder) {
+  const inputs = Object.values(outputs).flatMap((output) => Object.entries(output.inputs));
+  return inputs.flatMap(([path, { bytesInOutput }]) => (bytesInOutput > 0 ? [resolve(workingFolder, path)] : []));
+}
+
+/** @param {string} path */
+const isFile = (path) => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+/** @param {string} path */
+const textOf = (path) => readFileSync(path, "utf8").replace(/\r\n?/g, "\n").trim();
+
+/**
+ * The package's licence files. Some packages have only a section in their README.
+ * @param {string} folder
+ */
+function packageNotices(folder) {
+  const names = readdirSync(folder).filter((name) => isFile(join(folder, name)));
+  const files = names.filter((name) => NOTICE_FILE.test(name)).toSorted();
+  if (files.length > 0) return files.map((name) => textOf(join(folder, name)));
+  const readme = names.find((name) => /^readme/i.test(name));
+  const section = readme && /^(#+ *licen[cs]e\b.*|licen[cs]e\b.*\n[-=]+)$[^]*/im.exec(textOf(join(folder, readme)));
+  return section ? [section[0]] : [];
+}
+
+/**
+ * A file that was taken from another project starts with that project's licence.
+ * @param {string} path
+ */
+function fileNotices(path) {
+  const [header = ""] = /^(\s*(\/\/.*|\/\*[^]*?\*\/|["']use strict["'];?))*/.exec(textOf(path)) ?? [];
+  const notice = header.replace(/^\s*(\/\/|\/\*[*!]?|\*\/|\*|["']use strict["'];?) ?/gm, "").trim();
+  return /Permission is hereby granted|Redistribution and use/.test(notice) ? [notice] : [];
+}
+
+/**
+ * Throws if a package states no licence.
+ * @param {Iterable<string>} files absolute paths; those outside `node_modules` are ignored
+ */
+export function noticesOf(files) {
+  /** @type {Map<string, string[]>} */
+  const packages = new Map();
+  for (const file of new Set(files)) {
+    const [folder] = PACKAGE_FOLDER.exec(file) ?? [];
+    if (folder !== undefined && isFile(file)) packages.set(folder, [...(packages.get(folder) ?? []), file]);
+  }
+  const entries = [...packages].map(([folder, own]) => {
+    const { name, version, license, author } = JSON.parse(textOf(join(folder, "package.json")));
+    const texts = new Set([...packageNotices(folder), ...own.toSorted().flatMap(fileNotices)]);
+    if (texts.size === 0 && license === undefined) throw new Error(`the bundled package ${name} states no licence`);
+    const authorName = author?.name ?? author;
+    if (texts.size === 0) texts.add(`The package has no licence file.${authorName ? ` Author: ${authorName}` : ""}`);
+    return [`${name} ${version}${typeof license === "string" ? ` (${license})` : ""}`, ...texts].join("\n\n");
+  });
+  if (entries.length === 0) return "";
+  const heading = "Splitbrain includes code from the following packages.";
+  return `${[heading, ...new Set(entries.toSorted())].join(`\n\n${RULE}\n\n`)}\n`;
+}
+
+/**
+ * Adds the notices of these files to a page, in an element that a browser neither runs nor shows.
+ * @param {string} page
+ * @param {Iterable<string>} files
+ */
+export function withNotices(page, files) {
+  const notices = noticesOf(files).replace(/<(?=\/?script|!--|\/body)/gi, "< ");
+  if (notices === "") return page;
+  const end = page.lastIndexOf("</body>");
+  return `${page.slice(0, end)}<script id="third-party-notices" type="text/plain">\n${notices}</script>\n${page.slice(end)}`;
+}
