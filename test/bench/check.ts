@@ -1,6 +1,4 @@
 /** What verdicts on real histories cost: configurations, which do not depend on the machine, and the processor time on this one. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { decide, partsOf } from "../../sim/check/search/decide.ts";
 import { check, type Model, models, operationsOf, readHistory, type Operation } from "../../sim/check/index.ts";
 import { causalEdges } from "../../sim/check/causal.ts";
@@ -8,6 +6,7 @@ import { Layers } from "../../sim/check/order/layers.ts";
 import { Past } from "../../sim/check/order/past.ts";
 import { NOTHING, sourcesOf } from "../../sim/check/order/sources.ts";
 import { Search } from "../../sim/check/search/search.ts";
+import { porcupineText, publishedVerdicts, withoutPorcupineData } from "../check/porcupine-data.ts";
 import { replicated } from "../check/replicated.ts";
 import { type Simulation, simulate } from "../check/simulated.ts";
 import { measureObjects, registerOperations, type Measured } from "./check-txn.ts";
@@ -93,11 +92,10 @@ export function firstMs(name: string): number {
   return (user + system) / 1000;
 }
 
-/** `root`: of the checkout. */
-export function checkRows(root: string): CheckRow[] {
-  const folder = join(root, "test/check/porcupine");
-  const { verdicts } = JSON.parse(readFileSync(join(folder, "verdicts.json"), "utf8")) as { readonly verdicts: { readonly [file: string]: boolean } };
-  const rows = Object.keys(verdicts).map((file) => rowOfFile(file.replace(/^.*\/|\.\w+$/g, ""), readFileSync(join(folder, file), "utf8")));
+export function checkRows(): CheckRow[] {
+  if (withoutPorcupineData !== undefined) console.error(`Porcupine's histories are skipped: ${withoutPorcupineData}`);
+  const verdicts = publishedVerdicts();
+  const rows = Object.keys(verdicts).map((file) => rowOfFile(file.replace(/^.*\/|\.\w+$/g, ""), porcupineText(file)));
   const [etcd, others] = [rows.filter(({ name }) => name.startsWith("etcd")), rows.filter(({ name }) => !name.startsWith("etcd"))];
   const sum = (of: (row: CheckRow) => number): number => etcd.reduce((total, row) => total + of(row), 0);
   const total: CheckRow = {
@@ -105,7 +103,7 @@ export function checkRows(root: string): CheckRow[] {
     ...{ explored: sum((row) => row.explored), searched: etcd.some(({ searched }) => searched === -1) ? -1 : sum((row) => row.searched) },
     ...{ checkMs: sum((row) => row.checkMs), decideMs: sum((row) => row.decideMs), steps: undefined },
   };
-  return [...others, total, ...Object.entries(simulated).map(([name, simulation]) => rowOf(name, simulate(simulation), models["kv"]!))];
+  return [...others, ...(etcd.length > 0 ? [total] : []), ...Object.entries(simulated).map(([name, simulation]) => rowOf(name, simulate(simulation), models["kv"]!))];
 }
 
 export interface SessionRow extends Measured {

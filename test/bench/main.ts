@@ -111,7 +111,7 @@ function printLong(entries: number): void {
 function printCheck(): void {
   console.log("\nVerdicts on real histories, after a hundred rounds, when all is compiled (goals: 10 clients and 1,000 operations in 5 ms; 50 clients in 100 ms, every key of the wrong one decided)\n");
   row("", "operations", "verdict", "keys wrong", "explored", "search alone", "Porcupine", "check, ms", "all keys, ms");
-  for (const { name, operations, verdict, keys, failed, explored, searched, steps, checkMs, decideMs } of checkRows(fileURLToPath(new URL("../..", import.meta.url)))) {
+  for (const { name, operations, verdict, keys, failed, explored, searched, steps, checkMs, decideMs } of checkRows()) {
     row(name, figure(operations), verdict, `${failed} of ${keys}`, figure(explored), searched === -1 ? "no end" : figure(searched), steps === undefined ? "" : figure(steps), ratio(checkMs), ratio(decideMs));
   }
 }

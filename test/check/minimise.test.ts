@@ -3,10 +3,10 @@ import { describe, expect, test } from "vitest";
 import { check, modelOf, type Operation, operationsOf, readHistory } from "../../sim/check/index.ts";
 import { minimise } from "../../sim/check/refute/minimise.ts";
 import { verify } from "../../sim/check/verify/verify.ts";
-import { read } from "../house/source.ts";
 import { appendRules, bruteForce, registerRules, type Rules } from "./brute.ts";
 import { appendHistory, operationsFrom, type Placed, registerHistory } from "./histories.ts";
 import { historyOf, objects, rulesOf } from "./objects.ts";
+import { porcupineText, withoutPorcupineData } from "./porcupine-data.ts";
 import { sampled } from "../cases.ts";
 
 interface Subject {
@@ -98,9 +98,10 @@ test("an id that three were given is told by two of them, though the third was s
   expect([verdict.failure!.operations, verify(verdict, operations, modelOf("unique")).outcome]).toEqual([[0, 2], "verified"]);
 });
 
-test("the operations of a wrong run of a real store are few: no more than a dozen of hundreds", () => {
+test("the operations of a wrong run of a real store are few: no more than a dozen of hundreds", ({ skip }) => {
+  skip(withoutPorcupineData !== undefined, withoutPorcupineData);
   for (const name of ["c01-bad", "c10-bad"]) {
-    const { history, lines } = readHistory(read(`test/check/porcupine/kv/${name}.txt`));
+    const { history, lines } = readHistory(porcupineText(`kv/${name}.txt`));
     const operations = operationsOf(history, lines);
     const verdict = check(operations, { model: "kv-append", minimal: true });
     expect(verdict.verdict).toBe("fail");

@@ -1,14 +1,14 @@
-import { readFileSync } from "node:fs";
-import { expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { decide, partsOf } from "../../sim/check/search/decide.ts";
 import { check, models, operationsOf, readHistory } from "../../sim/check/index.ts";
 import type { Operation } from "../../sim/check/history.ts";
 import { Search } from "../../sim/check/search/search.ts";
 import { appendRules, registerRules, type Rules } from "./brute.ts";
+import { porcupineText as text, publishedVerdicts, withoutPorcupineData } from "./porcupine-data.ts";
 
-const folder = new URL("porcupine/", import.meta.url);
-const text = (file: string): string => readFileSync(new URL(file, folder), "utf8");
-const published = (JSON.parse(text("verdicts.json")) as { verdicts: { [file: string]: boolean } }).verdicts;
+beforeEach(({ skip }) => skip(withoutPorcupineData !== undefined, withoutPorcupineData));
+
+const published = publishedVerdicts();
 const files = Object.keys(published);
 
 const judged = new Map(files.map((file) => {

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { lostAppend } from "../check/lost-append.ts";
 import { ROOT } from "../house/source.ts";
 import { splitbrain } from "./cli.ts";
 
@@ -9,12 +10,13 @@ const folder = mkdtempSync(join(tmpdir(), "splitbrain-verify-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test("check --verify says that a refutation was tried out, and tells it by operations of which none can be left out", async () => {
-  const { code, stdout } = await splitbrain(["check", `${ROOT}test/check/porcupine/kv/c10-bad.txt`, "--verify", "--json"], { cwd: ROOT });
+  writeFileSync(join(folder, "lost.txt"), lostAppend);
+  const { code, stdout } = await splitbrain(["check", join(folder, "lost.txt"), "--verify", "--json"], { cwd: ROOT });
   const { verification, explanation } = JSON.parse(stdout) as { verification: object; explanation: { minimal: boolean; operations: { f: string }[] } };
   expect(code).toBe(1);
-  expect(verification).toEqual({ outcome: "verified", why: "no order of these 5 operations is valid" });
+  expect(verification).toEqual({ outcome: "verified", why: "no order of these 4 operations is valid" });
   expect(explanation.minimal).toBe(true);
-  expect(explanation.operations.map(({ f }) => f)).toEqual(["append", "append", "append", "append", "get"]);
+  expect(explanation.operations.map(({ f }) => f)).toEqual(["append", "append", "append", "get"]);
 });
 
 /** Two that each miss the append of the other. */

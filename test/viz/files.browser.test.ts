@@ -1,10 +1,9 @@
-import { readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import type { Page, Route } from "playwright-core";
 import { beforeAll, expect } from "vitest";
 import { run as runScenario } from "../../sim/run/run.ts";
 import { parse } from "../determinism/scenarios.ts";
-import { ROOT } from "../house/source.ts";
+import { lostAppend } from "../check/lost-append.ts";
 import { browserTest, serveViewer } from "./browser.ts";
 import { replayDrawn } from "./idle.ts";
 import { syntheticTrace } from "./open.ts";
@@ -48,14 +47,13 @@ async function drop(page: Page, name: string, text: string): Promise<void> {
 browserTest(
   "a trace, a scenario with its table, and a history open together, each in a tab, however Windows has saved them",
   async (page) => {
-    const jepsen = readFileSync(`${ROOT}/test/check/porcupine/kv/c10-bad.txt`, "utf8");
     await openStartPage(page);
     await choose(
       page,
       fileOf("run.trace", gzipSync(syntheticTrace(1_000))),
       fileOf("SHORT.YAML", windows(short)),
       fileOf("rtt.csv", windows("latency_ms\n1\n2.5\n")),
-      fileOf("c10.TXT", windows(jepsen)),
+      fileOf("c10.TXT", windows(lostAppend)),
     );
     await page.waitForSelector(".history-page .history-selected");
     await expect

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect } from "vitest";
+import { lostAppend } from "../check/lost-append.ts";
 import { ROOT } from "../house/source.ts";
 import { traceOf } from "../../viz/workerRun.ts";
 import { read } from "../house/source.ts";
@@ -14,7 +15,8 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 let base = "";
 
 beforeAll(async () => {
-  spawnSync(process.execPath, [join(ROOT, ".dist/cli.js"), "check", "test/check/porcupine/kv/c10-bad.txt", "--html", join(folder, "c10.html")], { cwd: ROOT });
+  writeFileSync(join(folder, "c10.txt"), lostAppend);
+  spawnSync(process.execPath, [join(ROOT, ".dist/cli.js"), "check", join(folder, "c10.txt"), "--html", join(folder, "c10.html")], { cwd: ROOT });
   const cli = (...words: string[]): void => void spawnSync(process.execPath, [join(ROOT, ".dist/cli.js"), ...words], { cwd: ROOT });
   cli("run", "raft/stale-transactions", "--quiet", "--out", folder);
   cli("check", join(folder, "raft-stale-transactions-local-reads-seed1.history.jsonl"), "--html", join(folder, "transactions.html"));
@@ -24,10 +26,10 @@ beforeAll(async () => {
 
 browserTest("the page of a history opens without a server on the first impossible operation, and the keyboard walks through what refutes it", async (page) => {
   await page.goto(`file://${join(folder, "c10.html")}`);
-  await expect.poll(() => page.textContent(".history-selected")).toBe('client 8: get 0 → "x 9 0 yx 0 0 yx 8 0 y" · events 158 to 159 · first violation');
+  await expect.poll(() => page.textContent(".history-selected")).toBe('client 8: get 0 → ab · events 127 to 128 · first violation');
   await expect.poll(() => page.textContent("tr.is-culprit")).toContain("get 0");
   await page.keyboard.press("n");
-  await expect.poll(() => page.textContent(".history-selected")).toMatch(/^client 9: append 0 "x 9 0 y"/);
+  await expect.poll(() => page.textContent(".history-selected")).toMatch(/^client 9: append 0 a /);
   await page.focus("text=First violation");
   await page.keyboard.press("Enter");
   await expect.poll(() => page.textContent(".history-selected")).toMatch(/first violation$/);

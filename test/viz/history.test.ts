@@ -5,7 +5,7 @@ import { historyData } from "../../viz/history/history-data.ts";
 import { BAR, layoutOf, operationAt } from "../../viz/history/layout.ts";
 import { search } from "../../viz/history/search.ts";
 import { registerHistory } from "../check/histories.ts";
-import { read } from "../house/source.ts";
+import { lostAppend } from "../check/lost-append.ts";
 import { cases } from "../cases.ts";
 
 const dataOf = (operations: ReturnType<typeof operationsOf>) => historyData("test", operations, check(operations, { minimal: true }));
@@ -52,19 +52,19 @@ describe("where operations stand in the picture", () => {
   });
 
   test("the place in the middle of a bar is that operation's", () => {
-    const { history, lines } = readHistory(read("test/check/porcupine/kv/c10-bad.txt"));
+    const { history, lines } = readHistory(lostAppend);
     const layout = layoutOf(historyData("c10", operationsOf(history, lines), check(history, { model: "kv-append" })), "order");
     layout.extents.forEach(({ from, to }, at) => expect(operationAt(layout, (from + to) / 2, layout.tops[at]! + BAR / 2, 0)).toBe(at));
   });
 });
 
 describe("what the picture says", () => {
-  const { history, lines } = readHistory(read("test/check/porcupine/kv/c10-bad.txt"));
+  const { history, lines } = readHistory(lostAppend);
   const data = historyData("c10", operationsOf(history, lines), check(history, { model: "kv-append", minimal: true }));
 
   test("clients stand in the order of their numbers, and the refutation ends with the first impossible operation", () => {
     expect(data.clients).toEqual(["0", "1", "2", "3", "4", "5", "6", "7", "8", "9"]);
-    expect(data.refutation.map(({ what }) => what)).toEqual(['append 0 "x 9 0 y"', 'append 0 "x 0 0 y"', 'append 0 "x 8 0 y"', 'append 0 "x 7 6 y"', 'get 0 → "x 9 0 yx 0 0 yx 8 0 y"']);
+    expect(data.refutation.map(({ what }) => what)).toEqual(["append 0 a", "append 0 b", "append 0 c", "get 0 → ab"]);
   });
 
   test("words find operations by client, key and name; several must all fit", () => {
