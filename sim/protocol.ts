@@ -30,7 +30,7 @@ export type { Drawn, DrawnLog, DrawnPartitions, DrawnQueue, DrawnReplicas } from
 export { defineClientKinds, type ClientKindDefinition } from "./protocol/client-kinds.ts";
 export type { Breach, Invariant, View } from "./protocol/invariant.ts";
 export { sample, type Distribution } from "./protocol/sample.ts";
-export type { EventMetric, Observation, Observer } from "./protocol/metric.ts";
+export type { EventMetric, MetricKind, Observation, Observer } from "./protocol/metric.ts";
 export type { Bounds, Explorable } from "./protocol/explore.ts";
 export type { Instances } from "./protocol/instances.ts";
 export type { Answer, PartEvent, PartView, Question, Role, SystemCtx } from "./protocol/parts.ts";

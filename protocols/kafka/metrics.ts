@@ -51,7 +51,7 @@ export const sometimes = {
 
 type Metrics = { readonly [name: string]: EventMetric };
 
-const time = { field: "time", unit: "duration" } as const;
+const time = { kind: "interval", field: "time", unit: "duration" } as const;
 const byPartition = { by: ["partition"] } as const;
 const byGroup = { by: ["group"] } as const;
 const byBoth = { by: ["group", "partition"] } as const;
@@ -91,10 +91,10 @@ const brokerMetrics: Metrics = {
     summary: "How long a follower had lagged when its leader removed it.",
   },
   "log.truncated": {
+    kind: "amount",
     event: "log.truncated",
     field: "records",
     unit: "count",
-    sum: true,
     summary: "Offsets that a follower discarded.",
   },
   "log.deleted": {
@@ -145,6 +145,7 @@ const producerMetrics: Metrics = {
 
 const consumerMetrics: Metrics = {
   "consumer.lag": {
+    kind: "gauge",
     gauge: "shared",
     event: "lag.measured",
     field: "records",
@@ -157,18 +158,23 @@ const consumerMetrics: Metrics = {
     gauge: "shared",
     event: "lag.measured",
     ...time,
+    kind: "gauge",
     ...byBoth,
     harm: "values",
     summary: "The age of the record at the committed offset; 0 without lag.",
   },
   "consumer.blocked": {
+    kind: "gauge",
+    gauge: "shared",
     event: "lag.measured",
     field: "blocked",
     unit: "count",
+    ...byBoth,
     harm: "values",
     summary: "A partition's offsets between the last stable offset and the high watermark.",
   },
   "group.lag": {
+    kind: "gauge",
     event: "lag.totalled",
     field: "records",
     unit: "count",
@@ -191,10 +197,10 @@ const consumerMetrics: Metrics = {
     summary: "Records that a group processed again. Aborted transactions do not count.",
   },
   "records.skipped": {
+    kind: "amount",
     event: "records.skipped",
     field: "offsets",
     unit: "count",
-    sum: true,
     ...byGroup,
     ...derived,
     harm: true,
@@ -211,18 +217,24 @@ const consumerMetrics: Metrics = {
   "backlog.drainTime": {
     event: "backlog.drained",
     ...time,
+    start: "backlog.formed",
+    cancel: "backlog.gone",
+    key: "group",
     harm: "values",
     summary: "How long a consumer took to catch up.",
   },
   rebalances: {
     event: "rebalance.completed",
     ...time,
+    start: "rebalance.started",
     ...byGroup,
     summary: "How long a rebalance took (rebalance-latency).",
   },
   "partitions.unowned": {
     event: "partition.unowned",
     ...time,
+    start: "partition.released",
+    key: "partition",
     sum: true,
     ...byGroup,
     ...derived,

@@ -1,11 +1,12 @@
 /** Figures that need a view of several nodes or clients at once. */
-import type { Observation, Observer } from "../../sim/protocol.ts";
+import { seconds, type Observation, type Observer } from "../../sim/protocol.ts";
 
 interface Processed {
   readonly group: string;
   readonly partition: string;
   readonly offsets: readonly number[];
   readonly next: number;
+  readonly age?: number;
   readonly tentative?: true;
   readonly late?: number;
   readonly behind?: number;
@@ -62,6 +63,8 @@ function count(memory: Memory, { group, partition, offsets }: Processed, at: Obs
 function onProcessed(memory: Memory, work: Processed, at: Observation): void {
   const progress = progressOf(memory, work.group, work.partition);
   progress.frontier = Math.max(progress.frontier, work.next);
+  if (work.offsets.length > 0)
+    at.emit((work.age ?? 0) >= seconds(1) ? "backlog.formed" : "backlog.gone", { group: work.group });
   if (work.tentative !== true) count(memory, work, at);
   else memory.tentative.set(at.source, [...(memory.tentative.get(at.source) ?? []), work]);
   if (work.late === undefined || work.offsets.length === 0) return;
@@ -76,6 +79,7 @@ function release(progress: Progress, at: Observation): void {
   if (progress.owner !== at.source) return;
   progress.owner = null;
   progress.unownedSince = at.timeNs;
+  at.emit("partition.released", { group: progress.group, partition: progress.partition });
 }
 
 function skip(progress: Progress, until: number, at: Observation): void {
@@ -124,6 +128,7 @@ export const observer: Observer<Memory> = {
       let total = 0;
       for (const progress of memory.progress.values()) if (progress.group === group) total += progress.lag;
       at.emit("lag.totalled", { group, records: total });
+      if (total === 0) at.emit("backlog.gone", { group });
     },
     "batch.replayed"({ replayed, latest }, { partition, session, ids }, at) {
       const name = `${session} ${partition}`;

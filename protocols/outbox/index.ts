@@ -56,12 +56,14 @@ export const outbox = defineProtocol<State, Message, Timer, Options, Rules>({
       summary: "Commits, including any that a crash discarded before they reached the disk.",
     },
     "events.committed": {
+      kind: "gauge",
       event: "events.reconciled",
       field: "committed",
       unit: "count",
       summary: "The number of durably committed changes so far, sampled every 250 ms.",
     },
     "events.undelivered": {
+      kind: "gauge",
       event: "events.reconciled",
       field: "undelivered",
       unit: "count",

@@ -109,6 +109,7 @@ const definition: Parameters<typeof define>[0] = {
     },
     failovers: { event: "primary.promoted", summary: "Promotions to primary." },
     "writes.cutOff": {
+      kind: "amount",
       event: "writes.cut-off",
       field: "count",
       unit: "count",

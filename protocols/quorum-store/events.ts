@@ -58,6 +58,7 @@ export const metrics: { readonly [name: string]: EventMetric } = {
     summary: "The number of stale replicas that a read repaired.",
   },
   "keys.dropped": {
+    kind: "amount",
     event: "keys.dropped",
     field: "count",
     unit: "count",

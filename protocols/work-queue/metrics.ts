@@ -21,6 +21,7 @@ export const events = {
 
 export const metrics: { readonly [name: string]: EventMetric } = {
   "queue.depth": {
+    kind: "gauge",
     event: "queue.measured",
     field: "depth",
     gauge: "shared",
@@ -29,6 +30,7 @@ export const metrics: { readonly [name: string]: EventMetric } = {
     summary: "The number of jobs that are waiting or in flight, sampled every 50 ms.",
   },
   "queue.age": {
+    kind: "gauge",
     event: "queue.measured",
     field: "age",
     gauge: "shared",
@@ -38,11 +40,15 @@ export const metrics: { readonly [name: string]: EventMetric } = {
   },
   "jobs.accepted": { event: "job.accepted", summary: "Jobs that the queue accepted." },
   "jobs.time": {
+    kind: "interval",
+    start: "job.accepted",
     event: "job.done",
+    cancel: "job.died",
+    key: "name",
     field: "took",
     unit: "duration",
     harm: "values",
-    summary: "The time from enqueue to completion, for jobs that completed.",
+    summary: "The time from enqueue to completion. Dead-lettered jobs do not count.",
   },
   "jobs.redelivered": {
     event: "job.redelivered",

@@ -47,6 +47,8 @@ export interface CheckOptions {
   readonly lattice?: boolean | undefined;
   /** How many operations failed, if the history is a list of operations, which omits them. */
   readonly failed?: number | undefined;
+  /** Whether a client of the workload is missing from the history, such as a consumer that never received anything. */
+  readonly hasIdleClients?: boolean | undefined;
 }
 
 /** What the histories of runs mean, as their protocols say. */

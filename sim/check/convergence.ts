@@ -16,6 +16,7 @@ export class Convergence<Shown extends string | Copies = string> {
   /** Instant and event of the last update. What is shown at one instant counts as of the last of its updates. */
   #time = 0;
   #event = -1;
+  #mostRunning = 0;
   #changed = true;
   /** Since when all running nodes agree, or since when they differ; with the event that began it. */
   #agree = false;
@@ -37,7 +38,7 @@ export class Convergence<Shown extends string | Copies = string> {
     this.#time = time;
     this.#shows++;
     if (state === null) this.#running.delete(node);
-    else this.#running.add(node);
+    else this.#mostRunning = Math.max(this.#mostRunning, this.#running.add(node).size);
     if (!this.#nodes.set(node, state)) return;
     this.#event = event;
     this.#changed = true;
@@ -75,7 +76,8 @@ export class Convergence<Shown extends string | Copies = string> {
       return { ...base, verdict: "fail", detail, failure };
     }
     const detail = this.#running.size === 1 ? "only one replica was running at the end, so there was none to compare it with" : `${this.#nodes.whoAgrees()} agreed from ${since} to the end`;
-    return { ...base, verdict: "pass", detail };
+    const gap = this.#running.size === 1 && this.#mostRunning > 1 ? "the others may have diverged" : undefined;
+    return { ...base, verdict: "pass", detail, evidence: { count: this.#running.size, noun: "replica", gap } };
   }
 
   /** Ends an instant: what is shown now has been shown since. */

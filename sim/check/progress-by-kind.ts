@@ -14,10 +14,16 @@ export interface Attempts {
   failedAfterRecovery: boolean;
 }
 
+/** So many attempts of a kind must have been due before their absence means anything. */
+const MIN_EXPECTED = 10;
+const MIN_ATTEMPTS = 3;
+
 export class ProgressByKind {
   readonly #attempts = new Map<string, Attempts>();
   /** The kinds that have completed at any time of the run. */
   readonly #everCompleted = new Set<string>();
+  /** By kind: all attempts of the run. */
+  readonly #totals = new Map<string, number>();
   #sinceNs = 0;
   /** Operation numbers: the next one, the first after the last fault, and the first after the recovery from it. */
   #next = 0;
@@ -34,6 +40,7 @@ export class ProgressByKind {
 
   invoke({ name: f, time: firstNs, id: firstEvent, operation }: TraceEvent): void {
     this.#next = Math.max(this.#next, operation + 1);
+    this.#totals.set(f, (this.#totals.get(f) ?? 0) + 1);
     const known = this.#attempts.get(f);
     if (known !== undefined) known.count += 1;
     else
@@ -59,6 +66,14 @@ export class ProgressByKind {
     }
     attempts.failedNs = time;
     attempts.failedAfterRecovery ||= operation >= this.#firstAfterRecovery;
+  }
+
+  /** One of these kinds that was common before the last fault and is absent after it, as polls are when every consumer is down. */
+  abandoned(kinds: readonly string[]): string | undefined {
+    const after = [...this.#attempts.values()].reduce((sum, { count }) => sum + count, 0);
+    const before = [...this.#totals.values()].reduce((sum, count) => sum + count, 0) - after;
+    const isMissed = (count: number): boolean => count >= MIN_ATTEMPTS && (count / before) * after >= MIN_EXPECTED;
+    return [...this.#totals].find(([f, count]) => kinds.includes(f) && !this.#attempts.has(f) && isMissed(count))?.[0];
   }
 
   /** The first kind that made no progress in time. */

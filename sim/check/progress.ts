@@ -51,11 +51,14 @@ export class Progress implements TraceSink {
 
   /** Endpoints from here on are no clients of the workload. */
   readonly #outside: number;
+  /** The operations that client programs start themselves. The workload does not keep attempting those. */
+  readonly #ownOperations: readonly string[];
 
   /** `refusals`: those that count as answers, by their reason. */
-  constructor({ refusals = {}, outside = Infinity }: { readonly refusals?: { readonly [reason: string]: unknown } | undefined; readonly outside?: number } = {}) {
+  constructor({ refusals = {}, outside = Infinity, ownOperations = [] }: { readonly ownOperations?: readonly string[] | undefined; readonly refusals?: { readonly [reason: string]: unknown } | undefined; readonly outside?: number } = {}) {
     this.#refusals = refusals;
     this.#outside = outside;
+    this.#ownOperations = ownOperations;
   }
 
   event(event: TraceEvent): void {
@@ -81,6 +84,11 @@ export class Progress implements TraceSink {
         // What is pending at the end of the run has not been given up.
         if (event.reason !== "end of run") this.#end(event, false);
     }
+  }
+
+  /** How many of the workload's clients have started an operation. */
+  get clients(): number {
+    return this.#clients.size;
   }
 
   /** From the last fault until every client that went on had an answer, in nanoseconds; null where there was none, of either. */
@@ -114,7 +122,11 @@ export class Progress implements TraceSink {
     }
     const tookNs = Math.max(0, ...asked.map(([, { answeredNs }]) => answeredNs - this.#sinceNs));
     const wholeMs = Math.ceil(tookNs / NS_PER_MS) * NS_PER_MS;
-    return { ...base, verdict: "pass", detail: `every client completed an operation within ${format(wholeMs)} of ${since}` };
+    const idle = this.#clients.size - asked.length;
+    const abandoned = this.#kinds.abandoned(this.#ownOperations);
+    const gap = abandoned && `no \`${abandoned}\` was attempted after that, although they were common before`;
+    const evidence = { count: asked.length, noun: "client", gap };
+    return { ...base, verdict: "pass", evidence, detail: `every ${idle > 0 ? "active " : ""}client completed an operation within ${format(wholeMs)} of ${since}` };
   }
 
   #begin(since: "fault" | "faultEnd", event: TraceEvent): void {

@@ -31,7 +31,7 @@ export const transactionModels: { readonly [name: string]: { readonly summary: s
 };
 
 /** Models with one level of their own, judged by operations. */
-const ALONE: { readonly [model: string]: (operations: readonly Operation[], lines: readonly number[] | undefined, initial: unknown) => Verdict } = { bank: judgeBank, kafka: judgeMessages, bag: judgeBag };
+const ALONE: { readonly [model: string]: (operations: readonly Operation[], lines: readonly number[] | undefined, initial: unknown, hasIdleClients?: boolean) => Verdict } = { bank: judgeBank, kafka: judgeMessages, bag: judgeBag };
 
 /** Whether a model is one of transactions that has but one level, so that there is no other to place it among. */
 export function hasOneLevel(model: string): boolean {
@@ -57,6 +57,7 @@ export interface TransactionalOptions {
   readonly initial?: unknown;
   /** Whether a verdict is to show itself, also where that takes another look: a fail by few transactions, a pass by an order. */
   readonly minimal?: boolean | undefined;
+  readonly hasIdleClients?: boolean | undefined;
 }
 
 /** Levels that the dependency graph can judge, by the names that they have there: Adya's, with the order of sessions or without. */
@@ -79,7 +80,7 @@ export function transactionalLevel({ model, consistency, hasRealTime = true }: P
 /** Throws a {@link CheckError} for a level that does not fit, or events that are not there, and a `HistoryError` for a malformed history. */
 export function checkTransactions(history: readonly HistoryEvent[] | readonly Operation[], options: TransactionalOptions): Verdict {
   const consistency = transactionalLevel(options);
-  if (hasOneLevel(options.model)) return ALONE[options.model]!(isOperations(history) ? history : operationsOf(history, options.lines), options.lines, options.initial);
+  if (hasOneLevel(options.model)) return ALONE[options.model]!(isOperations(history) ? history : operationsOf(history, options.lines), options.lines, options.initial, options.hasIdleClients);
   if (isOperations(history)) throw notEvents(history, options);
   const events = withUsableVersions(history, true);
   return options.initial === undefined ? hinted(checkEvents(events, options, consistency), events, options, consistency) : checkBegun(events, options, consistency);

@@ -1,4 +1,5 @@
 /** What a checker says of a history. */
+import type { Evidence } from "./evidence.ts";
 import type { Operation } from "./history.ts";
 
 export type VerdictKind = "pass" | "fail" | "unknown";
@@ -52,6 +53,8 @@ export interface Verdict {
   readonly operations: number;
   /** Configurations explored, which do not depend on the machine. */
   readonly explored: number;
+  /** What a pass rests on, if that is not simply its `operations`. */
+  readonly evidence?: Evidence | undefined;
   /** One sentence. */
   readonly detail: string;
   /** Of a fail on transactions: the names of the anomalies found. */

@@ -1,4 +1,5 @@
 /** The clients' history as Jepsen's `history.edn`, with faults as operations of the nemesis. */
+import { inSteps } from "../check/messages/plain.ts";
 import { describeEvent, endpointName, isClient } from "../explain/index.ts";
 import { sessionName } from "../runtime/program.ts";
 import type { Trace } from "../trace/decode.ts";
@@ -10,8 +11,15 @@ const WITH_STEPS = new Set(["txn", "send", "poll", "exchange"]);
 
 export function* jepsen(trace: Trace): Chunks {
   const lines = new Lines();
-  yield* streamLines(trace, new History(trace.header, lines), lines);
+  yield* streamLines(trace, new History(trace.header, lines, hasLogs(trace)), lines);
   return { line: lines.count };
+}
+
+/** Whether `send` is that of the kafka model, and not a custom model's. */
+function hasLogs({ header, footer }: Trace): boolean {
+  type Named = readonly { readonly name: string }[];
+  const { expectations = [], notAsked = [] } = (footer.result ?? {}) as { expectations?: Named; notAsked?: Named };
+  return header.protocol === "kafka" || [...expectations, ...notAsked].some(({ name }) => name === "delivered");
 }
 
 /** Keys in the namespace `splitbrain` hold what Jepsen's format cannot express. Jepsen and Elle ignore them. */
@@ -19,10 +27,14 @@ class History {
   readonly #header: TraceHeader;
   readonly #lines: Lines;
   readonly #sessions = new Map<number, string>();
+  readonly #hasLogs: boolean;
+  /** By pending send: its message, which the completion repeats. */
+  readonly #inputs = new Map<number, unknown>();
   /** The latest operation, whose version may still follow. */
   #pending: { readonly event: number; readonly entries: string[] } | undefined;
 
-  constructor(header: TraceHeader, lines: Lines) {
+  constructor(header: TraceHeader, lines: Lines, isOfLogs: boolean) {
+    this.#hasLogs = isOfLogs;
     this.#header = header;
     this.#lines = lines;
   }
@@ -48,7 +60,21 @@ class History {
     this.#pending = undefined;
   }
 
-  #operation({ kind, node, process, name, key, data, reason }: TraceEvent): string[] {
+  /** A protocol's `send` to one log, as a micro-operation of jepsen.tests.kafka. */
+  #steps({ kind, operation, name: f, key, data }: TraceEvent): unknown {
+    if (!this.#hasLogs || f !== "send") return undefined;
+    if (kind === "invoke") this.#inputs.set(operation, data);
+    const input = this.#inputs.get(operation);
+    if (kind !== "invoke") this.#inputs.delete(operation);
+    const plain = { f, key, input, output: data, outcome: kind === "ok" ? "ok" : "info" } as const;
+    const converted = inSteps(plain);
+    return converted === plain ? undefined : (converted.output ?? converted.input);
+  }
+
+  #operation(event: TraceEvent): string[] {
+    const { kind, node, process, name, reason } = event;
+    const steps = this.#steps(event);
+    const [key, data] = steps === undefined ? [event.key, event.data] : ["", steps];
     const value = WITH_STEPS.has(name) && Array.isArray(data) ? `[${data.map(step).join(" ")}]` : edn(data);
     return [
       `:type :${kind}`,

@@ -1,8 +1,13 @@
 /** Metrics that a protocol declares: figures from the fields of its own events, in all and over time. */
+import type { Evidence } from "../check/evidence.ts";
 import type { EventMetric, Observation, Observer } from "../protocol/metric.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import { Absences } from "./absences.ts";
-import { Histogram } from "./histogram.ts";
+import { figureEvidence, firstStale, type Measured } from "./kinds/evidence.ts";
+import { Figure } from "./kinds/figure.ts";
+import { isOverdue, type Claim, type RunEnd } from "./kinds/gaps.ts";
+import { fieldOf, StartedIntervals, type Emitted } from "./kinds/intervals.ts";
+import { countsItems, hasSum, isMeasured, kindOf, unitOf } from "./kinds/kind.ts";
 import { labelOf, LABELS, readLabelled, seriesName } from "./labels.ts";
 import type { MetricInfo, MetricUnit, MetricMoment, MetricValues } from "./metric.ts";
 
@@ -14,6 +19,10 @@ export interface Course {
   readonly everyNs: number;
   readonly unit: MetricUnit;
   readonly values: readonly (number | null)[];
+  /** Of a gauge whose samples stopped before the end of the run: the time of the last one. */
+  readonly staleSinceNs?: number;
+  /** Of an interval: how many were open at the end of the run, if one had far outlasted those that ended. */
+  readonly open?: number;
 }
 
 /** The course of a labelled metric for one combination of all its labels. */
@@ -46,7 +55,9 @@ export function declaredInfos(declared: DeclaredMetrics = {}): Record<string, Me
     const { event, summary, perNode, everywhere, detects } = metric;
     const unit = unitOf(metric);
     const harm = metric.harm === true && { isHarmful: true as const };
-    infos[`${name}.count`] = { unit: "count", ...harm, summary: `The number of ${event} events.` };
+    infos[`${name}.count`] = { unit: "count", ...harm, summary: countsItems(metric) ? summary : `The number of ${event} events.` };
+    const isDelay = metric.harm === "values" || (metric.harm === undefined && ["interval", "gauge"].includes(kindOf(metric)));
+    const load = isDelay && detects === undefined && { needsLoad: true as const };
     if (perNode === true)
       infos[`${name}.perNode`] = { unit: ofNodes.perNode.unit, ...harm, summary: ofNodes.perNode.summary(event) };
     if (everywhere !== undefined)
@@ -62,19 +73,17 @@ export function declaredInfos(declared: DeclaredMetrics = {}): Record<string, Me
         summary: `False positives: ${event} events about a node that was running and not affected by a fault.`,
       };
     if (!isMeasured(metric)) continue;
-    for (const [statistic, which] of Object.entries({ ...statistics, ...(metric.sum && { sum: "the total" }) }))
+    for (const [statistic, which] of Object.entries({ ...statistics, ...(hasSum(metric) && { sum: "the total" }) }))
       infos[`${name}.${statistic}`] = {
         unit,
         ...(metric.harm !== undefined && { isHarmful: true }),
+        ...load,
+        ...(statistic === "sum" && metric.key !== undefined && { per: metric.key }),
         summary: `${summary.replace(/[.\s]*$/, "")}: ${which}.`,
       };
   }
   return infos;
 }
-
-const unitOf = ({ unit = "number", detects }: EventMetric): MetricUnit => (detects === undefined ? unit : "duration");
-/** Whether it has numbers, and does not only count. */
-const isMeasured = ({ field, detects }: EventMetric): boolean => field !== undefined || detects !== undefined;
 
 /** What a labelled name such as `lag(billing).max` means. Undefined if the metric is unknown or has fewer labels. */
 export function labelledInfo(name: string, declared: DeclaredMetrics = {}): MetricInfo | undefined {
@@ -111,55 +120,6 @@ const FINE = 1_000_000;
 /** The limit on one metric's series, for a label such as a record's id. */
 const MOST_SERIES = 500;
 
-/** What the figures need of an event, whether it was emitted or derived. */
-type Emitted = Pick<TraceEvent, "name" | "data" | "node" | "time" | "id">;
-
-class Figure {
-  count = 0;
-  sum = 0;
-  last: number | null = null;
-  greatest: number | null = null;
-  at: MetricMoment | undefined;
-  /** The first thing that was no number. */
-  strange: string | undefined;
-  values = new Histogram();
-  course: (number | null)[] = [];
-  falseAlarms = 0;
-  /** By what is to happen everywhere: the nodes at which it has. */
-  reached = new Map<string, Set<number>>();
-  /** By the value of the next label. */
-  series = new Map<string, Figure>();
-  /** Of a metric's overall figure: how many series there are below it. */
-  seriesCount = 0;
-
-  copy(): Figure {
-    const reached = new Map([...this.reached].map(([what, nodes]) => [what, new Set(nodes)]));
-    const series = new Map([...this.series].map(([label, figure]) => [label, figure.copy()]));
-    const copies = { values: this.values.copy(), course: this.course.slice(), reached, series };
-    return Object.assign(new Figure(), this, copies);
-  }
-
-  /** Every series below it, with its label values. */
-  below(values: readonly string[] = []): [values: readonly string[], figure: Figure][] {
-    return [...this.series]
-      .sort(([a], [b]) => a.length - b.length || (a < b ? -1 : 1))
-      .flatMap(([label, figure]) => [[[...values, label], figure], ...figure.below([...values, label])]);
-  }
-
-  reach(what: string, node: number): void {
-    const nodes = this.reached.get(what);
-    if (nodes === undefined) this.reached.set(what, new Set([node]));
-    else nodes.add(node);
-  }
-
-  /** The share of nodes at which it never happened; null where there is nothing that could have. */
-  residue(nodes: number): number | null {
-    let missing = 0;
-    for (const at of this.reached.values()) missing += 1 - at.size / nodes;
-    return this.reached.size === 0 ? null : missing / this.reached.size;
-  }
-}
-
 export class Declared {
   readonly #metrics: DeclaredMetrics;
   readonly #partNs: number;
@@ -170,6 +130,9 @@ export class Declared {
   readonly #figures = new Map<string, Figure>();
   readonly #memories = new Map<Observer, unknown>();
   readonly #problems = new Set<string>();
+  readonly #started = new Map<string, StartedIntervals>();
+  /** By derived event: the event that an observer derived it from. */
+  readonly #origins = new Map<string, string>();
 
   constructor(
     metrics: DeclaredMetrics = {},
@@ -181,9 +144,12 @@ export class Declared {
     this.#nodes = nodes;
     this.#absences = new Absences(nodes, clients);
     this.#partNs = Math.max(1, Math.ceil(durationNs / PARTS));
-    for (const [name, { event, derivedBy }] of Object.entries(metrics)) {
+    for (const [name, metric] of Object.entries(metrics)) {
+      const { event, start, cancel, derivedBy } = metric;
+      if (start !== undefined) this.#started.set(name, new StartedIntervals(metric));
       if (derivedBy !== undefined && !this.#memories.has(derivedBy)) this.#memories.set(derivedBy, derivedBy.begin());
-      this.#byEvent.set(event, [...(this.#byEvent.get(event) ?? []), name]);
+      for (const one of new Set([event, start ?? event, cancel ?? event]))
+        this.#byEvent.set(one, [...(this.#byEvent.get(one) ?? []), name]);
       this.#figures.set(name, new Figure());
     }
   }
@@ -197,7 +163,10 @@ export class Declared {
   }
 
   #observe({ node, time, id, name }: TraceEvent, handle: (at: Observation) => void): void {
-    const emit: Observation["emit"] = (derived, data) => this.#count({ name: derived, data, node, time, id });
+    const emit: Observation["emit"] = (derived, data) => {
+      this.#origins.set(derived, name);
+      this.#count({ name: derived, data, node, time, id });
+    };
     try {
       handle({ timeNs: time, source: node, emit });
     } catch (error) {
@@ -207,25 +176,51 @@ export class Declared {
 
   #count(event: Emitted): void {
     for (const name of this.#byEvent.get(event.name) ?? []) {
-      const [figure, metric] = [this.#figures.get(name) as Figure, this.#metrics[name] as EventMetric];
-      this.#add(figure, metric, event);
-      if (metric.by !== undefined) this.#addToSeries(name, figure, metric, event);
+      const [metric, started] = [this.#metrics[name] as EventMetric, this.#started.get(name)];
+      if (event.name === metric.start) {
+        started?.start(event);
+        continue;
+      }
+      const lengthNs = started?.end(event);
+      if (event.name !== metric.event) continue;
+      const value = metric.field === undefined ? lengthNs : fieldOf(event, metric.field);
+      if (started !== undefined && metric.field === undefined && value === undefined) continue;
+      for (const figure of this.#figuresOf(name, event)) this.#add(figure, metric, event, value);
     }
   }
 
-  #addToSeries(name: string, overall: Figure, metric: EventMetric, event: Emitted): void {
-    let figure = overall;
-    for (const field of metric.by ?? []) {
-      const label = labelOf((event.data as { readonly [field: string]: unknown } | null | undefined)?.[field]);
-      if (!figure.series.has(label)) {
-        if (overall.seriesCount === MOST_SERIES)
-          return void this.#problems.add(`the metric ${name} has over ${MOST_SERIES} series; later ones were left out`);
+  /** The overall figure, and the series of each of the event's labels. */
+  #figuresOf(name: string, event: Emitted): Figure[] {
+    const overall = this.#figures.get(name) as Figure;
+    const figures = [overall];
+    for (const field of this.#metrics[name]?.by ?? []) {
+      const [label, { series }] = [labelOf(fieldOf(event, field)), figures.at(-1) as Figure];
+      if (!series.has(label)) {
+        overall.isTruncated ||= overall.seriesCount === MOST_SERIES;
+        if (overall.isTruncated) break;
         overall.seriesCount += 1;
-        figure.series.set(label, new Figure());
+        series.set(label, new Figure());
       }
-      figure = figure.series.get(label) as Figure;
-      this.#add(figure, metric, event);
+      figures.push(series.get(label) as Figure);
     }
+    return figures;
+  }
+
+  /** The run has ended. An open interval counts with its length so far, but not in `.count`. */
+  end(timeNs: number): void {
+    for (const [name, started] of this.#started) {
+      const metric = this.#metrics[name] as EventMetric;
+      const medianNs = this.#figures.get(name)?.values.percentile(500) ?? 0;
+      // One that has only just started would make the percentiles look better.
+      for (const start of started.open.filter(({ time }) => timeNs - time > medianNs).reverse())
+        for (const figure of this.#figuresOf(name, start)) {
+          const { count, closedNs, longestNs } = figure.open ?? { count: 0, closedNs: figure.greatest, longestNs: 0 };
+          figure.open = { count: count + 1, closedNs, longestNs: Math.max(longestNs, timeNs - start.time) };
+          this.#measure(figure, metric, { ...start, time: timeNs }, timeNs - start.time);
+          if (figure.greatest === timeNs - start.time) figure.at = { event: start.id, timeNs: start.time };
+        }
+    }
+    this.#started.clear();
   }
 
   /** What has become of a node: it has started or stopped, or a fault strikes it, or does no more. */
@@ -235,13 +230,13 @@ export class Declared {
     for (const [observer, memory] of this.#memories) this.#observe(event, (at) => observer.onCrash?.(memory, at));
   }
 
-  #add(figure: Figure, metric: EventMetric, event: Emitted): void {
-    const { field, everywhere, detects } = metric;
+  #add(figure: Figure, metric: EventMetric, event: Emitted, value: unknown): void {
+    const { everywhere, detects } = metric;
     figure.count += 1;
     const data = event.data as { readonly [field: string]: unknown } | null | undefined;
     if (everywhere !== undefined) figure.reach(textOf(data?.[everywhere]), event.node);
     if (!isMeasured(metric)) return this.#follow(figure, event.time, (before) => before + 1);
-    if (detects === undefined) return this.#measure(figure, metric, event, data?.[field as string]);
+    if (detects === undefined) return this.#measure(figure, metric, event, value);
     const node = textOf(data?.[detects]);
     const absence = this.#absences.of(node, event.time);
     if (absence !== undefined) this.#measure(figure, metric, event, absence);
@@ -260,6 +255,9 @@ export class Declared {
       return;
     }
     figure.values.add(scaled);
+    figure.cadence.sample(event.time, value as number);
+    if (kindOf(metric) === "gauge" && metric.gauge !== "shared" && metric.derivedBy === undefined)
+      figure.latest.set(event.node, { timeNs: event.time, value: value as number });
     figure.last = value as number;
     figure.sum += value as number;
     if (figure.greatest === null || (value as number) > figure.greatest) {
@@ -290,7 +288,7 @@ export class Declared {
       // A count of 0 needs evidence that the label exists, or a misspelt one would pass `== 0`.
       for (const labels of this.#labelsLike(metric.by)) {
         values[`${seriesName(name, labels)}.count`] = 0;
-        if (metric.sum) values[`${seriesName(name, labels)}.sum`] = 0;
+        if (hasSum(metric)) values[`${seriesName(name, labels)}.sum`] = 0;
       }
       for (const [labels, series] of figure.below()) this.#report(values, seriesName(name, labels), series, metric);
     }
@@ -306,15 +304,20 @@ export class Declared {
 
   #report(values: MetricValues, name: string, figure: Figure, metric: EventMetric): void {
     const { perNode, everywhere, detects } = metric;
-    values[`${name}.count`] = figure.count;
+    values[`${name}.count`] = countsItems(metric) ? figure.sum : figure.count;
     if (perNode === true) values[`${name}.perNode`] = figure.count / this.#nodes.length;
     if (everywhere !== undefined) values[`${name}.residue`] = figure.residue(this.#nodes.length);
     if (detects !== undefined) values[`${name}.falseAlarms`] = figure.falseAlarms;
     if (!isMeasured(metric)) return;
-    const [p50, p99, p999] = figure.values
-      .percentiles(500, 990, 999)
-      .map((value) => (value === null || isWhole(unitOf(metric)) ? value : value / FINE));
-    const figures = { p50, p99, p999, max: figure.greatest, last: figure.last, ...(metric.sum && { sum: figure.sum }) };
+    const isGauge = kindOf(metric) === "gauge";
+    // A gauge is judged by its worst label, so that idle partitions do not hide a busy one.
+    const all = (isGauge ? figure.leaves().map(([, series]) => series) : [figure]).map((one) => {
+      const percentiles = one.values.percentiles(500, 990, 999);
+      const scaled = percentiles.map((value) => (value === null || isWhole(unitOf(metric)) ? value : value / FINE));
+      return [...scaled, isGauge ? one.level() : one.last];
+    });
+    const [p50, p99, p999, last] = [0, 1, 2, 3].map((at) => highest(all.map((one) => one[at] ?? null)));
+    const figures = { p50, p99, p999, max: figure.greatest, last, ...(hasSum(metric) && { sum: figure.sum }) };
     for (const [statistic, value] of Object.entries(figures))
       values[`${name}.${statistic}`] = figure.strange === undefined ? (value ?? null) : null;
   }
@@ -326,16 +329,51 @@ export class Declared {
         ? []
         : [`the metric ${name} was not measured because it needs non-negative numbers: ${strange}`],
     );
-    return [...unmeasured, ...this.#problems];
+    const truncated = [...this.#figures].flatMap(([name, { isTruncated }]) =>
+      isTruncated ? [`the metric ${name} has over ${MOST_SERIES} series; later ones were left out`] : [],
+    );
+    return [...unmeasured, ...truncated, ...this.#problems];
   }
 
   /** How each metric went; of one that was never measured nothing. */
-  courses(): Record<string, Course> {
-    return Object.fromEntries(
-      [...this.#figures].flatMap(([name, { course }]) =>
-        course.length === 0 ? [] : [[name, { everyNs: this.#partNs, unit: this.#unitOf(name), values: course }]],
-      ),
-    );
+  courses(end?: RunEnd): Record<string, Course> {
+    const courses: Record<string, Course> = {};
+    for (const [name, { course, open }] of this.#figures) {
+      if (course.length === 0) continue;
+      const own = this.#measured(name, []) as Measured;
+      const stale = end && kindOf(own.metric) === "gauge" && firstStale([own, ...this.#sourcesOf(own)], end);
+      courses[name] = {
+        everyNs: this.#partNs,
+        unit: this.#unitOf(name),
+        values: course,
+        ...(stale && { staleSinceNs: stale.sinceNs }),
+        ...(open !== undefined && isOverdue(open) && { open: open.count }),
+      };
+    }
+    return courses;
+  }
+
+  /** Undefined for a figure that only counts or adds up events, and for one of another family. */
+  evidence(claim: Claim, end: RunEnd): Evidence | undefined {
+    const { figure = claim.metric, values = [] } = readLabelled(claim.metric) ?? {};
+    const measured = this.#measured(figure.replace(/\.\w+$/, ""), values);
+    if (measured === undefined || !/\.(p\d+|max|last|sum)$/.test(figure)) return undefined;
+    const isTotal = figure.endsWith(".sum") && measured.figure.open === undefined;
+    return isTotal ? undefined : figureEvidence(measured, this.#sourcesOf(measured), claim, end);
+  }
+
+  #measured(name: string, labels: readonly string[]): Measured | undefined {
+    const figure = labels.reduce((above, label) => above?.series.get(label), this.#figures.get(name));
+    return figure && { name, labels, figure, metric: this.#metrics[name] as EventMetric };
+  }
+
+  /** The gauges of the event that a metric's own event is derived from, with the labels that they share. */
+  #sourcesOf({ metric, labels }: Measured): Measured[] {
+    return (this.#byEvent.get(this.#origins.get(metric.event) ?? "") ?? []).flatMap((name) => {
+      const source = this.#metrics[name] as EventMetric;
+      const shares = labels.every((_, at) => source.by?.[at] === metric.by?.[at]);
+      return kindOf(source) === "gauge" && shares ? (this.#measured(name, labels) ?? []) : [];
+    });
   }
 
   /** The same for each combination of a metric's labels. */
@@ -370,10 +408,15 @@ export class Declared {
     copy.#absences = this.#absences.copy();
     for (const [name, figure] of this.#figures) copy.#figures.set(name, figure.copy());
     for (const [observer, memory] of this.#memories) copy.#memories.set(observer, structuredClone(memory));
+    for (const [name, started] of this.#started) copy.#started.set(name, started.copy());
+    for (const [derived, origin] of this.#origins) copy.#origins.set(derived, origin);
     for (const problem of this.#problems) copy.#problems.add(problem);
     return copy;
   }
 }
+
+const highest = (values: readonly (number | null)[]): number | null =>
+  values.reduce((most, value) => (value === null ? most : Math.max(most ?? value, value)), null);
 
 /** Any value as JSON, including those that `JSON.stringify` rejects. */
 const quoted = (value: unknown): string =>

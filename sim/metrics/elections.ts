@@ -5,7 +5,7 @@
  *
  * It begins with the run, and with the loss of a leader: when it crashes, pauses or steps down, or when so many nodes
  * have missed a message of it, because of a cut or because they are down, that it reaches no majority. A leader that
- * goes on, or reaches a majority again, before another one is elected was not lost. Where a leader is replaced that was
+ * goes on, or reaches a majority again, needs no election, so its absence counts only in the maximum. Where a leader is replaced that was
  * not lost, because messages are slow, the time begins when its successor calls the election.
  */
 import type { TraceEvent } from "../trace/event.ts";
@@ -20,7 +20,7 @@ export const electionMetrics: Readonly<Record<string, MetricInfo>> = {
   "election.time": time("the most recent election"),
   "election.time.p50": time("the median"),
   "election.time.p99": time("the 99th percentile"),
-  "election.time.max": time("the maximum"),
+  "election.time.max": { unit: "duration", summary: "The longest time without a leader that reaches a majority, including one that lasts until the end of the run." },
 };
 
 /** What the elections of all parts add up to. */
@@ -29,15 +29,20 @@ export class ElectionTotals {
   lastWon: MetricMoment | undefined;
   lastNs: number | null = null;
   times = new Histogram();
+  /** The longest absence of a leader that then went on. */
+  absenceNs = 0;
 
-  report(values: MetricValues): void {
-    const [p50, p99] = this.times.percentiles(500, 990) as [number | null, number | null];
+  /** `openNs`: how long each group that has no leader has been without one. */
+  report(values: MetricValues, openNs: readonly number[]): void {
+    const times = this.times.copy();
+    for (const ns of openNs) if (ns > (this.times.percentile(500) ?? 0)) times.add(ns);
+    const [p50, p99] = times.percentiles(500, 990) as [number | null, number | null];
     values["elections.started"] = this.started;
     values["leader.changes"] = this.times.count;
-    values["election.time"] = this.lastNs;
+    values["election.time"] = openNs.length > 0 ? Math.max(...openNs) : this.lastNs;
     values["election.time.p50"] = p50;
     values["election.time.p99"] = p99;
-    values["election.time.max"] = this.times.max;
+    values["election.time.max"] = times.max === null ? null : Math.max(times.max, this.absenceNs);
   }
 
   copy(): ElectionTotals {
@@ -86,7 +91,9 @@ export class Elections {
   }
 
   resume(event: TraceEvent): void {
-    if (event.node === this.#leader) this.#pausedAt = NEVER;
+    if (event.node !== this.#leader) return;
+    this.#noteAbsence(event.time);
+    this.#pausedAt = NEVER;
   }
 
   /** A message from node to node has arrived. Cheap while the leader is heard. */
@@ -94,7 +101,19 @@ export class Elections {
     if (this.#missing === 0 || event.peer !== this.#leader || this.#hasMissed[event.node] !== 1) return;
     this.#hasMissed[event.node] = 0;
     this.#missing -= 1;
-    if (!this.#isInMinority()) this.#cutOffAt = NEVER;
+    if (this.#isInMinority()) return;
+    this.#noteAbsence(event.time);
+    this.#cutOffAt = NEVER;
+  }
+
+  /** How long there has been no leader; undefined if there is one. */
+  leaderlessNs(nowNs: number): number | undefined {
+    const lost = [this.#goneAt, this.#pausedAt, this.#cutOffAt].filter((at) => at !== NEVER);
+    return lost.length === 0 ? undefined : nowNs - Math.min(...lost);
+  }
+
+  #noteAbsence(nowNs: number): void {
+    this.#totals.absenceNs = Math.max(this.#totals.absenceNs, this.leaderlessNs(nowNs) ?? 0);
   }
 
   /** A message from node to node was lost; `node` is where it was to go. */
@@ -132,8 +151,8 @@ export class Elections {
 
   /** Since when there has been no leader, where one is elected now. */
   #lostAt(won: TraceEvent): number {
-    const lost = [this.#goneAt, this.#pausedAt, this.#cutOffAt].filter((at) => at !== NEVER);
-    if (lost.length > 0) return Math.min(...lost);
+    const leaderlessNs = this.leaderlessNs(won.time);
+    if (leaderlessNs !== undefined) return won.time - leaderlessNs;
     const calledAt = this.#calledAt[won.node] ?? NEVER;
     return calledAt === NEVER ? won.time : calledAt;
   }

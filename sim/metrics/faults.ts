@@ -19,7 +19,7 @@ interface Load {
 
 const detection = (which: string): MetricInfo => ({ unit: "duration", summary: `An estimate of the time to detect: from the start of a fault to the next election, membership event, disconnect or disk error that involves its nodes. The fault need not have caused that event. The ${which} over the faults that had one.` });
 const unavailability = (which: string): MetricInfo => ({ unit: "duration", isHarmful: true, summary: `The total outage attributed to a fault. The ${which} over all faults during which clients were active.` });
-const recovery = (which: string): MetricInfo => ({ unit: "duration", isHarmful: true, summary: `Time to recover: from the start of a fault until its last outage ends, or 0 if it caused none. The ${which} over all faults that the cluster recovered from.` });
+const recovery = (which: string): MetricInfo => ({ unit: "duration", isHarmful: true, summary: `Time to recover: from the start of a fault until its last outage ends, or 0 if it caused none. The ${which} over all faults. An outage that never ended counts with its length so far.` });
 
 export const faultMetrics: Readonly<Record<string, MetricInfo>> = {
   "faults.detection.mean": detection("mean"),
@@ -135,7 +135,7 @@ export class FaultCosts {
   report(values: MetricValues, load: Load, outages: readonly Outage[]): void {
     const costs = [...this.#settled.values(), ...this.#open.values()].map((struck) => costOf(struck, load, outages));
     for (const name of ["detection", "unavailable", "recovery"] as const) {
-      const times = costs.map((cost) => cost[`${name}Ns`]).filter((ns) => ns !== null);
+      const times = costs.map((cost) => cost[`${name}Ns`] ?? (name === "recovery" ? cost.unavailableNs : null)).filter((ns) => ns !== null);
       const sum = times.reduce((all, ns) => all + ns, 0);
       values[`faults.${name}.mean`] = times.length === 0 ? null : Math.round(sum / times.length);
       values[`faults.${name}.max`] = times.length === 0 ? null : times.reduce((most, ns) => Math.max(most, ns), 0);

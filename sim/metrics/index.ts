@@ -1,6 +1,8 @@
 /**
  * Folds over the event stream: the figures of a run, a file a family. The same fold works online and from a trace file.
  */
+import type { Evidence } from "../check/evidence.ts";
+import { formatMetric, formatCount } from "../explain/units.ts";
 import { PassingMap } from "../data/passing-map.ts";
 import { LEAVES, type TraceEvent, type TraceSink } from "../trace/event.ts";
 import { longPollOf } from "../trace/outage.ts";
@@ -11,15 +13,17 @@ import { costMetrics, costOf, reportCost, type Cost, type Prices } from "./cost.
 import { Declared, declaredInfo, type Course, type DeclaredMetrics, type Series } from "./declared.ts";
 import { diskMetrics, Disks } from "./disk.ts";
 import { electionMetrics } from "./elections.ts";
+import { metricEvidence } from "./evidence.ts";
 import { FaultCosts, faultMetrics, type FaultCost } from "./faults.ts";
 import { Inbox, inboxMetrics } from "./inbox.ts";
+import type { Claim, RunEnd } from "./kinds/gaps.ts";
 import { Latency, latencyInfo, latencyMetrics } from "./latency.ts";
 import { Leaderships } from "./leaderships.ts";
 import { linkMetrics, LinkQueues } from "./link.ts";
 import { lostMetrics } from "./lost.ts";
 import { messageMetrics, Messages } from "./messages.ts";
 import type { Invocation, MetricInfo, MetricMoment, MetricValues } from "./metric.ts";
-import { isAnswer, operationMetrics, Operations } from "./operations.ts";
+import { isAnswer, operationMetrics, Operations, type Tally } from "./operations.ts";
 import { availabilityMetrics, availabilityValues, outageMoment } from "./outages/metrics.ts";
 import type { Outage } from "./outages/outage.ts";
 import { OutageTracker, type OutageOptions } from "./outages/tracker.ts";
@@ -65,6 +69,14 @@ export function metricInfo(name: string): MetricInfo | undefined {
   return Object.hasOwn(metrics, name) ? metrics[name] : (latencyInfo(name) ?? declaredInfo(name) ?? partInfo(name));
 }
 
+/** A metric's value in its unit. */
+export function formatValue(name: string, value: number | null): string {
+  const { unit = "number", per } = metricInfo(name) ?? {};
+  if (per === undefined || value === null) return formatMetric(value, unit);
+  const seconds = value / 1e9;
+  return `${seconds < 100 ? Number(seconds.toPrecision(3)) : formatCount(Math.round(seconds))} ${per}-seconds`;
+}
+
 export interface MetricsConfig {
   /** How many nodes there are: endpoints from this number on are clients. */
   readonly nodes: number;
@@ -108,6 +120,8 @@ export class Metrics implements TraceSink {
   /** Operations from here on are a last look at what the workload has left, and count nowhere. */
   #lastLook = Infinity;
   #nowNs = 0;
+  #events = 0;
+  #lastOperationNs = 0;
   #operations = new Operations();
   /** By the operation's number. */
   #pending = new PassingMap<Invocation>();
@@ -143,6 +157,7 @@ export class Metrics implements TraceSink {
 
   event(event: TraceEvent): void {
     this.#nowNs = event.time;
+    this.#events += 1;
     this.#outageList = undefined;
     if (event.kind === "invoke" && event.node >= this.#outside) this.#lastLook = Math.min(this.#lastLook, event.operation);
     if (event.operation >= this.#lastLook) return;
@@ -201,11 +216,11 @@ export class Metrics implements TraceSink {
     this.#disks.report(values, answered);
     this.#inbox.report(values);
     this.#links.report(values);
-    this.#elections.report(values);
+    this.#elections.report(values, nowNs);
     this.#cluster.report(values);
     this.#faults.report(values, this.#outages, this.outages());
     this.#declared.report(values);
-    this.#parts?.report(values);
+    this.#parts?.report(values, nowNs);
     reportCost(values, this.cost());
     for (const [name, value] of this.#extra) values[name] = value;
     return values;
@@ -216,14 +231,27 @@ export class Metrics implements TraceSink {
     return (this.#outageList ??= this.#outages.outages(this.#nowNs));
   }
 
+  /** What a metric examined, and what it could not see. `own`: from a sampler outside this fold. */
+  evidence(claim: Claim, end: RunEnd, own?: Evidence): Evidence {
+    const observed = { tallies: this.tallies, outages: this.outages(), events: this.#events, lastOperationNs: this.#lastOperationNs, end };
+    const ofElections = claim.metric.startsWith("election.time") ? this.#elections.evidence(claim, this.#nowNs) : this.#parts?.evidence(claim, this.#nowNs);
+    const info = metricInfo(claim.metric) ?? { unit: "number", summary: "" };
+    return metricEvidence(claim, info, observed, own ?? ofElections ?? this.#declared.evidence(claim, end));
+  }
+
+  /** The workload's operations, by name. */
+  get tallies(): ReadonlyMap<string, Tally> {
+    return this.#operations.tallies;
+  }
+
   /** How many of the workload's operations failed, not counting mismatches. */
   get failed(): number {
     return this.#operations.fail + this.#operations.refused;
   }
 
   /** How the protocol's own metrics went over the run. */
-  courses(): Record<string, Course> {
-    return this.#declared.courses();
+  courses(end?: RunEnd): Record<string, Course> {
+    return this.#declared.courses(end);
   }
 
   /** The same by label. */
@@ -268,6 +296,8 @@ export class Metrics implements TraceSink {
   copy(): Metrics {
     const copy = new Metrics(this.#config);
     copy.#nowNs = this.#nowNs;
+    copy.#lastOperationNs = this.#lastOperationNs;
+    copy.#events = this.#events;
     copy.#lastLook = this.#lastLook;
     copy.#operations = this.#operations.copy();
     copy.#pending = new PassingMap(this.#pending);
@@ -308,6 +338,7 @@ export class Metrics implements TraceSink {
   }
 
   #operation(event: TraceEvent): void {
+    this.#lastOperationNs = event.time;
     if (event.kind === "invoke") return this.#invoke(event);
     // A trace that is read from its middle may lack the invocation.
     const invocation = this.#pending.get(event.operation);
@@ -316,6 +347,7 @@ export class Metrics implements TraceSink {
       this.#operations.refuse(event);
       return this.#outages.fail(event, invocation?.timeNs ?? event.time);
     }
+    this.#operations.tally(event.name).completed += 1;
     if (event.kind === "ok") this.#operations.ok += 1;
     else if (event.reason === "mismatch") this.#operations.mismatch += 1;
     else this.#operations.refused += 1;
@@ -328,6 +360,7 @@ export class Metrics implements TraceSink {
 
   #invoke(event: TraceEvent): void {
     this.#operations.invoked += 1;
+    this.#operations.tally(event.name).invoked += 1;
     this.#pending.set(event.operation, { event: event.id, timeNs: event.time });
     this.#staleness.invoke(event);
     this.#outages.invoke(event);
@@ -347,6 +380,8 @@ export class Metrics implements TraceSink {
         this.#elections.emit(event);
         this.#declared.emit(event);
         return this.#faults.emit(event);
+      case "end":
+        return this.#declared.end(event.time);
       case "boot":
         return this.#declared.follow("boot", event);
       case "crash":

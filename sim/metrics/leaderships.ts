@@ -1,6 +1,9 @@
 /** The elections of a whole system: those of the protocol itself, and those of each of its parts. */
+import type { Evidence } from "../check/evidence.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import { Elections, ElectionTotals } from "./elections.ts";
+import { intervalEvidence } from "./evidence.ts";
+import type { Claim } from "./kinds/gaps.ts";
 import type { MetricMoment, MetricValues } from "./metric.ts";
 
 /** The part that an event or message belongs to: `config` for `config/election.won`, "" for the protocol itself. */
@@ -57,8 +60,18 @@ export class Leaderships {
     this.#groupOfMessage(event)?.drop(event);
   }
 
-  report(values: MetricValues): void {
-    this.#totals.report(values);
+  report(values: MetricValues, nowNs: number): void {
+    this.#totals.report(values, this.#openNs(nowNs));
+  }
+
+  evidence(claim: Claim, nowNs: number): Evidence {
+    const [openNs, { times }] = [this.#openNs(nowNs), this.#totals];
+    const open = { count: openNs.length, longestNs: Math.max(0, ...openNs), closedNs: times.max };
+    return intervalEvidence(times.count + open.count, open, claim);
+  }
+
+  #openNs(nowNs: number): number[] {
+    return [...this.#groups.values()].flatMap((group) => group.leaderlessNs(nowNs) ?? []);
   }
 
   copy(): Leaderships {

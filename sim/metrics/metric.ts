@@ -12,6 +12,10 @@ export interface MetricInfo {
   readonly isWelcome?: true;
   /** Whether more of it hurts users, so that an expectation with a lower bound demands harm. */
   readonly isHarmful?: true;
+  /** Whether it is a lag or a delay, which looks good in a system that does no work. */
+  readonly needsLoad?: true;
+  /** For a sum of intervals that overlap: what each belongs to. It is then in `partition-seconds`, and no length of time. */
+  readonly per?: string;
 }
 
 /** Metrics by name; null where nothing was measured. */

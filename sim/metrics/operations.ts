@@ -28,7 +28,17 @@ const READ_ONLY: ReadonlySet<string> = new Set(["read", "get", "length", "peek",
 /** Whether an operation of this name leaves the data unchanged. Operations of custom models count as writes. */
 export const isReadOnly = (f: string): boolean => READ_ONLY.has(f);
 
+/** The operations of one name. */
+export interface Tally {
+  invoked: number;
+  completed: number;
+  /** With an unknown outcome, other than those that the end of the run interrupted. */
+  timedOut: number;
+}
+
 export class Operations {
+  /** By name of operation. */
+  tallies = new Map<string, Tally>();
   invoked = 0;
   ok = 0;
   mismatch = 0;
@@ -56,7 +66,14 @@ export class Operations {
     else this.retries += 1;
   }
 
+  tally(f: string): Tally {
+    let tally = this.tallies.get(f);
+    if (tally === undefined) this.tallies.set(f, (tally = { invoked: 0, completed: 0, timedOut: 0 }));
+    return tally;
+  }
+
   refuse(event: TraceEvent): void {
+    if (event.kind === "info" && event.reason !== "end of run") this.tally(event.name).timedOut += 1;
     if (event.kind === "info") this.info += 1;
     else this.fail += 1;
     this.firstRefused ??= { event: event.id, timeNs: event.time };
@@ -78,6 +95,6 @@ export class Operations {
   }
 
   copy(): Operations {
-    return Object.assign(new Operations(), this);
+    return Object.assign(new Operations(), this, { tallies: structuredClone(this.tallies) });
   }
 }

@@ -1,6 +1,8 @@
 /** The election and message metrics of each part of a protocol, such as `shard-2.leader.changes`. */
+import type { Evidence } from "../check/evidence.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import { electionMetrics } from "./elections.ts";
+import type { Claim } from "./kinds/gaps.ts";
 import { Leaderships, partOf } from "./leaderships.ts";
 import type { MetricInfo, MetricValues } from "./metric.ts";
 
@@ -64,10 +66,16 @@ export class PartMetrics {
     counts.bytes += event.bytes;
   }
 
-  report(values: MetricValues): void {
+  /** Undefined unless the claim is about a part's time without a leader. */
+  evidence(claim: Claim, nowNs: number): Evidence | undefined {
+    const part = /^([^.]+)\.election\.time/.exec(claim.metric)?.[1];
+    return this.#parts.get(part ?? "")?.elections.evidence(claim, nowNs);
+  }
+
+  report(values: MetricValues, nowNs: number): void {
     for (const [part, { elections, sent, bytes }] of this.#parts) {
       const own: MetricValues = { "messages.sent": sent, "messages.bytes": bytes };
-      elections.report(own);
+      elections.report(own, nowNs);
       for (const name in perPart) values[`${part}.${name}`] = own[name] ?? null;
     }
   }

@@ -2,8 +2,11 @@
  * Follower lag and log size. They are sampled from what the nodes show, not counted from events, so measuring them does
  * not change a digest. They apply to any protocol or part that shows `commitIndex` and `log`.
  */
+import type { Evidence } from "../check/evidence.ts";
 import { Log } from "../data/log.ts";
 import { Histogram } from "./histogram.ts";
+import { Cadence } from "./kinds/cadence.ts";
+import { staleSince, staleText, type Claim, type RunEnd } from "./kinds/gaps.ts";
 import type { MetricInfo } from "./metric.ts";
 
 type Shown = { readonly [field: string]: unknown };
@@ -13,6 +16,7 @@ const COMMIT_INDEX = "commitIndex";
 
 const lag = (which: string): MetricInfo => ({
   unit: "count",
+  needsLoad: true,
   summary: `How many entries a follower's commit index is behind its leader's, sampled every 100 ms: ${which}. A follower that is down counts with its last value.`,
 });
 
@@ -28,6 +32,7 @@ export const replicationMetrics: Readonly<Record<string, MetricInfo>> = {
 
 export class ReplicationSampler {
   readonly #lag = new Histogram();
+  readonly #cadence = new Cadence();
   #mostEntries: number | null = null;
   /** By part and node: the last commit index seen. */
   readonly #committed = new Map<string, Map<string, number>>();
@@ -37,7 +42,9 @@ export class ReplicationSampler {
     for (const [node, shown] of nodes)
       for (const field in shown) if (field.endsWith(COMMIT_INDEX)) this.#note(field, node, shown);
     if (this.#committed.size === 0 && nodes.size > 0) return Infinity;
+    const before = this.#lag.count;
     for (const [prefix, committed] of this.#committed) this.#measureLag(prefix, committed, nodes);
+    if (this.#lag.count > before) this.#cadence.sample(nowNs, 0);
     return nowNs - (nowNs % INTERVAL_NS) + INTERVAL_NS;
   }
 
@@ -59,6 +66,14 @@ export class ReplicationSampler {
     const progress = nodes.get(name)?.[`${prefix}matchIndex`];
     const followers = typeof progress === "object" && progress !== null ? Object.keys(progress) : committed.keys();
     for (const node of followers) if (node !== name) this.#lag.add(Math.max(0, index - (committed.get(node) ?? 0)));
+  }
+
+  /** Lag is sampled only while there is a leader. Undefined for a claim about another metric. */
+  evidence({ metric, isUpperBound }: Claim, end: RunEnd): Evidence | undefined {
+    if (!metric.startsWith("follower.lag.")) return undefined;
+    const sinceNs = isUpperBound ? staleSince(this.#cadence, end) : undefined;
+    const gap = sinceNs === undefined ? undefined : staleText("follower.lag", sinceNs, end);
+    return { count: this.#lag.count, noun: "sample", gap };
   }
 
   values(): { readonly [metric: string]: number | null } {

@@ -1,15 +1,32 @@
 /** Metrics of a protocol's own, made from what it emits. */
 
 /**
+ * - `count`: events are only counted.
+ * - `amount`: each event's field is added up. With the unit `count`, `.count` is that total.
+ * - `gauge`: the field samples a level. The worst label decides, and a series that stops is stale.
+ * - `interval`: a duration. With `start`, an interval that is open at the end of the run counts.
+ * - `sample`: each event's field is a value of its own, such as the size of a batch.
+ */
+export type MetricKind = "count" | "amount" | "gauge" | "interval" | "sample";
+
+/**
  * A figure of the protocol's own, from one of its events: `"consumer.lag": { event: "polled", field: "lag", summary: "…" }`. A run
  * measures `consumer.lag.count`, how often the event happened, and of the field's numbers `.p50`, `.p99`, `.p999`, `.max` and `.last`.
  * They stand in reports, in `expect` and in sweeps; the report shows how the figure went over the run.
  */
 export interface EventMetric {
+  /** Inferred from the other fields if it is left out. */
+  readonly kind?: MetricKind;
   /** The event, as `ctx.emit` names it. */
   readonly event: string;
   /** The field that holds the number, from 0; without it, events are only counted. A duration is in nanoseconds. */
   readonly field?: string;
+  /** For an interval: the event that starts it. `event` ends it, and needs no `field`. */
+  readonly start?: string;
+  /** For an interval: an event that discards it. */
+  readonly cancel?: string;
+  /** For intervals that overlap: the field of those events that identifies one. `.sum` is then printed in `partition-seconds`. */
+  readonly key?: string;
   /** `number` unless said otherwise. */
   readonly unit?: "count" | "ratio" | "duration" | "bytes" | "number";
   /** Also measures `.perNode`: how often the event happened, for each node of the cluster. */

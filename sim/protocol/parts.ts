@@ -144,7 +144,12 @@ function metricsOf({ metrics, parts = {} }: AnyProtocol): NonNullable<AnyProtoco
   const others = Object.entries(parts).flatMap(([part, one]) =>
     Object.entries(one.metrics ?? {}).map(([name, metric]) => [
       `${part}.${name}`,
-      { ...metric, event: outside(part, metric.event) },
+      {
+        ...metric,
+        event: outside(part, metric.event),
+        ...(metric.start !== undefined && { start: outside(part, metric.start) }),
+        ...(metric.cancel !== undefined && { cancel: outside(part, metric.cancel) }),
+      },
     ]),
   );
   return { ...metrics, ...Object.fromEntries(others) };

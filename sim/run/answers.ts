@@ -1,33 +1,52 @@
 /** Whether a run has shown anything: where no client was served, a protocol that does nothing does nothing wrong. */
+import { weigh } from "../check/evidence.ts";
 import { countOf, formatCount } from "../explain/index.ts";
 import type { MetricValues } from "../metrics/index.ts";
-import type { ExpectationResult, FaultResult } from "../scenario/outcome/result.ts";
-import type { Expectation, Scenario } from "../scenario/scenario.ts";
+import type { Tally } from "../metrics/operations.ts";
+import type { ExpectationResult } from "../scenario/outcome/result.ts";
+import type { Expectation } from "../scenario/scenario.ts";
 
 /** Metrics that say something of clients that are not served. */
 const OF_SERVICE = /^(operations|availability|unavailable)\b/;
+/** Fewer attempts can all fall into one failover. */
+const MIN_ATTEMPTS = 5;
 
 /** An expectation that was judged. */
 type Judged = readonly [expectation: Expectation, result: ExpectationResult];
 
 /**
- * The verdict on a run in which nobody was served: open, unless one of its expectations asks for just that, or has found the
- * failure that it expected. Undefined where somebody was.
+ * The verdict on a run in which no operation completed, or none of one kind: unknown, unless one of its expectations asks
+ * for just that, or has found the failure that it expected. Undefined if every kind completed.
  */
-export function judgeAnswers(values: MetricValues, judged: readonly Judged[]): ExpectationResult | undefined {
+export function judgeAnswers(
+  values: MetricValues,
+  tallies: ReadonlyMap<string, Tally>,
+  judged: readonly Judged[],
+): ExpectationResult | undefined {
   const count = (name: string): number => values[`operations.${name}`] ?? 0;
-  if (count("ok") + count("mismatch") + count("refused") > 0 || judged.some(isTelling)) return undefined;
-  return {
-    name: "answers",
-    verdict: "unknown",
-    detail: `${whatClientsGot(count("invoked"), count("fail"))} The run does not show that the protocol works.`,
-  };
+  const completed = count("ok") + count("mismatch") + count("refused");
+  const [never] = neverCompleted(tallies).filter(([, { invoked }]) => invoked >= MIN_ATTEMPTS);
+  const { verdict } = weigh(false, { count: completed, noun: "operation", gap: never && neverText(never) });
+  if (verdict === "pass" || judged.some((one) => isTelling(one, completed))) return undefined;
+  const what =
+    never === undefined || completed === 0
+      ? whatClientsGot(count("invoked"), count("fail"))
+      : `N${neverText(never).slice(1)}.`;
+  return { name: "answers", verdict, detail: `${what} The run does not show that the protocol works.` };
 }
 
-function isTelling([expectation, { verdict }]: Judged): boolean {
+const neverCompleted = (tallies: ReadonlyMap<string, Tally>): [string, Tally][] =>
+  [...tallies].filter(([, { completed }]) => completed === 0);
+
+const neverText = ([f, { invoked }]: [string, Tally]): string =>
+  `no \`${f}\` completed, in ${countOf(invoked, "attempt")}`;
+
+function isTelling([expectation, { verdict, harm }]: Judged, completed: number): boolean {
   if (verdict !== "pass") return false;
-  if (expectation.type === "metric") return OF_SERVICE.test(expectation.metric);
-  return expectation.type === "progress" || !expectation.holds;
+  if (expectation.type !== "metric") return (expectation.type === "progress" && completed === 0) || !expectation.holds;
+  const { metric, comparison } = expectation;
+  const isExactCount = comparison === "==" && /^operations\.(ok|invoked)$/.test(metric);
+  return OF_SERVICE.test(metric) && (harm === true || isExactCount);
 }
 
 function whatClientsGot(invoked: number, failed: number): string {
@@ -38,16 +57,6 @@ function whatClientsGot(invoked: number, failed: number): string {
     ...(unknown > 0 ? [`${formatCount(unknown)} got no response`] : []),
   ];
   return `No operation completed: of ${countOf(invoked, "operation")}, ${parts.join(" and ")}.`;
-}
-
-/** A warning for a run whose faults all missed, because it looks like a test under faults and is none. */
-export function missedFaults(faults: readonly FaultResult[], { protocol }: Scenario): string[] {
-  if (faults.length === 0 || faults.some(({ did }) => did)) return [];
-  const part = Object.keys(protocol.events ?? {})
-    .find((event) => event.endsWith("/election.won"))
-    ?.split("/")[0];
-  const hint = part === undefined ? "" : `; the leader of a part is selected with \`leader(${part})\``;
-  return [`no fault affected any node, so this run tested only the fault-free case${hint}`];
 }
 
 /** A warning for a run that could not follow its schedule. Positions count from 0. */

@@ -6,6 +6,7 @@ import { transactionModels } from "../check/transactional.ts";
 import type { Verdict, VerdictKind } from "../check/verdict.ts";
 import { formatInstant, formatTime } from "../explain/index.ts";
 import { Metrics, metricsJson } from "../metrics/index.ts";
+import type { RunEnd } from "../metrics/kinds/gaps.ts";
 import { ReplicationSampler } from "../metrics/replication.ts";
 import { TraceEncoder } from "../trace/encode.ts";
 import { eventKinds, eventSchema, TRACE_VERSION, type TraceHeader, type TraceSink } from "../trace/event.ts";
@@ -13,7 +14,8 @@ import { outsiders } from "../world/endpoints.ts";
 import { isProgram, ownOperationsOf } from "../runtime/program.ts";
 import { thrownInWords } from "../runtime/thrown.ts";
 import { World, type WorldOptions } from "../world/world.ts";
-import { judgeAnswers, missedFaults, skippedSteps } from "./answers.ts";
+import { judgeAnswers, skippedSteps } from "./answers.ts";
+import { missedFaults, unfiredFaults } from "./unfired.ts";
 import { checkShown, neverDrawn } from "../scenario/protocol/drawn.ts";
 import { judgeGivenUp } from "./given-up.ts";
 import { judge, verdictOf, type Facts } from "../scenario/outcome/expectations.ts";
@@ -123,7 +125,7 @@ export class Run {
     this.#levels = new LevelVerdicts(levels, (level) => this.#check(level));
     const isHistoryKept = options.history !== false || levels.length > 0 || asked.some((one) => one.type === "metric" && one.metric === "writes.lost");
     this.#history = isHistoryKept ? new HistoryLog(config.nodes.length, outsiders(config)) : undefined;
-    this.#progress = new Progress({ refusals: protocol.refusals, outside: config.nodes.length + config.workload.clients });
+    this.#progress = new Progress({ refusals: protocol.refusals, ownOperations: ownOperationsOf(protocol), outside: config.nodes.length + config.workload.clients });
     this.#lastWrite = new LastWrite(config);
     const { stop } = scenario;
     // What a protocol says at its boot is heard before there is a world to interrupt.
@@ -223,6 +225,12 @@ export class Run {
     return { lasting: this.#faults.lasting, settledNs, endNs: this.world.now, isCutShort: !this.#isOver || this.#isStopped || this.world.stepper !== undefined };
   }
 
+  get #runEnd(): RunEnd {
+    const endNs = this.world.now;
+    const isFaultActive = this.#faults.lasting.length > 0 || this.world.nodes.some(({ isHalted }) => isHalted) || this.#faults.lastEndNs === endNs;
+    return { endNs, workloadEndNs: Math.min(endNs, lastOperationNs(this.scenario.world.workload)), isFaultActive };
+  }
+
   #judge(interrupted: boolean, notAskedAtEnd: readonly NotAsked[]): RunResult {
     const { scenario, world } = this;
     const endNs = world.now;
@@ -239,10 +247,11 @@ export class Run {
       convergence: (withinNs) => this.#judgeConvergence(settledNs, withinNs),
       progress: (withinNs) => this.#progress.verdict(withinNs, endNs, (endpoint) => world.nameOf(endpoint), formatInstant),
       metrics: values,
+      evidenceOf: (claim) => this.#metrics.evidence(claim, this.#runEnd, this.#replication.evidence(claim, this.#runEnd)),
       momentOf: (metric) => alertMoment(metric, monitored?.result.alerts) ?? this.#metrics.momentOf(metric),
     });
     const notAsked = [...skipped, ...notAskedAtEnd];
-    const warnings = [...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...(this.#services?.warnings() ?? []), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
+    const warnings = [...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...(this.#services?.warnings() ?? []), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...(interrupted ? [] : unfiredFaults(world.schedules.unstarted, scenario, endNs)), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
     return {
       version: 1,
       scenario: scenario.name,
@@ -292,7 +301,7 @@ export class Run {
   }
 
   #timeSeries(): Pick<RunResult, "courses" | "series"> {
-    const [courses, series] = [this.#metrics.courses(), this.#metrics.series()];
+    const [courses, series] = [this.#metrics.courses(this.#runEnd), this.#metrics.series()];
     return { ...(Object.keys(courses).length > 0 && { courses }), ...(series.length > 0 && { series }) };
   }
 
@@ -318,7 +327,7 @@ export class Run {
     const stoppedBy = this.#isStopped ? stop?.event : undefined;
     const { results, notAsked } = judgePromises(promised, facts, { clients, lasting: this.#faults.lasting, settledNs, endNs: this.world.now, stoppedBy });
     const isAsked = clients > 0 && world.schedule === undefined && stoppedBy === undefined && ![...own, ...results].some(({ verdict }) => verdict === "fail");
-    const unanswered = isAsked ? judgeAnswers(facts.metrics, expect.map((one, index) => [one, own[index] as ExpectationResult])) : undefined;
+    const unanswered = isAsked ? judgeAnswers(facts.metrics, this.#metrics.tallies, expect.map((one, index) => [one, own[index] as ExpectationResult])) : undefined;
     return { expectations: [...own, ...results, ...(unanswered === undefined ? [] : [unanswered])], notAsked };
   }
 
@@ -354,7 +363,7 @@ export class Run {
   #check(level: string): Verdict {
     const { model } = this.scenario;
     try {
-      return check(this.#seen, { consistency: level, failed: this.#metrics.failed, ...(model !== undefined && { model }), ...(this.#options.budget !== undefined && { budget: this.#options.budget }) });
+      return check(this.#seen, { consistency: level, failed: this.#metrics.failed, hasIdleClients: this.#progress.clients < this.scenario.world.workload.clients, ...(model !== undefined && { model }), ...(this.#options.budget !== undefined && { budget: this.#options.budget }) });
     } catch (error) {
       const unjudged = { verdict: "unknown", consistency: level, algorithm: "", operations: this.operations, explored: 0 } as const;
       // What clients were answered fits no operation of the model: nobody can say what it means.

@@ -11,7 +11,7 @@ function verdict(kind: VerdictKind): Verdict {
 }
 
 function facts(some: Partial<Facts> = {}): Facts {
-  return { invariants: 1, violations: [], check: () => verdict("pass"), convergence: () => verdict("pass"), progress: () => verdict("pass"), metrics: {}, ...some };
+  return { invariants: 1, violations: [], check: () => verdict("pass"), convergence: () => verdict("pass"), progress: () => verdict("pass"), metrics: {}, evidenceOf: () => ({ count: 1, noun: "operation" }), ...some };
 }
 
 function judgeOne(expectation: Expectation, some: Partial<Facts> = {}) {

@@ -50,6 +50,7 @@ export const saga = defineProtocol<State, Message, Timer, Options, typeof rules>
       summary: "The duration of orders that were cancelled, including their compensation.",
     },
     "sagas.uncompensated": {
+      kind: "gauge",
       event: "sagas.reconciled",
       field: "uncompensated",
       unit: "count",

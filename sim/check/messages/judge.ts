@@ -4,19 +4,21 @@
  */
 import { UNKNOWN } from "../beginnings.ts";
 import { CheckError } from "../check-error.ts";
+import { weigh } from "../evidence.ts";
 import { mustFit, type Operation } from "../history.ts";
 import { valueText } from "../models/model.ts";
 import { failureAt, type Verdict } from "../verdict.ts";
 import { count, shown, Words } from "../words.ts";
 import { type Finding, logName, rules, told as describe } from "./anomalies.ts";
 import { consumerFindings } from "./consumers.ts";
+import { consumption } from "./consumption.ts";
 import { readCycles } from "./cycles.ts";
 import { FinalPolls, type Missing } from "./final-polls.ts";
 import { inSteps, misfitOf } from "./plain.ts";
 import { type Partition, partitionsOf, withEarlier } from "./partitions.ts";
 
 /** Throws a {@link HistoryError} with every mistake and its place. */
-export function judgeMessages(told: readonly Operation[], lines?: readonly number[], initial?: unknown): Verdict {
+export function judgeMessages(told: readonly Operation[], lines?: readonly number[], initial?: unknown, hasIdleClients = false): Verdict {
   if (initial !== undefined && initial !== UNKNOWN) throw new CheckError("the kafka model starts with empty logs; the only other initial state is `--initial unknown`");
   mustFit(told, misfitOf, lines);
   const operations = told.map(inSteps);
@@ -31,7 +33,7 @@ export function judgeMessages(told: readonly Operation[], lines?: readonly numbe
   const missing = partitions.flatMap((partition) => finalPolls.missingFrom(partition));
   const findings = [...byRules, ...unseen(missing, words), ...readCycles(partitions, operations, words), ...consumerFindings(byKey, operations, isPlain, words)];
   const [first] = findings;
-  if (first === undefined) return { ...base, ...withoutAnomalies(partitions) };
+  if (first === undefined) return { ...base, ...withoutAnomalies(partitions, [...plain].some(({ f }) => f === "send") ? "key" : "partition", hasIdleClients) };
   const failure = { ...failureAt(first.operations), key: "" };
   return { ...base, verdict: "fail", detail: `${first.anomaly}: ${first.detail}`, anomalies: [...new Set(findings.map(({ anomaly }) => anomaly))], failure };
 }
@@ -51,7 +53,8 @@ function unseen(missing: readonly Missing[], words: Words): Finding[] {
 
 const NEEDS_FINAL_READ = "To decide, poll every log to its end after the last send. In a scenario, set `workload.final`.";
 
-function withoutAnomalies(partitions: readonly Partition[]): Pick<Verdict, "verdict" | "detail" | "hint"> {
+/** `unit`: a protocol's `send` names a key, and several keys may share a partition. */
+function withoutAnomalies(partitions: readonly Partition[], unit: "key" | "partition", hasIdleClients: boolean): Pick<Verdict, "verdict" | "detail" | "hint" | "evidence"> {
   const sum = (of: (partition: Partition) => number): number => partitions.reduce((total, partition) => total + of(partition), 0);
   const sent = sum(({ acknowledged }) => acknowledged.length);
   if (sent === 0) return { verdict: "unknown", detail: "no send was acknowledged, so there is nothing to check" };
@@ -59,7 +62,12 @@ function withoutAnomalies(partitions: readonly Partition[]): Pick<Verdict, "verd
     const seen = new Set(polled.map(({ value }) => valueText(value)));
     return acknowledged.filter(({ value }) => !seen.has(valueText(value))).length;
   });
-  if (unpolled === 0) return { verdict: "pass", detail: `${count(sent, "message")} acknowledged and polled in ${count(partitions.length, "partition")}; none lost` };
+  if (unpolled === 0) {
+    const evidence = consumption(partitions, hasIdleClients);
+    const { verdict, reason = evidence.note } = weigh(false, evidence);
+    const detail = `${count(sent, "message")} acknowledged and polled ${unit === "key" ? "on" : "in"} ${count(partitions.length, unit)}; none lost`;
+    return { verdict, detail: reason === undefined ? detail : `${detail}, but ${reason}`, evidence };
+  }
   const detail = `${count(unpolled, "acknowledged message")} ${unpolled === 1 ? "was" : "were"} never polled, and no final read shows whether ${unpolled === 1 ? "it is" : "they are"} still in the log`;
   return { verdict: "unknown", detail, hint: NEEDS_FINAL_READ };
 }

@@ -18,11 +18,12 @@ const expectation = object(
     name: { type: "string" },
     verdict,
     detail: { type: "string", description: "A sentence that explains the verdict." },
+    examined: { ...object({ count, noun: { type: "string" } }), description: "What the check examined, such as 387 and `operation`." },
     harm: { const: true, description: "Present if the expectation demands harm, such as `linearizable: false`, and that harm occurred." },
     event: eventId,
     atNs: nanoseconds("Virtual time of the event that a failure points to."),
   },
-  ["harm", "event", "atNs"],
+  ["examined", "harm", "event", "atNs"],
 );
 
 const violation = object({
@@ -110,7 +111,7 @@ export const resultSchema: object = {
       outages: { type: "array", items: outage },
       schedule: { type: "array", items: { type: "object" }, description: "For a scenario with random faults: the complete list of generated faults. Using it as `faults` gives the same digest." },
       metrics: { type: "object", additionalProperties: { type: ["number", "null"] }, description: "Metrics by name. Durations are in nanoseconds, and their names end in Ns. Null means not measured." },
-      courses: { type: "object", additionalProperties: object({ everyNs: { type: "integer" }, unit: { type: "string" }, values: { type: "array", items: { type: ["number", "null"] } } }), description: "A time series for each metric that the protocol declares: the maximum, or the number of events, in each interval of `everyNs`." },
+      courses: { type: "object", additionalProperties: object({ everyNs: { type: "integer" }, unit: { type: "string" }, values: { type: "array", items: { type: ["number", "null"] } }, staleSinceNs: { type: "integer" }, open: count }, ["staleSinceNs", "open"]), description: "A time series for each metric that the protocol declares: the maximum, or the number of events, in each interval of `everyNs`." },
       series: { type: "array", items: object({ metric: { type: "string" }, labels: { type: "object", additionalProperties: { type: "string" } }, everyNs: { type: "integer" }, unit: { type: "string" }, values: { type: "array", items: { type: ["number", "null"] } } }), description: "The same for each combination of labels, of the metrics that have labels." },
       alerts: alertsSchema,
       slo: sloSchema,

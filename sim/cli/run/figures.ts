@@ -1,7 +1,7 @@
 /** The parts of a run's report about figures: of the clients, and of the cluster. A metric that stayed at zero is left out unless it is expected. */
-import { countOf, formatDuration, formatMetric } from "../../explain/index.ts";
+import { countOf, formatDuration } from "../../explain/index.ts";
 import { outageSymptom } from "../../explain/outages.ts";
-import { metricInfo } from "../../metrics/index.ts";
+import { formatValue, metricInfo } from "../../metrics/index.ts";
 import { lengthOf } from "../../metrics/outages/outage.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 
@@ -24,7 +24,7 @@ export function figuresOf({ metrics, expectations = [] }: Figures): Figure {
   const unitOf = (name: string) => metricInfo(name)?.unit ?? "number";
   const value = (name: string): number | null => metrics[unitOf(name) === "duration" ? `${name}Ns` : name] ?? null;
   const number = (name: string): number => value(name) ?? 0;
-  const text = (name: string): string => formatMetric(value(name), unitOf(name));
+  const text = (name: string): string => formatValue(name, value(name));
   const isShown = (name: string): boolean => number(name) !== 0 || (value(name) === 0 && expectations.some((one) => one.name === name));
   return {
     number, text, isShown,
@@ -75,16 +75,23 @@ function outageParts({ outages = [] }: Figures): string[] {
   return [`${outages.length}, lasting ${lengths}${partial}`, ...when(outages.at(-1)?.isOpen === true, "no recovery")];
 }
 
+/** ` of the metadata group`, if only parts of the protocol hold elections. They say nothing about a partition's leader. */
+function electingParts({ metrics }: Figures): string {
+  const parts = Object.entries(metrics).filter(([name, count]) => name.endsWith(".elections.started") && (count ?? 0) > 0);
+  if (parts.length === 0 || parts.reduce((sum, [, count]) => sum + (count ?? 0), 0) !== metrics["elections.started"]) return "";
+  return parts.length === 1 ? ` of the ${parts[0]?.[0].split(".")[0]} group` : " of a group";
+}
+
 export function clusterRows(result: Figures): string[][] {
   const { number, text, isShown, part, counted } = figuresOf(result);
   const each = (name: string, noun: string): string[] => part(name, text(name) === "1" ? noun : `${noun}s`);
-  const leaderless = when(isShown("election.time.max"), `at most ${text("election.time.max")} without a leader`);
+  const leaderless = when(isShown("election.time.max"), `at most ${text("election.time.max")} without a leader${electingParts(result)}`);
   const queued = (name: string): string[] => when(isShown(`${name}.max`), `length p99 ${text(`${name}.p99`)}, max ${text(`${name}.max`)}`);
   const corruption = when(isShown("disk.found"), `corruption detected at ${countOf(number("disk.found"), "boot")}`);
   return [
     ...row("per operation", [...each("messages.perOperation", "message"), ...part("bytes.perOperation", "sent"), ...each("syncs.perOperation", "disk sync"), ...part("bytes.written.perOperation", "written")]),
     ...row("messages", [...part("messages.sent", "sent"), ...part("messages.dropped", "dropped")]),
-    ...row("elections", [...part("elections.started", "started"), ...part("leader.changes", "won"), ...(number("leader.changes") > 0 ? leaderless : [])]),
+    ...row("elections", [...part("elections.started", "started"), ...part("leader.changes", "won"), ...leaderless]),
     ...row("cross-zone", part("bytes.crossZone.perOperation", "per operation")),
     ...row("cross-region", part("bytes.crossRegion.perOperation", "per operation")),
     ...row("link queues", [...queued("link.queue"), ...when(isShown("link.wait.max"), `longest wait ${text("link.wait.max")}`), ...part("messages.dropped.queue", "dropped")]),

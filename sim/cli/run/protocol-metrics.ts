@@ -1,4 +1,5 @@
 /** The table of the metrics that a protocol declares, each with a sparkline of its course over the run. */
+import { formatInstant } from "../../explain/index.ts";
 import { metricInfo } from "../../metrics/index.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { alignRows, paragraph, width, type Paint } from "../output/terminal.ts";
@@ -56,12 +57,15 @@ function highestSeries(name: string, result: Input): string[] {
 }
 
 function notesOn(name: string, result: Input): string[] {
-  const { part, counted } = figuresOf(result);
+  const { part, counted, number } = figuresOf(result);
+  const { staleSinceNs, open } = result.courses?.[name] ?? {};
   return [
+    ...(staleSinceNs === undefined ? [] : [`stale after ${formatInstant(staleSinceNs)}`]),
+    ...(open === undefined ? [] : [`${open} still open at the end`]),
     ...part(`${name}.perNode`, "per node"),
     ...part(`${name}.residue`, "of nodes never reached"),
     ...counted(`${name}.falseAlarms`, "false positive"),
-    ...part(`${name}.sum`, "in total"),
+    ...(number(`${name}.sum`) === number(`${name}.count`) ? [] : part(`${name}.sum`, "in total")),
     ...highestSeries(name, result),
   ];
 }
@@ -88,10 +92,12 @@ export function protocolMetricLines(
   const { text } = figuresOf(result);
   const statistics = names.some(hasValues) ? STATISTICS : [];
   const isLong = (name: string): boolean => name.length > (statistics.length === 0 ? columns / 2 : WIDEST_NAME);
+  // An amount's count is its total. How that was spread over events does not matter.
+  const isTotal = (name: string): boolean => metricInfo(`${name}.sum`)?.unit === "count" && text(`${name}.sum`) === text(`${name}.count`);
   const rows = names.map((name) => [
     isLong(name) ? "" : `  ${name}`,
     text(`${name}.count`),
-    ...statistics.map((statistic) => (hasValues(name) ? text(`${name}.${statistic}`) : "")),
+    ...statistics.map((statistic) => (hasValues(name) && !isTotal(name) ? text(`${name}.${statistic}`) : "")),
     sparkline(result.courses?.[name]?.values ?? []),
   ]);
   const [head = "", ...lines] = narrowed([["  metric", "count", ...statistics, "over time"], ...rows], columns);

@@ -68,11 +68,11 @@ export const snakeCase = (name: string): string =>
     .replace(/^(?=\d)/, "_")
     .toLowerCase();
 
-function typeOf({ field, unit, sum, gauge }: EventMetric): Family["type"] {
+function typeOf({ field, unit, sum, gauge, kind }: EventMetric): Family["type"] {
   if (field === undefined) return "counter";
-  if (gauge !== undefined) return "gauge";
+  if (gauge !== undefined || kind === "gauge") return "gauge";
   if (unit === "duration") return "histogram";
-  return sum === true ? "counter" : "gauge";
+  return sum === true || kind === "amount" ? "counter" : "gauge";
 }
 
 function suffixOf({ field, unit }: EventMetric): string {

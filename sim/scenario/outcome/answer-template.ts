@@ -1,6 +1,5 @@
 /** The placeholders in a question's answer: `{metric}`, `{metric job|jobs}` and `{metric? Yes|No}`. */
-import { formatMetric } from "../../explain/index.ts";
-import { metricInfo } from "../../metrics/index.ts";
+import { formatValue, metricInfo, type MetricUnit } from "../../metrics/index.ts";
 import type { RunResult } from "./result.ts";
 
 type Metrics = RunResult["metrics"];
@@ -31,7 +30,7 @@ export function isWellFormed({ isChoice, forms }: Placeholder): boolean {
   return forms.length === 2 || (forms.length === 0 && !isChoice);
 }
 
-const unitOf = (metric: string): Parameters<typeof formatMetric>[1] => metricInfo(metric)?.unit ?? "number";
+const unitOf = (metric: string): MetricUnit => metricInfo(metric)?.unit ?? "number";
 
 /** Null if the run did not measure the metric. */
 export function valueOf(metric: string, metrics: Metrics): number | null {
@@ -39,7 +38,7 @@ export function valueOf(metric: string, metrics: Metrics): number | null {
 }
 
 export const formatted = (metric: string, metrics: Metrics): string =>
-  formatMetric(valueOf(metric, metrics), unitOf(metric));
+  formatValue(metric, valueOf(metric, metrics));
 
 function fillOne({ metric, isChoice, forms: [first, second] }: Placeholder, metrics: Metrics): string {
   if (first === undefined || second === undefined) return formatted(metric, metrics);

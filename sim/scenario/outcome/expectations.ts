@@ -1,8 +1,10 @@
 /** Judges what a scenario expects by what its run left. */
+import { weigh, type Evidence } from "../../check/evidence.ts";
 import { worst, type Verdict, type VerdictKind } from "../../check/verdict.ts";
 import { formatInstant } from "../../explain/times.ts";
-import { formatMetric, formatTime } from "../../explain/units.ts";
-import { metricInfo, type MetricMoment, type MetricValues } from "../../metrics/index.ts";
+import { formatTime } from "../../explain/units.ts";
+import { formatValue, metricInfo, type MetricMoment, type MetricValues } from "../../metrics/index.ts";
+import type { Claim } from "../../metrics/kinds/gaps.ts";
 import type { Violation } from "../../trace/event.ts";
 import { demandsHarm } from "./harm.ts";
 import type { ExpectationResult } from "./result.ts";
@@ -20,6 +22,8 @@ export interface Facts {
   /** Whether the clients got on in time after the last fault. */
   progress(withinNs: number): Verdict;
   readonly metrics: MetricValues;
+  /** What a metric examined, and what it could not see. */
+  evidenceOf(claim: Claim): Evidence;
   /** The event that shows best why a metric is as it is. */
   momentOf?(metric: string): MetricMoment | undefined;
 }
@@ -69,7 +73,16 @@ function judgeInvariants(holds: boolean, { violations, invariants }: Facts): Exp
 }
 
 /** A verdict and what was expected of it: an expectation `false` passes on fail and fails on pass. */
-function judgeVerdict(name: string, holds: boolean, verdict: Verdict): ExpectationResult {
+function judgeVerdict(name: string, holds: boolean, found: Verdict): ExpectationResult {
+  const evidence = found.evidence ?? { count: found.operations, noun: "operation" };
+  const { verdict, reason } = found.verdict === "unknown" ? { verdict: found.verdict } : weigh(found.verdict === "fail", evidence);
+  const detail = reason === undefined ? found.detail : `${found.detail}, but ${reason}`;
+  return { ...expected(name, holds, { ...found, verdict, detail }), examined: examinedOf(evidence) };
+}
+
+const examinedOf = ({ count, noun }: Evidence): ExpectationResult["examined"] => ({ count, noun });
+
+function expected(name: string, holds: boolean, verdict: Verdict): ExpectationResult {
   const { failure } = verdict;
   const moment = failure === undefined ? {} : { ...(failure.event >= 0 && { event: failure.event }), atNs: failure.time };
   const detail = `${sentence(verdict.detail)}${verdict.basis === undefined ? "" : ` Based on ${sentence(verdict.basis)}`}`;
@@ -83,11 +96,16 @@ function judgeMetric(expectation: MetricExpectation, facts: Facts): ExpectationR
   const value = facts.metrics[name] ?? null;
   if (value === null) return { name, verdict: "unknown", detail: `Not measured: this run produced no data for ${name}.` };
 
-  const wanted = expectation.text;
-  const was = `Measured ${formatCompared(name, value, expectation.value)}`;
-  if (compare(value, expectation.comparison, expectation.value)) return { name, verdict: "pass", detail: `${was} (expected ${wanted}).` };
+  const { text: wanted, comparison, value: limit } = expectation;
+  const evidence = facts.evidenceOf({ metric: name, limit, isUpperBound: comparison !== "!=" && !comparison.startsWith(">") && !demandsHarm(expectation) });
+  const { verdict, reason } = weigh(!compare(value, comparison, limit), evidence);
+  const was = `Measured ${formatCompared(name, value, limit)}`;
+  const judged = { name, verdict, examined: examinedOf(evidence) };
+  const remark = (text: string | undefined): string => (text === undefined ? "" : ` ${capital(text)}.`);
+  if (verdict === "pass") return { ...judged, detail: `${was} (expected ${wanted}).${remark(evidence.note)}` };
+  if (verdict === "unknown") return { ...judged, detail: `${was} (expected ${wanted}), but ${reason}.` };
   const moment = facts.momentOf?.(name);
-  const result: ExpectationResult = { name, verdict: "fail", detail: `${was}, but expected ${wanted}.${moment?.note === undefined ? "" : ` ${moment.note}`}` };
+  const result: ExpectationResult = { ...judged, detail: `${was}, but expected ${wanted}.${remark(evidence.gap)}${moment?.note === undefined ? "" : ` ${moment.note}`}` };
   return moment === undefined ? result : { ...result, event: moment.event, atNs: moment.timeNs };
 }
 
@@ -111,8 +129,8 @@ export function compare(value: number, comparison: MetricExpectation["comparison
 /** Rounded for people, unless that would make it look like the limit that it is not. */
 function formatCompared(name: string, value: number, limit: number): string {
   const unit = metricInfo(name)?.unit ?? "number";
-  const text = formatMetric(value, unit);
-  if (value === limit || text !== formatMetric(limit, unit)) return text;
+  const text = formatValue(name, value);
+  if (value === limit || text !== formatValue(name, limit)) return text;
   if (unit === "duration") return formatTime(value);
   return unit === "ratio" ? `${value * 100}%` : String(value);
 }
@@ -123,5 +141,5 @@ function sentence(text: string): string {
 
 /** A node's or client's name at the beginning of a sentence stays as it is. */
 function capital(text: string): string {
-  return /^[a-z]+(\d|-\d)/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
+  return /^[a-z]+(\d|-\d|\.[a-z]|\(| was not measured)/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }

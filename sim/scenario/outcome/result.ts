@@ -67,6 +67,8 @@ export interface ExpectationResult {
   readonly name: string;
   readonly verdict: VerdictKind;
   readonly detail: string;
+  /** What the check examined. */
+  readonly examined?: { readonly count: number; readonly noun: string } | undefined;
   /** The expectation demands harm, such as `linearizable: false`, and that harm occurred. It passed, but is not good news. */
   readonly harm?: true | undefined;
   /** The trace event that a failure points to. */

@@ -1,7 +1,6 @@
 /** What a protocol must have and may have, checked where no compiler may have looked: on a module of somebody's own, and on a value. */
 import { isExplorable } from "../../protocol/explore.ts";
 import { anyModelOf, CheckError, models, transactionModels } from "../../check/index.ts";
-import { DECLARED_METRIC, declaredInfos, metrics } from "../../metrics/index.ts";
 import type { AnyProtocol, Invariant, Mutant, Role } from "../../protocol.ts";
 import { closest, didYouMean } from "../reading/diagnostics.ts";
 import { ofClient, wrongClients } from "./client-mistakes.ts";
@@ -10,6 +9,7 @@ import { faultRecord } from "../../faults/kinds.ts";
 import { faultItem, faultKinds } from "../format/faults.ts";
 import { nameProblem } from "../values/node-name.ts";
 import { instancesField, wrongInstances } from "./instances.ts";
+import { wrongMetrics } from "./metric-mistakes.ts";
 import { isOwnModel } from "./own-model.ts";
 import { operationsOf } from "../workload/operations.ts";
 import { readPromises } from "./promises.ts";
@@ -68,22 +68,6 @@ const isClient: Check = (value) => {
   const { boot, onOperation, onMessage, onTimer = {} } = value;
   return onOperation === undefined || (isFunction(boot) && [onOperation, onMessage, onTimer].every(isTable));
 };
-
-/** Their names have a dot where the world's own have one, and none of them means something else. */
-const isMetrics: Check = (value) =>
-  isRecord(value) &&
-  Object.entries(value).every(
-    ([name, metric]) =>
-      new RegExp(DECLARED_METRIC).test(`${name}.count`) &&
-      isRecord(metric) &&
-      isText(metric["event"]) &&
-      isText(metric["summary"]) &&
-      isTextList(metric["by"] ?? []) &&
-      (metric["field"] === undefined || isText(metric["field"])),
-  ) &&
-  Object.keys(declaredInfos(value as AnyProtocol["metrics"])).every(
-    (name) => !Object.hasOwn(metrics, name) && !name.startsWith("latency."),
-  );
 
 interface Part {
   readonly isRequired?: boolean;
@@ -187,7 +171,7 @@ const parts: { readonly [Name in keyof Required<AnyProtocol>]: Part } = {
   },
   transactions: { check: isTextList, must: "a list of models: list-append, rw-register" },
   metrics: {
-    check: isMetrics,
+    check: isRecord,
     must: 'an object of metrics by name: metrics: { "queue.depth": { event: "enqueued", field: "depth", summary: "…" } }',
   },
   takes: {
@@ -261,7 +245,7 @@ export function checkParts(value: unknown): PartsCheck {
   }
   const known = checked.get(value);
   if (known !== undefined) return known;
-  const wrong = missingParts(value);
+  const wrong = [...missingParts(value), ...(isRecord(value["metrics"]) ? wrongMetrics(value["metrics"]) : [])];
   const strange = strangers(value);
   const deeper =
     wrong.length === 0

@@ -24,6 +24,13 @@ interface Underway {
   readonly end: number;
 }
 
+/** A fault of the scenario that has not started. `seen`: how often the event that it waits for has occurred. */
+export interface UnstartedFault {
+  readonly index: number;
+  readonly config: FaultConfig;
+  readonly seen: number;
+}
+
 /** When the faults of a scenario begin and end. */
 export class Schedules {
   readonly #world: ScheduleWorld;
@@ -34,6 +41,8 @@ export class Schedules {
   #nextId = 0;
   /** By position: how many occurrences there have been of the event that it waits for, within its window. */
   #seen: number[];
+  /** The positions of the faults that have started. */
+  #started = new Set<number>();
   /** While a fault with `when` selects its targets: the endpoint that emitted the event. */
   emitter: number | undefined;
 
@@ -42,6 +51,10 @@ export class Schedules {
     this.#names = streamNames(world.config.faults);
     this.#streams = this.#names.map((name) => world.streams.get(name));
     this.#seen = world.config.faults.map(() => 0);
+  }
+
+  get unstarted(): UnstartedFault[] {
+    return this.#world.config.faults.flatMap((config, index) => (this.#started.has(index) ? [] : [{ index, config, seen: this.#seen[index] ?? 0 }]));
   }
 
   /** Sets the first occurrence of everything that does not wait for an event. */
@@ -84,7 +97,10 @@ export class Schedules {
     const config = this.#world.config.faults[index] as FaultConfig;
     const definition = definitionOf(config);
     const lasts = config.lasts === undefined || definition.instant === true ? -1 : this.#draw(index, config.lasts);
-    if (this.#fits(config, lasts)) this.#strike(index, config, definition, lasts, cause);
+    if (this.#fits(config, lasts)) {
+      this.#started.add(index);
+      this.#strike(index, config, definition, lasts, cause);
+    }
     if (config.start.type === "every") this.#scheduleNext(config, index, occurrence + 1, this.#world.now);
   }
 
@@ -227,6 +243,7 @@ export class Schedules {
   copy(world: ScheduleWorld): Schedules {
     const copy = new Schedules(world);
     copy.#nextId = this.#nextId;
+    copy.#started = new Set(this.#started);
     copy.#seen = this.#seen.slice();
     copy.#underway = new Map(
       [...this.#underway].map(([id, underway]) => [id, { ...underway, fault: { ...underway.fault, stream: world.streams.get(underway.fault.streamName) } }]),

@@ -19,13 +19,20 @@ const isBatch = (batch: Value): boolean => batch === null || (Array.isArray(batc
 
 const allKeys = (count: number): string[] => Array.from({ length: count }, (_, at) => `k${at + 1}`);
 
+/** Maelstrom's keys are decimal strings, which nodes parse to choose an owner. The history calls them `k1`, `k2`, … */
+const toWire = (key: string): string => key.replace(/^k(?=\d+$)/, "");
+const fromWire = (key: string): string => key.replace(/^(?=\d+$)/, "k");
+
+const renamed = <Item>(table: { readonly [key: string]: Item }, rename: typeof toWire): { [key: string]: Item } =>
+  Object.fromEntries(Object.entries(table).map(([key, item]) => [rename(key), item]));
+
 function lastOffsets(batches: Batches): { [key: string]: number } {
   const last = (batch: Batch): number => batch.reduce((highest, [offset]) => Math.max(highest, offset), -Infinity);
   return Object.fromEntries(Object.entries(batches).map(([key, batch]) => [key, last(batch)]));
 }
 
 function batchesIn(reply: Body): Batches {
-  const batches = Object.entries((reply["msgs"] ?? {}) as Fields) as [string, Batch | null][];
+  const batches = Object.entries(renamed((reply["msgs"] ?? {}) as Fields, fromWire)) as [string, Batch | null][];
   return Object.fromEntries(batches.filter((entry): entry is [string, Batch] => (entry[1]?.length ?? 0) > 0));
 }
 
@@ -43,7 +50,7 @@ function onPolled({ key }: Operation, reply: Body, consumer: Consumer, isFinal: 
   }
   const value = [["poll", batches]];
   if (Object.keys(batches).length === 0) return ok(value);
-  return { type: "then", request: { type: "commit_offsets", offsets: lastOffsets(batches) }, value };
+  return { type: "then", request: { type: "commit_offsets", offsets: renamed(lastOffsets(batches), toWire) }, value };
 }
 
 export const kafka: Workload = {
@@ -66,10 +73,10 @@ export const kafka: Workload = {
       return { f, key: "", value: f === "send" ? [["send", key, value]] : [["poll"]] };
     },
   request({ f, key, value }, { positions }, isFinal): Body {
-    if (f === "assign") return { type: "list_committed_offsets", keys: value };
-    if (f === "poll") return { type: "poll", offsets: isFinal ? { [key]: positions[key] ?? 0 } : positions };
+    if (f === "assign") return { type: "list_committed_offsets", keys: (value as readonly string[]).map(toWire) };
+    if (f === "poll") return { type: "poll", offsets: renamed(isFinal ? { [key]: positions[key] ?? 0 } : positions, toWire) };
     const [[, log, msg]] = value as readonly [readonly [string, string, Value]];
-    return { type: "send", key: log, msg };
+    return { type: "send", key: toWire(log), msg };
   },
   onReply(operation, reply, consumer, isFinal) {
     const { f, value } = operation;
@@ -78,7 +85,7 @@ export const kafka: Workload = {
       const [[, log, message]] = value as readonly [readonly [string, string, Value]];
       return ok([["send", log, [reply["offset"] as number, message]]]);
     }
-    const committed = (reply["offsets"] ?? {}) as Consumer["positions"];
+    const committed = renamed((reply["offsets"] ?? {}) as Consumer["positions"], fromWire);
     const start = (key: string): number => consumer.positions[key] ?? committed[key] ?? 0;
     consumer.positions = Object.fromEntries((value as readonly string[]).map((key) => [key, start(key)]));
     return ok();

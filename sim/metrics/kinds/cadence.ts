@@ -1,0 +1,53 @@
+/** When a metric was sampled, and so when it was not. Times are nanoseconds. */
+import { Histogram } from "../histogram.ts";
+
+export interface Gap {
+  readonly fromNs: number;
+  readonly untilNs: number;
+  /** The last value before it. */
+  readonly value: number;
+}
+
+const MIN_GAP_NS = 1_000_000_000;
+/** Prometheus considers a series stale after five minutes, which is five of its default scrape intervals. */
+const MISSED_SAMPLES = 5;
+
+export class Cadence {
+  firstNs: number | undefined;
+  lastNs = 0;
+  /** The longest time between two samples. */
+  longest: Gap | undefined;
+  #value = 0;
+  #intervals = new Histogram();
+
+  sample(timeNs: number, value: number): void {
+    if (this.firstNs !== undefined && timeNs > this.lastNs) {
+      const intervalNs = timeNs - this.lastNs;
+      if (intervalNs > (this.#intervals.max ?? 0))
+        this.longest = { fromNs: this.lastNs, untilNs: timeNs, value: this.#value };
+      this.#intervals.add(intervalNs);
+    }
+    this.firstNs ??= timeNs;
+    this.lastNs = timeNs;
+    this.#value = value;
+  }
+
+  /** Whether a timer drives the samples. Otherwise silence may only mean that the value has not changed. */
+  get isPeriodic(): boolean {
+    const [low, high] = this.#intervals.percentiles(250, 750);
+    return this.#intervals.count >= 2 && high! <= 1.25 * low!;
+  }
+
+  /** A longer silence is a gap. */
+  get toleranceNs(): number {
+    const [median, usual] = this.#intervals.percentiles(500, 900);
+    return Math.max(MIN_GAP_NS, MISSED_SAMPLES * (this.isPeriodic ? median! : Math.min(usual ?? 0, 4 * (median ?? 0))));
+  }
+
+  copy(): Cadence {
+    const copy = Object.assign(new Cadence(), this);
+    copy.#value = this.#value;
+    copy.#intervals = this.#intervals.copy();
+    return copy;
+  }
+}

@@ -1,0 +1,81 @@
+/** The evidence behind a figure of a protocol's metric, by the metric's kind. */
+import type { Evidence } from "../../check/evidence.ts";
+import type { EventMetric } from "../../protocol/metric.ts";
+import { seriesName } from "../labels.ts";
+import type { Figure } from "./figure.ts";
+import * as gaps from "./gaps.ts";
+import { kindOf, unitOf } from "./kind.ts";
+
+/** A metric, or one of its series. */
+export interface Measured {
+  readonly name: string;
+  readonly labels: readonly string[];
+  readonly metric: EventMetric;
+  readonly figure: Figure;
+}
+
+/** So many samples make a stream, whose end is a sign of trouble. */
+const STREAM = 10;
+
+/** `sources`: the gauges that a derived gauge is computed from. It is only as fresh as they are. */
+export function figureEvidence(
+  measured: Measured,
+  sources: readonly Measured[],
+  claim: gaps.Claim,
+  end: gaps.RunEnd,
+): Evidence {
+  const { metric, figure, name } = measured;
+  const kind = kindOf(metric);
+  const count = figure.values.count;
+  if (kind === "gauge") return { count, noun: "sample", ...gaugeGaps([measured, ...sources], claim, end) };
+  const noun = kind === "interval" ? "interval" : "sample";
+  if (figure.open !== undefined) {
+    const text = gaps.openText(figure.open);
+    if (gaps.isOverdue(figure.open)) return { count, noun, [claim.isUpperBound ? "gap" : "note"]: text };
+    return { count, noun, note: figure.open.longestNs === figure.greatest ? text : undefined };
+  }
+  // Without a start event, only intervals that ended are seen.
+  const isBlind = kind === "interval" && metric.start === undefined && metric.detects === undefined;
+  const isSuspect = isBlind && claim.isUpperBound && end.isFaultActive && count >= STREAM;
+  const sinceNs = isSuspect ? gaps.staleSince(figure.cadence, { ...end, endNs: end.workloadEndNs }) : undefined;
+  return { count, noun, gap: sinceNs === undefined ? undefined : gaps.staleText(name, sinceNs, end) };
+}
+
+/** The series of these gauges that went stale first. */
+export function firstStale(
+  gauges: readonly Measured[],
+  end: gaps.RunEnd,
+): { readonly name: string; readonly sinceNs: number } | undefined {
+  const stale = seriesOf(gauges).flatMap(({ name, figure }) => {
+    const sinceNs = gaps.staleSince(figure.cadence, end);
+    return sinceNs === undefined ? [] : [{ name, sinceNs }];
+  });
+  return stale.sort((a, b) => a.sinceNs - b.sinceNs)[0];
+}
+
+function gaugeGaps(gauges: readonly Measured[], claim: gaps.Claim, end: gaps.RunEnd): Pick<Evidence, "gap" | "note"> {
+  const isLast = claim.metric.endsWith(".last");
+  const weight = claim.isUpperBound || isLast ? "gap" : "note";
+  const stale = firstStale(gauges, end);
+  if (stale !== undefined) return { [weight]: gaps.staleText(stale.name, stale.sinceNs, end) };
+  if (gauges[0]!.figure.isTruncated) return { [weight]: `${gauges[0]!.name} has too many series to follow` };
+  if (isLast || !claim.isUpperBound) return {};
+  const limitNs = unitOf(gauges[0]!.metric) === "duration" ? claim.limit : undefined;
+  const interruptions = seriesOf(gauges).flatMap(({ name, figure }) => {
+    const gap = gaps.interruptionOf(figure.cadence);
+    // A series may start late, as that of a new partition does.
+    const isLateSeries = gap?.fromNs === 0 && figure.cadence.firstNs !== gauges[0]!.figure.cadence.firstNs;
+    return gap === undefined || isLateSeries ? [] : [{ gap, text: gaps.interruptionText(name, gap) }];
+  });
+  const hiding = interruptions.find(({ gap }) => gaps.couldHide(gap, limitNs, end));
+  return hiding === undefined ? { note: interruptions[0]?.text } : { gap: hiding.text };
+}
+
+function seriesOf(gauges: readonly Measured[]): Pick<Measured, "name" | "figure">[] {
+  return gauges.flatMap(({ name, labels, figure: above }) =>
+    above.leaves().map(([more, figure]) => {
+      const all = [...labels, ...more];
+      return { name: all.length === 0 ? name : seriesName(name, all), figure };
+    }),
+  );
+}

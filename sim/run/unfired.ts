@@ -1,0 +1,41 @@
+/** Warnings for faults that did not happen. The run looks like a test under those faults, and is none. */
+import { countOf, formatInstant } from "../explain/index.ts";
+import type { FaultResult } from "../scenario/outcome/result.ts";
+import type { Scenario } from "../scenario/scenario.ts";
+import type { UnstartedFault } from "../world/faults/schedule.ts";
+
+const MOST_NAMED = 3;
+
+/** Generated faults often miss, so only those that the file lists count. */
+export function unfiredFaults(unstarted: readonly UnstartedFault[], { random }: Scenario, endNs: number): string[] {
+  const listed = unstarted.filter(({ index, config }) => random?.isGenerated[index] !== true && config.kind !== "heal");
+  const warnings = listed.slice(0, MOST_NAMED).map((fault) => {
+    const { name, kind } = fault.config;
+    return `the fault \`${name ?? kind}\` never started: ${reasonOf(fault, endNs)}`;
+  });
+  const more = listed.length - warnings.length;
+  return more === 0 ? warnings : [...warnings, `${countOf(more, "more fault")} never started`];
+}
+
+function reasonOf({ config: { start }, seen }: UnstartedFault, endNs: number): string {
+  if (start.type === "every") return "no occurrence fits into its time window and the run";
+  if (start.type === "at" || seen >= start.nth) return `the run ended first, at ${formatInstant(endNs)}`;
+  const window = start.between === undefined ? "" : " in its time window";
+  if (seen === 0) return `the event ${start.event} did not occur${window}`;
+  return `it waits for occurrence ${start.nth} of ${start.event}, which occurred ${countOf(seen, "time")}${window}`;
+}
+
+/** For faults that started and found no node to affect. */
+export function missedFaults(faults: readonly FaultResult[], { protocol, random }: Scenario): string[] {
+  const part = Object.keys(protocol.events ?? {})
+    .find((event) => event.endsWith("/election.won"))
+    ?.split("/")[0];
+  const hint = part === undefined ? "" : `; the leader of a part is selected with \`leader(${part})\``;
+  if (faults.length > 0 && !faults.some(({ did }) => did))
+    return [`no fault affected any node, so this run tested only the fault-free case${hint}`];
+  if (random !== undefined) return [];
+  const effective = new Set(faults.filter(({ did }) => did).map(({ name }) => name));
+  const missed = faults.filter(({ name, fault }) => !effective.has(name) && fault !== "heal");
+  const names = [...new Set(missed.map(({ name }) => name))].slice(0, MOST_NAMED);
+  return names.map((name) => `the fault \`${name}\` affected no node`);
+}

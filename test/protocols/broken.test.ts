@@ -1,0 +1,128 @@
+/**
+ * A broken system must look broken. Every bundled protocol is broken in crude ways and held to generous expectations about
+ * liveness, latency and lag, none of which may pass. Protocols and metrics come from their registries.
+ */
+import { describe, expect, test } from "vitest";
+import { protocols } from "../../protocols/index.ts";
+import { ms, seconds } from "../../sim/kernel/time.ts";
+import { declaredInfos, metrics, partInfos } from "../../sim/metrics/index.ts";
+import type { AnyProtocol } from "../../sim/protocol.ts";
+import { run } from "../../sim/run/run.ts";
+import { isProgram } from "../../sim/runtime/program.ts";
+import { parseScenario } from "../../sim/scenario/parse.ts";
+import type { Expectation, Scenario } from "../../sim/scenario/scenario.ts";
+import { outsiders } from "../../sim/world/endpoints.ts";
+import { isNightly } from "../cases.ts";
+import { bundledContext } from "../scenario/bundled.ts";
+
+/** The system breaks halfway and stays broken. Client programs need longer, to form a group and commit offsets. */
+function scenarioOf(protocol: string, workload: object = {}, fault?: object): Scenario {
+  const half = isProgram(protocols[protocol]!.client) ? 14 : 4;
+  const faults = fault === undefined ? [] : [{ at: `${half}s`, ...fault }];
+  const file = { version: 1, protocol, duration: `${2 * half + 2}s`, workload: { rate: "5/s", ...workload }, faults };
+  return parseScenario(JSON.stringify(file), bundledContext);
+}
+
+const atMost = (metric: string, value: number): Expectation => ({
+  type: "metric",
+  metric,
+  comparison: "<=",
+  value,
+  text: `<= ${value}`,
+});
+const progress: Expectation = { type: "progress", within: seconds(3), holds: true };
+const availability: Expectation = { ...atMost("availability", 0.9), comparison: ">=" } as Expectation;
+
+/** The figures of every metric that declares a delay or a harmful level. A failure detector's delay is neither. */
+function delaysOf({ metrics: declared = {} }: AnyProtocol): string[] {
+  const delays = Object.entries(declared).filter(
+    ([, { unit, harm, detects }]) => detects === undefined && (harm === "values" || (unit === "duration" && !harm)),
+  );
+  return Object.keys(declaredInfos(Object.fromEntries(delays))).filter((name) => /\.(p\d+|max|last)$/.test(name));
+}
+
+/** Limits that a healthy run meets with ease. */
+function ofService(protocol: AnyProtocol): Expectation[] {
+  const builtIn = Object.keys(metrics).filter((name) =>
+    /^(latency|unavailable|recovery|faults\.(unavailable|recovery)|follower\.lag)\b/.test(name),
+  );
+  const limits = [...builtIn, ...delaysOf(protocol)].map((name) => atMost(name, seconds(3)));
+  return [progress, availability, ...limits];
+}
+
+const ofLeaders = ({ parts }: AnyProtocol): Expectation[] =>
+  Object.keys({ ...metrics, ...partInfos(parts) })
+    .filter((name) => /election\.time(\.max|\.p99)?$/.test(name))
+    .map((name) => atMost(name, seconds(3)));
+
+const ofDelivery = ({ promises = {} }: AnyProtocol): Expectation[] =>
+  "delivered" in promises ? [{ type: "consistency", level: "delivered", holds: true }] : [];
+
+/** Each expectation that passed, with its reason. */
+function passing(scenario: Scenario, expectations: readonly Expectation[]): string[] {
+  const { result } = run({ ...scenario, expect: expectations, promised: undefined });
+  return result.expectations.filter(({ verdict }) => verdict === "pass").map(({ name, detail }) => `${name}: ${detail}`);
+}
+
+function clientsOf({ world }: Scenario): string[] {
+  return outsiders(world).slice(0, world.workload.clients);
+}
+
+/** The clients that perform none of the workload's operations, and the nodes that are shown as consumers or workers. */
+function consumersOf(scenario: Scenario): string[] {
+  const { client, drawn } = scenario.protocol;
+  const kinds = Object.entries((client && "kinds" in client && client.kinds) || {});
+  const passive = kinds.filter(([, { operations, final }]) => operations.length === 0 && !final).map(([kind]) => kind);
+  const roles = (drawn?.roles ?? {}) as { readonly last?: string };
+  return [
+    ...clientsOf(scenario).filter((name) => passive.some((kind) => name.startsWith(`${kind}-`))),
+    ...(/consumer|worker/.test(roles.last ?? "") ? scenario.world.nodes.slice(-1) : []),
+  ];
+}
+
+describe.each(Object.entries(protocols))("%s", (name, protocol) => {
+  const healthy = scenarioOf(name);
+  const hasClients = healthy.world.workload.clients > 0;
+  const all = [...ofService(protocol), ...ofDelivery(protocol)];
+
+  test("with all nodes down, nothing passes", () => {
+    expect(passing(scenarioOf(name, {}, { crash: "all" }), [...all, ...ofLeaders(protocol)])).toEqual([]);
+  });
+
+  test.runIf(hasClients)("with the clients cut off, nothing about service passes", () => {
+    expect(passing(scenarioOf(name, {}, { isolate: clientsOf(healthy) }), ofService(protocol))).toEqual([]);
+  });
+
+  test("without clients, nothing about service or delivery passes", () => {
+    const idle = scenarioOf(name, { rate: undefined, clients: 0 });
+    expect(passing(idle, all)).toEqual([]);
+  });
+
+  test.runIf(isProgram(protocol.client))("with every client program down, nothing about service passes", () => {
+    expect(passing(scenarioOf(name, {}, { crash: clientsOf(healthy) }), ofService(protocol))).toEqual([]);
+  });
+
+  test.runIf(consumersOf(healthy).length > 0)("with all consumers down, no lag stays at its healthy level", () => {
+    const { metrics: usual } = run(healthy).result;
+    const lags = delaysOf(protocol).filter((metric) => /lag|age|undelivered|unowned/i.test(metric));
+    const limits = lags
+      .filter((metric) => /\.(max|last)$/.test(metric))
+      .map((metric) => {
+        const max = metric.replace(/\w+$/, "max");
+        return atMost(metric, usual[max] ?? usual[`${max}Ns`] ?? ms(1));
+      });
+    const broken = scenarioOf(name, {}, { crash: consumersOf(healthy) });
+    const isClientsWork = consumersOf(healthy).some((one) => clientsOf(healthy).includes(one));
+    expect(passing(broken, [...limits, ...ofDelivery(protocol), ...(isClientsWork ? [progress] : [])])).toEqual([]);
+  });
+
+  // Otherwise a check that is always unknown would pass the tests above.
+  test.runIf(hasClients && (isNightly || protocol.metrics !== undefined))("when healthy, everything that is measured passes", () => {
+    const limits = [...ofService(protocol), ...ofLeaders(protocol)].map((one) =>
+      one.type === "metric" && one.comparison === "<=" ? atMost(one.metric, seconds(60)) : one,
+    );
+    const { result } = run({ ...healthy, expect: limits, promised: undefined });
+    const short = result.expectations.filter(({ verdict, detail }) => verdict !== "pass" && !/^Not measured/.test(detail));
+    expect(short.map((one) => `${one.name}: ${one.detail}`)).toEqual([]);
+  });
+});
