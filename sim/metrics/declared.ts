@@ -55,8 +55,13 @@ export function declaredInfos(declared: DeclaredMetrics = {}): Record<string, Me
     const { event, summary, perNode, everywhere, detects } = metric;
     const unit = unitOf(metric);
     const harm = metric.harm === true && { isHarmful: true as const };
-    infos[`${name}.count`] = { unit: "count", ...harm, summary: countsItems(metric) ? summary : `The number of ${event} events.` };
-    const isDelay = metric.harm === "values" || (metric.harm === undefined && ["interval", "gauge"].includes(kindOf(metric)));
+    infos[`${name}.count`] = {
+      unit: "count",
+      ...harm,
+      summary: countsItems(metric) ? summary : `The number of ${event} events.`,
+    };
+    const isDelay =
+      metric.harm === "values" || (metric.harm === undefined && ["interval", "gauge"].includes(kindOf(metric)));
     const load = isDelay && detects === undefined && { needsLoad: true as const };
     if (perNode === true)
       infos[`${name}.perNode`] = { unit: ofNodes.perNode.unit, ...harm, summary: ofNodes.perNode.summary(event) };

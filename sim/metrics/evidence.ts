@@ -30,7 +30,11 @@ export function metricEvidence(claim: Claim, info: MetricInfo, observed: Observe
   if (!isUpperBound || evidence.gap !== undefined) return evidence;
   if (metric.startsWith("latency.")) return { ...evidence, gap: censored(metric, observed) ?? withoutLoad(observed) };
   if (/^(unavailable|faults\.(unavailable|recovery))\./.test(metric))
-    return { ...evidence, gap: unfinished(metric, observed) ?? withoutClients(observed), note: partial(claim, observed) };
+    return {
+      ...evidence,
+      gap: unfinished(metric, observed) ?? withoutClients(observed),
+      note: partial(claim, observed),
+    };
   return info.needsLoad === true ? { ...evidence, gap: withoutLoad(observed) } : evidence;
 }
 

@@ -22,8 +22,9 @@ describe("the time to elect", () => {
     expect(measured(started(2, 160), won(2, 170))).toMatchObject({ "election.time": 170, "election.time.max": 170, "elections.started": 1, "leader.changes": 1 });
   });
 
-  test("is unknown while nobody has been elected, as in protocols without leaders", () => {
-    expect(measured(started(2, 160))).toMatchObject({ "election.time": null, "election.time.p50": null, "election.time.max": null });
+  test("counts while nobody has been elected, and is unknown in protocols without elections", () => {
+    expect(measured(started(2, 160))).toMatchObject({ "election.time": 160, "election.time.max": 160, "leader.changes": 0 });
+    expect(measured()).toMatchObject({ "election.time": null, "election.time.p50": null, "election.time.max": null });
   });
 
   test("begins with the leader's crash, whoever crashes beside it and however many elections fail", () => {

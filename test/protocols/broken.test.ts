@@ -61,7 +61,9 @@ const ofDelivery = ({ promises = {} }: AnyProtocol): Expectation[] =>
 /** Each expectation that passed, with its reason. */
 function passing(scenario: Scenario, expectations: readonly Expectation[]): string[] {
   const { result } = run({ ...scenario, expect: expectations, promised: undefined });
-  return result.expectations.filter(({ verdict }) => verdict === "pass").map(({ name, detail }) => `${name}: ${detail}`);
+  return result.expectations
+    .filter(({ verdict }) => verdict === "pass")
+    .map(({ name, detail }) => `${name}: ${detail}`);
 }
 
 function clientsOf({ world }: Scenario): string[] {
@@ -117,12 +119,17 @@ describe.each(Object.entries(protocols))("%s", (name, protocol) => {
   });
 
   // Otherwise a check that is always unknown would pass the tests above.
-  test.runIf(hasClients && (isNightly || protocol.metrics !== undefined))("when healthy, everything that is measured passes", () => {
-    const limits = [...ofService(protocol), ...ofLeaders(protocol)].map((one) =>
-      one.type === "metric" && one.comparison === "<=" ? atMost(one.metric, seconds(60)) : one,
-    );
-    const { result } = run({ ...healthy, expect: limits, promised: undefined });
-    const short = result.expectations.filter(({ verdict, detail }) => verdict !== "pass" && !/^Not measured/.test(detail));
-    expect(short.map((one) => `${one.name}: ${one.detail}`)).toEqual([]);
-  });
+  test.runIf(hasClients && (isNightly || protocol.metrics !== undefined))(
+    "when healthy, everything that is measured passes",
+    () => {
+      const limits = [...ofService(protocol), ...ofLeaders(protocol)].map((one) =>
+        one.type === "metric" && one.comparison === "<=" ? atMost(one.metric, seconds(60)) : one,
+      );
+      const { result } = run({ ...healthy, expect: limits, promised: undefined });
+      const short = result.expectations.filter(
+        ({ verdict, detail }) => verdict !== "pass" && !/^Not measured/.test(detail),
+      );
+      expect(short.map((one) => `${one.name}: ${one.detail}`)).toEqual([]);
+    },
+  );
 });

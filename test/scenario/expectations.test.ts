@@ -32,13 +32,13 @@ describe("a property that is expected", () => {
 
   test("a failure has one sentence, an event and a time", () => {
     const result = judgeOne({ type: "consistency", level: "linearizable", holds: true }, { check: () => verdict("fail") });
-    expect(result).toEqual({ name: "linearizable", verdict: "fail", detail: "It was a fail.", event: 812, atNs: 7_000_000_000 });
+    expect(result).toMatchObject({ name: "linearizable", verdict: "fail", detail: "It was a fail.", event: 812, atNs: 7_000_000_000 });
   });
 
   test("a failure without an event in a trace has its time alone", () => {
     const failed = verdict("fail");
     const elsewhere = { ...failed, failure: { ...failed.failure!, event: -1 } };
-    expect(judgeOne({ type: "converged", within: 1, holds: true }, { convergence: () => elsewhere })).toEqual({ name: "converged", verdict: "fail", detail: "It was a fail.", atNs: 7_000_000_000 });
+    expect(judgeOne({ type: "converged", within: 1, holds: true }, { convergence: () => elsewhere })).toEqual({ examined: { count: 10, noun: "operation" }, name: "converged", verdict: "fail", detail: "It was a fail.", atNs: 7_000_000_000 });
   });
 
   test("the level and the time allowed are those of the scenario", () => {
@@ -80,13 +80,13 @@ describe("a metric", () => {
   const latency = { type: "metric", metric: "latency.p99", comparison: "<", value: 100_000_000, text: "< 100ms" } as const;
 
   test("is compared, and both figures are named", () => {
-    expect(judgeOne(availability, { metrics: { availability: 0.987 } })).toEqual({ name: "availability", verdict: "pass", detail: "Measured 98.7% (expected >= 95%)." });
+    expect(judgeOne(availability, { metrics: { availability: 0.987 } })).toEqual({ examined: { count: 1, noun: "operation" }, name: "availability", verdict: "pass", detail: "Measured 98.7% (expected >= 95%)." });
     expect(judgeOne(availability, { metrics: { availability: 0.9 } })).toEqual({ name: "availability", verdict: "fail", detail: "Measured 90%, but expected >= 95%." });
   });
 
   test("that fails points to the event that shows it best", () => {
     const momentOf = (metric: string) => (metric === "latency.p99" ? { event: 99, timeNs: 5 } : undefined);
-    expect(judgeOne(latency, { metrics: { "latency.p99": 132_400_000 }, momentOf })).toEqual({
+    expect(judgeOne(latency, { metrics: { "latency.p99": 132_400_000 }, momentOf })).toMatchObject({
       name: "latency.p99",
       verdict: "fail",
       detail: "Measured 132ms, but expected < 100ms.",

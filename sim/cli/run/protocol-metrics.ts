@@ -93,7 +93,8 @@ export function protocolMetricLines(
   const statistics = names.some(hasValues) ? STATISTICS : [];
   const isLong = (name: string): boolean => name.length > (statistics.length === 0 ? columns / 2 : WIDEST_NAME);
   // An amount's count is its total. How that was spread over events does not matter.
-  const isTotal = (name: string): boolean => metricInfo(`${name}.sum`)?.unit === "count" && text(`${name}.sum`) === text(`${name}.count`);
+  const isTotal = (name: string): boolean =>
+    metricInfo(`${name}.sum`)?.unit === "count" && text(`${name}.sum`) === text(`${name}.count`);
   const rows = names.map((name) => [
     isLong(name) ? "" : `  ${name}`,
     text(`${name}.count`),

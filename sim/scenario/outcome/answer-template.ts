@@ -37,8 +37,7 @@ export function valueOf(metric: string, metrics: Metrics): number | null {
   return metrics[unitOf(metric) === "duration" ? `${metric}Ns` : metric] ?? null;
 }
 
-export const formatted = (metric: string, metrics: Metrics): string =>
-  formatValue(metric, valueOf(metric, metrics));
+export const formatted = (metric: string, metrics: Metrics): string => formatValue(metric, valueOf(metric, metrics));
 
 function fillOne({ metric, isChoice, forms: [first, second] }: Placeholder, metrics: Metrics): string {
   if (first === undefined || second === undefined) return formatted(metric, metrics);

@@ -20,7 +20,10 @@ export function wrongMetrics(declared: { readonly [name: string]: unknown } = {}
 
 function wrongName(name: string): Problem | undefined {
   if (new RegExp(DECLARED_METRIC).test(`${name}.count`) && !name.includes("(")) return undefined;
-  return ["has an invalid name", "A name starts with a letter, and has only letters, digits, _ and -, with dots between its parts."];
+  return [
+    "has an invalid name",
+    "A name starts with a letter, and has only letters, digits, _ and -, with dots between its parts.",
+  ];
 }
 
 function wrongFields(metric: EventMetric): Problem | undefined {
@@ -40,11 +43,16 @@ function wrongFields(metric: EventMetric): Problem | undefined {
 function wrongKind(metric: EventMetric): Problem | undefined {
   const { field, start, cancel, key, detects, unit = "duration", event } = metric;
   const kind = kindOf(metric);
-  const interval = 'For example: { kind: "interval", start: "job.accepted", event: "job.done", key: "id", summary: "…" }';
+  const interval =
+    'For example: { kind: "interval", start: "job.accepted", event: "job.done", key: "id", summary: "…" }';
   if (kind !== "interval" && (start ?? cancel ?? key) !== undefined)
     return ["has `start`, `cancel` or `key`, but is not an interval", interval];
-  if (kind === "count") return field === undefined ? undefined : ["is a count, and has a `field`", 'To add up a field, use kind: "amount".'];
-  if (kind !== "interval") return field === undefined ? [`needs a \`field\`, because its kind is ${kind}`, EXAMPLE] : undefined;
+  if (kind === "count")
+    return field === undefined
+      ? undefined
+      : ["is a count, and has a `field`", 'To add up a field, use kind: "amount".'];
+  if (kind !== "interval")
+    return field === undefined ? [`needs a \`field\`, because its kind is ${kind}`, EXAMPLE] : undefined;
   if ((field ?? start ?? detects) === undefined) return ["is an interval, so it needs `start` or `field`", interval];
   if (start === event) return ["starts and ends with the same event", interval];
   if (unit !== "duration" && detects === undefined) return ["is an interval, so its unit must be `duration`", interval];

@@ -74,7 +74,8 @@ export const kafka: Workload = {
     },
   request({ f, key, value }, { positions }, isFinal): Body {
     if (f === "assign") return { type: "list_committed_offsets", keys: (value as readonly string[]).map(toWire) };
-    if (f === "poll") return { type: "poll", offsets: renamed(isFinal ? { [key]: positions[key] ?? 0 } : positions, toWire) };
+    if (f === "poll")
+      return { type: "poll", offsets: renamed(isFinal ? { [key]: positions[key] ?? 0 } : positions, toWire) };
     const [[, log, msg]] = value as readonly [readonly [string, string, Value]];
     return { type: "send", key: toWire(log), msg };
   },
