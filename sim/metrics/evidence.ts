@@ -35,7 +35,7 @@ export function metricEvidence(claim: Claim, info: MetricInfo, observed: Observe
       gap: unfinished(metric, observed) ?? withoutClients(observed),
       note: partial(claim, observed),
     };
-  return info.needsLoad === true ? { ...evidence, gap: withoutLoad(observed) } : evidence;
+  return info.needsLoad === true && observed.end.servesClients ? { ...evidence, gap: withoutLoad(observed) } : evidence;
 }
 
 /** For a metric that measures intervals, some of which may be open. */

@@ -87,8 +87,10 @@ describe.each(Object.entries(protocols))("%s", (name, protocol) => {
   const hasClients = healthy.world.workload.clients > 0;
   const all = [...ofService(protocol), ...ofDelivery(protocol)];
 
-  test("with all nodes down, nothing passes", () => {
-    expect(passing(scenarioOf(name, {}, { crash: "all" }), [...all, ...ofLeaders(protocol)])).toEqual([]);
+  // `delivered` may hold here, because consumers may have received every message that was acknowledged.
+  test("with all nodes down, nothing about service or leaders passes", () => {
+    const expectations = [...ofService(protocol), ...ofLeaders(protocol)];
+    expect(passing(scenarioOf(name, {}, { crash: "all" }), expectations)).toEqual([]);
   });
 
   test.runIf(hasClients)("with the clients cut off, nothing about service passes", () => {

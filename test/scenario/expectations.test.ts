@@ -81,7 +81,7 @@ describe("a metric", () => {
 
   test("is compared, and both figures are named", () => {
     expect(judgeOne(availability, { metrics: { availability: 0.987 } })).toEqual({ examined: { count: 1, noun: "operation" }, name: "availability", verdict: "pass", detail: "Measured 98.7% (expected >= 95%)." });
-    expect(judgeOne(availability, { metrics: { availability: 0.9 } })).toEqual({ name: "availability", verdict: "fail", detail: "Measured 90%, but expected >= 95%." });
+    expect(judgeOne(availability, { metrics: { availability: 0.9 } })).toMatchObject({ name: "availability", verdict: "fail", detail: "Measured 90%, but expected >= 95%." });
   });
 
   test("that fails points to the event that shows it best", () => {

@@ -9,6 +9,8 @@ export interface RunEnd {
   readonly endNs: number;
   readonly workloadEndNs: number;
   readonly isFaultActive: boolean;
+  /** False for a protocol without operations, which makes its own load. */
+  readonly servesClients: boolean;
 }
 
 /** What an expectation claims about a metric. */
@@ -20,9 +22,10 @@ export interface Claim {
 }
 
 /** The time of a gauge's last sample, if it went stale before the end of the run. */
-export function staleSince(cadence: Cadence, { endNs, workloadEndNs, isFaultActive }: RunEnd): number | undefined {
+export function staleSince(cadence: Cadence, end: RunEnd): number | undefined {
+  const { endNs, workloadEndNs, isFaultActive, servesClients } = end;
   if (cadence.firstNs === undefined || !(isFaultActive || cadence.isPeriodic)) return undefined;
-  const dueUntilNs = isFaultActive ? endNs : Math.min(endNs, workloadEndNs);
+  const dueUntilNs = isFaultActive || !servesClients ? endNs : Math.min(endNs, workloadEndNs);
   return dueUntilNs - cadence.lastNs > cadence.toleranceNs ? cadence.lastNs : undefined;
 }
 

@@ -1,0 +1,96 @@
+/** A user's own metrics, in a protocol whose schedule is fixed, so that every figure can be worked out by hand. */
+import { expect, test } from "vitest";
+import { defineProtocol, ms, type AnyProtocol } from "../../sim/protocol.ts";
+import { run } from "../../sim/run/run.ts";
+import { parseScenario } from "../../sim/scenario/parse.ts";
+import { checkParts } from "../../sim/scenario/protocol/protocol-parts.ts";
+
+/** Every 100 ms each node reports two queues, discards three items, finishes its job and starts the next. */
+const protocol = defineProtocol<{ job: number }, never, "tick">({
+  name: "own",
+  boot: () => ({ job: 0 }),
+  onStart: (_, ctx) => ctx.setTimer("tick", ms(100)),
+  onMessage: {},
+  onRequest: {},
+  onTimer: {
+    tick(state, ctx) {
+      ctx.setTimer("tick", ms(100));
+      ctx.emit("measured", { queue: "busy", depth: ctx.self === "n1" ? 40 : 10 });
+      ctx.emit("measured", { queue: "idle", depth: 0 });
+      ctx.emit("discarded", { items: 3 });
+      ctx.emit("finished", { job: `${ctx.self}/${state.job}` });
+      ctx.emit("started", { job: `${ctx.self}/${(state.job += 1)}` });
+    },
+  },
+  metrics: {
+    depth: { kind: "gauge", event: "measured", field: "depth", by: ["queue"], summary: "Waiting items." },
+    discards: { kind: "amount", event: "discarded", field: "items", summary: "Discarded items." },
+    jobs: { kind: "interval", start: "started", event: "finished", key: "job", sum: true, summary: "A job's time." },
+  },
+}) as AnyProtocol;
+
+function ran(expectations: object, ...faults: object[]) {
+  const file = { version: 1, protocol: "own", nodes: 2, duration: "10.05s", workload: { clients: 0 }, faults };
+  const text = JSON.stringify({ ...file, expect: expectations });
+  const { result } = run(parseScenario(text, { file: "own.yaml", protocols: () => protocol, protocolNames: ["own"] }));
+  const checks = result.expectations.filter(({ name }) => name !== "invariants");
+  return { ...result, checks: checks.map(({ verdict, detail }) => `${verdict}: ${detail}`) };
+}
+
+test("a gauge is judged by its worst label and its worst node, and an amount counts items", () => {
+  expect(ran({ "depth.last": "< 50", "discards.count": "== 600" }).checks).toEqual([
+    "pass: Measured 40 (expected < 50).",
+    "pass: Measured 600 (expected == 600).",
+  ]);
+});
+
+test("a limit on a gauge that stopped is unknown, and one sample is enough for a lower bound or a violation", () => {
+  const { checks } = ran(
+    { "depth.max": "< 50", "depth.p99": "> 5", "depth.last": "< 5" },
+    { at: "2.05s", crash: "all" },
+  );
+  const stale = "depth(busy) was not measured for the last 8.05s of the run, after 2s";
+  expect(checks).toEqual([
+    `unknown: Measured 40 (expected < 50), but ${stale}.`,
+    `pass: Measured 40 (expected > 5). ${stale}.`,
+    `fail: Measured 40, but expected < 5. ${stale}.`,
+  ]);
+});
+
+test("a long interruption of a gauge's samples leaves its maximum unknown, but not its last value", () => {
+  const { checks } = ran({ "depth.max": "< 50", "depth.last": "< 50" }, { at: "2.05s", for: "5s", crash: "all" });
+  expect(checks.map((check) => check.split(":")[0])).toEqual(["unknown", "pass"]);
+});
+
+test("an interval that is open at the end counts, and leaves a higher limit unknown", () => {
+  const { checks, metrics } = ran(
+    { "jobs.max": "< 5s", "jobs.last": "< 1m", "jobs.sum": "> 1s" },
+    { at: "2.05s", crash: "n1" },
+  );
+  const open = "interval was still open after 8.05s when the run ended";
+  expect(checks).toEqual([
+    `fail: Measured 8.05s, but expected < 5s. An ${open}.`,
+    `unknown: Measured 8.05s (expected < 1m), but an ${open}.`,
+    `pass: Measured 19.9 job-seconds (expected > 1s). An ${open}.`,
+  ]);
+  expect(metrics["jobs.count"]).toBe(19 + 99);
+});
+
+test("a fault that never starts is reported with its reason", () => {
+  const { warnings } = ran({ invariants: true }, { when: "discarded", nth: 1000, crash: "n1" });
+  expect(warnings).toEqual([
+    "the fault `crash` never started: it waits for occurrence 1000 of discarded, which occurred 200 times",
+  ]);
+});
+
+test.each([
+  [{ "2xx": { event: "e", summary: "" } }, "the metric `2xx` has an invalid name"],
+  [{ a: { kind: "gauge", event: "e", summary: "" } }, "the metric `a` needs a `field`, because its kind is gauge"],
+  [{ a: { kind: "level", event: "e", summary: "" } }, "the metric `a` has the unknown kind `level`"],
+  [
+    { a: { kind: "interval", event: "e", summary: "" } },
+    "the metric `a` is an interval, so it needs `start` or `field`",
+  ],
+])("an error in a declaration names the metric and the rule: %j", (metrics, message) => {
+  expect(checkParts({ ...protocol, metrics }).mistakes.map((mistake) => mistake.message)).toEqual([message]);
+});
