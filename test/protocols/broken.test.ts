@@ -129,7 +129,7 @@ describe.each(Object.entries(protocols))("%s", (name, protocol) => {
       );
       const { result } = run({ ...healthy, expect: limits, promised: undefined });
       const short = result.expectations.filter(
-        ({ verdict, detail }) => verdict !== "pass" && !/^Not measured/.test(detail),
+        ({ verdict, detail }) => verdict !== "pass" && !detail.startsWith("Not measured"),
       );
       expect(short.map((one) => `${one.name}: ${one.detail}`)).toEqual([]);
     },
