@@ -1,4 +1,4 @@
-/** A real etcd cluster of three members on loopback, used through its JSON gateway. It ends with the test. */
+/** A real etcd cluster on loopback, used through its JSON gateway. It ends with the test. */
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -36,6 +36,18 @@ export class Member {
     return (await this.#post<{ succeeded?: boolean }>("kv/txn", { compare, success })).succeeded === true;
   }
 
+  async addVoter(peerUrl: string): Promise<string> {
+    return (await this.#post<{ member: { ID: string } }>("cluster/member/add", { peerURLs: [peerUrl] })).member.ID;
+  }
+
+  async removeMember(id: string): Promise<void> {
+    await this.#post("cluster/member/remove", { ID: id });
+  }
+
+  async id(): Promise<string> {
+    return (await this.#post<{ header: { member_id: string } }>("maintenance/status", {})).header.member_id;
+  }
+
   async isLeader(): Promise<boolean> {
     type Status = { leader?: string; header: { member_id: string } };
     const status = await this.#post<Status>("maintenance/status", {}, 1_000).catch(() => undefined);
@@ -44,14 +56,15 @@ export class Member {
 }
 
 /** With etcd's default timeouts, and with pre-vote, which is the default from etcd 3.5. */
-export async function startCluster(): Promise<Member[]> {
+export async function startCluster(size = 3): Promise<Member[]> {
   const cwd = emptyFolder();
   const ports = new Set<number>();
-  while (ports.size < 6) ports.add(await freePort());
+  while (ports.size < 2 * size) ports.add(await freePort());
   const urls = [...ports].map((port) => `http://127.0.0.1:${port}`);
-  const cluster = [0, 1, 2].map((index) => `e${index}=${urls[index + 3]}`).join(",");
-  return [0, 1, 2].map((index) => {
-    const [client, peer] = [urls[index]!, urls[index + 3]!];
+  const indexes = Array.from({ length: size }, (_, index) => index);
+  const cluster = indexes.map((index) => `e${index}=${urls[index + size]}`).join(",");
+  return indexes.map((index) => {
+    const [client, peer] = [urls[index]!, urls[index + size]!];
     const args = [
       `--name=e${index}`,
       `--listen-client-urls=${client}`,
