@@ -157,6 +157,7 @@ export const kafka = defineSystem<State, Message, Timer, Options, Rules, Shown>(
   },
   swarm,
   events,
+  optionalEvents: ["segment.deleted", "transaction.hanging", "offsets.expired", "consumer.failed"],
   metrics,
   sometimes,
   words,

@@ -17,6 +17,8 @@ export const PROPERTIES = "properties";
 /** A file with more is not a configuration. */
 const MOST_PROPERTIES = 2000;
 
+const LITERAL_VALUES = "in a properties file, quotes and anything after the value are part of the value";
+
 /** A later layer overrides an earlier one. */
 const LAYERS = { implied: 0, file: 1, scenario: 2, override: 3 };
 
@@ -143,7 +145,7 @@ class Translation {
     if (property === undefined) return this.#leaveOut(given, name);
     const reading = property.read(given.text);
     if ("expected" in reading) {
-      const hint = /\s[#!]/.test(given.text) ? "in a properties file, a comment needs its own line" : undefined;
+      const hint = given.layer === LAYERS.file && /["'#!]/.test(given.text) ? LITERAL_VALUES : undefined;
       const text = given.text === "" ? "nothing" : quote(given.text);
       return void this.#errors.push(errorAt(given, `\`${name}\` must be ${reading.expected}, found ${text}`, hint));
     }
