@@ -41,7 +41,7 @@ describe("splitbrain explain", () => {
     ) as PostMortem;
     expect([told.trouble?.name, told.path]).toEqual(["drained", []]);
     expect(told.summary[1]).toBe(
-      "It followed the crash fault on n2 at 1s, but no single chain of messages links the two.",
+      "It also happens without any injected fault, so the cause lies in the protocol or the scenario's settings.",
     );
   });
 

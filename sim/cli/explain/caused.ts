@@ -30,7 +30,7 @@ export async function isCausedBy(
 }
 
 /** A recurring or event-triggered fault keeps its earlier occurrences, so that both runs are the same until this one. */
-function withoutOccurrence(faults: readonly FaultConfig[], { fault, name, fromNs }: FaultResult): FaultConfig[] {
+export function withoutOccurrence(faults: readonly FaultConfig[], { fault, name, fromNs }: FaultResult): FaultConfig[] {
   const alike = faults.filter((one) => one.kind === fault && (one.name ?? one.kind) === name);
   const timed = alike.filter(({ start }) => start.type === "at" && start.at[0] <= fromNs && fromNs <= start.at[1]);
   if (timed.length > 0) return faults.filter((one) => !timed.includes(one));

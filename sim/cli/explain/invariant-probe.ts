@@ -3,7 +3,9 @@
  * are the events that wrote the entries that the failing check read: the first leader of a term, for example.
  */
 import { Immutable } from "../../data/immutable.ts";
-import type { AnyProtocol, Breach, Invariant } from "../../protocol.ts";
+import type { AnyProtocol, Breach, Invariant, View } from "../../protocol.ts";
+import { copyMemory } from "../../runtime/invariants/memory.ts";
+import type { Shown } from "../../trace/change.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 
 const INPUTS = new Set(["deliver", "timer", "boot", "synced", "disconnect", "diskError"]);
@@ -13,6 +15,10 @@ const WRITES = new Set<unknown>(["set", "add", "delete"]);
 export class InvariantProbe implements TraceSink {
   /** The events whose entries the first failing check read, in the order of reading. */
   sources: readonly number[] = [];
+  /** For each node that the violation names: the step that last changed what the failing check read of it. */
+  deciding: readonly number[] = [];
+  /** By node and field: the step that changed it last. */
+  readonly #changes = new Map<string, Map<string, number>>();
   readonly #name: string;
   readonly #writers = new WeakMap<object, Map<unknown, number>>();
   readonly #proxies = new WeakMap<object, object>();
@@ -39,21 +45,61 @@ export class InvariantProbe implements TraceSink {
   }
 
   #watch(invariant: Invariant): Invariant {
-    const { onChange, onReply, onEnd } = invariant;
+    const { onChange = () => undefined, onClientChange, onReply, onEvent = {}, onEnd } = invariant;
     const watch =
       <Rest extends unknown[]>(check: (memory: unknown, ...rest: Rest) => Breach | undefined, event: () => number) =>
       (memory: unknown, ...rest: Rest): Breach | undefined => {
         [this.#checked, this.#read] = [event(), []];
         const breach = check.call(invariant, this.#proxy(memory), ...rest);
-        if (breach !== undefined && !this.#hasFailed) [this.#hasFailed, this.sources] = [true, this.#read];
+        if (breach === undefined || this.#hasFailed) return breach;
+        [this.#hasFailed, this.sources] = [true, this.#read];
+        const again = (view: View<Shown>): unknown =>
+          check.call(invariant, copyMemory(memory), ...(rest.with(-1, view) as Rest));
+        this.deciding = this.#decidingSteps(breach, rest.at(-1) as View<Shown>, again);
         return breach;
       };
     return {
       ...invariant,
-      ...(onChange && { onChange: watch(onChange, () => this.#lastInput) }),
+      onChange: watch(this.#tracking(onChange), () => this.#lastInput),
+      ...(onClientChange && { onClientChange: watch(this.#tracking(onClientChange), () => this.#lastInput) }),
+      onEvent: Object.fromEntries(
+        Object.entries(onEvent).map(([event, check]) => [event, watch(check, () => this.#lastEvent)]),
+      ),
       ...(onReply && { onReply: watch(onReply, () => this.#lastEvent) }),
       ...(onEnd && { onEnd: watch(onEnd, () => -1) }),
     };
+  }
+
+  #tracking(check: NonNullable<Invariant["onChange"]>): NonNullable<Invariant["onChange"]> {
+    return (memory, node, view) => {
+      const changes = this.#changes.get(node) ?? new Map<string, number>();
+      this.#changes.set(node, changes);
+      const before = Object.getOwnPropertyDescriptors(view.before(node) ?? {});
+      // A large record is a getter that builds it, and is left out.
+      for (const [field, { value }] of Object.entries(Object.getOwnPropertyDescriptors(view.shown(node) ?? {})))
+        if (!Object.is(value, before[field]?.value)) changes.set(field, this.#lastInput);
+      return check(memory, node, view);
+    };
+  }
+
+  /** Repeats the failing check with a view that records the fields that it reads. */
+  #decidingSteps({ nodes = [] }: Breach, view: View<Shown>, check: (view: View<Shown>) => unknown): number[] {
+    const steps = new Map<string, number>();
+    const note = (node: string, field: string): void =>
+      void steps.set(node, Math.max(steps.get(node) ?? -1, this.#changes.get(node)?.get(field) ?? -1));
+    const shown = (node: string): Shown | undefined => {
+      const fields = view.shown(node);
+      return (
+        fields &&
+        new Proxy({ ...fields }, { get: (target, field) => (note(node, String(field)), Reflect.get(target, field)) })
+      );
+    };
+    try {
+      check({ ...view, shown });
+    } catch {
+      // Its memory has changed since the first call. What it has read so far still counts.
+    }
+    return nodes.map((node) => steps.get(node) ?? -1).filter((step) => step >= 0);
   }
 
   #proxy(value: unknown): unknown {

@@ -74,11 +74,12 @@ async function findSteps(trouble: Trouble, evidence: Evidence, rerun: Rerun | un
   const sources = [...new Set(invariant.sources.toReversed())]
     .filter((id) => (events.at(id)?.time ?? 0) > 0)
     .slice(0, MOST_SOURCES);
+  const deciding = invariant.deciding.filter((id) => (events.at(id)?.time ?? 0) > 0);
   const named = trouble.kind === "violation" && end !== undefined ? (result.violations[0]?.nodes ?? []) : [];
   const subject = {
     end,
     operations: operations.map(({ operation }) => operation),
-    events: [...sources, ...applications.map(({ change }) => change.event)],
+    events: [...sources, ...deciding, ...applications.map(({ change }) => change.event)],
     nodes: named.map((name) => header.nodes.indexOf(name)),
   };
   const steps = describePath(trouble, subject, evidence);

@@ -7,6 +7,8 @@ import type { Told } from "../../explain/way.ts";
 import type { FaultResult, RunResult } from "../../scenario/outcome/result.ts";
 import { alertRows, alertSummary, mostImportant, sloRows } from "../run/alerts.ts";
 import { clientRows } from "../run/figures.ts";
+import { blameFor, type Blame } from "./blame.ts";
+import { firstCrossing } from "./crossing.ts";
 import type { Evidence } from "./evidence.ts";
 import type { Remedy } from "./confirm.ts";
 import { pathTo, type PathStep } from "./path.ts";
@@ -49,9 +51,12 @@ export async function postMortemOf(
   rerun: Rerun | undefined,
 ): Promise<PostMortem> {
   const { header, result, path: trace } = evidence;
-  const steps = trouble === undefined ? [] : await pathTo(trouble, evidence, rerun);
-  const linked = faultOf(steps, evidence);
-  const struck = linked ?? faultAt(trouble?.atNs, result);
+  const symptom = trouble && (await firstCrossing(trouble, evidence, rerun));
+  const traced = symptom === undefined ? [] : await pathTo(symptom, evidence, rerun);
+  const suspect = faultOf(traced, evidence) ?? faultAt(trouble?.atNs, result);
+  const blame = trouble && suspect && (await blameFor(trouble, suspect, result, rerun));
+  const struck = blame === undefined ? suspect : blame.fault;
+  const steps = symptom && blame ? withoutHarmless(traced, symptom, blame, evidence) : traced;
   return {
     version: 1,
     scenario: header.scenario,
@@ -62,11 +67,11 @@ export async function postMortemOf(
     trouble: trouble ?? null,
     summary: [
       whatHappened(trouble, result),
-      scheduleSentence(evidence) ?? howItCame(trouble, struck, linked !== undefined),
+      scheduleSentence(evidence) ?? howItCame(trouble, struck, blame),
       whatHelps(trouble, tried, note),
     ],
     impact: impactOf(result),
-    timeline: await phasesOf(evidence, trouble, struck, rerun),
+    timeline: await phasesOf(evidence, symptom, struck, rerun),
     alerts: result.alerts && { summary: alertSummary(result.alerts), rows: mostImportant(alertRows(result)) },
     path: steps,
     remedies: tried,
@@ -75,6 +80,20 @@ export async function postMortemOf(
     decided: trouble && decidedIn(chances, turnsBefore(trouble, evidence)),
     trace,
   };
+}
+
+/** A violation's path keeps its other steps. Any other path is a chain that starts at the fault, so only its end is left. */
+function withoutHarmless(
+  steps: readonly PathStep[],
+  { kind, event }: Trouble,
+  { harmless }: Blame,
+  { events, result }: Evidence,
+): readonly PathStep[] {
+  const isHarmless = (step: PathStep): boolean =>
+    harmless.includes(result.faults[events.at(step.event)?.fault ?? -1] as FaultResult);
+  if (kind === "violation" || kind === "level")
+    return steps.filter((step) => step.event === event || !isHarmless(step));
+  return steps.some(isHarmless) ? steps.slice(-1) : steps;
 }
 
 /** The last fault on the path, as the run's result has it. */
@@ -124,7 +143,11 @@ function scheduleSentence({ scenario: loaded }: Evidence): string | undefined {
   return `The run follows a schedule of ${countOf(steps.length, "step")}, with ${faults.length === 0 ? "no faults" : listOf(faults)}.`;
 }
 
-function howItCame(trouble: Trouble | undefined, fault: FaultResult | undefined, isLinked: boolean): string {
+function howItCame(trouble: Trouble | undefined, fault: FaultResult | undefined, blame: Blame | undefined): string {
+  if (blame?.type === "none")
+    return "It also happens without any injected fault, so the cause lies in the protocol or the scenario's settings.";
+  if (blame?.type === "several")
+    return "It does not happen without faults, but no single fault that was removed prevented it.";
   if (fault === undefined)
     return trouble === undefined
       ? "No fault affected any node."
@@ -132,10 +155,9 @@ function howItCame(trouble: Trouble | undefined, fault: FaultResult | undefined,
   const targets = fault.nodes.length === 0 ? "" : `on ${listOf(fault.nodes)} `;
   const phrase = `${fault.name === fault.fault ? `the ${fault.fault} fault` : `the fault “${fault.name}”`} ${targets}at ${formatInstant(fault.fromNs)}`;
   if (trouble === undefined) return `The run included ${phrase}.`;
-  if (trouble.event === undefined) return `It followed ${phrase}.`;
-  return isLinked
+  return blame?.type === "needed"
     ? `It traces back to ${phrase}.`
-    : `It followed ${phrase}, but no single chain of messages links the two.`;
+    : `It followed ${phrase}, but no rerun showed whether that fault matters.`;
 }
 
 /** A sentence with more of them is a list. */

@@ -5,6 +5,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { hasValidOptions } from "../../scenario/protocol/validate.ts";
 import type { FaultConfig } from "../../world/config.ts";
 import type { LoadedScenario } from "../load/load-scenario.ts";
+import { capacityCandidates } from "./capacity.ts";
 import { tryWith, type Trials } from "./trial.ts";
 import { confirm, CONFIRMATION, type Candidate, type Remedy } from "./confirm.ts";
 import type { Trouble } from "../../campaign/hunt/trouble.ts";
@@ -33,20 +34,30 @@ export async function remediesFor(trials: Trials, runs: number | undefined): Pro
   if (trials.loaded.scenario.world.schedule !== undefined) return { tried: [], note: SCHEDULED };
   const mostRuns = runs ?? Math.max(LEAST_RUNS, Math.min(MOST_RUNS, Math.floor(USUAL_EVENTS / trials.before.events)));
   const changes = changesOf(trials.loaded, trials.trouble);
-  if (changes.length === 0)
+  const capacity = await capacityCandidates(trials, mostRuns - Math.min(changes.length, mostRuns >> 1));
+  if (capacity === "interrupted") return capacity;
+  if (changes.length + capacity.candidates.length === 0)
     return { tried: [], note: "there is no earlier fault, mutant or alternative option to change" };
   const candidates: Candidate[] = [];
-  for (const change of changes.slice(0, mostRuns)) {
+  for (const change of changes.slice(0, mostRuns - capacity.runs)) {
     const remains = await tryWith(change.scenario, trials);
     if (remains === "interrupted") return remains;
     candidates.push({ ...change, remains });
   }
-  const tried = await confirm(candidates, trials, mostRuns - candidates.length);
+  const tried = await confirm(
+    [...candidates, ...capacity.candidates],
+    trials,
+    mostRuns - candidates.length - capacity.runs,
+  );
   if (tried === "interrupted") return tried;
   const order: readonly Remedy["outcome"][] = ["gone", "unconfirmed", "less", "unknown", "remains", "same"];
   tried.sort((a, b) => order.indexOf(a.outcome) - order.indexOf(b.outcome));
-  const left = changes.length - tried.length;
-  if (left > 0) return { tried, note: `${countOf(left, "more change")} can be tried with --runs ${changes.length}` };
+  const left = changes.length - candidates.length;
+  if (left > 0)
+    return {
+      tried,
+      note: `${countOf(left, "more change")} can be tried with --runs ${changes.length + capacity.runs}`,
+    };
   if (tried.every(({ outcome }) => outcome !== "unconfirmed")) return { tried };
   return { tried, note: `${CONFIRMATION}; --runs ${Math.min(10_000, Math.max(200, 5 * mostRuns))} tries more seeds` };
 }

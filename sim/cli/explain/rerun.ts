@@ -1,7 +1,11 @@
 /** Reruns of the explained scenario that watch it more closely than a trace does, or leave out a fault. */
+import { askingFor, remainsIn, type Remains, type Trouble } from "../../campaign/hunt/trouble.ts";
 import type { AnyProtocol } from "../../protocol.ts";
-import type { Scenario } from "../../scenario/scenario.ts";
+import type { RunOptions, RunOutcome } from "../../run/run.ts";
+import type { ExpectationResult, RunResult } from "../../scenario/outcome/result.ts";
+import type { Expectation, Scenario } from "../../scenario/scenario.ts";
 import type { TraceSink } from "../../trace/event.ts";
+import type { FaultConfig } from "../../world/config.ts";
 import type { Args } from "../command.ts";
 import type { LoadedScenario } from "../load/load-scenario.ts";
 import { runOnce } from "../load/subject.ts";
@@ -34,10 +38,41 @@ export class Rerun {
 
   /** Runs just past `untilNs`, and checks no expectation. */
   async watched(scenario: Scenario, sinks: readonly TraceSink[], untilNs: number): Promise<void> {
-    if (this.isInterrupted) return;
-    const world = { ...scenario.world, duration: Math.min(scenario.world.duration, untilNs + 1) };
-    const loaded = { ...this.#loaded, scenario: { ...scenario, world, expect: [], promised: undefined } };
-    const { result } = await runOnce(loaded, this.#args, this.#terminal, { sinks, history: false });
-    this.isInterrupted = result.interrupted === true;
+    await this.#run(endingAt(scenario, untilNs, []), { sinks, history: false });
   }
+
+  /** The expectation's result if the run ends just past `untilNs`. */
+  async judgedAt(expectation: Expectation, untilNs: number): Promise<ExpectationResult | undefined> {
+    const outcome = await this.#run(endingAt(this.scenario, untilNs, [expectation]), { history: false });
+    return outcome?.result.expectations[0];
+  }
+
+  /** Whether the failure also occurs with these faults instead of the scenario's. */
+  async remainsWith(faults: readonly FaultConfig[], trouble: Trouble, before: RunResult): Promise<Remains> {
+    const { scenario, options } = askingFor(trouble, { ...this.scenario, world: { ...this.scenario.world, faults } });
+    const outcome = await this.#run(scenario, options);
+    if (outcome === undefined) return { outcome: "unknown", detail: "interrupted" };
+    const first = before.outages?.[0];
+    if (trouble.kind !== "wait" || first === undefined || outcome.result.givenUp !== undefined)
+      return remainsIn(outcome, trouble, before);
+    // The post-mortem is about the first outage, and other faults may cause later ones.
+    const overlapNs = (outcome.result.outages ?? []).reduce(
+      (sum, { fromNs, untilNs }) =>
+        sum + Math.max(0, Math.min(untilNs, first.untilNs) - Math.max(fromNs, first.fromNs)),
+      0,
+    );
+    return { outcome: 2 * overlapNs > first.untilNs - first.fromNs ? "remains" : "gone", detail: "" };
+  }
+
+  async #run(scenario: Scenario, options: RunOptions): Promise<RunOutcome | undefined> {
+    if (this.isInterrupted) return undefined;
+    const outcome = await runOnce({ ...this.#loaded, scenario }, this.#args, this.#terminal, options);
+    this.isInterrupted = outcome.result.interrupted === true;
+    return outcome;
+  }
+}
+
+function endingAt(scenario: Scenario, untilNs: number, expect: readonly Expectation[]): Scenario {
+  const world = { ...scenario.world, duration: Math.min(scenario.world.duration, untilNs + 1) };
+  return { ...scenario, world, expect, promised: undefined };
 }

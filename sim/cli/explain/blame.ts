@@ -1,0 +1,57 @@
+/** Which fault a failure depends on, decided by running the scenario again without it. */
+import type { Remains, Trouble } from "../../campaign/hunt/trouble.ts";
+import type { FaultResult, RunResult } from "../../scenario/outcome/result.ts";
+import type { FaultConfig } from "../../world/config.ts";
+import { withoutOccurrence } from "./caused.ts";
+import type { Rerun } from "./rerun.ts";
+
+export type Blame =
+  /** `needed`: the failure does not occur without this fault. `untested`: no rerun could tell. */
+  | { readonly type: "needed" | "untested"; readonly fault: FaultResult; readonly harmless: readonly FaultResult[] }
+  /** The failure needs faults, but none of those that were tried is needed alone. */
+  | { readonly type: "several"; readonly fault: FaultResult; readonly harmless: readonly FaultResult[] }
+  /** It also occurs without any fault. */
+  | { readonly type: "none"; readonly fault?: undefined; readonly harmless: readonly FaultResult[] };
+
+const MOST_SUSPECTS = 6;
+
+const occurs = ({ outcome }: Remains): boolean => outcome === "remains" || outcome === "same";
+const isPrevented = ({ outcome }: Remains): boolean => outcome === "gone" || outcome === "less";
+
+/** `suspect`: the fault that the trace suggests. */
+export async function blameFor(
+  trouble: Trouble,
+  suspect: FaultResult,
+  result: RunResult,
+  rerun: Rerun | undefined,
+): Promise<Blame> {
+  const untested: Blame = { type: "untested", fault: suspect, harmless: [] };
+  if (rerun === undefined || rerun.scenario.world.schedule !== undefined) return untested;
+  const faults = relevantFaults(trouble, rerun.scenario.world.faults, result);
+  const without = (fault: FaultResult) => rerun.remainsWith(withoutOccurrence(faults, fault), trouble, result);
+  const first = await without(suspect);
+  if (isPrevented(first)) return { type: "needed", fault: suspect, harmless: [] };
+  if (!occurs(first)) return untested;
+  const isOnly = result.faults.length === 1 && faults.length === 1;
+  const faultFree = isOnly ? first : await rerun.remainsWith([], trouble, result);
+  if (occurs(faultFree)) return { type: "none", harmless: result.faults };
+  const harmless = [suspect];
+  const others = result.faults.filter((one) => one !== suspect && one.did && one.fromNs <= (trouble.atNs ?? Infinity));
+  for (const fault of others.toReversed().slice(0, MOST_SUSPECTS)) {
+    const remains = await without(fault);
+    if (isPrevented(remains)) return { type: "needed", fault, harmless };
+    if (occurs(remains)) harmless.push(fault);
+  }
+  return isPrevented(faultFree) ? { type: "several", fault: suspect, harmless: [] } : untested;
+}
+
+/** Faults that start after a violation could cause another one, which would clear the fault that caused the first. */
+function relevantFaults(
+  { kind, atNs }: Trouble,
+  faults: readonly FaultConfig[],
+  result: RunResult,
+): readonly FaultConfig[] {
+  if ((kind !== "violation" && kind !== "level") || atNs === undefined) return faults;
+  const later = result.faults.filter(({ fault, fromNs }) => fromNs > atNs && fault !== "heal");
+  return later.reduce(withoutOccurrence, [...faults]);
+}

@@ -1,0 +1,135 @@
+/** More capacity as a remedy for overload: cores, bandwidth, consumers, workers and shorter service times. */
+import { readData } from "../../campaign/shrink/data.ts";
+import { formatTime } from "../../explain/index.ts";
+import type { Shape } from "../../protocol.ts";
+import { kindOf, kindsOf } from "../../runtime/program.ts";
+import { InputError } from "../../scenario/reading/diagnostics.ts";
+import type { Override } from "../../scenario/reading/overrides.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { loadSource, type LoadedScenario } from "../load/load-scenario.ts";
+import type { Candidate } from "./confirm.ts";
+import { tryWith, type Trials } from "./trial.ts";
+
+/** The settings that multiply one kind of capacity by a factor. */
+type Resource = (factor: number) => readonly (Override & { readonly label?: string })[];
+
+const FACTORS = [8, 4, 2];
+/** Options do not declare that they are capacities, so their names decide. */
+const IS_PARALLELISM = /partitions|workers|relays|consumers|concurrency|parallel|threads|pool|connections|slots/i;
+const IS_SERVICE_TIME = /^work$|(work|process|processing|service|handling|job|task)(time|duration)/i;
+
+/** For each resource, the smallest factor that prevents the failure, or else the largest that is valid. */
+export async function capacityCandidates(
+  trials: Trials,
+  runs: number,
+): Promise<{ readonly candidates: Candidate[]; readonly runs: number } | "interrupted"> {
+  const candidates: Candidate[] = [];
+  let used = 0;
+  if (trials.trouble.kind !== "expectation" && trials.trouble.kind !== "wait") return { candidates, runs: used };
+  for (const resource of resourcesOf(trials.loaded.scenario)) {
+    let last: Candidate | undefined;
+    for (const settings of FACTORS.map(resource)) {
+      const scenario = used < runs ? await withSettings(trials.loaded, settings) : undefined;
+      if (scenario === undefined) continue;
+      used += 1;
+      const remains = await tryWith(scenario, trials);
+      if (remains === "interrupted") return remains;
+      const what = `with ${settings.map(({ path, value, label = `${path}=${value}` }) => label.replace(/^options\./, "")).join(" and ")}`;
+      if (last === undefined || remains.outcome === "gone") last = { what, scenario, remains };
+      if (remains.outcome !== "gone") break;
+    }
+    if (last !== undefined) candidates.push(last);
+  }
+  return { candidates, runs: used };
+}
+
+function resourcesOf(scenario: Scenario): Resource[] {
+  const { cpu, network } = scenario.world;
+  const { bandwidth } = network;
+  const hasCpu = readData(scenario.source)["cpu"] !== undefined;
+  const counts = [
+    ...consumers(scenario),
+    ...options(scenario, "integer", IS_PARALLELISM, (value, factor) => String(value * factor)),
+  ];
+  const together: Resource = (factor) => [
+    ...counts.flatMap((resource) => resource(factor)),
+    ...keysFor(scenario, factor),
+  ];
+  const resources: (Resource | false)[] = [
+    hasCpu && ((factor) => [{ path: "cpu.cores", value: String(cpu.cores * factor) }]),
+    bandwidth !== undefined &&
+      ((factor) => [{ path: "network.bandwidth", value: `${(8 * bandwidth * factor) / 1e6}Mbps` }]),
+    ...options(scenario, "duration", IS_SERVICE_TIME, (value, factor) => formatTime(Math.round(value / factor))),
+    // More consumers may need more partitions.
+    counts.length > 1 && together,
+    ...counts,
+  ];
+  return resources.filter((resource) => resource !== false);
+}
+
+/** More partitions need more keys to fill them. A skewed distribution would change with the number of keys. */
+function keysFor({ world: { options: chosen, workload } }: Scenario, factor: number): ReturnType<Resource> {
+  const { count, distribution } = workload.keys;
+  if (typeof chosen["partitions"] !== "number" || distribution.type !== "uniform" || workload.script !== undefined)
+    return [];
+  return [
+    { path: "workload.keys", value: `{ count: ${count * factor} }`, label: `workload.keys.count=${count * factor}` },
+  ];
+}
+
+function options(
+  { protocol, world }: Scenario,
+  type: Shape["type"],
+  name: RegExp,
+  scaled: (value: number, factor: number) => string,
+): Resource[] {
+  return Object.entries((protocol.options ?? {}) as { readonly [name: string]: Shape }).flatMap(
+    ([option, shape]): Resource[] => {
+      const value = world.options[option];
+      // A limit on the requests in flight on one connection is not a number of connections.
+      if (
+        shape.type !== type ||
+        !name.test(option) ||
+        /Per[A-Z]/.test(option) ||
+        typeof value !== "number" ||
+        value === 0
+      )
+        return [];
+      return [(factor) => [{ path: `options.${option}`, value: scaled(value, factor) }]];
+    },
+  );
+}
+
+/** The kinds of client that invoke none of the workload's operations, and so add no load. */
+function consumers({ protocol, world: { workload } }: Scenario): Resource[] {
+  const counts: { [kind: string]: number } = {};
+  for (const [kind, { final }] of Object.entries(kindsOf(protocol)))
+    if (final !== true)
+      counts[kind] = (workload.members ?? []).filter(
+        ({ name, joins }) => !joins && kindOf(protocol, name) === kind,
+      ).length;
+  return Object.entries(counts)
+    .filter(([kind, count]) => count > 0 && kindsOf(protocol)[kind]?.operations.length === 0)
+    .map(([kind, count]) => (factor) => [
+      {
+        path: "workload.clients",
+        value: JSON.stringify({ ...counts, [kind]: count * factor }),
+        label: `workload.clients.${kind}=${count * factor}`,
+      },
+    ]);
+}
+
+/** Undefined if the scenario is not valid with them. */
+async function withSettings(
+  { scenario, folder, slug }: LoadedScenario,
+  overrides: readonly Override[],
+): Promise<Scenario | undefined> {
+  try {
+    const source = { text: scenario.source, file: scenario.file, folder, slug };
+    return (await loadSource(source, { seed: scenario.world.seed, mutant: scenario.mutant, overrides, say: () => {} }))
+      .scenario;
+  } catch (error) {
+    if (error instanceof InputError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,65 @@
+/** A post-mortem blames only what a rerun has shown to matter. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import type { PostMortem } from "../../sim/cli/explain/postmortem.ts";
+import { emptyFolder, splitbrain } from "./cli.ts";
+
+async function explained(protocol: string, scenario: string, runs = 0): Promise<PostMortem> {
+  const cwd = emptyFolder();
+  const defaults = `name: "p", boot: () => ({}), onMessage: {}, onRequest: {}`;
+  writeFileSync(join(cwd, "p.mjs"), `export default { ${defaults}, ${protocol} };`);
+  writeFileSync(join(cwd, "s.yaml"), `{ version: 1, protocol: ./p.mjs, ${scenario} }`);
+  const { stdout, stderr } = await splitbrain(["explain", "s.yaml", "--runs", String(runs), "--json"], { cwd });
+  expect(stdout, stderr).not.toBe("");
+  return JSON.parse(stdout) as PostMortem;
+}
+
+/** n1 reports a backlog of 1, 2, 3, … once a second. */
+const growing = `boot: () => ({ size: 0 }), events: { measured: "The backlog." },
+  metrics: { backlog: { event: "measured", field: "size", summary: "The backlog." } },
+  onStart: (_, ctx) => void (ctx.self === "n1" && ctx.setTimer("tick", 1e9)),
+  onTimer: { tick(state, ctx) { ctx.emit("measured", { size: (state.size += 1) }); ctx.setTimer("tick", 1e9); } }`;
+
+test("a harmless fault is not blamed, and the first symptom is the first sample over the limit", async () => {
+  const { summary, timeline } = await explained(
+    growing,
+    `duration: 9500ms, faults: [{ at: 1500ms, for: 100ms, pause: n1 }], expect: { backlog.max: "< 4" }`,
+  );
+  expect(summary[1]).toMatch(/^It also happens without any injected fault/);
+  expect(timeline.map(({ phase, timeNs }) => [phase, timeNs])).toEqual([["symptom", 4e9]]);
+});
+
+test("of two faults, the one that matters is blamed although the other is nearer", async () => {
+  const { summary } = await explained(
+    growing,
+    `duration: 9500ms, faults: [{ at: 1500ms, for: 5s, pause: n1 }, { at: 1s, for: 9s, crash: n2 }, { at: 8s, for: 9s, crash: n3 }],
+     expect: { backlog.count: ">= 9" }`,
+  );
+  expect(summary[1]).toMatch(/^It traces back to the pause fault on n1/);
+});
+
+test("a violation between two nodes shows the deciding step on both", async () => {
+  const { path } = await explained(
+    `boot: () => ({ vote: null, ticks: 0 }),
+     onStart(_, ctx) { ctx.setTimer("vote", ctx.self === "n1" ? 3e8 : 1e8); ctx.setTimer("tick", 2e8); },
+     onTimer: { vote(state, ctx) { state.vote = ctx.self; }, tick(state) { state.ticks += 1; } },
+     invariants: [{ name: "one vote", summary: "", begin: () => null, onChange: (_, __, view) =>
+       view.nodes.every((node) => view.shown(node)?.vote) ? { message: "both voted", nodes: view.nodes } : undefined }]`,
+    "nodes: 2, duration: 1s",
+  );
+  expect(path.map(({ timeNs, text }) => [timeNs, text.slice(0, 13)])).toEqual([
+    [1e8, "n2 timer vote"],
+    [3e8, "n1 timer vote"],
+  ]);
+});
+
+test("three times too much load needs four cores", async () => {
+  const { remedies } = await explained(
+    `model: "kv", onRequest: { read: (_, request, ctx) => ctx.reply(request, { type: "ok", value: null }) }`,
+    `nodes: 1, duration: 2s, cpu: { perMessage: 100ms }, expect: { latency.p99: "< 150ms" },
+     workload: { clients: 1, rate: 30/s, arrivals: regular, retry: false, operations: { read: 1 } }`,
+    3,
+  );
+  expect(remedies).toMatchObject([{ what: "with cpu.cores=4", outcome: "unconfirmed" }]);
+});
