@@ -4,7 +4,17 @@ import { exitCodes } from "./exit.ts";
 let act = (): void => process.exit(exitCodes.interrupted);
 
 const signals = ["SIGINT", "SIGTERM"] as const;
-const hear = (): void => act();
+/** `npx` and `timeout` forward a signal that the process group also gets, so one interruption can arrive twice. */
+const SAME_SIGNAL_MS = 200;
+let heardMs = -Infinity;
+/** An interruption that came between two stages of a command, for the next one to handle. */
+let isPending = false;
+
+function hear(): void {
+  if (performance.now() - heardMs < SAME_SIGNAL_MS) return;
+  act();
+  heardMs = performance.now();
+}
 
 /** From here on, an interruption ends the program at once with its exit code, unless a command has something to finish. */
 export function catchInterrupts(): void {
@@ -25,7 +35,23 @@ export function whileDeaf<Result>(work: () => Result): Result {
 export function onInterrupt(instead: () => void): () => void {
   const before = act;
   act = instead;
+  if (isPending) {
+    isPending = false;
+    instead();
+  }
   return () => {
     act = before;
+  };
+}
+
+/** Keeps an interruption that comes between the stages of some work for the next stage, so that its result is not lost. */
+export function deferInterrupts(): () => void {
+  const release = onInterrupt(() => {
+    if (isPending) process.exit(exitCodes.interrupted);
+    isPending = true;
+  });
+  return () => {
+    isPending = false;
+    release();
   };
 }

@@ -5,6 +5,7 @@ import { ExecutorError } from "../../campaign/jobs/executor.ts";
 import { JournalError } from "../../campaign/journal/journal.ts";
 import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
+import { deferInterrupts } from "../interrupt.ts";
 import { selectMutants } from "./mutant-selection.ts";
 import { auditMutants } from "./mutants.ts";
 import type { HuntSettings } from "./options.ts";
@@ -26,6 +27,7 @@ export async function huntMutants(scenario: string | undefined, args: Args, sett
   const [first] = plans as [PlannedHunt];
   const selected = selectMutants(args.text("mutant") as string, plans);
   const removeFolder = prepareFolder(settings.folder);
+  const release = deferInterrupts();
   try {
     const rows: AuditedMutant[] = [];
     let isInterrupted = false;
@@ -42,6 +44,8 @@ export async function huntMutants(scenario: string | undefined, args: Args, sett
     removeFolder();
     if (error instanceof JournalError || error instanceof ExecutorError) throw new UsageError(error.message, error.hint);
     throw error;
+  } finally {
+    release();
   }
 }
 

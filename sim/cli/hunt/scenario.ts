@@ -13,7 +13,7 @@ import { failsAgain, recordedFailure } from "./recorded.ts";
 import { report } from "./reporters.ts";
 import { huntExitCode, huntResult, type HuntResult } from "./result.ts";
 import { shrinker } from "./shrink.ts";
-import { onInterrupt } from "../interrupt.ts";
+import { deferInterrupts, onInterrupt } from "../interrupt.ts";
 import { prepareFolder } from "../output/output.ts";
 import { parseOverride } from "../run/scenario.ts";
 import type { Terminal } from "../output/terminal.ts";
@@ -23,6 +23,7 @@ export async function huntScenario(name: string, args: Args, settings: HuntSetti
   const startMs = performance.now();
   const planned = asItBegan(await planHunt(name, targetOf(args, settings)), settings);
   const removeFolder = prepareFolder(settings.folder);
+  const release = deferInterrupts();
   try {
     const campaign = await runCampaign(planned, settings, terminal);
     refuseWrongInput(campaign);
@@ -35,6 +36,8 @@ export async function huntScenario(name: string, args: Args, settings: HuntSetti
     removeFolder();
     if (error instanceof JournalError || error instanceof ExecutorError) throw new UsageError(error.message, error.hint);
     throw error;
+  } finally {
+    release();
   }
 }
 

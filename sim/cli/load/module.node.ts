@@ -16,6 +16,7 @@ import { isForbidden, PROMISE, type ForbiddenError } from "../../runtime/forbidd
 import { tellPlacesBy } from "../../runtime/thrown.ts";
 import { moduleExtensions } from "../../input/module-name.ts";
 import { bundleNode, encodingProblem, isNodeBundle } from "../../guests/async/bundle.ts";
+import { restarting } from "../../guests/async/restart-esbuild.ts";
 import { definesNode, openNodeModule } from "./async-node.ts";
 import { isDeployment, loaderFrom } from "../../guests/services/module.ts";
 import { openServices } from "./services.ts";
@@ -108,7 +109,7 @@ export async function bundleModule(path: string, kind: ModuleKind = "protocol", 
   const esbuild = await import("esbuild");
   let result: BuildResult<{ write: false }>;
   try {
-    result = await esbuild.build({
+    result = await restarting(esbuild, () => esbuild.build({
       entryPoints: [path],
       outfile: "module.js",
       bundle: true,
@@ -125,7 +126,7 @@ export async function bundleModule(path: string, kind: ModuleKind = "protocol", 
       absWorkingDir: dirname(path),
       logLevel: "silent",
       plugins: [...plugins, resolvePlugin(kind)],
-    });
+    }));
   } catch (error) {
     const errors = (error as BuildFailure).errors;
     if (errors === undefined) throw error;

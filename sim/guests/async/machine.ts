@@ -1,5 +1,6 @@
 /** Node.js's modules, loaded on demand. The library also runs in browsers, so it cannot import them. */
 import type * as Esbuild from "esbuild";
+import { restarting } from "./restart-esbuild.ts";
 
 export const builtin: NodeJS.Process["getBuiltinModule"] = (name: string): any => {
   if (globalThis.process?.getBuiltinModule === undefined)
@@ -7,7 +8,14 @@ export const builtin: NodeJS.Process["getBuiltinModule"] = (name: string): any =
   return process.getBuiltinModule(name);
 };
 
-export const esbuild = (): typeof Esbuild => builtin("module").createRequire(import.meta.url)("esbuild");
+export function esbuild(): typeof Esbuild {
+  const library: typeof Esbuild = builtin("module").createRequire(import.meta.url)("esbuild");
+  return {
+    ...library,
+    buildSync: (options) => restarting(library, () => library.buildSync(options)),
+    transformSync: (input, options) => restarting(library, () => library.transformSync(input, options)),
+  };
+}
 
 /** A path as messages show it: relative if it is below the current folder. */
 export function displayPath(path: string): string {
