@@ -6,7 +6,8 @@ import { catchInterrupts } from "./interrupt.ts";
 import { openTerminal } from "./output/terminal.ts";
 
 const argv = process.argv.slice(2);
-const terminal = openTerminal(argv.includes("--no-color"));
+const isForPrograms = argv.some((word) => /^--(json|reporter|format)(=|$)/.test(word)) && !argv.includes("--help") && !argv.includes("-h");
+const terminal = openTerminal(argv.includes("--no-color"), isForPrograms);
 
 async function fail(error: unknown): Promise<number> {
   const { reportFailure } = await import("./output/failure.ts");

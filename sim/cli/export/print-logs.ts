@@ -8,7 +8,7 @@ import { Lines, oneLine, streamLines } from "../../export/stream.ts";
 import type { Trace } from "../../trace/decode.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
-import type { Paint, Terminal } from "../output/terminal.ts";
+import { writeOutput, type Paint, type Terminal } from "../output/terminal.ts";
 import { drain, withRecording } from "./recording.ts";
 import { durationOption, startOf } from "./start.ts";
 
@@ -84,7 +84,7 @@ async function print(chunks: Generator<string>): Promise<unknown> {
   const stop = (): void => void chunks.return(undefined);
   process.stdout.on("error", stop);
   const write = async (chunk: string): Promise<void> => {
-    if (chunk !== "" && !process.stdout.write(chunk)) await once(process.stdout, "drain").catch(stop);
+    if (chunk !== "" && !writeOutput(chunk)) await once(process.stdout, "drain").catch(stop);
   };
   return drain(chunks, write).finally(() => process.stdout.off("error", stop));
 }

@@ -47,8 +47,14 @@ export function paintFor(isTerminal: boolean, environment: NodeJS.ProcessEnv, is
 
 const CLEAR_LINE = "\r\u001b[2K";
 
-/** The terminal of this process. */
-export function openTerminal(noColor: boolean): Terminal {
+/** Writes to standard output, also where that is reserved. Returns false if the stream's buffer is full. */
+export let writeOutput = (text: string): boolean => process.stdout.write(text);
+
+/** The terminal of this process. `reservesOutput`: what other code prints, such as a protocol's `console.log`, goes to standard error. */
+export function openTerminal(noColor: boolean, reservesOutput = false): Terminal {
+  const write = process.stdout.write.bind(process.stdout);
+  writeOutput = (text) => (reservesOutput ? write(text) : process.stdout.write(text));
+  if (reservesOutput) process.stdout.write = process.stderr.write.bind(process.stderr);
   silenceBrokenPipes();
   const isWatched = process.stderr.isTTY === true;
   let progressShown = false;
@@ -59,7 +65,7 @@ export function openTerminal(noColor: boolean): Terminal {
   return {
     print(text) {
       clearProgress();
-      process.stdout.write(`${text}\n`);
+      writeOutput(`${text}\n`);
     },
     say(text) {
       clearProgress();

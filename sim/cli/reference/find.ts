@@ -62,10 +62,18 @@ export function likelyName(entries: readonly Entry[], name: string): string | un
   return all.find((one) => normalized(one) === nearest);
 }
 
-/** The entries whose name or description contains the text. */
+const wordsOf = (text: string): string[] => text.toLowerCase().match(/[\p{L}\d]+/gu) ?? [];
+
+/** The entries whose name or description contains the text, whatever separates its words; or else a phrase that it abbreviates. */
 export function mentioning(entries: readonly Entry[], text: string): Entry[] {
-  const wanted = text.trim().toLowerCase();
+  const wanted = wordsOf(text).join(" ");
+  if (wanted.length < 3) return [];
   const textOf = (entry: Entry): string =>
     `${entry.name} ${entry.summary} ${entry.kind === "scenario" ? entry.title : ""}`;
-  return wanted.length < 3 ? [] : entries.filter((entry) => textOf(entry).toLowerCase().includes(wanted));
+  const literal = entries.filter((entry) => wordsOf(textOf(entry)).join(" ").includes(wanted));
+  if (literal.length > 0 || !/^[a-z]{3,5}$/.test(wanted)) return literal;
+  // Terms such as “dead-letter queue” and “in-sync replicas” start with a hyphen, which keeps chance matches rare.
+  const [first, ...rest] = [...wanted].map((letter) => `${letter}[a-z]+`);
+  const phrase = new RegExp(`\\b${first}-${rest.join("[- ]")}\\b`, "i");
+  return entries.filter((entry) => phrase.test(textOf(entry)));
 }

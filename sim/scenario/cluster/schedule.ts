@@ -8,6 +8,7 @@ import { didYouMean } from "../reading/diagnostics.ts";
 import type { Reader } from "../reading/reader.ts";
 import { formatDuration, quote } from "../values/quantities.ts";
 import { operationsOf } from "../workload/operations.ts";
+import { knownNames, withoutPart } from "./schedule-names.ts";
 
 type Kind = (typeof stepKinds)[number];
 type Check = (key: keyof StepFile, known: readonly string[], noun: string) => void;
@@ -81,7 +82,19 @@ export function checkSchedule(
         reader.report(reader.spotOf(`${path}.${key}`), `there is no ${noun} ${quote(name)}${didYouMean(name, known)}`);
     };
     checkNames(kind, check, nodes, clientNames, protocol);
+    if (kind === "timer" || keysByKind[kind] === ofMessage)
+      checkHandler(step[kind] as string, kind, protocol, path, reader);
   }
+}
+
+function checkHandler(name: string, kind: Kind, protocol: AnyProtocol, path: string, reader: Reader): void {
+  const noun = kind === "timer" ? "timer" : "message";
+  const known = knownNames(protocol, noun);
+  if (known === undefined || known.includes(withoutPart(String(name)))) return;
+  reader.report(
+    reader.spotOf(`${path}.${kind}`),
+    `${protocol.name} has no ${noun} ${quote(name)}${didYouMean(withoutPart(String(name)), known)}`,
+  );
 }
 
 function checkKeys(kind: Kind, alsoNeeds: readonly string[], path: string, reader: Reader): void {
