@@ -54,6 +54,17 @@ test("a violation between two nodes shows the deciding step on both", async () =
   ]);
 });
 
+test("a service time that is a range is shortened at both ends", async () => {
+  const { remedies } = await explained(
+    `options: { processingTime: { type: "durationRange", default: [8e8, 16e8] } },
+     events: { done: "A job is done." }, metrics: { jobs: { event: "done", summary: "Jobs." } },
+     onStart: (_, ctx) => ctx.setTimer("work", ctx.options.processingTime), onTimer: { work: (_, ctx) => ctx.emit("done") }`,
+    `nodes: 1, duration: 201ms, expect: { jobs.count: ">= 1" }`,
+    2,
+  );
+  expect(remedies).toMatchObject([{ what: "with processingTime=100ms..200ms", outcome: "unconfirmed" }]);
+});
+
 test("three times too much load needs four cores", async () => {
   const { remedies } = await explained(
     `model: "kv", onRequest: { read: (_, request, ctx) => ctx.reply(request, { type: "ok", value: null }) }`,

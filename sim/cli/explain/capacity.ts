@@ -77,27 +77,21 @@ function keysFor({ world: { options: chosen, workload } }: Scenario, factor: num
   ];
 }
 
+/** `scaled` is applied to a number, or to both ends of a range. */
 function options(
   { protocol, world }: Scenario,
-  type: Shape["type"],
+  type: "integer" | "duration",
   name: RegExp,
   scaled: (value: number, factor: number) => string,
 ): Resource[] {
-  return Object.entries((protocol.options ?? {}) as { readonly [name: string]: Shape }).flatMap(
-    ([option, shape]): Resource[] => {
-      const value = world.options[option];
-      // A limit on the requests in flight on one connection is not a number of connections.
-      if (
-        shape.type !== type ||
-        !name.test(option) ||
-        /Per[A-Z]/.test(option) ||
-        typeof value !== "number" ||
-        value === 0
-      )
-        return [];
-      return [(factor) => [{ path: `options.${option}`, value: scaled(value, factor) }]];
-    },
-  );
+  const shapes = (protocol.options ?? {}) as { readonly [name: string]: Shape };
+  return Object.entries(shapes).flatMap(([option, shape]): Resource[] => {
+    // A limit on the requests in flight on one connection is not a number of connections.
+    if (!shape.type.startsWith(type) || !name.test(option) || /Per[A-Z]/.test(option)) return [];
+    const ends = [...new Set([world.options[option] ?? 0].flat() as number[])];
+    if (ends.every((end) => end === 0)) return [];
+    return [(factor) => [{ path: `options.${option}`, value: ends.map((end) => scaled(end, factor)).join("..") }]];
+  });
 }
 
 /** The kinds of client that invoke none of the workload's operations, and so add no load. */
