@@ -17,7 +17,7 @@ function ownersOf(protocol: AnyProtocol): Tables[] {
 export function knownNames(protocol: AnyProtocol, of: "timer" | "message"): string[] | undefined {
   const tables = of === "timer" ? ["onTimer"] : ["onMessage", "onRequest", "onCommand", "onOperation"];
   const names = ownersOf(protocol).flatMap((owner) => tables.flatMap((table) => Object.keys(owner[table] ?? {})));
-  if (ownersOf(protocol).some((owner) => acceptsAnyMessage(owner))) return undefined;
+  if (ownersOf(protocol).some((owner) => acceptsAnyMessage(owner as Partial<AnyProtocol>))) return undefined;
   return [...new Set([...names.map(withoutPart), ...(of === "timer" ? Object.values(askTimers) : ["reply"])])];
 }
 
