@@ -1,5 +1,4 @@
 /** The clients' history as Jepsen's `history.edn`, with faults as operations of the nemesis. */
-import { inSteps } from "../check/messages/plain.ts";
 import { describeEvent, endpointName, isClient } from "../explain/index.ts";
 import { sessionName } from "../runtime/program.ts";
 import type { Trace } from "../trace/decode.ts";
@@ -66,9 +65,8 @@ class History {
     if (kind === "invoke") this.#inputs.set(operation, data);
     const input = this.#inputs.get(operation);
     if (kind !== "invoke") this.#inputs.delete(operation);
-    const plain = { f, key, input, output: data, outcome: kind === "ok" ? "ok" : "info" } as const;
-    const converted = inSteps(plain);
-    return converted === plain ? undefined : (converted.output ?? converted.input);
+    if (key === "" || (input ?? null) === null || Array.isArray(input)) return undefined;
+    return [["send", key, kind === "ok" ? [Number.isInteger(data) ? data : null, input] : input]];
   }
 
   #operation(event: TraceEvent): string[] {

@@ -1,8 +1,7 @@
 /** The evidence behind any metric: what it examined, and what it could not see. Times are nanoseconds. */
 import type { Evidence } from "../check/evidence.ts";
-import { outageText } from "../explain/outages.ts";
 import { formatInstant } from "../explain/times.ts";
-import { countOf, formatCount } from "../explain/units.ts";
+import { countOf, formatCount, formatDuration } from "../explain/units.ts";
 import type { OpenIntervals } from "./kinds/figure.ts";
 import { isOverdue, openText, type Claim, type RunEnd } from "./kinds/gaps.ts";
 import type { MetricInfo } from "./metric.ts";
@@ -100,5 +99,5 @@ function unfinished(metric: string, observed: Observed): string | undefined {
 function partial({ metric, limit }: Claim, { outages }: Observed): string | undefined {
   const outage = outages.find((one) => one.scope !== "all" && lengthOf(one) > limit);
   if (metric !== "unavailable.longest" || outage === undefined) return undefined;
-  return `it leaves out a partial outage, which unavailable.total includes: ${outageText(outage, "past")}`;
+  return `it leaves out a partial outage of ${formatDuration(lengthOf(outage))}, which unavailable.total includes`;
 }

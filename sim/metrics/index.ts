@@ -70,7 +70,7 @@ export function metricInfo(name: string): MetricInfo | undefined {
 }
 
 /** A metric's value in its unit. */
-export function formatValue(name: string, value: number | null): string {
+export function formatMeasured(name: string, value: number | null): string {
   const { unit = "number", per } = metricInfo(name) ?? {};
   if (per === undefined || value === null) return formatMetric(value, unit);
   const seconds = value / 1e9;

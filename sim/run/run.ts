@@ -237,8 +237,7 @@ export class Run {
     const { scenario, world } = this;
     const endNs = world.now;
     const settledNs = Math.max(this.#lastWrite.endedNs(endNs), this.#faults.lastChangeNs);
-    const isCutShort = this.#isStopped && endNs < settledNs;
-    this.#setFinalMetrics(isCutShort ? null : this.#convergence.timeToConverge(settledNs));
+    this.#setFinalMetrics(this.#isStopped && endNs < settledNs ? null : this.#convergence.timeToConverge(settledNs));
     const faults = this.#faults.results((fault) => this.#metrics.faultCost(fault));
     const monitored = this.#monitor?.finish(endNs, faults, this.#metrics.outages(), this.#rerun);
     const values = { ...this.#metrics.values(), ...this.#replication.values(), ...monitored?.values };

@@ -17,9 +17,7 @@ export function misfitOf(operation: Operation): string | undefined {
  * `send` of a value, which may return its offset, and `poll`, which returns `[offset, value]` pairs, in the steps that a client of many logs
  * has. Others are as they were.
  */
-export function inSteps<One extends Pick<Operation, "f" | "key" | "input" | "output" | "outcome">>(
-  operation: One,
-): One {
+export function inSteps(operation: Operation): Operation {
   const { f, key, input, output, outcome } = operation;
   if (key === "" || Array.isArray(input)) return operation;
   if (f === "poll" && (input ?? null) === null)

@@ -1,7 +1,7 @@
 /** The parts of a run's report about figures: of the clients, and of the cluster. A metric that stayed at zero is left out unless it is expected. */
 import { countOf, formatDuration } from "../../explain/index.ts";
 import { outageSymptom } from "../../explain/outages.ts";
-import { formatValue, metricInfo } from "../../metrics/index.ts";
+import { formatMeasured, metricInfo } from "../../metrics/index.ts";
 import { lengthOf } from "../../metrics/outages/outage.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 
@@ -24,7 +24,7 @@ export function figuresOf({ metrics, expectations = [] }: Figures): Figure {
   const unitOf = (name: string) => metricInfo(name)?.unit ?? "number";
   const value = (name: string): number | null => metrics[unitOf(name) === "duration" ? `${name}Ns` : name] ?? null;
   const number = (name: string): number => value(name) ?? 0;
-  const text = (name: string): string => formatValue(name, value(name));
+  const text = (name: string): string => formatMeasured(name, value(name));
   const isShown = (name: string): boolean => number(name) !== 0 || (value(name) === 0 && expectations.some((one) => one.name === name));
   return {
     number, text, isShown,

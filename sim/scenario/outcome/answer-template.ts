@@ -1,5 +1,5 @@
 /** The placeholders in a question's answer: `{metric}`, `{metric job|jobs}` and `{metric? Yes|No}`. */
-import { formatValue, metricInfo, type MetricUnit } from "../../metrics/index.ts";
+import { formatMeasured, metricInfo, type MetricUnit } from "../../metrics/index.ts";
 import type { RunResult } from "./result.ts";
 
 type Metrics = RunResult["metrics"];
@@ -37,7 +37,7 @@ export function valueOf(metric: string, metrics: Metrics): number | null {
   return metrics[unitOf(metric) === "duration" ? `${metric}Ns` : metric] ?? null;
 }
 
-export const formatted = (metric: string, metrics: Metrics): string => formatValue(metric, valueOf(metric, metrics));
+export const formatted = (metric: string, metrics: Metrics): string => formatMeasured(metric, valueOf(metric, metrics));
 
 function fillOne({ metric, isChoice, forms: [first, second] }: Placeholder, metrics: Metrics): string {
   if (first === undefined || second === undefined) return formatted(metric, metrics);

@@ -3,7 +3,7 @@ import { weigh, type Evidence } from "../../check/evidence.ts";
 import { worst, type Verdict, type VerdictKind } from "../../check/verdict.ts";
 import { formatInstant } from "../../explain/times.ts";
 import { formatTime } from "../../explain/units.ts";
-import { formatValue, metricInfo, type MetricMoment, type MetricValues } from "../../metrics/index.ts";
+import { formatMeasured, metricInfo, type MetricMoment, type MetricValues } from "../../metrics/index.ts";
 import type { Claim } from "../../metrics/kinds/gaps.ts";
 import type { Violation } from "../../trace/event.ts";
 import { demandsHarm } from "./harm.ts";
@@ -129,8 +129,8 @@ export function compare(value: number, comparison: MetricExpectation["comparison
 /** Rounded for people, unless that would make it look like the limit that it is not. */
 function formatCompared(name: string, value: number, limit: number): string {
   const unit = metricInfo(name)?.unit ?? "number";
-  const text = formatValue(name, value);
-  if (value === limit || text !== formatValue(name, limit)) return text;
+  const text = formatMeasured(name, value);
+  if (value === limit || text !== formatMeasured(name, limit)) return text;
   if (unit === "duration") return formatTime(value);
   return unit === "ratio" ? `${value * 100}%` : String(value);
 }

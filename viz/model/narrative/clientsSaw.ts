@@ -2,7 +2,7 @@
 import { describeCall } from "../../../sim/explain/event.ts";
 import { endpointName } from "../../../sim/explain/names.ts";
 import { formatDuration } from "../../../sim/explain/units.ts";
-import { lengthOf, type Outage } from "../../../sim/metrics/outages/outage.ts";
+import type { Outage } from "../../../sim/metrics/outages/outage.ts";
 import type { TraceEvent, TraceHeader } from "../../../sim/trace/event.ts";
 import type { Beat } from "./beats.ts";
 import type { OperationColumns } from "../indexing/indexer.ts";
@@ -40,7 +40,7 @@ export function clientsSaw(
     beats.push({
       event: outage.endEvent,
       timeNs: eventAt(outage.endEvent)?.time ?? outage.untilNs,
-      text: `operations succeed again after ${formatDuration(lengthOf(outage))}`,
+      text: `operations succeed again after ${formatDuration(outage.untilNs - outage.fromNs)}`,
     });
   return beats;
 }
