@@ -16,6 +16,8 @@ export const BUNDLE_FILE = "splitbrain:bundle";
 /** Loop iterations between two calls of `refuel`. */
 export const FUEL = 100_000;
 
+export type Codec = "ascii" | "base64" | "base64url" | "hex" | "latin1" | "ucs2" | "utf8";
+
 /** `unlisted` is a file of the project that the node does not get. */
 export type BaseKind = "file" | "folder" | "unlisted" | "";
 
@@ -23,6 +25,10 @@ export type BaseKind = "file" | "folder" | "unlisted" | "";
 export interface Computations {
   /** The URL's parts as JSON, after setting `field` if there is one; empty if the URL is invalid. */
   parseUrl(input: string, base?: string, field?: string, value?: string): string;
+  /** `Buffer`'s conversions, on the node's own bytes. The range must be valid. */
+  decode(bytes: Uint8Array, encoding: Codec, start: number, end: number): string;
+  encode(bytes: Uint8Array, encoding: Codec, text: string, offset: number, length: number): number;
+  byteLength(text: string, encoding: Codec): number;
   /** As hex. With a key, an HMAC. */
   hash(algorithm: string, data: Uint8Array, key?: Uint8Array): string;
   pbkdf2(password: Uint8Array, salt: Uint8Array, iterations: number, length: number, digest: string): string;
@@ -118,4 +124,5 @@ export interface Entries {
   readonly service: ServiceEntries;
 }
 
-export type Install = (bridge: Bridge, bootJson: string) => Entries;
+/** Starts a boot. If the first call asked for it, later calls reset the context; undefined if that is impossible. */
+export type Install = (bridge: Bridge, bootJson: string, isReusable: boolean) => Entries | undefined;

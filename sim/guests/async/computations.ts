@@ -1,4 +1,4 @@
-import type { Computations } from "./bridge.ts";
+import type { Codec, Computations } from "./bridge.ts";
 import { builtin } from "./machine.ts";
 import { BaseFiles } from "./modules/base-files.ts";
 import { OnDemandModules } from "./modules/on-demand.ts";
@@ -23,7 +23,20 @@ function isHeapNearlyFull(): boolean {
   return used > 0.6 * limit;
 }
 
+type Converter = (this: Uint8Array, ...parameters: unknown[]) => never;
+const converters = { Slice: new Map<Codec, Converter>(), Write: new Map<Codec, Converter>() };
+
+/** The native method of `Buffer`, such as `utf8Slice`, which accepts any `Uint8Array`. */
+function converter(encoding: Codec, direction: "Slice" | "Write"): Converter {
+  const known = converters[direction];
+  if (!known.has(encoding)) known.set(encoding, Reflect.get(Buffer.prototype, encoding + direction));
+  return known.get(encoding) as Converter;
+}
+
 const pure = {
+  decode: (bytes, encoding, start, end) => converter(encoding, "Slice").call(bytes, start, end),
+  encode: (bytes, encoding, text, offset, length) => converter(encoding, "Write").call(bytes, text, offset, length),
+  byteLength: (text, encoding) => Buffer.byteLength(text, encoding),
   parseUrl,
   hash,
   isHeapNearlyFull,

@@ -1,4 +1,4 @@
-/** One boot of an async node: a fresh context, and the bridge between it and the runtime's `Ctx`. */
+/** One boot of an async node: a clean context, and the bridge between it and the runtime's `Ctx`. */
 import type { AnyMessage, Ctx, Reply, Request, Value } from "../../protocol.ts";
 import { ForbiddenError } from "../../runtime/forbidden.ts";
 import type { DiskFaults, Machine } from "../../runtime/host.ts";
@@ -9,11 +9,10 @@ import {
   type Bridge,
   type Computations,
   type Entries,
-  type Install,
-  type LoadBundle,
 } from "./bridge.ts";
 import type { NodeBundle } from "./bundle.ts";
 import { computationsFor } from "./computations.ts";
+import { openContext, type Context } from "./contexts.ts";
 import { environmentScript, type Script } from "./environment.ts";
 import { builtin, withTimeLimit } from "./machine.ts";
 import type { ServiceReport } from "./service-bridge.ts";
@@ -86,7 +85,7 @@ export class Guest {
   readonly #program: Program;
   readonly #ctx: GuestCtx;
   readonly #state: GuestState;
-  readonly #context: object;
+  readonly #context: Context;
   readonly #requests = new Map<number, Request>();
   readonly #diskFaults: DiskFaults | undefined;
   #requestCount = 0;
@@ -102,21 +101,19 @@ export class Guest {
     boot: Pick<BootInfo, "name" | "isProbe" | "service" | "diskErrors">,
     hooks: Partial<Bridge> = {},
   ) {
-    const { createContext, constants } = builtin("vm");
     this.#program = program;
     this.#ctx = ctx;
     this.#state = state;
-    this.#context = createContext(Reflect.get(constants, "DONT_CONTEXTIFY"), { microtaskMode: "afterEvaluate" });
     this.#diskFaults = (boot.diskErrors ?? boot.service !== undefined) ? ctx.machine.takeDiskFaults?.() : undefined;
     const file = builtin("path").basename(program.bundle.path);
     const info: BootInfo = { ...boot, id: ctx.self, nodes: ctx.nodes, options: ctx.options, file };
-    const install = program.environment.runInContext(this.#context) as Install;
-    this.entries = install({ ...this.#bridge(), ...hooks }, JSON.stringify(info));
+    const opened = openContext(ctx.machine.orchestrator, ctx.self, { ...this.#bridge(), ...hooks }, JSON.stringify(info));
+    [this.#context, this.entries] = [opened.context, opened.entries];
   }
 
   boot(): void {
     this.whileStarting(() => {
-      this.entries.boot(this.#program.script.runInContext(this.#context) as LoadBundle);
+      this.entries.boot(this.#context.load(this.#program.script));
       this.#finish();
     });
   }
@@ -165,7 +162,7 @@ export class Guest {
 
   #finish(): void {
     for (let round = 0; this.entries.finish(); round += 1) {
-      this.#program.drain?.runInContext(this.#context);
+      this.#program.drain?.runInContext(this.#context.global);
       if (round === MAX_NATIVE_ROUNDS)
         this.crash ??= { reason: "endless loop", message: "is in an endless loop", stack: "" };
       if (this.crash !== undefined) break;

@@ -50,6 +50,9 @@ function define(name: string, value: unknown): void {
   Object.defineProperty(globalThis, name, { value, writable: true, configurable: true });
 }
 
+/** Loads the globals that load on first use. */
+export const globalValues = (): unknown[] => lazyGlobals.map(([name]) => Reflect.get(globalThis, name));
+
 export function installGlobals(): void {
   const eager = { ...timers, queueMicrotask, performance, global: globalThis, Promise: SimulatedPromise };
   for (const [name, value] of Object.entries(eager)) define(name, value);

@@ -1,6 +1,7 @@
 /** The bridge to the simulator, and the two ways in which a process ends early. */
 import type { BootInfo, Bridge } from "../bridge.ts";
 import { GENERAL_HINT } from "../builtins.ts";
+import { onReset } from "./reset.ts";
 
 export const host = {} as Bridge;
 export const boot = {} as BootInfo;
@@ -13,21 +14,31 @@ export const loading = { isPackage: false };
 /** Thrown to unwind the user's code once the process has ended. */
 const ENDED = new Error("the process has ended");
 /** What still works afterwards, in a `catch` or `finally` of the user's. */
-const harmless = new Set(["clock", "steadyClock", "sourcePosition"]);
+const harmless = new Set(["clock", "steadyClock", "sourcePosition", "decode", "encode", "byteLength"]);
+
+let connected: { readonly [name: string]: (...parameters: unknown[]) => unknown };
+
+onReset(() => {
+  status.hasEnded = loading.isPackage = false;
+});
 
 /** Wraps each call, so that the user's code never holds an error object of the host. */
 export function connect(bridge: Bridge, info: BootInfo): void {
+  for (const key of Object.keys(boot)) Reflect.set(boot, key, undefined);
   Object.assign(boot, info);
-  for (const [name, call] of Object.entries(bridge) as [string, (...parameters: unknown[]) => unknown][]) {
+  connected = bridge as never;
+  for (const name of Object.keys(bridge)) {
+    if (name in host) continue;
     const isHarmless = harmless.has(name);
-    Reflect.set(host, name, (a: unknown, b: unknown, c: unknown, d: unknown, e: unknown) => {
+    const call = (a: unknown, b: unknown, c: unknown, d: unknown, e: unknown): unknown => {
       if (status.hasEnded && !isHarmless) throw ENDED;
       try {
-        return call(a, b, c, d, e);
+        return connected[name]?.(a, b, c, d, e);
       } catch (error) {
         throw error instanceof Error ? error : ownError(error as NodeJS.ErrnoException);
       }
-    });
+    };
+    Reflect.set(host, name, call);
   }
 }
 

@@ -16,17 +16,22 @@ import {
   serve,
   type Definition,
 } from "./node.ts";
+import { receivePacket } from "./network/packets.ts";
+import { prepareForReuse } from "./reuse.ts";
+import { startClock } from "./scheduling/clock.ts";
 import { runAsyncGenerator } from "./scheduling/async-generator.ts";
 import { runAsync } from "./scheduling/promise.ts";
 import { beginEvent, onUncaught } from "./scheduling/tasks.ts";
 import { serviceEntries } from "./service/entries.ts";
 import { exitIfDone, prepareProcess } from "./service/life-cycle.ts";
 import { loadTest } from "./service/test.ts";
+import { onReset } from "./reset.ts";
 
 export { runAsync, runAsyncGenerator };
 
 const socketMessages = new Set(socketTypes);
 let definition: Definition | undefined;
+onReset(() => (definition = undefined));
 
 /** Besides the helpers, a bundle of version 0.3 needs these. All its files appear to be in `/app`. */
 function scope(): object {
@@ -80,7 +85,7 @@ function chosenDefinition(exported: Definition | undefined): Definition | undefi
 function onMessage(message: any, from: string): void {
   if (!socketMessages.has(message.type)) return onUserMessage(message, from);
   const packet = copyIn(message);
-  queueIo(() => (require("./network/packets.ts") as typeof import("./network/packets.ts")).receivePacket(packet, from));
+  queueIo(() => receivePacket(packet, from));
 }
 
 function finish(): boolean {
@@ -96,9 +101,18 @@ function finish(): boolean {
   return false;
 }
 
-export const install: Install = (bridge, bootJson): Entries => {
+type Journal = typeof import("./files/journal.ts");
+let journal: Journal | undefined;
+let isInstalled = false;
+let reset: (() => boolean) | undefined;
+
+export const install: Install = (bridge, bootJson, isReusable): Entries | undefined => {
+  if (isInstalled && reset?.() !== true) return undefined;
   connect(bridge, JSON.parse(bootJson));
-  installGlobals();
+  if (!isInstalled) installGlobals();
+  if (!isInstalled && isReusable) reset = prepareForReuse();
+  isInstalled = true;
+  startClock();
   return {
     boot: (load) => queueIo(() => void start(load)),
     message: onMessage,
@@ -108,7 +122,7 @@ export const install: Install = (bridge, bootJson): Entries => {
     },
     timer: onTimerFired,
     synced: (token) =>
-      queueIo(() => (require("./files/journal.ts") as typeof import("./files/journal.ts")).onSynced(token)),
+      queueIo(() => (journal ??= require("./files/journal.ts") as Journal).onSynced(token)),
     finish,
     service: serviceEntries,
     declaration: () => definition?.declaration,

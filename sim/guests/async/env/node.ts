@@ -8,13 +8,14 @@ import { copyIn } from "./copy-in.ts";
 import { requireFunction } from "./errors.ts";
 import { boot, host } from "./host.ts";
 import { queueIo } from "./scheduling/loop.ts";
+import { onReset, perBoot } from "./reset.ts";
 
 export interface Definition {
   readonly main: NodeMain;
   readonly declaration: { readonly [part: string]: unknown };
 }
 
-export const definitions: Definition[] = [];
+export const definitions = perBoot<Definition[]>([]);
 
 function defineNode(...parts: unknown[]): Definition {
   const main = parts.find((part) => typeof part === "function") as NodeMain | undefined;
@@ -44,16 +45,18 @@ type Received = { readonly from: string; readonly message: any };
 type RequestHandler = (request: NodeRequest) => unknown;
 
 const reserved = new Set([WRAPPED, ...socketTypes]);
-const inbox: Received[] = [];
-const receivers: ((received: Received) => void)[] = [];
-const messageHandlers: ((message: any, from: string) => unknown)[] = [];
-export const requestHandlers = new Map<string, RequestHandler>();
+const inbox = perBoot<Received[]>([]);
+const receivers = perBoot<((received: Received) => void)[]>([]);
+const messageHandlers = perBoot<((message: any, from: string) => unknown)[]>([]);
+export const requestHandlers = perBoot(new Map<string, RequestHandler>());
 /** Requests wait here until their handler is registered. */
 let waiting: { readonly number: number; readonly request: NodeRequest }[] = [];
 
 let fixedFields: object | undefined;
 let hasNewFields = false;
 let readFields: (() => object) | undefined;
+
+onReset(() => ([waiting, fixedFields, hasNewFields, readFields] = [[], undefined, false, undefined]));
 
 export function createNode(): AsyncNode {
   return {

@@ -16,3 +16,6 @@ export function perBoot<Collection extends unknown[] | Map<unknown, unknown> | S
 export function resetModules(): void {
   for (const reset of resets) reset();
 }
+
+/** Objects that the user's code can change, although no property of a module or global leads to them. */
+export const hiddenRoots: unknown[] = [];

@@ -6,6 +6,7 @@ import { constants, exists, optionsOf } from "./calls.ts";
 import { Dir, Dirent, Stats } from "./stats.ts";
 import { withRefused } from "../host.ts";
 import { queueIo } from "../scheduling/loop.ts";
+import { hiddenRoots } from "../reset.ts";
 
 const streams = () => require("./streams.ts") as typeof import("./streams.ts");
 
@@ -71,6 +72,8 @@ class FileHandle {
 }
 
 withRefused(FileHandle.prototype, "FileHandle", "readableWebStream");
+
+hiddenRoots.push(FileHandle);
 
 const targetOf = (file: unknown): unknown => (file instanceof FileHandle ? file.fd : file);
 

@@ -12,7 +12,7 @@ type Table<Item> = { [name: string]: Item[] | undefined };
 export const keepAliveHints = new WeakMap<Socket, number>();
 
 /** A socket is closed this long before the server would close it. */
-export const HINT_MARGIN_MS = 1_000;
+const HINT_MARGIN_MS = 1_000;
 
 function remove<Item>(table: Table<Item>, name: string, item: Item | undefined): void {
   const rest = table[name]?.filter((one) => one !== item) ?? [];
@@ -160,7 +160,7 @@ export class Agent extends adoptable(EventEmitter) {
   }
 }
 
-export const connectSecurely = (options: object): Socket =>
+const connectSecurely = (options: object): Socket =>
   (require("../network/tls.ts") as typeof import("../network/tls.ts")).connect({ ...options, keepAlive: false });
 
 /** `https.Agent`. */

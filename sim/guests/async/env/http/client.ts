@@ -206,7 +206,7 @@ class Exchange implements MessageListener {
     // A body that the caller has not read keeps its socket, which is how a pool runs dry.
     const release = (): void => nextTick(() => this.#socket.resume().emit("free"));
     if (request.agent === undefined) this.#socket.destroy();
-    else if (response.readableLength === 0 || request.agent.options?.releasesEarly) release();
+    else if (response.readableLength === 0) release();
     else {
       const abandon = (): void => void this.#socket.destroy();
       this.#socket.on("error", abandon);

@@ -11,6 +11,7 @@ export class Headers {
   readonly #values = new Map<string, string[]>();
 
   constructor(init?: any) {
+    if (init === undefined) return;
     for (const [name, value] of Symbol.iterator in Object(init) ? init : Object.entries(init ?? {}))
       this.append(name, value);
   }
@@ -19,7 +20,9 @@ export class Headers {
     const key = String(name).toLowerCase();
     if (!/^[\^_`a-z\-0-9!#$%&'*+.|~]+$/.test(key))
       throw new TypeError(`Headers.append: "${name}" is an invalid header name.`);
-    this.#values.set(key, [...(this.#values.get(key) ?? []), String(value).trim()]);
+    const text = String(value).trim();
+    if (/[\0\r\n]/.test(text)) throw new TypeError(`Headers.append: "${text}" is an invalid header value.`);
+    if (this.#values.get(key)?.push(text) === undefined) this.#values.set(key, [text]);
   }
 
   set(name: string, value: unknown): void {
@@ -86,6 +89,8 @@ function contentOf(body: any, headers: Headers): Content {
   return blobBytes.get(body) ?? Buffer.from(String(body));
 }
 
+const textOf = (bytes: Buffer): string => bytes.toString().replace(/^\uFEFF/, "");
+
 /** The web stream is created only on request, because its package takes a while to load. */
 class Body {
   readonly headers: Headers;
@@ -122,7 +127,7 @@ class Body {
     return copy as unknown as Content;
   }
 
-  async #read(): Promise<Buffer> {
+  #read(): Buffer | Promise<Buffer> {
     if (this.#isUsed) throw new TypeError("Body is unusable: Body has already been read");
     const content = this.#content;
     this.#isUsed = content !== null;
@@ -150,11 +155,11 @@ class Body {
   }
 
   async text(): Promise<string> {
-    return (await this.#read()).toString().replace(/^\uFEFF/, "");
+    return textOf(await this.#read());
   }
 
   async json(): Promise<any> {
-    return JSON.parse(await this.text());
+    return JSON.parse(textOf(await this.#read()));
   }
 }
 

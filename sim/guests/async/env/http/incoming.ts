@@ -6,7 +6,7 @@ import type { Socket } from "../network/net.ts";
 import { stream } from "../library/stream.ts";
 import { nextTick } from "../scheduling/timers.ts";
 
-const { HTTPParser } = require("http-parser-js");
+export const { HTTPParser } = require("http-parser-js");
 HTTPParser.encoding = "latin1";
 
 export const METHODS: string[] = [...HTTPParser.methods].sort();
@@ -133,7 +133,7 @@ export interface MessageListener {
 }
 
 /** The parser counts all of a read that completes a message against its own limit for the next one's head. */
-const MAX_READ_BYTES = 65_536;
+export const MAX_READ_BYTES = 65_536;
 
 const parseError = (code: string, reason: string): Error =>
   Object.assign(codedError(code, `Parse Error: ${reason}`), { reason });
@@ -142,6 +142,7 @@ const overflow = (): Error => parseError("HPE_HEADER_OVERFLOW", "Header overflow
 export class MessageReader {
   readonly #parser: any;
   readonly #listener: MessageListener;
+  readonly #limit: number;
   #message: IncomingMessage | undefined;
   #error: Error | undefined;
 
@@ -149,8 +150,7 @@ export class MessageReader {
     const parser = (this.#parser = new HTTPParser(type));
     const limit = options.maxHeaderSize ?? MAX_HEADER_BYTES;
     this.#listener = listener;
-    // The parser resets this field after every message.
-    Object.defineProperty(parser, "maxHeaderSize", { get: () => limit + MAX_READ_BYTES, set: Object });
+    this.#limit = limit;
     parser[HTTPParser.kOnHeadersComplete] = (head: any): number => {
       const size = (head.headers as string[]).reduce((sum, text) => sum + text.length, head.url?.length ?? 0);
       if (size >= limit) this.#error = overflow();
@@ -188,6 +188,7 @@ export class MessageReader {
 
   read(bytes: Buffer): void {
     for (let at = 0; at < bytes.length && this.#error === undefined; at += MAX_READ_BYTES) {
+      this.#parser.maxHeaderSize = this.#limit + MAX_READ_BYTES;
       const consumed = this.#parser.execute(
         bytes.length > MAX_READ_BYTES ? bytes.subarray(at, at + MAX_READ_BYTES) : bytes,
       );

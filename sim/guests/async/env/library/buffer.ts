@@ -1,39 +1,107 @@
-/** `node:buffer`: the `buffer` package, with the encoding `base64url` and a few functions that it lacks. */
+/** `node:buffer`: the `buffer` package, with the host's conversions of text and a few functions that it lacks. */
 import type * as NodeBuffer from "node:buffer";
-import { invalidType } from "../errors.ts";
+import type { Codec } from "../../bridge.ts";
+import { codedError, invalidType, outOfRange } from "../errors.ts";
+import { host } from "../host.ts";
+import { onReset } from "../reset.ts";
 
 const base = require("buffer/") as typeof NodeBuffer;
 
 export const { Buffer } = base;
 export type Buffer = NodeBuffer.Buffer;
 
-const plain = <Encoding>(encoding: Encoding): Encoding | "base64" => (encoding === "base64url" ? "base64" : encoding);
-const { from, byteLength, isEncoding } = Buffer;
-const { toString, write } = Buffer.prototype;
+const codecs = new Map<unknown, Codec>([
+  [undefined, "utf8"],
+  ["utf-8", "utf8"],
+  ["binary", "latin1"],
+  ...["ucs-2", "utf16le", "utf-16le"].map((name) => [name, "ucs2"] as const),
+  ...(["ascii", "base64", "base64url", "hex", "latin1", "ucs2", "utf8"] as const).map((name) => [name, name] as const),
+]);
+
+const findCodec = (encoding: unknown): Codec | undefined => codecs.get(encoding) ?? codecs.get(String(encoding).toLowerCase());
+
+function codecOf(encoding: unknown): Codec {
+  const codec = findCodec(encoding);
+  if (codec === undefined) throw codedError("ERR_UNKNOWN_ENCODING", `Unknown encoding: ${encoding}`, TypeError);
+  return codec;
+}
+
+/** Creates a `Buffer` several times as fast as the package, which changes the prototype of a `Uint8Array`. */
+const view = (memory: ArrayBufferLike, offset: number, length: number): Buffer =>
+  Reflect.construct(Uint8Array, [memory, offset, length], Buffer) as Buffer;
+
+/** As in Node.js, small buffers share their memory. */
+const POOL_BYTES = 8192;
+let pool: ArrayBuffer | undefined;
+let used = 0;
+onReset(() => (pool = undefined));
+
+function allocate(size: number): Buffer {
+  if (size >= POOL_BYTES / 2) return view(new ArrayBuffer(size), 0, size);
+  if (pool === undefined || used + size > POOL_BYTES) [pool, used] = [new ArrayBuffer(POOL_BYTES), 0];
+  const bytes = view(pool, used, size);
+  used += (size + 7) & ~7;
+  return bytes;
+}
+
+function fromText(text: string, codec: Codec): Buffer {
+  const bytes = allocate(codec === "latin1" ? text.length : host.byteLength(text, codec));
+  const written = bytes.length === 0 ? 0 : host.encode(bytes, codec, text, 0, bytes.length);
+  return written === bytes.length ? bytes : bytes.subarray(0, written);
+}
+
+function joined(parts: readonly Uint8Array[]): Buffer {
+  const bytes = allocate(parts.reduce((sum, part) => sum + part.length, 0));
+  parts.reduce((at, part) => (bytes.set(part, at), at + part.length), 0);
+  return bytes;
+}
+
+const isBytes = (value: unknown): value is Uint8Array => value instanceof Uint8Array;
+const clamp = (index: number, max: number): number => (index > 0 ? Math.min(Math.trunc(index), max) : 0);
+const position = (index: number, length: number): number => clamp(index < 0 ? Math.trunc(index) + length : index, length);
+const { from, byteLength, concat } = Buffer;
+
+function subarray(this: Uint8Array, start = 0, end = this.length): Buffer {
+  const first = position(start, this.length);
+  return view(this.buffer, this.byteOffset + first, Math.max(0, position(end, this.length) - first));
+}
 
 Object.assign(Buffer, {
-  from: (value: unknown, encoding: unknown, length: unknown) =>
-    Reflect.apply(from, Buffer, [value, plain(encoding), length]),
-  byteLength: (value: string, encoding?: BufferEncoding) => byteLength(value, plain(encoding)),
-  isEncoding: (encoding: string) => isEncoding(plain(encoding)),
+  from(value: unknown, encoding: unknown, length: unknown) {
+    if (typeof value === "string") return fromText(value, codecOf((typeof encoding === "string" && encoding) || undefined));
+    return isBytes(value) ? joined([value]) : Reflect.apply(from, Buffer, [value, encoding, length]);
+  },
+  concat: (parts: Uint8Array[], size?: number) =>
+    size === undefined && Array.isArray(parts) && parts.every(isBytes) ? joined(parts) : concat(parts, size),
+  copyBytesFrom: (items: Uint8Array, offset = 0, length = Infinity) => Buffer.from(items.slice(offset, offset + length).buffer),
+  byteLength: (value: any, encoding?: string) =>
+    typeof value === "string" ? host.byteLength(value, findCodec(encoding) ?? "utf8") : byteLength(value),
+  isEncoding: (encoding: unknown) => typeof encoding === "string" && findCodec(encoding) !== undefined,
 });
 Object.assign(Buffer.prototype, {
-  toString(this: Buffer, encoding?: string, start?: number, end?: number): string {
-    const text: string = toString.call(this, plain(encoding), start, end);
-    return encoding === "base64url" ? text.replace(/=+$/, "").replaceAll("+", "-").replaceAll("/", "_") : text;
+  subarray,
+  slice: subarray,
+  toString(this: Buffer, encoding?: string, start = 0, end = this.length): string {
+    const [first, last] = [clamp(start, this.length), clamp(end, this.length)];
+    return last > first ? host.decode(this, codecOf(encoding ?? undefined), first, last) : "";
   },
-  write(this: Buffer, text: string, ...parameters: unknown[]): number {
-    return write.call(this, text, ...parameters.map(plain));
+  write(this: Buffer, text: string, ...parameters: any[]): number {
+    if (typeof text !== "string") throw invalidType("argument", "of type string", text);
+    const encoding = parameters.find((one) => typeof one === "string" && one !== "");
+    const [offset = 0, length = this.length] = parameters.map((one) => (typeof one === "number" ? one : undefined));
+    if (!(offset >= 0 && offset <= this.length)) throw outOfRange("offset", `>= 0 && <= ${this.length}`, offset);
+    const room = clamp(length, this.length - offset);
+    return room === 0 ? 0 : host.encode(this, codecOf(encoding), text, offset, room);
   },
 });
 // Node.js accepts any Uint8Array in these, and the package only a Buffer.
 for (const name of ["copy", "equals", "fill", "includes", "indexOf", "lastIndexOf"]) {
   const original = Buffer.prototype[name];
   Buffer.prototype[name] = function (this: Buffer, other: unknown, ...rest: unknown[]) {
-    return original.call(this, other instanceof Uint8Array ? toBuffer(other) : other, ...rest);
+    return original.call(this, isBytes(other) && !(other instanceof Buffer) ? toBuffer(other) : other, ...rest);
   };
 }
-for (const encoding of ["ascii", "base64", "hex", "latin1", "ucs2", "utf8"] as const) {
+for (const encoding of ["ascii", "base64", "base64url", "hex", "latin1", "ucs2", "utf8"] as const) {
   Buffer.prototype[`${encoding}Slice`] = function (this: Buffer, start?: number, end?: number) {
     return this.toString(encoding, start, end);
   };
@@ -52,7 +120,7 @@ for (const name of Object.keys(Buffer.prototype).filter((one) => one.includes("B
 /** A string's bytes, or a view of the same memory. */
 export function toBuffer(data: unknown, encoding?: string | null, name = "data"): Buffer {
   if (typeof data === "string") return Buffer.from(data, (encoding ?? "utf8") as BufferEncoding);
-  if (ArrayBuffer.isView(data)) return Buffer.from(data.buffer, data.byteOffset, data.byteLength);
+  if (ArrayBuffer.isView(data)) return view(data.buffer, data.byteOffset, data.byteLength);
   if (data instanceof ArrayBuffer) return Buffer.from(data);
   throw invalidType(name, "of type string or an instance of Buffer, TypedArray, or DataView", data);
 }

@@ -3,17 +3,16 @@ import { performance } from "../scheduling/clock.ts";
 import { format } from "./format.ts";
 import { framesOf } from "../host.ts";
 import { output, type Level } from "./output.ts";
+import { perBoot } from "../reset.ts";
 
 type Print = (level: Level, text: string) => void;
 
-function consoleOver(print: Print): object {
+function consoleOver(print: Print, counts = new Map<string, number>(), starts = new Map<string, number>()): object {
   const at =
     (level: Level) =>
     (...values: unknown[]) =>
       print(level, `${format(...values)}\n`);
   const [log, error] = [at("info"), at("error")];
-  const counts = new Map<string, number>();
-  const starts = new Map<string, number>();
   const timeLog = (label = "default"): void =>
     log(`${label}: ${(performance.now() - (starts.get(label) ?? 0)).toFixed(3)}ms`);
   return {
@@ -51,6 +50,6 @@ function Console(first: any, second?: any): object {
 }
 
 export const console = Object.assign(
-  consoleOver((level, text) => output[isProblem(level) ? "stderr" : "stdout"].print(level, text)),
+  consoleOver((level, text) => output[isProblem(level) ? "stderr" : "stdout"].print(level, text), perBoot(new Map()), perBoot(new Map())),
   { Console },
 );

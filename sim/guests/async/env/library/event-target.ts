@@ -65,9 +65,10 @@ export class EventTarget {
   }
 
   dispatchEvent(event: Event): boolean {
+    const listeners = this.#listeners.get(event.type);
+    if (listeners === undefined || listeners.size === 0) return true;
     for (const name of ["target", "currentTarget"])
       Object.defineProperty(event, name, { value: this, configurable: true });
-    const listeners = this.#listeners.get(event.type) ?? new Map<Listener, boolean>();
     for (const [listener, isOnce] of [...listeners]) {
       if (stopped.has(event) || !listeners.has(listener)) continue;
       if (isOnce) listeners.delete(listener);
@@ -96,6 +97,15 @@ function abort(
   return signal;
 }
 
+/** It has no frames of the user's, and capturing a stack is slow. */
+function timeoutError(): DOMException {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  const error = new DOMException("The operation was aborted due to timeout", "TimeoutError");
+  Error.stackTraceLimit = stackTraceLimit;
+  return error;
+}
+
 export class AbortSignal extends EventTarget {
   aborted = false;
   reason: unknown = undefined;
@@ -116,7 +126,7 @@ export class AbortSignal extends EventTarget {
   static timeout(delayMs: number): AbortSignal {
     const signal = new AbortSignal();
     setTimeout(
-      () => abort(signal, new DOMException("The operation was aborted due to timeout", "TimeoutError")),
+      () => abort(signal, timeoutError()),
       delayMs,
     ).unref();
     return signal;

@@ -2,6 +2,7 @@
 import type { Writable } from "node:stream";
 import { host } from "../host.ts";
 import { whenIdle } from "../scheduling/loop.ts";
+import { onReset } from "../reset.ts";
 
 export type Level = "debug" | "info" | "warn" | "error";
 
@@ -47,4 +48,7 @@ class Output {
   };
 }
 
-export const output = { stdout: new Output(1, "info"), stderr: new Output(2, "warn") };
+const standardStreams = () => ({ stdout: new Output(1, "info"), stderr: new Output(2, "warn") });
+
+export const output = standardStreams();
+onReset(() => Object.assign(output, standardStreams()));

@@ -8,6 +8,7 @@ import { codedError } from "../errors.ts";
 import { queueIo } from "../scheduling/loop.ts";
 import { listeners } from "../scheduling/tasks.ts";
 import { nextTick } from "../scheduling/timers.ts";
+import { onReset } from "../reset.ts";
 
 const SECOND = 1e9;
 const MEMORY_BYTES = 64 * 2 ** 20;
@@ -28,6 +29,7 @@ function exit(code?: number): never {
 
 let isExiting = false;
 let stdin: Readable | undefined;
+onReset(() => ([isExiting, stdin] = [false, undefined]));
 
 /** Every value becomes a string, so `process.env.FSYNC = true` equals "true". */
 const env = new Proxy<NodeJS.ProcessEnv>({}, { set: (target, name, value) => Reflect.set(target, name, `${value}`) });

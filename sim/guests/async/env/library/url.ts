@@ -116,7 +116,19 @@ export class URLSearchParams {
 
 const fields = "href origin protocol username password host hostname port pathname search hash".split(" ");
 
-function parse(input: unknown, base?: unknown, field?: string, value?: string): { [field: string]: string } {
+type Parts = { readonly [field: string]: string };
+
+/** Parsing has no effect, so its results outlast a boot. */
+const parsed = new Map<unknown, Parts>();
+
+function parse(input: unknown, base?: unknown, field?: string, value?: string): Parts {
+  if (typeof input !== "string" || base !== undefined || field !== undefined) return parseInHost(input, base, field, value);
+  if (parsed.size > 1000) parsed.clear();
+  if (!parsed.has(input)) parsed.set(input, parseInHost(input));
+  return parsed.get(input) as Parts;
+}
+
+function parseInHost(input: unknown, base?: unknown, field?: string, value?: string): Parts {
   const json = host.parseUrl(String(input), base === undefined ? undefined : String(base), field, value);
   if (json === "")
     throw Object.assign(codedError("ERR_INVALID_URL", "Invalid URL", TypeError), { input: String(input) });
@@ -126,7 +138,13 @@ function parse(input: unknown, base?: unknown, field?: string, value?: string): 
 export class URL {
   declare href: string;
   declare search: string;
-  #parts: { [field: string]: string };
+  declare origin: string;
+  declare protocol: string;
+  declare host: string;
+  declare hostname: string;
+  declare port: string;
+  declare pathname: string;
+  #parts: Parts;
   #parameters: URLSearchParams | undefined;
 
   static {
@@ -148,6 +166,7 @@ export class URL {
   }
 
   static canParse(input: unknown, base?: unknown): boolean {
+    if (base === undefined && parsed.has(input)) return true;
     return host.parseUrl(String(input), base === undefined ? undefined : String(base)) !== "";
   }
 

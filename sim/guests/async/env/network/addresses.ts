@@ -1,11 +1,12 @@
 /** Host names and IPv4 addresses. Only the scenario's nodes and the loopback interface exist. */
 import { systemError } from "../errors.ts";
 import { boot, host } from "../host.ts";
+import { perBoot } from "../reset.ts";
 
 export const LOOPBACK = "127.0.0.1";
 
-const names = new Map<string, string>();
-const addresses = new Map<string, string>();
+const names = perBoot(new Map<string, string>());
+const addresses = perBoot(new Map<string, string>());
 
 /** `n7` is 10.0.0.7. Other founders are numbered in 10.1.0.0/16, and other names are hashed into 10.128.0.0/9. */
 export function addressOf(name: string): string {
@@ -24,18 +25,20 @@ export function addressOf(name: string): string {
   return address;
 }
 
-export const isLoopback = (address: string): boolean => /^(127\.[\d.]+|0\.0\.0\.0|::1?)$/.test(address);
+export const isLoopback = (address: string): boolean => address === LOOPBACK || /^(127\.[\d.]+|0\.0\.0\.0|::1?)$/.test(address);
 
 /** The node with this address; undefined if there is none. */
 export function nodeAt(address: string): string | undefined {
   if (isLoopback(address)) return boot.id;
-  if (!names.has(address)) boot.nodes.forEach(addressOf);
+  const known = names.get(address);
+  if (known !== undefined) return host.hasNode(known) ? known : undefined;
+  boot.nodes.forEach(addressOf);
   const [, high, low] = /^10\.0\.(\d+)\.(\d+)$/.exec(address) ?? [];
   const name = names.get(address) ?? `n${Number(high) * 256 + Number(low)}`;
   return host.hasNode(name) ? name : undefined;
 }
 
-const warned = new Set<string>();
+const warned = perBoot(new Set<string>());
 
 export function warnOutside(name: string): void {
   if (!warned.has(name)) host.log("warn", `${name} is not a node of this scenario, so it cannot be reached`);

@@ -44,12 +44,15 @@ export class Socket extends adoptable(stream.Duplex) {
   #idleTimer: Timeout | undefined;
   #hasPeerEnded = false;
   #keepAliveNs: number | undefined;
+  /** Takes the data in place of the stream. */
+  readonly #onread: { buffer: Uint8Array | (() => Uint8Array); callback(size: number, buffer: Uint8Array): unknown } | undefined;
   readonly #reference = new Reference();
 
   constructor(options: any = {}) {
     const { allowHalfOpen = false, highWaterMark, signal } = options;
     super({ allowHalfOpen, highWaterMark, signal, emitClose: false });
-    if (options.fd !== undefined || options.onread !== undefined) refuse("net.Socket with `fd` or `onread`");
+    if (options.fd !== undefined) refuse("net.Socket with `fd`");
+    this.#onread = options.onread;
     if (options.keepAlive) this.setKeepAlive(true, options.keepAliveInitialDelay);
   }
 
@@ -137,7 +140,20 @@ export class Socket extends adoptable(stream.Duplex) {
   #onData(bytes: Buffer): boolean {
     this.bytesRead += bytes.length;
     this.#idleTimer?.refresh();
-    return this.push(bytes);
+    if (this.#onread === undefined) return this.push(bytes);
+    const { buffer, callback } = this.#onread;
+    for (let at = 0; at < bytes.length && !this.destroyed; ) {
+      const target = typeof buffer === "function" ? buffer() : buffer;
+      const size = bytes.copy(target, 0, at);
+      at += size;
+      if (callback.call(this, size, target) === false) this.pause();
+    }
+    return !this.isPaused();
+  }
+
+  override resume(): this {
+    if (this.#onread !== undefined) this.#connection?.resume();
+    return super.resume();
   }
 
   #onEnd(): void {
@@ -162,7 +178,7 @@ export class Socket extends adoptable(stream.Duplex) {
   }
 
   override _read(): void {
-    this.#connection?.resume();
+    if (this.#onread === undefined) this.#connection?.resume();
   }
 
   override _write(bytes: Buffer, encoding: BufferEncoding, done: Callback): void {

@@ -5,7 +5,8 @@
  */
 import { Buffer } from "../library/buffer.ts";
 import type { SystemCode } from "../errors.ts";
-import { host } from "../host.ts";
+import { nodeAt } from "./addresses.ts";
+import { boot, host } from "../host.ts";
 import { cancelAlarm, MS, queueIo, setAlarm, steadyNs, whenIdle, type Alarm } from "../scheduling/loop.ts";
 import { accepts, ephemeralPort, refuseSegment, sendPacket, transports, type Packet } from "./packets.ts";
 import { bytesOf, payloadOf } from "../payload.ts";
@@ -18,11 +19,13 @@ interface Segment extends Packet {
   /** Absent from `ACK` and `RST`. */
   readonly seq?: number;
   /** The next segment that its sender expects. */
-  readonly ack: number;
+  ack: number;
   /** Its sender's receive buffer is full, as a zero window says. */
-  readonly full?: boolean;
+  full?: true | undefined;
   /** A keep-alive or window probe, which asks for an acknowledgement. */
-  readonly probe?: boolean;
+  probe?: true;
+  /** The data of a segment that stays on the machine. */
+  readonly bytes?: Buffer;
 }
 
 export interface Endpoint {
@@ -58,7 +61,7 @@ function listenerOn(port: number): Listener | undefined {
   return listeners.size === 1 ? listeners.values().next().value : listeners.get(80);
 }
 
-function typeOf(text = ""): string {
+function typeOf(text: string): string {
   if (text.startsWith("HTTP/1.")) return "HTTPResponse";
   return /^[A-Z-]+ \S+ HTTP\/1\.\d\r/.test(text) ? "HTTP" : "TCP";
 }
@@ -71,7 +74,7 @@ export class Connection {
   readonly #id: number;
   #isEstablished = false;
   #written: Buffer[] = [];
-  #unacknowledged: { readonly segment: Omit<Segment, "ack">; readonly bytes: number }[] = [];
+  #unacknowledged: { readonly segment: Segment; readonly bytes: number }[] = [];
   #bufferedBytes = 0;
   #bytesInFlight = 0;
   #isPeerFull = false;
@@ -102,7 +105,7 @@ export class Connection {
     this.#id = id;
     this.#expected = opening === "SYN" ? 0 : 1;
     connections.set(this.#key, this);
-    this.#sendReliably(opening, {}, 0);
+    this.#sendReliably(this.#numbered(opening), 0);
   }
 
   static open(address: string, port: number): Connection {
@@ -188,12 +191,12 @@ export class Connection {
   }
 
   #probe(): void {
-    this.#send({ type: "ACK", probe: true, port: this.port, fromPort: this.localPort, id: this.#id });
+    this.#send(Object.assign(this.#control("ACK"), { probe: true as const }));
   }
 
   reset(): void {
     this.#flush();
-    if (!this.#isRemoved) this.#send({ type: "RST", port: this.port, fromPort: this.localPort, id: this.#id });
+    if (!this.#isRemoved) this.#send(this.#control("RST"));
     this.#remove();
   }
 
@@ -204,32 +207,50 @@ export class Connection {
     for (let at = 0; at < bytes.length; at += MAX_SEGMENT_BYTES) {
       if (this.#bytesInFlight >= SEND_BUFFER_BYTES || (this.#isPeerFull && this.#bytesInFlight > 0))
         return void this.#written.push(bytes.subarray(at));
-      const part = bytes.subarray(at, at + MAX_SEGMENT_BYTES);
-      const payload = payloadOf(part);
-      this.#sendReliably(typeOf(payload.text), payload, part.length);
+      const part = bytes.length > MAX_SEGMENT_BYTES ? bytes.subarray(at, at + MAX_SEGMENT_BYTES) : bytes;
+      this.#sendReliably(this.#carrying(part), part.length);
     }
     if (this.#fin !== "wanted") return;
     this.#fin = "sent";
-    this.#sendReliably("FIN", {}, 0);
+    this.#sendReliably(this.#numbered("FIN"), 0);
   };
 
-  #sendReliably(type: string, payload: object, bytes: number): void {
-    const segment = { type, ...payload, port: this.port, fromPort: this.localPort, id: this.#id, seq: this.#nextSeq };
+  // Segments are object literals, because V8 gives each result of a spread a shape of its own, which is slow to read.
+
+  #control(type: string): Segment {
+    return { type, port: this.port, fromPort: this.localPort, id: this.#id, ack: 0 };
+  }
+
+  #numbered(type: string): Segment {
+    return { type, port: this.port, fromPort: this.localPort, id: this.#id, seq: this.#nextSeq, ack: 0 };
+  }
+
+  #carrying(bytes: Buffer): Segment {
+    const { port, localPort: fromPort } = this;
+    const [id, seq] = [this.#id, this.#nextSeq];
+    if (nodeAt(this.address) === boot.id) return { type: "TCP", bytes, port, fromPort, id, seq, ack: 0 };
+    const { text, base64 = "" } = payloadOf(bytes);
+    if (text === undefined) return { type: "TCP", base64, port, fromPort, id, seq, ack: 0 };
+    return { type: typeOf(text), text, port, fromPort, id, seq, ack: 0 };
+  }
+
+  #sendReliably(segment: Segment, bytes: number): void {
     this.#nextSeq += 1;
     this.#bytesInFlight += bytes;
     if (this.#unacknowledged.push({ segment, bytes }) === 1) this.#awaitAck();
     this.#send(segment);
   }
 
-  #send(segment: Omit<Segment, "ack">): void {
+  #send(segment: Segment): void {
     cancelAlarm(this.#ackAlarm);
     this.#ackAlarm = undefined;
-    const ack = this.#expected;
-    sendPacket(this.address, this.#isFull ? { ...segment, ack, full: true } : { ...segment, ack });
+    segment.ack = this.#expected;
+    if (this.#isFull || segment.full) segment.full = this.#isFull || undefined;
+    sendPacket(this.address, segment);
   }
 
   readonly #acknowledge = (): void =>
-    this.#send({ type: "ACK", port: this.port, fromPort: this.localPort, id: this.#id });
+    this.#send(this.#control("ACK"));
 
   #awaitAck(): void {
     const { firstNs, times } = retransmission[this.#isEstablished ? "data" : "handshake"];
@@ -313,7 +334,11 @@ export class Connection {
     for (let next; !this.#isFull && (next = this.#early.get(this.#expected)) !== undefined; this.#expected += 1) {
       this.#early.delete(this.#expected);
       if (next.type === "FIN") this.#hasPeerEnded = true;
-      else this.#unreadBytes += (this.#unread[this.#unread.push(bytesOf(next)) - 1] as Buffer).length;
+      else {
+        const bytes = next.bytes ?? bytesOf(next);
+        this.#unread.push(bytes);
+        this.#unreadBytes += bytes.length;
+      }
     }
   }
 

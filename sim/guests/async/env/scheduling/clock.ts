@@ -34,9 +34,13 @@ export const performance = withRefused(
   "getEntries getEntriesByName getEntriesByType timerify",
 );
 
-export function installClock(): void {
+/** Called at every boot. */
+export function startClock(): void {
   bootNs = steadyNs();
   performance.timeOrigin = nowMs();
+}
+
+export function installClock(): void {
   useUtc(Date.prototype);
   useFixedLocale();
   globalThis.Date = simulatedDate(Date);

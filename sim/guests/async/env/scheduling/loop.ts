@@ -3,6 +3,7 @@ import TinyQueue from "tinyqueue";
 import type { TimerKind } from "../../bridge.ts";
 import { beforeEnd, host, status } from "../host.ts";
 import { hasPendingTasks, runCallback, settle, taskOf, type Task } from "./tasks.ts";
+import { onReset, perBoot } from "../reset.ts";
 
 export const MS = 1_000_000;
 /** After so many turns without waiting, 1 ms passes. Otherwise a loop over `setImmediate` would stop time. */
@@ -28,7 +29,7 @@ let firedUntilNs = -1;
 let lastNs = 0;
 
 /** Called when the loop has nothing left to run, such as to send what was written to a socket. */
-const beforeWaiting = new Set<() => void>();
+const beforeWaiting = perBoot(new Set<() => void>());
 
 beforeEnd.flush = () => beforeWaiting.forEach((flush) => beforeWaiting.delete(flush) && flush());
 
@@ -118,6 +119,12 @@ function nextAlarm(): Alarm | undefined {
 }
 
 let resumption: Alarm | undefined;
+
+onReset(() => {
+  while (alarms.length > 0) alarms.pop();
+  [io, immediates, armed, resumption] = [[], [], undefined, undefined];
+  [order, turns, firedUntilNs, lastNs, referenced] = [0, 0, -1, 0, 0];
+});
 
 /** Ends an event: sets the simulated timer for the earliest alarm. */
 export function wait(): void {

@@ -1,6 +1,7 @@
 /** The `process.nextTick` queue, the microtask queue, and what becomes of errors that nothing catches. */
 import { FUEL } from "../../bridge.ts";
 import { abort, endProcess, host, status } from "../host.ts";
+import { onReset } from "../reset.ts";
 
 /** The values of every `AsyncLocalStorage`. Each callback runs with the scope in which it was registered. */
 export type Scope = ReadonlyMap<object, unknown> | undefined;
@@ -81,6 +82,12 @@ function drain(queue: Task[]): void {
 
 /** Where the last tasks were queued from, once their number is suspicious. */
 let lastOrigin: Error | undefined;
+
+onReset(() => {
+  ticks.length = microtasks.length = rejections.length = 0;
+  current.scope = lastOrigin = undefined;
+  beginEvent();
+});
 
 export function noteOrigin(): void {
   if (spent.tasks < MAX_TASKS - 20) return;

@@ -2,13 +2,15 @@
 import { abortError, requireFunction } from "../errors.ts";
 import { cancelAlarm, MS, queueImmediate, Reference, setAlarm, type Alarm } from "./loop.ts";
 import { current, microtasks, noteOrigin, taskOf, ticks, type Task } from "./tasks.ts";
+import { hiddenRoots, onReset, perBoot } from "../reset.ts";
 
 type Callback = (...parameters: any[]) => void;
 
 const MAX_DELAY_MS = 2 ** 31 - 1;
 let lastId = 0;
+onReset(() => (lastId = 0));
 /** Only timers that were converted to a number. */
-const byId = new Map<number, Timeout>();
+const byId = perBoot(new Map<number, Timeout>());
 
 const referenceOf = Symbol("reference");
 
@@ -82,6 +84,8 @@ export class Timeout extends Handle {
 }
 
 class Immediate extends Handle {}
+
+hiddenRoots.push(Timeout, Immediate);
 
 export function setTimeout(callback: Callback, delayMs?: unknown, ...parameters: unknown[]): Timeout {
   return new Timeout("setTimeout", callback, delayMs, parameters);

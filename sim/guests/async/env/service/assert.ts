@@ -2,8 +2,10 @@
 import type { ServiceReport } from "../../service-bridge.ts";
 import { framesOf, halt, host } from "../host.ts";
 import { extracted } from "../library/format.ts";
+import { onReset } from "../reset.ts";
 
 export const counts = { evaluations: 0 };
+onReset(() => (counts.evaluations = 0));
 
 /** The condition and the name may come in either order, and a name alone means that the condition is true. */
 function read(parts: readonly unknown[]): { readonly holds: boolean; readonly name: string | undefined } {

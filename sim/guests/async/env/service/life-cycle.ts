@@ -3,11 +3,13 @@ import type { ServiceBoot } from "../../service-bridge.ts";
 import { boot, endProcess } from "../host.ts";
 import { loadModule } from "../modules.ts";
 import { queueIo } from "../scheduling/loop.ts";
+import { onReset } from "../reset.ts";
 
 const hasRefs = (): boolean => true;
 
 let isTerminating = false;
 let hasEmittedBeforeExit = false;
+onReset(() => (isTerminating = hasEmittedBeforeExit = false));
 
 export function prepareProcess({ argv, env }: ServiceBoot): void {
   const process = loadModule("process") as NodeJS.Process;

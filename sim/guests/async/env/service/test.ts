@@ -6,11 +6,13 @@ import { extracted } from "../library/format.ts";
 import { loadModule } from "../modules.ts";
 import { queueIo } from "../scheduling/loop.ts";
 import { enterMachine } from "./machine.ts";
+import { onReset } from "../reset.ts";
 
 type TestModule = { readonly [Stage in TestStage]?: (argument: unknown) => unknown };
 
 const STAGES = ["setup", "client", "check"] as const;
 let functions: TestModule = {};
+onReset(() => (functions = {}));
 
 const report = (what: ServiceReport): void => host.report(JSON.stringify(what));
 
