@@ -96,7 +96,7 @@ export const refusedMembers: { readonly [module: string]: string } = {
     matchesGlob`,
   perf_hooks: `Performance PerformanceEntry PerformanceMark PerformanceMeasure PerformanceObserverEntryList
     PerformanceResourceTiming createHistogram`,
-  process: `chdir dlopen getActiveResourcesInfo initgroups loadEnvFile openStdin reallyExit setegid seteuid
+  process: `chdir dlopen initgroups loadEnvFile openStdin reallyExit setegid seteuid
     setgid setgroups setuid setUncaughtExceptionCaptureCallback`,
   punycode: "decode encode toASCII toUnicode",
   querystring: "unescapeBuffer",

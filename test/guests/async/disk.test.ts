@@ -47,3 +47,26 @@ test("fsync takes the disk's time, and messages after fsyncSync wait for it", ()
   const { lines } = simulate(node, { nodes: 2, network: { latency: "1ms" }, disk: { sync: "30ms" } });
   expect(lines).toEqual(["before 1", "after 31", "callback 130"]);
 });
+
+test("on request, a full disk is ENOSPC, and an fsync that failed with EIO loses its pages although the next succeeds", () => {
+  const source = moduleOf(
+    `const fs = await import("node:fs");
+    if (fs.existsSync("log")) return console.log(fs.readdirSync("."), JSON.stringify(fs.readFileSync("log", "utf8")));
+    const at = (ms, act) => setTimeout(() => Promise.resolve().then(act).catch((error) => console.log(error.code)), ms);
+    fs.writeFileSync("old", "x");
+    const log = await fs.promises.open("log", "a");
+    at(0, () => log.writeFile("a", { flush: true }));
+    at(150, () => (fs.unlinkSync("old"), log.write("x")));
+    at(350, () => log.writeFile("b", { flush: true }));
+    at(360, () => fs.fsyncSync(log.fd));
+    at(550, () => log.writeFile("c", { flush: true }));`,
+    "{ operations: [], diskErrors: true }",
+  );
+  const faults = [
+    { at: "100ms", for: "100ms", diskFull: "n1" },
+    { at: "300ms", for: "100ms", diskError: "n1" },
+    ...crashes("unsynced"),
+  ];
+  const { lines } = simulate(load(join(folderWith({ "node.ts": source }), "node.ts")), { faults });
+  expect(lines).toEqual(["ENOSPC", "EIO", "EIO", `[ 'log' ] "a\\u0000c"`]);
+});

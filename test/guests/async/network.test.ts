@@ -83,3 +83,39 @@ test("a large HTTP body arrives even if reordering delivers most of it in one re
       "200 300000",
     ]);
 });
+
+test("keep-alive ends a connection to a silent peer after the delay and ten probes, and leaves a live one open", () => {
+  const node = nodeOf(`const net = await import("node:net");
+    if (node.id !== "n1") return net.createServer((socket) => socket.on("error", Object)).listen(7);
+    for (const peer of node.peers)
+      net.connect(7, peer).setKeepAlive(true, 5000).on("error", ({ code }) => console.log(peer, code, Math.floor(performance.now() / 1000)));`);
+  const faults = [
+    { at: "1s", crash: "n2", lose: "unsynced" },
+    { at: "1s", for: "1s", crash: "n3", lose: "unsynced" },
+  ];
+  expect(simulate(node, { nodes: 4, duration: "40s", faults }).lines).toEqual(["n3 ECONNRESET 5", "n2 ETIMEDOUT 15"]);
+});
+
+test("a writer waits for a slow reader on a lossy network for longer than retransmission would", () => {
+  const node = nodeOf(`const net = await import("node:net");
+    if (node.id === "n1") return net.createServer((socket) => setTimeout(async () => {
+      let size = 0;
+      for await (const chunk of socket) size += chunk.length;
+      console.log(size);
+    }, 1_500_000)).listen(7);
+    const socket = net.connect(7, "n1");
+    socket.write("x".repeat(100_000));
+    setTimeout(() => socket.end("x".repeat(2_900_000), () => console.log(performance.now() > 1_500_000)), 60_000);`);
+  const { lines } = simulate(node, { nodes: 2, duration: "2000s", network: { latency: "1ms..5ms", loss: "2%" } });
+  expect(lines).toEqual(["true", "3000000"]);
+});
+
+test("https reaches a TLS server, and a plain one that is the node's only listener", () => {
+  const node = nodeOf(`const https = await import("node:https"), http = await import("node:http");
+    const answer = (request, response) => response.end(request.headers.host + " " + request.socket.encrypted);
+    if (node.id === "n2") return https.createServer({}, answer).listen(443);
+    if (node.id === "n3") return http.createServer(answer).listen(3000);
+    console.log(await (await fetch("https://n2")).text());
+    https.get("https://n3", (response) => response.on("data", (text) => console.log(String(text), response.socket.encrypted)));`);
+  expect(simulate(node, { nodes: 3 }).lines).toEqual(["n2 true", "n3 undefined true"]);
+});

@@ -46,7 +46,7 @@ export function simulate(protocol: AnyProtocol, scenario: object = {}) {
 /** Runs a program as `node ENTRY` would in its folder, with these files on its disk. Returns what it prints. */
 export function simulateProject(root: string, entry: string, files: readonly string[] = []): string[] {
   const glue = moduleOf(`process.argv[1] = "/app/${entry}"; await import("./${entry}");`);
-  const { protocol, program } = openNode(bundleNode(join(root, entry), glue, { root }));
+  const { protocol, program } = openNode(bundleNode(join(root, "node.ts"), glue, { root }));
   Object.assign(program, {
     computations: computationsFor(
       program.sources,

@@ -26,9 +26,19 @@ function codecOf(encoding: unknown): Codec {
   return codec;
 }
 
-/** Creates a `Buffer` several times as fast as the package, which changes the prototype of a `Uint8Array`. */
+/** As in Node.js. The package changes the prototype of each new `Uint8Array`, which is several times as slow. */
+class FastBuffer extends Uint8Array {
+  // oxlint-disable-next-line no-useless-constructor -- the implicit one spreads its arguments
+  constructor(memory: ArrayBuffer, offset: number, length: number) {
+    super(memory, offset, length);
+  }
+}
+
+Object.defineProperties(FastBuffer.prototype, Object.getOwnPropertyDescriptors(Buffer.prototype));
+Object.assign(Buffer, { prototype: FastBuffer.prototype });
+
 const view = (memory: ArrayBufferLike, offset: number, length: number): Buffer =>
-  Reflect.construct(Uint8Array, [memory, offset, length], Buffer) as Buffer;
+  new FastBuffer(memory as ArrayBuffer, offset, length) as Buffer;
 
 /** As in Node.js, small buffers share their memory. */
 const POOL_BYTES = 8192;

@@ -72,6 +72,8 @@ export const process = Object.assign(new EventEmitter(), description, {
   getegid: () => 1000,
   getgroups: () => [1000],
   resourceUsage: () => ({ userCPUTime: 0, systemCPUTime: 0, maxRSS: MEMORY_BYTES / 1024 }),
+  // Metrics libraries count these. Like the figures for memory, the list is a constant.
+  getActiveResourcesInfo: () => [],
   constrainedMemory: () => 0,
   availableMemory: () => 2 ** 31,
   hasUncaughtExceptionCaptureCallback: () => false,

@@ -37,6 +37,7 @@ function inherits(Kind: AnyFunction, Parent: AnyFunction): void {
 
 const hasTag = (tag: string) => (value: unknown) => Object.prototype.toString.call(value) === `[object ${tag}]`;
 const isBoxed = (tag: string) => (value: unknown) => typeof value === "object" && hasTag(tag)(value);
+const isBound = (value: unknown): boolean => Function.prototype.toString.call(value).endsWith("{ [native code] }");
 const tags = `ArrayBuffer BigInt64Array BigUint64Array DataView Date Float32Array Float64Array CryptoKey KeyObject
   Int8Array Int16Array Int32Array Map Promise RegExp Set SharedArrayBuffer Uint8Array Uint8ClampedArray Uint16Array Uint32Array
   WeakMap WeakSet`;
@@ -46,7 +47,7 @@ const types = {
   ...Object.fromEntries(
     ["BigInt", "Boolean", "Number", "String", "Symbol"].map((tag) => [`is${tag}Object`, isBoxed(tag)]),
   ),
-  isAsyncFunction: (value: unknown) => hasTag("AsyncFunction")(value) || hasTag("AsyncGeneratorFunction")(value),
+  isAsyncFunction: (value: unknown) => (hasTag("AsyncFunction")(value) || hasTag("AsyncGeneratorFunction")(value)) && !isBound(value),
   isGeneratorFunction: (value: unknown) =>
     hasTag("GeneratorFunction")(value) || hasTag("AsyncGeneratorFunction")(value),
   isMapIterator: hasTag("Map Iterator"),

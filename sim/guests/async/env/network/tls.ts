@@ -1,6 +1,6 @@
 /** `node:tls`, without encryption, certificates or a handshake: a TLS connection is a TCP connection. */
 import { callable } from "../callable.ts";
-import { withRefused } from "../host.ts";
+import { refusing, withRefused } from "../host.ts";
 import { nextTick } from "../scheduling/timers.ts";
 import { optionsOf, Server as NetServer, Socket } from "./net.ts";
 
@@ -17,6 +17,12 @@ export class TLSSocket extends Socket {
   constructor(socket?: Socket, options: any = {}) {
     super(options);
     this.servername = options.servername ?? false;
+    if (socket !== undefined && !(socket instanceof Socket)) {
+      // http2-wrapper, which got loads, creates one only to reach this class.
+      const refused = refusing("TLS over a stream that is not a socket");
+      Object.assign(this, { _handle: { _parentWrap: { constructor: refused } }, _write: refused });
+      return;
+    }
     if (socket !== undefined) this.takeOver(socket);
     const onConnected = (): void => void (this.emit("secure"), options.isServer || this.emit("secureConnect"));
     if (socket === undefined || this.connecting) this.on("connect", () => nextTick(onConnected));
