@@ -3,13 +3,7 @@ import type { AnyMessage, Ctx, Reply, Request, Value } from "../../protocol.ts";
 import { ForbiddenError } from "../../runtime/forbidden.ts";
 import type { DiskFaults, Machine } from "../../runtime/host.ts";
 import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
-import {
-  BUNDLE_FILE,
-  type BootInfo,
-  type Bridge,
-  type Computations,
-  type Entries,
-} from "./bridge.ts";
+import { BUNDLE_FILE, type BootInfo, type Bridge, type Computations, type Entries } from "./bridge.ts";
 import type { NodeBundle } from "./bundle.ts";
 import { computationsFor } from "./computations.ts";
 import { openContext, type Context } from "./contexts.ts";
@@ -107,7 +101,12 @@ export class Guest {
     this.#diskFaults = (boot.diskErrors ?? boot.service !== undefined) ? ctx.machine.takeDiskFaults?.() : undefined;
     const file = builtin("path").basename(program.bundle.path);
     const info: BootInfo = { ...boot, id: ctx.self, nodes: ctx.nodes, options: ctx.options, file };
-    const opened = openContext(ctx.machine.orchestrator, ctx.self, { ...this.#bridge(), ...hooks }, JSON.stringify(info));
+    const opened = openContext(
+      ctx.machine.orchestrator,
+      ctx.self,
+      { ...this.#bridge(), ...hooks },
+      JSON.stringify(info),
+    );
     [this.#context, this.entries] = [opened.context, opened.entries];
   }
 

@@ -28,7 +28,9 @@ test.each([
   const node = load(join(folderWith({ "node.ts": source }), "node.ts"));
   const scenario = { duration: "2s", faults: [{ at: "1s", for: "100ms", crash: "n1" }] };
   forgetContexts();
-  const [first, ...later] = [1, 2, 3].map(() => simulate(node, scenario)).map(({ lines, digest }) => ({ lines, digest }));
+  const [first, ...later] = [1, 2, 3]
+    .map(() => simulate(node, scenario))
+    .map(({ lines, digest }) => ({ lines, digest }));
   expect(first?.lines.filter((line) => line === "200")).toHaveLength(2);
   expect(later).toEqual([first, first]);
 });

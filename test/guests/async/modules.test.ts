@@ -39,7 +39,8 @@ test("a package may catch a refusal while it loads, and a file that is not liste
   const root = folderWith({
     "main.cjs": 'console.log(require("native"), require("fs").existsSync(".env"));',
     ".env": "A=1",
-    "node_modules/native/index.js": 'try { require("child_process").execSync("ldd"); } catch { module.exports = "js"; }',
+    "node_modules/native/index.js":
+      'try { require("child_process").execSync("ldd"); } catch { module.exports = "js"; }',
   });
   expect(simulateProject(root, "main.cjs")).toEqual([
     expect.stringContaining("tried node:child_process.execSync"),

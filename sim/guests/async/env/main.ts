@@ -121,8 +121,7 @@ export const install: Install = (bridge, bootJson, isReusable): Entries | undefi
       queueIo(() => serve(number, copy));
     },
     timer: onTimerFired,
-    synced: (token) =>
-      queueIo(() => (journal ??= require("./files/journal.ts") as Journal).onSynced(token)),
+    synced: (token) => queueIo(() => (journal ??= require("./files/journal.ts") as Journal).onSynced(token)),
     finish,
     service: serviceEntries,
     declaration: () => definition?.declaration,

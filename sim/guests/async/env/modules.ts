@@ -77,6 +77,13 @@ export const isProvided = (specifier: string): boolean =>
   typeof specifier === "string" && (isBuiltin(specifier) || Object.hasOwn(loaders, specifier));
 
 export function loadModule(specifier: string): any {
+  const module = exportsOf(specifier);
+  if (/^(node:)?fs(\/|$)/.test(specifier)) files().mount();
+  return module;
+}
+
+/** Loads a module without any effect on the node. */
+export function exportsOf(specifier: string): any {
   const name = withoutPrefix(specifier);
   if (loaded.has(name)) return loaded.get(name);
   if (!isProvided(specifier)) throw codedError("MODULE_NOT_FOUND", `Cannot find module '${specifier}'`);
@@ -85,7 +92,7 @@ export function loadModule(specifier: string): any {
   const module = exports.__esModule === true ? { ...exports } : exports;
   const prefix = Object.hasOwn(loaders, name) ? name.replace("/", ".") : `node:${name}`;
   loaded.set(name, withRefused(module, prefix, refusedMembers[name] ?? "", hints[name.replace("/promises", "")]));
-  if (name === "fs" || name === "dns") loadModule(`${name}/promises`);
+  if (name === "fs" || name === "dns") exportsOf(`${name}/promises`);
   return module;
 }
 

@@ -2,7 +2,7 @@
 import { builtinModules } from "../builtins.ts";
 import { globalValues } from "./globals.ts";
 import { extracted } from "./library/format.ts";
-import { loadModule } from "./modules.ts";
+import { exportsOf } from "./modules.ts";
 import { hiddenRoots, resetModules } from "./reset.ts";
 import { nativePrototype } from "./scheduling/async-functions.ts";
 import { restore, takeSnapshot } from "./snapshot.ts";
@@ -12,15 +12,24 @@ import { restore, takeSnapshot } from "./snapshot.ts";
  * now, or returns false if it cannot.
  */
 export function prepareForReuse(): () => boolean {
-  const modules = [...builtinModules, "splitbrain", "splitbrain/assert"].map(loadModule);
-  const lazyMembers = [loadModule("fs").ReadStream, loadModule("fs").WriteStream, loadModule("url").Url];
+  const modules = [...builtinModules, "splitbrain", "splitbrain/assert"].map(exportsOf);
+  const lazyMembers = [exportsOf("fs").ReadStream, exportsOf("fs").WriteStream, exportsOf("url").Url];
   const { defaultOptions, colors, styles } = extracted().inspect;
   const iterators = [[].values(), new Map().values(), new Set().values(), ""[Symbol.iterator](), "".matchAll(/./g)];
   const functions = [function* () {}, nativePrototype("function"), nativePrototype("generator")];
   const values = globalValues();
-  const snapshot = takeSnapshot(
-    [globalThis, values, modules, lazyMembers, defaultOptions, colors, styles, iterators, functions, hiddenRoots],
-  );
+  const snapshot = takeSnapshot([
+    globalThis,
+    values,
+    modules,
+    lazyMembers,
+    defaultOptions,
+    colors,
+    styles,
+    iterators,
+    functions,
+    hiddenRoots,
+  ]);
   resetModules();
   return () => {
     if (!restore(snapshot)) return false;

@@ -1,7 +1,15 @@
 /** Undoes what a boot's code did to the context's own objects, such as a polyfill on `Array.prototype` or a patched `fs`. */
 
 // The code may have replaced these too.
-const { ownKeys, getOwnPropertyDescriptor, getPrototypeOf, setPrototypeOf, isExtensible, defineProperty, deleteProperty } = Reflect;
+const {
+  ownKeys,
+  getOwnPropertyDescriptor,
+  getPrototypeOf,
+  setPrototypeOf,
+  isExtensible,
+  defineProperty,
+  deleteProperty,
+} = Reflect;
 const { is } = Object;
 
 interface Saved {

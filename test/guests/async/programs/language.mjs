@@ -16,7 +16,10 @@ function Queue() {
 }
 console.log(Queue().name, this);
 
-const attempt = async (act) => Promise.resolve().then(act).catch(({ code, name }) => code || name);
+const attempt = async (act) =>
+  Promise.resolve()
+    .then(act)
+    .catch(({ code, name }) => code || name);
 fs.writeFileSync("a", "x", { mode: 0o600 });
 fs.linkSync("a", "b");
 console.log(fs.statSync("b").nlink, fs.statSync("b").mode.toString(8), fs.statSync("b", { bigint: true }).size);
@@ -24,7 +27,8 @@ console.log(await attempt(() => fs.readSync(fs.openSync("a"), Buffer.alloc(2), 0
 console.log(await attempt(() => fs.promises.writeFile("c", "x", { signal: AbortSignal.abort() })), fs.existsSync("c"));
 fs.cpSync("a", "d/e/f");
 fs.cpSync("d", "g", { recursive: true });
-for await (const entry of await fs.promises.opendir("g/e")) console.log(entry.name, await attempt(() => fs.readlinkSync("a")));
+for await (const entry of await fs.promises.opendir("g/e"))
+  console.log(entry.name, await attempt(() => fs.readlinkSync("a")));
 
 const emitter = new EventEmitter({ captureRejections: true }).on("job", async () => Promise.reject(new Error("lost")));
 emitter.on(errorMonitor, ({ message }) => console.log("monitor", message)).emit("job");
@@ -36,14 +40,20 @@ const [salt, data] = [Buffer.from("salt"), Buffer.from("é€", "utf8")];
 const password = await subtle.importKey("raw", data, "PBKDF2", false, ["deriveKey"]);
 const derivation = { name: "PBKDF2", hash: "SHA-256", salt, iterations: 10 };
 const mac = await subtle.deriveKey(derivation, password, { name: "HMAC", hash: "SHA-256" }, true, ["sign"]);
-const aes = await subtle.deriveKey(derivation, password, { name: "AES-GCM", length: 128 }, true, ["encrypt", "decrypt"]);
+const aes = await subtle.deriveKey(derivation, password, { name: "AES-GCM", length: 128 }, true, [
+  "encrypt",
+  "decrypt",
+]);
 const gcm = { name: "AES-GCM", iv: Buffer.alloc(12) };
 const sealed = await subtle.encrypt(gcm, aes, data);
 console.log(hex(await subtle.sign("HMAC", mac, data)), hex(sealed), hex(await subtle.decrypt(gcm, aes, sealed)));
 console.log(await attempt(() => subtle.decrypt(gcm, aes, Buffer.alloc(20))));
 const der = Buffer.from(`302e020100300506032b657004220420${"07".repeat(32)}`, "hex");
 const key = crypto.createPrivateKey({ key: der, format: "der", type: "pkcs8" });
-console.log(crypto.verify(null, data, crypto.createPublicKey(key), crypto.sign(null, data, key)), key.asymmetricKeyType);
+console.log(
+  crypto.verify(null, data, crypto.createPublicKey(key), crypto.sign(null, data, key)),
+  key.asymmetricKeyType,
+);
 
 const gzip = zlib.createGzip();
 gzip.write("flushed");

@@ -59,7 +59,8 @@ const server = http.createServer(async (request, response) => {
 const port = await listen(server);
 const agent = new http.Agent({ keepAlive: true, maxSockets: 1 });
 const get = async (path) => (await once(http.get({ host, port, path, agent }), "response"))[0];
-const sizes = () => [agent.sockets, agent.freeSockets, agent.requests].map((table) => Object.values(table).flat().length);
+const sizes = () =>
+  [agent.sockets, agent.freeSockets, agent.requests].map((table) => Object.values(table).flat().length);
 const first = await get("/");
 const second = get("/large");
 await sleep(20);

@@ -147,3 +147,5 @@ for (const name of ["ReadStream", "WriteStream"] as const) {
 }
 
 for (const realpath of [callbackCalls["realpath"], syncCalls["realpathSync"]]) realpath.native = realpath;
+
+export { mount } from "./journal.ts";

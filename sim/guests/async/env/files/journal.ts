@@ -92,13 +92,15 @@ function survivors(entries: readonly Entry[]): Change[] {
   return kept.reverse();
 }
 
-/** The inode at an absolute path. The first call of a boot replays the journal. */
+/** The inode at an absolute path. */
 export function inodeAt(path: string): Inode | undefined {
-  if (!isMounted) mount();
+  mount();
   return lookup(path);
 }
 
-function mount(): void {
+/** Replays the journal, once in each boot. */
+export function mount(): void {
+  if (isMounted) return;
   isMounted = true;
   for (const path of ["/", "/app", "/tmp"]) apply({ op: "mkdir", path, inode: nextInode() });
   const entries = JSON.parse(host.readJournal()) as Entry[];

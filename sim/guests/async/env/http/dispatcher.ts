@@ -43,7 +43,8 @@ export class Reply {
 /** By machine, host and port. The most recently used is last. */
 const idle = perBoot(new Map<string, Client[]>());
 
-const undiciError = (code: string, name: string, message: string): Error => Object.assign(codedError(code, message), { name });
+const undiciError = (code: string, name: string, message: string): Error =>
+  Object.assign(codedError(code, message), { name });
 const closedError = (): Error => undiciError("UND_ERR_SOCKET", "SocketError", "other side closed");
 
 class Client implements Endpoint {
@@ -62,7 +63,8 @@ class Client implements Endpoint {
     this.#connection = Connection.open(address, port);
     this.#connection.endpoint = this;
     this.#connection.setKeepAlive(KEEP_ALIVE_NS);
-    const onTimeout = (): void => this.#close(undiciError("UND_ERR_CONNECT_TIMEOUT", "ConnectTimeoutError", "Connect Timeout Error"));
+    const onTimeout = (): void =>
+      this.#close(undiciError("UND_ERR_CONNECT_TIMEOUT", "ConnectTimeoutError", "Connect Timeout Error"));
     this.#timer = setTimeout(onTimeout, CONNECT_TIMEOUT_MS).unref();
     this.#parser[HTTPParser.kOnHeadersComplete] = (head: Head): number => {
       if (head.statusCode >= 200 && this.#reply !== undefined) this.#reply.head = head;
@@ -116,7 +118,8 @@ class Client implements Endpoint {
     const { headers, shouldKeepAlive } = reply.head as Head;
     const hint = headers.find((_, at) => at % 2 === 1 && /^keep-alive$/i.test(headers[at - 1] as string));
     const seconds = /timeout=(\d+)/.exec(hint ?? "")?.[1];
-    const idleMs = seconds === undefined ? IDLE_MS.usual : Math.min(IDLE_MS.max, Number(seconds) * 1000 - IDLE_MS.margin);
+    const idleMs =
+      seconds === undefined ? IDLE_MS.usual : Math.min(IDLE_MS.max, Number(seconds) * 1000 - IDLE_MS.margin);
     reply.isComplete = true;
     this.#release();
     if (!shouldKeepAlive || idleMs <= 0) return this.#close(undefined);
@@ -167,7 +170,13 @@ function connect(pool: Client[], hostname: string, port: number): Client | Error
 }
 
 /** Sends a request's bytes on an idle connection, or on a new one. */
-export function dispatch(hostname: string, port: number, request: Buffer, isHeadRequest: boolean, signal: AbortSignal): Reply {
+export function dispatch(
+  hostname: string,
+  port: number,
+  request: Buffer,
+  isHeadRequest: boolean,
+  signal: AbortSignal,
+): Reply {
   const key = `${currentMachine()} ${hostname}:${port}`;
   const pool = idle.get(key) ?? [];
   idle.set(key, pool);

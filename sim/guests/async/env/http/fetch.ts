@@ -23,7 +23,10 @@ export async function fetch(input: unknown, init?: { readonly dispatcher?: unkno
   const { signal, url, method, headers } = request;
   if (init?.dispatcher) refuse("fetch with a `dispatcher`", "Use the fetch of the package undici.");
   const content = contentOfBody(request);
-  const body = content === null || content instanceof Buffer ? content : await consumers.buffer(content as AsyncIterable<Uint8Array>);
+  const body =
+    content === null || content instanceof Buffer
+      ? content
+      : await consumers.buffer(content as AsyncIterable<Uint8Array>);
   let hop: Hop = { url, method, headers, body };
   for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects += 1) {
     signal.throwIfAborted();

@@ -18,7 +18,8 @@ const codecs = new Map<unknown, Codec>([
   ...(["ascii", "base64", "base64url", "hex", "latin1", "ucs2", "utf8"] as const).map((name) => [name, name] as const),
 ]);
 
-const findCodec = (encoding: unknown): Codec | undefined => codecs.get(encoding) ?? codecs.get(String(encoding).toLowerCase());
+const findCodec = (encoding: unknown): Codec | undefined =>
+  codecs.get(encoding) ?? codecs.get(String(encoding).toLowerCase());
 
 function codecOf(encoding: unknown): Codec {
   const codec = findCodec(encoding);
@@ -68,7 +69,8 @@ function joined(parts: readonly Uint8Array[]): Buffer {
 
 const isBytes = (value: unknown): value is Uint8Array => value instanceof Uint8Array;
 const clamp = (index: number, max: number): number => (index > 0 ? Math.min(Math.trunc(index), max) : 0);
-const position = (index: number, length: number): number => clamp(index < 0 ? Math.trunc(index) + length : index, length);
+const position = (index: number, length: number): number =>
+  clamp(index < 0 ? Math.trunc(index) + length : index, length);
 const { from, byteLength, concat } = Buffer;
 
 function subarray(this: Uint8Array, start = 0, end = this.length): Buffer {
@@ -78,12 +80,14 @@ function subarray(this: Uint8Array, start = 0, end = this.length): Buffer {
 
 Object.assign(Buffer, {
   from(value: unknown, encoding: unknown, length: unknown) {
-    if (typeof value === "string") return fromText(value, codecOf((typeof encoding === "string" && encoding) || undefined));
+    if (typeof value === "string")
+      return fromText(value, codecOf((typeof encoding === "string" && encoding) || undefined));
     return isBytes(value) ? joined([value]) : Reflect.apply(from, Buffer, [value, encoding, length]);
   },
   concat: (parts: Uint8Array[], size?: number) =>
     size === undefined && Array.isArray(parts) && parts.every(isBytes) ? joined(parts) : concat(parts, size),
-  copyBytesFrom: (items: Uint8Array, offset = 0, length = Infinity) => Buffer.from(items.slice(offset, offset + length).buffer),
+  copyBytesFrom: (items: Uint8Array, offset = 0, length = Infinity) =>
+    Buffer.from(items.slice(offset, offset + length).buffer),
   byteLength: (value: any, encoding?: string) =>
     typeof value === "string" ? host.byteLength(value, findCodec(encoding) ?? "utf8") : byteLength(value),
   isEncoding: (encoding: unknown) => typeof encoding === "string" && findCodec(encoding) !== undefined,

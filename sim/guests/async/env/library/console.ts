@@ -50,6 +50,10 @@ function Console(first: any, second?: any): object {
 }
 
 export const console = Object.assign(
-  consoleOver((level, text) => output[isProblem(level) ? "stderr" : "stdout"].print(level, text), perBoot(new Map()), perBoot(new Map())),
+  consoleOver(
+    (level, text) => output[isProblem(level) ? "stderr" : "stdout"].print(level, text),
+    perBoot(new Map()),
+    perBoot(new Map()),
+  ),
   { Console },
 );

@@ -125,10 +125,7 @@ export class AbortSignal extends EventTarget {
 
   static timeout(delayMs: number): AbortSignal {
     const signal = new AbortSignal();
-    setTimeout(
-      () => abort(signal, timeoutError()),
-      delayMs,
-    ).unref();
+    setTimeout(() => abort(signal, timeoutError()), delayMs).unref();
     return signal;
   }
 

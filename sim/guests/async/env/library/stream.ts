@@ -37,7 +37,8 @@ async function buffer(chunks: Chunks): Promise<Buffer> {
 /** Several times as fast as a stream's iterator. */
 function drain(readable: NodeStream.Readable, parts: Buffer[]): Promise<unknown> {
   return new Promise((resolve, reject) => {
-    const onClose = (): unknown => readable.readableEnded || reject(codedError("ERR_STREAM_PREMATURE_CLOSE", "Premature close"));
+    const onClose = (): unknown =>
+      readable.readableEnded || reject(codedError("ERR_STREAM_PREMATURE_CLOSE", "Premature close"));
     readable.on("end", resolve).on("error", reject).on("close", onClose);
     readable.on("data", (chunk) => parts.push(toBuffer(chunk))).resume();
   });

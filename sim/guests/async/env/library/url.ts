@@ -122,7 +122,8 @@ type Parts = { readonly [field: string]: string };
 const parsed = new Map<unknown, Parts>();
 
 function parse(input: unknown, base?: unknown, field?: string, value?: string): Parts {
-  if (typeof input !== "string" || base !== undefined || field !== undefined) return parseInHost(input, base, field, value);
+  if (typeof input !== "string" || base !== undefined || field !== undefined)
+    return parseInHost(input, base, field, value);
   if (parsed.size > 1000) parsed.clear();
   if (!parsed.has(input)) parsed.set(input, parseInHost(input));
   return parsed.get(input) as Parts;

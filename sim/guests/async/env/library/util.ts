@@ -47,7 +47,8 @@ const types = {
   ...Object.fromEntries(
     ["BigInt", "Boolean", "Number", "String", "Symbol"].map((tag) => [`is${tag}Object`, isBoxed(tag)]),
   ),
-  isAsyncFunction: (value: unknown) => (hasTag("AsyncFunction")(value) || hasTag("AsyncGeneratorFunction")(value)) && !isBound(value),
+  isAsyncFunction: (value: unknown) =>
+    (hasTag("AsyncFunction")(value) || hasTag("AsyncGeneratorFunction")(value)) && !isBound(value),
   isGeneratorFunction: (value: unknown) =>
     hasTag("GeneratorFunction")(value) || hasTag("AsyncGeneratorFunction")(value),
   isMapIterator: hasTag("Map Iterator"),

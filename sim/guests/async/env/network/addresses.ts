@@ -25,7 +25,8 @@ export function addressOf(name: string): string {
   return address;
 }
 
-export const isLoopback = (address: string): boolean => address === LOOPBACK || /^(127\.[\d.]+|0\.0\.0\.0|::1?)$/.test(address);
+export const isLoopback = (address: string): boolean =>
+  address === LOOPBACK || /^(127\.[\d.]+|0\.0\.0\.0|::1?)$/.test(address);
 
 /** The node with this address; undefined if there is none. */
 export function nodeAt(address: string): string | undefined {

@@ -45,7 +45,9 @@ export class Socket extends adoptable(stream.Duplex) {
   #hasPeerEnded = false;
   #keepAliveNs: number | undefined;
   /** Takes the data in place of the stream. */
-  readonly #onread: { buffer: Uint8Array | (() => Uint8Array); callback(size: number, buffer: Uint8Array): unknown } | undefined;
+  readonly #onread:
+    | { buffer: Uint8Array | (() => Uint8Array); callback(size: number, buffer: Uint8Array): unknown }
+    | undefined;
   readonly #reference = new Reference();
 
   constructor(options: any = {}) {
@@ -142,7 +144,7 @@ export class Socket extends adoptable(stream.Duplex) {
     this.#idleTimer?.refresh();
     if (this.#onread === undefined) return this.push(bytes);
     const { buffer, callback } = this.#onread;
-    for (let at = 0; at < bytes.length && !this.destroyed; ) {
+    for (let at = 0; at < bytes.length && !this.destroyed;) {
       const target = typeof buffer === "function" ? buffer() : buffer;
       const size = bytes.copy(target, 0, at);
       at += size;

@@ -249,8 +249,7 @@ export class Connection {
     sendPacket(this.address, segment);
   }
 
-  readonly #acknowledge = (): void =>
-    this.#send(this.#control("ACK"));
+  readonly #acknowledge = (): void => this.#send(this.#control("ACK"));
 
   #awaitAck(): void {
     const { firstNs, times } = retransmission[this.#isEstablished ? "data" : "handshake"];

@@ -57,6 +57,10 @@ export function runAsyncGenerator(
     const mine: SimulatedPromise = (latest = result.then(release, release));
     return result;
   };
+  return generatorObject(call);
+}
+
+function generatorObject(call: (method: Method) => unknown): object {
   const iterator = Object.create(nativePrototype("generator").prototype);
   for (const method of ["next", "throw", "return"] as const)
     Object.defineProperty(iterator, method, { value: call(method), writable: true, configurable: true });
