@@ -35,6 +35,6 @@ export function prepareForReuse(): () => boolean {
     if (!restore(snapshot)) return false;
     resetModules();
     // Clears `RegExp.$1` and its relatives.
-    return /^/.test("");
+    return /$|./.test("");
   };
 }
