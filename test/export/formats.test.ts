@@ -73,7 +73,15 @@ test.each([RAFT, RAFT.replace("read: 40, write: 30, cas: 30", "txn: 100"), queue
     importer.end();
     expect(history.length).toBeGreaterThan(10);
     const isTxn = ({ f }: { f: string }) => f === "txn";
-    expect(read).toEqual(history.map(({ event: _, ...rest }) => (isTxn(rest) ? { ...rest, key: "" } : rest)));
+    // jepsen.tests.kafka invokes [[:send key message]], and completes it as [[:send key [offset message]]].
+    const messages = new Map<number, unknown>();
+    const expected = history.map(({ event: _, ...rest }) => {
+      if (rest.f !== "send") return isTxn(rest) ? { ...rest, key: "" } : rest;
+      if (rest.type === "invoke") messages.set(rest.process, rest.value);
+      const message = messages.get(rest.process);
+      return { ...rest, key: "", value: [["send", rest.key, rest.type === "ok" ? [rest.value, message] : message]] };
+    });
+    expect(read).toEqual(expected);
   },
 );
 
