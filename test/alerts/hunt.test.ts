@@ -1,3 +1,5 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { protocols } from "../../protocols/index.ts";
@@ -7,6 +9,8 @@ import type { CampaignPlan } from "../../sim/campaign/jobs/job.ts";
 import { attempter, shrink } from "../../sim/campaign/shrink/shrink.ts";
 import { run } from "../../sim/run/run.ts";
 import { ScenarioDocument } from "../../sim/scenario/reading/document.ts";
+import { parseDuration } from "../../sim/scenario/values/quantities.ts";
+import { emptyFolder, splitbrain } from "../cli/cli.ts";
 import { scenarioOf } from "./scenario.ts";
 
 const WATCHED = `protocol: raft
@@ -43,4 +47,34 @@ faults:
   expect(alerts!.outages.map(({ detection }) => detection)).toEqual([null]);
   expect(virtualTimeNs - alerts!.outages[0]!.untilNs).toBeGreaterThan(3e9);
   expect(virtualTimeNs).toBeLessThan(20e9);
+});
+
+test("a hunt for missed outages generates faults from minOutage up to the longest `for`", () => {
+  const scenario = scenarioOf(`protocol: raft
+duration: 30m
+monitoring: { minOutage: 1m, scrapeInterval: 15s }
+alerts: { name: Down, expr: up == 0, for: 10m }
+expect: { alerts.missed: "== 0" }`);
+  const document = new ScenarioDocument(scenario.source, "test.yaml");
+  putUnderRandomFaults(document, scenario);
+  const minutes = Array.from({ length: 20 }, (_, seed) => {
+    const { random } = scenarioOf(document.text.replace("version: 1\n", `seed: ${seed}\n`));
+    const single = (random!.schedule as { at?: string; for: string }[]).filter(({ at }) => at !== undefined);
+    return single.map((fault) => parseDuration(fault.for) / 60e9);
+  }).flat();
+  expect([Math.min(...minutes) > 1, minutes.some((length) => length < 2), Math.max(...minutes) > 10.5]).toEqual([true, true, true]);
+});
+
+test("a hunt counts the outages that it graded, and is unknown without any", async () => {
+  const hunt = async (minOutage: string) => {
+    const cwd = emptyFolder();
+    const rule = 'alerts: { name: Errors, expr: "sum(increase(request_errors_total[2s])) > 0" }';
+    const text = `version: 1\nprotocol: lww-register\nnodes: 1\nworkload: { clients: 1, rate: 10/s, timeout: 200ms }
+duration: 15s\n${rule}\nmonitoring: { minOutage: ${minOutage} }\nexpect: { alerts.missed: "== 0" }\n`;
+    writeFileSync(join(cwd, "s.yaml"), text);
+    return JSON.parse((await splitbrain(["hunt", "s.yaml", "--runs", "6", "--workers", "1", "--json"], { cwd })).stdout);
+  };
+  const [some, none] = [await hunt("2s"), await hunt("1m")];
+  expect([some.verdict, some.outages.caught > 0]).toEqual(["pass", true]);
+  expect([none.verdict, none.outages]).toEqual(["unknown", { caught: 0, missed: 0, unknown: 0 }]);
 });

@@ -73,6 +73,7 @@ export async function startCluster(size = 3): Promise<Member[]> {
       `--initial-advertise-peer-urls=${peer}`,
       `--initial-cluster=${cluster}`,
       "--pre-vote=true",
+      "--metrics=extensive",
     ];
     const child = spawn("etcd", args, { cwd, stdio: "ignore" });
     onTestFinished(async () => {

@@ -21,10 +21,10 @@ export function longPeriods([from, until]: Span, lengthNs: readonly [number, num
   return periods;
 }
 
-/** Each doubling is equally likely, so a rule with `for: 1h` does not crowd out faults of a minute. */
+/** Each doubling is less likely than the one before, because rules miss short outages more often than long ones. */
 function lengthWithin(least: number, most: number, dice: Dice): number {
   const starts = [least];
   while (2 * starts.at(-1)! < most) starts.push(2 * starts.at(-1)!);
-  const start = dice.pick(starts);
+  const start = Math.min(dice.pick(starts), dice.pick(starts));
   return dice.whole(start, Math.min(most, 2 * start));
 }

@@ -110,7 +110,7 @@ export function drawSchedule(settings: RandomSettings, scene: Scene, streams: Sc
 
   const items: Item[] = [];
   for (const trouble of troubles) {
-    if (isLong) items.push(...drawTogether(trouble, swarm, scene, dice));
+    if (isLong) items.push(...drawTogether(trouble, settings.kinds, swarm, scene, dice));
     else if (!settings.phases) items.push(...drawEvenly(trouble, share, stretch, swarm, scene, dice));
     else for (let lane = 0; lane < lanes; lane += 1) items.push(...drawLane(trouble, lane === 0, stretch, swarm, scene, dice));
   }
@@ -211,7 +211,13 @@ function drawEvenly([from, until]: Span, share: number, stretch: number, swarm: 
   return items;
 }
 
-function drawTogether([from, until]: Span, swarm: Swarm, scene: Scene, dice: Dice): Item[] {
+/** A replicated system survives most faults of one node, so half of the periods take out a majority or more. */
+function drawTogether([from, until]: Span, kinds: readonly string[], swarm: Swarm, scene: Scene, dice: Dice): Item[] {
+  const ways = lastingOf(kinds).filter((kind) => kind !== "partition");
+  if (scene.reach === undefined && ways.length > 0 && dice.chance(0.5)) {
+    const [kind, nodes] = [dice.pick(ways), dice.some(scene.nodes, dice.whole(majorityOf(scene.nodes), scene.nodes.length))];
+    return [{ at: from, lasts: until - from, kind, params: drawable[kind]!.lasting!(nodes) }];
+  }
   return Array.from({ length: dice.whole(1, 3) }, () => drawItem(from, until - from, swarm, scene, dice));
 }
 
