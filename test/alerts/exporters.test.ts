@@ -58,7 +58,7 @@ faults: [{ at: 8.5s, crash: broker-1 }, { at: 8.5s, crash: consumer-1 }]`);
 
 const DATABASES = `protocol: primary-backup
 roles: { controller: 3, database: 3 }
-options: { heartbeat: 1s, deadAfter: 3s, config.heartbeat: 1s, config.electionTimeout: 2s..3s }
+options: { heartbeat: 1s, deadAfter: 3s, config: { heartbeat: 500ms, electionTimeout: 1s..2s } }
 workload: { clients: 1, rate: 2/s, operations: { add: 100 } }
 `;
 

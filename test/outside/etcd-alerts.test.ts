@@ -32,7 +32,7 @@ const files = {
   }),
 };
 
-const [HEALTHY_S, PHASE_S] = [20, 75];
+const [HEALTHY_S, PHASE_S] = [20, 100];
 /** These depend on how busy the machine is. */
 const LATENCY = /Slow|Durations/;
 

@@ -19,7 +19,7 @@ export interface Image {
 
 interface Shown {
   readonly image: Image;
-  readonly "metadata.role": string;
+  readonly "metadata/role": string;
   readonly partitions: Table<{ readonly role: string; readonly isr: readonly string[] }>;
   readonly starts: Table<number>;
   readonly highWatermarks: Table<number>;

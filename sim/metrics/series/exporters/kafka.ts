@@ -113,7 +113,7 @@ class KafkaCollector implements Collector {
 
 function collectController({ target, shown }: Server, image: Image): void {
   const [partitions, brokers] = [Object.values(image.partitions), Object.values(image.brokers)];
-  target.of(families.isActive).set(Number(shown["metadata.role"] === "leader"));
+  target.of(families.isActive).set(Number(shown["metadata/role"] === "leader"));
   target.of(families.offline).set(count(partitions, ({ leader }) => leader === ""));
   target.of(families.imbalance).set(count(partitions, ({ leader, replicas }) => leader !== replicas[0]));
   target.of(families.activeBrokers).set(count(brokers, ({ fenced }) => !fenced));

@@ -8,6 +8,8 @@ export interface Shown {
   readonly role: string;
   readonly config: { readonly primary: string | null };
   readonly log: ShownLog;
+  /** On a replica that serves reads: how many entries it has applied. */
+  readonly applied: number;
 }
 
 export type Database = Member<Shown>;

@@ -57,9 +57,10 @@ class PostgresCollector implements Collector {
 
 /** `now() - pg_last_xact_replay_timestamp()`, which also grows while the primary is idle. */
 function lagNs(database: Database, timeNs: number): number {
-  const { log } = database.shown;
-  if (isPrimary(database) || log === undefined || log.length === 0) return 0;
-  return Math.max(0, timeNs - (log.at(log.length - 1) as { readonly at: number }).at);
+  const { log, applied = Infinity } = database.shown;
+  const replayed = Math.min(applied, log?.length ?? 0);
+  if (isPrimary(database) || log === undefined || replayed === 0) return 0;
+  return Math.max(0, timeNs - (log.at(replayed - 1) as { readonly at: number }).at);
 }
 
 export const postgres: Exporter = {
