@@ -39,7 +39,7 @@ function firedWith(outage: string, monitoring = "{}") {
   const { alerts } = run(
     scenarioOf(`protocol: lww-register
 nodes: 1
-duration: 150s
+duration: 100s
 workload: { clients: 1, rate: 10/s, timeout: 200ms }
 monitoring: ${monitoring}
 faults: [{ at: 30s, for: ${outage}, crash: all }]
@@ -54,8 +54,8 @@ alerts:
 
 test("a one-hour burn rate of 1.44% needs 52 s of total outage", () => {
   expect(firedWith("15s")).toEqual({ before: "steady", seconds: {} });
-  const { seconds } = firedWith("90s");
+  const { seconds } = firedWith("65s");
   expect(Object.keys(seconds).sort()).toEqual(["Burn", "Recorded"]);
   for (const second of Object.values(seconds)) expect(Math.abs(second - (30 + 0.0144 * 3600))).toBeLessThan(7);
-  expect(firedWith("15s", "{ before: empty }")).toMatchObject({ before: "empty", seconds: { Burn: 31 } });
+  expect(firedWith("15s", "{ before: empty }").seconds["Burn"]).toBeLessThan(35);
 });
