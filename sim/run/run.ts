@@ -5,6 +5,7 @@ import { Progress } from "../check/progress.ts";
 import { transactionModels } from "../check/transactional.ts";
 import type { Verdict, VerdictKind } from "../check/verdict.ts";
 import { formatInstant, formatTime } from "../explain/index.ts";
+import { alertEvidence } from "../metrics/alerts/evidence.ts";
 import { Metrics, metricsJson } from "../metrics/index.ts";
 import type { RunEnd } from "../metrics/kinds/gaps.ts";
 import { ReplicationSampler } from "../metrics/replication.ts";
@@ -248,7 +249,7 @@ export class Run {
       convergence: (withinNs) => this.#judgeConvergence(settledNs, withinNs),
       progress: (withinNs) => this.#progress.verdict(withinNs, endNs, (endpoint) => world.nameOf(endpoint), formatInstant),
       metrics: values,
-      evidenceOf: (claim) => this.#metrics.evidence(claim, this.#runEnd, this.#replication.evidence(claim, this.#runEnd)),
+      evidenceOf: (claim) => alertEvidence(claim.metric, monitored?.result.alerts) ?? this.#metrics.evidence(claim, this.#runEnd, this.#replication.evidence(claim, this.#runEnd)),
       momentOf: (metric) => alertMoment(metric, monitored?.result.alerts) ?? this.#metrics.momentOf(metric),
     });
     const notAsked = [...skipped, ...notAskedAtEnd];

@@ -32,7 +32,10 @@ faults: [{ at: 4.5s, for: 3s, isolate: all }]`);
   expect(sum("grpc_server_handled_total", 12, '"OK"', '"Put"')).toBe(count("ok", "write"));
   for (const name of ["etcd_disk_wal_fsync_duration_seconds", "etcd_network_peer_round_trip_time_seconds"])
     expect(sum(`${name}_sum`, 4)! / sum(`${name}_count`, 4)!, name).toBeCloseTo(0.006, 9);
-  expect([sum("etcd_network_peer_sent_failures_total", 4), sum("etcd_network_peer_sent_failures_total", 7)! > 0]).toEqual([undefined, true]);
+  expect([
+    sum("etcd_network_peer_sent_failures_total", 4),
+    sum("etcd_network_peer_sent_failures_total", 7)! > 0,
+  ]).toEqual([undefined, true]);
 });
 
 test("kafka: a crashed broker leaves the ISRs, and the lag of a crashed consumer grows", () => {
@@ -70,7 +73,10 @@ faults:
   - { at: 10.5s, for: 1s, pause: database-2 }
   - { at: 15s, isolate: database-3 }`);
   const second = (name: string) => [6, 7, 10, 11].map((at) => sum(name, at, 'instance="database-2"', 'job="postgres"'));
-  expect([second("up"), second("pg_up")]).toEqual([[1, 1, 1, 0], [1, 0, 1, undefined]]);
+  expect([second("up"), second("pg_up")]).toEqual([
+    [1, 1, 1, 0],
+    [1, 0, 1, undefined],
+  ]);
   expect(second("pg_postmaster_start_time_seconds")).toEqual([0, undefined, 8.5, undefined]);
   expect([6, 7, 10].map((at) => sum("pg_replication_slots_active", at))).toEqual([2, 1, 2]);
   expect(Math.abs(sum("pg_replication_lag_seconds", 25, '"database-3"')! - 11)).toBeLessThan(1.5);
@@ -87,15 +93,22 @@ faults: [{ at: 5s, for: 70s, isolate: database-3 }, { at: 80.5s, crash: database
 });
 
 test("rules with an exporter's names suggest it, and an exporter needs its protocol", () => {
-  const warningsOf = (protocol: string) => scenarioOf(`protocol: ${protocol}\nalerts: { name: A, expr: pg_up == 0 }`).warnings;
-  expect(warningsOf("primary-backup")).toEqual([expect.stringContaining("pg_up; add monitoring: { exporter: postgres }")]);
+  const warningsOf = (protocol: string) =>
+    scenarioOf(`protocol: ${protocol}\nalerts: { name: A, expr: pg_up == 0 }`).warnings;
+  expect(warningsOf("primary-backup")).toEqual([
+    expect.stringContaining("pg_up; add monitoring: { exporter: postgres }"),
+  ]);
   expect(warningsOf("raft")).toEqual([expect.stringContaining("use protocol: primary-backup, and add")]);
   expect(() => scenarioOf("protocol: abd\nmonitoring: { exporter: etcd }")).toThrow("needs the protocol raft");
 });
 
 test("monitoring.labels gives the targets the labels that rules select", () => {
   const canFire = (labels: string) =>
-    run(scenarioOf(`protocol: raft\nduration: 2s\nalerts: { name: A, expr: 'up{job="mine",env="prod"} == 0' }\nmonitoring: { labels: ${labels} }`)).result.alerts!.blind;
+    run(
+      scenarioOf(
+        `protocol: raft\nduration: 2s\nalerts: { name: A, expr: 'up{job="mine",env="prod"} == 0' }\nmonitoring: { labels: ${labels} }`,
+      ),
+    ).result.alerts!.blind;
   expect(canFire("{ job: mine }")).toEqual([{ name: "A", lacks: ['up{env="prod"}'] }]);
   expect(canFire("{ job: mine, env: prod }")).toEqual([]);
 });

@@ -19,7 +19,11 @@ alerts: ${alerts}`),
 
 test("an alert that fires without the fault gets no credit, even if it starts during the outage", () => {
   const { outages, fired, verdict } = graded('{ name: Cron, expr: "vector(time()) > 9 < 12" }');
-  expect([verdict, outages, fired]).toMatchObject(["fail", [{ detection: null, unrelated: "Cron" }], [{ isFalseAlarm: true, firesWithoutFaults: true }]]);
+  expect([verdict, outages, fired]).toMatchObject([
+    "fail",
+    [{ detection: null, unrelated: "Cron" }],
+    [{ isFalseAlarm: true, firesWithoutFaults: true }],
+  ]);
 });
 
 test("an alert for an earlier, harmless fault gets no credit", () => {
@@ -28,7 +32,10 @@ test("an alert for an earlier, harmless fault gets no credit", () => {
 });
 
 test("an alert that reads old data is credited when that data arrives", () => {
-  const { outages } = graded("[{ record: late, expr: up offset 4s }, { name: Down, expr: late offset 6s == 0 }]", "{ at: 8s, for: 4s, crash: all }");
+  const { outages } = graded(
+    "[{ record: late, expr: up offset 4s }, { name: Down, expr: late offset 6s == 0 }]",
+    "{ at: 8s, for: 4s, crash: all }",
+  );
   expect(outages[0]!.detection!.afterNs / 1e9).toBeCloseTo(10, 0);
 });
 
@@ -51,7 +58,11 @@ test("a rule that cannot fire is named with what it lacks, through recording rul
 
 test.each([
   ["its `for` is longer than the outage", "{ name: A, expr: missing > 0, for: 1m }", ""],
-  ["it watches storage, and no disk had a fault", "{ name: A, expr: etcd_mvcc_db_total_size_in_bytes > 1 }", "exporter: etcd"],
+  [
+    "it watches storage, and no disk had a fault",
+    "{ name: A, expr: etcd_mvcc_db_total_size_in_bytes > 1 }",
+    "exporter: etcd",
+  ],
   ["it is ignored", "{ name: A, expr: missing > 0 }", "ignore: A"],
 ])("an outage is missed despite a rule that cannot fire if %s", (_, alerts, monitoring) => {
   expect(graded(alerts, ISOLATION, monitoring).verdict).toBe("fail");
@@ -64,18 +75,25 @@ test("the verdict is unknown without an outage, or while an alert is still pendi
 });
 
 test("an unsupported rule in a file is skipped by name, and so are the alerts that read it", () => {
-  const rules = "[{ record: pinned, expr: up @ 100 }, { alert: Reads, expr: pinned == 0 }, { alert: Sine, expr: sin(up) }, { alert: Down, expr: up == 0 }]";
-  const { blind, warnings, verdict } = graded(`{ groups: [{ name: g, rules: ${rules} }] }`, "{ at: 8s, for: 5s, crash: all }");
+  const rules =
+    "[{ record: pinned, expr: up @ 100 }, { alert: Reads, expr: pinned == 0 }, { alert: Sine, expr: sin(up) }, { alert: Down, expr: up == 0 }]";
+  const { blind, warnings, verdict } = graded(
+    `{ groups: [{ name: g, rules: ${rules} }] }`,
+    "{ at: 8s, for: 5s, crash: all }",
+  );
   expect([verdict, blind!.map(({ name }) => name)]).toEqual(["pass", ["Reads", "Sine"]]);
   expect(warnings).toContain("skipped the rule pinned: the @ modifier is not supported");
 });
 
 test("`node` follows `instance` in without and in matching, and a bucket's bound has two spellings", () => {
-  const { fired } = graded(`
+  const { fired } = graded(
+    `
   - { name: Without, expr: "count without (instance) (up) == 3" }
   - { name: Matched, expr: "count(sum by (instance, job) (up) * up) == 3" }
   - { name: By, expr: 'sum by (node) (up{node="n2"})', labels: { host: "{{ $labels.node }}" } }
-  - { name: Bounds, expr: 'sum(request_duration_seconds_bucket{le="1.0"}) == sum(request_duration_seconds_bucket{le="1"})' }`, "");
+  - { name: Bounds, expr: 'sum(request_duration_seconds_bucket{le="1.0"}) == sum(request_duration_seconds_bucket{le="1"})' }`,
+    "",
+  );
   expect(fired.map(({ name, labels }) => [name, labels])).toEqual([
     ["Without", { job: "node" }],
     ["Matched", {}],

@@ -62,7 +62,11 @@ expect: { alerts.missed: "== 0" }`);
     const single = (random!.schedule as { at?: string; for: string }[]).filter(({ at }) => at !== undefined);
     return single.map((fault) => parseDuration(fault.for) / 60e9);
   }).flat();
-  expect([Math.min(...minutes) > 1, minutes.some((length) => length < 2), Math.max(...minutes) > 10.5]).toEqual([true, true, true]);
+  expect([Math.min(...minutes) > 1, minutes.some((length) => length < 2), Math.max(...minutes) > 10.5]).toEqual([
+    true,
+    true,
+    true,
+  ]);
 });
 
 test("a hunt counts the outages that it graded, and is unknown without any", async () => {
@@ -72,7 +76,9 @@ test("a hunt counts the outages that it graded, and is unknown without any", asy
     const text = `version: 1\nprotocol: lww-register\nnodes: 1\nworkload: { clients: 1, rate: 10/s, timeout: 200ms }
 duration: 15s\n${rule}\nmonitoring: { minOutage: ${minOutage} }\nexpect: { alerts.missed: "== 0" }\n`;
     writeFileSync(join(cwd, "s.yaml"), text);
-    return JSON.parse((await splitbrain(["hunt", "s.yaml", "--runs", "6", "--workers", "1", "--json"], { cwd })).stdout);
+    return JSON.parse(
+      (await splitbrain(["hunt", "s.yaml", "--runs", "6", "--workers", "1", "--json"], { cwd })).stdout,
+    );
   };
   const [some, none] = [await hunt("2s"), await hunt("1m")];
   expect([some.verdict, some.outages.caught > 0]).toEqual(["pass", true]);

@@ -25,7 +25,10 @@ programTest(["promtool"], "ranges that reach before the run agree with promtool 
   const ranges = ["a_count[9s]", "a_count[5m]", "a_level[5m]", "a_count[1m] offset 2m", "(a_count * 2)[5m:2s]"];
   const exprs = Object.keys(rangeFunctions).flatMap((name) => ranges.map((range) => `${name}(${range})`));
   exprs.push("a_count offset 90s", "quantile_over_time(0.995, a_level[5m])", "predict_linear(a_count[5m], 60)");
-  const answers = promtoolAnswers(input, exprs.map((expr) => ({ expr, second: 606 })));
+  const answers = promtoolAnswers(
+    input,
+    exprs.map((expr) => ({ expr, second: 606 })),
+  );
   for (const [at, expr] of exprs.entries()) {
     const [theirs] = (answers[at] as Map<string, number>).values();
     const ours = query(parsePromQL(expr), store, 6000)[0]!.value;
@@ -49,7 +52,10 @@ alerts:
   - { name: Recorded, expr: "avg_over_time(ratio[1h]) > 0.0144" }
   - { name: Quiet, expr: "sum(increase(requests_total[30d])) < 30 * 86400 * 8" }`),
   ).result;
-  return { before: alerts!.before, seconds: Object.fromEntries(alerts!.fired.map(({ name, firedNs }) => [name, firedNs / 1e9])) };
+  return {
+    before: alerts!.before,
+    seconds: Object.fromEntries(alerts!.fired.map(({ name, firedNs }) => [name, firedNs / 1e9])),
+  };
 }
 
 test("a one-hour burn rate of 1.44% needs 52 s of total outage", () => {

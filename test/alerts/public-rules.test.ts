@@ -15,7 +15,10 @@ test("each public rule file loads, and each of its alerts can fire or is named w
   if (Object.keys(ruleFiles).length === 0) skip(NO_RULE_FILES);
   const rows = Object.entries(ruleFiles).map(([file, text]) => {
     const [, system] = SYSTEMS.find(([names]) => names.test(text))!;
-    const scenario = scenarioOf(`protocol: ${system}\nduration: 12s\nworkload: { rate: 5/s }\nalerts: ${file}`, ruleFiles);
+    const scenario = scenarioOf(
+      `protocol: ${system}\nduration: 12s\nworkload: { rate: 5/s }\nalerts: ${file}`,
+      ruleFiles,
+    );
     const { alerts, warnings = [] } = run(scenario).result;
     const { canFire = 0, blind = [], fired } = alerts!;
     const written = text.match(/^[\s-]*"?alert"?:/gm)?.length ?? 0;

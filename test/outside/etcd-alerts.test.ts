@@ -27,9 +27,12 @@ const rules = Object.entries({
 /** etcd's own rules join them if they are available, with every `for` and range a twentieth as long. */
 const files = {
   "own.yml": stringify({ groups: [{ name: "own", rules }] }),
-  "etcd.yml": (etcdRules ?? "groups: []").replace(/(?<=for: |[[:])(\d+)([smh])\b/g, (_, count: string, unit: string) => {
-    return `${(Number(count) * { s: 1, m: 60, h: 3600 }[unit]!) / 20}s`;
-  }),
+  "etcd.yml": (etcdRules ?? "groups: []").replace(
+    /(?<=for: |[[:])(\d+)([smh])\b/g,
+    (_, count: string, unit: string) => {
+      return `${(Number(count) * { s: 1, m: 60, h: 3600 }[unit]!) / 20}s`;
+    },
+  ),
 };
 
 const [HEALTHY_S, PHASE_S] = [20, 100];
@@ -87,7 +90,9 @@ monitoring: { exporter: etcd }
 
 function simulated(): string[][] {
   const followers = `duration: ${HEALTHY_S}s\nalerts: { name: Follows, expr: etcd_server_is_leader == 0, for: 10s }`;
-  const [first, second] = run(scenarioOf(`${CLUSTER}${followers}`)).result.alerts!.fired.map(({ labels }) => labels["node"]);
+  const [first, second] = run(scenarioOf(`${CLUSTER}${followers}`)).result.alerts!.fired.map(
+    ({ labels }) => labels["node"],
+  );
   const text = `${CLUSTER}duration: ${HEALTHY_S + 2 * PHASE_S + 5}s\nalerts: [own.yml, etcd.yml]\n`;
   const faults = `faults: [{ at: ${HEALTHY_S}s, pause: ${first} }, { at: ${HEALTHY_S + PHASE_S}s, crash: ${second} }]`;
   const { fired } = run(scenarioOf(`${text}${faults}`, files)).result.alerts!;
@@ -99,11 +104,15 @@ function simulated(): string[][] {
 }
 
 describe.runIf(isNightly)("alerts on etcd", { timeout: 600_000 }, () => {
-  programTest(["etcd", "prometheus"], "the same alerts fire with a member paused, and with the quorum lost", async () => {
-    const [theirs, ours] = [await real(), simulated()];
-    console.log(JSON.stringify({ etcd: theirs, simulated: ours }));
-    const comparable = (phases: string[][]) => phases.map((names) => names.filter((name) => !LATENCY.test(name)));
-    expect(comparable(ours)).toEqual(comparable(theirs));
-    expect(theirs[1]).toEqual(expect.arrayContaining(rules.map(({ alert }) => alert)));
-  });
+  programTest(
+    ["etcd", "prometheus"],
+    "the same alerts fire with a member paused, and with the quorum lost",
+    async () => {
+      const [theirs, ours] = [await real(), simulated()];
+      console.log(JSON.stringify({ etcd: theirs, simulated: ours }));
+      const comparable = (phases: string[][]) => phases.map((names) => names.filter((name) => !LATENCY.test(name)));
+      expect(comparable(ours)).toEqual(comparable(theirs));
+      expect(theirs[1]).toEqual(expect.arrayContaining(rules.map(({ alert }) => alert)));
+    },
+  );
 });

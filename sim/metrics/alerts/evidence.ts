@@ -13,7 +13,11 @@ export function alertEvidence(metric: string, grades: AlertGrades | undefined): 
   if (grades === undefined) return undefined;
   const { outages, minOutageNs, canFire = grades.rules.length, blind = [] } = grades;
   if (ABOUT_FIRING.includes(metric))
-    return { count: canFire, noun: "rule", ...(canFire === 0 && blind.length > 0 && { gap: "no rule can fire in this run" }) };
+    return {
+      count: canFire,
+      noun: "rule",
+      ...(canFire === 0 && blind.length > 0 && { gap: "no rule can fire in this run" }),
+    };
   if (!gradesOutages(metric)) return undefined;
   const first = outages.find(({ unknown }) => unknown !== undefined);
   const gap =
