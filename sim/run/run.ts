@@ -5,7 +5,6 @@ import { Progress } from "../check/progress.ts";
 import { transactionModels } from "../check/transactional.ts";
 import type { Verdict, VerdictKind } from "../check/verdict.ts";
 import { formatInstant, formatTime } from "../explain/index.ts";
-import { alertEvidence } from "../metrics/alerts/evidence.ts";
 import { Metrics, metricsJson } from "../metrics/index.ts";
 import type { RunEnd } from "../metrics/kinds/gaps.ts";
 import { ReplicationSampler } from "../metrics/replication.ts";
@@ -23,6 +22,7 @@ import { judge, verdictOf, type Facts } from "../scenario/outcome/expectations.t
 import { lastOperationNs, notAskedAtEnd, type Ending } from "./calm.ts";
 import { convergenceOf, type ConvergenceCheck } from "./convergence.ts";
 import { FaultLog, HistoryLog } from "./logs.ts";
+import { alertEvidence } from "./alert-evidence.ts";
 import { alertMoment, Monitor, type Rerun } from "./monitor.ts";
 import { withNotes } from "./notes.ts";
 import { withoutMachine } from "./guard.ts";

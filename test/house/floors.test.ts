@@ -15,7 +15,7 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
   { floor: "sim/world", is: /^sim\/world\//, may: ["sim/runtime", "sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace"] },
   { floor: "sim/explain/units.ts", is: /^sim\/explain\/(units|times)\.ts$/, may: [] },
   { floor: "sim/check", is: /^sim\/check\//, may: ["sim/data", "sim/explain/units.ts", "types:sim/trace"] },
-  { floor: "sim/metrics", is: /^sim\/metrics\//, may: ["sim/explain/units.ts", "types:sim/check", "sim/data", "sim/trace", "types:sim/protocol.ts"] },
+  { floor: "sim/metrics", is: /^sim\/metrics\//, may: ["sim/kernel", "sim/explain/units.ts", "types:sim/check", "sim/data", "sim/trace", "types:sim/protocol.ts"] },
   { floor: "sim/explain", is: /^sim\/explain\//, may: ["sim/trace", "sim/metrics", "types:sim/check"] },
   {
     floor: "sim/scenario",

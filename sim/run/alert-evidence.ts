@@ -1,9 +1,9 @@
 /** What the grades of the alerts rest on. */
-import type { Evidence } from "../../check/evidence.ts";
-import { describeUnknown } from "../../explain/alerts.ts";
-import { formatDuration, formatInstant } from "../../explain/index.ts";
-import type { AlertGrades } from "./grade.ts";
-import { gradesOutages } from "./metrics.ts";
+import type { Evidence } from "../check/evidence.ts";
+import { describeUnknown } from "../explain/alerts.ts";
+import { formatDuration, formatInstant } from "../explain/index.ts";
+import type { AlertGrades } from "../metrics/alerts/grade.ts";
+import { gradesOutages } from "../metrics/alerts/metrics.ts";
 
 /** These are low if the rules cannot fire. */
 const ABOUT_FIRING = ["alerts.fired", "alerts.falseAlarms"];
