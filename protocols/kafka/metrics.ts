@@ -101,8 +101,8 @@ const brokerMetrics: Metrics = {
     event: "segment.deleted",
     field: "records",
     unit: "count",
-    sum: true,
-    summary: "The offsets in a segment that retention deleted.",
+    kind: "amount",
+    summary: "Offsets that retention deleted.",
   },
   "log.duplicates": {
     event: "log.duplicate",
