@@ -7,7 +7,7 @@ const times = Math.max(1, Number(process.env["SPLITBRAIN_TEST_CASES"] ?? 1));
 const root = new URL("..", import.meta.url).pathname;
 const hotSource = new RegExp(`^${root.replace(/[^\w/]/g, "\\$&")}(sim|protocols|test/check)/.*(?<!\\.test)\\.ts$`);
 
-const common = {
+export const common = {
   setupFiles: "test/setup.ts",
   // Files share the modules that they import, which halves the time of most: a test leaves no global changed.
   isolate: false,
