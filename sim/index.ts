@@ -10,6 +10,7 @@ import { didYouMean } from "./scenario/reading/diagnostics.ts";
 
 export { scenarioText, type DrawnScenario, type ScenariosOptions } from "./campaign/arbitraries/scenarios.ts";
 export * from "./library.ts";
+export { ScenarioError, verify, type Verified, type VerifyOptions } from "./verify.ts";
 
 /**
  * Scenarios for a protocol, or for a built-in one by its name, as a fast-check arbitrary. Throws a RangeError where the

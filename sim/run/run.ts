@@ -35,7 +35,7 @@ import { nodesByPart } from "../scenario/random/item.ts";
 import type { ExpectationResult, NotAsked, RunResult, ViolationResult } from "../scenario/outcome/result.ts";
 import type { Scenario, Stop } from "../scenario/scenario.ts";
 import { SometimesWatch } from "../scenario/outcome/sometimes.ts";
-import { ServicesJudge } from "./services.ts";
+import { missingHandlers, ServicesJudge } from "./services.ts";
 import { StopWatch } from "./stop.ts";
 import { drawnWithParts } from "../protocol/drawn.ts";
 import { VERSION } from "../version.ts";
@@ -253,7 +253,7 @@ export class Run {
       momentOf: (metric) => alertMoment(metric, monitored?.result.alerts) ?? this.#metrics.momentOf(metric),
     });
     const notAsked = [...skipped, ...notAskedAtEnd];
-    const warnings = [...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...(this.#services?.warnings() ?? []), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...(interrupted ? [] : unfiredFaults(world.schedules.unstarted, scenario, endNs)), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
+    const warnings = [...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...(this.#services?.warnings() ?? missingHandlers(world.supervisor.notes)), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...(interrupted ? [] : unfiredFaults(world.schedules.unstarted, scenario, endNs)), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
     return {
       version: 1,
       scenario: scenario.name,

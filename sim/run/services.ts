@@ -1,5 +1,5 @@
 /** The verdict on a run of services, from what its processes and its test reported. */
-import { countOf, formatCount, formatInstant } from "../explain/index.ts";
+import { byCount, countOf, formatCount, formatInstant, listOf } from "../explain/index.ts";
 import type { MetricValues } from "../metrics/index.ts";
 import type { TestStage } from "../runtime/process.ts";
 import type { ExpectationResult } from "../scenario/outcome/result.ts";
@@ -27,6 +27,29 @@ function summaryOf({ message, stack }: { readonly message: string; readonly stac
   const text = message.replace(/\s+/g, " ").trim();
   const place = placeIn(stack);
   return `${text.length > MAX_LINE_LENGTH ? `${text.slice(0, MAX_LINE_LENGTH)}…` : text}${place ? ` (${place})` : ""}`;
+}
+
+export function missingHandlers(notes: readonly TimedNote[]): string[] {
+  const unserved = notes.filter((note) => note.type === "unserved");
+  return [...new Set(unserved.map(({ operation }) => operation))].map((operation) => {
+    const nodes = unserved.filter((note) => note.operation === operation).map(({ node }) => node);
+    const have = byCount(nodes.length, "has", "have");
+    const cure = "Clients choose among all nodes; for programs that differ, use `services`";
+    return `${listOf(nodes)} ${have} no handler for \`${operation}\`, so its requests there got no reply. ${cure}`;
+  });
+}
+
+/** What a hunt counts across its runs, although it fails none of them. */
+export function findingsOf({ exits, unsettled }: ServicesResult): string[] {
+  const crashes = exits
+    .filter(({ isCrash }) => isCrash)
+    .map((exit) => {
+      const message = exit.message.replace(/\d[\d.:]*/g, (number) =>
+        exit.message.includes(`code ${number}`) ? number : "N",
+      );
+      return `${exit.node.replace(/-\d+$/, "")} ${summaryOf({ ...exit, message })}`;
+    });
+  return [...new Set([...crashes, ...unsettled.map((place) => `a promise created at ${place} never settled`)])];
 }
 
 export class ServicesJudge implements TraceSink {
@@ -201,6 +224,8 @@ export class ServicesJudge implements TraceSink {
       return { name, node, atNs, message, stack, logs: this.#linesBefore.get(note) ?? [] };
     };
     return {
+      folder: this.#scenario.deployment?.folder ?? ".",
+      unsettled: [...new Set(this.#notes("unsettled").map(({ place }) => place))],
       exits: this.#notes("exit").map(({ node, atNs, message, stack, isCrash }) => ({
         node,
         atNs,

@@ -62,6 +62,8 @@ export type ProcessNote = { readonly node: string } & (
   | { readonly type: "unfinished"; readonly stage: TestStage; readonly count: number; readonly reason?: string }
   /** At the end of the run: promises that were created at one place and are still pending. */
   | { readonly type: "unsettled"; readonly place: string; readonly count: number; readonly sinceNs: number }
+  /** At the end of the run: a node of `defineNode` has received requests for which it has no handler. */
+  | { readonly type: "unserved"; readonly operation: string }
   /** At the end of the run: how often `always` was evaluated. */
   | { readonly type: "evaluated"; readonly count: number }
 );

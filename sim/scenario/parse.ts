@@ -275,7 +275,7 @@ function scenario(file: ScenarioFile, protocol: AnyProtocol, reader: Reader, con
     expect: expectations(file, reader),
     ...(reader.at("expect") === undefined && { promised: promisesFor(file, protocol) }),
     invariants: file.expect?.["invariants"] === "off" ? "off" : "on",
-    ...(file.sometimes !== undefined && { sometimes: sometimesOf(file) }),
+    ...((file.sometimes ?? file.codeFacts?.sometimes[0]) !== undefined && { sometimes: sometimesOf(file) }),
     ...(file.monitoringConfig !== undefined && { monitoring: file.monitoringConfig }),
     stop: stopOf(file),
     ...(file.explore !== undefined && { explore: file.explore }),

@@ -12,6 +12,7 @@ const commandsOf = (page: string): string[] => textsOf(page, "sh").flatMap(lines
 const wordsOf = (line: string): string[] =>
   line
     .replace(/\s+#.*/, "")
+    .replace(/^npx /, "")
     .trim()
     .split(/\s+/);
 
@@ -83,7 +84,7 @@ test("a quotation with a wrong number or order is detected", () => {
 
 test("every command starts with splitbrain, except the README's npm commands", () => {
   const others = userPages.flatMap((page) => {
-    const allowed = page === "README.md" ? /^(splitbrain|npm (install|start|test|pack)) / : /^splitbrain /;
+    const allowed = page === "README.md" ? /^(splitbrain|npm (install|start|test|pack)) / : /^(npx )?splitbrain /;
     return commandsOf(page).flatMap((line) => (allowed.test(line) ? [] : [`${page}: ${line}`]));
   });
   expect(others).toEqual([]);

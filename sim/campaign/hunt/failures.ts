@@ -7,12 +7,18 @@ export function failuresOf(result: RunResult): Failure[] {
   const broken = invariants ? result.violations.map(({ invariant, message, event }): Failure => ({ name: invariant, message, shape: shapeOf(invariant, message), event })) : [];
   const failed = result.expectations
     .filter(({ name, verdict }) => verdict === "fail" && !(name === "invariants" && broken.length > 0))
-    .map(({ name, detail, event }): Failure => ({ name, message: detail, shape: [name, ...anomalyIn(detail)].join(": "), event: event ?? -1 }));
+    .map(({ name, detail, event }): Failure => ({ name, message: detail, shape: [name, ...anomalyIn(detail), ...assertionIn(name, detail)].join(": "), event: event ?? -1 }));
   return [...broken, ...failed];
 }
 
 /** With Adya's name for what is wrong begins what is said of transactions: `G-single: T7 read …`. */
 const anomalyIn = (detail: string): readonly string[] => /^[A-Z][\w-]*(?=: )/.exec(detail) ?? [];
+
+/** The place of the assertion that failed a test of `services`, which tells one failure from another. */
+export function assertionIn(name: string, detail: string): string[] {
+  const places = ["setup", "client", "check", "always"].includes(name) ? detail.match(/\([^()]+:\d+\)(?=, )/g) : null;
+  return places?.slice(-1) ?? [];
+}
 
 /** Where an error was thrown, `(my-protocol.ts:12)`: a module has another name where it was written down anew. */
 const PLACE = / \([^()\s]+:\d+\)$/;

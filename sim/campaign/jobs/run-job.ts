@@ -5,6 +5,7 @@ import { InputError, type Diagnostic } from "../../scenario/reading/diagnostics.
 import { parseScenario } from "../../scenario/parse.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { isLevel } from "../../scenario/format/index.ts";
+import { findingsOf } from "../../run/services.ts";
 import { Run, type RunOutcome } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { isProgram } from "../../runtime/program.ts";
@@ -97,7 +98,7 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means): Omit<O
     failures,
     faults: coverage.faults,
     ...(hadOnlyFixedFaults(scenario, result.faults) && { onlyFixedFaults: true }),
-    covered: [...coverage.covered, ...(plan.swarm === undefined ? [] : usageOf(scenario)), ...(result.sometimes ?? []).flatMap(({ name, reached }) => (reached ? [`reached ${name}`] : []))].sort(),
+    covered: [...coverage.covered, ...(result.services === undefined ? [] : servicesCovered(result, result.services)), ...(plan.swarm === undefined ? [] : usageOf(scenario)), ...(result.sometimes ?? []).flatMap(({ name, reached }) => (reached ? [`reached ${name}`] : []))].sort(),
     metrics: { ...Object.fromEntries(counted), ...heldIn(levels) },
     operations: operationsOf(result),
     ...(outages !== undefined && { outages }),
@@ -105,6 +106,12 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means): Omit<O
     ...(verdict === "unknown" && !isEndless && { message: openText(result) }),
     ...(isEndless && { message: `still running ${placeOf(result.events, result.virtualTimeNs)}` }),
   };
+}
+
+/** A test's exports, and with them what is checked, are known only once it has run. */
+function servicesCovered({ expectations }: RunResult, services: NonNullable<RunResult["services"]>): string[] {
+  const checked = expectations.filter(({ verdict }) => verdict !== "unknown").map(({ name }) => `checked ${name}`);
+  return [...checked, ...findingsOf(services).map((finding) => `finding ${finding}`)];
 }
 
 /** Levels among the metrics: 1 where it held, 0 where it did not, null where nobody can say. */

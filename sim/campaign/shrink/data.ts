@@ -17,7 +17,7 @@ export interface WorkloadData extends Fields {
 }
 
 /** The keys in the order in which a person writes them; others follow. */
-const order = ["version", "name", "description", "protocol", "model", "options", "nodes", "roles", "seed", "duration", "network", "clocks", "disk", "cpu", "workload", "faults", "timing", "schedule", "expect", "stop"];
+const order = ["version", "name", "description", "protocol", "folder", "services", "test", "model", "options", "nodes", "roles", "seed", "duration", "network", "clocks", "disk", "cpu", "workload", "faults", "timing", "schedule", "expect", "stop"];
 
 /** Throws an InputError where the text is no YAML. */
 export function readData(text: string | ScenarioData): ScenarioData {
@@ -49,6 +49,7 @@ export function writeData(data: ScenarioData): string {
 
 function arrange(key: string, value: Node, { workload }: ScenarioData): void {
   if ((key === "faults" || key === "timing" || key === "schedule") && isSeq(value)) return inLines(value);
+  if (key === "services" && isMap(value)) return value.items.forEach((service) => inBraces(service.value));
   const isLong = key === "workload" && (workload?.script?.length ?? 0) > 0;
   if (!isLong) return inBraces(value);
   if (!isMap(value)) return;

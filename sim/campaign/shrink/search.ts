@@ -1,4 +1,4 @@
-import { sortOf } from "../hunt/failures.ts";
+import { assertionIn, sortOf } from "../hunt/failures.ts";
 import type { Failure, Outcome } from "../jobs/job.ts";
 import { hash32 } from "../journal/hash.ts";
 import { pinsOf, scriptOf, without, type Fields, type ScenarioData } from "./data.ts";
@@ -16,7 +16,7 @@ const MOST_PARTS = 24;
  */
 export function isSameFailure(one: Failure, other: Failure): boolean {
   if (one.name !== other.name) return false;
-  return one.name === "handlers return" ? one.shape === other.shape : sortOf(one.message) === sortOf(other.message);
+  return one.name === "handlers return" || assertionIn(one.name, one.message).length > 0 ? one.shape === other.shape : sortOf(one.message) === sortOf(other.message);
 }
 
 export interface SearchOptions {

@@ -25,6 +25,7 @@ import { observe, record, type Observation } from "./observe.ts";
 import type { Bench, Pass } from "./pass.ts";
 import { fewerPinnedFaults, fewerPins, likelyOperations, neededPins, pinAll, rounderPins, withoutPins } from "./pins.ts";
 import { isSameFailure, Search, type Attempt } from "./search.ts";
+import { leavesTimeForCheck, MAX_SERVICES_EVENTS, shrinkServices, withExplicitTimes } from "./services.ts";
 import { inOrder, oneEarlyFault, rounderTimes, shorterFaults, shorterPauses } from "./times.ts";
 
 export { attempter } from "./candidate.ts";
@@ -78,8 +79,9 @@ const then: readonly Pass[] = [
 const last: readonly Pass[] = [fewerDisturbed, rounderTimes, plainerLists, rounderPins];
 
 /** Throws an Error where the text does not fail in this way to begin with. */
-export async function shrink(text: string, { attempt, protocols, target, mostAttempts, mostEvents = USUAL_EVENTS, isStopped, onProgress }: ShrinkOptions): Promise<Shrunk> {
-  const original = readData(text);
+export async function shrink(text: string, { attempt, protocols, target, mostAttempts, mostEvents, isStopped, onProgress }: ShrinkOptions): Promise<Shrunk> {
+  const isServices = "services" in readData(text);
+  const original = isServices ? withExplicitTimes(readData(text), protocols) : readData(text);
   const found = observe(original, target, protocols);
   if (found === undefined) throw new Error(`cannot shrink: this scenario does not violate “${target.name}”`);
   let spent = 0;
@@ -89,11 +91,12 @@ export async function shrink(text: string, { attempt, protocols, target, mostAtt
     return observed.get(data);
   };
   const checks = [keepsGuarantee(target, original, protocols[String(original["protocol"])]), fairness(target, original, found, look), needsMutant(original, look)];
+  if (isServices && target.name === "check") checks.push(leavesTimeForCheck(original));
   const search: Search = new Search(original, {
     attempt,
     target,
     mostAttempts,
-    mostEvents,
+    mostEvents: mostEvents ?? (isServices ? MAX_SERVICES_EVENTS : USUAL_EVENTS),
     isStopped,
     otherEvents: () => spent,
     isFair: (candidate) => checks.every((check) => check(candidate)),
@@ -102,7 +105,7 @@ export async function shrink(text: string, { attempt, protocols, target, mostAtt
   const expects = (original["expect"] ?? {}) as object;
   const expectation = Object.hasOwn(expects, target.name) ? target.name : "invariants";
   const bench: Bench = { search, observe: look, record: (data) => record(data, protocols), leastNodes: await leastFor(original, attempt), expectation, seeds: 3 };
-  await (isMonitoringMetric(expectation) ? shrinkMonitored(bench, protocols) : runPasses(bench));
+  await (isServices ? shrinkServices(bench, target.name) : isMonitoringMetric(expectation) ? shrinkMonitored(bench, protocols) : runPasses(bench));
 
   const written = async (data: ScenarioData): Promise<Shrunk> => {
     const seen = look(data);

@@ -11,6 +11,8 @@ const script = new Script(`globalThis[${JSON.stringify(PART)}]()`);
  * nothing of this one. What it ends has not cleaned up behind itself, not even in its `finally`: the process must end too.
  */
 export function watchdog(limitMs: number, onStop: (whereabouts: string) => never): Guard {
+  // A debugger may stop at a breakpoint for any length of time.
+  if (process.features.inspector && process.getBuiltinModule("inspector").url() !== undefined) return (part) => part();
   return (part, whereabouts) => {
     (globalThis as unknown as { [name: string]: unknown })[PART] = part;
     try {

@@ -2,8 +2,9 @@
 import type { Command } from "../command.ts";
 import { options } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
+import { programName } from "../program.ts";
 
-const kinds = ["node", "protocol", "system", "scenario", "workflow"] as const;
+const kinds = ["services", "node", "protocol", "system", "scenario", "workflow"] as const;
 type Kind = (typeof kinds)[number];
 
 interface NewFile {
@@ -20,7 +21,7 @@ export const newCommand: Command = {
     name: { type: "string", describe: "The name to use for it and its files" },
   },
   options: { out: { ...options.out, describe: "Folder for the new files", defaultDescription: "the current folder" }, json: options.json, quiet: options.quiet },
-  examples: [["$0 new node kv", "Create an HTTP key-value service, a scenario and a property test"], ["$0 new protocol ring-election", "Create a TypeScript protocol, a scenario and a property test"], ["$0 new system shop", "Create a protocol with node roles and a client program"], ["$0 new workflow", "Create a GitHub Actions workflow for a nightly hunt"]],
+  examples: [["$0 new services shop", "Create an API, a worker and a test, with one bug to find"], ["$0 new node kv", "Create an HTTP key-value service, a scenario and a test"], ["$0 new protocol ring-election", "Create a TypeScript protocol, a scenario and a property test"], ["$0 new system shop", "Create a protocol with node roles and a client program"], ["$0 new workflow", "Create a GitHub Actions workflow for a nightly hunt"]],
 
   async run(args, terminal) {
     const kind = args.text("kind") as Kind;
@@ -29,7 +30,7 @@ export const newCommand: Command = {
     const files = await filesOf(kind, name);
     const paths = await writeNewFiles(folder, files);
     if (args.flag("json")) terminal.print(JSON.stringify({ version: 1, files: paths }, null, 2));
-    else if (!args.flag("quiet")) terminal.print(nextSteps(kind, paths, hasTest(kind) ? await missingPackages(folder) : []));
+    else if (!args.flag("quiet")) terminal.print(kind === "services" ? servicesSteps(paths, await missingPackages(folder, ["vitest"])) : nextSteps(kind, paths, hasTest(kind) ? await missingPackages(folder, kind === "node" ? ["vitest"] : ["vitest", "fast-check"]) : []));
     return exitCodes.pass;
   },
 };
@@ -37,13 +38,17 @@ export const newCommand: Command = {
 /** A test lies beside what one is to change oneself. */
 const hasTest = (kind: Kind): boolean => kind === "node" || kind === "protocol" || kind === "system";
 
-const usualNames: { readonly [K in Kind]: string } = { node: "my-node", protocol: "my-protocol", system: "my-system", scenario: "my-scenario", workflow: "hunt" };
+const usualNames: { readonly [K in Kind]: string } = { services: "shop", node: "my-node", protocol: "my-protocol", system: "my-system", scenario: "my-scenario", workflow: "hunt" };
 
 async function filesOf(kind: Kind, name: string): Promise<NewFile[]> {
   const fill = (template: string): string => template.replaceAll("NAME", name);
   if (kind === "workflow") {
     const { workflowPath, workflowTemplate } = await import("../new/workflow.ts");
     return [{ name: fill(workflowPath), text: fill(workflowTemplate) }];
+  }
+  if (kind === "services") {
+    const { servicesTemplates } = await import("../new/services.ts");
+    return Object.entries(servicesTemplates).map(([path, template]) => ({ name: fill(path), text: fill(template) }));
   }
   if (kind === "node") {
     const { nodeScenarioTemplate, nodeTemplate, nodeTestTemplate, serviceTemplate } = await import("../new/node.ts");
@@ -81,7 +86,7 @@ async function writeNewFiles(folder: string, files: readonly NewFile[]): Promise
 const quoted = (path: string): string => (/^[\w./@-]+$/.test(path) ? path : `'${path.replaceAll("'", `'\\''`)}'`);
 
 /** What the written test needs and the folder has not, as `npm install` takes it: this program from where it is. */
-async function missingPackages(folder: string): Promise<string[]> {
+async function missingPackages(folder: string, wanted: readonly string[]): Promise<string[]> {
   const { existsSync, readFileSync } = await import("node:fs");
   const { dirname, join, resolve } = await import("node:path");
   const { packagePath } = await import("../package.ts");
@@ -90,16 +95,27 @@ async function missingPackages(folder: string): Promise<string[]> {
   const manifest = folders.map((one) => join(one, "package.json")).find((path) => existsSync(path));
   const isOwn = manifest !== undefined && (JSON.parse(readFileSync(manifest, "utf8")) as { readonly name?: string }).name === "splitbrain";
   const has = (name: string): boolean => folders.some((one) => existsSync(join(one, "node_modules", name)));
-  return [...["vitest", "fast-check"].filter((name) => !has(name)), ...(isOwn || has("splitbrain") ? [] : [packagePath()])];
+  return [...wanted.filter((name) => !has(name)), ...(isOwn || has("splitbrain") ? [] : [packagePath()])];
+}
+
+function servicesSteps(paths: readonly string[], missing: readonly string[]): string {
+  const [scenario, test] = [paths.at(-1), paths.at(-2)].map((path) => quoted(path as string));
+  const install = missing.length > 0 ? [`  npm install --save-dev ${missing.map(quoted).join(" ")}`] : [];
+  const program = programName();
+  return [
+    ...["Wrote:", "", ...paths.map((path) => `  ${path}`), ""],
+    ...["Without faults the test passes. A hunt finds the worker's bug:", "", `  ${program} run ${scenario}`, `  ${program} hunt ${scenario}`, ""],
+    ...["The same hunt as an ordinary test:", "", ...install, `  npx vitest run ${test}`],
+  ].join("\n");
 }
 
 function nextSteps(kind: Kind, paths: readonly string[], missing: readonly string[]): string {
   if (kind === "workflow") return [`Wrote ${paths.join(" and ")}.`, "", "Set the scenario and the number of runs under `env`. The workflow runs", "`npm ci`, so add Splitbrain to your dependencies from its git repository", "or from a tarball that you commit:", "", "  npm install --save-dev git+REPOSITORY_URL"].join("\n");
   const scenario = paths[paths.length - 1] as string;
-  const steps = [`Wrote ${hasTest(kind) ? paths.slice(0, -1).join(", ") + " and " : ""}${scenario}.`, "", `  splitbrain run ${scenario}`, `  splitbrain view ${scenario}`];
-  if (kind === "protocol" || kind === "system") steps.push("", "Check every schedule of a few operations and faults:", "", `  splitbrain explore ${quoted(paths[0] as string)}`);
+  const steps = [`Wrote ${hasTest(kind) ? paths.slice(0, -1).join(", ") + " and " : ""}${scenario}.`, "", `  ${programName()} run ${scenario}`, `  ${programName()} view ${scenario}`];
+  if (kind === "protocol" || kind === "system") steps.push("", "Check every schedule of a few operations and faults:", "", `  ${programName()} explore ${quoted(paths[0] as string)}`);
   if (hasTest(kind)) steps.push("", `The test runs ${kind === "node" ? "30" : "2,000"} random scenarios with crashes, partitions and delays:`, "", ...(missing.length > 0 ? [`  npm install --save-dev ${missing.map(quoted).join(" ")}`] : []), `  npx vitest run ${paths[1]}`);
-  if (kind === "node") steps.push("", "Then turn fsync off, and let a hunt find the lost write:", "", `  splitbrain hunt ${scenario} --set options.fsync=false`);
+  if (kind === "node") steps.push("", "Then turn fsync off, and let a hunt find the lost write:", "", `  ${programName()} hunt ${scenario} --set options.fsync=false`);
   else if (hasTest(kind)) steps.push("", "Then change a rule in the protocol and see which expectation fails.");
   return steps.join("\n");
 }

@@ -3,9 +3,11 @@ import type { Trouble } from "../../campaign/hunt/trouble.ts";
 import { describePath, VIOLATED } from "../../explain/causal-path.ts";
 import { endpointName, formatValue } from "../../explain/index.ts";
 import { wayTo, type Told } from "../../explain/way.ts";
+import { isAsyncNode } from "../../guests/async/protocol.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import { applicationsOf, appliedTwice, counterexampleOf, keysOf, type Application } from "./counterexample.ts";
 import type { Evidence } from "./evidence.ts";
+import { guestPath } from "./guest-path.ts";
 import { HandlerProbe, type KeyChange, type Site } from "./handler-probe.ts";
 import { InvariantProbe } from "./invariant-probe.ts";
 import type { Rerun } from "./rerun.ts";
@@ -36,7 +38,9 @@ interface Found {
 export async function pathTo(trouble: Trouble, evidence: Evidence, rerun: Rerun | undefined): Promise<PathStep[]> {
   const { steps, keys, applications } = await findSteps(trouble, evidence, rerun);
   const { scenario: loaded, events } = evidence;
-  if (rerun === undefined || typeof loaded === "string" || steps.length === 0) return [...steps];
+  if (rerun === undefined || typeof loaded === "string") return [...steps];
+  if (isAsyncNode(loaded.scenario.protocol)) return guestPath(steps, trouble, { ...evidence, scenario: loaded }, rerun);
+  if (steps.length === 0) return [];
   const probe = new HandlerProbe(
     keys,
     steps.map(({ event }) => inputOf(event, evidence)),

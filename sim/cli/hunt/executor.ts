@@ -3,6 +3,7 @@ import type { Executor } from "../../campaign/jobs/executor.ts";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 import { startsServers } from "../../campaign/jobs/servers.ts";
 import { poolExecutor } from "../../campaign/workers/pool.ts";
+import { forQueue, isDeployment } from "../../guests/services/module.ts";
 import type { HuntSettings } from "./options.ts";
 import { packagePath } from "../package.ts";
 import { programState } from "../program-state.ts";
@@ -35,5 +36,7 @@ export async function openExecutor({ plan, name, runs, isOver }: CampaignRuns, s
   const { queueExecutor } = await import("../../campaign/workers/queue.ts");
   const say = (text: string): void => (quiet ? undefined : terminal.say(text));
   if (startsServers(plan)) say("this scenario starts PostgreSQL or Redis, so only workers started with --allow-servers run it");
-  return queueExecutor({ url: queue, name, version: programState(), plan, memoryMiB, stallMs, patienceMs: PATIENCE_MS, isOver, say });
+  const { module, warnings } = plan.module !== undefined && isDeployment(plan.module) ? forQueue(plan.module) : { module: plan.module, warnings: [] };
+  for (const warning of warnings) terminal.say(`warning: ${warning}`);
+  return queueExecutor({ url: queue, name, version: programState(), plan: { ...plan, module }, memoryMiB, stallMs, patienceMs: PATIENCE_MS, isOver, say });
 }

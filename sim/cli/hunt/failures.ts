@@ -7,8 +7,11 @@ import { isSameFailure } from "../../campaign/shrink/shrink.ts";
 import { exceedsGuarantees } from "../../campaign/swarm/guarantees.ts";
 import { undeclaredOptions } from "../../campaign/swarm/untested.ts";
 import type { FoundFailure } from "../../campaign/hunt/tally.ts";
+import { isAsyncNode } from "../../guests/async/protocol.ts";
+import type { RunResult } from "../../scenario/outcome/result.ts";
 import { Run, type RunOutcome } from "../../run/run.ts";
 import { rerunWithServers } from "../../run/servers.ts";
+import { detailLines } from "../../scenario/outcome/thrown.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { HuntSettings } from "./options.ts";
 import type { PlannedHunt } from "./plan.ts";
@@ -29,6 +32,7 @@ export interface WrittenFailure extends FoundFailure {
   readonly options?: readonly string[] | undefined;
   /** Set if the violated expectation is the scenario's own, and asks for more than the protocol guarantees. */
   readonly beyondGuarantees?: true | undefined;
+  readonly details?: readonly string[] | undefined;
   /** False where the run, done again by itself, did not fail in this way: then it depends on more than its seed. */
   readonly isReproduced: boolean;
   /** Set if only a journal has this failure, and no files were written. */
@@ -67,12 +71,24 @@ export async function writeFailure(failure: FoundFailure, planned: PlannedHunt, 
     const operations = result.metrics["operations.invoked"] ?? 0;
     const options = undeclaredOptions(planned.plan, scenario);
     const isBeyond = planned.plan.swarm !== undefined && exceedsGuarantees(found.protocol, readData(found.source), failure.name);
-    const message = `${again?.message ?? failure.message}${rerun?.warning === undefined ? "" : ` Warning: ${rerun.warning}`}`;
-    return { ...failure, message, scenario: path, trace: files.trace, history: files.history, faults: scenario.world.faults.length, operations, isReproduced, ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };
+    const hint = (await needsRetries(scenario, result, failure, settings.mostEvents)) ? ` ${RETRIES}` : "";
+    const message = `${again?.message ?? failure.message}${hint}${rerun?.warning === undefined ? "" : ` Warning: ${rerun.warning}`}`;
+    return { ...failure, message, scenario: path, trace: files.trace, history: files.history, faults: scenario.world.faults.length, operations, isReproduced, ...(result.services && { details: detailLines(result, failure.name) }), ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };
   } catch (error) {
     files.abort();
     throw error;
   }
+}
+
+const RETRIES = "A client retried a request, and the run passes without retries. Deduplicate requests by `client` and `sequence`, or set `workload.retry: false`.";
+
+/** A service that was not written for this simulator may not expect its clients to retry. */
+async function needsRetries(scenario: Scenario, { metrics }: RunResult, { name }: FoundFailure, mostSteps: number): Promise<boolean> {
+  if (!isAsyncNode(scenario.protocol) || (metrics["operations.retries"] ?? 0) === 0) return false;
+  const { workload } = scenario.world;
+  const world = { ...scenario.world, workload: { ...workload, retry: { ...workload.retry, enabled: false } } };
+  const { result } = await runTo({ ...scenario, world }, mostSteps, () => undefined);
+  return failuresOf(result).every((one) => one.name !== name);
 }
 
 /** In the middle of a run others get their turn, and a run that does not end is cut off. */

@@ -1,6 +1,7 @@
 /** From the journal of a shard back to the plan of its hunt, on a machine that may have neither the scenario nor its module. */
 import { existsSync } from "node:fs";
 import { bundleFile, isNodeBundle } from "../../guests/async/bundle.ts";
+import { isDeployment } from "../../guests/services/module.ts";
 import { resolve } from "node:path";
 import type { CampaignPlan, PlannedModule } from "../../campaign/jobs/job.ts";
 import { journalHeader } from "../../campaign/journal/journal.ts";
@@ -41,7 +42,7 @@ export async function planForFiles(given: PlannedHunt, folder: string): Promise<
   const planned = withModelFile(given, folder);
   const { plan, loaded, registry, slug } = planned;
   const { module } = plan;
-  if (module === undefined || (await isHere(module, loaded.folder, planned))) return planned;
+  if (module === undefined || isDeployment(module) || (await isHere(module, loaded.folder, planned))) return planned;
   const file = `${slug}.protocol.mjs`;
   writeWhole(resolve(folder, file), isNodeBundle(module) ? bundleFile(module) : asModule(module), "the protocol's module");
   const name = `./${file}`;

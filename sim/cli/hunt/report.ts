@@ -69,6 +69,7 @@ function failureLines(failure: HuntFailure, result: HuntResult, { paint, columns
   return [
     paragraph(`${paint.red(paint.bold(name))} (seed ${seed}${frequency})`, columns, `  ${paint.red("✗")} `),
     ...notes.map((note) => paragraph(note, columns, "    ")),
+    ...(failure.details ?? []).map((line) => `    ${line}`),
     // Commands are never wrapped, so that they can be copied.
     ...(failure.recordedOnly === true ? [] : [`    rerun   ${program} run ${scenario}`, `    replay  ${paint.bold(`${program} view ${trace}`)}`]),
   ];

@@ -7,11 +7,12 @@ import type { Operations, OutcomeKind } from "../../campaign/jobs/job.ts";
 import type { Acted } from "../../campaign/hunt/tally.ts";
 import { rulesOf } from "../../campaign/audit/rules.ts";
 import { untestedBy, type Untested } from "../../campaign/swarm/untested.ts";
-import { formatTime } from "../../explain/index.ts";
+import { countOf, formatTime } from "../../explain/index.ts";
 import type { Shard } from "../../campaign/journal/shard.ts";
 import type { Mutant } from "../../protocol.ts";
 import type { NotAsked } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { SERVICES } from "../../scenario/services/config.ts";
 import { transactionsOf } from "../../scenario/workload/transactions.ts";
 import { TXN } from "../../world/clients/steps.ts";
 import { exitCodeOf, exitCodes } from "../exit.ts";
@@ -104,6 +105,8 @@ export interface HuntFailure {
   readonly options?: readonly string[] | undefined;
   /** Set if the violated expectation is the scenario's own, and asks for more than the protocol guarantees. */
   readonly beyondGuarantees?: true | undefined;
+  /** With `services`: the stack, the faults and the last log lines of the shrunk run. */
+  readonly details?: readonly string[] | undefined;
   /** False where the run did not fail in this way when it was done again by itself. */
   readonly reproduced: boolean;
   /** Set if a journal recorded it and this build cannot repeat it. Then the paths are empty and the counts are 0. */
@@ -112,6 +115,7 @@ export interface HuntFailure {
 
 const NO_OUTAGE =
   "No run had an outage as long as monitoring.minOutage, so the alerts were not graded. Try more runs or a longer `duration`. If the scenario has its own `random` faults, give them a `length`.";
+const MAX_FINDINGS = 5;
 
 const ONLY_FIXED_FAULTS =
   "no random fault affected any node, so the runs tested only the scenario's fixed faults; check `nodes` under `random`, or try more runs";
@@ -120,15 +124,17 @@ export function huntResult({ plan, scenario, firstSeed, leftOut, notAsked, unmet
   const { report } = campaign;
   const recorded = recordedResult({ scenario: scenario.name, protocol: scenario.protocolName, mutant: scenario.mutant, firstSeed, isGenerated: plan.swarm !== undefined }, campaign, failures);
   const known = Object.keys(scenario.protocol.events ?? {});
-  const warnings = [...(scenario.warnings ?? []), ...(recorded.warnings ?? [])];
+  const findings = Object.entries(coveredBy(report, "finding")).sort(([, a], [, b]) => b - a).slice(0, MAX_FINDINGS);
+  const warnings = [...(scenario.warnings ?? []), ...(recorded.warnings ?? []), ...findings.map(([finding, runs]) => `in ${countOf(runs, "run")}, ${finding}`)];
   return {
     ...recorded,
     momentsNeverSeen: known.filter((event) => recorded.moments[event] === undefined),
     ...reachedBy(scenario, report),
     // Of runs whose workers died nobody knows what they called.
     rulesNeverReached: report.events === 0 ? [] : rulesOf(scenario.protocol).filter((rule) => report.covered[rule] === undefined && (plan.swarm !== undefined || mayBeReached(rule, scenario))),
-    ...(plan.swarm === undefined && { expected: scenario.expect.map(expectationName) }),
-    untested: untestedBy(plan, scenario.protocol, report),
+    ...(scenario.deployment !== undefined ? generatedChecks(report) : plan.swarm === undefined && { expected: scenario.expect.map(expectationName) }),
+    ...(scenario.deployment !== undefined && { moments: Object.fromEntries(Object.entries(recorded.moments).filter(([event]) => !event.startsWith("test."))) }),
+    untested: scenario.deployment !== undefined ? [] : untestedBy(plan, scenario.protocol, report),
     leftOut,
     ...(notAsked.length > 0 && { notAsked }),
     ...(warnings.length > 0 && { warnings }),
@@ -142,7 +148,7 @@ export type HuntSubject = Pick<HuntResult, "scenario" | "protocol" | "mutant" | 
 
 /** The part of the result that a journal holds, and that needs neither the scenario nor the protocol. */
 export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenerated }: HuntSubject, { report, ended, elapsedMs, journal, missing }: HuntCampaign, failures: readonly WrittenFailure[]): HuntResult {
-  const verdict = ended === "incomplete" && report.failures.length === 0 ? "unknown" : verdictOf(report, isGenerated);
+  const verdict = ended === "incomplete" && report.failures.length === 0 ? "unknown" : verdictOf(report, isGenerated || protocol === SERVICES);
   return {
     version: 1,
     scenario,
@@ -202,8 +208,8 @@ function reachedBy({ sometimes = [], protocol }: Scenario, report: HuntCampaign[
   return { reached, neverReached: report.runs === 0 ? [] : wanted.filter((name) => known[name] === undefined) };
 }
 
-function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly }: WrittenFailure): HuntFailure {
-  return { seed: job.seed, name, message, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), reproduced: isReproduced, ...(recordedOnly && { recordedOnly }) };
+function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, details }: WrittenFailure): HuntFailure {
+  return { seed: job.seed, name, message, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), ...(details && { details }), reproduced: isReproduced, ...(recordedOnly && { recordedOnly }) };
 }
 
 /** Some generated runs complete no operation, or exhaust the checker's budget. This share of them is tolerated. */

@@ -37,6 +37,11 @@ export async function planSwarm(name: string, target: HuntTarget): Promise<Plann
   const loaded = await loadWithEnoughNodes(source, target, namesProtocol(name));
   const { scenario, module, model, registry } = loaded;
   const protocol = registry[scenario.protocolName] as AnyProtocol;
+  if (scenario.deployment !== undefined)
+    throw new UsageError(
+      "--vary cannot be used with `services`",
+      "A hunt keeps the services as the scenario lists them.",
+    );
   const problem = swarmProblem(protocol);
   if (problem !== undefined) throw new UsageError(`${scenario.protocolName}: ${problem}`);
   const document = new ScenarioDocument(scenario.experiment?.text ?? source.text, source.file);

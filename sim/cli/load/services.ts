@@ -8,13 +8,11 @@ import type { ProtocolModule } from "./module.node.ts";
 
 export function openServices(loader: Loader): ProtocolModule {
   const protocol = servicesProtocol(loader);
-  let packed: { readonly size: number; readonly module: ProtocolModule["bundled"] } | undefined;
   return {
     protocol,
     // Programs are bundled while the scenario is parsed, which is later.
     get bundled() {
-      if (packed?.size !== loader.bundles.size) packed = { size: loader.bundles.size, module: moduleOf(loader) };
-      return packed.module;
+      return moduleOf(loader);
     },
     files: [],
     renew: () => protocol,

@@ -2,6 +2,8 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { Whereabouts } from "../../campaign/jobs/whereabouts.ts";
+import { readData } from "../../campaign/shrink/data.ts";
+import { SERVICES } from "../../scenario/services/config.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
 import { openTraceFile } from "../../trace/file.node.ts";
@@ -40,7 +42,12 @@ async function scenarioIn(path: string, args: Args): Promise<LoadedScenario> {
     );
   const slug = basename(path).replace(/\.trace(\.part)?$/, "");
   const loaded = await loadSource(
-    { text: source, file: `the scenario in ${path}`, folder: folderOf(protocol, path), slug },
+    {
+      text: source,
+      file: `the scenario in ${path}`,
+      folder: folderOf(protocol === SERVICES ? entryIn(source) : protocol, path),
+      slug,
+    },
     { seed, mutant: undefined, overrides: [], ...notesOption(args) },
   );
   return { ...loaded, scenario: { ...loaded.scenario, name } };
@@ -49,7 +56,22 @@ async function scenarioIn(path: string, args: Args): Promise<LoadedScenario> {
 /** Where the scenario most likely was: a trace says how it names its module, and not from where. Runs leave their traces a folder below. */
 function folderOf(protocol: string, path: string): string {
   const folders = [process.cwd(), dirname(resolve(path)), dirname(dirname(resolve(path)))];
-  return folders.find((folder) => isModuleName(protocol) && existsSync(resolve(folder, protocol))) ?? process.cwd();
+  return (
+    folders.find(
+      (folder) => (isModuleName(protocol) || protocol.startsWith("./")) && existsSync(resolve(folder, protocol)),
+    ) ?? process.cwd()
+  );
+}
+
+/** A file that a scenario with `services` names, by which its folder can be recognized. */
+function entryIn(source: string): string {
+  const {
+    folder = ".",
+    test,
+    services = {},
+  } = readData(source) as { folder?: string; test?: string; services?: object };
+  const entry = test ?? Object.values(services).find((service) => "run" in service)?.run;
+  return `./${folder}/${entry ?? "."}`;
 }
 
 const headerOf = (path: string) => withTrace(path, ({ header }) => header);

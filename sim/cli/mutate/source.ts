@@ -77,6 +77,8 @@ function folderOf(name: string): string {
 export async function sourceOf({ plan, scenario }: PlannedHunt): Promise<ProtocolSource> {
   const name = scenario.protocolName;
   const own = plan.module?.name === name ? plan.module : undefined;
+  if (scenario.deployment !== undefined)
+    throw new UsageError("mutate supports only protocols from defineProtocol, not `services`");
   if (own !== undefined && isNodeBundle(own))
     throw new UsageError(`${name} is an async node, and mutate supports only protocols from defineProtocol`);
   const path = own?.path ?? resolve(folderOf(name), ENTRY);

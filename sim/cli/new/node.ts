@@ -114,13 +114,9 @@ expect:
 `;
 
 export const nodeTestTemplate = `/** Run it: npx vitest run NAME.test.ts */
-import fc from "fast-check";
-import { run, scenarios } from "splitbrain";
+import { verify } from "splitbrain";
 import { test } from "vitest";
-import service from "./NAME.ts";
 
-// Generates small clusters with crashes, partitions and delays. A failure is shrunk and printed as a scenario for \`splitbrain run\`.
-test("NAME keeps its guarantees under random faults", { timeout: 300_000 }, () => {
-  fc.assert(fc.property(scenarios(service), (scenario) => run(scenario).verdict !== "fail"), { numRuns: 30 });
-});
+// Runs the scenario under random crashes, partitions and delays. A failure is shrunk, and thrown with the command that repeats it.
+test("NAME keeps its guarantees under random faults", () => verify("./NAME.yaml", { runs: 30 }), 300_000);
 `;

@@ -64,6 +64,18 @@ const outage = object({
   share: { type: "number", minimum: 0, maximum: 1 },
 }, ["clients", "share"]);
 
+const text = { type: "string" } as const;
+const listOf = (items: object) => ({ type: "array", items }) as const;
+const userError = { node: text, atNs: nanoseconds("When it happened."), message: text, stack: text } as const;
+
+const services = object({
+  folder: { ...text, description: "Where the paths in stacks start, relative to the scenario's folder." },
+  exits: listOf(object({ ...userError, isCrash: { type: "boolean" } })),
+  failures: listOf(object({ name: text, ...userError, logs: listOf(object({ node: text, atNs: count, text })) })),
+  unsettled: { ...listOf(text), description: "Where promises were created that never settled." },
+  errors: listOf(object({ message: text, count })),
+});
+
 const cost = object({
   currency: { type: "string" },
   items: {
@@ -108,6 +120,7 @@ export const resultSchema: object = {
       sometimes: { type: "array", items: object({ name: { type: "string" }, reached: { type: "boolean" } }), description: "The scenario's `sometimes` conditions, and whether this run reached each. They do not affect the verdict." },
       violations: { type: "array", items: violation },
       faults: { type: "array", items: fault },
+      services,
       outages: { type: "array", items: outage },
       schedule: { type: "array", items: { type: "object" }, description: "For a scenario with random faults: the complete list of generated faults. Using it as `faults` gives the same digest." },
       metrics: { type: "object", additionalProperties: { type: ["number", "null"] }, description: "Metrics by name. Durations are in nanoseconds, and their names end in Ns. Null means not measured." },
@@ -121,6 +134,6 @@ export const resultSchema: object = {
       cost: { ...cost, description: "The cost of the run, if the scenario has prices." },
       files: object({ trace: { type: "string" }, history: { type: "string" }, scenario: { type: "string" }, schedule: { type: "string" } }, ["trace", "history", "scenario", "schedule"]),
     },
-    ["mutant", "host", "interrupted", "givenUp", "stopped", "notAsked", "warnings", "notes", "sometimes", "outages", "schedule", "courses", "series", "alerts", "slo", "incident", "question", "cured", "cost"],
+    ["mutant", "host", "interrupted", "givenUp", "stopped", "notAsked", "warnings", "notes", "sometimes", "outages", "services", "schedule", "courses", "series", "alerts", "slo", "incident", "question", "cured", "cost"],
   ),
 };

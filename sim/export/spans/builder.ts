@@ -70,6 +70,8 @@ export class SpanBuilder {
         return this.#deliver(event);
       case "timer":
         return this.#timer(event);
+      case "synced":
+        return this.#synced(event);
       case "emit":
         return this.#emit(event);
       case "drop":
@@ -225,6 +227,12 @@ export class SpanBuilder {
   #timer(event: TraceEvent): Context | undefined {
     const context = this.#contexts.get(event.cause);
     return context && this.#child(event, context, { name: `timer ${event.name}`, kind: "internal", attributes: {} });
+  }
+
+  /** What a handler does after a sync belongs to the span that asked for it. */
+  #synced(event: TraceEvent): Context | undefined {
+    const context = this.#contexts.get(event.cause);
+    return context && this.#remember(event.id, context);
   }
 
   #drop(event: TraceEvent): Context | undefined {

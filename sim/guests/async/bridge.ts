@@ -102,6 +102,8 @@ export interface BootInfo {
   readonly isProbe: boolean;
   /** Set for a service or a test, which do not call `defineNode`. */
   readonly service?: ServiceBoot;
+  /** Set while `explain` reruns it. */
+  readonly isTraced?: boolean;
   /** Whether disk faults reach the code as errors. Default: true for a service, and false for `defineNode`. */
   readonly diskErrors?: boolean | undefined;
 }

@@ -12,6 +12,7 @@ import { builtin, withTimeLimit } from "./machine.ts";
 import type { ServiceReport } from "./service-bridge.ts";
 import { SocketTable } from "./sockets.ts";
 import { Sources } from "./sources.ts";
+import { guestTracing } from "./tracing.ts";
 import { copyOut } from "./values.ts";
 
 export type GuestCtx = Omit<Ctx, "peers" | "rules" | "pick"> & { readonly machine: Machine };
@@ -45,6 +46,8 @@ export class UnsupportedError extends ForbiddenError {
 const JOURNAL = "fs";
 /** Wall time for a boot. A run's watchdog does not cover the first boots. */
 const BOOT_LIMIT_MS = 30_000;
+/** No line of the user's sends these. */
+const CONTROL_SEGMENTS = new Set(["SYN-ACK", "ACK", "FIN", "RST"]);
 const MAX_NATIVE_ROUNDS = 100_000;
 
 /** A bundle, compiled once for all boots. */
@@ -80,6 +83,7 @@ export class Guest {
   readonly #ctx: GuestCtx;
   readonly #state: GuestState;
   readonly #context: Context;
+  readonly #tracer = guestTracing.tracer;
   readonly #requests = new Map<number, Request>();
   readonly #diskFaults: DiskFaults | undefined;
   #requestCount = 0;
@@ -100,7 +104,14 @@ export class Guest {
     this.#state = state;
     this.#diskFaults = (boot.diskErrors ?? boot.service !== undefined) ? ctx.machine.takeDiskFaults?.() : undefined;
     const file = builtin("path").basename(program.bundle.path);
-    const info: BootInfo = { ...boot, id: ctx.self, nodes: ctx.nodes, options: ctx.options, file };
+    const info: BootInfo = {
+      ...boot,
+      id: ctx.self,
+      nodes: ctx.nodes,
+      options: ctx.options,
+      file,
+      isTraced: this.#tracer !== undefined,
+    };
     const opened = openContext(
       ctx.machine.orchestrator,
       ctx.self,
@@ -189,8 +200,8 @@ export class Guest {
       emit: (event, fields) => ctx.emit(event, copyOut(fields, false) as Fields | undefined),
       sometimes: (name) => ctx.sometimes(name),
       log: (level, text) => ctx.log(level, text),
-      readJournal: () => JSON.stringify(ctx.disk.read(JOURNAL)),
-      appendJournal: (entry) => ctx.disk.append(JOURNAL, copyOut(entry, false) as Value),
+      readJournal: () => this.#readJournal(),
+      appendJournal: (entry) => ctx.disk.append(JOURNAL, this.#traced(copyOut(entry, false) as object) as Value),
       lostUnsynced: () => machine.lostUnsynced,
       isDiskFull: () => this.#diskFaults?.isFull() ?? false,
       failSync: () => this.#diskFaults?.failSync(),
@@ -209,7 +220,25 @@ export class Guest {
 
   #send(to: string, message: AnyMessage): void {
     this.sockets.onSent(to, message);
-    this.#ctx.send(to, message);
+    this.#ctx.send(to, CONTROL_SEGMENTS.has(message.type) ? message : this.#traced(message));
+  }
+
+  #traced<Output extends object>(output: Output): Output {
+    const site = this.#tracer && this.entries.service.site();
+    if (site !== undefined) this.#tracer?.onOutput(output, site);
+    return output;
+  }
+
+  #readJournal(): string {
+    const entries = this.#ctx.disk.read(JOURNAL);
+    this.#tracer?.onMount(this.#ctx.self, entries.length);
+    return JSON.stringify(entries);
+  }
+
+  /** The operations of requests that still wait for a handler. */
+  get unservedOperations(): string[] {
+    const served = this.entries.operations();
+    return [...new Set([...this.#requests.values()].map(({ f }) => f))].filter((f) => !served.includes(f));
   }
 
   /** In a node of `defineNode`, a false `always` is a crash, which fails the run. */

@@ -28,6 +28,8 @@ let script: { runInThisContext(options: object): unknown } | undefined;
 
 /** Ends `act` after a limit of wall time, without running its `finally` blocks. It costs about 140 µs. */
 export function withTimeLimit<T>(limitMs: number, act: () => T, onTimeout: () => never): T {
+  // A debugger may stop at a breakpoint for any length of time.
+  if (process.features.inspector && builtin("inspector").url() !== undefined) return act();
   script ??= new (builtin("vm").Script)(`globalThis[${JSON.stringify(CALL)}]()`);
   Reflect.set(globalThis, CALL, act);
   try {

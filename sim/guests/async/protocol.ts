@@ -30,7 +30,11 @@ export function markAsync(protocol: AnyProtocol): AnyProtocol {
 }
 
 const sockets: SocketLayer = {
-  close: (state) => guests.get(state as GuestState)?.sockets.close() ?? [],
+  close(state) {
+    const guest = guests.get(state as GuestState);
+    guests.delete(state as GuestState);
+    return guest?.sockets.close() ?? [];
+  },
   refuse: refuseSegment,
 };
 
@@ -88,6 +92,7 @@ function handlers(program: Program, boot: Boot, operations: readonly string[]): 
     boot: (): GuestState => ({ shown: {}, syncs: 0 }),
     onStart(state: GuestState, ctx: GuestCtx) {
       guests.set(state, new Guest(program, ctx, state, boot));
+      ctx.machine.orchestrator?.onEnd(() => noteUnserved(state, ctx));
       enter(state, ctx, (guest) => guest.boot());
     },
     durable: ["syncs"],
@@ -98,6 +103,11 @@ function handlers(program: Program, boot: Boot, operations: readonly string[]): 
     onSynced: (state: GuestState, token, ctx: GuestCtx) =>
       enter(state, ctx, (guest) => guest.onSynced(token as number)),
   };
+}
+
+function noteUnserved(state: GuestState, { self: node, machine }: GuestCtx): void {
+  for (const operation of guests.get(state)?.unservedOperations ?? [])
+    machine.orchestrator?.note({ type: "unserved", node, operation });
 }
 
 function enter(state: GuestState, ctx: GuestCtx, act: (guest: Guest) => void): void {

@@ -31,10 +31,9 @@ export interface ServiceBridge {
 
 /** A promise that is still pending. */
 export interface Unsettled {
-  /** `file:line:column` */
+  /** `file:line` */
   readonly place: string;
-  /** On the node's steady clock. */
-  readonly createdNs: number;
+  readonly ageNs: number;
 }
 
 export interface ServiceEntries {
@@ -49,4 +48,6 @@ export interface ServiceEntries {
   evaluations(): number;
   /** A list of `Unsettled`, as JSON. */
   unsettled(): string;
+  /** The user's `file:line` behind what is running. Exact only if the boot `isTraced`. */
+  site(): string | undefined;
 }

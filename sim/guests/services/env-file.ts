@@ -2,8 +2,10 @@
 import { wholeText } from "../../input/decode.ts";
 import { builtin, displayPath } from "../async/machine.ts";
 
+export type Variables = { readonly [name: string]: string };
+
 /** Throws an InputError. */
-export function readEnvFile(path: string): { [name: string]: string } {
+export function readEnvFile(path: string): Variables {
   const text = wholeText([builtin("fs").readFileSync(path)], displayPath(path));
-  return builtin("util").parseEnv(text.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n")) as { [name: string]: string };
+  return builtin("util").parseEnv(text.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n")) as Variables;
 }

@@ -1,27 +1,26 @@
 /** Finds, bundles and opens what a scenario's services name. Its caches last as long as the scenario's protocol. */
 import type { CodeFacts, Deployment, DeploymentLoader, ServiceConfig } from "../../scenario/services/config.ts";
-import type { NodeBundle } from "../async/bundle.ts";
 import { builtin } from "../async/machine.ts";
 import { factsOf } from "./code-facts.ts";
 import type { Instance, ServiceKind, ServiceProcess } from "./kind.ts";
 import { kinds } from "./kinds.ts";
-import { Workspace, type Bundles } from "./workspace.ts";
+import { Workspace, type Cache } from "./workspace.ts";
 
 export class Loader implements DeploymentLoader {
   /** The scenario's folder. */
   readonly base: string;
-  readonly bundles: Bundles;
+  readonly cache: Cache;
   readonly #workspaces = new Map<string, Workspace>();
   readonly #opened = new Map<string, (instance: Instance) => ServiceProcess>();
 
-  constructor(base: string, bundles: Iterable<readonly [string, NodeBundle]> = []) {
+  constructor(base: string, cache: Cache = { bundles: new Map(), envFiles: new Map(), files: new Set() }) {
     this.base = base;
-    this.bundles = new Map(bundles);
+    this.cache = cache;
   }
 
   workspace(folder: string): Workspace {
     if (!this.#workspaces.has(folder))
-      this.#workspaces.set(folder, new Workspace(builtin("path").resolve(this.base, folder), this.bundles));
+      this.#workspaces.set(folder, new Workspace(builtin("path").resolve(this.base, folder), this.cache));
     return this.#workspaces.get(folder) as Workspace;
   }
 

@@ -2,6 +2,7 @@
 import type { AnyMessage, Value } from "../../protocol.ts";
 import type { Orchestrator, Packet } from "../../runtime/process.ts";
 import { Guest, type Crash, type Program } from "../async/guest.ts";
+import { builtin } from "../async/machine.ts";
 import type { ServiceBoot, ServiceReport } from "../async/service-bridge.ts";
 import { factsOf } from "./code-facts.ts";
 import type { Instance, ServiceKind, ServiceProcess } from "./kind.ts";
@@ -14,12 +15,24 @@ export const program: ServiceKind = {
     return (instance) => {
       const { self, machine } = instance.ctx;
       const entry = machine.orchestrator?.deployedOn(self) ?? (service.spec as string);
-      const argv = [workspace.simulatedPath(entry), ...service.args];
+      const code = workspace.program(entry, service.files);
+      const argv = [mainPath(code), ...service.args];
       const boot = { argv, env: { HOSTNAME: self, ...env }, isTest: false };
-      return new ProgramProcess(workspace.program(entry, service.files), instance, boot);
+      return new ProgramProcess(code, instance, boot);
     };
   },
 };
+
+const mainPaths = new WeakMap<Program, string>();
+
+/** The entry file on the simulated disk. As in Node.js, symbolic links are resolved. */
+function mainPath(code: Program): string {
+  const { existsSync, realpathSync } = builtin("fs");
+  const { path } = code.bundle;
+  if (!mainPaths.has(code))
+    mainPaths.set(code, code.sources.layout.pathOf(existsSync(path) ? realpathSync(path) : path));
+  return mainPaths.get(code) as string;
+}
 
 class ProgramProcess implements ServiceProcess {
   readonly #program: Program;
@@ -72,7 +85,9 @@ class ProgramProcess implements ServiceProcess {
   }
 
   close(): readonly Packet[] {
-    this.#orchestrator.note({ type: "evaluated", node: this.#node, count: this.#guest.entries.service.evaluations() });
+    // A process whose event loop ran empty may have waited for a promise.
+    const isStuck = this.crash?.message.endsWith("was empty") === true && !this.#guest.isTerminating;
+    noteFindings(this.#guest, this.#node, this.#orchestrator, isStuck ? 0 : Infinity);
     return this.#guest.sockets.close();
   }
 

@@ -90,7 +90,10 @@ export class TestProcess {
       get now() {
         return orchestrator.now;
       },
-      machine: Object.create(machine, { steadyNow: { get: () => orchestrator.now } }) as GuestCtx["machine"],
+      machine: Object.create(machine, {
+        steadyNow: { get: () => orchestrator.now },
+        takeDiskFaults: { value: undefined },
+      }) as GuestCtx["machine"],
       disk: { append: ignore, truncate: ignore, sync, read: () => Log.of() },
       setTimer: (name, after) => orchestrator.setTimer(TEST_MACHINE, name, after as number),
       cancelTimer: (name) => orchestrator.cancelTimer(TEST_MACHINE, name),

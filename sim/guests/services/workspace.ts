@@ -3,19 +3,25 @@ import { didYouMean } from "../../scenario/reading/diagnostics.ts";
 import { bundleNode, type NodeBundle } from "../async/bundle.ts";
 import { Program } from "../async/guest.ts";
 import { builtin } from "../async/machine.ts";
-import { readEnvFile } from "./env-file.ts";
+import { Sources } from "../async/sources.ts";
+import { readEnvFile, type Variables } from "./env-file.ts";
+import { importsVitest, vitestGlue } from "./vitest.ts";
 
-/** By the entry file's absolute path. */
-export type Bundles = Map<string, NodeBundle>;
+/** What has been read so far, by absolute path. */
+export interface Cache {
+  readonly bundles: Map<string, NodeBundle>;
+  readonly envFiles: Map<string, Variables>;
+  readonly files: Set<string>;
+}
 
 export class Workspace {
   readonly folder: string;
-  readonly #bundles: Bundles;
+  readonly #cache: Cache;
   readonly #programs = new Map<string, Program>();
 
-  constructor(folder: string, bundles: Bundles) {
+  constructor(folder: string, cache: Cache) {
     this.folder = folder;
-    this.#bundles = bundles;
+    this.#cache = cache;
   }
 
   /** Accepts both separators, so that a scenario written on Windows runs everywhere. */
@@ -23,16 +29,11 @@ export class Workspace {
     return builtin("path").resolve(this.folder, path.replaceAll("\\", "/"));
   }
 
-  simulatedPath(path: string): string {
-    const { relative, posix } = builtin("path");
-    return posix.join("/app", relative(this.folder, this.resolve(path)).replaceAll("\\", "/"));
-  }
-
   problemWith(path: string, mayBeFolder: boolean): string | undefined {
     const { statSync, readdirSync, existsSync } = builtin("fs");
     const { basename, dirname } = builtin("path");
     const absolute = this.resolve(path);
-    if (this.#bundles.has(absolute)) return undefined;
+    if (this.#cache.bundles.has(absolute) || this.#cache.envFiles.has(absolute)) return undefined;
     if (existsSync(absolute))
       return !mayBeFolder && statSync(absolute).isDirectory() ? `\`${path}\` is a folder, not a file` : undefined;
     const parent = dirname(absolute);
@@ -44,23 +45,37 @@ export class Workspace {
   }
 
   /** Later files override earlier ones. */
-  readEnv(paths: readonly string[]): { [name: string]: string } {
-    return Object.fromEntries(paths.flatMap((path) => Object.entries(readEnvFile(this.resolve(path)))));
+  readEnv(paths: readonly string[]): Variables {
+    const { envFiles } = this.#cache;
+    const absolute = paths.map((path) => this.resolve(path));
+    for (const path of absolute) if (!envFiles.has(path)) envFiles.set(path, readEnvFile(path));
+    return Object.fromEntries(absolute.flatMap((path) => Object.entries(envFiles.get(path) ?? {})));
   }
 
+  /** `files` are on the disk of each of its processes. */
   program(entry: string, files: readonly string[] = []): Program {
-    const key = JSON.stringify([entry, files]);
-    if (!this.#programs.has(key)) this.#programs.set(key, new Program(this.#bundle(entry)));
-    return this.#programs.get(key) as Program;
+    return this.#program(entry, files, (path) => bundleNode(path, undefined, { root: this.folder }));
   }
 
   testProgram(entry: string): Program {
-    return this.program(entry);
+    const options = { root: this.folder, external: ["vitest"] };
+    return this.#program(entry, [], (path) => {
+      const plain = bundleNode(path, undefined, options);
+      const usesVitest = new Sources(plain).own.some(({ text }) => importsVitest(text));
+      return usesVitest ? bundleNode(path, vitestGlue(path), options) : plain;
+    });
   }
 
-  #bundle(entry: string): NodeBundle {
-    const path = this.resolve(entry);
-    if (!this.#bundles.has(path)) this.#bundles.set(path, bundleNode(path));
-    return this.#bundles.get(path) as NodeBundle;
+  #program(entry: string, listed: readonly string[], bundle: (path: string) => NodeBundle): Program {
+    const key = JSON.stringify([entry, listed]);
+    if (!this.#programs.has(key)) {
+      const { bundles } = this.#cache;
+      const path = this.resolve(entry);
+      const files = listed.map((one) => this.resolve(one));
+      for (const file of files) this.#cache.files.add(file);
+      if (!bundles.has(path)) bundles.set(path, bundle(path));
+      this.#programs.set(key, new Program(bundles.get(path) as NodeBundle, { files }));
+    }
+    return this.#programs.get(key) as Program;
   }
 }

@@ -5,7 +5,7 @@ import type { FieldsShape, FileShape } from "../reading/shape.ts";
 /** Beyond this a script is no longer one that a person writes; a rate is meant. */
 export const MOST_SCRIPTED = 100_000;
 
-/** `served`: the protocol's operations, where they are known; `hasTransactions`: whether `txn` among them is one of transactions. */
+/** `served`: the protocol's operations, where they are known, and none for the calls of a test; `hasTransactions`: whether `txn` among them is one of transactions. */
 export function script(served: readonly string[] | undefined, hasTransactions: boolean): FileShape {
   const key: FileShape = { type: "text", summary: "Runs this operation on the given key." };
   const steps: FileShape = { type: "list", of: { type: "text" }, summary: "Runs a transaction with these steps: [r k1, append k2]. Written values are generated and unique." };
@@ -21,7 +21,7 @@ export function script(served: readonly string[] | undefined, hasTransactions: b
       to: { type: "text", summary: "The node that the client contacts first. Default: chosen by `target`." },
       ...Object.fromEntries((served ?? (hasTransactions ? [TXN] : [])).map((f) => [f, of(f)])),
     },
-    ...(served === undefined ? { others: { pattern: "^(?!(at|client|to|txn)$)[A-Za-z][A-Za-z0-9_-]*$", shape: key, shapeOf: () => key } } : { oneOf: [served] }),
+    ...(served === undefined ? { others: { pattern: "^(?!(at|client|to|txn)$)[A-Za-z][A-Za-z0-9_-]*$", shape: key, shapeOf: () => key } } : served.length > 0 && { oneOf: [served] }),
   };
   return {
     type: "list",

@@ -4,6 +4,7 @@ import type { AnyProtocol } from "../../protocol.ts";
 import { clientsShape } from "../workload/client-kinds.ts";
 import { operationsOf } from "../workload/operations.ts";
 import type { FieldsShape } from "../reading/shape.ts";
+import { loaderOf } from "../services/config.ts";
 import { TRANSACTION_MODELS, transactionsOf } from "../workload/transactions.ts";
 import { clientNetwork, clientZones } from "./network.ts";
 import { script } from "./script.ts";
@@ -108,7 +109,7 @@ export function workload(protocol: AnyProtocol | undefined): FieldsShape {
         summary: "Open loop: whether operations arrive as a Poisson process, or evenly spaced and round-robin across clients. Default: poisson.",
       },
       think: { type: "distribution", summary: "Closed loop: the time a client waits after each operation before it starts the next. Cannot be used with `rate`." },
-      script: script(served, protocol === undefined || transactionsOf(protocol).length > 0),
+      script: script(loaderOf(protocol) === undefined ? served : [], protocol === undefined || transactionsOf(protocol).length > 0),
       keys,
       values,
       txn: txn(protocol === undefined ? TRANSACTION_MODELS : transactionsOf(protocol)),

@@ -16,8 +16,8 @@ export function checkSometimes(file: ScenarioFile, reader: Reader): void {
 }
 
 /** Only for a file without mistakes. */
-export function sometimesOf({ sometimes = [] }: ScenarioFile): Sometimes[] {
-  return sometimes.flatMap((one): Sometimes[] => {
+export function sometimesOf({ sometimes = [], codeFacts }: ScenarioFile): Sometimes[] {
+  return [...new Set([...sometimes, ...(codeFacts?.sometimes ?? [])])].flatMap((one): Sometimes[] => {
     if (one === undefined) return [];
     if (typeof one === "string") return [{ name: one, type: "moment" }];
     const metrics = Object.entries(one).map(([metric, comparison]) => ({ metric, ...(comparison as Comparison) }));

@@ -20,12 +20,13 @@ type Schema = { readonly [key: string]: unknown };
 /** Accepts what `parseScenario` accepts, but for what one part of a file must know of another. */
 export function scenarioJsonSchema(protocols: readonly AnyProtocol[]): Schema {
   const names = protocols.map(({ name }) => name);
-  const whole = schemaOf(scenarioShape(undefined, names));
+  const whole = schemaOf(scenarioShape(undefined, names, true));
   return {
     $schema: "http://json-schema.org/draft-07/schema#",
     title: "Splitbrain scenario",
     description: "A protocol, a cluster, a workload, the faults to inject, and the conditions for the run to pass.",
     ...whole,
+    oneOf: [{ required: ["protocol"] }, { required: ["services"] }],
     definitions: worldFaults,
     allOf: protocols.map((protocol) => ({
       if: { required: ["protocol"], properties: { protocol: { const: protocol.name } } },

@@ -9,13 +9,13 @@ const MAX_ERRORS = 5;
 const indented = (text: string, indent: string): string[] => text.split("\n").map((line) => (indent + line).trimEnd());
 
 /** Packages' frames are left out, unless there are no others. */
-function frameLines(stack: string): string[] {
+export function frameLines(stack: string): string[] {
   const frames = stack.split("\n").flatMap((frame) => frame.trim() || []);
   const own = frames.filter((frame) => !frame.includes("node_modules/"));
   return (own.length > 0 ? own : frames).slice(0, MAX_FRAMES).map((frame) => `    ${frame}`);
 }
 
-export const errorLines = ({ message, stack }: TestFailure): string[] => [
+const errorLines = ({ message, stack }: TestFailure): string[] => [
   ...indented(message.trimEnd(), "  "),
   ...frameLines(stack),
 ];

@@ -42,7 +42,12 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
   for (const key of unusedKeys) refuseKey(reader, key, `\`${key}\` and \`services\` cannot be used together`);
   const loader = loaderOf(protocol);
   if (protocol === undefined)
-    refuseKey(reader, "services", "services run only in Node.js", "run the scenario with `npx splitbrain run`");
+    refuseKey(
+      reader,
+      "services",
+      "`services` need the files of their programs, which are not available here",
+      "use `npx splitbrain run`, or `verify` in a test",
+    );
   if (loader === undefined || file.services === undefined) return { ...file, nodes: undefined as never };
   for (const key of unusedWorkloadKeys)
     refuseKey(reader, `workload.${key}`, `\`${key}\` has no effect: the test's \`client\` makes the requests`);

@@ -1,10 +1,14 @@
 /** What a run of services adds to its result. Times are in nanoseconds. */
 
 export interface ServicesResult {
+  /** Where the paths in stacks start, relative to the scenario's folder. */
+  readonly folder: string;
   /** Each time that a process ended by itself. */
   readonly exits: readonly ProcessExitResult[];
   /** The first failure of each expectation of the test; of `check`, its last attempt. */
   readonly failures: readonly TestFailure[];
+  /** Where promises were created that never settled. */
+  readonly unsettled: readonly string[];
   /** The errors that calls of `client` threw, other than failed assertions, the most frequent first. */
   readonly errors: readonly { readonly message: string; readonly count: number }[];
 }

@@ -64,7 +64,7 @@ export function scriptConfig(file: ScenarioFile, protocol: AnyProtocol): Scripte
   return file.workload?.script
     ?.map((operation): ScriptedOperation => {
       const { at, client, to, ...keys } = operation as Required<ScriptedFile>;
-      const f = Object.keys(keys).find((name) => served.includes(name)) as string;
+      const f = Object.keys(keys).find((name) => served.includes(name)) ?? (served[0] as string);
       const node = to === undefined ? undefined : (file.nodes as readonly string[]).indexOf(to);
       const about = Array.isArray(keys[f]) ? { key: "", steps: stepsOf(keys) } : { key: String(keys[f]) };
       return { at, client: clientIndex(client, file.clientNames), f, ...about, ...(node !== undefined && { to: node }) };

@@ -23,7 +23,8 @@ import { runAsyncGenerator } from "./scheduling/async-generator.ts";
 import { runAsync } from "./scheduling/promise.ts";
 import { beginEvent, onUncaught } from "./scheduling/tasks.ts";
 import { serviceEntries } from "./service/entries.ts";
-import { exitIfDone, prepareProcess } from "./service/life-cycle.ts";
+import { exitIfDone, loadProgram, prepareProcess } from "./service/life-cycle.ts";
+import { watchCode } from "./service/places.ts";
 import { loadTest } from "./service/test.ts";
 import { onReset } from "./reset.ts";
 
@@ -56,9 +57,10 @@ function scope(): object {
 async function start(load: LoadBundle): Promise<void> {
   // As in an ES module, the top level runs in a microtask.
   await undefined;
+  watchCode();
   if (boot.service !== undefined) {
     prepareProcess(boot.service);
-    return void (await (boot.service.isTest ? loadTest(() => load(scope())) : load(scope())));
+    return void (await (boot.service.isTest ? loadTest : loadProgram)(() => load(scope())));
   }
   const exports = (await load(scope())) as { default?: Definition } | undefined;
   definition = chosenDefinition(exports?.default);

@@ -66,6 +66,7 @@ const loaders: { [Name in Exclude<SupportedModule, "module">]: () => any } & { [
   v8: () => monitoring().v8,
   splitbrain: () => library,
   "splitbrain/assert": () => assertions,
+  vitest: () => (require("./service/vitest.ts") as typeof import("./service/vitest.ts")).createVitest(),
 };
 
 const loaded = new Map<string, any>();

@@ -2,7 +2,7 @@
  * ECMAScript's Promise (ECMA-262 §27.2) on the environment's own microtask queue. A native promise reports an unhandled
  * rejection only to the host process, and only after the run. The bundler lowers async functions to use this class.
  */
-import { current, microtasks, noteOrigin, rejections, taskOf, type Scope, type Task } from "./tasks.ts";
+import { current, microtasks, noteOrigin, rejections, taskOf, watchers, type Scope, type Task } from "./tasks.ts";
 
 type Callback = ((value: any) => unknown) | undefined;
 type Settle = (value?: unknown) => void;
@@ -14,6 +14,9 @@ const INTERNAL = (): void => undefined;
 let resolvePromise: (promise: SimulatedPromise, value: unknown) => void;
 let settlePromise: (promise: SimulatedPromise, state: State, value: unknown) => void;
 let subscribe: (promise: SimulatedPromise, waiter: Waiter) => void;
+let stateOf: (promise: SimulatedPromise) => State;
+
+export const isPending = (promise: SimulatedPromise): boolean => stateOf(promise) === "pending";
 
 interface Waiter {
   /** Queues the microtask that handles a promise's outcome. */
@@ -62,6 +65,7 @@ export class SimulatedPromise {
     resolvePromise = (promise, value) => promise.#resolve(value);
     settlePromise = (promise, state, value) => promise.#settle(state, value);
     subscribe = (promise, waiter) => promise.#subscribe(waiter);
+    stateOf = (promise) => promise.#state;
     Object.defineProperty(this, "name", { value: "Promise" });
     Object.defineProperty(this.prototype, Symbol.toStringTag, { value: "Promise", configurable: true });
   }
@@ -70,7 +74,8 @@ export class SimulatedPromise {
     if (executor === INTERNAL) return;
     if (typeof executor !== "function") throw new TypeError(`Promise resolver ${String(executor)} is not a function`);
     noteOrigin();
-    this.#follow(executor, undefined);
+    if (watchers.onExecutor === undefined) this.#follow(executor, undefined);
+    else watchers.onExecutor(this, () => this.#follow(executor, undefined));
   }
 
   /** Calls an executor, or a thenable's `then`, with functions of which only the first call counts. */
@@ -268,6 +273,7 @@ class Coroutine implements Task, Waiter {
 
 /** Replaces esbuild's helper `__async`, and is several times as fast. */
 export function runAsync(self: unknown, parameters: unknown[] | null, body: () => Generator): SimulatedPromise {
+  watchers.onCallback?.();
   body.prototype = sharedPrototype;
   let generator: Generator;
   try {

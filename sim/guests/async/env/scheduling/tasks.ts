@@ -12,7 +12,14 @@ export interface Task {
   run(): void;
 }
 
-export const taskOf = (run: () => void): Task => ({ scope: current.scope, run });
+/** Set by `service/places.ts`. */
+export const watchers = {
+  /** Called before a callback captures the current scope. */
+  onCallback: undefined as (() => void) | undefined,
+  onExecutor: undefined as ((promise: object, runExecutor: () => void) => void) | undefined,
+};
+
+export const taskOf = (run: () => void): Task => (watchers.onCallback?.(), { scope: current.scope, run });
 
 /** Time stands still during an event, so code that exceeds one of these limits within one is taken to be endless. */
 const MAX_TASKS = 2_000_000;
@@ -90,6 +97,7 @@ onReset(() => {
 });
 
 export function noteOrigin(): void {
+  watchers.onCallback?.();
   if (spent.tasks < MAX_TASKS - 20) return;
   const origin = new Error();
   if (origin.stack?.includes("\n")) lastOrigin = origin;

@@ -3,6 +3,7 @@ import type { ServiceEntries } from "../../service-bridge.ts";
 import { counts } from "./assert.ts";
 import { terminate } from "./life-cycle.ts";
 import { currentMachine } from "./machine.ts";
+import { currentSite, unsettled } from "./places.ts";
 import { callTest } from "./test.ts";
 import { transports } from "../network/packets.ts";
 
@@ -14,5 +15,6 @@ export const serviceEntries: ServiceEntries = {
   call: callTest,
   machine: currentMachine,
   evaluations: () => counts.evaluations,
-  unsettled: () => "[]",
+  unsettled: () => JSON.stringify(unsettled()),
+  site: currentSite,
 };

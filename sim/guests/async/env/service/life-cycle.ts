@@ -2,14 +2,21 @@
 import type { ServiceBoot } from "../../service-bridge.ts";
 import { boot, endProcess } from "../host.ts";
 import { loadModule } from "../modules.ts";
-import { queueIo } from "../scheduling/loop.ts";
 import { onReset } from "../reset.ts";
-
-const hasRefs = (): boolean => true;
+import { hasRefs, queueIo } from "../scheduling/loop.ts";
 
 let isTerminating = false;
 let hasEmittedBeforeExit = false;
 onReset(() => (isTerminating = hasEmittedBeforeExit = false));
+
+/** Whether the entry file's top level has finished. */
+let isLoaded = false;
+onReset(() => (isLoaded = false));
+
+export async function loadProgram(load: () => unknown): Promise<void> {
+  await load();
+  isLoaded = true;
+}
 
 export function prepareProcess({ argv, env }: ServiceBoot): void {
   const process = loadModule("process") as NodeJS.Process;
@@ -37,7 +44,8 @@ export function exitIfDone(): boolean {
   if (!mayExit) return false;
   if (hasRefs()) return (hasEmittedBeforeExit = false);
   const process = loadModule("process") as NodeJS.Process;
-  const code = (): number => Number(process.exitCode ?? 0);
+  // Node.js exits with 13 if a top-level `await` can never finish.
+  const code = (): number => Number(process.exitCode ?? (isLoaded || boot.service === undefined ? 0 : 13));
   const exit = (): void => {
     process.emit("exit", code());
     endProcess(`exited with code ${code()}`, `exited with code ${code()}, because its event loop was empty`, null);

@@ -8,7 +8,9 @@ import { queueIo } from "../scheduling/loop.ts";
 import { enterMachine } from "./machine.ts";
 import { onReset } from "../reset.ts";
 
-type TestModule = { readonly [Stage in TestStage]?: (argument: unknown) => unknown };
+type TestModule = { readonly [Stage in TestStage]?: (argument: unknown) => unknown } & {
+  readonly default?: TestModule;
+};
 
 const STAGES = ["setup", "client", "check"] as const;
 let functions: TestModule = {};
@@ -24,8 +26,8 @@ export async function loadTest(load: () => unknown): Promise<void> {
   const process = loadModule("process") as NodeJS.Process;
   process.on("uncaughtException", (error) => report({ type: "uncaught", error: describe(error) }));
   try {
-    const exports = (await load()) as (TestModule & { default?: TestModule }) | undefined;
-    functions = (stagesOf(exports).length > 0 ? exports : exports?.default) ?? {};
+    const exports = (await load()) as TestModule | undefined;
+    functions = [exports, exports?.default, exports?.default?.default].find((one) => stagesOf(one).length > 0) ?? {};
     report({ type: "loaded", stages: stagesOf(functions) });
   } catch (error) {
     report({ type: "settled", call: 0, error: describe(error) });

@@ -1,0 +1,208 @@
+/**
+ * Shrinks a scenario with `services`. Its runs are slow, so it first makes the cuts that leave the rest of a run as it
+ * was. The services stay as they are, and `check` keeps all its time: with less, any test could fail.
+ */
+import { scenarioFrom } from "./candidate.ts";
+import { fewerClients, scripted } from "./cut.ts";
+import { faultsOf, scriptOf, timeOf, timeText, without, withFaults, withScript } from "./data.ts";
+import type { Fields, ScenarioData } from "./data.ts";
+import type { Registry } from "../jobs/run-job.ts";
+import { explicitFaults, fewerVictims, kindOf, plainerLists, plainerWaits, singleStrikes } from "./kinds.ts";
+import type { Bench, Pass } from "./pass.ts";
+import { inOrder, rounderTimes, shorterPauses } from "./times.ts";
+
+const MS = 1_000_000;
+const STEP_NS = 100 * MS;
+/** The events of all attempts together. */
+export const MAX_SERVICES_EVENTS = 500_000;
+/** With this few calls, other seeds are cheap enough to try. */
+const FEW_CALLS = 12;
+
+const roundUp = (timeNs: number): number => (Math.floor(timeNs / STEP_NS) + 1) * STEP_NS;
+const durationOf = (data: ScenarioData): number => timeOf(data["duration"]) ?? 0;
+const untilOf = (data: ScenarioData): number => timeOf(data.workload?.["until"]) ?? durationOf(data);
+const windowOf = (fault: Fields): readonly unknown[] => (fault["between"] ?? []) as readonly unknown[];
+const startOf = (fault: Fields): number => timeOf(fault["at"]) ?? timeOf(windowOf(fault)[0]) ?? 0;
+
+/** The last bound of `2s` or `1s..2s`. */
+const latestOf = (value: unknown): number => timeOf(String(value).split("..").at(-1)) ?? 0;
+
+function endOf(fault: Fields): number {
+  if (fault["at"] !== undefined) return latestOf(fault["at"]) + latestOf(fault["for"]);
+  return timeOf(windowOf(fault)[1]) ?? 0;
+}
+
+/** When `check` can start. A fault that waits for an event without a window may begin with the last call. */
+function settledNs(data: ScenarioData): number {
+  const unbounded = faultsOf(data).filter(({ when, between }) => when !== undefined && between === undefined);
+  const tails = unbounded.map((fault) => untilOf(data) + latestOf(fault["after"]) + latestOf(fault["for"]));
+  return Math.max(untilOf(data), ...faultsOf(data).map(endOf), ...tails);
+}
+
+/** The same scenario with its duration and the workload's end written out, which later cuts must not change by default. */
+export function withExplicitTimes(data: ScenarioData, protocols: Registry): ScenarioData {
+  const { duration, workload } = scenarioFrom(data, protocols).world;
+  if (data["test"] === undefined) return { ...data, duration: timeText(duration) };
+  return { ...data, duration: timeText(duration), workload: { ...data.workload, until: timeText(workload.until) } };
+}
+
+class Cuts {
+  readonly #bench: Bench;
+  /** The time between the end of the workload and the faults, and the end of the run. */
+  readonly #quietNs: number;
+
+  constructor(bench: Bench, quietNs: number) {
+    this.#bench = bench;
+    this.#quietNs = quietNs;
+  }
+
+  /** Ends the run when the quiet time has passed. */
+  fitted(data: ScenarioData): ScenarioData {
+    return { ...data, duration: timeText(Math.max(STEP_NS, settledNs(data) + this.#quietNs)) };
+  }
+
+  /** Without the calls and faults that start at `endNs` or later. Up to then the run is unchanged. */
+  #before(data: ScenarioData, endNs: number): ScenarioData {
+    const faults = faultsOf(data).filter((fault) => startOf(fault) < endNs);
+    const cut = withFaults(
+      data,
+      faults.map((fault) => withWindowUntil(fault, endNs)),
+    );
+    if (data["test"] === undefined) return { ...cut, duration: timeText(Math.max(endNs, ...faults.map(endOf)) + MS) };
+    const script = scriptOf(data)?.filter(({ at }) => (timeOf(at) ?? 0) < endNs);
+    const until = timeText(Math.min(endNs, untilOf(data)));
+    return this.fitted({ ...cut, workload: { ...data.workload, until, ...(script && { script }) } });
+  }
+
+  /** Bisects for the earliest end. */
+  async truncate(): Promise<void> {
+    const { search, observe } = this.#bench;
+    const failedNs = observe(search.data)?.failedNs ?? Infinity;
+    let [low, high] = [0, roundUp(Math.min(failedNs, settledNs(search.data)))];
+    if (!(await search.accepts(this.#before(search.data, high)))) high = roundUp(settledNs(search.data));
+    while (high - low > STEP_NS && !search.isOver) {
+      const middle = roundUp((low + high) / 2 - STEP_NS);
+      if (await search.accepts(this.#before(search.data, middle))) high = middle;
+      else low = middle;
+    }
+  }
+
+  async rounderEnd(): Promise<void> {
+    const { search } = this.#bench;
+    if (search.data["test"] === undefined) return;
+    const until = timeText(roundUp(untilOf(search.data) - 1));
+    const data = this.fitted({ ...search.data, workload: { ...search.data.workload, until } });
+    await search.accepts({ ...data, duration: timeText(roundUp(durationOf(data) - 1)) });
+  }
+
+  async fewerFaults(): Promise<void> {
+    await this.#bench.search.reduce(faultsOf, (data, rest) => this.#refitted(withFaults(data, rest)));
+  }
+
+  #refitted(data: ScenarioData): ScenarioData {
+    return data["test"] === undefined ? data : this.fitted(data);
+  }
+
+  /** Shortens each fault. It never removes `for`, because no system outlasts a permanent fault. */
+  async shorterFaults(): Promise<void> {
+    const { search } = this.#bench;
+    for (let at = 0; at < faultsOf(search.data).length; at += 1) {
+      const lasting = (lengthNs: number): ScenarioData => {
+        const faults = faultsOf(search.data);
+        return this.#refitted(withFaults(search.data, faults.with(at, { ...faults[at], for: timeText(lengthNs) })));
+      };
+      const lengthNs = timeOf(faultsOf(search.data)[at]?.["for"]) ?? 0;
+      await search.acceptsOne(
+        [10, 100, 500, 1_000, 2_000].filter((ms) => ms * MS < lengthNs).map((ms) => lasting(ms * MS)),
+      );
+    }
+  }
+
+  /** A fault at a fault point usually does the same harm at its first occurrence. */
+  async firstOccurrences(): Promise<void> {
+    const { search } = this.#bench;
+    for (let at = 0; at < faultsOf(search.data).length; at += 1) {
+      const fault = faultsOf(search.data)[at] as Fields;
+      if (fault["when"] === undefined) continue;
+      const plain = faultsOf(search.data).with(at, without(fault, "nth", "between"));
+      await search.accepts(this.#refitted(withFaults(search.data, plain)));
+    }
+  }
+}
+
+function withWindowUntil(fault: Fields, endNs: number): Fields {
+  const [from, until] = windowOf(fault);
+  const lastNs = endNs + latestOf(fault["after"]) + latestOf(fault["for"]);
+  return (timeOf(until) ?? 0) > lastNs ? { ...fault, between: [from, timeText(lastNs)] } : fault;
+}
+
+const asCalls: Pass = async ({ search, observe }) => {
+  const seen = observe(search.data);
+  if (seen === undefined || scriptOf(search.data) !== undefined || search.data["test"] === undefined) return;
+  const calls = (delayNs: number): ScenarioData => {
+    const data = scripted(search.data, seen, delayNs);
+    return withScript(
+      data,
+      (scriptOf(data) ?? []).map(({ at, client }) => ({ at, client })),
+    );
+  };
+  await search.acceptsOne([calls(0), calls(1)]);
+};
+
+/** With one latency for all messages, removing a call does not change how long the others take. */
+const steadyNetwork: Pass = async ({ search }) => {
+  const plain = without(search.data, "network", "clocks", "cpu", "disk");
+  if (scriptOf(search.data) !== undefined) await search.accepts({ ...plain, network: { latency: "1ms" } });
+};
+
+/** After truncation, the calls that matter are usually the last ones. */
+const fewerCalls: Pass = async ({ search, seeds }) => {
+  const callsOf = (data: ScenarioData): readonly Fields[] => scriptOf(data) ?? [];
+  const counts = [1, 2, 4, 8].filter((count) => 2 * count <= callsOf(search.data).length);
+  await search.acceptsOne(
+    counts.map((count) => withScript(search.data, callsOf(search.data).slice(-count))),
+    1,
+  );
+  await search.reduce(callsOf, withScript, callsOf(search.data).length <= FEW_CALLS ? seeds : 0);
+};
+
+/** A killed process is easier to reason about than a lost machine or a graceful stop. */
+const plainerShutdowns: Pass = async ({ search }) => {
+  for (let at = 0; at < faultsOf(search.data).length; at += 1) {
+    const faults = faultsOf(search.data);
+    const fault = faults[at] as Fields;
+    const kind = kindOf(fault);
+    if (kind !== "crash" && kind !== "stop") continue;
+    const kill = { ...without(fault, kind, "lose", "amid", "applied", "grace"), kill: fault[kind] };
+    await search.accepts(withFaults(search.data, faults.with(at, kill)));
+  }
+};
+
+const defaultNetwork: Pass = async ({ search }) => void (await search.accepts(without(search.data, "network")));
+
+/** Whether a candidate leaves `check` as much time as the original did. */
+export function leavesTimeForCheck(original: ScenarioData): (candidate: ScenarioData) => boolean {
+  const quietNs = durationOf(original) - settledNs(original);
+  return (candidate) => durationOf(candidate) - settledNs(candidate) >= quietNs;
+}
+
+export async function shrinkServices(bench: Bench, failed: string): Promise<void> {
+  const { search } = bench;
+  const needsEnd = !["setup", "client", "always"].includes(failed);
+  const quietNs = Math.max(0, durationOf(search.data) - settledNs(search.data));
+  const cuts = new Cuts(bench, needsEnd ? quietNs : Math.min(quietNs, 5_000 * MS));
+  // A fault that waits for a fault point stays as it is, because that says more than a time.
+  const observe: Bench["observe"] = (data) => {
+    const seen = bench.observe(data);
+    return seen && { ...seen, faults: seen.faults.map((all, at) => (faultsOf(data)[at]?.["when"] ? [] : all)) };
+  };
+  const run = async (...passes: readonly Pass[]): Promise<void> => {
+    for (const pass of passes) if (!search.isOver) await pass({ ...bench, observe, seeds: 2 });
+  };
+  const [truncate, fewerFaults] = [() => cuts.truncate(), () => cuts.fewerFaults()];
+  await search.accepts(without(search.data, "sometimes", "question", "incident", "cost", "experiment"));
+  await run(fewerFaults, () => cuts.firstOccurrences(), truncate, singleStrikes, explicitFaults, fewerFaults, asCalls);
+  await run(steadyNetwork, fewerCalls, fewerFaults, plainerShutdowns, fewerVictims, plainerWaits);
+  await run(() => cuts.shorterFaults(), fewerCalls, fewerClients, shorterPauses, truncate);
+  await run(defaultNetwork, rounderTimes, () => cuts.rounderEnd(), inOrder, plainerLists);
+}

@@ -1,0 +1,64 @@
+/** Where in the user's own files something happened: for promises that never settle, and for `explain`. */
+import type { Unsettled } from "../../service-bridge.ts";
+import { boot, framesOf } from "../host.ts";
+import { onReset } from "../reset.ts";
+import { alarmCount, steadyNs } from "../scheduling/loop.ts";
+import { isPending, type SimulatedPromise } from "../scheduling/promise.ts";
+import { current, watchers } from "../scheduling/tasks.ts";
+
+const FRAME = /^ +at (?:.*? \()?(.+?:\d+):\d+\)?$/gm;
+
+const placesIn = (error: unknown): string[] => [...framesOf(error).matchAll(FRAME)].map((match) => match[1] as string);
+const isOwn = (place: string): boolean => !place.includes("node_modules/");
+
+const SITE = {};
+
+/** The user's line that is running, or else the one that started the asynchronous work in progress. */
+export const currentSite = (): string | undefined =>
+  placesIn(new Error()).find(isOwn) ?? (current.scope?.get(SITE) as string | undefined);
+
+/** Makes the callbacks that are registered from here on remember the user's line. */
+function markSite(): void {
+  const site = currentSite();
+  if (site !== current.scope?.get(SITE)) current.scope = new Map(current.scope).set(SITE, site);
+}
+
+/** Settled promises are forgotten whenever the list has doubled. */
+const MIN_SWEEP_LENGTH = 256;
+/** Capturing a stack costs time for each frame, and only the creator's matters. */
+const STACK_DEPTH = 4;
+
+let created: { readonly promise: SimulatedPromise; readonly origin: Error; readonly createdNs: number }[] = [];
+let sweepAt = MIN_SWEEP_LENGTH;
+
+onReset(() => {
+  [created, sweepAt] = [[], MIN_SWEEP_LENGTH];
+  watchers.onCallback = watchers.onExecutor = undefined;
+});
+
+export function watchCode(): void {
+  if (boot.isTraced === true) watchers.onCallback = markSite;
+  if (boot.service !== undefined) watchers.onExecutor = remember;
+}
+
+/** A promise that waits for a timer is not stuck. */
+function remember(promise: object, runExecutor: () => void): void {
+  const alarms = alarmCount();
+  runExecutor();
+  if (alarmCount() !== alarms || !isPending(promise as SimulatedPromise)) return;
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = STACK_DEPTH;
+  created.push({ promise: promise as SimulatedPromise, origin: new Error(), createdNs: steadyNs() });
+  Error.stackTraceLimit = limit;
+  if (created.length < sweepAt) return;
+  created = created.filter((one) => isPending(one.promise));
+  sweepAt = Math.max(MIN_SWEEP_LENGTH, 2 * created.length);
+}
+
+/** The pending promises that the user's own code created. Packages keep some pending for as long as they run. */
+export function unsettled(): Unsettled[] {
+  return created.flatMap(({ promise, origin, createdNs }) => {
+    const [place] = isPending(promise) ? placesIn(origin) : [];
+    return place !== undefined && isOwn(place) ? [{ place, ageNs: steadyNs() - createdNs }] : [];
+  });
+}

@@ -1,0 +1,48 @@
+/** The module `vitest` for a scenario's test: its assertions, without its runner. */
+import { withRefused } from "../host.ts";
+
+interface Chai {
+  use(plugin: unknown): void;
+  readonly expect: (value: unknown, message?: string) => unknown;
+  readonly assert: unknown;
+}
+
+interface Matchers {
+  readonly GLOBAL_EXPECT: symbol;
+  readonly ASYMMETRIC_MATCHERS_OBJECT: symbol;
+  setState(state: object, expect: object): void;
+  getState(expect: object): unknown;
+  readonly [plugin: `Jest${string}`]: unknown;
+}
+
+const HINT = "A scenario's test exports `setup`, `client` and `check`, and uses only vitest's `expect` and `assert`.";
+const RUNNER = "test it describe suite beforeAll afterAll beforeEach afterEach onTestFinished";
+
+export function createVitest(): object {
+  const vitest = withRefused(
+    { expect: undefined as unknown, assert: undefined as unknown, install },
+    "vitest",
+    RUNNER,
+    HINT,
+  );
+
+  function install(chai: Chai, matchers: Matchers): void {
+    for (const plugin of ["JestExtend", "JestChaiExpect", "JestAsymmetricMatchers"] as const)
+      chai.use(matchers[plugin]);
+    const expect = (value: unknown, message?: string): unknown => chai.expect(value, message);
+    const { extend } = chai.expect as unknown as { extend(expect: object, added: object): void };
+    Object.assign(expect, chai.expect, Reflect.get(globalThis, matchers.ASYMMETRIC_MATCHERS_OBJECT), {
+      extend: (added: object) => extend(expect, added),
+      getState: () => matchers.getState(expect),
+      soft: expect,
+      unreachable: (message = "expected not to be reached") =>
+        (chai.assert as { fail(text: string): never }).fail(message),
+    });
+    withRefused(expect, "expect", "poll", "Put the assertion in `check`, which is retried until it passes.");
+    Reflect.set(globalThis, matchers.GLOBAL_EXPECT, expect);
+    matchers.setState({ assertionCalls: 0 }, expect);
+    Object.assign(vitest, { expect, assert: chai.assert });
+  }
+
+  return vitest;
+}

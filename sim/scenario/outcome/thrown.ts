@@ -1,0 +1,75 @@
+/** A verdict other than pass as the message of an exception, for a test runner to show. */
+import { countOf, formatDuration, formatInstant } from "../../explain/index.ts";
+import { exitLines, frameLines, logLines } from "../services/describe.ts";
+import type { FaultResult, RunResult } from "./result.ts";
+
+export interface Described {
+  readonly message: string;
+  /** The user's stack, with absolute paths, which test runners turn into links and excerpts. */
+  readonly frames: readonly string[];
+}
+
+const MAX_FAULTS = 12;
+
+function faultLines(faults: readonly FaultResult[]): string[] {
+  const struck = faults.filter(({ did }) => did);
+  const lines = struck.slice(0, MAX_FAULTS).map(({ fault, nodes, fromNs, untilNs }) => {
+    const length = untilNs === null || untilNs === fromNs ? "" : ` for ${formatDuration(untilNs - fromNs)}`;
+    return `  ${formatInstant(fromNs).padStart(8)}  ${fault} ${nodes.join(", ")}${length}`;
+  });
+  return struck.length > MAX_FAULTS ? [...lines, `  … and ${struck.length - MAX_FAULTS} more`] : lines;
+}
+
+const section = (title: string, lines: readonly string[]): string[] =>
+  lines.length === 0 ? [] : [[`${title}:`, ...lines].join("\n")];
+
+/** What a hunt shows below a failure's message. */
+export function detailLines({ services, faults }: RunResult, name: string): string[] {
+  const failure = services?.failures.find((one) => one.name === name);
+  const sections = [
+    ...section("Faults", faultLines(faults)),
+    ...section("Last log lines", failure ? logLines(failure) : []),
+  ];
+  return [
+    ...frameLines(failure?.stack ?? "").map((frame) => frame.slice(2)),
+    ...sections.flatMap((text) => text.split("\n")),
+  ];
+}
+
+/** `folder` is where the paths of stacks start. `origin` says how the scenario was found. */
+export function describeFailure(result: RunResult, command: string, folder: string, origin?: string): Described {
+  const { services, verdict, expectations, warnings = [] } = result;
+  const [failure] = services?.failures ?? [];
+  const open = expectations.filter((one) => one.verdict === verdict).map(({ name, detail }) => `${name}: ${detail}`);
+  const headline = verdict === "fail" ? open.join("\n") : `The verdict is unknown. ${open.join("\n")}`;
+  const faults = faultLines(result.faults);
+  const where = failure && `The test failed in ${failure.name} at ${formatInstant(failure.atNs)}.`;
+  const parts = [
+    failure?.message.trimEnd() ?? headline,
+    [where, origin, faults.length === 0 ? "No fault was injected." : undefined].filter(Boolean).join(" "),
+    ...section("Faults", faults),
+    ...section("Last log lines", failure === undefined ? [] : logLines(failure)),
+    ...section("Process exits", services === undefined ? [] : exitLines(services)),
+    ...section(
+      "Warnings",
+      warnings.map((warning) => `  ${warning}`),
+    ),
+    ...section("Repeat it with", [`  ${command}`]),
+  ];
+  const frames = (failure?.stack.split("\n") ?? []).filter((frame) => frame !== "" && !frame.includes("node_modules/"));
+  const absolute = (frame: string): string => frame.replace(/^( *at (?:.*? \()?)/, (start) => `${start}${folder}/`);
+  return { message: parts.filter((part) => part !== "").join("\n\n"), frames: frames.map(absolute) };
+}
+
+interface UndecidedHunt {
+  readonly runs: number;
+  readonly withoutVerdict: readonly { readonly message: string; readonly seed: number; readonly runs: number }[];
+}
+
+export function describeUndecided({ runs, withoutVerdict }: UndecidedHunt): string {
+  const reasons = withoutVerdict.map(
+    (one) => `  ${countOf(one.runs, "run")}, first with seed ${one.seed}: ${one.message}`,
+  );
+  const why = reasons.length === 0 ? ["  No fault took effect, or no operation completed."] : reasons;
+  return [`The verdict of ${countOf(runs, "run")} is unknown:`, ...why].join("\n");
+}

@@ -1,0 +1,105 @@
+/** `verify`: a scenario as one assertion in an ordinary test. It runs the command line, and so uses all cores. */
+import type { HuntResult } from "./cli/hunt/result.ts";
+import { builtin } from "./guests/async/machine.ts";
+import type { RunResult } from "./scenario/outcome/result.ts";
+import { describeFailure, describeUndecided, type Described } from "./scenario/outcome/thrown.ts";
+
+export interface VerifyOptions {
+  /** Hunts with this many runs under random faults. Without it and `time`, the scenario runs once as it is. */
+  readonly runs?: number;
+  /** Hunts for this long, such as "30s". */
+  readonly time?: string;
+  readonly seed?: number;
+  /** Overrides settings by their path: `{ "services.api.count": 3 }`. */
+  readonly set?: { readonly [path: string]: string | number | boolean };
+  /** The number of processes for a hunt. Default: one per core. */
+  readonly workers?: number;
+  /** The folder for traces and failure files. Default: .splitbrain. */
+  readonly out?: string;
+}
+
+export interface Verified {
+  readonly runs: number;
+  /** Also printed, such as a process that crashed or a promise that never settled. */
+  readonly warnings: readonly string[];
+}
+
+/** A scenario failed, or its verdict is unknown. Its stack is that of the failed assertion, if there is one. */
+export class ScenarioError extends Error {
+  override readonly name = "ScenarioError";
+}
+
+/**
+ * Runs or hunts a scenario file, and throws unless it passes. A relative path starts at the calling file's folder, or else
+ * at the current one.
+ *
+ *     test("orders are charged once", () => verify("./shop.yaml", { runs: 100 }), 120_000);
+ */
+export async function verify(scenario: string | URL, options: VerifyOptions = {}): Promise<Verified> {
+  const file = pathOf(scenario, new Error().stack ?? "");
+  const { runs, time, workers, seed, set = {}, out } = options;
+  const settings = [...flags({ seed }), ...Object.entries(set).map(([path, value]) => `--set=${path}=${value}`)];
+  if (runs === undefined && time === undefined) return verifyRun([file, ...settings], flags({ out }));
+  const hunt = await command<HuntResult>(["hunt", file, ...settings, ...flags({ runs, time, workers, out })]);
+  const [failure] = hunt.failures;
+  if (failure === undefined && hunt.verdict !== "pass") throw new ScenarioError(describeUndecided(hunt));
+  if (failure === undefined) return passed(hunt.runs, hunt.warnings);
+  const found = `Found with seed ${failure.seed}, and shrunk.`;
+  await verifyRun([failure.scenario], flags({ out }), found);
+  throw new ScenarioError(`${failure.name}: ${failure.message}\n\nIt failed with seed ${failure.seed}, but not again.`);
+}
+
+async function verifyRun(target: readonly string[], others: readonly string[], origin?: string): Promise<Verified> {
+  const result = await command<RunResult>(["run", ...target, ...others]);
+  if (result.verdict === "pass") return passed(1, result.warnings);
+  const folder = builtin("path").resolve(target[0] as string, "..", result.services?.folder ?? ".");
+  throw errorOf(describeFailure(result, `npx splitbrain run ${target.map(quoted).join(" ")}`, folder, origin));
+}
+
+function errorOf({ message, frames }: Described): ScenarioError {
+  const error = new ScenarioError(message);
+  if (frames.length > 0) error.stack = [`${error.name}: ${message}`, ...frames].join("\n");
+  return error;
+}
+
+function passed(runs: number, warnings: readonly string[] = []): Verified {
+  for (const warning of warnings) console.warn(`splitbrain: ${warning}`);
+  return { runs, warnings };
+}
+
+const flags = (values: { readonly [name: string]: string | number | undefined }): string[] =>
+  Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}=${value}`]));
+
+const quoted = (word: string): string => (/^[\w./=:@,+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
+
+/** The second frame of `stack` is the caller of `verify`. */
+function pathOf(scenario: string | URL, stack: string): string {
+  const { dirname, relative, resolve } = builtin("path");
+  const { fileURLToPath } = builtin("url");
+  if (typeof scenario !== "string") return relative(".", fileURLToPath(scenario));
+  const caller = /^ +at (?:.*? \()?(.+?):\d+:\d+\)?$/.exec(stack.split("\n")[2] ?? "")?.[1] ?? ".";
+  const beside = resolve(dirname(caller.startsWith("file:") ? fileURLToPath(caller) : caller), scenario);
+  return builtin("fs").existsSync(beside) ? relative(".", beside) : scenario;
+}
+
+function programPath(): string {
+  const manifest = builtin("module")
+    .createRequire(import.meta.url)
+    .resolve("splitbrain/package.json");
+  return builtin("path").join(manifest, "..", ".dist", "cli.js");
+}
+
+/** The exit codes of the verdicts. Any other means that there is no result. */
+const VERDICT_CODES = new Set([0, 1, 3]);
+
+function command<Result>(words: readonly string[]): Promise<Result> {
+  const settings = { maxBuffer: Infinity, env: { ...process.env, NO_COLOR: "1", FORCE_COLOR: "0" } };
+  const all = [programPath(), ...words, "--json", "--quiet"];
+  return new Promise((resolve, reject) => {
+    builtin("child_process").execFile(process.execPath, all, settings, (error, stdout, stderr) => {
+      if (VERDICT_CODES.has(Number(error === null ? 0 : (error.code ?? NaN))) && stdout.startsWith("{"))
+        resolve(JSON.parse(stdout) as Result);
+      else reject(new ScenarioError(stderr.trim() || stdout.trim() || String(error)));
+    });
+  });
+}
