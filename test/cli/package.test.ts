@@ -63,8 +63,8 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
     expect(noticed(all)).toEqual(expect.arrayContaining(["bullmq", "@babel/core", "yargs", "readable-stream", "d3-scale", "@lezer/lr"]));
     // seedrandom has no licence file, and its alea.js has another author.
     expect(readFileSync(all, "utf8")).toMatch(/Copyright 2019 David Bau[^]*Johannes Baag/);
-    expect(splitbrain("export", "raft/steady", "--out", "steady.html").status).toBe(0);
-    const ofPage = noticed(join(home, "steady.html"));
+    expect(splitbrain("export", "raft/steady", "--out", "pages").status).toBe(0);
+    const ofPage = noticed(join(home, "pages/raft-steady-seed1.html"));
     expect(ofPage).toEqual(expect.arrayContaining(["d3-scale", "@lezer/lr", "yaml"]));
     expect(ofPage).not.toContain("bullmq");
     for (const page of ["sweep", "history"]) expect(noticed(join(installed, `.dist/${page}.html`))).toContain("d3-scale");
