@@ -48,4 +48,18 @@ describe.runIf(isNightly || installation !== undefined)("installed packages", ()
     expect(expected).not.toMatch(/^(undefined|null|false)?$/);
     expect(simulateProject(simulated, "main.mjs", [".env", "config"]).join("\n")).toContain(expected);
   });
+
+  test("the project's TypeScript compiler emits decorator metadata", { timeout: 180_000 }, () => {
+    const root = folderWith({
+      "tsconfig.json": '{ "compilerOptions": { "experimentalDecorators": true, "emitDecoratorMetadata": true } }',
+      "repository.ts": "export class Repository {}",
+      "main.ts": `import "reflect-metadata";
+        import { Repository } from "./repository";
+        const Injectable: ClassDecorator = () => {};
+        @Injectable class Service { constructor(repository: Repository, size: number) {} }
+        console.log(Reflect.getMetadata("design:paramtypes", Service).map(({ name }) => name).join());`,
+    });
+    symlinkSync(join(installation!, "node_modules"), join(root, "node_modules"));
+    expect(simulateProject(root, "main.ts")).toEqual(["Repository,Number"]);
+  });
 });

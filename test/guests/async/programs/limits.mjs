@@ -29,7 +29,7 @@ console.log("allowed head", await answers({ maxHeaderSize: 20_000 }, `${GET}A: $
 console.log("no host", await answers({}, "GET / HTTP/1.1\r\n\r\n"));
 console.log("expectation", await answers({}, `${GET}Expect: more\r\n${LAST}`));
 const decline = (server) => server.on("checkContinue", (_, response) => response.writeHead(413).end());
-console.log("continue", await answers({}, `${GET}Expect: 100-continue\r\n${LAST}`, decline));
+console.log("continue", await answers({}, `${GET}Expect: 100-continue\r\nContent-Length: 1\r\n\r\n`, decline));
 console.log("too many", await answers({}, `${GET}\r\n${GET}${LAST}`, (server) => (server.maxRequestsPerSocket = 1)));
 
 // A reader that stops blocks its writer, and gets every byte once it goes on.

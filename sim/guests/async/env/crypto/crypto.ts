@@ -71,7 +71,9 @@ function becomeStream(hash: Hash): Hash {
   return hash;
 }
 
-for (const name of "_readableState _writableState end on once pipe read setEncoding write".split(" "))
+for (const name of "_readableState _writableState destroy emit end off on once pause pipe read removeListener resume setEncoding write".split(
+  " ",
+))
   Object.defineProperty(Hash.prototype, name, {
     get(this: Hash) {
       return Reflect.get(becomeStream(this), name);

@@ -12,6 +12,9 @@ import { path as paths } from "../library/path.ts";
 export const constants = {
   ...{ F_OK: 0, R_OK: 4, W_OK: 2, X_OK: 1, COPYFILE_EXCL: 1, S_IFMT: 0o170000, S_IFREG: 0o100000, S_IFDIR: 0o40000 },
   ...{ O_RDONLY: 0, O_WRONLY: 1, O_RDWR: 2, O_CREAT: 64, O_EXCL: 128, O_TRUNC: 512, O_APPEND: 1024 },
+  ...{ S_IRWXU: 0o700, S_IRUSR: 0o400, S_IWUSR: 0o200, S_IXUSR: 0o100, S_IRWXG: 0o70, S_IRGRP: 0o40, S_IWGRP: 0o20 },
+  ...{ S_IXGRP: 0o10, S_IRWXO: 7, S_IROTH: 4, S_IWOTH: 2, S_IXOTH: 1, S_IFLNK: 0o120000, COPYFILE_FICLONE: 2 },
+  ...{ O_NOCTTY: 256, O_NONBLOCK: 2048, O_NOFOLLOW: 131_072, O_NOATIME: 262_144 },
   ...{ O_DSYNC: 4096, O_DIRECTORY: 65_536, O_SYNC: 1_052_672 },
 };
 const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_DSYNC } = constants;

@@ -71,7 +71,7 @@ class FileHandle {
   }
 }
 
-withRefused(FileHandle.prototype, "FileHandle", "readableWebStream");
+withRefused(FileHandle.prototype, "FileHandle", "on once readableWebStream");
 
 hiddenRoots.push(FileHandle);
 

@@ -170,6 +170,7 @@ export class Request extends Body {
   readonly method: string;
   readonly signal: AbortSignal;
   readonly redirect: string;
+  readonly duplex = "half";
 
   constructor(input: any, init: any = {}) {
     const original = input instanceof Request ? input : undefined;

@@ -41,6 +41,7 @@ export abstract class OutgoingMessage extends adoptable(stream.Stream) {
   writableFinished = false;
   destroyed = false;
   closed = false;
+  errored: Error | null = null;
   shouldKeepAlive = true;
   chunkedEncoding = false;
   strictContentLength = false;
@@ -279,8 +280,9 @@ export abstract class OutgoingMessage extends adoptable(stream.Stream) {
   }
 
   destroy(error?: Error): this {
-    if (!this.destroyed) this.socket?.destroy(error);
-    this.destroyed = true;
+    if (this.destroyed) return this;
+    [this.destroyed, this.errored] = [true, error ?? null];
+    this.socket?.destroy(error);
     return this;
   }
 

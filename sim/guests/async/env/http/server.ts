@@ -22,6 +22,8 @@ export class ServerResponse extends OutgoingMessage {
   sendDate = true;
   req: IncomingMessage;
   _keepAliveTimeout = 0;
+  /** The client waits for `100 Continue`, and has not been sent it. */
+  _expect_continue = false;
   maxRequestsOnConnectionReached = false;
 
   constructor(request: IncomingMessage) {
@@ -40,6 +42,8 @@ export class ServerResponse extends OutgoingMessage {
       throw codedError("ERR_HTTP_INVALID_STATUS_CODE", `Invalid status code: ${status}`, RangeError);
     this.statusCode = code;
     this.statusMessage = typeof reason === "string" ? reason : this.statusMessage || (STATUS_CODES[code] ?? "unknown");
+    // The client may still send the body that the server has not asked for.
+    if (this._expect_continue) this.shouldKeepAlive = false;
     this.setAll(typeof reason === "string" ? headers : (headers ?? reason));
     const timeout =
       this._keepAliveTimeout > 0 ? `Keep-Alive: timeout=${Math.floor(this._keepAliveTimeout / 1000)}\r\n` : "";
@@ -63,6 +67,7 @@ export class ServerResponse extends OutgoingMessage {
   }
 
   writeContinue(done?: Callback): void {
+    this._expect_continue = false;
     this.req.socket.write("HTTP/1.1 100 Continue\r\n\r\n", done);
   }
 
@@ -78,7 +83,7 @@ export class ServerResponse extends OutgoingMessage {
   }
 }
 
-ServerResponse.prototype.statusCode = 200;
+Object.assign(ServerResponse.prototype, { statusCode: 200, statusMessage: undefined });
 
 /** One client's connection. Responses leave in the order of their requests. */
 class Session implements MessageListener {
@@ -161,7 +166,9 @@ class Session implements MessageListener {
     } else if (expect === undefined) return true;
     else if (!/100-continue/i.test(expect)) {
       if (!server.emit("checkExpectation", request, response)) response.writeHead(417).end();
-    } else if (!server.emit("checkContinue", request, response)) {
+    } else {
+      response._expect_continue = true;
+      if (server.emit("checkContinue", request, response)) return false;
       response.writeContinue();
       return true;
     }

@@ -20,10 +20,19 @@ export class Event {
   readonly type: string;
   readonly cancelable: boolean;
   readonly timeStamp = performance.now();
+  readonly bubbles: boolean;
   defaultPrevented = false;
 
-  constructor(type: string, { cancelable = false } = {}) {
+  static {
+    Object.defineProperties(this.prototype, {
+      target: { value: null, writable: true },
+      currentTarget: { value: null, writable: true },
+    });
+  }
+
+  constructor(type: string, { bubbles = false, cancelable = false } = {}) {
     this.type = type;
+    this.bubbles = bubbles;
     this.cancelable = cancelable;
   }
 
@@ -32,6 +41,10 @@ export class Event {
   }
 
   stopPropagation(): void {}
+
+  composedPath(): unknown[] {
+    return [Reflect.get(this, "currentTarget")].filter(Boolean);
+  }
 
   stopImmediatePropagation(): void {
     stopped.add(this);

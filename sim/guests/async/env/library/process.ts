@@ -49,6 +49,8 @@ const description = {
   argv0: "node",
   env,
   features: {},
+  allowedNodeEnvironmentFlags: { has: () => false },
+  sourceMapsEnabled: false,
   config: { variables: {} },
   exitCode: undefined as number | undefined,
 };

@@ -58,7 +58,12 @@ export class Interface extends EventEmitter {
   }
 }
 
-withRefused(Interface.prototype, "readline.Interface", "prompt question setPrompt write", "A node has no terminal.");
+withRefused(
+  Interface.prototype,
+  "readline.Interface",
+  "getCursorPos getPrompt prompt question setPrompt write",
+  "A node has no terminal.",
+);
 
 const promises = { Interface, createInterface: (options: unknown) => new Interface(options) };
 

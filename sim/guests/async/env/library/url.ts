@@ -1,6 +1,6 @@
 /** `URL`, `URLSearchParams` and `node:url`. The host's parser does the parsing. */
 import { codedError } from "../errors.ts";
-import { host } from "../host.ts";
+import { host, withRefused } from "../host.ts";
 
 type Pair = [name: string, value: string];
 
@@ -196,6 +196,8 @@ export class URL {
     return "URL";
   }
 }
+
+withRefused(URL, "URL", "createObjectURL revokeObjectURL");
 
 export const fileURLToPath = (file: unknown): string => decodeURIComponent(parse(file)["pathname"] as string);
 

@@ -1,5 +1,6 @@
 /** `node:zlib`. For gzip and deflate, the `fflate` package compresses to the same bytes on every machine. */
 import { Buffer, toBuffer } from "./buffer.ts";
+import { codedError } from "../errors.ts";
 import { refuse, refusing } from "../host.ts";
 import { nativeValue } from "../native.ts";
 import { queueIo } from "../scheduling/loop.ts";
@@ -38,10 +39,10 @@ function convert(method: string, data: unknown): Buffer {
   );
 }
 
-function convertInto(callback: Callback, method: string, data: unknown): void {
+function convertInto(callback: Callback, method: string, data: unknown, options?: object): void {
   let result: Buffer;
   try {
-    result = convert(method, data);
+    result = limited(convert(method, data), options);
   } catch (error) {
     return callback(error);
   }
@@ -99,10 +100,28 @@ function streamOf(method: string): object {
   });
 }
 
+/** The options that change only the compressed size, such as `level`, are accepted and have no effect. */
+function checked(method: string, options: any): string {
+  if (options?.dictionary !== undefined || options?.info === true) refuse("zlib with `dictionary` or `info`");
+  return method;
+}
+
+function limited(bytes: Buffer, options: any): Buffer {
+  if (!(bytes.length > options?.maxOutputLength)) return bytes;
+  throw codedError(
+    "ERR_BUFFER_TOO_LARGE",
+    `Cannot create a Buffer larger than ${options.maxOutputLength} bytes`,
+    RangeError,
+  );
+}
+
 const functions = Object.entries(methods).flatMap(([name, method]) => [
-  [name, (data: unknown, ...rest: any[]) => queueIo(() => convertInto(rest.at(-1), method, data))],
-  [`${name}Sync`, (data: unknown) => convert(method, data)],
-  [`create${name[0]?.toUpperCase()}${name.slice(1)}`, () => streamOf(method)],
+  [
+    name,
+    (data: unknown, ...rest: any[]) => queueIo(() => convertInto(rest.at(-1), checked(method, rest[0]), data, rest[0])),
+  ],
+  [`${name}Sync`, (data: unknown, options?: object) => limited(convert(checked(method, options), data), options)],
+  [`create${name[0]?.toUpperCase()}${name.slice(1)}`, (options?: object) => streamOf(checked(method, options))],
 ]);
 
 function crc32(data: unknown, start = 0): number {

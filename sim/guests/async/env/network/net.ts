@@ -79,7 +79,17 @@ export class Socket extends adoptable(stream.Duplex) {
     this.connecting = this.#reference.isActive = true;
     if (options.keepAlive) this.setKeepAlive(true, options.keepAliveInitialDelay);
     this.#hasPeerEnded = false;
-    const resolved = resolveHost(options.host);
+    if (options.localPort) refuse("net.connect with `localPort`");
+    if (options.lookup === undefined || host.isIP(String(options.host)) !== 0)
+      this.#open(resolveHost(options.host), port);
+    else
+      options.lookup(options.host ?? "localhost", { all: true }, (error: Error | null, found: any) => {
+        if (this.connecting) this.#open(error ?? resolveHost(Array.isArray(found) ? found[0]?.address : found), port);
+      });
+    return this;
+  }
+
+  #open(resolved: string | Error, port: number): void {
     const address = typeof resolved === "string" && isLoopback(resolved) ? LOOPBACK : resolved;
     if (typeof address !== "string") queueIo(() => this.destroy(address));
     else if (nodeAt(address) !== undefined) this.attach(Connection.open(address, port));
@@ -87,7 +97,6 @@ export class Socket extends adoptable(stream.Duplex) {
       warnOutside(address);
       queueIo(() => this.destroy(socketError("ENETUNREACH", "connect", address, port)));
     }
-    return this;
   }
 
   /** Not part of Node.js's interface. */

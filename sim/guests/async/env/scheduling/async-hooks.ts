@@ -1,4 +1,5 @@
 /** `node:async_hooks`: `AsyncLocalStorage` and `AsyncResource`. */
+import { withRefused } from "../host.ts";
 import { current, type Scope } from "./tasks.ts";
 
 type AnyFunction = (...parameters: any[]) => any;
@@ -35,6 +36,8 @@ export class AsyncResource {
     return this;
   }
 }
+
+withRefused(AsyncResource.prototype, "AsyncResource", "asyncId triggerAsyncId");
 
 export class AsyncLocalStorage {
   static readonly bind = AsyncResource.bind;

@@ -28,6 +28,8 @@ export const performance = withRefused(
     clearMarks: ignore,
     clearMeasures: ignore,
     markResourceTiming: ignore,
+    clearResourceTimings: ignore,
+    setResourceTimingBufferSize: ignore,
     eventLoopUtilization: () => ({ idle: uptimeNs() / MS, active: 0, utilization: 0 }),
   },
   "performance",
