@@ -43,7 +43,7 @@ export interface EventMetric {
   readonly detects?: string;
   /**
    * Declares that the event is harmful, like a duplicate or a lost job. An expectation such as `> 0` on this metric then demands
-   * harm, and reports mark it with "!" instead of a check mark when it passes. `"values"`: the event itself is normal, but large
+   * harm, and reports mark it with "!" before the check mark when it passes. `"values"`: the event itself is normal, but large
    * numbers in its field are harmful, as for a backlog or a delay.
    */
   readonly harm?: true | "values";

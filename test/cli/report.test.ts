@@ -53,8 +53,8 @@ describe("the report of a run", () => {
   it("never shows expected harm in green or with a check mark", () => {
     const lines = [report(input.result, 100, coloured), formatVerdictLine(input, coloured)].join("\n").split("\n");
     expect(lines.filter((line) => line.includes("\u001b[32m"))).toEqual([expect.stringContaining("invariants")]);
-    expect(report(input.result)).toMatch(/^ {2}! unavailable\.longest /m);
-    expect(formatVerdictLine(input, plain).split("\n")[1]).toMatch(/^ {2}! unavailable\.longest: /);
+    expect(report(input.result)).toMatch(/^! ✓ unavailable\.longest /m);
+    expect(formatVerdictLine(input, plain).split("\n")[1]).toMatch(/^! ✓ unavailable\.longest: /);
   });
 
   it("says which node was promoted, between the crash and the end of the outage", () => {

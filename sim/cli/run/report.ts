@@ -8,7 +8,7 @@ import { billLines, faultCostLines } from "./costs.ts";
 import { incidentLines } from "./incident.ts";
 import { clientRows, clusterRows } from "./figures.ts";
 import { protocolMetricLines } from "./protocol-metrics.ts";
-import { abortedText, expectationLines, markOf, paintVerdict, verdictSentence } from "./verdict.ts";
+import { abortedText, expectationLines, marksOf, paintVerdict, verdictSentence } from "./verdict.ts";
 import { shellQuoted } from "../program.ts";
 import { alignRows, fitRows, paragraph, type Paint } from "../output/terminal.ts";
 
@@ -63,7 +63,7 @@ export function formatVerdictLine({ result, changed }: Pick<ReportInput, "result
   const details = (run: RunResult, prefix: string, withHarm: boolean): string[] => {
     if (run.givenUp !== undefined) return [`  ${prefix}${abortedText(run)}`];
     const notable = run.expectations.filter(({ verdict, harm }) => verdict !== "pass" || (withHarm && harm === true));
-    return notable.map((one) => `  ${prefix}${markOf(one, paint)} ${one.name}: ${one.detail}`);
+    return notable.map((one) => `${marksOf(one, paint, prefix)} ${one.name}: ${one.detail}`);
   };
   return [
     `${paintVerdict(result, paint, result.verdict)}  ${result.scenario}${mutant}  seed ${result.seed}  ${result.host === "real" ? "real processes, not repeatable" : `digest ${result.digest}`}`,

@@ -9,9 +9,10 @@ import { figuresOf } from "./figures.ts";
 const marks = { pass: "✓", fail: "✗", unknown: "?" } as const;
 const colours = { pass: "green", fail: "red", unknown: "yellow" } as const;
 
-/** `✓`, `✗`, `?`, or `!` for harm that was expected and occurred. */
-export function markOf({ verdict, harm }: ExpectationResult, paint: Paint): string {
-  return harm === true ? paint.yellow("!") : paint[colours[verdict]](marks[verdict]);
+/** `✓`, `✗` or `?` after a two-column gutter, which has `!` for harm that was expected and occurred. */
+export function marksOf({ verdict, harm }: ExpectationResult, paint: Paint, label = ""): string {
+  if (harm === true) return paint.yellow(`! ${label}${marks[verdict]}`);
+  return `  ${label}${paint[colours[verdict]](marks[verdict])}`;
 }
 
 const harmIn = ({ expectations }: RunResult): ExpectationResult[] => expectations.filter(({ harm }) => harm === true);
@@ -29,7 +30,7 @@ export function expectationLines(
   { expectations, notAsked = [] }: Pick<RunResult, "expectations" | "notAsked">,
   { paint, columns }: { readonly paint: Paint; readonly columns: number },
 ): string[] {
-  const checked = expectations.map((one) => [`  ${markOf(one, paint)} ${one.name}`, one.detail]);
+  const checked = expectations.map((one) => [`${marksOf(one, paint)} ${one.name}`, one.detail]);
   const skipped = notAsked.map(({ name, reason }) => [paint.dim(`  – ${name}`), `Skipped: ${reason}`]);
   return fitRows([...checked, ...skipped], columns);
 }

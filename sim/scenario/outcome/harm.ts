@@ -11,8 +11,7 @@ export function demandsHarm(expectation: Expectation): boolean {
     if (comparison === ">") return limit >= 0;
     if (comparison === "!=") return limit === 0;
     // Every operation takes some time, so an exact latency is a measurement and not a complaint.
-    // An exact grade of the alerts likewise tests the rules, and demands no harm to users.
-    if (comparison === "==") return limit > 0 && !metric.startsWith("latency.") && !metric.startsWith("alerts.");
+    if (comparison === "==") return limit > 0 && !metric.startsWith("latency.");
     return comparison === ">=" && limit > 0;
   }
   if (isWelcome !== true) return false;
