@@ -4,6 +4,7 @@ import type { MetricValues } from "../metrics/index.ts";
 import type { TestStage } from "../runtime/process.ts";
 import type { ExpectationResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
+import { plainText } from "../scenario/services/describe.ts";
 import type { LogLine, ServicesResult, TestFailure } from "../scenario/services/result.ts";
 import { SOMETIMES, type Annotation, type TraceEvent, type TraceSink } from "../trace/event.ts";
 import { outsiders } from "../world/endpoints.ts";
@@ -17,14 +18,14 @@ const MAX_LINE_LENGTH = 300;
 const MAX_WARNINGS = 3;
 
 /** The first frame outside packages, as `file:line`. */
-export function placeIn(stack: string): string | undefined {
+function placeIn(stack: string): string | undefined {
   const places = [...stack.matchAll(/^ *at (?:.*? \()?(.+?:\d+):\d+\)?$/gm)].map((match) => match[1] as string);
   return places.find((place) => !place.includes("node_modules/")) ?? places[0];
 }
 
 /** An error on one line, with its place. */
 function summaryOf({ message, stack }: { readonly message: string; readonly stack: string }): string {
-  const text = message.replace(/\s+/g, " ").trim();
+  const text = plainText(message).replace(/\s+/g, " ").trim();
   const place = placeIn(stack);
   return `${text.length > MAX_LINE_LENGTH ? `${text.slice(0, MAX_LINE_LENGTH)}…` : text}${place ? ` (${place})` : ""}`;
 }
@@ -78,7 +79,7 @@ export class ServicesJudge implements TraceSink {
   annotation(annotation: Annotation): void {
     if (annotation.type !== "log" || annotation.level === SOMETIMES) return;
     const node = this.#names[annotation.node] as string;
-    this.#lines.push({ node, atNs: this.#nowNs, text: annotation.text.slice(0, MAX_LINE_LENGTH) });
+    this.#lines.push({ node, atNs: this.#nowNs, text: plainText(annotation.text.slice(0, MAX_LINE_LENGTH)) });
     if (this.#lines.length > 2 * LOG_LINES) this.#lines = this.#lines.slice(-LOG_LINES);
   }
 

@@ -54,8 +54,12 @@ export async function exportRun(args: Args, terminal: Terminal): Promise<Exporte
   const removeEmptyFolder = prepareFolder(folder);
   try {
     const loaded = isRealTrace(args.text("what") as string) ? undefined : await subjectOf(args);
-    // A browser can run neither real processes nor an async node, so it gets the trace instead of the scenario.
-    if (loaded === undefined || (loaded.module !== undefined && isNodeBundle(loaded.module.bundled))) {
+    // A browser cannot run real processes, async nodes or services, so it gets the trace instead of the scenario.
+    if (
+      loaded === undefined ||
+      loaded.scenario.deployment !== undefined ||
+      (loaded.module !== undefined && isNodeBundle(loaded.module.bundled))
+    ) {
       const use = async (one: Recording) => write(to, join(folder, one.name), recorded(one, moment, args), one.path);
       return await withRecording(args, terminal, use, loaded);
     }

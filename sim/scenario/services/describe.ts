@@ -6,7 +6,13 @@ const MAX_FRAMES = 6;
 const MAX_EXITS = 10;
 const MAX_ERRORS = 5;
 
-const indented = (text: string, indent: string): string[] => text.split("\n").map((line) => (indent + line).trimEnd());
+/** Loggers colour their output, and no program's text may control the reader's terminal. */
+export const plainText = (text: string): string => text.replace(/\p{Cc}\[[\d;]*m|(?![\n\t])\p{Cc}/gu, "");
+
+const indented = (text: string, indent: string): string[] =>
+  plainText(text)
+    .split("\n")
+    .map((line) => (indent + line).trimEnd());
 
 /** Packages' frames are left out, unless there are no others. */
 export function frameLines(stack: string): string[] {

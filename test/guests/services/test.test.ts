@@ -24,7 +24,7 @@ const folder = folders()({
     export function check() {}`,
   "setup.ts": `export const setup = () => fetch("http://nowhere");\nexport function client() {}`,
   "vitest.ts": `import { expect } from "vitest";
-    export function client({ iteration }) { console.log("call", iteration); expect({ iteration }).toEqual({ iteration: 0 }); }`,
+    export function client({ iteration }) { console.log("\\x1b[33mcall\\x1b[39m", iteration); expect({ iteration }).toEqual({ iteration: 0 }); }`,
 });
 const { simulate } = project(folder);
 const services = { api: { run: "api.mjs" } };
