@@ -64,6 +64,8 @@ export class ServicesJudge implements TraceSink {
   #seenNotes = 0;
   #nowNs = 0;
   #isComplete = true;
+  /** No call of `client` succeeded, so an ordinary error in `check` shows nothing new. */
+  #wasUnreachable = false;
 
   constructor(scenario: Scenario, notes: () => readonly TimedNote[]) {
     this.#scenario = scenario;
@@ -115,6 +117,7 @@ export class ServicesJudge implements TraceSink {
   /** `own` are the results of the scenario's `expect`. Services have no invariants, so a pass of those is left out. */
   expectations(own: readonly ExpectationResult[], metrics: MetricValues, isComplete: boolean): ExpectationResult[] {
     this.#isComplete = isComplete;
+    this.#wasUnreachable = (metrics["operations.invoked"] ?? 0) > 0 && metrics["operations.ok"] === 0;
     const test = this.#judgeTest(metrics["operations.invoked"] ?? 0, metrics["operations.ok"] ?? 0);
     return [...test, ...own.filter(({ name, verdict }) => name !== "invariants" || verdict === "fail")];
   }
@@ -173,7 +176,10 @@ export class ServicesJudge implements TraceSink {
     const attempts = checks.length === 1 ? "its only attempt" : `the last of ${formatCount(checks.length)} attempts`;
     if (!this.#isComplete && last?.type !== "passed")
       return { name, verdict: "unknown", detail: "The run ended early, before it had passed." };
-    if (last?.type === "failed") return this.#failed(last, `in ${attempts}`);
+    if (last?.type === "failed") {
+      const isOpen = this.#wasUnreachable && !/^\w*AssertionError/.test(last.message);
+      return { ...this.#failed(last, `in ${attempts}`), verdict: isOpen ? "unknown" : "fail" };
+    }
     if (last !== undefined) {
       const attempt = checks.length === 1 ? "" : `, in attempt ${formatCount(checks.length)}`;
       return { name, verdict: "pass", detail: `It passed at ${formatInstant(last.atNs)}${attempt}.` };

@@ -42,6 +42,7 @@ test("a process that throws is restarted after 100 ms, and the delay doubles", (
   const { lines, metrics, services, verdict } = simulate({ services: { job: { run: "throws.mjs" } }, duration: "2s" });
   expect(lines.filter((line) => /^\d/.test(line))).toEqual(["0", "0.1", "0.3", "0.7", "1.5"]);
   expect([metrics["process.crashes"], verdict]).toEqual([5, "unknown"]);
+  expect(services?.exits[0]?.message).toBe("crashed with an uncaught exception: Error: boom");
   expect(services?.exits[0]?.stack).toContain("throws.mjs:2:");
 });
 

@@ -20,6 +20,7 @@ const folder = folders()({
   "never.ts": `export function check() { throw new Error("wrong"); }`,
   "stuck.ts": `export const check = () => new Promise(() => {});`,
   "throws.ts": `export function client() { throw new Error("down"); }\nexport function check() {}`,
+  "down.ts": `export const client = () => fetch("http://nowhere");\nexport const check = client;`,
   "hangs.ts": `export const client = ({ iteration }) => fetch(iteration === 1 ? "http://api/hang" : "http://api");
     export function check() {}`,
   "setup.ts": `export const setup = () => fetch("http://nowhere");\nexport function client() {}`,
@@ -47,6 +48,7 @@ test.each([
   ["never.ts", { check: "fail" }],
   ["stuck.ts", { check: "unknown" }],
   ["throws.ts", { client: "unknown", check: "pass" }],
+  ["down.ts", { client: "unknown", check: "unknown" }],
   ["setup.ts", { setup: "fail" }],
 ])("the verdict on %s is %j", (file, verdicts) => {
   expect(simulate({ services, test: file, workload: { script } }).verdicts).toEqual(verdicts);

@@ -4,6 +4,7 @@ import { boot, endProcess } from "../host.ts";
 import { loadModule } from "../modules.ts";
 import { onReset } from "../reset.ts";
 import { hasRefs, queueIo } from "../scheduling/loop.ts";
+import { onUncaught } from "../scheduling/tasks.ts";
 
 let isTerminating = false;
 let hasEmittedBeforeExit = false;
@@ -14,7 +15,11 @@ let isLoaded = false;
 onReset(() => (isLoaded = false));
 
 export async function loadProgram(load: () => unknown): Promise<void> {
-  await load();
+  try {
+    await load();
+  } catch (error) {
+    onUncaught(error, "uncaughtException");
+  }
   isLoaded = true;
 }
 
