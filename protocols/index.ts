@@ -17,6 +17,7 @@ import { raft } from "./raft/index.ts";
 import { replicaSet } from "./replica-set/index.ts";
 import { shardedTransactions } from "./sharded-transactions/index.ts";
 import { workQueue } from "./work-queue/index.ts";
+import { workflow } from "./workflow/index.ts";
 
 export const protocols: Readonly<Record<string, AnyProtocol>> = {
   raft,
@@ -40,5 +41,6 @@ export const protocols: Readonly<Record<string, AnyProtocol>> = {
   "causal-store": causalStore,
   "sharded-transactions": shardedTransactions,
   "work-queue": workQueue,
+  workflow,
   kafka,
 };

@@ -217,7 +217,9 @@ export type Shape =
   | { readonly type: "map"; readonly values: Shape; readonly default?: { readonly [key: string]: Value }; readonly summary?: string }
   /** A map of keys, or something else. Its default is that of `map`, or else that of `scalar`. */
   | { readonly type: "either"; readonly scalar: Shape; readonly map: Shape; readonly summary?: string }
-  | { readonly type: "fields"; readonly fields: { readonly [name: string]: Shape }; readonly required?: readonly string[]; readonly oneOf?: readonly (readonly string[])[]; readonly summary?: string };
+  | { readonly type: "list"; readonly of: Shape; readonly summary?: string }
+  /** `optional`: if it is left out, it is undefined and not a record of its fields' defaults. */
+  | { readonly type: "fields"; readonly optional?: boolean; readonly fields: { readonly [name: string]: Shape }; readonly required?: readonly string[]; readonly oneOf?: readonly (readonly string[])[]; readonly summary?: string };
 
 /** The shapes of a protocol's options; each should have a default. */
 export type OptionShapes<Options> = { readonly [Name in keyof Options]: Shape };
@@ -393,6 +395,8 @@ export interface Protocol<
    * upgrades where it has `versions`. The parts of a protocol whose own do not say so have the members that they began with.
    */
   readonly copes?: readonly ("join" | "leave")[];
+  /** Whether it has work without clients under these options, as with a schedule. Its backlog and delays then need no operations as evidence. */
+  hasOwnLoad?(options: Options): boolean;
   /** How `splitbrain hunt PROTOCOL` may vary the cluster, the options, the workload and the faults. */
   readonly swarm?: Swarm<Options>;
   /** Default bounds and reductions for `splitbrain explore`. */

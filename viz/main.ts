@@ -3,6 +3,7 @@ import "./style/tokens.css";
 import "./style/page.css";
 import "./style/panels.css";
 import "./style/partitions.css";
+import "./style/workflows.css";
 import "./style/timeline.css";
 import "./style/compare.css";
 import "./style/outcome.css";

@@ -14,18 +14,14 @@ import { boot, durable, inspect, type Message, type Shown, type State, type Time
 import { ownerOf } from "./topology.ts";
 import { onDependenciesMet, onDependencyCheck, onStabilize, onStabilizeTimer } from "./visibility.ts";
 
-/** By write and site: when the write was accepted, until that site first shows it. */
-const visibility: Observer<Map<string, number>> = {
-  begin: () => new Map(),
+/** A write starts one interval for each remote site. A restart can show a write again, which ends none. */
+const toEachSite: Observer<null> = {
+  begin: () => null,
   onEvent: {
-    "write.accepted"(since, { id, to }, at) {
-      for (const site of to) since.set(`${id} ${site}`, at.timeNs);
+    "write.accepted"(_, { id, from, to }, at) {
+      for (const site of to) at.emit("write.replicating", { id, from, to: site });
     },
-    "write.visible"(since, { id, from, to }, at) {
-      const acceptedAt = since.get(`${id} ${to}`);
-      since.delete(`${id} ${to}`);
-      if (acceptedAt !== undefined) at.emit("visibility.measured", { delay: at.timeNs - acceptedAt, from, to });
-    },
+    "write.visible": (_, fields, at) => at.emit("write.replicated", fields),
   },
 };
 
@@ -76,9 +72,11 @@ export const causalStore = defineProtocol<State, Message, Timer, Options, Rules,
   },
   metrics: {
     visibility: {
-      event: "visibility.measured",
-      derivedBy: visibility,
-      field: "delay",
+      kind: "interval",
+      start: "write.replicating",
+      event: "write.replicated",
+      key: "id",
+      derivedBy: toEachSite,
       unit: "duration",
       by: ["to", "from"],
       harm: "values",

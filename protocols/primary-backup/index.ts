@@ -142,7 +142,7 @@ export const primaryBackupKv = define({
   name: "primary-backup-kv",
   summary:
     "primary-backup as a key-value store, for read replicas: apply lag, stale reads, and the usual ways to read your own writes.",
-  resembles: ["read replicas", "PostgreSQL hot standby", "ProxySQL"],
+  resembles: ["read replicas", "ProxySQL"],
   rules: { ...rules, readResult: lastRow },
   onRequest: { read: onRead, write: onRequest },
   replicated: (state) => (state.isController ? undefined : valuesOf(state)),

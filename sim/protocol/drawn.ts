@@ -10,6 +10,8 @@ export interface Drawn {
   readonly log?: DrawnLog;
   readonly queue?: DrawnQueue;
   readonly partitions?: DrawnPartitions;
+  /** A table with a row of steps for each workflow. `field` is a log of entries like those of `protocols/workflow`. */
+  readonly workflows?: { readonly field: string };
   /** Fields that are written below a node, each with its name. */
   readonly fields?: readonly string[];
   /** Like `fields`, for those that only some runs show, such as the index of a snapshot. */

@@ -71,7 +71,7 @@ export interface SwarmPlan {
   readonly timescaleMs?: number;
   /** The latest time at which faults may end. */
   readonly faultsEndMs?: number;
-  /** The quiet time after the workload and the faults that final reads and end-of-run invariants need. */
+  /** The quiet time after the workload and the faults that final reads, end-of-run invariants and `.last` limits need. */
   readonly settleMs?: number;
 }
 

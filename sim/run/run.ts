@@ -229,9 +229,11 @@ export class Run {
   get #runEnd(): RunEnd {
     const endNs = this.world.now;
     const { protocol } = this.scenario;
-    const servesClients = isProgram(protocol.client) || Object.keys(protocol.onRequest).length > 0;
+    const { options, workload } = this.scenario.world;
+    const runsAlone = workload.clients === 0 && protocol.hasOwnLoad?.(options) === true;
+    const servesClients = !runsAlone && (isProgram(protocol.client) || Object.keys(protocol.onRequest).length > 0);
     const isFaultActive = this.#faults.lasting.length > 0 || this.world.nodes.some(({ isHalted }) => isHalted) || this.#faults.lastEndNs === endNs;
-    return { endNs, workloadEndNs: Math.min(endNs, lastOperationNs(this.scenario.world.workload)), isFaultActive, servesClients };
+    return { endNs, workloadEndNs: Math.min(endNs, lastOperationNs(workload)), isFaultActive, servesClients };
   }
 
   #judge(interrupted: boolean, notAskedAtEnd: readonly NotAsked[]): RunResult {

@@ -18,6 +18,7 @@ import { replicaSetHunts } from "./replica-set/hunts.ts";
 import { isCaught, runFile } from "./running.ts";
 import { shardedTransactionsHunts } from "./sharded-transactions/hunts.ts";
 import { workQueueHunts } from "./work-queue/hunts.ts";
+import { workflowHunts } from "./workflow/hunts.ts";
 import { isNightly, sampled } from "../cases.ts";
 
 interface Hunt {
@@ -142,6 +143,7 @@ const hunts: { readonly [mutant: string]: Hunt } = {
   ...primaryBackupHunts,
   ...replicaSetHunts,
   ...causalStoreHunts,
+  ...workflowHunts,
   ...multiPaxosHunts,
   ...shardedTransactionsHunts,
 };
@@ -169,6 +171,7 @@ const likelySeeds: { readonly [mutant: string]: number } = {
   "crdt-or-set/removes-the-unseen": 2,
   "gossip-rumours/ties-not-broken": 2,
   "kafka/one-epoch-for-all-transactions": 2,
+  "workflow/buffer-reloaded-out-of-order": 3,
   "multi-paxos/reads-before-recovery": 4,
   "multi-paxos/retry-applied-twice": 4,
   "sharded-transactions/no-rollback-record": 3,

@@ -5,6 +5,7 @@
  */
 import { drawnIn } from "../drawing/drawing.ts";
 import { CLIENTS_TAB, PARTITIONS_TAB } from "../drawing/partitions.ts";
+import { WORKFLOWS_TAB } from "../drawing/workflows.ts";
 import { eventKinds, type EventKind } from "../../sim/trace/event.ts";
 import { SLICE, Tally, type ActivityData } from "./indexing/activity.ts";
 import { Axis, type AxisKind } from "./layout/axis.ts";
@@ -68,8 +69,8 @@ export class Run {
     this.#roles = new Roles(data.story);
     this.count = data.time.length;
     this.nodes = data.story.header.nodes;
-    const hasPartitions = drawnIn(data.story.header)?.partitions !== undefined;
-    this.overviewTabs = [...(hasPartitions ? [PARTITIONS_TAB] : []), ...(data.hasClientState === true ? [CLIENTS_TAB] : [])];
+    const { partitions, workflows } = drawnIn(data.story.header) ?? {};
+    this.overviewTabs = [...(partitions ? [PARTITIONS_TAB] : []), ...(workflows ? [WORKFLOWS_TAB] : []), ...(data.hasClientState === true ? [CLIENTS_TAB] : [])];
     this.endpoints = [...this.nodes, ...data.story.header.clients];
     this.activity = data.activity;
     this.went = new Tally(data.activity.events, this.nodes.length);

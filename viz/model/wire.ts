@@ -1,5 +1,6 @@
 /** What the page and its worker say to each other. Everything here survives a structured clone. */
 import type { PartitionOverview } from "../drawing/partitions.ts";
+import type { WorkflowOverview } from "../drawing/workflows.ts";
 import type { EventKind, TraceEvent } from "../../sim/trace/event.ts";
 import type { Compared } from "../compare/data.ts";
 import type { FindAnswers, FindQuestion } from "../find/wire.ts";
@@ -108,8 +109,9 @@ export interface Shown {
   readonly node: readonly FieldShown[] | undefined;
   /** What the nodes hold, where their protocol says how that is drawn. */
   readonly drawing?: Drawing | undefined;
-  /** These two only while their tab is open. `clients` is in the order of the header's clients. */
+  /** These only while their tab is open. `clients` is in the order of the header's clients. */
   readonly partitions?: PartitionOverview;
+  readonly workflows?: WorkflowOverview;
   readonly clients?: readonly (readonly FieldShown[])[];
 }
 

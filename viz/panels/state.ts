@@ -2,6 +2,7 @@
 import { h, setAttribute } from "../dom.ts";
 import { drawnIn } from "../drawing/drawing.ts";
 import { CLIENTS_TAB, PARTITIONS_TAB } from "../drawing/partitions.ts";
+import { WORKFLOWS_TAB } from "../drawing/workflows.ts";
 import { isMembership } from "../model/layout/membership.ts";
 import type { Panel, View } from "../view.ts";
 import { ClientTable } from "./clientTable.ts";
@@ -11,6 +12,7 @@ import { MemberMatrix } from "./memberMatrix.ts";
 import { PartitionTable } from "./partitionTable.ts";
 import { RecordTable } from "./recordTable.ts";
 import type { StateTable } from "./stateTable.ts";
+import { WorkflowTable } from "./workflowTable.ts";
 
 export function statePanel(view: View): Panel {
   return new StatePanel(view);
@@ -30,7 +32,7 @@ class StatePanel implements Panel {
     const names: (string | undefined)[] = [...fields.filter((field) => field.shape === "log"), ...fields.filter((field) => field.shape === "record")].map((field) => field.name);
     const { overviewTabs } = view.run;
     // A tab for each partition's log would fill the panel.
-    if (overviewTabs.includes(PARTITIONS_TAB)) this.#menu = fieldMenu(view, names.splice(0) as string[]);
+    if (overviewTabs.some((tab) => tab !== CLIENTS_TAB)) this.#menu = fieldMenu(view, names.splice(0) as string[]);
     this.#tabs = [...overviewTabs, ...names, undefined].map((field) => ({
       field,
       button: h("button", { type: "button", role: "tab", click: () => view.session.setTab(field) }, field === undefined ? "All fields" : titleOf(field.replace(/^\((.*)\)$/, "$1"))),
@@ -69,6 +71,7 @@ class StatePanel implements Panel {
     const field = this.#view.session.tab;
     const known = this.#tables.get(field);
     if (known === undefined && field === PARTITIONS_TAB) this.#tables.set(field, new PartitionTable(this.#view));
+    if (known === undefined && field === WORKFLOWS_TAB) this.#tables.set(field, new WorkflowTable(this.#view));
     if (known === undefined && field === CLIENTS_TAB) this.#tables.set(field, new ClientTable(this.#view));
     if (field !== undefined && !(known instanceof MemberMatrix) && this.#isMembership(field)) this.#tables.set(field, new MemberMatrix(this.#view, field));
     if (this.#tables.has(field)) return this.#tables.get(field) as StateTable;

@@ -78,6 +78,7 @@ export function tailOf(context: RunContext, data: SwarmData, expect: Fields, end
     Math.ceil(timescaleMs / 3),
     convergedMs,
     finalAfterMs === undefined ? 0 : finalAfterMs + readingMs,
+    Object.keys(expect).some((name) => name.endsWith(".last")) ? settleMs : 0,
     looksAtEnd(protocol) ? Math.max(CALM / NS_PER_MS + extraMs, settleMs) : 0,
   );
   return { recoveryMs, quietMs, finalAfterMs };

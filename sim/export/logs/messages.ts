@@ -15,6 +15,8 @@ const messages: { readonly [Each in Level]: { readonly [event: string]: string }
     "record.emptied": "DNS record is empty",
     "producer.fenced": "producer was fenced",
     "job.died": "moved a job to the dead-letter queue",
+    "activity.failed": "activity failed for good",
+    "workflow.stuck": "workflow is stuck",
   },
   warn: {
     "leader.stepped-down": "stepped down as leader",
@@ -40,6 +42,10 @@ const messages: { readonly [Each in Level]: { readonly [event: string]: string }
     "transaction.failed": "transaction failed with a conflict",
     "locks.rolled-forward": "committed a transaction whose locks had expired",
     "locks.rolled-back": "rolled back a transaction whose locks had expired",
+    rollback: "rolled back entries that the primary lacks",
+    "primary.stepped-down": "stepped down as primary",
+    "attempt.failed": "activity attempt failed",
+    "schedule.missed": "dropped scheduled times outside the catch-up window",
     "job.redelivered": "redelivered a job",
     "job.duplicated": "job took effect twice",
     "effect.stale": "accepted a write with an outdated fencing token",
@@ -86,6 +92,9 @@ const messages: { readonly [Each in Level]: { readonly [event: string]: string }
   debug: {
     "entry.committed": "committed an entry",
     updated: "updated",
+    "read.served": "served a read",
+    "replica.read": "served a read as a replica",
+    "primary.read": "served a read as the primary",
     "hint.kept": "stored a hint",
     "hint.delivered": "delivered a hint",
     "read.repaired": "read repair updated replicas",
@@ -99,7 +108,7 @@ const known = new Map(
 
 /** Events that occur per operation or per measurement. */
 const ROUTINE =
-  /^(job|effect|poll|receive|rumour|siblings|write|transaction|saga|window|batch|watermark)\.|\.(measured|reconciled)$/;
+  /^(job|effect|poll|receive|rumour|siblings|write|transaction|saga|window|batch|watermark|work|attempt|activity)\.|\.(measured|reconciled)$/;
 
 /** Any other event is logged under its own name. The events of a part have its name in front: `config/election.won`. */
 export function messageOf(event: string, otherwise: Level): { readonly level: Level; readonly text: string } {

@@ -6,6 +6,7 @@ import { fieldsOf } from "../stream.ts";
 import { describeCall, describeJob, describeOperation, type Description } from "./conventions.ts";
 import { consumedBy, producedBy, QueueLinks } from "./queues.ts";
 import { attributeOf, attributesOf, markFailed, type Attributes, type Span } from "./span.ts";
+import { WorkflowSpans } from "./workflows.ts";
 
 /** A trace whose spans may still change. */
 export interface OpenTrace {
@@ -45,6 +46,7 @@ export class SpanBuilder {
   readonly #contexts = new Map<number, Context>();
   readonly #flights = new InFlight<Flight>();
   readonly #links = new QueueLinks();
+  readonly #workflows = new WorkflowSpans((span) => this.#output(span));
   /** The latest handler that ran after its operation had completed. */
   #late: Context | undefined;
   #nowNs = 0;
@@ -88,6 +90,7 @@ export class SpanBuilder {
   /** Ends what is still open. */
   finish(): void {
     this.#open.clear();
+    this.#workflows.finish(this.#nowNs);
     this.#setLate(undefined);
   }
 
@@ -245,6 +248,7 @@ export class SpanBuilder {
   #emit(event: TraceEvent): Context | undefined {
     const context = this.contextOf(event.cause);
     const fields = fieldsOf(event.data);
+    this.#workflows.event(event, (operation) => this.#open.get(operation)?.root);
     if (context !== undefined) addEvent(context.span, event.time, event.name, attributesOf(fields));
     const { name: job } = fields;
     return (typeof job === "string" ? this.#onJob(event, job, context) : undefined) ?? context;

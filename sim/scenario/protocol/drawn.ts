@@ -13,7 +13,7 @@ type Kind = "shown" | "shown, several" | "texts" | "inner" | "inner, or true" | 
 type KindsOf<What> = { readonly [Name in keyof Required<What>]: Kind };
 
 const kinds: {
-  readonly [What in "replicas" | "log" | "queue" | "partitions" | "links" | "roles"]: KindsOf<NonNullable<Drawn[What]>>;
+  readonly [What in "replicas" | "log" | "queue" | "partitions" | "workflows" | "links" | "roles"]: KindsOf<NonNullable<Drawn[What]>>;
 } = {
   replicas: { field: "shown, several", value: "inner", version: "inner, or true", siblings: "boolean" },
   log: { field: "shown", safe: "shown", readers: "shown" },
@@ -27,6 +27,7 @@ const kinds: {
     groups: "shown",
     offsets: "shown",
   },
+  workflows: { field: "shown" },
   links: { field: "shown", without: "shown" },
   roles: { first: "text", others: "text", last: "text" },
 };

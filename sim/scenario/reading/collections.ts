@@ -174,7 +174,7 @@ export function defaultOf(shape: FileShape): unknown {
   if (shape.type === "either") return defaultOf(shape.map) ?? defaultOf(shape.scalar);
   if (shape.type === "nodes") return numbered(shape.default);
   if (shape.type === "fields") {
-    if ((shape.required ?? []).length > 0 || (shape.oneOf ?? []).length > 0) return undefined;
+    if (shape.optional === true || (shape.required ?? []).length > 0 || (shape.oneOf ?? []).length > 0) return undefined;
     const held: Held = {};
     addDefaults(shape, held, new Set());
     return held;

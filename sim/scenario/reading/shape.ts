@@ -6,7 +6,7 @@ import type { Distribution } from "../../kernel/distribution.ts";
 import type { MetricUnit } from "../../metrics/metric.ts";
 import type { Shape } from "../../protocol.ts";
 
-export type FileShape = Exclude<Shape, { readonly type: "fields" | "distribution" | "either" | "map" }> | FieldsShape | DistributionShape | OwnShape;
+export type FileShape = Exclude<Shape, { readonly type: "fields" | "distribution" | "either" | "map" | "list" }> | FieldsShape | DistributionShape | OwnShape;
 
 /** The shapes that have a type's name. */
 export type ShapeOf<Type extends FileShape["type"]> = OfType<FileShape, Type>;
@@ -22,6 +22,7 @@ export interface DistributionShape {
 export interface FieldsShape {
   readonly type: "fields";
   readonly fields: { readonly [name: string]: FileShape };
+  readonly optional?: boolean;
   readonly required?: readonly string[];
   readonly oneOf?: readonly (readonly string[])[];
   readonly summary?: string;

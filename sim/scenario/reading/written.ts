@@ -23,6 +23,8 @@ export function writtenValue(shape: FileShape, value: unknown): unknown {
       return formatDistribution(value as Distribution);
     case "either":
       return writtenValue(isHeldAsMap(shape.scalar, value) ? shape.map : shape.scalar, value);
+    case "list":
+      return (value as readonly unknown[]).map((item) => writtenValue(shape.of, item));
     case "map":
       return writtenEntries(value as object, () => shape.values);
     case "fields":

@@ -6,6 +6,7 @@ import { eventSchema, TraceEvent } from "../../../sim/trace/event.ts";
 import { EventLookup } from "../../../sim/trace/lookup.ts";
 import { drawingOf, drawnIn } from "../../drawing/drawing.ts";
 import { CLIENTS_TAB, overviewOf, PARTITIONS_TAB } from "../../drawing/partitions.ts";
+import { JOURNAL_TAIL, workflowsIn, WORKFLOWS_TAB } from "../../drawing/workflows.ts";
 import { partingOf } from "../narrative/divergence.ts";
 import type { FieldAt } from "./fields.ts";
 import { NEVER } from "./intervals.ts";
@@ -64,9 +65,13 @@ export class Desk {
     };
   }
 
-  #overview({ field, event }: Want, nodes: readonly (readonly FieldAt[])[]): Pick<Shown, "partitions" | "clients"> {
+  #overview({ field, event }: Want, nodes: readonly (readonly FieldAt[])[]): Pick<Shown, "partitions" | "clients" | "workflows"> {
     const { header } = this.#trace;
     if (field === CLIENTS_TAB) return { clients: header.clients.map((_, at) => this.#index.fields.nodeAt(event, nodes.length + at).map(inFull)) };
+    if (field === WORKFLOWS_TAB) {
+      const journal = nodes.flat().find((one) => one.field === drawnIn(header)?.workflows?.field)?.value;
+      return { workflows: workflowsIn(journal instanceof LogAt ? journal.slice(Math.max(0, journal.length - JOURNAL_TAIL)) : []) };
+    }
     const drawn = field === PARTITIONS_TAB ? drawnIn(header)?.partitions : undefined;
     if (drawn === undefined) return {};
     return { partitions: overviewOf(drawn, header.nodes, nodes.map((of) => new Map(of.map((one) => [one.field, one.value])))) };

@@ -2,7 +2,7 @@
  * What the reader looks at: the moment, the selection, the window of the timeline, whether time runs. Panels read it and
  * tell it what was asked; it says when something changed.
  */
-import { PARTITIONS_TAB } from "../../drawing/partitions.ts";
+import { CLIENTS_TAB } from "../../drawing/partitions.ts";
 import { Axis, type AxisKind } from "../layout/axis.ts";
 import type { Address } from "./address.ts";
 import type { Beat } from "../narrative/beats.ts";
@@ -58,7 +58,7 @@ export class Session {
     this.#speed = speedFor(run.story.typicalFlightNs);
     this.tale = taleOf(run.story, (event) => run.timeOf(event));
     this.isStory = this.tale.isWorthTelling;
-    this.tab = run.overviewTabs.find((tab) => tab === PARTITIONS_TAB) ?? run.story.fields.find((field) => field.shape === "log")?.name ?? run.story.fields.find((field) => field.shape === "record")?.name;
+    this.tab = run.overviewTabs.find((tab) => tab !== CLIENTS_TAB) ?? run.story.fields.find((field) => field.shape === "log")?.name ?? run.story.fields.find((field) => field.shape === "record")?.name;
     this.goTo((this.#opening = openingOf(run)));
     this.showAround(this.event, MESSAGES_AT_FIRST);
     this.#showBeginning();

@@ -1,0 +1,170 @@
+/** The engine's events and metrics. One observer sees the server's durable events and the services' effects together. */
+import type { EventMetric, Observation, Observer } from "../../sim/protocol.ts";
+import type { Outcome } from "./history.ts";
+import { undoOf } from "./plan.ts";
+
+interface Execution {
+  /** By iteration and activity: how often it has taken effect. */
+  readonly effects: Map<string, number>;
+  /** Whether it was cancelled, or has closed without completing. */
+  isAbandoned: boolean;
+}
+
+interface Memory {
+  /** The server's events up to this entry have been counted. */
+  counted: number;
+  readonly executions: Map<number, Execution>;
+  /** By execution, iteration and activity: the nodes that are working on it. */
+  readonly working: Map<string, number[]>;
+}
+
+interface Work {
+  readonly execution: number;
+  readonly iteration: number;
+  readonly step: string;
+  readonly idempotent: boolean;
+}
+
+function executionOf({ executions }: Memory, number: number): Execution {
+  const execution = executions.get(number) ?? { effects: new Map(), isAbandoned: false };
+  executions.set(number, execution);
+  return execution;
+}
+
+const workKey = ({ execution, iteration, step }: Work): string => `${execution}/${iteration}/${step}`;
+
+function onWorkEnded({ working }: Memory, work: Work, at: Observation): void {
+  const nodes = working.get(workKey(work)) ?? [];
+  nodes.splice(nodes.indexOf(at.source), 1);
+  if (nodes.length === 0) working.delete(workKey(work));
+}
+
+function onEffect(memory: Memory, work: Work, at: Observation): void {
+  onWorkEnded(memory, work, at);
+  const { step, iteration, idempotent } = work;
+  const { effects, isAbandoned } = executionOf(memory, work.execution);
+  const count = (effects.get(`${iteration}/${step}`) ?? 0) + 1;
+  effects.set(`${iteration}/${step}`, count);
+  at.emit("effect", { step });
+  if (count > 1) at.emit("effect.repeated", { step });
+  if (count > 1 && !idempotent) at.emit("effect.duplicated", { step });
+  if ((isAbandoned || effects.has(`${iteration}/${undoOf(step)}`)) && !step.startsWith(undoOf(""))) at.emit("effect.late", { step });
+}
+
+type Handler = (memory: Memory, fields: any, at: Observation) => void;
+
+/** Passes over an event that the server repeats after a crash. */
+const once =
+  (handler: Handler): Handler =>
+  (memory, fields, at) => {
+    if (fields.entry <= memory.counted) return;
+    memory.counted = fields.entry;
+    handler(memory, fields, at);
+  };
+
+const counting = (event: string): Handler => once((_, fields, at) => at.emit(event, fields));
+
+const observer: Observer<Memory> = {
+  begin: () => ({ counted: -1, executions: new Map(), working: new Map() }),
+  onEvent: {
+    "workflow.started": once((memory, fields, at) => {
+      if (fields.reason === "continued") return;
+      executionOf(memory, fields.execution).isAbandoned = false;
+      at.emit("execution.opened", fields);
+      at.emit(fields.reason === "redriven" ? "execution.redriven" : "execution.started");
+      if (fields.tick !== undefined) at.emit("tick.started");
+    }),
+    "workflow.cancel-requested": once((memory, { execution }) => void (executionOf(memory, execution).isAbandoned = true)),
+    "workflow.closed": once((memory, fields, at) => {
+      at.emit(`execution.${fields.outcome}`);
+      if (fields.outcome === "continued") return;
+      executionOf(memory, fields.execution).isAbandoned ||= fields.outcome !== "completed";
+      if (fields.outcome !== "dead-lettered") at.emit("execution.closed", fields);
+    }),
+    "workflow.stuck": counting("execution.stuck"),
+    "attempt.started": counting("attempt.counted"),
+    "attempt.failed": counting("attempt.lost"),
+    "activity.failed": counting("activity.exhausted"),
+    "schedule.skipped": counting("tick.skipped"),
+    "schedule.missed": counting("tick.missed"),
+    "work.began"({ working }, work: Work, at) {
+      const others = working.get(workKey(work)) ?? [];
+      if (others.length > 0) at.emit("work.overlapped", { step: work.step });
+      working.set(workKey(work), [...others, at.source]);
+    },
+    "work.took-effect": onEffect,
+    "work.failed": onWorkEnded,
+    "work.aborted": onWorkEnded,
+  },
+  onCrash({ working }, { source }) {
+    for (const [key, nodes] of working) working.set(key, nodes.filter((node) => node !== source));
+  },
+};
+
+const derived = (event: string, summary: string, more: Partial<EventMetric> = {}): EventMetric => ({ event, summary, derivedBy: observer, ...more });
+const ended = (outcome: Outcome, summary: string, more?: Partial<EventMetric>): EventMetric => derived(`execution.${outcome}`, summary, more);
+const level = (field: string, summary: string): EventMetric => ({ event: "workflows.measured", field, kind: "gauge", gauge: "shared", unit: "count", harm: "values", summary });
+
+const harm = { harm: true } as const;
+const byStep = { by: ["step"] } as const;
+const amount = { kind: "amount", field: "count", unit: "count" } as const;
+
+export const metrics: { readonly [name: string]: EventMetric } = {
+  "workflows.started": derived("execution.started", "Workflows that were started, not counting redrives and continue-as-new."),
+  "workflows.completed": ended("completed", "Workflows that ran all their steps."),
+  "workflows.compensated": ended("compensated", "Workflows in which a step failed for good, and whose completed steps were undone.", harm),
+  "workflows.deadLettered": ended("dead-lettered", "Times that a workflow went to the dead-letter queue, because a step or a compensation failed for good.", harm),
+  "workflows.redriven": derived("execution.redriven", "Times that a workflow was restarted from the dead-letter queue."),
+  "workflows.canceled": ended("canceled", "Workflows that closed after a cancellation."),
+  "workflows.terminated": ended("terminated", "Workflows that were terminated, without compensation."),
+  "workflows.timedOut": ended("timed-out", "Workflows that reached `executionTimeout`, without compensation.", harm),
+  "workflows.continued": ended("continued", "Times that a workflow continued as new."),
+  "workflows.stalls": derived("execution.stuck", "Times that a workflow became stuck.", harm),
+  "workflows.stuck": level("stuck", "Open workflows that fail to replay, or have made no progress for `stuckAfter`."),
+  "workflows.open": level("open", "Open workflows."),
+  deadLetters: level("deadLetters", "Workflows in the dead-letter queue."),
+  backlog: level("backlog", "Tasks that wait for a worker."),
+  "workflow.time": derived("execution.closed", "End-to-end latency: from a workflow's start until it closes. A dead-lettered one counts as open until a redrive closes it.", {
+    kind: "interval",
+    start: "execution.opened",
+    key: "execution",
+    unit: "duration",
+    harm: "values",
+  }),
+  attempts: derived("attempt.counted", "Attempts that workers took, by activity.", byStep),
+  "attempts.failed": derived("attempt.lost", "Attempts that failed or timed out, by activity.", { ...byStep, ...harm }),
+  "activities.failed": derived("activity.exhausted", "Activities that failed or timed out for good.", { ...byStep, ...harm }),
+  effects: derived("effect", "Attempts that took effect, by activity. A compensation is named `undo-STEP`.", byStep),
+  "effects.repeated": derived("effect.repeated", "Effects of an activity that had already taken effect in its workflow.", { ...byStep, ...harm }),
+  "effects.duplicated": derived("effect.duplicated", "The repeated effects of activities that are not idempotent.", { ...byStep, ...harm }),
+  "effects.overlapping": derived("work.overlapped", "Attempts that began while an earlier one of the same activity was still running.", { ...byStep, ...harm }),
+  "effects.late": derived("effect.late", "Effects of a step after its workflow was cancelled or had failed, or after its compensation.", { ...byStep, ...harm }),
+  "schedule.started": derived("tick.started", "Scheduled times that started a workflow."),
+  "schedule.skipped": derived("tick.skipped", "Scheduled times that the overlap policy dropped.", amount),
+  "schedule.missed": derived("tick.missed", "Scheduled times that were older than `catchupWindow`.", { ...amount, ...harm }),
+};
+
+export const events = {
+  "workflow.started": "A run starts. workflow: its id; reason: continued or redriven, if it is not the first.",
+  "workflow.signaled": "A signal enters a history. workflow, step.",
+  "workflow.cancel-requested": "A cancellation request enters a history. workflow.",
+  "workflow.stuck": "A workflow fails to replay, or has made no progress for `stuckAfter`. workflow, reason.",
+  "workflow.closed": "A run closes. workflow, outcome.",
+  "workflows.measured": "The server's counts have changed. open, stuck, backlog, deadLetters.",
+  "activity.scheduled": "A workflow schedules an activity. workflow, step.",
+  "activity.completed": "An activity completes. workflow, step, attempt.",
+  "activity.failed": "An activity fails or times out for good. workflow, step, attempt, reason.",
+  "activity.canceled": "An activity ends because it was cancelled. workflow, step.",
+  "attempt.started": "A worker takes an attempt. workflow, step, attempt, worker; duration: how long it waited for one.",
+  "attempt.failed": "An attempt fails or times out. workflow, step, attempt, reason.",
+  "timer.started": "A workflow starts a durable timer. workflow, step, duration.",
+  "timer.fired": "A durable timer fires. workflow, step.",
+  "timer.canceled": "A workflow cancels a timer. workflow, step.",
+  "schedule.skipped": "The overlap policy drops scheduled times. tick: the number of the first; count.",
+  "schedule.missed": "Scheduled times are older than the catch-up window. tick, count.",
+  "signal.acknowledged": "A client learns that the server has its signal. workflow.",
+  "work.began": "A service or a worker begins an attempt's work. workflow, step, attempt.",
+  "work.took-effect": "An attempt takes effect. workflow, step, attempt.",
+  "work.failed": "An attempt's work fails without an effect. workflow, step, attempt.",
+  "work.aborted": "An attempt's work stops, because a heartbeat's reply said so. workflow, step, attempt.",
+};

@@ -1,0 +1,145 @@
+/** Starting, changing and closing a run. A change, its tasks and its next wake-up are stored together. */
+import { isResult, type Carry, type Event } from "../history.ts";
+import type { Context, Run, State } from "../state.ts";
+import { earliest, isWaitingNormally } from "./deadlines.ts";
+
+/** Adds to the journal, but not to the run's history. */
+export function record(state: State, { run, execution, workflow }: Pick<Run, "run" | "execution" | "workflow">, event: Event, ctx: Context): void {
+  state.journal = state.journal.append({ ...event, run, execution, workflow, at: ctx.now });
+}
+
+export function append(state: State, run: Run, event: Event, ctx: Context): void {
+  run.history = [...run.history, state.journal.length];
+  record(state, run, event, ctx);
+  if (event.type !== "WorkflowTaskCompleted") return;
+  run.progressAt = ctx.now;
+  if (run.isStuck) record(state, run, { type: "Unstuck" }, ctx);
+  run.isStuck = false;
+}
+
+export function markStuck(state: State, run: Run, reason: string, ctx: Context): void {
+  if (!run.isStuck) record(state, run, { type: "Stuck", reason }, ctx);
+  run.isStuck = true;
+}
+
+/** An event from outside the workflow's code. It must not come between a workflow task's start and its commands. */
+export function deliver(state: State, run: Run, event: Event, ctx: Context): void {
+  run.arrivals += 1;
+  const numbered = { ...event, arrival: run.arrivals };
+  if (run.task?.status === "started") run.buffer = [...run.buffer, numbered];
+  else append(state, run, numbered, ctx);
+}
+
+/** Returns whether any event was buffered. Activity results go last, as in Temporal. */
+export function flush(state: State, run: Run, ctx: Context): boolean {
+  const { buffer } = run;
+  run.buffer = [];
+  for (const event of [...buffer.filter((one) => !isResult(one)), ...buffer.filter(isResult)]) append(state, run, event, ctx);
+  return buffer.length > 0;
+}
+
+export function scheduleTask(state: State, run: Run, ctx: Context): void {
+  if (run.task !== null) return;
+  run.task = { status: "ready", attempt: 1, at: ctx.now, number: 0 };
+  append(state, run, { type: "WorkflowTaskScheduled" }, ctx);
+}
+
+interface Start extends Pick<Event, "request" | "tick" | "reason"> {
+  readonly workflow: string;
+  readonly execution?: number;
+  readonly carry?: Carry;
+  /** For continue-as-new: the execution's deadline. */
+  readonly deadline?: number | null;
+}
+
+export function startRun(state: State, { workflow, execution, deadline, ...event }: Start, ctx: Context): void {
+  const { executionTimeout } = ctx.options;
+  const number = (state.runCount += 1);
+  const run: Run = {
+    run: number,
+    execution: execution ?? number,
+    workflow,
+    deadline: deadline ?? (executionTimeout === undefined ? null : ctx.now + executionTimeout),
+    isContinued: event.reason === "continued",
+    history: [],
+    buffer: [],
+    arrivals: 0,
+    task: null,
+    tasksStarted: 0,
+    activities: [],
+    timers: [],
+    isCancelRequested: false,
+    progressAt: ctx.now,
+    isStuck: false,
+    wakeAt: null,
+    outcome: null,
+  };
+  state.latest = state.latest.set(workflow, { run: number, outcome: null });
+  append(state, run, { type: "WorkflowExecutionStarted", ...event }, ctx);
+  scheduleTask(state, run, ctx);
+  store(state, undefined, run, ctx);
+}
+
+/** `event` has the outcome. A forced close fails a running workflow task, so that what was buffered is kept. */
+export function closeRun(state: State, run: Run, event: Event, ctx: Context): void {
+  const { outcome = "completed", carry } = event;
+  const { execution, workflow, deadline } = run;
+  if (run.task?.status === "started" && run.task.attempt === 1) append(state, run, { type: "WorkflowTaskFailed", reason: outcome }, ctx);
+  flush(state, run, ctx);
+  append(state, run, event, ctx);
+  run.outcome = outcome;
+  state.latest = state.latest.set(workflow, { run: run.run, outcome });
+  if (carry === undefined) return;
+  if (outcome === "continued") startRun(state, { workflow, execution, deadline, carry, reason: "continued" }, ctx);
+  else state.deadLetters = state.deadLetters.set(run.run, { execution, workflow, carry });
+}
+
+/** Does nothing if the run has closed. */
+export function changeRun(state: State, number: number | undefined, ctx: Context, change: (run: Run) => void): void {
+  const before = number === undefined ? undefined : state.runs.get(number);
+  if (before === undefined) return;
+  const run = { ...before, progressAt: isWaitingNormally(before) ? ctx.now : before.progressAt };
+  change(run);
+  store(state, before, run, ctx);
+}
+
+export const openRunOf = ({ latest }: State, workflow: string): number | undefined =>
+  latest.get(workflow)?.outcome === null ? latest.get(workflow)?.run : undefined;
+
+/** Sorts by time, then by run. Clocks may be negative. */
+const queueKey = (at: number, run: number, id: number): string =>
+  `${String(Math.floor(at / 1000) + 1e14).padStart(15, "0")}/${String(run).padStart(8, "0")}/${String(id).padStart(4, "0")}`;
+
+/** Adds a run's tasks to the queues, or removes them. */
+export function index(state: State, run: Run, isAdded: boolean): void {
+  state.stuck += run.isStuck ? (isAdded ? 1 : -1) : 0;
+  if (run.task?.status === "ready") {
+    const key = queueKey(run.task.at, run.run, 0);
+    state.readyWorkflows = isAdded ? state.readyWorkflows.set(key, run.run) : state.readyWorkflows.delete(key);
+  }
+  for (const { id, at, status } of run.activities) {
+    if (status !== "ready") continue;
+    const key = queueKey(at, run.run, id);
+    state.readyActivities = isAdded ? state.readyActivities.set(key, { run: run.run, id }) : state.readyActivities.delete(key);
+  }
+}
+
+const readyTasks = (run: Run | undefined) => [run?.task, ...(run?.activities ?? [])].filter((task) => task?.status === "ready");
+
+function store(state: State, before: Run | undefined, run: Run, ctx: Context): void {
+  if (before !== undefined) index(state, before, false);
+  if (run.outcome !== null) {
+    state.runs = state.runs.delete(run.run);
+    return ctx.cancelTimer("run", String(run.run));
+  }
+  run.wakeAt = earliest(ctx.rules.deadlinesOf(run, state.settings))?.at ?? null;
+  state.runs = state.runs.set(run.run, run);
+  index(state, run, true);
+  state.hasNewTasks ||= readyTasks(run).some((task) => !readyTasks(before).includes(task));
+  if (run.wakeAt !== before?.wakeAt) setWakeUp(run, ctx);
+}
+
+export function setWakeUp({ run, wakeAt }: Run, ctx: Context): void {
+  if (wakeAt === null) ctx.cancelTimer("run", String(run));
+  else ctx.setTimer("run", Math.max(0, wakeAt - ctx.now), String(run));
+}

@@ -1,0 +1,58 @@
+/** Schedules: the catch-up window after downtime, and the overlap policies. */
+import type { ScheduleOptions } from "../options.ts";
+import type { Context, State } from "../state.ts";
+import { cancel, terminate } from "./requests.ts";
+import { openRunOf, record, startRun } from "./runs.ts";
+
+const SCHEDULE = { run: 0, execution: 0, workflow: "schedule" };
+
+export function setScheduleTimer({ schedule }: State, ctx: Context): void {
+  const { every = 0, count = Infinity } = ctx.options.schedule ?? {};
+  if (schedule.next !== null && schedule.next <= count) ctx.setTimer("schedule", Math.max(0, schedule.next * every - ctx.now));
+}
+
+/** After downtime several times are due at once. The policy applies to them in order. */
+export function onScheduleTimer(state: State, ctx: Context): void {
+  const options = ctx.options.schedule as ScheduleOptions;
+  const { every, count = Infinity, catchupWindow } = options;
+  const first = state.schedule.next as number;
+  const last = Math.min(count, Math.floor(ctx.now / every));
+  const oldest = catchupWindow === undefined ? first : Math.min(last + 1, Math.max(first, Math.ceil((ctx.now - catchupWindow) / every)));
+  if (oldest > first) record(state, SCHEDULE, { type: "ScheduleMissed", tick: first, count: oldest - first }, ctx);
+  const due = Array.from({ length: Math.max(0, last - oldest + 1) }, (_, offset) => oldest + offset);
+  const next = ctx.rules.nextTick(first, Math.max(first, last + 1));
+  state.schedule = { ...state.schedule, next, buffer: [...state.schedule.buffer, ...due] };
+  setScheduleTimer(state, ctx);
+}
+
+function start(state: State, tick: number, ctx: Context): void {
+  const workflow = `scheduled-${tick}`;
+  startRun(state, { workflow, tick }, ctx);
+  state.schedule = { ...state.schedule, running: [...state.schedule.running, workflow] };
+}
+
+function skip(state: State, ticks: readonly number[], ctx: Context): void {
+  for (let at = 0, end = 1; at < ticks.length; at = end, end += 1) {
+    while (ticks[end] === ticks[end - 1]! + 1) end += 1;
+    record(state, SCHEDULE, { type: "ScheduleSkipped", tick: ticks[at] as number, count: end - at }, ctx);
+  }
+}
+
+/** Called after every change, because the end of a workflow may release a buffered start. */
+export function startBuffered(state: State, ctx: Context): void {
+  if (state.schedule.buffer.length === 0) return;
+  const { overlap } = ctx.options.schedule as ScheduleOptions;
+  const replaces = overlap === "cancel-other" || overlap === "terminate-other";
+  if (replaces) {
+    for (const workflow of state.schedule.running)
+      (overlap === "cancel-other" ? cancel : terminate)(state, openRunOf(state, workflow), ctx);
+    skip(state, state.schedule.buffer.slice(0, -1), ctx);
+  }
+  const running = state.schedule.running.filter((workflow) => openRunOf(state, workflow) !== undefined);
+  const waiting = replaces ? state.schedule.buffer.slice(-1) : state.schedule.buffer;
+  const starting = overlap === "allow-all" ? waiting.length : running.length === 0 ? 1 : 0;
+  const kept = waiting.slice(starting, starting + ctx.rules.bufferSize(overlap));
+  state.schedule = { ...state.schedule, running, buffer: kept };
+  for (const tick of waiting.slice(0, starting)) start(state, tick, ctx);
+  skip(state, waiting.slice(starting + kept.length), ctx);
+}

@@ -1,0 +1,139 @@
+/** The server's handlers. Each changes runs, commits, and only then responds. */
+import { SortedMap, type ClientId, type NodeId, type Request } from "../../../sim/protocol.ts";
+import { slower } from "../plan.ts";
+import { keyOf, type Assignment, type Context, type Of, type Run, type State } from "../state.ts";
+import { activityOf, onActivityReport, startActivity, timeOut, update } from "./activities.ts";
+import { earliest, type Deadline } from "./deadlines.ts";
+import { serveCommand, serveRequest } from "./requests.ts";
+import { changeRun, closeRun, deliver, index, markStuck, scheduleTask, setWakeUp } from "./runs.ts";
+import { onScheduleTimer, setScheduleTimer, startBuffered } from "./schedule.ts";
+import { failWorkflowTask, onWorkflowReport, startWorkflowTask } from "./workflow-tasks.ts";
+
+/** The most workflow tasks in one response to a poll. */
+const MAX_WORKFLOW_TASKS = 100;
+
+const hasTasks = ({ readyWorkflows, readyActivities }: State): boolean => readyWorkflows.size + readyActivities.size > 0;
+
+function commit(state: State, ctx: Context): void {
+  startBuffered(state, ctx);
+  ctx.persist();
+  if (state.journal.length > state.synced) ctx.disk.sync(state.journal.length);
+  state.synced = state.journal.length;
+  if (!state.hasNewTasks) return;
+  state.hasNewTasks = false;
+  notify(state, ctx);
+}
+
+function notify(state: State, ctx: Context): void {
+  if (!hasTasks(state)) return;
+  ctx.setTimer("notify", state.resendAfter);
+  for (const worker of state.workers) ctx.send(worker, { type: "TasksAvailable", hasWorkflowTasks: state.readyWorkflows.size > 0 });
+}
+
+export function onNotifyTimer(state: State, ctx: Context): void {
+  state.resendAfter = slower(state.resendAfter);
+  notify(state, ctx);
+}
+
+/** Timers and queues are rebuilt from the stored runs. */
+export function startServer(state: State, ctx: Context): void {
+  const runs = [...state.runs.values()].map((run) => ctx.rules.reload(run, state.settings));
+  state.runs = SortedMap.of<number, Run>().setAll(runs.map((run) => [run.run, run] as const));
+  for (const run of runs) {
+    index(state, run, true);
+    setWakeUp(run, ctx);
+  }
+  setScheduleTimer(state, ctx);
+  state.synced = -1;
+  state.hasNewTasks = true;
+  commit(state, ctx);
+}
+
+export function onRequest(state: State, request: Of<"Request">, client: ClientId, ctx: Context): void {
+  const response = serveRequest(state, request, ctx);
+  commit(state, ctx);
+  ctx.send(client, { type: "Response", operation: request.operation, response });
+}
+
+export function onCommand(state: State, request: Request, ctx: Context): void {
+  if (state.role !== "server") return ctx.reply(request, { type: "redirect", to: state.server });
+  const { error } = serveCommand(state, request, ctx);
+  commit(state, ctx);
+  ctx.reply(request, error === undefined ? { type: "ok" } : { type: "fail", error: "no such workflow" });
+}
+
+export function onPoll(state: State, { poll, slots }: Of<"Poll">, worker: NodeId, ctx: Context): void {
+  const last = state.polls[worker];
+  if (last !== undefined && poll <= last.poll) return ctx.send(worker, last);
+  const tasks: Assignment[] = [];
+  for (let count = 0; count < MAX_WORKFLOW_TASKS && state.readyWorkflows.size > 0; count += 1)
+    changeRun(state, state.readyWorkflows.first()?.[1], ctx, (run) => void tasks.push(startWorkflowTask(state, run, ctx)));
+  for (let count = 0; count < slots && state.readyActivities.size > 0; count += 1) {
+    const { run: number, id } = state.readyActivities.first()![1];
+    changeRun(state, number, ctx, (run) => void tasks.push(startActivity(state, run, activityOf(run, id)!, worker, ctx)));
+  }
+  state.resendAfter = ctx.options.connectTimeout;
+  state.hasNewTasks ||= state.readyWorkflows.size > 0;
+  if (hasTasks(state)) ctx.setTimer("notify", state.resendAfter);
+  else ctx.cancelTimer("notify");
+  commit(state, ctx);
+  ctx.send(worker, (state.polls[worker] = { type: "Tasks", poll, tasks }));
+}
+
+export function onRespond(state: State, { report }: Of<"Respond">, worker: NodeId, ctx: Context): void {
+  changeRun(state, report.run, ctx, (run) => (report.id === 0 ? onWorkflowReport : onActivityReport)(state, run, report, ctx));
+  commit(state, ctx);
+  ctx.send(worker, { type: "Responded", key: keyOf(report), hasTasks: hasTasks(state) });
+}
+
+export function onHeartbeat(state: State, { token }: Of<"Heartbeat">, worker: NodeId, ctx: Context): void {
+  let mayContinue = false;
+  changeRun(state, token.run, ctx, (run) => {
+    const activity = activityOf(run, token.id);
+    if (activity?.status !== "started" || activity.attempt !== token.attempt) return;
+    update(run, activity, { heartbeatAt: ctx.now });
+    mayContinue = !activity.isCancelRequested;
+  });
+  commit(state, ctx);
+  if (!mayContinue) ctx.send(worker, { type: "StopActivity", key: keyOf(token) });
+}
+
+export function onRunTimer(state: State, ctx: Context, key: string): void {
+  changeRun(state, Number(key), ctx, (run) => {
+    while (run.outcome === null) {
+      const due = earliest(ctx.rules.deadlinesOf(run, state.settings));
+      if (due === undefined || due.at > ctx.now) return;
+      expire(state, run, due, ctx);
+    }
+  });
+  // The timer fires early if the clock was set back.
+  const run = state.runs.get(Number(key));
+  if (run !== undefined) setWakeUp(run, ctx);
+  commit(state, ctx);
+}
+
+function expire(state: State, run: Run, { kind, id }: Deadline, ctx: Context): void {
+  switch (kind) {
+    case "execution":
+      return closeRun(state, run, { type: "WorkflowExecutionTimedOut", outcome: "timed-out" }, ctx);
+    case "stuck":
+      return markStuck(state, run, "no progress", ctx);
+    case "task-timeout":
+      return failWorkflowTask(state, run, { type: "WorkflowTaskTimedOut" }, ctx);
+    case "task-retry":
+      return void (run.task = run.task && { ...run.task, status: "ready" });
+    case "retry":
+      return update(run, activityOf(run, id)!, { status: "ready" });
+    case "timer":
+      deliver(state, run, { type: "TimerFired", id, step: run.timers.find((timer) => timer.id === id)!.step }, ctx);
+      run.timers = run.timers.filter((timer) => timer.id !== id);
+      return scheduleTask(state, run, ctx);
+    default:
+      return timeOut(state, run, activityOf(run, id)!, kind, ctx);
+  }
+}
+
+export function onSchedule(state: State, ctx: Context): void {
+  onScheduleTimer(state, ctx);
+  commit(state, ctx);
+}

@@ -1,0 +1,39 @@
+/** A service does an activity's work. It goes on when the attempt times out, unless its caller aborts it. */
+import { sample, type NodeId } from "../../../sim/protocol.ts";
+import { DEFAULT_DURATION, random } from "../plan.ts";
+import { keyOf, type ActivityTask, type Context, type Of, type State } from "../state.ts";
+
+function fieldsOf({ plan }: State, { execution, workflow, iteration, step, attempt }: ActivityTask) {
+  return { execution, workflow, iteration, step, attempt, idempotent: plan.activities[step]?.idempotent === true };
+}
+
+/** Undefined for a message that the network has duplicated. */
+export function beginWork(state: State, task: ActivityTask, caller: NodeId, ctx: Context): Of<"Accepted"> | undefined {
+  const key = keyOf(task);
+  if (state.calls.has(key)) return undefined;
+  const { duration: distribution } = state.plan.activities[task.step] ?? {};
+  const duration = distribution === undefined ? DEFAULT_DURATION : sample(ctx, distribution);
+  state.calls = state.calls.set(key, { task, caller });
+  ctx.setTimer("work", duration, key);
+  ctx.emit("work.began", fieldsOf(state, task));
+  return { type: "Accepted", key, duration };
+}
+
+/** The effect happens at the end of the work. */
+export function endWork(state: State, key: string, ctx: Context): { caller: NodeId; reply: Of<"Returned"> } {
+  const { task, caller } = state.calls.get(key)!;
+  const { failureRate = 0, nonRetryableRate = 0 } = state.plan.activities[task.step] ?? {};
+  const chance = failureRate + nonRetryableRate > 0 ? random(ctx) : 1;
+  const error = chance < failureRate ? "error" : chance < failureRate + nonRetryableRate ? "non-retryable" : null;
+  state.calls = state.calls.set(key, null);
+  ctx.emit(error === null ? "work.took-effect" : "work.failed", fieldsOf(state, task));
+  return { caller, reply: { type: "Returned", key, error } };
+}
+
+export function abortWork(state: State, key: string, ctx: Context): void {
+  const call = state.calls.get(key);
+  state.calls = state.calls.set(key, null);
+  if (!call) return;
+  ctx.cancelTimer("work", key);
+  ctx.emit("work.aborted", fieldsOf(state, call.task));
+}
