@@ -1,5 +1,13 @@
 /** A client starts workflows, and later sends their signals and cancellations. It retries each request. */
-import { defineClient, sample, seconds, SortedMap, type ClientCtx, type NodeId, type Operation } from "../../sim/protocol.ts";
+import {
+  defineClient,
+  sample,
+  seconds,
+  SortedMap,
+  type ClientCtx,
+  type NodeId,
+  type Operation,
+} from "../../sim/protocol.ts";
 import type { Options } from "./options.ts";
 import { planOf, random, rolesOf, slower } from "./plan.ts";
 import type { Rules } from "./rules.ts";
@@ -7,7 +15,10 @@ import type { Message, Of } from "./state.ts";
 
 interface Client {
   readonly server: NodeId;
-  pending: SortedMap<number, { readonly operation: Operation; readonly request: Of<"Request">; readonly retryAfter: number }>;
+  pending: SortedMap<
+    number,
+    { readonly operation: Operation; readonly request: Of<"Request">; readonly retryAfter: number }
+  >;
 }
 
 type Timer = "retry" | "signal" | "cancel";
@@ -16,9 +27,18 @@ type Context = ClientCtx<Message, Timer, Options, Rules>;
 /** The first retry comes after this share of `connectTimeout`, so that it fits into the workload's timeout. */
 const FIRST_RETRY = 0.25;
 
-function send(client: Client, operation: Operation, target: Pick<Of<"Request">, "workflow" | "step">, ctx: Context): void {
+function send(
+  client: Client,
+  operation: Operation,
+  target: Pick<Of<"Request">, "workflow" | "step">,
+  ctx: Context,
+): void {
   const request: Of<"Request"> = { type: "Request", operation: operation.operation, f: operation.f, ...target };
-  client.pending = client.pending.set(request.operation, { operation, request, retryAfter: Math.ceil(FIRST_RETRY * ctx.options.connectTimeout) });
+  client.pending = client.pending.set(request.operation, {
+    operation,
+    request,
+    retryAfter: Math.ceil(FIRST_RETRY * ctx.options.connectTimeout),
+  });
   attempt(client, ctx, String(request.operation));
 }
 
@@ -50,8 +70,10 @@ function onResponse(client: Client, { operation: number, response }: Of<"Respons
 function planRequests(start: string, ctx: Context): void {
   const { steps, iterations, cancelRate, cancelAfter } = ctx.options;
   for (const [name, { signal }] of Object.entries(steps))
-    if (signal !== undefined && random(ctx) < signal.sentRate) ctx.setTimer("signal", sample(ctx, signal.sentAfter), `${start} ${name} ${iterations}`);
-  if (cancelRate > 0 && random(ctx) < cancelRate) ctx.setTimer("cancel", cancelAfter === undefined ? seconds(1) : sample(ctx, cancelAfter), start);
+    if (signal !== undefined && random(ctx) < signal.sentRate)
+      ctx.setTimer("signal", sample(ctx, signal.sentAfter), `${start} ${name} ${iterations}`);
+  if (cancelRate > 0 && random(ctx) < cancelRate)
+    ctx.setTimer("cancel", cancelAfter === undefined ? seconds(1) : sample(ctx, cancelAfter), start);
 }
 
 export const client = defineClient<Client, Message, Timer, Options, Rules>({
@@ -70,7 +92,8 @@ export const client = defineClient<Client, Message, Timer, Options, Rules>({
       const [start, workflow = "", step = "", left] = key.split(" ");
       send(state, ctx.invoke("signal", workflow, step), { workflow, step }, ctx);
       const { sentAfter } = ctx.options.steps[step]!.signal!;
-      if (Number(left) > 1) ctx.setTimer("signal", sample(ctx, sentAfter), `${start} ${workflow} ${step} ${Number(left) - 1}`);
+      if (Number(left) > 1)
+        ctx.setTimer("signal", sample(ctx, sentAfter), `${start} ${workflow} ${step} ${Number(left) - 1}`);
     },
     cancel(state, ctx, key) {
       const [, workflow = ""] = key.split(" ");

@@ -13,7 +13,11 @@ export type CommandType =
   | "WorkflowExecutionCanceled"
   | "WorkflowExecutionContinuedAsNew";
 
-export type ResultType = "ActivityTaskCompleted" | "ActivityTaskFailed" | "ActivityTaskTimedOut" | "ActivityTaskCanceled";
+export type ResultType =
+  | "ActivityTaskCompleted"
+  | "ActivityTaskFailed"
+  | "ActivityTaskTimedOut"
+  | "ActivityTaskCanceled";
 
 export type EventType =
   | CommandType
@@ -32,9 +36,22 @@ export type EventType =
   | "TimerFired";
 
 /** As in Temporal, retries add no history events. The journal records them for metrics, exports and the replay. */
-export type RecordType = "AttemptStarted" | "AttemptFailed" | "Stuck" | "Unstuck" | "ScheduleSkipped" | "ScheduleMissed";
+export type RecordType =
+  | "AttemptStarted"
+  | "AttemptFailed"
+  | "Stuck"
+  | "Unstuck"
+  | "ScheduleSkipped"
+  | "ScheduleMissed";
 
-export type Outcome = "completed" | "compensated" | "dead-lettered" | "canceled" | "terminated" | "timed-out" | "continued";
+export type Outcome =
+  | "completed"
+  | "compensated"
+  | "dead-lettered"
+  | "canceled"
+  | "terminated"
+  | "timed-out"
+  | "continued";
 
 /** What a run passes to the one that continues or redrives it. */
 export type Carry = {
@@ -82,10 +99,17 @@ export type Entry = Event & {
   readonly at: number;
 };
 
-const RESULTS: readonly string[] = ["ActivityTaskCompleted", "ActivityTaskFailed", "ActivityTaskTimedOut", "ActivityTaskCanceled"];
+const RESULTS: readonly string[] = [
+  "ActivityTaskCompleted",
+  "ActivityTaskFailed",
+  "ActivityTaskTimedOut",
+  "ActivityTaskCanceled",
+];
 
 export const isResult = ({ type }: Event): boolean => RESULTS.includes(type);
 
 export const isCommand = ({ type, outcome }: Event): boolean =>
-  ["ActivityTaskScheduled", "ActivityTaskCancelRequested", "TimerStarted", "TimerCanceled", "MarkerRecorded"].includes(type) ||
+  ["ActivityTaskScheduled", "ActivityTaskCancelRequested", "TimerStarted", "TimerCanceled", "MarkerRecorded"].includes(
+    type,
+  ) ||
   (outcome !== undefined && outcome !== "terminated" && outcome !== "timed-out");

@@ -70,7 +70,12 @@ export const workflow = defineProtocol<State, Message, Timer, Options, Rules, Sh
     terminate: which("Closes open workflows at once, without compensation."),
     signal: { type: "text", summary: "Sends the signal of this step to all open workflows." },
   },
-  onCommand: { redrive: server.onCommand, cancel: server.onCommand, terminate: server.onCommand, signal: server.onCommand },
+  onCommand: {
+    redrive: server.onCommand,
+    cancel: server.onCommand,
+    terminate: server.onCommand,
+    signal: server.onCommand,
+  },
   versions: { 2: { summary: "The workers' code with the steps that have `change`.", rules: { version: () => 2 } } },
   refusals: { "already-started": "The workflow id has an open run, or may not be reused." },
   inspect,
@@ -79,7 +84,8 @@ export const workflow = defineProtocol<State, Message, Timer, Options, Rules, Sh
     Request: ({ f, workflow: id, step }) => `${f} ${id}${step === undefined ? "" : ` ${step}`}`,
     Response: ({ response }) => `Response ${response.workflow} ${response.error ?? "ok"}`,
     Poll: ({ slots }) => `Poll with ${slots} free slots`,
-    Tasks: ({ tasks }) => `Tasks ${tasks.map((task) => ("step" in task ? task.step : "workflow task")).join(", ") || "none"}`,
+    Tasks: ({ tasks }) =>
+      `Tasks ${tasks.map((task) => ("step" in task ? task.step : "workflow task")).join(", ") || "none"}`,
     Respond: ({ report }) => `Respond ${report.result}`,
     Call: ({ task }) => `Call ${task.step} for ${task.workflow}, attempt ${task.attempt}`,
     Returned: ({ error }) => `Returned ${error ?? "ok"}`,

@@ -31,7 +31,8 @@ function overJournal<Memory>(
       for (; server !== undefined && reader.seen < server.reported; reader.seen += 1) {
         const entry = server.journal.at(reader.seen) as Entry;
         const wrong = check(reader.memory, entry, server);
-        if (wrong !== undefined) message ??= `${entry.run === 0 ? "the schedule" : `workflow ${entry.workflow}`} ${wrong}`;
+        if (wrong !== undefined)
+          message ??= `${entry.run === 0 ? "the schedule" : `workflow ${entry.workflow}`} ${wrong}`;
       }
       return message === undefined ? undefined : { message, nodes: [node] };
     },
@@ -45,7 +46,8 @@ const historyGrows: Invariant<Shown, null> = {
   begin: () => null,
   onChange(_, node, view) {
     const [now, before] = [serverAt(node, view), view.before(node) as ServerShown | undefined];
-    if (now === undefined || before === undefined || now.journal.commonPrefix(before.journal) >= before.reported) return undefined;
+    if (now === undefined || before === undefined || now.journal.commonPrefix(before.journal) >= before.reported)
+      return undefined;
     return { message: `${node} lost or changed some of its ${before.reported} durable events`, nodes: [node] };
   },
 };
@@ -63,7 +65,10 @@ const replayIsDeterministic = overJournal(
 );
 
 const oneOpenRun = overJournal(
-  { name: "one open run per id", summary: "A workflow id has at most one open run, and a run at most one started workflow task." },
+  {
+    name: "one open run per id",
+    summary: "A workflow id has at most one open run, and a run at most one started workflow task.",
+  },
   () => ({ open: new Set<string>(), busy: new Set<number>() }),
   ({ open, busy }, { type, workflow, run, outcome }) => {
     if (type === "WorkflowExecutionStarted" && open.has(workflow)) return "was started while it had an open run";
@@ -78,7 +83,10 @@ const oneOpenRun = overJournal(
 
 /** By run and id: the running attempt of an activity that has no outcome yet, or 0 between attempts. */
 const oneOutcome = overJournal(
-  { name: "one outcome per activity", summary: "An activity has at most one outcome, and it completes only by its current attempt." },
+  {
+    name: "one outcome per activity",
+    summary: "An activity has at most one outcome, and it completes only by its current attempt.",
+  },
   () => new Map<string, number>(),
   (current, entry) => {
     const { type, run, id, step, attempt = 0 } = entry;
@@ -89,12 +97,17 @@ const oneOutcome = overJournal(
     const running = current.get(key);
     current.delete(key);
     if (running === undefined) return `has a second outcome for ${step}`;
-    return type === "ActivityTaskCompleted" && running !== attempt ? `completed ${step} by attempt ${attempt}, which had timed out` : undefined;
+    return type === "ActivityTaskCompleted" && running !== attempt
+      ? `completed ${step} by attempt ${attempt}, which had timed out`
+      : undefined;
   },
 );
 
 const arrivalOrder = overJournal(
-  { name: "events keep their order", summary: "Events enter a history in the order they arrived, except that buffered results go last." },
+  {
+    name: "events keep their order",
+    summary: "Events enter a history in the order they arrived, except that buffered results go last.",
+  },
   () => new Map<string, number>(),
   (last, entry) => {
     const { run, arrival, type } = entry;
@@ -107,7 +120,10 @@ const arrivalOrder = overJournal(
 );
 
 const timersFireOnce = overJournal(
-  { name: "timers fire once, on time", summary: "A timer fires at most once, never early by the server's clock, and never after it is cancelled." },
+  {
+    name: "timers fire once, on time",
+    summary: "A timer fires at most once, never early by the server's clock, and never after it is cancelled.",
+  },
   () => new Map<string, number>(),
   (due, { type, run, id, step, at, duration = 0 }) => {
     const key = `${run}/${id}`;
@@ -164,14 +180,20 @@ const tasksAreStored: Invariant<Shown, null> = {
     for (const { after: run } of server?.runs.changes(before) ?? []) {
       const due = run && earliest(deadlinesOf(run, server!.settings));
       if (run === undefined || due === undefined || (run.wakeAt ?? Infinity) <= due.at) continue;
-      return { message: `workflow ${run.workflow} has a pending ${due.kind} deadline, but no task for it`, nodes: [node] };
+      return {
+        message: `workflow ${run.workflow} has a pending ${due.kind} deadline, but no task for it`,
+        nodes: [node],
+      };
     }
     return undefined;
   },
 };
 
 const scheduleFollowsPolicy = overJournal(
-  { name: "schedules follow their policy", summary: "A scheduled time starts at most one run, not before its time, and only as the overlap policy allows." },
+  {
+    name: "schedules follow their policy",
+    summary: "A scheduled time starts at most one run, not before its time, and only as the overlap policy allows.",
+  },
   () => ({ started: new Set<number>(), open: new Set<number>() }),
   ({ started, open }, { type, tick, execution, outcome, at }, { settings: { schedule } }) => {
     if (schedule === undefined) return undefined;
@@ -196,7 +218,8 @@ const scheduleGoesOn: Invariant<Shown, null> = {
     const { overlap } = server?.settings.schedule ?? {};
     if (server === undefined || overlap === undefined) return undefined;
     const { buffer, next } = server.schedule;
-    if (overlap === "buffer-one" && buffer.length > 1) return { message: `${buffer.length} starts wait under buffer-one`, nodes: [node] };
+    if (overlap === "buffer-one" && buffer.length > 1)
+      return { message: `${buffer.length} starts wait under buffer-one`, nodes: [node] };
     return next === null ? { message: "the schedule has no next time", nodes: [node] } : undefined;
   },
 };

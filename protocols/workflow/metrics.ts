@@ -48,7 +48,8 @@ function onEffect(memory: Memory, work: Work, at: Observation): void {
   at.emit("effect", { step });
   if (count > 1) at.emit("effect.repeated", { step });
   if (count > 1 && !idempotent) at.emit("effect.duplicated", { step });
-  if ((isAbandoned || effects.has(`${iteration}/${undoOf(step)}`)) && !step.startsWith(undoOf(""))) at.emit("effect.late", { step });
+  if ((isAbandoned || effects.has(`${iteration}/${undoOf(step)}`)) && !step.startsWith(undoOf("")))
+    at.emit("effect.late", { step });
 }
 
 type Handler = (memory: Memory, fields: any, at: Observation) => void;
@@ -74,7 +75,9 @@ const observer: Observer<Memory> = {
       at.emit(fields.reason === "redriven" ? "execution.redriven" : "execution.started");
       if (fields.tick !== undefined) at.emit("tick.started");
     }),
-    "workflow.cancel-requested": once((memory, { execution }) => void (executionOf(memory, execution).isAbandoned = true)),
+    "workflow.cancel-requested": once(
+      (memory, { execution }) => void (executionOf(memory, execution).isAbandoned = true),
+    ),
     "workflow.closed": once((memory, fields, at) => {
       at.emit(`execution.${fields.outcome}`);
       if (fields.outcome === "continued") return;
@@ -97,24 +100,56 @@ const observer: Observer<Memory> = {
     "work.aborted": onWorkEnded,
   },
   onCrash({ working }, { source }) {
-    for (const [key, nodes] of working) working.set(key, nodes.filter((node) => node !== source));
+    for (const [key, nodes] of working)
+      working.set(
+        key,
+        nodes.filter((node) => node !== source),
+      );
   },
 };
 
-const derived = (event: string, summary: string, more: Partial<EventMetric> = {}): EventMetric => ({ event, summary, derivedBy: observer, ...more });
-const ended = (outcome: Outcome, summary: string, more?: Partial<EventMetric>): EventMetric => derived(`execution.${outcome}`, summary, more);
-const level = (field: string, summary: string): EventMetric => ({ event: "workflows.measured", field, kind: "gauge", gauge: "shared", unit: "count", harm: "values", summary });
+const derived = (event: string, summary: string, more: Partial<EventMetric> = {}): EventMetric => ({
+  event,
+  summary,
+  derivedBy: observer,
+  ...more,
+});
+const ended = (outcome: Outcome, summary: string, more?: Partial<EventMetric>): EventMetric =>
+  derived(`execution.${outcome}`, summary, more);
+const level = (field: string, summary: string): EventMetric => ({
+  event: "workflows.measured",
+  field,
+  kind: "gauge",
+  gauge: "shared",
+  unit: "count",
+  harm: "values",
+  summary,
+});
 
 const harm = { harm: true } as const;
 const byStep = { by: ["step"] } as const;
 const amount = { kind: "amount", field: "count", unit: "count" } as const;
 
 export const metrics: { readonly [name: string]: EventMetric } = {
-  "workflows.started": derived("execution.started", "Workflows that were started, not counting redrives and continue-as-new."),
+  "workflows.started": derived(
+    "execution.started",
+    "Workflows that were started, not counting redrives and continue-as-new.",
+  ),
   "workflows.completed": ended("completed", "Workflows that ran all their steps."),
-  "workflows.compensated": ended("compensated", "Workflows in which a step failed for good, and whose completed steps were undone.", harm),
-  "workflows.deadLettered": ended("dead-lettered", "Times that a workflow went to the dead-letter queue, because a step or a compensation failed for good.", harm),
-  "workflows.redriven": derived("execution.redriven", "Times that a workflow was restarted from the dead-letter queue."),
+  "workflows.compensated": ended(
+    "compensated",
+    "Workflows in which a step failed for good, and whose completed steps were undone.",
+    harm,
+  ),
+  "workflows.deadLettered": ended(
+    "dead-lettered",
+    "Times that a workflow went to the dead-letter queue, because a step or a compensation failed for good.",
+    harm,
+  ),
+  "workflows.redriven": derived(
+    "execution.redriven",
+    "Times that a workflow was restarted from the dead-letter queue.",
+  ),
   "workflows.canceled": ended("canceled", "Workflows that closed after a cancellation."),
   "workflows.terminated": ended("terminated", "Workflows that were terminated, without compensation."),
   "workflows.timedOut": ended("timed-out", "Workflows that reached `executionTimeout`, without compensation.", harm),
@@ -124,24 +159,49 @@ export const metrics: { readonly [name: string]: EventMetric } = {
   "workflows.open": level("open", "Open workflows."),
   deadLetters: level("deadLetters", "Workflows in the dead-letter queue."),
   backlog: level("backlog", "Tasks that wait for a worker."),
-  "workflow.time": derived("execution.closed", "End-to-end latency: from a workflow's start until it closes. A dead-lettered one counts as open until a redrive closes it.", {
-    kind: "interval",
-    start: "execution.opened",
-    key: "execution",
-    unit: "duration",
-    harm: "values",
-  }),
+  "workflow.time": derived(
+    "execution.closed",
+    "End-to-end latency: from a workflow's start until it closes. A dead-lettered one counts as open until a redrive closes it.",
+    {
+      kind: "interval",
+      start: "execution.opened",
+      key: "execution",
+      unit: "duration",
+      harm: "values",
+    },
+  ),
   attempts: derived("attempt.counted", "Attempts that workers took, by activity.", byStep),
   "attempts.failed": derived("attempt.lost", "Attempts that failed or timed out, by activity.", { ...byStep, ...harm }),
-  "activities.failed": derived("activity.exhausted", "Activities that failed or timed out for good.", { ...byStep, ...harm }),
+  "activities.failed": derived("activity.exhausted", "Activities that failed or timed out for good.", {
+    ...byStep,
+    ...harm,
+  }),
   effects: derived("effect", "Attempts that took effect, by activity. A compensation is named `undo-STEP`.", byStep),
-  "effects.repeated": derived("effect.repeated", "Effects of an activity that had already taken effect in its workflow.", { ...byStep, ...harm }),
-  "effects.duplicated": derived("effect.duplicated", "The repeated effects of activities that are not idempotent.", { ...byStep, ...harm }),
-  "effects.overlapping": derived("work.overlapped", "Attempts that began while an earlier one of the same activity was still running.", { ...byStep, ...harm }),
-  "effects.late": derived("effect.late", "Effects of a step after its workflow was cancelled or had failed, or after its compensation.", { ...byStep, ...harm }),
+  "effects.repeated": derived(
+    "effect.repeated",
+    "Effects of an activity that had already taken effect in its workflow.",
+    { ...byStep, ...harm },
+  ),
+  "effects.duplicated": derived("effect.duplicated", "The repeated effects of activities that are not idempotent.", {
+    ...byStep,
+    ...harm,
+  }),
+  "effects.overlapping": derived(
+    "work.overlapped",
+    "Attempts that began while an earlier one of the same activity was still running.",
+    { ...byStep, ...harm },
+  ),
+  "effects.late": derived(
+    "effect.late",
+    "Effects of a step after its workflow was cancelled or had failed, or after its compensation.",
+    { ...byStep, ...harm },
+  ),
   "schedule.started": derived("tick.started", "Scheduled times that started a workflow."),
   "schedule.skipped": derived("tick.skipped", "Scheduled times that the overlap policy dropped.", amount),
-  "schedule.missed": derived("tick.missed", "Scheduled times that were older than `catchupWindow`.", { ...amount, ...harm }),
+  "schedule.missed": derived("tick.missed", "Scheduled times that were older than `catchupWindow`.", {
+    ...amount,
+    ...harm,
+  }),
 };
 
 export const events = {
@@ -155,7 +215,8 @@ export const events = {
   "activity.completed": "An activity completes. workflow, step, attempt.",
   "activity.failed": "An activity fails or times out for good. workflow, step, attempt, reason.",
   "activity.canceled": "An activity ends because it was cancelled. workflow, step.",
-  "attempt.started": "A worker takes an attempt. workflow, step, attempt, worker; duration: how long it waited for one.",
+  "attempt.started":
+    "A worker takes an attempt. workflow, step, attempt, worker; duration: how long it waited for one.",
   "attempt.failed": "An attempt fails or times out. workflow, step, attempt, reason.",
   "timer.started": "A workflow starts a durable timer. workflow, step, duration.",
   "timer.fired": "A durable timer fires. workflow, step.",

@@ -25,7 +25,8 @@ export const mutants: { readonly [name: string]: Mutant & { readonly rules: Part
     summary: "The schedule-to-close timeout is ignored after an activity's first attempt.",
     rules: {
       deadlinesOf: forgetting(
-        ({ kind, id }, { activities }) => kind === "schedule-to-close" && activities.some((one) => one.id === id && one.attempt > 1),
+        ({ kind, id }, { activities }) =>
+          kind === "schedule-to-close" && activities.some((one) => one.id === id && one.attempt > 1),
       ),
     },
   },
@@ -44,7 +45,10 @@ export const mutants: { readonly [name: string]: Mutant & { readonly rules: Part
   "replay-in-scheduling-order": {
     summary: "A replay delivers activity results in the order they were scheduled, not the order they completed.",
     rules: {
-      replayOrder: (events) => [...events.filter((one) => !isResult(one)), ...events.filter(isResult).sort((a, b) => a.id! - b.id!)],
+      replayOrder: (events) => [
+        ...events.filter((one) => !isResult(one)),
+        ...events.filter(isResult).sort((a, b) => a.id! - b.id!),
+      ],
     },
   },
   "old-attempt-accepted": {

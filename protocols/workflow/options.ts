@@ -74,13 +74,19 @@ const activity: { readonly [Name in keyof ActivityOptions]-?: Shape } = {
   scheduleToStart: timeout("How long an attempt may wait for a worker. It is not retried."),
   startToClose: timeout("How long an attempt may run. This or `scheduleToClose` is required."),
   scheduleToClose: timeout("How long all attempts together may take."),
-  heartbeatTimeout: timeout("If set, the activity sends heartbeats, and an attempt times out after this long without one."),
+  heartbeatTimeout: timeout(
+    "If set, the activity sends heartbeats, and an attempt times out after this long without one.",
+  ),
   retry: {
     type: "fields",
     summary: "The retry policy.",
     optional: true,
     fields: {
-      maximumAttempts: { type: "integer", min: 0, summary: "Includes the first: three retries are 4. Default: unlimited." },
+      maximumAttempts: {
+        type: "integer",
+        min: 0,
+        summary: "Includes the first: three retries are 4. Default: unlimited.",
+      },
       initialInterval: timeout("The delay before the first retry. Default: 1s."),
       backoffCoefficient: { type: "number", min: 1, summary: "Multiplies each further delay. Default: 2." },
       maximumInterval: timeout("The longest delay. Default: 100 times the first."),
@@ -93,18 +99,25 @@ const onFailure = (summary: string): Shape => ({ type: "choice", of: ["compensat
 const step: Shape = {
   type: "fields",
   fields: {
-    after: { type: "list", of: { type: "text" }, summary: "The earlier steps that it waits for; [] starts it at once. Default: all of them." },
+    after: {
+      type: "list",
+      of: { type: "text" },
+      summary: "The earlier steps that it waits for; [] starts it at once. Default: all of them.",
+    },
     ...activity,
     compensation: {
       type: "either",
-      summary: "The activity that undoes it. It inherits the step's service, duration, timeouts and idempotence.",
+      summary: "The activity that undoes it, or true. It inherits the step's service, duration, timeouts and idempotence.",
       scalar: { type: "boolean" },
       map: {
         type: "fields",
         optional: true,
         fields: {
           ...activity,
-          evenIfFailed: { type: "boolean", summary: "Also undoes a step that failed, which may still have taken effect." },
+          evenIfFailed: {
+            type: "boolean",
+            summary: "Also undoes a step that failed, which may still have taken effect.",
+          },
         },
       },
     },
@@ -115,12 +128,19 @@ const step: Shape = {
       summary: "Makes the step wait for a signal.",
       required: ["sentAfter"],
       fields: {
-        sentAfter: { type: "distribution", summary: "How long after starting the workflow its client sends the signal." },
+        sentAfter: {
+          type: "distribution",
+          summary: "How long after starting the workflow its client sends the signal.",
+        },
         sentRate: { type: "ratio", default: 1, summary: "The share of workflows that are sent one." },
         timeout: timeout("The step fails if it has waited this long."),
       },
     },
-    change: { type: "choice", of: ["added", "removed"], summary: "What version 2 of the workers' code does to this step." },
+    change: {
+      type: "choice",
+      of: ["added", "removed"],
+      summary: "What version 2 of the workers' code does to this step.",
+    },
   },
 };
 
@@ -136,8 +156,18 @@ export const options: OptionShapes<Options> = {
   onFailure: onFailure(
     "What happens when a step fails for good. Default: compensate if any step has a compensation, and otherwise dead-letter.",
   ),
-  iterations: { type: "integer", min: 1, max: 100_000, default: 1, summary: "How many times a workflow runs its steps." },
-  continueAsNewAfter: { type: "integer", min: 1, summary: "Continues as new after this many iterations. Default: never." },
+  iterations: {
+    type: "integer",
+    min: 1,
+    max: 100_000,
+    default: 1,
+    summary: "How many times a workflow runs its steps.",
+  },
+  continueAsNewAfter: {
+    type: "integer",
+    min: 1,
+    summary: "Continues as new after this many iterations. Default: never.",
+  },
   versioning: {
     type: "choice",
     of: ["none", "patched"],
@@ -150,8 +180,17 @@ export const options: OptionShapes<Options> = {
     required: ["every"],
     fields: {
       every: { type: "duration", min: ms(10), summary: "The interval. The first start is one interval into the run." },
-      overlap: { type: "choice", of: OVERLAPS, default: "skip", summary: "What happens if the previous run is still open." },
-      catchupWindow: { type: "duration", min: seconds(10), summary: "A start that is later than this is dropped. Default: a year." },
+      overlap: {
+        type: "choice",
+        of: OVERLAPS,
+        default: "skip",
+        summary: "What happens if the previous run is still open.",
+      },
+      catchupWindow: {
+        type: "duration",
+        min: seconds(10),
+        summary: "A start that is later than this is dropped. Default: a year.",
+      },
       count: { type: "integer", min: 1, summary: "Ends the schedule after this many scheduled times. Default: never." },
     },
   },
@@ -174,7 +213,10 @@ export const options: OptionShapes<Options> = {
     summary: "Whether a start may use the id of a closed run.",
   },
   cancelRate: { type: "ratio", default: 0, summary: "The share of workflows that their client cancels." },
-  cancelAfter: { type: "distribution", summary: "How long after starting a workflow its client cancels it. Default: 1s." },
+  cancelAfter: {
+    type: "distribution",
+    summary: "How long after starting a workflow its client cancels it. Default: 1s.",
+  },
   waitForCancellation: {
     type: "boolean",
     default: false,
@@ -192,14 +234,16 @@ export const options: OptionShapes<Options> = {
     type: "duration",
     min: ms(1),
     default: seconds(1),
-    summary: "How long a service has to accept a call before the attempt fails. Other messages are resent after as long.",
+    summary:
+      "How long a service has to accept a call before the attempt fails. Other messages are resent after as long.",
   },
   stuckAfter: {
     type: "duration",
     min: ms(1),
     default: seconds(60),
     retention: true,
-    summary: "For `workflows.stuck`: how long a workflow may go without progress, unless it sleeps or runs a first attempt.",
+    summary:
+      "For `workflows.stuck`: how long a workflow may go without progress, unless it sleeps or runs a first attempt.",
   },
 };
 

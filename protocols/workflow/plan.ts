@@ -57,13 +57,20 @@ export function planOf({ steps, onFailure }: Options): Plan {
 
 /** The node `payment`, or the instances `payment-1`, `payment-2`, … */
 export const instancesOf = (service: string, nodes: readonly NodeId[]): NodeId[] =>
-  nodes.filter((node) => node === service || (node.startsWith(`${service}-`) && /^\d+$/.test(node.slice(service.length + 1))));
+  nodes.filter(
+    (node) => node === service || (node.startsWith(`${service}-`) && /^\d+$/.test(node.slice(service.length + 1))),
+  );
 
 export type Role = "server" | "worker" | "service";
 
 /** The server is the node of that name, or else the first. Nodes that steps name are services, and the rest are workers. */
-export function rolesOf({ activities }: Plan, nodes: readonly NodeId[]): { readonly [Each in Role]: readonly NodeId[] } {
-  const named = Object.values(activities).flatMap(({ service }) => (service === undefined ? [] : instancesOf(service, nodes)));
+export function rolesOf(
+  { activities }: Plan,
+  nodes: readonly NodeId[],
+): { readonly [Each in Role]: readonly NodeId[] } {
+  const named = Object.values(activities).flatMap(({ service }) =>
+    service === undefined ? [] : instancesOf(service, nodes),
+  );
   const others = nodes.filter((node) => !named.includes(node));
   const server = instancesOf("server", others)[0] ?? others[0];
   return {

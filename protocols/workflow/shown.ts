@@ -23,5 +23,15 @@ export function inspect(state: State): Shown {
   const { role, journal, reported, runs, schedule, settings } = state;
   if (role !== "server") return role === "worker" ? { role, running: state.running.size } : { role };
   const backlog = state.readyWorkflows.size + state.readyActivities.size;
-  return { role, journal, reported, runs, schedule, settings, open: runs.size, backlog, deadLetters: state.deadLetters.size };
+  return {
+    role,
+    journal,
+    reported,
+    runs,
+    schedule,
+    settings,
+    open: runs.size,
+    backlog,
+    deadLetters: state.deadLetters.size,
+  };
 }

@@ -2,7 +2,8 @@
 import type { Settings, Swarm, SwarmAction, SwarmRandom, SwarmRun, Value } from "../../sim/protocol.ts";
 import type { Options } from "./options.ts";
 
-const maybe = (random: SwarmRandom, probability: number, settings: { [key: string]: Value }) => (random.chance(probability) ? settings : {});
+const maybe = (random: SwarmRandom, probability: number, settings: { [key: string]: Value }) =>
+  random.chance(probability) ? settings : {};
 
 function activity(services: readonly string[], random: SwarmRandom): { [key: string]: Value } {
   return {
@@ -31,13 +32,25 @@ function steps(services: readonly string[], random: SwarmRandom): Value {
   const shape = random.pick([[null], [null, null], [null, null, null], [[], [], ["a"], ["b"]], [[], [], ["a"], ["b"]]]);
   const made = shape.map((after, position) => [
     "abcd"[position],
-    { ...(after && { after }), ...step(services, random), ...maybe(random, 0.05, { change: random.pick(["added", "removed"]) }) },
+    {
+      ...(after && { after }),
+      ...step(services, random),
+      ...maybe(random, 0.05, { change: random.pick(["added", "removed"]) }),
+    },
   ]);
   return Object.fromEntries(made);
 }
 
 function schedule(random: SwarmRandom): Value {
-  const overlap = random.pick(["skip", "buffer-one", "buffer-one", "buffer-all", "cancel-other", "terminate-other", "allow-all"]);
+  const overlap = random.pick([
+    "skip",
+    "buffer-one",
+    "buffer-one",
+    "buffer-all",
+    "cancel-other",
+    "terminate-other",
+    "allow-all",
+  ]);
   const isFrequent = (overlap === "skip" || overlap === "buffer-one") && random.chance(0.5);
   return isFrequent ? { every: "10ms", overlap, count: 200 } : { every: "150ms", overlap, count: 6 };
 }
@@ -45,7 +58,9 @@ function schedule(random: SwarmRandom): Value {
 /** Longer than a hundred times of the most frequent schedule. */
 const serverDown: SwarmAction<Options> = ({ faultsEndMs }, random) => {
   const lengthMs = Math.min(faultsEndMs, random.pick([100, 1100, 1100]));
-  return [{ at: `${random.whole(0, Math.min(500, faultsEndMs - lengthMs))}ms`, for: `${lengthMs}ms`, crash: "role(server)" }];
+  return [
+    { at: `${random.whole(0, Math.min(500, faultsEndMs - lengthMs))}ms`, for: `${lengthMs}ms`, crash: "role(server)" },
+  ];
 };
 
 /** A slow worker keeps its workflow task open, so events are buffered. The server restarts meanwhile. */
@@ -83,7 +98,10 @@ export const swarm: Swarm<Options> = {
   actions: { serverDown, restartWhileBuffering, signal },
   plan: ({ nodes, options }, random) => ({
     options: {
-      steps: steps(["payment", "shipping"].filter((service) => nodes.includes(service)), random),
+      steps: steps(
+        ["payment", "shipping"].filter((service) => nodes.includes(service)),
+        random,
+      ),
       ...(options.cancelRate > 0 && { cancelAfter: "0ms..200ms" }),
       ...maybe(random, 0.3, { schedule: schedule(random) }),
     },

@@ -7,16 +7,37 @@ const MAX_STEPS = 50;
 /** Every workflow task replays the whole history, so the cost of a run grows with the square of this. */
 const MAX_STEPS_PER_RUN = 300;
 
-const error = (option: string, message: string, hint?: string): OptionProblem => ({ option, severity: "error", message, hint });
-const warning = (option: string, message: string, hint?: string): OptionProblem => ({ ...error(option, message, hint), severity: "warning" });
+const error = (option: string, message: string, hint?: string): OptionProblem => ({
+  option,
+  severity: "error",
+  message,
+  hint,
+});
+const warning = (option: string, message: string, hint?: string): OptionProblem => ({
+  ...error(option, message, hint),
+  severity: "warning",
+});
 
-function activityProblems(path: string, name: string, activity: ActivityOptions, nodes: readonly string[]): OptionProblem[] {
+function activityProblems(
+  path: string,
+  name: string,
+  activity: ActivityOptions,
+  nodes: readonly string[],
+): OptionProblem[] {
   const { service, startToClose, scheduleToClose, failureRate = 0, nonRetryableRate = 0, retry = {} } = activity;
   const problems: OptionProblem[] = [];
   if (startToClose === undefined && scheduleToClose === undefined)
-    problems.push(error(path, `${name} needs \`startToClose\` or \`scheduleToClose\`, as in Temporal`, "add `startToClose: 10s`"));
+    problems.push(
+      error(path, `${name} needs \`startToClose\` or \`scheduleToClose\`, as in Temporal`, "add `startToClose: 10s`"),
+    );
   if (service !== undefined && instancesOf(service, nodes).length === 0)
-    problems.push(error(`${path}.service`, `no node is named ${service}`, `list it: \`nodes: [server, worker-1, worker-2, ${service}]\``));
+    problems.push(
+      error(
+        `${path}.service`,
+        `no node is named ${service}`,
+        `list it: \`nodes: [server, worker-1, worker-2, ${service}]\``,
+      ),
+    );
   if (failureRate + nonRetryableRate > 1)
     problems.push(error(`${path}.failureRate`, "`failureRate` and `nonRetryableRate` add up to more than 100%"));
   if ((retry.maximumInterval ?? Infinity) < (retry.initialInterval ?? 1e9))
@@ -24,10 +45,21 @@ function activityProblems(path: string, name: string, activity: ActivityOptions,
   return problems;
 }
 
-function stepProblems(name: string, step: StepOptions, earlier: readonly string[], nodes: readonly string[]): OptionProblem[] {
+function stepProblems(
+  name: string,
+  step: StepOptions,
+  earlier: readonly string[],
+  nodes: readonly string[],
+): OptionProblem[] {
   const path = `steps.${name}`;
   if (!/^[A-Za-z][\w-]*$/.test(name) || name.startsWith("undo-") || name in Object.prototype)
-    return [error(path, `a step cannot be named "${name}"`, "use a letter, then letters, digits, - or _; `undo-` is reserved")];
+    return [
+      error(
+        path,
+        `a step cannot be named "${name}"`,
+        "use a letter, then letters, digits, - or _; `undo-` is reserved",
+      ),
+    ];
   const known = earlier.length === 0 ? "it is the first step" : `the steps above it are ${earlier.join(", ")}`;
   const problems = (step.after ?? [])
     .filter((other) => !earlier.includes(other))
@@ -35,7 +67,12 @@ function stepProblems(name: string, step: StepOptions, earlier: readonly string[
   if (!isActivity(step)) {
     const kind = step.sleep === undefined ? "signal" : "sleep";
     const extra = Object.keys(step).filter((key) => ![kind, "after", "change", "onFailure"].includes(key));
-    return [...problems, ...extra.map((key) => error(`${path}.${key}`, `a step with \`${kind}\` cannot have \`${key}\``, "make it a step of its own"))];
+    return [
+      ...problems,
+      ...extra.map((key) =>
+        error(`${path}.${key}`, `a step with \`${kind}\` cannot have \`${key}\``, "make it a step of its own"),
+      ),
+    ];
   }
   problems.push(...activityProblems(path, `the step ${name}`, step, nodes));
   const undo = compensationOf(step);
@@ -45,7 +82,8 @@ function stepProblems(name: string, step: StepOptions, earlier: readonly string[
 
 function sizeProblems({ steps, iterations, continueAsNewAfter = iterations }: Options): OptionProblem[] {
   const count = Object.keys(steps).length;
-  if (count > MAX_STEPS) return [error("steps", `a workflow has at most ${MAX_STEPS} steps, but this one has ${count}`)];
+  if (count > MAX_STEPS)
+    return [error("steps", `a workflow has at most ${MAX_STEPS} steps, but this one has ${count}`)];
   if (count * Math.min(iterations, continueAsNewAfter) <= MAX_STEPS_PER_RUN) return [];
   const hint = `set \`continueAsNewAfter: ${Math.floor(MAX_STEPS_PER_RUN / count)}\` or less`;
   return [error("iterations", `one run can execute at most ${MAX_STEPS_PER_RUN} steps`, hint)];
@@ -55,9 +93,17 @@ function unusedSettings(options: Options): OptionProblem[] {
   const { workflowId, idConflictPolicy, idReusePolicy, cancelRate, cancelAfter, steps, schedule } = options;
   const problems: OptionProblem[] = [];
   if (workflowId === "unique" && (idConflictPolicy !== "fail" || idReusePolicy !== "allow-duplicate"))
-    problems.push(warning("workflowId", "the id policies have no effect, because every start has a new id", "set `workflowId: key`"));
+    problems.push(
+      warning(
+        "workflowId",
+        "the id policies have no effect, because every start has a new id",
+        "set `workflowId: key`",
+      ),
+    );
   if (cancelRate === 0 && cancelAfter !== undefined)
-    problems.push(warning("cancelAfter", "`cancelAfter` has no effect, because no workflow is cancelled", "set `cancelRate`"));
+    problems.push(
+      warning("cancelAfter", "`cancelAfter` has no effect, because no workflow is cancelled", "set `cancelRate`"),
+    );
   if (schedule !== undefined && Object.values(steps).some(({ signal }) => signal !== undefined))
     problems.push(warning("schedule", "no client sends signals to scheduled workflows", "use the `signal` command"));
   return problems;
@@ -72,7 +118,13 @@ export function validate(options: Options, cluster: Cluster): OptionProblem[] {
   ];
   if (problems.length > 0) return problems;
   if (rolesOf(planOf(options), nodes).worker.length === 0)
-    return [error("nodes", "a workflow needs a server and a worker beside its services", "start `nodes` with `[server, worker-1, …]`")];
+    return [
+      error(
+        "nodes",
+        "a workflow needs a server and a worker beside its services",
+        "start `nodes` with `[server, worker-1, …]`",
+      ),
+    ];
   if (instancesOf("server", nodes).length > 1)
     return [error("nodes", "the model has one server, which stands for the whole service and its database")];
   return unusedSettings(options);

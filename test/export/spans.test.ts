@@ -151,3 +151,25 @@ test("log lines are in time order, report each election, and name spans that exi
     won.map(({ data }) => data),
   );
 });
+
+test("a workflow is one trace, through its retries, its dead letter and its redrive", () => {
+  const { trace } = record(`
+version: 1
+protocol: workflow
+nodes: [server, worker-1, payment]
+options: { steps: { wait: { sleep: 1s }, pay: { service: payment, startToClose: 5s, retry: { maximumAttempts: 2 } } } }
+duration: 20s
+workload: { clients: 1, script: [{ at: 1s, client: c1, start: k1 }, { at: 2s, client: c1, start: k1 }] }
+faults: [{ at: 0s, for: 10s, crash: payment }, { at: 12s, redrive: all, to: server }]
+expect: { invariants: true }`);
+  const spans = spansOf(trace).filter(({ attributes }) => "workflow.id" in attributes);
+  const traces = [...new Set(spans.map(({ root }) => root))].map((root) =>
+    spans
+      .filter((span) => span.root === root)
+      .toSorted((a, b) => a.id - b.id)
+      .map(({ name, error }) => (error === undefined ? name : `${name}: ${error}`)),
+  );
+  const failed = ["activity pay", "attempt pay", "attempt pay"].map((name) => `${name}: payment is unreachable`);
+  const expected = ["workflow: dead-lettered", "timer wait", ...failed, "workflow", "activity pay", "attempt pay"];
+  expect(traces).toEqual([expected, expected]);
+});

@@ -22,7 +22,9 @@ const T = "startToClose: 60s";
 const cases: { readonly [name: string]: readonly [options: string, action?: "signal" | "cancel" | "terminate"] } = {
   sequence: [`steps: { a: { ${T} }, b: { ${T} } }`],
   parallel: [`steps: { a: { ${T}, duration: 2s }, b: { ${T}, duration: 7s, after: [] }, c: { ${T} } }`],
-  retriesExhausted: [`steps: { a: { ${T}, failureRate: 100%, retry: { maximumAttempts: 3, initialInterval: 200ms } } }`],
+  retriesExhausted: [
+    `steps: { a: { ${T}, failureRate: 100%, retry: { maximumAttempts: 3, initialInterval: 200ms } } }`,
+  ],
   scheduleToClose: ["steps: { a: { scheduleToClose: 13s, failureRate: 100% } }"],
   startToClose: ["steps: { a: { startToClose: 2s, duration: 8s, retry: { maximumAttempts: 2 } } }"],
   saga: [`steps: { a: { ${T}, compensation: true }, b: { ${T}, nonRetryableRate: 100% } }`],
@@ -36,7 +38,10 @@ const cases: { readonly [name: string]: readonly [options: string, action?: "sig
 };
 
 function simulated([options, action]: (typeof cases)[string]) {
-  const journal = oneWorkflow(options, action === undefined || action === "signal" ? "" : `faults: [{ at: 3s, ${action}: all }]`);
+  const journal = oneWorkflow(
+    options,
+    action === undefined || action === "signal" ? "" : `faults: [{ at: 3s, ${action}: all }]`,
+  );
   const events = journal.map(({ type }) => type).filter((type) => !type.startsWith("Attempt"));
   return { events, attempts: ofType(journal, "AttemptStarted").length };
 }
@@ -52,13 +57,23 @@ async function freePort(): Promise<number> {
 async function observed(folder: string): Promise<unknown> {
   const port = await freePort();
   const flags = ["--headless", "--ip", "127.0.0.1", "--port", String(port), "--log-level", "error"];
-  const server = spawn("temporal", ["server", "start-dev", ...flags], { stdio: "ignore", env: { PATH: process.env["PATH"], HOME: folder } });
+  const server = spawn("temporal", ["server", "start-dev", ...flags], {
+    stdio: "ignore",
+    env: { PATH: process.env["PATH"], HOME: folder },
+  });
   try {
     const address = `127.0.0.1:${port}`;
-    const isUp = () => exec("temporal", ["operator", "namespace", "describe", "-n", "default", "--address", address]).then(() => true, () => false);
+    const isUp = () =>
+      exec("temporal", ["operator", "namespace", "describe", "-n", "default", "--address", address]).then(
+        () => true,
+        () => false,
+      );
     await expect.poll(isUp, { interval: 1000, timeout: 180_000 }).toBe(true);
     const actions = Object.fromEntries(Object.entries(cases).map(([name, [, action = null]]) => [name, action]));
-    const { stdout } = await exec(process.execPath, ["run.mjs", address, JSON.stringify(actions)], { cwd: folder, timeout: 400_000 });
+    const { stdout } = await exec(process.execPath, ["run.mjs", address, JSON.stringify(actions)], {
+      cwd: folder,
+      timeout: 400_000,
+    });
     return JSON.parse(stdout.trim().split("\n").at(-1)!);
   } finally {
     server.kill("SIGKILL");
@@ -72,7 +87,8 @@ describe.runIf(isNightly)("a real Temporal server", () => {
     try {
       cpSync(new URL("temporal", import.meta.url), folder, { recursive: true });
       const packages = ["worker", "client", "workflow", "activity", "proto"].map((name) => `@temporalio/${name}@1`);
-      if (installed === undefined) await exec("npm", ["install", "--prefix", folder, "--no-audit", "--no-fund", ...packages]);
+      if (installed === undefined)
+        await exec("npm", ["install", "--prefix", folder, "--no-audit", "--no-fund", ...packages]);
       const ours = Object.fromEntries(Object.entries(cases).map(([name, one]) => [name, simulated(one)]));
       expect(ours).toEqual(await observed(folder));
     } finally {

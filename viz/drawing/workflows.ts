@@ -90,7 +90,13 @@ export function workflowsIn(entries: readonly unknown[]): WorkflowOverview {
   for (const entry of entries.filter(isRecord)) {
     const execution = numberIn(entry["execution"]) ?? 0;
     if (execution === 0) continue;
-    const row = rows.get(execution) ?? { execution, name: String(entry["workflow"]), status: "running", reason: undefined, steps: [] };
+    const row = rows.get(execution) ?? {
+      execution,
+      name: String(entry["workflow"]),
+      status: "running",
+      reason: undefined,
+      steps: [],
+    };
     rows.delete(execution);
     rows.set(execution, row);
     apply(row, cells, entry);

@@ -59,5 +59,10 @@ function detailOf({ kind, status, attempts, reason, durationNs = 0 }: StepCell):
 
 function stepElement(step: StepCell): HTMLElement {
   const name = step.kind === "compensation" ? step.name.replace("undo-", "undo ") : step.name;
-  return h("span", { class: `workflow-step is-${step.status} is-${step.kind}` }, h("b", {}, name), h("span", {}, detailOf(step)));
+  return h(
+    "span",
+    { class: `workflow-step is-${step.status} is-${step.kind}` },
+    h("b", {}, name),
+    h("span", {}, detailOf(step)),
+  );
 }

@@ -15,7 +15,16 @@ export function update(run: Run, activity: Activity, changes: Partial<Activity>)
 
 export function scheduleActivity(run: Run, { id = 0, step = "", iteration = 0 }: Event, { now }: Context): void {
   const times = { at: now, scheduledAt: now, heartbeatAt: now };
-  const activity: Activity = { id, step, iteration, status: "ready", attempt: 1, ...times, worker: null, isCancelRequested: false };
+  const activity: Activity = {
+    id,
+    step,
+    iteration,
+    status: "ready",
+    attempt: 1,
+    ...times,
+    worker: null,
+    isCancelRequested: false,
+  };
   run.activities = [...run.activities, activity];
 }
 
@@ -27,18 +36,29 @@ export function startActivity(state: State, run: Run, activity: Activity, worker
 }
 
 /** The start of the last attempt enters the history only now, together with its result. */
-export function endActivity(state: State, run: Run, activity: Activity, result: Pick<Event, "reason"> & { type: ResultType }, ctx: Context): void {
+export function endActivity(
+  state: State,
+  run: Run,
+  activity: Activity,
+  result: Pick<Event, "reason"> & { type: ResultType },
+  ctx: Context,
+): void {
   const { id, step, attempt, status, worker } = activity;
   run.activities = run.activities.filter((one) => one.id !== id);
-  if (status === "started" && worker !== null) deliver(state, run, { type: "ActivityTaskStarted", id, step, attempt, worker }, ctx);
+  if (status === "started" && worker !== null)
+    deliver(state, run, { type: "ActivityTaskStarted", id, step, attempt, worker }, ctx);
   deliver(state, run, { ...result, id, step, attempt }, ctx);
   scheduleTask(state, run, ctx);
 }
 
 /** The delay after this attempt has failed. */
-export function retryDelay({ initialInterval, backoffCoefficient, maximumInterval }: RetryPolicy, attempt: number): number {
+export function retryDelay(
+  { initialInterval, backoffCoefficient, maximumInterval }: RetryPolicy,
+  attempt: number,
+): number {
   let delay = initialInterval;
-  for (let nth = 1; nth < attempt && delay < maximumInterval && backoffCoefficient > 1; nth += 1) delay *= backoffCoefficient;
+  for (let nth = 1; nth < attempt && delay < maximumInterval && backoffCoefficient > 1; nth += 1)
+    delay *= backoffCoefficient;
   return Math.round(Math.min(delay, maximumInterval));
 }
 
@@ -48,12 +68,19 @@ interface Failure {
   readonly isRetryable: boolean;
 }
 
-function failAttempt(state: State, run: Run, activity: Activity, { isRetryable, ...failure }: Failure, ctx: Context): void {
+function failAttempt(
+  state: State,
+  run: Run,
+  activity: Activity,
+  { isRetryable, ...failure }: Failure,
+  ctx: Context,
+): void {
   const { id, step, attempt, scheduledAt, isCancelRequested } = activity;
   const { retry, scheduleToClose = Infinity } = state.plan.activities[step]!;
   const retryAt = ctx.now + retryDelay(retry, attempt);
   const hasAttempts = retry.maximumAttempts === 0 || attempt < retry.maximumAttempts;
-  if (activity.status === "started") record(state, run, { type: "AttemptFailed", id, step, attempt, reason: failure.reason }, ctx);
+  if (activity.status === "started")
+    record(state, run, { type: "AttemptFailed", id, step, attempt, reason: failure.reason }, ctx);
   if (!isRetryable || isCancelRequested || !hasAttempts || retryAt > scheduledAt + scheduleToClose)
     return endActivity(state, run, activity, failure, ctx);
   update(run, activity, { status: "backoff", attempt: attempt + 1, at: retryAt, worker: null });
@@ -68,7 +95,13 @@ export function onActivityReport(state: State, run: Run, report: Report, ctx: Co
   const activity = activityOf(run, report.id);
   if (activity === undefined || !ctx.rules.isCurrent(activity, report)) return;
   if (report.result === "failed")
-    return failAttempt(state, run, activity, { type: "ActivityTaskFailed", reason: report.reason, isRetryable: report.isRetryable }, ctx);
+    return failAttempt(
+      state,
+      run,
+      activity,
+      { type: "ActivityTaskFailed", reason: report.reason, isRetryable: report.isRetryable },
+      ctx,
+    );
   const type = report.result === "completed" ? "ActivityTaskCompleted" : "ActivityTaskCanceled";
   endActivity(state, run, { ...activity, attempt: report.attempt }, { type }, ctx);
 }

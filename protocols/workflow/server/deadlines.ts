@@ -21,7 +21,11 @@ function activityDeadlines({ id, step, status, at, scheduledAt, heartbeatAt }: A
   const overall = after("schedule-to-close", scheduledAt, scheduleToClose);
   if (status === "backoff") return [...overall, ...after("retry", at, 0)];
   if (status === "ready") return [...overall, ...after("schedule-to-start", at, scheduleToStart)];
-  return [...overall, ...after("start-to-close", at, startToClose), ...after("heartbeat", heartbeatAt, heartbeatTimeout)];
+  return [
+    ...overall,
+    ...after("start-to-close", at, startToClose),
+    ...after("heartbeat", heartbeatAt, heartbeatTimeout),
+  ];
 }
 
 /** It sleeps, or its activities are in their first attempts. */
@@ -34,12 +38,17 @@ export function deadlinesOf(run: Run, limits: Limits): Deadline[] {
   const { deadline, task, timers, activities } = run;
   const deadlines = timers.map(({ id, at }): Deadline => ({ kind: "timer", at, id }));
   if (deadline !== null) deadlines.unshift({ kind: "execution", at: deadline, id: 0 });
-  if (task?.status === "started") deadlines.push({ kind: "task-timeout", at: task.at + limits.workflowTaskTimeout, id: 0 });
+  if (task?.status === "started")
+    deadlines.push({ kind: "task-timeout", at: task.at + limits.workflowTaskTimeout, id: 0 });
   if (task?.status === "backoff") deadlines.push({ kind: "task-retry", at: task.at, id: 0 });
   for (const activity of activities) deadlines.push(...activityDeadlines(activity, limits));
-  if (!run.isStuck && !isWaitingNormally(run)) deadlines.push({ kind: "stuck", at: run.progressAt + limits.stuckAfter, id: 0 });
+  if (!run.isStuck && !isWaitingNormally(run))
+    deadlines.push({ kind: "stuck", at: run.progressAt + limits.stuckAfter, id: 0 });
   return deadlines;
 }
 
 export const earliest = (deadlines: readonly Deadline[]): Deadline | undefined =>
-  deadlines.reduce<Deadline | undefined>((first, one) => (first === undefined || one.at < first.at ? one : first), undefined);
+  deadlines.reduce<Deadline | undefined>(
+    (first, one) => (first === undefined || one.at < first.at ? one : first),
+    undefined,
+  );

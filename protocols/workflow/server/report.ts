@@ -23,14 +23,19 @@ const EVENTS: { readonly [Type in Entry["type"]]?: string } = {
 };
 
 /** `entry` numbers the events. A crash can repeat the last few, which metrics and exports then recognize. */
-function emit({ type, at: _at, carry: _carry, arrival: _arrival, ...fields }: Entry, entry: number, ctx: Context): void {
+function emit(
+  { type, at: _at, carry: _carry, arrival: _arrival, ...fields }: Entry,
+  entry: number,
+  ctx: Context,
+): void {
   const event = fields.outcome === undefined ? EVENTS[type] : "workflow.closed";
   if (event !== undefined) ctx.emit(event, { ...fields, entry });
 }
 
 export function onSynced(state: State, length: Value, ctx: Context): void {
   const from = state.reported;
-  for (; state.reported < (length as number); state.reported += 1) emit(state.journal.at(state.reported)!, state.reported, ctx);
+  for (; state.reported < (length as number); state.reported += 1)
+    emit(state.journal.at(state.reported)!, state.reported, ctx);
   if (state.reported > from) ctx.persist();
   const backlog = state.readyWorkflows.size + state.readyActivities.size;
   const levels = { open: state.runs.size, stuck: state.stuck, backlog, deadLetters: state.deadLetters.size };

@@ -14,7 +14,9 @@ export function cancel(state: State, number: number | undefined, ctx: Context): 
 
 /** Runs no compensation, and does not stop running activities. */
 export function terminate(state: State, number: number | undefined, ctx: Context): void {
-  changeRun(state, number, ctx, (run) => closeRun(state, run, { type: "WorkflowExecutionTerminated", outcome: "terminated" }, ctx));
+  changeRun(state, number, ctx, (run) =>
+    closeRun(state, run, { type: "WorkflowExecutionTerminated", outcome: "terminated" }, ctx),
+  );
 }
 
 function signal(state: State, number: number | undefined, step: string, request: string, ctx: Context): void {
@@ -32,7 +34,8 @@ function start(state: State, workflow: string, request: string, ctx: Context): R
     if (idConflictPolicy === "use-existing") return { workflow };
     terminate(state, latest.run, ctx);
   } else if (latest !== undefined && idReusePolicy !== "allow-duplicate") {
-    if (idReusePolicy === "reject-duplicate" || latest.outcome === "completed") return { workflow, error: "already-started" };
+    if (idReusePolicy === "reject-duplicate" || latest.outcome === "completed")
+      return { workflow, error: "already-started" };
   }
   startRun(state, { workflow, request }, ctx);
   return { workflow };
@@ -45,7 +48,11 @@ function once(state: State, request: string, serve: () => Response): Response {
   return response;
 }
 
-export function serveRequest(state: State, { operation, f, workflow, step = "" }: Of<"Request">, ctx: Context): Response {
+export function serveRequest(
+  state: State,
+  { operation, f, workflow, step = "" }: Of<"Request">,
+  ctx: Context,
+): Response {
   const request = String(operation);
   return once(state, request, () => {
     if (f === "start") return start(state, workflow, request, ctx);

@@ -4,7 +4,12 @@ import type { Context, Run, State } from "../state.ts";
 import { earliest, isWaitingNormally } from "./deadlines.ts";
 
 /** Adds to the journal, but not to the run's history. */
-export function record(state: State, { run, execution, workflow }: Pick<Run, "run" | "execution" | "workflow">, event: Event, ctx: Context): void {
+export function record(
+  state: State,
+  { run, execution, workflow }: Pick<Run, "run" | "execution" | "workflow">,
+  event: Event,
+  ctx: Context,
+): void {
   state.journal = state.journal.append({ ...event, run, execution, workflow, at: ctx.now });
 }
 
@@ -34,7 +39,8 @@ export function deliver(state: State, run: Run, event: Event, ctx: Context): voi
 export function flush(state: State, run: Run, ctx: Context): boolean {
   const { buffer } = run;
   run.buffer = [];
-  for (const event of [...buffer.filter((one) => !isResult(one)), ...buffer.filter(isResult)]) append(state, run, event, ctx);
+  for (const event of [...buffer.filter((one) => !isResult(one)), ...buffer.filter(isResult)])
+    append(state, run, event, ctx);
   return buffer.length > 0;
 }
 
@@ -84,7 +90,8 @@ export function startRun(state: State, { workflow, execution, deadline, ...event
 export function closeRun(state: State, run: Run, event: Event, ctx: Context): void {
   const { outcome = "completed", carry } = event;
   const { execution, workflow, deadline } = run;
-  if (run.task?.status === "started" && run.task.attempt === 1) append(state, run, { type: "WorkflowTaskFailed", reason: outcome }, ctx);
+  if (run.task?.status === "started" && run.task.attempt === 1)
+    append(state, run, { type: "WorkflowTaskFailed", reason: outcome }, ctx);
   flush(state, run, ctx);
   append(state, run, event, ctx);
   run.outcome = outcome;
@@ -120,11 +127,14 @@ export function index(state: State, run: Run, isAdded: boolean): void {
   for (const { id, at, status } of run.activities) {
     if (status !== "ready") continue;
     const key = queueKey(at, run.run, id);
-    state.readyActivities = isAdded ? state.readyActivities.set(key, { run: run.run, id }) : state.readyActivities.delete(key);
+    state.readyActivities = isAdded
+      ? state.readyActivities.set(key, { run: run.run, id })
+      : state.readyActivities.delete(key);
   }
 }
 
-const readyTasks = (run: Run | undefined) => [run?.task, ...(run?.activities ?? [])].filter((task) => task?.status === "ready");
+const readyTasks = (run: Run | undefined) =>
+  [run?.task, ...(run?.activities ?? [])].filter((task) => task?.status === "ready");
 
 function store(state: State, before: Run | undefined, run: Run, ctx: Context): void {
   if (before !== undefined) index(state, before, false);

@@ -8,7 +8,8 @@ const SCHEDULE = { run: 0, execution: 0, workflow: "schedule" };
 
 export function setScheduleTimer({ schedule }: State, ctx: Context): void {
   const { every = 0, count = Infinity } = ctx.options.schedule ?? {};
-  if (schedule.next !== null && schedule.next <= count) ctx.setTimer("schedule", Math.max(0, schedule.next * every - ctx.now));
+  if (schedule.next !== null && schedule.next <= count)
+    ctx.setTimer("schedule", Math.max(0, schedule.next * every - ctx.now));
 }
 
 /** After downtime several times are due at once. The policy applies to them in order. */
@@ -17,7 +18,10 @@ export function onScheduleTimer(state: State, ctx: Context): void {
   const { every, count = Infinity, catchupWindow } = options;
   const first = state.schedule.next as number;
   const last = Math.min(count, Math.floor(ctx.now / every));
-  const oldest = catchupWindow === undefined ? first : Math.min(last + 1, Math.max(first, Math.ceil((ctx.now - catchupWindow) / every)));
+  const oldest =
+    catchupWindow === undefined
+      ? first
+      : Math.min(last + 1, Math.max(first, Math.ceil((ctx.now - catchupWindow) / every)));
   if (oldest > first) record(state, SCHEDULE, { type: "ScheduleMissed", tick: first, count: oldest - first }, ctx);
   const due = Array.from({ length: Math.max(0, last - oldest + 1) }, (_, offset) => oldest + offset);
   const next = ctx.rules.nextTick(first, Math.max(first, last + 1));

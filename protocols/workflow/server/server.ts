@@ -12,7 +12,8 @@ import { failWorkflowTask, onWorkflowReport, startWorkflowTask } from "./workflo
 /** The most workflow tasks in one response to a poll. */
 const MAX_WORKFLOW_TASKS = 100;
 
-const hasTasks = ({ readyWorkflows, readyActivities }: State): boolean => readyWorkflows.size + readyActivities.size > 0;
+const hasTasks = ({ readyWorkflows, readyActivities }: State): boolean =>
+  readyWorkflows.size + readyActivities.size > 0;
 
 function commit(state: State, ctx: Context): void {
   startBuffered(state, ctx);
@@ -27,7 +28,8 @@ function commit(state: State, ctx: Context): void {
 function notify(state: State, ctx: Context): void {
   if (!hasTasks(state)) return;
   ctx.setTimer("notify", state.resendAfter);
-  for (const worker of state.workers) ctx.send(worker, { type: "TasksAvailable", hasWorkflowTasks: state.readyWorkflows.size > 0 });
+  for (const worker of state.workers)
+    ctx.send(worker, { type: "TasksAvailable", hasWorkflowTasks: state.readyWorkflows.size > 0 });
 }
 
 export function onNotifyTimer(state: State, ctx: Context): void {
@@ -67,10 +69,20 @@ export function onPoll(state: State, { poll, slots }: Of<"Poll">, worker: NodeId
   if (last !== undefined && poll <= last.poll) return ctx.send(worker, last);
   const tasks: Assignment[] = [];
   for (let count = 0; count < MAX_WORKFLOW_TASKS && state.readyWorkflows.size > 0; count += 1)
-    changeRun(state, state.readyWorkflows.first()?.[1], ctx, (run) => void tasks.push(startWorkflowTask(state, run, ctx)));
+    changeRun(
+      state,
+      state.readyWorkflows.first()?.[1],
+      ctx,
+      (run) => void tasks.push(startWorkflowTask(state, run, ctx)),
+    );
   for (let count = 0; count < slots && state.readyActivities.size > 0; count += 1) {
     const { run: number, id } = state.readyActivities.first()![1];
-    changeRun(state, number, ctx, (run) => void tasks.push(startActivity(state, run, activityOf(run, id)!, worker, ctx)));
+    changeRun(
+      state,
+      number,
+      ctx,
+      (run) => void tasks.push(startActivity(state, run, activityOf(run, id)!, worker, ctx)),
+    );
   }
   state.resendAfter = ctx.options.connectTimeout;
   state.hasNewTasks ||= state.readyWorkflows.size > 0;
@@ -81,7 +93,9 @@ export function onPoll(state: State, { poll, slots }: Of<"Poll">, worker: NodeId
 }
 
 export function onRespond(state: State, { report }: Of<"Respond">, worker: NodeId, ctx: Context): void {
-  changeRun(state, report.run, ctx, (run) => (report.id === 0 ? onWorkflowReport : onActivityReport)(state, run, report, ctx));
+  changeRun(state, report.run, ctx, (run) =>
+    (report.id === 0 ? onWorkflowReport : onActivityReport)(state, run, report, ctx),
+  );
   commit(state, ctx);
   ctx.send(worker, { type: "Responded", key: keyOf(report), hasTasks: hasTasks(state) });
 }

@@ -18,7 +18,12 @@ export function startWorkflowTask(state: State, run: Run, ctx: Context): Assignm
     const { type, id, step, carry } = state.journal.at(position)!;
     return { type, ...(id !== undefined && { id }), ...(step !== undefined && { step }), ...(carry && { carry }) };
   });
-  return { run: run.run, id: 0, attempt: run.tasksStarted, history: task.attempt === 1 ? history : [...history, ...TASK_START] };
+  return {
+    run: run.run,
+    id: 0,
+    attempt: run.tasksStarted,
+    history: task.attempt === 1 ? history : [...history, ...TASK_START],
+  };
 }
 
 /** The first retry is immediate. Later ones wait, starting from the task timeout and doubling. */
@@ -29,7 +34,9 @@ export function failWorkflowTask(state: State, run: Run, event: Event, ctx: Cont
   run.task = null;
   if (flush(state, run, ctx)) return scheduleTask(state, run, ctx);
   const waits = attempt > 1 && event.type === "WorkflowTaskFailed";
-  const delay = waits ? Math.min(MAX_RETRY_DELAY, ctx.options.workflowTaskTimeout * (1 << Math.min(attempt - 2, 20))) : 0;
+  const delay = waits
+    ? Math.min(MAX_RETRY_DELAY, ctx.options.workflowTaskTimeout * (1 << Math.min(attempt - 2, 20)))
+    : 0;
   run.task = { status: waits ? "backoff" : "ready", attempt: attempt + 1, at: ctx.now + delay, number };
 }
 
@@ -45,7 +52,8 @@ export function onWorkflowReport(state: State, run: Run, report: Report, ctx: Co
   const closes = report.commands.some(({ outcome }) => outcome !== undefined);
   if (closes) run.buffer = ctx.rules.bufferAtClose(run.buffer);
   // The code has not seen the buffered events, which may change its mind.
-  if (closes && run.buffer.length > 0) return failWorkflowTask(state, run, { type: "WorkflowTaskFailed", reason: "UnhandledCommand" }, ctx);
+  if (closes && run.buffer.length > 0)
+    return failWorkflowTask(state, run, { type: "WorkflowTaskFailed", reason: "UnhandledCommand" }, ctx);
 
   if (task.attempt > 1) for (const event of TASK_START) append(state, run, event, ctx);
   append(state, run, { type: "WorkflowTaskCompleted", version: report.version }, ctx);

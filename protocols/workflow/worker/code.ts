@@ -83,7 +83,9 @@ export class WorkflowCode {
     const open = steps.filter(({ name }) => !this.#done.includes(name));
     if (open.length === 0) return this.#endIteration();
     const canMove = ({ name, after, signal }: StepPlan): boolean =>
-      this.#begun.has(name) ? signal !== undefined && this.#signals.includes(name) : after.every((one) => this.#done.includes(one));
+      this.#begun.has(name)
+        ? signal !== undefined && this.#signals.includes(name)
+        : after.every((one) => this.#done.includes(one));
     const readyAt = ({ after }: StepPlan): number => Math.max(-1, ...after.map((one) => this.#done.indexOf(one)));
     const [step] = open.filter(canMove).sort((a, b) => readyAt(a) - readyAt(b));
     if (step === undefined) return false;
@@ -109,10 +111,14 @@ export class WorkflowCode {
   #begin(step: StepPlan): void {
     const { name, sleep, signal, undo } = step;
     this.#begun.add(name);
-    if (sleep !== undefined) return this.#await({ step, kind: "sleep" }, { type: "TimerStarted", step: name, duration: sleep });
+    if (sleep !== undefined)
+      return this.#await({ step, kind: "sleep" }, { type: "TimerStarted", step: name, duration: sleep });
     if (signal === undefined) {
       if (undo === "scheduled" && !this.#toUndo.includes(name)) this.#toUndo.push(name);
-      return this.#await({ step, kind: "activity" }, { type: "ActivityTaskScheduled", step: name, iteration: this.#iteration });
+      return this.#await(
+        { step, kind: "activity" },
+        { type: "ActivityTaskScheduled", step: name, iteration: this.#iteration },
+      );
     }
     if (signal.timeout !== undefined && !this.#signals.includes(name))
       this.#await({ step, kind: "deadline" }, { type: "TimerStarted", step: name, duration: signal.timeout });
@@ -141,7 +147,8 @@ export class WorkflowCode {
     [this.#done, this.#toUndo] = [[], []];
     this.#begun.clear();
     if (this.#iteration >= iterations) this.#close("WorkflowExecutionCompleted", "completed");
-    else if (this.#iteration - this.#firstIteration >= continueAsNewAfter) this.#close("WorkflowExecutionContinuedAsNew", "continued");
+    else if (this.#iteration - this.#firstIteration >= continueAsNewAfter)
+      this.#close("WorkflowExecutionContinuedAsNew", "continued");
     return true;
   }
 
@@ -158,7 +165,10 @@ export class WorkflowCode {
     if (this.#isDeadLettering) return this.#close("WorkflowExecutionFailed", "dead-lettered");
     const step = this.#program.plan.steps.find(({ name }) => name === this.#toUndo.at(-1));
     if (step !== undefined)
-      this.#await({ step, kind: "undo" }, { type: "ActivityTaskScheduled", step: undoOf(step.name), iteration: this.#iteration });
+      this.#await(
+        { step, kind: "undo" },
+        { type: "ActivityTaskScheduled", step: undoOf(step.name), iteration: this.#iteration },
+      );
     else if (this.#stopping === "canceled") this.#close("WorkflowExecutionCanceled", "canceled");
     else this.#close("WorkflowExecutionFailed", "compensated");
     this.#isCompensating = true;

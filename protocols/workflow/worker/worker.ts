@@ -1,7 +1,16 @@
 /** A worker takes tasks, replays workflows, and runs activities in its slots. A crash loses all of them. */
 import { seconds, type NodeId } from "../../../sim/protocol.ts";
 import { instancesOf, slower } from "../plan.ts";
-import { keyOf, type ActivityTask, type Assignment, type Context, type Of, type Report, type State, type Token } from "../state.ts";
+import {
+  keyOf,
+  type ActivityTask,
+  type Assignment,
+  type Context,
+  type Of,
+  type Report,
+  type State,
+  type Token,
+} from "../state.ts";
 import { replay } from "./replay.ts";
 import { abortWork, beginWork, endWork } from "./service.ts";
 
@@ -44,7 +53,12 @@ export function onResendTimer(state: State, ctx: Context): void {
   if (state.poll !== null) ctx.send(state.server, state.poll);
 }
 
-export function onTasksAvailable(state: State, { hasWorkflowTasks }: Of<"TasksAvailable">, _: NodeId, ctx: Context): void {
+export function onTasksAvailable(
+  state: State,
+  { hasWorkflowTasks }: Of<"TasksAvailable">,
+  _: NodeId,
+  ctx: Context,
+): void {
   // The server is back after an outage.
   if (state.resendAfter > ctx.options.connectTimeout) {
     state.resendAfter = ctx.options.connectTimeout;
@@ -79,7 +93,10 @@ export function onResponded(state: State, { key, hasTasks }: Of<"Responded">, _:
 function runWorkflowTask(state: State, task: Extract<Assignment, { history: unknown }>, ctx: Context): void {
   const version = ctx.rules.version();
   const replayed = replay(task.history, { plan: state.plan, options: ctx.options, version }, ctx.rules);
-  const result = "mismatch" in replayed ? ({ result: "nondeterminism", reason: replayed.mismatch } as const) : ({ result: "commands", ...replayed } as const);
+  const result =
+    "mismatch" in replayed
+      ? ({ result: "nondeterminism", reason: replayed.mismatch } as const)
+      : ({ result: "commands", ...replayed } as const);
   respond(state, { ...tokenOf(task), ...result, version }, ctx);
 }
 
@@ -102,7 +119,9 @@ export function onAccepted(state: State, { key, duration }: Of<"Accepted">, _: N
   ctx.setTimer("call", duration + ctx.options.connectTimeout, key);
 }
 
-type Ending = { readonly result: "completed" | "canceled" } | { readonly result: "failed"; readonly reason: string; readonly isRetryable: boolean };
+type Ending =
+  | { readonly result: "completed" | "canceled" }
+  | { readonly result: "failed"; readonly reason: string; readonly isRetryable: boolean };
 
 function finish(state: State, key: string, ending: Ending, ctx: Context): void {
   const running = state.running.get(key);
@@ -115,11 +134,21 @@ function finish(state: State, key: string, ending: Ending, ctx: Context): void {
 
 export function onCallTimeout(state: State, ctx: Context, key: string): void {
   const { service, isAccepted } = state.running.get(key)!;
-  finish(state, key, { result: "failed", reason: `${service} ${isAccepted ? "did not respond" : "is unreachable"}`, isRetryable: true }, ctx);
+  finish(
+    state,
+    key,
+    { result: "failed", reason: `${service} ${isAccepted ? "did not respond" : "is unreachable"}`, isRetryable: true },
+    ctx,
+  );
 }
 
 export function onReturned(state: State, { key, error }: Of<"Returned">, _: NodeId, ctx: Context): void {
-  finish(state, key, error === null ? { result: "completed" } : { result: "failed", reason: error, isRetryable: error === "error" }, ctx);
+  finish(
+    state,
+    key,
+    error === null ? { result: "completed" } : { result: "failed", reason: error, isRetryable: error === "error" },
+    ctx,
+  );
 }
 
 export function onWorkTimer(state: State, ctx: Context, key: string): void {

@@ -92,6 +92,7 @@ function summaryOf(shape: FileShape): string {
 
 /** Every key below a map, depth first, named by its dotted path. `descend`: whether to list the keys below that path. */
 export function settingsBelow(shape: FileShape, descend: (path: string) => boolean, prefix = ""): Setting[] {
+  if (shape.type === "map") return settingsBelow(shape.values, descend, `${prefix}NAME.`);
   const { fields = {}, required = [] } = mapIn(shape) ?? {};
   return Object.entries(fields).flatMap(([key, field]) => {
     const path = `${prefix}${key}`;

@@ -12,7 +12,12 @@ interface Execution {
 
 const RUN = "run";
 const FAILED_OUTCOMES = ["compensated", "dead-lettered", "timed-out"];
-const ATTRIBUTES = { workflow: "workflow.id", run: "workflow.run", attempt: "workflow.attempt", worker: "workflow.worker" };
+const ATTRIBUTES = {
+  workflow: "workflow.id",
+  run: "workflow.run",
+  attempt: "workflow.attempt",
+  worker: "workflow.worker",
+};
 
 function attributesFrom(fields: Fields): Attributes {
   const present = Object.entries(ATTRIBUTES).filter(([field]) => fields[field] !== undefined);
@@ -42,7 +47,8 @@ export class WorkflowSpans {
     const [own, attempt] = [String(id), `${String(id)}/attempt`];
     const [family, what = ""] = event.name.split(".");
     if (event.name === "workflow.closed") this.#endAll(execution, String(outcome));
-    else if (family === "workflow") execution.open.get(RUN)?.events.push({ timeNs: event.time, name: event.name, attributes: {} });
+    else if (family === "workflow")
+      execution.open.get(RUN)?.events.push({ timeNs: event.time, name: event.name, attributes: {} });
     else if (event.name === "activity.scheduled") this.#begin(execution, own, RUN, event, `activity ${String(step)}`);
     else if (event.name === "timer.started") this.#begin(execution, own, RUN, event, `timer ${String(step)}`);
     else if (event.name === "attempt.started") this.#begin(execution, attempt, own, event, `attempt ${String(step)}`);

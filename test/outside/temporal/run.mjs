@@ -10,6 +10,8 @@ import proto from "@temporalio/proto";
 
 const [address, cases] = [process.argv[2], JSON.parse(process.argv[3])];
 const attempts = {};
+/** A busy machine must not add workflow task timeouts to a history. */
+const patient = { taskQueue: "cases", workflowTaskTimeout: "120s" };
 
 const counted =
   (body) =>
@@ -40,7 +42,7 @@ const typeOf = ({ eventType }) =>
     .join("");
 
 async function observe(client, name, action) {
-  const handle = await client.workflow.start(name, { workflowId: name, taskQueue: "cases" });
+  const handle = await client.workflow.start(name, { workflowId: name, ...patient });
   const historyOf = async (runId) => (await client.workflow.getHandle(name, runId).fetchHistory()).events.map(typeOf);
   if (action !== null) {
     const isWaiting = async () => name in attempts || (await historyOf()).includes("TimerStarted");
@@ -56,11 +58,17 @@ async function observe(client, name, action) {
 Runtime.install({ logger: new DefaultLogger("ERROR") });
 const connection = await NativeConnection.connect({ address });
 const workflowsPath = new URL("workflows.mjs", import.meta.url).pathname;
-const worker = await Worker.create({ connection, taskQueue: "cases", workflowsPath, activities });
+const worker = await Worker.create({
+  connection,
+  taskQueue: "cases",
+  workflowsPath,
+  activities,
+  stickyQueueScheduleToStartTimeout: "120s",
+});
 const client = new Client({ connection: await Connection.connect({ address }) });
 const results = await worker.runUntil(async () => {
   // The first workflow task loads the bundle, which can take longer than the cases' timeouts.
-  await client.workflow.execute("sequence", { workflowId: "warm-up", taskQueue: "cases", workflowTaskTimeout: "120s" });
+  await client.workflow.execute("sequence", { workflowId: "warm-up", ...patient });
   return Promise.all(Object.entries(cases).map(([name, action]) => observe(client, name, action)));
 });
 await connection.close();

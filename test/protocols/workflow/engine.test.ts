@@ -4,12 +4,15 @@ import { parse } from "../wire.ts";
 import { ofType, oneWorkflow, recordJournal, secondsOf } from "./journal.ts";
 
 const failing = (more: string): string => `steps: { a: { duration: 0s, failureRate: 100%, ${more} } }`;
-const attemptsOf = (options: string, rest?: string): number[] => secondsOf(ofType(oneWorkflow(options, rest), "AttemptStarted"));
+const attemptsOf = (options: string, rest?: string): number[] =>
+  secondsOf(ofType(oneWorkflow(options, rest), "AttemptStarted"));
 const outcomesOf = (journal: ReturnType<typeof oneWorkflow>) => journal.flatMap(({ outcome }) => outcome ?? []);
 
 describe("retries", () => {
   it("start at one second and double up to a hundred", () => {
-    expect(attemptsOf(failing("startToClose: 5s, retry: { maximumAttempts: 10 }"))).toEqual([0, 1, 3, 7, 15, 31, 63, 127, 227, 327]);
+    expect(attemptsOf(failing("startToClose: 5s, retry: { maximumAttempts: 10 }"))).toEqual([
+      0, 1, 3, 7, 15, 31, 63, 127, 227, 327,
+    ]);
   });
 
   it("end at once if the next would pass schedule-to-close", () => {
@@ -19,15 +22,20 @@ describe("retries", () => {
   });
 
   it("do not follow a schedule-to-start timeout", () => {
-    const options = "slots: 1, steps: { a: { duration: 60s, startToClose: 2m }, b: { after: [], startToClose: 5s, scheduleToStart: 10s } }";
+    const options =
+      "slots: 1, steps: { a: { duration: 60s, startToClose: 2m }, b: { after: [], startToClose: 5s, scheduleToStart: 10s } }";
     const timedOut = ofType(oneWorkflow(options), "ActivityTaskTimedOut");
-    expect(timedOut.map(({ step, reason, attempt }) => [step, reason, attempt])).toEqual([["b", "schedule-to-start timeout", 1]]);
+    expect(timedOut.map(({ step, reason, attempt }) => [step, reason, attempt])).toEqual([
+      ["b", "schedule-to-start timeout", 1],
+    ]);
   });
 
   it("follow a worker's crash after the heartbeat timeout, and without heartbeats after start-to-close", () => {
     const crash = "faults: [{ at: 21s, for: 1s, crash: worker-1 }]";
     // Heartbeats go out every 8 s, so the last was at 16 s.
-    expect(attemptsOf("steps: { a: { duration: 60s, startToClose: 2m, heartbeatTimeout: 10s } }", crash)).toEqual([0, 27]);
+    expect(attemptsOf("steps: { a: { duration: 60s, startToClose: 2m, heartbeatTimeout: 10s } }", crash)).toEqual([
+      0, 27,
+    ]);
     expect(attemptsOf("steps: { a: { duration: 60s, startToClose: 2m } }", crash)).toEqual([0, 121]);
   });
 });
@@ -35,7 +43,8 @@ describe("retries", () => {
 describe("a step that fails for good", () => {
   const steps = (undo: string) =>
     `steps: { a: { startToClose: 5s, compensation: true }, b: { startToClose: 5s, compensation: ${undo} }, c: { startToClose: 5s, nonRetryableRate: 100% } }`;
-  const scheduled = (journal: ReturnType<typeof oneWorkflow>) => ofType(journal, "ActivityTaskScheduled").map(({ step }) => step);
+  const scheduled = (journal: ReturnType<typeof oneWorkflow>) =>
+    ofType(journal, "ActivityTaskScheduled").map(({ step }) => step);
 
   it("undoes the completed steps in reverse order", () => {
     const journal = oneWorkflow(steps("true"));
@@ -44,7 +53,10 @@ describe("a step that fails for good", () => {
 
   it("is dead-lettered on request, and a redrive does not repeat the completed steps", () => {
     const journal = oneWorkflow(`onFailure: dead-letter, ${steps("true")}`, "faults: [{ at: 1m, redrive: all }]");
-    expect([scheduled(journal), outcomesOf(journal)]).toEqual([["a", "b", "c", "c"], ["dead-lettered", "dead-lettered"]]);
+    expect([scheduled(journal), outcomesOf(journal)]).toEqual([
+      ["a", "b", "c", "c"],
+      ["dead-lettered", "dead-lettered"],
+    ]);
   });
 
   it("is dead-lettered if a compensation fails, and a redrive resumes the compensation", () => {
@@ -59,7 +71,9 @@ it("a timer that is due while the server is down fires when it returns", () => {
 });
 
 it("the execution timeout spans continued runs", () => {
-  const journal = oneWorkflow("iterations: 100, continueAsNewAfter: 2, executionTimeout: 45s, steps: { a: { sleep: 10s } }");
+  const journal = oneWorkflow(
+    "iterations: 100, continueAsNewAfter: 2, executionTimeout: 45s, steps: { a: { sleep: 10s } }",
+  );
   expect(outcomesOf(journal)).toEqual(["continued", "continued", "timed-out"]);
 });
 
@@ -73,7 +87,9 @@ it("a stalled workflow resumes when the deploy is rolled back", () => {
 });
 
 const scenario = (options: string, rest: string) =>
-  parse(`version: 1\nprotocol: workflow\nnodes: [server, worker-1]\noptions: { ${options} }\nexpect: { invariants: true }\n${rest}`);
+  parse(
+    `version: 1\nprotocol: workflow\nnodes: [server, worker-1]\noptions: { ${options} }\nexpect: { invariants: true }\n${rest}`,
+  );
 
 it.each([
   ["", ["ok", "fail", "ok"], 2],

@@ -12,7 +12,8 @@ export function withJournal(scenario: Scenario): { readonly scenario: Scenario; 
     name: "spy",
     summary: "",
     begin: () => null,
-    onChange: (_: null, node: string, view: any) => void (view.shown(node).role === "server" && (shown = view.shown(node))),
+    onChange: (_: null, node: string, view: any) =>
+      void (view.shown(node).role === "server" && (shown = view.shown(node))),
   };
   const protocol = { ...scenario.protocol, invariants: [...(scenario.protocol.invariants ?? []), spy] };
   return { scenario: { ...scenario, protocol }, journal: () => shown?.journal.slice() ?? [] };
@@ -43,7 +44,8 @@ ${rest}`),
   return journal();
 }
 
-export const ofType = (journal: readonly Entry[], type: Entry["type"]): Entry[] => journal.filter((entry) => entry.type === type);
+export const ofType = (journal: readonly Entry[], type: Entry["type"]): Entry[] =>
+  journal.filter((entry) => entry.type === type);
 
 /** Whole seconds since the workflow's start. */
 export const secondsOf = (entries: readonly Entry[]): number[] => entries.map(({ at }) => Math.round(at / 1e9) - 1);

@@ -22,7 +22,8 @@ function answers(name: string, ...settings: string[]): (Recorded & { readonly se
 }
 
 const count = ({ journal }: Recorded, type: Entry["type"]): number => ofType(journal, type).length;
-const started = ({ history }: Recorded): number => history.filter(({ type, f }) => type === "ok" && f === "start").length;
+const started = ({ history }: Recorded): number =>
+  history.filter(({ type, f }) => type === "ok" && f === "start").length;
 
 /** The calls of a step to which its service returned success. */
 function effects(run: Recorded, step: string): (ActivityTask & { readonly time: number })[] {
@@ -34,7 +35,14 @@ function effects(run: Recorded, step: string): (ActivityTask & { readonly time: 
 }
 
 it("payment is down", () => {
-  const times = ["faults.0.at=5s", "faults.0.for=25s", "faults.1.at=50s", "workload.until=40s", "workload.rate=30/m", "duration=70s"];
+  const times = [
+    "faults.0.at=5s",
+    "faults.0.for=25s",
+    "faults.1.at=50s",
+    "workload.until=40s",
+    "workload.rate=30/m",
+    "duration=70s",
+  ];
   const [limited, unlimited] = answers("payment-down", ...times).map((run) => {
     const startOf = ({ execution }: Entry) => run.journal.find((entry) => entry.execution === execution)!.at;
     const completions = ofType(run.journal, "WorkflowExecutionCompleted");
@@ -46,7 +54,11 @@ it("payment is down", () => {
 });
 
 it("an activity runs twice", () => {
-  const [plain, idempotent] = answers("activity-runs-twice", "workload.until=15s", "options.steps.charge.duration=1s..7s");
+  const [plain, idempotent] = answers(
+    "activity-runs-twice",
+    "workload.until=15s",
+    "options.steps.charge.duration=1s..7s",
+  );
   const repeats = (run: Recorded): number => effects(run, "charge").length - started(run);
   expectQuoted(plain!.sentence, [started(plain!), repeats(plain!), repeats(plain!)]);
   expectQuoted(idempotent!.sentence, [repeats(idempotent!), 0]);
@@ -54,24 +66,39 @@ it("an activity runs twice", () => {
 
 it("a cancelled activity keeps running", () => {
   // Heartbeats go out every 1.6 s, so they miss some of the cancellations that come just before the end.
-  for (const run of answers("cancelled-activity", "workload.until=15s", "options.cancelAfter=1s..12s", "options.cancelRate=80%")) {
+  for (const run of answers(
+    "cancelled-activity",
+    "workload.until=15s",
+    "options.cancelAfter=1s..12s",
+    "options.cancelRate=80%",
+  )) {
     const cancels = ofType(run.journal, "WorkflowExecutionCancelRequested");
-    const late = effects(run, "book").filter(({ execution, time }) => cancels.some((one) => one.execution === execution && one.at < time));
+    const late = effects(run, "book").filter(({ execution, time }) =>
+      cancels.some((one) => one.execution === execution && one.at < time),
+    );
     expectQuoted(run.sentence, [late.length, count(run, "WorkflowExecutionCanceled")]);
   }
 });
 
 it("the scheduler was down", () => {
   // Times come every 10 minutes up to 110. Those at 20 to 80 fall into the outage, and 60, 70 and 80 into the window.
-  const [skipping, buffering] = answers("scheduler-down", "options.schedule.every=10m", "faults.0.at=15m", "faults.0.for=70m");
-  expect([count(skipping!, "WorkflowExecutionCompleted"), count(buffering!, "WorkflowExecutionCompleted")]).toEqual([5, 7]);
+  const [skipping, buffering] = answers(
+    "scheduler-down",
+    "options.schedule.every=10m",
+    "faults.0.at=15m",
+    "faults.0.for=70m",
+  );
+  expect([count(skipping!, "WorkflowExecutionCompleted"), count(buffering!, "WorkflowExecutionCompleted")]).toEqual([
+    5, 7,
+  ]);
   expectQuoted(skipping!.sentence, [5, 6, 0]);
   expectQuoted(buffering!.sentence, [7, 0, 4]);
 });
 
 it("a deploy stalls workflows", () => {
   const [plain, patched] = answers("unversioned-deploy", "options.steps.cooling-off.sleep=30m", "workload.rate=8/h");
-  const beforeDeploy = (type: Entry["type"]): number => ofType(plain!.journal, type).filter(({ at }) => at < 90 * 60e9).length;
+  const beforeDeploy = (type: Entry["type"]): number =>
+    ofType(plain!.journal, type).filter(({ at }) => at < 90 * 60e9).length;
   const openAtDeploy = beforeDeploy("WorkflowExecutionStarted") - beforeDeploy("WorkflowExecutionCompleted");
   expectQuoted(plain!.sentence, [openAtDeploy, started(plain!), started(plain!) - openAtDeploy]);
   expectQuoted(patched!.sentence, [0, started(patched!)]);
