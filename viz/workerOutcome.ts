@@ -1,7 +1,6 @@
 /** Derives a run's outcome from its result and its scenario. Only the worker imports this. */
 import { parse } from "yaml";
-import { formatMetric } from "../sim/explain/units.ts";
-import { declareMetrics, metricInfo } from "../sim/metrics/index.ts";
+import { declareMetrics, formatMeasured, metricInfo, shownUnit } from "../sim/metrics/index.ts";
 import { demandsHarm } from "../sim/scenario/outcome/harm.ts";
 import type { Override } from "../sim/scenario/reading/overrides.ts";
 import { withAnswer } from "../sim/scenario/outcome/question.ts";
@@ -62,14 +61,14 @@ function measured(key: string, value: number | null): [name: string, Measurement
   const name = key.replace(/Ns$/, "");
   const info = metricInfo(name);
   const better = info?.isWelcome === true ? "higher" : info?.isHarmful === true ? "lower" : undefined;
-  return [name, { value, unit: name === key ? (info?.unit ?? "number") : "duration", better }];
+  return [name, { value, unit: shownUnit(name) ?? (name === key ? "number" : "duration"), better }];
 }
 
 function outageOf(incident: Omit<Incident, "cured">): OutageShown {
   const { date, source, note, reported, cure, fitted = {}, differences } = incident;
   const texts = Object.entries(reported).map(([name, value]) => [
     name,
-    typeof value === "number" ? formatMetric(value, metricInfo(name)?.unit ?? "number") : String(value),
+    typeof value === "number" ? formatMeasured(name, value) : String(value),
   ]);
   return { date, source, note, reported: Object.fromEntries(texts), fitted, differences, change: settingsText(cure) };
 }

@@ -227,6 +227,7 @@ const consumerMetrics: Metrics = {
     event: "rebalance.completed",
     ...time,
     start: "rebalance.started",
+    key: "group",
     ...byGroup,
     summary: "How long a rebalance took (rebalance-latency).",
   },

@@ -9,6 +9,10 @@ export interface Evidence {
   readonly gap?: string | undefined;
   /** A limit of the evidence that does not affect the verdict. A clause. */
   readonly note?: string | undefined;
+  /** Harm that the check does not cover, although its name suggests so. Reported with a pass. A clause. */
+  readonly warning?: string | undefined;
+  /** The figure includes an interval that had not ended. */
+  readonly isLowerBound?: boolean | undefined;
 }
 
 export interface Weighed {

@@ -117,8 +117,11 @@ function smallMoney(amount: number): string {
   return amount.toFixed(digits).replace(/(\.\d\d\d*?)0+$/, "$1");
 }
 
+/** The unit of durations that are added up over several things, such as `partition-seconds`. Its values are nanoseconds. */
+export type SummedUnit = `${string}-seconds`;
+
 /** The value of a metric in its unit: durations are nanoseconds, ratios go from 0 to 1, money is in the currency given. */
-export function formatMetric(value: number | null, unit: "count" | "ratio" | "duration" | "bytes" | "money" | "number", currency?: string): string {
+export function formatMetric(value: number | null, unit: "count" | "ratio" | "duration" | "bytes" | "money" | "number" | SummedUnit, currency?: string): string {
   if (value === null) return NOTHING;
   switch (unit) {
     case "count":
@@ -133,5 +136,7 @@ export function formatMetric(value: number | null, unit: "count" | "ratio" | "du
       return formatMoney(value, currency);
     case "number":
       return threeDigits(value);
+    default:
+      return `${Math.abs(value) < 100e9 ? Number((value / 1e9).toPrecision(3)) : formatCount(Math.round(value / 1e9))} ${unit}`;
   }
 }

@@ -32,7 +32,7 @@ export function metricEvidence(claim: Claim, info: MetricInfo, observed: Observe
     return {
       ...evidence,
       gap: unfinished(metric, observed) ?? withoutClients(observed),
-      note: partial(claim, observed),
+      warning: partial(claim, observed),
     };
   return info.needsLoad === true && observed.end.servesClients ? { ...evidence, gap: withoutLoad(observed) } : evidence;
 }
@@ -95,9 +95,11 @@ function unfinished(metric: string, observed: Observed): string | undefined {
   return isCovered ? `the outage that started at ${formatInstant(outage.fromNs)} never ended` : undefined;
 }
 
-/** `unavailable.longest` leaves out partial outages, which the reader of a pass must know. */
+/** `unavailable.longest` leaves out partial outages, also those that precede or follow a total one. */
 function partial({ metric, limit }: Claim, { outages }: Observed): string | undefined {
-  const outage = outages.find((one) => one.scope !== "all" && lengthOf(one) > limit);
-  if (metric !== "unavailable.longest" || outage === undefined) return undefined;
-  return `it leaves out a partial outage of ${formatDuration(lengthOf(outage))}, which unavailable.total includes`;
+  if (metric !== "unavailable.longest") return undefined;
+  const [outage] = outages.filter((one) => lengthOf(one) > limit).sort((a, b) => lengthOf(b) - lengthOf(a));
+  if (outage === undefined) return undefined;
+  const which = `a partial outage of ${formatDuration(lengthOf(outage))}${outage.isOpen ? " that never ended" : ""}`;
+  return `${metric} leaves out ${which}; to limit that, use unavailable.total`;
 }

@@ -2,7 +2,7 @@
  * Folds over the event stream: the figures of a run, a file a family. The same fold works online and from a trace file.
  */
 import type { Evidence } from "../check/evidence.ts";
-import { formatMetric, formatCount } from "../explain/units.ts";
+import { formatMetric, type SummedUnit } from "../explain/units.ts";
 import { PassingMap } from "../data/passing-map.ts";
 import { LEAVES, type TraceEvent, type TraceSink } from "../trace/event.ts";
 import { longPollOf } from "../trace/outage.ts";
@@ -22,7 +22,7 @@ import { Leaderships } from "./leaderships.ts";
 import { linkMetrics, LinkQueues } from "./link.ts";
 import { lostMetrics } from "./lost.ts";
 import { messageMetrics, Messages } from "./messages.ts";
-import type { Invocation, MetricInfo, MetricMoment, MetricValues } from "./metric.ts";
+import type { Invocation, MetricInfo, MetricMoment, MetricUnit, MetricValues } from "./metric.ts";
 import { isAnswer, operationMetrics, Operations, type Tally } from "./operations.ts";
 import { availabilityMetrics, availabilityValues, outageMoment } from "./outages/metrics.ts";
 import type { Outage } from "./outages/outage.ts";
@@ -69,13 +69,16 @@ export function metricInfo(name: string): MetricInfo | undefined {
   return Object.hasOwn(metrics, name) ? metrics[name] : (latencyInfo(name) ?? declaredInfo(name) ?? partInfo(name));
 }
 
-/** A metric's value in its unit. */
-export function formatMeasured(name: string, value: number | null): string {
-  const { unit = "number", per } = metricInfo(name) ?? {};
-  if (per === undefined || value === null) return formatMetric(value, unit);
-  const seconds = value / 1e9;
-  return `${seconds < 100 ? Number(seconds.toPrecision(3)) : formatCount(Math.round(seconds))} ${per}-seconds`;
+export type ShownUnit = MetricUnit | SummedUnit;
+
+/** The unit in which a metric is printed; undefined for an unknown name. */
+export function shownUnit(name: string): ShownUnit | undefined {
+  const { unit, per } = metricInfo(name) ?? {};
+  return per === undefined ? unit : `${per}-seconds`;
 }
+
+/** A metric's value in its unit. */
+export const formatMeasured = (name: string, value: number | null): string => formatMetric(value, shownUnit(name) ?? "number");
 
 export interface MetricsConfig {
   /** How many nodes there are: endpoints from this number on are clients. */

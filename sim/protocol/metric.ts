@@ -25,7 +25,10 @@ export interface EventMetric {
   readonly start?: string;
   /** For an interval: an event that discards it. */
   readonly cancel?: string;
-  /** For intervals that overlap: the field of those events that identifies one. `.sum` is then printed in `partition-seconds`. */
+  /**
+   * For intervals that overlap or end on another node: the field of those events that identifies one. `.sum` is then printed in
+   * `partition-seconds`. Without it, each node has its own interval.
+   */
   readonly key?: string;
   /** `number` unless said otherwise. */
   readonly unit?: "count" | "ratio" | "duration" | "bytes" | "number";

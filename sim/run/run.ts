@@ -32,6 +32,7 @@ import type { Luck } from "../scenario/cluster/luck.ts";
 import "./places.ts";
 import { judgePromises } from "../scenario/protocol/promises.ts";
 import { nodesByPart } from "../scenario/random/item.ts";
+import { caveatsOf } from "../scenario/outcome/caveats.ts";
 import type { ExpectationResult, NotAsked, RunResult, ViolationResult } from "../scenario/outcome/result.ts";
 import type { Scenario, Stop } from "../scenario/scenario.ts";
 import { SometimesWatch } from "../scenario/outcome/sometimes.ts";
@@ -244,7 +245,7 @@ export class Run {
     const faults = this.#faults.results((fault) => this.#metrics.faultCost(fault));
     const monitored = this.#monitor?.finish(endNs, faults, this.#metrics.outages(), this.#rerun);
     const values = { ...this.#metrics.values(), ...this.#replication.values(), ...monitored?.values };
-    const { expectations, notAsked: skipped } = this.#judgeExpectations(this.#ending.settledNs, {
+    const facts: Facts = {
       invariants: scenario.protocol.invariants?.length ?? 0,
       violations: world.watch.violations,
       check: (level) => this.#levels.of(level),
@@ -253,9 +254,10 @@ export class Run {
       metrics: values,
       evidenceOf: (claim) => alertEvidence(claim.metric, monitored?.result.alerts) ?? this.#metrics.evidence(claim, this.#runEnd, this.#replication.evidence(claim, this.#runEnd)),
       momentOf: (metric) => alertMoment(metric, monitored?.result.alerts) ?? this.#metrics.momentOf(metric),
-    });
+    };
+    const { expectations, notAsked: skipped } = this.#judgeExpectations(this.#ending.settledNs, facts);
     const notAsked = [...skipped, ...notAskedAtEnd];
-    const warnings = [...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...(this.#services?.warnings() ?? missingHandlers(world.supervisor.notes)), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...(interrupted ? [] : unfiredFaults(world.schedules.unstarted, scenario, endNs)), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
+    const warnings = [...expectations.flatMap(({ warning }) => warning ?? []), ...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...(this.#services?.warnings() ?? missingHandlers(world.supervisor.notes)), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...(interrupted ? [] : unfiredFaults(world.schedules.unstarted, scenario, endNs)), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
     return {
       version: 1,
       scenario: scenario.name,
@@ -281,7 +283,7 @@ export class Run {
       outages: this.#metrics.outages(),
       ...(scenario.random !== undefined && { schedule: scenario.random.schedule }),
       metrics: metricsJson(values),
-      ...this.#timeSeries(), ...monitored?.result,
+      ...caveatsOf(scenario, facts), ...this.#timeSeries(), ...monitored?.result,
       cost: this.#metrics.cost(),
       files: {},
     };

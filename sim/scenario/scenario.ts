@@ -38,6 +38,8 @@ export interface Scenario {
   readonly incident?: Incident | undefined;
   /** What it answers. */
   readonly question?: Question | undefined;
+  /** In the second run of a question: the metrics that its answers quote. */
+  readonly quoted?: readonly string[] | undefined;
   /** Where a run ends before its duration. */
   readonly stop?: Stop | undefined;
   /** From when on chance is drawn anew, and from what; in order of time. */

@@ -54,6 +54,19 @@ test("a violation between two nodes shows the deciding step on both", async () =
   ]);
 });
 
+test("it does so too if the invariant knows the first node only from a list in its memory", async () => {
+  const { path } = await explained(
+    `boot: () => ({ holds: false, ticks: 0 }),
+     onStart(_, ctx) { ctx.setTimer("lock", ctx.self === "n1" ? 3e8 : 1e8); ctx.setTimer("tick", 2e8); },
+     onTimer: { lock(state) { state.holds = true; }, tick(state) { state.ticks += 1; } },
+     invariants: [{ name: "one holder", summary: "", begin: () => new Set(), onChange(holders, node, view) {
+       if (view.shown(node).holds) holders.add(node);
+       return holders.size > 1 ? { message: "two holders", nodes: [...holders] } : undefined; } }]`,
+    "nodes: 2, duration: 1s",
+  );
+  expect(path.map(({ text }) => text.slice(0, 13))).toEqual(["n2 timer lock", "n1 timer lock"]);
+});
+
 test("a service time that is a range is shortened at both ends", async () => {
   const { remedies } = await explained(
     `options: { processingTime: { type: "durationRange", default: [8e8, 16e8] } },

@@ -50,11 +50,23 @@ describe("the report of a run", () => {
       expect(section).toMatch(/^PASS \(expected problem reproduced\): unavailable\.longest was /);
   });
 
-  it("never shows expected harm in green or with a check mark", () => {
+  it("never shows expected harm in green or without a warning mark", () => {
     const lines = [report(input.result, 100, coloured), formatVerdictLine(input, coloured)].join("\n").split("\n");
     expect(lines.filter((line) => line.includes("\u001b[32m"))).toEqual([expect.stringContaining("invariants")]);
     expect(report(input.result)).toMatch(/^! ✓ unavailable\.longest /m);
     expect(formatVerdictLine(input, plain).split("\n")[1]).toMatch(/^! ✓ unavailable\.longest: /);
+  });
+
+  it("warns if a limit on total outages holds although every write failed for longer", () => {
+    const partial = run(`version: 1
+protocol: primary-backup
+options: { replication: synchronous }
+duration: 6s
+workload: { clients: 8, rate: 40/s, timeout: 200ms, operations: { read: 80, add: 20 } }
+faults: [{ at: 2s, crash: database-2 }]
+expect: { unavailable.longest: "< 2s" }`);
+    expect(verdictSentence(partial.result)).toMatch(/^PASS: .*, with a warning about unavailable\.longest$/);
+    expect(formatVerdictLine(partial, plain)).toMatch(/warning: .* partial outage of [34][.\d]*s that never ended/);
   });
 
   it("says which node was promoted, between the crash and the end of the outage", () => {

@@ -1,9 +1,12 @@
 /** A user's own metrics, in a protocol whose schedule is fixed, so that every figure can be worked out by hand. */
 import { expect, test } from "vitest";
+import { shownUnitOf } from "../../sim/campaign/sweep/sweep.ts";
 import { defineProtocol, ms, type AnyProtocol } from "../../sim/protocol.ts";
 import { run } from "../../sim/run/run.ts";
+import { withAnswer } from "../../sim/scenario/outcome/question.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { checkParts } from "../../sim/scenario/protocol/protocol-parts.ts";
+import { figure } from "../../viz/sweep/format.ts";
 
 /** Every 100 ms each node reports two queues, discards three items, finishes its job and starts the next. */
 const protocol = defineProtocol<{ job: number }, never, "tick">({
@@ -25,14 +28,18 @@ const protocol = defineProtocol<{ job: number }, never, "tick">({
   metrics: {
     depth: { kind: "gauge", event: "measured", field: "depth", by: ["queue"], summary: "Waiting items." },
     discards: { kind: "amount", event: "discarded", field: "items", summary: "Discarded items." },
+    turns: { kind: "interval", start: "started", event: "finished", summary: "A node's time for a job." },
     jobs: { kind: "interval", start: "started", event: "finished", key: "job", sum: true, summary: "A job's time." },
   },
 }) as AnyProtocol;
 
+function scenarioWith(keys: object) {
+  const file = { version: 1, protocol: "own", nodes: 2, duration: "10.05s", workload: { clients: 0 }, ...keys };
+  return parseScenario(JSON.stringify(file), { file: "own.yaml", protocols: () => protocol, protocolNames: ["own"] });
+}
+
 function ran(expectations: object, ...faults: object[]) {
-  const file = { version: 1, protocol: "own", nodes: 2, duration: "10.05s", workload: { clients: 0 }, faults };
-  const text = JSON.stringify({ ...file, expect: expectations });
-  const { result } = run(parseScenario(text, { file: "own.yaml", protocols: () => protocol, protocolNames: ["own"] }));
+  const { result } = run(scenarioWith({ faults, expect: expectations }));
   const checks = result.expectations.filter(({ name }) => name !== "invariants");
   return { ...result, checks: checks.map(({ verdict, detail }) => `${verdict}: ${detail}`) };
 }
@@ -74,6 +81,32 @@ test("an interval that is open at the end counts, and leaves a higher limit unkn
     `pass: Measured 19.9 job-seconds (expected > 1s). An ${open}.`,
   ]);
   expect(metrics["jobs.count"]).toBe(19 + 99);
+});
+
+test("without a key, one node's progress does not end the interval of a node that is stuck", () => {
+  const { metrics } = ran({ invariants: true }, { at: "2.05s", crash: "n1" });
+  expect([metrics["turns.maxNs"], metrics["turns.count"]]).toEqual([ms(8050), 19 + 99]);
+});
+
+test("an answer does not present an open interval as finished, in either run of a question", () => {
+  const answer = "All jobs finished within {jobs.max}.";
+  const scenario = scenarioWith({
+    faults: [{ at: "2.05s", crash: "n1" }],
+    question: { asks: "How long?", answer, change: { duration: "5.05s" } },
+  });
+  const question = scenario.question!;
+  const open = (time: string): string =>
+    `In this run, jobs.max was ${time}. jobs.max is a lower bound: an interval was still open after ${time} when the run ended.`;
+  expect(withAnswer(run(scenario).result, question, run(question.changed!).result).question).toMatchObject({
+    answer: open("8.05s"),
+    changed: open("3.05s"),
+  });
+});
+
+test("a sweep shows a sum of overlapping intervals in their own unit", () => {
+  ran({ invariants: true });
+  expect(figure(ms(19_900), shownUnitOf("jobs.sum"))).toBe("19.9 job-seconds");
+  expect(figure(ms(19_900), shownUnitOf("jobs.max"))).toBe("19.9s");
 });
 
 test("a fault that never starts is reported with its reason", () => {

@@ -3,7 +3,7 @@ import { bisectLeft, bisectRight, curveStepAfter, group, line, scaleLinear, scal
 import { h, s } from "../dom.ts";
 import { curveColour } from "./colour.ts";
 import type { CellData, PlotData, Steps, SweepPage } from "./data.ts";
-import { cellName, figure, percent } from "./format.ts";
+import { cellName, figure, percent, tick } from "./format.ts";
 import { drawBottom, drawLeft, emphasise, frame, HEIGHT, legendOf, MARGIN, markOf, pointIn, swatch, ticksOf, WIDTH, type NumberScale } from "./frame.ts";
 
 interface Curve {
@@ -37,7 +37,7 @@ function drawOne(page: SweepPage, plot: PlotData, curves: readonly Curve[], x: N
     box.marks.append(marked(s("path", { class: "curve", d: pathOf(steps, x, y) }), colour, at), ...quartilesOf(steps, x, y, at, colour));
   });
   drawLeft(box.svg, y, percent);
-  drawBottom(box.svg, x, plot.metric, (value) => figure(Number(value), unit), ticksOf(x, plot.x === "log", 9));
+  drawBottom(box.svg, x, plot.metric, (value) => tick(Number(value), unit), ticksOf(x, plot.x === "log", 9));
   follow(box, curves, x, (value) => figure(value, unit));
   return box.element;
 }

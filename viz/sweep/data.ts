@@ -1,6 +1,6 @@
 /** What the page of a sweep is made from, as the command line writes it into the page. */
 
-export type Unit = "count" | "ratio" | "duration" | "bytes" | "money" | "number";
+export type Unit = "count" | "ratio" | "duration" | "bytes" | "money" | "number" | `${string}-seconds`;
 
 export interface SweepPage {
   readonly title: string;

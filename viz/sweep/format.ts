@@ -8,6 +8,9 @@ export function figure(value: number | null, unit: Unit): string {
   return formatMetric(value, unit === "count" && !Number.isInteger(value) ? "number" : unit);
 }
 
+/** The margin has no room for a unit such as `partition-seconds`, which the tooltip and the tables show. */
+export const tick = (value: number, unit: Unit): string => figure(value, unit).replace(/ \S+-seconds$/, "");
+
 export function interval(range: readonly [number, number] | null, unit: Unit): string {
   return range === null ? NOTHING : `${figure(range[0], unit)} to ${figure(range[1], unit)}`;
 }

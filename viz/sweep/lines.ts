@@ -3,7 +3,7 @@ import { area, line, max, min, scaleLinear, scaleLog, scalePoint, type NumberVal
 import { h, s } from "../dom.ts";
 import { curveColour } from "./colour.ts";
 import type { AxisData, CellData, Figures, PlotData, SweepPage } from "./data.ts";
-import { cellName, figure, interval, shareOfRuns } from "./format.ts";
+import { cellName, figure, interval, shareOfRuns, tick } from "./format.ts";
 import { drawBottom, drawLeft, emphasise, frame, HEIGHT, legendOf, MARGIN, markOf, pointIn, shortened, swatch, ticksOf, WIDTH, type Frame, type NumberScale } from "./frame.ts";
 
 interface Point {
@@ -41,7 +41,7 @@ export function drawLines(page: SweepPage, plot: PlotData): HTMLElement {
       box.marks.append(markOf(at, colour, [point.x, middle(point)], hasMissing(point)));
     }
   });
-  drawLeft(box.svg, y, (value) => figure(value, unit), ticksOf(y, plot.y === "log", 6));
+  drawLeft(box.svg, y, (value) => tick(value, unit), ticksOf(y, plot.y === "log", 6));
   across.draw(box.svg);
   follow(box, page, plot, curves, across.places);
   return box.element;

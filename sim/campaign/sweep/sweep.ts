@@ -1,6 +1,6 @@
 /** An experiment: every cell of a matrix under the same seeds, and what the metrics came to in each. */
 import { Streams } from "../../kernel/stream.ts";
-import { metricInfo, type MetricUnit } from "../../metrics/index.ts";
+import { metricInfo, shownUnit, type MetricUnit, type ShownUnit } from "../../metrics/index.ts";
 import { isLevel } from "../../scenario/format/index.ts";
 import type { Executor } from "../jobs/executor.ts";
 import { hunt, type HuntOptions } from "../hunt/hunt.ts";
@@ -40,6 +40,8 @@ export const resultName = (metric: string): string => (unitOf(metric) === "durat
 
 /** Of a level of consistency it is the share of the runs in which it held. */
 export const unitOf = (metric: string): MetricUnit => metricInfo(metric)?.unit ?? (isLevel(metric) ? "ratio" : "number");
+
+export const shownUnitOf = (metric: string): ShownUnit => shownUnit(metric) ?? unitOf(metric);
 
 export async function sweep(executor: Executor, plan: SweepPlan, options: Pick<HuntOptions, "isOver" | "done" | "onOutcome">): Promise<SweepReport> {
   const { cells, measure, repeat, firstSeed } = plan;

@@ -84,9 +84,9 @@ export class InvariantProbe implements TraceSink {
 
   /** Repeats the failing check with a view that records the fields that it reads. */
   #decidingSteps({ nodes = [] }: Breach, view: View<Shown>, check: (view: View<Shown>) => unknown): number[] {
-    const steps = new Map<string, number>();
+    const read = new Map<string, Set<string>>();
     const note = (node: string, field: string): void =>
-      void steps.set(node, Math.max(steps.get(node) ?? -1, this.#changes.get(node)?.get(field) ?? -1));
+      void read.set(node, (read.get(node) ?? new Set<string>()).add(field));
     const shown = (node: string): Shown | undefined => {
       const fields = view.shown(node);
       return (
@@ -99,7 +99,11 @@ export class InvariantProbe implements TraceSink {
     } catch {
       // Its memory has changed since the first call. What it has read so far still counts.
     }
-    return nodes.map((node) => steps.get(node) ?? -1).filter((step) => step >= 0);
+    // A node that the check knows only from a list or a count in its memory got there through the same fields.
+    const alike = this.sources.length === 0 ? [...read.values()].flatMap((fields) => [...fields]) : [];
+    const lastChange = (node: string): number =>
+      Math.max(-1, ...[...(read.get(node) ?? alike)].map((field) => this.#changes.get(node)?.get(field) ?? -1));
+    return nodes.map(lastChange).filter((step) => step >= 0);
   }
 
   #proxy(value: unknown): unknown {

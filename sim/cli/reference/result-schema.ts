@@ -18,12 +18,13 @@ const expectation = object(
     name: { type: "string" },
     verdict,
     detail: { type: "string", description: "A sentence that explains the verdict." },
+    warning: { type: "string", description: "It passed, but the run shows harm that it does not cover." },
     examined: { ...object({ count, noun: { type: "string" } }), description: "What the check examined, such as 387 and `operation`." },
     harm: { const: true, description: "Present if the expectation demands harm, such as `linearizable: false`, and that harm occurred." },
     event: eventId,
     atNs: nanoseconds("Virtual time of the event that a failure points to."),
   },
-  ["examined", "harm", "event", "atNs"],
+  ["examined", "warning", "harm", "event", "atNs"],
 );
 
 const violation = object({
@@ -126,6 +127,7 @@ export const resultSchema: object = {
       metrics: { type: "object", additionalProperties: { type: ["number", "null"] }, description: "Metrics by name. Durations are in nanoseconds, and their names end in Ns. Null means not measured." },
       courses: { type: "object", additionalProperties: object({ everyNs: { type: "integer" }, unit: { type: "string" }, values: { type: "array", items: { type: ["number", "null"] } }, staleSinceNs: { type: "integer" }, open: count }, ["staleSinceNs", "open"]), description: "A time series for each metric that the protocol declares: the maximum, or the number of events, in each interval of `everyNs`." },
       series: { type: "array", items: object({ metric: { type: "string" }, labels: { type: "object", additionalProperties: { type: "string" } }, everyNs: { type: "integer" }, unit: { type: "string" }, values: { type: "array", items: { type: ["number", "null"] } } }), description: "The same for each combination of labels, of the metrics that have labels." },
+      caveats: { type: "object", additionalProperties: object({ text: { type: "string" }, isLowerBound: { type: "boolean" } }), description: "By metric that the question's answer quotes: what its figure leaves out." },
       alerts: alertsSchema,
       slo: sloSchema,
       incident: object({ date: { type: "string" }, source: { type: "string" }, note: { type: "string" }, fitted: { type: "object", additionalProperties: { type: "string" }, description: "By metric: how the scenario was tuned to match the reported figure." }, differences: { type: "string", description: "How the scenario differs from the real outage." }, reported: { type: "object", additionalProperties: { type: "number" } } }, ["note", "fitted", "differences"]),

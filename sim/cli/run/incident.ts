@@ -1,6 +1,6 @@
 /** The report's section on a real outage: the reported figures, this run, and the run with the fix. */
-import { formatMetric, NOTHING } from "../../explain/index.ts";
-import { metricInfo } from "../../metrics/index.ts";
+import { NOTHING } from "../../explain/index.ts";
+import { formatMeasured, metricInfo } from "../../metrics/index.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Incident } from "../../scenario/scenario.ts";
 import { alignRows, paragraph, width } from "../output/terminal.ts";
@@ -54,4 +54,4 @@ function valueOf({ metrics }: RunResult, name: string): number | null {
 }
 
 const text = (name: string, value: number | null | undefined): string =>
-  value === undefined ? NOTHING : formatMetric(value, metricInfo(name)?.unit ?? "number");
+  value === undefined ? NOTHING : formatMeasured(name, value);

@@ -16,12 +16,17 @@ export function marksOf({ verdict, harm }: ExpectationResult, paint: Paint, labe
 }
 
 const harmIn = ({ expectations }: RunResult): ExpectationResult[] => expectations.filter(({ harm }) => harm === true);
+const warnedIn = ({ expectations }: RunResult): string[] =>
+  expectations.flatMap(({ name, warning }) => (warning === undefined ? [] : [name]));
 
 /** Paints a text in the colour of a run's verdict. */
 export function paintVerdict(result: RunResult, paint: Paint, text: string): string {
   const isWarning =
     result.verdict === "pass" &&
-    (harmIn(result).length > 0 || result.incident !== undefined || result.interrupted === true);
+    (harmIn(result).length > 0 ||
+      result.incident !== undefined ||
+      result.interrupted === true ||
+      warnedIn(result).length > 0);
   return paint[isWarning ? "yellow" : colours[result.verdict]](text);
 }
 
@@ -44,7 +49,10 @@ export function abortedText({ givenUp, virtualTimeNs }: RunResult): string | und
 export function verdictSentence(result: RunResult, changed?: RunResult): string {
   const { verdict, cured } = result;
   if (result.interrupted === true) return interruptedSentence(result, cured ?? changed);
-  if (verdict === "pass") return passSentence(result);
+  if (verdict === "pass") {
+    const warned = warnedIn(result);
+    return `${passSentence(result)}${warned.length === 0 ? "" : `, with a warning about ${listOf(warned)}`}`;
+  }
   const own = shortfall(result, verdict);
   const withFix = cured && shortfall(cured, verdict);
   const reasons = [

@@ -6,7 +6,7 @@ import type { Comparison } from "../../campaign/sweep/reference.ts";
 import { curveOf, type Reference } from "../../campaign/sweep/reference.ts";
 import { numbersOf } from "../../campaign/sweep/scale.ts";
 import { tailOf } from "../../campaign/sweep/summary.ts";
-import { resultName, unitOf, type SweptCell } from "../../campaign/sweep/sweep.ts";
+import { resultName, shownUnitOf, type SweptCell } from "../../campaign/sweep/sweep.ts";
 import { consistencyOf } from "../../campaign/sweep/held.ts";
 import { sweepVerdict } from "../../campaign/sweep/json.ts";
 import { countOf, formatCount } from "../../explain/index.ts";
@@ -52,7 +52,7 @@ function dataOf(planned: PlannedSweep, { report }: SweepCampaign, comparisons: r
     axes: experiment.axes.map(axisData),
     cells: cells.map((cell, at) => ({ ...cellData(cell, planned, measured, call), consistency: consistencyOf(cell.metrics, planned.guarantees[at] ?? []) })),
     comparedWith: comparedWith(cells),
-    metrics: Object.fromEntries(measured.map((metric) => [metric, { unit: unitOf(metric), summary: metricInfo(metric)?.summary ?? levelSummary(metric), extreme: extremeOf(metric), percentiles: tailOf(metric) }])),
+    metrics: Object.fromEntries(measured.map((metric) => [metric, { unit: shownUnitOf(metric), summary: metricInfo(metric)?.summary ?? levelSummary(metric), extreme: extremeOf(metric), percentiles: tailOf(metric) }])),
     plots: plotsFor(planned, measured),
     reference: reference && referenceData(reference, comparisons, cells),
     published: published && publishedData(published, besides, cells),

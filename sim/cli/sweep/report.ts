@@ -6,10 +6,10 @@ import type { SweepJson } from "../../campaign/sweep/json.ts";
 import type { Beside } from "../../campaign/sweep/published.ts";
 import type { Comparison, Reference } from "../../campaign/sweep/reference.ts";
 import { tailOf, type Summary } from "../../campaign/sweep/summary.ts";
-import { unitOf, type SweptCell } from "../../campaign/sweep/sweep.ts";
+import { shownUnitOf, type SweptCell } from "../../campaign/sweep/sweep.ts";
 import { countOf, formatCount, formatDuration, formatMetric, NOTHING } from "../../explain/index.ts";
 import { CELL } from "../../scenario/experiment/cells.ts";
-import type { MetricUnit } from "../../metrics/index.ts";
+import type { ShownUnit } from "../../metrics/index.ts";
 import type { SweepCampaign } from "./campaign.ts";
 import type { PlannedSweep } from "./plan.ts";
 import { alignRows, fitRows, wrap, type Paint } from "../output/terminal.ts";
@@ -72,7 +72,7 @@ const WITH_INTERVALS = 5;
 function overview(measure: readonly string[], cells: readonly SweptCell[], { paint, columns }: Style): string {
   const isWide = cells.length <= WITH_INTERVALS;
   const rows = measure.filter((metric) => cells.some(({ metrics }) => metrics[metric] != null)).map((metric) => {
-    const unit = unitOf(metric);
+    const unit = shownUnitOf(metric);
     return [metric, ...cells.map(({ metrics }) => {
       const summary = metrics[metric];
       if (summary == null) return NOTHING;
@@ -98,7 +98,7 @@ function consistency({ planned, campaign }: SweepReportInput, { paint, columns }
 /** The figures of one metric, a line a cell; nothing where no run had a value. */
 function table(metric: string, cells: readonly SweptCell[], { paint }: Style): string {
   if (cells.every(({ metrics }) => metrics[metric] === null)) return "";
-  const unit = unitOf(metric);
+  const unit = shownUnitOf(metric);
   const isMissing = cells.some(({ metrics }) => (metrics[metric]?.missing ?? 1) > 0);
   const paths = Object.keys(cells[0]?.settings ?? {});
   const titles = [...paths, "mean", "95% CI", ...tailOf(metric), ...(isMissing ? ["no value"] : []), ...comparedWith(cells)];
@@ -112,19 +112,19 @@ function table(metric: string, cells: readonly SweptCell[], { paint }: Style): s
 }
 
 function figuresOf(summary: Summary, metric: string): string[] {
-  const unit = unitOf(metric);
+  const unit = shownUnitOf(metric);
   return [figure(summary.mean, unit), intervalText(summary.ci95, unit), ...tailOf(metric).map((percentile) => figure(summary[percentile], unit))];
 }
 
 /** A mean of counts is no count. */
-const figure = (value: number, unit: MetricUnit): string => formatMetric(value, unit === "count" && !Number.isInteger(value) ? "number" : unit);
+const figure = (value: number, unit: ShownUnit): string => formatMetric(value, unit === "count" && !Number.isInteger(value) ? "number" : unit);
 
-function intervalText(interval: readonly [number, number] | null, unit: MetricUnit): string {
+function intervalText(interval: readonly [number, number] | null, unit: ShownUnit): string {
   return interval === null ? NOTHING : `${figure(interval[0], unit)}..${figure(interval[1], unit)}`;
 }
 
 /** `-1.19s (-1.26s..-1.12s)`, seed by seed. */
-function differenceText(difference: Difference | undefined, unit: MetricUnit): string {
+function differenceText(difference: Difference | undefined, unit: ShownUnit): string {
   if (difference === undefined) return NOTHING;
   const { mean, ci95 } = difference;
   return `${mean > 0 ? "+" : ""}${figure(mean, unit)}${ci95 === null ? "" : ` (${intervalText(ci95, unit)})`}`;
@@ -172,7 +172,7 @@ function published({ planned: { reference }, comparisons }: SweepReportInput, { 
   const heading = paint.bold(paint.cyan("Compared with the reference"));
   const about = wrap(sourceOf(reference), columns - 2, "  ");
   if (comparisons.length === 0) return [heading, `  ${about}`, "  The reference has no distribution for any of these cells."].join("\n");
-  const unit = unitOf(reference.metric);
+  const unit = shownUnitOf(reference.metric);
   const paths = Object.keys(comparisons[0]?.settings ?? {});
   const rows = comparisons.map(({ settings, quantiles, distance, criticalDistance, trials }) => {
     const shown = SHOWN_QUANTILES.map((share) => quantiles.find(({ quantile }) => quantile === share));
@@ -191,7 +191,7 @@ function beside({ planned: { published: table }, besides }: SweepReportInput, { 
   if (table === undefined) return "";
   const heading = [paint.bold(paint.cyan("Compared with the reference")), `  ${wrap(sourceOf(table), columns - 2, "  ")}`, ...table.notes.map((note) => `  ${wrap(note, columns - 2, "  ")}`)];
   const tables = table.metrics.flatMap((metric) => {
-    const unit = unitOf(metric);
+    const unit = shownUnitOf(metric);
     const rows = besides.filter((one) => one.metric === metric).map(({ settings, published: figureThere, mean, ci95 }) => [
       ...settingsOf(settings), figure(figureThere, unit), figure(mean, unit), intervalText(ci95, unit), offText(mean, figureThere, unit),
     ]);
@@ -203,13 +203,13 @@ function beside({ planned: { published: table }, besides }: SweepReportInput, { 
 }
 
 /** Shares differ by points, all else by percent. */
-function offText(mean: number, there: number, unit: MetricUnit): string {
+function offText(mean: number, there: number, unit: ShownUnit): string {
   const off = unit === "ratio" ? (mean - there) * 100 : (mean / there - 1) * 100;
   return Number.isFinite(off) ? `${off > 0 ? "+" : ""}${off.toFixed(1)}${unit === "ratio" ? " points" : "%"}` : NOTHING;
 }
 
 /** `273ms -4.9%`. */
-function ratioText(measured: number | null, reference: number, unit: MetricUnit): string {
+function ratioText(measured: number | null, reference: number, unit: ShownUnit): string {
   if (measured === null) return `${NOTHING} (reference ${figure(reference, unit)})`;
   const percent = (measured / reference - 1) * 100;
   return `${figure(measured, unit)} ${percent > 0 ? "+" : ""}${percent.toFixed(1)}%`;

@@ -31,8 +31,9 @@ export function figureEvidence(
   const noun = kind === "interval" ? "interval" : "sample";
   if (figure.open !== undefined) {
     const text = gaps.openText(figure.open);
-    if (gaps.isOverdue(figure.open)) return { count, noun, [claim.isUpperBound ? "gap" : "note"]: text };
-    return { count, noun, note: figure.open.longestNs === figure.greatest ? text : undefined };
+    const open = { count, noun, isLowerBound: true };
+    if (gaps.isOverdue(figure.open)) return { ...open, [claim.isUpperBound ? "gap" : "note"]: text };
+    return figure.open.longestNs === figure.greatest ? { ...open, note: text } : { count, noun };
   }
   // Without a start event, only intervals that ended are seen.
   const isBlind = kind === "interval" && metric.start === undefined && metric.detects === undefined;

@@ -49,7 +49,8 @@ export class StartedIntervals {
 
   #keyOf(event: Emitted): string {
     const { by = [], key } = this.#metric;
-    const own = key === undefined ? null : fieldOf(event, key);
+    // Otherwise one node's progress would end the wait of another that is stuck.
+    const own = key === undefined ? event.node : fieldOf(event, key);
     const labels = by.map((field) => labelOf(fieldOf(event, field)));
     return `${labels.join("/")} ${typeof own === "object" ? JSON.stringify(own) : String(own)}`;
   }

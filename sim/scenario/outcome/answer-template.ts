@@ -26,6 +26,10 @@ export function placeholdersIn(template: string): Placeholder[] {
   );
 }
 
+export const metricsIn = (template: string): string[] => [
+  ...new Set(placeholdersIn(template).map(({ metric }) => metric)),
+];
+
 export function isWellFormed({ isChoice, forms }: Placeholder): boolean {
   return forms.length === 2 || (forms.length === 0 && !isChoice);
 }

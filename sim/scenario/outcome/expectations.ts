@@ -102,7 +102,7 @@ function judgeMetric(expectation: MetricExpectation, facts: Facts): ExpectationR
   const was = `Measured ${formatCompared(name, value, limit)}`;
   const judged = { name, verdict, examined: examinedOf(evidence) };
   const remark = (text: string | undefined): string => (text === undefined ? "" : ` ${capital(text)}.`);
-  if (verdict === "pass") return { ...judged, detail: `${was} (expected ${wanted}).${remark(evidence.note)}` };
+  if (verdict === "pass") return { ...judged, detail: `${was} (expected ${wanted}).${remark(evidence.note)}`, ...(evidence.warning !== undefined && { warning: evidence.warning }) };
   if (verdict === "unknown") return { ...judged, detail: `${was} (expected ${wanted}), but ${reason}.` };
   const moment = facts.momentOf?.(name);
   const result: ExpectationResult = { ...judged, detail: `${was}, but expected ${wanted}.${remark(evidence.gap)}${moment?.note === undefined ? "" : ` ${moment.note}`}` };

@@ -1,7 +1,7 @@
 /** Scenarios that answer a question with figures from their run, and from a second run with changed settings. */
 import { declaredInfos, labelledInfo, metricInfo, metrics, partInfos } from "../../metrics/index.ts";
 import type { AnyProtocol } from "../../protocol.ts";
-import { fill, formatted, isWellFormed, placeholdersIn, valueOf } from "./answer-template.ts";
+import { fill, formatted, isWellFormed, metricsIn, placeholdersIn, valueOf } from "./answer-template.ts";
 import { didYouMean } from "../reading/diagnostics.ts";
 import type { ScenarioFile } from "../file.ts";
 import { readOtherwise, type Parse } from "./otherwise.ts";
@@ -52,10 +52,9 @@ export function questionOf({ question }: ScenarioFile, reader: Reader, parse: Pa
   const { settings, scenario } = readOtherwise(reader, ["question", "change"], "with the change", parse, (yaml) =>
     yaml.get("expect", true),
   );
-  return { asks, answer, change: settings, changed: scenario, changedAnswer: changed };
+  const quoted = metricsIn(changed ?? answer);
+  return { asks, answer, change: settings, changed: { ...scenario, quoted }, changedAnswer: changed };
 }
-
-const metricsIn = (template: string): string[] => [...new Set(placeholdersIn(template).map(({ metric }) => metric))];
 
 /** The metrics that a template quotes without adapting its wording to them through `{metric? …|…}`. */
 function assumedBy(template: string): string[] {
@@ -83,7 +82,14 @@ function figuresOnly(template: string, { metrics: values }: RunResult): string {
 
 function sentence(template: string, run: RunResult, applies: boolean): string {
   const isMeasured = metricsIn(template).every((metric) => valueOf(metric, run.metrics) !== null);
-  return applies && isMeasured ? fill(template, run.metrics) : figuresOnly(template, run);
+  const caveats = Object.entries(run.caveats ?? {});
+  // "It caught up after 20s" is false if that interval never ended.
+  const isFinal = !caveats.some(([, { isLowerBound }]) => isLowerBound);
+  const remarks = caveats.map(
+    ([metric, { text, isLowerBound }]) => `${metric} is ${isLowerBound ? "a lower bound" : "incomplete"}: ${text}.`,
+  );
+  const text = applies && isMeasured && isFinal ? fill(template, run.metrics) : figuresOnly(template, run);
+  return [text, ...remarks].join(" ");
 }
 
 function answerWithChange({ answer, changedAnswer }: Question, first: RunResult, second: RunResult): string {

@@ -45,6 +45,8 @@ export interface RunResult {
   readonly schedule?: readonly object[] | undefined;
   /** By name; durations in nanoseconds under a name that ends in `Ns`; null where nothing was measured. */
   readonly metrics: { readonly [name: string]: number | null };
+  /** By metric that a question's answer quotes: what its figure leaves out. */
+  readonly caveats?: { readonly [name: string]: { readonly text: string; readonly isLowerBound: boolean } } | undefined;
   /** Of each metric that the protocol declares: how it went over the run, the greatest of each part. */
   readonly courses?: { readonly [name: string]: Course } | undefined;
   /** The same for each combination of labels, of the metrics that have labels. */
@@ -69,6 +71,8 @@ export interface ExpectationResult {
   readonly detail: string;
   /** What the check examined. */
   readonly examined?: { readonly count: number; readonly noun: string } | undefined;
+  /** It passed, but the run shows harm that it does not cover. Also among the run's warnings. */
+  readonly warning?: string | undefined;
   /** The expectation demands harm, such as `linearizable: false`, and that harm occurred. It passed, but is not good news. */
   readonly harm?: true | undefined;
   /** The trace event that a failure points to. */

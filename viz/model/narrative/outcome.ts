@@ -1,6 +1,6 @@
 /** How a run turned out, as the page shows it: its checks, its metrics, and the question or outage that it is about. */
 import { formatMetric } from "../../../sim/explain/units.ts";
-import type { MetricUnit } from "../../../sim/metrics/metric.ts";
+import type { ShownUnit } from "../../../sim/metrics/index.ts";
 
 /**
  * In order of urgency. `harm`: the scenario expects a violation or a loss, and it occurred. `absent`: the scenario
@@ -20,7 +20,7 @@ export interface Check {
 
 export interface Measurement {
   readonly value: number | null;
-  readonly unit: MetricUnit;
+  readonly unit: ShownUnit;
   /** Undefined if neither direction is known to be better. */
   readonly better: "lower" | "higher" | undefined;
 }
