@@ -12,6 +12,7 @@ import { PartitionLines, type PartitionLine } from "./partitions.ts";
 import { countOf } from "./units.ts";
 import { Waits } from "./wait.ts";
 import type { WorkloadOptions } from "./workload.ts";
+import { describeServerEvent } from "./wire/events.ts";
 
 /** Faults whose end says nothing: what changed shows at the nodes, or stays. */
 const isToldByItsNodes = (kind: string): boolean => hasEffect(kind, "shutdown", "membership", "diskDamage");
@@ -110,6 +111,8 @@ export class Story implements TraceSink {
 
   #emit(event: TraceEvent): void {
     if (event.name === PROMOTED || event.name.endsWith(`/${PROMOTED}`)) return this.#promote(event);
+    const failover = event.name === "redis.failover" ? describeServerEvent(endpointName(event.node, this.#names), event.name, event.data) : undefined;
+    if (failover !== undefined) return this.#tell("node", event.time, event.id, failover);
     const phrase = failoverPhrase(event);
     if (phrase !== undefined) return this.#tell("node", event.time, event.id, `${endpointName(event.node, this.#names)} ${phrase}`);
     const line = this.#partitions.lineFor(event, () => endpointName(event.node, this.#names));

@@ -1,7 +1,8 @@
 import assert from "node:assert";
+import { Redis } from "ioredis-5.11.1";
 
 const { Queue, Worker } = await import(process.env.WORKER ?? "bullmq");
-const connection = { host: "redis" };
+const connection = new Redis({ host: "redis", maxRetriesPerRequest: null }).on("error", console.error);
 if (process.env.WORKER) new Worker("jobs", async () => {}, { connection }).on("error", console.error);
 
 let queue;

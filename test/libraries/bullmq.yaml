@@ -4,5 +4,7 @@ services:
   worker: { run: ./bullmq.js, env: { WORKER: bullmq-6.1.2 } }
   redis: { redis: {} }
 test: ./bullmq.js
-duration: 180s
-workload: { clients: 1, rate: 0.5/s, until: 60s }
+duration: 70s
+workload: { clients: 1, rate: 0.5/s, until: 35s }
+faults:
+  - random: { kinds: [kill, crash, partition], length: 10s }

@@ -1,7 +1,8 @@
 import assert from "node:assert";
 import postgres from "postgres";
 
-const sql = postgres("postgres://postgres@db/postgres", { max: 2, onnotice: console.error });
+// The default pipeline of 100 queries needs a much higher load to fill.
+const sql = postgres("postgres://postgres@db/postgres", { max: 2, max_pipeline: 5, onnotice: console.error });
 
 export async function setup() {
   await sql`CREATE TABLE entries (transfer int, amount int)`;

@@ -1,10 +1,10 @@
 /** Runs each page's commands in order, in an empty folder, and compares the output that the page quotes. */
-import { writeFileSync } from "node:fs";
+import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { isNightly } from "../cases.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
-import { read } from "../house/source.ts";
+import { read, ROOT } from "../house/source.ts";
 import { blocksOf, textsOf, userPages } from "./pages.ts";
 
 const linesOf = (block: string): string[] => block.split("\n").filter((line) => line.trim() !== "");
@@ -101,6 +101,8 @@ test.each(userPages.filter((page) => commandsOf(page).some(isRunnable)))(
   { timeout: 600_000 },
   async (page) => {
     const cwd = emptyFolder();
+    // In place of the README's `npm install`, which is not run.
+    if (page === "README.md") symlinkSync(join(ROOT, "node_modules"), join(cwd, "node_modules"));
     let output: string | undefined;
     const blocks = blocksOf(page);
     const readsOwnFiles = commandsOf(page).some((line) => isRunnable(line) && /\.splitbrain|--resume|merge/.test(line));

@@ -4,7 +4,7 @@ import { options } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { programName } from "../program.ts";
 
-const kinds = ["services", "node", "protocol", "system", "scenario", "workflow"] as const;
+const kinds = ["services", "example", "node", "protocol", "system", "scenario", "workflow"] as const;
 type Kind = (typeof kinds)[number];
 
 interface NewFile {
@@ -21,7 +21,7 @@ export const newCommand: Command = {
     name: { type: "string", describe: "The name to use for it and its files" },
   },
   options: { out: { ...options.out, describe: "Folder for the new files", defaultDescription: "the current folder" }, json: options.json, quiet: options.quiet },
-  examples: [["$0 new services shop", "Create an API, a worker and a test, with one bug to find"], ["$0 new node kv", "Create an HTTP key-value service, a scenario and a test"], ["$0 new protocol ring-election", "Create a TypeScript protocol, a scenario and a property test"], ["$0 new system shop", "Create a protocol with node roles and a client program"], ["$0 new workflow", "Create a GitHub Actions workflow for a nightly hunt"]],
+  examples: [["$0 new services shop", "Create an API, a worker and a test, with one bug to find"], ["$0 new example lost-update", "Copy a service that uses a real PostgreSQL server, with one bug to find"], ["$0 new node kv", "Create an HTTP key-value service, a scenario and a test"], ["$0 new protocol ring-election", "Create a TypeScript protocol, a scenario and a property test"], ["$0 new system shop", "Create a protocol with node roles and a client program"], ["$0 new workflow", "Create a GitHub Actions workflow for a nightly hunt"]],
 
   async run(args, terminal) {
     const kind = args.text("kind") as Kind;
@@ -30,6 +30,7 @@ export const newCommand: Command = {
     const files = await filesOf(kind, name);
     const paths = await writeNewFiles(folder, files);
     if (args.flag("json")) terminal.print(JSON.stringify({ version: 1, files: paths }, null, 2));
+    else if (kind === "example" && !args.flag("quiet")) terminal.print((await import("../new/example.ts")).exampleSteps(paths));
     else if (!args.flag("quiet")) terminal.print(kind === "services" ? servicesSteps(paths, await missingPackages(folder, ["vitest"])) : nextSteps(kind, paths, hasTest(kind) ? await missingPackages(folder, kind === "node" ? ["vitest"] : ["vitest", "fast-check"]) : []));
     return exitCodes.pass;
   },
@@ -38,7 +39,7 @@ export const newCommand: Command = {
 /** A test lies beside what one is to change oneself. */
 const hasTest = (kind: Kind): boolean => kind === "node" || kind === "protocol" || kind === "system";
 
-const usualNames: { readonly [K in Kind]: string } = { services: "shop", node: "my-node", protocol: "my-protocol", system: "my-system", scenario: "my-scenario", workflow: "hunt" };
+const usualNames: { readonly [K in Kind]: string } = { services: "shop", example: "lost-update", node: "my-node", protocol: "my-protocol", system: "my-system", scenario: "my-scenario", workflow: "hunt" };
 
 async function filesOf(kind: Kind, name: string): Promise<NewFile[]> {
   const fill = (template: string): string => template.replaceAll("NAME", name);
@@ -46,6 +47,7 @@ async function filesOf(kind: Kind, name: string): Promise<NewFile[]> {
     const { workflowPath, workflowTemplate } = await import("../new/workflow.ts");
     return [{ name: fill(workflowPath), text: fill(workflowTemplate) }];
   }
+  if (kind === "example") return (await import("../new/example.ts")).exampleFiles(name);
   if (kind === "services") {
     const { servicesTemplates } = await import("../new/services.ts");
     return Object.entries(servicesTemplates).map(([path, template]) => ({ name: fill(path), text: fill(template) }));

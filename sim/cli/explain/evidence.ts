@@ -1,8 +1,10 @@
 /** The run that is explained: of a trace what it holds; a scenario is run first, into a trace. */
 import { join } from "node:path";
 import { readThrough, type Reading } from "../../explain/reading.ts";
+import { Statements } from "../../explain/wire/statements.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
+import { SERVICES } from "../../scenario/services/config.ts";
 import { openTraceFile, TraceFile } from "../../trace/file.node.ts";
 import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
@@ -16,6 +18,7 @@ import { isTraceFile } from "../load/trace-file.ts";
 export interface Evidence extends Reading {
   readonly path: string;
   readonly result: RunResult;
+  readonly statements: Statements;
   /** To run it again; a sentence where that cannot be done. */
   readonly scenario: LoadedScenario | string;
   close(): void;
@@ -49,9 +52,12 @@ async function scenarioOfTrace(args: Args): Promise<LoadedScenario | string> {
     return await subjectOf(args);
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    return `the trace's scenario cannot be rerun here: ${error.diagnostics[0]?.message ?? error.message}`;
+    return cannotRerun(error);
   }
 }
+
+export const cannotRerun = (error: InputError): string =>
+  `the trace's scenario cannot be rerun here: ${error.diagnostics[0]?.message ?? error.message}`;
 
 function read(path: string, scenario: LoadedScenario | string): Evidence {
   const { trace, close } = openTraceFile(path);
@@ -66,5 +72,14 @@ function read(path: string, scenario: LoadedScenario | string): Evidence {
     );
   }
   const protocol = typeof scenario === "string" ? undefined : scenario.scenario.protocol;
-  return { ...readThrough(trace, protocol?.words ?? {}, protocol?.refusals), path, result, scenario, close };
+  const statements = new Statements(trace.header);
+  if (trace.header.protocol === SERVICES) trace.forEach(statements);
+  return {
+    ...readThrough(trace, protocol?.words ?? {}, protocol?.refusals),
+    path,
+    result,
+    statements,
+    scenario,
+    close,
+  };
 }

@@ -2,13 +2,14 @@
 import type { VerdictKind } from "../../check/verdict.ts";
 import type { Chance } from "../../explain/chances.ts";
 import { turnsBefore } from "../../explain/reading.ts";
+import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Args } from "../command.ts";
 import { mustBeRunOf, requireWithinBudget, runOnce } from "../load/subject.ts";
 import type { LoadedScenario } from "../load/load-scenario.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { isTraceFile } from "../load/trace-file.ts";
 import { findChances } from "./chances.ts";
-import { evidenceOf, type Evidence } from "./evidence.ts";
+import { cannotRerun, evidenceOf, type Evidence } from "./evidence.ts";
 import { postMortemOf, type PostMortem } from "./postmortem.ts";
 import { remediesFor, type Remedies } from "./remedies.ts";
 import { Rerun } from "./rerun.ts";
@@ -33,14 +34,15 @@ interface Tried {
 
 /** Throws an error for the user where there is nothing to explain. */
 export async function explain(args: Args, effort: Effort, terminal: Terminal): Promise<Explained | "interrupted"> {
-  const evidence = await evidenceOf(args, terminal);
-  if (evidence === "interrupted") return evidence;
+  const read = await evidenceOf(args, terminal);
+  if (read === "interrupted") return read;
   try {
-    const { result, waits } = evidence;
+    const { result, waits } = read;
     const trouble = troubleOf(result, waits);
-    const { scenario: loaded } = evidence;
-    const isRepeatable = typeof loaded !== "string" && (await repeats(loaded, evidence, args, terminal));
-    if (isRepeatable === "interrupted") return isRepeatable;
+    const repeated = typeof read.scenario !== "string" && (await repeats(read.scenario, read, args, terminal));
+    if (repeated === "interrupted") return repeated;
+    const evidence = repeated instanceof InputError ? { ...read, scenario: cannotRerun(repeated) } : read;
+    const [loaded, isRepeatable] = [evidence.scenario, repeated === true];
     const tried =
       trouble === undefined
         ? { remedies: { tried: [] }, chances: [] }
@@ -50,7 +52,7 @@ export async function explain(args: Args, effort: Effort, terminal: Terminal): P
     const postMortem = await postMortemOf(evidence, trouble, tried.remedies, tried.chances, rerun);
     return rerun?.isInterrupted === true ? "interrupted" : { postMortem, verdict: result.verdict };
   } finally {
-    evidence.close();
+    read.close();
   }
 }
 
@@ -60,12 +62,17 @@ async function repeats(
   { result }: Evidence,
   args: Args,
   terminal: Terminal,
-): Promise<boolean | "interrupted"> {
+): Promise<boolean | "interrupted" | InputError> {
   if (!isTraceFile(args.text("what") as string)) return true;
-  const again = (await runOnce(loaded, args, terminal, { history: false })).result;
-  if (again.interrupted === true) return "interrupted";
-  requireWithinBudget(again);
-  return again.digest === result.digest;
+  try {
+    const again = (await runOnce(loaded, args, terminal, { history: false })).result;
+    if (again.interrupted === true) return "interrupted";
+    requireWithinBudget(again);
+    return again.digest === result.digest;
+  } catch (error) {
+    if (error instanceof InputError) return error; // For example, its server is not installed here.
+    throw error;
+  }
 }
 
 async function tryOthers(

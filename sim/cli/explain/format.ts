@@ -84,10 +84,24 @@ function alertSection(alerts: PostMortem["alerts"]): Section {
   return { heading: "Alerts", columns: ["Time", "Kind", "Description"], rows, note: alerts?.summary };
 }
 
+function statementSection({ rows, total }: PostMortem["statements"] = { rows: [], total: 0 }): Section {
+  return {
+    heading: "Statements and commands",
+    columns: ["Time", "Between", "Description"],
+    rows: timed(
+      rows,
+      ({ timeNs }) => timeNs,
+      ({ between, text }) => [between, text],
+    ),
+    note: total > rows.length ? `${rows.length} of ${total} are shown. The replay has the others.` : undefined,
+  };
+}
+
 function sectionsOf({
   impact,
   timeline,
   alerts,
+  statements,
   path,
   remedies,
   note,
@@ -99,6 +113,7 @@ function sectionsOf({
     { heading: "Impact", columns: ["Measure", "Value"], rows: impact.map(({ what, value }) => [what, value]) },
     timelineSection(timeline),
     alertSection(alerts),
+    statementSection(statements),
     {
       heading: "Causal path",
       columns: ["Time", "Event", "Description"],

@@ -31,6 +31,8 @@ export interface PostMortem {
   readonly timeline: readonly Phase[];
   /** For a scenario with `alerts`: how they did. */
   readonly alerts?: { readonly summary: string; readonly rows: ReturnType<typeof alertRows> } | undefined;
+  /** For a scenario with real servers: the last statements and commands before the failure. */
+  readonly statements?: ReturnType<Evidence["statements"]["before"]> | undefined;
   /** The events that the failure is about and their causes, in order of time. */
   readonly path: readonly PathStep[];
   readonly remedies: readonly Remedy[];
@@ -42,6 +44,8 @@ export interface PostMortem {
   readonly decided?: string | undefined;
   readonly trace: string;
 }
+
+const MAX_STATEMENTS = 40;
 
 export async function postMortemOf(
   evidence: Evidence,
@@ -57,6 +61,7 @@ export async function postMortemOf(
   const blame = trouble && suspect && (await blameFor(trouble, suspect, result, rerun));
   const struck = blame === undefined ? suspect : blame.fault;
   const steps = symptom && blame ? withoutHarmless(traced, symptom, blame, evidence) : traced;
+  const statements = evidence.statements.before(trouble?.atNs ?? Infinity, MAX_STATEMENTS);
   return {
     version: 1,
     scenario: header.scenario,
@@ -73,6 +78,7 @@ export async function postMortemOf(
     impact: impactOf(result),
     timeline: await phasesOf(evidence, symptom, struck, rerun),
     alerts: result.alerts && { summary: alertSummary(result.alerts), rows: mostImportant(alertRows(result)) },
+    statements: statements.total > 0 ? statements : undefined,
     path: steps,
     remedies: tried,
     note,

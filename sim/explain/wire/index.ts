@@ -14,6 +14,8 @@ const protocols = [
   { port: 6379, request: describeRedisRequest, reply: describeRedisReply },
 ];
 
+export const isServerPort = (port: number): boolean => protocols.some((one) => one.port === port);
+
 /** Undefined for any other message. */
 export function describeServerTraffic(type: string, data: unknown): string | undefined {
   if (type !== "TCP") return undefined;

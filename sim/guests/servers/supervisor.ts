@@ -40,7 +40,7 @@ export const START: Moment = { steadyNs: 0, clockNs: 0, seed: 0 };
 const REQUEST_BYTES = 40;
 const RECORD_BYTES = 12;
 const NOBODY = 65_534;
-const SET_UP_LIMIT_MS = 300_000;
+const SET_UP_LIMIT_MS = 120_000;
 
 /** The wall time that a server may compute without waiting. */
 export const timeLimitSeconds = (): number => Number(process.env["SPLITBRAIN_SERVER_TIMEOUT"]) || 20;

@@ -60,6 +60,7 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
   checkNames(services, reader);
   checkPaths(file, deployment, loader, reader);
   checkDeploys(file, services, reader);
+  checkUnmodelled(file, services, reader);
   const codeFacts = reader.diagnostics.length === 0 ? loader.load(deployment) : undefined;
   const events = services.flatMap(({ kind }) => serviceKinds[kind]?.events ?? []);
   if (codeFacts !== undefined) checkEvents(file, [...new Set([...codeFacts.faultPoints, ...events])], reader);
@@ -150,6 +151,22 @@ function checkDeploys({ faults = [] }: ScenarioFile, services: readonly ServiceC
       continue;
     const hint = `services and instances with \`run\`: ${[...new Set(names)].join(", ")}`;
     reader.report(reader.spotOf(`faults.${at}.deploy`), "`deploy` takes the name of a program", hint);
+  }
+}
+
+/** A fault that names a server and cannot affect it would give a pass that means nothing. */
+function checkUnmodelled({ faults = [] }: ScenarioFile, services: readonly ServiceConfig[], reader: Reader): void {
+  for (const [at, item] of faults.entries()) {
+    if (item === undefined || item.kind === "deploy") continue;
+    const named = new Set(
+      [...JSON.stringify(item.params).matchAll(/"(?:node|role)":"([^"]+)"/g)].map(([, name]) => name),
+    );
+    for (const { name, kind, instances } of services) {
+      if (!serviceKinds[kind]?.omits?.includes(item.kind) || ![name, ...instances].some((one) => named.has(one)))
+        continue;
+      const message = `\`${item.kind}\` cannot affect ${name}, because a real server's disk is not simulated`;
+      reader.report(reader.spotOf(`faults.${at}.${item.kind}`), message, "to stall the server, use `pause`");
+    }
   }
 }
 

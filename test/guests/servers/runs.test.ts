@@ -42,7 +42,7 @@ serverTest("a run with both servers, deadlocks and crashes has one digest, and a
 
 /** Six writes, at 0.1 s, 0.6 s and so on. */
 function write(faults: object[], redis = {}) {
-  const script = Array.from({ length: 6 }, (_, index) => ({ at: `${100 + 500 * index}ms`, client: "c1", call: "" }));
+  const script = Array.from({ length: 6 }, (_, index) => ({ at: `${100 + 500 * index}ms`, client: "c1" }));
   const services = { db, cache: { redis } };
   const { lines, problems, events } = simulate({
     services,

@@ -41,6 +41,11 @@ test("a missing server or compiler is reported with the command that installs it
   expect(() => findProgram("postgres")).toThrow("not a dynamically linked executable");
 });
 
+test("a disk fault that names a server is refused", () => {
+  const faults = [{ at: "1s", for: "1s", diskStall: "db" }];
+  expect(() => simulator(project())({ services: { db }, faults })).toThrow("disk is not simulated");
+});
+
 serverTest("the cache is private, and one that others can write is refused", () => {
   expect(statSync(dirname(cacheFolder())).mode & 0o777).toBe(0o700);
   const home = emptyFolder();

@@ -110,6 +110,7 @@ static int is_other_thread_running(void) {
   int running = 0;
   DIR *threads = opendir("/proc/self/task");
   for (struct dirent *thread; threads && (thread = readdir(threads));) {
+    if (thread->d_name[0] == '.') continue;
     char path[300], text[128] = "";
     snprintf(path, sizeof path, "/proc/self/task/%s/stat", thread->d_name);
     int fd = open(path, O_RDONLY);

@@ -15,7 +15,7 @@ export async function setup() {
   assert.deepEqual(await timed(a.blpop("jobs", 0)), [["jobs", "first"], 3]);
   assert(Math.abs(parseInt(await a.xadd("stream", "*", "field", 1)) - Date.now()) < 10);
   assert.equal(await a.eval("return tonumber(redis.call('TIME')[1])", 0), Math.floor(Date.now() / 1000));
-  await a.flushall();
+  await a.flushall("ASYNC"); // A helper thread frees the memory.
   await a.subscribe("news");
   const heard = new Promise((resolve) => a.once("message", (_, text) => resolve(text)));
   await b.publish("news", "hello");

@@ -1,0 +1,28 @@
+/** `splitbrain new example NAME`: a copy of one of the services in sim/guests/servers/examples. */
+import { readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { UsageError } from "../exit.ts";
+import { packagePath } from "../package.ts";
+import { programName, shellQuoted } from "../program.ts";
+
+export function exampleFiles(name: string): { readonly name: string; readonly text: string }[] {
+  const folder = packagePath("sim/guests/servers/examples");
+  const examples = readdirSync(folder).sort();
+  if (!examples.includes(name))
+    throw new UsageError(`there is no example '${name}'`, `The examples are ${examples.join(", ")}.`);
+  return readdirSync(join(folder, name), { withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => ({ name: join(name, entry.name), text: readFileSync(join(folder, name, entry.name), "utf8") }));
+}
+
+export function exampleSteps(paths: readonly string[]): string {
+  const folder = dirname(paths[0] as string);
+  const scenario = join(folder, "scenario.yaml");
+  const service = /^ +(\w+):/m.exec(readFileSync(scenario, "utf8"))?.[1];
+  const hunt = `  ${programName()} hunt ${shellQuoted(scenario)}`;
+  return [
+    ...["Wrote:", "", ...paths.map((path) => `  ${path}`), ""],
+    ...["Install its packages, and hunt for its bug:", "", `  npm install --prefix ${shellQuoted(folder)}`, hunt, ""],
+    ...["With its fix, the hunt passes:", "", `${hunt} --set services.${service}.env.FIXED=1`],
+  ].join("\n");
+}

@@ -1,0 +1,43 @@
+/** Runs per CPU minute of a two-second scenario with PostgreSQL, counting the simulator and all server processes. */
+import { copyFileSync, readFileSync } from "node:fs";
+import { Loader } from "../../sim/guests/services/loader.ts";
+import { servicesProtocol } from "../../sim/guests/services/protocol.ts";
+import { run } from "../../sim/run/run.ts";
+import { parseScenario } from "../../sim/scenario/parse.ts";
+
+const [WARM_UP, RUNS] = [5, 25];
+const TICK_MS = 10;
+
+/** 20 transactions of five statements. */
+const overrides = [
+  { path: "duration", value: "2s" },
+  { path: "workload", value: "{ clients: 2, rate: 13/s, until: 1500ms }" },
+  { path: "services.api.env.FIXED", value: "1" },
+];
+
+/** A supervisor is our child, and the kernel adds to it the time of the server processes that it has reaped. */
+function cpuMs(): readonly [simulator: number, servers: number] {
+  const { user, system } = process.cpuUsage();
+  const children = readFileSync(`/proc/self/task/${process.pid}/children`, "utf8").trim().split(" ");
+  const ticks = children.flatMap((id) => readFileSync(`/proc/${id}/stat`, "utf8").split(" ").slice(13, 17));
+  return [(user + system) / 1000, TICK_MS * ticks.reduce((sum, one) => sum + Number(one), 0)];
+}
+
+export function printServers(root: string): void {
+  copyFileSync(`${root}.dist/node-environment.js`, `${root}.dist/bench/node-environment.js`);
+  const folder = `${root}sim/guests/servers/examples/lost-update`;
+  const [text, protocol] = [readFileSync(`${folder}/scenario.yaml`, "utf8"), servicesProtocol(new Loader(folder))];
+  const transactionsIn = (seed: number): number => {
+    const scenario = parseScenario(text, { file: "-", protocols: () => protocol, protocolNames: [], seed, overrides });
+    return run(scenario, { history: false }).result.metrics["operations.ok"] ?? 0;
+  };
+  for (let seed = 1; seed <= WARM_UP; seed += 1) transactionsIn(seed);
+  const before = cpuMs();
+  const transactions = Array.from({ length: RUNS }, (_, index) => transactionsIn(WARM_UP + 1 + index));
+  const [simulator = 0, servers = 0] = cpuMs().map((ms, index) => (ms - (before[index] as number)) / RUNS);
+  const statements = (5 * transactions.reduce((sum, one) => sum + one, 0)) / RUNS;
+  console.log(
+    `per run: ${statements} statements, ${simulator.toFixed(0)} ms in Node.js, ${servers.toFixed(0)} ms in servers`,
+  );
+  console.log(`${(60_000 / (simulator + servers)).toFixed(0)} runs per CPU minute`);
+}

@@ -1,0 +1,45 @@
+/** The examples, as a user runs them. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect } from "vitest";
+import { isNightly } from "../../cases.ts";
+import { splitbrain } from "../../cli/cli.ts";
+import { projects, serverTest } from "./support.ts";
+
+const project = projects();
+
+serverTest("explain lists a lost update's statements and lock wait, from a trace and without a server", async () => {
+  const cwd = project();
+  expect((await splitbrain(["new", "example", "lost-update"], { cwd })).stdout).toContain("services.api.env.FIXED=1");
+  const script = ["c1", "c2"].map((client) => ({ at: "10ms", client }));
+  const settings = [`workload=${JSON.stringify({ clients: 2, script })}`, "duration=1s", "network.latency=1ms"];
+  const args = ["run", "lost-update/scenario.yaml", "--json", ...settings.flatMap((one) => ["--set", one])];
+  const { code, stdout } = await splitbrain(args, { cwd });
+  expect(code).toBe(1);
+  writeFileSync(join(cwd, "postgres"), "");
+  const env = { SPLITBRAIN_POSTGRES: join(cwd, "postgres") };
+  const explained = await splitbrain(["explain", JSON.parse(stdout).files.trace, "--format", "markdown"], { cwd, env });
+  const text = explained.stdout.replaceAll("\\", "");
+  expect(text.match(/SELECT balance FROM accounts WHERE id = \$1 \[1\] ⇒ SELECT 1: \(0\)/g)).toHaveLength(2);
+  expect(text).toMatch(/waits for a row of accounts in db, behind api-\d/);
+  expect(text).toContain("cannot be rerun here");
+});
+
+const examples = [
+  ["lost-update", "api", "after deposits of"],
+  ["double-payment", "api", "was paid"],
+  ["missing-outbox", "api", "was never queued"],
+  ["expired-lock", "api", "two invoices have the number"],
+  ["stalled-job", "worker", "was credited twice"],
+] as const;
+
+for (const [name, service, message] of isNightly ? examples : []) {
+  serverTest(`a hunt finds the bug in ${name}, and none with its fix`, async () => {
+    const cwd = project();
+    await splitbrain(["new", "example", name], { cwd });
+    const hunt = ["hunt", `${name}/scenario.yaml`, "--runs", "100", "--time", "10m", "--json"];
+    const [failure] = JSON.parse((await splitbrain(hunt, { cwd })).stdout).failures;
+    expect(failure).toMatchObject({ message: expect.stringContaining(message), reproduced: true });
+    expect((await splitbrain([...hunt, "--set", `services.${service}.env.FIXED=1`], { cwd })).code).toBe(0);
+  });
+}
