@@ -77,7 +77,10 @@ export const workflow = defineProtocol<State, Message, Timer, Options, Rules, Sh
     signal: server.onCommand,
   },
   versions: { 2: { summary: "The workers' code with the steps that have `change`.", rules: { version: () => 2 } } },
-  refusals: { "already-started": "The workflow id has an open run, or may not be reused." },
+  refusals: {
+    "already-started": "The workflow id has an open run, or may not be reused.",
+    "not-found": "The workflow had closed before its signal or cancellation arrived.",
+  },
   inspect,
   drawn: { workflows: { field: "journal" }, notes: ["open", "backlog", "deadLetters", "running"] },
   words: {

@@ -3,8 +3,8 @@
 version: 1
 name: Five consistency levels in three regions
 description: >-
-  The same workload runs on one server in each of three regions, at each level from linearizable down to eventual. For two
-  of its twelve seconds a replication link is congested, and for three Asia is partitioned together with its clients. At
+  The same workload runs on one server in each of three regions, at each level from linearizable down to eventual. For three
+  of its twelve seconds a replication link is congested, and for another three Asia is partitioned together with its clients. At
   the causal and session levels each region accepts writes. The others have a primary in Europe.
 protocol: replica-set
 nodes: { eu: 1, us: 1, asia: 1 }
@@ -15,13 +15,13 @@ workload:
   clients: 6
   at: { eu: 2, us: 2, asia: 2 }
   rate: 60/s
-  keys: { count: 4 }
+  keys: { count: 10 }
   operations: { read: 70, write: 30 }
   from: 1s
   until: 13s
   final: { after: 1s }
 faults:
-  - { at: 2s, for: 2s, slow: { link: [eu-1, us-1], by: 600ms }, name: congested replication link }
+  - { at: 2s, for: 3s, slow: { link: [eu-1, us-1], by: 1500ms }, name: congested replication link }
   - { at: 7s, for: 3s, partition: [[zone(asia)], rest], name: Asia is unreachable }
 cost: { perNodeHour: 0.1, perMillionSyncs: 0.02, perGBAcrossRegions: 0.02 }
 experiment:
