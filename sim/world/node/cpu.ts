@@ -1,3 +1,4 @@
+import { Fifo } from "../../data/fifo.ts";
 import { LONGEST_SAMPLE_NS, sampler } from "../../kernel/distribution.ts";
 import type { Stream } from "../../kernel/stream.ts";
 import type { EventKind, TraceEvent } from "../../trace/event.ts";
@@ -68,7 +69,7 @@ export class Cpu {
   readonly #stream: Stream | undefined;
   readonly #cores: number;
   readonly #limit: number;
-  #queue: Task[] = [];
+  #queue = new Fifo<Task>();
   /** How many of the queue are messages. */
   #waiting = 0;
   #serving: Service[] = [];
@@ -180,10 +181,10 @@ export class Cpu {
 
   /** Its node has stopped: what was served and what waited is lost. */
   crash(fault: number): void {
-    const lost = [...this.#serving, ...this.#queue.filter((task) => task.type === "deliver")];
+    const lost = [...this.#serving, ...[...this.#queue].filter((task) => task.type === "deliver")];
     for (const { handle } of this.#serving) this.#world.cancel(handle);
     this.#serving = [];
-    this.#queue = [];
+    this.#queue = new Fifo();
     this.#waiting = 0;
     for (const { flight } of lost) this.#world.post.drop(flight, "down", fault);
   }
@@ -219,7 +220,7 @@ export class Cpu {
   /** The same CPU in a copy of the world, whose kernel has its services under the same handles. */
   copy(world: CpuWorld, host: CpuHost): Cpu {
     const copy = new Cpu(world, host);
-    copy.#queue = this.#queue.slice();
+    copy.#queue = new Fifo(this.#queue);
     copy.#waiting = this.#waiting;
     copy.#serving = this.#serving.slice();
     copy.#nextSerial = this.#nextSerial;
