@@ -1,4 +1,5 @@
 /** Looks closely at one run: when it failed, what its clients asked, and whom its faults struck. */
+import type { AlertGrades } from "../../metrics/alerts/grade.ts";
 import { promisesUnder } from "../../scenario/protocol/promises.ts";
 import { Run } from "../../run/run.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
@@ -28,6 +29,8 @@ export interface Observation {
   readonly forGood: readonly { readonly fault: string; readonly nodes: readonly string[] }[];
   /** Whether the protocol promises under these options what has failed, or an option of that name gives it. */
   readonly isPromised: boolean;
+  readonly events?: number;
+  readonly alerts?: AlertGrades | undefined;
 }
 
 export interface ObservedOperation {
@@ -135,7 +138,7 @@ export function observe(text: string | ScenarioData, target: Failure, protocols:
   const operations = [...observer.operations.values()].filter(({ f }) => ownOperationsOf(scenario.protocol)?.includes(f) !== true).map((operation) => (isProgram(scenario.protocol.client) ? { ...operation, to: "" } : operation)); // A program decides whom it asks.
   const forGood = result.faults.filter(({ did, fault, nodes, untilNs }) => (did || nodes.length > 0) && (fault === "leave" || (untilNs === null && stays(fault))));
   const isPromised = options[target.name] === true || Object.hasOwn(promisesUnder(scenario.protocol, options), target.name);
-  return { failedNs, message: failure.message, nodes, operations, faults: observer.faults, disturbed: observer.disturbed, forGood, isPromised };
+  return { failedNs, message: failure.message, nodes, operations, faults: observer.faults, disturbed: observer.disturbed, forGood, isPromised, events: result.events, alerts: result.alerts };
 }
 
 /** Runs a candidate to record its samples, and checks nothing. */

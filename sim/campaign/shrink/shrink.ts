@@ -20,7 +20,7 @@ import { described } from "./describe.ts";
 import { fairness, keepsGuarantee, needsMutant } from "./fair.ts";
 import { explicitFaults, fewerVictims, plainerKinds, plainerLists, plainerWaits, singleStrikes } from "./kinds.ts";
 import { fewerDisturbed } from "./gentle.ts";
-import { shrinkMonitored } from "./monitoring.ts";
+import { isRetryStorm, MAX_STORM_EVENTS, shrinkMonitored } from "./monitoring.ts";
 import { observe, record, type Observation } from "./observe.ts";
 import type { Bench, Pass } from "./pass.ts";
 import { fewerPinnedFaults, fewerPins, likelyOperations, neededPins, pinAll, rounderPins, withoutPins } from "./pins.ts";
@@ -96,7 +96,7 @@ export async function shrink(text: string, { attempt, protocols, target, mostAtt
     attempt,
     target,
     mostAttempts,
-    mostEvents: mostEvents ?? (isServices ? MAX_SERVICES_EVENTS : USUAL_EVENTS),
+    mostEvents: mostEvents ?? (isServices ? MAX_SERVICES_EVENTS : isRetryStorm(found) ? MAX_STORM_EVENTS : USUAL_EVENTS),
     isStopped,
     otherEvents: () => spent,
     isFair: (candidate) => checks.every((check) => check(candidate)),
