@@ -85,6 +85,15 @@ test("an unsupported rule in a file is skipped by name, and so are the alerts th
   expect(warnings).toContain("skipped the rule pinned: the @ modifier is not supported");
 });
 
+test("a function that only Prometheus 2 has is skipped, and does not refuse its file", () => {
+  const rules = '[{ alert: Trend, expr: "holt_winters(up[1m], 0.5, 0.5) < 1" }, { alert: Down, expr: up == 0 }]';
+  const { warnings = [], monitoring } = scenarioOf(
+    `protocol: raft\nalerts: { groups: [{ name: g, rules: ${rules} }] }`,
+  );
+  expect(monitoring!.rules!.map(({ name }) => name)).toEqual(["Down"]);
+  expect(warnings).toContain("skipped the rule Trend: the function `holt_winters` is not supported");
+});
+
 test("`node` follows `instance` in without and in matching, and a bucket's bound has two spellings", () => {
   const { fired } = graded(
     `

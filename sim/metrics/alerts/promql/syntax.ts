@@ -75,8 +75,12 @@ function syntaxError(text: string, at: number): PromQLError {
   if (rest === "")
     return new PromQLError(end, before === "" ? "the expression is empty" : "the expression ends too early");
   const name = rest.startsWith("(") ? /[A-Za-z_:][\w:]*$/.exec(before)?.[0] : undefined;
-  if (name !== undefined)
-    return new PromQLError({ from: before.length - name.length, to: before.length }, `unknown function \`${name}\``);
+  if (name !== undefined) {
+    const span = { from: before.length - name.length, to: before.length };
+    // Prometheus 2 accepts it, but the grammar is that of Prometheus 3.
+    if (name === "holt_winters") return new UnsupportedError(span, `the function \`${name}\` is not supported`);
+    return new PromQLError(span, `unknown function \`${name}\``);
+  }
   const [token] = /^(\w+|.)/su.exec(rest) as RegExpExecArray;
   const from = text.length - rest.length;
   return new PromQLError({ from, to: from + token.length }, `unexpected \`${token}\` in PromQL`);
