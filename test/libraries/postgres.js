@@ -9,7 +9,7 @@ export async function setup() {
 }
 
 export async function client({ iteration }) {
-  if (iteration % 2 === 0) return void (await sql`SELECT count(*) FROM entries`);
+  if (Math.random() < 0.85) return void (await sql`SELECT count(*) FROM entries`);
   try {
     await sql.begin(async (transaction) => {
       await transaction`INSERT INTO entries VALUES (${iteration}, -1)`;
