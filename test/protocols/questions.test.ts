@@ -54,6 +54,19 @@ function percentile(run: Recording, share: number): Figure {
   return { ns: times.sort((a, b) => a - b)[Math.ceil(share * times.length) - 1]! };
 }
 
+/** The p99 including jobs that have waited longer than the median at the end; then their number and longest wait. */
+function tailWithBacklog(run: Recording): Figure[] {
+  const done = lifetimes(run);
+  const times = done.map(({ start, end }) => end - start).sort((a, b) => a - b);
+  const enqueues = run.delivered<{ value: number }>("Enqueue").toReversed();
+  const waits = [...new Map(enqueues.map(({ data, time }) => [data.value, time])).values()]
+    .filter((time) => !done.some(({ start }) => start === time))
+    .map((time) => run.result.virtualTimeNs - time)
+    .filter((wait) => wait > times[times.length >> 1]!);
+  const all = [...times, ...waits].sort((a, b) => a - b);
+  return [{ ns: all[Math.ceil(0.99 * all.length) - 1]! }, waits.length, { ns: Math.max(...waits) }];
+}
+
 function outOfOrder(run: Recording): number {
   const all = lifetimes(run);
   return all.filter((job) => all.some(({ key, start, end }) => key === job.key && start < job.start && end > job.end))
@@ -92,7 +105,11 @@ const figures: { readonly [scenario: string]: (run: Recording, isChanged: boolea
   "work-queue/lease-shorter-than-the-work": (run) => [duplicatedJobs(run), jobs(run)],
   "work-queue/new-field-breaks-old-workers": (run) => [deadLetters(run), jobs(run)],
   "work-queue/one-poison-message": (run) => [percentile(run, 1), percentile(run, 0.5)],
-  "work-queue/order-by-key-with-retries": (run) => [outOfOrder(run), jobs(run), percentile(run, 0.99)],
+  "work-queue/order-by-key-with-retries": (run, isChanged) => [
+    outOfOrder(run),
+    jobs(run),
+    ...(isChanged ? tailWithBacklog(run) : [percentile(run, 0.99)]),
+  ],
   "work-queue/sqs-visibility-timeout": (run) => [duplicatedJobs(run), jobs(run), deadLetters(run)],
   "work-queue/worker-wakes-up": (run) => [staleWrites(run), duplicatedJobs(run)],
   "outbox/crash-between-two-writes": (run) => [undelivered(run), changes(run)],

@@ -84,7 +84,7 @@ function sentence(template: string, run: RunResult, applies: boolean): string {
   const isMeasured = metricsIn(template).every((metric) => valueOf(metric, run.metrics) !== null);
   const caveats = Object.entries(run.caveats ?? {});
   // "It caught up after 20s" is false if that interval never ended.
-  const isFinal = !caveats.some(([, { isLowerBound }]) => isLowerBound);
+  const isFinal = !caveats.some(([metric, { isLowerBound }]) => isLowerBound && /\.(max|last)$/.test(metric));
   const remarks = caveats.map(
     ([metric, { text, isLowerBound }]) => `${metric} is ${isLowerBound ? "a lower bound" : "incomplete"}: ${text}.`,
   );
