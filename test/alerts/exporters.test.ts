@@ -59,6 +59,19 @@ faults: [{ at: 8.5s, crash: broker-1 }, { at: 8.5s, crash: consumer-1 }]`);
   expect(sum("kafka_consumergroup_lag", 24)).toBe(sent - sum("kafka_consumergroup_current_offset", 9)!);
 });
 
+test("kafka: with every broker down, kafka_exporter keeps its cached metadata", () => {
+  const { sum } = scraped(`protocol: kafka
+roles: { controller: 1, broker: 3 }
+options: { partitions: 2, replicationFactor: 3 }
+duration: 15s
+workload: { clients: { producer: 1 }, rate: 1/s }
+monitoring: { exporter: kafka }
+faults: [{ at: 2.5s, crash: role(broker) }]`);
+  expect(sum("kafka_controller_kafkacontroller_offlinepartitionscount", 14)).toBe(3);
+  expect(sum("kafka_topic_partition_in_sync_replica", 14, '"orders"')).toBe(6);
+  expect(sum("kafka_topic_partition_current_offset", 14)).toBeUndefined();
+});
+
 const DATABASES = `protocol: primary-backup
 roles: { controller: 3, database: 3 }
 options: { heartbeat: 1s, deadAfter: 3s, config: { heartbeat: 500ms, electionTimeout: 1s..2s } }

@@ -30,6 +30,8 @@ export class KafkaExporter {
   readonly #servers: readonly Server[];
   /** The samples of the current scrape, by family and label values. */
   readonly #rows = new Map<Family, Map<string, [OwnLabels, number]>>();
+  /** The metadata that it last got from a broker. */
+  #cached: Image | undefined;
 
   constructor(servers: readonly Server[], labels: OwnLabels) {
     this.#servers = servers;
@@ -37,7 +39,11 @@ export class KafkaExporter {
     this.target.status = "up";
   }
 
-  collect(image: Image): void {
+  collect(newest: Image): void {
+    if (this.#servers.some(({ status, shown }) => status === "running" && shown.partitions !== undefined))
+      this.#cached = newest;
+    const image = this.#cached;
+    if (image === undefined) return;
     this.#rows.clear();
     for (const { fenced } of Object.values(image.brokers)) this.#add("brokers", {}, Number(!fenced));
     for (const [name, partition] of Object.entries(image.partitions)) this.#collectPartition(name, partition, image);
