@@ -126,7 +126,9 @@ function misfits(rules: readonly Rule[], scrapeIntervalNs: number, durationNs: n
   return [
     ...(late.length === 0
       ? []
-      : [`${some(late)} cannot fire, because \`for\` is longer than the run's ${formatDuration(durationNs)}`]),
+      : [
+          `the \`for\` of ${some(late)} is longer than the run's ${formatDuration(durationNs)}, so ${late.length === 1 ? "it" : "they"} can only become pending`,
+        ]),
     ...(narrow.length === 0
       ? []
       : [
