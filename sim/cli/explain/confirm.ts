@@ -65,6 +65,8 @@ function reseeded(scenario: Scenario, seed: number): Scenario {
   return { ...scenario, world: { ...scenario.world, seed, timing: undefined } };
 }
 
+const clause = (sentence: string): string => sentence.replace(/\.$/, "");
+
 function withSeed(remedy: Remedy, seed: number, { outcome, detail }: Remains, failsUnchanged: boolean): Remedy {
   if (outcome === "unknown") return remedy;
   const counted = { ...remedy, seeds: remedy.seeds + 1, failingSeeds: remedy.failingSeeds + Number(failsUnchanged) };
@@ -72,7 +74,7 @@ function withSeed(remedy: Remedy, seed: number, { outcome, detail }: Remains, fa
   return {
     ...counted,
     outcome: outcome === "less" ? "less" : "remains",
-    detail: `${remedy.detail} with this run's seed, but with seed ${seed}, ${detail}`,
+    detail: `${clause(remedy.detail)} with this run's seed, but with seed ${seed}, ${detail.replace(/^Measured/, "measured")}`,
   };
 }
 
@@ -82,8 +84,8 @@ const isConfirmed = ({ seeds, failingSeeds }: Remedy): boolean =>
 function concluded(remedy: Remedy): Remedy {
   const { outcome, detail, seeds, failingSeeds } = remedy;
   if (outcome !== "gone") return remedy;
-  if (seeds === 1) return { ...remedy, outcome: "unconfirmed", detail: `${detail}, but only 1 seed was tried` };
-  const passed = `${detail.replace(/\.$/, "")}; no failure in ${countOf(seeds, "seed")}`;
+  if (seeds === 1) return { ...remedy, outcome: "unconfirmed", detail: `${clause(detail)}, but only 1 seed was tried` };
+  const passed = `${clause(detail)}; no failure in ${countOf(seeds, "seed")}`;
   const unchanged = `${failingSeeds} of which ${failingSeeds === 1 ? "fails" : "fail"} without the change`;
   return isConfirmed(remedy)
     ? { ...remedy, detail: `${passed}, ${unchanged}` }
