@@ -1,5 +1,6 @@
 /** `postgres` and `redis` as kinds of service. Nothing starts before the first boot, so a trace opens without a server. */
 import { wholeText } from "../../input/decode.ts";
+import { withMachine } from "../../run/guard.ts";
 import { inputError } from "../../scenario/reading/diagnostics.ts";
 import type { ServiceConfig } from "../../scenario/services/config.ts";
 import { REFUSE_SERVERS, type PostgresSpec, type RedisSpec } from "../../scenario/services/servers.ts";
@@ -36,7 +37,7 @@ function serverOf({ run, ctx }: Instance, engine: Engine): Server {
   const byName = servers.get(run) ?? new Map<string, Server>();
   servers.set(run, byName);
   if (!byName.has(ctx.self)) {
-    const { supervisor, release } = lease(engine);
+    const { supervisor, release } = withMachine(() => lease(engine));
     run.onEnd(release);
     byName.set(ctx.self, { engine, supervisor, observe: engine.observers(supervisor), endedAtNs: undefined });
   }
@@ -55,7 +56,7 @@ function processes(configuration: unknown, create: () => Engine): (instance: Ins
           "this worker does not start servers",
           "Start it with `splitbrain worker --allow-servers`.",
         );
-      if (!engines.has(key)) engines.set(key, create());
+      if (!engines.has(key)) engines.set(key, withMachine(create));
       const server = serverOf(instance, engines.get(key) as Engine);
       return new ServerProcess(server, instance.ctx, (error) => locate(instance.service, error));
     } catch (error) {

@@ -1,6 +1,6 @@
 /** Set-up errors, and what a server cannot do or leave behind. */
 import { once } from "node:events";
-import { chmodSync, existsSync, mkdirSync, readdirSync, readlinkSync, statSync } from "node:fs";
+import fs, { chmodSync, existsSync, mkdirSync, readdirSync, readlinkSync, statSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -97,6 +97,14 @@ serverTest("a server cannot connect to a listener, and has none of our environme
   expect(lines[3]).toContain("master_link_status:down");
   await new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
   expect(connections).toBe(0);
+});
+
+serverTest("a server starts although fs.closeSync reads the clock, as it does under graceful-fs", () => {
+  const { closeSync } = fs;
+  const spy = vi.spyOn(fs, "closeSync").mockImplementation((fd) => (Date.now(), closeSync(fd)));
+  onTestFinished(() => spy.mockRestore());
+  const { events } = simulator(project())({ services: { cache: { redis: { settings: { hz: 1 } } } } });
+  expect(events[0]).toMatch(/^cache starts (Redis|Valkey)/);
 });
 
 const ENDLESS = `await one("DO $$ BEGIN LOOP END LOOP; END $$");`;
