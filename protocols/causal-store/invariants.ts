@@ -12,7 +12,7 @@ function missingBelowStable(streams: Streams, node: NodeId, view: View<Shown>): 
   if (stable === undefined) return undefined;
   for (const [receiver, sender] of streams[node] ?? []) {
     const site = siteOf(sender);
-    const missing = view.shown(sender)?.outbox.at(view.shown(receiver)?.received[site] ?? 0);
+    const missing = view.shown(sender)?.outbox.get((view.shown(receiver)?.received[site] ?? 0) + 1);
     if (missing === undefined || missing.time > (stable[site] ?? stable[ALL_SITES] ?? 0)) continue;
     const message = `${node}'s stable time has passed ${sender}'s write to ${missing.key}, which ${receiver} has not received`;
     return { message, nodes: [...new Set([node, receiver, sender])] };

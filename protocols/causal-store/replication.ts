@@ -1,7 +1,7 @@
 /** Each node streams the writes that it accepts to its replicas in the other sites, in order and without waiting. */
 import { ms, type NodeId } from "../../sim/protocol.ts";
 import { usesStableTime } from "./options.ts";
-import { idOf, type Context, type Of, type State } from "./state.ts";
+import { idOf, type Context, type Of, type State, type Update } from "./state.ts";
 import { siteOf } from "./topology.ts";
 import { checkDependencies, reveal, updateStable } from "./visibility.ts";
 
@@ -11,7 +11,7 @@ const MAX_BATCH = 200;
 const CEILING_STEP = ms(500);
 
 export function onStart(state: State, ctx: Context): void {
-  state.clock = Math.max(state.ceiling, state.outbox.at(state.outbox.length - 1)?.time ?? 0);
+  state.clock = Math.max(state.ceiling, state.outbox.get(state.outbox.size)?.time ?? 0);
   if (state.replicas.length === 0) return;
   const { retryAfter, heartbeatInterval, stabilizationInterval } = ctx.options;
   ctx.setTimer("retry", [0, retryAfter]);
@@ -21,7 +21,8 @@ export function onStart(state: State, ctx: Context): void {
 }
 
 export function sendFrom({ outbox }: State, replica: NodeId, from: number, ctx: Context): void {
-  const updates = outbox.slice(from, Math.min(outbox.length, from + MAX_BATCH));
+  const length = Math.max(0, Math.min(outbox.size - from, MAX_BATCH));
+  const updates = Array.from({ length }, (_, offset) => outbox.get(from + offset + 1) as Update);
   const last = updates.at(-1);
   if (last !== undefined) ctx.send(replica, { type: "Replicate", from, updates, time: last.time });
 }
@@ -35,7 +36,7 @@ export function onHeartbeat(state: State, ctx: Context): void {
     ctx.persist();
   }
   for (const replica of state.replicas)
-    ctx.send(replica, { type: "Replicate", from: state.outbox.length, updates: [], time: state.clock });
+    ctx.send(replica, { type: "Replicate", from: state.outbox.size, updates: [], time: state.clock });
 }
 
 /** Resends what was sent before the last check and is still unacknowledged. */
@@ -45,7 +46,7 @@ export function onRetry(state: State, ctx: Context): void {
     const acked = state.acked[replica] ?? 0;
     if (acked < state.sentBefore) sendFrom(state, replica, acked, ctx);
   }
-  state.sentBefore = state.outbox.length;
+  state.sentBefore = state.outbox.size;
   if (state.mode === "explicit") checkDependencies(state, state.hidden.values(), ctx);
   if (state.hidden.size > 0) reveal(state, ctx);
 }

@@ -31,17 +31,17 @@ export function onGet(state: State, { operation, key, vector = {} }: Of<"Get">, 
 
 export function onPut(state: State, put: Of<"Put">, client: ClientId, ctx: Context): void {
   const known = state.written.get(put.operation);
-  const update = known === undefined ? accept(state, put, ctx) : state.outbox.at(known - 1);
+  const update = known === undefined ? accept(state, put, ctx) : state.outbox.get(known);
   ctx.send(client, { type: "Ok", operation: put.operation, ...describe(state, update) });
 }
 
 function accept(state: State, { operation, key, value, past }: Of<"Put">, ctx: Context): Update {
   raiseStable(state, ctx.rules.stableOfSession(past.vector ?? {}), ctx);
   const time = ctx.rules.nextTime(state.clock, past.time, ctx.now);
-  const sequence = state.outbox.length + 1;
+  const sequence = state.outbox.size + 1;
   const update: Update = { origin: ctx.self, sequence, key, time, value, ...dependenciesOf(state, past, time) };
   state.clock = Math.max(state.clock, time);
-  state.outbox = state.outbox.append(update);
+  state.outbox = state.outbox.set(sequence, update);
   state.written = state.written.set(operation, sequence);
   show(state, update);
   ctx.persist();

@@ -1,5 +1,5 @@
 /** A node's state, and the messages between nodes and clients. */
-import { Log, SortedMap, type Ctx, type NodeId, type ToClient, type Value } from "../../sim/protocol.ts";
+import { SortedMap, type Ctx, type NodeId, type ToClient, type Value } from "../../sim/protocol.ts";
 import { usesStableTime, type Options } from "./options.ts";
 import type { Rules } from "./rules.ts";
 import { nodesIn, replicasOf, siteOf } from "./topology.ts";
@@ -53,8 +53,8 @@ export interface State {
   // Durable.
   /** The newest visible write of each key. */
   values: SortedMap<string, Update>;
-  /** The writes that this node has accepted. Their timestamps increase. */
-  outbox: Log<Update>;
+  /** The writes that this node has accepted, by sequence number. Their timestamps increase. */
+  outbox: SortedMap<number, Update>;
   /** The sequence number of each by operation, so that a retried write is applied once. */
   written: SortedMap<number, number>;
   /** By site: how many of its replica's writes have arrived, without a gap. */
@@ -110,7 +110,7 @@ export function boot(ctx: Context): State {
     partitions: nodesIn(site, ctx.nodes),
     replicas,
     values: SortedMap.of(),
-    outbox: Log.of(),
+    outbox: SortedMap.of(),
     written: SortedMap.of(),
     received: {},
     hidden: SortedMap.of(),

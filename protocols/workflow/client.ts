@@ -80,7 +80,7 @@ export const client = defineClient<Client, Message, Timer, Options, Rules>({
   boot: (ctx) => ({ server: rolesOf(planOf(ctx.options), ctx.nodes).server[0] as NodeId, pending: SortedMap.of() }),
   onOperation: {
     start(state, operation, ctx) {
-      const workflow = ctx.options.workflowId === "key" ? operation.key : `w${operation.operation}`;
+      const workflow = ctx.options.workflowId === "key" ? operation.key : `wf-${operation.operation}`;
       send(state, operation, { workflow }, ctx);
     },
   },

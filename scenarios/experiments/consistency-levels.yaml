@@ -33,3 +33,4 @@ experiment:
     session: { protocol: causal-store, options: { dependencies: none } }
     eventual: { protocol: replica-set, options: { w: 1, readPreference: nearest } }
   measure: [linearizable, sequential, causalConvergence, readYourWrites, eventual, latency.read.p50, latency.write.p50, staleness.share, availability, bytes.crossRegion.perOperation, cost.perMillionOperations]
+  plot: { cdf: staleness.share }

@@ -10,9 +10,9 @@ import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { describe, expect } from "vitest";
+import { describe, expect, test } from "vitest";
 import { isNightly } from "../cases.ts";
-import { programTest } from "../programs.ts";
+import { findProgram } from "../programs.ts";
 import { ofType, oneWorkflow } from "../protocols/workflow/journal.ts";
 
 const exec = promisify(execFile);
@@ -81,7 +81,8 @@ async function observed(folder: string): Promise<unknown> {
 }
 
 describe.runIf(isNightly)("a real Temporal server", () => {
-  programTest(["temporal"], "writes the same histories, after the same number of attempts", async () => {
+  test("writes the same histories, after the same number of attempts", async ({ skip }) => {
+    if (findProgram("temporal") === undefined) skip("temporal is not on the PATH");
     const installed = process.env["SPLITBRAIN_TEMPORAL_SDK"];
     const folder = mkdtempSync(join(installed ?? tmpdir(), "splitbrain-temporal-"));
     try {

@@ -19,7 +19,9 @@ export function entryText(entry: unknown): string {
   if (!isRecord(entry)) return formatValue(entry, 40);
   const { term: _, ...rest } = entry;
   if (isRecord(rest["configuration"])) return configurationText(rest["configuration"]);
-  const command = "command" in rest ? rest["command"] : rest;
+  // An oplog entry is a time and a write, or a time alone.
+  if (isRecord(rest["write"])) return commandText(rest["write"]);
+  const command = "command" in rest ? rest["command"] : Object.keys(rest).join() === "time" ? null : rest;
   if (command === null) return "no-op";
   return isRecord(command) ? commandText(command) : formatValue(command, 40);
 }
