@@ -1,6 +1,6 @@
 /** The options of causal-store. */
 import { ms, type Cluster, type OptionProblem, type OptionShapes } from "../../sim/protocol.ts";
-import { nodesIn, sitesOf } from "./topology.ts";
+import { nodesIn, siteOf, sitesOf } from "./topology.ts";
 
 /** Durations are in nanoseconds. */
 export interface Options {
@@ -43,12 +43,22 @@ export const usesStableTime = ({ dependencies }: Pick<Options, "dependencies">):
 
 export function validate(_: Options, cluster: Cluster): OptionProblem[] {
   const nodes = cluster.nodes.map(({ name }) => name);
+  const misplaced = cluster.nodes.find(({ name, zone = name }) => siteOf(name) !== zone);
+  if (misplaced !== undefined)
+    return [
+      {
+        option: "nodes",
+        severity: "error",
+        message: `the name ${misplaced.name} would make this node a partition of a site named ${siteOf(misplaced.name)}`,
+        hint: "list the sites as zones, each with its number of partitions: `nodes: { east: 1, west: 1 }`",
+      },
+    ];
   const sizes = sitesOf(nodes).map((site) => [site, nodesIn(site, nodes).length] as const);
   if (new Set(sizes.map(([, size]) => size)).size <= 1) return [];
   const listed = sizes.map(([site, size]) => `${site} has ${size}`).join(", ");
   return [
     {
-      option: "dependencies",
+      option: "nodes",
       severity: "error",
       message: `every zone needs one node for each partition, but ${listed}`,
       hint: "give all zones the same number of nodes: `nodes: { eu: 2, us: 2 }`",

@@ -2,7 +2,7 @@
 import type { NodeId } from "../../sim/protocol.ts";
 
 /** `eu` for `eu-2`. A node without a zone is a site of its own. */
-export const siteOf = (node: NodeId): string => (node.includes("-") ? node.slice(0, node.lastIndexOf("-")) : node);
+export const siteOf = (node: NodeId): string => node.replace(/-\d+$/, "");
 
 export const nodesIn = (site: string, nodes: readonly NodeId[]): NodeId[] =>
   nodes.filter((node) => siteOf(node) === site);

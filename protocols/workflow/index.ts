@@ -5,7 +5,7 @@
 import { defineProtocol, type Shape } from "../../sim/protocol.ts";
 import { client } from "./client.ts";
 import { invariants } from "./invariants.ts";
-import { events, metrics } from "./metrics.ts";
+import { events, metrics, unfinished } from "./metrics.ts";
 import { mutants } from "./mutants.ts";
 import { aliases, options, type Options } from "./options.ts";
 import { rules, type Rules } from "./rules.ts";
@@ -94,6 +94,7 @@ export const workflow = defineProtocol<State, Message, Timer, Options, Rules, Sh
     Returned: ({ error }) => `Returned ${error ?? "ok"}`,
   },
   hasOwnLoad: ({ schedule }) => schedule !== undefined,
+  unfinished,
   promises: { progress: { within: "3s" } },
   events,
   metrics,

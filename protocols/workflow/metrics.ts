@@ -121,6 +121,7 @@ const level = (field: string, summary: string): EventMetric => ({
   field,
   kind: "gauge",
   gauge: "shared",
+  onChange: true,
   unit: "count",
   harm: "values",
   summary,
@@ -159,6 +160,15 @@ export const metrics: { readonly [name: string]: EventMetric } = {
   "workflows.open": level("open", "Open workflows."),
   deadLetters: level("deadLetters", "Workflows in the dead-letter queue."),
   backlog: level("backlog", "Tasks that wait for a worker."),
+  "backlog.age": {
+    event: "backlog.measured",
+    field: "age",
+    kind: "gauge",
+    gauge: "shared",
+    unit: "duration",
+    harm: "values",
+    summary: "How long the oldest task has waited for a worker.",
+  },
   "workflow.time": derived(
     "execution.closed",
     "End-to-end latency: from a workflow's start until it closes. A dead-lettered one counts as open until a redrive closes it.",
@@ -204,6 +214,14 @@ export const metrics: { readonly [name: string]: EventMetric } = {
   }),
 };
 
+/** A start is acknowledged once it is stored, so the clients' operations succeed even if no workflow ever runs. */
+export function unfinished(values: { readonly [name: string]: number | null | undefined }): string | undefined {
+  const [started, stuck] = [values["workflows.started.count"] ?? 0, values["workflows.stuck.last"] ?? 0];
+  if (stuck > 0) return `${stuck} of ${started} workflows ${stuck === 1 ? "was" : "were"} stuck at the end.`;
+  if ((values["workflows.completed.count"] ?? 0) > 0) return undefined;
+  return started === 0 ? "No workflow started." : `No workflow completed, of ${started} that started.`;
+}
+
 export const events = {
   "workflow.started": "A run starts. workflow: its id; reason: continued or redriven, if it is not the first.",
   "workflow.signaled": "A signal enters a history. workflow, step.",
@@ -211,6 +229,7 @@ export const events = {
   "workflow.stuck": "A workflow fails to replay, or has made no progress for `stuckAfter`. workflow, reason.",
   "workflow.closed": "A run closes. workflow, outcome.",
   "workflows.measured": "The server's counts have changed. open, stuck, backlog, deadLetters.",
+  "backlog.measured": "The backlog has changed, or is still waiting. age: that of its oldest task.",
   "activity.scheduled": "A workflow schedules an activity. workflow, step.",
   "activity.completed": "An activity completes. workflow, step, attempt.",
   "activity.failed": "An activity fails or times out for good. workflow, step, attempt, reason.",

@@ -226,6 +226,11 @@ export class Declared {
         }
     }
     this.#started.clear();
+    for (const { cadence } of this.#figures.values()) {
+      const node = this.#nodes[cadence.source ?? -1];
+      cadence.isCurrent =
+        node !== undefined && this.#absences.of(node, timeNs) === undefined && !this.#absences.isStruck(node);
+    }
   }
 
   /** What has become of a node: it has started or stopped, or a fault strikes it, or does no more. */
@@ -261,6 +266,7 @@ export class Declared {
     }
     figure.values.add(scaled);
     figure.cadence.sample(event.time, value as number);
+    if (metric.onChange) figure.cadence.source = event.node;
     if (kindOf(metric) === "gauge" && metric.gauge !== "shared" && metric.derivedBy === undefined)
       figure.latest.set(event.node, { timeNs: event.time, value: value as number });
     figure.last = value as number;

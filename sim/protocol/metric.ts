@@ -62,6 +62,8 @@ export interface EventMetric {
    * `"shared"` the level belongs to the cluster, and only the node that reported it last exposes it.
    */
   readonly gauge?: true | "shared";
+  /** For a shared gauge: every change is emitted, so its last sample stays current while that node is up and no fault affects it. */
+  readonly onChange?: true;
   /** The observer that derives the event, if no node or client emits it. */
   readonly derivedBy?: Observer;
   /** What it measures, in one sentence. */

@@ -2,7 +2,9 @@
 import { weigh } from "../check/evidence.ts";
 import { countOf, formatCount } from "../explain/index.ts";
 import type { MetricValues } from "../metrics/index.ts";
+import type { RunEnd } from "../metrics/kinds/gaps.ts";
 import type { Tally } from "../metrics/operations.ts";
+import type { AnyProtocol } from "../protocol.ts";
 import type { ExpectationResult } from "../scenario/outcome/result.ts";
 import type { Expectation } from "../scenario/scenario.ts";
 
@@ -33,6 +35,20 @@ export function judgeAnswers(
       ? whatClientsGot(count("invoked"), count("fail"))
       : `N${neverText(never).slice(1)}.`;
   return { name: "answers", verdict, detail: `${what} The run does not show that the protocol works.` };
+}
+
+/** The verdict on a run without `expect` whose protocol accepted work and has not done it. */
+export function judgeWork(
+  { unfinished }: Pick<AnyProtocol, "unfinished">,
+  values: MetricValues,
+  { servesClients, isFaultActive }: RunEnd,
+): ExpectationResult[] {
+  if (unfinished === undefined) return [];
+  // With clients, the skipped `progress` already says so.
+  const mayHaveStopped = isFaultActive && !servesClients;
+  const what = unfinished(values) ?? (mayHaveStopped ? "A fault was still active at the end." : undefined);
+  if (what === undefined) return [];
+  return [{ name: "work", verdict: "unknown", detail: `${what} The run does not show that the protocol works.` }];
 }
 
 const neverCompleted = (tallies: ReadonlyMap<string, Tally>): [string, Tally][] =>

@@ -32,6 +32,15 @@ function emit(
   if (event !== undefined) ctx.emit(event, { ...fields, entry });
 }
 
+export function reportBacklogAge({ runs, readyWorkflows, readyActivities }: State, ctx: Context): void {
+  const { run = 0, id } = readyActivities.first()?.[1] ?? {};
+  const oldest = [
+    runs.get(readyWorkflows.first()?.[1] ?? 0)?.task,
+    runs.get(run)?.activities.find((activity) => activity.id === id),
+  ];
+  ctx.emit("backlog.measured", { age: Math.max(0, ...oldest.map((task) => ctx.now - (task?.at ?? ctx.now))) });
+}
+
 export function onSynced(state: State, length: Value, ctx: Context): void {
   const from = state.reported;
   for (; state.reported < (length as number); state.reported += 1)
@@ -40,5 +49,6 @@ export function onSynced(state: State, length: Value, ctx: Context): void {
   const backlog = state.readyWorkflows.size + state.readyActivities.size;
   const levels = { open: state.runs.size, stuck: state.stuck, backlog, deadLetters: state.deadLetters.size };
   if (!equal(levels, state.levels)) ctx.emit("workflows.measured", levels);
+  if (backlog !== state.levels?.backlog) reportBacklogAge(state, ctx);
   state.levels = levels;
 }

@@ -4,6 +4,7 @@ import { slower } from "../plan.ts";
 import { keyOf, type Assignment, type Context, type Of, type Run, type State } from "../state.ts";
 import { activityOf, onActivityReport, startActivity, timeOut, update } from "./activities.ts";
 import { earliest, type Deadline } from "./deadlines.ts";
+import { reportBacklogAge } from "./report.ts";
 import { serveCommand, serveRequest } from "./requests.ts";
 import { changeRun, closeRun, deliver, index, markStuck, scheduleTask, setWakeUp } from "./runs.ts";
 import { onScheduleTimer, setScheduleTimer, startBuffered } from "./schedule.ts";
@@ -34,6 +35,7 @@ function notify(state: State, ctx: Context): void {
 
 export function onNotifyTimer(state: State, ctx: Context): void {
   state.resendAfter = slower(state.resendAfter);
+  reportBacklogAge(state, ctx);
   notify(state, ctx);
 }
 

@@ -24,7 +24,7 @@ export interface Claim {
 /** The time of a gauge's last sample, if it went stale before the end of the run. */
 export function staleSince(cadence: Cadence, end: RunEnd): number | undefined {
   const { endNs, workloadEndNs, isFaultActive, servesClients } = end;
-  if (cadence.firstNs === undefined || !(isFaultActive || cadence.isPeriodic)) return undefined;
+  if (cadence.firstNs === undefined || cadence.isCurrent || !(isFaultActive || cadence.isPeriodic)) return undefined;
   const dueUntilNs = isFaultActive || !servesClients ? endNs : Math.min(endNs, workloadEndNs);
   return dueUntilNs - cadence.lastNs > cadence.toleranceNs ? cadence.lastNs : undefined;
 }
@@ -35,7 +35,7 @@ export const staleText = (subject: string, sinceNs: number, { endNs }: RunEnd): 
 /** The longest time without a sample before the last one, if samples were due in it. */
 export function interruptionOf(cadence: Cadence): Gap | undefined {
   const { longest, firstNs = 0 } = cadence;
-  if (longest === undefined || !cadence.isPeriodic) return undefined;
+  if (longest === undefined || cadence.isCurrent || !cadence.isPeriodic) return undefined;
   const gap = firstNs > longest.untilNs - longest.fromNs ? { fromNs: 0, untilNs: firstNs, value: 0 } : longest;
   return gap.untilNs - gap.fromNs > cadence.toleranceNs ? gap : undefined;
 }

@@ -7,6 +7,8 @@ import { MIN_OUTAGE_NS, MIN_PARTIAL_NS, type Disruption } from "./outage.ts";
 const ABNORMAL = 4;
 /** Fewer failures with idle time between them are no evidence of an outage. */
 const MIN_FAILURES = 3;
+/** Fewer successes do not show what latency is usual. */
+const MIN_SUCCESSES = 3;
 
 type Identity = Pick<Disruption, "scope" | "client">;
 
@@ -34,6 +36,11 @@ export class OperationGroup {
   isAbnormal(ns: number): boolean {
     if (ns < (this.#identity.scope === "all" ? MIN_OUTAGE_NS : MIN_PARTIAL_NS)) return false;
     return ns >= ABNORMAL * Math.min(this.#baselineNs, this.#medianNs());
+  }
+
+  /** Whether this group's operations usually take about this long. */
+  isUsual(ns: number): boolean {
+    return this.#successes >= MIN_SUCCESSES && ns < ABNORMAL * Math.min(this.#baselineNs, this.#medianNs());
   }
 
   /** Returns the disruption that this success ends. */

@@ -88,7 +88,15 @@ export class OutageTracker {
       ...Array.from(this.#groups.values(), (group) => group.unfinished(nowNs)),
       ...this.#errors.disruptions(),
     ];
-    return mergeDisruptions([...this.#ended, ...unfinished.filter((one) => one !== undefined)]);
+    const disruptions = [...this.#ended, ...unfinished.filter((one) => one !== undefined)];
+    return mergeDisruptions(disruptions.filter((one) => !this.#isUsual(one)));
+  }
+
+  /** With local reads and wide-area writes, the median of all operations makes every write look like a disruption. */
+  #isUsual(disruption: Disruption): boolean {
+    if (disruption.scope !== "all" && disruption.scope !== "client") return false;
+    const kinds = [this.#groups.get("reads"), this.#groups.get("writes")];
+    return kinds.some((group) => group?.isUsual(lengthOf(disruption)));
   }
 
   /** The clock with the longest wait in a scope, however short. Undefined if the scope had no operation. */

@@ -131,6 +131,7 @@ const parts: { readonly [Name in keyof Required<AnyProtocol>]: Part } = {
   ...realSystemFields,
   validate: { check: isFunction, must: "a function of the options and the cluster that returns a list of problems" },
   rules: { check: isRecord, must: "an object of functions" },
+  unfinished: { check: isFunction, must: "a function of the metrics that returns a sentence or undefined" },
   hasOwnLoad: { check: isFunction, must: "a function of the options that returns true or false" },
   copes: {
     check: (value) => Array.isArray(value) && value.every((item) => item === "join" || item === "leave"),

@@ -79,3 +79,16 @@ it("the question about an isolated region quotes true figures with other numbers
 it.each(["reply-before-question", "random-faults"])("causal-store/%s passes", (name) => {
   expect(counted(bundledScenarios[`causal-store/${name}`]!).result.verdict).toBe("pass");
 });
+
+describe("nodes without zones", () => {
+  const withNodes = (nodes: string) =>
+    counted(`{ version: 1, protocol: causal-store, nodes: ${nodes}, duration: 500ms, workload: { rate: 40/s } }`);
+
+  it("are separate sites, even if their names have a common prefix", () => {
+    expect(withNodes("[us-east, us-west]").result.metrics["visibility.count"]).toBeGreaterThan(0);
+  });
+
+  it("are refused if they are named like the partitions of one site", () => {
+    expect(() => withNodes("[db-1, db-2]")).toThrow(/a partition of a site named db/);
+  });
+});

@@ -83,3 +83,18 @@ it("the question about a rollback quotes true figures with other numbers", () =>
 it.each(["rollback", "random-faults"])("replica-set/%s passes", (name) => {
   expect(counted(bundledScenarios[`replica-set/${name}`]!).result.verdict).toBe("pass");
 });
+
+it("wide-area writes between local reads are no outage, but a crash is", () => {
+  const outageNs = (faults: string) =>
+    counted(`
+version: 1
+protocol: replica-set
+options: { readPreference: nearest }
+nodes: { a: 1, b: 1, c: 1 }
+duration: 4s
+network: { latency: 1ms, zones: { a-b: 15ms, a-c: 60ms, b-c: 50ms } }
+workload: { clients: 2, at: { c: 2 }, rate: 20/s, from: 1s, operations: { read: 70, write: 30 } }
+faults: [${faults}]`).result.metrics["unavailable.totalNs"];
+  expect(outageNs("")).toBe(0);
+  expect(outageNs("{ at: 3s, crash: all }")).toBeGreaterThan(0.8e9);
+});

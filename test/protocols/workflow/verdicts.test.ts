@@ -1,0 +1,48 @@
+/** Clients succeed as long as the server is up, so a broken workflow has to show elsewhere. */
+import { describe, expect, it } from "vitest";
+import { run } from "../../../sim/run/run.ts";
+import { parse } from "../wire.ts";
+
+const SCENARIO = `
+version: 1
+protocol: workflow
+nodes: [server, worker-1, worker-2]
+options: { steps: { pay: { startToClose: 1s } }, stuckAfter: 5s }
+duration: 30s
+workload: { clients: 1, rate: 1/s, until: 15s }`;
+const SCHEDULED = ["options.schedule={ every: 4s }", "workload={ clients: 0 }"];
+
+const resultOf = (...settings: string[]) => run(parse(SCENARIO, ...settings)).result;
+const crash = (nodes: string): string => `faults=[{ at: 6s, crash: ${nodes} }]`;
+
+describe("a run without expectations", () => {
+  it.each([[[]], [SCHEDULED]])("passes if its workflows complete (%j)", (settings) => {
+    expect(resultOf(...settings).verdict).toBe("pass");
+  });
+
+  it.each([
+    ["a step is retried for ever", ["options.steps.pay.failureRate=100%"], /were stuck at the end/],
+    ["every workflow is dead-lettered", ["options.steps.pay.nonRetryableRate=100%"], /No workflow completed/],
+    ["a schedule's workers are down", [...SCHEDULED, crash("role(worker)")], /1 of 2 workflows was stuck/],
+    ["a schedule's server is down", [...SCHEDULED, crash("server")], /A fault was still active/],
+  ])("is unknown if %s", (_, settings, reason) => {
+    const { verdict, expectations } = resultOf(...settings);
+    expect(verdict).toBe("unknown");
+    expect(expectations.find(({ name }) => name === "work")?.detail).toMatch(reason);
+  });
+});
+
+it("the server's counts stay current while it is up", () => {
+  const noneOpen = "expect={ workflows.open.last: '<1' }";
+  expect(resultOf(noneOpen, crash("worker-1")).verdict).toBe("pass");
+  expect(resultOf(noneOpen, "faults=[{ at: 20s, crash: server }]").verdict).toBe("unknown");
+});
+
+it("the backlog's age makes dead workers an outage that alerts must catch", () => {
+  const { metrics } = resultOf(
+    crash("role(worker)"),
+    "slo={ objective: 99%, freshness: { metric: backlog.age, within: 5s } }",
+    "alerts=[{ name: Backlog, expr: backlog > 3 }]",
+  );
+  expect([metrics["alerts.outages"], metrics["alerts.missed"], metrics["alerts.falseAlarms"]]).toEqual([1, 0, 0]);
+});
