@@ -115,7 +115,7 @@ export class Guest {
     const opened = openContext(
       ctx.machine.orchestrator,
       ctx.self,
-      { ...this.#bridge(), ...hooks },
+      { ...this.#bridge(boot.service === undefined ? "an async node" : "a service"), ...hooks },
       JSON.stringify(info),
     );
     [this.#context, this.entries] = [opened.context, opened.entries];
@@ -181,7 +181,7 @@ export class Guest {
     if (this.#refusal !== undefined) throw this.#refusal;
   }
 
-  #bridge(): Bridge {
+  #bridge(subject: string): Bridge {
     const ctx = this.#ctx;
     const { machine } = ctx;
     return {
@@ -212,7 +212,7 @@ export class Guest {
       },
       crash: (reason, message, stack) => void (this.crash ??= { reason, message, stack }),
       refuse: (what, hint, stack) => {
-        const message = `an async node cannot use \`${what}\`, which is not simulated`;
+        const message = `${subject} cannot use \`${what}\`, which is not simulated`;
         this.#refusal ??= new UnsupportedError(this.#program.sources.diagnostic(stack, message, hint));
       },
     };

@@ -103,6 +103,22 @@ export function refuse(what: string, hint = GENERAL_HINT): never {
 /** Ends the run if this error is a refusal that a package did not catch. */
 export const reportRefusal = (error: unknown): void => probes.get(error as object)?.();
 
+export const NO_ADDON = "A simulated node cannot load the native addon";
+const ADDON_HINT = "It is a native addon. Use a package written in JavaScript or WebAssembly, or a fake.";
+const MAX_CAUSES = 5;
+
+/** Ends the run if this uncaught error comes from a native addon. Loaders often wrap it, or quote its message. */
+export function reportAddon(uncaught: unknown): void {
+  let error = uncaught;
+  for (let depth = 0; depth < MAX_CAUSES && error instanceof Error; depth += 1, error = error.cause) {
+    const path = new RegExp(`${NO_ADDON} (.+?\\.node)\\b`).exec(error.message)?.[1];
+    if (path === undefined) continue;
+    host.refuse(path.replace(/^\/app\//, ""), ADDON_HINT, framesOf(error));
+    status.hasEnded = true;
+    return;
+  }
+}
+
 /** A function or class that refuses to be called. */
 export function refusing(what: string, hint?: string): any {
   return function refused() {

@@ -1,7 +1,7 @@
 /** `require` and `import` for the user's files and packages. Each file is a module of its own, as in Node.js. */
 import type { LoadBundle } from "../bridge.ts";
 import { codedError, invalidType } from "./errors.ts";
-import { boot, host, loading, reportRefusal } from "./host.ts";
+import { boot, host, loading, NO_ADDON, reportRefusal } from "./host.ts";
 import { isProvided, loadModule, provide } from "./modules.ts";
 import { onReset } from "./reset.ts";
 import { runAsyncGenerator } from "./scheduling/async-generator.ts";
@@ -84,8 +84,7 @@ function resolve(specifier: string, { path, imports, format }: Importer, isDynam
 function definitionOf(path: string): ModuleDefinition {
   const { definitions } = loaded.registry;
   // Packages catch this, and fall back to JavaScript.
-  if (path.endsWith(".node"))
-    throw codedError("ERR_DLOPEN_FAILED", `A simulated node cannot load the native addon ${path}`);
+  if (path.endsWith(".node")) throw codedError("ERR_DLOPEN_FAILED", `${NO_ADDON} ${path}`);
   // oxlint-disable-next-line no-eval
   if (!definitions.has(path)) ((0, eval)(host.moduleScript(path)) as LoadBundle)(helpers);
   return definitions.get(path) as ModuleDefinition;

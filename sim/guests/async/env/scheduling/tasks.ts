@@ -1,6 +1,6 @@
 /** The `process.nextTick` queue, the microtask queue, and what becomes of errors that nothing catches. */
 import { FUEL } from "../../bridge.ts";
-import { abort, endProcess, host, status } from "../host.ts";
+import { abort, endProcess, host, reportAddon, status } from "../host.ts";
 import { onReset } from "../reset.ts";
 
 /** The values of every `AsyncLocalStorage`. Each callback runs with the scope in which it was registered. */
@@ -129,6 +129,7 @@ function reportRejections(): void {
 const engineErrors = new Set(["TypeError", "RangeError", "ReferenceError", "SyntaxError", "EvalError", "URIError"]);
 
 export function onUncaught(error: unknown, origin: "uncaughtException" | "unhandledRejection"): void {
+  if (!status.hasEnded) reportAddon(error);
   if (status.hasEnded) return;
   try {
     if (listeners.uncaughtException(error, origin)) return;
