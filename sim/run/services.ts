@@ -211,7 +211,13 @@ export class ServicesJudge implements TraceSink {
       ({ count, place, node, sinceNs }) =>
         `${countOf(count, "promise")} created at ${place} never settled (on ${node}, since ${formatInstant(sinceNs)})`,
     );
+    const unready = this.#notes("unready");
+    const late = listOf(unready.map(({ node }) => node));
+    const state = `${byCount(unready.length, "was", "were")} still down or not listening`;
     return [
+      ...unready
+        .slice(0, 1)
+        .map(({ atNs }) => `${late} ${state} at ${formatInstant(atNs)}, so the test stopped waiting`),
       ...(crash === undefined
         ? []
         : [`${countOf(this.crashes, "process crash")}; first, ${crash.node} ${summaryOf(crash)}`]),

@@ -52,6 +52,8 @@ export type TestStage = "setup" | "client" | "check";
 
 export type ProcessNote = { readonly node: string } & (
   | ({ readonly type: "exit"; readonly isCrash: boolean } & UserError)
+  /** The test stopped waiting for this process to listen. */
+  | { readonly type: "unready" }
   /** The test module has loaded, and exports these functions. */
   | { readonly type: "loaded"; readonly stages: readonly TestStage[] }
   | { readonly type: "passed"; readonly stage: "setup" | "check" }

@@ -53,6 +53,12 @@ describe("a hunt's report", () => {
     expect(formatHunt(failing, style).split("\n").at(-1)).toBe("hunt: verdict=fail runs=411 failures=1 failed-runs=1 without-verdict=1 events=184023 first-seed=1 ended=failure");
   });
 
+  it("counts the calls that succeeded in a hunt of services", () => {
+    const text = formatHunt({ ...clean, protocol: "services", operations: { invoked: 50, answered: 0 } }, style);
+    expect(text).toContain("operations  50, of which 0% succeeded\n");
+    expect(text).toContain("No call of `client` succeeded");
+  });
+
   it("says where no client was ever answered that this is why nothing failed, to a person and to GitHub", () => {
     const [mute, served] = [0, 4_900].map((answered): HuntResult => ({ ...clean, operations: { invoked: 5_000, answered } })) as [HuntResult, HuntResult];
     expect(formatHunt(mute, style)).toContain("operations  5,000, of which 0% got a response\n");

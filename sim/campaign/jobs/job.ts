@@ -57,7 +57,7 @@ export interface Job {
  */
 export type OutcomeKind = VerdictKind | "endless" | "died" | "error";
 
-/** How many operations clients invoked, and how many of them were answered, whatever the answer was. */
+/** How many operations clients invoked, and how many of them were answered, whatever the answer was. With `services`, only calls that succeeded count. */
 export interface Operations {
   readonly invoked: number;
   readonly answered: number;

@@ -124,8 +124,10 @@ function openText({ expectations }: RunResult): string {
   return expectations.filter(({ verdict }) => verdict === "unknown").map(({ name, detail }) => `${name}: ${detail}`).join(" ");
 }
 
-function operationsOf({ metrics }: RunResult): Operations {
+function operationsOf({ metrics, services }: RunResult): Operations {
   const invoked = metrics["operations.invoked"] ?? 0;
+  // A call of `client` that throws may never have reached a service.
+  if (services !== undefined) return { invoked, answered: metrics["operations.ok"] ?? 0 };
   return { invoked, answered: invoked - (metrics["operations.info"] ?? 0) };
 }
 

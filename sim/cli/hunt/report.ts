@@ -1,5 +1,6 @@
 /** A hunt's report for the terminal: the verdict and the failures first, then what was run and how much it covered. */
 import { countOf, formatCount, formatDuration, formatRatio, timesOf } from "../../explain/index.ts";
+import { SERVICES } from "../../scenario/services/config.ts";
 import type { ReportStyle } from "../run/report.ts";
 import { missingSentence } from "./missing.ts";
 import { whyUntested, type HuntFailure, type HuntResult } from "./result.ts";
@@ -116,7 +117,7 @@ function runs(result: HuntResult, style: ReportStyle): string {
   if (needs !== undefined || asks !== undefined) rows.push(["  added", `${needsText({ needs, asks })} (required by the mutant)`]);
   if (acted !== undefined) rows.push(["  mutant", acted.times === 0 ? "never triggered: it always behaved like the correct code" : actedText(acted, result.runs)]);
   if (operations !== undefined && operations.invoked > 0) {
-    rows.push(["  operations", `${formatCount(operations.invoked)}, of which ${formatRatio(operations.answered / operations.invoked)} got a response`]);
+    rows.push(["  operations", `${formatCount(operations.invoked)}, of which ${formatRatio(operations.answered / operations.invoked)} ${result.protocol === SERVICES ? "succeeded" : "got a response"}`]);
   }
   if (result.outages !== undefined) {
     const { caught, missed, unknown } = result.outages;

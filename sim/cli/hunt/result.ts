@@ -224,11 +224,11 @@ function verdictOf(report: HuntCampaign["report"], isGenerated: boolean): Verdic
 }
 
 /** Why the absence of failures means nothing; empty if the runs did test the protocol. */
-export function whyUntested({ operations, outages, faults, outcomes }: Pick<HuntResult, "operations" | "outages" | "faults" | "outcomes">): string[] {
+export function whyUntested({ operations, outages, faults, outcomes, protocol }: Pick<HuntResult, "operations" | "outages" | "faults" | "outcomes"> & { readonly protocol?: string }): string[] {
   const isUnanswered = operations !== undefined && operations.invoked > 0 && operations.answered === 0;
   const isFaultFree = outcomes.pass + outcomes.unknown > 0 && Object.keys(faults).every((kind) => kind === "heal");
   return [
-    ...(isUnanswered ? ["No operation got a response, so the runs do not show that the protocol works."] : []),
+    ...(isUnanswered ? [protocol === SERVICES ? "No call of `client` succeeded, so the runs do not show that the services work." : "No operation got a response, so the runs do not show that the protocol works."] : []),
     ...(outages !== undefined && outages.caught + outages.missed + outages.unknown === 0 ? [NO_OUTAGE] : []),
     ...(isFaultFree ? ["No fault affected any node. Check that `nodes` under `random` matches nodes of this protocol, or try more runs."] : []),
   ];

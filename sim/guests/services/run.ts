@@ -32,6 +32,11 @@ export class Member {
     return delayNs;
   }
 
+  /** It looks like a server, or is down, and does not listen. */
+  get isAwaited(): boolean {
+    return !this.hasExitedForGood && this.process?.isListening !== true && this.process?.mayListen !== false;
+  }
+
   isReady(nowNs: number, patienceNs: number): boolean {
     const { process } = this;
     if (this.hasExitedForGood || process?.isListening === true) return true;

@@ -69,6 +69,8 @@ export class TestDriver {
   #onReady(ctx: ClientCtx): void {
     if (this.#process !== undefined) return this.#enter(ctx, () => this.#call({ stage: "setup" }));
     if (!this.#run.isReady) return ctx.setTimer(READY, POLL_NS.ready);
+    for (const [node, { isAwaited }] of this.#run.members)
+      if (isAwaited) this.#orchestrator.note({ type: "unready", node });
     this.#process = new TestProcess(this.#run, ctx, (report) => this.#onReport(report));
     this.#calls.set(0, { stage: "setup", machine: TEST_MACHINE, startedNs: this.#orchestrator.now });
     this.#enter(ctx, ({ guest }) => guest.boot());

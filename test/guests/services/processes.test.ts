@@ -22,6 +22,20 @@ const { simulate, mistakes, parse } = project(
       setTimeout(connect, 1500);`,
     "dns.mjs": `import { lookup } from "node:dns/promises";
       for (const name of ["api", "api-2", "API.example.com"]) console.log((await lookup(name, { all: true })).length);`,
+    "addon.node": "",
+    "addon.cjs": `try { require("./addon.node"); } catch (cause) {
+      if (process.env.ON_ERROR === "rethrow") throw cause;
+      if (process.env.ON_ERROR === "wrap") throw new Error("no binding", { cause });
+      if (process.env.ON_ERROR === "quote") throw new Error("Could not load: " + cause.message);
+      console.log(cause.code);
+    }`,
+    "stuck.mjs": `import net from "node:net";
+      setTimeout(() => net.createServer().listen(7), 1e6);`,
+    "disk.mjs": `import fs from "node:fs";
+      const write = () => { try { fs.appendFileSync("log", "a"); return "ok"; } catch ({ code }) { return code; } };
+      for (const at of [500, 1500, 2500]) setTimeout(() => console.log(write()), at);
+      setInterval(() => {}, 1e6);`,
+    "empty.sim.mjs": "export function check() {}",
     "point.mjs": `import fs from "node:fs";
       import { always, faultPoint } from "splitbrain/assert";
       if (fs.existsSync("log")) always(fs.readFileSync("log", "utf8") === "ab", "the log is complete");
@@ -83,6 +97,24 @@ test("a kill at a fault point stops the code at that line", () => {
     simulate({ services: { db: { run: "point.mjs" } }, faults: [fault] }).verdicts;
   expect(verdictsUnder({ when: "between", for: "1s", kill: "emitter" })).toEqual({ always: "fail" });
   expect(verdictsUnder({ at: "1s", for: "1s", kill: "db" })).toEqual({ always: "pass" });
+});
+
+test("a native addon is refused unless the program falls back", () => {
+  const start = (ON_ERROR: string) => simulate({ services: { job: once("addon.cjs", { env: { ON_ERROR } }) } });
+  for (const how of ["rethrow", "wrap", "quote"])
+    expect(() => start(how)).toThrow(/addon\.cjs:\d+:\d+: a service cannot use `addon\.node`.*native addon/);
+  expect(start("ignore").lines[0]).toBe("ERR_DLOPEN_FAILED");
+});
+
+test("the report names a server that the test stopped waiting for", () => {
+  const services = { api: { run: "server.mjs" }, stuck: { run: "stuck.mjs" }, worker: { run: "v2.mjs" } };
+  const { warnings } = simulate({ services, test: "empty.sim.mjs" });
+  expect(warnings).toEqual([expect.stringMatching(/^stuck was still down or not listening at 2\.0/)]);
+});
+
+test("a full disk reaches a service as ENOSPC, and does not restart it", () => {
+  const faults = [{ at: "1s", for: "1s", diskFull: "db" }];
+  expect(simulate({ services: { db: { run: "disk.mjs" } }, faults }).lines).toEqual(["ok", "ENOSPC", "ok"]);
 });
 
 test("random schedules target every service, and never restart a reliable one", () => {
