@@ -87,6 +87,8 @@ export const replicaSwarm: Swarm<Options> = {
       staleReads: random.pick(["accept", "primary-after-write", "wait-for-position", "wait-for-position"]),
       primaryWindow: "200ms",
     };
-    return { ...rest, options: { ...options, ...(random.chance(0.85) && replicas) } };
+    // Session guarantees need several operations within one apply lag.
+    const workload = random.chance(0.6) ? { think: "5ms..200ms" } : {};
+    return { ...rest, workload, options: { ...options, ...(random.chance(0.85) && replicas) } };
   },
 };
