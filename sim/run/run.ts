@@ -117,80 +117,30 @@ export class Run {
     this.#lucks = scenario.luck ?? [];
     this.#encoder = new TraceEncoder({ ...headerOf(scenario), ...(options.host && { host: "real" }) }, options.write);
     this.#metrics = new Metrics({
-      nodes: config.nodes.length,
-      names: config.nodes,
-      clientNames: outsiders(config),
-      clients: config.workload.clients,
-      fromNs: config.workload.from,
-      untilNs: config.workload.until,
-      zones: config.zones,
-      prices: scenario.prices,
-      declared: protocol.metrics,
-      refusals: protocol.refusals,
-      durationNs: config.duration,
-      hasPrograms: isProgram(protocol.client),
-      ownOperations: ownOperationsOf(protocol),
+      nodes: config.nodes.length, names: config.nodes, clientNames: outsiders(config), clients: config.workload.clients, fromNs: config.workload.from, untilNs: config.workload.until, zones: config.zones, prices: scenario.prices,
+      declared: protocol.metrics, refusals: protocol.refusals, durationNs: config.duration, hasPrograms: isProgram(protocol.client), ownOperations: ownOperationsOf(protocol),
       outages: { minErrorRatio: scenario.monitoring?.minErrorRatio, slowNs: scenario.monitoring?.slo?.latencyNs },
-      partSizes: Object.fromEntries(
-        Object.entries(nodesByPart(protocol, config.nodes)).map(([part, nodes]) => [part, nodes.length]),
-      ),
+      partSizes: Object.fromEntries(Object.entries(nodesByPart(protocol, config.nodes)).map(([part, nodes]) => [part, nodes.length])),
     });
     const asked = [...scenario.expect, ...(scenario.promised ?? []).map(({ expectation }) => expectation)];
-    const levels = [
-      ...asked.flatMap((one) => (one.type === "consistency" ? [one.level] : [])),
-      ...(options.levels ?? []),
-    ];
+    const levels = [...asked.flatMap((one) => (one.type === "consistency" ? [one.level] : [])), ...(options.levels ?? [])];
     this.#levels = new LevelVerdicts(levels, (level) => this.#check(level));
-    const isHistoryKept =
-      options.history !== false ||
-      levels.length > 0 ||
-      asked.some((one) => one.type === "metric" && one.metric === "writes.lost");
+    const isHistoryKept = options.history !== false || levels.length > 0 || asked.some((one) => one.type === "metric" && one.metric === "writes.lost");
     this.#history = isHistoryKept ? new HistoryLog(config.nodes.length, outsiders(config)) : undefined;
-    this.#progress = new Progress({
-      refusals: protocol.refusals,
-      ownOperations: ownOperationsOf(protocol),
-      outside: config.nodes.length + config.workload.clients,
-    });
+    this.#progress = new Progress({ refusals: protocol.refusals, ownOperations: ownOperationsOf(protocol), outside: config.nodes.length + config.workload.clients });
     this.#lastWrite = new LastWrite(config);
     const { stop } = scenario;
     // What a protocol says at its boot is heard before there is a world to interrupt.
     this.#stop = stop && new StopWatch(stop, () => (this.world as World | undefined)?.interrupt());
     this.#sometimes = scenario.sometimes && new SometimesWatch();
     this.#monitor = scenario.monitoring && new Monitor(scenario, scenario.monitoring);
-    this.#services =
-      scenario.deployment &&
-      new ServicesJudge(scenario, () => (this.world as World | undefined)?.supervisor.notes ?? []);
+    this.#services = scenario.deployment && new ServicesJudge(scenario, () => (this.world as World | undefined)?.supervisor.notes ?? []);
     const optional = (sink: TraceSink | undefined): TraceSink[] => (sink === undefined ? [] : [sink]);
-    const sinks = [
-      ...optional(this.#stop),
-      this.#encoder,
-      this.#metrics,
-      ...optional(this.#history),
-      this.#faults,
-      this.#lastWrite,
-      this.#progress,
-      ...optional(this.#sometimes),
-      ...optional(this.#services),
-      ...(this.#monitor?.sinks ?? []),
-      ...(options.sinks ?? []),
-    ];
+    const sinks = [...optional(this.#stop), this.#encoder, this.#metrics, ...optional(this.#history), this.#faults, this.#lastWrite, this.#progress, ...optional(this.#sometimes), ...optional(this.#services), ...(this.#monitor?.sinks ?? []), ...(options.sinks ?? [])];
     const { convergence, told } = convergenceOf(protocol, config.nodes.length, this.#drainedNs);
     this.#convergence = convergence;
-    const watched = {
-      ...told,
-      replicatedFromNs: comparedFromNs(config, options.measuresConvergence === true || expectsConvergence(scenario)),
-    };
-    this.world = withoutMachine(
-      () =>
-        new World(config, protocol, {
-          sinks,
-          ...watched,
-          onSample: options.onSample,
-          onMeasure: (world) => this.#replication.sample(world.now, shownByName(world)),
-          createNode: options.host?.createNode,
-          invariants: scenario.invariants === "on",
-        }),
-    );
+    const watched = { ...told, replicatedFromNs: comparedFromNs(config, options.measuresConvergence === true || expectsConvergence(scenario)) };
+    this.world = withoutMachine(() => new World(config, protocol, { sinks, ...watched, onSample: options.onSample, onMeasure: (world) => this.#replication.sample(world.now, shownByName(world)), createNode: options.host?.createNode, invariants: scenario.invariants === "on" }));
     checkShown(scenario, () => shownBy(this.world));
   }
 
@@ -216,8 +166,7 @@ export class Run {
     const [luck] = this.#lucks;
     const isLuckToCome = luck !== undefined && luck.fromNs < this.#endNs;
     const targetNs = isLuckToCome ? luck.fromNs : this.#endNs;
-    const arrived =
-      withoutMachine(() => this.world.runUntil(Math.min(targetNs, untilNs), maxSteps)) && targetNs <= untilNs;
+    const arrived = withoutMachine(() => this.world.runUntil(Math.min(targetNs, untilNs), maxSteps)) && targetNs <= untilNs;
     if (isLuckToCome && arrived) {
       this.world.streams.renew(luck.seed);
       this.#lucks = this.#lucks.slice(1);
@@ -261,37 +210,21 @@ export class Run {
   finish(): RunOutcome {
     const interrupted = !this.#isOver;
     const settledNs = Math.max(lastOperationNs(this.scenario.world.workload), this.#faults.lastEndNs);
-    const notAsked =
-      this.scenario.invariants === "on" ? notAskedAtEnd(this.scenario.protocol, { ...this.#ending, settledNs }) : [];
-    if (notAsked.length === 0 && this.scenario.invariants === "on")
-      withoutMachine(() => this.world.watch.onEnd(this.world.events - 1, this.world.now));
+    const notAsked = this.scenario.invariants === "on" ? notAskedAtEnd(this.scenario.protocol, { ...this.#ending, settledNs }) : [];
+    if (notAsked.length === 0 && this.scenario.invariants === "on") withoutMachine(() => this.world.watch.onEnd(this.world.events - 1, this.world.now));
     withoutMachine(() => this.world.finish(interrupted ? "interrupted" : this.#isStopped ? "stop" : "duration"));
     for (const node of this.world.nodes) node.seal();
     const result = withNotes(this.#judge(interrupted, notAsked), this.scenario);
     this.#encoder.finish(result, !interrupted);
-    const levels = Object.fromEntries(
-      (this.#options.levels ?? []).map((level) => [level, interrupted ? "unknown" : this.#levels.of(level).verdict]),
-    );
+    const levels = Object.fromEntries((this.#options.levels ?? []).map((level) => [level, interrupted ? "unknown" : this.#levels.of(level).verdict]));
     this.#operations = undefined;
     const seen = this.#options.history === false ? undefined : this.#history;
-    return {
-      result,
-      levels,
-      events: seen ?? [],
-      get history() {
-        return seen?.events ?? [];
-      },
-    };
+    return { result, levels, events: seen ?? [], get history() { return seen?.events ?? []; } };
   }
 
   get #ending(): Ending {
     const settledNs = Math.max(this.scenario.world.workload.until, this.#faults.lastEndNs);
-    return {
-      lasting: this.#faults.lasting,
-      settledNs,
-      endNs: this.world.now,
-      isCutShort: !this.#isOver || this.#isStopped || this.world.stepper !== undefined,
-    };
+    return { lasting: this.#faults.lasting, settledNs, endNs: this.world.now, isCutShort: !this.#isOver || this.#isStopped || this.world.stepper !== undefined };
   }
 
   get #runEnd(): RunEnd {
@@ -300,10 +233,7 @@ export class Run {
     const { options, workload } = this.scenario.world;
     const runsAlone = workload.clients === 0 && protocol.hasOwnLoad?.(options) === true;
     const servesClients = !runsAlone && (isProgram(protocol.client) || Object.keys(protocol.onRequest).length > 0);
-    const isFaultActive =
-      this.#faults.lasting.length > 0 ||
-      this.world.nodes.some(({ isHalted }) => isHalted) ||
-      this.#faults.lastEndNs === endNs;
+    const isFaultActive = this.#faults.lasting.length > 0 || this.world.nodes.some(({ isHalted }) => isHalted) || this.#faults.lastEndNs === endNs;
     return { endNs, workloadEndNs: Math.min(endNs, lastOperationNs(workload)), isFaultActive, servesClients };
   }
 
@@ -320,28 +250,14 @@ export class Run {
       violations: world.watch.violations,
       check: (level) => this.#levels.of(level),
       convergence: (withinNs) => this.#judgeConvergence(settledNs, withinNs),
-      progress: (withinNs) =>
-        this.#progress.verdict(withinNs, endNs, (endpoint) => world.nameOf(endpoint), formatInstant),
+      progress: (withinNs) => this.#progress.verdict(withinNs, endNs, (endpoint) => world.nameOf(endpoint), formatInstant),
       metrics: values,
-      evidenceOf: (claim) =>
-        alertEvidence(claim.metric, monitored?.result.alerts) ??
-        this.#metrics.evidence(claim, this.#runEnd, this.#replication.evidence(claim, this.#runEnd)),
+      evidenceOf: (claim) => alertEvidence(claim.metric, monitored?.result.alerts) ?? this.#metrics.evidence(claim, this.#runEnd, this.#replication.evidence(claim, this.#runEnd)),
       momentOf: (metric) => alertMoment(metric, monitored?.result.alerts) ?? this.#metrics.momentOf(metric),
     };
     const { expectations, notAsked: skipped } = this.#judgeExpectations(this.#ending.settledNs, facts);
     const notAsked = [...skipped, ...notAskedAtEnd];
-    const warnings = [
-      ...expectations.flatMap(({ warning }) => warning ?? []),
-      ...(scenario.warnings ?? []),
-      ...(this.#options.host?.warnings ?? []),
-      ...(this.#services?.warnings() ?? missingHandlers(world.supervisor.notes)),
-      ...this.#metrics.warnings(),
-      ...(monitored?.warnings ?? []),
-      ...missedFaults(faults, scenario),
-      ...(interrupted ? [] : unfiredFaults(world.schedules.unstarted, scenario, endNs)),
-      ...skippedSteps(world.stepper?.skipped ?? []),
-      ...neverDrawn(scenario, () => shownBy(world)),
-    ];
+    const warnings = [...expectations.flatMap(({ warning }) => warning ?? []), ...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...(this.#services?.warnings() ?? missingHandlers(world.supervisor.notes)), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...(interrupted ? [] : unfiredFaults(world.schedules.unstarted, scenario, endNs)), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
     return {
       version: 1,
       scenario: scenario.name,
@@ -367,9 +283,7 @@ export class Run {
       outages: this.#metrics.outages(),
       ...(scenario.random !== undefined && { schedule: scenario.random.schedule }),
       metrics: metricsJson(values),
-      ...caveatsOf(scenario, facts),
-      ...this.#timeSeries(),
-      ...monitored?.result,
+      ...caveatsOf(scenario, facts), ...this.#timeSeries(), ...monitored?.result,
       cost: this.#metrics.cost(),
       files: {},
     };
@@ -384,13 +298,7 @@ export class Run {
 
   /** Undefined if another run would not be comparable, or this one was not allowed to finish. */
   get #rerun(): Rerun | undefined {
-    if (
-      this.#options.host !== undefined ||
-      this.#isInterrupted ||
-      this.scenario.world.schedule !== undefined ||
-      this.scenario.deployment !== undefined
-    )
-      return undefined;
+    if (this.#options.host !== undefined || this.#isInterrupted || this.scenario.world.schedule !== undefined || this.scenario.deployment !== undefined) return undefined;
     return (scenario, sink) => {
       const other = new Run(scenario, { sinks: [sink], history: false });
       other.advance(Math.max(MOST_RERUN_STEPS, 4 * this.events), this.world.now);
@@ -416,51 +324,18 @@ export class Run {
   }
 
   /** What the scenario expects, or what its protocol promises; and whether anybody was served, without which little can fail. */
-  #judgeExpectations(
-    settledNs: number,
-    facts: Facts,
-  ): { readonly expectations: readonly ExpectationResult[]; readonly notAsked: readonly NotAsked[] } {
+  #judgeExpectations(settledNs: number, facts: Facts): { readonly expectations: readonly ExpectationResult[]; readonly notAsked: readonly NotAsked[] } {
     const { expect, promised = [], stop, world } = this.scenario;
-    if (this.#givenUp !== undefined)
-      return {
-        expectations: judgeGivenUp([...expect, ...promised.map(({ expectation }) => expectation)], facts),
-        notAsked: [],
-      };
+    if (this.#givenUp !== undefined) return { expectations: judgeGivenUp([...expect, ...promised.map(({ expectation }) => expectation)], facts), notAsked: [] };
     const own = judge(expect, facts);
-    if (this.#services !== undefined)
-      return {
-        expectations: this.#services.expectations(own, facts.metrics, this.#isOver && !this.#isStopped),
-        notAsked: [],
-      };
+    if (this.#services !== undefined) return { expectations: this.#services.expectations(own, facts.metrics, this.#isOver && !this.#isStopped), notAsked: [] };
     const { clients } = world.workload;
     const stoppedBy = this.#isStopped ? stop?.event : undefined;
-    const { results, notAsked } = judgePromises(promised, facts, {
-      clients,
-      lasting: this.#faults.lasting,
-      settledNs,
-      endNs: this.world.now,
-      stoppedBy,
-    });
-    const isAsked =
-      clients > 0 &&
-      world.schedule === undefined &&
-      stoppedBy === undefined &&
-      ![...own, ...results].some(({ verdict }) => verdict === "fail");
-    const unanswered = isAsked
-      ? judgeAnswers(
-          facts.metrics,
-          this.#metrics.tallies,
-          expect.map((one, index) => [one, own[index] as ExpectationResult]),
-        )
-      : undefined;
-    const undone =
-      promised.length > 0 && stoppedBy === undefined && world.schedule === undefined
-        ? judgeWork(this.scenario.protocol, facts.metrics, this.#runEnd)
-        : [];
-    return {
-      expectations: [...own, ...results, ...undone, ...(unanswered === undefined ? [] : [unanswered])],
-      notAsked,
-    };
+    const { results, notAsked } = judgePromises(promised, facts, { clients, lasting: this.#faults.lasting, settledNs, endNs: this.world.now, stoppedBy });
+    const isAsked = clients > 0 && world.schedule === undefined && stoppedBy === undefined && ![...own, ...results].some(({ verdict }) => verdict === "fail");
+    const unanswered = isAsked ? judgeAnswers(facts.metrics, this.#metrics.tallies, expect.map((one, index) => [one, own[index] as ExpectationResult])) : undefined;
+    const undone = promised.length > 0 && stoppedBy === undefined && world.schedule === undefined ? judgeWork(this.scenario.protocol, facts.metrics, this.#runEnd) : [];
+    return { expectations: [...own, ...results, ...undone, ...(unanswered === undefined ? [] : [unanswered])], notAsked };
   }
 
   /** Its event has come, and it ended before its duration. */
@@ -478,15 +353,10 @@ export class Run {
     const endNs = Math.min(this.world.now, this.#drainedNs);
     const verdict = this.#convergence.verdict(settledNs, withinNs, endNs, this.scenario.world.nodes, formatInstant);
     // An event-triggered fault can end so late that the run does not reach the deadline. Parsing cannot rule that out.
-    const endedTooLate =
-      verdict.verdict === "fail" && this.#faults.lastEndNs === settledNs && this.world.now < settledNs + withinNs;
+    const endedTooLate = verdict.verdict === "fail" && this.#faults.lastEndNs === settledNs && this.world.now < settledNs + withinNs;
     if (!endedTooLate && (!this.#isStopped || endNs >= settledNs + withinNs)) return verdict;
     const { failure: _, ...rest } = verdict;
-    return {
-      ...rest,
-      verdict: "unknown",
-      detail: `the run stopped at ${formatInstant(endNs)}, less than ${formatTime(withinNs)} after the last write or fault`,
-    };
+    return { ...rest, verdict: "unknown", detail: `the run stopped at ${formatInstant(endNs)}, less than ${formatTime(withinNs)} after the last write or fault` };
   }
 
   /** What the clients saw: as operations, which take less memory than events, wherever single ones are judged. */
@@ -500,50 +370,23 @@ export class Run {
   #check(level: string): Verdict {
     const { model } = this.scenario;
     try {
-      return check(this.#seen, {
-        consistency: level,
-        failed: this.#metrics.failed,
-        hasIdleClients: this.#progress.clients < this.scenario.world.workload.clients,
-        ...(model !== undefined && { model }),
-        ...(this.#options.budget !== undefined && { budget: this.#options.budget }),
-      });
+      return check(this.#seen, { consistency: level, failed: this.#metrics.failed, hasIdleClients: this.#progress.clients < this.scenario.world.workload.clients, ...(model !== undefined && { model }), ...(this.#options.budget !== undefined && { budget: this.#options.budget }) });
     } catch (error) {
-      const unjudged = {
-        verdict: "unknown",
-        consistency: level,
-        algorithm: "",
-        operations: this.operations,
-        explored: 0,
-      } as const;
+      const unjudged = { verdict: "unknown", consistency: level, algorithm: "", operations: this.operations, explored: 0 } as const;
       // What clients were answered fits no operation of the model: nobody can say what it means.
-      if (error instanceof HistoryError)
-        return {
-          ...unjudged,
-          model: nameOf(model),
-          detail: `the history cannot be checked: ${error.problems[0]?.message ?? error.message}`,
-        };
+      if (error instanceof HistoryError) return { ...unjudged, model: nameOf(model), detail: `the history cannot be checked: ${error.problems[0]?.message ?? error.message}` };
       if (typeof model !== "object") throw error;
       return { ...unjudged, model: model.name, detail: `the model ${model.name} threw ${thrownInWords(error)}` };
     }
   }
 
   #violations(): ViolationResult[] {
-    return this.world.watch.violations.map(({ invariant, time, nodes, message, event }) => ({
-      invariant,
-      at: formatTime(time),
-      atNs: time,
-      nodes,
-      message,
-      event,
-    }));
+    return this.world.watch.violations.map(({ invariant, time, nodes, message, event }) => ({ invariant, at: formatTime(time), atNs: time, nodes, message, event }));
   }
 }
 
 function expectsConvergence({ expect, sometimes = [] }: Scenario): boolean {
-  const metrics = [
-    ...expect.filter((one) => one.type === "metric"),
-    ...sometimes.flatMap((one) => (one.type === "metrics" ? one.metrics : [])),
-  ];
+  const metrics = [...expect.filter((one) => one.type === "metric"), ...sometimes.flatMap((one) => (one.type === "metrics" ? one.metrics : []))];
   return expect.some(({ type }) => type === "converged") || metrics.some(({ metric }) => metric === "convergence.time");
 }
 
@@ -553,9 +396,7 @@ const nameOf = (model: Scenario["model"]): string => (typeof model === "object" 
 function heldBy({ nodes, protocol }: World): unknown[] | undefined {
   if (protocol.replicated === undefined) return undefined;
   try {
-    return withoutMachine(() => nodes.map((node): unknown => node.acting?.replicated())).filter(
-      (held) => held !== undefined,
-    );
+    return withoutMachine(() => nodes.map((node): unknown => node.acting?.replicated())).filter((held) => held !== undefined);
   } catch {
     return undefined; // That it throws is a violation, which has been reported.
   }
@@ -604,3 +445,4 @@ function headerOf(scenario: Scenario): TraceHeader {
     kinds: eventKinds.map((kind) => ({ kind, fields: eventSchema[kind].fields })),
   };
 }
+
