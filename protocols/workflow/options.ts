@@ -107,7 +107,8 @@ const step: Shape = {
     ...activity,
     compensation: {
       type: "either",
-      summary: "The activity that undoes it, or true. It inherits the step's service, duration, timeouts and idempotence.",
+      summary:
+        "The activity that undoes it, or true. It inherits the step's service, duration, timeouts and idempotence.",
       scalar: { type: "boolean" },
       map: {
         type: "fields",

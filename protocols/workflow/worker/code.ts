@@ -112,19 +112,19 @@ export class WorkflowCode {
     const { name, sleep, signal, undo } = step;
     this.#begun.add(name);
     if (sleep !== undefined)
-      return this.#await({ step, kind: "sleep" }, { type: "TimerStarted", step: name, duration: sleep });
+      return this.#waitFor({ step, kind: "sleep" }, { type: "TimerStarted", step: name, duration: sleep });
     if (signal === undefined) {
       if (undo === "scheduled" && !this.#toUndo.includes(name)) this.#toUndo.push(name);
-      return this.#await(
+      return this.#waitFor(
         { step, kind: "activity" },
         { type: "ActivityTaskScheduled", step: name, iteration: this.#iteration },
       );
     }
     if (signal.timeout !== undefined && !this.#signals.includes(name))
-      this.#await({ step, kind: "deadline" }, { type: "TimerStarted", step: name, duration: signal.timeout });
+      this.#waitFor({ step, kind: "deadline" }, { type: "TimerStarted", step: name, duration: signal.timeout });
   }
 
-  #await(pending: Pending, command: Command): void {
+  #waitFor(pending: Pending, command: Command): void {
     this.#lastId += 1;
     this.#pending.set(this.#lastId, pending);
     this.#commands.push({ ...command, id: this.#lastId });
@@ -165,7 +165,7 @@ export class WorkflowCode {
     if (this.#isDeadLettering) return this.#close("WorkflowExecutionFailed", "dead-lettered");
     const step = this.#program.plan.steps.find(({ name }) => name === this.#toUndo.at(-1));
     if (step !== undefined)
-      this.#await(
+      this.#waitFor(
         { step, kind: "undo" },
         { type: "ActivityTaskScheduled", step: undoOf(step.name), iteration: this.#iteration },
       );
