@@ -235,6 +235,7 @@ const consumerMetrics: Metrics = {
     event: "partition.unowned",
     ...time,
     start: "partition.released",
+    cancel: "partition.taken",
     key: "partition",
     sum: true,
     ...byGroup,

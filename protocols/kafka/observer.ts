@@ -120,11 +120,16 @@ export const observer: Observer<Memory> = {
         const progress = progressOf(memory, group, partition);
         if (progress.unownedSince !== null)
           at.emit("partition.unowned", { group, partition, time: at.timeNs - progress.unownedSince });
+        else at.emit("partition.taken", { group, partition });
         Object.assign(progress, { owner: at.source, unownedSince: null });
       }
     },
     "lag.measured"(memory, { group, partition, records }, at) {
-      progressOf(memory, group, partition).lag = records;
+      const measured = progressOf(memory, group, partition);
+      measured.lag = records;
+      // The wait for a partition's first consumer counts only if it never ends.
+      if (measured.owner === null && measured.unownedSince === null)
+        at.emit("partition.released", { group, partition });
       let total = 0;
       for (const progress of memory.progress.values()) if (progress.group === group) total += progress.lag;
       at.emit("lag.totalled", { group, records: total });
