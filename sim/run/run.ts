@@ -255,8 +255,7 @@ export class Run {
       evidenceOf: (claim) => alertEvidence(claim.metric, monitored?.result.alerts) ?? this.#metrics.evidence(claim, this.#runEnd, this.#replication.evidence(claim, this.#runEnd)),
       momentOf: (metric) => alertMoment(metric, monitored?.result.alerts) ?? this.#metrics.momentOf(metric),
     };
-    const { expectations, notAsked: skipped } = this.#judgeExpectations(this.#ending.settledNs, facts);
-    const notAsked = [...skipped, ...notAskedAtEnd];
+    const { expectations, notAsked } = this.#judgeExpectations(this.#ending.settledNs, facts);
     const warnings = [...expectations.flatMap(({ warning }) => warning ?? []), ...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...(this.#services?.warnings() ?? missingHandlers(world.supervisor.notes)), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...(interrupted ? [] : unfiredFaults(world.schedules.unstarted, scenario, endNs)), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
     return {
       version: 1,
@@ -274,7 +273,7 @@ export class Run {
       ...(this.#givenUp !== undefined ? { givenUp: this.#givenUp } : interrupted && { interrupted }),
       ...(this.#isStopped && { stopped: (scenario.stop as Stop).event }),
       expectations,
-      ...(notAsked.length > 0 && { notAsked }),
+      ...(notAsked.length + notAskedAtEnd.length > 0 && { notAsked: [...notAsked, ...notAskedAtEnd] }),
       ...(warnings.length > 0 && { warnings }),
       ...(this.#sometimes !== undefined && { sometimes: this.#sometimes.results(scenario.sometimes ?? [], values) }),
       violations: this.#violations(),

@@ -88,6 +88,17 @@ faults: [{ at: 2s, crash: consumer-2 }]`;
     expect([metrics["records.consumed.count"], metrics["records.late.count"]]).toEqual([metrics["operations.ok"], 0]);
   });
 
+  it("leave their partitions unowned if they all crash before the first assignment", () => {
+    const scenario = `duration: 5s
+workload: { clients: { producer: 1, consumer: 1 }, rate: 2/s, keys: { count: 2 } }
+faults: [{ at: 1s, crash: consumer-1 }]
+expect: { partitions.unowned.sum: "< 2s" }`;
+    const { expectations, metrics } = single("sessionTimeout: 6s", scenario, 2);
+    // Lag is first measured a second or two into the run.
+    expect(metrics["partitions.unowned.sumNs"]).toBeGreaterThan(2 * 2.5e9);
+    expect(expectations.find(({ name }) => name === "partitions.unowned.sum")?.verdict).toBe("fail");
+  });
+
   it("can read everything if they upgrade first, and the registry rejects the schema that would break a replay", () => {
     const faults = "faults=[{ at: 5s, upgrade: consumer-1, to: 3 }, { at: 7s, upgrade: producer-1, to: 3 }]";
     const { metrics } = resultOf("kafka/schema-upgrade", faults, "options.compatibility=BACKWARD_TRANSITIVE");
