@@ -33,10 +33,12 @@ const flushCount = except(integer, (number) => number > MAX_INT, { value: 0 });
 const flushTime = except(atLeastOneMs, (number) => number > 30_000, { value: "30s" });
 
 /** Kafka ignores the case of most values. */
+const asciiLower = (text: string): string =>
+  text.replace(/[A-Z]/g, (letter) => String.fromCharCode(letter.charCodeAt(0) + 32));
 const oneOf =
   (readings: { readonly [text: string]: PropertyReading }): Read =>
   (text) =>
-    Object.entries(readings).find(([known]) => known === text.toLowerCase())?.[1] ?? {
+    Object.entries(readings).find(([known]) => known === asciiLower(text))?.[1] ?? {
       expected: `one of ${Object.keys(readings).join(", ")}`,
     };
 const choice = (...values: readonly string[]): Read =>
