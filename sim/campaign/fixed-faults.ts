@@ -10,6 +10,8 @@ export function hadOnlyFixedFaults({ random, world }: Scenario, results: readonl
       world.faults
         .filter(({ kind }, position) => kind === fault && random.isGenerated[position] === isGenerated)
         .map(({ start }) => start);
+    // Faults wait for a test's `setup`, so a random one can start later than it was scheduled.
+    if (starts(false).length === 0) return false;
     if (starts(false).some((start) => start.type === "at" && start.at.every((ns) => ns === fromNs))) return true;
     return starts(true).every((start) => start.type === "at" && (fromNs < start.at[0] || fromNs > start.at[1]));
   };

@@ -78,7 +78,7 @@ function facts(view: View): HTMLElement[] {
     result?.mutant === undefined ? header.protocol : `${header.protocol}, mutant ${result.mutant}`,
     header.host === "real" ? "real processes, not repeatable" : `seed ${header.seed}`,
     count(header.nodes.length, "node"),
-    count(header.clients.filter((name) => name !== "operator" && !name.startsWith("final-")).length, "client"),
+    count(header.clients.filter((name) => name !== "operator" && name !== "test" && !name.startsWith("final-")).length, "client"),
     formatDuration(view.run.endNs),
     count(view.run.count, "event"),
   ];

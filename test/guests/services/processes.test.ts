@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { hadOnlyFixedFaults } from "../../../sim/campaign/fixed-faults.ts";
 import { folders } from "../async/support.ts";
 import { project } from "./support.ts";
 
@@ -110,6 +111,15 @@ test("the report names a server that the test stopped waiting for", () => {
   const services = { api: { run: "server.mjs" }, stuck: { run: "stuck.mjs" }, worker: { run: "v2.mjs" } };
   const { warnings } = simulate({ services, test: "empty.sim.mjs" });
   expect(warnings).toEqual([expect.stringMatching(/^stuck was still down or not listening at 2\.0/)]);
+});
+
+test("a random fault that waited for the test to start does not count as a fixed one", () => {
+  const services = { stuck: { run: "stuck.mjs" } };
+  const scenario = { services, test: "empty.sim.mjs", duration: "30s", faults: [{ random: { kinds: ["kill"] } }] };
+  // The test waits 10 s for the server, and the faults that are due start together.
+  const delayed = simulate(scenario).faults.filter(({ did, fromNs }) => did && fromNs < 10.02e9);
+  expect(delayed[0]?.fromNs).toBeGreaterThanOrEqual(10e9);
+  expect(hadOnlyFixedFaults(parse(scenario), delayed)).toBe(false);
 });
 
 test("a full disk reaches a service as ENOSPC, and does not restart it", () => {
