@@ -6,6 +6,8 @@ import { undoOf } from "./plan.ts";
 interface Execution {
   /** By iteration and activity: how often it has taken effect. */
   readonly effects: Map<string, number>;
+  /** The steps of the latest iteration that have taken effect, have a compensation, and have not been undone. */
+  toUndo: { readonly step: string; readonly iteration: number }[];
   /** Whether it was cancelled, or has closed without completing. */
   isAbandoned: boolean;
 }
@@ -23,10 +25,11 @@ interface Work {
   readonly iteration: number;
   readonly step: string;
   readonly idempotent: boolean;
+  readonly undoable: boolean;
 }
 
 function executionOf({ executions }: Memory, number: number): Execution {
-  const execution = executions.get(number) ?? { effects: new Map(), isAbandoned: false };
+  const execution = executions.get(number) ?? { effects: new Map(), toUndo: [], isAbandoned: false };
   executions.set(number, execution);
   return execution;
 }
@@ -42,7 +45,12 @@ function onWorkEnded({ working }: Memory, work: Work, at: Observation): void {
 function onEffect(memory: Memory, work: Work, at: Observation): void {
   onWorkEnded(memory, work, at);
   const { step, iteration, idempotent } = work;
-  const { effects, isAbandoned } = executionOf(memory, work.execution);
+  const execution = executionOf(memory, work.execution);
+  const { effects, isAbandoned } = execution;
+  const others = execution.toUndo.filter(
+    (one) => one.iteration === iteration && ![one.step, undoOf(one.step)].includes(step),
+  );
+  execution.toUndo = work.undoable ? [...others, { step, iteration }] : others;
   const count = (effects.get(`${iteration}/${step}`) ?? 0) + 1;
   effects.set(`${iteration}/${step}`, count);
   at.emit("effect", { step });
@@ -82,6 +90,8 @@ const observer: Observer<Memory> = {
       at.emit(`execution.${fields.outcome}`);
       if (fields.outcome === "continued") return;
       executionOf(memory, fields.execution).isAbandoned ||= fields.outcome !== "completed";
+      if (fields.outcome === "compensated" || fields.outcome === "canceled")
+        for (const { step } of executionOf(memory, fields.execution).toUndo) at.emit("effect.kept", { step });
       if (fields.outcome !== "dead-lettered") at.emit("execution.closed", fields);
     }),
     "workflow.stuck": counting("execution.stuck"),
@@ -204,6 +214,11 @@ export const metrics: { readonly [name: string]: EventMetric } = {
   "effects.late": derived(
     "effect.late",
     "Effects of a step after its workflow was cancelled or had failed, or after its compensation.",
+    { ...byStep, ...harm },
+  ),
+  "effects.uncompensated": derived(
+    "effect.kept",
+    "Steps with a compensation whose effect was in place when their workflow closed as compensated or cancelled, as after a timeout without `evenIfFailed`.",
     { ...byStep, ...harm },
   ),
   "schedule.started": derived("tick.started", "Scheduled times that started a workflow."),

@@ -154,7 +154,6 @@ test("log lines are in time order, report each election, and name spans that exi
 
 test("a workflow is one trace, through its retries, its dead letter and its redrive", () => {
   const { trace } = record(`
-version: 1
 protocol: workflow
 nodes: [server, worker-1, payment]
 options: { steps: { wait: { sleep: 1s }, pay: { service: payment, startToClose: 5s, retry: { maximumAttempts: 2 } } } }

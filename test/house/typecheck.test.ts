@@ -15,6 +15,9 @@ const sources = readdirSync(ROOT, { withFileTypes: true })
   )
   .filter((file) => /\.[cm]?[jt]sx?$/.test(file));
 
+/** Applications that run inside the simulation. They import packages that the project does not install. */
+const GUESTS = /^(sim\/guests\/servers\/examples|test\/guests\/servers\/programs|test\/libraries)\/.*\.js$/;
+
 const included = (config: string): string[] => (JSON.parse(read(config)) as { include: string[] }).include;
 
 test("npm run typecheck sees every source file", () => {
@@ -24,5 +27,5 @@ test("npm run typecheck sees every source file", () => {
     /^[^.].*\.[cm]js$/.test(file) ||
     (/\.[cm]?ts$/.test(file) && folders.includes(file.includes("/") ? file.split("/")[0]! : "*.ts"));
   expect(sources).toContain("test/vitest.config.ts");
-  expect(sources.filter((file) => !isSeen(file))).toEqual([]);
+  expect(sources.filter((file) => !isSeen(file) && !GUESTS.test(file))).toEqual([]);
 });

@@ -1,10 +1,11 @@
 /** A service does an activity's work. It goes on when the attempt times out, unless its caller aborts it. */
 import { sample, type NodeId } from "../../../sim/protocol.ts";
-import { DEFAULT_DURATION, random } from "../plan.ts";
+import { DEFAULT_DURATION, random, undoOf } from "../plan.ts";
 import { keyOf, type ActivityTask, type Context, type Of, type State } from "../state.ts";
 
 function fieldsOf({ plan }: State, { execution, workflow, iteration, step, attempt }: ActivityTask) {
-  return { execution, workflow, iteration, step, attempt, idempotent: plan.activities[step]?.idempotent === true };
+  const [idempotent, undoable] = [plan.activities[step]?.idempotent === true, undoOf(step) in plan.activities];
+  return { execution, workflow, iteration, step, attempt, idempotent, undoable };
 }
 
 /** Undefined for a message that the network has duplicated. */

@@ -92,6 +92,27 @@ const scenario = (options: string, rest: string) =>
   );
 
 it.each([
+  ["true", 1],
+  ["{ evenIfFailed: true }", 0],
+])("a charge that times out after its effect, with compensation: %s, leaves %i in place", (compensation, left) => {
+  // The reply is delayed beyond the timeout.
+  const { result } = recordJournal(
+    parse(`
+version: 1
+protocol: workflow
+nodes: [server, worker-1, payment]
+options: { connectTimeout: 5s, steps: { pay: { service: payment, startToClose: 1s, retry: { maximumAttempts: 1 }, compensation: ${compensation} } } }
+workload: { clients: 1, script: [{ at: 1s, client: c1, start: k1 }] }
+faults: [{ at: 1050ms, for: 1500ms, clog: payment }]
+expect: { invariants: true }`),
+  );
+  expect([result.metrics["workflows.compensated.count"], result.metrics["effects.uncompensated.count"]]).toEqual([
+    1,
+    left,
+  ]);
+});
+
+it.each([
   ["", ["ok", "fail", "ok"], 2],
   ["idConflictPolicy: use-existing,", ["ok", "ok", "ok"], 2],
   ["idConflictPolicy: terminate-existing,", ["ok", "ok", "ok"], 3],
