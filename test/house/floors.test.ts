@@ -29,7 +29,7 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
     is: /^sim\/run\//,
     may: ["sim/kernel", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check", "sim/metrics", "sim/explain", "sim/scenario", "sim/version.ts"],
   },
-  { floor: "sim/guests/async", is: /^sim\/guests\/async\//, may: ["sim/guests/maelstrom", "sim/kernel", "sim/data", "sim/protocol.ts", "sim/runtime", "types:sim/check", "sim/scenario", "sim/run"] },
+  { floor: "sim/guests/async", is: /^sim\/guests\/async\//, may: ["sim/guests/maelstrom", "sim/kernel", "sim/data", "sim/protocol.ts", "sim/runtime", "types:sim/check", "sim/explain", "sim/scenario", "sim/run"] },
   { floor: "sim/guests/services", is: /^sim\/guests\/services\//, may: ["sim/guests/async", "sim/guests/servers", "sim/kernel", "sim/protocol.ts", "sim/runtime", "sim/scenario", "sim/input"] },
   { floor: "sim/guests/servers", is: /^sim\/guests\/servers\//, may: ["sim/guests/async", "types:sim/guests/services", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain", "sim/scenario", "sim/input"] },
   { floor: "sim/assert.ts", is: /^sim\/assert\.ts$/, may: [] },

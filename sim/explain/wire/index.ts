@@ -1,6 +1,7 @@
 /** TCP segments to and from PostgreSQL and Redis in words. A trace keeps the bytes, and the port says what they mean. */
 import { describePostgresReply, describePostgresRequest } from "./postgres.ts";
 import { describeRedisReply, describeRedisRequest } from "./redis.ts";
+import { serverMessageTypes, serverProtocols } from "./types.ts";
 
 interface Segment {
   readonly port?: number;
@@ -9,20 +10,20 @@ interface Segment {
   readonly base64?: string;
 }
 
-const protocols = [
-  { port: 5432, request: describePostgresRequest, reply: describePostgresReply },
-  { port: 6379, request: describeRedisRequest, reply: describeRedisReply },
-];
+const describers = {
+  postgresql: { request: describePostgresRequest, reply: describePostgresReply },
+  redis: { request: describeRedisRequest, reply: describeRedisReply },
+};
 
-export const isServerPort = (port: number): boolean => protocols.some((one) => one.port === port);
+export const isServerPort = (port: number): boolean => serverProtocols.some((one) => one.port === port);
 
 /** Undefined for any other message. */
 export function describeServerTraffic(type: string, data: unknown): string | undefined {
-  if (type !== "TCP") return undefined;
+  if (type !== "TCP" && !serverMessageTypes.includes(type)) return undefined;
   const { port, fromPort, text, base64 } = data as Segment;
-  const protocol = protocols.find((one) => one.port === port || one.port === fromPort);
+  const protocol = serverProtocols.find((one) => one.port === port || one.port === fromPort);
   if (protocol === undefined || (text ?? base64) === undefined) return undefined;
   const bytes = text ?? atob(base64 ?? "");
-  const describe = protocol.port === port ? protocol.request : protocol.reply;
+  const describe = describers[protocol.system][protocol.port === port ? "request" : "reply"];
   return describe(bytes) ?? `${bytes.length} bytes of a longer message`;
 }

@@ -16,6 +16,7 @@ export interface StatementRow {
 interface Entry extends StatementRow {
   /** Whether a client's operation caused it, and not a poll or the test's `check`. */
   readonly isOfOperation: boolean;
+  hasCommitted?: boolean;
   reply?: string;
   delayNs?: number;
 }
@@ -40,6 +41,8 @@ export class Statements implements TraceSink {
   readonly #segments = new Map<string, Entry | undefined>();
   readonly #lastRequests = new Map<number, Entry | undefined>();
   readonly #processes = new Map<number, string>();
+  /** By server and PostgreSQL process. */
+  readonly #connections = new Map<string, number>();
 
   constructor(names: Names) {
     this.#names = names;
@@ -50,7 +53,12 @@ export class Statements implements TraceSink {
     if (event.kind === "deliver") this.#inFlight.get(event.message)?.(event);
     if (event.kind === "deliver" || event.kind === "drop") this.#inFlight.delete(event.message);
     if (event.kind !== "emit" || !SHOWN_EVENTS.test(event.name)) return;
-    if (/^commit;?$/i.test(Object(event.data).statement)) return; // Its own row says so.
+    const { statement, process } = Object(event.data);
+    if (event.name === "postgres.commit" && /^commit;?$/i.test(statement)) {
+      // The statement's own row shows it.
+      const request = this.#lastRequests.get(this.#connections.get(`${event.node}:${process}`) ?? -1);
+      if (request?.timeNs === event.time) return void (request.hasCommitted = true);
+    }
     const server = endpointName(event.node, this.#names);
     const text = describeServerEvent(server, event.name, event.data);
     if (text !== undefined) this.#add(event, server, text);
@@ -61,9 +69,10 @@ export class Statements implements TraceSink {
     const earlier = this.#entries.filter((entry) => entry.timeNs <= timeNs);
     const caused = earlier.filter(({ isOfOperation }) => isOfOperation);
     const shown = (caused.length > 0 ? caused : earlier).slice(-count);
-    const rows = shown.map(({ timeNs, event, between, text, reply, delayNs }) => {
+    const rows = shown.map(({ timeNs, event, between, text, reply, delayNs, hasCommitted }) => {
       const fate = delayNs === undefined ? " (reply lost)" : ` (reply takes ${formatDuration(delayNs)})`;
-      const outcome = reply === undefined ? "" : ` ⇒ ${reply}${(delayNs ?? Infinity) > LATE_NS ? fate : ""}`;
+      const unanswered = hasCommitted === true ? " ⇒ committed (no reply was sent)" : "";
+      const outcome = reply === undefined ? unanswered : ` ⇒ ${reply}${(delayNs ?? Infinity) > LATE_NS ? fate : ""}`;
       return { timeNs, event, between, text: `${text}${outcome}`.trim() };
     });
     return { rows, total: earlier.length };
@@ -87,7 +96,10 @@ export class Statements implements TraceSink {
     const { port, id, seq } = sent.data as Segment;
     const key = `${sent.node}:${id}:${seq}`;
     const process = /^connected, process (\d+)/.exec(text)?.[1];
-    if (process !== undefined) this.#processes.set(id, ` (${process})`);
+    if (process !== undefined) {
+      this.#processes.set(id, ` (${process})`);
+      this.#connections.set(`${sent.node}:${process}`, id);
+    }
     const [from, to] = [sent.node, sent.peer].map((one) => endpointName(one, this.#names));
     const session = this.#processes.get(id) ?? "";
     const between = isServerPort(port) ? `${from}${session}→${to}` : `${from}→${to}${session}`;

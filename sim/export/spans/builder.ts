@@ -3,7 +3,13 @@ import { endpointName, isClient } from "../../explain/names.ts";
 import type { TraceEvent, TraceHeader } from "../../trace/event.ts";
 import { InFlight, Recent } from "../recent.ts";
 import { fieldsOf } from "../stream.ts";
-import { describeCall, describeJob, describeOperation, type Description } from "./conventions.ts";
+import {
+  describeCall,
+  describeJob,
+  describeOperation,
+  describeServerMessage,
+  type Description,
+} from "./conventions.ts";
 import { consumedBy, producedBy, QueueLinks } from "./queues.ts";
 import { attributeOf, attributesOf, markFailed, type Attributes, type Span } from "./span.ts";
 import { WorkflowSpans } from "./workflows.ts";
@@ -29,6 +35,7 @@ export interface Context {
 interface Flight extends Context {
   readonly isRequest: boolean;
   readonly reply: unknown;
+  readonly description: Description | undefined;
   arrivedNs?: number;
 }
 
@@ -182,7 +189,8 @@ export class SpanBuilder {
     if (context === undefined) return undefined;
     // A send waits for the disk, so the handler's work ends here.
     context.span.endNs = event.time;
-    this.#flights.sent(event, { ...context, isRequest, reply: isReply ? event.data : undefined });
+    const description = describeServerMessage(event);
+    this.#flights.sent(event, { ...context, isRequest, reply: isReply ? event.data : undefined, description });
     return context;
   }
 
@@ -207,7 +215,8 @@ export class SpanBuilder {
     const flight = this.#flights.take(event.message);
     if (flight === undefined) return undefined;
     if (flight.reply !== undefined && isClient(event.node, this.#header)) return this.#onReply(event, flight);
-    const context = this.#child(event, flight, describeCall("server", event.name), flight.arrivedNs);
+    const description = flight.description ?? describeCall("server", event.name);
+    const context = this.#child(event, flight, description, flight.arrivedNs);
     if (context === undefined) return undefined;
     const { span, trace } = context;
     span.attributes["client.address"] = endpointName(event.peer, this.#header);

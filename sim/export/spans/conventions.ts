@@ -1,4 +1,6 @@
 /** Names and attributes of root spans, after OpenTelemetry's semantic conventions for databases and messaging. */
+import { describeServerTraffic } from "../../explain/wire/index.ts";
+import { serverProtocols } from "../../explain/wire/types.ts";
 import type { TraceEvent, TraceHeader } from "../../trace/event.ts";
 import { attributeOf, type Attributes, type SpanKind } from "./span.ts";
 
@@ -35,6 +37,16 @@ export function describeOperation({ name, key, data, operation }: TraceEvent, { 
 export function describeJob(job: string, { protocol }: TraceHeader): Description {
   const attributes = { ...messaging(protocol, "process", "process"), "messaging.message.id": job };
   return { name: "process", kind: "consumer", attributes };
+}
+
+/** The span of a message to or from PostgreSQL or Redis. A request's is named after its verb, such as `SELECT`. */
+export function describeServerMessage({ name, data }: TraceEvent): Description | undefined {
+  const protocol = serverProtocols.find(({ request, reply }) => name === request || name === reply);
+  const text = protocol && describeServerTraffic(name, data);
+  if (protocol === undefined || text === undefined) return undefined;
+  const isRequest = name === protocol.request;
+  const attributes = { "db.system.name": protocol.system, [isRequest ? "db.query.text" : "splitbrain.reply"]: text };
+  return { name: (isRequest ? /^[a-z]+/i.exec(text)?.[0] : undefined) ?? name, kind: "server", attributes };
 }
 
 export function describeCall(kind: SpanKind, name: string): Description {

@@ -1,8 +1,10 @@
 /** A server cannot be set up, or stopped following the simulation. The user can fix it, so it is an input error. */
 export class ServerError extends Error {
   readonly hint: string | undefined;
-  /** The line of an `init` file that caused it. */
-  readonly place: { readonly file: string; readonly line: number } | undefined;
+  /** Where in an `init` file it was caused. `excerpt` is the text of that line. */
+  readonly place:
+    | { readonly file: string; readonly line: number; readonly column?: number; readonly excerpt?: string }
+    | undefined;
 
   constructor(message: string, hint?: string, place?: ServerError["place"]) {
     super(message);

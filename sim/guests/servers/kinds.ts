@@ -23,11 +23,9 @@ const servers = new WeakMap<ServicesRun, Map<string, Server>>();
 
 function locate(service: ServiceConfig, error: unknown): unknown {
   if (!(error instanceof ServerError)) return error;
-  const { file, line } = error.place ?? { file: `services.${service.name}`, line: 1 };
   return new UnsupportedError({
-    file,
-    line,
     column: 1,
+    ...(error.place ?? { file: `services.${service.name}`, line: 1 }),
     message: error.message,
     ...(error.hint && { hint: error.hint }),
   });

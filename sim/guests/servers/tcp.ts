@@ -1,4 +1,5 @@
 /** The accepting end of the TCP that `async/env/network/tcp.ts` speaks, for a server outside any simulated Node.js. */
+import { serverMessageType } from "../../explain/wire/types.ts";
 import { ms, seconds, type Ctx } from "../../protocol.ts";
 
 export interface Segment {
@@ -71,7 +72,7 @@ export class Socket {
       const part = bytes.subarray(at, at + MAX_SEGMENT_BYTES);
       const text = part.toString("latin1");
       this.#sendReliably({
-        type: "TCP",
+        type: serverMessageType(this.#header.port, this.#header.fromPort) ?? "TCP",
         ...(/^[\t\n\r -~]*$/.test(text) ? { text } : { base64: part.toString("base64") }),
       });
     }

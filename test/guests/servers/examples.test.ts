@@ -1,6 +1,6 @@
 /** The examples, as a user runs them. */
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { expect } from "vitest";
 import { isNightly } from "../../cases.ts";
 import { splitbrain } from "../../cli/cli.ts";
@@ -23,6 +23,30 @@ serverTest("explain lists a lost update's statements and lock wait, from a trace
   expect(text.match(/SELECT balance FROM accounts WHERE id = \$1 \[1\] ⇒ SELECT 1: \(0\)/g)).toHaveLength(2);
   expect(text).toMatch(/waits for a row of accounts in db, behind api-\d/);
   expect(text).toContain("cannot be rerun here");
+});
+
+serverTest("a commit without a reply shows in explain, and exported spans are named after statements", async () => {
+  const cwd = project();
+  await splitbrain(["new", "example", "lost-update"], { cwd });
+  const workload = { clients: 2, script: ["c1", "c2"].map((client) => ({ at: "10ms", client })) };
+  const faults = [{ when: "postgres.commit", nth: 2, for: "10ms", kill: "db" }];
+  const settings = [`workload=${JSON.stringify(workload)}`, `faults=${JSON.stringify(faults)}`, "duration=2s"];
+  const sets = [...settings, "network.latency=1ms"].flatMap((one) => ["--set", one]);
+  const { stdout } = await splitbrain(["run", "lost-update/scenario.yaml", "--json", ...sets], { cwd });
+  const { trace } = JSON.parse(stdout).files;
+  writeFileSync(join(cwd, "postgres"), "");
+  const env = { SPLITBRAIN_POSTGRES: join(cwd, "postgres") };
+  const explained = await splitbrain(["explain", trace, "--format", "markdown"], { cwd, env });
+  expect(explained.stdout.replaceAll("\\", "").match(/COMMIT ⇒ [^|\n]*\w\)?/g)).toEqual([
+    "COMMIT ⇒ COMMIT",
+    "COMMIT ⇒ committed (no reply was sent)",
+  ]);
+  const exported = await splitbrain(["export", trace, "--to", "otlp", "--quiet"], { cwd });
+  const spans = readFileSync(resolve(cwd, exported.stdout.trim()), "utf8");
+  expect(spans.match(/"name":"UPDATE"/g)).toHaveLength(2);
+  expect(spans).toContain('{"key":"db.query.text","value":{"stringValue":"BEGIN"}}');
+  expect(spans).toContain('"name":"SQLReply"');
+  expect(spans).not.toContain('"name":"TCP"');
 });
 
 const examples = [

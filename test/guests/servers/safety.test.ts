@@ -60,7 +60,7 @@ serverTest("an error in an init file names its line, and reserved settings are r
   const files = { "sql/2.sql": "\ufeffCREATE TABLE t (a int);", "sql/10.sql": "SELECT 1;\r\nSELECT a,\r\n  b FROM t;" };
   const simulate = simulator(project(files));
   const start = (postgres: object) => () => simulate({ services: { db: { postgres } } });
-  expect(start({ init: "./sql" })).toThrow(/10\.sql:3:1: .*column "b" does not exist/);
+  expect(start({ init: "./sql" })).toThrow(/10\.sql:3:3: .*column "b" does not exist/);
   expect(start({ init: "./sq" })).toThrow("there is no file or folder `./sq`");
   expect(start({ settings: { listen_addresses: "localhost" } })).toThrow("`listen_addresses` cannot be changed");
   expect(start({ settings: { lock_timeot: "1s" } })).toThrow('unrecognized configuration parameter "lock_timeot"');

@@ -25,6 +25,24 @@ const CONNECT = /^\\c(?:onnect)?\s+(?:"([^"]+)"|([^\s;=-][^\s;=]*))\s*;?\s*$/;
 
 const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
+/** Where a statement starts, in a file with these lines. */
+interface Start {
+  readonly file: string;
+  readonly line: number;
+  readonly lines: readonly string[];
+}
+
+/** PostgreSQL's `position` counts characters of the statement from 1. */
+function placeOf({ file, line, lines }: Start, sql: string, position: number): ServerError["place"] {
+  const before = Array.from(sql)
+    .slice(0, position - 1)
+    .join("")
+    .split("\n");
+  const excerpt = lines[line + before.length - 2] ?? "";
+  const indent = before.length === 1 ? Math.max(0, excerpt.indexOf(sql.split(/\r?\n/, 1)[0] ?? "")) : 0;
+  return { file, line: line + before.length - 1, column: indent + (before.at(-1) ?? "").length + 1, excerpt };
+}
+
 class Session {
   /** `T` in a transaction. */
   status = "I";
@@ -34,25 +52,24 @@ class Session {
     this.#server = server;
   }
 
-  connect(user: string, database: string, place?: ServerError["place"]): void {
+  connect(user: string, database: string, place?: Start): void {
     this.#server.connect();
     this.#send(startup(user, database), "", place);
   }
 
-  run({ text, rows }: Omit<Statement, "line">, place?: ServerError["place"]): Frame[] {
+  run({ text, rows }: Omit<Statement, "line">, place?: Start): Frame[] {
     const copy = rows === undefined ? [] : [message("d", rows), message("c")];
     return this.#send(Buffer.concat([query(text), ...copy]), text, place);
   }
 
-  #send(bytes: Buffer, sql: string, place: ServerError["place"]): Frame[] {
+  #send(bytes: Buffer, sql: string, place: Start | undefined): Frame[] {
     const frames = framesOf(this.#server.send(bytes, (reply) => framesOf(reply).at(-1)?.type === "Z"));
     this.status = frames.at(-1)?.body ?? "";
     const error = frames.find(({ type }) => type === "E");
     if (error === undefined) return frames;
     const { M: text, D: detail, H: hint, P: position } = fieldsOf(error.body);
-    const lines = sql.slice(0, Number(position ?? 0)).split("\n").length - 1;
     const advice = [detail, hint].filter((one) => one !== undefined).join(" ") || undefined;
-    throw new ServerError(`PostgreSQL reports: ${text}`, advice, place && { ...place, line: place.line + lines });
+    throw new ServerError(`PostgreSQL reports: ${text}`, advice, place && placeOf(place, sql, Number(position ?? 1)));
   }
 }
 
@@ -64,14 +81,19 @@ function checkClock(server: SetUpServer, session: Session): void {
 
 function runFile(session: Session, { file, text }: InitFile, { user, database }: Initial): void {
   session.connect(user, database);
+  const lines = text.split(/\r?\n/);
   for (const statement of splitScript(text)) {
-    const place = { file, line: statement.line };
+    const place = { file, line: statement.line, lines };
     const connect = CONNECT.exec(statement.text);
     if (connect !== null) session.connect(user, connect[1] ?? connect[2] ?? "", place);
     else if (!statement.text.startsWith("\\")) session.run(statement, place);
     else if (!IGNORED.test(statement.text)) {
       const hint = "Use SQL or `\\connect DATABASE`. To include a file, list it in `init`.";
-      throw new ServerError(`the psql command \`${statement.text.trim()}\` is not supported`, hint, place);
+      throw new ServerError(
+        `the psql command \`${statement.text.trim()}\` is not supported`,
+        hint,
+        placeOf(place, statement.text, 1),
+      );
     }
   }
   const end = { file, line: text.trimEnd().split("\n").length };

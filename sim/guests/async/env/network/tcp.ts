@@ -3,6 +3,7 @@
  * are numbered and acknowledged cumulatively. Retransmission follows Linux's defaults. A reader that falls behind
  * stops its peer. There is no congestion control.
  */
+import { serverMessageType } from "../../../../explain/wire/types.ts";
 import { Buffer } from "../library/buffer.ts";
 import type { SystemCode } from "../errors.ts";
 import { nodeAt } from "./addresses.ts";
@@ -230,8 +231,10 @@ export class Connection {
     const [id, seq] = [this.#id, this.#nextSeq];
     if (nodeAt(this.address) === boot.id) return { type: "TCP", bytes, port, fromPort, id, seq, ack: 0 };
     const { text, base64 = "" } = payloadOf(bytes);
-    if (text === undefined) return { type: "TCP", base64, port, fromPort, id, seq, ack: 0 };
-    return { type: typeOf(text), text, port, fromPort, id, seq, ack: 0 };
+    // Only services can reach real servers.
+    const type = boot.service && serverMessageType(port, fromPort);
+    if (text === undefined) return { type: type ?? "TCP", base64, port, fromPort, id, seq, ack: 0 };
+    return { type: type ?? typeOf(text), text, port, fromPort, id, seq, ack: 0 };
   }
 
   #sendReliably(segment: Segment, bytes: number): void {

@@ -1,0 +1,13 @@
+/** The message types of TCP segments that carry data to and from the ports of PostgreSQL and Redis. */
+
+export const serverProtocols = [
+  { system: "postgresql", port: 5432, request: "SQLRequest", reply: "SQLReply" },
+  { system: "redis", port: 6379, request: "RedisCommand", reply: "RedisReply" },
+] as const;
+
+export const serverMessageTypes: readonly string[] = serverProtocols.flatMap(({ request, reply }) => [request, reply]);
+
+/** Undefined if neither port is a server's. */
+export const serverMessageType = (port: number, fromPort: number): string | undefined =>
+  serverProtocols.find((one) => one.port === port)?.request ??
+  serverProtocols.find((one) => one.port === fromPort)?.reply;
