@@ -1,8 +1,8 @@
 /** The message types of TCP segments that carry data to and from the ports of PostgreSQL and Redis. */
 
 export const serverProtocols = [
-  { system: "postgresql", port: 5432, request: "SQLRequest", reply: "SQLReply" },
-  { system: "redis", port: 6379, request: "RedisCommand", reply: "RedisReply" },
+  { system: "postgresql", port: 5432, request: "SQLQuery", reply: "SQLQueryReply" },
+  { system: "redis", port: 6379, request: "RedisCommand", reply: "RedisCommandReply" },
 ] as const;
 
 export const serverMessageTypes: readonly string[] = serverProtocols.flatMap(({ request, reply }) => [request, reply]);

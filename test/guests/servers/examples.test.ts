@@ -45,7 +45,7 @@ serverTest("a commit without a reply shows in explain, and exported spans are na
   const spans = readFileSync(resolve(cwd, exported.stdout.trim()), "utf8");
   expect(spans.match(/"name":"UPDATE"/g)).toHaveLength(2);
   expect(spans).toContain('{"key":"db.query.text","value":{"stringValue":"BEGIN"}}');
-  expect(spans).toContain('"name":"SQLReply"');
+  expect(spans).toContain('"name":"SQLQueryReply"');
   expect(spans).not.toContain('"name":"TCP"');
 });
 
