@@ -5,7 +5,7 @@ import { servicesProtocol } from "../../sim/guests/services/protocol.ts";
 import { run } from "../../sim/run/run.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 
-const [WARM_UP, RUNS] = [5, 25];
+const [WARM_UP, RUNS, BATCHES] = [5, 25, 3];
 const TICK_MS = 10;
 
 /** 20 transactions of five statements. */
@@ -23,6 +23,17 @@ function cpuMs(): readonly [simulator: number, servers: number] {
   return [(user + system) / 1000, TICK_MS * ticks.reduce((sum, one) => sum + Number(one), 0)];
 }
 
+function printBatch(first: number, transactionsIn: (seed: number) => number): void {
+  const before = cpuMs();
+  const transactions = Array.from({ length: RUNS }, (_, index) => transactionsIn(first + index));
+  const [simulator = 0, servers = 0] = cpuMs().map((ms, index) => (ms - (before[index] as number)) / RUNS);
+  const statements = (5 * transactions.reduce((sum, one) => sum + one, 0)) / RUNS;
+  console.log(
+    `runs ${first} to ${first + RUNS - 1}: ${(60_000 / (simulator + servers)).toFixed(0)} runs per CPU minute; ` +
+      `per run ${statements} statements, ${simulator.toFixed(0)} ms in Node.js, ${servers.toFixed(0)} ms in servers`,
+  );
+}
+
 export function printServers(root: string): void {
   copyFileSync(`${root}.dist/node-environment.js`, `${root}.dist/bench/node-environment.js`);
   const folder = `${root}sim/guests/servers/examples/lost-update`;
@@ -32,12 +43,5 @@ export function printServers(root: string): void {
     return run(scenario, { history: false }).result.metrics["operations.ok"] ?? 0;
   };
   for (let seed = 1; seed <= WARM_UP; seed += 1) transactionsIn(seed);
-  const before = cpuMs();
-  const transactions = Array.from({ length: RUNS }, (_, index) => transactionsIn(WARM_UP + 1 + index));
-  const [simulator = 0, servers = 0] = cpuMs().map((ms, index) => (ms - (before[index] as number)) / RUNS);
-  const statements = (5 * transactions.reduce((sum, one) => sum + one, 0)) / RUNS;
-  console.log(
-    `per run: ${statements} statements, ${simulator.toFixed(0)} ms in Node.js, ${servers.toFixed(0)} ms in servers`,
-  );
-  console.log(`${(60_000 / (simulator + servers)).toFixed(0)} runs per CPU minute`);
+  for (let batch = 0; batch < BATCHES; batch += 1) printBatch(WARM_UP + 1 + batch * RUNS, transactionsIn);
 }

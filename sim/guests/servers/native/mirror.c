@@ -41,23 +41,26 @@ static int copy_file(int from_folder, int to_folder, const char *name, off_t siz
   return is_copied ? 0 : -1;
 }
 
-/* Returns -1 and sets errno if it fails. */
+static int is_unchanged(int folder, const char *name) {
+  struct stat file;
+  return fstatat(folder, name, &file, AT_SYMLINK_NOFOLLOW) == 0 && file.st_mtime == UNCHANGED->tv_sec;
+}
+
+/* The source must not have changed since it was last mirrored to this target. Returns -1 and sets errno if it fails. */
 int mirror(int from_parent, const char *from_name, int to_parent, const char *to_name) {
   mkdirat(to_parent, to_name, 0700);
   DIR *from = open_folder(from_parent, from_name), *to = open_folder(to_parent, to_name);
   int result = from && to ? 0 : -1;
-  struct stat source, target;
+  struct stat source;
   if (result == 0) {
     EACH_ENTRY(to, entry)
       if (fstatat(dirfd(from), entry->d_name, &source, AT_SYMLINK_NOFOLLOW) < 0) remove_tree(dirfd(to), entry->d_name);
     EACH_ENTRY(from, entry) {
       const char *name = entry->d_name;
-      if (result < 0 || fstatat(dirfd(from), name, &source, AT_SYMLINK_NOFOLLOW) < 0) continue;
+      if (result < 0 || (entry->d_type != DT_DIR && is_unchanged(dirfd(to), name))) continue;
+      if (fstatat(dirfd(from), name, &source, AT_SYMLINK_NOFOLLOW) < 0) continue;
       if (S_ISDIR(source.st_mode)) result = mirror(dirfd(from), name, dirfd(to), name);
-      if (!S_ISREG(source.st_mode)) continue;
-      int is_there = fstatat(dirfd(to), name, &target, AT_SYMLINK_NOFOLLOW) == 0;
-      if (is_there && source.st_mtime == UNCHANGED->tv_sec && target.st_mtime == UNCHANGED->tv_sec) continue;
-      result = copy_file(dirfd(from), dirfd(to), name, source.st_size);
+      if (S_ISREG(source.st_mode)) result = copy_file(dirfd(from), dirfd(to), name, source.st_size);
     }
   }
   if (from) closedir(from);

@@ -148,9 +148,11 @@ export class PostgresObserver implements Observer {
   }
 
   #lockWaits(database: string): (string | null)[][] {
-    if (!this.#monitored.has(database)) this.#boot.ask(database, startup(SUPERUSER, database));
+    const isNew = !this.#monitored.has(database);
+    if (isNew) this.#boot.ask(database, startup(SUPERUSER, database));
     this.#monitored.add(database);
-    const frames = framesOf(this.#boot.ask(database, query(LOCK_WAITS)));
+    const sql = `${isNew ? `PREPARE waits AS ${LOCK_WAITS};` : ""} EXECUTE waits`;
+    const frames = framesOf(this.#boot.ask(database, query(sql)));
     return frames.flatMap(({ type, body }) => (type === "D" ? [valuesOf(body)] : []));
   }
 
