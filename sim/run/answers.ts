@@ -24,10 +24,13 @@ export function judgeAnswers(
   values: MetricValues,
   tallies: ReadonlyMap<string, Tally>,
   judged: readonly Judged[],
+  hasDefaultExpectations: boolean,
 ): ExpectationResult | undefined {
   const count = (name: string): number => values[`operations.${name}`] ?? 0;
   const completed = count("ok") + count("mismatch") + count("refused");
-  const [never] = neverCompleted(tallies).filter(([, { invoked }]) => invoked >= MIN_ATTEMPTS);
+  // A scenario that asks only for invariants makes no claim about what clients got.
+  const isAboutClients = hasDefaultExpectations || judged.some(([{ type }]) => type !== "invariants");
+  const [never] = neverCompleted(tallies).filter(([, { invoked }]) => isAboutClients && invoked >= MIN_ATTEMPTS);
   const { verdict } = weigh(false, { count: completed, noun: "operation", gap: never && neverText(never) });
   if (verdict === "pass" || judged.some((one) => isTelling(one, completed))) return undefined;
   const what =

@@ -332,7 +332,7 @@ export class Run {
     const stoppedBy = this.#isStopped ? stop?.event : undefined;
     const { results, notAsked } = judgePromises(promised, facts, { clients, lasting: this.#faults.lasting, settledNs, endNs: this.world.now, stoppedBy });
     const isAsked = clients > 0 && world.schedule === undefined && stoppedBy === undefined && ![...own, ...results].some(({ verdict }) => verdict === "fail");
-    const unanswered = isAsked ? judgeAnswers(facts.metrics, this.#metrics.tallies, expect.map((one, index) => [one, own[index] as ExpectationResult])) : undefined;
+    const unanswered = isAsked ? judgeAnswers(facts.metrics, this.#metrics.tallies, expect.map((one, index) => [one, own[index] as ExpectationResult]), this.scenario.promised !== undefined) : undefined;
     const undone = promised.length > 0 && stoppedBy === undefined && world.schedule === undefined ? judgeWork(this.scenario.protocol, facts.metrics, this.#runEnd) : [];
     return { expectations: [...own, ...results, ...undone, ...(unanswered === undefined ? [] : [unanswered])], notAsked };
   }

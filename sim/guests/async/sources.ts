@@ -4,6 +4,7 @@ import { BUNDLE_FILE } from "./bridge.ts";
 import type { NodeBundle } from "./bundle.ts";
 import { builtin, displayPath } from "./machine.ts";
 import { isInPackage, Layout, type SavedLayout } from "./modules/layout.ts";
+import { sourceMapComment } from "./source-map-comment.ts";
 
 interface SourceMap {
   findEntry(line: number, column: number): { originalSource?: string; originalLine?: number; originalColumn?: number };
@@ -70,7 +71,7 @@ export class Sources {
       map: { ...map, sources: map.sources.map(urlOf) },
     }));
     const data = Buffer.from(JSON.stringify({ version: 3, sections })).toString("base64");
-    return `\n//# sourceMappingURL=data:application/json;base64,${data}`;
+    return sourceMapComment(`data:application/json;base64,${data}`);
   }
 
   /** `file:line:column`, relative to the root folder; empty for code that the compiler added. */

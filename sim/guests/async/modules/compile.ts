@@ -6,6 +6,7 @@ import { inputError, messagesOf } from "./diagnostics.ts";
 import { entryOptions, type SourceFile } from "./graph.ts";
 import { isInPackage } from "./layout.ts";
 import { asAsyncBody, BANNER, rewritten } from "./rewrite.ts";
+import { sourceMapComment } from "../source-map-comment.ts";
 
 export interface Compiled extends SourceFile {
   readonly code: string;
@@ -105,7 +106,7 @@ function compileAsync(source: SourceFile, root: string, loader: Loader): Compile
     const options = { format: "esm", supported: { "template-literal": false }, banner: { js: BANNER } } as const;
     const first = buildOne(source, root, loader, options);
     const mapUrl = `data:application/json;base64,${Buffer.from(first.map).toString("base64")}`;
-    const text = `${asAsyncBody(first.code.replace(/^#!.*/, ""))}\n//# sourceMappingURL=${mapUrl}`;
+    const text = `${asAsyncBody(first.code.replace(/^#!.*/, ""))}${sourceMapComment(mapUrl)}`;
     const { code, map } = buildOne({ file: ".async.js", text }, root, "js", { tsconfigRaw: {} });
     return finished(source, root, code, map, "async");
   } catch (error) {

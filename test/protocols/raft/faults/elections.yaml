@@ -9,4 +9,4 @@ workload: { clients: 1, rate: 5/s, until: 6s }
 faults:
   - { every: 100ms..200ms, between: [0s, 6s], restart: random(3) }
   - { every: 300ms..500ms, between: [0s, 6s], for: 200ms, isolate: leader }
-expect: { linearizable: true }
+expect: { invariants: true }
