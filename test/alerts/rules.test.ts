@@ -124,7 +124,7 @@ describe("grading", () => {
       - { name: Blind, expr: 'up{job="etcd"} == 0' }`);
     expect(warnings).toEqual([
       expect.stringContaining("request_error_total, did you mean `request_errors_total`?"),
-      expect.stringContaining("Late cannot fire"),
+      expect.stringContaining("`for` of Late is longer than the run"),
       expect.stringContaining("a range in Narrow is shorter than the scrape interval"),
       expect.stringContaining("the rule Ambiguous failed"),
       expect.stringContaining("no series of up has the labels that the rule Blind selects"),

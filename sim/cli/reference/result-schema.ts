@@ -136,6 +136,6 @@ export const resultSchema: object = {
       cost: { ...cost, description: "The cost of the run, if the scenario has prices." },
       files: object({ trace: { type: "string" }, history: { type: "string" }, scenario: { type: "string" }, schedule: { type: "string" } }, ["trace", "history", "scenario", "schedule"]),
     },
-    ["mutant", "host", "interrupted", "givenUp", "stopped", "notAsked", "warnings", "notes", "sometimes", "outages", "services", "schedule", "courses", "series", "alerts", "slo", "incident", "question", "cured", "cost"],
+    ["mutant", "host", "interrupted", "givenUp", "stopped", "notAsked", "warnings", "notes", "sometimes", "outages", "services", "schedule", "courses", "series", "caveats", "alerts", "slo", "incident", "question", "cured", "cost"],
   ),
 };
