@@ -1,4 +1,5 @@
-import { expect, test } from "vitest";
+import fs from "node:fs";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { hadOnlyFixedFaults } from "../../../sim/campaign/fixed-faults.ts";
 import { folders } from "../async/support.ts";
 import { project } from "./support.ts";
@@ -48,6 +49,10 @@ const { simulate, mistakes, parse } = project(
 const once = (run: string, others = {}) => ({ run, restart: "no", ...others });
 
 test("a program starts as the main module, with its arguments, environment and files", () => {
+  // As graceful-fs patches it.
+  const { closeSync } = fs;
+  const patched = vi.spyOn(fs, "closeSync").mockImplementation((fd) => (Date.now(), closeSync(fd)));
+  onTestFinished(() => patched.mockRestore());
   const job = once("./src/show.cjs", { env: { A: 1 }, envFile: ".env", files: "./config", args: ["--x"] });
   const { lines, metrics } = simulate({ services: { job } });
   expect([lines[0], metrics["process.crashes"]]).toEqual(["1 two words /app/src/show.cjs,--x text", 0]);

@@ -2,6 +2,7 @@
  * The files that a node's disk starts with: those of packages, the project's source files, and any that the scenario
  * lists. They are read on first use and never written. Their contents stay out of the journal, and so out of traces.
  */
+import { withMachine } from "../../../run/guard.ts";
 import type { BaseKind } from "../bridge.ts";
 import { builtin } from "../machine.ts";
 import { isInPackage, type Layout } from "./layout.ts";
@@ -60,7 +61,9 @@ export class BaseFiles {
   }
 
   read(path: string): Uint8Array {
-    const bytes = this.#contents.get(path) ?? builtin("fs").readFileSync(this.#layout.realOf(path) as string);
+    // graceful-fs, which a user's tests may have loaded, reads the clock whenever a file is closed.
+    const bytes =
+      this.#contents.get(path) ?? withMachine(() => builtin("fs").readFileSync(this.#layout.realOf(path) as string));
     this.#contents.set(path, bytes);
     return bytes;
   }
