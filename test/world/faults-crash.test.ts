@@ -234,7 +234,7 @@ describe("a handler that throws", () => {
   test("a message, a timer and a request without a handler throw, and are named: Strange, strange, cas", () => {
     const said = (act: Act, clients = 0): string | undefined => {
       const workload = { clients, think: constant(ms(1)), operations: [{ f: "cas", weight: 1 }] };
-      return run(puppet({ n1: [[ms(5), act]] }, { onRequest: {} }), { workload }).world.watch.violations[0]?.message.replace(/.*TypeError: /, "");
+      return run(puppet({ n1: [[ms(5), act]] }, { onRequest: {} }), { workload }).world.watch.violations[0]?.message.replace(/.*TypeError: | \(\S+:\d+\)$/g, "");
     };
     expect(said((_, ctx) => ctx.send("n2", { type: "Strange" } as never))).toBe("puppet has no onMessage.Strange");
     expect(said((_, ctx) => ctx.setTimer("strange", 0))).toBe("puppet has no onTimer.strange");

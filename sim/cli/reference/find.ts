@@ -17,15 +17,14 @@ export function findEntries(entries: readonly Entry[], name: string): Found {
   // Options and keys have everyday names, which must not crowd out a protocol or a fault.
   const matches = answering.filter((entry) => normalized(entry.name) === wanted && entry.kind !== "option");
   if (matches.length > 0) return { matches, others: answering.filter((entry) => !matches.includes(entry)) };
+  // `postgres` for PostgreSQL, `rabbit` for RabbitMQ. The system comes before the key of a service with that name.
+  const isPrefix = (entry: Entry): boolean => namesOf(entry).some((one) => normalized(one).startsWith(wanted));
+  const systems = entries.filter((entry) => entry.kind === "system" && wanted.length >= 4 && isPrefix(entry));
+  if (systems.length > 0 && answering.every((entry) => entry.name.startsWith("services.")))
+    return { matches: systems, others: answering };
   if (answering.length > 0) return { matches: answering, others: [] };
   const bare = withoutArgument(name);
-  if (bare !== name) return findEntries(entries, bare);
-  // `postgres` for PostgreSQL, `rabbit` for RabbitMQ.
-  const isPrefix = (entry: Entry): boolean => namesOf(entry).some((one) => normalized(one).startsWith(wanted));
-  return {
-    matches: entries.filter((entry) => entry.kind === "system" && wanted.length >= 4 && isPrefix(entry)),
-    others: [],
-  };
+  return bare === name ? { matches: [], others: [] } : findEntries(entries, bare);
 }
 
 const withoutArgument = (name: string): string => name.replace(/\(\d.*\)$/, "");
