@@ -12,3 +12,6 @@ export function sampled(few: number, nightly: number): number {
 
 /** True in the nightly, and whenever more cases are asked for: then tests also try their slow variants. */
 export const isNightly = times > 1;
+
+/** Options of a test that only the nightly runs, because a faster test covers the main path of its feature. */
+export const slow = { tags: ["slow"] };

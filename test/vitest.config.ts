@@ -20,6 +20,7 @@ export const common = {
   expect: { poll: { timeout: 90_000, interval: 30 } },
   testTimeout: 240_000 * times,
   hookTimeout: 240_000,
+  tags: [{ name: "slow", description: "Runs only in the nightly.", skip: times === 1 }],
 };
 
 /** These run clusters of processes on the wall clock. They go last, one at a time, so that other tests cannot starve them. */

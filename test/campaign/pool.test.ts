@@ -7,6 +7,7 @@ import { poolExecutor, type PoolOptions } from "../../sim/campaign/workers/pool.
 import { protocols } from "../../protocols/index.ts";
 import { root } from "../cli/cli.ts";
 import { withLongerLimits } from "../time-limits.ts";
+import { slow } from "../cases.ts";
 
 const raft: CampaignPlan = {
   text: "version: 1\nprotocol: raft\nnodes: 3\nduration: 1s\nnetwork: { latency: 1ms }\nworkload: { clients: 1, rate: 20/s, operations: { read: 1 } }\n",
@@ -55,7 +56,7 @@ describe("the pool of workers", () => {
   it.each([
     ["small objects", "for (;;) kept.push({ more: kept.length })"],
     ["one map, whose table no thread would survive", "const map = new Map(); for (let at = 0; ; at++) map.set(at, at)"],
-  ])("reports a worker that runs out of memory: %s", async (_, read) => {
+  ])("reports a worker that runs out of memory: %s", slow, async (_, read) => {
     const outcome = await outcomeOf(read, { memoryMiB: 48 });
     expect([outcome?.kind, outcome?.message]).toEqual(["died", "the worker exceeded its memory limit of 48 MiB (--run-memory)"]);
   });

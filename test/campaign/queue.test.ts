@@ -11,7 +11,7 @@ import { checkRedis } from "../../sim/campaign/workers/check-redis.ts";
 import { addressOf } from "../../sim/campaign/workers/refusal.ts";
 import { PREFIX, Register } from "../../sim/campaign/workers/register.ts";
 import { passed } from "./outcomes.ts";
-import { freePort, redisTest, slowWay, type TestRedis } from "./redis.ts";
+import { freePort, redisTest, slowWay, type TestRedis, slowRedisTest } from "./redis.ts";
 
 const plan: CampaignPlan = { text: "version: 1\n", file: "a.yaml", overrides: [], mostEvents: 1000 };
 
@@ -121,7 +121,7 @@ describe("a campaign's queue", () => {
     expect(said.filter((text) => /redis/.test(text) && !/worker/.test(text))).toEqual([`lost the connection to the Redis server at ${redis.url}; finished runs are saved; retrying`, `reconnected to the Redis server at ${redis.url}`]);
   });
 
-  redisTest("does not wait for ever for a redis that is gone", async (redis) => {
+  slowRedisTest("does not wait for ever for a redis that is gone", async (redis) => {
     const { executor } = await open(redis, { patienceMs: 1_000 });
     const running = executor.run({ index: 0, seed: 1 });
     const ending = expect(running).rejects.toThrow(`the Redis server at ${redis.url} has been unreachable for 1s`);

@@ -10,6 +10,7 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { Redis } from "ioredis";
 import { onTestFinished, test } from "vitest";
+import { slow } from "../cases.ts";
 
 const missing = "no redis-server was found: install one, or put it on the PATH";
 
@@ -99,8 +100,8 @@ export async function freePort(): Promise<number> {
 }
 
 /** A test that gets a redis of its own. */
-export function redisTest(name: string, body: (redis: TestRedis) => Promise<void>, timeoutMs?: number): void {
-  test(name, { timeout: timeoutMs }, async ({ skip }) => {
+export function redisTest(name: string, body: (redis: TestRedis) => Promise<void>, timeoutMs?: number, tags: string[] = []): void {
+  test(name, { timeout: timeoutMs, tags }, async ({ skip }) => {
     const path = findRedis();
     if (path === undefined && process.env["SPLITBRAIN_REQUIRE_REDIS"] === "1") throw new Error(missing);
     if (path === undefined) return skip(missing);
@@ -109,4 +110,9 @@ export function redisTest(name: string, body: (redis: TestRedis) => Promise<void
     await redis.start();
     await body(redis);
   });
+}
+
+/** A test with Redis that only the nightly runs. */
+export function slowRedisTest(name: string, body: (redis: TestRedis) => Promise<void>, timeoutMs?: number): void {
+  redisTest(name, body, timeoutMs, slow.tags);
 }

@@ -10,6 +10,7 @@ import { sweep, type SweptCell } from "../../sim/campaign/sweep/sweep.ts";
 import { percentile } from "../../sim/campaign/statistics/sample.ts";
 import { InputError } from "../../sim/scenario/reading/diagnostics.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
+import { slow } from "../cases.ts";
 
 const folder = new URL("../../scenarios/experiments/", import.meta.url);
 const bundled = (name: string): ReturnType<typeof readReference> => readReference(name, `${name}.csv`, readFileSync(new URL(`reference/${name}.csv`, folder), "utf8"));
@@ -142,7 +143,7 @@ async function swept(name: string, repeat: number): Promise<ReturnType<typeof co
 }
 
 describe("elections beside what was published", () => {
-  it("have the wide-area times of Ongaro's simulator, with five, four and three nodes up", async () => {
+  it("have the wide-area times of Ongaro's simulator, with five, four and three nodes up", slow, async () => {
     const comparisons = await swept("wan-elections", 300);
     // All is specified, so chance alone may tell them apart: with 300 runs by 0.08 in one of twenty cases.
     expect(comparisons.map(({ distance, criticalDistance }) => distance < criticalDistance!)).toEqual([true, true, true]);
@@ -152,7 +153,7 @@ describe("elections beside what was published", () => {
     }
   });
 
-  it("have the medians of Figure 16 to within a tenth, from 5 ms of randomness on", async () => {
+  it("have the medians of Figure 16 to within a tenth, from 5 ms of randomness on", slow, async () => {
     const comparisons = await swept("election-timeout", 60);
     const medians = comparisons.map(({ settings, quantiles }) => {
       const { reference, measured } = quantiles.find(({ quantile }) => quantile === 0.5)!;

@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { check, modelOf, type Operation, verify } from "../../sim/check/index.ts";
 import { orderBy } from "../../sim/check/order/by-conditions.ts";
 import { minimise } from "../../sim/check/refute/minimise.ts";
+import { slow } from "../cases.ts";
 
 /** More than there may be arguments of one function. */
 const MANY = 130_000;
@@ -27,11 +28,11 @@ describe(`${MANY} operations`, () => {
     expect(check(inTurn([["insert", 1], ...times(() => [["peek", null, 1]])]), { model: "priority-queue" }).verdict).toBe("pass");
   });
 
-  test("that come and go above one value of a stack", () => {
+  test("that come and go above one value of a stack", slow, () => {
     expect(check(inTurn([["push", -1], ...times((at) => [["push", at], ["pop", null, at]]), ["pop", null, -1]]), { model: "stack" }).verdict).toBe("pass");
   });
 
-  test("before the last look at a register", () => {
+  test("before the last look at a register", slow, () => {
     const operations = inTurn([...times((at) => [["write", at]]), ["read", null, MANY - 1]]);
     expect(verify(check(operations, { consistency: "eventual" }), operations, modelOf("kv")).outcome).toBe("verified");
   });

@@ -36,9 +36,9 @@ export function emptyFolder(): string {
   return folder;
 }
 
-/** The environment of a plain terminal-less shell: what npm and vitest add must not change what is tested. */
+/** The environment of a plain terminal-less shell: what npm and vitest add must not change what is tested. Extra certificates double the time that Node.js takes to start. */
 export function plainEnvironment(added: { readonly [name: string]: string } = {}): NodeJS.ProcessEnv {
-  const kept = Object.entries(process.env).filter(([name]) => !/^(npm_|VITEST|NODE_OPTIONS|NODE_ENV|FORCE_COLOR|NO_COLOR|CI$)/i.test(name));
+  const kept = Object.entries(process.env).filter(([name]) => !/^(npm_|VITEST|NODE_OPTIONS|NODE_ENV|NODE_EXTRA_CA_CERTS|FORCE_COLOR|NO_COLOR|CI$)/i.test(name));
   return { ...Object.fromEntries(kept), ...added };
 }
 

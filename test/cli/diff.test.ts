@@ -9,6 +9,7 @@ import { TraceEvent } from "../../sim/trace/event.ts";
 import { readTraceFile } from "../../sim/trace/file.node.ts";
 import { concatBytes } from "../../sim/trace/value.ts";
 import { emptyFolder, outcomeOf, printed, splitbrain, start } from "./cli.ts";
+import { slow } from "../cases.ts";
 
 const small = `version: 1
 name: Small and quick
@@ -186,7 +187,7 @@ export default defineProtocol<{ last: number }>({
     expect(stdout).toContain("data.asked");
   });
 
-  it("reads a scenario for both sides from standard input", async () => {
+  it("reads a scenario for both sides from standard input", slow, async () => {
     expect(await diffJson(["-", "--set-b", "seed=2"], emptyFolder(), small)).toMatchObject({ code: 1, a: { seed: 1 }, b: { seed: 2 } });
     expect(await diffJson(["-", "-"], emptyFolder(), small)).toMatchObject({ code: 0, equal: true });
   });

@@ -5,6 +5,7 @@ import type { HuntResult } from "../../sim/cli/hunt/result.ts";
 import type { MutantsResult } from "../../sim/cli/hunt/mutants-result.ts";
 import { splitbrain } from "./cli.ts";
 import { folderWith } from "./hunting.ts";
+import { slow } from "../cases.ts";
 
 /** One node with one register, and a mistake of every sort: two that a checker and an invariant see, one that nobody comes to, and one that needs an option. */
 const module = `import { defineProtocol } from "splitbrain";
@@ -116,7 +117,7 @@ describe("hunt --mutant all", () => {
     expect(stdout.trimEnd().split("\n").at(-1)).toMatch(/^mutants: verdict=fail caught=3 missed=1 runs=5 events=\d+ first-seed=1 ended=all$/);
   });
 
-  it("is a case a mutant for JUnit, and a line a missed one for GitHub", async () => {
+  it("is a case a mutant for JUnit, and a line a missed one for GitHub", slow, async () => {
     const cwd = folderWith(files);
     const [junit, github] = await Promise.all(["junit", "github"].map((reporter) => splitbrain(["hunt", "mine.yaml", "--mutant", "all", "--runs", "1", "--reporter", reporter, "--out", reporter], { cwd })));
     expect(junit?.stdout).toContain('<testsuites name="splitbrain mutants" tests="4" failures="1" errors="0" skipped="0"');

@@ -5,7 +5,7 @@ import { withLongerLimits } from "../time-limits.ts";
 import { splitbrain } from "./cli.ts";
 import { hasLines, startHeld } from "./held.ts";
 import { folderWith, huntJson, quick, sometimes, withoutTime } from "./hunting.ts";
-import { isNightly } from "../cases.ts";
+import { isNightly, slow } from "../cases.ts";
 
 const args = ["mine.yaml", "--runs", "48", "--keep-going"];
 const journalOf = (cwd: string): string => join(cwd, ".splitbrain/mine-seed1.hunt.jsonl");
@@ -19,7 +19,7 @@ async function killAfter(lines: number, cwd: string): Promise<void> {
 }
 
 describe("a hunt that is killed", () => {
-  it("at any moments, and carried on each time, reports in the end what an unbroken one reports", async () => {
+  it("at any moments, and carried on each time, reports in the end what an unbroken one reports", slow, async () => {
     const whole = await huntJson(args, folderWith(sometimes));
     expect([whole.result.runs, whole.result.failures.length]).toEqual([48, 2]);
 
@@ -36,7 +36,7 @@ describe("a hunt that is killed", () => {
     expect([known, linesOf(journalOf(cwd))]).toEqual([kills.reduce((sum, lines) => sum + lines), 1 + 48 + 1]);
   });
 
-  it("within a line says so, and one whose journal is damaged says where: those runs are done again", async () => {
+  it("within a line says so, and one whose journal is damaged says where: those runs are done again", slow, async () => {
     const cwd = folderWith({ "quick.yaml": quick });
     const path = join(cwd, ".splitbrain/quick-seed1.hunt.jsonl");
     const whole = await huntJson(["quick.yaml", "--runs", "4"], cwd);
@@ -100,7 +100,7 @@ describe("--resume", () => {
   });
 });
 
-it.runIf(process.platform !== "win32")("a full disk ends a hunt with a message, exit code 2, and the way to go on", async () => {
+it.runIf(process.platform !== "win32")("a full disk ends a hunt with a message, exit code 2, and the way to go on", slow, async () => {
   const cwd = folderWith({ "quick.yaml": quick });
   await huntJson(["quick.yaml", "--runs", "2"], cwd);
   const path = join(cwd, ".splitbrain/quick-seed1.hunt.jsonl");

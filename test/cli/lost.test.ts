@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { nodeFlags, program, splitbrain } from "./cli.ts";
 import { hasLines, startHeld } from "./held.ts";
 import { folderWith, huntJson, quick, sometimes, withoutTime } from "./hunting.ts";
-import { isNightly } from "../cases.ts";
+import { isNightly, slow } from "../cases.ts";
 
 const linesOf = (path: string): number => (existsSync(path) ? readFileSync(path, "utf8").split("\n").length - 1 : 0);
 
@@ -21,10 +21,8 @@ function withSmallFiles(args: readonly string[], cwd: string, kib: number): { re
 }
 
 /** Several hunts, one after the other. */
-const LONG_MS = 180_000;
-
 describe("a hunt that is killed", () => {
-  it("reports in the end what an unbroken one reports", async () => {
+  it("reports in the end what an unbroken one reports", slow, async () => {
     const runs = isNightly ? 44 : 12;
     const args = ["hunt", "quick.yaml", "--runs", String(runs), "--search", "guided"];
     const whole = await huntJson(args.slice(1), folderWith({ "quick.yaml": quick }));
@@ -36,7 +34,7 @@ describe("a hunt that is killed", () => {
     expect(code).toBe(0);
     const digests = (folder: string): string[] => [...readFileSync(join(folder, ".splitbrain/quick-seed1.hunt.jsonl"), "utf8").matchAll(/"digest":"([0-9a-f]+)"/g)].map(([, digest]) => digest as string);
     expect(new Set(digests(cwd)).size).toBe(runs);
-  }, LONG_MS);
+  });
 
   it("while it makes a failure smaller, makes it smaller when it is carried on, and runs nothing again", async () => {
     const args = ["hunt", "mine.yaml", "--runs", "20"];
@@ -48,11 +46,11 @@ describe("a hunt that is killed", () => {
     const { code, result } = await huntJson([...args.slice(1), "--resume"], cwd);
     expect(withoutTime(result)).toEqual(withoutTime(whole.result));
     expect([code, linesOf(path) - before]).toEqual([1, 1]);
-  }, LONG_MS);
+  });
 });
 
 describe.runIf(process.platform !== "win32")("a disk without room", () => {
-  it("for what a failure leaves is told, nothing half is left, and --resume reports it again", async () => {
+  it("for what a failure leaves is told, nothing half is left, and --resume reports it again", slow, async () => {
     // With one worker no further run is written into the journal while the failure is made smaller.
     const args = ["hunt", "mine.yaml", "--runs", "20", "--workers", "1"];
     const roomy = folderWith(sometimes);
@@ -68,9 +66,9 @@ describe.runIf(process.platform !== "win32")("a disk without room", () => {
     expect(readdirSync(join(cwd, ".splitbrain")).filter((name) => /\.(trace|part)$/.test(name))).toEqual([]);
     const { code, result } = await huntJson([...args.slice(1), "--resume"], cwd);
     expect([code, result.failures.map(({ reproduced }) => reproduced)]).toEqual([1, [true]]);
-  }, LONG_MS);
+  });
 
-  it("ends a sweep with a message and exit code 2, and --resume goes on where it was", async () => {
+  it("ends a sweep with a message and exit code 2, and --resume goes on where it was", slow, async () => {
     const cwd = folderWith({ "quick.yaml": quick });
     const { status, stdout, stderr } = withSmallFiles(["sweep", "quick.yaml", "--runs", "100", "--workers", "1"], cwd, 8);
     expect([status, stdout]).toEqual([2, ""]);
@@ -84,5 +82,5 @@ describe.runIf(process.platform !== "win32")("a disk without room", () => {
     expect(linesOf(journal)).toBe(14);
     rmSync(journal);
     expect((await splitbrain(["sweep", "quick.yaml", "--runs", "12", "--quiet"], { cwd })).stdout).toBe(resumed.stdout);
-  }, LONG_MS);
+  });
 });

@@ -10,6 +10,7 @@ import { VERSION } from "../../sim/version.ts";
 import { passed } from "../campaign/outcomes.ts";
 import { emptyFolder, program, splitbrain, type Outcome } from "./cli.ts";
 import { folderWith, huntJson, quick, sometimes, withoutTime } from "./hunting.ts";
+import { slow } from "../cases.ts";
 
 async function huntShards(args: readonly string[], shards: readonly string[], cwd: string): Promise<void> {
   for (const shard of shards) await splitbrain(["hunt", ...args, "--shard", shard, "--quiet", "--workers", "1"], { cwd });
@@ -50,7 +51,7 @@ describe("splitbrain merge", { timeout: 180_000 }, () => {
     for (const { scenario, trace } of merged.result.failures) expect([scenario, trace].map((path) => existsSync(join(cwd, path)))).toEqual([true, true]);
   });
 
-  it("says which shard is missing and what does it; done, it passes, and leaves a journal that a hunt of the whole carries on", async () => {
+  it("says which shard is missing and what does it; done, it passes, and leaves a journal that a hunt of the whole carries on", slow, async () => {
     const args = ["quick.yaml", "--runs", "4", "--seed", "3", "--set", "description=it's quick"];
     const cwd = folderWith({ "quick.yaml": quick });
     await huntShards(args, ["1/2"], cwd);
@@ -68,7 +69,7 @@ describe("splitbrain merge", { timeout: 180_000 }, () => {
     expect(withoutTime(done.result)).toEqual(withoutTime(one.result));
   });
 
-  it("says what is damaged or was never finished, and what does it again", async () => {
+  it("says what is damaged or was never finished, and what does it again", slow, async () => {
     const args = ["quick.yaml", "--runs", "6"];
     const cwd = folderWith({ "quick.yaml": quick });
     const whole = await huntJson([...args, "--shard", "2/2"], cwd);

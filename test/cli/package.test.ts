@@ -34,7 +34,7 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
     const tarball = readdirSync(folder).find((name) => name.endsWith(".tgz")) as string;
     mkdirSync(home);
     writeFileSync(join(home, "package.json"), '{ "name": "somebody", "private": true, "type": "module" }\n');
-    const install = spawnSync("npm", ["install", "--prefer-offline", "--no-audit", "--no-fund", join(folder, tarball)], { cwd: home, env: plainEnvironment(), encoding: "utf8" });
+    const install = spawnSync("npm", ["install", "--prefer-offline", "--no-audit", "--no-fund", join(folder, tarball)], { cwd: home, env: { ...plainEnvironment(), NODE_EXTRA_CA_CERTS: process.env["NODE_EXTRA_CA_CERTS"] }, encoding: "utf8" });
     expect(install.status, install.stderr).toBe(0);
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -7,7 +7,7 @@ import { campaignsIn, openQueue, planKey, workersIn } from "../../sim/campaign/w
 import type { SweepJson } from "../../sim/campaign/sweep/json.ts";
 import type { HuntResult } from "../../sim/cli/hunt/result.ts";
 import { programState } from "../../sim/cli/program-state.ts";
-import { freePort, redisTest, type TestRedis } from "../campaign/redis.ts";
+import { freePort, redisTest, type TestRedis, slowRedisTest } from "../campaign/redis.ts";
 import { emptyFolder, outcomeOf, printed, splitbrain, start } from "./cli.ts";
 import { hasLines, startHeld } from "./held.ts";
 import { folderWith, huntJson, moduleWith, withModule, withoutTime } from "./hunting.ts";
@@ -58,7 +58,7 @@ async function keysOf(redis: TestRedis): Promise<string[]> {
 const LONG_MS = 180_000;
 
 describe("splitbrain hunt --queue", () => {
-  redisTest("with two workers, one of them killed in the middle, reports what one machine reports, and leaves nothing in redis", async (redis) => {
+  slowRedisTest("with two workers, one of them killed in the middle, reports what one machine reports, and leaves nothing in redis", async (redis) => {
     const whole = await oneMachine();
     expect([whole.result.runs, whole.result.failures.length]).toEqual([40, 2]);
     const cwd = folderWith(sometimes);
@@ -84,7 +84,7 @@ describe("splitbrain hunt --queue", () => {
     expect((await keysOf(redis)).filter((key) => key !== "splitbrain:workers")).toEqual([]);
   }, LONG_MS);
 
-  redisTest("ended by Ctrl-C keeps what was finished, and --resume carries it on", async (redis) => {
+  slowRedisTest("ended by Ctrl-C keeps what was finished, and --resume carries it on", async (redis) => {
     const cwd = folderWith(sometimes);
     const worker = startWorker(redis);
     // The worker removes what it delivered late when it leaves a campaign.
@@ -103,7 +103,7 @@ describe("splitbrain hunt --queue", () => {
     expect(await keysOf(redis)).toEqual([]);
   }, LONG_MS);
 
-  redisTest("whose redis is killed and started anew, with nothing of what it held, reports what one machine reports", async (redis) => {
+  slowRedisTest("whose redis is killed and started anew, with nothing of what it held, reports what one machine reports", async (redis) => {
     const cwd = folderWith(sometimes);
     startWorker(redis);
     const producer = await holdHunt(redis, cwd, 8);
@@ -115,7 +115,7 @@ describe("splitbrain hunt --queue", () => {
     expect(stderr).toContain(`lost the connection to the Redis server at ${redis.url}; finished runs are saved; retrying\nreconnected to the Redis server at ${redis.url}\n`);
   }, LONG_MS);
 
-  redisTest("killed, and carried on on one machine, reports what one machine reports", async (redis) => {
+  slowRedisTest("killed, and carried on on one machine, reports what one machine reports", async (redis) => {
     const cwd = folderWith(sometimes);
     startWorker(redis);
     await (await holdHunt(redis, cwd, 20)).signal("SIGKILL");

@@ -8,6 +8,7 @@ import { defineProtocol } from "../../sim/protocol.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { Run } from "../../sim/run/run.ts";
 import { withLongerLimits } from "../time-limits.ts";
+import { slow } from "../cases.ts";
 
 it("a run whose protocol does not come back ends with the handler's name, and the machine's clock is there again", () => withLongerLimits(async (scale) => {
   const waiting = defineProtocol<{ isDone: boolean }>({
@@ -45,7 +46,7 @@ it("a run that is slow is called slow, and no handler of it is blamed", () => wi
   await expect(advance(run, new Progress(run, undefined), whereabouts, { mostEvents: Infinity, memoryMiB: Infinity, stallMs: 400 * scale })).rejects.toThrow(`the run is too slow: 1,000 steps took more than ${0.4 * scale}s; it reached `);
 }));
 
-it("memory that nobody holds any more is not counted against a run", () => {
+it("memory that nobody holds any more is not counted against a run", slow, () => {
   const spending = (memoryMiB: number): Spending => new Spending({ mostEvents: Infinity, memoryMiB, stallMs: 1 });
   // Each check collects garbage. Buffers are freed in the background, and the next collection waits for that.
   for (let time = 0; time < 3; time++) expect(spending(1).exceeded(5)).toBe("it exceeded the limit of 1 MiB of memory (raise it with --run-memory)");

@@ -4,10 +4,11 @@ import { pathToFileURL } from "node:url";
 import { describe, expect, it } from "vitest";
 import type { SweepJson } from "../../sim/campaign/sweep/json.ts";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
-import { browserTest } from "../viz/browser.ts";
+import { browserTest, slowBrowserTest } from "../viz/browser.ts";
 import { splitbrain } from "./cli.ts";
 import { hasFirstRuns, hasLines, startHeld } from "./held.ts";
 import { folderWith } from "./hunting.ts";
+import { slow } from "../cases.ts";
 
 /** Six cells of short runs. */
 const text = `version: 1
@@ -80,7 +81,7 @@ describe("splitbrain sweep", () => {
     expect(readFileSync(join(cwd, result.files.table as string), "utf8").split("\n")[0]).toContain("latency.p50Ns");
   });
 
-  it("comes to the same with one worker as with three, but for the wall time", async () => {
+  it("comes to the same with one worker as with three, but for the wall time", slow, async () => {
     const folders = ["1", "3"].map((workers) => ({ workers, cwd: folderWith({ "losses.yaml": text }) }));
     const [one, three] = await Promise.all(folders.map(({ workers, cwd }) => sweepJson(["losses.yaml", "--runs", "2", "--workers", workers], cwd)));
     expect(withoutTime(three!.result)).toEqual(withoutTime(one!.result));
@@ -98,7 +99,7 @@ describe("splitbrain sweep", () => {
     expect([run.digest, String(run.metrics["staleness.share"])]).toEqual([digest, share]);
   });
 
-  it("names all protocols where they stand side by side, and looks into the least available run", async () => {
+  it("names all protocols where they stand side by side, and looks into the least available run", slow, async () => {
     const sideBySide = text.replace("network.loss: [0%, 10%, 50%]", "protocol: [lww-register, raft]").replace("options.gossipPeriod: [20ms, 200ms]", "network.loss: [0%, 30%]").replace(/measure:.*[^]*/, "measure: availability\n");
     const cwd = folderWith({ "side.yaml": sideBySide });
     const { result } = await sweepJson(["side.yaml"], cwd);
@@ -139,7 +140,7 @@ describe("splitbrain sweep", () => {
     expect(withoutTime(more.result)).toEqual(withoutTime(whole.result));
   });
 
-  it("carries on what was killed, and comes to the same", async () => {
+  it("carries on what was killed, and comes to the same", slow, async () => {
     const cwd = folderWith({ "losses.yaml": text });
     const held = await startHeld(["sweep", "losses.yaml", "--runs", "3", "--quiet"], cwd, ".splitbrain/losses-seed11.sweep.jsonl", hasLines(8));
     expect((await held.signal("SIGKILL")).code).toBeNull();
@@ -148,7 +149,7 @@ describe("splitbrain sweep", () => {
     expect(withoutTime(resumed.result)).toEqual(withoutTime(whole.result));
   });
 
-  it("on Ctrl-C reports what was done and exits 130", async () => {
+  it("on Ctrl-C reports what was done and exits 130", slow, async () => {
     const cwd = folderWith({ "losses.yaml": text });
     const held = await startHeld(["sweep", "losses.yaml", "--runs", "100000", "--workers", "1", "--json"], cwd, ".splitbrain/losses-seed11.sweep.jsonl", hasFirstRuns(12));
     const { code, stdout, stderr } = await held.signal("SIGINT");
@@ -224,7 +225,7 @@ browserTest("the page of a sweep opens from its file, without a network, and sho
   expect(Number(await cell.locator("td").first().textContent())).toBeCloseTo(mean, 1);
 }, paper);
 
-browserTest("the page of a sweep tells the figures at the pointer, and may be light or dark", async (page) => {
+slowBrowserTest("the page of a sweep tells the figures at the pointer, and may be light or dark", async (page) => {
   const cwd = folderWith({});
   const { result } = await sweepJson(["experiments/wan-elections", "--runs", "20"], cwd);
   await page.goto(pathToFileURL(join(cwd, result.files.page as string)).href);

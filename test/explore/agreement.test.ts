@@ -8,7 +8,7 @@ import { ClusterSpace, type Move } from "../../sim/explore/cluster/space.ts";
 import { counterexampleText, scheduleOf } from "../../sim/explore/counterexample.ts";
 import { setupOf } from "../../sim/explore/setup.ts";
 import { Run } from "../../sim/run/run.ts";
-import { cases } from "../cases.ts";
+import { sampled } from "../cases.ts";
 import { parse } from "./support.ts";
 
 const bounds = { operations: 4, timeouts: 12, crashes: 2, drops: 2, duplicates: 2, retries: 2 };
@@ -39,7 +39,7 @@ const isRefused = (name: string): boolean => /^(crdt-|lww-register$|kafka$|shard
 
 test.each(Object.keys(protocols).filter((name) => !isRefused(name)))("%s reaches the same state in both", (name) => {
   const setup = setupOf(parse(`version: 1\nprotocol: ${name}\nexplore: { clocks: stopped }`));
-  for (let seed = 0; seed < cases(2); seed += 1) {
+  for (let seed = 0; seed < sampled(1, 100); seed += 1) {
     const cluster = clusterOf(setup, false, seed % 2 === 1 && setup.topology.protocol.parts === undefined);
     const { moves, state } = walk(cluster, new Stream(`${name} ${seed}`));
     const run = new Run(parse(counterexampleText(setup, scheduleOf(setup, moves))));

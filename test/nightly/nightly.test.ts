@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
-import { isNightly } from "../cases.ts";
+import { isNightly, slow } from "../cases.ts";
 
 const script = fileURLToPath(new URL("run.mjs", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "splitbrain-test-"));
@@ -25,7 +25,7 @@ function wrongNode(): string {
   return path;
 }
 
-test("npm run nightly compares the digests of a bundled file in each Node.js and its worker, and exits 0 where all are the same", () => {
+test("npm run nightly compares the digests of a bundled file in each Node.js and its worker, and exits 0 where all are the same", slow, () => {
   const { code, stdout, stderr } = nightly("--node", process.execPath);
   expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
   expect(stdout).toContain("2 scenarios generated from seed 5\n");
@@ -33,7 +33,7 @@ test("npm run nightly compares the digests of a bundled file in each Node.js and
   expect(stdout).toMatch(/The digests \(2, of which 2 distinct\) matched across 4 runtimes, in /);
 });
 
-test("a Node.js that gives another digest is named with the scenario, which is kept, and the exit code is 1", () => {
+test("a Node.js that gives another digest is named with the scenario, which is kept, and the exit code is 1", slow, () => {
   const { code, stdout } = nightly("--node", wrongNode());
   expect(code).toBe(1);
   expect(stdout).toContain(`differs from Node.js ${process.version} (V8 ${process.versions.v8}) in 1 of 2 scenarios: 1\n`);

@@ -7,6 +7,7 @@ import { readTraceFile } from "../../sim/trace/file.node.ts";
 import { emptyFolder, outcomeOf, program, root, splitbrain, start } from "../cli/cli.ts";
 import { programTest } from "../programs.ts";
 import { isRunning } from "./processes.ts";
+import { slow } from "../cases.ts";
 
 const JS = join(root, "test/maelstrom/nodes/node.mjs");
 const PYTHON = join(root, "test/maelstrom/nodes/node.py");
@@ -171,7 +172,7 @@ describe("maelstrom node", () => {
     expect(await (await alone(args, cwd)).call({ type: "read" })).toEqual({ type: "read_ok", value: 4 });
   });
 
-  test("three raft nodes are strictly serializable under maelstrom test", async () => {
+  test("three raft nodes are strictly serializable under maelstrom test", slow, async () => {
     const flags = "-w txn-list-append --node-count 3 --rate 30 --nemesis partition --nemesis-interval 0.3";
     const attempt = (more: string) => run(program, `${flags} ${more}`, "maelstrom", "node", "raft");
     const first = await attempt("--time-limit 1.5");

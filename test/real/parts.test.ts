@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { outcomeOf, plainEnvironment, program } from "../cli/cli.ts";
+import { slow } from "../cases.ts";
 
 const scenario = (scale: number): string => `version: 1
 protocol: ./store.ts
@@ -42,11 +43,15 @@ async function runReal(scale: number) {
   return { unmet, isUnsafe, completed: metrics["operations.ok"] };
 }
 
-test("a module forwards requests to as many Raft groups as the scenario asks for, and sees their events", async () => {
-  const first = await runReal(1);
-  // On a busy machine, the elections may come too late. A safety violation is final.
-  const isFinal = first.isUnsafe || (first.unmet.length === 0 && first.completed > 0);
-  const { unmet, completed } = isFinal ? first : await runReal(6);
-  expect(unmet).toEqual([]);
-  expect(completed).toBeGreaterThan(0);
-});
+test(
+  "a module forwards requests to as many Raft groups as the scenario asks for, and sees their events",
+  slow,
+  async () => {
+    const first = await runReal(1);
+    // On a busy machine, the elections may come too late. A safety violation is final.
+    const isFinal = first.isUnsafe || (first.unmet.length === 0 && first.completed > 0);
+    const { unmet, completed } = isFinal ? first : await runReal(6);
+    expect(unmet).toEqual([]);
+    expect(completed).toBeGreaterThan(0);
+  },
+);

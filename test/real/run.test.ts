@@ -7,6 +7,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { readTraceFile } from "../../sim/trace/file.node.ts";
 import { outcomeOf, plainEnvironment, program, splitbrain, start } from "../cli/cli.ts";
 import { isRunning } from "./processes.ts";
+import { slow } from "../cases.ts";
 
 const REAL = ["run", "s.yaml", "--host", "real"];
 
@@ -115,7 +116,7 @@ expect: { linearizable: true, invariants: true }`,
     expect(finalReads.map(({ value }) => value)).not.toContain(null);
   });
 
-  test("without its files it loses the writes, and the invariants notice", async () => {
+  test("without its files it loses the writes, and the invariants notice", slow, async () => {
     // The invariants fail first, so a slow run can fail without having reached its final reads.
     const { verdicts } = await repeatUntil(
       (run) => run.verdicts["linearizable"] === "fail",
@@ -124,7 +125,7 @@ expect: { linearizable: true, invariants: true }`,
     expect(verdicts).toEqual({ linearizable: "fail", invariants: "fail" });
   });
 
-  test("the mutant local-reads is caught", async () => {
+  test("the mutant local-reads is caught", slow, async () => {
     const { verdicts } = await runUntil(
       hasFailed,
       `
@@ -143,7 +144,7 @@ expect: { linearizable: true, invariants: true }`,
     ["the quorum store", "quorum-store\nnodes: 3\noptions: { patience: 2s }", "read", "n1"],
     ["the work queue, whose clients are programs", "work-queue\nnodes: 2", "dequeue", "n1"],
     ["the chain, which queries a Raft part", chain, "write", "server-1"],
-  ])("%s runs through a restart", async (_, protocol, operation, node) => {
+  ])("%s runs through a restart", slow, async (_, protocol, operation, node) => {
     const { verdicts, ok } = await runUntil(
       completed(operation),
       `

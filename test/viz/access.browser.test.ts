@@ -39,7 +39,7 @@ const opened: readonly (readonly [part: string, open: (page: Page) => Promise<vo
   ],
 ];
 
-for (const colorScheme of ["light", "dark"] as const) {
+for (const colorScheme of isNightly ? (["light", "dark"] as const) : (["light"] as const)) {
   browserTest(
     `everybody can use the first page, the editor and the replay, with menus and dialogs open, when it is ${colorScheme}`,
     async (page) => {
@@ -55,8 +55,7 @@ for (const colorScheme of ["light", "dark"] as const) {
       await replayDrawn(page);
       await page.waitForSelector(".log-cell:not(.is-empty)");
       await look();
-      // Only the colours differ between the themes.
-      for (const [part, open] of colorScheme === "light" || isNightly ? opened : opened.slice(0, 1)) {
+      for (const [part, open] of opened) {
         await open(page);
         await look(part);
         await page.keyboard.press("Escape");

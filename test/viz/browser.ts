@@ -10,6 +10,7 @@ import { fileURLToPath } from "node:url";
 import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core";
 import { afterAll, test } from "vitest";
 import { findChromium } from "../../sim/cli/view/chromium.ts";
+import { slow } from "../cases.ts";
 import { lagMs, trackWork } from "./idle.ts";
 
 const VIEWER = fileURLToPath(new URL("../../.dist/viewer", import.meta.url));
@@ -54,10 +55,10 @@ async function closeAll(): Promise<void> {
 }
 
 /** A test that gets a fresh page. Anything that the page says at the level of an error, or throws, fails it. */
-export function browserTest(name: string, body: (page: Page) => Promise<void>, options: BrowserContextOptions = {}): void {
+export function browserTest(name: string, body: (page: Page) => Promise<void>, options: BrowserContextOptions = {}, tags: string[] = []): void {
   // Test files share this module, and each has an end of its own.
   afterAll(closeAll);
-  test(name, { retry }, async ({ skip }) => {
+  test(name, { retry, tags }, async ({ skip }) => {
     const path = findChromium();
     if (path === undefined && process.env["SPLITBRAIN_REQUIRE_BROWSER"] === "1") throw new Error(missing);
     if (path === undefined) return skip(missing);
@@ -79,6 +80,11 @@ export function browserTest(name: string, body: (page: Page) => Promise<void>, o
     }
     if (complaints.length > 0) throw new Error(`the page complained:\n${complaints.join("\n")}`);
   });
+}
+
+/** A browser test that only the nightly runs. Opening a replay costs several CPU seconds. */
+export function slowBrowserTest(name: string, body: (page: Page) => Promise<void>, options: BrowserContextOptions = {}): void {
+  browserTest(name, body, options, slow.tags);
 }
 
 const types: { readonly [extension: string]: string } = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css" };

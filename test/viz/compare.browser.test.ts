@@ -3,7 +3,7 @@ import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { run as runScenario } from "../../sim/run/run.ts";
 import { parse } from "../determinism/scenarios.ts";
-import { browserTest, serveViewer } from "./browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "./browser.ts";
 import { drawn, replayDrawn, settled } from "./idle.ts";
 
 /** Small, so that the page runs it quickly. */
@@ -80,7 +80,7 @@ browserTest(
   },
 );
 
-browserTest("a run that is still shown leaves the address of a coming comparison alone", async (page) => {
+slowBrowserTest("a run that is still shown leaves the address of a coming comparison alone", async (page) => {
   await page.goto(`${await serveViewer({})}?scenario=raft/figure-8`);
   await replayDrawn(page);
   await page.evaluate(() => history.pushState(null, "", "#beside=other"));

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import { run as runScenario } from "../../sim/run/run.ts";
 import { parse } from "../determinism/scenarios.ts";
-import { browserTest, serveViewer } from "./browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "./browser.ts";
 import { drawn } from "./idle.ts";
 
 function traceOf(text: string): Uint8Array {
@@ -38,7 +38,7 @@ browserTest(
   },
 );
 
-browserTest("nodes that are not in the cluster are told from those that are down", async (page) => {
+slowBrowserTest("nodes that are not in the cluster are told from those that are down", async (page) => {
   const faults = "faults: [{ at: 100ms, leave: n2 }, { at: 200ms, crash: n3 }, { at: 900ms, join: n4 }]";
   const base = await serveViewer({
     members: traceOf(`protocol: counter\nnodes: 3\n${faults}\nexpect: { invariants: true }`),
@@ -51,7 +51,7 @@ browserTest("nodes that are not in the cluster are told from those that are down
   await expect.poll(() => page.textContent(".event-sentence")).toBe("n2 has left");
 });
 
-browserTest("a node that was upgraded shows its version", async (page) => {
+slowBrowserTest("a node that was upgraded shows its version", async (page) => {
   const base = await serveViewer({
     upgraded: traceOf(
       "protocol: counter\nnodes: 3\nfaults: [{ at: 100ms, upgrade: n2, to: 2 }]\nexpect: { invariants: true }",

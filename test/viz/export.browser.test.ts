@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
-import { browserTest, serveViewer } from "./browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "./browser.ts";
 import { replayDrawn } from "./idle.ts";
 
 const raft = `version: 1
@@ -68,7 +68,7 @@ browserTest("a protocol of one's own travels in the page", async (page) => {
   await expect.poll(() => page.textContent(".digest")).toBe(digest);
 });
 
-browserTest("a site opens on its run, and any viewer on that of a link", async (page) => {
+slowBrowserTest("a site opens on its run, and any viewer on that of a link", async (page) => {
   const cwd = emptyFolder();
   writeFileSync(join(cwd, "small.yaml"), raft);
   const written = async (...args: readonly string[]): Promise<{ folder: string; link: string; digest: string }> =>

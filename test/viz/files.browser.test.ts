@@ -4,7 +4,7 @@ import { beforeAll, expect } from "vitest";
 import { run as runScenario } from "../../sim/run/run.ts";
 import { parse } from "../determinism/scenarios.ts";
 import { lostAppend } from "../check/lost-append.ts";
-import { browserTest, serveViewer } from "./browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "./browser.ts";
 import { replayDrawn } from "./idle.ts";
 import { syntheticTrace } from "./open.ts";
 
@@ -68,7 +68,7 @@ browserTest(
   },
 );
 
-browserTest("a file that is opened while the page still looks for a served trace stays open", async (page) => {
+slowBrowserTest("a file that is opened while the page still looks for a served trace stays open", async (page) => {
   const lookup = new Promise<Route>((resolve) => void page.route("**/trace", resolve));
   await page.goto(base);
   const route = await lookup;
@@ -81,7 +81,7 @@ browserTest("a file that is opened while the page still looks for a served trace
   expect(await page.locator(".run-title h1").allTextContents()).toEqual(["A made-up run"]);
 });
 
-browserTest("what cannot be opened is named, with what would open it, and what is open stays", async (page) => {
+slowBrowserTest("what cannot be opened is named, with what would open it, and what is open stays", async (page) => {
   await openStartPage(page);
   await drop(
     page,

@@ -7,7 +7,7 @@ import { readTrace } from "../../sim/trace/decode.ts";
 import { read } from "../house/source.ts";
 import { pathTo } from "../../viz/workerPath.ts";
 import { traceOf } from "../../viz/workerRun.ts";
-import { browserTest, serveViewer } from "./browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "./browser.ts";
 import { drawn, replayDrawn } from "./idle.ts";
 
 let base = "";
@@ -68,7 +68,7 @@ browserTest(
   },
 );
 
-browserTest("a bookmark's note stays text, and a link brings it back", async (page) => {
+slowBrowserTest("a bookmark's note stays text, and a link brings it back", async (page) => {
   await open(page, "stale/#e=500");
   await page.keyboard.press("b");
   await page.keyboard.type("<img src=x onerror=alert(1)> & more");
@@ -86,7 +86,7 @@ browserTest("a bookmark's note stays text, and a link brings it back", async (pa
   await expect.poll(() => eventNumber(other)).toBe(500);
 });
 
-browserTest("p steps through the causal path", async (page) => {
+slowBrowserTest("p steps through the causal path", async (page) => {
   await open(page, "stale/");
   expect(told.length).toBeGreaterThan(2);
   for (const { event } of told) {

@@ -7,7 +7,7 @@ import { lostAppend } from "../check/lost-append.ts";
 import { ROOT } from "../house/source.ts";
 import { traceOf } from "../../viz/workerRun.ts";
 import { read } from "../house/source.ts";
-import { browserTest, serveViewer } from "./browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "./browser.ts";
 import { drawn, replayDrawn } from "./idle.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "splitbrain-history-"));
@@ -46,7 +46,7 @@ browserTest("the page of a history opens without a server on the first impossibl
   await expect.poll(() => page.textContent(".history-selected")).not.toBe(before);
 });
 
-browserTest("one operation that is wrong by itself is shown so large that it can be told from those around it", async (page) => {
+slowBrowserTest("one operation that is wrong by itself is shown so large that it can be told from those around it", async (page) => {
   const event = (at: number, type: string): string => JSON.stringify({ process: 0, type, f: "read", value: type === "ok" && at === 600 ? 7 : null });
   writeFileSync(join(folder, "lone.jsonl"), Array.from({ length: 1000 }, (_, at) => `${event(at, "invoke")}\n${event(at, "ok")}`).join("\n"));
   spawnSync(process.execPath, [join(ROOT, ".dist/cli.js"), "check", join(folder, "lone.jsonl"), "--html", join(folder, "lone.html")], { cwd: ROOT });
@@ -58,7 +58,7 @@ browserTest("one operation that is wrong by itself is shown so large that it can
   await expect.poll(() => page.textContent(".history-selected")).toMatch(/^client 0: read → 7/);
 });
 
-browserTest("of a session guarantee it is said whose order of writes is whose", async (page) => {
+slowBrowserTest("of a session guarantee it is said whose order of writes is whose", async (page) => {
   const event = (client: string, type: string, f: string, value: number | null): string => JSON.stringify({ process: client.charCodeAt(0), client, type, f, key: "x", value });
   const read = (client: string, value: number): string[] => [event(client, "invoke", "read", null), event(client, "ok", "read", value)];
   const writes = ["invoke", "ok"].flatMap((type) => [event("a", type, "write", 1), event("b", type, "write", 2)]);
@@ -100,7 +100,7 @@ browserTest("what the clients saw lies on the timeline's time: it moves with the
   await expect.poll(() => page.isVisible(".seen")).toBe(false);
 });
 
-browserTest("the page of transactions calls each by its number, says the circle that refutes them, and finds one by what it read", async (page) => {
+slowBrowserTest("the page of transactions calls each by its number, says the circle that refutes them, and finds one by what it read", async (page) => {
   await page.goto(`file://${join(folder, "transactions.html")}`);
   await expect.poll(() => page.textContent(".chip")).toBe("fail");
   const text = (await page.textContent("body")) ?? "";

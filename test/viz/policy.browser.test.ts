@@ -6,7 +6,7 @@ import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect } from "vitest";
 import { splitbrain } from "../cli/cli.ts";
 import { barriersOn } from "./access.ts";
-import { browserTest, serveViewer } from "./browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "./browser.ts";
 import { drawn, replayDrawn } from "./idle.ts";
 
 /** What would run, were it ever taken for markup. */
@@ -117,7 +117,7 @@ browserTest(
 );
 
 for (const colorScheme of ["light", "dark"] as const) {
-  browserTest(
+  slowBrowserTest(
     `everybody can use the pages that commands write, when it is ${colorScheme}`,
     async (page) => {
       const barriers: string[] = [];

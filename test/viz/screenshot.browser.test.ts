@@ -4,11 +4,12 @@ import { expect, test } from "vitest";
 import { findChromium } from "../../sim/cli/view/chromium.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
 import { syntheticTrace } from "./open.ts";
+import { slow } from "../cases.ts";
 
 /** A PNG's width and height stand at the beginning of its first chunk. */
 const sizeOf = (picture: Buffer): number[] => [picture.readUInt32BE(16), picture.readUInt32BE(20)];
 
-test("view takes pictures of moments, without a window", async ({ skip }) => {
+test("view takes pictures of moments, without a window", slow, async ({ skip }) => {
   if (findChromium() === undefined && process.env["SPLITBRAIN_REQUIRE_BROWSER"] !== "1")
     return skip("no Chromium was found");
   const cwd = emptyFolder();

@@ -1,5 +1,5 @@
 import { beforeAll, expect } from "vitest";
-import { browserTest, serveViewer } from "./browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "./browser.ts";
 import { drawn, replayDrawn } from "./idle.ts";
 
 let base = "";
@@ -34,22 +34,25 @@ browserTest(
   },
 );
 
-browserTest("the tour leads through three runs, with a word where each thing stands, and can be left", async (page) => {
-  await page.goto(base);
-  await page.click("text=Take the tour");
-  const titles = ["Verdicts", "The violation", "Play the story", "The timeline", "Ask what if"];
-  for (const title of titles) {
-    await expect.poll(() => page.textContent(".tour h2")).toBe(title);
-    await expect.poll(() => page.locator(".is-toured").count()).toBe(1);
-    if (title !== titles.at(-1)) await page.click(".tour >> text=Next");
-  }
-  await expect.poll(() => page.locator(".run-tab").count()).toBe(3);
-  await page.click(".tour >> text=Done");
-  await expect.poll(() => page.locator(".tour").count()).toBe(0);
+slowBrowserTest(
+  "the tour leads through three runs, with a word where each thing stands, and can be left",
+  async (page) => {
+    await page.goto(base);
+    await page.click("text=Take the tour");
+    const titles = ["Verdicts", "The violation", "Play the story", "The timeline", "Ask what if"];
+    for (const title of titles) {
+      await expect.poll(() => page.textContent(".tour h2")).toBe(title);
+      await expect.poll(() => page.locator(".is-toured").count()).toBe(1);
+      if (title !== titles.at(-1)) await page.click(".tour >> text=Next");
+    }
+    await expect.poll(() => page.locator(".run-tab").count()).toBe(3);
+    await page.click(".tour >> text=Done");
+    await expect.poll(() => page.locator(".tour").count()).toBe(0);
 
-  await page.click(".header .brand");
-  await page.click("text=Take the tour");
-  await page.waitForSelector(".tour");
-  await page.keyboard.press("Escape");
-  await expect.poll(() => page.locator(".tour, .is-toured").count()).toBe(0);
-});
+    await page.click(".header .brand");
+    await page.click("text=Take the tour");
+    await page.waitForSelector(".tour");
+    await page.keyboard.press("Escape");
+    await expect.poll(() => page.locator(".tour, .is-toured").count()).toBe(0);
+  },
+);

@@ -5,9 +5,10 @@ import { parse } from "../determinism/scenarios.ts";
 import { protocols } from "../../protocols/index.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { run as runScenario } from "../../sim/run/run.ts";
-import { browserTest, serveViewer } from "./browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "./browser.ts";
 import { drawn, replayDrawn, settled } from "./idle.ts";
 import { openSynthetic, syntheticTrace } from "./open.ts";
+import { isNightly } from "../cases.ts";
 
 const SMALL = 4_000;
 const { events, run } = openSynthetic(SMALL);
@@ -16,7 +17,8 @@ let base = "";
 
 beforeAll(async () => {
   const small = syntheticTrace(SMALL);
-  const large = syntheticTrace(200_000);
+  // Only slow tests open this one.
+  const large = isNightly ? syntheticTrace(200_000) : small;
   const foreign = new TextEncoder().encode("hello, this is no trace at all");
   base = await serveViewer({ small, large, half: large.slice(0, large.length / 2), cut: small.slice(0, small.length / 2), foreign, changed: changedTrace() });
 });
@@ -52,25 +54,19 @@ async function open(page: Page, path: string): Promise<void> {
   await replayDrawn(page);
 }
 
-browserTest("a trace opens on its first violation, with the inspector saying which", async (page) => {
+browserTest("a trace opens on its first violation; keys step, and jump to faults, leaders, violations and both ends", async (page) => {
   await open(page, "small/");
   await isAt(page, violation);
   await expect.poll(() => page.textContent(".inspector .callout strong")).toBe("Violated: log matching");
   await expect.poll(() => page.title()).toBe("A made-up run · Splitbrain");
-});
 
-browserTest("arrow keys step forward and back by one event, and the transcript follows", async (page) => {
-  await open(page, "small/");
   await page.keyboard.press("ArrowRight");
   await isAt(page, violation + 1);
   await page.keyboard.press("ArrowLeft");
   await page.keyboard.press("ArrowLeft");
   await isAt(page, violation - 1);
   await page.waitForFunction((wanted) => document.querySelector(".transcript-line.is-now")?.getAttribute("aria-current") === "true" && location.hash.includes(`e=${wanted}`), violation - 1);
-});
 
-browserTest("keys jump to the next and previous fault, change of leader and violation, and to both ends", async (page) => {
-  await open(page, "small/");
   await page.keyboard.press("Home");
   await isAt(page, 0);
   const [firstLeader, secondLeader] = run.jumpsTo("leader") as [number, number];
@@ -90,7 +86,7 @@ browserTest("keys jump to the next and previous fault, change of leader and viol
   await isAt(page, run.jumpsTo("fault").at(-1)!);
 });
 
-browserTest("the address holds moment, node, axis and window, and opens the same view in another page", async (page) => {
+slowBrowserTest("the address holds moment, node, axis and window, and opens the same view in another page", async (page) => {
   await open(page, "small/#e=1234&sel=n2");
   await isAt(page, 1_234);
   await expect.poll(() => page.textContent(".inspector .segmented [aria-selected=true]")).toBe("n2");
@@ -108,16 +104,15 @@ browserTest("the address holds moment, node, axis and window, and opens the same
   await expect.poll(() => settledHash(other)).toBe(hash);
 });
 
-browserTest("a link to another moment of the open run goes there", async (page) => {
+browserTest("a link goes to another moment, and a click selects a node, an event of the transcript or its cause", async (page) => {
   await open(page, "small/");
   await page.evaluate(() => { location.hash = "#e=77&sel=n4"; });
   await isAt(page, 77);
   // The panels are drawn one after the other.
   await page.waitForFunction(() => document.querySelector(".inspector .segmented [aria-selected=true]")?.textContent === "n4");
-});
 
-browserTest("what a click selects is shown: a node, an event of the transcript, the cause of an event", async (page) => {
-  await open(page, "small/#e=500");
+  await page.evaluate(() => { location.hash = "#e=500"; });
+  await isAt(page, 500);
   await page.click(".node[data-node=n3]");
   await page.waitForFunction(() => document.querySelector(".inspector .event-sentence")?.textContent?.startsWith("n3 is up") === true);
   await page.keyboard.press("Escape");
@@ -135,7 +130,7 @@ browserTest("what a click selects is shown: a node, an event of the transcript, 
   await isAt(page, events.find((event) => event.cause === cause)!.id);
 });
 
-browserTest("a click on a lane goes to the event that is drawn there", async (page) => {
+slowBrowserTest("a click on a lane goes to the event that is drawn there", async (page) => {
   const isAlone = (event: number): boolean => run.timeOf(event) - run.timeOf(event - 1) > 100_000 && run.timeOf(event + 1) - run.timeOf(event) > 100_000;
   const event = events.findIndex(({ id, kind, node }) => id > 600 && node === 2 && kind === "deliver" && isAlone(id));
   const time = run.timeOf(event);
@@ -148,7 +143,7 @@ browserTest("a click on a lane goes to the event that is drawn there", async (pa
   await isAt(page, event);
 });
 
-browserTest("space plays and pauses, and virtual time passes meanwhile", async (page) => {
+slowBrowserTest("space plays and pauses, and virtual time passes meanwhile", async (page) => {
   await open(page, "small/#e=300");
   await page.keyboard.press("Space");
   await page.waitForFunction(() => !/^event 300 /.test(document.querySelector(".event-number")?.textContent ?? ""));
@@ -158,7 +153,7 @@ browserTest("space plays and pauses, and virtual time passes meanwhile", async (
   await expect.poll(() => eventOf(page)).toBeGreaterThan(300);
 });
 
-browserTest("logs open where they part; a reader who scrolls up stays there, and the tail is a click away", async (page) => {
+browserTest("logs open where they part; a reader who scrolls up stays there, the tail is a click away, and every tab and axis draws", async (page) => {
   await open(page, `small/#e=${run.story.faults[0]!.end - 1}`);
   await page.waitForSelector(".log-cell.is-different");
   const indexes = (selector: string): Promise<number[]> => page.locator(selector).evaluateAll((rows) => rows.map((row) => Number(row.querySelector(".log-index")?.textContent)));
@@ -171,10 +166,7 @@ browserTest("logs open where they part; a reader who scrolls up stays there, and
   await drawn(page);
   await page.click(".follow-button");
   await page.waitForFunction(() => document.querySelector(".log-row:not([hidden]) .log-index")?.textContent !== "1");
-});
 
-browserTest("every tab of the state panel draws, and every axis", async (page) => {
-  await open(page, "small/");
   const tabs = await page.locator(".state [role=tab]").allTextContents();
   expect(tabs).toEqual(["Log", "Next index", "All fields"]);
   for (const tab of tabs) {
@@ -185,7 +177,7 @@ browserTest("every tab of the state panel draws, and every axis", async (page) =
   for (const axis of ["Order", "Compressed", "Time"]) await page.click(`.timeline .segmented button:text-is("${axis}")`);
 });
 
-browserTest("?, t and 0 show the keys, change the theme and fit the whole run", async (page) => {
+slowBrowserTest("?, t and 0 show the keys, change the theme and fit the whole run", async (page) => {
   await open(page, "small/");
   await page.keyboard.press("?");
   await expect.poll(() => page.isVisible("dialog.help")).toBe(true);
@@ -206,7 +198,7 @@ browserTest("?, t and 0 show the keys, change the theme and fit the whole run", 
   await expect.poll(() => page.evaluate(() => document.documentElement.dataset["theme"])).toBe("dark");
 });
 
-browserTest(
+slowBrowserTest(
   "the page is dark where the system is",
   async (page) => {
     await open(page, "small/");
@@ -241,7 +233,7 @@ browserTest("a trace that is cut short, and a file that is none, are named as wh
   await expect.poll(() => page.textContent(".callout strong")).toBe("This is not a trace");
 });
 
-browserTest("a trace that was cut short shows what is whole, and says so", async (page) => {
+slowBrowserTest("a trace that was cut short shows what is whole, and says so", async (page) => {
   await open(page, "half/");
   await expect.poll(() => page.textContent(".verdicts")).toBe("truncated: no verdict");
   await page.keyboard.press("End");
@@ -251,7 +243,7 @@ browserTest("a trace that was cut short shows what is whole, and says so", async
   expect(last).toBeGreaterThan(50_000);
 });
 
-browserTest("End pressed while a trace is being read opens it at its last event", async (page) => {
+slowBrowserTest("End pressed while a trace is being read opens it at its last event", async (page) => {
   let release = (): void => {};
   const released = new Promise<void>((resolve) => (release = resolve));
   await page.context().route(/worker[^/]*\.js$/, (route) => released.then(() => route.continue()));
@@ -262,7 +254,7 @@ browserTest("End pressed while a trace is being read opens it at its last event"
   await isAt(page, run.count - 1);
 });
 
-browserTest("with another seed the scenario on the screen runs, with its settings and its mutant, and the link to it works", async (page) => {
+slowBrowserTest("with another seed the scenario on the screen runs, with its settings and its mutant, and the link to it works", async (page) => {
   await open(page, "changed/");
   await page.click(".header-actions .menu summary");
   await page.click('.menu-item:has-text("Rerun with the next seed")');
@@ -286,14 +278,14 @@ browserTest("with another seed the scenario on the screen runs, with its setting
   await expect.poll(() => other.textContent(".digest")).toBe(await page.textContent(".digest"));
 });
 
-browserTest("what if: a trace whose scenario cannot be run says so when it is asked", async (page) => {
+slowBrowserTest("what if: a trace whose scenario cannot be run says so when it is asked", async (page) => {
   await open(page, "small/");
   await page.click("text=What if…");
   await page.waitForFunction(() => document.querySelector(".what-if .menu-note")?.textContent === "Cannot run the scenario: the key `protocol` is missing.");
   await expect.poll(() => page.locator(".run-tab").count()).toBe(0);
 });
 
-browserTest("what is closed is released: ten reopenings leave no element, listener or worker behind", async (page) => {
+slowBrowserTest("what is closed is released: ten reopenings leave no element, listener or worker behind", async (page) => {
   const session = await page.context().newCDPSession(page);
   const measure = async (): Promise<{ nodes: number; listeners: number; heap: number }> => {
     for (let time = 0; time < 3; time += 1) await session.send("HeapProfiler.collectGarbage");
@@ -319,13 +311,13 @@ browserTest("what is closed is released: ten reopenings leave no element, listen
   }
 });
 
-browserTest("a scenario that does not exist is named, and the others are offered", async (page) => {
+slowBrowserTest("a scenario that does not exist is named, and the others are offered", async (page) => {
   await page.goto(`${base}?scenario=raft/nothing`);
   await expect.poll(() => page.textContent(".callout")).toContain("raft/nothing");
   await expect.poll(() => page.locator(".scenario-card").count()).toBeGreaterThan(3);
 });
 
-for (const [id, seed] of [["raft/figure-8", undefined], ["lww-register/partition-heals", 7]] as const) {
+for (const [id, seed] of ([["raft/figure-8", undefined], ["lww-register/partition-heals", 7]] as const).slice(isNightly ? 0 : 1)) {
   browserTest(`the page runs ${id} itself, with the digest and the verdicts that Node gets`, async (page) => {
     const { result } = runScenario(parse(readFileSync(new URL(`../../scenarios/${id}.yaml`, import.meta.url), "utf8"), seed));
     await open(page, `?scenario=${id}${seed === undefined ? "" : `&seed=${seed}`}`);
@@ -335,7 +327,7 @@ for (const [id, seed] of [["raft/figure-8", undefined], ["lww-register/partition
   });
 }
 
-browserTest("200,000 events open and are scrubbed from end to end without an element more", async (page) => {
+slowBrowserTest("200,000 events open and are scrubbed from end to end without an element more", async (page) => {
   const began = Date.now();
   await open(page, "large/");
   const openedMs = Date.now() - began;

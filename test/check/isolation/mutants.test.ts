@@ -8,7 +8,7 @@ const copies = new Copies();
 afterAll(() => copies.remove());
 
 // These test the tests, and each needs a build. The nightly tries them all.
-for (const mutant of judgeMutants.filter((_, index) => isNightly || index % 8 === 0)) {
+for (const mutant of judgeMutants.filter((_, index) => isNightly || index % 16 === 0)) {
   test(`caught: ${mutant.name}`, async () => {
     const { judgedPairs } = await copies.of<typeof Pairs>(mutant, "isolation/pairs.ts");
     const asked = judgedPairs.filter(({ name }) => name.includes(mutant.caughtBy));

@@ -5,7 +5,7 @@ import { readPublished } from "../../../sim/campaign/sweep/published.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import { run } from "../../../sim/run/run.ts";
 import { bundledContext } from "../../scenario/bundled.ts";
-import { sampled } from "../../cases.ts";
+import { sampled, slow } from "../../cases.ts";
 
 const folder = new URL("../../../scenarios/experiments/", import.meta.url);
 const SEEDS = sampled(1, 2);
@@ -36,7 +36,7 @@ it.each([
   ["rumours-pushed", 1, 1, 0.03],
   ["rumours-pushed", 1, 3, 0.01],
   ["rumours-pulled", 3, 1, 0.015],
-])("%s: as many never hear as Table %i has it for k = %i, at the same cost", (name, table, k, tolerance) => {
+])("%s: as many never hear as Table %i has it for k = %i, at the same cost", slow, (name, table, k, tolerance) => {
   const { residue, traffic } = means(name, k); // First: the table's metrics are known once their protocol is.
   const reference = `demers-1987-table-${table}`;
   const { rows } = readPublished(
