@@ -28,7 +28,7 @@ export function linkPhrase(kind: string, data: FaultData, nodes: readonly string
     case "burst":
       return burstPhrase(data);
     case "clog":
-      return `messages ${where(data)} are held back`;
+      return clogPhrase(data);
     case "swizzle":
       return swizzlePhrase(data);
     default:
@@ -40,6 +40,15 @@ export function linkPhrase(kind: string, data: FaultData, nodes: readonly string
 function where({ nodes = [], groups, link }: FaultData): string {
   if (link === undefined || groups === undefined) return `to and from ${listOf(nodes)}`;
   return `between ${listOf(groups[0] ?? [])} and ${listOf(groups[1] ?? [])}`;
+}
+
+function clogPhrase(data: FaultData): string {
+  const { groups: [from = [], to = []] = [], oneWay, message, count } = data;
+  const path = oneWay === true ? `from ${listOf(from)} to ${listOf(to)}` : where(data);
+  const noun = message === undefined ? "message" : `${String(message)} message`;
+  if (count === undefined) return `${noun}s ${path} are held back`;
+  const each = oneWay === true && from.length * to.length === 1 ? "" : " on each link";
+  return count === 1 ? `the next ${noun} ${path} is held back${each}` : `the next ${String(count)} ${noun}s ${path} are held back${each}`;
 }
 
 const share = (data: FaultData, name: string): string => (data[name] === undefined ? "a share" : formatShare(data[name]));

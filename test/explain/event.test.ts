@@ -88,6 +88,8 @@ describe("a fault is one phrase", () => {
     ["flaky", { nodes: ["n3"], loss: 0.3 }, "30% of messages to and from n3 are dropped"],
     ["corrupt", { nodes: ["n3"], rate: 0.015 }, "1.5% of messages to and from n3 are corrupted"],
     ["burst", { nodes: ["n3"], loss: 0.8, good: { type: "exponential", mean: 2e9 }, bad: { type: "constant", value: 1e8 } }, "80% of messages to and from n3 are dropped during bursts (length 100ms, gap exponential(2s))"],
+    ["clog", { nodes: ["n3"], groups: [["n3"], ["n4"]], oneWay: true, message: "Accept" }, "Accept messages from n3 to n4 are held back"],
+    ["clog", { nodes: ["n3"], groups: [["n3"], ["n4"]], oneWay: true, count: 1 }, "the next message from n3 to n4 is held back"],
     ["clog", { nodes: ["n3", "n4"] }, "messages to and from n3 and n4 are held back"],
     ["clog", { nodes: ["n3", "n4"], groups: [["n3"], ["n4"]], link: true }, "messages between n3 and n4 are held back"],
     ["bridge", { nodes: ["n3"], groups: [["n1", "n2"], ["n3"], ["n4", "n5"]] }, "n1 and n2 are partitioned from n4 and n5; n3 can reach both sides"],

@@ -45,13 +45,19 @@ describe("the faults of links", () => {
     ["burst: { nodes: n1, loss: 80, good: 1s, bad: 1s }", "4:46 a percentage needs a percent sign: 1%, 0.5%"],
     ["clog: { link: [n1, n2], nodes: n3 }", "4:44 unknown key `nodes`"],
     ["clog: { link: [n1] }", "4:34 expected the two ends of a link, such as [n1, n2], found a list"],
-    ["clog: {}", "4:26 the key `link` is missing"],
+    ["clog: {}", "4:26 one of the keys `link` or `from` is missing", "4:26 one of the keys `link` or `to` is missing"],
+    ["clog: { from: n1 }", "4:26 one of the keys `link` or `to` is missing"],
+    ["clog: { from: n1, to: n2, count: 0 }", "4:53 `0` is too small: the minimum is 1"],
     ["clog: [[n1]]", "4:27 expected a node or a selector, found a list"],
     ["clog: n9", "4:26 there is no node `n9`"],
   ])("%s is wrong", (text, ...expected) => {
     expect(mistakes(item(text)).sort()).toEqual(expected.sort());
     const isOfTheWhole = /client|no node/.test(String(expected));
     expect(isValid(parse(`version: 1\nprotocol: raft\n${item(text)}`))).toBe(isOfTheWhole);
+  });
+
+  it("refuses a clog of a message that the protocol does not have", () => {
+    expect(mistakes(item("clog: { from: n1, to: n2, message: RequestVot }"))).toEqual(["4:55 the protocol kv has no message `RequestVot`"]);
   });
 
   it("who may strike clients says so itself, and the message names them", () => {

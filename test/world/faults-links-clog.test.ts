@@ -40,6 +40,26 @@ describe("a clog", () => {
     expect([late(1, 0), late(0, 1), late(1, 2), late(2, 1), late(0, 2)]).toEqual([10, 10, 0, 0, 0]);
   });
 
+  test("with `from` and `to`, holds one direction", () => {
+    const { seen } = run(puppet(talk(30)), { ...fast, faults: [clog({ from: sel("n1"), to: sel("n2") })] });
+    expect(heardFrom(seen, 1, 0)).toEqual(upTo(0, 30).map((text) => [text, text + 2 < 10 ? text + 2 : Math.max(text + 2, 20)]));
+    expect(heardFrom(seen, 0, 1)).toEqual(upTo(0, 30).map((text) => [text, text + 2]));
+  });
+
+  test("with `count`, later datagrams overtake the held ones, and on an ordered link they wait", () => {
+    const faults = [clog({ from: sel("n1"), to: sel("n2"), count: 2 })];
+    const heard = heardFrom(run(puppet(talk(30)), { ...fast, faults }).seen, 1, 0);
+    expect(heard.filter(([text, at]) => at !== text + 2)).toEqual([[8, 20], [9, 20]]);
+    expect(heard).toHaveLength(30);
+    const ordered = heardFrom(run(puppet(talk(30)), { network: { ...fast.network, fifo: true }, faults }).seen, 1, 0);
+    expect(ordered).toEqual(upTo(0, 30).map((text) => [text, text + 2 < 10 ? text + 2 : Math.max(text + 2, 20)]));
+  });
+
+  test("with `message`, holds only that type", () => {
+    const late = (message: string): number => heardFrom(run(puppet(talk(30)), { ...fast, faults: [clog({ link: [sel("n1"), sel("n2")], message })] }).seen, 0, 1).filter(([text, at]) => at !== text + 2).length;
+    expect([late(note(0).type), late("Other")]).toEqual([10, 0]);
+  });
+
   test("property: each hears of each in the order in which it would without the clog, and all of it", () => {
     const times = fc.record({ at: fc.integer({ min: 0, max: 40 }), lasts: fc.integer({ min: 1, max: 40 }), node: fc.constantFrom("n1", "n2", "all") });
     const network = { latency: uniform(ms(1), ms(9)) };

@@ -77,7 +77,8 @@ function alternatives(shape: FileShape): string[] {
   if (shape.type !== "fields") return [takes(shape)];
   const [group, ...others] = shape.oneOf ?? [];
   if (group === undefined) return [`{ ${keysOf(shape).join(", ")} }`];
-  return group.flatMap((chosen) => {
+  const decided = group.filter((key) => shape.required?.includes(key));
+  return (decided.length > 0 ? decided : group.filter((key) => key in shape.fields)).flatMap((chosen) => {
     const fields = Object.fromEntries(Object.entries(shape.fields).filter(([key]) => key === chosen || !group.includes(key)));
     return alternatives({ ...shape, fields, oneOf: others, required: [...(shape.required ?? []), chosen] });
   });

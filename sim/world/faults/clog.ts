@@ -1,5 +1,6 @@
 import type { Selector } from "../config.ts";
-import type { ActiveFault, FaultDefinition } from "./fault.ts";
+import { block } from "./block.ts";
+import type { ActiveFault, FaultDefinition, FaultWorld } from "./fault.ts";
 import { chooseLinks, eachDirection, linkFields } from "./links.ts";
 
 /**
@@ -15,19 +16,49 @@ export const clog: FaultDefinition = {
   params: {
     type: "either",
     scalar: { type: "selector", summary: "Affects every link between these nodes and other nodes." },
-    map: { type: "fields", fields: { link: linkFields.link }, required: ["link"] },
+    map: {
+      type: "fields",
+      fields: {
+        link: linkFields.link,
+        from: { type: "selector", summary: "Affects only messages from these senders." },
+        to: { type: "selector", summary: "Their receivers." },
+        message: { type: "text", summary: "Holds only this message type, client operation or `reply`. Others overtake it, except with `fifo`." },
+        count: { type: "integer", min: 1, summary: "Holds only the first N such messages in each direction of a link." },
+      },
+      oneOf: [["link", "from"], ["link", "to"]],
+    },
   },
   strikesClients: true,
   choose(world, fault) {
-    const value = fault.params.value as Selector | { readonly link: readonly [Selector, Selector] };
-    return chooseLinks(world, { ...fault, params: { value: "link" in value ? value : { nodes: value } } });
+    const value = fault.params.value as Selector | ClogFields;
+    if ("type" in value) return chooseLinks(world, { ...fault, params: { value: { nodes: value } } });
+    const { link, message, count } = value;
+    const struck = link === undefined ? block.choose(world, fault) : chooseLinks(world, fault);
+    return { ...struck, data: { ...(link === undefined && { oneWay: true }), ...(message !== undefined && { message }), ...(count !== undefined && { count }) } };
   },
   begin(world, fault, struck) {
-    eachDirection(struck, (from, to) => world.clogs.clog(holderOf(fault), from, to));
+    if (struck.data?.["oneWay"] !== true) return eachDirection(struck, (from, to) => clogDirection(world, fault, from, to));
+    const [senders = [], receivers = []] = struck.groups ?? [];
+    for (const from of senders) for (const to of receivers) if (from !== to) clogDirection(world, fault, from, to);
   },
   end(world, fault) {
     world.unclog(holderOf(fault));
   },
 };
+
+interface ClogFields {
+  readonly link?: readonly [Selector, Selector];
+  readonly message?: string;
+  readonly count?: number;
+}
+
+function clogDirection(world: FaultWorld, fault: ActiveFault, from: number, to: number): void {
+  const value = fault.params.value as Selector | ClogFields;
+  const { message, count }: ClogFields = "type" in value ? {} : value;
+  const holder = holderOf(fault);
+  if (message === undefined && count === undefined) return world.clogs.clog(holder, from, to);
+  if (world.isClient(from) && world.isClient(to)) return;
+  world.clogs.addFilter({ holder, from, to, message, left: count ?? Infinity, isOrdered: world.network.link(from, to).config.fifo });
+}
 
 const holderOf = (fault: ActiveFault): string => `clog ${fault.id}`;

@@ -1,5 +1,18 @@
 import type { Flight } from "./message.ts";
 
+/** A clog of one direction that holds only some of its messages. */
+export interface MessageFilter {
+  readonly holder: string;
+  readonly from: number;
+  readonly to: number;
+  /** The type of the messages; undefined for any. */
+  readonly message: string | undefined;
+  /** How many more it holds. */
+  readonly left: number;
+  /** On an ordered link, everything waits behind the first held message. */
+  readonly isOrdered: boolean;
+}
+
 /**
  * Directions of links in which nothing arrives for now, and what waits there. A message is held when it would arrive, and
  * goes on when nobody clogs its direction any more, after what came before it. Nothing is lost by that alone.
@@ -11,6 +24,9 @@ export class Clogs {
   readonly #holders = new Map<number, readonly string[]>();
   /** What was due while its direction was clogged, oldest first. */
   #held: Flight[] = [];
+  #filters: readonly MessageFilter[] = [];
+  /** What filters hold, oldest first. Other messages overtake these. */
+  #filtered: readonly { readonly holder: string; readonly flight: Flight }[] = [];
 
   constructor(width: number) {
     this.#width = width;
@@ -18,7 +34,7 @@ export class Clogs {
 
   /** How many messages wait. */
   get held(): number {
-    return this.#held.length;
+    return this.#held.length + this.#filtered.length;
   }
 
   /** Nothing arrives at `to` from `from` until this holder, and every other, has let go. */
@@ -28,6 +44,10 @@ export class Clogs {
     if (!holders.includes(holder)) this.#holders.set(direction, [...holders, holder]);
   }
 
+  addFilter(filter: MessageFilter): void {
+    this.#filters = [...this.#filters, filter];
+  }
+
   /** A holder lets go of all directions; says whether something waits that may go on now. */
   unclog(holder: string): boolean {
     for (const [direction, holders] of [...this.#holders]) {
@@ -35,14 +55,30 @@ export class Clogs {
       if (others.length > 0) this.#holders.set(direction, others);
       else this.#holders.delete(direction);
     }
+    this.#filters = this.#filters.filter((filter) => filter.holder !== holder);
+    this.#held = [...this.#filtered.filter((one) => one.holder === holder).map(({ flight }) => flight), ...this.#held];
+    this.#filtered = this.#filtered.filter((one) => one.holder !== holder);
     return this.#held.some((flight) => !this.#isClogged(flight));
   }
 
   /** Keeps a message that is due now, and says whether it has: where its direction is clogged, or others wait in it to go on first. */
   hold(flight: Flight): boolean {
-    if (this.#holders.size === 0 && this.#held.length === 0) return false;
-    if (!this.#isClogged(flight) && !this.#isWaitedIn(flight)) return false;
+    if (this.#holders.size === 0 && this.#held.length === 0 && this.#filters.length === 0) return false;
+    if (!this.#isClogged(flight) && !this.#isWaitedIn(flight)) return this.#holdIfFiltered(flight);
     this.#held.push(flight);
+    return true;
+  }
+
+  #holdIfFiltered(flight: Flight): boolean {
+    const filter = this.#filters.find(({ from, to, message = flight.name, left }) => from === flight.from && to === flight.to && message === flight.name && left > 0);
+    if (filter === undefined) return false;
+    if (filter.isOrdered) {
+      this.clog(filter.holder, flight.from, flight.to);
+      this.#held.push(flight);
+    } else {
+      this.#filters = this.#filters.map((one) => (one === filter ? { ...one, left: one.left - 1 } : one));
+      this.#filtered = [...this.#filtered, { holder: filter.holder, flight }];
+    }
     return true;
   }
 
@@ -66,6 +102,8 @@ export class Clogs {
     const copy = new Clogs(this.#width);
     for (const [direction, holders] of this.#holders) copy.#holders.set(direction, holders);
     copy.#held = this.#held.slice();
+    copy.#filters = this.#filters;
+    copy.#filtered = this.#filtered;
     return copy;
   }
 
