@@ -5,7 +5,8 @@ import { protocols } from "../../protocols/index.ts";
 import { collectEntries } from "../../sim/cli/reference/collect.ts";
 import { ofKind, type Entry } from "../../sim/cli/reference/entry.ts";
 import { findEntries } from "../../sim/cli/reference/find.ts";
-import { formatEntry } from "../../sim/cli/reference/print.ts";
+import { formatEntry, formatSummary } from "../../sim/cli/reference/print.ts";
+import { namesIn, sections, selectTopic } from "../../sim/cli/reference/protocol-sections.ts";
 import { paintFor } from "../../sim/cli/output/terminal.ts";
 import { aliasesOf } from "../../sim/scenario/protocol/aliases.ts";
 import { optionsShape } from "../../sim/scenario/format/index.ts";
@@ -70,6 +71,24 @@ describe("the reference", () => {
     expect(dangling).toEqual([]);
   });
 
+  it("summarizes every protocol in 40 lines of 80 columns", () => {
+    const style = { columns: 80, paint: paintFor(false, {}, true) };
+    const tooLarge = ofKind(entries, "protocol").filter((entry) => {
+      const lines = formatSummary(entry, entry.name, style).split("\n");
+      return lines.length > 40 || lines.some((line) => line.length > 80);
+    });
+    expect(tooLarge.map(({ name }) => name)).toEqual([]);
+  });
+
+  it("finds every option of every protocol as a topic", () => {
+    const lost = ofKind(entries, "protocol").flatMap((entry) =>
+      entry.options
+        .filter((option) => selectTopic(entry, option.name)?.options.includes(option) !== true)
+        .map(({ name }) => `${entry.name} ${name}`),
+    );
+    expect(lost).toEqual([]);
+  });
+
   it("has an entry for every protocol", () => {
     expect(ofKind(entries, "protocol").map(({ name }) => name)).toEqual(Object.keys(protocols));
   });
@@ -77,12 +96,36 @@ describe("the reference", () => {
 
 describe("splitbrain describe", () => {
   it("prints a protocol's options with their types and defaults, its guarantees, mutants and scenarios", async () => {
-    const { code, stdout } = await run("raft");
+    const { code, stdout } = await run("raft", "--long");
     expect(code).toBe(0);
     // The timeouts that the Raft paper recommends (§9.3).
     expect(stdout).toMatch(/^ {2}electionTimeout {2}duration or range.*; default 150ms\.\.300ms$/m);
     for (const text of ["linearizable: true", "vote-not-persisted", "raft/leader-isolated", "election.won"])
       expect(stdout).toContain(text);
+  });
+
+  it("prints a summary of a protocol, and a section or an option on request", async () => {
+    const summary = (await run("kafka")).stdout;
+    expect(summary.split("\n").length).toBeLessThan(50);
+    expect(summary).toContain("splitbrain describe kafka --long");
+    const filled = async (...args: string[]): Promise<string[]> => {
+      const [entry] = JSON.parse((await run(...args, "--json")).stdout).matches;
+      return sections.filter((section) => namesIn(entry, section).length > 0);
+    };
+    expect(await filled("kafka")).toEqual(expect.arrayContaining(["options", "metrics", "mutants", "scenarios"]));
+    expect(await filled("kafka", "mutants")).toEqual(["mutants"]);
+    const { stdout } = await run("sqs", "VisibilityTimeout");
+    expect(stdout).toMatch(/^Options\n {2}lease {2}duration/);
+    expect(stdout).not.toContain("maxReceiveCount");
+  });
+
+  it.each([
+    [["raft", "optoins"], "error: raft has no section or item named 'optoins', did you mean `options`?"],
+    [["crash", "options"], "error: 'crash' is not a protocol, so it takes no topic"],
+    [["gossip", "options"], "error: 'gossip' matches 3 protocols"],
+  ])("refuses %j", async (args, message) => {
+    const { code, stderr } = await run(...args);
+    expect([code, stderr.split("\n")[0]]).toEqual([2, message]);
   });
 
   it("prints all meanings of an ambiguous name, or one kind of them", async () => {

@@ -1,3 +1,5 @@
+import { readFileSync } from "node:fs";
+import { parse } from "yaml";
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { legend, type ListedFault } from "../../sim/cli/reference/fault-reference.ts";
@@ -51,12 +53,13 @@ describe("splitbrain list", () => {
     expect(stdout.split("\n").filter((line) => line.length > 80)).toEqual([]);
   });
 
-  it("gives each scenario a line, and with --long its prose", async () => {
+  it("gives each scenario a line with its whole title when piped, and with --long its prose", async () => {
     const scenarios = await list("scenarios");
     const short = await splitbrain(["list", "scenarios"], { cwd: emptyFolder() });
     const lines = short.stdout.trimEnd().split("\n");
     expect(lines.map((line) => line.split(" ")[0])).toEqual(scenarios.map(({ name }) => name));
-    expect(lines.filter((line) => line.length > 80)).toEqual([]);
+    const titles = scenarios.map(({ name }) => parse(readFileSync(new URL(`../../scenarios/${name}.yaml`, import.meta.url), "utf8").match(/^name:.*(\n .*)*/m)?.[0] ?? "").name);
+    expect(lines.map((line) => line.replace(/^\S+ +/, ""))).toEqual(titles);
     const long = await splitbrain(["list", "scenarios", "--long"], { cwd: emptyFolder() });
     expect(long.stdout.replace(/\s+/g, " ")).toContain(scenarios.find(({ name }) => name === "raft/leader-isolated")?.summary);
   });

@@ -99,13 +99,13 @@ test("files never import each other in a circle", () => {
 
 test("only the command line, the real host and the files named *.node.ts import Node's own modules", () => {
   const isNode = (name: string): boolean => /^(node:|fs$|path$|os$|url$|child_process$|worker_threads$|process$)/.test(name);
-  const allowed = (file: string): boolean => /^sim\/(cli|real)\/|^sim\/campaign\/workers|\.node\.ts$|^viz\/vite\.config\.ts$/.test(file);
+  const allowed = (file: string): boolean => /^sim\/(cli|real)\/|^sim\/campaign\/workers|\.node\.ts$|^viz\/(vite\.config\.ts|site\/build\.mjs)$/.test(file);
   const wrong = files.filter((file) => !allowed(file)).flatMap(importsOf).filter(({ from, to, typesOnly }) => isNode(to) && !(typesOnly && from.startsWith("sim/guests/async/env/")));
   expect(wrong.map(({ from, to, line }) => `${from}:${line} imports ${to}, and must run in a browser: move it to a file named *.node.ts`)).toEqual([]);
 });
 
 test("no source file is dead: something imports it, or it is an entry", () => {
-  const entries = new Set(["sim/index.ts", "sim/assert.ts", "sim/cli/main.node.ts", "sim/cli/campaign-worker.node.ts", "sim/cli/mutation-worker.node.ts", "sim/cli/real-node.node.ts", "sim/cli/reference/docs.mjs", "sim/cli/reference/pages.ts", "sim/cli/build.mjs", "sim/guests/async/env/main.ts", "sim/cli/schemas.ts", "viz/vite.config.ts", "viz/main.ts", "viz/worker.ts", "viz/sweep/main.ts", "viz/history/main.ts"]);
+  const entries = new Set(["sim/index.ts", "sim/assert.ts", "sim/cli/main.node.ts", "sim/cli/campaign-worker.node.ts", "sim/cli/mutation-worker.node.ts", "sim/cli/real-node.node.ts", "sim/cli/reference/docs.mjs", "sim/cli/reference/pages.ts", "sim/cli/build.mjs", "sim/guests/async/env/main.ts", "sim/cli/schemas.ts", "viz/vite.config.ts", "viz/main.ts", "viz/worker.ts", "viz/sweep/main.ts", "viz/history/main.ts", "viz/site/build.mjs", "viz/site/config.ts"]);
   const used = new Set([...files, ...sourceFiles("test")].flatMap(importsOf).map(({ to }) => to));
   const usedBySource = new Set(files.flatMap(importsOf).map(({ to }) => to));
   const dead = files.filter((file) => !entries.has(file) && !usedBySource.has(file));

@@ -7,6 +7,8 @@ import type { Panel, View } from "../view.ts";
 import type { BundledScenario } from "../scenarios.ts";
 import type { EditActions } from "../edit/actions.ts";
 import { textOfRun } from "../edit/textOf.ts";
+import { manualLink } from "../start/manualLink.ts";
+import { newScenario } from "../start/newScenario.ts";
 import { findingSection } from "./finding.ts";
 import { menu } from "./menu.ts";
 import { verdicts } from "./verdicts.ts";
@@ -63,6 +65,7 @@ export function headerPanel(view: View, actions: PageActions, scenarios: readonl
       scenarioMenu(actions, scenarios, header, view.closed),
       h("button", { type: "button", class: "text-button", title: "Open a trace, scenario or history (o). You can also drop files on the page", click: actions.openFile }, icon("folder"), h("span", {}, "Open")),
       actions.saveTrace !== undefined && h("button", { type: "button", class: "text-button", title: "Save this run's trace as a file", click: actions.saveTrace }, icon("save"), h("span", {}, "Save")),
+      manualLink(),
       themeButton(view.closed),
       iconButton("question", "Keyboard shortcuts", "?", actions.showHelp),
     ),
@@ -97,7 +100,7 @@ function digestButton(digest: string): HTMLElement {
   return button;
 }
 
-function scenarioMenu(actions: PageActions, scenarios: readonly BundledScenario[], header: TraceHeader, until: AbortSignal): HTMLElement | undefined {
+function scenarioMenu(actions: PageActions, scenarios: readonly BundledScenario[], header: TraceHeader, until: AbortSignal): HTMLElement {
   const { scenario, seed } = header;
   const item = (title: string, below: string, run: () => void): HTMLElement => h("button", { type: "button", class: "menu-item", click: run }, h("strong", {}, title), h("span", {}, below));
   const items: HTMLElement[] = [];
@@ -108,7 +111,7 @@ function scenarioMenu(actions: PageActions, scenarios: readonly BundledScenario[
       item("Try other seeds", "Run many seeds to see how often it fails, and how", () => actions.edit(textOfRun(header), true)),
     );
   }
-  if (items.length + scenarios.length === 0) return undefined;
+  items.push(item("New scenario", "Start from a small Raft cluster", () => actions.edit(newScenario)));
   const list = menu({ class: "text-button", title: "Run a scenario in the browser" }, [icon("play"), h("span", {}, "Run")], items, until);
   // The many are made when somebody looks.
   const add = (): void => list.querySelector(".menu-list")?.append(...scenarios.map((each) => item(each.title, each.id, () => actions.runScenario(each))));

@@ -4,6 +4,8 @@ import { Pool } from "../edit/pool.ts";
 import type { BundledScenario } from "../scenarios.ts";
 import type { Problem } from "../start/brought.ts";
 import { gallery, scenarioCard } from "../start/gallery.ts";
+import { manualLink } from "../start/manualLink.ts";
+import { newScenario } from "../start/newScenario.ts";
 import { tourScenarios } from "../start/tour.ts";
 import { brand, themeButton, type PageActions } from "./header.ts";
 
@@ -40,12 +42,13 @@ export function welcomePage(actions: StartActions, scenarios: readonly BundledSc
   return h(
     "main",
     { class: "welcome" },
-    h("div", { class: "welcome-bar" }, brand(), themeButton(closed)),
+    h("div", { class: "welcome-bar" }, brand(), manualLink(), themeButton(closed)),
     h("div", { class: "welcome-column" },
       h("h1", {}, "Break a distributed system, ", h("br"), "then replay it event by event."),
-      h("p", { class: "lead" }, "Pick a scenario to run it in your browser, or open your own trace, scenario or history."),
+      h("p", { class: "lead" }, "Pick a scenario to run it in your browser, write one, or open your own trace, scenario or history."),
       ...notices.map((notice) => callout(notice, actions)),
       h("div", { class: "welcome-open" },
+        h("button", { type: "button", class: "primary-button", click: () => actions.edit(newScenario) }, icon("plus"), "New scenario"),
         h("button", { type: "button", class: "primary-button", click: actions.openFile }, icon("folder"), "Open files"),
         h("span", { class: "hint" }, "or drop them anywhere on this page"),
       ),

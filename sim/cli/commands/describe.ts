@@ -3,8 +3,9 @@ import type { Command } from "../command.ts";
 import { options } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { isModuleName } from "../../input/module-name.ts";
-import { entryKinds, type Entry } from "../reference/entry.ts";
+import { entryKinds, ofKind, type Entry, type ProtocolEntry } from "../reference/entry.ts";
 import { findEntries, likelyName, mentioning, type Found } from "../reference/find.ts";
+import { namesIn, sections, selectTopic } from "../reference/protocol-sections.ts";
 import { paragraph, type Terminal } from "../output/terminal.ts";
 import { readCatalogue } from "./list.ts";
 
@@ -14,21 +15,28 @@ const MOST_RELATED = 8;
 
 export const describeCommand: Command = {
   name: "describe",
-  usage: "describe <name>",
+  usage: "describe <name> [topic]",
   summary: "Show the reference for a protocol, option, fault, metric, level, model, mutant or scenario",
   positionals: {
     name: {
       type: "string",
       describe: "Any such name, a scenario key, a real system or one of its settings, or the path of a protocol module",
     },
+    topic: {
+      type: "string",
+      describe: `For a protocol: one section (${sections.join(", ")}), or the name of an option or other item`,
+    },
   },
   options: {
+    long: { type: "boolean", describe: "Print every section of a protocol instead of a summary" },
     kind: { type: "string", requiresArg: true, choices: entryKinds, describe: "Look only at names of this kind" },
     json: options.json,
     quiet: { ...options.quiet, hidden: true },
   },
   examples: [
-    ["$0 describe raft", "Raft's options, guarantees, mutants and scenarios"],
+    ["$0 describe raft", "A summary of Raft's options, guarantees, mutants and scenarios"],
+    ["$0 describe kafka options", "All of Kafka's options, with types and defaults"],
+    ["$0 describe kafka acks", "One option"],
     ["$0 describe cassandra", "Which protocol models Cassandra, and how its settings map"],
     ["$0 describe visibilityTimeout", "Our option for a real system's setting"],
     ["$0 describe counter --kind model", "The model, not the protocol of the same name"],
@@ -40,20 +48,60 @@ export const describeCommand: Command = {
     const isModule = isModuleName(name) && /\.[cm]?[jt]s$/.test(name);
     const found = isModule ? { matches: [await moduleEntry(name)], others: [] } : findEntries(entries, name);
     if (found.matches.length === 0) throw unknownName(entries, name, kind);
-    if (args.flag("json")) terminal.print(JSON.stringify({ version: 1, name, matches: found.matches }, null, 2));
-    else terminal.print(await formatFound(name, found, terminal));
+    const topic = args.text("topic");
+    const selected = topic === undefined ? undefined : await topicOf(protocolOf(name, found), topic);
+    const matches = selected === undefined ? found.matches : [selected];
+    const { formatEntry, formatIndex, formatSections, formatSummary } = await import("../reference/print.ts");
+    const format = (entry: Entry): string => {
+      if (args.flag("long") || ofKind(matches, "protocol").length === 0) return formatEntry(entry, terminal);
+      if (entry.kind !== "protocol") return formatIndex([entry], terminal);
+      return formatSummary(entry, isModule ? name : entry.name, terminal);
+    };
+    if (args.flag("json")) terminal.print(JSON.stringify({ version: 1, name, matches }, null, 2));
+    else if (selected === undefined) terminal.print(await formatFound(name, found, format, terminal));
+    else terminal.print(formatSections(selected, terminal) || `${selected.name} has no ${topic}.`);
     return exitCodes.pass;
   },
 };
 
-async function formatFound(name: string, { matches, others }: Found, terminal: Terminal): Promise<string> {
-  const { formatEntry, formatIndex } = await import("../reference/print.ts");
+/** The one protocol that a name refers to, directly or as a real system. */
+function protocolOf(name: string, { matches }: Found): ProtocolEntry {
+  const modelled = ofKind(matches, "system").flatMap(({ protocols }) => protocols.map((protocol) => protocol.name));
+  const protocols =
+    modelled.length === 0
+      ? ofKind(matches, "protocol")
+      : ofKind(readCatalogue().entries, "protocol").filter((protocol) => modelled.includes(protocol.name));
+  const [only, ...others] = protocols;
+  if (only === undefined)
+    throw new UsageError(
+      `'${name}' is not a protocol, so it takes no topic`,
+      "Omit the topic, or quote a name that contains spaces.",
+    );
+  if (others.length === 0) return only;
+  const names = protocols.map((protocol) => protocol.name).join(", ");
+  throw new UsageError(`'${name}' matches ${protocols.length} protocols`, `Choose one of ${names}.`);
+}
+
+async function topicOf(protocol: ProtocolEntry, topic: string): Promise<ProtocolEntry> {
+  const selected = selectTopic(protocol, topic);
+  if (selected !== undefined) return selected;
+  const { didYouMean } = await import("../../scenario/reading/diagnostics.ts");
+  const present = sections.filter((section) => namesIn(protocol, section).length > 0);
+  const known = [...present, ...present.flatMap((section) => namesIn(protocol, section))];
+  throw new UsageError(
+    `${protocol.name} has no section or item named '${topic}'${didYouMean(topic, known)}`,
+    `Its sections are ${present.join(", ") || "empty"}.`,
+  );
+}
+
+async function formatFound(name: string, { matches, others }: Found, format: (entry: Entry) => string, terminal: Terminal): Promise<string> {
+  const { formatIndex } = await import("../reference/print.ts");
   const kinds = new Set(matches.map(({ kind }) => kind));
   const note = `'${name}' matches ${matches.length} entries.${kinds.size > 1 ? " Use --kind to choose between kinds." : ""}`;
   const isInFull = matches.length <= MOST_IN_FULL || matches.every(({ kind }) => kind === "option");
   return [
     ...(matches.length > 1 ? [paragraph(note, terminal.columns)] : []),
-    ...(isInFull ? matches.map((entry) => formatEntry(entry, terminal)) : [formatIndex(matches, terminal)]),
+    ...(isInFull ? matches.map(format) : [formatIndex(matches, terminal)]),
     ...(others.length > 0 ? [paragraph(`See also: ${labels(others)}.`, terminal.columns)] : []),
   ].join("\n\n");
 }

@@ -60,6 +60,7 @@ export const listCommand: Command = {
     if (args.flag("json")) terminal.print(JSON.stringify(catalogue[known], null, 2));
     else if (known === "faults") (await import("../reference/fault-pages.ts")).printFaults(catalogue.reference, terminal, isLong);
     else if (known === "scenarios" && !isLong) printLines(catalogue.titles, terminal);
+    else if ((known === "questions" || known === "outages") && terminal.isPiped) printLines(catalogue[known], terminal);
     else printTable(catalogue[known], terminal);
     return exitCodes.pass;
   },
@@ -78,12 +79,12 @@ const meanings: { readonly [Kind in (typeof kinds)[number]]: string } = {
   formats: "history file formats that `check` reads",
 };
 
-/** A line each: what does not fit is cut at a word. */
+/** One line each. In a terminal, a long line is truncated at a word; piped output stays complete for `grep`. */
 function printLines(rows: readonly Listed[], terminal: Terminal): void {
   const widest = Math.max(0, ...rows.map((row) => row.name.length));
   const shortened = (text: string): string => {
     const room = terminal.columns - widest - 2;
-    return text.length <= room ? text : `${text.slice(0, room - 1).replace(/\W*\s\S*$/, "")}…`;
+    return terminal.isPiped || text.length <= room ? text : `${text.slice(0, room - 1).replace(/\W*\s\S*$/, "")}…`;
   };
   terminal.print(alignRows(rows.map(({ name, summary }) => [terminal.paint.bold(name), shortened(summary)])).join("\n"));
 }

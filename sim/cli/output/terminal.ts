@@ -16,6 +16,8 @@ export interface Terminal {
   readonly sayPaint: Paint;
   /** How wide a report may be: the terminal's width, between 40 and 100 columns; 80 when the output is piped. */
   readonly columns: number;
+  /** True if standard output is a pipe or a file. */
+  readonly isPiped: boolean;
   /** True where a person sits in front of standard error. */
   readonly isWatched: boolean;
 }
@@ -80,6 +82,7 @@ export function openTerminal(noColor: boolean, reservesOutput = false): Terminal
     paint: paintFor(process.stdout.isTTY === true, process.env, noColor),
     sayPaint: paintFor(isWatched, process.env, noColor),
     columns: Math.min(100, Math.max(40, process.stdout.columns || 80)),
+    isPiped: process.stdout.isTTY !== true,
     isWatched,
   };
 }

@@ -11,18 +11,60 @@ import {
   type ScenarioEntry,
   type Setting,
 } from "./entry.ts";
+import { namesIn, sections } from "./protocol-sections.ts";
 
 type Style = Pick<Terminal, "columns" | "paint">;
 
 /** A fault can appear in dozens of scenarios. */
 const MOST_EXAMPLES = 5;
+/** A protocol's reference is summarized if it has more lines than this. */
+const SCREEN_LINES = 40;
+/** The width of the labels in a summary, and of the count that ends a row. */
+const LABEL_COLUMNS = 14;
+const COUNT_COLUMNS = 28;
+
+const joined = (blocks: readonly string[]): string => blocks.filter((block) => block !== "").join("\n\n");
 
 export function formatEntry(entry: Entry, style: Style): string {
-  const { columns, paint } = style;
+  return joined([headingOf(entry, style), ...bodyOf(entry, style)]);
+}
+
+/** About one screen. `name` is the protocol's name on the command line, which for a module is its path. */
+export function formatSummary(entry: ProtocolEntry, name: string, style: Style): string {
+  const full = formatEntry(entry, style);
+  if (full.split("\n").length <= SCREEN_LINES) return full;
+  const room = 2 * (style.columns - LABEL_COLUMNS) - COUNT_COLUMNS;
+  const rows = sections.map((title) => {
+    const names = title === "guarantees" ? pairs(entry.guarantees) : namesIn(entry, title);
+    return [title, title === "guarantees" ? names : firstNames(names, room)];
+  });
+  const [option] = entry.options;
+  const more = [
+    ...(option === undefined ? [] : [{ name: option.name, summary: "one item" }]),
+    { name: sections.find((title) => title !== "roles" && namesIn(entry, title).length > 0) ?? "roles", summary: "one section" },
+    { name: "--long", summary: "everything" },
+  ].map((row) => ({ ...row, name: `splitbrain describe ${name} ${row.name}` }));
+  return joined([
+    headingOf(entry, style),
+    protocolFacts(entry, style),
+    `${style.paint.bold("Sections")}\n${facts(Object.fromEntries(rows), style)}`,
+    section("Details", more, style),
+  ]);
+}
+
+/** The sections alone, for an entry that `selectTopic` has reduced. */
+export const formatSections = (entry: ProtocolEntry, style: Style): string => joined(protocolSections(entry, style));
+
+/** As many names as fit, and the number of the others. */
+function firstNames(names: readonly string[], room: number): string {
+  const count = names.findIndex((_, index) => index > 0 && names.slice(0, index + 1).join(", ").length > room);
+  return count === -1 ? names.join(", ") : `${names.slice(0, count).join(", ")} and ${names.length - count} more`;
+}
+
+function headingOf(entry: Entry, { columns, paint }: Style): string {
   const kind = entry.kind === "system" ? "real system" : entry.kind === "key" ? "scenario key" : entry.kind;
   const summary = entry.kind === "scenario" ? entry.title : sentence(entry.summary);
-  const heading = `${paint.bold(entry.name)} ${paint.dim(`(${kind})`)}\n${paragraph(summary, columns, "  ")}`;
-  return [heading, ...bodyOf(entry, style)].filter((block) => block !== "").join("\n\n");
+  return `${paint.bold(entry.name)} ${paint.dim(`(${kind})`)}\n${paragraph(summary, columns, "  ")}`;
 }
 
 /** One row per entry, for a name that matches too many to print in full. */
@@ -40,7 +82,7 @@ export function formatIndex(entries: readonly Entry[], style: Style): string {
 function bodyOf(entry: Entry, style: Style): string[] {
   switch (entry.kind) {
     case "protocol":
-      return protocolBody(entry, style);
+      return [protocolFacts(entry, style), ...protocolSections(entry, style)];
     case "fault":
       return faultBody(entry, style);
     case "scenario":
@@ -81,14 +123,17 @@ function bodyOf(entry: Entry, style: Style): string[] {
   }
 }
 
-function protocolBody(entry: ProtocolEntry, style: Style): string[] {
-  const { resembles, operations, model, guarantees, metrics, page } = entry;
+function protocolFacts({ resembles, operations, model, page }: ProtocolEntry, style: Style): string {
+  return facts({ Resembles: resembles, Operations: operations, Model: model, Manual: page }, style);
+}
+
+function protocolSections(entry: ProtocolEntry, style: Style): string[] {
+  const { guarantees, metrics } = entry;
   const withStatistics = metrics.map(({ name, summary, statistics }) => ({
     name,
     summary: `${sentence(summary)} (${statistics.map((statistic) => `.${statistic}`).join(", ")})`,
   }));
   return [
-    facts({ Resembles: resembles, Operations: operations, Model: model, Manual: page }, style),
     section("Roles", entry.roles, style),
     settingSection("Options", entry.options, style),
     aliasSection(entry.aliases, style),

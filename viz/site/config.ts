@@ -1,0 +1,64 @@
+/** The VitePress configuration. */
+import { slug } from "github-slugger";
+import type { DefaultTheme, MarkdownOptions, UserConfig } from "vitepress";
+import { addressOf } from "../model/navigation/origin.ts";
+import { githubMarkdown } from "./markdown.ts";
+import { linkFrom, PLAYGROUND } from "./paths.ts";
+import { playgroundLinks } from "./playground.node.ts";
+import type { SidebarGroup } from "./sidebar.ts";
+
+export interface SiteSettings {
+  readonly sidebar: SidebarGroup[];
+  readonly scenarios: readonly string[];
+  /** The paths of all staged files. */
+  readonly staged: readonly string[];
+}
+
+/** The viewer's key, so that the manual and the playground share one choice of theme. */
+const THEME_KEY = "splitbrain.theme";
+
+export function siteConfig(settings: SiteSettings): UserConfig<DefaultTheme.Config> {
+  return {
+    title: "Splitbrain",
+    description: "A deterministic simulator for distributed systems",
+    base: "./",
+    appearance: { storageKey: THEME_KEY },
+    // VitePress does not check anchors, so links.node.ts checks all links instead.
+    ignoreDeadLinks: true,
+    markdown: markdownOptions(settings),
+    themeConfig: {
+      logo: { src: "/logo.svg", alt: "" },
+      // With a target, the browser loads the page itself instead of VitePress's router.
+      nav: [{ text: "Playground", link: `/${PLAYGROUND}${addressOf({ type: "list" })}`, target: "_self" }],
+      sidebar: settings.sidebar,
+      outline: [2, 3],
+      search: {
+        provider: "local",
+        options: { detailedView: true, miniSearch: { searchOptions: { combineWith: "AND" } } },
+      },
+    },
+    transformHead: ({ page }) => [["link", { rel: "icon", href: linkFrom(page, "logo.svg") }]],
+    // The script that sets the theme before the first paint ignores `storageKey`.
+    transformHtml: (html) => html.replace("vitepress-theme-appearance", THEME_KEY),
+    vite: { logLevel: "warn", build: { chunkSizeWarningLimit: 2000, license: { fileName: "THIRD-PARTY-NOTICES" } } },
+  };
+}
+
+export function markdownOptions({ scenarios, staged }: Omit<SiteSettings, "sidebar">): MarkdownOptions {
+  return {
+    anchor: { slugify: (heading) => slug(heading) },
+    // GitHub has none of these extensions, and they would consume text such as `{ at: 3s }`.
+    attrs: false,
+    component: false,
+    container: false,
+    eagerFrontmatterInterpolation: false,
+    emoji: false,
+    include: false,
+    snippet: false,
+    toc: false,
+    config(md) {
+      githubMarkdown(md, new Set(staged));
+      playgroundLinks(md, new Set(scenarios));
+    },
+  };
+}

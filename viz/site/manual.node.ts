@@ -1,0 +1,69 @@
+/** Reads the manual from the repository, together with the pictures and source files that it links to. */
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { join, posix } from "node:path";
+import { folderPage, isPicture, stagedPath } from "./paths.ts";
+import { linkedPaths, type Pages } from "./sidebar.ts";
+
+export interface Manual {
+  readonly pages: Pages;
+  /** The input of VitePress, by staged path. */
+  readonly files: ReadonlyMap<string, string | Uint8Array>;
+  /** The names of the bundled scenarios, such as `raft/steady`. */
+  readonly scenarios: readonly string[];
+}
+
+const FOLDERS = ["sim", "protocols", "scenarios", "viz", "test"];
+const HIGHLIGHTED = /\.(ts|js|json|yaml|yml|sql|sh|c)$/;
+
+export function readManual(root: string): Manual {
+  const top = namesIn(root, "").filter((name) => !name.endsWith("/") || FOLDERS.includes(name.slice(0, -1)));
+  const all = top.flatMap((name) => filesAt(root, name));
+  const pages = new Map(all.filter((path) => path.endsWith(".md")).map((path) => [path, textOf(root, path)]));
+  const files = new Map<string, string | Uint8Array>([...pages].map(([path, text]) => [stagedPath(path), text]));
+  const scenarios = all.flatMap((path) => /^scenarios\/(.*)\.yaml$/.exec(path)?.[1] ?? []);
+
+  for (const path of new Set([...pages].flatMap(([page, text]) => linkedPaths(page, text)))) {
+    const stat = statSync(join(root, path), { throwIfNoEntry: false });
+    if (stat === undefined || path.endsWith(".md")) continue;
+    if (isPicture(path)) files.set(path, readFileSync(join(root, path)));
+    const staged = stat.isDirectory() ? folderPage(path) : stagedPath(path);
+    if (files.has(staged)) continue;
+    const body = stat.isDirectory() ? folderBody(root, path, scenarios) : fileBody(root, path, scenarios);
+    files.set(staged, `---\nsearch: false\n---\n\n# \`${path}\`\n\n${body}\n`);
+  }
+  return { pages, files, scenarios };
+}
+
+/** Folders end in a slash. */
+function namesIn(root: string, folder: string): string[] {
+  return readdirSync(join(root, folder), { withFileTypes: true })
+    .filter(({ name }) => !name.startsWith(".") && name !== "node_modules")
+    .map((entry) => posix.join(folder, entry.name) + (entry.isDirectory() ? "/" : ""))
+    .toSorted();
+}
+
+function filesAt(root: string, path: string): string[] {
+  return path.endsWith("/") ? namesIn(root, path).flatMap((name) => filesAt(root, name)) : [path];
+}
+
+function textOf(root: string, path: string): string {
+  return new TextDecoder().decode(readFileSync(join(root, path))).replace(/\r\n?/g, "\n");
+}
+
+const scenarioAt = (path: string, scenarios: readonly string[]): string | undefined =>
+  scenarios.find((name) => path === `scenarios/${name}.yaml`);
+
+function folderBody(root: string, folder: string, scenarios: readonly string[]): string {
+  return namesIn(root, folder)
+    .map((path) => `- \`${scenarioAt(path, scenarios) ?? path}\``)
+    .join("\n");
+}
+
+function fileBody(root: string, path: string, scenarios: readonly string[]): string {
+  if (isPicture(path)) return `![${path}](./${posix.basename(path)})`;
+  const text = textOf(root, path).trimEnd();
+  const fence = "`".repeat(Math.max(2, ...(text.match(/`+/g) ?? []).map((run) => run.length)) + 1);
+  const scenario = scenarioAt(path, scenarios);
+  const run = scenario === undefined ? "" : `\`\`\`sh\nsplitbrain run ${scenario}\n\`\`\`\n\n`;
+  return `${run}${fence}${HIGHLIGHTED.exec(path)?.[1] ?? "text"}\n${text}\n${fence}`;
+}

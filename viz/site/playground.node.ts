@@ -1,0 +1,72 @@
+/** Links the scenarios that a page mentions to the playground. */
+import { deflateRawSync } from "node:zlib";
+import type { MarkdownEnv, MarkdownRenderer } from "vitepress";
+import { addressOf, type Wanted } from "../model/navigation/origin.ts";
+import type { Token } from "./markdown.ts";
+import { linkFrom, PLAYGROUND } from "./paths.ts";
+
+interface Offer {
+  readonly wanted: Wanted;
+  /** As HTML. */
+  readonly label: string;
+}
+
+/** Flags that change the run and that an address cannot express. */
+const CHANGING_FLAGS = /--(?:set|mutant|protocol|host)\b/;
+const FILE_NAME = /\.\/|\w\.(?:[cm]?[jt]s|ya?ml|json|csv|sql)\b/;
+
+export function playgroundLinks(md: MarkdownRenderer, scenarios: ReadonlySet<string>): void {
+  md.core.ruler.push("playground", (state) => {
+    const html = (type: string, content: string): Token => Object.assign(new state.Token(type, "", 0), { content });
+    const open = (wanted: Wanted): string => {
+      const href = linkFrom((state.env as MarkdownEnv).relativePath, PLAYGROUND + addressOf(wanted));
+      return `<a href="${md.utils.escapeHtml(href)}" target="_self" title="Run this scenario in your browser">`;
+    };
+    const linkNames = (tokens: readonly Token[]): Token[] =>
+      tokens.flatMap((token, index) => {
+        if (token.type !== "code_inline" || !scenarios.has(token.content)) return [token];
+        if (tokens.slice(0, index).findLast(({ tag }) => tag === "a")?.type === "link_open") return [token];
+        const wanted: Wanted = { type: "bundled", id: token.content, seed: undefined };
+        return [html("html_inline", open(wanted)), token, html("html_inline", "</a>")];
+      });
+
+    state.tokens = state.tokens.flatMap((token, index, all) => {
+      if (token.children !== null && all[index - 1]?.type !== "heading_open") token.children = linkNames(token.children);
+      const links = offersOf(token, scenarios).map(({ wanted, label }) => `${open(wanted)}${label}</a>`);
+      if (links.length === 0) return [token];
+      return [token, html("html_block", `<p class="playground-links">${links.join(" ")}</p>\n`)];
+    });
+  });
+}
+
+function offersOf({ type, info, content }: Token, scenarios: ReadonlySet<string>): Offer[] {
+  if (type !== "fence") return [];
+  if (info === "yaml") return scenarioOffer(content);
+  if (info !== "sh" && info !== "console") return [];
+  const commands = content.replaceAll("\\\n", " ").match(/\bsplitbrain .*/g) ?? [];
+  const offers = commands.flatMap((command) => commandOffers(command.replace(/ #.*/, ""), scenarios));
+  return offers.filter(({ wanted }, index) => {
+    return index === offers.findIndex((other) => addressOf(other.wanted) === addressOf(wanted));
+  });
+}
+
+function commandOffers(command: string, scenarios: ReadonlySet<string>): Offer[] {
+  const seed = /--seed[ =](\d+)(?!\S)/.exec(command)?.[1];
+  const flag = CHANGING_FLAGS.exec(command)?.[0];
+  const notes = (seed === undefined ? "" : `, seed ${seed}`) + (flag === undefined ? "" : `, without ${flag}`);
+  const names = command.split(/\s+/).map((word) => word.replace(/^scenarios\/(.*)\.yaml$/, "$1"));
+  return names
+    .filter((name) => scenarios.has(name))
+    .map((id) => ({
+      wanted: { type: "bundled", id, seed: seed === undefined ? undefined : Number(seed) },
+      label: `Run <code>${id}</code> in the playground${notes}`,
+    }));
+}
+
+/** A complete scenario travels in the link, unless it needs other files. */
+function scenarioOffer(source: string): Offer[] {
+  const isComplete = /^version: /m.test(source) && /^protocol: [\w-]+\s*(#|$)/m.test(source);
+  if (!isComplete || FILE_NAME.test(source.replace(/(^|\s)#.*/g, ""))) return [];
+  const packed = deflateRawSync(`# ${/^name: (.*)/m.exec(source)?.[1] ?? "scenario"}\n${source}`).toString("base64url");
+  return [{ wanted: { type: "scenario", packed, seed: undefined }, label: "Run this scenario in the playground" }];
+}

@@ -1,0 +1,52 @@
+/** Builds the static site: VitePress renders the manual, and the built viewer becomes the playground. */
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { build } from "vitepress";
+import { brokenLinks } from "./links.node.ts";
+import { readManual, type Manual } from "./manual.node.ts";
+import { PLAYGROUND } from "./paths.ts";
+import { sidebarOf } from "./sidebar.ts";
+
+/** Returns the errors. An earlier site in `out` is replaced only if there are none. */
+export async function buildSite(root: string, source: string, out: string): Promise<string[]> {
+  if (existsSync(out) && readdirSync(out).length > 0 && !existsSync(join(out, PLAYGROUND)))
+    return [`${out} already exists and is not a built site`];
+  if (!existsSync(join(root, ".dist/viewer"))) return ["the viewer is not built; use `npm run site`"];
+  // Inside the checkout, because the rendered pages import Vue from its node_modules.
+  const work = mkdtempSync(join(root, ".dist/.site-"));
+  const built = join(work, ".built");
+  try {
+    stage(root, readManual(source), work);
+    await build(work, { outDir: built });
+    addPlayground(root, built);
+    const broken = brokenLinks(built);
+    if (broken.length > 0) return broken;
+    rmSync(out, { recursive: true, force: true });
+    cpSync(built, out, { recursive: true });
+    return [];
+  } finally {
+    rmSync(work, { recursive: true, force: true });
+  }
+}
+
+/** Writes a VitePress project, so that its temporary files stay out of the source folders. */
+function stage(root: string, { pages, files, scenarios }: Manual, work: string): void {
+  const here = (name: string): string => JSON.stringify(join(root, "viz/site", name));
+  const settings = JSON.stringify({ sidebar: sidebarOf(pages), scenarios, staged: [...files.keys()] });
+  const project = {
+    ".vitepress/config.ts": `import { siteConfig } from ${here("config.ts")};\nexport default siteConfig(${settings});`,
+    ".vitepress/theme/index.js": `export { default } from "vitepress/theme-without-fonts";\nimport ${here("theme.css")};`,
+    "public/logo.svg": readFileSync(join(root, "viz/site/logo.svg")),
+  };
+  for (const [path, content] of [...files, ...Object.entries(project)]) {
+    mkdirSync(dirname(join(work, path)), { recursive: true });
+    writeFileSync(join(work, path), content);
+  }
+}
+
+/** Only this copy of the viewer has a manual next to it, so only this copy gets the link (see `manualLink`). */
+function addPlayground(root: string, site: string): void {
+  const page = join(site, PLAYGROUND);
+  cpSync(join(root, ".dist/viewer"), dirname(page), { recursive: true });
+  writeFileSync(page, readFileSync(page, "utf8").replace("</head>", '<link rel="help" href="../index.html" /></head>'));
+}
