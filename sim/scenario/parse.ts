@@ -27,7 +27,7 @@ import { checkKnownOperations } from "./workload/known-operations.ts";
 import { applyOption, applyOverrides } from "./reading/overrides.ts";
 import { checkLimits } from "./cluster/limits.ts";
 import { checkSchedule, scheduleOf } from "./cluster/schedule.ts";
-import { checkClogs } from "./cluster/clogs.ts";
+import { checkFaultMessages } from "./cluster/fault-messages.ts";
 import { checkTiming, pinOf } from "./cluster/timing.ts";
 import { luckOf } from "./cluster/luck.ts";
 import { checkMessages, checkNetwork, knownZones, networkConfig, placesOf } from "./cluster/network.ts";
@@ -213,7 +213,7 @@ function checkWhole(file: ScenarioFile, protocol: AnyProtocol | undefined, reade
   checkOptions(file, protocol, reader, bundled.some((one) => one === protocol || (one.instances !== undefined && one.boot === protocol.boot)));
   checkUpgrades(file, protocol, reader);
   checkMessages(file, protocol, reader);
-  checkClogs(file, protocol, reader);
+  checkFaultMessages(file, protocol, reader);
   checkWorkload(file, protocol, reader);
   checkTiming(file, protocol, clients, reader);
   checkSchedule(file, protocol, clients, reader);

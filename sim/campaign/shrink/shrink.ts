@@ -14,6 +14,7 @@ import type { Registry } from "../jobs/run-job.ts";
 import { calmText } from "../hunt/least-nodes.ts";
 import { scenarioFrom } from "./candidate.ts";
 import { calmWorld, fewerSettings, lowestOptions } from "./calm.ts";
+import { foldedHeals, narrowerClogs } from "./clogs.ts";
 import { asScript, earlierEnd, fewerClients, fewerFaults, fewerNodes, fewerOperations, fewerSteps, lastOperations, lighterLoad, onlyWhatFails, plainerOperations, plainerRoles } from "./cut.ts";
 import { faultsOf, pinsOf, readData, scriptOf, without, withPins, writeData, type Fields, type ScenarioData } from "./data.ts";
 import { described } from "./describe.ts";
@@ -72,7 +73,7 @@ const reseeding: readonly Pass[] = [lowestOptions, lighterLoad, earlierEnd, calm
 /** Cuts that keep the timing of what is left. */
 const pinned: readonly Pass[] = [pinAll, likelyOperations, earlierEnd, fewerPinnedFaults, fewerOperations, earlierEnd, fewerPinnedFaults];
 const then: readonly Pass[] = [
-  fewerFaults, earlierEnd, calmWorld, asScript, lastOperations, fewerOperations, earlierEnd, plainerRoles, fewerNodes, singleStrikes, explicitFaults, plainerWaits, plainerKinds, fewerVictims, shorterFaults, fewerSettings,
+  fewerFaults, earlierEnd, calmWorld, asScript, lastOperations, fewerOperations, earlierEnd, plainerRoles, fewerNodes, singleStrikes, explicitFaults, plainerWaits, plainerKinds, fewerVictims, narrowerClogs, shorterFaults, fewerSettings,
   fewerClients, plainerOperations, fewerSteps, oneEarlyFault, shorterPauses, rounderTimes, earlierEnd, inOrder, plainerLists, withoutPins, neededPins,
 ];
 /** When it is as small as it gets: what is left disturbs no more than it must. */
@@ -131,7 +132,7 @@ async function runPasses(bench: Bench): Promise<void> {
     await run(pinned, shares[0], 0);
     await run([withoutPins, fewerPins], shares[1]);
   };
-  await run([onlyWhatFails], 1);
+  await run([onlyWhatFails, foldedHeals], 1);
   await pinAndCut([0.45, 0.75]);
   // Passes can undo each other, so a round that removes nothing is followed by at most one more.
   for (let idle = 0, before: ScenarioData | undefined; idle < 2 && search.data !== before; ) {

@@ -4,6 +4,7 @@ import type { AnyProtocol, Shape } from "../../protocol.ts";
 import { ACKNOWLEDGEMENT } from "../../world/clients/operation.ts";
 import { shapeOfCommand } from "../../world/faults/command.ts";
 import { faults } from "../../world/faults/index.ts";
+import { MESSAGE_TRIGGER } from "../../world/faults/message-triggers.ts";
 import type { FaultKind, FileShape } from "../reading/shape.ts";
 import { serviceFaults } from "../random/kinds.ts";
 import { loaderOf } from "../services/config.ts";
@@ -40,7 +41,7 @@ export function faultItem(protocol: AnyProtocol | undefined): FileShape {
       at: { type: "durationRange", summary: "The start time. A range gives a random time." },
       every: { type: "durationRange", min: 1, summary: "Repeats the fault with this interval between starts. A range is sampled for each repetition." },
       between: { type: "window", summary: "Restricts a fault with `every` or `when` to this time window. Default: the whole run." },
-      when: { type: "event", ...(events === undefined ? {} : { of: events }), summary: "Starts the fault when the protocol emits this event. `acknowledgement` occurs in every protocol, whenever a client completes an update." },
+      when: { type: "event", ...(events === undefined ? {} : { of: events, others: MESSAGE_TRIGGER }), summary: "Starts the fault when the protocol emits this event. `acknowledgement` occurs in every protocol, whenever a client completes an update. `sent(Vote)` and `received(Vote)` occur when a message of that type leaves or reaches a node." },
       nth: { type: "integer", min: 1, summary: "With `when`, which occurrence of the event triggers the fault. Default: 1." },
       after: { type: "durationRange", summary: "With `when`, the delay after the event. Default: none." },
       for: { type: "durationRange", min: 1, summary: "How long the fault lasts. Default: until a `heal` or the end of the run; `restart` and `upgrade` bring the node back at once." },

@@ -102,7 +102,7 @@ const converters: Converters = {
   protocol: ({ names }) => ({ anyOf: [{ enum: names }, { type: "string", pattern: "[/\\\\]|\\.[cm]?[jt]s$" }] }),
   model: ({ names }) => ({ anyOf: [{ enum: names }, { type: "string", pattern: "[/\\\\]|\\.[cm]?[jt]s$|^semaphore\\([1-9]\\d{0,5}\\)$" }] }),
   mutant: ({ of }) => (of.length === 0 ? { not: {} } : { enum: of }),
-  event: ({ of }) => (of === undefined ? { type: "string" } : { enum: of }),
+  event: ({ of, others }) => (of === undefined ? { type: "string" } : others === undefined ? { enum: of } : { anyOf: [{ enum: of }, { type: "string", pattern: others.source }] }),
   keyDistribution: () => ({ type: "string", pattern: `^\\s*((uniform|sequential)(\\s*\\(\\s*\\))?|zipf\\s*\\(\\s*${NUMBER}\\s*\\)|hotspot\\s*\\(\\s*${SHARE}[\\s,]+${SHARE}\\s*\\))\\s*$` }),
   weights: ({ of }) => weights(of),
   comparison: ({ unit }) => ({ type: "string", pattern: `^\\s*(<=|>=|==|!=|<|>)\\s*${comparands[unit]}\\s*$` }),

@@ -84,7 +84,7 @@ type OwnShape = { readonly summary?: string } & (
   /** `{ read: 50, write: 50 }`, held in the file's order; of these operations, where they are known. */
   | { readonly type: "weights"; readonly of?: readonly string[] }
   /** A protocol's event, by name; of these, where they are known. `noun`: what messages call it. */
-  | { readonly type: "event"; readonly of?: readonly string[]; readonly noun?: string }
+  | { readonly type: "event"; readonly of?: readonly string[]; readonly others?: RegExp; readonly noun?: string }
   /** `">= 95%"` */
   | { readonly type: "comparison"; readonly unit: MetricUnit }
   /** `1Gbps`, `10MiB/s`, held in bytes a second. */

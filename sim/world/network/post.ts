@@ -1,5 +1,6 @@
 import type { Transport } from "../../runtime/requests/requester.ts";
 import type { TraceEvent } from "../../trace/event.ts";
+import { messageTriggersOf, type MessageTriggers } from "../faults/message-triggers.ts";
 import type { Link } from "./link.ts";
 import { contentsOf, corruptedBody, type Flight } from "./message.ts";
 import type { Network } from "./network.ts";
@@ -10,6 +11,7 @@ export type PostWorld = Pick<
   World,
   | "cancel"
   | "clogs"
+  | "config"
   | "connections"
   | "isUp"
   | "network"
@@ -18,6 +20,7 @@ export type PostWorld = Pick<
   | "recorder"
   | "requesterAt"
   | "schedule"
+  | "schedules"
   | "streams"
 >;
 
@@ -33,12 +36,14 @@ export class Post {
   readonly #world: PostWorld;
   readonly #network: Network;
   readonly #recorder: Recorder;
+  readonly #triggers: MessageTriggers | undefined;
   #nextMessage = 0;
 
   constructor(world: PostWorld) {
     this.#world = world;
     this.#network = world.network;
     this.#recorder = world.recorder;
+    this.#triggers = messageTriggersOf(world.config.faults);
   }
 
   /** For an endpoint that is not a process: a plain client, or the operator. */
@@ -69,6 +74,7 @@ export class Post {
       this.#world.schedule(0, flight);
       return sentBy;
     }
+    if (this.#triggers !== undefined) this.#trigger(this.#triggers.sent.get(name), flight, from.index);
     const link = this.#network.link(from.index, to);
     const freely = this.#network.passFreely(link, name);
     if (freely >= 0) this.#world.schedule(freely, flight);
@@ -148,12 +154,18 @@ export class Post {
     if (!receiver.isUp && receiver.refuses(flight)) return;
     if (!receiver.isUp || !receiver.hears(flight)) return this.drop(flight, "down", -1);
     receiver.deliver(flight);
+    if (this.#triggers !== undefined && flight.from !== flight.to) this.#trigger(this.#triggers.received.get(flight.name), flight, flight.to);
+  }
+
+  #trigger(event: string | undefined, flight: Flight, emitter: number): void {
+    if (event !== undefined) this.#world.schedules.onEmit(event, flight.sentBy, emitter);
   }
 
   /** To a client that is no program, or to the operator. */
   #deliverReply(flight: Flight): void {
     const event = this.#recordPassing("deliver", flight, flight.sentBy, -1, "", -1);
     if (flight.body.type === "reply") this.#world.requesterAt(flight.to).onReply(flight, flight.body.reply, event);
+    this.#trigger(this.#triggers?.received.get(flight.name), flight, flight.to);
   }
 
   // Records

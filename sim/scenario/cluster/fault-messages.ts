@@ -1,0 +1,39 @@
+/** Checks the message types that faults hold or wait for. */
+import type { AnyProtocol } from "../../protocol.ts";
+import { acceptsAnyMessage } from "../../runtime/any-message.ts";
+import { isProgram } from "../../runtime/program.ts";
+import { MESSAGE_TRIGGER } from "../../world/faults/message-triggers.ts";
+import type { ScenarioFile } from "../file.ts";
+import { messageNames } from "../format/machine.ts";
+import { didYouMean, oneOf } from "../reading/diagnostics.ts";
+import type { Reader } from "../reading/reader.ts";
+import { quote } from "../values/quantities.ts";
+
+/** The names under which a protocol's messages, requests and replies travel. Undefined if a guest's code chooses them. */
+export function messageNamesOf(protocol: AnyProtocol): string[] | undefined {
+  if (acceptsAnyMessage(protocol)) return undefined;
+  const ofClients = isProgram(protocol.client) ? Object.keys(protocol.client.onMessage ?? {}) : [];
+  return [...new Set([...messageNames(protocol), ...Object.keys(protocol.onCommand ?? {}), ...ofClients, "reply"])];
+}
+
+/** With a misspelt type the fault would do nothing, and the run would pass without it. */
+export function checkFaultMessages({ faults = [] }: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {
+  let known: readonly string[] | undefined;
+  const check = (message: string | undefined, path: string): void => {
+    if (message === undefined) return;
+    known ??= messageNamesOf(protocol);
+    if (known === undefined || known.includes(message)) return;
+    reader.report(
+      reader.spotOf(path),
+      `the protocol ${protocol.name} has no message ${quote(message)}${didYouMean(message, known)}`,
+      `its messages are ${oneOf(known, "and")}`,
+    );
+  };
+  for (const [position, item] of faults.entries()) {
+    const when = item?.common["when"];
+    if (typeof when === "string" && !Object.hasOwn(protocol.events ?? {}, when))
+      check(MESSAGE_TRIGGER.exec(when)?.[2], `faults.${position}.when`);
+    if (item?.kind === "clog" && item.isCommand !== true)
+      check((item.params.value as { message?: string } | undefined)?.message, `faults.${position}.clog.message`);
+  }
+}
