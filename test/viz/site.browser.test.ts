@@ -1,11 +1,10 @@
 /** `npm run site`. The nightly builds the whole manual; otherwise two real pages and one of awkward text stand for it. */
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import type { Server } from "node:http";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import express from "express";
+import { dirname, extname, join } from "node:path";
 import { afterAll, expect } from "vitest";
 import { isNightly } from "../cases.ts";
 import { read, ROOT } from "../house/source.ts";
@@ -13,6 +12,12 @@ import { linksOf, pages } from "../readme/pages.ts";
 import { browserTest } from "./browser.ts";
 
 const SCENARIO = "work-queue/sqs-visibility-timeout";
+const TYPES: Record<string, string> = {
+  ".html": "text/html",
+  ".js": "text/javascript",
+  ".css": "text/css",
+  ".svg": "image/svg+xml",
+};
 const folder = mkdtempSync(join(tmpdir(), "splitbrain-site-"));
 const servers: Server[] = [];
 afterAll(() => {
@@ -43,7 +48,13 @@ function writeManual(source: string): void {
   const complete = isNightly ? pages : ["scenarios/guides/sqs.md", "protocols/work-queue/README.md"];
   const linked = complete.flatMap(linksOf).map(({ path }) => path);
   for (const path of ["README.md", `scenarios/${SCENARIO}.yaml`, "viz/picture", ...linked]) {
-    if (path.endsWith(".md")) write(path, read(path).match(/^#+ .*/gm)?.join("\n") ?? "");
+    if (path.endsWith(".md"))
+      write(
+        path,
+        read(path)
+          .match(/^#+ .*/gm)
+          ?.join("\n") ?? "",
+      );
     else cpSync(join(ROOT, path), join(source, path), { recursive: true });
   }
   for (const page of complete) write(page, read(page));
@@ -57,7 +68,12 @@ async function serveSite(): Promise<[string, string]> {
   const args = [join(ROOT, "viz/site/build.mjs"), "--source", source, "--out", site];
   const { status, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
   expect(status, stderr).toBe(0);
-  const server = express().use(["/docs", "/team/tools/v2"], express.static(site)).listen(0, "127.0.0.1");
+  const server = createServer((request, response) => {
+    const path = /^\/(?:docs|team\/tools\/v2)(\/[^?]*)/.exec(request.url ?? "")?.[1] ?? "missing";
+    const file = join(site, path.replace(/\/$/, "/index.html"));
+    if (!existsSync(file)) response.writeHead(404).end();
+    else response.writeHead(200, { "content-type": TYPES[extname(file)] ?? "text/plain" }).end(readFileSync(file));
+  }).listen(0, "127.0.0.1");
   servers.push(server);
   await new Promise((resolve) => server.once("listening", resolve));
   const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -73,10 +89,15 @@ browserTest("a search leads to a guide whose scenario runs in the playground, un
   await page.getByRole("button", { name: "Search" }).click();
   await page.getByRole("searchbox").fill("visibility timeout");
   await page.locator('.VPLocalSearchBox a[href*="guides/sqs"]').first().click();
-  await page.getByRole("link", { name: `Run ${SCENARIO} in the playground`, exact: true }).click();
+  await page
+    .getByRole("link", { name: `Run ${SCENARIO} in the playground`, exact: true })
+    .first()
+    .click();
   await expect.poll(() => page.locator(".run-facts").textContent()).toMatch(/^work-queue.*\d events/);
   expect(page.url()).toContain(`${first}playground/index.html?scenario=${SCENARIO}`);
-  expect(await page.getByRole("link", { name: "Manual" }).evaluate((a: HTMLAnchorElement) => a.href)).toBe(`${first}index.html`);
+  expect(await page.getByRole("link", { name: "Manual" }).evaluate((a: HTMLAnchorElement) => a.href)).toBe(
+    `${first}index.html`,
+  );
 
   await page.getByTitle("Run a scenario in the browser").click();
   await page.getByRole("button", { name: "New scenario" }).click();
@@ -87,7 +108,8 @@ browserTest("a search leads to a guide whose scenario runs in the playground, un
   expect(await page.locator(".vp-doc p").first().textContent()).toBe(
     "Replace <name> in {{ $labels.x }} and {{ $value }} { at: 3s }",
   );
-  const picture = () => page.locator(".vp-doc img:visible").evaluate((img: HTMLImageElement) => img.naturalWidth > 0 && img.src);
+  const picture = () =>
+    page.locator(".vp-doc img:visible").evaluate((img: HTMLImageElement) => img.naturalWidth > 0 && img.src);
   await expect.poll(picture).toContain("replay-light");
   await page.getByRole("switch").first().click();
   await expect.poll(picture).toContain("replay-dark");

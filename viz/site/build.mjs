@@ -10,7 +10,9 @@ import { parseArgs } from "node:util";
 import { runnerImport } from "vite";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
-const { values } = parseArgs({ options: { out: { type: "string", default: ".site" }, source: { type: "string", default: root } } });
+const { values } = parseArgs({
+  options: { out: { type: "string", default: ".site" }, source: { type: "string", default: root } },
+});
 const { module } = await runnerImport(resolve(root, "viz/site/site.node.ts"));
 
 const { buildSite } = /** @type {typeof import("./site.node.ts")} */ (module);

@@ -3,12 +3,14 @@ import { slug } from "github-slugger";
 import type { DefaultTheme, MarkdownOptions, UserConfig } from "vitepress";
 import { addressOf } from "../model/navigation/origin.ts";
 import { githubMarkdown } from "./markdown.ts";
-import { linkFrom, PLAYGROUND } from "./paths.ts";
+import { PLAYGROUND } from "./paths.ts";
 import { playgroundLinks } from "./playground.node.ts";
 import type { SidebarGroup } from "./sidebar.ts";
 
 export interface SiteSettings {
   readonly sidebar: SidebarGroup[];
+  /** A `data:` URL. */
+  readonly icon: string;
   readonly scenarios: readonly string[];
   /** The paths of all staged files. */
   readonly staged: readonly string[];
@@ -37,14 +39,15 @@ export function siteConfig(settings: SiteSettings): UserConfig<DefaultTheme.Conf
         options: { detailedView: true, miniSearch: { searchOptions: { combineWith: "AND" } } },
       },
     },
-    transformHead: ({ page }) => [["link", { rel: "icon", href: linkFrom(page, "logo.svg") }]],
+    // Inline, because the browser resolves a relative address again after each change of page.
+    head: [["link", { rel: "icon", href: settings.icon }]],
     // The script that sets the theme before the first paint ignores `storageKey`.
     transformHtml: (html) => html.replace("vitepress-theme-appearance", THEME_KEY),
     vite: { logLevel: "warn", build: { chunkSizeWarningLimit: 2000, license: { fileName: "THIRD-PARTY-NOTICES" } } },
   };
 }
 
-export function markdownOptions({ scenarios, staged }: Omit<SiteSettings, "sidebar">): MarkdownOptions {
+function markdownOptions({ scenarios, staged }: SiteSettings): MarkdownOptions {
   return {
     anchor: { slugify: (heading) => slug(heading) },
     // GitHub has none of these extensions, and they would consume text such as `{ at: 3s }`.

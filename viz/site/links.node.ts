@@ -7,13 +7,16 @@ const REFERENCE = /<(a|link|img|script)\b[^>]*?\s(?:href|src)="([^"]*)"/g;
 
 /** One message for each broken link. */
 export function brokenLinks(site: string): string[] {
-  const files = new Set(readdirSync(site, { recursive: true, encoding: "utf8" }).map((name) => name.replaceAll(sep, "/")));
+  const files = new Set(
+    readdirSync(site, { recursive: true, encoding: "utf8" }).map((name) => name.replaceAll(sep, "/")),
+  );
   const pages = new Map(
     [...files].filter((path) => path.endsWith(".html")).map((path) => [path, readFileSync(join(site, path), "utf8")]),
   );
 
   function problemOf(page: string, tag: string, target: string): string | undefined {
-    if (isExternal(target)) return tag === "a" || target.startsWith("data:") ? undefined : `loads ${target} from outside`;
+    if (isExternal(target))
+      return tag === "a" || target.startsWith("data:") ? undefined : `loads ${target} from outside`;
     if (target.startsWith("/")) return `links to ${target}, which breaks under a sub-path`;
     const { path, anchor } = resolveLink(page, target);
     const file = path.replace(/(^|\/)$/, "$1index.html");

@@ -31,7 +31,8 @@ export function playgroundLinks(md: MarkdownRenderer, scenarios: ReadonlySet<str
       });
 
     state.tokens = state.tokens.flatMap((token, index, all) => {
-      if (token.children !== null && all[index - 1]?.type !== "heading_open") token.children = linkNames(token.children);
+      if (token.children !== null && all[index - 1]?.type !== "heading_open")
+        token.children = linkNames(token.children);
       const links = offersOf(token, scenarios).map(({ wanted, label }) => `${open(wanted)}${label}</a>`);
       if (links.length === 0) return [token];
       return [token, html("html_block", `<p class="playground-links">${links.join(" ")}</p>\n`)];
@@ -52,7 +53,7 @@ function offersOf({ type, info, content }: Token, scenarios: ReadonlySet<string>
 
 function commandOffers(command: string, scenarios: ReadonlySet<string>): Offer[] {
   const seed = /--seed[ =](\d+)(?!\S)/.exec(command)?.[1];
-  const flag = CHANGING_FLAGS.exec(command)?.[0];
+  const flag = command.startsWith("splitbrain sweep") ? "the sweep" : CHANGING_FLAGS.exec(command)?.[0];
   const notes = (seed === undefined ? "" : `, seed ${seed}`) + (flag === undefined ? "" : `, without ${flag}`);
   const names = command.split(/\s+/).map((word) => word.replace(/^scenarios\/(.*)\.yaml$/, "$1"));
   return names

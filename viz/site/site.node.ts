@@ -32,11 +32,13 @@ export async function buildSite(root: string, source: string, out: string): Prom
 /** Writes a VitePress project, so that its temporary files stay out of the source folders. */
 function stage(root: string, { pages, files, scenarios }: Manual, work: string): void {
   const here = (name: string): string => JSON.stringify(join(root, "viz/site", name));
-  const settings = JSON.stringify({ sidebar: sidebarOf(pages), scenarios, staged: [...files.keys()] });
+  const logo = readFileSync(join(root, "viz/site/logo.svg"));
+  const icon = `data:image/svg+xml;base64,${logo.toString("base64")}`;
+  const settings = JSON.stringify({ icon, sidebar: sidebarOf(pages), scenarios, staged: [...files.keys()] });
   const project = {
     ".vitepress/config.ts": `import { siteConfig } from ${here("config.ts")};\nexport default siteConfig(${settings});`,
     ".vitepress/theme/index.js": `export { default } from "vitepress/theme-without-fonts";\nimport ${here("theme.css")};`,
-    "public/logo.svg": readFileSync(join(root, "viz/site/logo.svg")),
+    "public/logo.svg": logo,
   };
   for (const [path, content] of [...files, ...Object.entries(project)]) {
     mkdirSync(dirname(join(work, path)), { recursive: true });

@@ -94,7 +94,12 @@ async function topicOf(protocol: ProtocolEntry, topic: string): Promise<Protocol
   );
 }
 
-async function formatFound(name: string, { matches, others }: Found, format: (entry: Entry) => string, terminal: Terminal): Promise<string> {
+async function formatFound(
+  name: string,
+  { matches, others }: Found,
+  format: (entry: Entry) => string,
+  terminal: Terminal,
+): Promise<string> {
   const { formatIndex } = await import("../reference/print.ts");
   const kinds = new Set(matches.map(({ kind }) => kind));
   const note = `'${name}' matches ${matches.length} entries.${kinds.size > 1 ? " Use --kind to choose between kinds." : ""}`;

@@ -41,7 +41,10 @@ export function formatSummary(entry: ProtocolEntry, name: string, style: Style):
   const [option] = entry.options;
   const more = [
     ...(option === undefined ? [] : [{ name: option.name, summary: "one item" }]),
-    { name: sections.find((title) => title !== "roles" && namesIn(entry, title).length > 0) ?? "roles", summary: "one section" },
+    {
+      name: sections.find((title) => title !== "roles" && namesIn(entry, title).length > 0) ?? "roles",
+      summary: "one section",
+    },
     { name: "--long", summary: "everything" },
   ].map((row) => ({ ...row, name: `splitbrain describe ${name} ${row.name}` }));
   return joined([
