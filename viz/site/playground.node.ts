@@ -53,7 +53,8 @@ function offersOf({ type, info, content }: Token, scenarios: ReadonlySet<string>
 
 function commandOffers(command: string, scenarios: ReadonlySet<string>): Offer[] {
   const seed = /--seed[ =](\d+)(?!\S)/.exec(command)?.[1];
-  const flag = command.startsWith("splitbrain sweep") ? "the sweep" : CHANGING_FLAGS.exec(command)?.[0];
+  const campaign = /^splitbrain (sweep|hunt)\b/.exec(command)?.[1];
+  const flag = campaign === undefined ? CHANGING_FLAGS.exec(command)?.[0] : `the ${campaign}`;
   const notes = (seed === undefined ? "" : `, seed ${seed}`) + (flag === undefined ? "" : `, without ${flag}`);
   const names = command.split(/\s+/).map((word) => word.replace(/^scenarios\/(.*)\.yaml$/, "$1"));
   return names

@@ -11,13 +11,13 @@ export interface SidebarGroup {
 }
 
 /** A page belongs to the first group that matches it, or else to the group without a pattern. */
-const GROUPS: readonly { readonly text: string; readonly paths?: RegExp; readonly collapsed?: boolean }[] = [
+const GROUPS: readonly { readonly text: string; readonly paths?: RegExp }[] = [
   { text: "Getting started", paths: /^(scenarios\/)?README\.md$/ },
   { text: "Guides", paths: /^scenarios\/guides\// },
   { text: "Tools" },
   { text: "Protocols", paths: /^protocols\// },
   { text: "Reference", paths: /^(scenarios\/|sim\/cli\/README\.md$|sim\/glossary\.md$)/ },
-  { text: "The project", paths: /^(test\/|sim\/README\.md$|[^/]+$)/, collapsed: true },
+  { text: "The project", paths: /^(test\/|sim\/README\.md$|[^/]+$)/ },
 ];
 
 const CATALOGUE = "protocols/README.md";
@@ -32,9 +32,10 @@ export function sidebarOf(pages: Pages): SidebarGroup[] {
     text: path === "README.md" ? "Overview" : labelOf(/^# (.*)/m.exec(pages.get(path) ?? "")?.[1] ?? path),
     link: `/${stagedPath(path).replace(/index\.md$/, "")}`,
   });
-  return GROUPS.map(({ text, paths, collapsed = false }) => ({
+  return GROUPS.map(({ text, paths }, position) => ({
     text,
-    collapsed,
+    // Every group's title fits on the first screen. VitePress expands the group of the current page.
+    collapsed: position > 0,
     items: sorted.filter((path) => GROUPS.find((group) => group.paths?.test(path))?.paths === paths).map(itemOf),
   })).filter(({ items }) => items.length > 0);
 }
