@@ -17,6 +17,7 @@ import { Finds } from "./workerFind.ts";
 import { historyOf } from "./workerHistory.ts";
 import { troublesUnderCuts } from "./workerMissed.ts";
 import { outcomeOfTrace } from "./workerOutcome.ts";
+import { overviewsOf } from "./workerOverviews.ts";
 import { complaintOf, meaningsOf, traceOf, wordsOf } from "./workerRun.ts";
 import { doTask } from "./workerTasks.ts";
 
@@ -69,7 +70,7 @@ async function open(file: TraceFile): Promise<RunData> {
   const pages = Math.ceil(index.count / PAGE);
   const rows = pages > SHORT ? [] : Array.from({ length: pages }, (_, page) => desk.rows(page));
   const outcome = story.result && outcomeOfTrace(trace.header, story.result);
-  return { ...data, rows, story: { ...story, outcome, troubles: index.count > MANY ? story.troubles : troublesUnderCuts(trace, desk, story) } };
+  return { ...data, rows, overviews: overviewsOf(trace, desk, { ...data, story }), story: { ...story, outcome, troubles: index.count > MANY ? story.troubles : troublesUnderCuts(trace, desk, story) } };
 }
 
 async function begin(ask: Extract<Ask, { type: "open" | "run" }>): Promise<void> {

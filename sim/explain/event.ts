@@ -9,6 +9,8 @@ import { withReadableTimes } from "./time-fields.ts";
 import { countOf, formatBytes, formatDuration } from "./units.ts";
 import { formatFields, formatValue } from "./value.ts";
 import { describeServerEvent } from "./wire/events.ts";
+import { describeFileChange, describeServiceTimer } from "./wire/files.ts";
+import { describeSegment } from "./wire/http.ts";
 import { describeServerTraffic } from "./wire/index.ts";
 
 /** How a protocol's messages read: the `words` of a protocol. */
@@ -38,11 +40,11 @@ export function describeEvent(event: TraceEvent, names: Names, words: Words = {}
     case "drop":
       return `${arrow(event.peer, event.node, names)} ${event.name} ${lossText(event.reason)}`;
     case "timer":
-      return `${who} timer ${event.name}${event.key === "" ? "" : ` ${event.key}`}`;
+      return spaced(who, describeServiceTimer(event) ?? spaced("timer", event.name, event.key));
     case "persist":
       return `${who} persists${event.bytes > 0 ? ` ${formatBytes(event.bytes)}` : ""}`;
     case "write":
-      return event.reason === "truncate" ? `${who} truncates ${event.name} to ${formatValue(event.data)}` : `${who} writes ${event.name}: ${formatValue(event.data)}`;
+      return event.reason === "truncate" ? `${who} truncates ${event.name} to ${formatValue(event.data)}` : `${who} ${describeFileChange(event) ?? `writes ${event.name}: ${formatValue(event.data)}`}`;
     case "synced":
       return `${who} synced`;
     case "emit":
@@ -142,7 +144,7 @@ function describeSent(event: TraceEvent, names: Names, words: Words): string {
   const traffic = describeServerTraffic(event.name, event.data);
   if (traffic !== undefined) return traffic;
   const inWords = words[event.name];
-  if (inWords === undefined) return spaced(event.name, formatFields(withReadableTimes(event.data), ["type"]));
+  if (inWords === undefined) return describeSegment(event.name, event.data) ?? spaced(event.name, formatFields(withReadableTimes(event.data), ["type"]));
   const text = inWords(event.data);
   return text.startsWith(event.name) ? text : spaced(event.name, text);
 }

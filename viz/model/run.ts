@@ -6,6 +6,9 @@
 import { drawnIn } from "../drawing/drawing.ts";
 import { CLIENTS_TAB, PARTITIONS_TAB } from "../drawing/partitions.ts";
 import { WORKFLOWS_TAB } from "../drawing/workflows.ts";
+import { ALERTS_TAB, REQUESTS_TAB, TRANSACTIONS_TAB, ANOMALY_TAB, type Overviews } from "../overviews/data.ts";
+import type { ClientLane } from "./indexing/clientLanes.ts";
+import type { LeaderSpan } from "./indexing/partitionLeaders.ts";
 import { eventKinds, type EventKind } from "../../sim/trace/event.ts";
 import { SLICE, Tally, type ActivityData } from "./indexing/activity.ts";
 import { Axis, type AxisKind } from "./layout/axis.ts";
@@ -13,7 +16,7 @@ import { firstAbove } from "./indexing/columns.ts";
 import { nextOf, previousOf } from "./indexing/effects.ts";
 import type { FlightColumns, OperationColumns, RunData } from "./indexing/indexer.ts";
 import { Intervals, NEVER } from "./indexing/intervals.ts";
-import { NO_OUTCOME, type RunOutcome } from "./narrative/outcome.ts";
+import { NO_OUTCOME, type Check, type RunOutcome } from "./narrative/outcome.ts";
 import { Roles } from "./layout/roles.ts";
 import { Pages, PAGE, type LoadRows, type Rows } from "./rows.ts";
 import { outcomes, type FaultSpan, type Outcome, type Span, type Story, type Trouble } from "./narrative/story.ts";
@@ -43,6 +46,10 @@ export class Run {
   readonly nodes: readonly string[];
   /** The state panel's tabs that are not a field of the nodes. */
   readonly overviewTabs: readonly string[];
+  readonly overviews: Overviews;
+  /** The clients that have a lane on the timeline. */
+  readonly clientLanes: readonly ClientLane[];
+  readonly partitionLeaders: readonly LeaderSpan[];
   /** Nodes, then clients. */
   readonly endpoints: readonly string[];
   readonly flights: Intervals;
@@ -70,7 +77,11 @@ export class Run {
     this.count = data.time.length;
     this.nodes = data.story.header.nodes;
     const { partitions, workflows } = drawnIn(data.story.header) ?? {};
-    this.overviewTabs = [...(partitions ? [PARTITIONS_TAB] : []), ...(workflows ? [WORKFLOWS_TAB] : []), ...(data.hasClientState === true ? [CLIENTS_TAB] : [])];
+    const { anomaly, requests, transactions } = (this.overviews = data.overviews ?? {});
+    const tabs = { [ALERTS_TAB]: data.story.result?.alerts, [ANOMALY_TAB]: anomaly, [PARTITIONS_TAB]: partitions, [WORKFLOWS_TAB]: workflows, [REQUESTS_TAB]: requests, [TRANSACTIONS_TAB]: transactions, [CLIENTS_TAB]: data.hasClientState };
+    this.overviewTabs = Object.entries(tabs).flatMap(([tab, contents]) => (contents ? [tab] : []));
+    this.clientLanes = data.clientLanes ?? [];
+    this.partitionLeaders = data.partitionLeaders ?? [];
     this.endpoints = [...this.nodes, ...data.story.header.clients];
     this.activity = data.activity;
     this.went = new Tally(data.activity.events, this.nodes.length);
@@ -84,7 +95,7 @@ export class Run {
     this.#faults = new Map(this.story.faults.flatMap(({ begin, end }, index) => [[begin, index] as const, [end, index] as const]));
     this.#jumps = {
       fault: distinct([...this.story.faults.map((fault) => fault.begin), ...this.story.faults.map((fault) => fault.end).filter((end) => end !== NEVER), ...this.story.stops]),
-      violation: distinct(this.story.troubles.map((trouble) => trouble.event)),
+      violation: distinct([...this.story.troubles.map((trouble) => trouble.event), ...this.checksAtEnd().map(() => this.count - 1)]),
       leader: distinct([...this.story.elections, ...this.story.partElections]),
     };
   }
@@ -92,6 +103,11 @@ export class Run {
   /** When the run ends, in nanoseconds. */
   get endNs(): number {
     return this.#time[this.count - 1] ?? 0;
+  }
+
+  /** In characters. */
+  get longestLaneName(): number {
+    return Math.max(...[...this.nodes, ...this.clientLanes.map(({ endpoint }) => this.endpoints[endpoint] ?? "")].map(({ length }) => length));
   }
 
   axis(kind: AxisKind): Axis {
@@ -155,7 +171,15 @@ export class Run {
   /** What a counter of them counts: jumps lead to a fault's end, too, but it is one fault. */
   countedOf(what: Jump): readonly number[] {
     const { faults } = this.story;
+    if (what === "violation") return [...distinct(this.story.troubles.map(({ event }) => event)), ...this.checksAtEnd().map(() => this.count - 1)];
     return what === "fault" && faults.length > 0 ? faults.map(({ begin }) => begin) : this.#jumps[what];
+  }
+
+  /** Violated checks that no single event shows, such as a limit on a metric. They are judged at the last event. */
+  checksAtEnd(): Check[] {
+    const { troubles } = this.story;
+    const isMarked = ({ name, event }: Check): boolean => troubles.some((one) => one.title === name || one.event === event || (name === "invariants" && one.type === "violation"));
+    return this.outcome.checks.filter((check) => (check.status === "fail" || check.status === "harm") && !isMarked(check));
   }
 
   next(what: Jump, event: number): number {

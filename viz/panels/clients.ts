@@ -83,7 +83,7 @@ class ClientsPanel implements Panel {
         class: "panel seen",
         "aria-label": "Client history",
         hidden: true,
-        style: `--longest-name: ${Math.max(...view.run.nodes.map(({ length }) => length))}`,
+        style: `--longest-name: ${view.run.longestLaneName}`,
       },
       h(
         "div",

@@ -1,5 +1,6 @@
 /** The clients in the cluster's picture: a row of chips below the nodes. */
 import { s, setAttribute } from "../dom.ts";
+import { clientSpanAt, isOfWorkload } from "../model/indexing/clientLanes.ts";
 import type { Point } from "../model/layout/cluster.ts";
 import type { View } from "../view.ts";
 import type { Places } from "./cluster.ts";
@@ -19,6 +20,8 @@ export class ClusterClients {
   readonly #view: View;
   readonly #marks: readonly SVGGElement[];
   readonly #below: number;
+  /** The clients of the workload, which come first. */
+  readonly #names: readonly string[];
   /** How many have a chip of their own; the last stands for all others, too. */
   #chips = 0;
 
@@ -27,7 +30,8 @@ export class ClusterClients {
     const { run } = view;
     const { clients, zones } = run.story.header;
     this.#below = zones === undefined ? 0 : ZONES_HIGH;
-    this.#marks = clients
+    this.#names = clients.some(isOfWorkload) ? clients.filter(isOfWorkload) : clients;
+    this.#marks = this.#names
       .slice(0, CLIENTS_UP_TO)
       .map((name, client) => clientMark(name, zones?.[run.nodes.length + client] ?? ""));
     this.element.append(...this.#marks);
@@ -39,7 +43,7 @@ export class ClusterClients {
 
   placesIn(width: number, height: number): Point[] {
     const { clients } = this.#view.run.story.header;
-    const widest = Math.max(...clients.slice(0, CLIENTS_UP_TO).map((name) => 2 * halfOf(name))) + GAP;
+    const widest = Math.max(...this.#names.slice(0, CLIENTS_UP_TO).map((name) => 2 * halfOf(name))) + GAP;
     this.#chips = Math.min(this.#marks.length, Math.max(1, Math.floor((width - GAP) / widest)));
     const step = Math.min(Math.max(MOST_STEP, widest), (width - GAP) / Math.max(1, this.#chips));
     const first = width / 2 - (step * (this.#chips - 1)) / 2;
@@ -52,17 +56,19 @@ export class ClusterClients {
   draw(places: Places): void {
     const { run, session } = this.#view;
     const busy = new Set(run.operations.openAt(session.event).map((operation) => run.clientOf(operation)));
-    const others = run.story.header.clients.length - this.#chips;
+    const others = this.#names.length - this.#chips;
     this.#marks.forEach((mark, client) => {
       const endpoint = run.nodes.length + client;
       const place = places.of[endpoint] as Point;
       const isLast = client === this.#chips - 1 && others > 0;
+      const lane = run.clientLanes.find((one) => one.endpoint === endpoint);
+      const isDown = !isLast && lane !== undefined && clientSpanAt(lane, session.event)?.status !== "up";
       setAttribute(mark, "visibility", client < this.#chips ? "visible" : "hidden");
       setAttribute(mark, "transform", `translate(${place.x} ${place.y})`);
       setAttribute(
         mark,
         "class",
-        `client${busy.has(endpoint) ? " is-busy" : ""}${run.nodeOf(session.event) === endpoint ? " is-current" : ""}`,
+        `client${isDown ? " is-down" : ""}${busy.has(endpoint) ? " is-busy" : ""}${run.nodeOf(session.event) === endpoint ? " is-current" : ""}`,
       );
       const name = mark.querySelector("text");
       const text = isLast ? `+${others + 1}` : (run.endpoints[endpoint] ?? "");

@@ -28,7 +28,7 @@ export function roleTexts(span: Span | undefined): string[] {
   const role = roleWords(span.role);
   // Instances of a part have unrelated terms, so their names say more.
   const instance = role === "leader" && /-\d+$/.test(span.part ?? "") ? span.part : undefined;
-  const usual = span.term < 0 || role === "" ? [role] : [`${role} · term ${span.term}`, `${role} ${span.term}`, role];
+  const usual = span.term < 0 || role === "" ? [role] : [`${role} · term ${span.term}`, `${role} t${span.term}`, role];
   const texts = instance === undefined ? usual : [`leader of ${instance}`, instance, role];
   return span.version === undefined ? texts : texts.map((text) => `${text}${text === "" ? "" : " · "}v${span.version}`);
 }
@@ -40,14 +40,14 @@ export function statusSentence(name: string, span: Span | undefined): string {
 }
 
 /** Beside a node's name on its lane, where there is room for some eight letters. */
-export function laneWords(span: Span | undefined): string {
+export function laneWords(span: Span | undefined, name = ""): string {
   if (span?.away === "not joined") return "not joined";
-  return (
-    roleTexts(span)[span?.status === "up" && span.role === "leader" && span.term >= 0 ? 1 : 2] ??
-    roleTexts(span)[0] ??
-    ""
-  );
+  const words = roleTexts(span)[2] ?? roleTexts(span)[0] ?? "";
+  return repeatsName(words, name) ? "" : words;
 }
+
+/** `broker` says nothing beside `broker-1`. */
+const repeatsName = (role: string, name: string): boolean => name.replace(/[-_]?\d+$/, "") === role;
 
 /** `12 / 14`: committed, and in the log; where a node shows both. */
 export function progressText(fields: readonly FieldShown[] | undefined): string {
@@ -57,17 +57,18 @@ export function progressText(fields: readonly FieldShown[] | undefined): string 
   return typeof commit === "number" ? `${commit} / ${log.length}` : `${log.length}`;
 }
 
-/** `frankfurt-database-1` as `fd1`, for its disc. What others are called it is not: `controller-1` is `co1` where clients are called `c1`, `c2`. */
+/** `frankfurt-database-1` as `fd1`, for its disc. It takes more letters where it would read as another's name or initials; `c1` is always a client. */
 export function initialsOf(name: string, others: readonly string[] = []): string {
-  const parts = name.match(/\d+|[A-Za-z][a-z]*|[^\s\-_.:/]+/g) ?? [name];
-  const [short, longer] = [1, 2].map((letters) =>
-    parts
-      .map((part) => (/^\d/.test(part) ? part : part.slice(0, letters)))
-      .join("")
-      .slice(0, 5),
-  ) as [string, string];
   const letters = (text: string): string => text.replace(/\d/g, "");
-  return others.some((other) => letters(other) === letters(short)) ? longer : short;
+  const rivals = [...new Set(["c", ...others].map(letters))].filter((other) => other !== letters(name));
+  const isClear = (length: number): boolean => rivals.every((other) => abbreviated(other, length) !== letters(abbreviated(name, length)));
+  return abbreviated(name, [1, 2].find(isClear) ?? 3);
+}
+
+/** The first letters of `controller` are those of `consumer` and `coordinator`. */
+function abbreviated(name: string, letters: number): string {
+  const parts = name.match(/\d+|[A-Za-z][a-z]*|[^\s\-_.:/]+/g) ?? [name];
+  return parts.map((part) => (/^\d/.test(part) ? part : part === "controller" && letters > 1 ? "ctl" : part.slice(0, letters))).join("").slice(0, 5);
 }
 
 /** A text that keeps its beginning and its end, where names tell themselves apart. */
@@ -215,7 +216,7 @@ export class NodeWords {
       .find((text) => textWidth(text, ROLE_SIZE, 600) <= room.width + 3);
     return {
       name: room.hasName ? shortened(name, room.width, NAME_SIZE, 650) : "",
-      role: room.roleFrom < 0 ? "" : (fitting ?? ""),
+      role: room.roleFrom < 0 || (room.hasName && repeatsName(fitting ?? "", name)) ? "" : (fitting ?? ""),
       progress: room.hasProgress && span?.status !== "down" ? progressText(fields) : "",
       figure: span?.status === "down" ? "none" : room.figure,
     };

@@ -10,6 +10,7 @@ import { termToken } from "../model/layout/palette.ts";
 import type { Details, FieldDifference, FieldShown, Mention } from "../model/wire.ts";
 import type { Panel, View } from "../view.ts";
 import { statusSentence } from "./clusterWords.ts";
+import { byKey, contentsOf } from "./eventContents.ts";
 import { tree } from "./tree.ts";
 import { BROKEN_AS_EXPECTED } from "./verdicts.ts";
 
@@ -54,13 +55,16 @@ function eventParts(view: View, details: Details): HTMLElement[] {
   for (const trouble of run.troublesAt(event.id)) {
     parts.push(h("div", { class: `callout ${trouble.expected ? "is-warn" : "is-bad"}` }, h("strong", {}, trouble.expected ? `${trouble.title}: ${BROKEN_AS_EXPECTED}` : `${trouble.type === "violation" ? "Violated" : "Failed"}: ${trouble.title}`), h("p", {}, withoutExpectedPrefix(trouble.message))));
   }
+  for (const { name, status, detail } of event.id === run.count - 1 ? run.checksAtEnd() : []) {
+    parts.push(h("div", { class: `callout ${status === "harm" ? "is-warn" : "is-bad"}` }, h("strong", {}, status === "harm" ? `${name}: ${BROKEN_AS_EXPECTED}` : `Failed: ${name}`), h("p", {}, withoutExpectedPrefix(detail))));
+  }
   parts.push(h("p", { class: "event-sentence" }, sentence), h("p", { class: "event-means" }, firstSentence(details.means)));
   parts.push(factList(view, details));
   if (details.operation !== undefined) parts.push(section("Operation", mention(view, details.operation.begin), details.operation.end === undefined ? h("p", { class: "hint" }, "never completed") : mention(view, details.operation.end)));
-  if (details.changes.length > 0) parts.push(section("What changed", ...details.changes.map((change) => changeLine(view, change))));
+  if (details.changes.length > 0) parts.push(section("What changed", ...details.changes.flatMap(byKey).map((change) => changeLine(view, change))));
   if (details.lines.length > 0) parts.push(section("Node output", ...details.lines.map((line) => h("p", { class: `log-line is-${line.level}` }, h("span", { class: "log-level" }, line.level), ` ${line.text} ${line.fields === null || line.fields === undefined ? "" : formatValue(withReadableTimes(line.fields), 200)}`))));
-  const hasContents = details.contents !== null && details.contents !== undefined;
-  if (hasContents) parts.push(section(event.kind === "deliver" || event.kind === "drop" ? "Message contents" : "Contents", tree(withReadableTimes(details.contents, "", event.kind === "fault" || event.kind === "faultEnd"))));
+  const contents = contentsOf(event, details.contents);
+  if (contents !== undefined) parts.push(section(event.kind === "deliver" || event.kind === "drop" ? "Message contents" : "Contents", typeof contents === "string" ? h("pre", { class: "payload" }, contents) : tree(contents)));
   parts.push(causeSection(view, details));
   return parts;
 }
@@ -74,13 +78,11 @@ function factList(view: View, { event, counterpart }: Details): HTMLElement {
   ];
   if (event.node >= 0) rows.push(["node", `${run.endpoints[event.node]}${event.incarnation > 1 ? `, boot ${event.incarnation}` : ""}`]);
   if (event.nodeTime !== 0 && skew !== 0) rows.push(["node clock", `${momentText(event.nodeTime)} (${skew > 0 ? "+" : "−"}${formatDuration(Math.abs(skew))})`]);
-  if (event.name !== "") rows.push(["name", event.name]);
-  if (event.key !== "") rows.push(["key", event.key]);
-  if (event.reason !== "") rows.push(["reason", event.reason]);
+  if (event.reason !== "" && event.kind !== "write") rows.push(["reason", event.reason]);
   if (event.message >= 0) rows.push(["message", `${formatCount(event.message)}${event.bytes > 0 ? `, ${formatBytes(event.bytes)}` : ""}`]);
   else if (event.bytes > 0) rows.push(["bytes", formatBytes(event.bytes)]);
   if (event.operation >= 0) rows.push(["operation", `${formatCount(event.operation)}${event.attempt > 1 ? `, attempt ${event.attempt}` : ""}`]);
-  if (event.fault >= 0) rows.push(["fault", faultLink(view, event.fault)]);
+  if (event.fault >= 0 && event.kind !== "fault") rows.push(["fault", faultLink(view, event.fault)]);
   if (counterpart !== undefined) {
     const isLater = counterpart.event > event.id;
     const apart = Math.abs(counterpart.timeNs - event.time);

@@ -1,6 +1,7 @@
 /** The nodes' logs as columns: a row an index, the hue the entry's term, filled where it is committed. */
 import { formatCount } from "../../sim/explain/units.ts";
 import { h, isNarrow, setAttribute, setText } from "../dom.ts";
+import { drawnIn } from "../drawing/drawing.ts";
 import { entryText, termOf, variants } from "../model/layout/entries.ts";
 import { termClass } from "../model/layout/palette.ts";
 import type { OpenField } from "../model/wire.ts";
@@ -77,7 +78,8 @@ export class LogTable implements StateTable {
       this.#spacer.style.height = `${longest * this.#rowHeight}px`;
     }
     this.#hideUnused(of);
-    const commitField = this.#field.replace(/[^/]*$/, "commitIndex"); // A part's log has that part's commit index.
+    const { log } = drawnIn(this.#view.run.story.header) ?? {};
+    const commitField = (log?.field === this.#field ? log.safe : undefined) ?? this.#field.replace(/[^/]*$/, "commitIndex"); // A part's log has that part's commit index.
     const commits = shown.nodes.map((fields) => fields.find((field) => field.name === commitField)?.value);
     const rows = Math.min(longest - top, this.#view.rows.count + (this.#follows === "reader" ? 2 : 0));
     for (let at = 0; at < rows; at += 1) this.#drawRow(this.#row(at), top + at, of, commits, at);

@@ -4,15 +4,33 @@ import { drawnIn } from "../drawing/drawing.ts";
 import { CLIENTS_TAB, PARTITIONS_TAB } from "../drawing/partitions.ts";
 import { WORKFLOWS_TAB } from "../drawing/workflows.ts";
 import { isMembership } from "../model/layout/membership.ts";
+import { ALERTS_TAB, ANOMALY_TAB, REQUESTS_TAB, TRANSACTIONS_TAB } from "../overviews/data.ts";
 import type { Panel, View } from "../view.ts";
+import { AlertTable } from "./alertTable.ts";
+import { AnomalyTable } from "./anomalyTable.ts";
 import { ClientTable } from "./clientTable.ts";
 import { FieldTable } from "./fieldTable.ts";
+import { ListTable } from "./listTable.ts";
 import { LogTable } from "./logTable.ts";
 import { MemberMatrix } from "./memberMatrix.ts";
 import { PartitionTable } from "./partitionTable.ts";
 import { RecordTable } from "./recordTable.ts";
 import type { StateTable } from "./stateTable.ts";
 import { WorkflowTable } from "./workflowTable.ts";
+
+/** Further fields are in a menu. */
+const MOST_FIELD_TABS = 4;
+
+/** A tab is offered only if the run has what its table needs. */
+const overviews = new Map<string, (view: View) => StateTable>([
+  [ALERTS_TAB, (view) => new AlertTable(view, view.run.story.result!.alerts!)],
+  [ANOMALY_TAB, (view) => new AnomalyTable(view, view.run.overviews.anomaly!)],
+  [PARTITIONS_TAB, (view) => new PartitionTable(view)],
+  [WORKFLOWS_TAB, (view) => new WorkflowTable(view)],
+  [REQUESTS_TAB, (view) => new ListTable(view, "Requests", view.run.overviews.requests!)],
+  [TRANSACTIONS_TAB, (view) => new ListTable(view, "Transactions", view.run.overviews.transactions!)],
+  [CLIENTS_TAB, (view) => new ClientTable(view)],
+]);
 
 export function statePanel(view: View): Panel {
   return new StatePanel(view);
@@ -32,7 +50,8 @@ class StatePanel implements Panel {
     const names: (string | undefined)[] = [...fields.filter((field) => field.shape === "log"), ...fields.filter((field) => field.shape === "record")].map((field) => field.name);
     const { overviewTabs } = view.run;
     // A tab for each partition's log would fill the panel.
-    if (overviewTabs.some((tab) => tab !== CLIENTS_TAB)) this.#menu = fieldMenu(view, names.splice(0) as string[]);
+    const hasOverview = overviewTabs.some((tab) => tab !== CLIENTS_TAB);
+    if (names.length > (hasOverview ? 1 : MOST_FIELD_TABS)) this.#menu = fieldMenu(view, names.splice(hasOverview ? 0 : 2) as string[]);
     this.#tabs = [...overviewTabs, ...names, undefined].map((field) => ({
       field,
       button: h("button", { type: "button", role: "tab", click: () => view.session.setTab(field) }, field === undefined ? "All fields" : titleOf(field.replace(/^\((.*)\)$/, "$1"))),
@@ -70,9 +89,8 @@ class StatePanel implements Panel {
   #table(): StateTable {
     const field = this.#view.session.tab;
     const known = this.#tables.get(field);
-    if (known === undefined && field === PARTITIONS_TAB) this.#tables.set(field, new PartitionTable(this.#view));
-    if (known === undefined && field === WORKFLOWS_TAB) this.#tables.set(field, new WorkflowTable(this.#view));
-    if (known === undefined && field === CLIENTS_TAB) this.#tables.set(field, new ClientTable(this.#view));
+    const overview = overviews.get(field ?? "");
+    if (known === undefined && overview !== undefined) this.#tables.set(field, overview(this.#view));
     if (field !== undefined && !(known instanceof MemberMatrix) && this.#isMembership(field)) this.#tables.set(field, new MemberMatrix(this.#view, field));
     if (this.#tables.has(field)) return this.#tables.get(field) as StateTable;
     const shape = this.#view.run.story.fields.find((each) => each.name === field)?.shape;

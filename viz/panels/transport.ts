@@ -121,6 +121,7 @@ function jumpGroup(view: View, { what, title, noun, keys }: (typeof jumps)[numbe
   const { session, run } = view;
   const counted = run.countedOf(what);
   const isEmpty = run.jumpsTo(what).length === 0;
+  const isAtEnd = what === "violation" && run.story.troubles.length === 0;
   const back = iconButton("left", `Previous ${noun}`, keys[0], () => session.jump(what, -1));
   const forward = iconButton("right", `Next ${noun}`, keys[1], () => session.jump(what, 1));
   const count = h("span", { class: "jump-count" });
@@ -129,7 +130,7 @@ function jumpGroup(view: View, { what, title, noun, keys }: (typeof jumps)[numbe
     element,
     update() {
       const passed = counted.filter((event) => event <= session.event).length;
-      setText(count, isEmpty ? "none" : `${passed}/${counted.length}`);
+      setText(count, isEmpty ? "none" : isAtEnd && passed === 0 ? "whole run" : `${passed}/${counted.length}`);
       back.disabled = run.previous(what, session.event) < 0;
       forward.disabled = run.next(what, session.event) < 0;
       element.classList.toggle("is-empty", isEmpty);

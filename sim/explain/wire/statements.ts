@@ -32,6 +32,12 @@ const LATE_NS = 100_000_000;
 const SHOWN_EVENTS = /^(postgres\.(lock\.wait|commit|execute)|redis\.failover)$/;
 const HANDSHAKE = /^(connect as|connected,|disconnect$|SSL request|no SSL|(INFO|HELLO|CLIENT SETINFO)\b)/;
 
+function outcomeOf({ reply, delayNs, hasCommitted }: Entry): string {
+  if (reply === undefined) return hasCommitted === true ? "committed (no reply was sent)" : "";
+  if (delayNs === undefined) return `${reply} (reply lost)`;
+  return delayNs > LATE_NS ? `${reply} (reply takes ${formatDuration(delayNs)})` : reply;
+}
+
 export class Statements implements TraceSink {
   readonly #names: Names;
   readonly #entries: Entry[] = [];
@@ -69,13 +75,16 @@ export class Statements implements TraceSink {
     const earlier = this.#entries.filter((entry) => entry.timeNs <= timeNs);
     const caused = earlier.filter(({ isOfOperation }) => isOfOperation);
     const shown = (caused.length > 0 ? caused : earlier).slice(-count);
-    const rows = shown.map(({ timeNs, event, between, text, reply, delayNs, hasCommitted }) => {
-      const fate = delayNs === undefined ? " (reply lost)" : ` (reply takes ${formatDuration(delayNs)})`;
-      const unanswered = hasCommitted === true ? " ⇒ committed (no reply was sent)" : "";
-      const outcome = reply === undefined ? unanswered : ` ⇒ ${reply}${(delayNs ?? Infinity) > LATE_NS ? fate : ""}`;
-      return { timeNs, event, between, text: `${text}${outcome}`.trim() };
+    const rows = shown.map((entry) => {
+      const [{ timeNs, event, between, text }, outcome] = [entry, outcomeOf(entry)];
+      return { timeNs, event, between, text: outcome === "" ? text : `${text} ⇒ ${outcome}`.trim() };
     });
     return { rows, total: earlier.length };
+  }
+
+  /** Every row, polling included, with its outcome apart from its text. */
+  all(): (StatementRow & { readonly outcome: string })[] {
+    return this.#entries.map((entry) => ({ ...entry, outcome: outcomeOf(entry) }));
   }
 
   #add({ time, id, operation, name }: TraceEvent, between: string, text: string): Entry {

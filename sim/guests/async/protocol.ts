@@ -1,4 +1,5 @@
 /** Presents an async node to the runtime as an ordinary protocol. */
+import { describeHttp } from "../../explain/wire/http.ts";
 import type { AnyMessage, AnyProtocol, Request } from "../../protocol.ts";
 import { forAnyMessage } from "../../runtime/any-message.ts";
 import { SIGTERM, SOCKETS, type SocketLayer } from "../../runtime/process.ts";
@@ -69,14 +70,7 @@ function declaredParts(declaration: NodeDeclaration, { path }: NodeBundle): Part
   };
 }
 
-/** The first line of an HTTP message, and its body. */
-function httpWords({ text = "" }: { text?: string }): string {
-  const line = text.slice(0, text.indexOf("\r")).replace(/ ?HTTP\/1\.\d ?/, "");
-  const body = text.slice(text.indexOf("\r\n\r\n") + 4).replace(/^[\da-f]+\r\n|\r\n0\r\n\r\n$/g, "");
-  return `${line} ${body.replace(/\s+/g, " ").slice(0, 80)}`.trim();
-}
-
-export const socketWords = { HTTP: httpWords, HTTPResponse: httpWords };
+export const socketWords = { HTTP: describeHttp, HTTPResponse: describeHttp };
 
 type Boot = ConstructorParameters<typeof Guest>[3];
 

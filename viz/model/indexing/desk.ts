@@ -1,6 +1,8 @@
 /** Answers the page's questions about a run that the worker holds. */
 import { describeEvent, type Words } from "../../../sim/explain/event.ts";
 import type { Names } from "../../../sim/explain/names.ts";
+import { FilePaths, journalEntryOf } from "../../../sim/explain/wire/files.ts";
+import { isSegment } from "../../../sim/explain/wire/http.ts";
 import type { Trace } from "../../../sim/trace/decode.ts";
 import { eventSchema, TraceEvent } from "../../../sim/trace/event.ts";
 import { EventLookup } from "../../../sim/trace/lookup.ts";
@@ -29,6 +31,9 @@ export class Desk {
   readonly #index: Indexer;
   readonly #names: Names;
   readonly #words: Words;
+  readonly #paths = new FilePaths();
+  /** How many blocks `#paths` has seen. */
+  #pathBlocks = 0;
 
   constructor(trace: Trace, index: Indexer, words: Words) {
     this.#trace = trace;
@@ -48,7 +53,24 @@ export class Desk {
   }
 
   sentence(event: number): string {
-    return describeEvent(this.eventAt(event), this.#names, this.#words);
+    const full = this.eventAt(event);
+    const sent = full.kind === "deliver" ? this.#sendOf(full) : undefined;
+    // "SQLQuery arrives" would not say which one.
+    if (sent !== undefined && isSegment(sent.data) && (sent.data.text ?? sent.data.base64) !== undefined) return describeEvent(sent, this.#names, this.#words).replace(" ", " arrives: ");
+    return describeEvent(journalEntryOf(full) === undefined ? full : this.#withPath(full), this.#names, this.#words);
+  }
+
+  /** Only of the types that carry a service's data, because the send may be in another block. */
+  #sendOf({ name, message }: TraceEvent): TraceEvent | undefined {
+    const flight = /^(HTTP|SQLQuery|RedisCommand|TCP)/.test(name) ? this.#index.flights.of(message) : undefined;
+    return flight && this.eventAt(this.#original(flight[0]));
+  }
+
+  #withPath(event: TraceEvent): TraceEvent {
+    const blocks = this.#trace.blockOf(event.id) + 1;
+    if (blocks > this.#pathBlocks) this.#trace.forEach(this.#paths, this.#pathBlocks, blocks);
+    this.#pathBlocks = Math.max(this.#pathBlocks, blocks);
+    return this.#paths.withPath(event);
   }
 
   shown(want: Want): Shown {
@@ -101,7 +123,7 @@ export class Desk {
     return {
       event,
       sentence: this.sentence(row),
-      means: eventSchema[event.kind].means,
+      means: (event.kind === "emit" ? this.#index.meaningOf(event.name) : undefined) ?? eventSchema[event.kind].means,
       cause: event.cause < 0 ? undefined : this.#mention(event.cause),
       effects: effects.first.map((effect) => this.#mention(effect)),
       effectCount: effects.count,

@@ -13,12 +13,15 @@ import { exactly, type ChangeVisitor, type SkimmedChange } from "../../../sim/tr
 import { Activity, type ActivityData } from "./activity.ts";
 import type { Beat } from "../narrative/beats.ts";
 import { clientsSaw } from "../narrative/clientsSaw.ts";
+import { ClientLanes, type ClientLane } from "./clientLanes.ts";
 import { Words } from "./columns.ts";
 import { Causes } from "./effects.ts";
 import { FieldHistory, type NodeChange } from "./fields.ts";
 import { NEVER } from "./intervals.ts";
 import { type Meanings, News } from "../narrative/news.ts";
 import { Pairs } from "./pairs.ts";
+import { PartitionLeaders, type LeaderSpan } from "./partitionLeaders.ts";
+import type { Overviews } from "../../overviews/data.ts";
 import { isTurnOfPart } from "../narrative/partTurns.ts";
 import type { Rows } from "../rows.ts";
 import { StoryTeller } from "../narrative/teller.ts";
@@ -32,6 +35,10 @@ export interface RunData {
   readonly story: Story;
   /** Whether any client program shows its state. */
   readonly hasClientState?: boolean;
+  readonly clientLanes?: readonly ClientLane[];
+  readonly partitionLeaders?: readonly LeaderSpan[];
+  /** Added by the worker. */
+  readonly overviews?: Overviews;
   /** By event: virtual time in nanoseconds. */
   readonly time: Float64Array;
   readonly flights: FlightColumns;
@@ -74,6 +81,8 @@ export class Indexer implements ChangeVisitor {
   readonly #trace: Trace;
   readonly #teller: StoryTeller;
   readonly #news = new News();
+  readonly #clients: ClientLanes;
+  readonly #leaders: PartitionLeaders;
   readonly #meanings: Meanings;
   readonly #activity: Activity;
   readonly #time: Float64Array;
@@ -103,6 +112,8 @@ export class Indexer implements ChangeVisitor {
       (event) => trace.blockOf(event),
     );
     this.#teller = new StoryTeller(trace.header);
+    this.#clients = new ClientLanes(trace.header);
+    this.#leaders = new PartitionLeaders(trace.header);
     this.#activity = new Activity(nodes.length, this.count);
     this.flights = new Pairs(this.count / 2);
     this.operations = new Pairs(this.count / 8);
@@ -123,7 +134,11 @@ export class Indexer implements ChangeVisitor {
   field(position: number, event: number, node: number, field: string, change: SkimmedChange, isLast: boolean): void {
     this.#noteUpTo(position);
     this.fields.push(this.#block, event, node, field, change);
-    if (node >= this.#trace.header.nodes.length) return void (this.#hasClientState = true);
+    if (node >= this.#trace.header.nodes.length) {
+      this.#hasClientState = true;
+      return this.#clients.field(event, node, field, change);
+    }
+    this.#leaders.field(event, node, field, change);
     this.#teller.field(event, node, field, change, isLast, this.#time[event] ?? 0);
     if (isTurnOfPart(field)) this.#turnOfPart(event, node, field, change);
   }
@@ -135,6 +150,11 @@ export class Indexer implements ChangeVisitor {
     this.#changes ??= changesOf(this.#trace, this.#block);
     for (const one of this.#changes)
       if (one.node === node) parts.change(one.event, node, field, one.change[field] as SkimmedChange | undefined);
+  }
+
+  /** What one of the protocol's events means, if it says. */
+  meaningOf(name: string): string | undefined {
+    return Object.hasOwn(this.#meanings, name) ? this.#meanings[name] : undefined;
   }
 
   violation(_: number, violation: Violation): void {
@@ -156,9 +176,12 @@ export class Indexer implements ChangeVisitor {
       outcome: operations.mark,
       client: operations.from,
     };
+    const events = new EventLookup(this.#trace);
     return {
       story: { ...story, news: this.#newsOf(story, ofClients) },
       ...(this.#hasClientState && { hasClientState: true }),
+      clientLanes: this.#clients.lanes(this.count, (event) => events.at(event)),
+      partitionLeaders: this.#leaders.spans(this.count),
       time: this.#time,
       flights: {
         start: flights.start,
@@ -257,6 +280,7 @@ export class Indexer implements ChangeVisitor {
       case "fail":
         return this.#answer(id, event, text === "mismatch" ? "mismatch" : "fail");
       case "emit":
+        this.#clients.emit(text, event);
         return this.#news.hear(text, event);
       case "duplicate":
         return void (this.#sent[this.#names.code(text)]! -= 1); // It departs, but nobody sent it.
@@ -266,8 +290,14 @@ export class Indexer implements ChangeVisitor {
         this.#activity.lose(event, (node[at] as number) - 1);
         return this.flights.finish(id, event, 1);
       default:
-        this.#teller.event(told.shift() ?? new TraceEvent(), event);
+        this.#tell(told.shift() ?? new TraceEvent(), event);
     }
+  }
+
+  #tell(full: TraceEvent, event: number): void {
+    this.#teller.event(full, event);
+    this.#clients.event(full, event);
+    if (full.kind === "crash") this.#leaders.crash(event, full.node);
   }
 
   #answer(operation: number, event: number, outcome: Outcome): void {

@@ -1,8 +1,11 @@
 /** Which colour stands for what, by the names of the tokens in style/tokens.css. */
+import { controlTypes } from "../../../sim/explain/wire/http.ts";
 import type { Run } from "../run.ts";
 
 const TERM_HUES = 8;
-const FAMILY_HUES = 6;
+const FAMILY_HUES = 7;
+/** The families that are left when the hues run out share one entry of the legend. */
+const OTHER = { family: "other", color: "--message-other", hasReply: false };
 
 /** A family of messages: a call and its reply have one hue, and the reply is drawn hollow. */
 export interface MessageStyle {
@@ -40,18 +43,21 @@ export class Palette {
   constructor(run: Run) {
     this.#run = run;
     const types = run.typesBetweenNodes();
-    const families = [...new Set(types.map(familyOf))].sort();
+    // The segments that open and close a service's connections are one family.
+    const nameOf = (type: string): string => (types.includes("SYN-ACK") && controlTypes.includes(type) ? "TCP" : familyOf(type));
+    const byCount = [...new Set([...run.story.messageTypes.map(({ name }) => name).filter((name) => types.includes(name)), ...types].map(nameOf))];
+    const families = byCount.slice(0, byCount.length > FAMILY_HUES ? FAMILY_HUES - 1 : FAMILY_HUES).sort();
     // The commonest goes first, where the quietest colour is; the rest by name, so that they keep theirs in every run.
-    const commonest = familyOf(run.story.messageTypes.find((type) => types.includes(type.name))?.name ?? "");
+    const [commonest] = byCount;
     families.sort((a, b) => Number(b === commonest) - Number(a === commonest));
-    this.families = families.map((family, at) => ({
+    const named = families.map((family, at) => ({
       family,
-      color: `--message-${at % FAMILY_HUES}`,
-      hasReply: types.some((type) => isReply(type) && familyOf(type) === family),
+      color: `--message-${at}`,
+      hasReply: types.some((type) => isReply(type) && nameOf(type) === family),
     }));
+    this.families = byCount.length > families.length ? [...named, OTHER] : named;
     for (const type of types) {
-      const family = familyOf(type);
-      const color = this.families.find((each) => each.family === family)?.color ?? "--message-client";
+      const { family, color } = named.find((each) => each.family === nameOf(type)) ?? OTHER;
       this.#styles.set(type, { family, color, isReply: isReply(type) });
     }
   }

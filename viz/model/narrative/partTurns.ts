@@ -56,21 +56,23 @@ function spansOf(whole: Span, turns: readonly Turn[]): Span[] {
   return [...spans, now];
 }
 
-/** One list of spans for a node that runs several parts: at each event, of the first part that it leads, or else of its first part. */
+/** One list of spans for a node that runs several parts: at each event, of the parts that it leads, or else of its first part. */
 export function mergeParts(parts: readonly (readonly Span[])[]): readonly Span[] {
   if (parts.length <= 1) return parts[0] ?? [];
   const merged: Span[] = [];
   const positions = parts.map(() => 0);
-  let last: Span | undefined;
+  let last: readonly Span[] = [];
   for (const from of [...new Set(parts.flat().map((span) => span.from))].sort((a, b) => a - b)) {
     const current = parts.map((spans, part) => {
       while ((spans[positions[part]! + 1]?.from ?? Infinity) <= from) positions[part]! += 1;
       return spans[positions[part]!]!;
     });
-    const chosen = current.find(({ role }) => role === "leader") ?? current[0]!;
-    if (chosen === last) continue;
-    if (last !== undefined) merged.push({ ...merged.pop()!, until: from });
-    merged.push({ ...(last = chosen), from });
+    const led = current.filter(({ role }) => role === "leader");
+    const chosen = led.length > 0 ? led : [current[0]!];
+    if (chosen.length === last.length && chosen.every((span, at) => span === last[at])) continue;
+    if (last.length > 0) merged.push({ ...merged.pop()!, until: from });
+    merged.push({ ...chosen[0]!, from, ...(led.length > 1 && { part: led.map(({ part }) => part).join(", ") }) });
+    last = chosen;
   }
   return merged;
 }

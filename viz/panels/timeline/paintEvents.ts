@@ -75,7 +75,7 @@ export function arrowsIn(picture: Picture): Arrow[] | undefined {
 
 /** Half the height of a node's bar at an event. */
 function rimOf(picture: Picture, endpoint: number, event: number): number {
-  if (endpoint >= picture.lanes.nodes.length) return 0;
+  if (endpoint >= picture.lanes.nodes.length) return picture.lanes.clients.has(endpoint) ? 2 : 0;
   const span = picture.view.run.spanAt(endpoint, Math.min(event, picture.view.run.count - 1));
   return span !== undefined && isLeading(span.role) && span.status !== "down" ? LEADER_BAR / 2 + 1 : 2;
 }
@@ -89,7 +89,7 @@ function lostArrow(flight: number, x1: number, y1: number, x2: number, y2: numbe
 
 export function laneY(picture: Picture, endpoint: number): number | undefined {
   const { lanes } = picture;
-  const lane = lanes.nodes[endpoint];
+  const lane = lanes.nodes[endpoint] ?? lanes.clients.get(endpoint);
   if (lane !== undefined) return lane.middle;
   return lanes.operations === undefined ? undefined : lanes.operations.top + 7;
 }
@@ -221,7 +221,7 @@ export function paintDots(picture: Picture): void {
     for (let event = picture.firstEvent; event <= picture.lastEvent; event += 1) {
       if (!kinds.has(run.kindOf(event))) continue;
       const lane = lanes.nodes[run.nodeOf(event)];
-      if (lane !== undefined) markAt(context, shape, picture.xOf(event), lane.middle + (shape === "diamond" ? -12 : 11));
+      if (lane !== undefined) markAt(context, shape, picture.xOf(event), lane.middle + (shape === "diamond" ? -Math.min(12, lane.height / 2 - 2) : Math.min(11, lane.height / 2 - 2)));
     }
     context.fill();
   }

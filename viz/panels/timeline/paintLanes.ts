@@ -1,4 +1,5 @@
 /** Paints the lanes themselves: who led when, what was down, which faults were under way. */
+import { gradeOf } from "../../../sim/explain/alerts.ts";
 import { termToken } from "../../model/layout/palette.ts";
 import { NEVER } from "../../model/indexing/intervals.ts";
 import { isLeading } from "../../model/layout/roles.ts";
@@ -15,11 +16,23 @@ export function paintGround(picture: Picture): void {
   context.strokeStyle = picture.color("--line");
   context.lineWidth = 1;
   context.beginPath();
-  for (const { top } of [...lanes.nodes, ...(lanes.operations === undefined ? [] : [lanes.operations])]) {
+  for (const { top } of [...lanes.clients.values(), ...lanes.nodes, ...(lanes.operations === undefined ? [] : [lanes.operations])]) {
     context.moveTo(0, Math.round(top) + 0.5);
     context.lineTo(width, Math.round(top) + 0.5);
   }
   context.stroke();
+}
+
+/** An outage that no alert caught tints all lanes. */
+export function paintMissedOutages(picture: Picture): void {
+  const { axis, context, lanes, view: { run } } = picture;
+  const x = (timeNs: number): number => Math.min(picture.width + 4, Math.max(-4, picture.x(axis.ofMoment(run.eventAt(timeNs), Math.min(timeNs, run.endNs)))));
+  context.fillStyle = picture.color("--bad");
+  context.globalAlpha = 0.16;
+  for (const outage of run.story.result?.alerts?.outages ?? []) {
+    if (gradeOf(outage) === "missed") context.fillRect(x(outage.fromNs), lanes.faults.height, x(outage.untilNs) - x(outage.fromNs), lanes.height);
+  }
+  context.globalAlpha = 1;
 }
 
 /** Faults as labelled bands, and a tint on the lanes of those that they struck. Returns where the labels stand. */
@@ -42,7 +55,7 @@ function paintFault(picture: Picture, fault: FaultSpan, left: number, right: num
   if (fault.did && fault.end !== fault.begin) {
     context.fillStyle = picture.color("--fault-soft");
     for (const node of fault.nodes) {
-      const lane = lanes.nodes[node];
+      const lane = lanes.nodes[node] ?? lanes.clients.get(node);
       if (lane !== undefined) context.fillRect(from, lane.top + 1, to - from, lane.height - 1);
     }
   }
@@ -76,7 +89,8 @@ export function paintRoles(picture: Picture): void {
       paintSpan(picture, span);
     }
   });
-  for (const span of run.story.partLeaders) {
+  for (const span of run.story.partSpans.flat()) {
+    if (span.role !== "leader" || span.status === "down") continue;
     // A lane has room for one bar: who leads the protocol itself keeps that one.
     if (span.until >= picture.firstEvent && span.from <= picture.lastEvent) for (const piece of besideOwnLead(span, run.story.spans[span.node] ?? [])) paintSpan(picture, piece);
   }
@@ -112,7 +126,7 @@ function paintSpan(picture: Picture, span: Span): void {
 
   const isCandidate = /candidate/i.test(span.role);
   const color = picture.color(termToken(span.term));
-  const bar = Math.min(lane.height - 6, isLeading(span.role) ? LEADER_BAR : isCandidate ? CANDIDATE_BAR : FOLLOWER_BAR);
+  const bar = Math.min(Math.max(12, lane.height - 6), isLeading(span.role) ? LEADER_BAR : isCandidate ? CANDIDATE_BAR : FOLLOWER_BAR);
   const top = lane.middle - bar / 2;
   context.globalAlpha = span.status === "paused" ? 0.4 : isLeading(span.role) ? 1 : 0.62;
   context.fillStyle = color;
@@ -133,7 +147,7 @@ function paintSpan(picture: Picture, span: Span): void {
     const x = Math.max(6, left + 11);
     const room = right - x - 4;
     const [leader, short] = span.part === undefined ? [span.role, "term"] : [`leader of ${span.part}`, span.part];
-    const words = span.term < 0 ? [leader] : [`${leader} · term ${span.term}`, `${short} ${span.term}`, String(span.term)];
+    const words = span.term < 0 || short.includes(", ") ? [leader, ...(span.part === undefined ? [] : [short])] : [`${leader} · term ${span.term}`, `${short} ${span.term}`, String(span.term)];
     const fitting = words.find((text) => context.measureText(text).width <= room);
     if (fitting !== undefined) context.fillText(fitting, x, lane.middle + 0.5);
   } else {
@@ -143,7 +157,7 @@ function paintSpan(picture: Picture, span: Span): void {
 }
 
 /** A stretch in which a node does nothing. The lane of one that is not there stays empty. */
-function paintGap(picture: Picture, left: number, right: number, top: number, height: number, words: string, isHatched = true): void {
+export function paintGap(picture: Picture, left: number, right: number, top: number, height: number, words: string, isHatched = true): void {
   const { context } = picture;
   const inset = Math.min(5, height / 5);
   if (isHatched) picture.hatch(left, top + inset, right - left, height - 2 * inset, words === "down" ? 6 : 10, "--ink-3", words === "down" ? 0.45 : 0.3);
@@ -152,7 +166,7 @@ function paintGap(picture: Picture, left: number, right: number, top: number, he
   const room = context.measureText(words).width + 12;
   const x = Math.max(8, left + 8);
   context.fillStyle = picture.color("--panel");
-  context.fillRect(x, top + height / 2 - 8, room, 16);
+  context.fillRect(x, top + height / 2 - 6, room, 12);
   context.fillStyle = picture.color("--ink-3");
   picture.text(words, x + 6, top + height / 2 + 0.5, right - x - 6);
 }

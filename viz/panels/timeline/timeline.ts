@@ -2,10 +2,12 @@
 import * as d3 from "d3";
 import { countOf, formatCount } from "../../../sim/explain/units.ts";
 import { h, iconButton, setAttribute, setText } from "../../dom.ts";
+import { CLIENTS_TAB } from "../../drawing/partitions.ts";
 import { bookmarkAt, paintFound } from "../../find/paintFound.ts";
 import { MatchPainter } from "../../find/paintMatches.ts";
 import { axisKinds, axisTitles } from "../../model/layout/axis.ts";
 import { tickText } from "../../model/layout/clocktext.ts";
+import { clientSpanAt, isOfWorkload } from "../../model/indexing/clientLanes.ts";
 import { termToken } from "../../model/layout/palette.ts";
 import type { Panel, View } from "../../view.ts";
 import { hasTerms } from "../cluster.ts";
@@ -17,8 +19,9 @@ import { FigureStrip } from "./figureStrip.ts";
 import { eventAt } from "./hit.ts";
 import { faultRows, lanesFor, type Lanes } from "./lanes.ts";
 import { Overview } from "./overview.ts";
+import { paintClients } from "./paintClients.ts";
 import { paintDots, paintEvents, type Drawn } from "./paintEvents.ts";
-import { paintFaults, paintGround, paintRoles, paintTroubles } from "./paintLanes.ts";
+import { paintFaults, paintGround, paintMissedOutages, paintRoles, paintTroubles } from "./paintLanes.ts";
 import { paintNow } from "./paintNow.ts";
 import { paintOperations, type OperationBar } from "./paintOperations.ts";
 import { Tooltip } from "./tooltip.ts";
@@ -46,6 +49,7 @@ class TimelinePanel implements Panel {
   readonly #caption = h("p", { class: "panel-caption" });
   readonly #axisButtons: HTMLButtonElement[];
   readonly #labels: HTMLButtonElement[];
+  readonly #clientLabels: HTMLElement[];
   readonly #rowOf: readonly number[];
   readonly #zoom: d3.ZoomBehavior<HTMLElement, unknown>;
   #lanes: Lanes;
@@ -71,12 +75,13 @@ class TimelinePanel implements Panel {
     this.#tooltip = new Tooltip(view);
     this.#matches = new MatchPainter(view);
     this.#rowOf = faultRows(run.story.faults);
-    this.#lanes = lanesFor(300, run.nodes.length, this.#rowOf, run.story.header.clients.length > 0);
+    this.#lanes = this.#lanesFor(300);
     this.#axisButtons = axisKinds.map((kind) => h("button", { type: "button", title: `${axisTitles[kind]} (x)`, click: () => session.setAxis(kind) }, kind === "time" ? "Time" : kind === "order" ? "Order" : "Compressed"));
     this.#labels = run.nodes.map((name, node) => this.#label(name, node));
+    this.#clientLabels = run.clientLanes.map(({ endpoint }) => h("span", { class: "lane-label is-client" }, h("i", { class: "lane-dot" }), h("span", { class: "lane-name" }, run.endpoints[endpoint]), h("span", { class: "lane-role" })));
     this.#field.append(this.#ground, this.#top, this.#tooltip.element);
     this.#scroll.append(this.#gutter, this.#field);
-    this.element = h("section", { class: "panel timeline", style: `--longest-name: ${Math.max(...run.nodes.map(({ length }) => length))}`, "aria-label": "Timeline" },
+    this.element = h("section", { class: "panel timeline", style: `--longest-name: ${run.longestLaneName}`, "aria-label": "Timeline" },
       this.#head(),
       h("div", { class: "timeline-axis-row" }, h("span", { class: "timeline-corner" }), this.#axis),
       this.#scroll,
@@ -86,6 +91,16 @@ class TimelinePanel implements Panel {
     );
     this.#zoom = d3.zoom<HTMLElement, unknown>().clickDistance(4).filter((event: MouseEvent) => !event.button && !(event instanceof WheelEvent && isSideways(event))).on("zoom", (event: d3.D3ZoomEvent<HTMLElement, unknown>) => this.#zoomed(event));
     this.#listen();
+  }
+
+  /** If every client of the workload is a program with a lane, the lanes get the room of the operations. */
+  #lanesFor(height: number): Lanes {
+    const { nodes, clientLanes, story, overviewTabs } = this.#view.run;
+    const { clients } = story.header;
+    const arePrograms = overviewTabs.includes(CLIENTS_TAB) && clients.filter(isOfWorkload).length === clientLanes.length;
+    const endpoints = clientLanes.map(({ endpoint }) => endpoint);
+    const lanes = lanesFor(height, nodes.length, this.#rowOf, clients.length > 0, endpoints);
+    return arePrograms && lanes.height > height ? lanesFor(height, nodes.length, this.#rowOf, false, endpoints) : lanes;
   }
 
   #head(): HTMLElement {
@@ -112,10 +127,10 @@ class TimelinePanel implements Panel {
   }
 
   resize(): void {
-    const { run, session } = this.#view;
+    const { session } = this.#view;
     this.#width = Math.max(50, this.#field.clientWidth);
     this.#left = this.#field.getBoundingClientRect().left;
-    this.#lanes = lanesFor(this.#scroll.clientHeight, run.nodes.length, this.#rowOf, run.story.header.clients.length > 0);
+    this.#lanes = this.#lanesFor(this.#scroll.clientHeight);
     const height = this.#lanes.height;
     this.#field.style.height = this.#gutter.style.height = `${height}px`;
     for (const canvas of [this.#ground, this.#top]) sizeCanvas(canvas, this.#width, height);
@@ -176,10 +191,12 @@ class TimelinePanel implements Panel {
     const { run } = this.#view;
     picture.context.clearRect(0, 0, this.#width, this.#lanes.height);
     paintGround(picture);
+    paintMissedOutages(picture);
     this.#words = paintFaults(picture, run.story.faults);
     const matches = this.#matches.paint(picture);
     const drawn = matches ?? paintEvents(picture);
     paintRoles(picture);
+    paintClients(picture);
     if (matches !== undefined) this.#matches.paintDots(picture);
     else if (!drawn.isBinned) paintDots(picture);
     this.#bars = paintOperations(picture, matches && this.#matches.showsOperation);
@@ -222,7 +239,7 @@ class TimelinePanel implements Panel {
   }
 
   #placeLabels(): void {
-    const { faults, nodes, operations } = this.#lanes;
+    const { faults, nodes, clients, operations } = this.#lanes;
     const at = (element: HTMLElement, top: number, height: number): HTMLElement => {
       element.style.top = `${top}px`;
       element.style.height = `${height}px`;
@@ -230,6 +247,7 @@ class TimelinePanel implements Panel {
     };
     this.#gutter.replaceChildren(
       at(h("span", { class: "lane-label is-plain" }, "Faults"), faults.top, faults.height),
+      ...[...clients.values()].map(({ top, height }, place) => at(this.#clientLabels[place]!, top, height)),
       ...this.#labels.map((label, node) => at(label, nodes[node]?.top ?? 0, nodes[node]?.height ?? 0)),
       ...(operations === undefined ? [] : [at(h("span", { class: "lane-label is-plain" }, "Operations"), operations.top, operations.height)]),
     );
@@ -242,7 +260,11 @@ class TimelinePanel implements Panel {
       setAttribute(label, "style", `top:${this.#lanes.nodes[node]?.top ?? 0}px;height:${this.#lanes.nodes[node]?.height ?? 0}px;--term:var(${termToken(span?.term ?? -1)})`);
       setAttribute(label, "class", `lane-label role-${span === undefined || span.status === "down" ? "down" : span.role || "none"}${session.selectedNode === node ? " is-selected" : ""}`);
       setAttribute(label, "aria-pressed", String(session.selectedNode === node));
-      setText(label.lastElementChild as Element, laneWords(span));
+      setText(label.lastElementChild as Element, laneWords(span, run.nodes[node]));
+    });
+    run.clientLanes.forEach((lane, place) => {
+      const { status = "up" } = clientSpanAt(lane, session.event) ?? {};
+      setText(this.#clientLabels[place]!.lastElementChild as Element, status === "up" ? "" : status);
     });
   }
 

@@ -1,0 +1,43 @@
+/** Chooses the rows of a list that are in view. */
+import type { ListRow } from "./data.ts";
+
+export interface FoldedRow extends ListRow {
+  /** How many equal rows it stands for. */
+  readonly count: number;
+}
+
+/** A row that repeats one of the last few is counted there, so that polling does not fill the list. */
+const FOLD_DISTANCE = 6;
+
+const escaped = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
+
+/** The rows that contain `word`, and all faults, which explain the others. `k1` does not match `k12`. */
+export function filtered(rows: readonly ListRow[], word: string): readonly ListRow[] {
+  if (word === "") return rows;
+  const pattern = new RegExp(`${escaped(word)}${/\d$/.test(word) ? "(?!\\d)" : ""}`, "i");
+  return rows.filter(({ kind, who, text, result }) => kind === "fault" || pattern.test(`${who} ${text} ${result}`));
+}
+
+const isRepeat = (a: ListRow, b: ListRow): boolean => a.who === b.who && a.text === b.text && a.result === b.result;
+
+/** Up to `count` rows, starting at `from` and going by `step`; in order of time. */
+export function folded(rows: readonly ListRow[], from: number, step: 1 | -1, count: number): FoldedRow[] {
+  const kept: FoldedRow[] = [];
+  let cycle = 0;
+  for (let at = from; at >= 0 && at < rows.length && kept.length < count; at += step) {
+    const row = rows[at]!;
+    const place = kept.findLastIndex((one, index) => index >= cycle && isRepeat(one, row));
+    if (place >= 0 && kept.length - place <= FOLD_DISTANCE && isPoll(rows, at, step))
+      kept[place] = { ...kept[place]!, count: kept[place]!.count + 1 };
+    else kept.push({ ...row, count: 1 });
+    if (row.kind === "fault") cycle = kept.length;
+  }
+  return step === 1 ? kept : kept.reverse();
+}
+
+/** Whether the same sender's previous row is the same. A BEGIN repeats too, but with other statements between. */
+function isPoll(rows: readonly ListRow[], at: number, step: 1 | -1): boolean {
+  for (let other = at - step; other >= 0 && other < rows.length; other -= step)
+    if (rows[other]!.who === rows[at]!.who) return isRepeat(rows[other]!, rows[at]!);
+  return false;
+}

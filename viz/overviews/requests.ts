@@ -1,0 +1,153 @@
+/** Lists what a service did: client operations, HTTP requests, statements, file changes and log lines. */
+import { describeCall, describeEvent } from "../../sim/explain/event.ts";
+import { endpointName, type Names } from "../../sim/explain/names.ts";
+import { formatValue } from "../../sim/explain/value.ts";
+import { abridge } from "../../sim/explain/wire/bytes.ts";
+import { describeFileChange, FilePaths, journalEntryOf } from "../../sim/explain/wire/files.ts";
+import { describeHttp, describePayload, isSegment, type Segment } from "../../sim/explain/wire/http.ts";
+import { describeServerTraffic } from "../../sim/explain/wire/index.ts";
+import { Statements } from "../../sim/explain/wire/statements.ts";
+import { SOMETIMES, VERSION, type Annotation, type TraceEvent, type TraceSink } from "../../sim/trace/event.ts";
+import type { ListRow } from "./data.ts";
+
+type Row = { -readonly [Field in keyof ListRow]: ListRow[Field] };
+
+const MAX_LOG_LINE = 200;
+/** Journal entries that no call of the service stands for. */
+const INTERNAL = ["base", "mount"];
+
+/** A crash, or a boot after one. Undefined for any other event. */
+export function faultRow(event: TraceEvent, names: Names): ListRow | undefined {
+  const { kind, name, incarnation, id } = event;
+  // The crash that such a fault causes has a row.
+  const isFault = (kind === "fault" || kind === "faultEnd") && name !== "crash" && name !== "kill";
+  if (!isFault && kind !== "crash" && !(kind === "boot" && incarnation > 1)) return undefined;
+  const text = describeEvent(event, names).replace(/^fault[^:]*: /, "");
+  return { event: id, kind: "fault", who: "fault", text, result: "", isFailed: false };
+}
+
+export class Requests implements TraceSink {
+  /** Whether any node used a socket or a file. */
+  isService = false;
+  readonly #names: Names;
+  readonly #rows: Row[] = [];
+  readonly #statements: Statements;
+  readonly #paths = new FilePaths();
+  /** By sender, connection and sequence number: what the segment's arrival does. A retransmission finds it here. */
+  readonly #segments = new Map<string, (() => void) | undefined>();
+  /** The same by message id. */
+  readonly #inFlight = new Map<number, (() => void) | undefined>();
+  /** By connection: the requests that have no response yet. */
+  readonly #waiting = new Map<number, Row[]>();
+  /** By sender and connection: appends a later segment to the last HTTP message. */
+  readonly #continuations = new Map<string, (text: string) => void>();
+  readonly #arguments = new Map<number, string>();
+
+  constructor(names: Names) {
+    this.#names = names;
+    this.#statements = new Statements(names);
+  }
+
+  event(event: TraceEvent): void {
+    this.#statements.event(event);
+    this.#paths.event(event);
+    const { kind, message } = event;
+    const fault = faultRow(event, this.#names);
+    if (fault !== undefined) this.#rows.push(fault);
+    else if (kind === "send" && isSegment(event.data)) this.#onSegment(event, event.data);
+    else if (kind === "write") this.#onFile(event);
+    else if (kind === "invoke") this.#arguments.set(event.operation, describeCall(event.name, event.key, event.data));
+    else if (kind === "ok" || kind === "fail" || kind === "info") this.#onCompletion(event);
+    if (kind === "deliver") this.#inFlight.get(message)?.();
+    if (kind === "deliver" || kind === "drop") this.#inFlight.delete(message);
+  }
+
+  annotation(line: Annotation): void {
+    if (line.type !== "log" || line.level === SOMETIMES || line.level === VERSION) return;
+    const [who, text] = [endpointName(line.node, this.#names), abridge(line.text, MAX_LOG_LINE)];
+    this.#rows.push({ event: line.event, kind: "log", who, text, result: "", isFailed: line.level === "error" });
+  }
+
+  rows(): ListRow[] {
+    const statements = this.#statements.all().map(({ event, between, text, outcome }): ListRow => {
+      const isFailed = /^(ERR|FATAL)|\(reply lost\)|\(no reply/.test(outcome);
+      return { event, kind: "request", who: between, text, result: outcome, isFailed };
+    });
+    return [...this.#rows, ...statements].sort((a, b) => a.event - b.event);
+  }
+
+  #add({ id, node, peer }: TraceEvent, kind: Row["kind"], text: string, result = "", isFailed = false): Row {
+    const who = [node, ...(peer < 0 ? [] : [peer])].map((one) => endpointName(one, this.#names)).join("→");
+    const row = { event: id, kind, who, text, result, isFailed };
+    this.#rows.push(row);
+    return row;
+  }
+
+  #onFile(event: TraceEvent): void {
+    const entry = journalEntryOf(event);
+    if (entry === undefined || INTERNAL.includes(entry.op)) return;
+    this.isService = true;
+    this.#add(event, "file", describeFileChange(this.#paths.withPath(event))!);
+  }
+
+  #onCompletion(event: TraceEvent): void {
+    const { kind, name, key, data, reason, operation } = event;
+    const call = this.#arguments.get(operation) ?? name;
+    this.#arguments.delete(operation);
+    // A test's call that succeeds says nothing that its requests do not.
+    if (kind === "ok" && call === "call") return;
+    const isEcho = name !== "read" && describeCall(name, key, data) === call;
+    const success = isEcho ? "ok" : formatValue(data);
+    const result = kind === "ok" ? success : `${kind === "fail" ? "failed" : "outcome unknown"}: ${reason}`;
+    this.#add(event, "operation", call, result, kind !== "ok");
+  }
+
+  #onSegment(event: TraceEvent, segment: Segment): void {
+    this.isService = true;
+    if ((segment.text ?? segment.base64) === undefined) return;
+    if (describeServerTraffic(event.name, segment) !== undefined) return;
+    const key = `${event.node}:${segment.id}:${segment.seq ?? `#${event.id}`}`;
+    if (!this.#segments.has(key)) this.#segments.set(key, this.#onData(event, segment));
+    this.#inFlight.set(event.message, this.#segments.get(key));
+  }
+
+  /** Returns what happens when the segment arrives. */
+  #onData(event: TraceEvent, segment: Segment): (() => void) | undefined {
+    const direction = `${event.node}:${segment.id}`;
+    if (event.name === "HTTP") return this.#onRequest(event, segment, direction);
+    if (event.name === "HTTPResponse") return this.#onResponse(segment, direction);
+    const continuation = this.#continuations.get(direction);
+    const text = describePayload(segment);
+    // The last chunk of a chunked body is a bare 0.
+    if (continuation === undefined) this.#add(event, "request", text);
+    else if (text !== "0") continuation(text);
+    return undefined;
+  }
+
+  #onRequest(event: TraceEvent, segment: Segment, direction: string): () => void {
+    const row = this.#add(event, "request", describeHttp(segment), "never arrived", true);
+    this.#waiting.set(segment.id, [...(this.#waiting.get(segment.id) ?? []), row]);
+    this.#continuations.set(direction, (text) => (row.text = abridge(`${row.text} ${text}`, MAX_LOG_LINE)));
+    return () => void (row.result = row.result === "never arrived" ? "no response" : row.result);
+  }
+
+  #onResponse(segment: Segment, direction: string): (() => void) | undefined {
+    let response = describeHttp(segment);
+    const row = response.startsWith("100 ") ? undefined : this.#waiting.get(segment.id)?.shift();
+    if (row === undefined) return undefined;
+    let hasArrived = false;
+    const update = (): void => {
+      row.result = hasArrived ? response : `${response} (response lost)`;
+      row.isFailed = !hasArrived || /^[45]/.test(response);
+    };
+    update();
+    this.#continuations.set(direction, (text) => {
+      response = abridge(`${response} ${text}`, MAX_LOG_LINE);
+      update();
+    });
+    return () => {
+      hasArrived = true;
+      update();
+    };
+  }
+}

@@ -1,0 +1,54 @@
+/** What the inspector shows of an event's payload, and of a record that the event changed. */
+import { withReadableTimes } from "../../sim/explain/time-fields.ts";
+import { isSegment, payloadText } from "../../sim/explain/wire/http.ts";
+import { describeServerTraffic } from "../../sim/explain/wire/index.ts";
+import { countOf } from "../../sim/explain/units.ts";
+import type { TraceEvent } from "../../sim/trace/event.ts";
+import { inWords, isRecord } from "../drawing/fields.ts";
+import type { FieldDifference } from "../model/wire.ts";
+
+/** A fault's sentence already says these. */
+const IN_FAULT_SENTENCE = ["name", "nodes", "did", "groups", "away", "text", "lose"];
+const OPERATION_KINDS = ["invoke", "ok", "fail", "info"];
+const MOST_KEYS = 6;
+
+/** A string is a payload in full, and anything else a tree. Undefined if the event's sentence says all of it. */
+export function contentsOf({ kind, name }: TraceEvent, contents: unknown): unknown {
+  if (contents === null || contents === undefined) return undefined;
+  if (isSegment(contents)) {
+    if ((contents.text ?? contents.base64) === undefined) return undefined;
+    const text = describeServerTraffic(name, contents) ?? payloadText(contents);
+    return text?.replaceAll("\r\n", "\n").trim() ?? `${countOf(atob(contents.base64 ?? "").length, "byte")} of binary data`;
+  }
+  if (OPERATION_KINDS.includes(kind) && typeof contents !== "object") return undefined;
+  if (!isRecord(contents)) return withReadableTimes(contents);
+  if (kind === "write" && name === "fs" && "op" in contents) return payloadText(contents) || undefined;
+  const isFault = kind === "fault" || kind === "faultEnd";
+  const isShown = ([field, value]: [string, unknown]): boolean =>
+    isFault ? !IN_FAULT_SENTENCE.includes(field) : field !== "type" || !name.endsWith(String(value));
+  const fields = Object.entries(withReadableTimes(contents, "", isFault) as object).filter(isShown);
+  return fields.length === 0 ? undefined : Object.fromEntries(fields.map(readable));
+}
+
+/** `isGranted: true` as `granted: yes`. */
+function readable([field, value]: [string, unknown]): [string, unknown] {
+  if (typeof value !== "boolean") return [field, value];
+  return [inWords(field).replace(/^is /, ""), value ? "yes" : "no"];
+}
+
+/** A changed record as its changed keys, because the start of a large one looks the same before and after. */
+export function byKey(difference: FieldDifference): FieldDifference[] {
+  const { before = {}, after, field } = difference;
+  if (!isRecord(before) || !isRecord(after)) return [difference];
+  const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])];
+  const changed = keys.filter((key) => !isSame(before[key], after[key]));
+  if (changed.length === 0 || changed.length > MOST_KEYS) return [difference];
+  const [was, is] = [before, after].map((record) => withReadableTimes(record, field) as typeof after);
+  return changed.map((key) => ({ ...difference, field: `${field}.${key}`, before: was![key], after: is![key] }));
+}
+
+function isSame(a: unknown, b: unknown): boolean {
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return Object.is(a, b);
+  const entries = Object.entries(a);
+  return entries.length === Object.keys(b).length && entries.every(([key, value]) => isSame(value, Object(b)[key]));
+}
