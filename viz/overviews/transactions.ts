@@ -72,22 +72,20 @@ export function anomalyOf(
   const shared: ReadonlySet<unknown> = keysBetween(involved);
   const keys = shared.size > 0 ? all.filter((key) => shared.has(key)) : all;
   keys.sort((a, b) => String(a).localeCompare(String(b), "en", { numeric: true }));
-  const transactions = inTime(involved, true).map(
-    (one): AnomalyTransaction => ({
-      name: `T${one.index}`,
-      client: one.client,
-      node: one.returnEvent < 0 ? "" : nodeOf(one.returnEvent),
-      status: one.f === "aborted txn" ? "aborted" : one.outcome === "ok" ? "committed" : "outcome unknown",
-      fromNs: one.invokedAt,
-      untilNs: Number.isFinite(one.returnedAt) ? one.returnedAt : null,
-      event: one.returnEvent < 0 ? one.invokeEvent : one.returnEvent,
-      steps: keys.map((key) =>
-        stepsOf(one)
-          .filter((step) => step[1] === key)
-          .map((step) => ({ isWrite: step[0] !== "r", text: stepText(step, one.outcome === "ok") })),
-      ),
-    }),
-  );
+  const transactions = inTime(involved, true).map((one): AnomalyTransaction => ({
+    name: `T${one.index}`,
+    client: one.client,
+    node: one.returnEvent < 0 ? "" : nodeOf(one.returnEvent),
+    status: one.f === "aborted txn" ? "aborted" : one.outcome === "ok" ? "committed" : "outcome unknown",
+    fromNs: one.invokedAt,
+    untilNs: Number.isFinite(one.returnedAt) ? one.returnedAt : null,
+    event: one.returnEvent < 0 ? one.invokeEvent : one.returnEvent,
+    steps: keys.map((key) =>
+      stepsOf(one)
+        .filter((step) => step[1] === key)
+        .map((step) => ({ isWrite: step[0] !== "r", text: stepText(step, one.outcome === "ok") })),
+    ),
+  }));
   return {
     level: consistency,
     name: circleName(detail) ?? detail,

@@ -49,7 +49,9 @@ export class AlertTable implements StateTable {
 function cardOf({ run, session }: View, { outage, grade, title, alerts }: OutageLine): HTMLElement {
   const { fromNs, untilNs } = outage;
   const fault = run.story.faults.findLast(({ did, begin }) => did && run.timeOf(begin) < untilNs);
-  const cause = fault && ` Last fault, at ${formatInstant(run.timeOf(fault.begin))}: ${fault.name} (${fault.nodes.map((node) => run.endpoints[node]).join(", ") || "network"}).`;
+  const cause =
+    fault &&
+    ` Last fault, at ${formatInstant(run.timeOf(fault.begin))}: ${fault.name} (${fault.nodes.map((node) => run.endpoints[node]).join(", ") || "network"}).`;
   const click = (): void => {
     session.goToTime(fromNs);
     session.keepInView();

@@ -61,14 +61,18 @@ export function progressText(fields: readonly FieldShown[] | undefined): string 
 export function initialsOf(name: string, others: readonly string[] = []): string {
   const letters = (text: string): string => text.replace(/\d/g, "");
   const rivals = [...new Set(["c", ...others].map(letters))].filter((other) => other !== letters(name));
-  const isClear = (length: number): boolean => rivals.every((other) => abbreviated(other, length) !== letters(abbreviated(name, length)));
+  const isClear = (length: number): boolean =>
+    rivals.every((other) => abbreviated(other, length) !== letters(abbreviated(name, length)));
   return abbreviated(name, [1, 2].find(isClear) ?? 3);
 }
 
 /** The first letters of `controller` are those of `consumer` and `coordinator`. */
 function abbreviated(name: string, letters: number): string {
   const parts = name.match(/\d+|[A-Za-z][a-z]*|[^\s\-_.:/]+/g) ?? [name];
-  return parts.map((part) => (/^\d/.test(part) ? part : part === "controller" && letters > 1 ? "ctl" : part.slice(0, letters))).join("").slice(0, 5);
+  return parts
+    .map((part) => (/^\d/.test(part) ? part : part === "controller" && letters > 1 ? "ctl" : part.slice(0, letters)))
+    .join("")
+    .slice(0, 5);
 }
 
 /** A text that keeps its beginning and its end, where names tell themselves apart. */

@@ -18,7 +18,9 @@ export function contentsOf({ kind, name }: TraceEvent, contents: unknown): unkno
   if (isSegment(contents)) {
     if ((contents.text ?? contents.base64) === undefined) return undefined;
     const text = describeServerTraffic(name, contents) ?? payloadText(contents);
-    return text?.replaceAll("\r\n", "\n").trim() ?? `${countOf(atob(contents.base64 ?? "").length, "byte")} of binary data`;
+    return (
+      text?.replaceAll("\r\n", "\n").trim() ?? `${countOf(atob(contents.base64 ?? "").length, "byte")} of binary data`
+    );
   }
   if (OPERATION_KINDS.includes(kind) && typeof contents !== "object") return undefined;
   if (!isRecord(contents)) return withReadableTimes(contents);

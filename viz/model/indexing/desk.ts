@@ -56,7 +56,8 @@ export class Desk {
     const full = this.eventAt(event);
     const sent = full.kind === "deliver" ? this.#sendOf(full) : undefined;
     // "SQLQuery arrives" would not say which one.
-    if (sent !== undefined && isSegment(sent.data) && (sent.data.text ?? sent.data.base64) !== undefined) return describeEvent(sent, this.#names, this.#words).replace(" ", " arrives: ");
+    if (sent !== undefined && isSegment(sent.data) && (sent.data.text ?? sent.data.base64) !== undefined)
+      return describeEvent(sent, this.#names, this.#words).replace(" ", " arrives: ");
     return describeEvent(journalEntryOf(full) === undefined ? full : this.#withPath(full), this.#names, this.#words);
   }
 
@@ -87,23 +88,40 @@ export class Desk {
     };
   }
 
-  #overview({ field, event }: Want, nodes: readonly (readonly FieldAt[])[]): Pick<Shown, "partitions" | "clients" | "workflows"> {
+  #overview(
+    { field, event }: Want,
+    nodes: readonly (readonly FieldAt[])[],
+  ): Pick<Shown, "partitions" | "clients" | "workflows"> {
     const { header } = this.#trace;
-    if (field === CLIENTS_TAB) return { clients: header.clients.map((_, at) => this.#index.fields.nodeAt(event, nodes.length + at).map(inFull)) };
+    if (field === CLIENTS_TAB)
+      return {
+        clients: header.clients.map((_, at) => this.#index.fields.nodeAt(event, nodes.length + at).map(inFull)),
+      };
     if (field === WORKFLOWS_TAB) {
       const journal = nodes.flat().find((one) => one.field === drawnIn(header)?.workflows?.field)?.value;
-      return { workflows: workflowsIn(journal instanceof LogAt ? journal.slice(Math.max(0, journal.length - JOURNAL_TAIL)) : []) };
+      return {
+        workflows: workflowsIn(
+          journal instanceof LogAt ? journal.slice(Math.max(0, journal.length - JOURNAL_TAIL)) : [],
+        ),
+      };
     }
     const drawn = field === PARTITIONS_TAB ? drawnIn(header)?.partitions : undefined;
     if (drawn === undefined) return {};
-    return { partitions: overviewOf(drawn, header.nodes, nodes.map((of) => new Map(of.map((one) => [one.field, one.value])))) };
+    return {
+      partitions: overviewOf(
+        drawn,
+        header.nodes,
+        nodes.map((of) => new Map(of.map((one) => [one.field, one.value]))),
+      ),
+    };
   }
 
   #drawing({ key }: Want, nodes: readonly (readonly FieldAt[])[]): Shown["drawing"] {
     const drawn = drawnIn(this.#trace.header);
     if (drawn === undefined) return undefined;
     const fields = nodes.map((of) => new Map(of.map(({ field, value }) => [field, value])));
-    const sinceOf = (node: number, name: string): number => nodes[node]?.find(({ field }) => field === name)?.since ?? 0;
+    const sinceOf = (node: number, name: string): number =>
+      nodes[node]?.find(({ field }) => field === name)?.since ?? 0;
     const starts = nodes.map((of) => of.reduce((least, { since }) => Math.min(least, since), Infinity));
     return drawingOf(drawn, this.#names.nodes, fields, key, this.#trace.header.roles !== undefined, {
       aheadNs: (node, name) => {
@@ -129,7 +147,13 @@ export class Desk {
       effectCount: effects.count,
       changes: this.#changes(row),
       lines: this.#lines(row),
-      operation: operation === undefined ? undefined : { begin: this.#mention(operation[0]), end: operation[1] === NEVER ? undefined : this.#mention(operation[1]) },
+      operation:
+        operation === undefined
+          ? undefined
+          : {
+              begin: this.#mention(operation[0]),
+              end: operation[1] === NEVER ? undefined : this.#mention(operation[1]),
+            },
       counterpart: this.#counterpart(row, flight),
       contents: event.data ?? (flight === undefined ? null : this.eventAt(this.#original(flight[0])).data),
     };
@@ -171,7 +195,13 @@ export class Desk {
 
   #changes(row: number): FieldDifference[] {
     const { fields } = this.#index;
-    return [...this.#names.nodes, ...this.#names.clients].flatMap((_, node) => fields.changedAt(row, node).map((field) => difference(node, field, fields.valueAt(row - 1, node, field), fields.valueAt(row, node, field))));
+    return [...this.#names.nodes, ...this.#names.clients].flatMap((_, node) =>
+      fields
+        .changedAt(row, node)
+        .map((field) =>
+          difference(node, field, fields.valueAt(row - 1, node, field), fields.valueAt(row, node, field)),
+        ),
+    );
   }
 }
 
@@ -188,7 +218,13 @@ function difference(node: number, field: string, before: unknown, after: unknown
   if (!(after instanceof LogAt)) return { node, field, before: plain(before), after: plain(after), log: undefined };
   const old = before instanceof LogAt ? before : undefined;
   const kept = after.keptOf(old);
-  return { node, field, before: undefined, after: undefined, log: { cut: (old?.length ?? 0) - kept, length: after.length, appended: after.slice(kept, kept + TAIL) } };
+  return {
+    node,
+    field,
+    before: undefined,
+    after: undefined,
+    log: { cut: (old?.length ?? 0) - kept, length: after.length, appended: after.slice(kept, kept + TAIL) },
+  };
 }
 
 /** A log cannot be cloned; the page gets its last entries. */
@@ -197,20 +233,32 @@ function plain(value: unknown): unknown {
 }
 
 function summarised({ field, value, since }: FieldAt): FieldShown {
-  if (value instanceof LogAt) return { name: field, value: undefined, summary: { type: "log", length: value.length }, since };
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return { name: field, value, summary: undefined, since };
+  if (value instanceof LogAt)
+    return { name: field, value: undefined, summary: { type: "log", length: value.length }, since };
+  if (typeof value !== "object" || value === null || Array.isArray(value))
+    return { name: field, value, summary: undefined, since };
   return { name: field, value: undefined, summary: { type: "record", size: Object.keys(value).length }, since };
 }
 
 function inFull({ field, value, since }: FieldAt): FieldShown {
   if (!(value instanceof LogAt)) return { name: field, value, summary: undefined, since };
-  return { name: field, value: value.slice(Math.max(0, value.length - TAIL)), summary: { type: "log", length: value.length }, since };
+  return {
+    name: field,
+    value: value.slice(Math.max(0, value.length - TAIL)),
+    summary: { type: "log", length: value.length },
+    since,
+  };
 }
 
 function opened(value: unknown, top: number, rows: number): OpenField {
   if (value instanceof LogAt) {
     const dropped = Array.from({ length: Math.max(0, Math.min(rows, value.base - top)) });
-    return { type: "log", length: value.length, ...(value.base > 0 && { base: value.base }), entries: [...dropped, ...value.slice(top, top + rows)] };
+    return {
+      type: "log",
+      length: value.length,
+      ...(value.base > 0 && { base: value.base }),
+      entries: [...dropped, ...value.slice(top, top + rows)],
+    };
   }
   if (typeof value !== "object" || value === null || Array.isArray(value)) return { type: "none" };
   return { type: "record", record: value as { readonly [key: string]: unknown } };

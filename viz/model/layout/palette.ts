@@ -44,8 +44,15 @@ export class Palette {
     this.#run = run;
     const types = run.typesBetweenNodes();
     // The segments that open and close a service's connections are one family.
-    const nameOf = (type: string): string => (types.includes("SYN-ACK") && controlTypes.includes(type) ? "TCP" : familyOf(type));
-    const byCount = [...new Set([...run.story.messageTypes.map(({ name }) => name).filter((name) => types.includes(name)), ...types].map(nameOf))];
+    const nameOf = (type: string): string =>
+      types.includes("SYN-ACK") && controlTypes.includes(type) ? "TCP" : familyOf(type);
+    const byCount = [
+      ...new Set(
+        [...run.story.messageTypes.map(({ name }) => name).filter((name) => types.includes(name)), ...types].map(
+          nameOf,
+        ),
+      ),
+    ];
     const families = byCount.slice(0, byCount.length > FAMILY_HUES ? FAMILY_HUES - 1 : FAMILY_HUES).sort();
     // The commonest goes first, where the quietest colour is; the rest by name, so that they keep theirs in every run.
     const [commonest] = byCount;
