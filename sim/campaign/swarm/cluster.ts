@@ -1,28 +1,31 @@
 /** The size of a generated cluster, and the names of its nodes. */
-import type { AnyProtocol, Swarm } from "../../protocol.ts";
+import type { AnyProtocol } from "../../protocol.ts";
 import { namesByRole, usualCount } from "../../scenario/cluster/roles.ts";
-import type { Dice } from "../../scenario/random/dice.ts";
 import { isFields, type Fields } from "./data.ts";
+import { factor, type Choose, type Factor } from "./design.ts";
 
 /** Three nodes are the cheapest cluster with a majority and a minority. Even sizes expose errors in quorum arithmetic. */
 const SIZES = [1, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5];
 const EXTRA_NODES = [0, 0, 1, 1, 2];
 
+/** The number of nodes, or that of each role. */
+export function clusterFactors({ roles, swarm = {} }: AnyProtocol, leastNodes: number): Factor[] {
+  const usual = SIZES.filter((size) => size >= leastNodes);
+  if (roles === undefined) return [factor("nodes", swarm.nodes ?? (usual.length > 0 ? usual : [leastNodes]))];
+  return Object.entries(roles).map(([name, role]) =>
+    factor(`roles.${name}`, swarm.roles?.[name] ?? EXTRA_NODES.map((extra) => usualCount(role) + extra)),
+  );
+}
+
 /** The scenario's `nodes` or `roles`. */
-export function generateCluster(
-  { roles }: AnyProtocol,
-  { swarm, stated, leastNodes }: { readonly swarm: Swarm; readonly stated: Fields; readonly leastNodes: number },
-  dice: Dice,
-): Fields {
-  if (roles === undefined) {
-    const usual = SIZES.filter((size) => size >= leastNodes);
-    return { nodes: stated["nodes"] ?? dice.pick(swarm.nodes ?? (usual.length > 0 ? usual : [leastNodes])) ?? 3 };
-  }
+export function generateCluster(protocol: AnyProtocol, stated: Fields, leastNodes: number, choose: Choose): Fields {
+  const sizes = clusterFactors(protocol, leastNodes).map(choose);
+  if (protocol.roles === undefined) return { nodes: stated["nodes"] ?? sizes[0] ?? 3 };
   const fixed = isFields(stated["roles"]) ? stated["roles"] : {};
-  const counts = Object.entries(roles).map(([name, role]) => {
-    const values = swarm.roles?.[name] ?? EXTRA_NODES.map((extra) => usualCount(role) + extra);
-    return [name, fixed[name] ?? dice.pick(values) ?? usualCount(role)];
-  });
+  const counts = Object.entries(protocol.roles).map(([name, role], at) => [
+    name,
+    fixed[name] ?? sizes[at] ?? usualCount(role),
+  ]);
   return { roles: Object.fromEntries(counts) };
 }
 

@@ -1,7 +1,9 @@
 /** What the generators of the environment, the faults and the workload know about a run. */
 import type { AnyProtocol, Swarm, SwarmFeature, SwarmPlan, SwarmSetup } from "../../protocol.ts";
 import type { Fields, SwarmData } from "./data.ts";
+import type { Choose } from "./design.ts";
 import type { Profile } from "./profile.ts";
+import type { RunKind } from "./run-kinds.ts";
 
 /** Narrows what is generated. */
 export interface Restrictions {
@@ -19,6 +21,8 @@ export interface RunContext extends SwarmSetup, Restrictions {
   readonly swarm: Swarm;
   readonly profile: Profile;
   readonly plan: SwarmPlan;
+  readonly kind: RunKind;
+  readonly choose: Choose;
   /** The settings that are held fixed. */
   readonly stated: SwarmData;
   readonly zones: readonly string[];

@@ -1,41 +1,60 @@
 /** The network, clocks, disks and CPU of a generated run. They last for the whole run, so they must allow progress. */
-import type { Dice } from "../../scenario/random/dice.ts";
 import type { RunContext } from "./context.ts";
 import { compact, scaleTimes, type Fields } from "./data.ts";
+import { factor, weighted, type Factor } from "./design.ts";
 import { DEFAULT_TIMESCALE_MS } from "./options.ts";
 
-const LATENCIES = [
+/** A setting that has the weight `unset` for being left out, and 1 for each listed value. */
+const optional = (name: string, unset: number, values: readonly string[]): Factor<string | undefined> =>
+  factor(name, [...weighted([[undefined, unset]]), ...values]);
+
+const LATENCY = optional("latency", 3, [
   "1ms",
   "1ms..10ms",
   "2ms..20ms",
   "lognormal(2ms 30ms)",
   "mix(95% lognormal(1ms 5ms) 5% exponential(50ms))",
-];
+]);
+const LOSS = optional("loss", 11, ["1%", "3%"]);
+const DUPLICATE = optional("duplicate", 8, ["3%", "20%"]);
+const FIFO = factor("fifo", [false, false, false, false, true]);
+/** Guarantees often depend on accurate clocks, so those need runs of their own. */
+export const CLOCKS = factor("clocks", [
+  ...weighted([
+    ["accurate", 4],
+    ["faults only", 3],
+  ]),
+  "-20ms..20ms",
+  "-500ms..500ms",
+  "-2s..2s",
+]);
+const DRIFT = optional("drift", 18, ["-50ppm..50ppm", "-500ppm..500ppm"]);
+const SYNC = optional("sync", 4, ["100us", "1ms..10ms", "5ms..20ms", "5ms..20ms"]);
+const CPU = optional("cpu", 18, ["20us", "100us..300us"]);
 
-export function generateEnvironment({ allows, stated, timescaleMs, exact = [] }: RunContext, dice: Dice): Fields {
-  const maybe = <Value>(probability: number, values: readonly Value[], feature?: string): Value | undefined => {
-    const [isUsed, value] = [dice.chance(probability), dice.pick(values)];
-    return isUsed && (feature === undefined || allows(feature)) ? value : undefined;
-  };
-  const isFifo = stated.network?.["fifo"] ?? (maybe(0.2, [true], "fifo") === true || !allows("datagrams"));
+/** Drift and service times are rare and weak, so they are left to chance. */
+export const ENVIRONMENT_FACTORS = [LATENCY, LOSS, DUPLICATE, FIFO, CLOCKS, SYNC];
+
+export function generateEnvironment({ allows, choose, stated, timescaleMs, exact = [] }: RunContext): Fields {
+  const ifAllowed = <Value>(feature: string, setting: Factor<Value>): Value | undefined =>
+    allows(feature) ? choose(setting) : undefined;
+  const isFifo = stated.network?.["fifo"] ?? (ifAllowed("fifo", FIFO) === true || !allows("datagrams"));
+  const clocks = ifAllowed("skew", CLOCKS);
   const sections: { readonly [name: string]: Fields } = {
     network: {
-      latency: maybe(0.6, LATENCIES) ?? (timescaleMs < 100 ? "lognormal(1ms 5ms)" : undefined),
-      loss: maybe(0.15, ["0.5%", "1%", "3%"], "flaky"),
-      duplicate: isFifo === true ? undefined : maybe(0.2, ["1%", "5%", "20%"], "duplicate"),
+      latency: choose(LATENCY) ?? (timescaleMs < 100 ? "lognormal(1ms 5ms)" : undefined),
+      loss: ifAllowed("flaky", LOSS),
+      duplicate: isFifo === true ? undefined : ifAllowed("duplicate", DUPLICATE),
       fifo: isFifo === true ? true : undefined,
     },
-    clocks: {
-      offset: maybe(0.5, ["-20ms..20ms", "-500ms..500ms", "-2s..2s"], "skew"),
-      drift: maybe(0.1, ["-50ppm..50ppm", "-500ppm..500ppm"], "skew"),
-    },
-    disk: { sync: maybe(0.5, ["100us", "1ms..10ms", "5ms..20ms", "5ms..20ms"]) },
-    cpu: { perMessage: maybe(0.1, ["20us", "100us..300us"], "cpu") },
+    clocks: { offset: clocks === "faults only" ? undefined : clocks, drift: ifAllowed("skew", DRIFT) },
+    disk: { sync: choose(SYNC) },
+    cpu: { perMessage: ifAllowed("cpu", CPU) },
   };
-  const factor = Math.min(1, timescaleMs / DEFAULT_TIMESCALE_MS);
+  const scale = Math.min(1, timescaleMs / DEFAULT_TIMESCALE_MS);
   const merged = Object.entries(sections).map(([name, section]) => [
     name,
-    { ...(!exact.includes(name) && scaleTimes(compact(section), factor)), ...(stated[name] as Fields | undefined) },
+    { ...(!exact.includes(name) && scaleTimes(compact(section), scale)), ...(stated[name] as Fields | undefined) },
   ]);
   return compact(Object.fromEntries(merged));
 }

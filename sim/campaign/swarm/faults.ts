@@ -1,7 +1,7 @@
 /** The faults of a generated run: one or two patterns, and some of the protocol's commands and membership changes. */
 import { Stream } from "../../kernel/stream.ts";
 import { ms } from "../../kernel/time.ts";
-import type { AnyProtocol, Shape } from "../../protocol.ts";
+import type { AnyProtocol, Shape, SwarmRandom } from "../../protocol.ts";
 import { hasHandler, insideOf, recoveryOf, saysRecovery } from "../../protocol/parts.ts";
 import { isProgram } from "../../runtime/program.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
@@ -14,11 +14,14 @@ import { FAILURE_NS } from "../../world/disk/disk.ts";
 import type { FaultWindow, RunContext } from "./context.ts";
 import { clientCount, isFields, millisecondsOf, omit, scaleTimes, time, type Fields, type SwarmData } from "./data.ts";
 import { callDeclared } from "./declared.ts";
+import { factor, weighted, type Factor } from "./design.ts";
 import { featuresOfFault } from "./features.ts";
 import { DEFAULT_TIMESCALE_MS } from "./options.ts";
+import { outlast } from "./outlasting.ts";
 import * as patterns from "./patterns.ts";
 import type { Pattern, Stage } from "./patterns.ts";
 import { backlogOnFullDisk, badNetwork, cascades, interruptions } from "./reactions.ts";
+import type { RunKind } from "./run-kinds.ts";
 
 /** The schedule that a scenario's `random` fault generates, with its own patterns for elections. */
 function randomSchedule({ scene, kinds, from, until, dice }: Stage): Fields[] {
@@ -43,25 +46,61 @@ function randomSchedule({ scene, kinds, from, until, dice }: Stage): Fields[] {
   return drawSchedule({ ...settings, fromNs: ms(from), untilNs: ms(until) }, scene, streams);
 }
 
-const WEIGHTED_PATTERNS: readonly { readonly item: Pattern; readonly weight: number }[] = [
-  { item: randomSchedule, weight: 6 },
-  { item: patterns.scattered, weight: 2 },
-  { item: patterns.powerLoss, weight: 3 },
-  { item: patterns.heldMessages, weight: 3 },
-  { item: patterns.crashLoop, weight: 2 },
-  { item: patterns.longOutage, weight: 2 },
-  { item: patterns.failovers, weight: 2 },
-  { item: patterns.clientFaults, weight: 2 },
-  { item: interruptions, weight: 3 },
-  { item: cascades, weight: 2 },
-  { item: badNetwork, weight: 2 },
+/** With their weights in usual runs and in long runs, which need patterns that repeat throughout. */
+const PATTERNS: readonly (readonly [Pattern, usual: number, long: number])[] = [
+  [randomSchedule, 6, 5],
+  [patterns.scattered, 2, 0],
+  [patterns.powerLoss, 3, 1],
+  [patterns.heldMessages, 3, 1],
+  [patterns.crashLoop, 2, 1],
+  [patterns.longOutage, 2, 0],
+  [patterns.failovers, 2, 4],
+  [patterns.clientFaults, 2, 0],
+  [interruptions, 3, 0],
+  [cascades, 2, 1],
+  [badNetwork, 2, 0],
 ];
-
 /** Client programs are part of the protocol, so they fail more often than plain clients. */
-const FOR_PROGRAMS = { item: patterns.clientFaults, weight: 5 };
+const WEIGHT_FOR_PROGRAMS = 5;
+const THIRD_PATTERN_SHARE = 1 / 3;
 
-/** The share of the commands, actions and membership changes that a run uses. Many runs use none. */
-const ACTION_SHARES = [0, 0, 0.3, 0.5, 0.8];
+/** A run's first pattern, and a second one in some runs. An outlasting run has its outage in place of the first. */
+function patternFactors({ client, events = {} }: AnyProtocol, kind: RunKind): Factor<Pattern | undefined>[] {
+  const usable = PATTERNS.filter(([pattern]) => pattern !== interruptions || Object.keys(events).length > 0);
+  const usual = weighted([
+    ...usable.map(([pattern, weight]) => [pattern, weight] as const),
+    [patterns.clientFaults, isProgram(client) ? WEIGHT_FOR_PROGRAMS : 0],
+  ]);
+  const first = kind === "long" ? weighted(usable.map(([pattern, , weight]) => [pattern, weight])) : usual;
+  const none = weighted([[undefined, (kind === "usual" ? 1 : 3) * usual.length]]);
+  return [
+    factor("pattern", kind === "outlasting" ? [undefined] : first),
+    factor("second pattern", [...none, ...usual]),
+  ];
+}
+
+/** How many of the commands, actions and membership changes a run uses. */
+const ACTIONS = factor("actions", ["none", "none", "some", "some", "some"]);
+const ACTIONS_AFTER_OUTAGE = factor("actions", ["none", "some", "some", "some"]);
+
+function actionFactors(protocol: AnyProtocol, kind: RunKind): Factor<boolean>[] {
+  const gate = {
+    factor: kind === "outlasting" ? ACTIONS_AFTER_OUTAGE : ACTIONS,
+    allows: (isUsed: boolean, actions: unknown) => !isUsed || actions !== "none",
+  };
+  const values = kind === "outlasting" ? [false, true] : [false, false, true];
+  return actionsOf(protocol).map((name) => ({ name: `actions.${name}`, values, gate }));
+}
+
+export function faultFactors(protocol: AnyProtocol, kind: RunKind): Factor[] {
+  const actions = actionFactors(protocol, kind);
+  return [...patternFactors(protocol, kind), ...(actions[0] ? [actions[0].gate!.factor] : []), ...actions];
+}
+
+/** The share of the runs with actions in which faults also aim at them. */
+const AIMED_SHARE = 0.4;
+/** In an outlasting run, actions come this late in the window. */
+const LATE = 0.75;
 const NAMED_ACTION_SHARE = 0.8;
 const BACKLOG_SHARE = 0.5;
 const SHORTEST_WINDOW = 50;
@@ -69,20 +108,21 @@ const MAX_PATTERN_ATTEMPTS = 8;
 
 /** `data`: the scenario so far. Every fault has ended by the end of the window. */
 export function generateFaults(context: RunContext, data: SwarmData, window: FaultWindow, dice: Dice): Fields[] {
-  const { protocol, swarm, kinds, allows, maxFaults = Infinity } = context;
-  const factor = context.timescaleMs / DEFAULT_TIMESCALE_MS;
-  const share = dice.pick(ACTION_SHARES);
+  const { protocol, kind, kinds, allows, choose, maxFaults = Infinity } = context;
+  const scale = context.timescaleMs / DEFAULT_TIMESCALE_MS;
+  const isUsed = actionFactors(protocol, kind).map(choose);
   const actions =
-    kinds?.filter((kind) => !(kind in drawable) && dice.chance(NAMED_ACTION_SHARE)) ??
-    actionsOf(protocol, swarm.actions).filter((name) => dice.chance(share) && allows(name));
-  const span = { from: Math.ceil(window.fromMs / factor), until: Math.floor(window.untilMs / factor) - 1, dice };
+    kinds?.filter((name) => !(name in drawable) && dice.chance(NAMED_ACTION_SHARE)) ??
+    actionsOf(protocol).filter((name, at) => isUsed[at] && allows(name));
+  const span = { from: Math.ceil(window.fromMs / scale), until: Math.floor(window.untilMs / scale) - 1, dice };
   const stage = stageOf(context, data, span, actions);
   if (stage.until - stage.from < SHORTEST_WINDOW) return [];
-  const faults = scaleTimes(patternItems(context, stage), factor);
   const sequences = actionItems(context, stage, actions, window);
+  const actionTimes = sequences.map(({ at }) => (millisecondsOf(at) ?? 0) / scale).filter((at) => at > stage.from);
+  const faults = scaleTimes(patternItems(context, stage, scale, actionTimes), scale);
   // An action may be harmless only as a whole, so it is never truncated.
   const kept = sequences.length <= maxFaults ? sequences : [];
-  const backlog = scaleTimes(backlogItems(protocol, data, stage), factor);
+  const backlog = scaleTimes(backlogItems(protocol, data, stage), scale);
   return withHeal([...faults, ...backlog], maxFaults - kept.length, window).concat(kept);
 }
 
@@ -102,35 +142,64 @@ function withHeal(items: readonly Fields[], max: number, { untilMs }: FaultWindo
   return items.some(waits) ? [...items, { at: time(untilMs), heal: "crash" }] : [...items];
 }
 
-function patternItems({ kinds, allows }: RunContext, stage: Stage): Fields[] {
+/** A node or a link fails right before or soon after an action starts, which a random time would rarely achieve. */
+function aimedAt(at: number, stage: Stage): Fields[] {
+  const { dice, from } = stage;
+  const target = patterns.anyTarget(stage);
+  const item = dice.pick([patterns.crashOf(target, dice), { isolate: target }, { clog: target }]);
+  const start = at + dice.pick([dice.whole(-100, 0), dice.whole(0, 20), dice.whole(20, 300)]);
+  return patterns.fault(stage, Math.max(from, start), dice.whole(20, dice.pick([150, 900])), item);
+}
+
+function patternItems(context: RunContext, stage: Stage, scale: number, actionTimes: readonly number[]): Fields[] {
+  const { protocol, kind, kinds, allows, choose } = context;
+  const { dice } = stage;
   const isAllowed = (item: Fields): boolean =>
     isPossible(item, stage.scene) &&
     featuresOfFault(item).every((feature) =>
       kinds === undefined ? allows(feature) : kinds.includes(feature) || !(feature in drawable),
     );
-  const weighted = stage.scene.programs?.length ? [...WEIGHTED_PATTERNS, FOR_PROGRAMS] : WEIGHTED_PATTERNS;
-  const chosen = new Set<Pattern>();
-  const items: Fields[] = [];
-  const count = stage.dice.pick([1, 1, 1, 2, 2, 3]);
-  for (let attempt = 0; attempt < MAX_PATTERN_ATTEMPTS && (attempt < count || items.length === 0); attempt += 1) {
-    const pattern = stage.dice.weigh(weighted);
-    if (!chosen.has(pattern)) items.push(...pattern(stage).filter(isAllowed));
-    chosen.add(pattern);
-  }
+  const factors = patternFactors(protocol, kind);
+  const [first, second] = factors.map(choose);
+  const anyPattern = (): Pattern => dice.pick(factors[1]!.values.filter((pattern) => pattern !== undefined));
+  const third = kind === "usual" && second !== undefined && dice.chance(THIRD_PATTERN_SHARE) ? anyPattern() : undefined;
+  const actionAt = actionTimes.length > 0 ? Math.min(...actionTimes) : undefined;
+  const items = [
+    ...(kind === "outlasting" ? outlast(context, stage, scale, actionAt) : []),
+    ...[...new Set([first, second, third])].flatMap((pattern) => pattern?.(stage) ?? []),
+    ...(dice.chance(AIMED_SHARE) ? dice.some(actionTimes, 2).flatMap((at) => aimedAt(at, stage)) : []),
+  ].filter(isAllowed);
+  for (let attempt = 0; attempt < MAX_PATTERN_ATTEMPTS && items.length === 0; attempt += 1)
+    items.push(...anyPattern()(stage).filter(isAllowed));
   return items;
+}
+
+/** Samples from the end of every range that is long enough to be one of times. */
+function late(dice: Dice, untilMs: number): SwarmRandom {
+  return {
+    pick: (list) => dice.pick(list),
+    chance: (probability) => dice.chance(probability),
+    shuffle: (list) => dice.shuffle(list),
+    whole: (min, max) => dice.whole(max < untilMs / 2 ? min : Math.floor(min + LATE * (max - min)), max),
+  };
 }
 
 function actionItems(context: RunContext, stage: Stage, actions: readonly string[], window: FaultWindow): Fields[] {
   const { swarm, options, nodes, stated, timescaleMs } = context;
-  const { scene, dice } = stage;
+  const { scene, dice, from, until } = stage;
+  const isLate = context.kind === "outlasting";
+  const random = isLate ? late(dice, window.untilMs) : dice;
+  const own = isLate
+    ? { ...stage, from: Math.min(until - SHORTEST_WINDOW, Math.floor(from + LATE * (until - from))) }
+    : stage;
   const generated = actions
     .filter((name) => swarm.actions?.[name] === undefined && drawableIn(scene, name)?.lacks?.(scene) === undefined)
     .filter((name) => drawableFor(scene).includes(name))
-    .flatMap((name) => (name === "upgrade" ? patterns.rollingUpgrade : patterns.repeated(name))(stage));
+    .flatMap((name) => (name === "upgrade" ? patterns.rollingUpgrade : patterns.repeated(name))(own));
   const declared = actions.flatMap(
     (name) =>
       callDeclared(`actions.${name}`, () =>
-        swarm.actions?.[name]?.({ options, nodes, faultsEndMs: window.untilMs }, dice),
+        swarm.actions?.[name]?.({ options, nodes, faultsEndMs: window.untilMs }, random),
       ) ?? [],
   );
   const taken = [...declared, ...(stated.faults ?? [])].flatMap((item) => [item["join"] ?? []].flat() as string[]);

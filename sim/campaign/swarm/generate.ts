@@ -1,19 +1,23 @@
 /** Generates a complete scenario from a seed: the cluster, options, environment, workload, faults and expectations. */
 import { faultRecord, hasEffect } from "../../faults/kinds.ts";
 import { Stream } from "../../kernel/stream.ts";
-import type { AnyProtocol, Swarm } from "../../protocol.ts";
+import type { AnyProtocol } from "../../protocol.ts";
 import { withInstances } from "../../protocol/parts.ts";
 import { Dice } from "../../scenario/random/dice.ts";
 import { stays } from "../../world/faults/index.ts";
 import { generateCluster, nodeNames, zonesOf } from "./cluster.ts";
-import type { FaultWindow, Restrictions, RunContext } from "./context.ts";
+import type { Restrictions, RunContext } from "./context.ts";
 import { compact, isFields, millisecondsOf, omit, time, type Fields, type SwarmData } from "./data.ts";
 import { callDeclared } from "./declared.ts";
-import { generateEnvironment } from "./environment.ts";
+import type { Choose } from "./design.ts";
+import { CLOCKS, generateEnvironment } from "./environment.ts";
 import { generateFaults } from "./faults.ts";
 import { faultsEndMs, guaranteesOf } from "./guarantees.ts";
 import { DEFAULT_TIMESCALE_MS, generateOptions, mergeOptions, readOptions, timescaleOf } from "./options.ts";
+import { MAX_WARM_UP_SHARE, outlineOf, WARM_UP, type Outline } from "./outline.ts";
 import type { Profile } from "./profile.ts";
+import { placeOfSeed, type RunKind } from "./run-kinds.ts";
+import { settingsOf } from "./settings.ts";
 import { reconnectMs, tailOf, USUAL_RECOVERY, withDeadlines, type Ending, type Tail } from "./timeline.ts";
 import { generatePace, generateWorkload } from "./workload.ts";
 
@@ -28,75 +32,49 @@ export interface Generation extends Restrictions {
   readonly length?: number | undefined;
   /** Shortens what follows the faults. The run is the same until they end. */
   readonly isQuick?: boolean | undefined;
-  /** Replaces the protocol's own declaration. */
-  readonly swarm?: Swarm | undefined;
+  /** Gives every seed this kind of run. */
+  readonly kind?: RunKind | undefined;
 }
 
 type DiceFor = (dimension: string) => Dice;
 
-/** How long faults last, in timescales. Short runs find most bugs sooner; a few bugs need several changes of leader. */
-const FAULT_PHASES = [3, 3, 3, 5, 5, 5, 5, 5, 5, 8, 8, 8, 8, 8, 8, 12, 12, 12, 12, 30];
-/** In timescales: enough for a first election and some completed operations. */
-const WARM_UP = 2;
 /** These need guarantees to be withdrawn or deadlines extended, and a scenario's own expectations are fixed. */
 const NOT_WITH_STATED_EXPECT = ["diskLoss", "fifo"];
 /** A protocol may also have timeouts that it checks against its clock, which neither its options nor its timers show. */
 const MIN_TIMESCALE_MS = 150;
-const MAX_WARM_UP_SHARE = 0.7;
 
 /** A combination of settings can be invalid. Each `attempt` gives another scenario for the same seed. */
 export function generateScenario(generation: Generation, seed: number, attempt = 0): SwarmData {
   // Each dimension has its own stream, so that holding one fixed leaves the others as they were.
   const diceFor: DiceFor = (dimension) => new Dice(new Stream(`${seed}/swarm/${attempt}/${dimension}`));
-  const { context, setup } = generateSetup(generation, diceFor);
+  const place = generation.kind === undefined ? placeOfSeed(seed) : { kind: generation.kind, index: seed };
+  // A limit on the number of faults would leave most of a long run without any.
+  const kind = place.kind === "long" && generation.maxFaults !== undefined ? "usual" : place.kind;
+  const choose = settingsOf(generation.protocol, generation.profile, { ...place, kind, seed, attempt });
+  const { context, setup } = generateSetup({ ...generation, kind, choose }, diceFor);
   const workload = generateWorkload(context, diceFor("workload"));
   const base: SwarmData = {
     ...context.stated,
     ...setup,
     seed,
-    ...generateEnvironment(context, diceFor("environment")),
+    ...generateEnvironment(context),
     ...(workload && { workload }),
   };
-  const dice = diceFor("timeline");
-  const canRecover = workload?.["retry"] !== false;
-  const wanted = {
-    recovers: (canRecover && dice.chance(0.5)) || "progress" in (context.stated.expect ?? {}),
-    readsAtEnd: dice.chance(0.5),
-  };
-  const ending = wanted.recovers ? wanted : { ...wanted, readsAtEnd: true };
-  const fromMs =
-    ending.recovers && dice.chance(0.4) ? 0 : Math.ceil(context.timescaleMs * (canRecover ? WARM_UP : 2 * WARM_UP));
-  const lastMs =
-    generation.faults && Math.max(fromMs + context.timescaleMs, faultsEndMs({ faults: generation.faults }));
-  const untilMs = Math.min(
-    lastMs ?? Infinity,
-    fromMs + Math.ceil(context.timescaleMs * dice.pick(FAULT_PHASES) * (generation.length ?? 1)),
-    context.plan.faultsEndMs ?? Infinity,
-  );
-  return complete(
-    context,
-    base,
-    { ending, window: { fromMs: Math.min(fromMs, Math.floor(untilMs * MAX_WARM_UP_SHARE)), untilMs } },
-    diceFor,
-  );
+  return complete(context, base, outlineOf(context, workload, generation.length), diceFor);
 }
 
 function generateSetup(
-  generation: Generation,
+  generation: Generation & { readonly kind: RunKind; readonly choose: Choose },
   diceFor: DiceFor,
 ): { readonly context: RunContext; readonly setup: Fields } {
-  const { protocol, profile, defaultOptions = false, swarm = protocol.swarm ?? {} } = generation;
+  const { protocol, profile, choose, defaultOptions = false } = generation;
+  const { swarm = {} } = protocol;
   const stated = withDuration(generation.stated);
-  const cluster = generateCluster(protocol, { swarm, stated, leastNodes: profile.leastNodes }, diceFor("cluster"));
+  const cluster = generateCluster(protocol, stated, profile.leastNodes, choose);
   const nodes = nodeNames(protocol, cluster);
   const sampled = defaultOptions
     ? {}
-    : generateOptions(
-        protocol,
-        swarm.options ?? {},
-        { nodes: nodes.length, maySlowDown: !("duration" in stated) },
-        diceFor("options"),
-      );
+    : generateOptions(protocol, { choose, nodes: nodes.length, maySlowDown: !("duration" in stated) });
   const planWith = (written: Fields) =>
     callDeclared("plan", () => swarm.plan?.({ options: readOptions(protocol, written), nodes }, diceFor("plan"))) ?? {};
   const proposed = defaultOptions ? {} : planWith(mergeOptions(protocol, sampled, stated.options)).options;
@@ -104,12 +82,11 @@ function generateSetup(
   // The rest of the plan must fit the options that the run really has, some of which the user may hold fixed.
   const plan = planWith(written);
   const options = readOptions(protocol, written);
-  // Guarantees often depend on accurate clocks, so those need runs of their own.
   const without = [
     ...(swarm.without ?? []),
     ...(plan.without ?? []),
     ...("expect" in stated ? NOT_WITH_STATED_EXPECT : []),
-    ...(diceFor("clocks").chance(0.4) ? ["skew"] : []),
+    ...(choose(CLOCKS) === "accurate" ? ["skew"] : []),
   ];
   const timeoutMs = Math.max(timescaleOf(protocol, options) ?? 0, profile.timeoutMs ?? 0) || DEFAULT_TIMESCALE_MS;
   const timescaleMs = plan.timescaleMs ?? Math.max(MIN_TIMESCALE_MS, timeoutMs);
@@ -139,11 +116,6 @@ function withDuration(stated: SwarmData): SwarmData {
     Array.isArray(workload["rate"]) ||
     "luck" in stated;
   return hasTimes ? { duration: "10s", ...stated } : stated;
-}
-
-interface Outline {
-  readonly ending: Ending;
-  readonly window: FaultWindow;
 }
 
 /** Adds the faults, the expectations and the timing. */

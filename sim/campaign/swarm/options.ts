@@ -2,7 +2,6 @@
 import { ms, NS_PER_MS } from "../../kernel/time.ts";
 import type { AnyProtocol, Shape, Swarm, SwarmValues } from "../../protocol.ts";
 import { declaredParts, recoveryOf } from "../../protocol/parts.ts";
-import type { Dice } from "../../scenario/random/dice.ts";
 import { defaultOf } from "../../scenario/reading/collections.ts";
 import {
   formatDuration,
@@ -13,14 +12,16 @@ import {
   parseRatio,
 } from "../../scenario/values/quantities.ts";
 import { compact, isFields, type Fields } from "./data.ts";
+import { factor, type Choose, type Factor } from "./design.ts";
 
 type Shapes = { readonly [name: string]: Shape };
 type Listed = NonNullable<Swarm["options"]>;
 
-/** The share of the options that differ from their defaults. Few changes at a time keep the defaults' paths in use. */
-const CHANGED_SHARES = [0, 0.3, 0.3, 0.6, 0.6, 1, 1];
+/** Which options differ from their defaults. A bug may need many defaults at once, or many other values. */
+const CHANGED = factor("changed options", ["none", "some", "some", "some", "some", "all", "all"]);
 /** Delays change together, because the protocol depends on their proportions. */
-const PACES = [1, 1, 0.5, 2];
+const PACE = factor("pace", [1, 1, 0.5, 2]);
+const MAX_NODES = 5;
 /** A duration this many times longer than the shortest would never elapse in a run, so it counts as a retention period. */
 const MAX_DELAY_RATIO = 20;
 const SHORTEST_TIMEOUT_MS = 50;
@@ -42,39 +43,70 @@ function partOf(protocol: AnyProtocol, name: string): AnyProtocol | undefined {
 }
 
 interface Sampling {
-  readonly dice: Dice;
+  readonly choose: Choose;
   readonly nodes: number;
-  readonly changedShare: number;
-  readonly pace: number;
+  readonly maySlowDown: boolean;
+}
+
+/** One option's values. Undefined stands for its default. */
+function optionFactor(protocol: AnyProtocol, listed: Listed, name: string, path: string): Factor {
+  const shape = shapesOf(protocol)[name] as Shape;
+  const values = listed[name] ?? usualValues(protocol, name, MAX_NODES);
+  const changed = values.map((value) => (isDefault(shape, value) ? undefined : value));
+  const listsDefault = listed[name] !== undefined && changed.includes(undefined);
+  // The default of a listed option may be unsafe or too slow, so only the listed values are used.
+  if (listed[name] !== undefined && values.length > 0 && !listsDefault) return factor(`options.${path}`, values);
+  const others = listsDefault ? changed : changed.filter((value) => value !== undefined);
+  const allows = (value: unknown, gate: unknown): boolean =>
+    value === undefined ? gate !== "all" || listsDefault : gate !== "none";
+  return {
+    name: `options.${path}`,
+    values: others.length === 0 ? [undefined] : [...others.map(() => undefined), ...others],
+    gate: { factor: CHANGED, allows },
+  };
+}
+
+const isDefault = (shape: Shape, value: unknown): boolean =>
+  value === null || JSON.stringify(readOption(shape, value)) === JSON.stringify(defaultOf(shape));
+
+function factorsOf(protocol: AnyProtocol, listed: Listed, prefix: string): Factor[] {
+  return Object.keys(shapesOf(protocol)).flatMap((name) => {
+    const part = partOf(protocol, name);
+    if (part === undefined) return [optionFactor(protocol, listed, name, prefix + name)];
+    return factorsOf(part, listedOfPart(listed, name, part), `${prefix}${name}.`);
+  });
+}
+
+const knownFactors = new WeakMap<AnyProtocol, readonly Factor[]>();
+
+export function optionFactors(protocol: AnyProtocol): readonly Factor[] {
+  const factors = knownFactors.get(protocol) ?? [
+    CHANGED,
+    PACE,
+    ...factorsOf(protocol, protocol.swarm?.options ?? {}, ""),
+  ];
+  knownFactors.set(protocol, factors);
+  return factors;
 }
 
 /** Options that keep their defaults are left out. */
-export function generateOptions(
-  protocol: AnyProtocol,
-  listed: Listed,
-  { nodes, maySlowDown }: { readonly nodes: number; readonly maySlowDown: boolean },
-  dice: Dice,
-): Fields {
-  const [changedShare, pace] = [dice.pick(CHANGED_SHARES), dice.pick(PACES)];
-  return sampleAll(protocol, listed, { dice, nodes, changedShare, pace: maySlowDown ? pace : Math.min(pace, 1) });
+export function generateOptions(protocol: AnyProtocol, { choose, nodes, maySlowDown }: Sampling): Fields {
+  const chosen = new Map(optionFactors(protocol).map((one) => [one.name, choose(one)]));
+  const pace = maySlowDown ? choose(PACE) : Math.min(choose(PACE), 1);
+  const sampleAll = (owner: AnyProtocol, listed: Listed, prefix: string): Fields => {
+    const paced = pacedDelays(owner, listed, pace);
+    const entries = Object.entries(shapesOf(owner)).map(([name, shape]): [string, unknown] => {
+      const part = partOf(owner, name);
+      if (part !== undefined) return [name, sampleAll(part, listedOfPart(listed, name, part), `${prefix}${name}.`)];
+      const value = chosen.get(prefix + name);
+      const isCount = listed[name] === undefined && shape.type === "integer" && value !== undefined;
+      const fits = !isCount || usualValues(owner, name, nodes).includes(value as number);
+      return [name, fits ? (value ?? paced[name]) : undefined];
+    });
+    return compact(Object.fromEntries(entries));
+  };
+  return sampleAll(protocol, protocol.swarm?.options ?? {}, "options.");
 }
-
-function sampleAll(protocol: AnyProtocol, listed: Listed, sampling: Sampling): Fields {
-  const { dice, changedShare } = sampling;
-  const paced = pacedDelays(protocol, listed, sampling.pace);
-  const entries = Object.entries(shapesOf(protocol)).map(([name, shape]): [string, unknown] => {
-    const part = partOf(protocol, name);
-    if (part !== undefined) return [name, sampleAll(part, listedOfPart(listed, name, part), sampling)];
-    const values = listed[name] ?? usualValues(protocol, name, sampling.nodes);
-    // The default of a listed option may be unsafe or too slow, so only the listed values are used.
-    const isChanged = dice.chance(changedShare) || (listed[name] !== undefined && !listsDefault(shape, values));
-    return [name, isChanged && values.length > 0 ? dice.pick(values) : paced[name]];
-  });
-  return compact(Object.fromEntries(entries));
-}
-
-const listsDefault = (shape: Shape, values: SwarmValues): boolean =>
-  values.some((value) => value === null || String(readOption(shape, value)) === String(defaultOf(shape)));
 
 function listedOfPart(listed: Listed, name: string, part: AnyProtocol): Listed {
   const own = Object.entries(listed).filter(([path]) => path.startsWith(`${name}.`));
@@ -126,7 +158,7 @@ function numbersAround(shape: Extract<Shape, { type: "integer" | "number" }>, no
 
 function retentions(protocol: AnyProtocol, shape: Extract<Shape, { type: "duration" }>): string[] {
   const timescale = ms(timescaleOf(protocol, readOptions(protocol, {})) ?? DEFAULT_TIMESCALE_MS);
-  return RETENTIONS.map((factor) => Math.max(shape.min ?? 0, Math.round(factor * timescale)))
+  return RETENTIONS.map((times) => Math.max(shape.min ?? 0, Math.round(times * timescale)))
     .filter((ns) => ns < (shape.default ?? 0))
     .map(formatDuration);
 }
@@ -178,6 +210,17 @@ export function timescaleOf(protocol: AnyProtocol, options: Fields): number | un
     ([name, part]) => timescaleOf(part, (options[name] ?? {}) as Fields) ?? 0,
   );
   return Math.max(0, ...own, ...ofParts) || undefined;
+}
+
+/** The retention periods among the options of the protocol and its parts, in milliseconds. */
+export function retentionsOf(protocol: AnyProtocol, options: Fields): number[] {
+  const own = Object.entries(shapesOf(protocol))
+    .filter(([, shape]) => isTimed(shape) && isRetention(protocol, shape))
+    .map(([name]) => longest(options[name]) / NS_PER_MS);
+  const ofParts = Object.entries(declaredParts(protocol)).flatMap(([name, part]) =>
+    retentionsOf(part, (options[name] ?? {}) as Fields),
+  );
+  return [...own, ...ofParts];
 }
 
 /** The options as handlers see them. */

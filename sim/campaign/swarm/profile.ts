@@ -6,7 +6,7 @@ import { Run } from "../../run/run.ts";
 import { parseScenario } from "../../scenario/parse.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { leastNodes } from "../hunt/least-nodes.ts";
-import { longestDelay, readOptions, timescaleOf } from "./options.ts";
+import { longestDelay, readOptions, retentionsOf, timescaleOf } from "./options.ts";
 
 export interface Profile {
   /** The smallest cluster that serves clients. */
@@ -15,9 +15,12 @@ export interface Profile {
   readonly hasLeader: boolean;
   /** The protocol's longest timeout, if its options have none as long. */
   readonly timeoutMs?: number | undefined;
+  /** Timers that are too long to be timeouts, and that no option explains. */
+  readonly periodsMs?: readonly number[] | undefined;
 }
 
 const MAX_NODES = 7;
+const MAX_PERIODS = 8;
 const MAX_STEPS = 5_000;
 
 export function profileOf(protocol: AnyProtocol): Profile {
@@ -26,10 +29,13 @@ export function profileOf(protocol: AnyProtocol): Profile {
   const showsLeader = probe(recordingTimers(protocol, delaysMs), Math.max(3, least));
   const timeoutMs = Math.ceil(longestDelay([...delaysMs]));
   const isHardCoded = timeoutMs > (timescaleOf(protocol, readOptions(protocol, {})) ?? 0);
+  const retentionsMs = retentionsOf(protocol, readOptions(protocol, {}));
+  const periodsMs = [...delaysMs].filter((delayMs) => delayMs > timeoutMs && !retentionsMs.includes(delayMs));
   return {
     leastNodes: least,
     hasLeader: showsLeader || Object.hasOwn(protocol.events ?? {}, "election.won"),
     ...(isHardCoded && { timeoutMs }),
+    ...(periodsMs.length > 0 && { periodsMs: periodsMs.slice(0, MAX_PERIODS) }),
   };
 }
 

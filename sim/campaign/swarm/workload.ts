@@ -7,6 +7,9 @@ import { operationsOf } from "../../scenario/workload/operations.ts";
 import { singleOperations, transactionsOf } from "../../scenario/workload/transactions.ts";
 import type { FaultWindow, RunContext } from "./context.ts";
 import { clientCount, compact, isFields, millisecondsOf, omit, time, type Fields } from "./data.ts";
+import { factor, weighted, type Factor } from "./design.ts";
+import type { Profile } from "./profile.ts";
+import type { RunKind } from "./run-kinds.ts";
 import { USUAL_RECOVERY } from "./timeline.ts";
 
 /** Operations that create the data that the others act on. Every mix has the first that the protocol serves. */
@@ -23,10 +26,41 @@ const PRODUCERS = [
   "replace",
   "acquire",
 ];
+const CLIENTS = factor("clients", [1, 2, 2, 3, 3, 4]);
 /** With 16 keys, most are written once, so no later write hides a lost one. */
-const KEY_COUNTS = [1, 1, 1, 2, 2, 3, 6, 16];
+const KEYS = factor("keys", [1, 1, 1, 2, 2, 3, 6, 16]);
+/** Few keys would make the history of a long run too hard to check. */
+const KEYS_OF_LONG_RUN = factor("keys", [3, 3, 6, 16, 100]);
+const KEYS_OF_OUTLASTING_RUN = factor("keys", [1, 2, 6, 16, 16]);
+const VALUES = factor("values", ["ascending", "descending", "repeated"]);
+const TRANSACTIONS = factor("transactions", [false, false, false, false, true]);
+const TARGET = factor("target", [undefined, "any", "any", "sticky"]);
+const TARGET_WITH_LEADER = factor("target", [...TARGET.values, "leader"]);
+const RETRY = factor("retry", ["never", "hedge", ...weighted([["retry", 5]])]);
+/** In timescales. */
+const RETRY_AFTER = factor("retry after", [0.15, 0.3, 0.6]);
 /** Operations per timescale while faults occur. */
-const LOADS = [2, 3, 5, 5, 8, 14];
+const LOAD = factor("load", [2, 3, 5, 5, 8, 14]);
+/** The operations of a long run while faults occur. */
+const LONG_LOAD = factor("long load", [500, 900, 1_400]);
+/** Operations per timescale, if the protocol or the user keeps a long run short. */
+const MAX_LONG_LOAD = 35;
+/** The most operations during a long outage. */
+const MAX_OUTLASTING_LOAD = 120;
+const STYLE = factor(
+  "style",
+  weighted([
+    ["think", 3],
+    ["surges", 5],
+    ["steady", 4],
+    ["gaps", 4],
+    ["bursts", 2],
+    ["stops", 2],
+  ]),
+);
+/** Nothing expires while clients keep renewing it. */
+const STYLE_OF_OUTLASTING_RUN = factor("style", ["surges", "surges", "stops", "stops", "steady", "gaps"]);
+const STYLE_OF_LONG_RUN = factor("style", ["steady", "steady", "steady", "gaps"]);
 /** `progress` needs several attempts by every client, and at every kind of operation. */
 const RECOVERY_OPERATIONS = 20;
 const WARM_UP_OPERATIONS = 10;
@@ -36,14 +70,36 @@ const DEFAULT_RETRY_MS = 200;
 const SURGES = [15, 30, 50];
 const MAX_SURGES = 3;
 
+const keysOf = (kind: RunKind): Factor<number> =>
+  kind === "long" ? KEYS_OF_LONG_RUN : kind === "outlasting" ? KEYS_OF_OUTLASTING_RUN : KEYS;
+const styleOf = (kind: RunKind): Factor<string> =>
+  kind === "long" ? STYLE_OF_LONG_RUN : kind === "outlasting" ? STYLE_OF_OUTLASTING_RUN : STYLE;
+const listedFactors = ({ swarm }: AnyProtocol): [key: string, Factor][] =>
+  Object.entries(swarm?.workload ?? {}).map(([key, listed]) => [key, factor(`workload.${key}`, listed)]);
+
+export function workloadFactors(protocol: AnyProtocol, { hasLeader }: Profile, kind: RunKind): Factor[] {
+  if (operationsOf(protocol).length === 0) return [];
+  const listed = listedFactors(protocol);
+  const usual = [
+    CLIENTS,
+    keysOf(kind),
+    styleOf(kind),
+    kind === "long" ? LONG_LOAD : LOAD,
+    ...(isRegister(protocol) || toleratesRepeats(protocol) ? [VALUES] : []),
+    ...(transactionsOf(protocol).length > 0 ? [TRANSACTIONS] : []),
+    ...(isProgram(protocol.client) ? [] : [hasLeader ? TARGET_WITH_LEADER : TARGET, RETRY, RETRY_AFTER]),
+  ];
+  return [...usual.filter(({ name }) => !listed.some(([key]) => key === name)), ...listed.map(([, one]) => one)];
+}
+
 /** The workload without its timing. Undefined if the protocol serves no operations. */
 export function generateWorkload(context: RunContext, dice: Dice): Fields | undefined {
-  const { protocol, swarm, plan, stated } = context;
+  const { protocol, plan, stated, kind, choose } = context;
   if (operationsOf(protocol).length === 0 || context.exact?.includes("workload") === true) return stated.workload;
-  const listed = Object.entries(swarm.workload ?? {}).map(([key, values]) => [key, dice.pick(values)]);
+  const listed = listedFactors(protocol).map(([key, one]) => [key, choose(one)]);
   const usual = {
-    clients: dice.pick([1, 2, 2, 3, 3, 4]),
-    keys: { count: dice.pick(KEY_COUNTS) },
+    clients: choose(CLIENTS),
+    keys: { count: choose(keysOf(kind)) },
     values: values(context, dice),
     ...operations(context, dice),
     ...requests(context, dice),
@@ -65,9 +121,12 @@ export function generateWorkload(context: RunContext, dice: Dice): Fields | unde
   return unused in fixed ? workload : omit(workload, [unused]);
 }
 
-function values({ protocol, allows }: RunContext, dice: Dice): Fields | undefined {
-  if (dice.chance(0.3) && toleratesRepeats(protocol)) return { distinct: dice.pick([1, 2, 3, 5]) };
-  return dice.chance(0.5) && isRegister(protocol) && allows("descendingValues") ? { descending: true } : undefined;
+function values({ protocol, allows, choose }: RunContext, dice: Dice): Fields | undefined {
+  const style = choose(VALUES);
+  if (style === "repeated" && toleratesRepeats(protocol)) return { distinct: dice.pick([1, 2, 3, 5]) };
+  return style === "descending" && isRegister(protocol) && allows("descendingValues")
+    ? { descending: true }
+    : undefined;
 }
 
 const repeats = (values: unknown): boolean => isFields(values) && "distinct" in values;
@@ -79,10 +138,10 @@ function toleratesRepeats(protocol: AnyProtocol): boolean {
   return model === "set" || (isRegister(protocol) && "linearizable" in promises && invariants.length === 0);
 }
 
-function operations({ protocol, allows }: RunContext, dice: Dice): Fields {
+function operations({ protocol, allows, choose }: RunContext, dice: Dice): Fields {
   const served = checkableOperations(protocol);
   const transactions = transactionsOf(protocol);
-  if (transactions.length > 0 && (served.length === 0 || (allows("transactions") && dice.chance(0.2)))) {
+  if (transactions.length > 0 && (served.length === 0 || (allows("transactions") && choose(TRANSACTIONS)))) {
     const txn = { length: dice.pick(["1..2", "1..4", "3..5"]), model: dice.pick(transactions) };
     return { operations: { txn: 1 }, txn, keys: { count: dice.pick([1, 2, 3, 6]) } };
   }
@@ -103,7 +162,7 @@ function checkableOperations(protocol: AnyProtocol): string[] {
 }
 
 /** Where clients send requests, and how soon they send them again. */
-function requests({ protocol, profile, stated, timescaleMs, allows }: RunContext, dice: Dice): Fields {
+function requests({ protocol, profile, stated, timescaleMs, allows, choose }: RunContext, dice: Dice): Fields {
   const timeout = time(Math.max(1_000, 3 * timescaleMs));
   if (isProgram(protocol.client)) {
     // The settings of `network` do not apply to clients, and a program's messages may be all that the protocol sends.
@@ -112,15 +171,16 @@ function requests({ protocol, profile, stated, timescaleMs, allows }: RunContext
     const loss = dice.chance(0.15) && allows("flaky") ? "2%" : undefined;
     return { timeout, network: compact({ duplicate, loss }) };
   }
-  const target = dice.pick([undefined, "any", "any", "sticky", ...(profile.hasLeader ? ["leader"] : [])]);
+  const target = choose(profile.hasLeader ? TARGET_WITH_LEADER : TARGET);
   // A stated network may be so slow that the generated delays would repeat every request.
   const leastMs = "network" in stated ? DEFAULT_RETRY_MS : 0;
-  const afterMs = Math.max(leastMs, timescaleMs * dice.pick([0.15, 0.3, 0.6]));
+  const afterMs = Math.max(leastMs, timescaleMs * choose(RETRY_AFTER));
   const retry = { after: time(afterMs), backoff: time(timescaleMs / 30), max: time(timescaleMs / 2) };
   // A client that does not retry follows no redirects, and may never find a primary that is not a `leader`.
   const needsRedirects = (protocol.client?.target ?? "any") !== "any" && !profile.hasLeader;
-  const retries = ((dice.chance(0.85) || needsRedirects) && allows("retries")) || "progress" in (stated.expect ?? {});
-  const hedges = retries && allows("hedging") && dice.chance(0.15);
+  const retries =
+    ((choose(RETRY) !== "never" || needsRedirects) && allows("retries")) || "progress" in (stated.expect ?? {});
+  const hedges = retries && allows("hedging") && choose(RETRY) === "hedge";
   const hedge = hedges ? { after: time(afterMs * dice.pick([0.02, 0.1, 0.5])) } : undefined;
   // Without retries, a request that is redirected does not complete.
   return { target: !retries && profile.hasLeader ? "leader" : target, timeout, retry: retries && retry, hedge };
@@ -132,20 +192,28 @@ interface Schedule {
   readonly faults: readonly Fields[];
 }
 
+/** Operations per millisecond while faults occur. */
+function loadOf({ kind, choose, timescaleMs }: RunContext, { fromMs, untilMs }: FaultWindow): number {
+  if (kind === "long") return Math.min(choose(LONG_LOAD) / (untilMs - fromMs), MAX_LONG_LOAD / timescaleMs);
+  const perMs = choose(LOAD) / timescaleMs;
+  return kind === "outlasting" ? Math.min(perMs, MAX_OUTLASTING_LOAD / (untilMs - fromMs)) : perMs;
+}
+
 /** When operations are invoked. They stop at `untilMs`, which may be before or after the end of the faults. */
 export function generatePace(
-  { timescaleMs }: RunContext,
+  context: RunContext,
   workload: Fields,
   { window, untilMs, faults }: Schedule,
   dice: Dice,
 ): Fields {
   if (["rate", "think", "script"].some((key) => key in workload) || workload["clients"] === 0) return {};
-  const perMs = dice.pick(LOADS) / timescaleMs;
+  const { timescaleMs } = context;
+  const [perMs, style] = [loadOf(context, window), context.choose(styleOf(context.kind))];
   const isRecovering = untilMs > window.untilMs;
   const recoveryPerMs = RECOVERY_OPERATIONS / Math.min(untilMs - window.untilMs, USUAL_RECOVERY * timescaleMs);
   const steady = Math.max(perMs, WARM_UP_OPERATIONS / window.untilMs, isRecovering ? recoveryPerMs : 0);
   if (["bursts", "arrivals", "from"].some((key) => key in workload)) return { rate: rateOf(steady) };
-  if (dice.chance(0.15)) {
+  if (style === "think") {
     const meanMs = clientCount(workload) / Math.min(steady, 5 / timescaleMs);
     return { think: `${time(meanMs / 10)}..${time(2 * meanMs)}` };
   }
@@ -153,9 +221,9 @@ export function generatePace(
   const changesMs = faults.flatMap(changesOf).map((atMs) => atMs - window.fromMs);
   const stages = [
     ...(window.fromMs > 0 ? [[window.fromMs, Math.max(perMs / 2, WARM_UP_OPERATIONS / window.fromMs)] as const] : []),
-    ...(dice.chance(0.3)
+    ...(style === "surges"
       ? surges(totalMs, changesMs, timescaleMs, dice)
-      : stagesDuringFaults(totalMs, perMs, timescaleMs, dice)),
+      : stagesDuringFaults(style, totalMs, { perMs, timescaleMs }, dice)),
   ];
   const rate = stages.map(([lengthMs, perMs]) => ({ for: time(lengthMs), rate: rateOf(perMs) }));
   return { rate: isRecovering ? [...rate, { rate: rateOf(recoveryPerMs) }] : rate };
@@ -171,13 +239,12 @@ const rateOf = (perMs: number): string =>
  * undone, such as a missed sync.
  */
 function stagesDuringFaults(
+  style: string,
   totalMs: number,
-  perMs: number,
-  timescaleMs: number,
+  { perMs, timescaleMs }: { readonly perMs: number; readonly timescaleMs: number },
   dice: Dice,
 ): (readonly [number, number])[] {
   if (totalMs < 1) return [];
-  const style = dice.pick(["steady", "steady", "gaps", "gaps", "bursts", "stops"]);
   if (style === "steady") return [[Math.floor(totalMs), perMs]];
   if (style === "stops") {
     const busyMs = Math.ceil(totalMs * dice.between(0.2, 0.8));

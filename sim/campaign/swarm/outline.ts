@@ -1,0 +1,51 @@
+/** When the faults of a generated run occur, and how the run ends. */
+import type { FaultWindow, RunContext } from "./context.ts";
+import type { Fields } from "./data.ts";
+import { factor, type Factor } from "./design.ts";
+import { faultsEndMs } from "./guarantees.ts";
+import { outlastingFactors, outlastingPhaseMs } from "./outlasting.ts";
+import type { RunKind } from "./run-kinds.ts";
+import type { Ending } from "./timeline.ts";
+
+export interface Outline {
+  readonly ending: Ending;
+  readonly window: FaultWindow;
+}
+
+/** In timescales: enough for a first election and some completed operations. */
+export const WARM_UP = 2;
+export const MAX_WARM_UP_SHARE = 0.7;
+
+/** How long faults last, in timescales. Short runs find most bugs sooner; a few bugs need several changes of leader. */
+const FAULT_PHASE = factor("fault phase", [3, 5, 5, 8, 8, 12]);
+const LONG_FAULT_PHASE = factor("long fault phase", [30, 50]);
+const ENDING = factor("ending", ["stop and read", "stop and read", "recover", "recover and read"]);
+const WARMS_UP = factor("warm-up", [true, true, true, false, false]);
+
+export const outlineFactors = (kind: RunKind): Factor[] => [
+  ENDING,
+  WARMS_UP,
+  ...(kind === "outlasting" ? outlastingFactors : [kind === "long" ? LONG_FAULT_PHASE : FAULT_PHASE]),
+];
+
+function faultPhaseMs(context: RunContext): number {
+  const { kind, choose, timescaleMs } = context;
+  if (kind === "outlasting") return outlastingPhaseMs(context);
+  return timescaleMs * choose<number>(kind === "long" ? LONG_FAULT_PHASE : FAULT_PHASE);
+}
+
+/** `length` multiplies the length of the period with faults. */
+export function outlineOf(context: RunContext, workload: Fields | undefined, length = 1): Outline {
+  const { choose, stated, plan, faults, timescaleMs } = context;
+  const canRecover = workload?.["retry"] !== false;
+  const recovers = (canRecover && choose(ENDING) !== "stop and read") || "progress" in (stated.expect ?? {});
+  const ending = { recovers, readsAtEnd: !recovers || choose(ENDING) !== "recover" };
+  const fromMs = recovers && !choose(WARMS_UP) ? 0 : Math.ceil(timescaleMs * (canRecover ? WARM_UP : 2 * WARM_UP));
+  const lastMs = faults && Math.max(fromMs + timescaleMs, faultsEndMs({ faults }));
+  const untilMs = Math.min(
+    lastMs ?? Infinity,
+    fromMs + Math.ceil(faultPhaseMs(context) * length),
+    plan.faultsEndMs ?? Infinity,
+  );
+  return { ending, window: { fromMs: Math.min(fromMs, Math.floor(untilMs * MAX_WARM_UP_SHARE)), untilMs } };
+}

@@ -1,0 +1,43 @@
+/** The factors that vary in a protocol's hunt, and their values for a seed. */
+import type { AnyProtocol } from "../../protocol.ts";
+import { clusterFactors } from "./cluster.ts";
+import { Design, type Choose } from "./design.ts";
+import { ENVIRONMENT_FACTORS } from "./environment.ts";
+import { faultFactors } from "./faults.ts";
+import { optionFactors } from "./options.ts";
+import { outlineFactors } from "./outline.ts";
+import type { Profile } from "./profile.ts";
+import type { RunKind } from "./run-kinds.ts";
+import { workloadFactors } from "./workload.ts";
+
+const designs = new WeakMap<AnyProtocol, Map<string, Design>>();
+
+/** Each kind of run has its own design. None depends on the settings that are held fixed. */
+function designOf(protocol: AnyProtocol, profile: Profile, kind: RunKind): Design {
+  const known = designs.get(protocol) ?? new Map<string, Design>();
+  designs.set(protocol, known);
+  const key = `${kind}/${profile.leastNodes}/${profile.hasLeader}`;
+  const design =
+    known.get(key) ??
+    new Design(kind, [
+      ...clusterFactors(protocol, profile.leastNodes),
+      ...optionFactors(protocol),
+      ...workloadFactors(protocol, profile, kind),
+      ...ENVIRONMENT_FACTORS,
+      ...outlineFactors(kind),
+      ...faultFactors(protocol, kind),
+    ]);
+  known.set(key, design);
+  return design;
+}
+
+interface Place {
+  readonly kind: RunKind;
+  /** Among the runs of its kind. */
+  readonly index: number;
+  readonly seed: number;
+  readonly attempt: number;
+}
+
+export const settingsOf = (protocol: AnyProtocol, profile: Profile, { kind, index, seed, attempt }: Place): Choose =>
+  designOf(protocol, profile, kind).settings(index, attempt, `${seed}/swarm/${attempt}/settings`);
