@@ -1,7 +1,10 @@
 /** Ctrl-C, and the polite request to end: at any moment there is one thing that it does. */
 import { exitCodes } from "./exit.ts";
 
-let act = (): void => process.exit(exitCodes.interrupted);
+let act = (): void => {
+  process.stderr.write("interrupted before there was a result\n");
+  process.exit(exitCodes.interrupted);
+};
 
 const signals = ["SIGINT", "SIGTERM"] as const;
 /** `npx` and `timeout` forward a signal that the process group also gets, so one interruption can arrive twice. */

@@ -54,22 +54,22 @@ describe("a hunt's report", () => {
   });
 
   it("counts the calls that succeeded in a hunt of services", () => {
-    const text = formatHunt({ ...clean, protocol: "services", operations: { invoked: 50, answered: 0 } }, style);
+    const text = formatHunt({ ...clean, protocol: "services", operations: { invoked: 50, answered: 0 } }, style, true);
     expect(text).toContain("operations  50, of which 0% succeeded\n");
     expect(text).toContain("No call of `client` succeeded");
   });
 
   it("says where no client was ever answered that this is why nothing failed, to a person and to GitHub", () => {
     const [mute, served] = [0, 4_900].map((answered): HuntResult => ({ ...clean, operations: { invoked: 5_000, answered } })) as [HuntResult, HuntResult];
-    expect(formatHunt(mute, style)).toContain("operations  5,000, of which 0% got a response\n");
-    expect(formatHunt(mute, style)).toContain("no failure in 1,000 runs\nNo operation got a response, ");
+    expect(formatHunt(mute, style, true)).toContain("operations  5,000, of which 0% got a response\n");
+    expect(formatHunt(mute, style, true)).toContain("no failure in 1,000 runs\nNo operation got a response, ");
     expect(formatGithub(mute)).toContain("::warning title=nothing was tested::No operation got a response");
-    expect(formatHunt(served, style)).toContain("operations  5,000, of which 98% got a response\n");
-    for (const text of [formatHunt(served, style), formatGithub(served)]) expect(text).not.toContain("No operation");
+    expect(formatHunt(served, style, true)).toContain("operations  5,000, of which 98% got a response\n");
+    for (const text of [formatHunt(served, style, true), formatGithub(served)]) expect(text).not.toContain("No operation");
   });
 
   it("says what was tried, what was never seen, and what was left out", () => {
-    const text = formatHunt(clean, style);
+    const text = formatHunt(clean, style, true);
     for (const part of ["crash  412 times in 300 of 1,000 runs", "in 17 of 1,000 runs  leader.stepped-down", "in no run            term.lost", "\n  in every run         election.won\n"]) expect(text).toContain(part);
     expect(text).toContain("Handlers and rules that never ran\n  rule afterPreVotes\n");
     // Of the phases that there are, faults struck in two: that is said once, and not of every kind.
@@ -79,9 +79,9 @@ describe("a hunt's report", () => {
   });
 
   it("of a mutant says how often its mistake acted", () => {
-    expect(formatHunt({ ...clean, mutant: "wrong", acted: { runs: 17, times: 40 } }, style)).toContain(" triggered 40 times in 17 of 1,000 runs\n");
-    expect(formatHunt({ ...clean, mutant: "wrong", acted: { runs: 0, times: 0 } }, style)).toContain(" never triggered: ");
-    expect(formatHunt(clean, style)).not.toContain("triggered");
+    expect(formatHunt({ ...clean, mutant: "wrong", acted: { runs: 17, times: 40 } }, style, true)).toContain(" triggered 40 times in 17 of 1,000 runs\n");
+    expect(formatHunt({ ...clean, mutant: "wrong", acted: { runs: 0, times: 0 } }, style, true)).toContain(" never triggered: ");
+    expect(formatHunt(clean, style, true)).not.toContain("triggered");
   });
 
   it("says of a failure what it is, where to run it and where to see it", () => {
@@ -91,8 +91,33 @@ describe("a hunt's report", () => {
   });
 
   it("is the same but for the line of the time it took", () => {
-    const without = (result: HuntResult): string[] => formatHunt(result, style).split("\n").filter((line) => !line.startsWith("  took "));
+    const without = (result: HuntResult): string[] => formatHunt(result, style, true).split("\n").filter((line) => !line.startsWith("  took "));
     expect(without({ ...clean, wallTimeMs: 1 })).toEqual(without(clean));
+  });
+});
+
+describe("the report of a hunt that passed", () => {
+  const names = (prefix: string, count: number): string[] => Array.from({ length: count }, (_, at) => `${prefix}${at + 1}`);
+  const untested = (["options", "operations", "workload", "faults", "guarantees"] as const).map((dimension) => ({ dimension, detail: "", items: names(dimension, 30) }));
+  const passed: HuntResult = { ...clean, expected: ["invariants", "progress"], checked: { invariants: 1000, progress: 480 }, operations: { invoked: 5_000, answered: 4_900 } };
+  const words = (result: HuntResult): string => formatHunt(result, style).replace(/\s+/g, " ");
+
+  it("says what was checked and what was not tested, without internal names", () => {
+    const text = words({ ...passed, sometimesNeverReached: ["two leaders"], untested: [{ dimension: "faults", detail: "", items: ["partitions", "clock skew"] }] });
+    expect(text).toContain("Simulated 5,000 operations (98% got a response) and 412 faults in 12.3 s. Checked: invariants, progress (480 runs).");
+    expect(text).toContain("Not tested: skipped check (availability); unreached condition (two leaders); faults (partitions, clock skew); 1 code path that never ran.");
+    expect(text).not.toMatch(/afterPreVotes|election\.won|term\.lost/);
+  });
+
+  it("has at most ten lines, and counts what it has no room to name", () => {
+    expect(formatHunt({ ...passed, untested }, style).split("\n").length).toBeLessThanOrEqual(10);
+    const [, named = "", more] = /faults \((.*?) and (\d+) more\)/.exec(words({ ...passed, untested })) ?? [];
+    expect(named.split(", ").length + Number(more)).toBe(30);
+  });
+
+  it("keeps its warnings, and says that a mutant never triggered", () => {
+    expect(words({ ...passed, untested, warnings: ["nothing reads `x`"] })).toContain("warning: nothing reads `x`");
+    expect(words({ ...passed, mutant: "wrong", acted: { runs: 0, times: 0 } })).toContain("The mutant wrong never triggered.");
   });
 });
 

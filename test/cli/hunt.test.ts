@@ -12,9 +12,13 @@ import { isNightly } from "../cases.ts";
 
 describe("splitbrain hunt", () => {
   it("without a failure exits 0, and says what so many clean runs are worth", async () => {
-    const { code, stdout, stderr } = await splitbrain(["hunt", "quick.yaml", "--runs", "12"], { cwd: folderWith({ "quick.yaml": quick }) });
+    const cwd = folderWith({ "quick.yaml": quick });
+    const { code, stdout, stderr } = await splitbrain(["hunt", "quick.yaml", "--runs", "12"], { cwd });
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
-    for (const part of ["raft · 12 runs from seed 1", "Injected faults", "Protocol events", "PASS: no failure in 12 runs"]) expect(stdout).toContain(part);
+    for (const part of ["PASS: no failure in 12 runs", "Checked: ", "Not tested: "]) expect(stdout).toContain(part);
+    expect(stdout.trimEnd().split("\n").length).toBeLessThanOrEqual(10);
+    const verbose = await splitbrain(["hunt", "quick.yaml", "--runs", "12", "--resume", "--verbose"], { cwd });
+    for (const part of ["raft · 12 runs from seed 1", "Injected faults", "Protocol events"]) expect(verbose.stdout).toContain(part);
     // The rule of three: 3 in 12.
     expect(stdout.replace(/\s+/g, " ")).toContain("With 95% confidence, at most 25% of runs like these fail (rule of three).");
     expect(stdout.trimEnd().split("\n").at(-1)).toMatch(/^hunt: verdict=pass runs=12 failures=0 failed-runs=0 without-verdict=0 events=\d+ first-seed=1 ended=runs$/);
@@ -104,6 +108,12 @@ describe("splitbrain hunt", () => {
     const result = JSON.parse(stdout) as { readonly interrupted: boolean; readonly ended: string; readonly runs: number };
     expect([code, result.interrupted, result.ended]).toEqual([130, true, "interrupted"]);
     expect(result.runs).toBeGreaterThan(5);
+  });
+
+  it("on Ctrl-C before the first run says so, with exit code 130", async () => {
+    const cwd = folderWith({ "mine.js": `${moduleWith("")}process.kill(process.pid, "SIGINT");`, "mine.yaml": withModule });
+    const { code, stdout, stderr } = await splitbrain(["hunt", "mine.yaml", "--workers", "1"], { cwd, isApart: true });
+    expect([code, stdout + stderr]).toEqual([130, expect.stringMatching(/interrupted/i) as string]);
   });
 
   it("on Ctrl-C while it makes a failure smaller writes what it has, with exit code 130", async () => {

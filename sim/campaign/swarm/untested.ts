@@ -18,6 +18,8 @@ import { statedIn } from "./plan.ts";
 export interface Untested {
   readonly dimension: "cluster" | "options" | "workload" | "faults" | "operations" | "guarantees";
   readonly detail: string;
+  /** What `detail` lists. */
+  readonly items: readonly string[];
 }
 
 /** What a generated run adds to its coverage. */
@@ -68,7 +70,7 @@ export function untestedBy(plan: CampaignPlan, protocol: AnyProtocol, report: Hu
     ["guarantees", "never checked: ", uncheckedGuarantees(hunted, covered)],
   ];
   return rows.flatMap(([dimension, prefix, items]) =>
-    items.length === 0 ? [] : [{ dimension, detail: `${prefix}${items.join(", ")}` }],
+    items.length === 0 ? [] : [{ dimension, detail: `${prefix}${items.join(", ")}`, items }],
   );
 }
 
@@ -123,10 +125,10 @@ function unusedFaults({ protocol, uses }: Hunted): string[] {
   const hasClients = operationsOf(protocol).length > 0;
   const own = new Set([...copedWith(protocol), ...Object.keys(protocol.commands ?? {})]);
   const named = {
-    powerLoss: "power loss of the whole cluster after an acknowledgement",
-    ...(hasClients && { clientFaults: "faults on clients" }),
     crash: "crashes",
     partition: "partitions",
+    powerLoss: "power loss",
+    ...(hasClients && { clientFaults: "faults on clients" }),
     clog: "held messages",
     duplicate: "duplicated messages",
     skew: "clock skew",

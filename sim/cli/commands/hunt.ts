@@ -36,6 +36,7 @@ export const huntCommand: Command = {
     reporter: { ...text, choices: reporters, describe: "Output format", defaultDescription: "text" },
     out: options.out,
     json: { ...options.json, describe: "Print the result as JSON; same as --reporter json" },
+    verbose: { type: "boolean", describe: "Also print the coverage: injected faults, protocol events, and handlers that never ran" },
     quiet: { ...options.quiet, describe: "Print only the summary line" },
   },
   examples: [

@@ -24,7 +24,7 @@ const JOURNAL = /\.(hunt|sweep)\.jsonl$/;
 
 /** Throws before anything is written where the journals are not one whole journal, or those of one campaign's shards. */
 export async function mergeJournals(args: Args, terminal: Terminal): Promise<number> {
-  const settings = { reporter: reporterOf(args), quiet: args.flag("quiet"), folder: args.text("out") ?? DEFAULT_FOLDER };
+  const settings = { reporter: reporterOf(args), quiet: args.flag("quiet"), verbose: args.flag("verbose"), folder: args.text("out") ?? DEFAULT_FOLDER };
   try {
     const found = findShards(args.texts("journals"), settings.quiet ? undefined : terminal);
     const whole = found.length === 1 ? found.find(({ journal }) => journal.header.shard === undefined) : undefined;

@@ -29,6 +29,7 @@ export interface HuntSettings {
   readonly stallMs: number;
   readonly reporter: Reporter;
   readonly quiet: boolean;
+  readonly verbose?: boolean;
   readonly folder: string;
   /** The words of the command, without what changes nothing in the campaign's report. */
   readonly command: readonly string[];
@@ -64,6 +65,7 @@ export function huntSettings(args: Args): HuntSettings {
     stallMs: duration(args, "run-timeout") ?? 30_000,
     reporter: reporterOf(args),
     quiet: args.flag("quiet"),
+    verbose: args.flag("verbose"),
     folder: args.text("out") ?? DEFAULT_FOLDER,
     command: commandOf(args),
   };

@@ -2,13 +2,19 @@
 import { countOf, formatCount, formatDuration, formatRatio, timesOf } from "../../explain/index.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import type { ReportStyle } from "../run/report.ts";
+import { briefReport, checkedText } from "./brief.ts";
 import { missingSentence } from "./missing.ts";
 import { whyUntested, type HuntFailure, type HuntResult } from "./result.ts";
 import { actedText, holes, mutantTable, needsText } from "./mutants-report.ts";
 import { fitRows, paragraph } from "../output/terminal.ts";
 
-export function formatHunt(result: HuntResult, style: ReportStyle): string {
-  const sections = [header, conclusion, failures, withoutVerdict, missing, auditSection, runs, faults, events, conditions, unreached, untested];
+/** `isVerbose`: with the coverage, which uses the protocol's internal names. */
+export function formatHunt(result: HuntResult, style: ReportStyle, isVerbose = false): string {
+  if (result.verdict === "pass" && !isVerbose) {
+    const brief = briefReport(result, conclusion(result, style), summaryLine(result), style);
+    return result.audit === undefined ? brief : `${auditSection(result, style)}\n\n${brief}`;
+  }
+  const sections = [header, conclusion, failures, withoutVerdict, missing, auditSection, runs, ...(isVerbose ? [faults, events, conditions, unreached] : []), untested];
   return [...sections.map((one) => one(result, style)).filter((text) => text !== ""), summaryLine(result)].join("\n\n");
 }
 
@@ -108,11 +114,10 @@ function auditSection({ audit }: HuntResult, style: ReportStyle): string {
 }
 
 function runs(result: HuntResult, style: ReportStyle): string {
-  const { virtualTimeNs, wallTimeMs, leftOut, acted, operations, expected = [], checked, notAsked = [], needs, asks } = result;
+  const { virtualTimeNs, wallTimeMs, leftOut, acted, operations, expected = [], notAsked = [], needs, asks } = result;
   const seconds = wallTimeMs / 1000;
   const rows = notAsked.map(({ name, reason }) => ["  skipped", `${name}: ${reason}`]);
-  const share = (name: string): string => (checked?.[name] === undefined || checked[name] === result.runs ? name : `${name} (${countOf(checked[name], "run")})`);
-  if (expected.length > 0) rows.unshift(["  checked", expected.map(share).join(", ")]);
+  if (expected.length > 0) rows.unshift(["  checked", checkedText(result)]);
   if (leftOut.length > 0) rows.push(["  skipped", `${leftOut.join(", ")}: limits on metrics apply only to the scenario's own faults`]);
   if (needs !== undefined || asks !== undefined) rows.push(["  added", `${needsText({ needs, asks })} (required by the mutant)`]);
   if (acted !== undefined) rows.push(["  mutant", acted.times === 0 ? "never triggered: it always behaved like the correct code" : actedText(acted, result.runs)]);

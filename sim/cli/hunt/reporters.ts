@@ -8,7 +8,7 @@ import type { HuntResult } from "./result.ts";
 import { programName } from "../program.ts";
 import type { Terminal } from "../output/terminal.ts";
 
-export function report(result: HuntResult, { reporter, quiet }: Pick<HuntSettings, "reporter" | "quiet">, terminal: Terminal): void {
+export function report(result: HuntResult, { reporter, quiet, verbose }: Pick<HuntSettings, "reporter" | "quiet" | "verbose">, terminal: Terminal): void {
   const { paint, columns } = terminal;
   switch (reporter) {
     case "json":
@@ -21,7 +21,7 @@ export function report(result: HuntResult, { reporter, quiet }: Pick<HuntSetting
       writeStepSummary(githubSummary(result));
       return terminal.print(summaryLine(result));
     case "text":
-      return terminal.print(quiet ? summaryLine(result) : formatHunt(result, { paint, columns, program: programName() }));
+      return terminal.print(quiet ? summaryLine(result) : formatHunt(result, { paint, columns, program: programName() }, verbose));
   }
 }
 

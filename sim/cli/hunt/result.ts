@@ -52,6 +52,8 @@ export interface HuntResult {
   readonly reached: { readonly [name: string]: number };
   /** Those that no run reached, the scenario's first. They leave the verdict as it is: nothing has failed. */
   readonly neverReached: readonly string[];
+  /** Set if some of those are the scenario's own. */
+  readonly sometimesNeverReached?: readonly string[] | undefined;
   /** Rules and handlers of the protocol that no run called: of what is wrong in them, the campaign says nothing. */
   readonly rulesNeverReached: readonly string[];
   /** Kinds of faults in the protocol's phases, `crash @ election.won`, and in how many runs each was met. */
@@ -201,11 +203,13 @@ function coveredBy({ covered }: HuntCampaign["report"], kind: string): { [name: 
   return Object.fromEntries(Object.entries(covered).flatMap(([what, runs]) => (what.startsWith(`${kind} `) ? [[what.slice(kind.length + 1), runs]] : [])));
 }
 
-function reachedBy({ sometimes = [], protocol }: Scenario, report: HuntCampaign["report"]): Pick<HuntResult, "reached" | "neverReached"> {
+function reachedBy({ sometimes = [], protocol }: Scenario, report: HuntCampaign["report"]): Pick<HuntResult, "reached" | "neverReached" | "sometimesNeverReached"> {
   const known = { ...coveredBy(report, "sometimes"), ...coveredBy(report, "reached") };
   const wanted = [...new Set([...sometimes.map(({ name }) => name), ...Object.keys(protocol.sometimes ?? {}), ...Object.keys(known)])];
   const reached = Object.fromEntries(wanted.flatMap((name) => (known[name] === undefined ? [] : [[name, known[name]]])));
-  return { reached, neverReached: report.runs === 0 ? [] : wanted.filter((name) => known[name] === undefined) };
+  const neverReached = report.runs === 0 ? [] : wanted.filter((name) => known[name] === undefined);
+  const own = neverReached.filter((name) => sometimes.some((one) => one.name === name));
+  return { reached, neverReached, ...(own.length > 0 && { sometimesNeverReached: own }) };
 }
 
 function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, details }: WrittenFailure): HuntFailure {

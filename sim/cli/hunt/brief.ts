@@ -1,0 +1,94 @@
+/** The report of a hunt that passed, in ten lines: what was checked, and what was not tested. */
+import type { Untested } from "../../campaign/swarm/untested.ts";
+import { countOf, formatCount, formatRatio } from "../../explain/index.ts";
+import { SERVICES } from "../../scenario/services/config.ts";
+import { paragraph } from "../output/terminal.ts";
+import type { ReportStyle } from "../run/report.ts";
+import { actedText } from "./mutants-report.ts";
+import type { HuntResult } from "./result.ts";
+
+const MAX_LINES = 10;
+/** Warnings are never cut, and do not take the last lines of "Not tested". */
+const MIN_UNTESTED_LINES = 3;
+
+/** One part of "Not tested", with at most this many of its items named. */
+type Gap = (maxNamed: number) => string;
+
+/** `conclusion` and `summary` are the first and last lines, as the full report has them. */
+export function briefReport(result: HuntResult, conclusion: string, summary: string, style: ReportStyle): string {
+  const { paint, columns } = style;
+  const lines = [workload(result), ...checks(result)].map((text) => paragraph(text, columns, "", "  "));
+  const top = [conclusion, ...lines].join("\n");
+  const room = Math.max(MIN_UNTESTED_LINES, MAX_LINES - lineCount(top) - 1);
+  return [top, notTested(result, room, style), paint.dim(summary)].join("\n");
+}
+
+const lineCount = (text: string): number => text.split("\n").length;
+
+function workload({ protocol, operations, faults, wallTimeMs }: HuntResult): string {
+  const injected = Object.entries(faults).reduce((sum, [kind, { times }]) => sum + (kind === "heal" ? 0 : times), 0);
+  const { invoked = 0, answered = 0 } = operations ?? {};
+  const share = `${formatRatio(answered / Math.max(1, invoked))} ${protocol === SERVICES ? "succeeded" : "got a response"}`;
+  const invocations = invoked === 0 ? "no operations" : `${countOf(invoked, "operation")} (${share})`;
+  return `Simulated ${invocations} and ${countOf(injected, "fault")} in ${(wallTimeMs / 1000).toFixed(1)} s.`;
+}
+
+/** The expectations, each with its number of runs unless all runs checked it. */
+export function checkedText({ expected = [], checked, runs }: HuntResult): string {
+  const withRuns = (name: string, count = runs): string =>
+    count === runs ? name : `${name} (${countOf(count, "run")})`;
+  return expected.map((name) => withRuns(name, checked?.[name])).join(", ");
+}
+
+function checks(result: HuntResult): string[] {
+  const { mutant, acted, outages, runs } = result;
+  const checked = checkedText(result);
+  const graded = outages && `; ${countOf(outages.caught + outages.missed, "outage")} graded`;
+  return [
+    ...(checked === "" ? [] : [`Checked: ${checked}${graded ?? ""}.`]),
+    ...(acted === undefined
+      ? []
+      : [`The mutant ${mutant} ${acted.times === 0 ? "never triggered" : actedText(acted, runs)}.`]),
+  ];
+}
+
+/** Names as many items of each list as fit into `room` lines. */
+function notTested(result: HuntResult, room: number, { paint, columns }: ReportStyle): string {
+  const gaps = gapsOf(result);
+  if (gaps.length === 0) return "Add --verbose for the coverage.";
+  const textWith = (maxNamed: number): string => {
+    const list = gaps.map((gap) => gap(maxNamed)).join("; ");
+    return paragraph(`${paint.yellow("Not tested:")} ${list}. Add --verbose for details.`, columns, "", "  ");
+  };
+  return [Infinity, 8, 6, 5, 4, 3, 2, 1].map(textWith).find((text) => lineCount(text) <= room) ?? textWith(0);
+}
+
+function listed(noun: string, items: readonly string[]): Gap[] {
+  const gap: Gap = (maxNamed) => {
+    if (maxNamed === 0) return countOf(items.length, noun);
+    const more = items.length > maxNamed ? ` and ${formatCount(items.length - maxNamed)} more` : "";
+    return `${noun}${items.length === 1 ? "" : "s"} (${items.slice(0, maxNamed).join(", ")}${more})`;
+  };
+  return items.length === 0 ? [] : [gap];
+}
+
+/** For names that only the protocol's author knows. */
+const counted = (noun: string, count: number, qualifier: string): Gap[] =>
+  count === 0 ? [] : [() => `${countOf(count, noun)} ${qualifier}`];
+
+function gapsOf(result: HuntResult): Gap[] {
+  const { untested = [], notAsked = [], leftOut, sometimesNeverReached = [], rulesNeverReached } = result;
+  const itemsOf = (wanted: Untested["dimension"]): readonly string[] =>
+    untested.find(({ dimension }) => dimension === wanted)?.items ?? [];
+  const skipped = [...itemsOf("guarantees"), ...notAsked.map(({ name }) => name), ...leftOut];
+  return [
+    ...listed("skipped check", skipped),
+    ...listed("unreached condition", sometimesNeverReached),
+    ...listed("fault", itemsOf("faults")),
+    ...listed("operation", itemsOf("operations")),
+    ...listed("fixed option", itemsOf("options")),
+    ...listed("workload", itemsOf("workload")),
+    ...(itemsOf("cluster").length === 0 ? [] : [() => "other cluster sizes"]),
+    ...counted("code path", rulesNeverReached.length, "that never ran"),
+  ];
+}
