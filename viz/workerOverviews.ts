@@ -56,9 +56,11 @@ function anomalyIn(trace: Trace, desk: Desk, consistency: string): Anomaly | und
 /** Rules in a separate file are not in the trace. */
 function rulesIn(source: string): Overviews["rules"] {
   const found: [string, string][] = [];
+  const recorded: [string, string][] = [];
   const visit = (value: unknown): void => {
     if (typeof value !== "object" || value === null) return;
-    const { name, alert = name, expr, for: wait } = value as { readonly [key: string]: unknown };
+    const { name, alert = name, record, expr, for: wait } = value as { readonly [key: string]: unknown };
+    if (typeof record === "string" && typeof expr === "string") recorded.push([record, expr.trim()]);
     if (typeof alert !== "string" || typeof expr !== "string") return Object.values(value).forEach(visit);
     found.push([alert, `${expr.trim()}${typeof wait === "string" ? ` for ${wait}` : ""}`]);
   };
@@ -67,5 +69,9 @@ function rulesIn(source: string): Overviews["rules"] {
   } catch {
     // The rules are then listed by name alone.
   }
-  return Object.fromEntries(found);
+  const definitions = (expression: string): string[] =>
+    recorded.filter(([name]) => expression.split(/[^\w:]+/).includes(name)).map((rule) => `where ${rule.join(" = ")}`);
+  return Object.fromEntries(
+    found.map(([name, expression]) => [name, [expression, ...definitions(expression)].join("\n")]),
+  );
 }

@@ -144,6 +144,7 @@ export const kafka = defineSystem<State, Message, Timer, Options, Rules, Shown>(
       ends: "ends",
       safe: "highWatermarks",
       stable: "lastStableOffsets",
+      metadata: "image",
       coordinator: OFFSETS,
       groups: "groups",
       offsets: "offsets",

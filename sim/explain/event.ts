@@ -7,7 +7,7 @@ import { endpointName, isClient, type Names } from "./names.ts";
 import { stepsText } from "./operation.ts";
 import { withReadableTimes } from "./time-fields.ts";
 import { countOf, formatBytes, formatDuration } from "./units.ts";
-import { formatFields, formatValue } from "./value.ts";
+import { describeFields, formatValue } from "./value.ts";
 import { describeServerEvent } from "./wire/events.ts";
 import { describeFileChange, describeServiceTimer } from "./wire/files.ts";
 import { describeSegment } from "./wire/http.ts";
@@ -48,7 +48,7 @@ export function describeEvent(event: TraceEvent, names: Names, words: Words = {}
     case "synced":
       return `${who} synced`;
     case "emit":
-      return describeServerEvent(who, event.name, event.data) ?? spaced(`${who} emits ${event.name}`, formatFields(withReadableTimes(event.data)));
+      return describeServerEvent(who, event.name, event.data) ?? spaced(`${who} emits ${event.name}`, describeFields(withReadableTimes(event.data)));
     case "fault":
       return describeFaultLine(event, names);
     case "faultEnd":
@@ -144,7 +144,7 @@ function describeSent(event: TraceEvent, names: Names, words: Words): string {
   const traffic = describeServerTraffic(event.name, event.data);
   if (traffic !== undefined) return traffic;
   const inWords = words[event.name];
-  if (inWords === undefined) return describeSegment(event.name, event.data) ?? spaced(event.name, formatFields(withReadableTimes(event.data), ["type"]));
+  if (inWords === undefined) return describeSegment(event.name, event.data) ?? spaced(event.name, describeFields(withReadableTimes(event.data), ["type"]));
   const text = inWords(event.data);
   return text.startsWith(event.name) ? text : spaced(event.name, text);
 }

@@ -30,6 +30,22 @@ export function formatFields(record: unknown, without: readonly string[] = []): 
   return fields.map(([name, value]) => `${name} ${formatValue(value, 40)}`).join(" ");
 }
 
+/** The same, with `isDryRun false` as `not dry run`. */
+export function describeFields(record: unknown, without: readonly string[] = []): string {
+  if (typeof record !== "object" || record === null || Array.isArray(record)) return formatFields(record);
+  const fields = Object.entries(record).filter(([name]) => !without.includes(name));
+  const flags = fields.flatMap(([name, value]) => (typeof value === "boolean" ? [flagText(name, value)] : []));
+  const others = formatFields(Object.fromEntries(fields.filter(([, value]) => typeof value !== "boolean")));
+  return flags.length === 0 ? others : `${others} (${flags.join(", ")})`.trim();
+}
+
+function flagText(name: string, isSet: boolean): string {
+  const words = name.replace(/([a-z\d])([A-Z])/g, "$1 $2").toLowerCase();
+  // Only an adjective can be negated with "not", and a name does not say whether it is one.
+  if (/^is |ed$/.test(words)) return `${isSet ? "" : "not "}${words.replace(/^is /, "")}`;
+  return `${words}: ${isSet ? "yes" : "no"}`;
+}
+
 /** Of more than that a sentence names the first. */
 const MOST_NAMED = 20;
 

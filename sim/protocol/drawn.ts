@@ -60,6 +60,8 @@ export interface DrawnPartitions {
   readonly ends?: string;
   readonly safe?: string;
   readonly stable?: string;
+  /** The field in which a controller has `{ partitions }`, with views like those of the replicas. */
+  readonly metadata?: string;
   /** The partition whose leader shows `groups` and `offsets`. */
   readonly coordinator?: string;
   /** The field with `{ generation, rebalance, members }` by group. Each member has a `client` and an `assignment`. */

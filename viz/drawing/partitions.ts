@@ -81,14 +81,18 @@ export function overviewOf(
 ): PartitionOverview {
   const read = (node: number, field: string | undefined): Table => tableOf(nodes[node]?.get(field ?? ""));
   const viewsOf = (partition: string): Table[] => nodes.map((_, node) => tableOf(read(node, drawn.field)[partition]));
-  const leaderOf = (partition: string): number =>
-    names.indexOf(String(newestView(viewsOf(partition), names)["leader"]));
+  // A controller knows of a new leader before any broker does.
+  const newestOf = (partition: string): Table => {
+    const decided = nodes.map((_, node) => tableOf(tableOf(read(node, drawn.metadata)["partitions"])[partition]));
+    return newestView([...viewsOf(partition), ...decided], names);
+  };
+  const leaderOf = (partition: string): number => names.indexOf(String(newestOf(partition)["leader"]));
   const coordinator = leaderOf(drawn.coordinator ?? "");
   const [groups, offsets] = [groupsIn(read(coordinator, drawn.groups)), read(coordinator, drawn.offsets)];
   const all = [...new Set(nodes.flatMap((_, node) => Object.keys(read(node, drawn.field))))].sort(byName);
   const partitions = all.map((name): PartitionRow => {
     const [views, leader] = [viewsOf(name), leaderOf(name)];
-    const newest = newestView(views, names);
+    const newest = newestOf(name);
     return {
       name,
       epoch: numberIn(newest["leaderEpoch"]) ?? 0,

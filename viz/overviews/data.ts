@@ -8,7 +8,8 @@ export const TRANSACTIONS_TAB = "(transactions)";
 /** A line in the list of requests or of transactions. */
 export interface ListRow {
   readonly event: number;
-  readonly kind: "operation" | "request" | "file" | "log" | "fault";
+  /** `startup`: the first log line after a restart. */
+  readonly kind: "operation" | "request" | "file" | "log" | "startup" | "fault";
   /** Such as `api-1→db`. */
   readonly who: string;
   readonly text: string;

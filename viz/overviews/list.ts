@@ -11,14 +11,20 @@ const FOLD_DISTANCE = 6;
 
 const escaped = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
 
-/** The rows that contain `word`, and all faults, which explain the others. `k1` does not match `k12`. */
+/** The rows that contain `word`, and the faults and restarts that explain them. `k1` does not match `k12`. */
 export function filtered(rows: readonly ListRow[], word: string): readonly ListRow[] {
   if (word === "") return rows;
   const pattern = new RegExp(`${escaped(word)}${/\d$/.test(word) ? "(?!\\d)" : ""}`, "i");
-  return rows.filter(({ kind, who, text, result }) => kind === "fault" || pattern.test(`${who} ${text} ${result}`));
+  return rows.filter(
+    ({ kind, who, text, result }) => kind === "fault" || kind === "startup" || pattern.test(`${who} ${text} ${result}`),
+  );
 }
 
-const isRepeat = (a: ListRow, b: ListRow): boolean => a.who === b.who && a.text === b.text && a.result === b.result;
+/** The test's `check` connects again for each attempt. Other sessions stay apart, because their order shows a race. */
+const senderOf = ({ who }: ListRow): string => who.replace(/^test \(\d+\)/, "test");
+
+const isRepeat = (a: ListRow, b: ListRow): boolean =>
+  senderOf(a) === senderOf(b) && a.text === b.text && a.result === b.result;
 
 /** Up to `count` rows, starting at `from` and going by `step`; in order of time. */
 export function folded(rows: readonly ListRow[], from: number, step: 1 | -1, count: number): FoldedRow[] {
@@ -38,6 +44,6 @@ export function folded(rows: readonly ListRow[], from: number, step: 1 | -1, cou
 /** Whether the same sender's previous row is the same. A BEGIN repeats too, but with other statements between. */
 function isPoll(rows: readonly ListRow[], at: number, step: 1 | -1): boolean {
   for (let other = at - step; other >= 0 && other < rows.length; other -= step)
-    if (rows[other]!.who === rows[at]!.who) return isRepeat(rows[other]!, rows[at]!);
+    if (senderOf(rows[other]!) === senderOf(rows[at]!)) return isRepeat(rows[other]!, rows[at]!);
   return false;
 }

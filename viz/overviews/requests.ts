@@ -22,8 +22,11 @@ export function faultRow(event: TraceEvent, names: Names): ListRow | undefined {
   // The crash that such a fault causes has a row.
   const isFault = (kind === "fault" || kind === "faultEnd") && name !== "crash" && name !== "kill";
   if (!isFault && kind !== "crash" && !(kind === "boot" && incarnation > 1)) return undefined;
-  const text = describeEvent(event, names).replace(/^fault[^:]*: /, "");
-  return { event: id, kind: "fault", who: "fault", text, result: "", isFailed: false };
+  const who = isFault ? "fault" : endpointName(event.node, names);
+  const sentence = describeEvent(event, names);
+  const text =
+    kind === "boot" ? "restarts" : isFault ? sentence.replace(/^fault[^:]*: /, "") : sentence.slice(who.length + 1);
+  return { event: id, kind: "fault", who, text, result: "", isFailed: false };
 }
 
 export class Requests implements TraceSink {
@@ -41,6 +44,7 @@ export class Requests implements TraceSink {
   readonly #waiting = new Map<number, Row[]>();
   /** By sender and connection: appends a later segment to the last HTTP message. */
   readonly #continuations = new Map<string, (text: string) => void>();
+  readonly #restarted = new Set<number>();
   readonly #arguments = new Map<number, string>();
 
   constructor(names: Names) {
@@ -52,6 +56,7 @@ export class Requests implements TraceSink {
     this.#statements.event(event);
     this.#paths.event(event);
     const { kind, message } = event;
+    if (kind === "boot" && event.incarnation > 1) this.#restarted.add(event.node);
     const fault = faultRow(event, this.#names);
     if (fault !== undefined) this.#rows.push(fault);
     else if (kind === "send" && isSegment(event.data)) this.#onSegment(event, event.data);
@@ -65,7 +70,8 @@ export class Requests implements TraceSink {
   annotation(line: Annotation): void {
     if (line.type !== "log" || line.level === SOMETIMES || line.level === VERSION) return;
     const [who, text] = [endpointName(line.node, this.#names), abridge(line.text, MAX_LOG_LINE)];
-    this.#rows.push({ event: line.event, kind: "log", who, text, result: "", isFailed: line.level === "error" });
+    const kind = this.#restarted.delete(line.node) ? "startup" : "log";
+    this.#rows.push({ event: line.event, kind, who, text, result: "", isFailed: line.level === "error" });
   }
 
   rows(): ListRow[] {

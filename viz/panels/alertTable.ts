@@ -22,11 +22,11 @@ export class AlertTable implements StateTable {
         "tr",
         {},
         h("th", { scope: "row" }, name),
-        h("td", {}, h("code", {}, expressions.get(name) ?? "")),
+        h("td", {}, h("code", {}, expressions.get(name) ?? "in a rule file")),
         h("td", { class: isSuspect ? "is-suspect" : "" }, status),
       ),
     );
-    const heads = ["alerting rule", "", "in this run"].map((head) => h(head === "" ? "td" : "th", {}, head));
+    const heads = ["alerting rule", "condition", "in this run"].map((head) => h("th", { scope: "col" }, head));
     this.element = h(
       "div",
       { class: "record-table alert-table" },

@@ -15,7 +15,13 @@ export class AnomalyTable implements StateTable {
       "table",
       {},
       h("thead", {}, h("tr", {}, ...heads)),
-      h("tbody", {}, ...transactions.map((one) => rowOf(view, one, times))),
+      h(
+        "tbody",
+        {},
+        ...transactions.map((one) =>
+          rowOf(view, one, times, cycle.length > 0 && !cycle.some(({ from }) => from === one.name)),
+        ),
+      ),
     );
     const edges = cycle.map(({ from, to, why }) => h("li", {}, h("b", {}, `${from} before ${to}:`), ` ${why}`));
     this.element = h(
@@ -37,7 +43,13 @@ export class AnomalyTable implements StateTable {
   update(): void {}
 }
 
-function rowOf({ find }: View, transaction: AnomalyTransaction, times: readonly number[]): HTMLElement {
+/** `isContext`: it is not in the cycle, and only wrote what the others read. */
+function rowOf(
+  { find }: View,
+  transaction: AnomalyTransaction,
+  times: readonly number[],
+  isContext: boolean,
+): HTMLElement {
   const { name, client, node, status, fromNs, untilNs, event, steps } = transaction;
   const span = `${formatInstant(fromNs, times)} to ${untilNs === null ? "…" : formatInstant(untilNs, times)}`;
   const cells = steps.map((ofKey) =>
@@ -48,7 +60,7 @@ function rowOf({ find }: View, transaction: AnomalyTransaction, times: readonly 
     { scope: "row" },
     h("button", { type: "button", class: "link", click: () => find.goTo(event) }, name),
     ` by ${client}${node === "" ? "" : ` on ${node}`}`,
-    h("span", { class: "cell-rest" }, `${span}, ${status}`),
+    h("span", { class: "cell-rest" }, `${span}, ${status}${isContext ? ", not in the cycle" : ""}`),
   );
-  return h("tr", {}, head, ...cells);
+  return h("tr", { class: isContext && "is-context" }, head, ...cells);
 }

@@ -220,7 +220,10 @@ export class NodeWords {
       .find((text) => textWidth(text, ROLE_SIZE, 600) <= room.width + 3);
     return {
       name: room.hasName ? shortened(name, room.width, NAME_SIZE, 650) : "",
-      role: room.roleFrom < 0 || (room.hasName && repeatsName(fitting ?? "", name)) ? "" : (fitting ?? ""),
+      role:
+        room.roleFrom < 0 || ((room.hasName || !this.areNamesBelow) && repeatsName(fitting ?? "", name))
+          ? ""
+          : (fitting ?? ""),
       progress: room.hasProgress && span?.status !== "down" ? progressText(fields) : "",
       figure: span?.status === "down" ? "none" : room.figure,
     };

@@ -3,6 +3,7 @@ import { withReadableTimes } from "../../sim/explain/time-fields.ts";
 import { isSegment, payloadText } from "../../sim/explain/wire/http.ts";
 import { describeServerTraffic } from "../../sim/explain/wire/index.ts";
 import { countOf } from "../../sim/explain/units.ts";
+import { formatValue } from "../../sim/explain/value.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";
 import { inWords, isRecord } from "../drawing/fields.ts";
 import type { FieldDifference } from "../model/wire.ts";
@@ -13,7 +14,7 @@ const OPERATION_KINDS = ["invoke", "ok", "fail", "info"];
 const MOST_KEYS = 6;
 
 /** A string is a payload in full, and anything else a tree. Undefined if the event's sentence says all of it. */
-export function contentsOf({ kind, name }: TraceEvent, contents: unknown): unknown {
+export function contentsOf({ kind, name }: TraceEvent, contents: unknown, sentence: string): unknown {
   if (contents === null || contents === undefined) return undefined;
   if (isSegment(contents)) {
     if ((contents.text ?? contents.base64) === undefined) return undefined;
@@ -22,7 +23,7 @@ export function contentsOf({ kind, name }: TraceEvent, contents: unknown): unkno
       text?.replaceAll("\r\n", "\n").trim() ?? `${countOf(atob(contents.base64 ?? "").length, "byte")} of binary data`
     );
   }
-  if (OPERATION_KINDS.includes(kind) && typeof contents !== "object") return undefined;
+  if (OPERATION_KINDS.includes(kind) && !sentence.includes("…")) return undefined;
   if (!isRecord(contents)) return withReadableTimes(contents);
   if (kind === "write" && name === "fs" && "op" in contents) return payloadText(contents) || undefined;
   const isFault = kind === "fault" || kind === "faultEnd";
@@ -39,15 +40,20 @@ function readable([field, value]: [string, unknown]): [string, unknown] {
 }
 
 /** A changed record as its changed keys, because the start of a large one looks the same before and after. */
-export function byKey(difference: FieldDifference): FieldDifference[] {
+export function byKey(difference: FieldDifference, depth = 0): FieldDifference[] {
   const { before = {}, after, field } = difference;
-  if (!isRecord(before) || !isRecord(after)) return [difference];
+  if (!isRecord(before) || !isRecord(after) || (depth > 0 && (difference.before === undefined || isShort(after))))
+    return [difference];
   const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])];
   const changed = keys.filter((key) => !isSame(before[key], after[key]));
   if (changed.length === 0 || changed.length > MOST_KEYS) return [difference];
   const [was, is] = [before, after].map((record) => withReadableTimes(record, field) as typeof after);
-  return changed.map((key) => ({ ...difference, field: `${field}.${key}`, before: was![key], after: is![key] }));
+  return changed.flatMap((key) =>
+    byKey({ ...difference, field: `${field}.${key}`, before: was![key], after: is![key] }, depth + 1),
+  );
 }
+
+const isShort = (value: unknown): boolean => !formatValue(value).endsWith("…");
 
 function isSame(a: unknown, b: unknown): boolean {
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return Object.is(a, b);

@@ -61,9 +61,9 @@ function eventParts(view: View, details: Details): HTMLElement[] {
   parts.push(h("p", { class: "event-sentence" }, sentence), h("p", { class: "event-means" }, firstSentence(details.means)));
   parts.push(factList(view, details));
   if (details.operation !== undefined) parts.push(section("Operation", mention(view, details.operation.begin), details.operation.end === undefined ? h("p", { class: "hint" }, "never completed") : mention(view, details.operation.end)));
-  if (details.changes.length > 0) parts.push(section("What changed", ...details.changes.flatMap(byKey).map((change) => changeLine(view, change))));
+  if (details.changes.length > 0) parts.push(section("What changed", ...details.changes.flatMap((change) => byKey(change)).map((change) => changeLine(view, change))));
   if (details.lines.length > 0) parts.push(section("Node output", ...details.lines.map((line) => h("p", { class: `log-line is-${line.level}` }, h("span", { class: "log-level" }, line.level), ` ${line.text} ${line.fields === null || line.fields === undefined ? "" : formatValue(withReadableTimes(line.fields), 200)}`))));
-  const contents = contentsOf(event, details.contents);
+  const contents = contentsOf(event, details.contents, sentence);
   if (contents !== undefined) parts.push(section(event.kind === "deliver" || event.kind === "drop" ? "Message contents" : "Contents", typeof contents === "string" ? h("pre", { class: "payload" }, contents) : tree(contents)));
   parts.push(causeSection(view, details));
   return parts;

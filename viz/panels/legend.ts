@@ -1,5 +1,6 @@
 /** What the marks of a panel mean, in a box beside the button that asks for it. */
 import { h, s } from "../dom.ts";
+import type { Run } from "../model/run.ts";
 
 /** A mark as it is drawn in the panel, and what it means. */
 export type Entry = readonly [mark: string | SVGElement, means: string];
@@ -80,6 +81,18 @@ export function clusterLegend(hasTerms: boolean, hasLogs: boolean): readonly Ent
     ],
     [mark(path("M12 6l8 8M20 6l-8 8", { class: "is-bad" })), "a lost message"],
   ];
+}
+
+/** The bars that only some runs have. */
+export function laneLegend({ partitionLeaders, story }: Run): readonly Entry[] {
+  const filled = (token: string, opacity = 1): SVGElement => mark(bar(13, { style: `fill: var(${token})`, opacity }));
+  const ofPartitions: readonly Entry[] = [
+    [filled("--term-5"), "the partitions that a broker leads"],
+    [filled("--term-2"), "the partitions that a consumer owns"],
+    [filled("--warn"), "the consumer's group is rebalancing"],
+  ];
+  const ofAlerts: readonly Entry[] = [[filled("--bad", 0.25), "an outage that no alert caught"]];
+  return [...(partitionLeaders.length > 0 ? ofPartitions : []), ...(story.result?.alerts ? ofAlerts : [])];
 }
 
 export function timelineLegend(hasTerms: boolean): readonly Entry[] {

@@ -85,9 +85,10 @@ export class ListTable implements StateTable {
       h(
         "td",
         { class: "list-text" },
-        kind === "log" && h("i", {}, "logs "),
+        (kind === "log" || kind === "startup") && h("i", {}, "logs "),
         text,
-        result !== "" && h("b", {}, ` ⇒ ${result}`),
+        " ",
+        result !== "" && result !== text && h("b", {}, `⇒ ${result}`),
         count > 1 && h("i", {}, ` (${count} times)`),
       ),
     );

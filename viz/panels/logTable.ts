@@ -126,8 +126,10 @@ export class LogTable implements StateTable {
       const isCompacted = field?.type === "log" && position < (field.base ?? 0);
       const isCommitted = typeof commit === "number" && index <= commit;
       const isLastCommitted = commit === index;
-      setAttribute(cell, "class", `log-cell${entry === undefined ? "" : ` of-term ${termClass(termOf(entry))}`}${isCompacted ? " is-compacted" : entry === undefined ? " is-empty" : ""}${isCommitted && !isCompacted ? " is-committed" : ""}${isLastCommitted ? " is-commit-mark" : ""}${(differs[node] ?? 0) > 0 ? " is-different" : ""}`);
-      setText(cell, isCompacted ? "in snapshot" : entry === undefined ? "" : entryText(entry));
+      const applied = this.#view.shown?.nodes[node]?.find(({ name }) => name === "applied")?.value;
+      const isUnapplied = entry !== undefined && typeof applied === "number" && index > applied && !this.#field.includes("/");
+      setAttribute(cell, "class", `log-cell${isUnapplied ? " is-unapplied" : ""}${entry === undefined ? "" : ` of-term ${termClass(termOf(entry))}`}${isCompacted ? " is-compacted" : entry === undefined ? " is-empty" : ""}${isCommitted && !isCompacted ? " is-committed" : ""}${isLastCommitted ? " is-commit-mark" : ""}${(differs[node] ?? 0) > 0 ? " is-different" : ""}`);
+      setText(cell, isCompacted ? "in snapshot" : entry === undefined ? "" : `${entryText(entry)}${isUnapplied ? ", not applied" : ""}`);
     });
   }
 

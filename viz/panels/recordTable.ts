@@ -25,6 +25,7 @@ export class RecordTable implements StateTable {
   readonly #body = h("tbody");
   readonly #note = h("p", { class: "table-note" });
   readonly #rows: Row[] = [];
+  #isShown: readonly boolean[] = [];
 
   constructor(view: View, field: string) {
     this.#view = view;
@@ -45,13 +46,24 @@ export class RecordTable implements StateTable {
     if (open?.field !== this.#field) return;
     const records = open.of.map((field) => (field.type === "record" ? field.record : undefined));
     const keys = [...new Set(records.flatMap((record) => Object.keys(record ?? {})))].sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+    this.#hideUnused(records);
     let different = 0;
     keys.slice(0, ROWS_UP_TO).forEach((key, at) => {
       const isSame = this.#drawRow(this.#row(at), key, records.map((record) => (record === undefined ? undefined : record[key])));
       if (!isSame) different += 1;
     });
     for (let at = Math.min(keys.length, ROWS_UP_TO); at < this.#rows.length; at += 1) (this.#rows[at] as Row).element.hidden = true;
-    setText(this.#note, noteOf(keys.length, different));
+    setText(this.#note, noteOf(keys.length, different, this.#isShown.filter(Boolean).length));
+  }
+
+  /** Where nodes have different roles, a role without this record is no replica that lags. */
+  #hideUnused(records: readonly (object | undefined)[]): void {
+    const { run, session } = this.#view;
+    const roleOf = (node: number): string => run.story.header.roles?.[node] ?? (run.spanAt(node, session.event)?.role === "" ? (run.roleAt(node, session.event)?.role ?? "") : "");
+    const used = new Set(records.flatMap((record, node) => (Object.keys(record ?? {}).length > 0 ? [roleOf(node)] : [])));
+    this.#isShown = records.map((_, node) => used.size === 0 || used.has(roleOf(node)));
+    this.#heads.cells.forEach((head, node) => (head.parentElement!.hidden = !this.#isShown[node]));
+    setAttribute(this.element, "style", `--nodes: ${this.#isShown.filter(Boolean).length}`);
   }
 
   #row(at: number): Row {
@@ -70,9 +82,10 @@ export class RecordTable implements StateTable {
     row.element.hidden = false;
     setText(row.key, key);
     const variant = variants(values);
-    const isSame = values.every((value, node) => variant[node] === 0 && (value === undefined) === (values[0] === undefined));
+    const isSame = values.every((value, node) => !this.#isShown[node] || (variant[node] === 0 && (value === undefined) === (values[this.#isShown.indexOf(true)] === undefined)));
     row.cells.forEach((cell, node) => {
       const value = values[node];
+      cell.hidden = !this.#isShown[node];
       const { main, rest, full } = value === undefined ? { main: "–", rest: "", full: "" } : cellText(withReadableTimes(value, /^[a-z]+$/i.test(key) ? key : this.#field), values.length <= NAMED_UP_TO);
       setAttribute(cell, "class", `variant-${isSame ? 0 : Math.min(3, variant[node] ?? 0)}${value === undefined ? " is-missing" : ""}${isSame ? "" : " is-different"}`);
       setText(cell.firstElementChild as Element, main);
@@ -84,9 +97,10 @@ export class RecordTable implements StateTable {
   }
 }
 
-function noteOf(keys: number, different: number): string {
+function noteOf(keys: number, different: number, nodes: number): string {
   if (keys === 0) return "No entries yet.";
   const left = keys > ROWS_UP_TO ? `, the first ${formatCount(ROWS_UP_TO)} shown` : "";
   const rows = `${formatCount(keys)} ${keys === 1 ? "key" : "keys"}${left}`;
+  if (nodes === 1) return rows;
   return different === 0 ? `${rows}: all nodes agree` : `${rows}: ${formatCount(different)} not the same on all nodes`;
 }

@@ -1,4 +1,4 @@
-/** The events of a real PostgreSQL or Redis server in words. */
+/** The events of a real PostgreSQL or Redis server, and of the services' test, in words. */
 import { countOf } from "../units.ts";
 
 type Fields = { readonly [name: string]: string | number | undefined };
@@ -7,6 +7,8 @@ const session = ({ client, process }: Fields): string => `${client} (process ${p
 
 /** For each event, a field that distinguishes it from a protocol's event of the same name, and its sentence. */
 const sentences: { readonly [event: string]: readonly [string, (server: string, fields: Fields) => string] } = {
+  "test.setup": ["passed", (_, { passed }) => `the test's setup ${passed ? "completes" : "fails"}`],
+  "test.check": ["passed", (_, { passed }) => `the test's check ${passed ? "passes" : "fails"}`],
   "server.started": ["version", (server, { version }) => `${server} starts ${version}`],
   "postgres.commit": ["process", (server, one) => `${server} commits for ${session(one)}: ${one["statement"]}`],
   "postgres.execute": ["process", (server, one) => `${server} executes for ${session(one)}: ${one["statement"]}`],

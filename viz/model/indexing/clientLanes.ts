@@ -1,5 +1,5 @@
 /** Follows the clients that are part of a run's subject: programs that show their state, and those that a fault stops. */
-import type { TraceEvent, TraceHeader } from "../../../sim/trace/event.ts";
+import { LEAVES, type TraceEvent, type TraceHeader } from "../../../sim/trace/event.ts";
 import type { SkimmedChange } from "../../../sim/trace/skim-changes.ts";
 import type { NodeStatus } from "../narrative/story.ts";
 
@@ -7,7 +7,7 @@ import type { NodeStatus } from "../narrative/story.ts";
 export interface ClientSpan {
   readonly from: number;
   readonly until: number;
-  readonly status: NodeStatus;
+  readonly status: NodeStatus | "not joined" | "left";
   /** Its `owned` partitions, or else its `role`. */
   readonly label: string;
 }
@@ -50,11 +50,13 @@ export class ClientLanes {
     this.#tracks = header.clients.map(() => ({ changes: [{ from: 0, status: "up", label: "" }] }));
   }
 
-  event({ kind, node }: TraceEvent, event: number): void {
+  event({ kind, node, fault, reason }: TraceEvent, event: number): void {
     const [track, status] = [this.#tracks[node - this.#header.nodes.length], statuses[kind]];
     if (track === undefined || status === undefined) return;
+    const isNewcomer = kind === "boot" && fault >= 0 && track.wasStopped !== true;
+    if (isNewcomer) track.changes.splice(0, Infinity, { from: 0, status: "not joined", label: "" });
     track.wasStopped ||= status !== "up";
-    change(track, event, { status, ...(status === "down" && { label: "" }) });
+    change(track, event, { status: reason === LEAVES ? "left" : status, ...(status === "down" && { label: "" }) });
   }
 
   field(event: number, endpoint: number, field: string, changed: SkimmedChange): void {

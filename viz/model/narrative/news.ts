@@ -108,8 +108,15 @@ function captionOf({ data, name, node }: TraceEvent, header: TraceHeader, meanin
   const sentence = meaning.replace(/\.(\s.*)?$/s, "");
   const [, noun = "", rest = ""] = /^(?:An?|The) ([\p{L}-]+)( .*)$/su.exec(sentence) ?? [];
   // Nodes are often called after their role: database-2.
-  if (noun === "node" || (noun !== "" && who.startsWith(noun)))
-    return who + rest + inBrackets(detailsOf(data).filter((detail) => detail !== who));
+  if (noun === "node" || (noun !== "" && who.startsWith(noun))) {
+    const others = detailsOf(data).filter((detail) => detail !== who);
+    // "A node leads" mentions one node. If a field names another than the emitter, it is that one.
+    const subject = /\b(another|an?|the|its|one)\b/.test(rest)
+      ? undefined
+      : others.find((one) => header.nodes.includes(one));
+    if (subject === undefined) return who + rest + inBrackets(others);
+    return `${who} reports that ${subject}${rest}${inBrackets(others.filter((one) => one !== subject))}`;
+  }
   const details = detailsOf(data);
   return sentence.charAt(0).toLowerCase() + sentence.slice(1) + inBrackets(details.length > 0 ? details : [who]);
 }

@@ -45,7 +45,16 @@ function extentOf(picture: Picture, { from, until }: Stretch): [left: number, ri
 function paintSpan(picture: Picture, lane: Lane, span: ClientSpan): void {
   const [left, right] = extentOf(picture, span);
   if (right <= left) return;
-  if (span.status !== "up") return paintGap(picture, left, right, lane.top, lane.height, span.status);
+  if (span.status !== "up")
+    return paintGap(
+      picture,
+      left,
+      right,
+      lane.top,
+      lane.height,
+      span.status,
+      span.status === "down" || span.status === "paused",
+    );
   if (span.label !== "") return paintBar(picture, lane, left, right - 1, "--term-2", [span.label]);
   picture.context.globalAlpha = 0.62;
   picture.context.fillStyle = picture.color("--ink-3");

@@ -67,8 +67,14 @@ function paintFault(picture: Picture, fault: FaultSpan, left: number, right: num
   context.fillStyle = picture.color("--fault");
   context.fillRect(Math.max(-4, left), top, 2, height);
   if (fault.end !== NEVER) context.fillRect(right - 2, top, 2, height);
-  const x = Math.max(6, left + 12);
-  const wide = isStrip ? 0 : picture.text(faultWords(picture, fault), x, top + height / 2 + 0.5, to - x - 9);
+  const words = faultWords(picture, fault);
+  // The name of a short fault follows its band, up to the next fault in that row.
+  const next = picture.view.run.story.faults.find((_, other) => other > index && lanes.faults.rowOf[other] === lanes.faults.rowOf[index]);
+  const free = Math.min(width, next === undefined ? width : picture.xOf(next.begin));
+  const inside = Math.max(6, left + 12);
+  const isBeside = context.measureText(words).width > to - inside - 9 && free - to > to - inside;
+  const x = isBeside ? Math.max(inside, to + 5) : inside;
+  const wide = isStrip ? 0 : picture.text(words, x, top + height / 2 + 0.5, (isBeside ? free : to) - x - 9);
   context.globalAlpha = 1;
   return wide === 0 ? undefined : { left: x - 3, right: x + wide + 3, top, bottom: top + height };
 }
