@@ -9,7 +9,8 @@ import type { Places } from "./cluster.ts";
 import { Callout } from "./clusterCallout.ts";
 import { Crowd } from "./clusterCrowd.ts";
 import { inWords, NodeMark } from "./clusterNode.ts";
-import { initialsOf, NodeWords, roleTexts, roleWords } from "./clusterWords.ts";
+import { initialsOf } from "../model/layout/initials.ts";
+import { NodeWords, roleTexts, roleWords } from "./clusterWords.ts";
 
 /** A pointer that is so near to a mark means it. */
 const REACH = 7;

@@ -5,7 +5,7 @@ import { livenessOf, membershipSummary, statusIn, type Liveness, type Views } fr
 import { statusWords } from "../model/narrative/story.ts";
 import { textWidth } from "../theme.ts";
 import type { View } from "../view.ts";
-import { initialsOf } from "./clusterWords.ts";
+import { initialsOf } from "../model/layout/initials.ts";
 import type { StateTable } from "./stateTable.ts";
 
 /** In pixels. */

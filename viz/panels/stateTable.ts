@@ -4,7 +4,7 @@ import { termToken } from "../model/layout/palette.ts";
 import type { Run } from "../model/run.ts";
 import { statusWords } from "../model/narrative/story.ts";
 import type { View } from "../view.ts";
-import { initialsOf } from "./clusterWords.ts";
+import { initialsOf } from "../model/layout/initials.ts";
 
 /** One way to look at the state. */
 export interface StateTable {

@@ -25,6 +25,7 @@ const kinds: {
     ends: "shown",
     safe: "shown",
     stable: "shown",
+    metadata: "shown",
     coordinator: "text",
     groups: "shown",
     offsets: "shown",

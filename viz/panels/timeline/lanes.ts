@@ -16,7 +16,7 @@ export interface Lanes {
   };
   readonly nodes: readonly Lane[];
   /** By endpoint. */
-  readonly clients: ReadonlyMap<number, Lane>;
+  readonly clients?: ReadonlyMap<number, Lane>;
   readonly operations: Lane | undefined;
   /** Of all lanes. */
   readonly height: number;

@@ -12,7 +12,7 @@ import { outcomeTokens } from "./paintOperations.ts";
 import type { Lanes } from "./lanes.ts";
 
 const HEIGHT = 52;
-const NO_LANES: Lanes = { faults: { top: 0, height: 0, middle: 0, rows: 0, rowOf: [] }, nodes: [], clients: new Map(), operations: undefined, height: HEIGHT };
+const NO_LANES: Lanes = { faults: { top: 0, height: 0, middle: 0, rows: 0, rowOf: [] }, nodes: [], operations: undefined, height: HEIGHT };
 
 export class Overview {
   readonly element: HTMLElement;

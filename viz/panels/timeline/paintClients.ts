@@ -14,7 +14,7 @@ export function paintClients(picture: Picture): void {
   const isInView = ({ from, until }: Stretch): boolean => until >= firstEvent && from <= lastEvent;
   context.textBaseline = "middle";
   for (const client of view.run.clientLanes) {
-    const lane = lanes.clients.get(client.endpoint);
+    const lane = lanes.clients?.get(client.endpoint);
     if (lane === undefined) continue;
     for (const span of client.spans.filter(isInView)) paintSpan(picture, lane, span);
     for (const rebalance of client.rebalances.filter(isInView))

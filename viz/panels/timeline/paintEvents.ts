@@ -75,7 +75,7 @@ export function arrowsIn(picture: Picture): Arrow[] | undefined {
 
 /** Half the height of a node's bar at an event. */
 function rimOf(picture: Picture, endpoint: number, event: number): number {
-  if (endpoint >= picture.lanes.nodes.length) return picture.lanes.clients.has(endpoint) ? 2 : 0;
+  if (endpoint >= picture.lanes.nodes.length) return picture.lanes.clients?.has(endpoint) ? 2 : 0;
   const span = picture.view.run.spanAt(endpoint, Math.min(event, picture.view.run.count - 1));
   return span !== undefined && isLeading(span.role) && span.status !== "down" ? LEADER_BAR / 2 + 1 : 2;
 }
@@ -89,7 +89,7 @@ function lostArrow(flight: number, x1: number, y1: number, x2: number, y2: numbe
 
 export function laneY(picture: Picture, endpoint: number): number | undefined {
   const { lanes } = picture;
-  const lane = lanes.nodes[endpoint] ?? lanes.clients.get(endpoint);
+  const lane = lanes.nodes[endpoint] ?? lanes.clients?.get(endpoint);
   if (lane !== undefined) return lane.middle;
   return lanes.operations === undefined ? undefined : lanes.operations.top + 7;
 }

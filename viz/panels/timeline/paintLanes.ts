@@ -16,7 +16,7 @@ export function paintGround(picture: Picture): void {
   context.strokeStyle = picture.color("--line");
   context.lineWidth = 1;
   context.beginPath();
-  for (const { top } of [...lanes.clients.values(), ...lanes.nodes, ...(lanes.operations === undefined ? [] : [lanes.operations])]) {
+  for (const { top } of [...(lanes.clients?.values() ?? []), ...lanes.nodes, ...(lanes.operations === undefined ? [] : [lanes.operations])]) {
     context.moveTo(0, Math.round(top) + 0.5);
     context.lineTo(width, Math.round(top) + 0.5);
   }
@@ -55,7 +55,7 @@ function paintFault(picture: Picture, fault: FaultSpan, left: number, right: num
   if (fault.did && fault.end !== fault.begin) {
     context.fillStyle = picture.color("--fault-soft");
     for (const node of fault.nodes) {
-      const lane = lanes.nodes[node] ?? lanes.clients.get(node);
+      const lane = lanes.nodes[node] ?? lanes.clients?.get(node);
       if (lane !== undefined) context.fillRect(from, lane.top + 1, to - from, lane.height - 1);
     }
   }

@@ -247,7 +247,7 @@ class TimelinePanel implements Panel {
     };
     this.#gutter.replaceChildren(
       at(h("span", { class: "lane-label is-plain" }, "Faults"), faults.top, faults.height),
-      ...[...clients.values()].map(({ top, height }, place) => at(this.#clientLabels[place]!, top, height)),
+      ...[...(clients?.values() ?? [])].map(({ top, height }, place) => at(this.#clientLabels[place]!, top, height)),
       ...this.#labels.map((label, node) => at(label, nodes[node]?.top ?? 0, nodes[node]?.height ?? 0)),
       ...(operations === undefined ? [] : [at(h("span", { class: "lane-label is-plain" }, "Operations"), operations.top, operations.height)]),
     );
