@@ -6,6 +6,7 @@ import { chain } from "./chain/index.ts";
 import { counter } from "./counter/index.ts";
 import { crdts } from "./crdt/index.ts";
 import { dnsPlans } from "./dns-plans/index.ts";
+import { twoPhaseCommit } from "./two-phase-commit/index.ts";
 import { gossipPlumtree, gossipRumours, gossipSwim } from "./gossip/index.ts";
 import { kafka } from "./kafka/index.ts";
 import { lwwRegister } from "./lww-register/index.ts";
@@ -26,6 +27,7 @@ export const protocols: Readonly<Record<string, AnyProtocol>> = {
   chain,
   counter,
   "dns-plans": dnsPlans,
+  "two-phase-commit": twoPhaseCommit,
   ...crdts,
   "gossip-plumtree": gossipPlumtree,
   "gossip-rumours": gossipRumours,

@@ -31,7 +31,7 @@ export { defineClientKinds, type ClientKindDefinition } from "./protocol/client-
 export type { Breach, Invariant, View } from "./protocol/invariant.ts";
 export { sample, type Distribution } from "./protocol/sample.ts";
 export type { EventMetric, MetricKind, Observation, Observer } from "./protocol/metric.ts";
-export type { Bounds, Explorable } from "./protocol/explore.ts";
+export type { Bounds, Explorable, GoalView } from "./protocol/explore.ts";
 export type { Instances } from "./protocol/instances.ts";
 export type { Answer, PartEvent, PartView, Question, Role, SystemCtx } from "./protocol/parts.ts";
 export { givesGuarantees, sessionGuarantees, type SessionGuarantees } from "./protocol/sessions.ts";

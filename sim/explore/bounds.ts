@@ -33,8 +33,11 @@ export class BoundsPlan {
   #raises: readonly (keyof Bounds)[] = [];
   #raised: keyof Bounds | undefined;
 
-  constructor({ scenario, workload, topology }: Setup) {
-    const declared = [scenario.protocol.explore?.bounds ?? []].flat().map((one) => checked(one, scenario.protocolName));
+  constructor({ scenario, workload, topology, stuck }: Setup) {
+    // Declared bounds count on the reductions, most of which a search for stuck states cannot use.
+    const declared = [(stuck === undefined && scenario.protocol.explore?.bounds) || []]
+      .flat()
+      .map((one) => checked(one, scenario.protocolName));
     const scripted = workload.script && { operations: Math.min(MAX_BOUND, workload.script.length) };
     const stated = boundNames.flatMap((name) =>
       scenario.explore?.[name] === undefined ? [] : [[name, scenario.explore[name]] as const],

@@ -6,11 +6,16 @@ import type { Message } from "./cluster/messages.ts";
 import type { Move } from "./cluster/space.ts";
 import type { Setup } from "./setup.ts";
 
+/** Enough for an election and a retry at every node of a small cluster, should the protocol be fixed. */
+const FINISH_STEPS = 200;
+
 /** The steps as a scenario's `schedule` has them. */
 export function scheduleOf(setup: Setup, moves: readonly Move[]): Fields[] {
   let inFlight: Message[] = [];
-  return moves.flatMap((move) => {
+  return moves.flatMap((move): Fields[] => {
     const { message, invocation, outcome } = move;
+    if (move.isFinish === true) return [{ finish: FINISH_STEPS }];
+    if (move.down !== undefined) return [{ down: setup.topology.nameOf(move.down) }];
     const step = message === undefined ? localStep(setup, move) : messageStep(setup, message, move.cost, inFlight);
     if (invocation?.input.type === "message") inFlight.push(invocation.input);
     if (outcome?.input.type === "crash")
@@ -47,7 +52,7 @@ function localStep({ topology }: Setup, { invocation, outcome }: Move): Fields {
   return { [input.type]: node, ...(input.type === "crash" && input.keeps > 0 && { keeps: input.keeps }) };
 }
 
-export function counterexampleText({ scenario, workload, levels }: Setup, schedule: readonly Fields[]): string {
+export function counterexampleText({ scenario, workload, levels, stuck }: Setup, schedule: readonly Fields[]): string {
   const { protocol, model, options, nodes, roles, workload: stated = {} } = readData(scenario.source);
   // A script becomes a mix of the same operations, which decides the model of the history.
   const scripted = workload.script?.map(({ f }) => [f, 1] as const);
@@ -64,11 +69,11 @@ export function counterexampleText({ scenario, workload, levels }: Setup, schedu
     options,
     nodes,
     roles,
-    duration: timeText((schedule.length + 1) * STEP_NS),
+    duration: timeText((schedule.length + Number(schedule.at(-1)?.["finish"] ?? 0) + 1) * STEP_NS),
     workload: Object.fromEntries(Object.entries(clients).filter(([, value]) => value !== undefined)),
     schedule,
     expect: {
-      invariants: scenario.invariants === "on" ? true : "off",
+      invariants: scenario.invariants === "on" || stuck !== undefined ? true : "off",
       // An empty history has no verdict, which would keep the scenario from passing once the bug is fixed.
       ...(schedule.some((step) => "invoke" in step) && Object.fromEntries(levels.map((level) => [level, true]))),
     },

@@ -5,18 +5,21 @@ import { withoutMachine } from "../run/guard.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { BoundsPlan } from "./bounds.ts";
 import { outsideState } from "./cluster/audit.ts";
-import { clusterOf, syncsAtOnce, type Cluster } from "./cluster/cluster.ts";
+import { clusterOf, syncsAtOnce, workOf, type Cluster } from "./cluster/cluster.ts";
 import { costs } from "./cluster/layout.ts";
 import type { Doubts } from "./cluster/processes.ts";
 import { ClusterSpace, type Move } from "./cluster/space.ts";
 import { resultOf, summaryOf, type ExploreResult, type Round, type RoundSummary } from "./result.ts";
 import { Search } from "./search/search.ts";
 import { setupOf, type Setup } from "./setup.ts";
+import { StuckSpace } from "./stuck/space.ts";
 
 export interface ExploreSettings {
   /** False turns that reduction off. */
   readonly symmetry?: boolean | undefined;
   readonly partialOrder?: boolean | undefined;
+  /** Search for stuck states instead of safety violations. */
+  readonly stuck?: boolean | undefined;
   /** Stop a search after about this many states. */
   readonly states?: number | undefined;
 }
@@ -27,8 +30,6 @@ export interface ExploreSettings {
  */
 const ROUND_WORK = 2_000_000;
 const TOTAL_WORK = 8_000_000;
-/** Running a handler or an invariant costs about as much as so many memoised transitions. */
-const [STEP_WORK, INVARIANT_WORK] = [100, 10];
 
 export class Exploration {
   readonly #setup: Setup;
@@ -59,7 +60,7 @@ export class Exploration {
    */
   constructor(scenario: Scenario, settings: ExploreSettings = {}, renew?: () => Scenario) {
     this.#renew = renew;
-    this.#setup = setupOf(scenario);
+    this.#setup = setupOf(scenario, settings.stuck);
     this.#settings = settings;
     this.#plan = new BoundsPlan(this.#setup);
     this.#round = withoutMachine(() => this.#roundOf(this.#plan.first));
@@ -81,7 +82,7 @@ export class Exploration {
 
   #audit(): void {
     for (const order of [...this.#clusters.values()].flatMap(({ audit }) => audit.orders())) {
-      const setup = this.#renew === undefined ? this.#setup : setupOf(this.#renew());
+      const setup = this.#renew === undefined ? this.#setup : setupOf(this.#renew(), this.#settings.stuck);
       withoutMachine(() => {
         for (const repeat of order) {
           const difference = repeat(setup);
@@ -104,6 +105,7 @@ export class Exploration {
         ...method,
         tooLarge: this.#tooLarge,
         stopped: this.#stopped,
+        marked: [...this.#clusters.values()].flatMap(({ processes }) => [...processes.marked]),
       }),
     );
   }
@@ -120,7 +122,8 @@ export class Exploration {
 
   /** Of the current round. */
   get #work(): number {
-    return this.#round.search.transitions + workOf(this.#round.cluster) - this.#workOfCluster;
+    const { search, stuck, cluster } = this.#round;
+    return search.transitions + (stuck?.continuations.work ?? 0) + workOf(cluster) - this.#workOfCluster;
   }
 
   #onComplete(): void {
@@ -183,9 +186,7 @@ export class Exploration {
     this.#clusters.set(atOnce, cluster);
     this.#workOfCluster = workOf(cluster);
     const space = new ClusterSpace(cluster, bounds, partialOrder);
-    return { bounds, cluster, space, search: new Search<Move>(space) };
+    const stuck = this.#setup.stuck && new StuckSpace(cluster, space, bounds.operations);
+    return { bounds, cluster, space, stuck, search: new Search<Move>(stuck ?? space) };
   }
 }
-
-const workOf = ({ processes, monitor }: Cluster): number =>
-  STEP_WORK * processes.computed + INVARIANT_WORK * monitor.computed;

@@ -9,12 +9,15 @@ import { gapsOf } from "./coverage.ts";
 import { collisionProbability } from "./search/fingerprint.ts";
 import type { Search } from "./search/search.ts";
 import type { Setup } from "./setup.ts";
+import { stuckSummaryOf, type StuckSummary } from "./stuck/result.ts";
+import type { StuckSpace } from "./stuck/space.ts";
 import { varietyOf, type Variety } from "./variety.ts";
 
 export interface Round {
   readonly bounds: Bounds;
   readonly cluster: Cluster;
   readonly space: ClusterSpace;
+  readonly stuck: StuckSpace | undefined;
   readonly search: Search<Move>;
 }
 
@@ -44,6 +47,8 @@ export interface RoundSummary {
     readonly timersFired: readonly string[];
     readonly timersHeld: readonly string[];
   };
+  /** In a search for stuck states: how many states needed a continuation and had one, and what succeeded in those. */
+  readonly continued?: { readonly states: number; readonly succeeded: readonly string[] };
 }
 
 export interface Counterexample {
@@ -94,6 +99,10 @@ export interface ExploreResult {
   /** Present if the search was stopped. */
   readonly variety?: readonly Variety[];
   readonly counterexample?: Counterexample;
+  /** After a complete search: the protocol's and the scenario's `sometimes` that no step reached. */
+  readonly neverReached?: readonly string[];
+  /** Present in a search for stuck states. */
+  readonly stuck?: StuckSummary;
 }
 
 interface Method {
@@ -101,9 +110,11 @@ interface Method {
   readonly tooLarge: readonly Bounds[];
   readonly partialOrder: boolean;
   readonly stopped: string | undefined;
+  /** The names that any step passed to `ctx.sometimes`. */
+  readonly marked: readonly string[];
 }
 
-export const summaryOf = ({ bounds, cluster, space, search }: Round): RoundSummary => ({
+export const summaryOf = ({ bounds, cluster, space, stuck, search }: Round): RoundSummary => ({
   bounds,
   isComplete: search.isDone && !search.hasFailed,
   states: search.states,
@@ -121,6 +132,7 @@ export const summaryOf = ({ bounds, cluster, space, search }: Round): RoundSumma
     timersFired: [...space.timersFired].sort(),
     timersHeld: [...space.timersHeld].sort(),
   },
+  ...(stuck && { continued: { states: stuck.continued, succeeded: [...stuck.continuations.succeeded].sort() } }),
 });
 
 /** `last` may be an automatic round that was given up. A counterexample still has to pass through {@link confirmed}. */
@@ -133,12 +145,13 @@ export function resultOf(last: Round, finished: readonly RoundSummary[], method:
   const moves = search.counterexample();
   const steps = moves && scheduleOf(setup, moves);
   const undecided = steps === undefined ? undecidedOf(cluster, searches) : [];
+  const stuck = stuckSummaryOf(cluster, last.stuck?.failure);
   return {
     version: 1,
     scenario: scenario.name,
     protocol: scenario.protocolName,
     mutant: scenario.mutant,
-    ...(steps === undefined ? verdictOf(cluster, searches, method.stopped) : { verdict: "fail" }),
+    ...(steps === undefined ? verdictOf(cluster, searches, method.stopped) : verdictOfPath(cluster, stuck)),
     ...(cluster.doubts.identity !== undefined && { identityDependence: cluster.doubts.identity }),
     nodes: topology.nodeCount,
     clients: workload.clients,
@@ -148,7 +161,7 @@ export function resultOf(last: Round, finished: readonly RoundSummary[], method:
     tooLarge: method.tooLarge,
     network: setup.isOrdered.nodes ? "ordered" : "unordered",
     clocks: setup.allowsClocks && processes.probe.clockReadings > 0 ? "stopped" : "unused",
-    reductions: { permutations: fingerprints.count, partialOrder: method.partialOrder },
+    reductions: { permutations: fingerprints.count, partialOrder: method.partialOrder && stuck === undefined },
     invariants: setup.invariants.map(({ name }) => name),
     levels: setup.levels.filter((level) => !undecided.includes(level)),
     unchecked: [...undecided, ...setup.unchecked],
@@ -156,9 +169,30 @@ export function resultOf(last: Round, finished: readonly RoundSummary[], method:
     transitions: total(({ transitions }) => transitions),
     // The smallest of several hashes is less uniform than one of them.
     collisionProbability: total(({ states }) => collisionProbability(states)) * fingerprints.count,
-    ...(method.stopped !== undefined && { variety: varietyOf(cluster) }),
+    ...((method.stopped !== undefined || stuck?.state?.isProven === false) && { variety: varietyOf(cluster) }),
+    ...(method.stopped === undefined && steps === undefined && { neverReached: neverReached(setup, searches, method) }),
+    ...(stuck !== undefined && { stuck }),
     ...(steps !== undefined && { counterexample: { steps, scenario: counterexampleText(setup, steps), failures: [] } }),
   };
+}
+
+function neverReached({ scenario }: Setup, searches: readonly RoundSummary[], { marked }: Method): string[] {
+  const reached = new Set([...marked, ...searches.flatMap((one) => one.reached.events)]);
+  const asked = (scenario.sometimes ?? []).filter(({ type }) => type === "moment").map(({ name }) => name);
+  return [...new Set([...Object.keys(scenario.protocol.sometimes ?? {}), ...asked])].filter((one) => !reached.has(one));
+}
+
+/** Of a search that ended on a path. */
+function verdictOfPath(
+  { setup, processes, doubts }: Cluster,
+  stuck: StuckSummary | undefined,
+): Pick<ExploreResult, "verdict" | "reason"> {
+  if (stuck?.state === undefined) return { verdict: "fail" };
+  const doubt = (reason: string) => ({ verdict: "unknown", reason: `a state may be stuck, but ${reason}` }) as const;
+  if (!stuck.state.isProven) return doubt("its fault-free continuations are too many to search them all");
+  if (setup.allowsClocks && processes.probe.clockReadings > 0)
+    return doubt("the clocks were stopped, and a continuation may need time to pass");
+  return doubts.identity === undefined ? { verdict: "fail" } : doubt(byIdentity(doubts.identity));
 }
 
 /** Of searches that found no violation. */
@@ -170,7 +204,9 @@ function verdictOf(
   if (stopped !== undefined) return { verdict: "unknown", reason: `the search stopped because ${stopped}` };
   const gaps = gapsOf(cluster.setup, searches);
   const reason =
-    whyEmpty(cluster, searches) ?? whyDoubtful(cluster, searches) ?? gaps.find(({ isChosen }) => !isChosen)?.text;
+    cluster.setup.stuck === undefined
+      ? (whyEmpty(cluster, searches) ?? whyDoubtful(cluster, searches) ?? gaps.find(({ isChosen }) => !isChosen)?.text)
+      : (whyNoProgressChecked(cluster.setup, searches) ?? whyDoubtful(cluster, searches));
   const warnings = gaps.map(({ text }) => text).filter((text) => text !== reason);
   return {
     ...(reason === undefined ? { verdict: "pass" } : { verdict: "unknown", reason }),
@@ -219,12 +255,29 @@ function whyEmpty(cluster: Cluster, searches: readonly RoundSummary[]): string |
   return "there was nothing to check: it takes an invariant, or operations and a consistency level";
 }
 
+/** A cluster that has nothing to do, or that fails every operation, is never stuck. */
+function whyNoProgressChecked({ topology }: Setup, searches: readonly RoundSummary[]): string | undefined {
+  const hasGoal = topology.protocol.explore?.goal !== undefined;
+  if (searches.every(({ continued }) => continued?.states === 0))
+    return hasGoal
+      ? "the goal is true in every state within these bounds, so no continuation was checked"
+      : "there was nothing to check: it takes operations, or an `explore.goal` in the protocol";
+  const hasSucceeded = ({ reached, continued }: RoundSummary): boolean =>
+    reached.operations + (continued?.succeeded.length ?? 0) > 0;
+  if (hasGoal || searches.some(hasSucceeded)) return undefined;
+  return "every operation can complete, but none was seen to succeed";
+}
+
 /** Adds what the simulator reports for the counterexample. The verdict is `fail` only if the simulator agrees. */
 export function confirmed(result: ExploreResult, counterexample: Counterexample, run: RunResult): ExploreResult {
   const failures = run.expectations
     .filter(({ verdict }) => verdict === "fail")
     .map(({ name, detail }) => ({ name, detail }));
   if (failures.length > 0) return { ...result, counterexample: { ...counterexample, failures } };
+  if (result.stuck?.state !== undefined) {
+    const reason = "the search found no continuation of a state, but the simulator finishes from it";
+    return { ...result, verdict: "unknown", reason };
+  }
   if (result.identityDependence !== undefined) {
     const { counterexample: _speculative, ...rest } = result;
     return { ...rest, verdict: "unknown", reason: byIdentity(result.identityDependence) };

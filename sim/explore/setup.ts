@@ -30,16 +30,18 @@ export interface Setup {
   readonly allowsClocks: boolean;
   /** Whether it can matter to an invariant when a reply leaves. */
   readonly timesReplies: boolean;
+  /** Present in a search for stuck states, which checks no invariants and levels: how many nodes may stay down, and which. */
+  readonly stuck: { readonly down: number; readonly among: readonly number[] } | undefined;
 }
 
 /** Throws an ExploreError if the scenario cannot be explored. */
-export function setupOf(scenario: Scenario): Setup {
+export function setupOf(scenario: Scenario, findsStuck = false): Setup {
   const { world, protocol, explore = {} } = scenario;
   const nodes = world.nodes.slice(0, world.nodes.length - (world.newcomers ?? 0));
   const workload = { ...world.workload, clients: clientsOf(scenario), final: undefined };
   const config = { ...world, nodes, newcomers: 0, faults: [], workload };
   const topology = new Topology(config, protocol, outsiders(config));
-  const invariants = scenario.invariants === "on" ? (protocol.invariants ?? []) : [];
+  const invariants = scenario.invariants === "on" && !findsStuck ? (protocol.invariants ?? []) : [];
   const setup: Setup = {
     scenario,
     topology,
@@ -47,7 +49,8 @@ export function setupOf(scenario: Scenario): Setup {
     keys: Array.from({ length: explore.keys ?? 1 }, (_, index) => `k${index + 1}`),
     processes: topology.hasPrograms ? topology.names.length : nodes.length,
     invariants: invariants.filter(isCheckedAtEachStep),
-    ...propertiesOf(scenario, invariants),
+    ...(findsStuck ? { levels: [], unchecked: [] } : propertiesOf(scenario, invariants)),
+    stuck: findsStuck ? stuckOf(scenario, topology) : undefined,
     isOrdered: { nodes: isFifo(world), clients: workload.network.fifo },
     allowsClocks: explore.clocks === "stopped",
     timesReplies: invariants.some(({ onReply }) => onReply !== undefined) && protocol.explore?.earlyReplies !== true,
@@ -58,6 +61,18 @@ export function setupOf(scenario: Scenario): Setup {
 
 const isCheckedAtEachStep = ({ onChange, onClientChange, onReply, onEvent }: Invariant): boolean =>
   (onChange ?? onClientChange ?? onReply ?? onEvent) !== undefined;
+
+function stuckOf({ explore = {} }: Scenario, topology: Topology): Setup["stuck"] {
+  const nodes = topology.founders.map((_, node) => node);
+  const namesOf = (node: number): (string | undefined)[] => [topology.nameOf(node), topology.roleOf(node)];
+  const { down = nodes.length > 1 ? 1 : 0, downAmong } = explore;
+  const known = [...new Set(nodes.flatMap(namesOf))].filter((name) => name !== undefined && name !== "");
+  const unknown = downAmong?.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new ExploreError(`there is no node or role \`${unknown}\` to stay down`, `There are ${known.join(", ")}.`);
+  const among = nodes.filter((node) => downAmong?.some((name) => namesOf(node).includes(name)) ?? true);
+  return { down: Math.min(down, among.length), among };
+}
 
 function clientsOf({ world: { workload }, explore }: Scenario): number {
   if (workload.members !== undefined) return workload.members.filter(({ joins }) => !joins).length;

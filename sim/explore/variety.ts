@@ -13,6 +13,7 @@ export function varietyOf({ processes, messages, monitor, histories, interner, s
   const seen = new Map<string, Set<number>>();
   const note = (what: string, value: number): void => void seen.set(what, (seen.get(what) ?? new Set()).add(value));
   for (const { endpoint, state } of processes.all.slice(setup.processes)) {
+    if (state.incarnation <= 0) continue;
     const owner = setup.topology.isClient(endpoint) ? "client field" : "field";
     for (const [field, value] of Object.entries(processes.keyedFields(endpoint, state.fields)))
       note(`${owner} ${field}`, interner.idOf(value));

@@ -42,6 +42,17 @@ export interface Explorable<State = any, Options = any, Message = any> {
    * removed. `sender` and `receiver` are the current states of the two nodes or client programs.
    */
   isObsolete?(this: void, message: Message, sender: any, receiver: any): boolean;
+  /** For `--stuck`: what some fault-free continuation of every state must reach. Default: no operation is open. */
+  goal?(this: void, view: GoalView): boolean;
+}
+
+export interface GoalView<Shown = any> {
+  readonly nodes: readonly string[];
+  /** How many operations are in progress. */
+  readonly openOperations: number;
+  isUp(this: void, node: string): boolean;
+  /** What invariants see of the node. Undefined while it is down. */
+  shown(this: void, node: string): Shown | undefined;
 }
 
 /** JavaScript modules are not type-checked. */
@@ -53,6 +64,7 @@ export function isExplorable(value: unknown): boolean {
     symmetricClients: "boolean",
     stateKey: "function",
     isObsolete: "function",
+    goal: "function",
   };
   if (typeof value !== "object" || value === null) return false;
   return Object.entries(value).every(([key, item]) => item !== null && typeof item === types[key]);

@@ -168,5 +168,5 @@ export interface TimingFile {
 
 /** One item of `schedule`, without the `value` of an operation. */
 export type StepFile = {
-  readonly [Key in (typeof stepKinds)[number] | "client" | "node" | "from" | "to" | "key"]?: string;
-} & { readonly nth?: number; readonly keeps?: number; readonly syncs?: number; readonly picks?: readonly number[] };
+  readonly [Key in Exclude<(typeof stepKinds)[number], "finish"> | "client" | "node" | "from" | "to" | "key"]?: string;
+} & { readonly finish?: number; readonly nth?: number; readonly keeps?: number; readonly syncs?: number; readonly picks?: readonly number[] };

@@ -60,6 +60,8 @@ export interface ExploreConfig extends Partial<Bounds> {
   readonly clients?: number;
   readonly keys?: number;
   readonly clocks?: "unused" | "stopped";
+  readonly down?: number;
+  readonly downAmong?: readonly string[];
 }
 
 /** A public outage, and the scenario with what would have prevented it. */

@@ -129,6 +129,8 @@ const hunts: { readonly [mutant: string]: Hunt } = {
   "counter/cannot-roll-back": { scenario: history("counter/rollback"), by: ["nothing counted is forgotten"] },
   "counter/deaf-to-the-old": { scenario: history("counter/half-upgraded"), by: ["converged"] },
   "counter/counts-again": { scenario: history("counter/lost-answers"), by: ["linearizable"] },
+  "two-phase-commit/aborts-in-doubt": { scenario: history("two-phase-commit/late-decisions"), by: ["atomicity"] },
+  "two-phase-commit/one-vote-is-enough": { scenario: history("two-phase-commit/late-decisions"), by: ["atomicity"] },
   "abd/reads-store-nothing": { scenario: history("abd/slow-writes"), by: ["linearizable"] },
   "abd/half-is-enough": { scenario: history("abd/slow-writes"), by: ["linearizable"] },
   "abd/last-offer-wins": { scenario: history("abd/slow-writes"), by: ["linearizable"] },

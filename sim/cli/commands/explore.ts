@@ -21,6 +21,17 @@ export const exploreCommand: Command = {
     drops: { ...text, describe: "How many messages are lost" },
     duplicates: { ...text, describe: "How many messages are delivered twice" },
     retries: { ...text, describe: "How many requests the clients send again" },
+    stuck: {
+      type: "boolean",
+      describe:
+        "Search for a state from which no fault-free continuation completes the open operations or reaches the protocol's goal",
+    },
+    down: { ...text, describe: "With --stuck: how many nodes may crash and stay down", defaultDescription: "1" },
+    "down-among": {
+      ...text,
+      describe: "With --stuck: the nodes or roles that may stay down, separated by commas",
+      defaultDescription: "all",
+    },
     clocks: {
       ...text,
       choices: ["unused", "stopped"],
@@ -43,6 +54,7 @@ export const exploreCommand: Command = {
     ["$0 explore ./my-protocol.ts", "Check your protocol within bounds that finish quickly"],
     ["$0 explore raft --mutant vote-not-persisted", "Find the shortest schedule in which a node votes twice"],
     ["$0 explore abd --operations 2 --crashes 1", "Choose the bounds"],
+    ["$0 explore two-phase-commit --stuck", "Show that two-phase commit blocks when its coordinator stays down"],
   ],
 
   async run(args, terminal) {

@@ -141,12 +141,17 @@ function withoutFailure({ expectations }: RunResult): string {
 function scheduleSentence({ scenario: loaded }: Evidence): string | undefined {
   const steps = typeof loaded === "string" ? undefined : loaded.scenario.world.schedule;
   if (steps === undefined) return undefined;
-  const nouns = { crash: ["crash", "crashes"], drop: ["lost message"], duplicate: ["duplicated message"] } as const;
+  const nouns = {
+    crash: ["crash", "crashes"],
+    down: ["node that stays down", "nodes that stay down"],
+    drop: ["lost message"],
+    duplicate: ["duplicated message"],
+  } as const;
   const faults = Object.entries(nouns).flatMap(([type, [noun, plural]]) => {
     const count = steps.filter((step) => step.type === type).length;
     return count === 0 ? [] : [countOf(count, noun, plural)];
   });
-  return `The run follows a schedule of ${countOf(steps.length, "step")}, with ${faults.length === 0 ? "no faults" : listOf(faults)}.`;
+  return `The run follows a schedule of ${countOf(steps.filter(({ type }) => type !== "finish").length, "step")}, with ${faults.length === 0 ? "no faults" : listOf(faults)}.`;
 }
 
 function howItCame(trouble: Trouble | undefined, fault: FaultResult | undefined, blame: Blame | undefined): string {

@@ -28,7 +28,13 @@ export async function explore(args: Args, terminal: Terminal): Promise<number> {
     symmetry: !args.flag("no-symmetry"),
     partialOrder: !args.flag("no-partial-order"),
     states: args.whole("states", 1, 1_000_000_000),
+    stuck: args.flag("stuck"),
   };
+  if (!settings.stuck && (args.text("down") ?? args.text("down-among")) !== undefined)
+    throw new UsageError(
+      "--down and --down-among need --stuck",
+      "A search for violations already covers nodes that never take another step.",
+    );
   const loaded = await load(args);
   const folder = args.text("out") ?? DEFAULT_FOLDER;
   const removeFolder = prepareFolder(folder);
@@ -54,9 +60,12 @@ export async function explore(args: Args, terminal: Terminal): Promise<number> {
 async function load(args: Args): Promise<LoadedScenario> {
   const name = args.text("scenario") as string;
   const options = loadOptionsOf(args);
+  const among = args.text("down-among");
   const flags = [
     ...boundNames.map((bound) => [bound, args.whole(bound, 0, MAX_BOUND)]),
     ["clocks", args.text("clocks")],
+    ["down", args.whole("down", 0, MAX_BOUND)],
+    ["downAmong", among && JSON.stringify(among.split(",").map((one) => one.trim()))],
   ];
   const overrides = [
     ...options.overrides,
@@ -80,7 +89,7 @@ async function withFiles(
 ): Promise<ExploreResult & Pick<ExploreReport, "files">> {
   const { counterexample } = result;
   if (counterexample === undefined) return { ...result, files: {} };
-  const name = `${slugOf([slug ?? explored.name, explored.mutant ?? ""].join(" "))}.counterexample`;
+  const name = `${slugOf([slug ?? explored.name, explored.mutant ?? ""].join(" "))}.${result.stuck === undefined ? "counterexample" : "stuck"}`;
   const path = join(folder, `${name}.yaml`);
   const text = `# Found by \`splitbrain explore\`. Run this file with \`splitbrain run\` to reproduce the failure.\n${explicitText({ source: counterexample.scenario, file: path }, from, folder)}`;
   writeWhole(path, text, "the counterexample");

@@ -6,6 +6,7 @@ import type { Bounds } from "../../protocol.ts";
 import { fitRows, paragraph } from "../output/terminal.ts";
 import { shellQuoted } from "../program.ts";
 import type { ReportStyle } from "../run/report.ts";
+import { stuckScope, stuckSentence, stuckState } from "./stuck.ts";
 
 export interface ExploreReport extends ExploreResult {
   readonly wallTimeMs: number;
@@ -17,15 +18,21 @@ export interface ExploreReport extends ExploreResult {
 type Style = Pick<ReportStyle, "paint" | "columns" | "program">;
 
 export function formatExploration(report: ExploreReport, style: Style): string {
-  const sections = [header, conclusion, counterexample, variety, searched, scope].map((one) => one(report, style));
+  const sections = [header, conclusion, counterexample, stuckState, variety, searched, scope].map((one) =>
+    one(report, style),
+  );
   return [...sections.filter((text) => text !== ""), summaryLine(report)].join("\n\n");
 }
 
 /** One line for scripts. New keys go at its end. */
 export function summaryLine({ verdict, states, transitions, searches, counterexample: found }: ExploreReport): string {
   const { depth } = searches.at(-1) as RoundSummary;
-  return `explore: verdict=${verdict} states=${states} transitions=${transitions} depth=${depth}${found === undefined ? "" : ` steps=${found.steps.length}`}`;
+  return `explore: verdict=${verdict} states=${states} transitions=${transitions} depth=${depth}${found === undefined ? "" : ` steps=${stepsOf(found).length}`}`;
 }
+
+/** A schedule that ends in a stuck state has one more item, which makes the simulator look for a continuation. */
+const stepsOf = (found: Counterexample | undefined): Counterexample["steps"] =>
+  found?.steps.filter((step) => !("finish" in step)) ?? [];
 
 function header({ scenario, protocol, mutant, nodes, clients }: ExploreReport, { paint, columns }: Style): string {
   const facts = [
@@ -39,14 +46,13 @@ function header({ scenario, protocol, mutant, nodes, clients }: ExploreReport, {
 function conclusion(report: ExploreReport, { paint, columns }: Style): string {
   const { verdict, reason, searches, warnings = [] } = report;
   const { depth } = searches.at(-1) as RoundSummary;
-  const failures = report.counterexample?.failures ?? [];
+  const failures = report.stuck?.state === undefined ? (report.counterexample?.failures ?? []) : [];
+  const length = countOf(stepsOf(report.counterexample).length, "step");
+  const violation = report.stuck === undefined ? "has a violation" : "ends in a stuck state";
   const sentence = {
-    pass: paint.green(paragraph("PASS: no schedule within the bounds has a violation", columns)),
+    pass: paint.green(paragraph(`PASS: no schedule within the bounds ${violation}`, columns)),
     fail: paint.red(
-      paragraph(
-        `FAIL: a schedule of ${countOf(report.counterexample?.steps.length ?? 0, "step")} has a violation`,
-        columns,
-      ),
+      paragraph(stuckSentence(report, length) ?? `FAIL: a schedule of ${length} has a violation`, columns),
     ),
     unknown: paint.yellow(paragraph(`UNKNOWN: ${reason}`, columns)),
   }[verdict];
@@ -56,10 +62,10 @@ function conclusion(report: ExploreReport, { paint, columns }: Style): string {
       failures.map(({ name, detail }) => [`  ${paint.red("✗")} ${name}`, detail]),
       columns,
     ),
-    ...(report.variety === undefined
+    ...(report.variety === undefined || report.counterexample !== undefined
       ? []
-      : [paragraph(`No schedule of up to ${countOf(depth, "step")} has a violation.`, columns)]),
-    ...[...neverSucceeded(report), ...warnings].map((warning) =>
+      : [paragraph(`No schedule of up to ${countOf(depth, "step")} ${violation}.`, columns)]),
+    ...[...neverSucceeded(report), ...neverReached(report), ...warnings].map((warning) =>
       paragraph(warning, columns, `${paint.yellow("warning:")} `, "  "),
     ),
   ].join("\n");
@@ -67,20 +73,40 @@ function conclusion(report: ExploreReport, { paint, columns }: Style): string {
 
 function neverSucceeded({ verdict, operations, searches }: ExploreReport): string[] {
   if (verdict !== "pass" || searches.every(({ bounds }) => bounds.operations === 0)) return [];
-  const missing = operations.filter((name) => !searches.some(({ reached }) => reached.succeeded.includes(name)));
+  const succeeded = searches.flatMap(({ reached, continued }) => [
+    ...reached.succeeded,
+    ...(continued?.succeeded ?? []),
+  ]);
+  const missing = operations.filter((name) => !succeeded.includes(name));
   if (missing.length === 0) return [];
   return [`${listOf(missing)} never succeeded within these bounds; that may take more operations or timeouts`];
 }
 
-function counterexample({ counterexample: found, files }: ExploreReport, { paint, columns, program }: Style): string {
+function neverReached({ neverReached: names = [] }: ExploreReport): string[] {
+  if (names.length === 0) return [];
+  return [`no state within these bounds reached the \`sometimes\` ${listOf(names.map((name) => `“${name}”`))}`];
+}
+
+function counterexample(
+  { counterexample: found, files, verdict, stuck }: ExploreReport,
+  { paint, columns, program }: Style,
+): string {
   if (found === undefined) return "";
   const digits = String(found.steps.length).length;
-  const steps = found.steps.map((step, at) => [`  ${String(at + 1).padStart(digits)}`, stepText(step)]);
+  const steps = stepsOf(found).map((step, at) => [`  ${String(at + 1).padStart(digits)}`, stepText(step)]);
   const commands = ["run", "view", "explain"].map(
     (command) => `  ${paint.cyan(`${program} ${command} ${shellQuoted(files.scenario ?? "")}`)}`,
   );
-  const rows = steps.length === 0 ? ["  The violation occurs when the nodes boot."] : fitRows(steps, columns);
-  return [paint.bold("Shortest counterexample"), ...rows, "", ...commands].join("\n");
+  const rows =
+    steps.length === 0
+      ? [stuck?.state === undefined ? "  The violation occurs when the nodes boot." : "  The nodes boot."]
+      : fitRows(steps, columns);
+  return [
+    paint.bold(verdict === "fail" || stuck === undefined ? "Shortest counterexample" : "The schedule that leads there"),
+    ...rows,
+    "",
+    ...commands,
+  ].join("\n");
 }
 
 function stepText(step: Counterexample["steps"][number]): string {
@@ -98,15 +124,15 @@ function stepText(step: Counterexample["steps"][number]): string {
     timer: `${text("node")}'s timer ${text("timer")}${optional("key", ` (${text("key")})`)} fires`,
     sync: `${text("sync")} completes a disk sync`,
     crash: `${text("crash")} crashes and restarts${optional("keeps", `, keeping ${countOf(Number(step["keeps"]), "unsynced write")}`)}`,
+    down: `${text("down")} crashes and stays down`,
     boot: `${text("boot")} boots`,
   };
   return `${wordings[Object.keys(step)[0] as string]}${optional("picks", `, with the picks ${text("picks")}`)}`;
 }
 
-function variety({ variety: parts = [] }: ExploreReport, { paint, columns }: Style): string {
+function variety({ variety: parts = [], stuck }: ExploreReport, { paint, columns }: Style): string {
   if (parts.length === 0) return "";
-  const advice =
-    "Lower a bound to finish. A field that only records the past can be left out of the protocol's `explore.stateKey`.";
+  const advice = `${stuck?.state === undefined ? "Lower a bound to finish. " : ""}A field that only records the past can be left out of the protocol's \`explore.stateKey\`.`;
   const rows = parts.map(({ what, values }) => [`  ${what}`, countOf(values, "value")]);
   return [paint.bold("What varies most"), ...fitRows(rows, columns), paragraph(advice, columns, "  ")].join("\n");
 }
@@ -152,7 +178,7 @@ function scope(report: ExploreReport, { paint, columns }: Style): string {
   ];
   const probability = Math.max(report.collisionProbability, 1e-18).toExponential(1);
   const rows: [string, string | false][] = [
-    ["checked", checked.length === 0 ? "only that no handler throws" : listOf(checked)],
+    ...(stuckScope(report) ?? [["checked", checked.length === 0 ? "only that no handler throws" : listOf(checked)]]),
     ["not checked", unchecked.length > 0 && listOf(unchecked)],
     ["operations", hasOperations && `${listOf(operations)} on ${listOf(keys)}`],
     ["reached", report.verdict !== "fail" && reached.length > 0 && reached.join(", ")],
@@ -160,7 +186,7 @@ function scope(report: ExploreReport, { paint, columns }: Style): string {
       "network",
       report.network === "ordered"
         ? "each link between nodes delivers in order, without duplicates; only drops lose messages"
-        : "messages arrive in any order, or never",
+        : `messages arrive in any order${report.stuck === undefined ? ", or never" : "; only drops lose messages"}`,
     ],
     [
       "clocks",

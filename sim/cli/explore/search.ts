@@ -57,7 +57,7 @@ export async function searchWithin(
     ) {
       pace.took(performance.now() - sliceMs);
       const elapsedMs = performance.now() - begunMs;
-      const reason = exceeded(limits, elapsedMs, exploration.round.search.growthBytes(FAN_OUT * pace.steps));
+      const reason = exceeded(limits, elapsedMs, growthOf(exploration, FAN_OUT * pace.steps));
       if (reason !== undefined) exploration.stop(reason);
       if (elapsedMs >= FIRST_PROGRESS_MS) terminal?.progress(progressOf(exploration));
       await new Promise((resolve) => setImmediate(resolve));
@@ -68,6 +68,9 @@ export async function searchWithin(
   }
   return { wallTimeMs: Math.round(performance.now() - begunMs), ...(isInterrupted ? { interrupted: true } : {}) };
 }
+
+const growthOf = ({ round }: Exploration, states: number): number =>
+  round.search.growthBytes(states) + (round.stuck?.continuations.growthBytes(states) ?? 0);
 
 function usedBytes(): number {
   const { used_heap_size: heap, external_memory: buffers } = getHeapStatistics();

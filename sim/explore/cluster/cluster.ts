@@ -16,6 +16,12 @@ export interface Cluster extends Tables {
   readonly histories: Histories;
 }
 
+/** Running a handler or an invariant costs about as much as so many memoised transitions. */
+const [STEP_WORK, INVARIANT_WORK] = [100, 10];
+
+export const workOf = ({ processes, monitor }: Cluster): number =>
+  STEP_WORK * processes.computed + INVARIANT_WORK * monitor.computed;
+
 export function clusterOf(setup: Setup, usesSymmetry: boolean, syncsEagerly: boolean, doubts: Doubts = {}): Cluster {
   const interner = new Interner();
   const fingerprints = new Fingerprints(setup, interner, usesSymmetry);
@@ -35,6 +41,6 @@ export function clusterOf(setup: Setup, usesSymmetry: boolean, syncsEagerly: boo
  * Whether a sync may complete within the step that starts it. Without crashes, a slow sync only delays messages, as the
  * network does anyway. But an `onReply` invariant sees when a reply leaves, and `ctx.ask` picks its target then.
  */
-export function syncsAtOnce({ topology, timesReplies }: Setup, { crashes }: Bounds): boolean {
-  return crashes === 0 && !timesReplies && topology.protocol.parts === undefined;
+export function syncsAtOnce({ topology, timesReplies, stuck }: Setup, { crashes }: Bounds): boolean {
+  return crashes + (stuck?.down ?? 0) === 0 && !timesReplies && topology.protocol.parts === undefined;
 }

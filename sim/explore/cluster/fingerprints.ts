@@ -88,7 +88,11 @@ export class Fingerprints {
 }
 
 /** Parts are placed by position, and a script or an option may single out a node. */
-function isSymmetric({ topology: { protocol, options, founders }, workload }: Setup): boolean {
+function isSymmetric({ topology, workload, stuck }: Setup): boolean {
+  const { protocol, options, founders } = topology;
+  const rolesDown = stuck?.among.map((node) => topology.roleOf(node)) ?? [];
+  if (founders.some((_, node) => rolesDown.includes(topology.roleOf(node)) && !stuck?.among.includes(node)))
+    return false;
   if (protocol.explore?.symmetric !== true || protocol.parts !== undefined) return false;
   const optionsText = JSON.stringify(options);
   const isNamed = founders.some((node) => optionsText.includes(JSON.stringify(node)));

@@ -32,6 +32,7 @@ export interface History extends Contents {
   readonly after: Map<Message | Outcome, History>;
   readonly invocations: Map<number, readonly Invocation[]>;
   retries: readonly Invocation[] | undefined;
+  resends: readonly Invocation[] | undefined;
 }
 
 /** A client invokes or retries an operation. */
@@ -85,6 +86,15 @@ export class Histories {
         operations: history.operations.map((one) => (one === recorded ? again : one)),
       });
       return this.#requests("retry", again, next);
+    }));
+  }
+
+  /** Retries that stop counting attempts after the second, so that a client that retries for ever has few states. */
+  resends(history: History): readonly Invocation[] {
+    return (history.resends ??= this.retries(history).flatMap((retry) => {
+      const recorded = history.operations.find(({ operation }) => operation === retry.operation.operation) as Recorded;
+      if (recorded.attempt === 1) return [retry];
+      return this.#requests("retry", recorded, history, (retry.input as Message).to);
     }));
   }
 
@@ -212,6 +222,7 @@ export class Histories {
       after: new Map(),
       invocations: new Map(),
       retries: undefined,
+      resends: undefined,
     };
     this.all.push(history);
     this.#byValue.set(value, history);

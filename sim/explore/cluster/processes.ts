@@ -31,6 +31,11 @@ const UNBOOTED: ProcessState = {
   open: new Set(),
 };
 
+/** A node that stays down. What it held does not matter. */
+const DOWN: ProcessState = { ...UNBOOTED, incarnation: -1 };
+
+export const isDown = (local: Local | undefined): boolean => local?.state.incarnation === DOWN.incarnation;
+
 /** One state of one node or client program. */
 export interface Local {
   readonly id: number;
@@ -89,6 +94,8 @@ export class Processes {
   readonly all: Local[] = [];
   /** How many steps were run rather than looked up. */
   computed = 0;
+  /** The names that any step has passed to `ctx.sometimes`. */
+  readonly marked = new Set<string>();
   readonly probe: Probe;
   readonly syncsAtOnce: boolean;
   readonly #setup: Setup;
@@ -96,6 +103,7 @@ export class Processes {
   readonly #choices: Enumerator;
   /** For the search's own copy of the protocol, and for those that the audit loads. */
   readonly #hosts = new WeakMap<Setup, StepHost[]>();
+  readonly #down: Local[] = [];
   readonly #byValue = new Map<number, Local>();
 
   /** The first states, one per process, are those before the first boot. */
@@ -106,6 +114,10 @@ export class Processes {
     this.#choices = new Enumerator(setup.topology.nodeCount);
     this.probe = new Probe(setup, tables);
     for (let endpoint = 0; endpoint < setup.processes; endpoint += 1) this.#localOf(endpoint, UNBOOTED, undefined);
+  }
+
+  down(endpoint: number): Local {
+    return (this.#down[endpoint] ??= this.#localOf(endpoint, DOWN, undefined));
   }
 
   outcomes(local: Local, input: LocalInput, nextOperation: number): readonly Outcome[] {
@@ -178,6 +190,7 @@ export class Processes {
     const { fingerprints } = this.#tables;
     const isNoOp = isSilent && fingerprints.stateKey(next.key) === fingerprints.stateKey(local.key);
     this.computed += 1;
+    for (const name of effects.marked) this.marked.add(name);
     return {
       input,
       picks: this.#choices.picks,
@@ -221,7 +234,7 @@ export class Processes {
   #keyOf(endpoint: number, state: ProcessState): number {
     const name = this.#setup.topology.nameOf(endpoint);
     return declared("explore.stateKey", () => {
-      const fields = state.incarnation === 0 ? state.fields : this.keyedFields(endpoint, state.fields);
+      const fields = state.incarnation <= 0 ? state.fields : this.keyedFields(endpoint, state.fields);
       // A `stateKey` names all that matters.
       const sharing = fields === state.fields || this.#setup.topology.protocol.parts !== undefined ? state.sharing : [];
       return this.#tables.interner.idOf([name, { ...state, fields, sharing }]);
@@ -276,6 +289,7 @@ export class Processes {
 
 function inputsOf(setup: Setup, endpoint: number, state: ProcessState): LocalInput[] {
   const { incarnation, timers, disk } = state;
+  if (incarnation === DOWN.incarnation) return [];
   if (incarnation === 0) return [{ type: "boot" }];
   const inputs: LocalInput[] = disk.syncing < 0 ? [] : [{ type: "sync" }];
   for (const [name, key] of timers) inputs.push({ type: "timer", name, key });
@@ -289,7 +303,9 @@ function inputsOf(setup: Setup, endpoint: number, state: ProcessState): LocalInp
  * Whether a crash that keeps unsynced writes is the same as syncs and then a crash. Each write must be able to sync
  * separately, as two saves can. And the sync must go unnoticed: no handler runs, and what it releases can stay in flight.
  */
-function syncsCoverCrashes({ isOrdered, timesReplies }: Setup, { disk: { pending }, tokens }: ProcessState): boolean {
-  const isNoticed = tokens.length > 0 || timesReplies || isOrdered.nodes || isOrdered.clients;
+function syncsCoverCrashes(setup: Setup, { disk: { pending }, tokens }: ProcessState): boolean {
+  const { isOrdered, timesReplies, stuck } = setup;
+  // A message that stays in flight can rescue a state that would be stuck without it.
+  const isNoticed = stuck !== undefined || tokens.length > 0 || timesReplies || isOrdered.nodes || isOrdered.clients;
   return !isNoticed && pending.length <= 2 && pending.every(({ type }) => type === "save");
 }

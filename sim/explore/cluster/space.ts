@@ -8,6 +8,8 @@
  * - A step that changes nothing but the budget or the messages in flight, for the same reason.
  * - Steps of other processes right after a silent step. A silent step commutes with all of them, so it can be postponed
  *   until just before its process's next step (Lipton, "Reduction", CACM 1975).
+ *
+ * A search for stuck states takes all three: a message that stays in flight, or a postponed step, can rescue a state.
  */
 import type { Bounds } from "../../protocol.ts";
 import type { StateSpace, Successors } from "../search/search.ts";
@@ -29,7 +31,7 @@ import {
 import type { Message } from "./messages.ts";
 import { VIOLATED } from "./monitor.ts";
 import { ObsoleteMessages } from "./obsolete.ts";
-import type { Local, Outcome } from "./processes.ts";
+import { isDown, type Local, type Outcome } from "./processes.ts";
 import { StateHash } from "./state-hash.ts";
 import type { LocalInput } from "./step-host.ts";
 
@@ -40,6 +42,10 @@ export interface Move {
   readonly invocation: Invocation | undefined;
   /** Undefined if no handler runs. */
   readonly outcome: Outcome | undefined;
+  /** The node that crashes and stays down. */
+  readonly down?: number;
+  /** Marks the end of a path to a stuck state. */
+  readonly isFinish?: true;
 }
 
 const NOWHERE = -1;
@@ -82,7 +88,7 @@ export class ClusterSpace implements StateSpace<Move> {
     this.initial = Int32Array.of(budgetOf(bounds), cluster.monitor.initial, 0, 0, NO_FOCUS, ...unbooted);
     this.#cluster = cluster;
     this.#operations = bounds.operations;
-    this.#reduces = reducesOrders;
+    this.#reduces = reducesOrders && cluster.setup.stuck === undefined;
     this.#hash = new StateHash(cluster);
     const { isObsolete } = cluster.setup.topology.protocol.explore ?? {};
     this.#obsolete = reducesOrders && isObsolete !== undefined ? new ObsoleteMessages(isObsolete) : undefined;
@@ -106,6 +112,20 @@ export class ClusterSpace implements StateSpace<Move> {
     for (let endpoint = 0; endpoint < processes; endpoint += 1)
       if (this.#mayStep(endpoint)) this.#expandProcess(endpoint);
     this.#expandClients();
+    this.#expandDown();
+  }
+
+  #expandDown(): void {
+    const { setup, processes } = this.#cluster;
+    if (setup.stuck === undefined) return;
+    const up = setup.stuck.among.filter((node) => !isDown(this.#local(node)));
+    if (setup.stuck.among.length - up.length >= setup.stuck.down) return;
+    for (const node of up) {
+      this.#begin(0, NOWHERE, this.#history);
+      this.#next[FIRST_PROCESS + node] = processes.down(node).id;
+      this.#removeMessages(({ to }) => to === node);
+      this.#finish({ cost: 0, message: undefined, invocation: undefined, outcome: undefined, down: node });
+    }
   }
 
   #mayStep(endpoint: number): boolean {
@@ -205,7 +225,8 @@ export class ClusterSpace implements StateSpace<Move> {
       next[NEXT_OPERATION] = operation + outcome.operations;
       next[FIRST_PROCESS + endpoint] = outcome.next.id;
       if (reduces && outcome.isSilent && !outcome.isNoOp) next[FOCUS] = endpoint;
-      if (input.type === "crash") this.#removeOwnMessages(endpoint);
+      // A message that a node sends to itself never leaves its memory.
+      if (input.type === "crash") this.#removeMessages(({ from, to }) => from === endpoint && to === endpoint);
       for (const sent of outcome.sends) if (!sent.isIgnored) this.#post(sent);
       if (this.#obsolete !== undefined) this.#removeObsolete(endpoint, this.#obsolete);
       this.#finish(move);
@@ -232,7 +253,9 @@ export class ClusterSpace implements StateSpace<Move> {
     this.satisfied |= satisfies;
   }
 
-  #post({ id, link, isOrdered }: Message): void {
+  #post({ id, link, to, isOrdered }: Message): void {
+    const { stuck, processes } = this.#cluster.setup;
+    if (stuck !== undefined && to < processes && isDown(this.#local(to))) return;
     const next = (this.#next = withRoom(this.#next, this.#nextLength + 1));
     let at = this.#nextLength++;
     for (; at > this.#firstMessage; at -= 1) {
@@ -243,12 +266,11 @@ export class ClusterSpace implements StateSpace<Move> {
     next[at] = id;
   }
 
-  /** A message that a node sends to itself never leaves its memory. */
-  #removeOwnMessages(endpoint: number): void {
+  #removeMessages(isRemoved: (message: Message) => boolean): void {
     let length = this.#firstMessage;
     for (let at = length; at < this.#nextLength; at += 1) {
-      const { id, from, to } = this.#cluster.messages.all[this.#next[at] as number] as Message;
-      if (from !== endpoint || to !== endpoint) this.#next[length++] = id;
+      const message = this.#cluster.messages.all[this.#next[at] as number] as Message;
+      if (!isRemoved(message)) this.#next[length++] = message.id;
     }
     this.#nextLength = length;
   }
@@ -262,7 +284,8 @@ export class ClusterSpace implements StateSpace<Move> {
     for (let at = length; at < this.#nextLength; at += 1) {
       const message = messages.all[next[at] as number] as Message;
       const isAffected = message.body.type === "message" && (message.from === endpoint || message.to === endpoint);
-      if (!isAffected || !obsolete.has(message, local(message.from), local(message.to))) next[length++] = message.id;
+      const isKept = !isAffected || isDown(local(message.from));
+      if (isKept || !obsolete.has(message, local(message.from), local(message.to))) next[length++] = message.id;
     }
     this.#nextLength = length;
   }

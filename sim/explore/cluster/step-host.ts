@@ -51,6 +51,7 @@ export interface Effects {
   readonly observations: Observation[];
   readonly clientEvents: ClientEvent[];
   readonly emitted: string[];
+  readonly marked: string[];
   /** What invariants see of the process afterwards. */
   shown: State | undefined;
   /** The first operation number that is still unused. */
@@ -90,8 +91,10 @@ export class StepHost implements Host, Device {
     this.#interner = interner;
     this.#messages = messages;
     this.#choices = choices;
+    const hasGoal = setup.stuck !== undefined && topology.protocol.explore?.goal !== undefined;
     this.#isObserved =
-      invariants.length > 0 && (!topology.isClient(index) || programOf(topology.protocol)?.inspect !== undefined);
+      (invariants.length > 0 || hasGoal) &&
+      (!topology.isClient(index) || programOf(topology.protocol)?.inspect !== undefined);
     this.#runtime = new Runtime(topology, index, this, this);
   }
 
@@ -214,6 +217,7 @@ export class StepHost implements Host, Device {
     if (effect.type === "setTimer") this.#timers.set(`${effect.name}\n${effect.key}`, [effect.name, effect.key]);
     else if (effect.type === "cancelTimer") this.#timers.delete(`${effect.name}\n${effect.key}`);
     else if (effect.type === "emit") this.#emit(effect.event, effect.fields);
+    else if (effect.type === "sometimes") this.#effects.marked.push(effect.name);
     else if (effect.type === "complete" && this.#open.delete(effect.operation)) this.#effects.clientEvents.push(effect);
     else if (effect.type === "invoke") {
       this.#open.add(effect.operation.operation);
@@ -299,6 +303,7 @@ const noEffects = (shown: State | undefined, nextOperation: number): Effects => 
   observations: [],
   clientEvents: [],
   emitted: [],
+  marked: [],
   shown,
   nextOperation,
   syncs: 0,

@@ -16,6 +16,11 @@ export class VisitedSet {
     return this.#size + states > (MAX_LOAD * this.#slots.length) / 2 ? 2 * this.bytes : 0;
   }
 
+  has(high: number, low: number): boolean {
+    const at = slotOf(this.#slots, high, high === 0 && low === 0 ? 1 : low);
+    return this.#slots[at] !== 0 || this.#slots[at + 1] !== 0;
+  }
+
   /** False if the fingerprint was already present. */
   add(high: number, low: number): boolean {
     if (!insert(this.#slots, high, high === 0 && low === 0 ? 1 : low)) return false;
@@ -32,13 +37,17 @@ export class VisitedSet {
   }
 }
 
-function insert(slots: Int32Array, high: number, low: number): boolean {
+/** The slot that has the fingerprint, or else the empty one where it belongs. */
+function slotOf(slots: Int32Array, high: number, low: number): number {
   const mask = slots.length - 1;
-  for (let at = (low << 1) & mask; ; at = (at + 2) & mask) {
-    if (slots[at] === high && slots[at + 1] === low) return false;
-    if (slots[at] !== 0 || slots[at + 1] !== 0) continue;
-    slots[at] = high;
-    slots[at + 1] = low;
-    return true;
-  }
+  for (let at = (low << 1) & mask; ; at = (at + 2) & mask)
+    if ((slots[at] === high && slots[at + 1] === low) || (slots[at] === 0 && slots[at + 1] === 0)) return at;
+}
+
+function insert(slots: Int32Array, high: number, low: number): boolean {
+  const at = slotOf(slots, high, low);
+  if (slots[at] !== 0 || slots[at + 1] !== 0) return false;
+  slots[at] = high;
+  slots[at + 1] = low;
+  return true;
 }

@@ -40,6 +40,8 @@ const keysByKind: { readonly [Of in Kind]: { readonly needs: readonly string[]; 
     timer: { needs: ["node"], allows: ["key"] },
     sync: { needs: [], allows: [] },
     crash: { needs: [], allows: ["keeps"] },
+    down: { needs: [], allows: [] },
+    finish: { needs: [], allows: [] },
     boot: { needs: [], allows: [] },
   };
 
@@ -63,7 +65,7 @@ export function checkSchedule(
         "a schedule already defines everything that happens in the run",
       );
   }
-  const needed = (schedule.length + 1) * STEP_NS;
+  const needed = (schedule.length + (schedule.at(-1)?.finish ?? 0) + 1) * STEP_NS;
   if (duration < needed)
     reader.report(
       reader.spotOf("duration", "schedule"),
@@ -75,6 +77,8 @@ export function checkSchedule(
     const kind = step && kindOf(step);
     if (step === undefined || kind === undefined) continue;
     const path = `schedule.${position}`;
+    if (kind === "finish" && position < schedule.length - 1)
+      reader.report(reader.spotOf(path), "`finish` must be the last step");
     checkKeys(kind, kind === "invoke" && !isProgram(protocol.client) ? ["to"] : [], path, reader);
     const check: Check = (key, known, noun) => {
       const name = step[key];
@@ -120,7 +124,7 @@ function checkNames(
   check("invoke", operationsOf(protocol), "operation");
   check("client", clients, "client");
   check("retry", hasPrograms ? [] : clients, hasPrograms ? "client without a program named" : "client");
-  for (const key of ["sync", "crash"] as const) check(key, nodes, "node");
+  for (const key of ["sync", "crash", "down"] as const) check(key, nodes, "node");
   for (const key of ["node", "boot"] as const) check(key, hasPrograms ? endpoints : nodes, "node");
   check("from", endpoints, "node or client");
   if (kind === "invoke" || kind === "retry") check("to", nodes, "node");
@@ -132,8 +136,9 @@ export function scheduleOf(steps: readonly (StepFile | undefined)[], reader: Rea
   return steps.map((step = {}, position): ScheduleStep => {
     const type = kindOf(step) as Kind;
     const { client = "", node = "", from = "", to = "", nth = 1, key = "", keeps = 0, picks = [], syncs = 0 } = step;
+    if (type === "finish") return { type, steps: step.finish as number, picks, syncs };
     const name = step[type] as string;
-    if (type === "boot" || type === "sync") return { type, node: name, picks, syncs };
+    if (type === "boot" || type === "sync" || type === "down") return { type, node: name, picks, syncs };
     if (type === "crash") return { type, node: name, keeps, picks, syncs };
     if (type === "timer") return { type, node, name, key, picks, syncs };
     if (type === "retry") return { type, client: name, to, picks, syncs };

@@ -22,6 +22,8 @@ export const explore: FileShape = {
     ...Object.fromEntries(Object.entries(boundSummaries).map(([name, summary]) => [name, bound(summary)])),
     clients: bound("How many clients there are. Each has one operation in progress at a time. Default: 2.", 1),
     keys: bound("How many keys the operations use. Default: 1.", 1),
+    down: bound("With `--stuck`: how many nodes may crash and stay down. Default: 1."),
+    downAmong: { type: "list", of: { type: "text" }, summary: "The nodes or roles that may stay down. Default: all." },
     clocks: {
       type: "choice",
       of: ["unused", "stopped"],
@@ -31,7 +33,19 @@ export const explore: FileShape = {
   },
 };
 
-export const stepKinds = ["invoke", "retry", "deliver", "duplicate", "drop", "timer", "sync", "crash", "boot"] as const;
+export const stepKinds = [
+  "invoke",
+  "retry",
+  "deliver",
+  "duplicate",
+  "drop",
+  "timer",
+  "sync",
+  "crash",
+  "down",
+  "boot",
+  "finish",
+] as const;
 
 const text = (summary: string): FileShape => ({ type: "text", summary });
 
@@ -52,6 +66,14 @@ export const schedule: FileShape = {
       timer: text("Fires the timer with this name and `key` on `node`."),
       sync: text("Completes the disk sync that is in progress on this node."),
       crash: text("Crashes this node and restarts it."),
+      down: text("Crashes this node, which stays down."),
+      finish: {
+        type: "integer",
+        min: 1,
+        max: 10_000,
+        summary:
+          "As the last step: takes up to this many fault-free steps in turn, including timers and retries. An open operation, or else a missed `explore.goal`, then violates the invariant “not stuck”.",
+      },
       boot: text("Gives the `picks` and `syncs` for the first boot of this node."),
       client: text("The client that invokes the operation."),
       node: text("The node or client program whose timer fires."),

@@ -264,6 +264,10 @@ export class SimulatedNode extends Node implements Host {
     this.cpu.wait({ type: "timer", timer: id, serial });
   }
 
+  get timers(): readonly { readonly name: string; readonly key: string }[] {
+    return this.#timers.all;
+  }
+
   /** Fires a timer whatever its delay. False if it is not set. */
   fireNow(name: string, key: string): boolean {
     const timer = this.#timers.find(name, key);

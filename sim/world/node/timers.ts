@@ -37,13 +37,18 @@ export class Timers {
   set(name: string, key: string, after: number, setBy: number): void {
     const id = timerId(name, key);
     let timer = this.#timers.get(id);
-    if (timer === undefined) this.#timers.set(id, (timer = { name, key, serial: 0, due: 0, handle: 0, isDue: false, setBy }));
+    if (timer === undefined)
+      this.#timers.set(id, (timer = { name, key, serial: 0, due: 0, handle: 0, isDue: false, setBy }));
     this.#world.cancel(timer.handle);
     timer.serial = this.#serial++;
     timer.due = this.#clock.steadyAt(this.#world.now) + after;
     timer.handle = this.#schedule(id, timer.serial, after);
     timer.isDue = false;
     timer.setBy = setBy;
+  }
+
+  get all(): SetTimer[] {
+    return [...this.#timers.values()];
   }
 
   cancel(name: string, key: string): void {

@@ -1,4 +1,4 @@
-import type { AnyProtocol, Reply, Request } from "../../protocol.ts";
+import type { AnyProtocol, Breach, Reply, Request } from "../../protocol.ts";
 import { Invariants, type CheckedNode } from "../../runtime/invariants/invariants.ts";
 import type { Shown } from "../../trace/change.ts";
 import type { Violation } from "../../trace/event.ts";
@@ -12,7 +12,8 @@ export interface WatchedNode extends CheckedNode {
   readonly acting: (Keeper & { part?(part: string): Keeper | undefined }) | undefined;
 }
 
-const keeperOf = ({ acting }: WatchedNode, part: string | undefined): Keeper | undefined => (part === undefined ? acting : acting?.part?.(part));
+const keeperOf = ({ acting }: WatchedNode, part: string | undefined): Keeper | undefined =>
+  part === undefined ? acting : acting?.part?.(part);
 
 /**
  * Watches what the nodes show: records what changed, and evaluates the invariants on each change and reply. It never
@@ -24,24 +25,44 @@ export class Watch {
   readonly #nodes: readonly WatchedNode[];
   readonly #known: KnownDigests = new Map();
   /** By part, and then by node. */
-  readonly #trackers = new Map<string | undefined, readonly { readonly fingerprint: Fingerprint; readonly copies: CopyTracker }[]>();
+  readonly #trackers = new Map<
+    string | undefined,
+    readonly { readonly fingerprint: Fingerprint; readonly copies: CopyTracker }[]
+  >();
   /** When a node was asked last what it holds. */
   #event = 0;
   #time = 0;
 
-  constructor(protocol: AnyProtocol, nodes: readonly WatchedNode[], recorder: Recorder, evaluates: boolean, original?: Watch, clients: readonly CheckedNode[] = []) {
+  constructor(
+    protocol: AnyProtocol,
+    nodes: readonly WatchedNode[],
+    recorder: Recorder,
+    evaluates: boolean,
+    original?: Watch,
+    clients: readonly CheckedNode[] = [],
+  ) {
     this.#recorder = recorder;
-    const onViolation = (violation: Violation): void => recorder.annotate({ type: "violation", event: violation.event, violation });
-    this.#invariants = original === undefined ? new Invariants(evaluates ? (protocol.invariants ?? []) : [], nodes, onViolation, clients) : original.#invariants.copy(nodes, onViolation, clients);
+    const onViolation = (violation: Violation): void =>
+      recorder.annotate({ type: "violation", event: violation.event, violation });
+    this.#invariants =
+      original === undefined
+        ? new Invariants(evaluates ? (protocol.invariants ?? []) : [], nodes, onViolation, clients)
+        : original.#invariants.copy(nodes, onViolation, clients);
     this.#nodes = nodes;
   }
 
-  #trackersOf({ index }: WatchedNode, part: string | undefined): { readonly fingerprint: Fingerprint; readonly copies: CopyTracker } {
+  #trackersOf(
+    { index }: WatchedNode,
+    part: string | undefined,
+  ): { readonly fingerprint: Fingerprint; readonly copies: CopyTracker } {
     let trackers = this.#trackers.get(part);
     if (trackers === undefined) {
       trackers = this.#nodes.map((node) => ({
         fingerprint: new Fingerprint(this.#known),
-        copies: new CopyTracker(() => keeperOf(node, part), (error) => this.#invariants.onThrown(error, "holds", node.id, this.#event, this.#time)),
+        copies: new CopyTracker(
+          () => keeperOf(node, part),
+          (error) => this.#invariants.onThrown(error, "holds", node.id, this.#event, this.#time),
+        ),
       }));
       this.#trackers.set(part, trackers);
     }
@@ -59,7 +80,14 @@ export class Watch {
   onChanged(node: WatchedNode, event: number, time: number): void {
     try {
       const tracker = this.#invariants.observe(node);
-      if (tracker !== undefined && this.#recorder.isAnnotated) this.#recorder.annotate({ type: "change", event, node: node.index, change: tracker.change(), shown: tracker.whole });
+      if (tracker !== undefined && this.#recorder.isAnnotated)
+        this.#recorder.annotate({
+          type: "change",
+          event,
+          node: node.index,
+          change: tracker.change(),
+          shown: tracker.whole,
+        });
     } catch (error) {
       this.#invariants.onThrown(error, "inspect", node.id, event, time);
     }
@@ -116,6 +144,11 @@ export class Watch {
       this.#invariants.onThrown(error, "replicated", node.id, event, time);
       return null;
     }
+  }
+
+  /** A schedule's `finish` did not complete the open operations, or reach the goal. */
+  onStuck(breach: Breach, event: number, time: number): void {
+    this.#invariants.report("not stuck", breach, event, time);
   }
 
   /** A handler threw: a violation of its protocol. */

@@ -19,7 +19,9 @@ export type ScheduleStep = {
   /** How many disk syncs of the node complete right after the step. */
   readonly syncs: number;
 } & (
-  | { readonly type: "boot" | "sync"; readonly node: string }
+  | { readonly type: "boot" | "sync" | "down"; readonly node: string }
+  /** At most so many fault-free steps, which must complete the open operations or reach the goal. */
+  | { readonly type: "finish"; readonly steps: number }
   | { readonly type: "timer"; readonly node: string; readonly name: string; readonly key: string }
   /** `keeps`: how many of the unsynced writes survive. */
   | { readonly type: "crash"; readonly node: string; readonly keeps: number }

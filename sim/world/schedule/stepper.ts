@@ -2,13 +2,12 @@
 import type { WorldEvent } from "../event.ts";
 import type { Flight } from "../network/message.ts";
 import type { World } from "../world.ts";
+import { Finish, type Delayed, type FinishWorld } from "./finish.ts";
 import { PickedStreams, type Picks } from "./picks.ts";
 import { askTimers, STEP_NS, type ScheduleStep } from "./step.ts";
 
-export type StepperWorld = Pick<
-  World,
-  "clientAt" | "config" | "endpoint" | "post" | "processOf" | "scheduleAt" | "simulated"
->;
+export type StepperWorld = FinishWorld &
+  Pick<World, "clientAt" | "config" | "endpoint" | "post" | "processOf" | "scheduleAt" | "simulated">;
 
 type StepOf<Type> = ScheduleStep & { readonly type: Type };
 
@@ -24,17 +23,26 @@ export class Stepper {
   readonly #picks: Picks = new Map();
   /** By handle, oldest first. */
   readonly #waiting = new Map<number, WorldEvent>();
+  readonly #finish: Finish;
   #nextHandle = 1;
 
   constructor(world: StepperWorld, steps: readonly ScheduleStep[]) {
     this.#world = world;
     this.#steps = steps;
+    this.#finish = new Finish(world);
     this.streams = new PickedStreams(world.config.seed, this.#picks, world.config.nodes.length);
     for (const step of steps) if (step.type === "boot") this.#picks.set(step.node, [...step.picks]);
   }
 
   begin(): void {
-    this.#steps.forEach((_, index) => this.#world.scheduleAt((index + 1) * STEP_NS, { type: "step", index }));
+    for (let index = 0; index < this.#length; index += 1)
+      this.#world.scheduleAt((index + 1) * STEP_NS, { type: "step", index });
+  }
+
+  /** A `finish` takes one position for each of its steps, and one for its check. */
+  get #length(): number {
+    const last = this.#steps.at(-1);
+    return this.#steps.length + (last?.type === "finish" ? last.steps : 0);
   }
 
   /** Takes an event that the kernel would otherwise run. Returns its handle. */
@@ -49,7 +57,9 @@ export class Stepper {
 
   run(index: number): void {
     this.#picks.clear();
-    const step = this.#steps[index] as ScheduleStep;
+    const step = this.#steps[index];
+    if (step === undefined || step.type === "finish")
+      return this.#finish.step(index === this.#length - 1, () => this.#takeOldest(), this.#askTimers());
     const actor = "node" in step ? step.node : "client" in step ? step.client : step.to;
     const endpoint = this.#world.endpoint(actor);
     this.#picks.set(actor, step.type === "crash" && step.keeps > 0 ? [step.keeps, ...step.picks] : [...step.picks]);
@@ -57,8 +67,25 @@ export class Stepper {
     for (let left = step.syncs; left > 0 && this.#sync(endpoint);) left -= 1;
   }
 
+  /** Delivers the message, or completes the sync, that has waited longest. */
+  #takeOldest(): boolean {
+    const event = this.#take(({ type }) => type === "deliver" || type === "synced");
+    if (event?.type === "deliver") this.#world.post.deliver(event);
+    if (event?.type === "synced") this.#world.simulated(event.node).onDiskSynced(event.cause);
+    return event !== undefined;
+  }
+
+  #askTimers(): Delayed[] {
+    return [...this.#waiting.values()].flatMap((event): Delayed[] => {
+      if (event.type !== "impatience" && event.type !== "retry") return [];
+      if (this.#world.processOf(event.client)?.isUp !== true) return [];
+      const [name, key] = [askTimers[event.type], String(event.operation)];
+      return [[`${event.client} ${name} ${key}`, () => this.#fire(event.client, { name, key })]];
+    });
+  }
+
   /** False if the step is not possible, as happens when the protocol has changed since the schedule was written. */
-  #perform(step: ScheduleStep, endpoint: number): boolean {
+  #perform(step: Exclude<ScheduleStep, { readonly type: "finish" }>, endpoint: number): boolean {
     if (this.#world.processOf(endpoint)?.isUp === false) return false;
     switch (step.type) {
       case "boot":
@@ -69,6 +96,9 @@ export class Stepper {
         return this.#fire(endpoint, step);
       case "crash":
         return this.#crash(endpoint, step.keeps);
+      case "down":
+        this.#world.simulated(endpoint).holdDown(NO_FAULT, "unsynced", "");
+        return true;
       case "invoke":
         this.#world.clientAt(endpoint).invokeNow(step, step.to === undefined ? -1 : this.#world.endpoint(step.to));
         return true;
@@ -85,7 +115,7 @@ export class Stepper {
     return sync !== undefined;
   }
 
-  #fire(node: number, { name, key }: StepOf<"timer">): boolean {
+  #fire(node: number, { name, key }: Pick<StepOf<"timer">, "name" | "key">): boolean {
     const asked = this.#take(
       (event) =>
         "client" in event &&

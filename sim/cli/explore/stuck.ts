@@ -1,0 +1,48 @@
+/** The parts of an exploration's report that concern stuck states. */
+import { countOf, listOf } from "../../explain/index.ts";
+import type { ExploreResult } from "../../explore/result.ts";
+import { fitRows } from "../output/terminal.ts";
+import type { ReportStyle } from "../run/report.ts";
+
+/** `length`: of the schedule, in words. */
+export function stuckSentence({ stuck }: ExploreResult, length: string): string | undefined {
+  if (stuck?.state === undefined) return undefined;
+  const down = stuck.state.nodes.filter(({ fields }) => fields === undefined).map(({ node }) => node);
+  const open = listOf(stuck.state.openOperations.map(({ client, f }) => `${client}'s ${f}`));
+  const target = stuck.target === "goal" ? "reaches the goal" : `completes ${open}`;
+  const condition = down.length === 0 ? "" : ` while ${listOf(down)} ${down.length === 1 ? "is" : "are"} down`;
+  return `FAIL: stuck after ${length}: no fault-free continuation ${target}${condition}`;
+}
+
+export function stuckState({ stuck }: ExploreResult, style: Pick<ReportStyle, "paint" | "columns">): string {
+  if (stuck?.state === undefined) return "";
+  const described = (fields: { readonly [field: string]: string }): string =>
+    Object.entries(fields)
+      .map((field) => field.join(": "))
+      .join(", ");
+  const rows = [
+    ...stuck.state.nodes.map(({ node, fields }) => [`  ${node}`, fields === undefined ? "down" : described(fields)]),
+    ...stuck.state.openOperations.map(({ client, f, key }) => [`  ${client}`, `waits for its ${f} ${key}`.trim()]),
+  ];
+  return [style.paint.bold("The state after these steps"), ...fitRows(rows, style.columns)].join("\n");
+}
+
+export function stuckScope({ stuck, searches, nodes }: ExploreResult): [string, string][] | undefined {
+  if (stuck === undefined) return undefined;
+  const continued = searches.reduce((sum, one) => sum + (one.continued?.states ?? 0), 0);
+  const target =
+    stuck.target === "goal" ? "reaches the goal" : "completes the open operations, with success or with an error";
+  const among =
+    stuck.downAmong.length === nodes
+      ? `any ${countOf(stuck.down, "node")}`
+      : `${stuck.down} of ${listOf(stuck.downAmong)}`;
+  return [
+    ["checked", `that some fault-free continuation ${target}; ${countOf(continued, "state")} needed one and had one`],
+    ["continuations", "may fire any timer and retry at any node, beyond the bounds"],
+    ["down", stuck.down === 0 ? "no node stays down" : `${among} may stay down`],
+    [
+      "not checked",
+      "liveness under fairness, which is stronger: a livelock passes here if any way out exists. Invariants and consistency levels are checked without --stuck",
+    ],
+  ];
+}

@@ -1,0 +1,154 @@
+/** The steps that remain when faults have ended. No bound applies to them, and nodes that are down stay down. */
+import type { Cluster } from "../cluster/cluster.ts";
+import type { History, Invocation } from "../cluster/histories.ts";
+import { FIRST_PROCESS, HISTORY, NEXT_OPERATION, NO_FOCUS } from "../cluster/layout.ts";
+import type { Message } from "../cluster/messages.ts";
+import { isDown, type Local, type Outcome } from "../cluster/processes.ts";
+import { StateHash } from "../cluster/state-hash.ts";
+import type { LocalInput } from "../cluster/step-host.ts";
+
+export interface ClusterState {
+  readonly locals: readonly Local[];
+  /** In the order that `layout.ts` describes. */
+  readonly messages: readonly Message[];
+  readonly history: History;
+  readonly nextOperation: number;
+}
+
+/** Returns one state for each combination of picks. */
+export type Step = () => ClusterState[];
+
+/**
+ * A node that resends for ever would fill the network, so the network is approximated in one of two ways.
+ *
+ * - `capped` keeps few messages on a link. Each of its paths is real, but it may lack some.
+ * - `persistent` can deliver every message that was ever sent, any number of times. It has every real path, and more.
+ */
+export type Network = "capped" | "persistent";
+
+const MAX_COPIES = 2;
+const MAX_QUEUED = 16;
+
+export class FaultFreeSteps {
+  /** Whether a step was left out, because the network was full or a handler threw. */
+  isIncomplete = false;
+  readonly #cluster: Cluster;
+  readonly #operations: number;
+  readonly #isPersistent: boolean;
+  readonly #hash: StateHash;
+
+  /** `operations`: how many the clients may have invoked in total. */
+  constructor(cluster: Cluster, operations: number, network: Network) {
+    this.#cluster = cluster;
+    this.#operations = operations;
+    this.#isPersistent = network === "persistent";
+    this.#hash = new StateHash(cluster);
+  }
+
+  stateOf(words: Int32Array, length: number): ClusterState {
+    const { processes, messages, histories, setup } = this.#cluster;
+    const ids = [...words.subarray(FIRST_PROCESS, length)];
+    const inFlight = ids.slice(setup.processes).map((id) => messages.all[id] as Message);
+    return {
+      locals: ids.slice(0, setup.processes).map((id) => processes.all[id] as Local),
+      messages: this.#isPersistent ? [...new Set(inFlight)].sort((a, b) => a.link - b.link || a.id - b.id) : inFlight,
+      history: histories.all[words[HISTORY] as number] as History,
+      nextOperation: words[NEXT_OPERATION] as number,
+    };
+  }
+
+  fingerprint({ locals, messages, history, nextOperation }: ClusterState, into: Int32Array): void {
+    const words = [0, this.#cluster.monitor.initial, history.id, nextOperation, NO_FOCUS];
+    for (const { id } of locals) words.push(id);
+    for (const { id } of messages) words.push(id);
+    this.#hash.write(Int32Array.from(words), words.length, into);
+  }
+
+  /**
+   * The steps that a search has to try. Without crashes, a sync that no handler waits for only releases messages, so it
+   * goes first. Otherwise a timer could queue messages behind it for ever.
+   */
+  all(state: ClusterState): Step[] {
+    const syncing = state.locals.find(({ state: { disk, tokens } }) => disk.syncing >= 0 && tokens.length === 0);
+    if (syncing === undefined) return [...this.immediate(state), ...this.delayed(state)];
+    return this.#local(state, "sync", [syncing]);
+  }
+
+  /** Syncs and deliveries, which a healthy cluster gets to without waiting. */
+  immediate(state: ClusterState): Step[] {
+    const steps = this.#local(state, "sync");
+    for (const [at, message] of state.messages.entries()) {
+      const previous = state.messages[at - 1];
+      const isBlocked = message === previous || (message.isOrdered && message.link === previous?.link);
+      if (this.#isPersistent) steps.push(() => this.#deliver(state, message));
+      else if (!isBlocked)
+        steps.push(() => this.#deliver({ ...state, messages: state.messages.toSpliced(at, 1) }, message));
+    }
+    return steps;
+  }
+
+  /** Timers and clients' retries. A new operation must not rescue an open one, so clients invoke only when none is open. */
+  delayed(state: ClusterState): Step[] {
+    const { histories } = this.#cluster;
+    const { history, nextOperation } = state;
+    const mayInvoke = history.pending === 0 && history.invoked < this.#operations;
+    const invocations = mayInvoke ? histories.invocations(history, nextOperation) : histories.resends(history);
+    return [...this.#local(state, "timer"), ...invocations.map((one) => () => this.#invoke(state, one))];
+  }
+
+  #local(state: ClusterState, type: "sync" | "timer", locals = state.locals): Step[] {
+    const steps: Step[] = [];
+    for (const { endpoint, inputs } of locals)
+      for (const input of inputs) if (input.type === type) steps.push(() => this.#run(state, endpoint, input));
+    return steps;
+  }
+
+  #deliver(state: ClusterState, message: Message): ClusterState[] {
+    if (message.to < state.locals.length) return this.#run(state, message.to, message);
+    return [{ ...state, history: this.#cluster.histories.afterReply(state.history, message) }];
+  }
+
+  #invoke(state: ClusterState, { type, client, input, next }: Invocation): ClusterState[] {
+    const invoked = { ...state, history: next, nextOperation: state.nextOperation + (type === "invoke" ? 1 : 0) };
+    return input.type === "message" ? this.#post(invoked, [input]) : this.#run(invoked, client, input);
+  }
+
+  #run(state: ClusterState, endpoint: number, input: LocalInput): ClusterState[] {
+    const outcomes = this.#cluster.processes.outcomes(state.locals[endpoint] as Local, input, state.nextOperation);
+    return outcomes.flatMap((outcome) => {
+      if (outcome.hasThrown) this.isIncomplete = true;
+      return outcome.hasThrown ? [] : this.#post(this.#after(state, outcome), outcome.sends);
+    });
+  }
+
+  #after({ locals, messages, history, nextOperation }: ClusterState, outcome: Outcome): ClusterState {
+    return {
+      locals: locals.with(outcome.next.endpoint, outcome.next),
+      messages,
+      history: outcome.clientEvents.length === 0 ? history : this.#cluster.histories.afterProgram(history, outcome),
+      nextOperation: nextOperation + outcome.operations,
+    };
+  }
+
+  /** Returns no state if an ordered link overflows, because skipping a message there is not a real path. */
+  #post(state: ClusterState, sends: readonly Message[]): ClusterState[] {
+    let { messages } = state;
+    for (const message of sends) {
+      const { id, link, to } = message;
+      if (message.isIgnored || isDown(state.locals[to])) continue;
+      if (this.#isPersistent && messages.includes(message)) continue;
+      const isQueued = message.isOrdered && !this.#isPersistent;
+      const rivals = messages.filter((one) => (isQueued ? one.link === link : one === message)).length;
+      if (rivals >= (isQueued ? MAX_QUEUED : MAX_COPIES)) {
+        this.isIncomplete = true;
+        if (isQueued) return [];
+        continue;
+      }
+      const last = messages.findLastIndex(
+        (one) => one.link < link || (one.link === link && (isQueued || one.id <= id)),
+      );
+      messages = messages.toSpliced(last + 1, 0, message);
+    }
+    return [{ ...state, messages }];
+  }
+}

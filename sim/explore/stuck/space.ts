@@ -1,0 +1,49 @@
+/** A cluster's states, of which a stuck one is a failure. */
+import type { Cluster } from "../cluster/cluster.ts";
+import { FIRST_PROCESS } from "../cluster/layout.ts";
+import type { ClusterSpace, Move } from "../cluster/space.ts";
+import type { StateSpace, Successors } from "../search/search.ts";
+import { Continuations } from "./continuations.ts";
+
+/** The last move of a path to a stuck state. */
+const FINISH: Move = { cost: 0, message: undefined, invocation: undefined, outcome: undefined, isFinish: true };
+
+export class StuckSpace implements StateSpace<Move> {
+  readonly initial: Int32Array;
+  readonly continuations: Continuations;
+  /** How many states were not done, and had a continuation. */
+  continued = 0;
+  /** The first state without a known continuation. It ends the search. */
+  failure: { readonly words: Int32Array; readonly isProven: boolean } | undefined;
+  readonly #space: ClusterSpace;
+  readonly #lastProcess: number;
+
+  constructor(cluster: Cluster, space: ClusterSpace, operations: number) {
+    this.initial = space.initial;
+    this.continuations = new Continuations(cluster, operations);
+    this.#space = space;
+    this.#lastProcess = cluster.setup.processes - 1;
+  }
+
+  fingerprint(state: Int32Array, length: number, into: Int32Array): void {
+    this.#space.fingerprint(state, length, into);
+  }
+
+  expand(state: Int32Array, length: number, successors: Successors<Move>): void {
+    if (this.#fails(state, length)) successors.fail(FINISH);
+    else this.#space.expand(state, length, successors);
+  }
+
+  #fails(state: Int32Array, length: number): boolean {
+    const hasBooted = state[FIRST_PROCESS + this.#lastProcess] !== this.#lastProcess;
+    if (!hasBooted) return false;
+    // The search rebuilds its counterexample by expanding the states on the path again.
+    if (this.failure !== undefined)
+      return this.failure.words.length === length && this.failure.words.every((word, at) => word === state[at]);
+    const prospect = this.continuations.prospectOf(state, length);
+    if (prospect === "live") this.continued += 1;
+    if (prospect === "live" || prospect === "done") return false;
+    this.failure = { words: state.slice(0, length), isProven: prospect === "stuck" };
+    return true;
+  }
+}
