@@ -101,12 +101,15 @@ export function labelledInfo(name: string, declared: DeclaredMetrics = {}): Metr
 
 const known = new Map<string, MetricInfo>();
 const knownLabelled: { [name: string]: EventMetric } = {};
+let lastDeclared: DeclaredMetrics | undefined;
 
 /**
  * Makes the names of a protocol's metrics known to {@link declaredInfo}. Reports and sweeps read results, which have numbers and no
  * protocol; all of a process read those of protocols that it has loaded.
  */
 export function declareMetrics(declared: DeclaredMetrics | undefined): void {
+  if (declared === lastDeclared) return;
+  lastDeclared = declared;
   for (const [name, info] of Object.entries(declaredInfos(declared))) known.set(name, info);
   for (const [name, metric] of Object.entries(declared ?? {}))
     if (metric.by !== undefined) knownLabelled[name] = metric;

@@ -107,6 +107,8 @@ export interface MetricsConfig {
   /** How long the run is to last; for the course of declared metrics. */
   readonly durationNs?: number | undefined;
   readonly outages?: OutageOptions | undefined;
+  /** Counts operations and nothing else, for a run whose other metrics are not read. */
+  readonly operationsOnly?: boolean | undefined;
 }
 
 /**
@@ -115,6 +117,7 @@ export interface MetricsConfig {
  * key, and the cost of each fault.
  */
 export class Metrics implements TraceSink {
+  readonly takesRoutine: boolean;
   readonly #config: MetricsConfig;
   /** Endpoints from here on are no clients of the workload: an operator's commands are no operations. */
   readonly #outside: number;
@@ -147,6 +150,7 @@ export class Metrics implements TraceSink {
 
   constructor(config: MetricsConfig) {
     this.#config = config;
+    this.takesRoutine = config.operationsOnly !== true;
     this.#outside = config.clients === undefined ? Infinity : config.nodes + config.clients;
     this.#processes = config.hasPrograms === true ? this.#outside : config.nodes;
     this.#outages = new OutageTracker(config.outages);
@@ -164,6 +168,7 @@ export class Metrics implements TraceSink {
     this.#outageList = undefined;
     if (event.kind === "invoke" && event.node >= this.#outside) this.#lastLook = Math.min(this.#lastLook, event.operation);
     if (event.operation >= this.#lastLook) return;
+    if (!this.takesRoutine && !isOperation(event)) return;
     this.#parts?.event(event);
     switch (event.kind) {
       case "send":
@@ -426,6 +431,8 @@ export class Metrics implements TraceSink {
     return event.node < this.#config.nodes && event.peer < this.#config.nodes;
   }
 }
+
+const isOperation = ({ kind }: TraceEvent): boolean => kind === "invoke" || kind === "ok" || kind === "fail" || kind === "info";
 
 /** As `run --json` prints them: durations are numbers of nanoseconds under a name that ends in `Ns`. */
 export function metricsJson(values: MetricValues): MetricValues {

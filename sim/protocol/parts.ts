@@ -2,6 +2,8 @@
  * Protocols that are made of others. A part runs beside its protocol at the same nodes, with a state, messages and timers of its
  * own. From outside its names carry the part's and a slash, `config/AppendEntries`; inside they carry none.
  */
+import { setField } from "../data/copy.ts";
+import { interned } from "../data/interned.ts";
 import type {
   AnyMessage,
   AnyProtocol,
@@ -104,27 +106,49 @@ export interface SystemCtx<
 
 type Table<Item> = { readonly [name: string]: Item };
 
+/** Every message, timer and saved field of a part is renamed, and a new string is slow as a key. */
+const joined = new Map<string, Map<string, string>>();
+const split = new Map<string, { readonly part: string; readonly name: string } | null>();
+const MOST_NAMES = 4096;
+
+function remember<Item>(names: Map<string, Item>, name: string, item: Item): Item {
+  if (names.size === MOST_NAMES) names.clear();
+  names.set(name, item);
+  return item;
+}
+
 /** A name as it is called from outside. */
-export const outside = (part: string, name: string): string => `${part}/${name}`;
+export function outside(part: string, name: string): string {
+  const names = joined.get(part) ?? remember(joined, part, new Map<string, string>());
+  return names.get(name) ?? remember(names, name, interned(`${part}/${name}`));
+}
+
+function splitName(name: string): { readonly part: string; readonly name: string } | null {
+  const known = split.get(name);
+  if (known !== undefined) return known;
+  const slash = name.indexOf("/");
+  const halves = slash < 0 ? null : { part: interned(name.slice(0, slash)), name: interned(name.slice(slash + 1)) };
+  return remember(split, name, halves);
+}
 
 /** Whose name it is: a part's, and what that calls it; undefined where the protocol itself has it. */
 export function insideOf(
   parts: Table<unknown> | undefined,
   name: string,
 ): { readonly part: string; readonly name: string } | undefined {
-  const slash = name.indexOf("/");
-  if (slash < 0 || parts === undefined || !Object.hasOwn(parts, name.slice(0, slash))) return undefined;
-  return { part: name.slice(0, slash), name: name.slice(slash + 1) };
+  if (parts === undefined) return undefined;
+  const inside = splitName(name);
+  return inside !== null && Object.hasOwn(parts, inside.part) ? inside : undefined;
 }
 
 /** Of a node's saved or shown fields those of one part, under its own names; without `part`, those of the protocol itself. */
 export function fieldsOf<Item>(fields: Table<Item>, parts: Table<unknown>, part?: string): { [name: string]: Item } {
-  return Object.fromEntries(
-    Object.entries(fields).flatMap(([name, value]) => {
-      const inside = insideOf(parts, name);
-      return inside?.part === part ? [[inside?.name ?? name, value]] : [];
-    }),
-  );
+  const own: { [name: string]: Item } = {};
+  for (const name of Object.keys(fields)) {
+    const inside = insideOf(parts, name);
+    if (inside?.part === part) setField(own, inside?.name ?? name, fields[name]);
+  }
+  return own;
 }
 
 /** A table with those of the parts beside its own. */
@@ -305,16 +329,22 @@ function partReader(
   };
 }
 
+const partView = (view: View<any>, shownIn: ReturnType<typeof partReader>): View<any> => ({
+  nodes: view.nodes,
+  isUp: (node) => view.isUp(node),
+  incarnation: (node) => view.incarnation(node),
+  shown: (node) => shownIn(view.shown(node)),
+  before: (node) => shownIn(view.before(node)),
+});
+
 /** The invariants of a part, which see of the nodes that run it what the part shows. */
 function invariantsOf(part: string, parts: Table<unknown>): (invariant: Invariant) => Invariant {
   const shownIn = partReader(part, parts);
-  const within = (view: View<any>): View<any> => ({
-    nodes: view.nodes,
-    isUp: (node) => view.isUp(node),
-    incarnation: (node) => view.incarnation(node),
-    shown: (node) => shownIn(view.shown(node)),
-    before: (node) => shownIn(view.before(node)),
-  });
+  const views = new WeakMap<View<any>, View<any>>();
+  const within = (view: View<any>): View<any> => {
+    if (!views.has(view)) views.set(view, partView(view, shownIn));
+    return views.get(view) as View<any>;
+  };
   return (invariant) => {
     const { onChange, onReply, onEnd } = invariant;
     return {

@@ -28,6 +28,7 @@ import { withNotes } from "./notes.ts";
 import { withoutMachine } from "./guard.ts";
 import { LevelVerdicts } from "./implied.ts";
 import { comparedFromNs, LastWrite } from "./last-write.ts";
+import { Checksum, expectationsOf, readsMetrics } from "./lean.ts";
 import type { Luck } from "../scenario/cluster/luck.ts";
 import "./places.ts";
 import { judgePromises } from "../scenario/protocol/promises.ts";
@@ -67,6 +68,10 @@ export interface RunOptions {
   readonly levels?: readonly string[] | undefined;
   /** True: `convergence.time` is measured whatever it costs, as it is when the scenario expects convergence. */
   readonly measuresConvergence?: boolean | undefined;
+  /** Unless the verdict reads metrics: counts only operations, writes no trace, and has a checksum for a digest. */
+  readonly lean?: boolean | undefined;
+  /** False: messages and state are not frozen, so a handler that modifies them in place is not detected. */
+  readonly strict?: boolean | undefined;
   readonly host?: RunHost | undefined;
   /** Told every sample that a scenario's `timing` can pin. */
   readonly onSample?: WorldOptions["onSample"];
@@ -87,7 +92,7 @@ export class Run {
   readonly scenario: Scenario;
   readonly world: World;
   readonly #options: RunOptions;
-  readonly #encoder: TraceEncoder;
+  readonly #encoder: TraceEncoder | Checksum;
   readonly #metrics: Metrics;
   readonly #history: HistoryLog | undefined;
   /** What it comes to, while the run is judged. */
@@ -115,14 +120,10 @@ export class Run {
     this.scenario = scenario;
     this.#options = options;
     this.#lucks = scenario.luck ?? [];
-    this.#encoder = new TraceEncoder({ ...headerOf(scenario), ...(options.host && { host: "real" }) }, options.write);
-    this.#metrics = new Metrics({
-      nodes: config.nodes.length, names: config.nodes, clientNames: outsiders(config), clients: config.workload.clients, fromNs: config.workload.from, untilNs: config.workload.until, zones: config.zones, prices: scenario.prices,
-      declared: protocol.metrics, refusals: protocol.refusals, durationNs: config.duration, hasPrograms: isProgram(protocol.client), ownOperations: ownOperationsOf(protocol),
-      outages: { minErrorRatio: scenario.monitoring?.minErrorRatio, slowNs: scenario.monitoring?.slo?.latencyNs },
-      partSizes: Object.fromEntries(Object.entries(nodesByPart(protocol, config.nodes)).map(([part, nodes]) => [part, nodes.length])),
-    });
-    const asked = [...scenario.expect, ...(scenario.promised ?? []).map(({ expectation }) => expectation)];
+    const isLean = options.lean === true && !readsMetrics(scenario);
+    this.#encoder = isLean ? new Checksum() : new TraceEncoder({ ...headerOf(scenario), ...(options.host && { host: "real" }) }, options.write);
+    this.#metrics = metricsOf(scenario, isLean);
+    const asked = expectationsOf(scenario);
     const levels = [...asked.flatMap((one) => (one.type === "consistency" ? [one.level] : [])), ...(options.levels ?? [])];
     this.#levels = new LevelVerdicts(levels, (level) => this.#check(level));
     const isHistoryKept = options.history !== false || levels.length > 0 || asked.some((one) => one.type === "metric" && one.metric === "writes.lost");
@@ -139,8 +140,10 @@ export class Run {
     const sinks = [...optional(this.#stop), this.#encoder, this.#metrics, ...optional(this.#history), this.#faults, this.#lastWrite, this.#progress, ...optional(this.#sometimes), ...optional(this.#services), ...(this.#monitor?.sinks ?? []), ...(options.sinks ?? [])];
     const { convergence, told } = convergenceOf(protocol, config.nodes.length, this.#drainedNs);
     this.#convergence = convergence;
-    const watched = { ...told, replicatedFromNs: comparedFromNs(config, options.measuresConvergence === true || expectsConvergence(scenario)) };
-    this.world = withoutMachine(() => new World(config, protocol, { sinks, ...watched, onSample: options.onSample, onMeasure: (world) => this.#replication.sample(world.now, shownByName(world)), createNode: options.host?.createNode, invariants: scenario.invariants === "on" }));
+    const isCompared = !isLean || asked.some(({ type }) => type === "converged");
+    const watched = { ...told, replicatedFromNs: isCompared ? comparedFromNs(config, options.measuresConvergence === true || expectsConvergence(scenario)) : Infinity };
+    const onMeasure = (world: World): number => (isLean ? Infinity : this.#replication.sample(world.now, shownByName(world)));
+    this.world = withoutMachine(() => new World(config, protocol, { sinks, ...watched, onSample: options.onSample, onMeasure, strict: options.strict !== false, createNode: options.host?.createNode, invariants: scenario.invariants === "on" }));
     checkShown(scenario, () => shownBy(this.world));
   }
 
@@ -382,6 +385,16 @@ export class Run {
   #violations(): ViolationResult[] {
     return this.world.watch.violations.map(({ invariant, time, nodes, message, event }) => ({ invariant, at: formatTime(time), atNs: time, nodes, message, event }));
   }
+}
+
+function metricsOf({ world: config, protocol, prices, monitoring }: Scenario, operationsOnly: boolean): Metrics {
+  const parts = operationsOnly ? {} : nodesByPart(protocol, config.nodes);
+  return new Metrics({
+    nodes: config.nodes.length, names: config.nodes, clientNames: outsiders(config), clients: config.workload.clients, fromNs: config.workload.from, untilNs: config.workload.until, zones: config.zones, prices,
+    declared: operationsOnly ? undefined : protocol.metrics, refusals: protocol.refusals, durationNs: config.duration, hasPrograms: isProgram(protocol.client), ownOperations: ownOperationsOf(protocol),
+    outages: { minErrorRatio: monitoring?.minErrorRatio, slowNs: monitoring?.slo?.latencyNs },
+    partSizes: Object.fromEntries(Object.entries(parts).map(([part, nodes]) => [part, nodes.length])), operationsOnly,
+  });
 }
 
 function expectsConvergence({ expect, sometimes = [] }: Scenario): boolean {

@@ -50,7 +50,7 @@ export class Composite implements Acting {
       copied?.copy(environment, code, place) ?? new Actor(environment, code, version, place);
     this.protocol = protocol;
     this.#disk = disk;
-    const view = (part: string): PartView => viewOf(topology.foundersOf(part), this.#parts.get(part));
+    const view = (part: string): PartView => new LazyView(topology.foundersOf(part), this.#parts.get(part));
     this.#main = create(protocol, { ...placeOf(environment), latest: latest(), view }, original && original.#main);
     for (const [part, code] of Object.entries(parts)) {
       if (!topology.runsPart(index, part)) continue;
@@ -76,14 +76,27 @@ export class Composite implements Acting {
 
   /** At boot, several actors have effects. The parts' come first, because they ran first. */
   take(): Asked {
+    if (this.#active.length === 0 && this.#taken.length === 0) {
+      const asked = this.#main.take();
+      return listOf(asked).some(isCapture) ? this.#withWholeCaptures(listOf(asked)) : asked;
+    }
+    for (const part of this.#active) this.#takeFrom(part);
+    const effects = this.#taken;
+    this.#active = [];
+    this.#taken = [];
+    for (const effect of listOf(this.#main.take())) effects.push(effect);
+    return effects.some(isCapture) ? this.#withWholeCaptures(effects) : effects;
+  }
+
+  /** Each actor captures its own fields, and the disk stores those of all. */
+  #withWholeCaptures(effects: readonly Effect[]): Effect[] {
     let saved: Capture | undefined;
     const whole = (effect: Effect): Effect => {
       if (effect.type !== "persist" || effect.capture === undefined) return effect;
       saved = { ...(saved ?? this.#disk.latest), ...effect.capture };
       return { type: "persist", capture: saved };
     };
-    for (const part of this.#active.splice(0)) this.#takeFrom(part);
-    return [...this.#taken.splice(0), ...listOf(this.#main.take())].map(whole);
+    return effects.map(whole);
   }
 
   /** Ends a part's handler, and returns its effects under the part's own names. */
@@ -215,26 +228,40 @@ export class Composite implements Acting {
 }
 
 /** The copies are made on demand, so that a protocol that only reads `nodes` pays nothing. */
-const viewOf = (nodes: readonly NodeId[], actor: Actor | undefined): PartView => ({
-  nodes,
-  get state() {
-    return actor && Object.freeze(copyState(actor.state));
-  },
-  get shown() {
-    return actor && Object.freeze(copyState(actor.show()));
-  },
-});
+class LazyView implements PartView {
+  readonly nodes: readonly NodeId[];
+  readonly #actor: Actor | undefined;
+
+  constructor(nodes: readonly NodeId[], actor: Actor | undefined) {
+    this.nodes = nodes;
+    this.#actor = actor;
+  }
+
+  get state(): State | undefined {
+    return this.#actor && Object.freeze(copyState(this.#actor.state));
+  }
+
+  get shown(): State | undefined {
+    return this.#actor && Object.freeze(copyState(this.#actor.show()));
+  }
+}
+
+const isCapture = (effect: Effect): boolean => effect.type === "persist" && effect.capture !== undefined;
 
 const listOf = (asked: Asked): readonly Effect[] => (asked === undefined ? [] : Array.isArray(asked) ? asked : [asked]);
 
 /** What a part asks for, under the names that it has outside. */
 function outward(effect: Effect, part: string): Effect {
   switch (effect.type) {
-    case "message":
-      return { ...effect, name: outside(part, effect.name ?? effect.message.type) };
+    case "message": {
+      const { to, message, session } = effect;
+      const name = outside(part, effect.name ?? message.type);
+      return session === undefined ? { type: "message", to, message, name } : { ...effect, name };
+    }
     case "reply":
       return { ...effect, request: { ...effect.request, f: outside(part, effect.request.f) } };
     case "setTimer":
+      return { type: "setTimer", name: outside(part, effect.name), key: effect.key, after: effect.after };
     case "cancelTimer":
     case "sometimes":
       return { ...effect, name: outside(part, effect.name) };

@@ -194,6 +194,8 @@ export interface TraceSink {
   readonly takesRoutine?: boolean;
   /** True where it replaces `bytes` that are {@link UNMEASURED} by the size of the event's data. */
   readonly measures?: boolean;
+  /** If the first sink sets it, `bytes` is 0 for all of them. */
+  readonly omitsSizes?: boolean;
 }
 
 /**

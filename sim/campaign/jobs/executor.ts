@@ -28,6 +28,15 @@ export function serialExecutor(plan: CampaignPlan, means: Means, giveWay: () => 
   };
 }
 
+/** The same executor, with every job lean. */
+export const leanExecutor = (executor: Executor): Executor => ({
+  get width() {
+    return executor.width;
+  },
+  run: (job) => executor.run({ ...job, lean: true }),
+  close: () => executor.close(),
+});
+
 /** Whoever runs the jobs cannot go on, and nobody's program is wrong: one sentence, and what to do. */
 export class ExecutorError extends Error {
   override readonly name = "ExecutorError";

@@ -49,6 +49,8 @@ export interface Job {
   readonly seed: number;
   /** Settings for this run alone: a cell of an experiment. */
   readonly overrides?: readonly Override[] | undefined;
+  /** Only the verdict is wanted: unless the run fails, its digest may be a checksum. */
+  readonly lean?: boolean | undefined;
 }
 
 /**

@@ -6,7 +6,7 @@ import { parseScenario } from "../../scenario/parse.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { isLevel } from "../../scenario/format/index.ts";
 import { findingsOf } from "../../run/services.ts";
-import { Run, type RunOutcome } from "../../run/run.ts";
+import { Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { isProgram } from "../../runtime/program.ts";
 import { Coverage } from "../guidance/coverage.ts";
@@ -42,6 +42,12 @@ export interface Means {
   readonly locate?: ((error: unknown) => readonly Diagnostic[] | undefined) | undefined;
 }
 
+/** The guard starts a thread each time, so one call covers as many steps as fit into this wall time. */
+const SLICE_MS = 50;
+/** One seed in so many runs with every guard and metric, even if its job is lean. */
+const FULL_EVERY = 32;
+const FULL: RunOptions = {};
+
 const unguarded: Guard = (part) => part();
 
 /** A job's scenario. Throws an InputError where the plan is wrong. */
@@ -64,12 +70,9 @@ export function commonScenario(plan: CampaignPlan, seed: number, protocols: Regi
 
 /** One run. Whatever goes wrong in it is an outcome too. */
 export function runJob(plan: CampaignPlan, job: Job, means: Means): Outcome {
-  const { protocols, locate } = means;
+  const { locate } = means;
   try {
-    const quick = quickScenario(plan, job, protocols);
-    const early = quick && outcomeOf(plan, quick, means);
-    const outcome = early?.kind === "pass" ? early : outcomeOf(plan, recall(plan, job, protocols, scenarioOf), means);
-    return { index: job.index, seed: job.seed, ...outcome };
+    return { index: job.index, seed: job.seed, ...search(plan, job, means) };
   } catch (error) {
     if (error instanceof SlowRunError) return withoutResult(job, { kind: "died", message: error.message });
     const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
@@ -78,14 +81,27 @@ export function runJob(plan: CampaignPlan, job: Job, means: Means): Outcome {
   }
 }
 
+/** Tries the cheapest form of the run first. A failure always comes from the job's own scenario, run in full. */
+function search(plan: CampaignPlan, job: Job, means: Means): Omit<Outcome, "index" | "seed"> {
+  const isLean = job.lean === true && plan.measure === undefined && job.seed % FULL_EVERY !== 1;
+  // A user's module is always frozen: it may modify a sent message on a path that only one run reaches.
+  const options = isLean ? { lean: true, strict: plan.module !== undefined } : FULL;
+  const quick = quickScenario(plan, job, means.protocols);
+  const early = quick && outcomeOf(plan, quick, means, options);
+  if (early?.kind === "pass") return early;
+  const scenario = recall(plan, job, means.protocols, scenarioOf);
+  const outcome = outcomeOf(plan, scenario, means, options);
+  return outcome.kind === "fail" && isLean ? outcomeOf(plan, scenario, means, FULL) : outcome;
+}
+
 /** The outcome of a job whose run left nothing to judge. */
 export function withoutResult({ index, seed }: Job, known: Pick<Outcome, "kind" | "message" | "diagnostics">): Outcome {
   return { index, seed, digest: "", events: 0, virtualNs: 0, failures: [], faults: {}, covered: [], metrics: {}, ...known };
 }
 
-function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means): Omit<Outcome, "index" | "seed"> {
+function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options: RunOptions): Omit<Outcome, "index" | "seed"> {
   const coverage = new Coverage(scenario.world.nodes.length, isProgram(scenario.protocol.client));
-  const { result, levels, isEndless } = runGuarded(plan, { ...scenario, protocol: watchedProtocol(scenario, means.protocols, coverage) }, coverage, means);
+  const { result, levels, isEndless } = runGuarded(plan, { ...scenario, protocol: watchedProtocol(scenario, means.protocols, coverage) }, means, { ...options, sinks: [coverage] });
   // Of a run that was cut off, what broke in it is known, and nothing that is asked of its end.
   const failures = failuresOf(result).filter(({ name }) => !isEndless || result.violations.some(({ invariant }) => invariant === name));
   const [verdict, outages] = [verdictInCampaign(result), gradedOutages(result)];
@@ -140,21 +156,27 @@ function watchedProtocol({ protocol, protocolName, mutant }: Scenario, registry:
 }
 
 /** Runs to the end, or through as many steps of the queue as there may be, and judges what there is then. */
-function runGuarded({ measure, mostEvents, budget }: CampaignPlan, scenario: Scenario, coverage: Coverage, { guard = unguarded, patienceMs = Infinity }: Means): { readonly result: RunResult; readonly levels: RunOutcome["levels"]; readonly isEndless: boolean } {
+function runGuarded({ measure, mostEvents, budget }: CampaignPlan, scenario: Scenario, { guard = unguarded, patienceMs = Infinity }: Means, { sinks = [], ...options }: RunOptions): { readonly result: RunResult; readonly levels: RunOutcome["levels"]; readonly isEndless: boolean } {
   const whereabouts = Whereabouts.of(scenario);
-  const guarded = <Result>(part: () => Result): Result => guard(part, () => String(whereabouts));
-  const run = guarded(() => new Run(scenario, { sinks: [coverage, whereabouts], budget, history: measure?.includes("writes.lost") === true, levels: measure?.filter(isLevel), measuresConvergence: measure?.some((name) => name.startsWith("convergence.time")) }));
   const [pace, patience] = [new Pace(), new Patience(patienceMs)];
+  let run: Run | undefined;
   let left = mostEvents;
-  for (let isGoingOn = true; isGoingOn; ) {
-    const steps = Math.min(pace.steps, left);
-    const begunMs = performance.now();
-    isGoingOn = guarded(() => run.advance(steps));
-    pace.took(performance.now() - begunMs);
-    left -= steps;
-    if (isGoingOn && left <= 0) return { ...run.finish(), isEndless: true };
-    patience.spend(steps);
+  let isGoingOn = true;
+  const slice = (): Run => {
+    const endMs = performance.now() + SLICE_MS;
+    run ??= new Run(scenario, { ...options, sinks: [...sinks, whereabouts], budget, history: measure?.includes("writes.lost") === true, levels: measure?.filter(isLevel), measuresConvergence: measure?.some((name) => name.startsWith("convergence.time")) });
+    for (let begunMs = performance.now(); isGoingOn && left > 0 && begunMs < endMs; begunMs = performance.now()) {
+      const steps = Math.min(pace.steps, left);
+      isGoingOn = run.advance(steps);
+      pace.took(performance.now() - begunMs);
+      left -= steps;
+      if (left > 0) patience.spend(steps);
+    }
+    return run;
+  };
+  for (;;) {
+    const current = guard(slice, () => String(whereabouts));
+    // Whoever judges it is no handler, and has a budget of its own.
+    if (!isGoingOn || left <= 0) return { ...current.finish(), isEndless: isGoingOn };
   }
-  // Whoever judges it is no handler, and has a budget of its own.
-  return { ...run.finish(), isEndless: false };
 }

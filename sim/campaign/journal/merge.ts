@@ -1,4 +1,5 @@
 /** What the shards of a campaign come to together: what one machine would have reported. */
+import { isChecksum } from "../../run/lean.ts";
 import { isEnd } from "../hunt/hunt.ts";
 import type { Outcome } from "../jobs/job.ts";
 import { differencesOf, JournalError, type Journal, type JournalHeader } from "./journal.ts";
@@ -116,7 +117,8 @@ function checkPlace({ index, seed }: Outcome, own: Shard, { name, journal }: Fou
 }
 
 function checkEqual(known: Known, outcome: Outcome, name: string): void {
-  if (known.outcome.digest === outcome.digest && known.outcome.kind === outcome.kind) return;
+  const isComparable = isChecksum(known.outcome.digest) === isChecksum(outcome.digest);
+  if ((!isComparable || known.outcome.digest === outcome.digest) && known.outcome.kind === outcome.kind) return;
   const said = (one: Outcome): string => (one.digest === "" ? `ended with “${one.message ?? one.kind}”` : `has the digest ${one.digest} and the verdict ${one.kind}`);
   throw new JournalError(
     `the run with seed ${outcome.seed} was executed twice with different results: in ${known.name} it ${said(known.outcome)}, in ${name} it ${said(outcome)}`,

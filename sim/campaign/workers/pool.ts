@@ -24,6 +24,9 @@ export interface PoolOptions {
   readonly env?: { readonly [name: string]: string };
 }
 
+/** With V8's defaults, the optimizing compiler takes a third of a worker's first minute. Less inlining halves that. */
+const ENGINE_FLAGS = ["--max-inlined-bytecode-size=100", "--max-inlined-bytecode-size-cumulative=150"];
+
 export function poolExecutor(plan: CampaignPlan, options: PoolOptions): Executor {
   return shared?.executor(plan, options) ?? new Pool(plan, options);
 }
@@ -93,7 +96,7 @@ class Pool implements Executor {
       filename: options.worker,
       minThreads: options.workers,
       maxThreads: options.workers,
-      execArgv: [`--max-old-space-size=${options.memoryMiB}`],
+      execArgv: [`--max-old-space-size=${options.memoryMiB}`, ...ENGINE_FLAGS],
       env: { ...environment(), ...options.env },
     });
     // A worker that ends while it has nothing to do is replaced.

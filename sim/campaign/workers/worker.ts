@@ -1,5 +1,6 @@
 /** What runs in a worker: one job after the other, in a process of its own. */
 import { writeSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
 import type { CampaignPlan, Job, Outcome } from "../jobs/job.ts";
 import { runJob, type Means } from "../jobs/run-job.ts";
 import { watchdog } from "./watchdog.ts";
@@ -44,7 +45,11 @@ export function makeWorker(builtIn: Means, openModules: OpenModules): (task: Tas
     return means;
   };
 
-  return async ({ plan, job, stallMs }) => {
+  // Each task brings a copy of the plan, and what is derived from a plan is cached by its identity.
+  let plan: CampaignPlan;
+
+  return async ({ plan: copy, job, stallMs }) => {
+    if (!isDeepStrictEqual(plan, copy)) plan = copy;
     process.send?.({ begun: job.index } satisfies Begun);
     const means = plan.module === undefined && plan.model === undefined ? builtIn : await open(plan);
     return runJob(plan, job, { ...means, patienceMs: SLOWER * stallMs, guard: watchdog(stallMs, (whereabouts) => giveUp(stallMs, whereabouts)) });

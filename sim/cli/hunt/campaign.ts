@@ -1,7 +1,7 @@
 /** A hunt's campaign: its journal, its workers, its progress, and its end by runs, time, failure or Ctrl-C. */
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
-import type { Executor } from "../../campaign/jobs/executor.ts";
+import { leanExecutor, type Executor } from "../../campaign/jobs/executor.ts";
 import { hunt } from "../../campaign/hunt/hunt.ts";
 import type { CampaignPlan, Job, Outcome } from "../../campaign/jobs/job.ts";
 import { cannotResumeHint, GUIDED, JournalError, journalHeader, repeatableRuns, type JournalHeader } from "../../campaign/journal/journal.ts";
@@ -17,6 +17,7 @@ import type { HuntSettings } from "./options.ts";
 import type { MissingPart } from "./missing.ts";
 import type { PlannedHunt } from "./plan.ts";
 import { HuntProgress } from "./progress.ts";
+import { isChecksum } from "../../run/lean.ts";
 import { onInterrupt } from "../interrupt.ts";
 import { programState } from "../program-state.ts";
 import { checkQueue, openExecutor } from "./executor.ts";
@@ -64,7 +65,7 @@ export async function runCampaign(planned: PlannedHunt, settings: HuntSettings, 
   const watchdog = abandonLateRuns(executor, clock, settings);
   try {
     if (found !== undefined) await checkSame(found, executor, path);
-    const report = await hunt(executor, {
+    const report = await hunt(leanExecutor(executor), {
       firstSeed: planned.firstSeed,
       runs,
       keepGoing: settings.keepGoing,
@@ -189,7 +190,7 @@ function resumption(path: string, found: FoundJournal | undefined): string {
 export async function checkSame({ header, outcomes }: FoundJournal, executor: Executor, path: string, overridesOf: (index: number) => Job["overrides"] = () => undefined): Promise<void> {
   const [first] = repeatableRuns({ header, outcomes });
   if (first === undefined) return;
-  const again: Outcome | undefined = await executor.run({ index: first.index, seed: first.seed, overrides: overridesOf(first.index) });
+  const again: Outcome | undefined = await executor.run({ index: first.index, seed: first.seed, overrides: overridesOf(first.index), lean: isChecksum(first.digest) });
   if (again === undefined || again.digest === first.digest) return;
   const change = again.digest === "" ? `now ends with “${again.message ?? again.kind}”` : `now has ${again.digest}`;
   throw new JournalError(

@@ -5,6 +5,7 @@ import { runJob } from "../../campaign/jobs/run-job.ts";
 import { repeatableRuns, type Journal } from "../../campaign/journal/journal.ts";
 import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { restoreMachine } from "../../run/guard.ts";
+import { isChecksum } from "../../run/lean.ts";
 import type { WrittenFailure } from "./failures.ts";
 import type { PlannedHunt } from "./plan.ts";
 
@@ -16,15 +17,15 @@ function abort(whereabouts: string): never {
   throw new Error(`a handler did not return: ${whereabouts}`);
 }
 
-function rerun({ plan, registry }: PlannedHunt, { index, seed }: Job): Outcome {
-  return runJob(plan, { index, seed }, { protocols: registry, guard: watchdog(HANDLER_TIMEOUT_MS, abort) });
+function rerun({ plan, registry }: PlannedHunt, { index, seed, lean }: Job): Outcome {
+  return runJob(plan, { index, seed, lean }, { protocols: registry, guard: watchdog(HANDLER_TIMEOUT_MS, abort) });
 }
 
 /** Reruns the journal's first and last seeds. Describes the first difference; undefined if there is none. */
 export function differenceOnRerun(planned: PlannedHunt, journal: Journal): string | undefined {
   const runs = repeatableRuns(journal);
   for (const recorded of new Set([...runs.slice(0, 1), ...runs.slice(-1)])) {
-    const { digest, kind, message } = rerun(planned, recorded);
+    const { digest, kind, message } = rerun(planned, { ...recorded, lean: isChecksum(recorded.digest) });
     const run = `the run with seed ${recorded.seed}`;
     if (digest === "") return `${run} ends with “${message ?? kind}” in this build`;
     if (digest !== recorded.digest) return `${run} had the digest ${recorded.digest}, and has ${digest} in this build`;

@@ -48,8 +48,20 @@ function optionPaths(protocol: AnyProtocol): { [name: string]: string } {
   return Object.fromEntries([...Object.entries(aliasesOf(protocol)), ...own].map(([name, option]) => [name, `options.${option}`]));
 }
 
+/** A hunt reads a scenario for each run, and a shape lists every metric of its protocol several times. */
+const shapes = new WeakMap<AnyProtocol, { readonly key: string; readonly shape: FieldsShape }>();
+
 /** The whole file, for one protocol, or for any where it is not known. */
 export function scenarioShape(protocol: AnyProtocol | undefined, protocolNames: readonly string[], hasServices = false): FieldsShape {
+  const key = `${hasServices} ${protocolNames.join()}`;
+  const known = protocol && shapes.get(protocol);
+  if (known?.key === key) return known.shape;
+  const shape = buildShape(protocol, protocolNames, hasServices);
+  if (protocol !== undefined) shapes.set(protocol, { key, shape });
+  return shape;
+}
+
+function buildShape(protocol: AnyProtocol | undefined, protocolNames: readonly string[], hasServices: boolean): FieldsShape {
   return {
     type: "fields",
     required: hasServices ? ["version"] : ["version", "protocol"],

@@ -1,6 +1,7 @@
 /** A scenario's YAML as a tree whose every node knows the place in the text that it came from. */
-import type { Alias, Document, Node, YAMLError } from "yaml";
-import { isAlias, isMap, isNode, isScalar, isSeq, parseDocument } from "yaml";
+import type { Alias, Node, YAMLError } from "yaml";
+import { Document, isAlias, isMap, isNode, isScalar, isSeq, parseDocument } from "yaml";
+import { compactJsonTree } from "./compact-json.ts";
 import type { Diagnostic } from "./diagnostics.ts";
 import { InputError } from "./diagnostics.ts";
 import { slipsOrElse } from "./slips.ts";
@@ -111,14 +112,18 @@ export class ScenarioDocument {
   }
 }
 
+const YAML_OPTIONS = { version: "1.2", uniqueKeys: false, prettyErrors: false, strict: true, resolveKnownTags: false } as const;
+
 /** The text from the offset on, as YAML. Throws an InputError. */
 export function parse(source: Source): Document.Parsed {
   const text = source.text.slice(source.offset);
   refuseSize(source, text);
   refuseDepth(source, text);
+  const contents = compactJsonTree(text);
+  if (contents !== undefined) return Object.assign(new Document(undefined, YAML_OPTIONS), { contents, range: contents.range }) as Document.Parsed;
   let document: Document.Parsed;
   try {
-    document = parseDocument(text, { version: "1.2", uniqueKeys: false, prettyErrors: false, strict: true, resolveKnownTags: false }) as Document.Parsed;
+    document = parseDocument(text, YAML_OPTIONS) as Document.Parsed;
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     throw tooDeep(source, 0);

@@ -86,8 +86,8 @@ export class Storage implements Device {
   // What the node asks for
 
   onSaved(before: Capture | undefined, saved: Capture, cause: number): number {
-    const isWatched = this.#world.recorder.isWatched;
-    return this.#diary.saved(isWatched ? this.#world.savedBytes.between(before ?? {}, saved) : 0, cause);
+    const { needsSizes } = this.#world.recorder;
+    return this.#diary.saved(needsSizes ? this.#world.savedBytes.between(before ?? {}, saved) : 0, cause);
   }
 
   onWritten(write: FileWrite, cause: number): void {

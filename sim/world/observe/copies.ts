@@ -5,6 +5,8 @@
 import { Immutable } from "../../data/immutable.ts";
 import { RecordVersion, versionOf, walked } from "../../data/noted-record.ts";
 import { SortedMap, type AnyProtocol } from "../../protocol.ts";
+import { isPlainRecord } from "../../trace/change.ts";
+import { SeenRecord } from "../../trace/seen-record.ts";
 import { isRecord } from "../../trace/value.ts";
 import { digestOf } from "../../data/hash.ts";
 import { Fingerprint } from "./fingerprint.ts";
@@ -32,7 +34,7 @@ export class CopyTracker {
   #last: unknown = undefined;
   readonly #copies = new Map<string, Copy>();
   /** The fields of the state by which the protocol has said what the node holds, as they were then. */
-  readonly #looked = new Map<string, { readonly fingerprint: Fingerprint; text: string }>();
+  readonly #looked = new Map<string, { readonly fingerprint: Fingerprint; text: string; seen?: SeenRecord | undefined }>();
   #protocol: AnyProtocol | undefined;
   changes: readonly Change[] = [];
   isRearranged = false;
@@ -78,7 +80,11 @@ export class CopyTracker {
     let isRearranged = this.#protocol !== protocol;
     this.#protocol = protocol;
     for (const [field, looked] of this.#looked) {
-      const text = looked.fingerprint.of(state[field]);
+      const value = state[field];
+      const isPlain = isPlainRecord(value) || Array.isArray(value);
+      if (isPlain && looked.seen?.follow(value as Fields) === 0) continue;
+      looked.seen = isPlain ? new SeenRecord(Object.keys(value), Object.values(value), false) : undefined;
+      const text = looked.fingerprint.of(value);
       if (text !== looked.text) isRearranged = true;
       looked.text = text;
     }

@@ -13,6 +13,7 @@ export class Recorder {
   readonly #listening: readonly TraceSink[];
   /** Whether the first watcher measures, so that the others meet events with their sizes. */
   readonly #isMeasured: boolean;
+  readonly #needsSizes: boolean;
   readonly #event = new TraceEvent();
   #nextId = 0;
 
@@ -22,11 +23,17 @@ export class Recorder {
     this.#listening = sinks.filter((sink) => sink.annotation !== undefined && sink.takesAnnotations !== false);
     this.#annotated = this.#listening.filter((sink) => sink.takesAnnotations !== "lines");
     this.#isMeasured = sinks[0]?.measures === true;
+    this.#needsSizes = sinks.length > 0 && sinks[0]?.omitsSizes !== true;
   }
 
   /** False where nobody watches: events are numbered, and not built. */
   get isWatched(): boolean {
     return this.#sinks.length > 0;
+  }
+
+  /** False if no watcher reads the sizes of events. */
+  get needsSizes(): boolean {
+    return this.#needsSizes;
   }
 
   /** False where nobody would hear an annotation, but for lines. */
@@ -61,6 +68,7 @@ export class Recorder {
 
   /** The `bytes` of an event with this data: its size, or that it is still to be measured. */
   bytesOf(data: unknown): number {
+    if (!this.#needsSizes) return 0;
     return this.#isMeasured ? UNMEASURED : sizeOf(data);
   }
 
