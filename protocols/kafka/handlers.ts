@@ -6,9 +6,9 @@ type Handlers = Table<(state: any, ...rest: any[]) => void>;
 export function followedBy<All extends Handlers>(handlers: All, at: number, step: (state: any, ctx: any) => void): All {
   const entries = Object.entries(handlers).map(([name, handler]) => [
     name,
-    (state: unknown, ...rest: unknown[]) => {
-      handler(state, ...rest);
-      step(state, rest[at - 1]);
+    (state: unknown, first: unknown, second: unknown, third: unknown) => {
+      handler(state, first, second, third);
+      step(state, at === 1 ? first : at === 2 ? second : third);
     },
   ]);
   return Object.fromEntries(entries);

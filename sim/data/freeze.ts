@@ -13,7 +13,7 @@ export function freeze<T>(value: T, path: string | number = "it", depth = 0): T 
     return value;
   }
   if (Array.isArray(value)) return freezeList(value, path, depth);
-  const prototype: unknown = Object.getPrototypeOf(value);
+  const prototype: unknown = value.constructor === Object ? Object.prototype : Object.getPrototypeOf(value);
   if (prototype !== Object.prototype && prototype !== null && !(value instanceof Immutable)) {
     throw notPlain(path, `a ${(prototype as { constructor?: { name?: string } }).constructor?.name ?? "class instance"}`);
   }

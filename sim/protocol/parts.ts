@@ -3,6 +3,7 @@
  * own. From outside its names carry the part's and a slash, `config/AppendEntries`; inside they carry none.
  */
 import { setField } from "../data/copy.ts";
+import { Layouts } from "../data/layouts.ts";
 import { interned } from "../data/interned.ts";
 import type {
   AnyMessage,
@@ -312,14 +313,18 @@ function partReader(
   const known = new WeakMap<object, Table<unknown> | null>();
   /** By outside name, the part's own name for a field; null for the fields of others. */
   const names = new Map<string, string | null>();
+  const layouts = new Layouts();
   const ownFields = (fields: Table<unknown>): Table<unknown> | null => {
-    let own: { [field: string]: unknown } | null = null;
+    const found: string[] = [];
+    const values: unknown[] = [];
     for (const field in fields) {
       let name = names.get(field);
       if (name === undefined) names.set(field, (name = Object.keys(fieldsOf({ [field]: 0 }, parts, part))[0] ?? null));
-      if (name !== null) (own ??= {})[name] = fields[field];
+      if (name === null) continue;
+      found.push(name);
+      values.push(fields[field]);
     }
-    return own;
+    return found.length === 0 ? null : layouts.recordOf(found, values);
   };
   return (fields) => {
     if (fields === undefined) return undefined;

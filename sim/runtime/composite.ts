@@ -39,6 +39,8 @@ export class Composite implements Acting {
   /** The effects of the parts whose handlers have ended in this step. */
   #taken: Effect[] = [];
   readonly #shown: ShownParts;
+  /** A part's view lasts until its next handler. */
+  readonly #views = new Map<string, PartView>();
   /** The parts whose handlers have run in this step. */
   #active: string[] = [];
 
@@ -50,7 +52,10 @@ export class Composite implements Acting {
       copied?.copy(environment, code, place) ?? new Actor(environment, code, version, place);
     this.protocol = protocol;
     this.#disk = disk;
-    const view = (part: string): PartView => new LazyView(topology.foundersOf(part), this.#parts.get(part));
+    const view = (part: string): PartView => {
+      if (!this.#views.has(part)) this.#views.set(part, new LazyView(topology.foundersOf(part), this.#parts.get(part)));
+      return this.#views.get(part) as PartView;
+    };
     this.#main = create(protocol, { ...placeOf(environment), latest: latest(), view }, original && original.#main);
     for (const [part, code] of Object.entries(parts)) {
       if (!topology.runsPart(index, part)) continue;
@@ -131,6 +136,7 @@ export class Composite implements Acting {
 
   restore(fields: State): void {
     const parts = this.protocol.parts ?? {};
+    this.#views.clear();
     this.#main.restore(fieldsOf(fields, parts));
     for (const [part, actor] of this.#parts) {
       actor.restore(fieldsOf(fields, parts, part));
@@ -166,6 +172,7 @@ export class Composite implements Acting {
     if (actor === undefined) throw new TypeError(`this node does not run ${part}. ${PLACEMENT}`);
     actor.begin();
     this.#active.push(part);
+    this.#views.delete(part);
     this.#shown.invalidate(part);
     return actor;
   }
@@ -231,6 +238,8 @@ export class Composite implements Acting {
 class LazyView implements PartView {
   readonly nodes: readonly NodeId[];
   readonly #actor: Actor | undefined;
+  #state: State | undefined;
+  #shown: State | undefined;
 
   constructor(nodes: readonly NodeId[], actor: Actor | undefined) {
     this.nodes = nodes;
@@ -238,11 +247,11 @@ class LazyView implements PartView {
   }
 
   get state(): State | undefined {
-    return this.#actor && Object.freeze(copyState(this.#actor.state));
+    return (this.#state ??= this.#actor && Object.freeze(copyState(this.#actor.state)));
   }
 
   get shown(): State | undefined {
-    return this.#actor && Object.freeze(copyState(this.#actor.show()));
+    return (this.#shown ??= this.#actor && Object.freeze(copyState(this.#actor.show())));
   }
 }
 

@@ -210,6 +210,7 @@ export class NodeContext implements SystemCtx<AnyMessage, string, unknown, unkno
 
   emit(event: string, fields?: { readonly [key: string]: Value }): void {
     requireText(event, "emit", "an event needs a string name, such as election.won");
+    if (!this.#isStrict) return this.#ask({ type: "emit", event, fields: fields ?? NO_FIELDS });
     sizeOf(fields); // Throws if the trace cannot record them.
     this.#ask({ type: "emit", event, fields: fields === undefined ? NO_FIELDS : freeze(fields) });
   }

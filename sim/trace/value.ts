@@ -275,6 +275,7 @@ function writeLength(length: number, limit: number, short: number, long: number,
 
 /** A plain record of any realm: its prototype is nothing, or one that has itself no prototype. */
 export function isRecord(value: object): value is { readonly [key: string]: unknown } {
+  if (value.constructor === Object) return true; // `getPrototypeOf` is a call into the engine's runtime.
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null;
 }

@@ -50,14 +50,16 @@ describe("a lean job", () => {
   });
 
   it("has a checksum that repeats, and that differs between seeds", () => {
-    const [first, again, other] = [2, 2, 3].map((seed) => outcomeOf(planOf("protocol: raft\nduration: 1s"), seed, true));
+    const [first, again, other] = [2, 2, 3].map((seed) =>
+      outcomeOf(planOf("protocol: raft\nduration: 1s"), seed, true),
+    );
     expect(again?.digest).toBe(first?.digest);
     expect(other?.digest).not.toBe(first?.digest);
   });
 });
 
 describe("a handler that modifies a message after sending it", () => {
-  const careless = defineProtocol<object, { type: "Note"; count: number }>({
+  const careless = defineProtocol<object, { type: "Note"; count: number }, "send">({
     name: "careless",
     boot: () => ({}),
     onStart: (_, ctx) => ctx.setTimer("send", ms(1)),

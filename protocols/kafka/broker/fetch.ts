@@ -104,7 +104,8 @@ function replicaData(state: State, fetch: Of<"ReplicaFetch">, ctx: Node): Mutabl
     const [end, highWatermark] = [state.ends[partition]!, state.highWatermarks[partition]!];
     const diverging = ctx.rules.findDivergence(state, partition, position);
     const batches = diverging !== undefined || offset >= end ? [] : readBatches(state.logs[partition]!, offset, end);
-    partitions[partition] = { leaderEpoch, offset, lastEpoch, batches, highWatermark, ...(diverging && { diverging }) };
+    const data = { leaderEpoch, offset, lastEpoch, batches, highWatermark };
+    partitions[partition] = diverging === undefined ? data : { ...data, diverging };
   }
   return partitions;
 }

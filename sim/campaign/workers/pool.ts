@@ -9,6 +9,7 @@ import { Tinypool } from "tinypool";
 import type { Executor } from "../jobs/executor.ts";
 import type { CampaignPlan, Job, Outcome } from "../jobs/job.ts";
 import { withoutResult } from "../jobs/run-job.ts";
+import { ENGINE_FLAGS } from "./engine.ts";
 import { LAST_WORDS, type Begun, type Task } from "./worker.ts";
 
 export interface PoolOptions {
@@ -23,9 +24,6 @@ export interface PoolOptions {
   /** Environment variables that its processes get in addition to ours. */
   readonly env?: { readonly [name: string]: string };
 }
-
-/** With V8's defaults, the optimizing compiler takes a third of a worker's first minute. Less inlining halves that. */
-const ENGINE_FLAGS = ["--max-inlined-bytecode-size=100", "--max-inlined-bytecode-size-cumulative=150"];
 
 export function poolExecutor(plan: CampaignPlan, options: PoolOptions): Executor {
   return shared?.executor(plan, options) ?? new Pool(plan, options);

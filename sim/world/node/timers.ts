@@ -107,4 +107,17 @@ export class Timers {
 }
 
 /** A line break keeps name and key apart: no name has one. */
-const timerId = (name: string, key: string): string => (key === "" ? name : `${name}\n${key}`);
+function timerId(name: string, key: string): string {
+  if (key === "") return name;
+  // A new string must be flattened and hashed before it can be looked up, and most timers are set again and again.
+  const text = String(key); // `cancelTimer` accepts anything.
+  const slot = (String(name).length * 31 + text.length * 7 + text.charCodeAt(text.length - 1)) & (RECENT - 1);
+  const known = recent[slot];
+  if (known !== undefined && known.name === name && known.key === key) return known.id;
+  const id = `${name}\n${key}`;
+  recent[slot] = { name, key, id };
+  return id;
+}
+
+const RECENT = 512;
+const recent = Array.from<{ readonly name: string; readonly key: string; readonly id: string } | undefined>({ length: RECENT });
