@@ -34,7 +34,10 @@ export class CopyTracker {
   #last: unknown = undefined;
   readonly #copies = new Map<string, Copy>();
   /** The fields of the state by which the protocol has said what the node holds, as they were then. */
-  readonly #looked = new Map<string, { readonly fingerprint: Fingerprint; text: string; seen?: SeenRecord | undefined }>();
+  readonly #looked = new Map<
+    string,
+    { readonly fingerprint: Fingerprint; text: string; seen?: SeenRecord | undefined }
+  >();
   #protocol: AnyProtocol | undefined;
   changes: readonly Change[] = [];
   isRearranged = false;
