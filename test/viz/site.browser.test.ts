@@ -5,6 +5,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, extname, join } from "node:path";
+import type { Page } from "playwright-core";
 import { afterAll, expect } from "vitest";
 import { isNightly } from "../cases.ts";
 import { read, ROOT } from "../house/source.ts";
@@ -65,7 +66,9 @@ function writeManual(source: string): void {
 async function serveSite(): Promise<[string, string]> {
   const [source, site] = [join(folder, "source"), join(folder, "site")];
   writeManual(source);
-  const args = [join(ROOT, "viz/site/build.mjs"), "--source", source, "--out", site];
+  // For the short build, the optimizing compiler costs more than it saves.
+  const flags = isNightly ? [] : ["--no-opt", "--min-semi-space-size=64"];
+  const args = [...flags, join(ROOT, "viz/site/build.mjs"), "--source", source, "--out", site];
   const { status, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
   expect(status, stderr).toBe(0);
   const server = createServer((request, response) => {
@@ -98,13 +101,21 @@ browserTest("a search leads to a guide whose scenario runs in the playground, un
   expect(await page.getByRole("link", { name: "Manual" }).evaluate((a: HTMLAnchorElement) => a.href)).toBe(
     `${first}index.html`,
   );
+  expect(requests.splice(0).filter((url) => !url.startsWith(first))).toEqual([]);
+  expect(await (await fetch(`${second}scenarios/guides/awkward.html`)).text()).toContain(
+    "Replace &lt;name&gt; in {{ $labels.x }} and <code>{{ $value }}</code> { at: 3s }",
+  );
+  if (isNightly) await browseFurther(page, second);
+  expect(requests.filter((url) => !url.startsWith(second))).toEqual([]);
+});
 
-  await page.getByTitle("Run a scenario in the browser").click();
+/** Starts a new scenario, then loads a nested page directly, switches the theme and follows a link to a file. */
+async function browseFurther(page: Page, site: string): Promise<void> {
+  await page.goto(`${site}playground/?scenarios`);
   await page.getByRole("button", { name: "New scenario" }).click();
   await expect.poll(() => page.locator(".bench-told").textContent()).toBe("No errors");
-  expect(requests.splice(0).filter((url) => !url.startsWith(first))).toEqual([]);
 
-  await page.goto(`${second}scenarios/guides/awkward.html`, { waitUntil: "networkidle" });
+  await page.goto(`${site}scenarios/guides/awkward.html`, { waitUntil: "networkidle" });
   expect(await page.locator(".vp-doc p").first().textContent()).toBe(
     "Replace <name> in {{ $labels.x }} and {{ $value }} { at: 3s }",
   );
@@ -115,5 +126,4 @@ browserTest("a search leads to a guide whose scenario runs in the playground, un
   await expect.poll(picture).toContain("replay-dark");
   await page.getByRole("link", { name: "a file" }).click();
   await expect.poll(() => page.locator(".vp-doc").textContent()).toContain("protocol: work-queue");
-  expect(requests.filter((url) => !url.startsWith(second))).toEqual([]);
-});
+}

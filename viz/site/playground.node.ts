@@ -69,6 +69,7 @@ function commandOffers(command: string, scenarios: ReadonlySet<string>): Offer[]
 function scenarioOffer(source: string): Offer[] {
   const isComplete = /^version: /m.test(source) && /^protocol: [\w-]+\s*(#|$)/m.test(source);
   if (!isComplete || FILE_NAME.test(source.replace(/(^|\s)#.*/g, ""))) return [];
-  const packed = deflateRawSync(`# ${/^name: (.*)/m.exec(source)?.[1] ?? "scenario"}\n${source}`).toString("base64url");
+  const name = /^name: (.*)/m.exec(source)?.[1] ?? "An example from the manual";
+  const packed = deflateRawSync(`# ${name}\n${source}`).toString("base64url");
   return [{ wanted: { type: "scenario", packed, seed: undefined }, label: "Run this scenario in the playground" }];
 }

@@ -34,7 +34,7 @@ function listed(selection: string, plans: readonly PlannedHunt[]): NamedMutant[]
   );
   throw new UsageError(
     `--mutant: there is no mutant '${unknown}'${didYouMean(unknown, known)}`,
-    "`splitbrain describe PROTOCOL` lists a protocol's mutants.",
+    "`splitbrain describe PROTOCOL mutants` lists a protocol's mutants.",
   );
 }
 
