@@ -2,9 +2,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
+import { commands } from "../../sim/cli/commands/index.ts";
 import { collectEntries } from "../../sim/cli/reference/collect.ts";
 import { table } from "../../sim/cli/reference/markdown.ts";
 import { filled, stalePages } from "../../sim/cli/reference/pages.ts";
+import { metrics } from "../../sim/metrics/index.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { root } from "./cli.ts";
 
@@ -34,7 +36,41 @@ describe("a generated block", () => {
   });
 
   it("links each protocol to its family's page", () => {
-    expect(fill(block("protocols"))).toContain("[`crdt-or-set`](crdt/README.md)");
+    const text = fill(block("protocols"));
+    expect(text).toContain("[`gossip-swim`](gossip/README.md)");
+    expect(text).toMatch(/^\| \[`crdt-\*`\]\(crdt\/README.md\) .*`crdt-or-set`/m);
+    expect(Object.keys(protocols).filter((name) => !text.includes(`\`${name}\``))).toEqual([]);
+  });
+
+  it("links to Raft's invariants from a system that runs Raft, and lists the system's own", () => {
+    const text = fill(block("invariants sharded-transactions"));
+    expect(text).toContain("[Raft's invariants](raft/README.md#guarantees)");
+    expect(text).not.toContain("election safety");
+    expect(text).toContain("| `shard-N/write locks are exclusive` |");
+    expect(fill(block("invariants raft"))).toContain("| `election safety` |");
+  });
+
+  it("names keys that repeat another map's, and keeps those that differ", () => {
+    const text = fill(block("options workflow"));
+    expect(text).toMatch(/^\| `steps.NAME.compensation` .* the same as under `steps.NAME`: `service`, .*`retry`/m);
+    expect(text).not.toContain("compensation.retry");
+    expect(text).toContain("| `steps.NAME.compensation.evenIfFailed` |");
+  });
+
+  it("names every built-in metric, with one row for the statistics of one measurement", () => {
+    const text = fill(block("metrics"));
+    const builtIn = Object.keys(metrics).filter((name) => !/^latency\.\w+\./.test(name));
+    expect(builtIn.filter((name) => !text.includes(`\`${name}\``))).toEqual([]);
+    expect(text).toContain("| `inbox.mean`, `inbox.p99`, `inbox.max` |");
+  });
+
+  it("names every option in its command's section, although shared ones are described once", () => {
+    const sections = fill(block("commands")).split(/^### /m);
+    for (const { name, options } of commands) {
+      const section = sections.find((text) => text.startsWith(`${name}\n`));
+      for (const [option, { hidden }] of Object.entries(options))
+        if (hidden !== true) expect(section, name).toMatch(new RegExp(`\`--${option}( VALUE)?\``));
+    }
   });
 
   it.each([

@@ -8,6 +8,7 @@ import { faultReference, type Parameter } from "./fault-reference.ts";
 import { commandsBlock, exitCodesBlock } from "./command-blocks.ts";
 import { ofKind, sentence, type Entry, type FaultEntry, type ProtocolEntry, type Setting } from "./entry.ts";
 import { code, codeList, prose, table } from "./markdown.ts";
+import { metricFamilies, withoutRepeatedKeys, withoutRepeatedTitles } from "./repeated-rows.ts";
 
 export interface BlockContext {
   readonly entries: readonly Entry[];
@@ -18,11 +19,7 @@ export interface BlockContext {
 }
 
 export const blocks: { readonly [kind: string]: (context: BlockContext) => string } = {
-  options: (context) =>
-    settingTable(
-      "Option",
-      fromProtocols(context, ({ options }) => options),
-    ) || "There are no options.",
+  options: optionsBlock,
   invariants: invariantsBlock,
   metrics: (context) => (context.names.length === 0 ? commonMetrics(context) : protocolMetrics(context)),
   mutants: (context) =>
@@ -35,7 +32,7 @@ export const blocks: { readonly [kind: string]: (context: BlockContext) => strin
     listTable(
       "Scenario",
       "What it shows",
-      fromProtocols(context, ({ scenarios }) => scenarios),
+      protocolsIn(context).flatMap(({ scenarios }) => scenarios),
     ) || "There are no bundled scenarios.",
   protocols: protocolsBlock,
   keys: keysBlock,
@@ -46,12 +43,7 @@ export const blocks: { readonly [kind: string]: (context: BlockContext) => strin
       ["Level", "Meaning", "Directly implies"],
       ofKind(entries, "level").map(({ name, summary, implies }) => [code(name), sentence(summary), codeList(implies)]),
     ),
-  models: ({ entries }) =>
-    listTable(
-      "Model",
-      "Meaning",
-      ofKind(entries, "model").map(({ name, summary }) => ({ name, summary: sentence(summary) })),
-    ),
+  models: ({ entries }) => prose(`The models are ${codeList(ofKind(entries, "model").map(({ name }) => name))}.`),
   commands: commandsBlock,
   "exit-codes": exitCodesBlock,
 };
@@ -96,11 +88,35 @@ function listTable(first: string, second: string, rows: readonly Listed[]): stri
 }
 
 function settingTable(first: string, settings: readonly Setting[]): string {
-  const rows = settings.map(({ name, type, default: value, required, summary }) => {
+  const rows = withoutRepeatedKeys(settings).map(({ name, type, default: value, required, summary }) => {
     const usual = value === undefined ? "" : code(flowText(value));
     return [code(name), type, required === true ? "required" : usual, summary];
   });
-  return table([first, "Type", "Default", "Meaning"], rows);
+  if (rows.some(([, , usual]) => usual !== "")) return table([first, "Type", "Default", "Meaning"], rows);
+  return table(
+    [first, "Type", "Meaning"],
+    rows.map((row) => row.toSpliced(2, 1)),
+  );
+}
+
+function link({ page }: BlockContext, text: string, target: string): string {
+  return `[${text}](${posix.relative(posix.dirname(page), target)})`;
+}
+
+/** The options that turn on session guarantees are the same everywhere, and the levels define them. */
+function optionsBlock(context: BlockContext): string {
+  const options = fromProtocols(context, (protocol) => protocol.options);
+  const levels = ofKind(context.entries, "level").map(({ name }) => name);
+  const sessions = options.filter((option) => levels.includes(option.name) && option.default === false);
+  const own = options.filter((option) => !sessions.includes(option));
+  const parts = [settingTable("Option", own)];
+  if (sessions.length > 0) {
+    const guarantee = link(context, "session guarantee", "scenarios/reference.md#consistency-levels");
+    parts.push(
+      prose(`Each ${guarantee} is an option too, false by default: ${codeList(sessions.map(({ name }) => name))}.`),
+    );
+  }
+  return parts.join("\n\n").trim() || "There are no options.";
 }
 
 function invariantsBlock(context: BlockContext): string {
@@ -110,24 +126,48 @@ function invariantsBlock(context: BlockContext): string {
       summary: code(`${name}: ${flowText(value)}`),
     })),
   );
-  const invariants = fromProtocols(context, (protocol) => protocol.invariants);
+  const all = fromProtocols(context, (protocol) => protocol.invariants);
+  const raft = ofKind(context.entries, "protocol").find(({ name }) => name === "raft")?.invariants ?? [];
+  const inherited = all.filter((one) => raft.some((original) => isInherited(one, original)));
+  const invariants = all.filter((one) => !inherited.includes(one));
   return [
     guarantees.length === 0
       ? ""
       : prose(`Guaranteed with default options: ${guarantees.map(({ summary }) => summary).join(", ")}.`),
     listTable("Invariant", "Meaning", invariants) || "There are no invariants.",
+    raftSentence(context, inherited, raft),
   ]
     .join("\n\n")
     .trim();
 }
 
+/** A part's invariants have its name as a prefix: `config/log matching`. */
+function isInherited(invariant: Listed, original: Listed): boolean {
+  return invariant.name.endsWith(`/${original.name}`) && invariant.summary === original.summary;
+}
+
+function raftSentence(context: BlockContext, inherited: readonly Listed[], raft: readonly Listed[]): string {
+  if (inherited[0] === undefined) return "";
+  const missing = raft.filter((original) => !inherited.some((one) => isInherited(one, original)));
+  const except = missing.length === 0 ? "" : `, except ${codeList(missing.map(({ name }) => name))}`;
+  const invariants = link(context, "Raft's invariants", "protocols/raft/README.md#guarantees");
+  const [part] = inherited[0].name.split("/");
+  return prose(`${invariants} are checked too, with the prefix ${code(`${part}/`)}${except}.`);
+}
+
+const STATISTICS = ["count", "p50", "p99", "p999", "max", "last"];
+
+/** Names are written as `expect` takes them, with `*` for the usual statistics. */
 function protocolMetrics(context: BlockContext): string {
-  const rows = fromProtocols(context, ({ metrics }) => metrics).map(({ name, statistics, summary }) => [
-    code(name),
-    codeList(statistics.map((statistic) => `.${statistic}`)),
-    summary,
-  ]);
-  return table(["Metric", "Suffixes", "Meaning"], rows) || "There are no metrics beyond those that every run has.";
+  const metrics = fromProtocols(context, (protocol) => protocol.metrics);
+  const hasAll = (statistics: readonly string[]): boolean => STATISTICS.every((one) => statistics.includes(one));
+  const rows = metrics.map(({ name, statistics, summary }) => {
+    const suffixes = hasAll(statistics) ? ["*", ...statistics.filter((one) => !STATISTICS.includes(one))] : statistics;
+    return [codeList(suffixes.map((suffix, index) => `${index === 0 ? name : ""}.${suffix}`)), summary];
+  });
+  const legend = `\n\n\`*\` is any ${link(context, "statistic", "scenarios/reference.md#statistics")}, such as \`p99\`.`;
+  if (rows.length === 0) return "There are no metrics beyond those that every run has.";
+  return table(["Metric", "Meaning"], rows) + (metrics.some(({ statistics }) => hasAll(statistics)) ? legend : "");
 }
 
 /** The latencies of single operations follow a pattern, which the page explains. */
@@ -137,16 +177,24 @@ function commonMetrics({ entries }: BlockContext): string {
   );
   return table(
     ["Metric", "Unit", "Meaning"],
-    common.map(({ name, unit, summary }) => [code(name), unit, summary]),
+    metricFamilies(common).map(({ names, unit, summary }) => [codeList(names), unit, summary]),
   );
 }
 
-function protocolsBlock({ entries, page }: BlockContext): string {
-  const rows = ofKind(entries, "protocol").map(({ name, summary, resembles, page: own }) => [
-    own === undefined ? code(name) : `[${code(name)}](${posix.relative(posix.dirname(page), own)})`,
-    resembles.join(", "),
-    summary,
-  ]);
+/** A large family gets one row, because its own page compares the members. */
+function protocolsBlock(context: BlockContext): string {
+  const all = ofKind(context.entries, "protocol");
+  const rows = all.flatMap((protocol) => {
+    const { name, summary, resembles, page } = protocol;
+    if (page === undefined) return [[code(name), resembles.join(", "), summary]];
+    const family = all.filter((other) => other.page === page);
+    if (family.length <= 3) return [[link(context, code(name), page), resembles.join(", "), summary]];
+    if (protocol !== family[0]) return [];
+    const prefix = `${name.split("-")[0]}-`;
+    const systems = [...new Set(family.flatMap((member) => member.resembles))];
+    const members = codeList(family.map((member) => member.name));
+    return [[link(context, code(`${prefix}*`), page), systems.join(", "), `${members}.`]];
+  });
   return table(["Protocol", "Resembles", "Summary"], rows);
 }
 
@@ -173,17 +221,38 @@ function parameterTable(parameters: readonly Parameter[]): string {
   );
 }
 
+/** A key that several faults explain in the same words, such as `link`, is explained once, before the faults. */
 function faultsBlock({ entries }: BlockContext): string {
   const legend = Object.entries(faultReference().legend).map(([name, summary]) => ({ name, summary }));
-  return [listTable("Placeholder", "Meaning", legend), ...ofKind(entries, "fault").map(faultSection)].join("\n\n");
+  const faults = ofKind(entries, "fault");
+  const items = faults.flatMap(parameterItems);
+  const shared = new Set(items.filter((item) => items.filter((other) => other === item).length >= 3));
+  return [
+    listTable("Placeholder", "Meaning", legend),
+    "Unless a fault describes them differently, these keys have the same meaning in each:",
+    [...shared].join("\n"),
+    ...withoutRepeatedTitles(faults).map((fault) => faultSection(fault, shared)),
+  ].join("\n\n");
 }
 
-function faultSection(fault: FaultEntry): string {
+/** The syntax above the list gives the types, and `crash: SEL` needs no further explanation. */
+function parameterItems(fault: FaultEntry): string[] {
+  return fault.parameters.flatMap(({ name, summary, default: value }) => {
+    if (name === fault.name && summary === "The nodes to target.") return [];
+    const usual = value === undefined ? "" : ` Default: ${code(flowText(value))}.`;
+    return [`- ${prose(`${code(name)}: ${summary}${usual}`, "  ")}`];
+  });
+}
+
+function faultSection(fault: FaultEntry, shared: ReadonlySet<string>): string {
+  const items = parameterItems(fault);
   return [
     `#### ${code(fault.name)}`,
     prose(fault.summary),
     ["```text", ...fault.forms.map((form) => prose(form, "    ")), "```"].join("\n"),
-    parameterTable(fault.parameters),
+    items.filter((item) => !shared.has(item)).join("\n"),
     prose(faultFacts(fault).join(" ")),
-  ].join("\n\n");
+  ]
+    .filter((paragraph) => paragraph !== "")
+    .join("\n\n");
 }

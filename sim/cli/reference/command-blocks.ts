@@ -30,35 +30,60 @@ export function commandsBlock(): string {
     [code("--version"), "Show the version."],
     optionRow("no-color", shared.noColor),
   ];
-  const sections = commands.map(commandSection);
+  const sharedRows = sharedOptionRows();
+  const sections = commands.map((command) => commandSection(command, sharedRows));
   return [
     table(["Command", "Purpose"], index),
     "Every command accepts these options:",
     table(["Option", "Meaning"], everywhere),
+    "### Shared options",
+    "Each command below lists those that it accepts.",
+    table(["Option", "Meaning"], sharedRows),
     ...sections,
   ].join("\n\n");
 }
 
-function commandSection({ name, usage, summary, positionals = {}, options, examples = [] }: Command): string {
+type Row = readonly [option: string, meaning: string];
+
+const isSameRow = (one: Row, other: Row): boolean => one[0] === other[0] && one[1] === other[1];
+
+function optionRows({ options }: Command): Row[] {
+  return Object.entries(options).flatMap(([name, definition]) =>
+    definition.hidden === true ? [] : [optionRow(name, definition)],
+  );
+}
+
+/** Each option's most common description, if several commands use it. */
+function sharedOptionRows(): Row[] {
+  const all = commands.flatMap(optionRows);
+  const uses = (row: Row): number => all.filter((other) => isSameRow(row, other)).length;
+  return [...new Set(all.map(([option]) => option))].sort().flatMap((option) =>
+    all
+      .filter((row) => row[0] === option && uses(row) > 1)
+      .sort((one, other) => uses(other) - uses(one))
+      .slice(0, 1),
+  );
+}
+
+function commandSection(command: Command, sharedRows: readonly Row[]): string {
+  const { name, usage, positionals = {}, examples = [] } = command;
+  const isShared = (row: Row): boolean => sharedRows.some((other) => isSameRow(row, other));
+  const sharedNames = optionRows(command).flatMap((row) => (isShared(row) ? [row[0].replace(" VALUE", "")] : []));
   const rows = [
     ...Object.entries(positionals).map(([argument, { describe = "" }]) => [code(argument), sentence(describe)]),
-    ...Object.entries(options).flatMap(([option, definition]) =>
-      definition.hidden === true ? [] : [optionRow(option, definition)],
-    ),
+    ...optionRows(command).filter((row) => !isShared(row)),
   ];
-  const shown = examples.flatMap(([command, meaning]) => [`# ${meaning}`, command.replaceAll("$0", "splitbrain")]);
+  const shown = examples.flatMap(([line, meaning]) => [`# ${meaning}`, line.replaceAll("$0", "splitbrain")]);
   return [
     `### ${name}`,
-    prose(`${code(`splitbrain ${usage}`)}: ${sentence(summary)}`),
+    code(`splitbrain ${usage}`),
     table(["Argument", "Meaning"], rows),
+    ...(sharedNames.length === 0 ? [] : [prose(`[Shared options](#shared-options): ${sharedNames.join(", ")}.`)]),
     ...(shown.length === 0 ? [] : [["```text", ...shown, "```"].join("\n")]),
   ].join("\n\n");
 }
 
-function optionRow(
-  name: string,
-  { type, describe = "", choices, default: value, defaultDescription }: Options,
-): string[] {
+function optionRow(name: string, { type, describe = "", choices, default: value, defaultDescription }: Options): Row {
   const usual = defaultDescription ?? (value === undefined ? undefined : String(value));
   const text = [
     sentence(describe),

@@ -10,7 +10,7 @@ export const question: FieldsShape = {
     answer: {
       type: "text",
       summary:
-        "The answer, with metrics in braces. `{latency.max}` prints a value, `{writes.lost write|writes}` adds the singular or plural, and `{writes.lost? Yes|No}` prints the first text if the value is above zero and the second if not. If an expectation on a quoted metric fails and no `?` covers that metric, only the values are printed.",
+        "The answer, with metrics in braces. `{latency.max}` prints a value, `{writes.lost write|writes}` adds the singular or plural, and `{writes.lost? Yes|No}` prints the first text if the value is above zero and the second if not. The sentence may be false if the expectation on one of its metrics fails, so unless that metric has a `?` form, the report then prints a plain `In this run, writes.lost was 0.`",
     },
     change: {
       type: "anything",
@@ -20,7 +20,7 @@ export const question: FieldsShape = {
     changed: {
       type: "text",
       summary:
-        "The answer for the run with `change`, written like `answer`. Without it, `answer` is reused if the outcome is the same; otherwise only the values are printed.",
+        "The answer for the run with `change`, written like `answer`. Default: `answer`, or just its metrics if it may no longer be true, as when a count drops to zero.",
     },
   },
 };
