@@ -1,11 +1,12 @@
 import { describe, expect, it } from "vitest";
 import type { Failure, Outcome } from "../../sim/campaign/jobs/job.ts";
 import { withoutResult } from "../../sim/campaign/jobs/run-job.ts";
-import { earlierEnd, fewerOperations } from "../../sim/campaign/shrink/cut.ts";
+import { earlierEnd } from "../../sim/campaign/shrink/cut.ts";
 import { faultsOf, readData, scriptOf, timeOf, type ScenarioData } from "../../sim/campaign/shrink/data.ts";
 import { fewerDisturbed } from "../../sim/campaign/shrink/gentle.ts";
 import { plainerKinds } from "../../sim/campaign/shrink/kinds.ts";
 import type { Observation } from "../../sim/campaign/shrink/observe.ts";
+import { fewerOperations } from "../../sim/campaign/shrink/operations.ts";
 import type { Pass } from "../../sim/campaign/shrink/pass.ts";
 import { Search } from "../../sim/campaign/shrink/search.ts";
 

@@ -1,6 +1,5 @@
 /** A gentler world: usual network, right clocks, even disks, nothing set that has a default. */
 import { without, withPart, type Fields, type ScenarioData } from "./data.ts";
-import { AFTER_TROUBLE } from "./fair.ts";
 import type { Pass } from "./pass.ts";
 import type { Search } from "./search.ts";
 
@@ -17,16 +16,6 @@ export const calmWorld: Pass = async ({ search, seeds }) => {
   // It may live on what the network does to messages.
   const noises = Object.keys(network).filter((key) => key !== "latency");
   await search.acceptsOne(noises.map((key) => ({ ...rest, network: { latency: "5ms", [key]: network[key] } })), seeds);
-};
-
-/** Whole-numbered options as low as they go: where a message carries one entry, one operation shows what took a hundred. */
-export const lowestOptions: Pass = async ({ search, seeds, expectation }) => {
-  // Low limits slow any protocol down, which would be another reason to miss a deadline.
-  if (AFTER_TROUBLE.includes(expectation)) return;
-  for (const [name, value] of Object.entries((search.data["options"] ?? {}) as Fields)) {
-    if (typeof value !== "number" || value <= 1) continue;
-    await search.accepts(withPart(search.data, "options", { ...(search.data["options"] as Fields), [name]: 1 }), 4 * seeds);
-  }
 };
 
 /** Each setting by itself. */

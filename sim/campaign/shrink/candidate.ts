@@ -13,6 +13,7 @@ import { failuresOf } from "../hunt/failures.ts";
 import type { CampaignPlan, Outcome } from "../jobs/job.ts";
 import { withoutResult, type Means, type Registry } from "../jobs/run-job.ts";
 import { pinsOf, scriptOf, timeOf, without, withScript, type Fields, type ScenarioData } from "./data.ts";
+import type { Cutoff } from "./search.ts";
 
 const MOST_CACHED = 64;
 const parsed = new WeakMap<Registry, Map<string, Scenario>>();
@@ -88,19 +89,36 @@ const readPin = once((pin) => {
 /** How many steps run between two looks at the limit, and under one call of the guard. */
 const SLICE = 5_000;
 
+/** How many steps run between two looks at the violations. */
+const STRIDE = 50;
+
+/** Runs one slice. Returns whether there is more, and the cutoff has not come. */
+function advance(run: Run, steps: number, cutoff: Cutoff | undefined): "more" | "over" | "cut" {
+  for (let left = steps; left > 0; left -= STRIDE) {
+    if (!run.advance(Math.min(left, STRIDE))) return "over";
+    if (cutoff === undefined) continue;
+    const isViolated = run.world.watch.violations.some(({ invariant }) => invariant === cutoff.invariant);
+    if (isViolated || run.virtualTimeNs > (cutoff.untilNs ?? Infinity)) return "cut";
+  }
+  return "more";
+}
+
 /** Attempts as runs in this thread. They measure no coverage. */
 export function attempter(
   { mostEvents, budget }: CampaignPlan,
   { protocols, guard = (part) => part() }: Means,
-): (candidate: string | ScenarioData) => Outcome {
+): (candidate: string | ScenarioData, cutoff?: Cutoff) => Outcome {
   const guarded = <Result>(part: () => Result): Result => guard(part, () => "while shrinking");
-  return (candidate) => {
+  return (candidate, cutoff) => {
     try {
       const scenario = scenarioFrom(candidate, protocols);
-      const run = guarded(() => new Run(scenario, { history: false, budget }));
-      let isGoingOn = true;
-      for (let left = mostEvents; isGoingOn && left > 0; left -= SLICE)
-        isGoingOn = guarded(() => run.advance(Math.min(left, SLICE)));
+      let started: Run | undefined;
+      const start = (): Run => (started ??= new Run(scenario, { history: false, budget }));
+      let state: ReturnType<typeof advance> = "more";
+      // Each call of the guard starts a thread, so the boot shares one with the first slice.
+      for (let left = mostEvents; state === "more" && left > 0; left -= SLICE)
+        state = guarded(() => advance(start(), Math.min(left, SLICE), cutoff));
+      const [run, isGoingOn] = [start(), state !== "over"];
       const { result } = run.finish();
       // Of a run that was cut off, only the violated invariants are known.
       const failures = failuresOf(result).filter(

@@ -111,15 +111,6 @@ export function scripted(data: ScenarioData, seen: Observation, delayNs = 0): Sc
   return { ...data, workload: { ...workload, script } };
 }
 
-export const fewerOperations: Pass = async ({ search, seeds }) => {
-  const script = scriptOf(search.data);
-  if (script === undefined) return;
-  // Of a few operations one may be there for nothing but what it makes the others draw, and so short a run costs little.
-  await search.reduce((data) => scriptOf(data) ?? [], withScript, script.length <= FEW ? 8 * seeds : seeds);
-};
-
-const FEW = 8;
-
 /**
  * The last few alone. Each operation shifts what all later ones draw, so that where none can be taken out by itself, many
  * together may be, under another seed: what matters most often stands at the end.

@@ -10,7 +10,7 @@ import { without, type Fields, type ScenarioData } from "./data.ts";
 import type { Observation } from "./observe.ts";
 
 /** What is to come about when the trouble is over. */
-export const AFTER_TROUBLE = ["converged", "progress", "eventual", "delivered"];
+const AFTER_TROUBLE = ["converged", "progress", "eventual", "delivered"];
 
 /** Whether a scenario that fails asks no more of the protocol than the original does, which was `found` so. */
 export function fairness(

@@ -3,17 +3,27 @@
  * complements alone: parts are taken out, larger ones first.
  */
 
+/** A list with no more parts than this for each probe is tried in full. */
+const PARTS_PER_PROBE = 3;
+
 /**
  * Takes items out as long as the rest passes the test. In the end no single one can be taken out, if the test is always
  * answered. `parts`: the whole is not cut into more of them, where single items are too many to be tried one by one.
+ * `probes`: of many parts, so many are tried first, and the others only if one of those can be taken out.
  */
-export async function fewest<Item>(all: readonly Item[], passes: (rest: readonly Item[]) => Promise<boolean>, parts = Infinity): Promise<readonly Item[]> {
+export async function fewest<Item>(all: readonly Item[], passes: (rest: readonly Item[]) => Promise<boolean>, parts = Infinity, probes = Infinity): Promise<readonly Item[]> {
   if (all.length === 0) return all;
   if (await passes([])) return [];
   let items = all;
   for (let size = Math.ceil(items.length / 2); ; size = Math.ceil(size / 2)) {
     const before = items.length;
-    for (let from = 0; from < items.length; ) {
+    const count = Math.ceil(items.length / size);
+    const isProbed = count > PARTS_PER_PROBE * probes;
+    for (let probe = 0; isProbed && probe < probes && items.length === before; probe += 1) {
+      const rest = items.toSpliced(Math.floor(((probe + 0.5) * count) / probes) * size, size);
+      if (await passes(rest)) items = rest;
+    }
+    for (let from = 0; from < items.length && (!isProbed || items.length < before); ) {
       const rest = [...items.slice(0, from), ...items.slice(from + size)];
       if (rest.length > 0 && (await passes(rest))) items = rest;
       else from += size;

@@ -1,3 +1,4 @@
+import type { AnyProtocol } from "../../protocol.ts";
 import type { ScenarioData } from "./data.ts";
 import type { Observation } from "./observe.ts";
 import type { Recording } from "./record.ts";
@@ -10,6 +11,8 @@ export interface Bench {
   readonly observe: (data: ScenarioData) => Observation | undefined;
   /** The samples of a run. */
   readonly record?: (data: ScenarioData) => Recording;
+  /** For the shapes of its options. */
+  readonly protocol?: AnyProtocol | undefined;
   /** What must still fail: an expectation's name, or `invariants`. */
   readonly expectation: string;
   /** The smallest cluster in which the protocol works. */

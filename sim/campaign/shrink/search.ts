@@ -4,7 +4,15 @@ import { hash32 } from "../journal/hash.ts";
 import { pinsOf, scriptOf, without, type Fields, type ScenarioData } from "./data.ts";
 import { fewest } from "./fewest.ts";
 
-export type Attempt = (candidate: string | ScenarioData) => Promise<Outcome> | Outcome;
+/** When an attempt may end before its scenario does. */
+export interface Cutoff {
+  /** Once the invariant of this name is violated. */
+  readonly invariant: string;
+  /** At this virtual time. */
+  readonly untilNs?: number | undefined;
+}
+
+export type Attempt = (candidate: string | ScenarioData, cutoff?: Cutoff) => Promise<Outcome> | Outcome;
 
 /** A longer list is not tried item by item, but in so many parts. */
 const MOST_SINGLE = 100;
@@ -34,6 +42,11 @@ export interface SearchOptions {
   readonly onAttempt?: ((attempts: number, isSmaller: boolean) => void) | undefined;
 }
 
+export type Limit = "stopped" | "attempts" | "events";
+
+/** A failure may come a little later once something is removed. */
+const LATER = { factor: 1.25, plusNs: 200_000_000 };
+
 /** How a candidate ended: by the same failure, otherwise, or it could not be run. */
 type Trial = "same" | "otherwise" | "no run";
 
@@ -60,6 +73,8 @@ export class Search {
   /** The share of the events that may be spent so far. */
   share = 1;
   #events = 0;
+  /** When the run of the smallest scenario so far ended. Removing items needs no run that is much longer. */
+  #failedNs = Infinity;
   #key: string;
   readonly #options: SearchOptions;
   /** Candidates that do not fail the same way. */
@@ -73,15 +88,22 @@ export class Search {
   }
 
   get isOver(): boolean {
-    return this.#options.isStopped?.() === true || this.attempts >= this.#options.mostAttempts || this.#events + (this.#options.otherEvents?.() ?? 0) >= this.#options.mostEvents * this.share;
+    return this.limit !== undefined;
+  }
+
+  /** What keeps it from making another attempt. */
+  get limit(): Limit | undefined {
+    if (this.#options.isStopped?.() === true) return "stopped";
+    if (this.attempts >= this.#options.mostAttempts) return "attempts";
+    return this.#events + (this.#options.otherEvents?.() ?? 0) >= this.#options.mostEvents * this.share ? "events" : undefined;
   }
 
   /**
    * Whether this fails the same way: then it is the smallest so far. `seeds`: so many others are tried too, for what is left
    * out changes what the rest draws, and the failure may only have moved.
    */
-  async accepts(candidate: ScenarioData, seeds = 0): Promise<boolean> {
-    let trial = await this.#tries(candidate);
+  async accepts(candidate: ScenarioData, seeds = 0, untilNs?: number): Promise<boolean> {
+    let trial = await this.#tries(candidate, undefined, untilNs);
     // Other seeds run without the pins, and a failure that needs pins is too rare for many to be worth their cost.
     if (pinsOf(candidate).length > 0) seeds = Math.min(seeds, 1);
     // What cannot be run at all, because it is no scenario or its protocol does not come back, is no better under another seed.
@@ -90,8 +112,15 @@ export class Search {
   }
 
   /** The same for what must also be wanted, which is asked only of a run that has come to its end. */
-  async acceptsWanted(candidate: ScenarioData, isWanted: () => boolean): Promise<boolean> {
+  async acceptsWanted(candidate: ScenarioData, isWanted: () => boolean | Promise<boolean>): Promise<boolean> {
     return (await this.#tries(candidate, isWanted)) === "same";
+  }
+
+  /** Whether this fails the same way, without keeping it. */
+  async wouldAccept(candidate: ScenarioData): Promise<boolean> {
+    let isSame = false;
+    await this.#tries(candidate, () => !(isSame = true));
+    return isSame;
   }
 
   /** The first of them that fails the same way. */
@@ -101,22 +130,22 @@ export class Search {
   }
 
   /** Takes items out of a list in the data, as many as possible. `seeds`: other seeds that are tried where a large part is taken out. */
-  async reduce<Item>(listOf: (data: ScenarioData) => readonly Item[], withList: (data: ScenarioData, rest: readonly Item[]) => ScenarioData, seeds = 0): Promise<void> {
+  async reduce<Item>(listOf: (data: ScenarioData) => readonly Item[], withList: (data: ScenarioData, rest: readonly Item[]) => ScenarioData, seeds = 0, { parts, probes }: { readonly parts?: number; readonly probes?: number } = {}): Promise<void> {
     const { length } = listOf(this.data);
     const passes = async (rest: readonly Item[]): Promise<boolean> => {
       const isLarge = listOf(this.data).length - rest.length > length / 6;
-      return this.accepts(withList(this.data, rest), isLarge ? seeds : 0);
+      return this.accepts(withList(this.data, rest), isLarge ? seeds : 0, Math.ceil(this.#failedNs * LATER.factor + LATER.plusNs));
     };
-    await fewest(listOf(this.data), passes, length > MOST_SINGLE ? MOST_PARTS : Infinity);
+    await fewest(listOf(this.data), passes, parts ?? (length > MOST_SINGLE && probes === undefined ? MOST_PARTS : Infinity), probes);
   }
 
-  async #tries(candidate: ScenarioData, isWanted?: () => boolean): Promise<Trial> {
+  async #tries(candidate: ScenarioData, isWanted?: () => boolean | Promise<boolean>, untilNs?: number): Promise<Trial> {
     if (this.isOver) return "no run";
     const key = keyOf(candidate);
     if (key === this.#key) return "no run"; // Nothing changed.
     if (this.#refuted.has(key)) return "otherwise";
     this.attempts += 1;
-    const outcome = await this.#options.attempt(candidate);
+    const outcome = await this.#options.attempt(candidate, { invariant: this.#options.target.name, untilNs });
     this.#events += outcome.events;
     const isSame = outcome.kind === "fail" && outcome.failures.some((failure) => isSameFailure(failure, this.#options.target)) && this.#options.isFair?.(candidate) !== false;
     this.#options.onAttempt?.(this.attempts, isSame);
@@ -124,9 +153,10 @@ export class Search {
       this.#refuted.add(key);
       return outcome.kind === "error" ? "no run" : "otherwise";
     }
-    if (isWanted?.() === false) return "otherwise";
+    if ((await isWanted?.()) === false) return "otherwise";
     this.data = candidate;
     this.#key = key;
+    this.#failedNs = outcome.virtualNs;
     if (fitsInFile(candidate)) this.writable = candidate;
     return "same";
   }

@@ -13,19 +13,21 @@ import type { Failure, Outcome } from "../jobs/job.ts";
 import type { Registry } from "../jobs/run-job.ts";
 import { calmText } from "../hunt/least-nodes.ts";
 import { scenarioFrom } from "./candidate.ts";
-import { calmWorld, fewerSettings, lowestOptions } from "./calm.ts";
+import { calmWorld, fewerSettings } from "./calm.ts";
 import { foldedHeals, narrowerClogs } from "./clogs.ts";
-import { asScript, earlierEnd, fewerClients, fewerFaults, fewerNodes, fewerOperations, fewerSteps, lastOperations, lighterLoad, onlyWhatFails, plainerOperations, plainerRoles } from "./cut.ts";
+import { asScript, earlierEnd, fewerClients, fewerFaults, fewerNodes, fewerSteps, lastOperations, lighterLoad, onlyWhatFails, plainerOperations, plainerRoles } from "./cut.ts";
 import { faultsOf, pinsOf, readData, scriptOf, without, withPins, writeData, type Fields, type ScenarioData } from "./data.ts";
 import { described } from "./describe.ts";
 import { fairness, keepsGuarantee, needsMutant } from "./fair.ts";
 import { explicitFaults, fewerVictims, plainerKinds, plainerLists, plainerWaits, singleStrikes } from "./kinds.ts";
 import { fewerDisturbed } from "./gentle.ts";
+import { shorterPeriods, smallerValues } from "./limits.ts";
 import { isRetryStorm, MAX_STORM_EVENTS, shrinkMonitored } from "./monitoring.ts";
 import { observe, record, type Observation } from "./observe.ts";
+import { fewerOperations } from "./operations.ts";
 import type { Bench, Pass } from "./pass.ts";
 import { fewerPinnedFaults, fewerPins, likelyOperations, neededPins, pinAll, rounderPins, withoutPins } from "./pins.ts";
-import { isSameFailure, Search, type Attempt } from "./search.ts";
+import { isSameFailure, Search, type Attempt, type Limit } from "./search.ts";
 import { leavesTimeForCheck, MAX_SERVICES_EVENTS, shrinkServices, withExplicitTimes } from "./services.ts";
 import { inOrder, oneEarlyFault, rounderTimes, shorterFaults, shorterPauses } from "./times.ts";
 
@@ -64,17 +66,19 @@ export interface Shrunk {
   readonly operations: number;
   /** Items of its `timing`. */
   readonly pins: number;
+  /** Set if a limit ended the search before the passes did, so that the scenario may shrink further. */
+  readonly stoppedBy: Limit | undefined;
 }
 
 const USUAL_EVENTS = 6_000_000;
 
 /** Cuts that shift what is drawn: they may try other seeds. */
-const reseeding: readonly Pass[] = [lowestOptions, lighterLoad, earlierEnd, calmWorld, earlierEnd, fewerFaults, earlierEnd, plainerRoles, fewerNodes, asScript, fewerOperations];
+const reseeding: readonly Pass[] = [lighterLoad, earlierEnd, calmWorld, earlierEnd, fewerFaults, earlierEnd, plainerRoles, fewerNodes, asScript, fewerOperations];
 /** Cuts that keep the timing of what is left. */
 const pinned: readonly Pass[] = [pinAll, likelyOperations, earlierEnd, fewerPinnedFaults, fewerOperations, earlierEnd, fewerPinnedFaults];
 const then: readonly Pass[] = [
   fewerFaults, earlierEnd, calmWorld, asScript, lastOperations, fewerOperations, earlierEnd, plainerRoles, fewerNodes, singleStrikes, explicitFaults, plainerWaits, plainerKinds, fewerVictims, narrowerClogs, shorterFaults, fewerSettings,
-  fewerClients, plainerOperations, fewerSteps, oneEarlyFault, shorterPauses, rounderTimes, earlierEnd, inOrder, plainerLists, withoutPins, neededPins,
+  fewerClients, plainerOperations, fewerSteps, smallerValues, shorterPeriods, oneEarlyFault, shorterPauses, rounderTimes, earlierEnd, inOrder, plainerLists, withoutPins, neededPins,
 ];
 /** When it is as small as it gets: what is left disturbs no more than it must. */
 const last: readonly Pass[] = [fewerDisturbed, rounderTimes, plainerLists, rounderPins];
@@ -105,23 +109,24 @@ export async function shrink(text: string, { attempt, protocols, target, mostAtt
   });
   const expects = (original["expect"] ?? {}) as object;
   const expectation = Object.hasOwn(expects, target.name) ? target.name : "invariants";
-  const bench: Bench = { search, observe: look, record: (data) => record(data, protocols), leastNodes: await leastFor(original, attempt), expectation, seeds: 3 };
-  await (isServices ? shrinkServices(bench, target.name) : isMonitoringMetric(expectation) ? shrinkMonitored(bench, protocols) : runPasses(bench));
+  const bench: Bench = { search, observe: look, record: (data) => record(data, protocols), leastNodes: await leastFor(original, attempt), protocol: protocols[String(original["protocol"])], expectation, seeds: 3 };
+  const unfinished = await (isServices ? shrinkServices(bench, target.name) : isMonitoringMetric(expectation) ? shrinkMonitored(bench, protocols) : runPasses(bench));
+  const stoppedBy = search.limit ?? unfinished ?? undefined;
 
   const written = async (data: ScenarioData): Promise<Shrunk> => {
     const seen = look(data);
     const operations = seen?.operations.length ?? 0;
     const named = described(withKnownEndpoints(data, protocols), target, seen, operations);
     const text = writeData(named);
-    return { text, outcome: await attempt(text), attempts: search.attempts, faults: faultsOf(named).length, operations, pins: pinsOf(named).length };
+    return { text, outcome: await attempt(text), attempts: search.attempts, faults: faultsOf(named).length, operations, pins: pinsOf(named).length, stoppedBy };
   };
   // Only this run reads the result as a user will.
   const result = await written(search.writable);
   return result.outcome.failures.some((failure) => isSameFailure(failure, target)) ? result : written(original);
 }
 
-/** Each stage may spend up to a share of all events, so that something is left for the later ones. */
-async function runPasses(bench: Bench): Promise<void> {
+/** Each stage may spend up to a share of all events, so that something is left for the later ones. Returns the limit that cut the main rounds short. */
+async function runPasses(bench: Bench): Promise<Limit | undefined> {
   const { search } = bench;
   const run = async (passes: readonly Pass[], share: number, seeds = bench.seeds): Promise<void> => {
     search.share = share;
@@ -143,7 +148,10 @@ async function runPasses(bench: Bench): Promise<void> {
     if (size() > SMALL) await pinAndCut([0.85, 0.95]);
     idle = size() < sizeBefore ? 0 : idle + 1;
   }
+  search.share = 0.95;
+  const { limit } = search;
   await run(last, 1);
+  return limit;
 }
 
 /** Faults and operations together. A scenario of this size is not pinned a second time. */

@@ -22,6 +22,15 @@ export const shorterPauses: Pass = async ({ search, seeds }) => {
   }
 };
 
+/** The scenario with one of its longest pauses shorter by `byNs`, and then with all of its times scaled to save as much. */
+export function withShorterPause(data: ScenarioData, byNs: number): ScenarioData[] {
+  const endNs = timeOf(data["duration"]) ?? 0;
+  const moments = [0, ...momentsOf(data), endNs];
+  const pauses = moments.filter((from, at) => (moments[at + 1] ?? from) - from > byNs).slice(0, 4);
+  const scaled = moved(data, (time) => Math.round(time * (1 - byNs / endNs)));
+  return [...pauses.map((from) => moved(data, (time) => (time <= from ? time : time - byNs))), scaled];
+}
+
 /** A cluster's start has an election of its own, so one fault at that time may do what took several later. */
 export const oneEarlyFault: Pass = async ({ search, seeds }) => {
   const { data } = search;
@@ -83,7 +92,7 @@ const units = [1_000 * MS, 100 * MS, 10 * MS, MS];
 export const rounderTimes: Pass = async ({ search }) => {
   for (const unit of [100 * MS, 10 * MS, MS]) if (await search.accepts(rounded(search.data, unit))) break;
   const count = slotsOf(search.data).length;
-  if (count > 150) return;
+  if (count > 60) return;
   for (let slot = 0; slot < count; slot += 1) {
     for (const unit of units) {
       if ((slotsOf(search.data)[slot] as number) % unit === 0) break;

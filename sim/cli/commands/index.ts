@@ -14,8 +14,9 @@ import { mergeCommand } from "./merge.ts";
 import { mutateCommand } from "./mutate.ts";
 import { newCommand } from "./new.ts";
 import { runCommand } from "./run.ts";
+import { shrinkCommand } from "./shrink.ts";
 import { sweepCommand } from "./sweep.ts";
 import { viewCommand } from "./view.ts";
 import { workerCommand } from "./worker.ts";
 
-export const commands: readonly Command[] = [runCommand, huntCommand, exploreCommand, mutateCommand, sweepCommand, workerCommand, mergeCommand, checkCommand, maelstromCommand, viewCommand, explainCommand, logsCommand, exportCommand, diffCommand, listCommand, describeCommand, newCommand];
+export const commands: readonly Command[] = [runCommand, huntCommand, shrinkCommand, exploreCommand, mutateCommand, sweepCommand, workerCommand, mergeCommand, checkCommand, maelstromCommand, viewCommand, explainCommand, logsCommand, exportCommand, diffCommand, listCommand, describeCommand, newCommand];

@@ -15,6 +15,7 @@ import { detailLines } from "../../scenario/outcome/thrown.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { HuntSettings } from "./options.ts";
 import type { PlannedHunt } from "./plan.ts";
+import type { ShrinkStop } from "./shrink.ts";
 import { loadSource } from "../load/load-scenario.ts";
 import { RunFiles, writeWhole } from "../output/output.ts";
 import { explicitText } from "../run/scenario.ts";
@@ -35,28 +36,29 @@ export interface WrittenFailure extends FoundFailure {
   readonly details?: readonly string[] | undefined;
   /** False where the run, done again by itself, did not fail in this way: then it depends on more than its seed. */
   readonly isReproduced: boolean;
+  readonly shrinkingStopped?: ShrinkStop | undefined;
   /** Set if only a journal has this failure, and no files were written. */
   readonly recordedOnly?: true | undefined;
 }
 
-/** A failing scenario with its faults written out, made smaller as far as it fails the same way. Returns its text. */
-export type Shrink = (scenario: Scenario, failure: FoundFailure) => Promise<string>;
+/** A failing scenario with its faults written out, made smaller as far as it fails the same way. */
+export type Shrink = (scenario: Scenario, failure: FoundFailure) => Promise<{ readonly text: string; readonly stopped?: ShrinkStop | undefined }>;
 
 /** Of a hunt's settings, what its failures are written by. */
 export type FailureSettings = Pick<HuntSettings, "folder" | "mostEvents" | "quiet">;
 
 /** Throws a UsageError where a file cannot be written. */
-export async function writeFailure(failure: FoundFailure, planned: PlannedHunt, settings: FailureSettings, shrink: Shrink): Promise<WrittenFailure> {
+export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedHunt, "plan" | "registry" | "loaded" | "slug">, settings: FailureSettings, shrink: Shrink, file?: { readonly name: string; readonly origin: string }): Promise<WrittenFailure> {
   const { folder } = settings;
   const found = scenarioOf(planned.plan, failure.job, planned.registry);
   const rerun = rerunWithServers(found, failure.digest);
   const servers = rerun === undefined ? "" : `# Servers: ${rerun.versions.join(", ")}. Another version may give a different run.\n`;
-  const shrunk = await shrink(found, failure);
+  const { text: shrunk, stopped } = await shrink(found, failure);
   // A generated scenario is a single line of JSON.
   const small = planned.plan.swarm === undefined || shrunk !== found.source ? shrunk : writeData(readData(shrunk));
-  const name = `${planned.slug}-seed${failure.job.seed}.failure`;
+  const { name, origin } = file ?? { name: `${planned.slug}-seed${failure.job.seed}.failure`, origin: `Found by \`splitbrain hunt\` with seed ${failure.job.seed}` };
   const path = join(folder, `${name}.yaml`);
-  const text = `# Found by \`splitbrain hunt\` with seed ${failure.job.seed}. Run this file with \`splitbrain run\` to reproduce the failure.\n${servers}${explicitText({ ...found, source: small }, planned.loaded.folder, folder)}`;
+  const text = `# ${origin}. Run this file with \`splitbrain run\` to reproduce the failure.\n${servers}${explicitText({ ...found, source: small }, planned.loaded.folder, folder)}`;
   writeWhole(path, text, "the failure's scenario");
 
   // From here on it is what `run` does with that file, so that what is shown is what others will see.
@@ -73,7 +75,7 @@ export async function writeFailure(failure: FoundFailure, planned: PlannedHunt, 
     const isBeyond = planned.plan.swarm !== undefined && exceedsGuarantees(found.protocol, readData(found.source), failure.name);
     const hint = (await needsRetries(scenario, result, failure, settings.mostEvents)) ? ` ${RETRIES}` : "";
     const message = `${again?.message ?? failure.message}${hint}${rerun?.warning === undefined ? "" : ` Warning: ${rerun.warning}`}`;
-    return { ...failure, message, scenario: path, trace: files.trace, history: files.history, faults: scenario.world.faults.length, operations, isReproduced, ...(result.services && { details: detailLines(result, failure.name) }), ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };
+    return { ...failure, message, scenario: path, trace: files.trace, history: files.history, faults: scenario.world.faults.length, operations, isReproduced, ...(stopped && { shrinkingStopped: stopped }), ...(result.services && { details: detailLines(result, failure.name) }), ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };
   } catch (error) {
     files.abort();
     throw error;

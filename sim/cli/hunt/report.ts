@@ -55,13 +55,12 @@ function verdictSentence({ verdict, ended, runs: count, failures: found, outcome
 }
 
 function failures(result: HuntResult, style: ReportStyle): string {
-  const blocks = result.failures.map((failure) => failureLines(failure, result, style).join("\n"));
+  const blocks = result.failures.map((failure) => failureLines(failure, result.ended === "failure" ? "" : `, ${inRuns(failure.runs, result.runs)}`, style).join("\n"));
   return blocks.length === 0 ? "" : section(blocks.length === 1 ? "Failure" : "Failures (the first of each kind)", [blocks.join("\n\n")], style);
 }
 
-function failureLines(failure: HuntFailure, result: HuntResult, { paint, columns, program }: ReportStyle): string[] {
-  const { seed, name, message, also, scenario, operations, trace, reproduced } = failure;
-  const frequency = result.ended === "failure" ? "" : `, ${inRuns(failure.runs, result.runs)}`;
+export function failureLines(failure: HuntFailure, frequency: string, { paint, columns, program }: ReportStyle): string[] {
+  const { seed, name, message, also, scenario, trace, reproduced } = failure;
   const notes = [
     message,
     ...(also.length > 0 ? [`The original run also violated: ${also.join(", ")}.`] : []),
@@ -70,7 +69,7 @@ function failureLines(failure: HuntFailure, result: HuntResult, { paint, columns
     failure.recordedOnly === true
       ? RECORDED_ONLY
       : reproduced
-      ? `Shrunk to ${countOf(failure.faults, "fault")} and ${countOf(operations, "operation")}.`
+      ? sizeSentence(failure)
       : "This failure did not recur when the run was repeated on its own. The protocol probably keeps state between runs, for example in a module-level variable.",
   ];
   return [
@@ -79,7 +78,23 @@ function failureLines(failure: HuntFailure, result: HuntResult, { paint, columns
     ...(failure.details ?? []).map((line) => `    ${line}`),
     // Commands are never wrapped, so that they can be copied.
     ...(failure.recordedOnly === true ? [] : [`    rerun   ${program} run ${scenario}`, `    replay  ${paint.bold(`${program} view ${trace}`)}`]),
+    ...(failure.shrinkingStopped === undefined || !reproduced ? [] : [`    shrink  ${program} shrink ${scenario}`]),
   ];
+}
+
+const STOPS = { time: "--time ran out", budget: "it used up a hunt's budget", interrupted: "it was interrupted" };
+
+/** For the reporters that have no room for a sentence. */
+export const continuation = (scenario: string, stopped: HuntFailure["shrinkingStopped"]): string => (stopped === undefined ? "" : `\nshrinking stopped early: splitbrain shrink ${scenario}`);
+
+/** More operations than a person wants to read. */
+const MANY_OPERATIONS = 20;
+
+function sizeSentence({ faults: faultCount, operations, shrinkingStopped }: HuntFailure): string {
+  const size = `${countOf(faultCount, "fault")} and ${countOf(operations, "operation")}`;
+  if (shrinkingStopped !== undefined) return `Shrinking stopped early at ${size}, because ${STOPS[shrinkingStopped]}. The last command below continues it.`;
+  const hint = " No attempt with fewer operations or lower options failed the same way. If the bug depends on a constant in the code, make it an option.";
+  return `Shrunk to ${size}.${operations > MANY_OPERATIONS ? hint : ""}`;
 }
 
 const RECORDED_ONLY = "This is the failure as the journal recorded it. This build cannot repeat the run, so no scenario or trace was written.";

@@ -20,6 +20,7 @@ import type { HuntCampaign } from "./campaign.ts";
 import type { WrittenFailure } from "./failures.ts";
 import type { MissingPart } from "./missing.ts";
 import type { PlannedHunt } from "./plan.ts";
+import type { ShrinkStop } from "./shrink.ts";
 
 export interface HuntResult {
   readonly version: 1;
@@ -111,6 +112,8 @@ export interface HuntFailure {
   readonly details?: readonly string[] | undefined;
   /** False where the run did not fail in this way when it was done again by itself. */
   readonly reproduced: boolean;
+  /** Set if shrinking stopped early, and why. `splitbrain shrink` continues from `scenario`. */
+  readonly shrinkingStopped?: ShrinkStop | undefined;
   /** Set if a journal recorded it and this build cannot repeat it. Then the paths are empty and the counts are 0. */
   readonly recordedOnly?: true | undefined;
 }
@@ -212,8 +215,8 @@ function reachedBy({ sometimes = [], protocol }: Scenario, report: HuntCampaign[
   return { reached, neverReached, ...(own.length > 0 && { sometimesNeverReached: own }) };
 }
 
-function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, details }: WrittenFailure): HuntFailure {
-  return { seed: job.seed, name, message, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), ...(details && { details }), reproduced: isReproduced, ...(recordedOnly && { recordedOnly }) };
+export function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, details, shrinkingStopped }: WrittenFailure): HuntFailure {
+  return { seed: job.seed, name, message, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), ...(details && { details }), reproduced: isReproduced, ...(shrinkingStopped && { shrinkingStopped }), ...(recordedOnly && { recordedOnly }) };
 }
 
 /** Some generated runs complete no operation, or exhaust the checker's budget. This share of them is tolerated. */

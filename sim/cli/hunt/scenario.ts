@@ -75,7 +75,7 @@ export async function writeFailures({ report: { failures }, ended, hasForeignRun
     isInterrupted = true;
   });
   let ownDeadlineMs = deadlineMs;
-  const shrink = shrinker(planned, settings.quiet ? undefined : terminal, () => isInterrupted || performance.now() >= ownDeadlineMs);
+  const shrink = shrinker(planned, settings.quiet ? undefined : terminal, () => (isInterrupted ? "interrupted" : performance.now() >= ownDeadlineMs ? "time" : undefined));
   const written: WrittenFailure[] = [];
   try {
     for (const failure of failures) {

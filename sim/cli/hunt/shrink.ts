@@ -13,27 +13,32 @@ const MOST_ATTEMPTS = 3000;
 /** Only a protocol with very slow handlers gets this far. Below it, the result is the same on every machine. */
 const MOST_CPU_MS = 55_000;
 
-/** Runs in this thread. Once it is asked to end, what it has is the result. */
-export function shrinker({ plan, registry }: PlannedHunt, terminal: Terminal | undefined, isAskedToEnd: () => boolean): Shrink {
+/** Why shrinking stopped early. `budget`: the attempts, events or CPU time that a hunt allows it. */
+export type ShrinkStop = "time" | "budget" | "interrupted";
+
+/** Runs in this thread. Once `stop` gives a reason, what it has is the result. Without a budget, nothing else ends it early. */
+export function shrinker({ plan, registry }: Pick<PlannedHunt, "plan" | "registry">, terminal: Terminal | undefined, stop: () => ShrinkStop | undefined, hasBudget = true): Shrink {
   const attemptsUnder = (guard?: Guard): Attempt => {
     const run = attempter(plan, { protocols: registry, guard });
-    return async (candidate) => {
+    return async (candidate, cutoff) => {
       await new Promise((resolve) => setImmediate(resolve)); // Ctrl-C is heard between two runs.
-      return run(candidate);
+      return run(candidate, cutoff);
     };
   };
   return async ({ source }, failure) => {
-    if (isAskedToEnd()) return source;
+    if (stop() !== undefined) return { text: source, stopped: stop() };
     const cpuBefore = process.cpuUsage();
     const begun = performance.now();
     const { failures, digest } = await attemptsUnder()(source);
     // A journal of an earlier version has the same run, but may word its failure differently.
     const target = failures.some((one) => isSameFailure(one, failure)) ? failure : failures.find(({ name }) => name === failure.name && digest === failure.digest);
-    if (target === undefined) return source; // It depends on more than its seed: there is nothing to go by.
+    if (target === undefined) return { text: source }; // It depends on more than its seed: there is nothing to go by.
     const attempt = attemptsUnder(impatient(Math.max(LEAST_PATIENCE_MS, PATIENCE * (performance.now() - begun))));
-    const isStopped = (): boolean => isAskedToEnd() || process.cpuUsage(cpuBefore).user / 1000 > MOST_CPU_MS;
+    const isStopped = (): boolean => stop() !== undefined || (hasBudget && process.cpuUsage(cpuBefore).user / 1000 > MOST_CPU_MS);
     const onProgress = (progress: ShrinkProgress): void => terminal?.progress(`  shrinking: ${progressText(progress)}`);
-    return (await shrink(source, { attempt, protocols: registry, target, mostAttempts: MOST_ATTEMPTS, isStopped, onProgress })).text;
+    const budget = hasBudget ? { mostAttempts: MOST_ATTEMPTS } : { mostAttempts: Infinity, mostEvents: Infinity };
+    const { text, stoppedBy } = await shrink(source, { attempt, protocols: registry, target, ...budget, isStopped, onProgress });
+    return { text, stopped: stoppedBy && (stop() ?? "budget") };
   };
 }
 

@@ -1,0 +1,46 @@
+/** Removes operations from a script. A long script that resists needs a lower limit, or has a threshold in the code. */
+import { faultsOf, scriptOf, without, withScript, type Fields, type ScenarioData } from "./data.ts";
+import { lowerLimit } from "./limits.ts";
+import type { Bench, Pass } from "./pass.ts";
+import type { Search } from "./search.ts";
+
+/** A run of so few operations is cheap, and one of them may only shift the random samples of the others. */
+const FEW = 8;
+/** The first attempts cut a script into at most this many parts. Most failures need fewer operations than that. */
+const COARSE_PARTS = 12;
+/** Where a script has many parts, this many are tried before all of them are. */
+const PROBES = 12;
+/** No limit is lowered to get below this number of operations. */
+const ENOUGH = 4;
+
+const operationsOf = (data: ScenarioData): readonly Fields[] => scriptOf(data) ?? [];
+
+/** What a long script was last reduced under. Until that changes, another attempt would repeat the work. */
+const settled = new WeakMap<Search, string>();
+const stampOf = (data: ScenarioData): string =>
+  JSON.stringify([operationsOf(data).length, faultsOf(data).length, data["nodes"], data["options"]]);
+
+export const fewerOperations: Pass = async (bench) => {
+  const { search, seeds } = bench;
+  const count = (): number => operationsOf(search.data).length;
+  if (count() === 0 || (count() > 2 * COARSE_PARTS && settled.get(search) === stampOf(search.data))) return;
+  do {
+    await search.reduce(operationsOf, withScript, count() <= FEW ? 8 * seeds : seeds, { parts: COARSE_PARTS });
+    if (count() > COARSE_PARTS) await fewerKinds(bench);
+  } while (count() > ENOUGH && !search.isOver && (await lowerLimit(bench)));
+  if (count() > COARSE_PARTS) await search.reduce(operationsOf, withScript, 0, { probes: PROBES });
+  if (!search.isOver) settled.set(search, stampOf(search.data));
+};
+
+const nameOf = (operation: Fields): string => Object.keys(without(operation, "at", "client", "to"))[0] ?? "";
+
+/** Removes all but the last few operations of one name, such as the reads between the writes that fill a log. */
+async function fewerKinds({ search }: Bench): Promise<void> {
+  for (const name of new Set(operationsOf(search.data).map(nameOf))) {
+    const all = operationsOf(search.data);
+    const named = all.filter((operation) => nameOf(operation) === name);
+    const removals = [0, 1, 4, 16].map((kept) => new Set(named.slice(0, Math.max(0, named.length - kept))));
+    const scripts = removals.map((removed) => all.filter((operation) => !removed.has(operation)));
+    await search.acceptsOne(scripts.map((script) => withScript(search.data, script)));
+  }
+}

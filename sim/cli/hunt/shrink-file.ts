@@ -1,0 +1,83 @@
+/** `splitbrain shrink`, from its arguments to its report and exit code. */
+import { basename, dirname } from "node:path";
+import type { CampaignPlan, Failure } from "../../campaign/jobs/job.ts";
+import { runJob } from "../../campaign/jobs/run-job.ts";
+import { watchdog } from "../../campaign/workers/watchdog.ts";
+import { countOf } from "../../explain/index.ts";
+import { InputError } from "../../scenario/reading/diagnostics.ts";
+import type { Args } from "../command.ts";
+import { exitCodes, UsageError } from "../exit.ts";
+import { onInterrupt } from "../interrupt.ts";
+import { loadScenario, type LoadedScenario } from "../load/load-scenario.ts";
+import { slugOf } from "../load/scenario-source.ts";
+import { DEFAULT_FOLDER, prepareFolder } from "../output/output.ts";
+import type { Terminal } from "../output/terminal.ts";
+import { programName } from "../program.ts";
+import { writeFailure } from "./failures.ts";
+import { huntSettings, type HuntSettings } from "./options.ts";
+import { failureLines } from "./report.ts";
+import { failureJson, type HuntFailure } from "./result.ts";
+import { targetOf } from "./scenario.ts";
+import { shrinker, type ShrinkStop } from "./shrink.ts";
+
+const FAILURE_FILE = /\.failure\.yaml$/;
+
+/** Exits like `run` on the result. Throws a UsageError if the scenario does not fail. */
+export async function shrinkScenario(args: Args, terminal: Terminal): Promise<number> {
+  const path = args.text("scenario") as string;
+  const settings = huntSettings(args);
+  const deadlineMs = settings.isTimeGiven === true ? performance.now() + settings.timeMs : Infinity;
+  const loaded = await loadScenario(path, targetOf(args, settings));
+  const { plan, failure, before } = failureOf(loaded, settings);
+  const isFailureFile = FAILURE_FILE.test(path);
+  const folder = args.text("out") ?? (isFailureFile ? dirname(path) : DEFAULT_FOLDER);
+  const slug = loaded.slug ?? slugOf(loaded.scenario.name);
+  const name = isFailureFile ? basename(path, ".yaml") : `${slug}-shrunk.failure`;
+  prepareFolder(folder);
+  let isInterrupted = false;
+  const release = onInterrupt(() => {
+    if (isInterrupted) process.exit(exitCodes.interrupted);
+    isInterrupted = true;
+  });
+  const stop = (): ShrinkStop | undefined =>
+    isInterrupted ? "interrupted" : performance.now() >= deadlineMs ? "time" : undefined;
+  try {
+    const planned = { plan, registry: loaded.registry, loaded, slug };
+    const shrink = shrinker(planned, settings.quiet ? undefined : terminal, stop, false);
+    const file = { name, origin: "Written by `splitbrain shrink`" };
+    print(failureJson(await writeFailure(failure, planned, { ...settings, folder }, shrink, file)), before, args, terminal);
+    return isInterrupted ? exitCodes.interrupted : exitCodes.fail;
+  } finally {
+    terminal.progress("");
+    release();
+  }
+}
+
+type Size = Pick<HuntFailure, "faults" | "operations">;
+
+function failureOf({ scenario, registry }: LoadedScenario, { mostEvents, stallMs }: HuntSettings) {
+  const plan: CampaignPlan = { text: scenario.source, file: scenario.file, overrides: [], mostEvents };
+  const job = { index: 0, seed: scenario.world.seed };
+  const guard = watchdog(stallMs, (place) => {
+    throw new Error(`a handler did not return: ${place}`);
+  });
+  const { kind, failures, digest, operations, message, diagnostics } = runJob(plan, job, { protocols: registry, guard });
+  if (diagnostics !== undefined) throw new InputError([...diagnostics]);
+  // A shrunk scenario is named after its failure, which need not be the first.
+  const target: Failure | undefined = failures.find(({ name }) => scenario.name.endsWith(` violates ${name}`)) ?? failures[0];
+  if (target === undefined) {
+    const why = kind === "pass" ? "it passes" : `it has no verdict (${message ?? kind})`;
+    const hint = "`splitbrain hunt` looks for a failing run. To shrink an expected violation, expect `true` instead.";
+    throw new UsageError(`cannot shrink ${scenario.file} with seed ${job.seed}: ${why}`, hint);
+  }
+  const also = failures.filter((other) => other !== target).map(({ name }) => name);
+  const before: Size = { faults: scenario.world.faults.length, operations: operations?.invoked ?? 0 };
+  return { plan, before, failure: { ...target, job, digest, also, runs: 1 } };
+}
+
+function print(failure: HuntFailure, before: Size, args: Args, terminal: Terminal): void {
+  if (args.flag("json")) return terminal.print(JSON.stringify({ version: 1, before, ...failure }, null, 2));
+  const style = { paint: terminal.paint, columns: terminal.columns, program: programName() };
+  const size = `${countOf(before.faults, "fault")} and ${countOf(before.operations, "operation")}`;
+  terminal.print([`The scenario had ${size}.`, ...failureLines(failure, "", style)].join("\n"));
+}
