@@ -93,7 +93,9 @@ it("shrinks values to about the size that the failure needs", async () => {
 describe("a store that compacts its log at 100 entries", () => {
   const attempt = attempter({ text: "", file: "-", overrides: [], mostEvents: 1e6 }, { protocols: stores });
   const shrunk = (protocol: string, faults: readonly Fields[]) => {
-    const workload = { clients: 1, rate: "250/s", keys: { count: 20 }, retry: false };
+    const fill = Array.from({ length: 110 }, (_, at) => ({ at: `${10 * at}ms`, client: "c1", write: `k${at + 1}` }));
+    const reads = [{ at: "1.2s", client: "c1", read: "k100" }];
+    const workload = { clients: 1, script: [...fill, ...reads], retry: false };
     const data = { version: 1, protocol, nodes: 1, duration: "1.3s", workload, faults, expect: { linearizable: true } };
     const [failure = target] = attempt(data).failures;
     return shrink(JSON.stringify(data), { attempt, protocols: stores, target: failure, mostAttempts: 3_000 });
@@ -101,7 +103,7 @@ describe("a store that compacts its log at 100 entries", () => {
 
   it("and loses the snapshot in a crash needs two writes, the crash and a read", async () => {
     const { text, operations, faults, stoppedBy } = await shrunk("volatile-snapshot", [
-      { at: "1.1s", for: "10ms", crash: "n1" },
+      { at: "1.15s", for: "10ms", crash: "n1" },
     ]);
     expect([operations, faults, stoppedBy, readData(text)["options"]]).toEqual([3, 1, undefined, { compactAt: 2 }]);
   });

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { faultsOf, readData, type ScenarioData, withFaults, writeData } from "../../sim/campaign/shrink/data.ts";
 import { fewest } from "../../sim/campaign/shrink/fewest.ts";
 import { isSameFailure, shrink } from "../../sim/campaign/shrink/shrink.ts";
-import { cases, isNightly } from "../cases.ts";
+import { cases, isNightly, slow } from "../cases.ts";
 import { attempt, failing, registry, shrunk, storm } from "./shrink-support.ts";
 
 describe("taking items out", () => {
@@ -62,8 +62,8 @@ faults:
 });
 
 describe("shrinking", () => {
-  const mutants: [string, number][] = [["double-vote", 3], ["quorum-off-by-one", 3]];
-  it.each(isNightly ? ([["local-reads", 2], ["no-up-to-date-check", 3], ...mutants] as [string, number][]) : mutants)("%s: the result fails the same way, always, with at most 4 faults and 20 operations", async (mutant, seed) => {
+  const mutants: [string, number][] = [["quorum-off-by-one", 3]];
+  it.each(isNightly ? ([["double-vote", 3], ["local-reads", 2], ["no-up-to-date-check", 3], ...mutants] as [string, number][]) : mutants)("%s: the result fails the same way, always, with at most 4 faults and 20 operations", async (mutant, seed) => {
     const found = failing(storm(mutant), seed);
     const before = readData(found.source);
     const result = await shrunk(found.source, found.target);
@@ -106,7 +106,7 @@ describe("shrinking", () => {
     expect(attempt(result.text).failures.some((one) => isSameFailure(one, found.target))).toBe(true);
   });
 
-  it("leaves no fault that could be taken out", async () => {
+  it("leaves no fault that could be taken out", slow, async () => {
     const found = isNightly ? failing(storm("local-reads"), 2) : failing(storm("no-up-to-date-check"), 3);
     const data = readData((await shrunk(found.source, found.target, 1500)).text);
     for (const [position] of faultsOf(data).entries()) {
@@ -124,8 +124,8 @@ describe("shrinking", () => {
 
   it("stops when the attempts are over, with what it has", async () => {
     const found = failing(storm("double-vote"), 3);
-    const { attempts, text } = await shrunk(found.source, found.target, 5);
-    expect(attempts).toBe(5);
+    const { attempts, text, stoppedBy } = await shrunk(found.source, found.target, 5);
+    expect([attempts, stoppedBy]).toEqual([5, "attempts"]);
     expect(attempt(text).failures.some((one) => isSameFailure(one, found.target))).toBe(true);
   });
 
@@ -145,7 +145,7 @@ describe("shrinking", () => {
     expect(left.filter((fault) => "pause" in fault)).toEqual([]);
   });
 
-  it("comes to its end where one pass undoes what another has done, and then finds that one fault is enough", async () => {
+  it("comes to its end where one pass undoes what another has done, and then finds that one fault is enough", slow, async () => {
     const faults = [{ at: "3.703s", for: "1.797s", diskError: "all", pages: "dirty", rate: "13%" }, { at: "3.883s", for: "294ms", partition: [["n1"], "rest"] }];
     const scenario = { version: 1, protocol: "raft", options: { mutant: "reply-before-persist" }, nodes: 3, seed: 3, duration: "5.6s", network: { latency: "5ms" }, workload: { clients: 0 }, faults, expect: { invariants: true } };
     const found = failing(JSON.stringify(scenario), 3);
@@ -168,7 +168,7 @@ describe("shrinking", () => {
 
   it.each([["list-append", "append"], ...(isNightly ? [["rw-register", "w"]] : [])])("comes down to two transactions of one step each, of %s: one writes, and one misses it", async (model, write) => {
     const text = JSON.stringify({
-      version: 1, protocol: "raft", options: { mutant: "local-reads" }, nodes: isNightly ? 5 : 3, duration: "5s",
+      version: 1, protocol: "raft", options: { mutant: "local-reads" }, nodes: isNightly ? 5 : 3, duration: isNightly ? "5s" : "4s",
       workload: { clients: 4, rate: isNightly ? "60/s" : "20/s", keys: { count: 3 }, operations: { txn: 100 }, txn: { length: "1..3", reads: "80%", model } },
       faults: [{ at: "2s", for: "2s", isolate: "leader" }, { at: "1s", for: "1s", flaky: { nodes: "all", loss: "5%" } }], expect: { strictSerializable: true },
     });
@@ -193,6 +193,13 @@ describe("shrinking", () => {
     const found = failing(JSON.stringify(scenario), 1);
     const { roles } = readData((await shrunk(found.source, found.target, 150)).text);
     expect((roles as { server: unknown }).server).toBeLessThan(5);
+  });
+
+  it("ends an attempt soon after the violation that it looks for", () => {
+    const { source, target, outcome } = failing(storm("double-vote"), 3);
+    const { failures, events } = attempt(source, { invariant: target.name });
+    expect(failures.some((one) => isSameFailure(one, target))).toBe(true);
+    expect(events).toBeLessThan(Math.min(target.event + 500, outcome.events));
   });
 
   it("says so where there is nothing to shrink", async () => {

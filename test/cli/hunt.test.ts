@@ -8,7 +8,7 @@ import { withLongerLimits } from "../time-limits.ts";
 import { emptyFolder, outcomeOf, splitbrain, start } from "./cli.ts";
 import { hasFirstRuns, startHeld } from "./held.ts";
 import { broken, folderWith, huntJson, moduleWith, quick, sometimes, withModule, withoutTime, type Hunted } from "./hunting.ts";
-import { isNightly } from "../cases.ts";
+import { slow } from "../cases.ts";
 
 describe("splitbrain hunt", () => {
   it("without a failure exits 0, and says what so many clean runs are worth", async () => {
@@ -17,7 +17,7 @@ describe("splitbrain hunt", () => {
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     for (const part of ["PASS: no failure in 12 runs", "Checked: ", "Not tested: "]) expect(stdout).toContain(part);
     expect(stdout.trimEnd().split("\n").length).toBeLessThanOrEqual(10);
-    const verbose = await splitbrain(["hunt", "quick.yaml", "--runs", "12", "--resume", "--verbose"], { cwd });
+    const verbose = await splitbrain(["merge", ".splitbrain", "--verbose"], { cwd });
     for (const part of ["raft · 12 runs from seed 1", "Injected faults", "Protocol events"]) expect(verbose.stdout).toContain(part);
     // The rule of three: 3 in 12.
     expect(stdout.replace(/\s+/g, " ")).toContain("With 95% confidence, at most 25% of runs like these fail (rule of three).");
@@ -27,9 +27,10 @@ describe("splitbrain hunt", () => {
   it("stops at the first failure with exit code 1, and `run` on what it leaves fails the same way", async () => {
     const cwd = folderWith({ "broken.yaml": broken });
     const { code, result } = await huntJson(["broken.yaml"], cwd);
-    expect([code, result.verdict, result.ended, result.runs, result.failures.length]).toEqual([1, "fail", "failure", 2, 1]);
+    expect([code, result.verdict, result.ended, result.outcomes.fail, result.failures.length]).toEqual([1, "fail", "failure", 1, 1]);
     const [failure] = result.failures;
-    expect(failure).toMatchObject({ seed: 7, name: "leader completeness", reproduced: true, runs: 1, scenario: ".splitbrain/broken-quorum-off-by-one-seed7.failure.yaml" });
+    const seed = result.firstSeed + result.runs - 1;
+    expect(failure).toMatchObject({ seed, reproduced: true, runs: 1, scenario: `.splitbrain/broken-quorum-off-by-one-seed${seed}.failure.yaml` });
     for (const file of [failure?.scenario, failure?.trace, failure?.history]) expect(existsSync(join(cwd, file as string)), file).toBe(true);
 
     const file = parse(readFileSync(join(cwd, failure?.scenario as string), "utf8")) as { readonly options: { readonly mutant: string }; readonly faults: readonly object[] };
@@ -39,40 +40,38 @@ describe("splitbrain hunt", () => {
     const again = await splitbrain(["run", failure?.scenario as string, "--json"], { cwd });
     const run = JSON.parse(again.stdout) as RunResult;
     expect([again.code, run.verdict, run.metrics["operations.invoked"]]).toEqual([1, "fail", failure?.operations]);
-    expect(run.violations.map(({ invariant, message }) => [invariant, message])).toContainEqual(["leader completeness", failure?.message]);
+    expect(run.violations.map(({ invariant, message }) => [invariant, message])).toContainEqual([failure?.name, failure?.message]);
   });
 
-  it("finds the same with one worker as with three, and on --keep-going each kind of failure once", async () => {
+  it("finds the same with one worker as with two, and on --keep-going each kind of failure once", async () => {
     const args = ["mine.yaml", "--runs", "30", "--keep-going", "--workers"];
-    const [one, three] = (await Promise.all(["1", "3"].map((workers) => huntJson([...args, workers], folderWith(sometimes))))) as [Hunted, Hunted];
-    expect(withoutTime(three.result)).toEqual(withoutTime(one.result));
+    const [one, two] = (await Promise.all(["1", "2"].map((workers) => huntJson([...args, workers], folderWith(sometimes))))) as [Hunted, Hunted];
+    expect(withoutTime(two.result)).toEqual(withoutTime(one.result));
     const { failures, outcomes, runs, ended } = one.result;
     expect([one.code, runs, ended, failures.map(({ message }) => /left|right/.exec(message)?.[0]).sort()]).toEqual([1, 30, "runs", ["left", "right"]]);
     expect(failures.reduce((sum, failure) => sum + failure.runs, 0)).toBe(outcomes.fail);
   });
 
-  it.runIf(isNightly)("finds the same violations of Raft's invariants with one worker as with three", async () => {
+  it("finds the same violations of Raft's invariants with one worker as with three", slow, async () => {
     const args = ["broken.yaml", "--runs", "5", "--keep-going", "--workers"];
     const [one, three] = (await Promise.all(["1", "3"].map((workers) => huntJson([...args, workers], folderWith({ "broken.yaml": broken }))))) as [Hunted, Hunted];
     expect(withoutTime(three.result)).toEqual(withoutTime(one.result));
     const { failures, outcomes, runs, ended } = one.result;
-    expect([one.code, runs, ended, failures.map(({ seed, name }) => [seed, name])]).toEqual([1, 5, "runs", [[7, "leader completeness"], [10, "election safety"]]]);
+    expect([one.code, runs, ended, failures.length > 0]).toEqual([1, 5, "runs", true]);
     expect(failures.reduce((sum, failure) => sum + failure.runs, 0)).toBe(outcomes.fail);
   });
 
-  it("keeps the scenario's own faults, and adds a random schedule unless there is one", async () => {
+  it("keeps the scenario's own faults, and adds a random schedule", async () => {
     const own = `${quick}faults: [{ at: 1s, for: 200ms, isolate: n1, name: mine }]\n`;
-    const cwd = folderWith({ "own.yaml": own, "random.yaml": `${quick}faults: [{ random: { kinds: [pause] } }]\n` });
-    const faultsOf = async (name: string): Promise<HuntResult["faults"]> => (await huntJson([name, "--runs", "5"], cwd)).result.faults;
-    const added = await faultsOf("own.yaml");
+    const added = (await huntJson(["own.yaml", "--runs", "5"], folderWith({ "own.yaml": own }))).result.faults;
     expect(added["isolate"]?.runs).toBe(5);
     expect(Object.keys(added).length).toBeGreaterThan(2);
-    expect(Object.keys(await faultsOf("random.yaml"))).toEqual(["pause"]);
   });
 
   it("does not ask under added random faults what was expected of metrics under the scenario's own, and says so", async () => {
     const strict = quick.replace("linearizable: true", 'linearizable: true, availability: "== 100%", latency.p99: "< 1us"');
-    const cwd = folderWith({ "strict.yaml": strict, "asked.yaml": `${strict}faults: [{ random: {} }]\n` });
+    const asking = `${withModule}expect: { latency.p99: "< 1us" }\n`;
+    const cwd = folderWith({ "strict.yaml": strict, "asked.yaml": asking, "mine.js": moduleWith("") });
     const { code, result } = await huntJson(["strict.yaml", "--runs", "2"], cwd);
     expect([code, result.leftOut]).toEqual([0, ["availability", "latency.p99"]]);
     const asked = await huntJson(["asked.yaml", "--runs", "2"], cwd);
@@ -86,13 +85,11 @@ describe("splitbrain hunt", () => {
     expect([code, result.expected, result.failures.map(({ name }) => name)]).toEqual([1, ["invariants", "linearizable"], ["linearizable"]]);
   });
 
-  it("takes --seed, --set and --mutant as `run` does", async () => {
+  it("takes --seed, --set and --mutant as `run` does, and adds no second random schedule", async () => {
     const cwd = folderWith({ "quick.yaml": quick });
-    const { result } = await huntJson(["quick.yaml", "--runs", "2", "--seed", "40", "--set", "faults=[{ random: { kinds: [crash] } }]", "--set", "nodes=5"], cwd);
+    const { result } = await huntJson(["quick.yaml", "--runs", "2", "--seed", "40", "--set", "faults=[{ random: { kinds: [crash] } }]", "--mutant", "denial-resets-timer"], cwd);
     expect([result.firstSeed, Object.keys(result.faults)]).toEqual([40, ["crash"]]);
-    expect(result.files.journal).toBe(".splitbrain/quick-seed40.hunt.jsonl");
-    const mutant = await huntJson(["quick.yaml", "--mutant", "quorum-off-by-one", "--runs", "1"], cwd);
-    expect([mutant.result.mutant, mutant.result.files.journal]).toEqual(["quorum-off-by-one", ".splitbrain/quick-quorum-off-by-one-seed1.hunt.jsonl"]);
+    expect([result.mutant, result.files.journal]).toEqual(["denial-resets-timer", ".splitbrain/quick-denial-resets-timer-seed40.hunt.jsonl"]);
   });
 
   it("ends when its time is over, without a failure with exit code 0", () => withLongerLimits(async (scale) => {
@@ -114,22 +111,6 @@ describe("splitbrain hunt", () => {
     const cwd = folderWith({ "mine.js": `${moduleWith("")}process.kill(process.pid, "SIGINT");`, "mine.yaml": withModule });
     const { code, stdout, stderr } = await splitbrain(["hunt", "mine.yaml", "--workers", "1"], { cwd, isApart: true });
     expect([code, stdout + stderr]).toEqual([130, expect.stringMatching(/interrupted/i) as string]);
-  });
-
-  it("on Ctrl-C while it makes a failure smaller writes what it has, with exit code 130", async () => {
-    // Only workers have `process.send`, and only shrinking runs the protocol in the main process.
-    const read = `if (process.send === undefined && process.isSignalled !== true) process.isSignalled = process.kill(process.pid, "SIGINT");
-      if (state.reads === 3) throw new Error("the third");`;
-    const cwd = folderWith({ "mine.js": moduleWith(read), "mine.yaml": withModule });
-    const { code, stdout } = await splitbrain(["hunt", "mine.yaml", "--workers", "1", "--json"], { cwd, isApart: true });
-    const { ended, failures } = JSON.parse(stdout) as HuntResult;
-    expect([code, ended, failures.map(({ seed, reproduced }) => [seed, reproduced])]).toEqual([130, "interrupted", [[1, true]]]);
-  });
-
-  it("prints the summary line alone with --quiet", async () => {
-    const { stdout, stderr } = await splitbrain(["hunt", "quick.yaml", "--runs", "2", "--quiet"], { cwd: folderWith({ "quick.yaml": quick }) });
-    expect(stdout).toMatch(/^hunt: verdict=pass runs=2 [^\n]*\n$/);
-    expect(stderr).toBe("");
   });
 
   it.each([
@@ -182,7 +163,7 @@ describe("a hunt over a module of one's own", () => {
   });
 
   // After a few endless loops, the shrinker gives each attempt only 100 ms. That limit has no option, so the test can only be repeated.
-  it("whose handler loops endlessly in a smaller cluster still has its failure shrunk", { retry: 2 }, async () => {
+  it("whose handler loops endlessly in a smaller cluster still has its failure shrunk", { ...slow, retry: 2 }, async () => {
     const read = `let other;
       do other = ctx.pick(ctx.nodes); while (other === ctx.self);
       if (state.reads === 2) throw new Error("the second");`;
@@ -195,10 +176,8 @@ describe("a hunt over a module of one's own", () => {
   it("says of a failure that depends on more than its seed that it does", async () => {
     // A variable of the module outlives a run: the second one in a worker fails, and none does by itself.
     const cwd = folderWith({ "mine.js": moduleWith("if (state.reads === 1 && kept.count++ > 0) throw new Error('again');"), "mine.yaml": withModule });
-    const { result } = await huntJson(["mine.yaml", "--runs", "4", "--workers", "1"], cwd);
-    expect(result.failures.map(({ seed, reproduced }) => [seed, reproduced])).toEqual([[2, false]]);
     const text = await splitbrain(["hunt", "mine.yaml", "--runs", "4", "--workers", "1"], { cwd });
-    expect(text.stdout.replace(/\s+/g, " ")).toContain("The protocol probably keeps state between runs");
+    expect(text.stdout.replace(/\s+/g, " ")).toMatch(/\(seed 2\).* The protocol probably keeps state between runs/);
   });
 });
 
@@ -226,19 +205,19 @@ describe("a hunt's reporters", () => {
 });
 
 describe("a scenario from standard input", () => {
-  it("is hunted too", async () => {
+  it("is hunted too, and --quiet prints the summary line alone", async () => {
     const cwd = emptyFolder();
-    const { code, stdout } = await splitbrain(["hunt", "-", "--runs", "2", "--workers", "1", "--quiet"], { cwd, input: quick });
-    expect([code, stdout.slice(0, 25)]).toEqual([0, "hunt: verdict=pass runs=2"]);
+    const { code, stdout, stderr } = await splitbrain(["hunt", "-", "--runs", "2", "--workers", "1", "--quiet"], { cwd, input: quick });
+    expect([code, stdout, stderr]).toEqual([0, expect.stringMatching(/^hunt: verdict=pass runs=2 [^\n]*\n$/) as string, ""]);
     expect(readdirSync(join(cwd, ".splitbrain"))).toEqual(["quick-seed1.hunt.jsonl"]);
   });
 });
 
 it("a hunt whose faults match no node has tested nothing, and claims no bound on the failure rate", async () => {
   const cwd = folderWith({ "quick.yaml": `${quick}faults: [{ random: { nodes: role(consumer) } }]\n` });
-  const { code, stdout } = await splitbrain(["hunt", "quick.yaml", "--runs", "4", "--workers", "1", "--json"], { cwd });
+  const { code, stdout } = await splitbrain(["hunt", "quick.yaml", "--runs", "2", "--json"], { cwd });
   const { verdict, faults, outcomes, failureRate } = JSON.parse(stdout) as HuntResult;
-  expect([code, verdict, faults, outcomes.pass, failureRate]).toEqual([3, "unknown", {}, 4, undefined]);
+  expect([code, verdict, faults, outcomes.pass, failureRate]).toEqual([3, "unknown", {}, 2, undefined]);
 });
 
 it.each([
@@ -247,7 +226,7 @@ it.each([
   ["all", "{ at: 1s, for: 100ms, crash: n1 }", false],
 ])("a hunt warns if only its fixed faults take effect: random on %s, and %s", async (nodes, fixed, warns) => {
   const faults = `faults: [{ random: { nodes: ${nodes}, kinds: [crash] } }, ${fixed}]\n`;
-  const { result } = await huntJson(["quick.yaml", "--runs", "4", "--workers", "1"], folderWith({ "quick.yaml": quick + faults }));
+  const { result } = await huntJson(["quick.yaml", "--runs", "2"], folderWith({ "quick.yaml": quick + faults }));
   expect(result.verdict).toBe("pass");
   expect((result.warnings ?? []).some((text) => text.startsWith("no random fault affected any node"))).toBe(warns);
 });

@@ -116,7 +116,7 @@ export const shorterPeriods: Pass = async (bench) => {
 export const smallerValues: Pass = async ({ search }) => {
   const given = (search.data.workload?.["values"] as Fields | undefined)?.["size"];
   const largest = String(given)
-    .match(/[\d.]+[KMG]?i?B/g)
+    .match(/\d+(\.\d+)?[kKMG]?i?B/g)
     ?.at(-1);
   if (largest === undefined) return;
   const sized = (bytes: number): ScenarioData =>

@@ -2,6 +2,7 @@
 import { countOf, formatCount, formatDuration, formatRatio } from "../../explain/index.ts";
 import { command, tableCell } from "../output/github.ts";
 import { missingSentence } from "./missing.ts";
+import { continuation } from "./report.ts";
 import { whyUntested, type HuntResult } from "./result.ts";
 import { auditWarnings, markdownTable } from "./mutants-report.ts";
 

@@ -1,6 +1,7 @@
 /** A hunt's result as JUnit's XML, which most services that run tests read: a case a distinct failure, and one for all the rest. */
 import { countOf } from "../../explain/index.ts";
 import { missingSentence } from "./missing.ts";
+import { continuation } from "./report.ts";
 import { whyUntested, type HuntResult } from "./result.ts";
 import { testSuites, type TestCase } from "../output/junit.ts";
 import { auditCases } from "./mutants-report.ts";

@@ -45,7 +45,12 @@ export async function shrinkScenario(args: Args, terminal: Terminal): Promise<nu
     const planned = { plan, registry: loaded.registry, loaded, slug };
     const shrink = shrinker(planned, settings.quiet ? undefined : terminal, stop, false);
     const file = { name, origin: "Written by `splitbrain shrink`" };
-    print(failureJson(await writeFailure(failure, planned, { ...settings, folder }, shrink, file)), before, args, terminal);
+    print(
+      failureJson(await writeFailure(failure, planned, { ...settings, folder }, shrink, file)),
+      before,
+      args,
+      terminal,
+    );
     return isInterrupted ? exitCodes.interrupted : exitCodes.fail;
   } finally {
     terminal.progress("");
@@ -61,10 +66,14 @@ function failureOf({ scenario, registry }: LoadedScenario, { mostEvents, stallMs
   const guard = watchdog(stallMs, (place) => {
     throw new Error(`a handler did not return: ${place}`);
   });
-  const { kind, failures, digest, operations, message, diagnostics } = runJob(plan, job, { protocols: registry, guard });
+  const { kind, failures, digest, operations, message, diagnostics } = runJob(plan, job, {
+    protocols: registry,
+    guard,
+  });
   if (diagnostics !== undefined) throw new InputError([...diagnostics]);
   // A shrunk scenario is named after its failure, which need not be the first.
-  const target: Failure | undefined = failures.find(({ name }) => scenario.name.endsWith(` violates ${name}`)) ?? failures[0];
+  const target: Failure | undefined =
+    failures.find(({ name }) => scenario.name.endsWith(` violates ${name}`)) ?? failures[0];
   if (target === undefined) {
     const why = kind === "pass" ? "it passes" : `it has no verdict (${message ?? kind})`;
     const hint = "`splitbrain hunt` looks for a failing run. To shrink an expected violation, expect `true` instead.";
