@@ -6,6 +6,9 @@
 /** A list with no more parts than this for each probe is tried in full. */
 const PARTS_PER_PROBE = 3;
 
+/** The last parts, where a surplus usually is, and others at even distances. */
+const probed = (count: number, probes: number): number[] => [count - 1, count - 2, count - 3, ...Array.from({ length: probes - 3 }, (_, at) => Math.floor((at * count) / (probes - 3)))];
+
 /**
  * Takes items out as long as the rest passes the test. In the end no single one can be taken out, if the test is always
  * answered. `parts`: the whole is not cut into more of them, where single items are too many to be tried one by one.
@@ -19,9 +22,9 @@ export async function fewest<Item>(all: readonly Item[], passes: (rest: readonly
     const before = items.length;
     const count = Math.ceil(items.length / size);
     const isProbed = count > PARTS_PER_PROBE * probes;
-    for (let probe = 0; isProbed && probe < probes && items.length === before; probe += 1) {
-      const rest = items.toSpliced(Math.floor(((probe + 0.5) * count) / probes) * size, size);
-      if (await passes(rest)) items = rest;
+    for (const part of isProbed ? probed(count, probes) : []) {
+      const rest = items.toSpliced(part * size, size);
+      if (items.length === before && (await passes(rest))) items = rest;
     }
     for (let from = 0; from < items.length && (!isProbed || items.length < before); ) {
       const rest = [...items.slice(0, from), ...items.slice(from + size)];
