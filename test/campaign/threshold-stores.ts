@@ -14,12 +14,12 @@ interface Bug {
 }
 
 const store = (name: string, { fixedLength, dropsLast = false }: Bug): AnyProtocol =>
-  defineProtocol<State, never, { compactAt: number; maxKeys: number }>({
+  defineProtocol({
     name,
     model: "kv",
     options: { maxKeys: { type: "integer", default: 500 }, compactAt: { type: "integer", min: 1, default: 100 } },
     durable: dropsLast ? ["log", "snapshot"] : ["log"],
-    boot: () => ({ log: [], snapshot: {} }),
+    boot: (): State => ({ log: [], snapshot: {} }),
     onMessage: {},
     onRequest: {
       read(state, request, ctx) {
