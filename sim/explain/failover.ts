@@ -3,7 +3,7 @@ import type { TraceEvent } from "../trace/event.ts";
 import { countOf } from "./units.ts";
 
 /** What the emitting node does, without its name; undefined for any other event. */
-export function failoverPhrase({ name, data }: TraceEvent): string | undefined {
+export function failoverPhrase({ name, data }: Pick<TraceEvent, "name" | "data">): string | undefined {
   switch (name) {
     case "configuration.committed":
       return configurationPhrase(data);

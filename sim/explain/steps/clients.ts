@@ -1,0 +1,54 @@
+/** The steps for what clients and operators saw: outages, alerts, and changes of leader. */
+import { lengthOf } from "../../metrics/outages/outage.ts";
+import { alertMoments } from "../alerts.ts";
+import { outageText } from "../outages.ts";
+import { WEIGHT, type Candidate, type RunFacts } from "./step.ts";
+import type { Survey } from "./survey.ts";
+
+/** The longest outage, and its end. */
+export function outageSteps({ outages }: RunFacts, weight: number): Candidate[] {
+  const longest = outages.toSorted((a, b) => lengthOf(b) - lengthOf(a))[0];
+  if (longest === undefined) return [];
+  const { event, endEvent, fromNs, untilNs, isOpen } = longest;
+  const text = `${outageText(longest)}${outages.length > 1 ? ` (the longest of ${outages.length} outages)` : ""}`;
+  const start: Candidate = { event, timeNs: fromNs, kind: "harm", text, weight };
+  if (isOpen) return [start];
+  const again = "operations succeed again";
+  return [start, { event: endEvent, timeNs: untilNs, kind: "recovery", text: again, weight: weight - 12 }];
+}
+
+const ALERT_WEIGHTS = { missed: 1, unknown: -5, caught: -8, "false alarm": -12, alert: -30 } as const;
+
+export function alertSteps({ alerts }: RunFacts, survey: Survey): Candidate[] {
+  const moments = alerts === undefined ? [] : alertMoments(alerts);
+  return moments.map(({ timeNs, kind, text }, at) => ({
+    event: survey.eventAt(timeNs),
+    timeNs,
+    kind: kind === "alert" ? "event" : "harm",
+    text: kind === "alert" ? text : `${kind === "unknown" ? "ungraded" : kind}${kind === "false alarm" ? ":" : ""} ${text}`,
+    weight: WEIGHT.subject + ALERT_WEIGHTS[kind] - 20 * moments.slice(0, at).filter((one) => one.kind === kind).length,
+  }));
+}
+
+/** Elections, failovers and crashes that no fault caused. `anchor`: those nearest to this event weigh most. */
+export function clusterSteps(survey: Survey, upTo: number, anchor: number, isViolation: boolean): Candidate[] {
+  const firstFault = [...survey.faults.values()][0]?.start.id ?? Infinity;
+  const { moments } = survey.story.tell([]);
+  const near = (kind: string) =>
+    moments
+      .filter((one) => one.kind === kind && one.event <= upTo && !one.text.endsWith("is back up"))
+      .sort((a, b) => Math.abs(a.event - anchor) - Math.abs(b.event - anchor));
+  const leaders = near("leader");
+  const changes = leaders.filter(({ event }) => event > firstFault).length;
+  const elections = leaders.slice(0, 3).map(({ event, timeNs, text, part }, rank): Candidate => {
+    const matters = event > firstFault || (isViolation && leaders.length > 1);
+    const base = !matters ? WEIGHT.filler : part === undefined ? WEIGHT.topic + 2 : WEIGHT.context + 8;
+    const more = rank === 0 && changes > 3 && !isViolation ? ` (one of ${changes} leader changes)` : "";
+    return { event, timeNs, kind: "event", text: text + more, weight: base - rank * (isViolation ? 8 : 16) };
+  });
+  const others = near("node").map(({ event, timeNs, text }, rank): Candidate => {
+    const isCrash = /^\S+ (crashes|exited|was )/.test(text);
+    return { event, timeNs, kind: isCrash ? "fault" : "event", text, weight: (isCrash ? WEIGHT.fault : WEIGHT.effect + 4) - 10 * rank };
+  });
+  return [...elections, ...others.slice(0, 3)];
+}

@@ -1,0 +1,125 @@
+/** A metric over the whole run, for the replay's chart and for the steps at which it crossed its limit. */
+import { Metrics, type MetricUnit } from "../../metrics/index.ts";
+import type { TraceEvent, TraceHeader, TraceSink } from "../../trace/event.ts";
+import { formatMetric } from "../units.ts";
+import { workloadSteps } from "../workload.ts";
+import { WEIGHT, type Candidate, type Limit, type MetricSubject, type RunFacts } from "./step.ts";
+import type { Survey } from "./survey.ts";
+
+export interface MetricCourse {
+  readonly name: string;
+  readonly unit: MetricUnit;
+  readonly everyNs: number;
+  readonly values: readonly (number | null)[];
+  /** `total`: the metric of the run so far. `interval`: the metric of each interval alone. `peak`: its highest sample. */
+  readonly type: "total" | "interval" | "peak";
+  readonly limit: Limit | undefined;
+}
+
+const INTERVALS = 60;
+
+/** Measures the metric again from the trace, unless the result has its course. */
+export class CourseRecorder implements TraceSink {
+  readonly #metric: MetricSubject;
+  readonly #everyNs: number;
+  readonly #metrics: Metrics | undefined;
+  readonly #totals: (number | null)[] = [];
+  /** By interval: the latency of each operation that completed, NaN if it failed. */
+  readonly #latencies: number[][] = Array.from({ length: INTERVALS }, () => []);
+  readonly #invokedNs = new Map<number, number>();
+  readonly #stepOf: ReturnType<typeof workloadSteps>;
+  readonly #latency: RegExpExecArray | null;
+
+  constructor(metric: MetricSubject, header: TraceHeader, endNs: number, { metrics }: RunFacts) {
+    this.#metric = metric;
+    this.#everyNs = Math.max(1, Math.ceil((endNs + 1) / INTERVALS));
+    this.#stepOf = workloadSteps({ names: header, refusals: metrics.refusals });
+    this.#latency = /^latency\.(?:(.+)\.)?(?:p(\d+)|max|mean)$/.exec(metric.name);
+    if (this.#isOfOperations || (metric.course !== undefined && !isTotal(metric.name))) return;
+    const { nodes, clients, zones, durationNs } = header;
+    const others = clients.findIndex((name) => name === "operator" || name.startsWith("final-"));
+    const cluster = { nodes: nodes.length, names: nodes, clientNames: clients, zones };
+    const workload = { clients: others < 0 ? clients.length : others, fromNs: 0, untilNs: durationNs };
+    this.#metrics = new Metrics({ ...metrics, ...cluster, ...workload });
+  }
+
+  get #isOfOperations(): boolean {
+    return this.#latency !== null || this.#metric.name === "availability" || this.#metric.name === "throughput";
+  }
+
+  event(event: TraceEvent): void {
+    const interval = Math.min(INTERVALS - 1, Math.floor(event.time / this.#everyNs));
+    if (this.#metrics !== undefined) {
+      if (this.#totals.length < interval) this.#sample(interval);
+      return this.#metrics.event(event);
+    }
+    const step = this.#isOfOperations ? this.#stepOf(event) : undefined;
+    if (step === undefined || event.name !== (this.#latency?.[1] ?? event.name)) return;
+    if (step === "invoke") return void this.#invokedNs.set(event.operation, event.time);
+    const latency = event.time - (this.#invokedNs.get(event.operation) ?? event.time);
+    this.#invokedNs.delete(event.operation);
+    if (event.reason !== "end of run") this.#latencies[interval]!.push(step === "success" ? latency : NaN);
+  }
+
+  /** Undefined if the trace does not show how the metric developed. */
+  finish(): MetricCourse | undefined {
+    const { name, unit, limit, value, course } = this.#metric;
+    const common = { name, unit, limit, everyNs: this.#everyNs };
+    if (this.#isOfOperations)
+      return { ...common, type: "interval", values: this.#latencies.map((one) => this.#ofInterval(one)) };
+    this.#sample(INTERVALS);
+    // Some metrics need more than events. A course that ends elsewhere than the result is not this metric's.
+    if (this.#totals.at(-1) === value) return { ...common, type: "total", values: this.#totals };
+    if (course === undefined) return undefined;
+    if (!isTotal(name)) return { ...common, type: "peak", everyNs: course.everyNs, values: course.values };
+    let sum = 0;
+    const values = Array.from({ length: INTERVALS }, (_, at) => (sum += course.values[at] ?? 0));
+    return sum === value ? { ...common, type: "total", everyNs: course.everyNs, values } : undefined;
+  }
+
+  #sample(intervals: number): void {
+    const value = this.#metrics?.values()[this.#metric.name] ?? null;
+    while (this.#totals.length < intervals) this.#totals.push(value);
+  }
+
+  #ofInterval(all: readonly number[]): number | null {
+    const done = all.filter((latency) => !Number.isNaN(latency)).sort((a, b) => a - b);
+    if (this.#metric.name === "throughput") return (done.length * 1e9) / this.#everyNs;
+    if (this.#latency === null) return all.length === 0 ? null : done.length / all.length;
+    if (done.length === 0) return null;
+    if (this.#metric.name.endsWith(".mean")) return done.reduce((sum, one) => sum + one) / done.length;
+    const share = this.#latency[2] === undefined ? 1 : Number(`0.${this.#latency[2]}`);
+    return done[Math.ceil(share * done.length) - 1]!;
+  }
+}
+
+const isTotal = (name: string): boolean => /\.(count|sum|falseAlarms|perNode|residue)$/.test(name);
+
+/**
+ * Where the metric crossed its limit, was worst, and came back. `isHarmHigh`: whether high values are the bad ones. An
+ * expected harm has no limit to cross.
+ */
+export function courseSteps(course: MetricCourse, survey: Survey, isHarmHigh: boolean, weight: number): Candidate[] {
+  const { name, unit, everyNs, values, type, limit } = course;
+  const badness = values.map((value) => (value === null ? -Infinity : isHarmHigh ? value : -value));
+  const worst = badness.indexOf(Math.max(...badness));
+  if (values[worst] === null || new Set(values.filter((value) => value !== null)).size < 2) return [];
+  const at = (interval: number, kind: Candidate["kind"], text: string, less: number): Candidate => {
+    const event = survey.eventAt((interval + 1) * everyNs - 1);
+    return { event, timeNs: survey.times[event] ?? 0, kind, text, weight: weight - less };
+  };
+  const shown = (interval: number): string => formatMetric(values[interval] ?? null, unit);
+  const label = type === "peak" ? name.replace(/\.\w+$/, "") : name;
+  const verb = type === "total" ? "reaches" : isHarmHigh ? "peaks at" : "falls to";
+  const kind = weight >= WEIGHT.subject ? "harm" : "event";
+  const steps = [at(worst, kind, `${label} ${verb} ${shown(worst)}`, 0)];
+  if (limit === undefined || kind !== "harm") return steps;
+  const isBeyond = (bad: number): boolean => bad > (isHarmHigh ? limit.value : -limit.value);
+  const [first, last] = [badness.findIndex(isBeyond), badness.findLastIndex(isBeyond)];
+  const bound = formatMetric(limit.value, unit);
+  if (first >= 0 && first < worst && limit.value !== 0)
+    steps.push(at(first, kind, `${label} ${isHarmHigh ? "rises above" : "falls below"} ${bound}`, 15));
+  const back = values.findIndex((value, interval) => interval > last && value !== null);
+  if (last >= 0 && back >= 0) steps.push(at(back, "recovery", `${label} is back at ${shown(back)}`, 35));
+  return steps;
+}

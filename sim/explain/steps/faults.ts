@@ -1,0 +1,94 @@
+/** The steps for faults, and for what they did to nodes and their disks. */
+import { faultRecord, hasEffect } from "../../faults/kinds.ts";
+import type { EventLookup } from "../../trace/lookup.ts";
+import { describeEvent } from "../event.ts";
+import { describeFault, describeFaultEnd } from "../fault.ts";
+import { endpointName } from "../names.ts";
+import { countOf, formatDuration, timesOf } from "../units.ts";
+import { describeRestart, describeUnsynced } from "./restarts.ts";
+import { WEIGHT, type Candidate } from "./step.ts";
+import type { FaultOccurrence, Survey } from "./survey.ts";
+
+/** More faults than these are summarized. */
+const FEW = 5;
+
+/** `anchor`: the event that the faults are to explain. Those nearest before it weigh most. */
+export function faultSteps(survey: Survey, upTo: number, anchor: number | undefined): Candidate[] {
+  const faults = [...survey.faults.values()].filter(({ start }) => start.id <= upTo && start.name !== "heal");
+  const groups = new Map<string, FaultOccurrence[]>();
+  for (const fault of faults) {
+    const key = `${fault.start.name} ${Object(fault.start.data).name ?? Object(fault.start.data).nodes}`;
+    groups.set(key, [...(groups.get(key) ?? []), fault]);
+  }
+  const blamed = anchor === undefined ? undefined : survey.influence.wayTo(anchor)?.[0]?.event;
+  const distance = ({ start: { id } }: FaultOccurrence): number => {
+    if (anchor === undefined) return id;
+    return id === blamed ? -1 : id <= anchor ? anchor - id : id;
+  };
+  const nearest = (a: FaultOccurrence, b: FaultOccurrence): number => distance(a) - distance(b);
+  const shown = [...groups.values()]
+    .map((group) => ({ fault: group.toSorted(nearest)[0]!, count: group.length }))
+    .sort((a, b) => nearest(a.fault, b.fault));
+  const isMany = shown.length > FEW;
+  const steps = shown.slice(0, isMany ? 3 : FEW).map(({ fault, count }, rank): Candidate => {
+    const text = `${faultText(fault, survey, upTo)}${count > 1 ? `; this happens ${timesOf(count)}` : ""}`;
+    const weight = rank === 0 ? WEIGHT.cause + 5 : WEIGHT.fault - rank * (isMany ? 12 : 4);
+    return { event: fault.start.id, timeNs: fault.start.time, kind: "fault", text, weight };
+  });
+  return [...steps, ...(isMany ? [overview(faults)] : []), ...lastEnd(faults, upTo)];
+}
+
+function faultText({ start, end }: FaultOccurrence, { header, restarts }: Survey, upTo: number): string {
+  const { name, command } = Object(start.data);
+  const crashes = restarts.crashes.filter(({ fault }) => fault === start.fault);
+  const unsynced = crashes.length === 1 && crashes[0]!.timeNs === start.time && describeUnsynced(crashes[0]!);
+  const phrase = unsynced
+    ? `${endpointName(crashes[0]!.node, header)} crashes and ${unsynced}`
+    : describeFault(start.name, start.data, header.nodes);
+  const hasLength = end !== undefined && end.time > start.time && command === undefined;
+  const isDown = hasEffect(start.name, "shutdown");
+  const length = hasLength ? `${isDown ? "; down" : ","} for ${formatDuration(end.time - start.time)}` : "";
+  const isOver = end !== undefined && end.id <= upTo;
+  return `${name === undefined ? "" : `${name}: `}${phrase}${isOver ? length : ""}`;
+}
+
+function overview(faults: readonly FaultOccurrence[]): Candidate {
+  const counts = new Map<string, number>();
+  for (const { start } of faults) {
+    const noun = faultRecord(start.name)?.noun ?? start.name;
+    counts.set(noun, (counts.get(noun) ?? 0) + 1);
+  }
+  const kinds = [...counts].sort((a, b) => b[1] - a[1]).map(([noun, count]) => `${noun} ×${count}`);
+  const { id, time } = faults[0]!.start;
+  const text = `the first of ${countOf(faults.length, "fault")}: ${kinds.slice(0, 4).join(", ")}${kinds.length > 4 ? " and others" : ""}`;
+  return { event: Math.max(0, id - 1), timeNs: time, kind: "fault", text, weight: WEIGHT.fault };
+}
+
+function lastEnd(faults: readonly FaultOccurrence[], upTo: number): Candidate[] {
+  const ends = faults.flatMap(({ start, end }) => (end && end.time > start.time && end.id <= upTo ? [end] : []));
+  const end = ends.sort((a, b) => a.id - b.id).at(-1);
+  if (end === undefined || hasEffect(end.name, "shutdown", "diskDamage")) return [];
+  const text = describeFaultEnd(end.name, end.data);
+  return [{ event: end.id, timeNs: end.time, kind: "recovery", text, weight: WEIGHT.context }];
+}
+
+/** The last restarts up to an event. One that lost state may be the cause of a violation. */
+export function restartSteps({ restarts, header }: Survey, upTo: number, isViolation: boolean): Candidate[] {
+  const crashes = restarts.crashes.filter(({ restart }) => restart !== undefined && restart.event <= upTo);
+  const lossy = isViolation ? crashes.filter(({ restart }) => restart!.losses.length > 0) : [];
+  return (lossy.length > 0 ? lossy.slice(-2).reverse() : crashes.slice(0, 1)).map((crash, rank) => ({
+    event: crash.restart!.event,
+    timeNs: crash.restart!.timeNs,
+    kind: lossy.length > 0 ? "event" : "recovery",
+    text: `${endpointName(crash.node, header)} ${isViolation ? describeRestart(crash) : "restarts"}`,
+    weight: lossy.length > 0 ? WEIGHT.topic + 5 - 20 * rank : isViolation ? WEIGHT.filler : WEIGHT.context,
+  }));
+}
+
+export function diskSteps({ diskEvents, header }: Survey, upTo: number, events: EventLookup): Candidate[] {
+  const earlier = diskEvents.filter((id) => id <= upTo);
+  const first = events.at(earlier[0] ?? -1);
+  if (first === undefined) return [];
+  const text = `${describeEvent(first, header)}${earlier.length > 1 ? `; first of ${earlier.length} disk errors` : ""}`;
+  return [{ event: first.id, timeNs: first.time, kind: "event", text, weight: WEIGHT.effect }];
+}

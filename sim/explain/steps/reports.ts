@@ -1,0 +1,154 @@
+/** The steps that come from what nodes reported: protocol events, log lines, and the statements that servers executed. */
+import { failoverPhrase } from "../failover.ts";
+import { phraseOfMeaning } from "../meaning.ts";
+import { endpointName } from "../names.ts";
+import { withReadableTimes } from "../time-fields.ts";
+import { formatCount, formatDuration } from "../units.ts";
+import { formatValue } from "../value.ts";
+import { describeServerEvent } from "../wire/events.ts";
+import { WEIGHT, type Candidate, type RunFacts } from "./step.ts";
+import type { Report, Survey } from "./survey.ts";
+
+/** The story has a better sentence for these, or they only sample a number. */
+const NOT_NEWS = /(^|\/)(election\.won|primary\.promoted|test\.\w+)$|\.(measured|sampled)$/;
+/** An identifier that occurs more often is a key or a partition, and has no story to follow. */
+const MOST_MENTIONS = 60;
+const MOST_FIELDS = 4;
+
+export class Reports {
+  readonly #survey: Survey;
+  readonly #facts: RunFacts;
+  readonly #endpoints: ReadonlySet<string>;
+
+  constructor(survey: Survey, facts: RunFacts) {
+    this.#survey = survey;
+    this.#facts = facts;
+    this.#endpoints = new Set([...survey.header.nodes, ...survey.header.clients]);
+  }
+
+  stepOf(report: Report, weight: number, rest = "", kind: Candidate["kind"] = "event"): Candidate {
+    return { event: report.event, timeNs: report.timeNs, kind, text: this.#describe(report) + rest, weight };
+  }
+
+  /** `; first of 12`, if there are more of its name. */
+  firstOf({ name }: Report): string {
+    const count = this.#survey.emitted.get(name)?.length ?? 1;
+    return count > 1 ? `; first of ${formatCount(count)}` : "";
+  }
+
+  /** One occurrence of each event that is rare, starts with the faults, or is named in the title. The best comes first. */
+  notable(upTo: number): { readonly report: Report; readonly step: Candidate }[] {
+    const { emitted, faults, header, times } = this.#survey;
+    const topic = stemsOf(`${header.scenario} ${this.#facts.metric?.name ?? ""} ${this.#facts.subject.name}`);
+    const faultNs = [...faults.values()][0]?.start.time ?? Infinity;
+    const all = [...emitted].filter(([name, [first]]) => !NOT_NEWS.test(name) && first!.event <= upTo);
+    const most = Math.max(1, ...all.map(([, { length }]) => length));
+    const startNs = Math.min(...all.map(([, [first]]) => first!.timeNs)) + 0.02 * (times.at(-1) ?? 0);
+    const ranked = all.map(([name, reports]) => {
+      const afterFault = reports.find(({ timeNs, event }) => timeNs >= faultNs && event <= upTo);
+      const isRoutine = reports[0]!.timeNs < Math.min(startNs, faultNs);
+      const isRare = reports.length <= Math.max(3, most / 10);
+      const report = (isRare || !isRoutine ? afterFault : undefined) ?? reports[0]!;
+      const matches = [...stemsOf(name)].filter((stem) => topic.has(stem)).length;
+      const isReaction = report === afterFault && (isRare || reports[0] === afterFault);
+      const isNews = isReaction || (!isRoutine && isRare);
+      const base = isNews ? (matches > 0 ? WEIGHT.topic + 3 * matches : WEIGHT.context + 6) : WEIGHT.filler + matches;
+      const weight = base - Math.log2(reports.length) / 2 - (isNews ? 0 : 3);
+      const rest = report === reports[0] ? this.firstOf(report) : "";
+      return { report, step: this.stepOf(report, weight, rest) };
+    });
+    return ranked.sort((a, b) => b.step.weight - a.step.weight).slice(0, 4);
+  }
+
+  /** What happened earlier to the job, workflow or record that a report is about. */
+  historyOf(report: Report, weight: number): Candidate[] {
+    const fields = Object.entries(Object(report.data)).filter(([field, value]) => this.#isIdentifier(field, value));
+    const histories = fields.map(([field, value]) =>
+      this.#survey.reports.filter(({ data }) => typeof data === "object" && Object(data)[field] === value),
+    );
+    const history = histories.filter(({ length }) => length <= MOST_MENTIONS).sort((a, b) => b.length - a.length)[0];
+    const earlier = history?.filter((one) => one !== report && one.event <= report.event) ?? [];
+    return this.#rarestFirst(earlier).map((one, rank) => this.stepOf(one, weight - 4 * rank));
+  }
+
+  /** Earlier reports that mention an identifier from a failure's message, such as `order 1-0`. */
+  mentioning(message: string, upTo: number): Candidate[] {
+    const earlier = this.#survey.reports.filter(({ event, name }) => event <= upTo && !NOT_NEWS.test(name));
+    const histories = this.#identifiersIn(message).map((identifier) =>
+      earlier.filter(({ name, data }) =>
+        name === ""
+          ? (data as string).includes(identifier) && tokensOf(data as string).includes(identifier)
+          : Object.values(Object(data)).includes(identifier),
+      ),
+    );
+    const history = histories.find(({ length }) => length > 0 && length <= MOST_MENTIONS) ?? [];
+    return this.#rarestFirst(history).map((one, rank) => this.stepOf(one, WEIGHT.fault - 2 - 4 * rank));
+  }
+
+  /** The last log lines and statements before a failure. */
+  lastOutput(message: string, upTo: number): Candidate[] {
+    const { reports, statements, times } = this.#survey;
+    const lines = reports.filter(({ name, event }) => name === "" && event <= upTo).slice(-2);
+    const identifiers = this.#identifiersIn(message);
+    const rows = statements.before(times[upTo] ?? Infinity, 200).rows.filter(({ text }) => !BOILERPLATE.test(text));
+    const named = rows.filter(({ text }) => tokensOf(text).some((token) => identifiers.includes(token)));
+    return [
+      ...lines.map((line) => this.stepOf(line, this.#survey.header.protocol === "services" ? WEIGHT.context : 0)),
+      ...(named.length > 1 ? named : rows).slice(-5).map(({ event, timeNs, between, text }): Candidate => {
+        return { event, timeNs, kind: "event", text: `${between}: ${shortened(text)}`, weight: WEIGHT.effect + 5 };
+      }),
+    ].filter(({ weight }) => weight > 0);
+  }
+
+  #rarestFirst(reports: readonly Report[]): Report[] {
+    const count = ({ name }: Report): number => this.#survey.emitted.get(name)?.length ?? 0;
+    const news = reports.filter(({ name }) => !NOT_NEWS.test(name));
+    // Of several alike, the first and the last show the repetition.
+    const ends = news.filter((one) => {
+      const alike = news.filter(({ name }) => name === one.name);
+      return one.name === "" || one === alike[0] || one === alike.at(-1);
+    });
+    return ends.sort((a, b) => count(a) - count(b) || b.event - a.event).slice(0, 5);
+  }
+
+  #isIdentifier(field: string, value: unknown): boolean {
+    if (typeof value === "number") return field === "id";
+    return typeof value === "string" && /^\S*\d\S*$/.test(value) && !this.#endpoints.has(value);
+  }
+
+  /** Words with a digit that are no number, time, source line or node. */
+  #identifiersIn(message: string): string[] {
+    const isPlain = (token: string): boolean => /^[\d.,]+([mµun]?s|%)?$|\.[cm]?[jt]s:/.test(token);
+    return tokensOf(message).filter((token) => !isPlain(token) && this.#isIdentifier("", token));
+  }
+
+  #describe({ name, node, data }: Report): string {
+    const who = endpointName(node, this.#survey.header);
+    if (name === "") return `${who} logs “${shortened(data as string)}”`;
+    const phrase = failoverPhrase({ name, data });
+    const known = phrase === undefined ? describeServerEvent(who, name, data) : `${who} ${phrase}`;
+    if (known !== undefined) return known;
+    const { meanings, metrics } = this.#facts;
+    const meaning = Object.hasOwn(meanings, name) ? meanings[name] : undefined;
+    const timed = Object.values(metrics.declared ?? {}).filter((one) => one.event === name && one.unit === "duration");
+    const fields = Object.entries(Object(withReadableTimes(data))).map(([field, value]) => {
+      const isTime = typeof value === "number" && timed.some((metric) => metric.field === field);
+      return [field, isTime ? formatDuration(value) : formatValue(value, 32).replace(/^"(.*)"$/, "$1")] as const;
+    });
+    const { text, unused } = phraseOfMeaning(name, meaning, who, fields);
+    const details = unused.slice(0, MOST_FIELDS).map(([field, value]) => `${field} ${value}`);
+    return details.length === 0 ? text : `${text} (${details.join(", ")})`;
+  }
+}
+
+const BOILERPLATE = /^(begin|commit)\b[^(]*$/i;
+
+const tokensOf = (text: string): string[] => text.match(/[\p{L}\p{N}]+(?:[-_/.:][\p{L}\p{N}]+)*/gu) ?? [];
+
+const shortened = (text: string): string => (text.length > 130 ? `${text.slice(0, 80)} … ${text.slice(-45)}` : text);
+
+/** The first letters of each longer word, so that `snapshots` matches `snapshot.installed`. */
+function stemsOf(text: string): Set<string> {
+  const words = text.split(/[^\p{L}]+|(?=\p{Lu})/u).filter(({ length }) => length >= 4);
+  return new Set(words.map((word) => word.toLowerCase().slice(0, word.length > 5 ? 5 : 4).replace(/[se]$/, "")));
+}

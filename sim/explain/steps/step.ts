@@ -1,0 +1,75 @@
+/** A run in a few numbered steps, as `explain` prints them and the replay lists them. */
+import type { AlertGrades } from "../../metrics/alerts/grade.ts";
+import type { Course, MetricsConfig, MetricUnit } from "../../metrics/index.ts";
+import type { Outage } from "../../metrics/outages/outage.ts";
+import type { Words } from "../event.ts";
+
+export interface Step {
+  readonly event: number;
+  readonly timeNs: number;
+  readonly kind: "fault" | "event" | "harm" | "recovery";
+  /** One sentence, without a full stop. */
+  readonly text: string;
+}
+
+/** A possible step. Those of the highest weights are shown. */
+export interface Candidate extends Step {
+  readonly weight: number;
+}
+
+/** The weights that decide between kinds of steps. Within a kind, each further step weighs a little less. */
+export const WEIGHT = { subject: 100, cause: 90, fault: 80, topic: 70, effect: 60, context: 45, filler: 25 } as const;
+
+export interface Limit {
+  readonly comparison: string;
+  readonly value: number;
+  /** As the scenario has it: `< 100ms`. */
+  readonly text: string;
+}
+
+export interface MetricSubject {
+  readonly name: string;
+  readonly value: number;
+  readonly unit: MetricUnit;
+  readonly limit?: Limit | undefined;
+  /** The metric's course as the result has it, for a metric that the protocol declares. */
+  readonly course?: Course | undefined;
+}
+
+/** What the steps lead to. `check`: an expectation that is no metric, such as `converged` or a test's assertion. */
+export interface Subject {
+  readonly kind: "violation" | "level" | "check" | "metric" | "none";
+  readonly name: string;
+  readonly message: string;
+  readonly event?: number | undefined;
+  readonly isExpected: boolean;
+  /** The events that invoked the operations of its counterexample. */
+  readonly invocations?: readonly number[];
+}
+
+/** What is known about a run besides its events. The protocol's parts are empty if it is not available. */
+export interface RunFacts {
+  readonly subject: Subject;
+  /** The metric that failed, or else the one that the scenario is about. */
+  readonly metric: MetricSubject | undefined;
+  readonly outages: readonly Outage[];
+  readonly alerts: AlertGrades | undefined;
+  readonly words: Words;
+  /** What the protocol's events mean, by name. */
+  readonly meanings: { readonly [event: string]: string };
+  readonly metrics: Pick<MetricsConfig, "declared" | "refusals" | "hasPrograms" | "ownOperations">;
+}
+
+const MOST_STEPS = 7;
+
+/** The heaviest candidates in order of time. Fillers only complete a very short list. */
+export function chooseSteps(candidates: readonly Candidate[]): Candidate[] {
+  const chosen: Candidate[] = [];
+  for (const one of candidates.toSorted((a, b) => b.weight - a.weight)) {
+    if (chosen.length >= (one.weight > WEIGHT.filler ? MOST_STEPS : 4)) break;
+    const isRepeat = ({ event, kind, text }: Step): boolean =>
+      event === one.event && (text === one.text || kind === one.kind || one.kind === "event");
+    if (!chosen.some(isRepeat)) chosen.push(one);
+  }
+  return chosen.sort((a, b) => a.timeNs - b.timeNs || a.event - b.event || a.weight - b.weight);
+}

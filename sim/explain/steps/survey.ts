@@ -1,0 +1,113 @@
+/** One pass over a run, which collects what its steps are chosen from. */
+import { TraceEvent, VERSION, type Annotation, type TraceHeader, type TraceSink } from "../../trace/event.ts";
+import { Influence } from "../influence.ts";
+import { Story } from "../story.ts";
+import { Statements } from "../wire/statements.ts";
+import { Restarts } from "./restarts.ts";
+import type { RunFacts } from "./step.ts";
+
+/** Something that a node reported: a protocol event, or a line of its log. */
+export interface Report {
+  readonly event: number;
+  readonly timeNs: number;
+  readonly node: number;
+  /** Empty for a log line, whose text is `data`. */
+  readonly name: string;
+  readonly data: unknown;
+}
+
+export interface FaultOccurrence {
+  readonly start: TraceEvent;
+  end?: TraceEvent;
+}
+
+const MOST_MOMENTS = 2_000;
+
+export class Survey implements TraceSink {
+  readonly header: TraceHeader;
+  /** By event. */
+  readonly times: number[] = [];
+  readonly reports: Report[] = [];
+  /** By name, in order of time. */
+  readonly emitted = new Map<string, Report[]>();
+  /** By number. Faults without an effect are left out. */
+  readonly faults = new Map<number, FaultOccurrence>();
+  /** By operation: the event that completed it. */
+  readonly completions = new Map<number, number>();
+  /** Disk errors and damage. */
+  readonly diskEvents: number[] = [];
+  readonly story: Story;
+  readonly influence: Influence;
+  readonly statements: Statements;
+  readonly restarts = new Restarts();
+  readonly #observers: readonly ((event: TraceEvent) => void)[];
+
+  constructor(header: TraceHeader, { metrics }: RunFacts) {
+    this.header = header;
+    this.story = new Story({ names: header, atMost: MOST_MOMENTS, outages: [] });
+    this.influence = new Influence(header);
+    this.statements = new Statements(header);
+    const observers = new Set(Object.values(metrics.declared ?? {}).flatMap(({ derivedBy }) => derivedBy ?? []));
+    this.#observers = [...observers].map(({ begin, onEvent, onCrash }) => {
+      const memory = begin();
+      return ({ kind, name, data, id, time, node }) => {
+        const emit = (derived: string, fields?: unknown): void =>
+          this.#report({ event: id, timeNs: time, node, name: derived, data: fields });
+        const at = { timeNs: time, source: node, emit };
+        if (kind === "crash") onCrash?.(memory, at);
+        else if (Object.hasOwn(onEvent, name)) onEvent[name]?.(memory, data, at);
+      };
+    });
+  }
+
+  event(event: TraceEvent): void {
+    const { id, kind, time, node, name, data } = event;
+    this.times.push(time);
+    this.story.event(event);
+    this.influence.event(event);
+    this.restarts.event(event);
+    if (this.header.protocol === "services") this.statements.event(event);
+    if (kind === "emit") this.#report({ event: id, timeNs: time, node, name, data });
+    if (kind === "emit" || kind === "crash") this.#observe(event);
+    else if (kind === "ok" || kind === "fail" || kind === "info") this.completions.set(event.operation, id);
+    else if (kind === "damage" || kind === "diskError") this.diskEvents.push(id);
+    else if (kind === "fault" && Object(data).did !== false) this.faults.set(event.fault, { start: copyOf(event) });
+    else if (kind === "faultEnd" && this.faults.has(event.fault)) this.faults.get(event.fault)!.end = copyOf(event);
+  }
+
+  annotation(annotation: Annotation): void {
+    this.story.annotation(annotation);
+    if (annotation.type === "change") this.restarts.change(annotation);
+    if (annotation.type !== "log" || annotation.level === VERSION) return;
+    const { event, node, text } = annotation;
+    this.reports.push({ event, timeNs: this.times.at(-1) ?? 0, node, name: "", data: text });
+  }
+
+  /** The last event at or before a time. */
+  eventAt(timeNs: number): number {
+    let low = 0;
+    for (let high = this.times.length; low < high; ) {
+      const middle = (low + high) >> 1;
+      if (this.times[middle]! <= timeNs) low = middle + 1;
+      else high = middle;
+    }
+    return Math.max(0, low - 1);
+  }
+
+  #observe(event: TraceEvent): void {
+    try {
+      for (const observe of this.#observers) observe(event);
+    } catch {
+      // The run's report warns of an observer that throws.
+    }
+  }
+
+  #report(report: Report): void {
+    this.reports.push(report);
+    const alike = this.emitted.get(report.name);
+    if (alike === undefined) this.emitted.set(report.name, [report]);
+    else alike.push(report);
+  }
+}
+
+const copyOf = (event: TraceEvent): TraceEvent => Object.assign(new TraceEvent(), event);

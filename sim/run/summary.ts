@@ -1,0 +1,139 @@
+/** What a finished run is about, and the steps that show it. `explain` and the replay both take them from here. */
+import { formatDuration, listOf } from "../explain/index.ts";
+import { stepsOf, type Limit, type MetricSubject, type RunFacts, type Subject, type Summary } from "../explain/steps/index.ts";
+import { outagesOf } from "../explain/wait.ts";
+import { formatMeasured, metricInfo, type MetricUnit } from "../metrics/index.ts";
+import { seriesName } from "../metrics/labels.ts";
+import { lengthOf } from "../metrics/outages/outage.ts";
+import type { AnyProtocol } from "../protocol.ts";
+import { isProgram, ownOperationsOf } from "../runtime/program.ts";
+import { isLevel } from "../scenario/format/index.ts";
+import type { ExpectationResult, RunResult } from "../scenario/outcome/result.ts";
+import { parseDuration, parseNumber, parseRatio, parseSize } from "../scenario/values/quantities.ts";
+import type { Trace } from "../trace/decode.ts";
+
+export interface SummaryOptions {
+  /** Undefined if it cannot be loaded. Its events then appear by their names. */
+  readonly protocol: AnyProtocol | undefined;
+  /** The events that invoked the operations of a violated level's counterexample. */
+  counterexample(level: string): readonly number[];
+  /** A longer run is not read, and its only step is its failure. */
+  readonly mostEvents?: number;
+}
+
+export function summaryOf(trace: Trace, result: RunResult, options: SummaryOptions): Summary {
+  const { protocol, counterexample, mostEvents = Infinity } = options;
+  const { subject, expectation } = subjectOf(result);
+  const about = subject.kind === "none" ? result.expectations.find(({ name }) => metricOf(name, result)) : expectation;
+  const metric = about && metricOf(about.name, result, about.detail);
+  const heading = {
+    headline: headlineOf(subject, metric, result),
+    verdict: subject.kind !== "none" ? (subject.isExpected ? "harm" : "fail") : result.verdict === "pass" ? "pass" : "unknown",
+    kind: subject.kind,
+    definitions: definitionsOf(subject, result, protocol),
+  } as const;
+  if (trace.footer.events > mostEvents) {
+    const { event, message: text } = subject;
+    const timeNs = result.violations[0]?.atNs ?? expectation?.atNs ?? 0;
+    const steps = event === undefined ? [] : [{ event, timeNs, kind: "harm", text } as const];
+    return { ...heading, steps, focus: steps.length - 1, course: undefined };
+  }
+  const facts: RunFacts = {
+    subject: subject.kind === "level" ? { ...subject, invocations: counterexample(subject.name) } : subject,
+    metric,
+    outages: outagesOf(trace),
+    alerts: result.alerts,
+    words: protocol?.words ?? {},
+    meanings: protocol?.events ?? {},
+    metrics:
+      protocol === undefined
+        ? {}
+        : {
+            declared: protocol.metrics,
+            refusals: protocol.refusals,
+            hasPrograms: isProgram(protocol.client),
+            ownOperations: ownOperationsOf(protocol),
+          },
+  };
+  return { ...heading, ...stepsOf(trace, facts, result.virtualTimeNs) };
+}
+
+/** A failure comes before harm that the scenario expects, and a violation before a metric. */
+function subjectOf(result: RunResult): { readonly subject: Subject; readonly expectation?: ExpectationResult } {
+  const { expectations, violations } = result;
+  const failed = expectations.filter(({ verdict }) => verdict === "fail");
+  const invariants = expectations.find(({ name }) => name === "invariants");
+  const [violation] = violations;
+  if (violation !== undefined && (invariants?.verdict === "fail" || failed.length === 0)) {
+    const { invariant: name, message, event } = violation;
+    return { subject: { kind: "violation", name, message, event, isExpected: invariants?.verdict !== "fail" } };
+  }
+  const shown = expectations.filter(({ verdict, harm, event }) => verdict === "pass" && (harm || event !== undefined));
+  const candidates = failed.length > 0 ? failed : shown;
+  const expectation = candidates.find(({ event }) => event !== undefined) ?? candidates[0];
+  if (expectation === undefined) return { subject: { kind: "none", name: "", message: "", isExpected: false } };
+  const { name, detail, event, verdict } = expectation;
+  const kind = metricOf(name, result) ? "metric" : isLevel(name) && event !== undefined ? "level" : "check";
+  const message = detail
+    .replace(/^(?:Violated, as expected|As expected, it does not hold): /, "")
+    .replace(/^Measured /, `${name} is `);
+  return { subject: { kind, name, message, event, isExpected: verdict === "pass" }, expectation };
+}
+
+function metricOf(name: string, { metrics, courses = {}, series = [] }: RunResult, detail = ""): MetricSubject | undefined {
+  const key = [name, `${name}Ns`].find((one) => Object.hasOwn(metrics, one));
+  const value = key === undefined ? null : (metrics[key] ?? null);
+  if (value === null) return undefined;
+  const family = name.replace(/\.\w+$/, "");
+  const course = Object.hasOwn(courses, family)
+    ? courses[family]
+    : series.find(({ metric, labels }) => seriesName(metric, Object.values(labels)) === family);
+  const unit = metricInfo(name)?.unit ?? (key === name ? "number" : "duration");
+  return { name, value, unit, course, limit: limitIn(detail, unit) };
+}
+
+const PARSERS = { duration: parseDuration, ratio: parseRatio, bytes: parseSize } as const;
+
+/** The result has the limit only in its sentence, and a trace's scenario cannot always be parsed. */
+function limitIn(detail: string, unit: MetricUnit): Limit | undefined {
+  const [, text, comparison, quantity] = /expected (([<>=!]=?) ?(.+?))(?:\)|\.(?: |$))/.exec(detail) ?? [];
+  if (text === undefined || comparison === undefined || quantity === undefined) return undefined;
+  const parse = unit in PARSERS ? PARSERS[unit as keyof typeof PARSERS] : parseNumber;
+  try {
+    return { comparison, text, value: Number(quantity) === 0 ? 0 : parse(quantity) };
+  } catch {
+    return undefined;
+  }
+}
+
+function headlineOf({ kind, name, message, isExpected }: Subject, metric: MetricSubject | undefined, result: RunResult): string {
+  const asExpected = isExpected ? ", as the scenario expects" : "";
+  if (kind === "violation") return `The invariant “${name}” is violated${asExpected}`;
+  if (kind === "level") return `The consistency level ${name} is violated${asExpected}`;
+  if (kind === "check")
+    return message.startsWith("A violation was expected")
+      ? `The expected violation of ${name} did not occur`
+      : `The expectation “${name}” fails${asExpected}`;
+  if (kind === "metric" && metric !== undefined) {
+    const measured = `${name} is ${/ is (.+?)(?:, but| \()/.exec(message)?.[1] ?? formatMeasured(name, metric.value)}`;
+    if (metric.limit === undefined) return measured;
+    return `${measured}, ${isExpected ? `as the scenario expects (${metric.limit.text})` : `but must be ${metric.limit.text}`}`;
+  }
+  const undecided = result.expectations.filter(({ verdict }) => verdict === "unknown").map((one) => one.name);
+  if (undecided.length > 0) return `Nothing failed, but ${listOf(undecided)} could not be decided`;
+  if (result.verdict !== "pass") return "No expectation failed in this run";
+  const longestNs = Math.max(0, ...(result.outages ?? []).map(lengthOf));
+  if (longestNs > 0) return `Every expectation holds; the longest outage lasts ${formatDuration(longestNs)}`;
+  const isServed = result.outages !== undefined && result.faults.length > 0 && (result.metrics["availability"] ?? 0) > 0;
+  return `Every expectation holds${isServed ? ", and the faults cause no outage" : ""}`;
+}
+
+function definitionsOf({ kind, name }: Subject, { mutant }: RunResult, protocol: AnyProtocol | undefined): Summary["definitions"] {
+  const meaning =
+    kind === "metric" ? metricInfo(name)?.summary : protocol?.invariants?.find((one) => one.name === name)?.summary;
+  const bug = mutant === undefined ? undefined : protocol?.mutants?.[mutant]?.summary;
+  return [
+    ...(meaning ? [{ term: name, text: meaning.replace(/(?<=\.) \p{Lu}.*/su, "") }] : []),
+    ...(bug ? [{ term: `Injected bug ${mutant}`, text: bug }] : []),
+  ];
+}
