@@ -14,6 +14,7 @@ import "./style/start.css";
 import "./style/drawing.css";
 import "./history/history.css";
 import "./style/seen.css";
+import "./style/summary.css";
 import "./history/page.css";
 import { countOf } from "../sim/explain/units.ts";
 import type { TraceHeader } from "../sim/trace/event.ts";

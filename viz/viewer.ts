@@ -17,7 +17,9 @@ import { clusterPanel } from "./panels/cluster.ts";
 import { headerPanel, type PageActions } from "./panels/header.ts";
 import { inspectorPanel } from "./panels/inspector.ts";
 import { ProbabilityPanel } from "./panels/probability.ts";
+import { sequencePanel } from "./panels/sequence.ts";
 import { statePanel } from "./panels/state.ts";
+import { summaryPanel } from "./panels/summary.ts";
 import { timelinePanel } from "./panels/timeline/timeline.ts";
 import { transcriptPanel } from "./panels/transcript.ts";
 import { transportPanel } from "./panels/transport.ts";
@@ -94,19 +96,21 @@ export class Viewer implements View {
     });
     // The worker reads the opening moment while the panels are built.
     this.#askWorker(0);
-    const [header, cluster, state, transport, timeline, clients, inspector, transcript] = [headerPanel(this, actions, scenarios), clusterPanel(this), statePanel(this), transportPanel(this, actions), timelinePanel(this), clientsPanel(this), inspectorPanel(this), transcriptPanel(this)];
+    const [summary, sequence] = [summaryPanel(this), sequencePanel(this, () => this.#toggleSequence())];
+    const [header, cluster, state, transport, timeline, clients, inspector, transcript] = [headerPanel(this, actions, scenarios), clusterPanel(this), statePanel(this), transportPanel(this, actions), timelinePanel(this, sequence && (() => this.#toggleSequence())), clientsPanel(this), inspectorPanel(this), transcriptPanel(this)];
     const probability = new ProbabilityPanel(this, actions.workshop);
     // The timeline first: a canvas that sets a font makes the browser settle the styles that are changed so far.
-    this.#panels = [timeline, clients, header, cluster, transport, probability];
+    this.#panels = [timeline, clients, header, cluster, transport, probability, ...[summary, sequence].filter((panel) => panel !== undefined)];
     this.#onWindow = [timeline, clients];
     this.#texts = [state, inspector, transcript];
     this.element = h("div", { class: "viewer" }, header.element,
-      h("main", { class: "desk" },
+      h("main", { class: sequence === undefined ? "desk" : "desk shows-sequence" },
+        sequence?.element,
         h("div", { class: "stage" }, cluster.element, state.element),
         transport.element,
         timeline.element,
         clients.element,
-        h("aside", { class: "side", "aria-label": "Details" }, inspector.element, probability.element, transcript.element),
+        h("aside", { class: "side", "aria-label": "Details" }, summary?.element, inspector.element, probability.element, transcript.element),
       ),
     );
     this.#observer = new ResizeObserver(() => this.#resize());
@@ -140,6 +144,11 @@ export class Viewer implements View {
   effects(): readonly number[] {
     const { details, session } = this;
     return details?.event.id === session.event ? details.effects.map(({ event }) => event) : [];
+  }
+
+  #toggleSequence(): void {
+    this.element.querySelector(".desk")?.classList.toggle("shows-sequence");
+    this.#resize();
   }
 
   #close(): void {

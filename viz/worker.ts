@@ -19,6 +19,8 @@ import { troublesUnderCuts } from "./workerMissed.ts";
 import { outcomeOfTrace } from "./workerOutcome.ts";
 import { overviewsOf } from "./workerOverviews.ts";
 import { complaintOf, meaningsOf, traceOf, wordsOf } from "./workerRun.ts";
+import { sequenceOf } from "./workerSequence.ts";
+import { runSummary } from "./workerSummary.ts";
 import { doTask } from "./workerTasks.ts";
 
 const PROGRESS_MS = 200;
@@ -70,7 +72,9 @@ async function open(file: TraceFile): Promise<RunData> {
   const pages = Math.ceil(index.count / PAGE);
   const rows = pages > SHORT ? [] : Array.from({ length: pages }, (_, page) => desk.rows(page));
   const outcome = story.result && outcomeOfTrace(trace.header, story.result);
-  return { ...data, rows, overviews: overviewsOf(trace, desk, { ...data, story }), story: { ...story, outcome, troubles: index.count > MANY ? story.troubles : troublesUnderCuts(trace, desk, story) } };
+  const summary = story.result && story.complete ? runSummary(trace, story.result, file instanceof Blob) : undefined;
+  const sequence = summary && sequenceOf(trace, summary, words);
+  return { ...data, rows, overviews: overviewsOf(trace, desk, { ...data, story }), story: { ...story, outcome, summary, sequence, troubles: index.count > MANY ? story.troubles : troublesUnderCuts(trace, desk, story) } };
 }
 
 async function begin(ask: Extract<Ask, { type: "open" | "run" }>): Promise<void> {

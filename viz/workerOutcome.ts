@@ -83,12 +83,13 @@ function declareUnits({ courses = {} }: RunResult): void {
     declareMetrics({ [name]: { event: name, field: "value", unit: unit === "money" ? "number" : unit, summary: "" } });
 }
 
-const mappingOf = (value: unknown): Mapping => (typeof value === "object" && value !== null ? (value as Mapping) : {});
+export const mappingOf = (value: unknown): Mapping =>
+  typeof value === "object" && value !== null ? (value as Mapping) : {};
 const textOf = (value: unknown): string => (typeof value === "string" ? value : "");
 const settingsOf = (value: unknown): Override[] =>
   Object.entries(mappingOf(value)).map(([path, setting]) => ({ path, value: flowText(setting) }));
 
-function plainData(source: string): unknown {
+export function plainData(source: string): unknown {
   try {
     return parse(source, { logLevel: "error" });
   } catch {

@@ -33,6 +33,8 @@ export function refusalsOf(protocol: string): AnyProtocol["refusals"] {
 
 export const isKnown = (protocol: string): boolean => Object.hasOwn(known, protocol);
 
+export const protocolOf = (name: string): AnyProtocol | undefined => (isKnown(name) ? known[name] : undefined);
+
 /** Reads a scenario that names one of the known protocols. */
 export function scenarioFrom(source: string, { name, seed, overrides }: { readonly name: string; readonly seed: number | undefined; readonly overrides?: readonly Override[] }): Scenario {
   return parseScenario(source, { file: `${name}.yaml`, protocols: (protocol) => known[protocol], protocolNames: Object.keys(known), bundled: Object.values(protocols), seed, overrides });

@@ -12,7 +12,7 @@ export function phraseOfMeaning(
   who: string,
   fields: readonly Field[],
 ): { readonly text: string; readonly unused: readonly Field[] } {
-  if (meaning === undefined) return { text: `${who} emits ${name}`, unused: fields };
+  if (meaning === undefined) return { text: `${who}: ${name.replace(/[./]/g, " ")}`, unused: fields };
   const [, first = "", notes = ""] = /^(.*?)(?:\.(\s.*)?)?$/s.exec(meaning) ?? [];
   const used = new Set<string>();
   const sentence = first.replace(/`(\w+)`/g, (_, field: string) => {

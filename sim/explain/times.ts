@@ -1,5 +1,5 @@
 /** Points in time for people: rounded, unless two different times would then look equal. */
-import { formatTime } from "./units.ts";
+import { formatDuration, formatTime } from "./units.ts";
 
 const NS_PER_MS = 1_000_000;
 const NS_PER_S = 1_000_000_000;
@@ -36,6 +36,11 @@ export function formatTimeColumn(times: readonly number[]): string[] {
   const widest = (side: number): number => Math.max(...parts.map((part) => part[side]?.length ?? 0));
   const [left, right] = [widest(0), widest(1)];
   return parts.map(([whole = "", fraction = ""]) => `${whole.padStart(left)}.${fraction.padEnd(right)}`);
+}
+
+/** Times for a list of steps. Days into a run, a duration reads better than a count of seconds. */
+export function formatStepTimes(times: readonly number[]): string[] {
+  return times.map((ns) => (ns >= 1_000 * NS_PER_S ? formatDuration(ns) : formatInstant(ns)));
 }
 
 /** Seconds with at least three decimals, and no digit lost. */

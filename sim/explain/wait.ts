@@ -62,7 +62,7 @@ export class Waits implements TraceSink {
 }
 
 /** Reads the whole trace if it has not recorded them. */
-export function outagesOf(trace: Trace): readonly Outage[] {
+export function outagesOf(trace: Pick<Trace, "footer" | "header" | "forEach">): readonly Outage[] {
   const recorded = recordedOutages(trace);
   if (recorded !== undefined) return recorded;
   const waits = new Waits({ names: trace.header });

@@ -1,6 +1,13 @@
 /** What a finished run is about, and the steps that show it. `explain` and the replay both take them from here. */
-import { formatDuration, listOf } from "../explain/index.ts";
-import { stepsOf, type Limit, type MetricSubject, type RunFacts, type Subject, type Summary } from "../explain/steps/index.ts";
+import { countOf, formatDuration, formatRatio, listOf } from "../explain/index.ts";
+import {
+  stepsOf,
+  type Limit,
+  type MetricSubject,
+  type RunFacts,
+  type Subject,
+  type Summary,
+} from "../explain/steps/index.ts";
 import { outagesOf } from "../explain/wait.ts";
 import { formatMeasured, metricInfo, type MetricUnit } from "../metrics/index.ts";
 import { seriesName } from "../metrics/labels.ts";
@@ -10,7 +17,7 @@ import { isProgram, ownOperationsOf } from "../runtime/program.ts";
 import { isLevel } from "../scenario/format/index.ts";
 import type { ExpectationResult, RunResult } from "../scenario/outcome/result.ts";
 import { parseDuration, parseNumber, parseRatio, parseSize } from "../scenario/values/quantities.ts";
-import type { Trace } from "../trace/decode.ts";
+import type { Searchable } from "../trace/lookup.ts";
 
 export interface SummaryOptions {
   /** Undefined if it cannot be loaded. Its events then appear by their names. */
@@ -21,14 +28,16 @@ export interface SummaryOptions {
   readonly mostEvents?: number;
 }
 
-export function summaryOf(trace: Trace, result: RunResult, options: SummaryOptions): Summary {
+export function summaryOf(trace: Searchable, result: RunResult, options: SummaryOptions): Summary {
   const { protocol, counterexample, mostEvents = Infinity } = options;
   const { subject, expectation } = subjectOf(result);
   const about = subject.kind === "none" ? result.expectations.find(({ name }) => metricOf(name, result)) : expectation;
-  const metric = about && metricOf(about.name, result, about.detail);
+  const measured = about && metricOf(about.name, result, about.detail);
+  const metric = measured && { ...measured, isHarmHigh: isHarmHigh(measured, about) };
   const heading = {
     headline: headlineOf(subject, metric, result),
-    verdict: subject.kind !== "none" ? (subject.isExpected ? "harm" : "fail") : result.verdict === "pass" ? "pass" : "unknown",
+    verdict:
+      subject.kind !== "none" ? (subject.isExpected ? "harm" : "fail") : result.verdict === "pass" ? "pass" : "unknown",
     kind: subject.kind,
     definitions: definitionsOf(subject, result, protocol),
   } as const;
@@ -41,6 +50,7 @@ export function summaryOf(trace: Trace, result: RunResult, options: SummaryOptio
   const facts: RunFacts = {
     subject: subject.kind === "level" ? { ...subject, invocations: counterexample(subject.name) } : subject,
     metric,
+    ending: endingOf(subject, result),
     outages: outagesOf(trace),
     alerts: result.alerts,
     words: protocol?.words ?? {},
@@ -65,8 +75,8 @@ function subjectOf(result: RunResult): { readonly subject: Subject; readonly exp
   const invariants = expectations.find(({ name }) => name === "invariants");
   const [violation] = violations;
   if (violation !== undefined && (invariants?.verdict === "fail" || failed.length === 0)) {
-    const { invariant: name, message, event } = violation;
-    return { subject: { kind: "violation", name, message, event, isExpected: invariants?.verdict !== "fail" } };
+    const { invariant: name, message, event, nodes } = violation;
+    return { subject: { kind: "violation", name, message, event, nodes, isExpected: invariants?.verdict !== "fail" } };
   }
   const shown = expectations.filter(({ verdict, harm, event }) => verdict === "pass" && (harm || event !== undefined));
   const candidates = failed.length > 0 ? failed : shown;
@@ -80,7 +90,11 @@ function subjectOf(result: RunResult): { readonly subject: Subject; readonly exp
   return { subject: { kind, name, message, event, isExpected: verdict === "pass" }, expectation };
 }
 
-function metricOf(name: string, { metrics, courses = {}, series = [] }: RunResult, detail = ""): MetricSubject | undefined {
+function metricOf(
+  name: string,
+  { metrics, courses = {}, series = [] }: RunResult,
+  detail = "",
+): MetricSubject | undefined {
   const key = [name, `${name}Ns`].find((one) => Object.hasOwn(metrics, one));
   const value = key === undefined ? null : (metrics[key] ?? null);
   if (value === null) return undefined;
@@ -90,6 +104,32 @@ function metricOf(name: string, { metrics, courses = {}, series = [] }: RunResul
     : series.find(({ metric, labels }) => seriesName(metric, Object.values(labels)) === family);
   const unit = metricInfo(name)?.unit ?? (key === name ? "number" : "duration");
   return { name, value, unit, course, limit: limitIn(detail, unit) };
+}
+
+/** An expectation that demands harm names the bad side, and any other the good side. */
+function isHarmHigh({ name, limit }: MetricSubject, { harm, verdict }: ExpectationResult): boolean | undefined {
+  const { isHarmful, isWelcome } = metricInfo(name) ?? {};
+  if (harm === true) return isWelcome !== true;
+  if (limit?.comparison.startsWith("<")) return true;
+  if (limit?.comparison.startsWith(">")) return verdict === "fail" || isWelcome ? false : undefined;
+  return isWelcome ? false : isHarmful || verdict === "fail" ? true : undefined;
+}
+
+/** For a run that passes: how clients fared, and what the last check found. Otherwise the verdict's own sentence. */
+function endingOf({ kind, message }: Subject, result: RunResult): string {
+  const { expectations, metrics } = result;
+  const phrase = (text: string): string =>
+    text.replace(/^\p{Lu}(?=\p{Ll}+ )/u, (letter) => letter.toLowerCase()).replace(/( \(expected .*|\.)$/, "");
+  if (kind === "metric" || kind === "check") return phrase(message);
+  const held = expectations.filter(({ verdict, event }) => verdict === "pass" && event === undefined);
+  const last =
+    held.find(({ name }) => /^(converged|eventual|check)$/.test(name)) ??
+    held.find(({ name }) => name !== "availability" && metricOf(name, result));
+  const [availability, invoked] = [metrics["availability"] ?? null, metrics["operations.invoked"] ?? 0];
+  return [
+    ...(availability === null ? [] : [`${formatRatio(availability)} of ${countOf(invoked, "operation")} completed`]),
+    ...(last === undefined ? [] : [phrase(last.detail.replace(/^Measured /, `${last.name} is `))]),
+  ].join("; ");
 }
 
 const PARSERS = { duration: parseDuration, ratio: parseRatio, bytes: parseSize } as const;
@@ -106,7 +146,11 @@ function limitIn(detail: string, unit: MetricUnit): Limit | undefined {
   }
 }
 
-function headlineOf({ kind, name, message, isExpected }: Subject, metric: MetricSubject | undefined, result: RunResult): string {
+function headlineOf(
+  { kind, name, message, isExpected }: Subject,
+  metric: MetricSubject | undefined,
+  result: RunResult,
+): string {
   const asExpected = isExpected ? ", as the scenario expects" : "";
   if (kind === "violation") return `The invariant “${name}” is violated${asExpected}`;
   if (kind === "level") return `The consistency level ${name} is violated${asExpected}`;
@@ -124,11 +168,14 @@ function headlineOf({ kind, name, message, isExpected }: Subject, metric: Metric
   if (result.verdict !== "pass") return "No expectation failed in this run";
   const longestNs = Math.max(0, ...(result.outages ?? []).map(lengthOf));
   if (longestNs > 0) return `Every expectation holds; the longest outage lasts ${formatDuration(longestNs)}`;
-  const isServed = result.outages !== undefined && result.faults.length > 0 && (result.metrics["availability"] ?? 0) > 0;
-  return `Every expectation holds${isServed ? ", and the faults cause no outage" : ""}`;
+  return "Every expectation holds";
 }
 
-function definitionsOf({ kind, name }: Subject, { mutant }: RunResult, protocol: AnyProtocol | undefined): Summary["definitions"] {
+function definitionsOf(
+  { kind, name }: Subject,
+  { mutant }: RunResult,
+  protocol: AnyProtocol | undefined,
+): Summary["definitions"] {
   const meaning =
     kind === "metric" ? metricInfo(name)?.summary : protocol?.invariants?.find((one) => one.name === name)?.summary;
   const bug = mutant === undefined ? undefined : protocol?.mutants?.[mutant]?.summary;

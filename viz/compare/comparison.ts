@@ -105,6 +105,7 @@ export class Comparison {
     const [a, b] = this.#sides;
     document.title = `${a.run.story.header.scenario} and ${b.run.story.header.scenario} · Splitbrain`;
     this.#toParting();
+    this.#toFailure();
     this.#followAddress();
     this.#observer.observe(this.element);
     this.#resize();
@@ -165,6 +166,17 @@ export class Comparison {
     const half = AROUND * run.story.typicalFlightNs;
     this.#go(this.#merged.from);
     session.setWindow(parting.timeNs - half * 0.6, parting.timeNs + half * 1.4);
+  }
+
+  /** A change is made to see what becomes of a failure, so both runs open there if they have diverged by then. */
+  #toFailure(): void {
+    const failing = this.#sides.find(({ run }) => run.story.summary !== undefined && run.story.summary.kind !== "none");
+    const { steps = [], focus = -1 } = failing?.run.story.summary ?? {};
+    const failure = steps[focus];
+    if (failing === undefined || failure === undefined || failure.timeNs < (this.#compared.parting?.timeNs ?? 0))
+      return;
+    failing.session.showOpening();
+    this.#lead.session.setWindow(...failing.session.window);
   }
 
   get #row(): number {

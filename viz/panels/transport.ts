@@ -14,7 +14,7 @@ const jumps: readonly { readonly what: Jump; readonly title: string; readonly no
 
 export function transportPanel(view: View, actions: WhatIfActions): Panel {
   const { session, run } = view;
-  const show = (target: number): void => pauseAt(view, target);
+  const show = (target: number): void => session.showEvent(target);
   const play = iconButton("play", "Play", "space", () => session.togglePlaying());
   play.classList.add("play");
   const clock = { seconds: h("span", { class: "clock-seconds" }), millis: h("span"), micros: h("span", { class: "clock-micros" }) };
@@ -60,12 +60,6 @@ export function transportPanel(view: View, actions: WhatIfActions): Panel {
       updateSentence(sentence, view);
     },
   };
-}
-
-function pauseAt({ session }: View, event: number): void {
-  session.playing = false;
-  session.goTo(event);
-  session.keepInView();
 }
 
 function stepGroup({ session, run }: View, play: HTMLElement, show: (event: number) => void): HTMLElement {

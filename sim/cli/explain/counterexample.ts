@@ -12,7 +12,10 @@ const MOST_APPLICATIONS = 3;
 const DELTAS = new Set(["increment", "decrement"]);
 
 /** Their invocations, the one that cannot be explained last. */
-export function counterexampleOf(trouble: Trouble, { scenario, events, header }: Evidence): TraceEvent[] {
+export function counterexampleOf(
+  trouble: Pick<Trouble, "kind" | "name">,
+  { scenario, events, header }: Evidence,
+): TraceEvent[] {
   if (trouble.kind !== "level" || typeof scenario === "string") return [];
   const { model } = scenario.scenario;
   const history = new HistoryLog(header.nodes.length, header.clients);

@@ -1,5 +1,6 @@
 /** A post-mortem as text for the terminal, as Markdown and as a page. */
 import { countOf, formatTimeColumn } from "../../explain/index.ts";
+import { formatStepTimes } from "../../explain/times.ts";
 import { withPolicy } from "../../../viz/policy.node.ts";
 import { shellQuoted } from "../program.ts";
 import { fitRows, paragraph, wrap, type Paint } from "../output/terminal.ts";
@@ -97,7 +98,14 @@ function statementSection({ rows, total }: PostMortem["statements"] = { rows: []
   };
 }
 
+function stepSection(steps: PostMortem["steps"]): Section {
+  const times = formatStepTimes(steps.map(({ timeNs }) => timeNs));
+  const rows = steps.map(({ text }, at) => [`${at + 1}.`, times[at] as string, text]);
+  return { heading: "What happened", columns: ["Step", "Time", "Description"], rows };
+}
+
 function sectionsOf({
+  steps,
   impact,
   timeline,
   alerts,
@@ -110,6 +118,7 @@ function sectionsOf({
   trouble,
 }: PostMortem): Section[] {
   return [
+    stepSection(steps),
     { heading: "Impact", columns: ["Measure", "Value"], rows: impact.map(({ what, value }) => [what, value]) },
     timelineSection(timeline),
     alertSection(alerts),

@@ -3,11 +3,14 @@ import type { Trouble } from "../../campaign/hunt/trouble.ts";
 import { decidedIn, type Chance } from "../../explain/chances.ts";
 import { countOf, formatCount, formatInstant, listOf } from "../../explain/index.ts";
 import { turnsBefore } from "../../explain/reading.ts";
+import type { Step } from "../../explain/steps/index.ts";
 import type { Told } from "../../explain/way.ts";
+import { summaryOf } from "../../run/summary.ts";
 import type { FaultResult, RunResult } from "../../scenario/outcome/result.ts";
 import { alertRows, alertSummary, mostImportant, sloRows } from "../run/alerts.ts";
 import { clientRows } from "../run/figures.ts";
 import { blameFor, type Blame } from "./blame.ts";
+import { counterexampleOf } from "./counterexample.ts";
 import { firstCrossing } from "./crossing.ts";
 import type { Evidence } from "./evidence.ts";
 import type { Remedy } from "./confirm.ts";
@@ -27,6 +30,8 @@ export interface PostMortem {
   readonly trouble: Trouble | null;
   /** Three sentences. */
   readonly summary: readonly string[];
+  /** The few events that show what happened. The replay lists the same ones. */
+  readonly steps: readonly Step[];
   readonly impact: readonly { readonly what: string; readonly value: string }[];
   readonly timeline: readonly Phase[];
   /** For a scenario with `alerts`: how they did. */
@@ -75,6 +80,7 @@ export async function postMortemOf(
       scheduleSentence(evidence) ?? howItCame(trouble, struck, blame),
       whatHelps(trouble, tried, note),
     ],
+    steps: numberedSteps(evidence),
     impact: impactOf(result),
     timeline: await phasesOf(evidence, symptom, struck, rerun),
     alerts: result.alerts && { summary: alertSummary(result.alerts), rows: mostImportant(alertRows(result)) },
@@ -86,6 +92,14 @@ export async function postMortemOf(
     decided: trouble && decidedIn(chances, turnsBefore(trouble, evidence)),
     trace,
   };
+}
+
+function numberedSteps(evidence: Evidence): readonly Step[] {
+  const { events, result, scenario } = evidence;
+  return summaryOf(events.trace, result, {
+    protocol: typeof scenario === "string" ? undefined : scenario.scenario.protocol,
+    counterexample: (name) => counterexampleOf({ kind: "level", name }, evidence).map(({ id }) => id),
+  }).steps;
 }
 
 /** A violation's path keeps its other steps. Any other path is a chain that starts at the fault, so only its end is left. */

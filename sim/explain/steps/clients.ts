@@ -2,16 +2,25 @@
 import { lengthOf } from "../../metrics/outages/outage.ts";
 import { alertMoments } from "../alerts.ts";
 import { outageText } from "../outages.ts";
+import type { Moment } from "../story.ts";
 import { WEIGHT, type Candidate, type RunFacts } from "./step.ts";
-import type { Survey } from "./survey.ts";
+import type { FaultOccurrence, Survey } from "./survey.ts";
+import { isOnTopic, stemsOf } from "./topic.ts";
+
+const IN_FLIGHT_NS = 1_000_000_000;
 
 /** The longest outage, and its end. */
-export function outageSteps({ outages }: RunFacts, weight: number): Candidate[] {
+export function outageSteps({ outages }: RunFacts, survey: Survey, weight: number): Candidate[] {
   const longest = outages.toSorted((a, b) => lengthOf(b) - lengthOf(a))[0];
   if (longest === undefined) return [];
   const { event, endEvent, fromNs, untilNs, isOpen } = longest;
   const text = `${outageText(longest)}${outages.length > 1 ? ` (the longest of ${outages.length} outages)` : ""}`;
-  const start: Candidate = { event, timeNs: fromNs, kind: "harm", text, weight };
+  // An outage counts from its first failed operation, which may have been in flight when the fault began.
+  const isJustAfter = ({ start }: FaultOccurrence): boolean =>
+    start.id > event && start.time - fromNs < Math.min(IN_FLIGHT_NS, (untilNs - fromNs) / 2);
+  const fault = [...survey.faults.values()].find(isJustAfter)?.start;
+  const first = fault === undefined ? event : Math.max(fault.id + 1, survey.eventAt(fault.time));
+  const start: Candidate = { event: first, timeNs: fault?.time ?? fromNs, kind: "harm", text, weight };
   if (isOpen) return [start];
   const again = "operations succeed again";
   return [start, { event: endEvent, timeNs: untilNs, kind: "recovery", text: again, weight: weight - 12 }];
@@ -25,7 +34,8 @@ export function alertSteps({ alerts }: RunFacts, survey: Survey): Candidate[] {
     event: survey.eventAt(timeNs),
     timeNs,
     kind: kind === "alert" ? "event" : "harm",
-    text: kind === "alert" ? text : `${kind === "unknown" ? "ungraded" : kind}${kind === "false alarm" ? ":" : ""} ${text}`,
+    text:
+      kind === "alert" ? text : `${kind === "unknown" ? "ungraded" : kind}${kind === "false alarm" ? ":" : ""} ${text}`,
     weight: WEIGHT.subject + ALERT_WEIGHTS[kind] - 20 * moments.slice(0, at).filter((one) => one.kind === kind).length,
   }));
 }
@@ -34,21 +44,35 @@ export function alertSteps({ alerts }: RunFacts, survey: Survey): Candidate[] {
 export function clusterSteps(survey: Survey, upTo: number, anchor: number, isViolation: boolean): Candidate[] {
   const firstFault = [...survey.faults.values()][0]?.start.id ?? Infinity;
   const { moments } = survey.story.tell([]);
+  const topic = stemsOf(survey.header.scenario);
+  // A node reports what it found on its disk just after the boot that violates an invariant.
+  const isEarlier = ({ event, timeNs }: Moment): boolean => event <= upTo || timeNs === survey.times[upTo];
   const near = (kind: string) =>
     moments
-      .filter((one) => one.kind === kind && one.event <= upTo && !one.text.endsWith("is back up"))
+      .filter(
+        (one) =>
+          one.kind === kind &&
+          (kind === "node" ? isEarlier(one) : one.event <= upTo) &&
+          !one.text.endsWith("is back up"),
+      )
       .sort((a, b) => Math.abs(a.event - anchor) - Math.abs(b.event - anchor));
   const leaders = near("leader");
   const changes = leaders.filter(({ event }) => event > firstFault).length;
   const elections = leaders.slice(0, 3).map(({ event, timeNs, text, part }, rank): Candidate => {
-    const matters = event > firstFault || (isViolation && leaders.length > 1);
+    const matters = event > firstFault || (isViolation && leaders.filter((one) => one.part === part).length > 1);
     const base = !matters ? WEIGHT.filler : part === undefined ? WEIGHT.topic + 2 : WEIGHT.context + 8;
-    const more = rank === 0 && changes > 3 && !isViolation ? ` (one of ${changes} leader changes)` : "";
+    const more =
+      rank === 0 && changes > 3 && !isViolation && / (leader|primary)/.test(text)
+        ? ` (one of ${changes} leader changes)`
+        : "";
     return { event, timeNs, kind: "event", text: text + more, weight: base - rank * (isViolation ? 8 : 16) };
   });
   const others = near("node").map(({ event, timeNs, text }, rank): Candidate => {
     const isCrash = /^\S+ (crashes|exited|was )/.test(text);
-    return { event, timeNs, kind: isCrash ? "fault" : "event", text, weight: (isCrash ? WEIGHT.fault : WEIGHT.effect + 4) - 10 * rank };
+    if (/^\S+ rolls back/.test(text)) return { event, timeNs, kind: "harm", text, weight: WEIGHT.cause - 10 * rank };
+    const base = isCrash ? WEIGHT.fault : event > firstFault ? WEIGHT.effect + 4 : WEIGHT.filler;
+    const weight = !isCrash && isOnTopic(text, topic) ? WEIGHT.topic + 6 - 3 * rank : base - 10 * rank;
+    return { event: Math.min(event, upTo - 1), timeNs, kind: isCrash ? "fault" : "event", text, weight };
   });
-  return [...elections, ...others.slice(0, 3)];
+  return [...elections, ...others.filter((step, rank) => rank < 3 || step.weight > WEIGHT.effect)];
 }

@@ -14,6 +14,8 @@ export interface MetricCourse {
   /** `total`: the metric of the run so far. `interval`: the metric of each interval alone. `peak`: its highest sample. */
   readonly type: "total" | "interval" | "peak";
   readonly limit: Limit | undefined;
+  /** By interval: whether its value is on the harmful side of the limit. */
+  readonly isBeyond: readonly boolean[];
 }
 
 const INTERVALS = 60;
@@ -63,6 +65,17 @@ export class CourseRecorder implements TraceSink {
 
   /** Undefined if the trace does not show how the metric developed. */
   finish(): MetricCourse | undefined {
+    const course = this.#course();
+    const { limit, isHarmHigh } = this.#metric;
+    const isBeyond = (value: number | null): boolean =>
+      value !== null &&
+      limit !== undefined &&
+      isHarmHigh !== undefined &&
+      (isHarmHigh ? value > limit.value : value < limit.value);
+    return course && { ...course, isBeyond: course.values.map(isBeyond) };
+  }
+
+  #course(): Omit<MetricCourse, "isBeyond"> | undefined {
     const { name, unit, limit, value, course } = this.#metric;
     const common = { name, unit, limit, everyNs: this.#everyNs };
     if (this.#isOfOperations)
@@ -96,11 +109,10 @@ export class CourseRecorder implements TraceSink {
 const isTotal = (name: string): boolean => /\.(count|sum|falseAlarms|perNode|residue)$/.test(name);
 
 /**
- * Where the metric crossed its limit, was worst, and came back. `isHarmHigh`: whether high values are the bad ones. An
- * expected harm has no limit to cross.
+ * Where the metric crossed its limit, was worst, and came back. `isHarmHigh`: whether high values are the bad ones.
  */
 export function courseSteps(course: MetricCourse, survey: Survey, isHarmHigh: boolean, weight: number): Candidate[] {
-  const { name, unit, everyNs, values, type, limit } = course;
+  const { name, unit, everyNs, values, type, limit, isBeyond } = course;
   const badness = values.map((value) => (value === null ? -Infinity : isHarmHigh ? value : -value));
   const worst = badness.indexOf(Math.max(...badness));
   if (values[worst] === null || new Set(values.filter((value) => value !== null)).size < 2) return [];
@@ -114,8 +126,7 @@ export function courseSteps(course: MetricCourse, survey: Survey, isHarmHigh: bo
   const kind = weight >= WEIGHT.subject ? "harm" : "event";
   const steps = [at(worst, kind, `${label} ${verb} ${shown(worst)}`, 0)];
   if (limit === undefined || kind !== "harm") return steps;
-  const isBeyond = (bad: number): boolean => bad > (isHarmHigh ? limit.value : -limit.value);
-  const [first, last] = [badness.findIndex(isBeyond), badness.findLastIndex(isBeyond)];
+  const [first, last] = [isBeyond.indexOf(true), isBeyond.lastIndexOf(true)];
   const bound = formatMetric(limit.value, unit);
   if (first >= 0 && first < worst && limit.value !== 0)
     steps.push(at(first, kind, `${label} ${isHarmHigh ? "rises above" : "falls below"} ${bound}`, 15));

@@ -4,7 +4,7 @@ import type { EventLookup } from "../../trace/lookup.ts";
 import { describeEvent } from "../event.ts";
 import { describeFault, describeFaultEnd } from "../fault.ts";
 import { endpointName } from "../names.ts";
-import { countOf, formatDuration, timesOf } from "../units.ts";
+import { countOf, formatDuration } from "../units.ts";
 import { describeRestart, describeUnsynced } from "./restarts.ts";
 import { WEIGHT, type Candidate } from "./step.ts";
 import type { FaultOccurrence, Survey } from "./survey.ts";
@@ -12,15 +12,17 @@ import type { FaultOccurrence, Survey } from "./survey.ts";
 /** More faults than these are summarized. */
 const FEW = 5;
 
-/** `anchor`: the event that the faults are to explain. Those nearest before it weigh most. */
+/** `anchor`: the event that the faults are to explain. Those nearest before it weigh most, and for a violation
+ * the one whose effects reached it. */
 export function faultSteps(survey: Survey, upTo: number, anchor: number | undefined): Candidate[] {
   const faults = [...survey.faults.values()].filter(({ start }) => start.id <= upTo && start.name !== "heal");
   const groups = new Map<string, FaultOccurrence[]>();
   for (const fault of faults) {
-    const key = `${fault.start.name} ${Object(fault.start.data).name ?? Object(fault.start.data).nodes}`;
+    const { name, data } = fault.start;
+    const key = Object(data).name ?? (faults.length > FEW ? name : String(fault.start.id));
     groups.set(key, [...(groups.get(key) ?? []), fault]);
   }
-  const blamed = anchor === undefined ? undefined : survey.influence.wayTo(anchor)?.[0]?.event;
+  const blamed = anchor === upTo ? survey.influence.wayTo(anchor)?.[0]?.event : undefined;
   const distance = ({ start: { id } }: FaultOccurrence): number => {
     if (anchor === undefined) return id;
     return id === blamed ? -1 : id <= anchor ? anchor - id : id;
@@ -31,8 +33,8 @@ export function faultSteps(survey: Survey, upTo: number, anchor: number | undefi
     .sort((a, b) => nearest(a.fault, b.fault));
   const isMany = shown.length > FEW;
   const steps = shown.slice(0, isMany ? 3 : FEW).map(({ fault, count }, rank): Candidate => {
-    const text = `${faultText(fault, survey, upTo)}${count > 1 ? `; this happens ${timesOf(count)}` : ""}`;
-    const weight = rank === 0 ? WEIGHT.cause + 5 : WEIGHT.fault - rank * (isMany ? 12 : 4);
+    const text = `${faultText(fault, survey, upTo)}${count > 1 ? `; one of ${count} such faults` : ""}`;
+    const weight = rank === 0 ? WEIGHT.cause + 5 : WEIGHT.fault - rank * (isMany ? 12 : upTo === Infinity ? 7 : 4);
     return { event: fault.start.id, timeNs: fault.start.time, kind: "fault", text, weight };
   });
   return [...steps, ...(isMany ? [overview(faults)] : []), ...lastEnd(faults, upTo)];
@@ -45,7 +47,12 @@ function faultText({ start, end }: FaultOccurrence, { header, restarts }: Survey
   const phrase = unsynced
     ? `${endpointName(crashes[0]!.node, header)} crashes and ${unsynced}`
     : describeFault(start.name, start.data, header.nodes);
-  const hasLength = end !== undefined && end.time > start.time && command === undefined;
+  const { answer } = Object(end?.data);
+  if (command !== undefined && end !== undefined && end.id <= upTo) {
+    const outcome = answer?.type === "ok" ? "succeeds" : answer?.type === "fail" ? "fails" : "times out";
+    return `${phrase}, which ${outcome} after ${formatDuration(end.time - start.time)}`;
+  }
+  const hasLength = end !== undefined && end.time > start.time;
   const isDown = hasEffect(start.name, "shutdown");
   const length = hasLength ? `${isDown ? "; down" : ","} for ${formatDuration(end.time - start.time)}` : "";
   const isOver = end !== undefined && end.id <= upTo;
@@ -65,7 +72,9 @@ function overview(faults: readonly FaultOccurrence[]): Candidate {
 }
 
 function lastEnd(faults: readonly FaultOccurrence[], upTo: number): Candidate[] {
-  const ends = faults.flatMap(({ start, end }) => (end && end.time > start.time && end.id <= upTo ? [end] : []));
+  const ends = faults.flatMap(({ start, end }) =>
+    end && end.time > start.time && end.id <= upTo && !("answer" in Object(end.data)) ? [end] : [],
+  );
   const end = ends.sort((a, b) => a.id - b.id).at(-1);
   if (end === undefined || hasEffect(end.name, "shutdown", "diskDamage")) return [];
   const text = describeFaultEnd(end.name, end.data);

@@ -8,6 +8,7 @@ import { formatValue } from "../value.ts";
 import { describeServerEvent } from "../wire/events.ts";
 import { WEIGHT, type Candidate, type RunFacts } from "./step.ts";
 import type { Report, Survey } from "./survey.ts";
+import { isOnTopic, stemsOf, tokensOf } from "./topic.ts";
 
 /** The story has a better sentence for these, or they only sample a number. */
 const NOT_NEWS = /(^|\/)(election\.won|primary\.promoted|test\.\w+)$|\.(measured|sampled)$/;
@@ -41,7 +42,9 @@ export class Reports {
     const { emitted, faults, header, times } = this.#survey;
     const topic = stemsOf(`${header.scenario} ${this.#facts.metric?.name ?? ""} ${this.#facts.subject.name}`);
     const faultNs = [...faults.values()][0]?.start.time ?? Infinity;
-    const all = [...emitted].filter(([name, [first]]) => !NOT_NEWS.test(name) && first!.event <= upTo);
+    const samples = Object.values(this.#facts.metrics.declared ?? {}).filter(({ gauge }) => gauge !== undefined);
+    const isNews = (name: string): boolean => !NOT_NEWS.test(name) && !samples.some(({ event }) => event === name);
+    const all = [...emitted].filter(([name, [first]]) => name !== "" && isNews(name) && first!.event <= upTo);
     const most = Math.max(1, ...all.map(([, { length }]) => length));
     const startNs = Math.min(...all.map(([, [first]]) => first!.timeNs)) + 0.02 * (times.at(-1) ?? 0);
     const ranked = all.map(([name, reports]) => {
@@ -49,11 +52,16 @@ export class Reports {
       const isRoutine = reports[0]!.timeNs < Math.min(startNs, faultNs);
       const isRare = reports.length <= Math.max(3, most / 10);
       const report = (isRare || !isRoutine ? afterFault : undefined) ?? reports[0]!;
-      const matches = [...stemsOf(name)].filter((stem) => topic.has(stem)).length;
+      const matches = name.split(/[./]/).filter((word) => isOnTopic(word, topic)).length;
       const isReaction = report === afterFault && (isRare || reports[0] === afterFault);
-      const isNews = isReaction || (!isRoutine && isRare);
-      const base = isNews ? (matches > 0 ? WEIGHT.topic + 3 * matches : WEIGHT.context + 6) : WEIGHT.filler + matches;
-      const weight = base - Math.log2(reports.length) / 2 - (isNews ? 0 : 3);
+      // In a run with faults, what precedes them is its start.
+      const isStriking = isReaction || (!isRoutine && isRare && faultNs > (times[upTo] ?? times.at(-1)!));
+      const base = isStriking
+        ? matches > 0
+          ? WEIGHT.topic + 3 * matches
+          : WEIGHT.context + 6
+        : WEIGHT.filler + matches;
+      const weight = base - Math.log2(reports.length) / 2 - (isStriking ? 0 : 3);
       const rest = report === reports[0] ? this.firstOf(report) : "";
       return { report, step: this.stepOf(report, weight, rest) };
     });
@@ -112,7 +120,7 @@ export class Reports {
   }
 
   #isIdentifier(field: string, value: unknown): boolean {
-    if (typeof value === "number") return field === "id";
+    if (typeof value === "number") return /^(id|job|execution)$/.test(field);
     return typeof value === "string" && /^\S*\d\S*$/.test(value) && !this.#endpoints.has(value);
   }
 
@@ -143,12 +151,4 @@ export class Reports {
 
 const BOILERPLATE = /^(begin|commit)\b[^(]*$/i;
 
-const tokensOf = (text: string): string[] => text.match(/[\p{L}\p{N}]+(?:[-_/.:][\p{L}\p{N}]+)*/gu) ?? [];
-
 const shortened = (text: string): string => (text.length > 130 ? `${text.slice(0, 80)} … ${text.slice(-45)}` : text);
-
-/** The first letters of each longer word, so that `snapshots` matches `snapshot.installed`. */
-function stemsOf(text: string): Set<string> {
-  const words = text.split(/[^\p{L}]+|(?=\p{Lu})/u).filter(({ length }) => length >= 4);
-  return new Set(words.map((word) => word.toLowerCase().slice(0, word.length > 5 ? 5 : 4).replace(/[se]$/, "")));
-}

@@ -24,7 +24,7 @@ interface NodeState {
 }
 
 /** Every protocol is meant to forget these. */
-const VOLATILE = /^(role|leader|commit|applied|lastApplied|next|match|votes)|\//i;
+const VOLATILE = /^(role|leader|commit|applied|lastApplied|next|match|votes|incarnation)|\//i;
 
 export class Restarts {
   readonly crashes: Crash[] = [];

@@ -32,6 +32,8 @@ export interface MetricSubject {
   readonly value: number;
   readonly unit: MetricUnit;
   readonly limit?: Limit | undefined;
+  /** Whether the values above the limit are the bad ones. Undefined if neither side is bad. */
+  readonly isHarmHigh?: boolean | undefined;
   /** The metric's course as the result has it, for a metric that the protocol declares. */
   readonly course?: Course | undefined;
 }
@@ -43,6 +45,8 @@ export interface Subject {
   readonly message: string;
   readonly event?: number | undefined;
   readonly isExpected: boolean;
+  /** The nodes that a violated invariant names. */
+  readonly nodes?: readonly string[];
   /** The events that invoked the operations of its counterexample. */
   readonly invocations?: readonly number[];
 }
@@ -52,6 +56,8 @@ export interface RunFacts {
   readonly subject: Subject;
   /** The metric that failed, or else the one that the scenario is about. */
   readonly metric: MetricSubject | undefined;
+  /** What the checks at the end of the run found, such as convergence. Empty if there is nothing to add. */
+  readonly ending: string;
   readonly outages: readonly Outage[];
   readonly alerts: AlertGrades | undefined;
   readonly words: Words;
@@ -68,7 +74,7 @@ export function chooseSteps(candidates: readonly Candidate[]): Candidate[] {
   for (const one of candidates.toSorted((a, b) => b.weight - a.weight)) {
     if (chosen.length >= (one.weight > WEIGHT.filler ? MOST_STEPS : 4)) break;
     const isRepeat = ({ event, kind, text }: Step): boolean =>
-      event === one.event && (text === one.text || kind === one.kind || one.kind === "event");
+      text === one.text || (event === one.event && (kind === one.kind || one.kind === "event"));
     if (!chosen.some(isRepeat)) chosen.push(one);
   }
   return chosen.sort((a, b) => a.timeNs - b.timeNs || a.event - b.event || a.weight - b.weight);

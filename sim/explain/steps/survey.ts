@@ -2,6 +2,7 @@
 import { TraceEvent, VERSION, type Annotation, type TraceHeader, type TraceSink } from "../../trace/event.ts";
 import { Influence } from "../influence.ts";
 import { Story } from "../story.ts";
+import { formatValue } from "../value.ts";
 import { Statements } from "../wire/statements.ts";
 import { Restarts } from "./restarts.ts";
 import type { RunFacts } from "./step.ts";
@@ -34,15 +35,21 @@ export class Survey implements TraceSink {
   readonly faults = new Map<number, FaultOccurrence>();
   /** By operation: the event that completed it. */
   readonly completions = new Map<number, number>();
+  /** The events that invoked operations. */
+  readonly invocations: number[] = [];
+  /** Up to a violation, by node: the last event that assigned a plain value, by a text such as `role = leader`. */
+  readonly assignments = new Map<number, Map<string, number>>();
   /** Disk errors and damage. */
   readonly diskEvents: number[] = [];
   readonly story: Story;
   readonly influence: Influence;
   readonly statements: Statements;
   readonly restarts = new Restarts();
+  readonly #violation: number;
   readonly #observers: readonly ((event: TraceEvent) => void)[];
 
-  constructor(header: TraceHeader, { metrics }: RunFacts) {
+  constructor(header: TraceHeader, { metrics, subject }: RunFacts) {
+    this.#violation = subject.kind === "violation" ? (subject.event ?? -1) : -1;
     this.header = header;
     this.story = new Story({ names: header, atMost: MOST_MOMENTS, outages: [] });
     this.influence = new Influence(header);
@@ -69,6 +76,7 @@ export class Survey implements TraceSink {
     if (this.header.protocol === "services") this.statements.event(event);
     if (kind === "emit") this.#report({ event: id, timeNs: time, node, name, data });
     if (kind === "emit" || kind === "crash") this.#observe(event);
+    else if (kind === "invoke") this.invocations.push(id);
     else if (kind === "ok" || kind === "fail" || kind === "info") this.completions.set(event.operation, id);
     else if (kind === "damage" || kind === "diskError") this.diskEvents.push(id);
     else if (kind === "fault" && Object(data).did !== false) this.faults.set(event.fault, { start: copyOf(event) });
@@ -77,7 +85,7 @@ export class Survey implements TraceSink {
 
   annotation(annotation: Annotation): void {
     this.story.annotation(annotation);
-    if (annotation.type === "change") this.restarts.change(annotation);
+    if (annotation.type === "change") this.#change(annotation);
     if (annotation.type !== "log" || annotation.level === VERSION) return;
     const { event, node, text } = annotation;
     this.reports.push({ event, timeNs: this.times.at(-1) ?? 0, node, name: "", data: text });
@@ -86,12 +94,24 @@ export class Survey implements TraceSink {
   /** The last event at or before a time. */
   eventAt(timeNs: number): number {
     let low = 0;
-    for (let high = this.times.length; low < high; ) {
+    for (let high = this.times.length; low < high;) {
       const middle = (low + high) >> 1;
       if (this.times[middle]! <= timeNs) low = middle + 1;
       else high = middle;
     }
     return Math.max(0, low - 1);
+  }
+
+  #change(annotation: Extract<Annotation, { readonly type: "change" }>): void {
+    const { event, node, change } = annotation;
+    this.restarts.change(annotation);
+    if (event > this.#violation) return;
+    const fields = this.assignments.get(node) ?? new Map<string, number>();
+    this.assignments.set(node, fields);
+    for (const [field, one] of Object.entries(change)) {
+      if (one.type !== "set" || one.value === undefined || Object(one.value) === one.value) continue;
+      fields.set(`${field} = ${formatValue(one.value, 24)}`, event);
+    }
   }
 
   #observe(event: TraceEvent): void {

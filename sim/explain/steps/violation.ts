@@ -3,12 +3,18 @@ import type { TraceEvent } from "../../trace/event.ts";
 import type { EventLookup } from "../../trace/lookup.ts";
 import { describeCall, describeEvent, type Words } from "../event.ts";
 import { endpointName, isClient, type Names } from "../names.ts";
+import { formatDuration } from "../units.ts";
 import { describeStep } from "../way.ts";
 import { WEIGHT, type Candidate, type Subject } from "./step.ts";
 import type { Survey } from "./survey.ts";
+import { tokensOf } from "./topic.ts";
 
 /** How far back the causes of an event are followed. */
 const MOST_CAUSES = 12;
+const FEW_OPERATIONS = 16;
+const MOST_SCANNED = 50_000;
+/** A message that takes longer is shown with its delay. */
+const LATE_NS = 100_000_000;
 
 function causesOf(id: number, events: EventLookup): TraceEvent[] {
   const causes: TraceEvent[] = [];
@@ -20,14 +26,19 @@ function causesOf(id: number, events: EventLookup): TraceEvent[] {
 }
 
 /** `n1 acknowledges c1's write k1 = 1`, at the operation's completion. */
-export function operationSteps({ invocations = [] }: Subject, survey: Survey, events: EventLookup): Candidate[] {
+export function operationSteps(
+  invocations: readonly number[],
+  weight: number,
+  survey: Survey,
+  events: EventLookup,
+): Candidate[] {
   return invocations.toReversed().flatMap((id, rank): Candidate[] => {
     const invocation = events.at(id);
     if (invocation === undefined) return [];
     const last = events.at(survey.completions.get(invocation.operation) ?? -1) ?? invocation;
     const reply = causesOf(last.id, events).find(({ kind, peer }) => kind === "send" && peer === last.node);
     const text = describeOperation(invocation, last, reply?.node, survey.header);
-    return [{ event: last.id, timeNs: last.time, kind: "event", text, weight: WEIGHT.cause - rank }];
+    return [{ event: last.id, timeNs: last.time, kind: "event", text, weight: weight - rank / 2 }];
   });
 }
 
@@ -45,18 +56,80 @@ function describeOperation(invocation: TraceEvent, last: TraceEvent, by: number 
   return `${client}'s ${call} returns ${result}${node === undefined ? "" : ` from ${node}`}`;
 }
 
-/** The last messages between nodes that led to an event, and the timer that started them. */
-export function causeSteps(event: number, survey: Survey, events: EventLookup, words: Words): Candidate[] {
+/** Where the nodes that an invariant names took the state that the last of them took at the violation. */
+export function assignmentSteps({ event = -1, nodes = [] }: Subject, survey: Survey, events: EventLookup): Candidate[] {
+  const { assignments, header, times } = survey;
+  const last = events.at(event)?.node ?? -1;
+  const assigned = [...(assignments.get(last) ?? [])].filter(([, at]) => at === event).map(([text]) => text);
+  const others = nodes.map((name) => header.nodes.indexOf(name)).filter((node) => node !== last);
+  return others.slice(0, 2).flatMap((node): Candidate[] => {
+    const same = assigned.flatMap((text) => [[text, assignments.get(node)?.get(text) ?? 0] as const]);
+    const [, at = 0] = same.find(([, id]) => times[id]! > 0) ?? [];
+    const text = `${endpointName(node, header)} sets ${same
+      .filter(([, id]) => id === at)
+      .map(([one]) => one)
+      .slice(0, 3)
+      .join(", ")}`;
+    return at === 0 ? [] : [{ event: at, timeNs: times[at]!, kind: "event", text, weight: WEIGHT.topic - 1 }];
+  });
+}
+
+/** In a run of few operations, each one is part of the story. Changes weigh more than reads. */
+export function fewOperations(upTo: number, survey: Survey, events: EventLookup): Candidate[] {
+  const earlier = survey.invocations.filter((id) => id <= upTo);
+  if (earlier.length > FEW_OPERATIONS || survey.header.protocol === "services") return [];
+  const isRead = (id: number): boolean => events.at(id)?.name === "read";
+  const [reads, changes] = [earlier.filter(isRead), earlier.filter((id) => !isRead(id))];
+  return [
+    ...operationSteps(changes, WEIGHT.effect + 2, survey, events),
+    ...operationSteps(reads.slice(-1), WEIGHT.effect + 6, survey, events),
+    ...operationSteps(reads.slice(0, -1), WEIGHT.context + 2, survey, events),
+  ];
+}
+
+/** The last messages between nodes that led to a violation, and an earlier one about the same thing. */
+export function causeSteps(
+  { event = -1, message }: Subject,
+  survey: Survey,
+  events: EventLookup,
+  words: Words,
+): Candidate[] {
   const { header } = survey;
   const isShown = ({ kind, node, name }: TraceEvent): boolean =>
     (kind === "send" && !isClient(node, header) && !/^(SYN|SYN-ACK|ACK|FIN)$/.test(name)) ||
     (kind === "timer" && /election/i.test(name));
-  return causesOf(event, events)
-    .filter(isShown)
-    .slice(0, 3)
-    .map((cause, rank) => ({
-      ...describeStep(cause, { events, header, words }),
-      kind: "event",
-      weight: [WEIGHT.topic, WEIGHT.context, WEIGHT.filler][rank]!,
-    }));
+  const causes = causesOf(event, events);
+  const stepOf = (cause: TraceEvent, weight: number): Candidate => {
+    const step = describeStep(cause, { events, header, words });
+    const delayNs = (causes.find((one) => one.kind === "deliver" && one.cause === cause.id)?.time ?? 0) - cause.time;
+    const text = delayNs > LATE_NS ? `${step.text}, which arrives only ${formatDuration(delayNs)} later` : step.text;
+    return { ...step, text, kind: "event", weight };
+  };
+  const shown = causes.filter(isShown).slice(0, 3);
+  const rival = shown[0] && rivalOf(shown[0], tokensOf(message), event, events);
+  return [
+    ...shown.map((cause, rank) => stepOf(cause, [WEIGHT.topic, WEIGHT.context, WEIGHT.filler][rank]!)),
+    ...(rival === undefined ? [] : [stepOf(rival, WEIGHT.effect + 3)]),
+  ];
+}
+
+/** The message that overtook `last`: one that its receiver got while it was in flight, with a value that the violation names. */
+function rivalOf(
+  last: TraceEvent,
+  tokens: readonly string[],
+  upTo: number,
+  events: EventLookup,
+): TraceEvent | undefined {
+  const isNamed = ([field, value]: [string, unknown]): boolean => field !== "type" && tokens.includes(String(value));
+  const fields = Object.entries(Object(last.data))
+    .filter(isNamed)
+    .map(([field]) => field);
+  for (let id = last.id + 1; id < Math.min(upTo, last.id + MOST_SCANNED); id += 1) {
+    const sent = events.at(id)!;
+    if (sent.kind !== "send" || sent.peer !== last.peer) continue;
+    const isSame =
+      sent.name === last.name && fields.every((field) => Object(sent.data)[field] === Object(last.data)[field]);
+    if (!isSame && fields.some((field) => isNamed([field, Object(sent.data)[field]]))) return sent;
+  }
+  return undefined;
 }

@@ -1,4 +1,5 @@
 /** Figures over a run: those that its protocol measures, and what its clients saw. */
+import type { MetricCourse } from "../../../sim/explain/steps/index.ts";
 import type { MetricUnit } from "../../../sim/metrics/metric.ts";
 import { NEVER } from "../indexing/intervals.ts";
 import type { Run } from "../run.ts";
@@ -12,19 +13,25 @@ export interface Figure {
   readonly greatest: number;
   /** Whether a part has the greatest of its values, or one that counts all of it. */
   readonly isPeak: boolean;
+  /** Set for the metric that the run is about. */
+  readonly course?: MetricCourse;
 }
 
 const NS_PER_S = 1_000_000_000;
 /** What clients saw is told of so many parts. */
 const PARTS = 240;
 
-/** The protocol's own first. */
+/** The metric that the run is about comes first, then the protocol's own. */
 export function figuresOf(run: Run): readonly Figure[] {
   // Results of older versions do not tell the unit.
   const own = Object.entries(run.story.result?.courses ?? {}).map(([name, { everyNs, unit = "number", values }]) =>
     figure(name, unit, everyNs, values, true),
   );
-  return [...own, ...ofClients(run)].filter(({ greatest }) => greatest > 0);
+  const others = [...own, ...ofClients(run)].filter(({ greatest }) => greatest > 0);
+  const course = run.story.summary?.course;
+  if (course === undefined) return others;
+  const { name, unit, everyNs, values, type } = course;
+  return [{ ...figure(name, unit, everyNs, values, type === "peak"), course }, ...others];
 }
 
 function figure(

@@ -4,14 +4,16 @@ import type { Run } from "../run.ts";
 import type { FaultSpan, Trouble } from "./story.ts";
 
 /**
- * What was broken, else where logs part under a fault, else the first fault that meets a working cluster. A run in which nothing
+ * The step that the run is about. Without steps: what was broken, else where logs part under a fault, else the first fault that meets a working cluster. A run in which nothing
  * goes wrong opens on its first leader; without leaders, on what is most telling of its news, or where clients are first served by
  * nodes that are all up.
  */
 export function openingOf(run: Run): number {
-  const { divergence, elections, faults, news, troubles } = run.story;
+  const { divergence, elections, faults, news, summary, troubles } = run.story;
   const acting = faults.filter((fault) => fault.did);
   const trouble = troubleToShow(troubles, acting);
+  const focus = summary?.steps[summary.focus];
+  if (focus !== undefined) return focus.event;
   if (trouble !== undefined) return trouble.event;
   if (acting.length > 0 && divergence !== undefined) return divergence;
   if (acting.length === 0 && news[0] !== undefined) return news[0].event;
@@ -50,4 +52,33 @@ function firstAllUp(run: Run): number {
 
 function isAllUp(run: Run, event: number): boolean {
   return run.nodes.every((_, node) => run.spanAt(node, event)?.status === "up");
+}
+
+/** A run with at most this many messages is shown whole. */
+const FEW_MESSAGES = 400;
+/** The window of a violation reaches back to earlier steps as long as their messages can be drawn as arrows. */
+const MESSAGES_WITH_STEPS = 1_200;
+
+/** The first and the last event that the timeline shows at first. Undefined: the surroundings of the opening event. */
+export function openingSpanOf(run: Run): readonly [first: number, last: number] | undefined {
+  const { summary } = run.story;
+  const events = summary?.steps.map(({ event }) => event).filter((event) => event < run.count - 1) ?? [];
+  const focus = summary?.steps[summary.focus]?.event;
+  if (summary?.kind === "metric" || run.story.result?.alerts !== undefined) return [0, run.count - 1];
+  // The end of a run may come long after its last message.
+  if (run.flights.count <= FEW_MESSAGES) return [0, Math.max(...events, run.flights.start.at(-1) ?? run.count - 1)];
+  if (focus === undefined) return undefined;
+  if (summary?.kind === "none")
+    return run.story.faults.length > 0 ? [Math.min(...events), Math.max(...events)] : undefined;
+  const near = events.filter((event) => event < focus && run.flights.countBegunIn(event, focus) < MESSAGES_WITH_STEPS);
+  return near.length === 0 ? undefined : [Math.min(...near), focus];
+}
+
+/** The text of the step at an event. The step that a metric's run opens on always names that metric. */
+export function stepCaption({ story: { summary } }: Run, event: number): string | undefined {
+  const at = summary?.steps.findLastIndex((step) => step.event === event) ?? -1;
+  const text = summary?.steps[at]?.text;
+  if (summary === undefined || text === undefined || summary.kind !== "metric" || at !== summary.focus) return text;
+  const [measured = ""] = summary.headline.split(", ");
+  return text.startsWith(measured) ? text : `${measured}: ${text}`;
 }

@@ -2,6 +2,7 @@
  * What a run comes to, beside its events: who played which role when, which faults were under way, what was broken. Small,
  * so it is kept as plain objects.
  */
+import type { Summary } from "../../../sim/explain/steps/index.ts";
 import type { Beat } from "./beats.ts";
 import type { RunOutcome } from "./outcome.ts";
 import type { TraceFooter, TraceHeader } from "../../../sim/trace/event.ts";
@@ -62,6 +63,25 @@ export interface Trouble {
   readonly expected: boolean;
 }
 
+export interface RunSummary extends Summary {
+  /** The scenario's description or settings, and the definitions. */
+  readonly notes: Summary["definitions"];
+}
+
+/** A message, or a note on a lifeline. A note's endpoints are equal, and -1 if it concerns the whole cluster. */
+export interface SequenceRow {
+  readonly type: "message" | "lost" | "note" | "fault";
+  readonly event: number;
+  /** The event that sent the message, or the fault that caused the note. */
+  readonly sent?: number;
+  readonly timeNs: number;
+  readonly from: number;
+  readonly to: number;
+  readonly label: string;
+  /** What the event changed in its node's state. */
+  readonly change: string;
+}
+
 /** The rest of what the page knows of a run. */
 export interface Story {
   readonly header: TraceHeader;
@@ -72,6 +92,9 @@ export interface Story {
   readonly result: RunResult | undefined;
   /** Added by the worker if the run has a result. */
   readonly outcome?: RunOutcome | undefined;
+  readonly summary?: RunSummary | undefined;
+  /** Added by the worker if the run is a small counterexample. */
+  readonly sequence?: readonly SequenceRow[] | undefined;
   /** By node, in order of time. */
   readonly spans: readonly (readonly Span[])[];
   readonly faults: readonly FaultSpan[];

@@ -202,7 +202,7 @@ function troublesOf(violations: readonly Violation[], result: RunResult | undefi
     .filter((expectation) => expectation.event !== undefined && expectation.event >= 0)
     // Where an invariant's violation is marked already, the expectation that asks for it adds no second mark.
     .filter((expectation) => !broken.some((trouble) => trouble.event === expectation.event))
-    .map(({ event, name, detail, verdict }): Trouble => ({ type: "expectation", event: event as number, title: name, message: detail, nodes: [], expected: verdict === "pass" }));
+    .map(({ event, name, detail, verdict }): Trouble => ({ type: "expectation", event: event as number, title: name, message: detail.replace(/^Measured /, `${name} is `), nodes: [], expected: verdict === "pass" }));
   return [...broken, ...refuted].filter((trouble) => trouble.event < events).sort((a, b) => a.event - b.event);
 }
 

@@ -7,7 +7,7 @@ import { Axis, type AxisKind } from "../layout/axis.ts";
 import type { Address } from "./address.ts";
 import type { Beat } from "../narrative/beats.ts";
 import { Clock } from "./clock.ts";
-import { openingOf } from "../narrative/opening.ts";
+import { openingOf, openingSpanOf, stepCaption } from "../narrative/opening.ts";
 import type { Run, Jump } from "../run.ts";
 import { Tale, taleOf } from "../narrative/tale.ts";
 
@@ -59,10 +59,28 @@ export class Session {
     this.tale = taleOf(run.story, (event) => run.timeOf(event));
     this.isStory = this.tale.isWorthTelling;
     this.tab = run.overviewTabs.find((tab) => tab !== CLIENTS_TAB) ?? run.story.fields.find((field) => field.shape === "log")?.name ?? run.story.fields.find((field) => field.shape === "record")?.name;
-    this.goTo((this.#opening = openingOf(run)));
-    this.showAround(this.event, MESSAGES_AT_FIRST);
-    this.#showBeginning();
+    this.showOpening();
     clock.join(this, (timeNs) => this.#goAlong(timeNs));
+  }
+
+  /** Goes to the event that the run is about, with what led there in the window. */
+  showOpening(): void {
+    this.goTo((this.#opening = openingOf(this.run)));
+    this.showAround(this.event, MESSAGES_AT_FIRST);
+    const [first, last] = openingSpanOf(this.run)?.map((event) => this.axis.position[event] ?? 0) ?? [];
+    if (first !== undefined && last !== undefined && last > first) {
+      const margin = (last - first) * 0.08;
+      const [from, to] = this.run.flights.count > MESSAGES_WITH_FAULT ? this.window : [first, last];
+      this.setWindow(Math.max(0, Math.min(from, first - margin)), Math.min(this.axis.length, Math.max(to, last + margin)));
+    }
+    this.#showBeginning();
+  }
+
+  /** Pauses at an event. */
+  showEvent(event: number): void {
+    this.playing = false;
+    this.goTo(event);
+    this.keepInView();
   }
 
   /** Shares its time with nobody from now on. */
@@ -148,7 +166,11 @@ export class Session {
 
   /** What play has come to, or what the current event is in the story. */
   get caption(): string | undefined {
-    return (this.#told ?? this.tale.beats.find(({ event }) => event === this.event))?.text;
+    const isCurrent = ({ event }: Beat): boolean => event === this.event;
+    const step = this.playing ? undefined : stepCaption(this.run, this.event);
+    const beat = this.tale.beats.find(isCurrent);
+    const isVerdict = this.run.troublesAt(this.event).some(({ type }) => type === "expectation");
+    return (this.#told ?? (isVerdict ? beat : undefined))?.text ?? step ?? beat?.text;
   }
 
   /** Virtual nanoseconds per real nanosecond, at an even pace; who chooses one wants that pace. */

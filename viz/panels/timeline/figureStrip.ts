@@ -5,10 +5,11 @@ import { figuresOf, partText, valueAt, type Figure } from "../../model/narrative
 import type { View } from "../../view.ts";
 import { Picture } from "./brush.ts";
 import type { Lanes } from "./lanes.ts";
+import { paintFigure } from "./paintFigure.ts";
 
 const HEIGHT = 44;
-/** Above the highest value. */
-const TOP = 6;
+/** Of the chart of a run that is about a metric. The style sheet has both heights too. */
+const LARGE = 140;
 const NO_LANES: Lanes = {
   faults: { top: 0, height: 0, middle: 0, rows: 0, rowOf: [] },
   nodes: [],
@@ -29,6 +30,7 @@ export class FigureStrip {
   /** Which part of the run the value is of. */
   readonly #part = h("span", { class: "figure-value" });
   #figure: Figure | undefined;
+  readonly #height: number;
   #width = 0;
   /** What the course was painted for. */
   #painted = "";
@@ -37,6 +39,8 @@ export class FigureStrip {
     this.#view = view;
     this.#figures = figuresOf(view.run);
     this.#figure = this.#figures[0];
+    const isLarge = view.run.story.summary?.kind === "metric" && this.#figure?.course !== undefined;
+    this.#height = isLarge ? LARGE : HEIGHT;
     if (this.#figure === undefined) return;
     const choice = h(
       "select",
@@ -49,7 +53,7 @@ export class FigureStrip {
     );
     this.element = h(
       "div",
-      { class: "timeline-figure-row" },
+      { class: `timeline-figure-row${isLarge ? " is-large" : ""}` },
       h("div", { class: "figure-choice" }, choice, this.#value, this.#part),
       this.#field,
     );
@@ -66,7 +70,7 @@ export class FigureStrip {
     if (this.element === undefined) return;
     this.#width = Math.max(50, this.#field.clientWidth);
     this.#canvas.width = Math.round(this.#width * devicePixelRatio);
-    this.#canvas.height = Math.round(HEIGHT * devicePixelRatio);
+    this.#canvas.height = Math.round(this.#height * devicePixelRatio);
     this.#painted = "";
   }
 
@@ -93,48 +97,10 @@ export class FigureStrip {
     if (context === null) return;
     const { name, unit, greatest } = figure;
     context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
-    context.clearRect(0, 0, this.#width, HEIGHT);
+    context.clearRect(0, 0, this.#width, this.#height);
     const picture = new Picture(context, this.#view, NO_LANES, this.#width);
-    paintCourse(picture, figure);
-    paintScale(picture, formatMetric(greatest, unit));
-    this.#canvas.setAttribute("aria-label", `${name} over time, at most ${formatMetric(greatest, unit)}`);
+    paintFigure(picture, figure, this.#height);
+    const limit = figure.course?.limit === undefined ? "" : `, expected ${figure.course.limit.text}`;
+    this.#canvas.setAttribute("aria-label", `${name} over time, at most ${formatMetric(greatest, unit)}${limit}`);
   }
-}
-
-/** A bar for each part of the run that lies in the window; none where nothing was measured. */
-function paintCourse(picture: Picture, { values, everyNs, greatest }: Figure): void {
-  const {
-    context,
-    view: { run },
-    axis,
-    width,
-  } = picture;
-  const xAt = (timeNs: number): number => picture.x(axis.ofMoment(run.eventAt(timeNs), Math.min(timeNs, run.endNs)));
-  const color = picture.color("--term-1");
-  context.fillStyle = color;
-  const [fromNs, toNs] = [axis.timeAt(picture.from), axis.timeAt(picture.to)];
-  values.forEach((value, part) => {
-    if (value === null || value === 0 || (part + 1) * everyNs < fromNs || part * everyNs > toNs) return;
-    const [left, right] = [xAt(part * everyNs), xAt((part + 1) * everyNs)];
-    if (right < 0 || left > width) return;
-    const high = Math.max(1.5, (value / greatest) * (HEIGHT - TOP));
-    context.globalAlpha = 0.28;
-    context.fillRect(left, HEIGHT - high, Math.max(1, right - left), high);
-    context.globalAlpha = 1;
-    context.fillRect(left, HEIGHT - high, Math.max(1, right - left), 1.5);
-  });
-}
-
-/** What the highest bar stands for. */
-function paintScale(picture: Picture, words: string): void {
-  const { context, width } = picture;
-  context.font = picture.font(10.5);
-  context.textBaseline = "top";
-  const room = context.measureText(words).width;
-  context.globalAlpha = 0.8;
-  context.fillStyle = picture.color("--panel");
-  context.fillRect(width - room - 12, 3, room + 8, 14);
-  context.globalAlpha = 1;
-  context.fillStyle = picture.color("--ink-3");
-  context.fillText(words, width - room - 8, 5);
 }

@@ -24,12 +24,14 @@ import { paintDots, paintEvents, type Drawn } from "./paintEvents.ts";
 import { paintFaults, paintGround, paintMissedOutages, paintRoles, paintTroubles } from "./paintLanes.ts";
 import { paintNow } from "./paintNow.ts";
 import { paintOperations, type OperationBar } from "./paintOperations.ts";
+import { coversText, paintSteps, stepMarks } from "./paintSteps.ts";
 import { Tooltip } from "./tooltip.ts";
 
 const AXIS_HIGH = 22;
 
-export function timelinePanel(view: View): Panel {
-  return new TimelinePanel(view);
+/** `showSequence`: for a run that has a sequence diagram. */
+export function timelinePanel(view: View, showSequence?: () => void): Panel {
+  return new TimelinePanel(view, showSequence);
 }
 
 class TimelinePanel implements Panel {
@@ -66,7 +68,7 @@ class TimelinePanel implements Panel {
   /** The selected node whose lane has been scrolled into view. */
   #followed: number | undefined;
 
-  constructor(view: View) {
+  constructor(view: View, showSequence: (() => void) | undefined) {
     this.#view = view;
     const { run, session } = view;
     this.#overview = new Overview(view);
@@ -82,7 +84,7 @@ class TimelinePanel implements Panel {
     this.#field.append(this.#ground, this.#top, this.#tooltip.element);
     this.#scroll.append(this.#gutter, this.#field);
     this.element = h("section", { class: "panel timeline", style: `--longest-name: ${run.longestLaneName}`, "aria-label": "Timeline" },
-      this.#head(),
+      this.#head(showSequence),
       h("div", { class: "timeline-axis-row" }, h("span", { class: "timeline-corner" }), this.#axis),
       this.#scroll,
       this.#alerts.element,
@@ -103,12 +105,13 @@ class TimelinePanel implements Panel {
     return arePrograms && lanes.height > height ? lanesFor(height, nodes.length, this.#rowOf, false, endpoints) : lanes;
   }
 
-  #head(): HTMLElement {
+  #head(showSequence: (() => void) | undefined): HTMLElement {
     const { session } = this.#view;
     return h("div", { class: "panel-head" },
       h("h2", {}, "Timeline"),
       h("div", { class: "segmented", role: "group", "aria-label": "Axis" }, ...this.#axisButtons),
       this.#caption,
+      showSequence && h("button", { type: "button", class: "link show-sequence", click: showSequence }, "Show the sequence"),
       legendButton("Timeline legend", () => timelineLegend(hasTerms(this.#view.run) || this.#view.run.story.partLeaders.length > 0)),
       h("div", { class: "head-buttons" },
         iconButton("minus", "Zoom out", "−", () => session.zoom(1.6)),
@@ -217,17 +220,18 @@ class TimelinePanel implements Panel {
     const scale = d3.scaleLinear([from, to], [0, width]);
     const wanted = Math.max(2, Math.floor(width / 120));
     const [ticks, step] = [scale.ticks(wanted), d3.tickStep(from, to, wanted)];
+    const marks = stepMarks(picture);
     context.beginPath();
     for (const tick of ticks) {
       const x = Math.round(scale(tick)) + 0.5;
       context.moveTo(x, AXIS_HIGH - 5);
       context.lineTo(x, AXIS_HIGH);
       const words = axis.kind === "time" ? tickText(tick, step) : axis.kind === "order" ? `#${formatCount(Math.round(tick))}` : tickText(axis.timeAt(tick), Math.max(1, axis.timeAt(tick + step) - axis.timeAt(tick)));
-      if (x + 4 + context.measureText(words).width < width) context.fillText(words, x + 4, AXIS_HIGH / 2);
+      const right = x + 4 + context.measureText(words).width;
+      if (right < width && !coversText(marks, x + 4, right)) context.fillText(words, x + 4, AXIS_HIGH / 2);
     }
     context.stroke();
     const x = picture.x(session.position);
-    if (x < -6 || x > width + 6) return;
     context.fillStyle = picture.color("--accent");
     context.beginPath();
     context.moveTo(x - 5, AXIS_HIGH - 10);
@@ -236,6 +240,7 @@ class TimelinePanel implements Panel {
     context.lineTo(x, AXIS_HIGH);
     context.lineTo(x - 5, AXIS_HIGH - 5);
     context.fill();
+    paintSteps(picture, marks);
   }
 
   #placeLabels(): void {

@@ -1,0 +1,46 @@
+/** What happened: the outcome in a sentence, the numbered steps that led to it, and the scenario's description. */
+import { formatStepTimes } from "../../sim/explain/times.ts";
+import { h, setAttribute, setText } from "../dom.ts";
+import type { RunSummary } from "../model/narrative/story.ts";
+import type { Panel, View } from "../view.ts";
+
+/** Undefined for a run without a result, such as a truncated trace. */
+export function summaryPanel(view: View): Panel | undefined {
+  const { summary } = view.run.story;
+  if (summary === undefined) return undefined;
+  const buttons = stepButtons(view, summary);
+  const toggle = h("button", { type: "button", class: "link", "aria-expanded": "true" }, "Hide");
+  const body = h(
+    "div",
+    { class: "summary-body", tabindex: 0, role: "group", "aria-label": "Steps" },
+    h("p", { class: `summary-headline is-${summary.verdict}` }, summary.headline),
+    buttons.length > 0 && h("ol", { class: "steps" }, ...buttons.map((button) => h("li", {}, button))),
+    ...summary.notes.map(({ term, text }) => h("p", { class: "summary-note" }, h("strong", {}, `${term}: `), text)),
+  );
+  toggle.addEventListener("click", () => {
+    body.hidden = !body.hidden;
+    toggle.setAttribute("aria-expanded", String(!body.hidden));
+    setText(toggle, body.hidden ? "Show" : "Hide");
+  });
+  const head = h("div", { class: "panel-head" }, h("h2", {}, "What happened"), toggle);
+  return {
+    element: h("section", { class: "panel summary", "aria-label": "What happened" }, head, body),
+    update() {
+      const current = summary.steps.findLastIndex(({ event }) => event === view.session.event);
+      buttons.forEach((button, at) => setAttribute(button, "aria-current", at === current ? "step" : undefined));
+    },
+  };
+}
+
+function stepButtons({ session }: View, { steps }: RunSummary): HTMLElement[] {
+  const times = formatStepTimes(steps.map(({ timeNs }) => timeNs));
+  return steps.map(({ event, kind, text }, at) =>
+    h(
+      "button",
+      { type: "button", class: `step is-${kind}`, click: () => session.showEvent(event) },
+      h("span", { class: "step-number" }, String(at + 1)),
+      h("span", { class: "step-text" }, text),
+      h("span", { class: "step-time" }, times[at]),
+    ),
+  );
+}

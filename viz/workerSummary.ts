@@ -1,0 +1,48 @@
+/** The steps that `explain` prints, with what the scenario says about itself. Only the worker imports this. */
+import { summaryOf } from "../sim/run/summary.ts";
+import type { RunResult } from "../sim/scenario/outcome/result.ts";
+import { flowText } from "../sim/scenario/reading/written.ts";
+import { TraceError, type Trace } from "../sim/trace/decode.ts";
+import type { RunSummary } from "./model/narrative/story.ts";
+import { counterexampleIn } from "./workerHistory.ts";
+import { mappingOf, plainData } from "./workerOutcome.ts";
+import { protocolOf } from "./workerRun.ts";
+
+/** The page waits for the steps, and they take a pass over all events. */
+const MOST_EVENTS = 600_000;
+const MOST_LETTERS = 130;
+
+/** `isAtHand`: false for a trace that stays on its server, which is not read through. */
+export function runSummary(trace: Trace, result: RunResult, isAtHand: boolean): RunSummary {
+  const options = {
+    protocol: protocolOf(trace.header.protocol),
+    counterexample: (level: string) => counterexampleIn(trace, level),
+  };
+  const within = (mostEvents: number): RunSummary => {
+    const summary = summaryOf(trace, result, { ...options, mostEvents });
+    return { ...summary, notes: [...scenarioNotes(trace.header.source, summary.kind), ...summary.definitions] };
+  };
+  try {
+    return within(isAtHand ? MOST_EVENTS : 0);
+  } catch (error) {
+    // A long trace with a damaged block still opens.
+    if (error instanceof TraceError) return within(0);
+    throw error;
+  }
+}
+
+/** The description. Without one, the settings that are most likely to matter. */
+function scenarioNotes(source: string, kind: RunSummary["kind"]): RunSummary["notes"] {
+  const { description, options, workload, network } = mappingOf(plainData(source));
+  // A hunt's description only repeats the failure.
+  if (typeof description === "string" && !description.startsWith("A shrunk scenario in which "))
+    return [{ term: "Scenario", text: description }];
+  const { mutant: _, ...others } = mappingOf(options);
+  const settings = { Options: others, ...(kind === "metric" && { Workload: workload, Network: network }) };
+  return Object.entries(settings).flatMap(([term, fields]) => {
+    const text = Object.entries(mappingOf(fields))
+      .map(([name, value]) => `${name}: ${flowText(value)}`)
+      .join(", ");
+    return text === "" ? [] : [{ term, text: text.length > MOST_LETTERS ? `${text.slice(0, MOST_LETTERS)}…` : text }];
+  });
+}
