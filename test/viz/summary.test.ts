@@ -1,0 +1,130 @@
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import { readTrace } from "../../sim/trace/decode.ts";
+import { Session } from "../../viz/model/navigation/session.ts";
+import { Run } from "../../viz/model/run.ts";
+import { traceOf, wordsOf } from "../../viz/workerRun.ts";
+import { sequenceOf } from "../../viz/workerSequence.ts";
+import { runSummary } from "../../viz/workerSummary.ts";
+import { openTrace } from "./open.ts";
+
+const bundled = (name: string): string =>
+  readFileSync(new URL(`../../scenarios/${name}.yaml`, import.meta.url), "utf8");
+
+/** Runs a scenario, and opens it as the worker and the page do. */
+async function open(source: string) {
+  const blob = traceOf({ type: "run", scenario: "test", source, seed: undefined }, () => {});
+  const trace = readTrace(new Uint8Array(await blob.arrayBuffer()));
+  const result = trace.footer.result as RunResult;
+  const { data, events } = openTrace(trace);
+  const summary = runSummary(trace, result, true);
+  const session = new Session(new Run({ ...data, story: { ...data.story, summary } }));
+  const texts = summary.steps.map(({ text }) => text);
+  return { trace, result, summary, session, events, texts, opening: events[session.event]! };
+}
+
+const TWO_LEADERS = `
+version: 1
+protocol: raft
+options: { mutant: vote-not-persisted }
+duration: 11ms
+workload: { clients: 2 }
+schedule:
+  - { timer: election, node: n1 }
+  - { sync: n1 }
+  - { deliver: RequestVote, from: n1, to: n2 }
+  - { sync: n2 }
+  - { deliver: RequestVoteReply, from: n2, to: n1 }
+  - { crash: n1 }
+  - { timer: election, node: n3 }
+  - { sync: n3 }
+  - { deliver: RequestVote, from: n3, to: n1 }
+  - { deliver: RequestVoteReply, from: n1, to: n3 }
+expect: { invariants: true }`;
+
+test("a violated invariant's steps show the first leader, its crash, and the vote that it forgot", async () => {
+  const { texts, result, session } = await open(TWO_LEADERS);
+  expect(texts.join("\n")).toMatch(/^n1 sets role = leader\nn1 crashes\nn1 restarts with votedFor = null \(was n1\)/);
+  expect(texts.at(-1)).toBe(result.violations[0]!.message);
+  expect(session.event).toBe(result.violations[0]!.event);
+  expect(session.window[0]).toBe(0);
+});
+
+test("a small counterexample has an arrow for each delivery of its schedule", async () => {
+  const { trace, summary } = await open(TWO_LEADERS);
+  const arrows = sequenceOf(trace, summary, wordsOf("raft"))!.filter(({ type }) => type === "message");
+  const scheduled = [...TWO_LEADERS.matchAll(/deliver: (\w+), from: n(\d), to: n(\d)/g)].map((match) => match.slice(1));
+  expect(arrows.map(({ label, from, to }) => [label.split(" ")[0], `${from + 1}`, `${to + 1}`])).toEqual(scheduled);
+});
+
+test("a lost write's steps are its acknowledgement, the crash and the read", async () => {
+  const { texts } = await open(`
+version: 1
+protocol: lww-register
+nodes: 1
+duration: 1s
+workload:
+  clients: 1
+  script: [{ at: 100ms, client: c1, write: k1 }, { at: 600ms, client: c1, read: k1 }]
+faults: [{ at: 300ms, for: 100ms, crash: n1, lose: disk }]
+expect: { linearizable: true }`);
+  expect(texts[0]).toBe("n1 acknowledges c1's write k1 = 1");
+  expect(texts[1]).toBe("n1 crashes (all data on disk is lost); down for 100ms");
+  expect(texts.at(-1)).toMatch(/^c1's read k1 returns null from n1, after c1's write of 1 had completed/);
+});
+
+const isolated = (limit: string): string => `
+version: 1
+protocol: raft
+nodes: 3
+duration: 3s
+workload: { clients: 2, rate: 20/s, from: 500ms }
+faults: [{ at: 1s, for: 1s, isolate: leader }]
+expect: { ${limit} }`;
+
+test("a failed limit opens on its metric over the whole run, and the caption names it", async () => {
+  const { summary, session, result, trace } = await open(isolated('latency.max: "< 100ms"'));
+  const { values, limit, isBeyond, everyNs } = summary.course!;
+  expect(Math.max(...values.map((value) => value ?? 0))).toBe(result.metrics["latency.maxNs"]);
+  expect(limit).toEqual({ comparison: "<", text: "< 100ms", value: 100_000_000 });
+  expect(isBeyond.indexOf(true) * everyNs).toBeGreaterThan(1_000_000_000);
+  expect(session.window).toEqual([0, 3_000_000_000]);
+  expect(session.event).toBe(result.expectations.find(({ name }) => name === "latency.max")!.event);
+  expect(session.caption).toMatch(/^latency\.max is \d+ms/);
+  expect(summary.steps[0]).toMatchObject({ kind: "fault", timeNs: 1_000_000_000 });
+  expect(sequenceOf(trace, summary, {})).toBeUndefined();
+});
+
+test("a metric without a recorded course is measured again from the events", async () => {
+  const { summary, result, events } = await open(isolated('elections.started: "== 0"'));
+  const { values, everyNs } = summary.course!;
+  const startedBy = (timeNs: number): number =>
+    events.filter(({ name, time }) => name === "election.started" && time < timeNs).length;
+  expect(values).toEqual(values.map((_, at) => startedBy((at + 1) * everyNs)));
+  expect(values.at(-1)).toBe(result.metrics["elections.started"]);
+});
+
+test("a run that passes shows its fault, the outage and the recovery", async () => {
+  const { summary } = await open(isolated("linearizable: true"));
+  const kinds = summary.steps.map(({ kind }) => kind).filter((kind) => kind !== "event");
+  expect(kinds.slice(0, 3)).toEqual(["fault", "harm", "recovery"]);
+  expect(summary.verdict).toBe("pass");
+});
+
+test("a run that passes opens on the event that its title names", async () => {
+  expect((await open(bundled("raft/snapshots"))).opening.name).toBe("snapshot.installed");
+});
+
+test("a count opens on the first event that it counts, even if only an observer derives it", async () => {
+  const { summary, opening } = await open(bundled("workflow/activity-runs-twice"));
+  const first = summary.course!.values.findIndex((value) => (value ?? 0) > 0);
+  expect(Math.floor(opening.time / summary.course!.everyNs)).toBe(first);
+  expect(summary.steps[summary.focus]!.text).toMatch(/duplicated.*first of 5$/);
+});
+
+test("a trace that stays on its server has its failure as its only step", async () => {
+  const { trace, result } = await open(TWO_LEADERS);
+  const { event, atNs: timeNs, message: text } = result.violations[0]!;
+  expect(runSummary(trace, result, false).steps).toEqual([{ event, timeNs, text, kind: "harm" }]);
+});
