@@ -2,7 +2,7 @@
 import { summaryOf } from "../sim/run/summary.ts";
 import type { RunResult } from "../sim/scenario/outcome/result.ts";
 import { flowText } from "../sim/scenario/reading/written.ts";
-import { TraceError, type Trace } from "../sim/trace/decode.ts";
+import type { Trace } from "../sim/trace/decode.ts";
 import type { RunSummary } from "./model/narrative/story.ts";
 import { counterexampleIn } from "./workerHistory.ts";
 import { mappingOf, plainData } from "./workerOutcome.ts";
@@ -13,21 +13,17 @@ const MOST_EVENTS = 600_000;
 const MOST_LETTERS = 130;
 
 /** `isAtHand`: false for a trace that stays on its server, which is not read through. */
-export function runSummary(trace: Trace, result: RunResult, isAtHand: boolean): RunSummary {
-  const options = {
-    protocol: protocolOf(trace.header.protocol),
-    counterexample: (level: string) => counterexampleIn(trace, level),
-  };
-  const within = (mostEvents: number): RunSummary => {
-    const summary = summaryOf(trace, result, { ...options, mostEvents });
-    return { ...summary, notes: [...scenarioNotes(trace.header.source, summary.kind), ...summary.definitions] };
-  };
+export function runSummary(trace: Trace, result: RunResult, isAtHand: boolean): RunSummary | undefined {
   try {
-    return within(isAtHand ? MOST_EVENTS : 0);
-  } catch (error) {
-    // A long trace with a damaged block still opens.
-    if (error instanceof TraceError) return within(0);
-    throw error;
+    const summary = summaryOf(trace, result, {
+      protocol: protocolOf(trace.header.protocol),
+      counterexample: (level) => counterexampleIn(trace, level),
+      mostEvents: isAtHand ? MOST_EVENTS : 0,
+    });
+    return { ...summary, notes: [...scenarioNotes(trace.header.source, summary.kind), ...summary.definitions] };
+  } catch {
+    // A trace must open even if a block is damaged, or if today's protocol cannot word its messages.
+    return undefined;
   }
 }
 

@@ -18,7 +18,7 @@ async function open(source: string) {
   const trace = readTrace(new Uint8Array(await blob.arrayBuffer()));
   const result = trace.footer.result as RunResult;
   const { data, events } = openTrace(trace);
-  const summary = runSummary(trace, result, true);
+  const summary = runSummary(trace, result, true)!;
   const session = new Session(new Run({ ...data, story: { ...data.story, summary } }));
   const texts = summary.steps.map(({ text }) => text);
   return { trace, result, summary, session, events, texts, opening: events[session.event]! };
@@ -68,7 +68,7 @@ workload:
   clients: 1
   script: [{ at: 100ms, client: c1, write: k1 }, { at: 600ms, client: c1, read: k1 }]
 faults: [{ at: 300ms, for: 100ms, crash: n1, lose: disk }]
-expect: { linearizable: true }`);
+expect: { invariants: off, linearizable: true }`);
   expect(texts[0]).toBe("n1 acknowledges c1's write k1 = 1");
   expect(texts[1]).toBe("n1 crashes (all data on disk is lost); down for 100ms");
   expect(texts.at(-1)).toMatch(/^c1's read k1 returns null from n1, after c1's write of 1 had completed/);
@@ -126,5 +126,5 @@ test("a count opens on the first event that it counts, even if only an observer 
 test("a trace that stays on its server has its failure as its only step", async () => {
   const { trace, result } = await open(TWO_LEADERS);
   const { event, atNs: timeNs, message: text } = result.violations[0]!;
-  expect(runSummary(trace, result, false).steps).toEqual([{ event, timeNs, text, kind: "harm" }]);
+  expect(runSummary(trace, result, false)?.steps).toEqual([{ event, timeNs, text, kind: "harm" }]);
 });

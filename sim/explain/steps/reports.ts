@@ -143,7 +143,7 @@ export class Reports {
       const isTime = typeof value === "number" && timed.some((metric) => metric.field === field);
       return [field, isTime ? formatDuration(value) : formatValue(value, 32).replace(/^"(.*)"$/, "$1")] as const;
     });
-    const { text, unused } = phraseOfMeaning(name, meaning, who, fields);
+    const { text, unused } = phraseOfMeaning(name, meaning, who, fields, (one) => this.#endpoints.has(one));
     const details = unused.slice(0, MOST_FIELDS).map(([field, value]) => `${field} ${value}`);
     return details.length === 0 ? text : `${text} (${details.join(", ")})`;
   }

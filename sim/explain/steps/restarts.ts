@@ -2,6 +2,7 @@
 import type { Annotation, FieldChange, TraceEvent } from "../../trace/event.ts";
 import { countOf } from "../units.ts";
 import { formatValue, listOf } from "../value.ts";
+import { FilePaths, journalEntryOf } from "../wire/files.ts";
 
 export interface Crash {
   readonly event: number;
@@ -19,7 +20,6 @@ type Shown = { readonly entries: number } | { readonly value: unknown };
 interface NodeState {
   readonly fields: Map<string, Shown>;
   readonly unsynced: Set<string>;
-  readonly paths: Map<unknown, string>;
   crash?: Crash;
 }
 
@@ -29,9 +29,11 @@ const VOLATILE = /^(role|leader|commit|applied|lastApplied|next|match|votes|inca
 export class Restarts {
   readonly crashes: Crash[] = [];
   readonly #nodes: NodeState[] = [];
+  readonly #paths = new FilePaths();
 
-  event({ kind, id, time, node, name, data, fault }: TraceEvent): void {
-    if (kind === "write") this.#write(this.#stateOf(node), name, data);
+  event(event: TraceEvent): void {
+    const { kind, id, time, node, name, fault } = event;
+    if (kind === "write") this.#write(event);
     else if (kind === "synced") this.#stateOf(node).unsynced.clear();
     else if (kind === "crash") {
       const state = this.#stateOf(node);
@@ -57,15 +59,16 @@ export class Restarts {
   }
 
   /** An async node's file system records operations on inodes, all under one name. */
-  #write({ unsynced, paths }: NodeState, name: string, data: unknown): void {
-    if (name !== "fs") return void unsynced.add(name);
-    const { op, path, inode } = Object(data);
-    if (typeof path === "string") paths.set(inode, path);
-    if (op === "write") unsynced.add(paths.get(inode) ?? "a file");
+  #write(event: TraceEvent): void {
+    this.#paths.event(event);
+    const { unsynced } = this.#stateOf(event.node);
+    const entry = journalEntryOf(this.#paths.withPath(event));
+    if (entry === undefined) unsynced.add(event.name);
+    else if (entry.op === "write") unsynced.add(entry.path ?? "a file");
   }
 
   #stateOf(node: number): NodeState {
-    return (this.#nodes[node] ??= { fields: new Map(), unsynced: new Set(), paths: new Map() });
+    return (this.#nodes[node] ??= { fields: new Map(), unsynced: new Set() });
   }
 }
 

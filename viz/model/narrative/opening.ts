@@ -13,7 +13,8 @@ export function openingOf(run: Run): number {
   const acting = faults.filter((fault) => fault.did);
   const trouble = troubleToShow(troubles, acting);
   const focus = summary?.steps[summary.focus];
-  if (focus !== undefined) return focus.event;
+  const isOverlooked = trouble?.type === "violation" && !trouble.expected && summary?.kind !== "violation";
+  if (focus !== undefined && !isOverlooked) return focus.event;
   if (trouble !== undefined) return trouble.event;
   if (acting.length > 0 && divergence !== undefined) return divergence;
   if (acting.length === 0 && news[0] !== undefined) return news[0].event;

@@ -13,6 +13,7 @@ const LARGE = 140;
 const NO_LANES: Lanes = {
   faults: { top: 0, height: 0, middle: 0, rows: 0, rowOf: [] },
   nodes: [],
+  clients: new Map(),
   operations: undefined,
   height: HEIGHT,
 };
