@@ -10,6 +10,7 @@ import { outageLines, ruleLines } from "../../viz/overviews/alerts.ts";
 import type { ListRow } from "../../viz/overviews/data.ts";
 import { filtered, folded } from "../../viz/overviews/list.ts";
 import { Requests } from "../../viz/overviews/requests.ts";
+import { joined } from "../../viz/overviews/statements.ts";
 import { initialsOf } from "../../viz/model/layout/initials.ts";
 import { byKey, contentsOf } from "../../viz/panels/eventContents.ts";
 import { outcomeOfTrace } from "../../viz/workerOutcome.ts";
@@ -125,6 +126,21 @@ it("folds polls but not the statements of a race, and filters by whole keys", ()
   const keyed = [row("c1", "read k1"), row("c1", "read k12"), polls[3]!];
   expect(filtered(keyed, "k1")).toEqual([keyed[0], keyed[2]]);
   expect(filtered(keyed, "(")).toEqual([keyed[2]]);
+});
+
+it("joins a statement with its BEGIN, its lock wait and its late reply", () => {
+  const wait = "api (process 2) waits for an uncommitted row in db, behind api (process 1): UPDATE t";
+  const rows = [
+    ["api (2)→db", "BEGIN", "BEGIN"],
+    ["api (2)→db", "UPDATE t", ""],
+    ["db", wait, ""],
+    ["api (1)→db", "COMMIT", "COMMIT"],
+    ["db→api (2)", "", "UPDATE 1"],
+  ].map(([between, text, outcome], event) => ({ event, between: between!, text: text!, outcome: outcome! }));
+  expect(joined(rows).map(({ text, outcome }) => [text, outcome])).toEqual([
+    ["BEGIN; UPDATE t", "waited for an uncommitted row behind api (1), then UPDATE 1"],
+    ["COMMIT", "COMMIT"],
+  ]);
 });
 
 it("shows statements, flags and changed keys in place of raw fields", () => {

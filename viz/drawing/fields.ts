@@ -34,3 +34,15 @@ export const numberIn = (value: unknown): number | undefined => (typeof value ==
 export function inWords(name: string): string {
   return name.replace(/([a-z\d])([A-Z])/g, "$1 $2").toLowerCase();
 }
+
+/** The keys in which two records differ. Anything else counts as an empty record. */
+export function changedKeys(before: unknown, after: unknown): string[] {
+  const [was, is] = [isRecord(before) ? before : {}, isRecord(after) ? after : {}];
+  return [...new Set([...Object.keys(was), ...Object.keys(is)])].filter((key) => !isSame(was[key], is[key]));
+}
+
+function isSame(a: unknown, b: unknown): boolean {
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return Object.is(a, b);
+  const entries = Object.entries(a);
+  return entries.length === Object.keys(b).length && entries.every(([key, value]) => isSame(value, Object(b)[key]));
+}

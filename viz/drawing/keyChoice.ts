@@ -1,6 +1,7 @@
 /** Which key's copies are drawn: that of the current event, or one that was chosen. */
 import { h, setAttribute } from "../dom.ts";
 import type { View } from "../view.ts";
+import { changedKeys } from "./fields.ts";
 
 export class KeyChoice {
   readonly element = h("select", { class: "key-choice", "aria-label": "Key to show on each replica", hidden: true });
@@ -53,7 +54,10 @@ export class KeyChoice {
     this.#followed = session.event;
     const asked = details.operation === undefined ? "" : run.keyOf(details.operation.begin.event);
     // Some protocols keep what they hold by the number of the operation.
-    const key = [details.event.key, asked, String(details.event.operation)].find((one) => keys.includes(one));
+    const changed = details.changes.flatMap(({ before, after }) => changedKeys(before, after));
+    const key = [details.event.key, asked, String(details.event.operation), ...changed].find((one) =>
+      keys.includes(one),
+    );
     if (key === undefined || key === this.#view.key) return;
     this.#view.key = key;
     session.onChange();

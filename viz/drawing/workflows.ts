@@ -81,8 +81,12 @@ function apply(row: WorkflowRow, cells: Map<string, StepCell>, entry: Entry): vo
   cell.reason = textIn(entry["reason"]) ?? cell.reason;
 }
 
-/** What went wrong comes first, then what is open, then what has completed. Within each, the latest to change. */
-const rankOf = ({ status }: WorkflowRow): number => (status === "completed" ? 2 : status === "running" ? 1 : 0);
+/** Failed workflows come first, then retried, open and completed ones. Within each, the latest to change. */
+function rankOf({ status, steps }: WorkflowRow): number {
+  if (status !== "completed" && status !== "running") return 0;
+  if (steps.some((step) => step.attempts > 1 || step.status === "retrying")) return 1;
+  return status === "running" ? 2 : 3;
+}
 
 export function workflowsIn(entries: readonly unknown[]): WorkflowOverview {
   const rows = new Map<number, WorkflowRow>();

@@ -7,7 +7,7 @@ export interface FoldedRow extends ListRow {
 }
 
 /** A row that repeats one of the last few is counted there, so that polling does not fill the list. */
-const FOLD_DISTANCE = 6;
+const FOLD_DISTANCE = 3;
 
 const escaped = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
 

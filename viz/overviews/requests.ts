@@ -9,6 +9,7 @@ import { describeServerTraffic } from "../../sim/explain/wire/index.ts";
 import { Statements } from "../../sim/explain/wire/statements.ts";
 import { SOMETIMES, VERSION, type Annotation, type TraceEvent, type TraceSink } from "../../sim/trace/event.ts";
 import type { ListRow } from "./data.ts";
+import { joined } from "./statements.ts";
 
 type Row = { -readonly [Field in keyof ListRow]: ListRow[Field] };
 
@@ -75,7 +76,7 @@ export class Requests implements TraceSink {
   }
 
   rows(): ListRow[] {
-    const statements = this.#statements.all().map(({ event, between, text, outcome }): ListRow => {
+    const statements = joined(this.#statements.all()).map(({ event, between, text, outcome }): ListRow => {
       const isFailed = /^(ERR|FATAL)|\(reply lost\)|\(no reply/.test(outcome);
       return { event, kind: "request", who: between, text, result: outcome, isFailed };
     });

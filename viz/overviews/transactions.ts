@@ -51,7 +51,8 @@ function stepsOf({ outcome, input, output }: Operation): readonly Step[] {
   return Array.isArray(steps) && steps.every(Array.isArray) ? (steps as unknown as Step[]) : [];
 }
 
-function stepText([f, , value]: Step, isDone: boolean): string {
+function stepText([f, , found]: Step, isDone: boolean, isList: boolean): string {
+  const value = isList ? (found ?? []) : found;
   if (f !== "r") return `${f === "append" ? "appended" : f === "w" ? "wrote" : f} ${formatValue(value, 24)}`;
   if (!isDone) return "read";
   const isLong = Array.isArray(value) && value.length > LAST_ELEMENTS;
@@ -72,6 +73,7 @@ export function anomalyOf(
   const shared: ReadonlySet<unknown> = keysBetween(involved);
   const keys = shared.size > 0 ? all.filter((key) => shared.has(key)) : all;
   keys.sort((a, b) => String(a).localeCompare(String(b), "en", { numeric: true }));
+  const isList = involved.some((one) => stepsOf(one).some(([f]) => f === "append"));
   const transactions = inTime(involved, true).map((one): AnomalyTransaction => ({
     name: `T${one.index}`,
     client: one.client,
@@ -83,7 +85,7 @@ export function anomalyOf(
     steps: keys.map((key) =>
       stepsOf(one)
         .filter((step) => step[1] === key)
-        .map((step) => ({ isWrite: step[0] !== "r", text: stepText(step, one.outcome === "ok") })),
+        .map((step) => ({ isWrite: step[0] !== "r", text: stepText(step, one.outcome === "ok", isList) })),
     ),
   }));
   return {

@@ -5,7 +5,7 @@ import { describeServerTraffic } from "../../sim/explain/wire/index.ts";
 import { countOf } from "../../sim/explain/units.ts";
 import { formatValue } from "../../sim/explain/value.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";
-import { inWords, isRecord } from "../drawing/fields.ts";
+import { changedKeys, inWords, isRecord } from "../drawing/fields.ts";
 import type { FieldDifference } from "../model/wire.ts";
 
 /** A fault's sentence already says these. */
@@ -44,8 +44,7 @@ export function byKey(difference: FieldDifference, depth = 0): FieldDifference[]
   const { before = {}, after, field } = difference;
   if (!isRecord(before) || !isRecord(after) || (depth > 0 && (difference.before === undefined || isShort(after))))
     return [difference];
-  const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])];
-  const changed = keys.filter((key) => !isSame(before[key], after[key]));
+  const changed = changedKeys(before, after);
   if (changed.length === 0 || changed.length > MOST_KEYS) return [difference];
   const [was, is] = [before, after].map((record) => withReadableTimes(record, field) as typeof after);
   return changed.flatMap((key) =>
@@ -54,9 +53,3 @@ export function byKey(difference: FieldDifference, depth = 0): FieldDifference[]
 }
 
 const isShort = (value: unknown): boolean => !formatValue(value).endsWith("…");
-
-function isSame(a: unknown, b: unknown): boolean {
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return Object.is(a, b);
-  const entries = Object.entries(a);
-  return entries.length === Object.keys(b).length && entries.every(([key, value]) => isSame(value, Object(b)[key]));
-}

@@ -32,7 +32,7 @@ export class ListTable implements StateTable {
     this.#filter.addEventListener("input", () => this.#setFilter(this.#filter.value));
     const note = h("p", { class: "table-note" }, `${name} up to the current event. Later ones are grey.`);
     const foot = h("div", { class: "log-foot" }, note, this.#filter);
-    this.element = h("div", { class: "record-table list-table" }, this.#scroll, foot);
+    this.element = h("div", { class: `record-table list-table is-${name.toLowerCase()}` }, this.#scroll, foot);
   }
 
   resize(): void {

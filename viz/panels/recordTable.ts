@@ -25,6 +25,7 @@ export class RecordTable implements StateTable {
   readonly #body = h("tbody");
   readonly #note = h("p", { class: "table-note" });
   readonly #rows: Row[] = [];
+  #key: string | undefined;
   #isShown: readonly boolean[] = [];
 
   constructor(view: View, field: string) {
@@ -53,7 +54,18 @@ export class RecordTable implements StateTable {
       if (!isSame) different += 1;
     });
     for (let at = Math.min(keys.length, ROWS_UP_TO); at < this.#rows.length; at += 1) (this.#rows[at] as Row).element.hidden = true;
+    this.#showKey(keys);
     setText(this.#note, noteOf(keys.length, different, this.#isShown.filter(Boolean).length));
+  }
+
+  /** Scrolls to the key that the cluster shows, when that changes. */
+  #showKey(keys: readonly string[]): void {
+    const { key } = this.#view;
+    const row = this.#rows[keys.indexOf(key ?? "")]?.element;
+    if (key === this.#key || row === undefined) return;
+    this.#key = key;
+    const scroll = this.element.firstElementChild as HTMLElement;
+    if (row.offsetTop + row.offsetHeight > scroll.scrollTop + scroll.clientHeight || row.offsetTop < scroll.scrollTop) scroll.scrollTop = row.offsetTop - scroll.clientHeight / 2;
   }
 
   /** Where nodes have different roles, a role without this record is no replica that lags. */

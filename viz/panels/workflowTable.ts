@@ -5,7 +5,7 @@ import type { StepCell, WorkflowRow } from "../drawing/workflows.ts";
 import type { View } from "../view.ts";
 import type { StateTable } from "./stateTable.ts";
 
-const NOTE = "Workflows that went wrong come first, then open ones.";
+const NOTE = "Failed and retried workflows come first.";
 
 export class WorkflowTable implements StateTable {
   readonly element = h("div", { class: "record-table workflow-table" });
@@ -52,8 +52,9 @@ function detailOf({ kind, status, attempts, reason, durationNs = 0 }: StepCell):
   if (kind === "signal") return "signal received";
   if (kind === "timer") return `timer ${formatDuration(durationNs)}, ${status === "done" ? "fired" : status}`;
   if (status === "waiting") return "waiting for a worker";
-  if (status === "running") return `attempt ${attempts} running`;
-  if (status === "done") return attempts === 1 ? "done" : `done at attempt ${attempts}`;
+  const why = attempts > 1 && reason !== undefined ? `, retried after: ${reason}` : "";
+  if (status === "running") return `attempt ${attempts} running${why}`;
+  if (status === "done") return attempts === 1 ? "done" : `done at attempt ${attempts}${why}`;
   return `${status} after ${countOf(attempts, "attempt")}${reason === undefined ? "" : `: ${reason}`}`;
 }
 

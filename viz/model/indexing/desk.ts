@@ -7,6 +7,7 @@ import type { Trace } from "../../../sim/trace/decode.ts";
 import { eventSchema, TraceEvent } from "../../../sim/trace/event.ts";
 import { EventLookup } from "../../../sim/trace/lookup.ts";
 import { drawingOf, drawnIn } from "../../drawing/drawing.ts";
+import { sizeOf } from "../../drawing/fields.ts";
 import { CLIENTS_TAB, overviewOf, PARTITIONS_TAB } from "../../drawing/partitions.ts";
 import { JOURNAL_TAIL, workflowsIn, WORKFLOWS_TAB } from "../../drawing/workflows.ts";
 import { partingOf } from "../narrative/divergence.ts";
@@ -186,7 +187,14 @@ export class Desk {
   }
 
   #openField(want: Want, field: string): Shown["open"] {
-    const values = this.#names.nodes.map((_, node) => this.#index.fields.valueAt(want.event, node, field));
+    // Replicas may keep their copies in different fields, as a database and its consumer do. The first one shows them all.
+    const copies = [drawnIn(this.#trace.header)?.replicas?.field ?? []].flat();
+    const values = this.#names.nodes.map((_, node) => {
+      const own = (copies[0] === field ? copies : [field]).map((name) =>
+        this.#index.fields.valueAt(want.event, node, name),
+      );
+      return own.length === 1 ? own[0] : (own.find((value) => sizeOf(value) > 0) ?? own[0]);
+    });
     const logs = values.filter((value) => value instanceof LogAt);
     const parting = partingOf(logs);
     const top = firstRow(want, Math.max(0, ...logs.map(({ length }) => length)), parting);
