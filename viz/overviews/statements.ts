@@ -22,9 +22,10 @@ export function joined(rows: readonly Statement[]): Statement[] {
     const session = `${server ?? replier ?? row.between} ${process ?? receiver ?? waiter}`;
     const at = last.get(session) ?? -1;
     const previous = kept[at];
-    if (previous?.outcome === "" && waiter !== undefined) {
+    const isWaiting = previous?.outcome.startsWith("waits ") === true;
+    if (previous !== undefined && (previous.outcome === "" || isWaiting) && waiter !== undefined) {
       kept[at] = { ...previous, outcome: `${waits} behind ${holder.replaceAll("process ", "")}` };
-    } else if (previous?.outcome.startsWith("waits ") === true && receiver !== undefined) {
+    } else if (isWaiting && receiver !== undefined) {
       kept[at] = { ...previous, outcome: `${previous.outcome.replace("waits", "waited")}, then ${row.outcome}` };
     } else if (process === undefined) {
       kept.push(row);

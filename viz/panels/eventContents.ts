@@ -8,7 +8,7 @@ import type { TraceEvent } from "../../sim/trace/event.ts";
 import { changedKeys, inWords, isRecord } from "../drawing/fields.ts";
 import type { FieldDifference } from "../model/wire.ts";
 
-/** A fault's sentence already says these. */
+/** A fault's sentence already says these, and its distributions. */
 const IN_FAULT_SENTENCE = ["name", "nodes", "did", "groups", "away", "text", "lose"];
 const OPERATION_KINDS = ["invoke", "ok", "fail", "info"];
 const MOST_KEYS = 6;
@@ -28,7 +28,9 @@ export function contentsOf({ kind, name }: TraceEvent, contents: unknown, senten
   if (kind === "write" && name === "fs" && "op" in contents) return payloadText(contents) || undefined;
   const isFault = kind === "fault" || kind === "faultEnd";
   const isShown = ([field, value]: [string, unknown]): boolean =>
-    isFault ? !IN_FAULT_SENTENCE.includes(field) : field !== "type" || !name.endsWith(String(value));
+    isFault
+      ? !IN_FAULT_SENTENCE.includes(field) && !isRecord(value)
+      : field !== "type" || !name.endsWith(String(value));
   const fields = Object.entries(withReadableTimes(contents, "", isFault) as object).filter(isShown);
   return fields.length === 0 ? undefined : Object.fromEntries(fields.map(readable));
 }
