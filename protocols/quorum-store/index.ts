@@ -72,7 +72,8 @@ export const quorumStore = defineProtocol<State, Message, Timer, Options, StampR
 /** A replica must coordinate each write, because a node without the key would add a new actor every time. */
 function replicaFor(state: State, replicas: readonly NodeId[], ctx: StoreCtx): NodeId {
   const live = replicas.filter((node) => isUp(state, node) && state.unresponsiveSince[node] === undefined);
-  return replicas.includes(ctx.self) ? ctx.self : ctx.pick(live.length > 0 ? live : replicas);
+  // The ring is empty once every member has been decommissioned.
+  return replicas.includes(ctx.self) || replicas.length === 0 ? ctx.self : ctx.pick(live.length > 0 ? live : replicas);
 }
 
 export const quorumStoreSiblings = defineProtocol<State, Message, Timer, Options, SiblingRules, Shown>({

@@ -129,6 +129,7 @@ export const lastWriterOptions = {
   grace: {
     type: "duration",
     retention: true,
+    weakens: true,
     min: ms(40),
     default: seconds(60),
     summary: "How long a tombstone is kept. A replica that misses a delete for longer resurrects the value.",

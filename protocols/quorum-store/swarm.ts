@@ -133,7 +133,10 @@ export const lastWriterSwarm: Swarm<Options> = {
     if (grace >= ms(10_000)) return plan;
     // Deletes are safe only if clocks agree, and every replica is repaired before the tombstone is purged.
     const without = [...plan.without, "skew", ...(antiEntropy === 0 ? ["decommission"] : [])];
-    return { ...plan, without, timescaleMs: 300, faultsEndMs: Math.max(200, grace / ms(1) - REPAIR_MS / 2) };
+    // In half of the runs, the first tombstones are purged before the faults start.
+    const faultsFromMs = random.chance(0.5) ? 1.4 * (grace / ms(1)) : 0;
+    const faultsEndMs = faultsFromMs + Math.max(200, grace / ms(1) - REPAIR_MS / 2);
+    return { ...plan, without, timescaleMs: 300, faultsFromMs, faultsEndMs };
   },
   guarantees: lastWriterGuarantees,
 };

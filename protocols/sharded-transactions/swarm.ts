@@ -66,6 +66,9 @@ export const swarm: Swarm<Options> = {
     "shard.maxInflight": [],
     "shard.snapshotChunk": [],
     "shard.snapshotEvery": [0, 0, 10, 50],
+    // The shards' heartbeats are most of a run's events.
+    "shard.heartbeat": ["100ms"],
+    "shard.electionTimeout": ["200ms..400ms"],
     // Timeouts below a round trip make recovery race with live coordinators.
     lockTimeout: ["20ms", "60ms", "200ms", "500ms"],
     backoff: ["5ms", "20ms"],
@@ -86,6 +89,8 @@ export const swarm: Swarm<Options> = {
   plan: ({ options }, random) => ({
     workload: random.pick([{ rate: "15/s" }, { think: "10ms..250ms" }, { think: "100ms..500ms" }]),
     options: clockOptions(options, random),
+    // `deadline` is longer, but the shards recover within an election timeout.
+    timescaleMs: 400,
     without: options.clocks === "none" ? ["offsetsWithinBound"] : random.chance(0.7) ? ["skew"] : [],
   }),
   actions: { offsetsWithinBound },

@@ -69,6 +69,8 @@ export interface SwarmPlan {
   readonly without?: readonly SwarmFeature[];
   /** The time that the protocol takes to react to a fault, such as its election timeout. Faults are scaled to it. */
   readonly timescaleMs?: number;
+  /** Lets the protocol run without faults for about this long first, for example until data has expired. */
+  readonly faultsFromMs?: number;
   /** The latest time at which faults may end. */
   readonly faultsEndMs?: number;
   /** The quiet time after the workload and the faults that final reads, end-of-run invariants and `.last` limits need. */

@@ -35,7 +35,8 @@ export function keepsGuarantee(
   original: ScenarioData,
   protocol: AnyProtocol | undefined,
 ): (candidate: ScenarioData) => boolean {
-  if (protocol?.swarm?.guarantees === undefined) return () => true;
+  if (protocol === undefined || (protocol.swarm?.guarantees === undefined && !AFTER_TROUBLE.includes(name)))
+    return () => true;
   const applies = (data: ScenarioData): boolean => Object.hasOwn(guaranteesOf(protocol, data as SwarmData), name);
   return applies(original) ? applies : () => true;
 }

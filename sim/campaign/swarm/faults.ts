@@ -79,6 +79,8 @@ function patternFactors({ client, events = {} }: AnyProtocol, kind: RunKind): Fa
   ];
 }
 
+const FINAL_POWER_LOSS = factor("final power loss", [false, false, false, true]);
+
 /** How many of the commands, actions and membership changes a run uses. */
 const ACTIONS = factor("actions", ["none", "none", "some", "some", "some"]);
 const ACTIONS_AFTER_OUTAGE = factor("actions", ["none", "some", "some", "some"]);
@@ -94,7 +96,12 @@ function actionFactors(protocol: AnyProtocol, kind: RunKind): Factor<boolean>[] 
 
 export function faultFactors(protocol: AnyProtocol, kind: RunKind): Factor[] {
   const actions = actionFactors(protocol, kind);
-  return [...patternFactors(protocol, kind), ...(actions[0] ? [actions[0].gate!.factor] : []), ...actions];
+  return [
+    ...patternFactors(protocol, kind),
+    FINAL_POWER_LOSS,
+    ...(actions[0] ? [actions[0].gate!.factor] : []),
+    ...actions,
+  ];
 }
 
 /** The share of the runs with actions in which faults also aim at them. */
@@ -123,7 +130,14 @@ export function generateFaults(context: RunContext, data: SwarmData, window: Fau
   // An action may be harmless only as a whole, so it is never truncated.
   const kept = sequences.length <= maxFaults ? sequences : [];
   const backlog = scaleTimes(backlogItems(protocol, data, stage), scale);
-  return withHeal([...faults, ...backlog], maxFaults - kept.length, window).concat(kept);
+  const finale = scaleTimes(finalPowerLoss(context, stage), scale);
+  return withHeal([...faults, ...backlog, ...finale], maxFaults - kept.length, window).concat(kept);
+}
+
+/** Whatever the other faults have led to, every node must then recover it from its disk. */
+function finalPowerLoss({ allows, choose }: RunContext, stage: Stage): Fields[] {
+  if (!choose(FINAL_POWER_LOSS) || !stage.kinds.includes("crash") || !allows("powerLoss")) return [];
+  return patterns.fault(stage, stage.until - stage.dice.whole(10, 40), Infinity, { crash: "all" });
 }
 
 /** Only if a sync can complete between a failed write and its error, and the protocol has a handler for either. */
@@ -192,10 +206,13 @@ function actionItems(context: RunContext, stage: Stage, actions: readonly string
   const own = isLate
     ? { ...stage, from: Math.min(until - SHORTEST_WINDOW, Math.floor(from + LATE * (until - from))) }
     : stage;
+  // Progress is checked after a `leave` only if no fault came before it.
+  const stageFor = (name: string): Stage =>
+    name === "leave" && dice.chance(0.5) ? { ...stage, from: 0, until: from + 2 * patterns.SHORTEST } : own;
   const generated = actions
     .filter((name) => swarm.actions?.[name] === undefined && drawableIn(scene, name)?.lacks?.(scene) === undefined)
     .filter((name) => drawableFor(scene).includes(name))
-    .flatMap((name) => (name === "upgrade" ? patterns.rollingUpgrade : patterns.repeated(name))(own));
+    .flatMap((name) => (name === "upgrade" ? patterns.rollingUpgrade : patterns.repeated(name))(stageFor(name)));
   const declared = actions.flatMap(
     (name) =>
       callDeclared(`actions.${name}`, () =>

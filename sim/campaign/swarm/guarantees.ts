@@ -11,7 +11,10 @@ import { compact, isFields, millisecondsOf, type Fields, type SwarmData } from "
 import { callDeclared } from "./declared.ts";
 import { featuresOf } from "./features.ts";
 import { readOptions } from "./options.ts";
+import { mayRemoveLastHolder } from "./removals.ts";
 import { withinMs } from "./timeline.ts";
+
+const NEED_THE_DATA = { progress: undefined, converged: undefined, eventual: undefined, delivered: undefined };
 
 /** The guarantees that apply to the scenario's options, cluster, workload and faults, written like `expect`. */
 export function guaranteesOf(protocol: AnyProtocol, data: SwarmData): Fields {
@@ -32,7 +35,8 @@ export function guaranteesOf(protocol: AnyProtocol, data: SwarmData): Fields {
   const model = typeof protocol.model === "object" ? usual : (data["model"] ?? usual);
   const applies = (name: string): boolean =>
     !isLevel(name) || (model !== undefined && fits(name, knownModel(model as string)));
-  const all = compact({ ...promisesUnder(protocol, options), ...declared });
+  const withoutData = mayRemoveLastHolder(protocol, run) && NEED_THE_DATA;
+  const all = compact({ ...promisesUnder(protocol, options), ...withoutData, ...declared });
   return Object.fromEntries(Object.entries(all).filter(([name]) => applies(name)));
 }
 

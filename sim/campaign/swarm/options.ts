@@ -30,6 +30,7 @@ const LONGEST_HEARTBEAT_MS = 1_000;
 const RETENTIONS = [0.5, 1, 2, 4];
 /** A larger default is taken for a size or a limit, and a smaller one for a number of nodes or attempts. */
 const MAX_COUNT = 7;
+const SMALL_LIMITS = [2, 5, 20];
 export const DEFAULT_TIMESCALE_MS = 300;
 
 const shapesOf = ({ options = {} }: AnyProtocol): Shapes => options as Shapes;
@@ -130,7 +131,7 @@ function usualValues(protocol: AnyProtocol, name: string, nodes: number): SwarmV
       return shape.of.filter((value) => keepsRecovery(protocol, name, value));
     case "integer":
     case "number":
-      return numbersAround(shape, nodes);
+      return isSwitchedOff(name, shape) ? SMALL_LIMITS.filter(isWithin(shape)) : numbersAround(shape, nodes);
     case "ratio":
       return shape.default === undefined || shape.default === 0 ? [] : [formatRatio(shape.default / 2)];
     case "duration":
@@ -146,7 +147,20 @@ function keepsRecovery(protocol: AnyProtocol, name: string, value: string): bool
   return recoveryOf(protocol, { ...defaults, [name]: value }) === recoveryOf(protocol, defaults);
 }
 
-function numbersAround(shape: Extract<Shape, { type: "integer" | "number" }>, nodes: number): number[] {
+type NumberShape = Extract<Shape, { type: "integer" | "number" }>;
+
+/** A limit or a period of 0, such as `snapshotEvery: 0`, switches a feature off. Any other 0 may be there for safety. */
+const isSwitchedOff = (name: string, shape: NumberShape): boolean =>
+  shape.type === "integer" &&
+  !shape.default &&
+  /every|after|max|limit|size|batch|threshold|window|capacity/i.test(name);
+
+const isWithin =
+  ({ min = -Infinity, max = Infinity }: NumberShape) =>
+  (value: number): boolean =>
+    value >= min && value <= max;
+
+function numbersAround(shape: NumberShape, nodes: number): number[] {
   const { default: usual, min = Math.min(usual ?? 1, 1), max = Infinity } = shape;
   if (usual === undefined) return [];
   if (shape.type === "number")

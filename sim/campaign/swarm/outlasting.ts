@@ -9,15 +9,26 @@ import { anyTarget, crashOf, fault, type Stage } from "./patterns.ts";
 const REACH = factor("retention reach", [15, 15, 15, 15, 15, 15, 15, 110]);
 /** In timescales: a period that only the protocol's code knows. */
 const HIDDEN_PERIOD = factor("hidden period", [2, 2, 4, 8]);
-const OUTAGE = factor("outage", ["isolate", "isolate", "minority", "crash", "crash", "pause", "held", "client"]);
-const SEQUEL = factor("after the outage", ["nothing", "nothing", "others fail", "another fails", "restart"]);
+/** With "none", the period elapses without faults, and the sequel meets a system whose data has expired. */
+const OUTAGE = factor("outage", [
+  "isolate",
+  "isolate",
+  "minority",
+  "crash",
+  "crash",
+  "pause",
+  "held",
+  "client",
+  "none",
+]);
+const SEQUEL = factor("after the outage", ["nothing", "others fail", "another fails", "restart", "power loss"]);
 
 export const outlastingFactors = [REACH, HIDDEN_PERIOD, OUTAGE, SEQUEL];
 
 /** Expiry is often checked by a periodic timer, and counts from a write during the outage. */
 const MARGIN = 1.25;
 /** In timescales: for the writes during the outage, and for what happens before and after it. */
-const [WRITING, AROUND] = [2, 3];
+const [WRITING, AROUND] = [2, 4];
 
 function outageMs({ protocol, options, profile, timescaleMs, choose }: RunContext): number {
   const periodsMs = [...retentionsOf(protocol, options), ...(profile.periodsMs ?? [])].filter(
@@ -29,9 +40,10 @@ function outageMs({ protocol, options, profile, timescaleMs, choose }: RunContex
 
 export const outlastingPhaseMs = (context: RunContext): number => outageMs(context) + AROUND * context.timescaleMs;
 
-function outageOf({ choose }: RunContext, stage: Stage, node: string): Fields {
+function outageOf({ choose }: RunContext, stage: Stage, node: string): Fields | undefined {
   const { scene, clients, dice } = stage;
   const kind = choose(OUTAGE);
+  if (kind === "none") return undefined;
   if (kind === "client" && clients.length > 0) {
     const client = dice.pick(clients);
     const onLinks = [{ clog: { link: [client, dice.pick(["all", node])] } }, { block: { from: "all", to: client } }];
@@ -53,6 +65,7 @@ function sequelOf({ choose }: RunContext, stage: Stage, node: string): Fields | 
   const others = scene.nodes.filter((other) => other !== node);
   const kind = choose(SEQUEL);
   if (kind === "nothing") return undefined;
+  if (kind === "power loss") return crashOf("all", dice);
   if (kind === "restart" || others.length === 0) return crashOf(node, dice);
   const target = kind === "others fail" ? dice.some(others, Math.ceil(others.length / 2)) : anyTarget(stage);
   return dice.chance(0.5) ? crashOf(target, dice) : { isolate: target };
@@ -65,10 +78,12 @@ export function outlast(context: RunContext, stage: Stage, scale: number, action
   const node = dice.pick(scene.nodes);
   const usualEnd = from + length + (until - from - length) * dice.between(0, 0.4);
   const end = Math.min(until, Math.max(from + length, (actionAt ?? usualEnd) + dice.whole(-200, 50)));
-  const sequel = sequelOf(context, stage, node);
-  const sequelAt = end + dice.pick([0, dice.whole(-100, 0), dice.whole(0, 300)]);
+  const [outage, sequel] = [outageOf(context, stage, node), sequelOf(context, stage, node)];
+  // While the node catches up, or afterwards.
+  const sequelAt = end + dice.pick([0, dice.whole(-100, 0), dice.whole(0, 300), dice.whole(300, 700)]);
+  const sequelLength = dice.whole(20, sequel?.["crash"] === "all" ? 100 : 900);
   return [
-    ...fault(stage, end - length, length, outageOf(context, stage, node)),
-    ...(sequel === undefined ? [] : fault(stage, sequelAt, dice.whole(100, 900), sequel)),
+    ...(outage === undefined ? [] : fault(stage, end - length, length, outage)),
+    ...(sequel === undefined ? [] : fault(stage, sequelAt, sequelLength, sequel)),
   ];
 }

@@ -42,10 +42,11 @@ export function outlineOf(context: RunContext, workload: Fields | undefined, len
   const ending = { recovers, readsAtEnd: !recovers || choose(ENDING) !== "recover" };
   const fromMs = recovers && !choose(WARMS_UP) ? 0 : Math.ceil(timescaleMs * (canRecover ? WARM_UP : 2 * WARM_UP));
   const lastMs = faults && Math.max(fromMs + timescaleMs, faultsEndMs({ faults }));
+  const startMs = Math.max(fromMs, plan.faultsFromMs ?? 0);
   const untilMs = Math.min(
     lastMs ?? Infinity,
-    fromMs + Math.ceil(faultPhaseMs(context) * length),
+    startMs + Math.ceil(faultPhaseMs(context) * length),
     plan.faultsEndMs ?? Infinity,
   );
-  return { ending, window: { fromMs: Math.min(fromMs, Math.floor(untilMs * MAX_WARM_UP_SHARE)), untilMs } };
+  return { ending, window: { fromMs: Math.min(startMs, Math.floor(untilMs * MAX_WARM_UP_SHARE)), untilMs } };
 }

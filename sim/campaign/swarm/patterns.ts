@@ -24,7 +24,7 @@ export interface Stage {
 
 export type Pattern = (stage: Stage) => Fields[];
 
-const SHORTEST = 10;
+export const SHORTEST = 10;
 
 /** Timing keys for a fault, truncated to the window. Undefined if it does not fit. */
 function span({ until }: Stage, at: number, length: number): Fields | undefined {
