@@ -149,12 +149,12 @@ export const metrics: { readonly [name: string]: EventMetric } = {
   "workflows.completed": ended("completed", "Workflows that ran all their steps."),
   "workflows.compensated": ended(
     "compensated",
-    "Workflows in which a step failed for good, and whose completed steps were undone.",
+    "Workflows in which a step failed permanently, and whose completed steps were undone.",
     harm,
   ),
   "workflows.deadLettered": ended(
     "dead-lettered",
-    "Times that a workflow went to the dead-letter queue, because a step or a compensation failed for good.",
+    "Times that a workflow went to the dead-letter queue, because a step or a compensation failed permanently.",
     harm,
   ),
   "workflows.redriven": derived(
@@ -192,7 +192,7 @@ export const metrics: { readonly [name: string]: EventMetric } = {
   ),
   attempts: derived("attempt.counted", "Attempts that workers took, by activity.", byStep),
   "attempts.failed": derived("attempt.lost", "Attempts that failed or timed out, by activity.", { ...byStep, ...harm }),
-  "activities.failed": derived("activity.exhausted", "Activities that failed or timed out for good.", {
+  "activities.failed": derived("activity.exhausted", "Activities that failed or timed out permanently.", {
     ...byStep,
     ...harm,
   }),

@@ -60,7 +60,7 @@ export const mutants: { readonly [name: string]: Mutant & { readonly rules: Part
     rules: { bufferSize: (overlap) => rules.bufferSize(overlap) + Number(overlap === "buffer-one") },
   },
   "schedule-stops-after-100-misses": {
-    summary: "A schedule stops for good if more than 100 of its times have passed during downtime.",
+    summary: "A schedule stops permanently if more than 100 of its times have passed during downtime.",
     rules: { nextTick: (first, next) => (next - first > 100 ? null : next) },
   },
 };

@@ -69,7 +69,7 @@ const activity: { readonly [Name in keyof ActivityOptions]-?: Shape } = {
   service: { type: "text", summary: "The node that does the work. Default: the worker itself." },
   duration: { type: "distribution", summary: "How long an attempt takes. Default: 100ms." },
   failureRate: { type: "ratio", summary: "The share of attempts that fail without an effect, and may be retried." },
-  nonRetryableRate: { type: "ratio", summary: "The share of attempts that fail for good, as for a declined card." },
+  nonRetryableRate: { type: "ratio", summary: "The share of attempts that fail permanently, as for a declined card." },
   idempotent: { type: "boolean", summary: "Whether running it again is harmless. Default: false." },
   scheduleToStart: timeout("How long an attempt may wait for a worker. It is not retried."),
   startToClose: timeout("How long an attempt may run. This or `scheduleToClose` is required."),
@@ -155,7 +155,7 @@ export const options: OptionShapes<Options> = {
     summary: "The workflow's steps by name, in order. Each is an activity, a `sleep` or a `signal`.",
   },
   onFailure: onFailure(
-    "What happens when a step fails for good. Default: compensate if any step has a compensation, and otherwise dead-letter.",
+    "What happens when a step fails permanently. Default: compensate if any step has a compensation, and otherwise dead-letter.",
   ),
   iterations: {
     type: "integer",

@@ -37,7 +37,7 @@ function isSameKey(row: Setting, map: string, other: Setting, otherMap: string):
 }
 
 export interface MetricRow {
-  readonly names: readonly string[];
+  readonly names: string[];
   readonly unit: string;
   readonly summary: string;
 }
@@ -50,11 +50,20 @@ const VARIANTS: readonly (readonly [RegExp, string])[] = [
   [/at least \d+ acknowledged/, "at least that many acknowledged"],
 ];
 
-/** One row for neighbouring metrics that differ only in their statistic, such as `latency.p50` and `latency.p99`. */
+/**
+ * One row for neighbouring metrics that differ only in their statistic, such as `latency.p50` and `latency.p99`. A
+ * figure per operation, such as `syncs.perOperation`, joins the row of its total.
+ */
 export function metricFamilies(metrics: readonly (Listed & { readonly unit: string })[]): MetricRow[] {
   const rows: MetricRow[] = [];
   let previous = "";
   for (const { name, unit, summary } of metrics) {
+    const totalName = name.replace(/\.per(Operation|MillionOperations)\b/, "");
+    const total = rows.find(({ names }) => names.includes(totalName));
+    if (total !== undefined) {
+      total.names.push(name);
+      continue;
+    }
     const shared = VARIANTS.reduce((text, [variant, common]) => text.replace(variant, common), summary);
     const last = rows.at(-1);
     if (last?.unit === unit && shared === previous)
