@@ -24,7 +24,7 @@ export function exitCodesBlock(): string {
 }
 
 export function commandsBlock(): string {
-  const index = commands.map(({ name, summary }) => [`[${code(name)}](#${name})`, sentence(summary)]);
+  const index = commands.map(({ name }) => `[${code(name)}](#${name})`);
   const everywhere = [
     [code("--help"), "Show the command's help."],
     [code("--version"), "Show the version."],
@@ -33,7 +33,7 @@ export function commandsBlock(): string {
   const sharedRows = sharedOptionRows();
   const sections = commands.map((command) => commandSection(command, sharedRows));
   return [
-    table(["Command", "Purpose"], index),
+    prose(`${index.join(", ")}.`),
     "Every command accepts these options:",
     table(["Option", "Meaning"], everywhere),
     "### Shared options",
@@ -66,7 +66,7 @@ function sharedOptionRows(): Row[] {
 }
 
 function commandSection(command: Command, sharedRows: readonly Row[]): string {
-  const { name, usage, positionals = {}, examples = [] } = command;
+  const { name, usage, summary, positionals = {}, examples = [] } = command;
   const isShared = (row: Row): boolean => sharedRows.some((other) => isSameRow(row, other));
   const sharedNames = optionRows(command).flatMap((row) => (isShared(row) ? [row[0].replace(" VALUE", "")] : []));
   const rows = [
@@ -76,7 +76,7 @@ function commandSection(command: Command, sharedRows: readonly Row[]): string {
   const shown = examples.flatMap(([line, meaning]) => [`# ${meaning}`, line.replaceAll("$0", "splitbrain")]);
   return [
     `### ${name}`,
-    code(`splitbrain ${usage}`),
+    prose(`${code(`splitbrain ${usage}`)}: ${sentence(summary)}`),
     table(["Argument", "Meaning"], rows),
     ...(sharedNames.length === 0 ? [] : [prose(`[Shared options](#shared-options): ${sharedNames.join(", ")}.`)]),
     ...(shown.length === 0 ? [] : [["```text", ...shown, "```"].join("\n")]),
