@@ -83,7 +83,7 @@ const common = {
     handoff: ["0s", "100ms", "100ms", "200ms", "500ms"],
     hintWindow: ["200ms", "60s"],
     hintExpiry: ["200ms", "600ms", "60s"],
-    antiEntropy: ["0s", "100ms", "100ms"],
+    antiEntropy: ["0s", "100ms"],
     ringDelay: ["100ms", "300ms"],
     proxies: [0, 0, 1],
     measure: [],

@@ -83,6 +83,7 @@ const FINAL_POWER_LOSS = factor("final power loss", [false, false, false, true])
 
 /** How many of the commands, actions and membership changes a run uses. */
 const ACTIONS = factor("actions", ["none", "none", "some", "some", "some"]);
+const FEW_ACTIONS = 3;
 const ACTIONS_AFTER_OUTAGE = factor("actions", ["none", "some", "some", "some"]);
 
 function actionFactors(protocol: AnyProtocol, kind: RunKind): Factor<boolean>[] {
@@ -90,8 +91,11 @@ function actionFactors(protocol: AnyProtocol, kind: RunKind): Factor<boolean>[] 
     factor: kind === "outlasting" ? ACTIONS_AFTER_OUTAGE : ACTIONS,
     allows: (isUsed: boolean, actions: unknown) => !isUsed || actions !== "none",
   };
-  const values = kind === "outlasting" ? [false, true] : [false, false, true];
-  return actionsOf(protocol).map((name) => ({ name: `actions.${name}`, values, gate }));
+  const names = actionsOf(protocol);
+  // Many actions in one run would get in each other's way.
+  const isFrequent = kind === "outlasting" && names.length <= FEW_ACTIONS;
+  const values = isFrequent ? [false, true, true] : [false, false, true];
+  return names.map((name) => ({ name: `actions.${name}`, values, gate }));
 }
 
 export function faultFactors(protocol: AnyProtocol, kind: RunKind): Factor[] {

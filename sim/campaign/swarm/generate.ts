@@ -13,7 +13,14 @@ import type { Choose } from "./design.ts";
 import { CLOCKS, generateEnvironment } from "./environment.ts";
 import { generateFaults } from "./faults.ts";
 import { faultsEndMs, guaranteesOf } from "./guarantees.ts";
-import { DEFAULT_TIMESCALE_MS, generateOptions, mergeOptions, readOptions, timescaleOf } from "./options.ts";
+import {
+  DEFAULT_TIMESCALE_MS,
+  generateOptions,
+  mergeOptions,
+  readOptions,
+  shortRetentions,
+  timescaleOf,
+} from "./options.ts";
 import { MAX_WARM_UP_SHARE, outlineOf, WARM_UP, type Outline } from "./outline.ts";
 import type { Profile } from "./profile.ts";
 import { placeOfSeed, type RunKind } from "./run-kinds.ts";
@@ -75,10 +82,14 @@ function generateSetup(
   const sampled = defaultOptions
     ? {}
     : generateOptions(protocol, { choose, nodes: nodes.length, maySlowDown: !("duration" in stated) });
+  const shortened = generation.kind === "outlasting" && !defaultOptions ? choose(shortRetentions(protocol)) : {};
+  const isLong = generation.kind === "long";
   const planWith = (written: Fields) =>
-    callDeclared("plan", () => swarm.plan?.({ options: readOptions(protocol, written), nodes }, diceFor("plan"))) ?? {};
-  const proposed = defaultOptions ? {} : planWith(mergeOptions(protocol, sampled, stated.options)).options;
-  const written = mergeOptions(protocol, sampled, proposed, stated.options);
+    callDeclared("plan", () =>
+      swarm.plan?.({ options: readOptions(protocol, written), nodes, isLong }, diceFor("plan")),
+    ) ?? {};
+  const proposed = defaultOptions ? {} : planWith(mergeOptions(protocol, sampled, shortened, stated.options)).options;
+  const written = mergeOptions(protocol, sampled, shortened, proposed, stated.options);
   // The rest of the plan must fit the options that the run really has, some of which the user may hold fixed.
   const plan = planWith(written);
   const options = readOptions(protocol, written);

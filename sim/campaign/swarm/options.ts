@@ -60,9 +60,11 @@ function optionFactor(protocol: AnyProtocol, listed: Listed, name: string, path:
   const others = listsDefault ? changed : changed.filter((value) => value !== undefined);
   const allows = (value: unknown, gate: unknown): boolean =>
     value === undefined ? gate !== "all" || listsDefault : gate !== "none";
+  // A list that includes the default has given it a weight already.
+  const defaults = Array.from({ length: listsDefault ? Math.ceil(others.length / 4) : others.length }, () => undefined);
   return {
     name: `options.${path}`,
-    values: others.length === 0 ? [undefined] : [...others.map(() => undefined), ...others],
+    values: others.length === 0 ? [undefined] : [...defaults, ...others],
     gate: { factor: CHANGED, allows },
   };
 }
@@ -88,6 +90,20 @@ export function optionFactors(protocol: AnyProtocol): readonly Factor[] {
   ];
   knownFactors.set(protocol, factors);
   return factors;
+}
+
+/** One of the retention periods, at the shortest of its values above zero. */
+export function shortRetentions(protocol: AnyProtocol): Factor<Fields> {
+  const listed = protocol.swarm?.options ?? {};
+  const choices = Object.entries(shapesOf(protocol))
+    .filter(([, shape]) => shape.type === "duration" && isRetention(protocol, shape))
+    .flatMap(([name, shape]) => {
+      const lengthOf = (value: unknown): number => (value === null ? 0 : longest(readOption(shape, value)));
+      const values = (listed[name] ?? usualValues(protocol, name, MAX_NODES)).filter((value) => lengthOf(value) > 0);
+      const [shortest] = values.toSorted((a, b) => lengthOf(a) - lengthOf(b));
+      return shortest === undefined ? [] : [{ [name]: shortest }];
+    });
+  return factor("short retention", [{}, ...choices, ...choices]);
 }
 
 /** Options that keep their defaults are left out. */

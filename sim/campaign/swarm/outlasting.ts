@@ -13,6 +13,7 @@ const HIDDEN_PERIOD = factor("hidden period", [2, 2, 4, 8]);
 const OUTAGE = factor("outage", [
   "isolate",
   "isolate",
+  "isolate",
   "minority",
   "crash",
   "crash",

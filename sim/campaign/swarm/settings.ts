@@ -4,7 +4,7 @@ import { clusterFactors } from "./cluster.ts";
 import { Design, type Choose } from "./design.ts";
 import { ENVIRONMENT_FACTORS } from "./environment.ts";
 import { faultFactors } from "./faults.ts";
-import { optionFactors } from "./options.ts";
+import { optionFactors, shortRetentions } from "./options.ts";
 import { outlineFactors } from "./outline.ts";
 import type { Profile } from "./profile.ts";
 import type { RunKind } from "./run-kinds.ts";
@@ -22,6 +22,7 @@ function designOf(protocol: AnyProtocol, profile: Profile, kind: RunKind): Desig
     new Design(kind, [
       ...clusterFactors(protocol, profile.leastNodes),
       ...optionFactors(protocol),
+      ...(kind === "outlasting" ? [shortRetentions(protocol)] : []),
       ...workloadFactors(protocol, profile, kind),
       ...ENVIRONMENT_FACTORS,
       ...outlineFactors(kind),
