@@ -10,6 +10,7 @@ import {
 } from "../explain/steps/index.ts";
 import { outagesOf } from "../explain/wait.ts";
 import { formatMeasured, metricInfo, type MetricUnit } from "../metrics/index.ts";
+import { isMeasured } from "../metrics/kinds/kind.ts";
 import { seriesName } from "../metrics/labels.ts";
 import { lengthOf } from "../metrics/outages/outage.ts";
 import type { AnyProtocol } from "../protocol.ts";
@@ -18,6 +19,7 @@ import { isLevel } from "../scenario/format/index.ts";
 import type { ExpectationResult, RunResult } from "../scenario/outcome/result.ts";
 import { parseDuration, parseNumber, parseRatio, parseSize } from "../scenario/values/quantities.ts";
 import type { Searchable } from "../trace/lookup.ts";
+import { missedWriteIn, type MissedWrite } from "./missed-write.ts";
 
 export interface SummaryOptions {
   /** Undefined if it cannot be loaded. Its events then appear by their names. */
@@ -48,7 +50,13 @@ export function summaryOf(trace: Searchable, result: RunResult, options: Summary
     return { ...heading, steps, focus: steps.length - 1, course: undefined };
   }
   const facts: RunFacts = {
-    subject: subject.kind === "level" ? { ...subject, invocations: counterexample(subject.name) } : subject,
+    subject:
+      subject.kind === "level"
+        ? {
+            ...subject,
+            ...(acrossPartition(subject, expectation, trace, result) ?? { invocations: counterexample(subject.name) }),
+          }
+        : subject,
     metric,
     ending: endingOf(subject, result),
     outages: outagesOf(trace),
@@ -66,6 +74,17 @@ export function summaryOf(trace: Searchable, result: RunResult, options: Summary
           },
   };
   return { ...heading, ...stepsOf(trace, facts, result.virtualTimeNs) };
+}
+
+/** A better example than a violation that the scenario expects, and that precedes all its faults. */
+function acrossPartition(
+  { name, isExpected }: Subject,
+  expectation: ExpectationResult | undefined,
+  trace: Searchable,
+  { faults }: RunResult,
+): MissedWrite | undefined {
+  const isEarly = faults.length > 0 && faults.every(({ fromNs }) => fromNs > (expectation?.atNs ?? Infinity));
+  return name === "linearizable" && isExpected && isEarly ? missedWriteIn(trace) : undefined;
 }
 
 /** A failure comes before harm that the scenario expects, and a violation before a metric. */
@@ -126,6 +145,7 @@ function endingOf({ kind, message }: Subject, result: RunResult): string {
     held.find(({ name }) => /^(converged|eventual|check)$/.test(name)) ??
     held.find(({ name }) => name !== "availability" && metricOf(name, result));
   const [availability, invoked] = [metrics["availability"] ?? null, metrics["operations.invoked"] ?? 0];
+  if (kind === "level" && !/^(converged|eventual)$/.test(last?.name ?? "")) return "";
   return [
     ...(availability === null ? [] : [`${formatRatio(availability)} of ${countOf(invoked, "operation")} completed`]),
     ...(last === undefined ? [] : [phrase(last.detail.replace(/^Measured /, `${last.name} is `))]),
@@ -146,6 +166,12 @@ function limitIn(detail: string, unit: MetricUnit): Limit | undefined {
   }
 }
 
+const CHECKS = new Map([
+  ["converged", "The replicas do not converge"],
+  ["progress", "The system stops making progress"],
+  ...["setup", "client", "check", "always"].map((name) => [name, `The test fails in “${name}”`] as const),
+]);
+
 function headlineOf(
   { kind, name, message, isExpected }: Subject,
   metric: MetricSubject | undefined,
@@ -157,7 +183,7 @@ function headlineOf(
   if (kind === "check")
     return message.startsWith("A violation was expected")
       ? `The expected violation of ${name} did not occur`
-      : `The expectation “${name}” fails${asExpected}`;
+      : `${CHECKS.get(name) ?? `The expectation “${name}” fails`}${asExpected}`;
   if (kind === "metric" && metric !== undefined) {
     const measured = `${name} is ${/ is (.+?)(?:, but| \()/.exec(message)?.[1] ?? formatMeasured(name, metric.value)}`;
     if (metric.limit === undefined) return measured;
@@ -176,8 +202,11 @@ function definitionsOf(
   { mutant }: RunResult,
   protocol: AnyProtocol | undefined,
 ): Summary["definitions"] {
+  const counted = name.endsWith(".count") ? protocol?.metrics?.[name.slice(0, -".count".length)] : undefined;
   const meaning =
-    kind === "metric" ? metricInfo(name)?.summary : protocol?.invariants?.find((one) => one.name === name)?.summary;
+    kind === "metric"
+      ? (counted !== undefined && !isMeasured(counted) ? counted : metricInfo(name))?.summary
+      : protocol?.invariants?.find((one) => one.name === name)?.summary;
   const bug = mutant === undefined ? undefined : protocol?.mutants?.[mutant]?.summary;
   return [
     ...(meaning ? [{ term: name, text: meaning.replace(/(?<=\.) \p{Lu}.*/su, "") }] : []),

@@ -128,3 +128,9 @@ test("a trace that stays on its server has its failure as its only step", async 
   const { event, atNs: timeNs, message: text } = result.violations[0]!;
   expect(runSummary(trace, result, false)?.steps).toEqual([{ event, timeNs, text, kind: "harm" }]);
 });
+
+test("a weak store's steps show a read across its partition, and not a violation before it", async () => {
+  const { summary, texts, result } = await open(bundled("lww-register/partition-heals"));
+  expect(summary.steps[summary.focus]!.timeNs).toBeGreaterThan(result.faults[0]!.fromNs);
+  expect(texts[summary.focus]).toMatch(/on the other side of the partition$/);
+});

@@ -71,7 +71,10 @@ export function clusterSteps(survey: Survey, upTo: number, anchor: number, isVio
     const isCrash = /^\S+ (crashes|exited|was )/.test(text);
     if (/^\S+ rolls back/.test(text)) return { event, timeNs, kind: "harm", text, weight: WEIGHT.cause - 10 * rank };
     const base = isCrash ? WEIGHT.fault : event > firstFault ? WEIGHT.effect + 4 : WEIGHT.filler;
-    const weight = !isCrash && isOnTopic(text, topic) ? WEIGHT.topic + 6 - 3 * rank : base - 10 * rank;
+    const weight =
+      !isCrash && (event > firstFault || firstFault === Infinity) && isOnTopic(text, topic)
+        ? WEIGHT.topic + 6 - 3 * rank
+        : base - 10 * rank;
     return { event: Math.min(event, upTo - 1), timeNs, kind: isCrash ? "fault" : "event", text, weight };
   });
   return [...elections, ...others.filter((step, rank) => rank < 3 || step.weight > WEIGHT.effect)];

@@ -35,7 +35,7 @@ export function ofViolation(reported: number, sources: Sources): Candidate[] {
     ...diskSteps(survey, event, events),
     ...clusterSteps(survey, event, event, true).filter((step) => step.event !== event),
     ...(kind === "check" ? outageSteps(facts, survey, WEIGHT.effect).filter((step) => step.event < event) : []),
-    ...(isBeforeFaults && survey.faults.size > 0 ? endingStep(sources, "recovery") : []),
+    ...(isExpected && kind === "level" ? lighter(endingStep(sources, "recovery"), 25) : []),
   ];
 }
 

@@ -6,6 +6,7 @@ import { withReadableTimes } from "../time-fields.ts";
 import { formatCount, formatDuration } from "../units.ts";
 import { formatValue } from "../value.ts";
 import { describeServerEvent } from "../wire/events.ts";
+import type { StatementRow } from "../wire/statements.ts";
 import { WEIGHT, type Candidate, type RunFacts } from "./step.ts";
 import type { Report, Survey } from "./survey.ts";
 import { isOnTopic, stemsOf, tokensOf } from "./topic.ts";
@@ -44,7 +45,11 @@ export class Reports {
     const faultNs = [...faults.values()][0]?.start.time ?? Infinity;
     const samples = Object.values(this.#facts.metrics.declared ?? {}).filter(({ gauge }) => gauge !== undefined);
     const isNews = (name: string): boolean => !NOT_NEWS.test(name) && !samples.some(({ event }) => event === name);
-    const all = [...emitted].filter(([name, [first]]) => name !== "" && isNews(name) && first!.event <= upTo);
+    // Among many elections, the first to start says nothing about the one that the steps show.
+    const isElection = (name: string): boolean => name === "election.started" && emitted.has("election.won");
+    const all = [...emitted].filter(
+      ([name, [first]]) => name !== "" && isNews(name) && !isElection(name) && first!.event <= upTo,
+    );
     const most = Math.max(1, ...all.map(([, { length }]) => length));
     const startNs = Math.min(...all.map(([, [first]]) => first!.timeNs)) + 0.02 * (times.at(-1) ?? 0);
     const ranked = all.map(([name, reports]) => {
@@ -70,7 +75,10 @@ export class Reports {
 
   /** What happened earlier to the job, workflow or record that a report is about. */
   historyOf(report: Report, weight: number): Candidate[] {
-    const fields = Object.entries(Object(report.data)).filter(([field, value]) => this.#isIdentifier(field, value));
+    // A derived event has few fields. The event that it was derived from has the same number, and comes first.
+    const origin = this.#survey.reports.find(({ event, name }) => event === report.event && name !== "");
+    const all = { ...Object(origin?.data), ...Object(report.data) };
+    const fields = Object.entries(all).filter(([field, value]) => this.#isIdentifier(field, value));
     const histories = fields.map(([field, value]) =>
       this.#survey.reports.filter(({ data }) => typeof data === "object" && Object(data)[field] === value),
     );
@@ -85,7 +93,8 @@ export class Reports {
     const histories = this.#identifiersIn(message).map((identifier) =>
       earlier.filter(({ name, data }) =>
         name === ""
-          ? (data as string).includes(identifier) && tokensOf(data as string).includes(identifier)
+          ? (data as string).includes(identifier) &&
+            tokensOf(data as string).some((token) => `/${token}/`.includes(`/${identifier}/`))
           : Object.values(Object(data)).includes(identifier),
       ),
     );
@@ -96,15 +105,17 @@ export class Reports {
   /** The last log lines and statements before a failure. */
   lastOutput(message: string, upTo: number): Candidate[] {
     const { reports, statements, times } = this.#survey;
-    const lines = reports.filter(({ name, event }) => name === "" && event <= upTo).slice(-2);
+    const lines = reports.filter(({ name, event, isRequest }) => name === "" && !isRequest && event <= upTo).slice(-2);
     const identifiers = this.#identifiersIn(message);
     const rows = statements.before(times[upTo] ?? Infinity, 200).rows.filter(({ text }) => !BOILERPLATE.test(text));
     const named = rows.filter(({ text }) => tokensOf(text).some((token) => identifiers.includes(token)));
     return [
       ...lines.map((line) => this.stepOf(line, this.#survey.header.protocol === "services" ? WEIGHT.context : 0)),
-      ...(named.length > 1 ? named : rows).slice(-5).map(({ event, timeNs, between, text }): Candidate => {
-        return { event, timeNs, kind: "event", text: `${between}: ${shortened(text)}`, weight: WEIGHT.effect + 5 };
-      }),
+      ...withTablesRead(named.length > 1 ? named : rows)
+        .slice(-5)
+        .map(({ event, timeNs, between, text }): Candidate => {
+          return { event, timeNs, kind: "event", text: `${between}: ${shortened(text)}`, weight: WEIGHT.effect + 5 };
+        }),
     ].filter(({ weight }) => weight > 0);
   }
 
@@ -116,7 +127,11 @@ export class Reports {
       const alike = news.filter(({ name }) => name === one.name);
       return one.name === "" || one === alike[0] || one === alike.at(-1);
     });
-    return ends.sort((a, b) => count(a) - count(b) || b.event - a.event).slice(0, 5);
+    // Among lines of text, the same one from two nodes or at two times is what a duplicate looks like.
+    const lineOf = ({ data, isRequest }: Report): unknown => (isRequest ? (data as string).replace(/^\S+/, "") : data);
+    const isRepeated = (one: Report): boolean => news.some((other) => other !== one && lineOf(other) === lineOf(one));
+    const rank = (one: Report): number => (one.name !== "" ? count(one) : isRepeated(one) ? -2 : -1);
+    return ends.sort((a, b) => rank(a) - rank(b) || b.event - a.event).slice(0, 5);
   }
 
   #isIdentifier(field: string, value: unknown): boolean {
@@ -130,7 +145,8 @@ export class Reports {
     return tokensOf(message).filter((token) => !isPlain(token) && this.#isIdentifier("", token));
   }
 
-  #describe({ name, node, data }: Report): string {
+  #describe({ name, node, data, isRequest }: Report): string {
+    if (isRequest) return shortened(data as string);
     const who = endpointName(node, this.#survey.header);
     if (name === "") return `${who} logs “${shortened(data as string)}”`;
     const phrase = failoverPhrase({ name, data });
@@ -147,6 +163,15 @@ export class Reports {
     const details = unused.slice(0, MOST_FIELDS).map(([field, value]) => `${field} ${value}`);
     return details.length === 0 ? text : `${text} (${details.join(", ")})`;
   }
+}
+
+const tableOf = ({ text }: StatementRow): string | undefined => /\b(?:from|update|into) (\S+)/i.exec(text)?.[1];
+
+/** A race needs a read, so tables that are only written come last. */
+function withTablesRead(rows: readonly StatementRow[]): readonly StatementRow[] {
+  const read = new Set(rows.filter(({ text }) => /^select/i.test(text)).map(tableOf));
+  const kept = rows.filter((row) => read.has(tableOf(row)));
+  return kept.some(({ text }) => !/^select/i.test(text)) ? kept : rows;
 }
 
 const BOILERPLATE = /^(begin|commit)\b[^(]*$/i;

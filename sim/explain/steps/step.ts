@@ -74,7 +74,7 @@ export function chooseSteps(candidates: readonly Candidate[]): Candidate[] {
   for (const one of candidates.toSorted((a, b) => b.weight - a.weight)) {
     if (chosen.length >= (one.weight > WEIGHT.filler ? MOST_STEPS : 4)) break;
     const isRepeat = ({ event, kind, text }: Step): boolean =>
-      text === one.text || (event === one.event && (kind === one.kind || one.kind === "event"));
+      (text === one.text && kind !== "event") || (event === one.event && (kind === one.kind || one.kind === "event"));
     if (!chosen.some(isRepeat)) chosen.push(one);
   }
   return chosen.sort((a, b) => a.timeNs - b.timeNs || a.event - b.event || a.weight - b.weight);

@@ -1,5 +1,6 @@
 /** One pass over a run, which collects what its steps are chosen from. */
 import { TraceEvent, VERSION, type Annotation, type TraceHeader, type TraceSink } from "../../trace/event.ts";
+import { describeEvent } from "../event.ts";
 import { Influence } from "../influence.ts";
 import { Story } from "../story.ts";
 import { formatValue } from "../value.ts";
@@ -15,6 +16,8 @@ export interface Report {
   /** Empty for a log line, whose text is `data`. */
   readonly name: string;
   readonly data: unknown;
+  /** The text is an HTTP request that the node sent. */
+  readonly isRequest?: true;
 }
 
 export interface FaultOccurrence {
@@ -74,6 +77,7 @@ export class Survey implements TraceSink {
     this.influence.event(event);
     this.restarts.event(event);
     if (this.header.protocol === "services") this.statements.event(event);
+    if (kind === "send" && name === "HTTP") this.#request(event);
     if (kind === "emit") this.#report({ event: id, timeNs: time, node, name, data });
     if (kind === "emit" || kind === "crash") this.#observe(event);
     else if (kind === "invoke") this.invocations.push(id);
@@ -112,6 +116,18 @@ export class Survey implements TraceSink {
       if (one.type !== "set" || one.value === undefined || Object(one.value) === one.value) continue;
       fields.set(`${field} = ${formatValue(one.value, 24)}`, event);
     }
+  }
+
+  #request(event: TraceEvent): void {
+    const { id, time, node } = event;
+    this.reports.push({
+      event: id,
+      timeNs: time,
+      node,
+      name: "",
+      data: describeEvent(event, this.header),
+      isRequest: true,
+    });
   }
 
   #observe(event: TraceEvent): void {

@@ -197,7 +197,9 @@ export class Desk {
     });
     const logs = values.filter((value) => value instanceof LogAt);
     const parting = partingOf(logs);
-    const top = firstRow(want, Math.max(0, ...logs.map(({ length }) => length)), parting);
+    // A log that is only a snapshot has just been installed, and may end far before the others.
+    const snapshot = logs.find(({ base, length }) => base > 0 && base === length)?.base;
+    const top = firstRow(want, Math.max(0, ...logs.map(({ length }) => length)), parting ?? (snapshot && snapshot - BEFORE_PARTING));
     return { field, top, parting, of: values.map((value) => opened(value, top, want.rows)) };
   }
 
