@@ -4,7 +4,7 @@ import { protocols } from "../protocols/index.ts";
 import { check, judgedOf } from "../sim/check/index.ts";
 import { recognise } from "../sim/check/models/recognise.ts";
 import { isLevel } from "../sim/scenario/format/index.ts";
-import type { Trace } from "../sim/trace/decode.ts";
+import { TraceError, type Trace } from "../sim/trace/decode.ts";
 import type { Desk } from "./model/indexing/desk.ts";
 import type { RunData } from "./model/indexing/indexer.ts";
 import { eventsOf } from "./workerHistory.ts";
@@ -14,23 +14,34 @@ import { anomalyOf, isTransaction, Transactions } from "./overviews/transactions
 
 /** The lists take a second pass over the trace, so a longer run has none. */
 const MOST_EVENTS = 500_000;
+const FEW_EVENTS = 100_000;
 /** A workload with transactions has one among its first operations. */
 const FIRST_OPERATIONS = 20;
 const CHECK_BUDGET = 500_000;
 
 type Indexed = Pick<RunData, "story" | "operations">;
 
-export function overviewsOf(trace: Trace, desk: Desk, { story, operations }: Indexed): Overviews {
-  const rules = story.result?.alerts && rulesIn(trace.header.source);
-  if (trace.footer.events > MOST_EVENTS) return { rules };
+export function overviewsOf(trace: Trace, desk: Desk, indexed: Indexed): Overviews {
+  const rules = indexed.story.result?.alerts && rulesIn(trace.header.source);
+  try {
+    return trace.footer.events > MOST_EVENTS ? { rules } : { rules, ...listsOf(trace, desk, indexed) };
+  } catch (error) {
+    // A damaged block is reported when the reader reaches it.
+    if (error instanceof TraceError) return { rules };
+    throw error;
+  }
+}
+
+function listsOf(trace: Trace, desk: Desk, { story, operations }: Indexed): Overviews {
   const first = [...operations.start.subarray(0, FIRST_OPERATIONS)].map((event) => desk.eventAt(event).name);
   const transactions = first.some(isTransaction) ? new Transactions(trace.header) : undefined;
-  // No bundled protocol is a service, which saves the pass.
-  const requests = Object.hasOwn(protocols, trace.header.protocol) ? undefined : new Requests(trace.header);
+  const hasSockets = story.messageTypes.some(({ name }) => name === "SYN" || name === "UDP");
+  // Only the pass tells whether a module without sockets uses files.
+  const mayUseFiles = !Object.hasOwn(protocols, trace.header.protocol) && trace.footer.events <= FEW_EVENTS;
+  const requests = hasSockets || mayUseFiles ? new Requests(trace.header) : undefined;
   for (const sink of [transactions, requests]) if (sink !== undefined) trace.forEach(sink);
   const level = story.troubles.find(({ type, title }) => type === "expectation" && isLevel(title))?.title;
   return {
-    rules,
     requests: requests?.isService === true ? requests.rows() : undefined,
     transactions: transactions?.rows,
     anomaly: level !== undefined && first.includes("txn") ? anomalyIn(trace, desk, level) : undefined,

@@ -26,8 +26,8 @@ export const controlTypes: readonly string[] = Object.keys(controls);
 
 /** A protocol may have a message of its own named `ACK`, so the fields decide. */
 export function isSegment(data: unknown): data is Segment {
-  const { port, fromPort } = Object(data) as Partial<Segment>;
-  return typeof port === "number" && typeof fromPort === "number";
+  const { port, fromPort, text, base64 } = Object(data) as Partial<Segment>;
+  return typeof port === "number" && typeof fromPort === "number" && typeof (text ?? base64 ?? "") === "string";
 }
 
 /** The payload as text; undefined if it is binary. */

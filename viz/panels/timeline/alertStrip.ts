@@ -9,7 +9,7 @@ import type { View } from "../../view.ts";
 const MOST_RULE_ROWS = 3;
 const MOST_BARS_IN_ROW = 300;
 
-const UNCAUGHT: { readonly [grade: string]: string } = { missed: "outage missed by the alerts", unknown: "not graded" };
+const UNCAUGHT: { readonly [grade: string]: string } = { missed: "missed by the alerts", unknown: "not graded" };
 
 interface Span {
   readonly fromNs: number;

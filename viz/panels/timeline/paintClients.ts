@@ -8,6 +8,8 @@ type Stretch = Pick<ClientSpan, "from" | "until">;
 
 const BAR = 14;
 const LINE = 3;
+/** The label is at the end of the span, because a rebalance covers its start. */
+const IDLE_LABEL = 60;
 
 export function paintClients(picture: Picture): void {
   const { context, lanes, view, firstEvent, lastEvent } = picture;
@@ -16,7 +18,7 @@ export function paintClients(picture: Picture): void {
   for (const client of view.run.clientLanes) {
     const lane = lanes.clients?.get(client.endpoint);
     if (lane === undefined) continue;
-    for (const span of client.spans.filter(isInView)) paintSpan(picture, lane, span);
+    for (const span of client.spans.filter(isInView)) paintSpan(picture, lane, span, client.rebalances.length > 0);
     for (const rebalance of client.rebalances.filter(isInView))
       for (const piece of whileUp(client, rebalance)) paintRebalance(picture, lane, piece);
   }
@@ -42,7 +44,7 @@ function extentOf(picture: Picture, { from, until }: Stretch): [left: number, ri
   return [Math.max(-8, picture.xOf(from)), Math.min(picture.width + 8, end)];
 }
 
-function paintSpan(picture: Picture, lane: Lane, span: ClientSpan): void {
+function paintSpan(picture: Picture, lane: Lane, span: ClientSpan, isInGroup: boolean): void {
   const [left, right] = extentOf(picture, span);
   if (right <= left) return;
   if (span.status !== "up")
@@ -60,6 +62,8 @@ function paintSpan(picture: Picture, lane: Lane, span: ClientSpan): void {
   picture.context.fillStyle = picture.color("--ink-3");
   picture.context.fillRect(left, lane.middle - LINE / 2, right - left, LINE);
   picture.context.globalAlpha = 1;
+  if (isInGroup && right - left > IDLE_LABEL)
+    paintGap(picture, right - IDLE_LABEL, right, lane.top, lane.height, "idle", false);
 }
 
 function paintRebalance(picture: Picture, lane: Lane, rebalance: Rebalance): void {

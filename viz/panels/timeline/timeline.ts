@@ -12,7 +12,7 @@ import { termToken } from "../../model/layout/palette.ts";
 import type { Panel, View } from "../../view.ts";
 import { hasTerms } from "../cluster.ts";
 import { laneWords } from "../clusterWords.ts";
-import { legendButton, timelineLegend } from "../legend.ts";
+import { laneLegend, legendButton, timelineLegend } from "../legend.ts";
 import { AlertStrip } from "./alertStrip.ts";
 import { Picture, type Box } from "./brush.ts";
 import { FigureStrip } from "./figureStrip.ts";
@@ -112,7 +112,7 @@ class TimelinePanel implements Panel {
       h("div", { class: "segmented", role: "group", "aria-label": "Axis" }, ...this.#axisButtons),
       this.#caption,
       showSequence && h("button", { type: "button", class: "link show-sequence", click: showSequence }, "Show the sequence"),
-      legendButton("Timeline legend", () => timelineLegend(hasTerms(this.#view.run) || this.#view.run.story.partLeaders.length > 0)),
+      legendButton("Timeline legend", () => [...laneLegend(this.#view.run), ...timelineLegend(hasTerms(this.#view.run) || this.#view.run.story.partLeaders.length > 0)]),
       h("div", { class: "head-buttons" },
         iconButton("minus", "Zoom out", "−", () => session.zoom(1.6)),
         iconButton("plus", "Zoom in", "+", () => session.zoom(1 / 1.6)),
