@@ -3,23 +3,37 @@ import type { AnyProtocol } from "../../protocol.ts";
 import { namesByRole, usualCount } from "../../scenario/cluster/roles.ts";
 import { isFields, type Fields } from "./data.ts";
 import { factor, type Choose, type Factor } from "./design.ts";
+import { hasEpisodes } from "./episodes.ts";
+import type { RunKind } from "./run-kinds.ts";
 
 /** Three nodes are the cheapest cluster with a majority and a minority. Even sizes expose errors in quorum arithmetic. */
 const SIZES = [1, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5];
 const EXTRA_NODES = [0, 0, 1, 1, 2];
 
+interface Sizing {
+  readonly leastNodes: number;
+  readonly kind: RunKind;
+}
+
+/** The order of messages matters most where two majorities can share a single node. */
+function sizesFor(kind: RunKind, sizes: readonly unknown[]): readonly unknown[] {
+  const odd = sizes.filter((size) => typeof size === "number" && size >= 3 && size % 2 === 1);
+  return hasEpisodes(kind) && odd.length > 0 ? odd : sizes;
+}
+
 /** The number of nodes, or that of each role. */
-export function clusterFactors({ roles, swarm = {} }: AnyProtocol, leastNodes: number): Factor[] {
+export function clusterFactors({ roles, swarm = {} }: AnyProtocol, { leastNodes, kind }: Sizing): Factor[] {
   const usual = SIZES.filter((size) => size >= leastNodes);
-  if (roles === undefined) return [factor("nodes", swarm.nodes ?? (usual.length > 0 ? usual : [leastNodes]))];
+  if (roles === undefined)
+    return [factor("nodes", sizesFor(kind, swarm.nodes ?? (usual.length > 0 ? usual : [leastNodes])))];
   return Object.entries(roles).map(([name, role]) =>
     factor(`roles.${name}`, swarm.roles?.[name] ?? EXTRA_NODES.map((extra) => usualCount(role) + extra)),
   );
 }
 
 /** The scenario's `nodes` or `roles`. */
-export function generateCluster(protocol: AnyProtocol, stated: Fields, leastNodes: number, choose: Choose): Fields {
-  const sizes = clusterFactors(protocol, leastNodes).map(choose);
+export function generateCluster(protocol: AnyProtocol, stated: Fields, sizing: Sizing, choose: Choose): Fields {
+  const sizes = clusterFactors(protocol, sizing).map(choose);
   if (protocol.roles === undefined) return { nodes: stated["nodes"] ?? sizes[0] ?? 3 };
   const fixed = isFields(stated["roles"]) ? stated["roles"] : {};
   const counts = Object.entries(protocol.roles).map(([name, role], at) => [

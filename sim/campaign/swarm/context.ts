@@ -33,8 +33,16 @@ export interface RunContext extends SwarmSetup, Restrictions {
   allows(feature: SwarmFeature): boolean;
 }
 
+/** See `episodes.ts`. */
+export interface Episode {
+  /** The start of each phase, and the end of the last. */
+  readonly boundariesMs: readonly number[];
+  readonly isHandover: boolean;
+}
+
 /** The period in which faults occur. */
 export interface FaultWindow {
   readonly fromMs: number;
   readonly untilMs: number;
+  readonly episodes?: readonly Episode[] | undefined;
 }

@@ -3,6 +3,8 @@ import type { RunContext } from "./context.ts";
 import { compact, scaleTimes, type Fields } from "./data.ts";
 import { factor, weighted, type Factor } from "./design.ts";
 import { DEFAULT_TIMESCALE_MS } from "./options.ts";
+import type { RunKind } from "./run-kinds.ts";
+import { hasEpisodes, hopLatency } from "./episodes.ts";
 
 /** A setting that has the weight `unset` for being left out, and 1 for each listed value. */
 const optional = (name: string, unset: number, values: readonly string[]): Factor<string | undefined> =>
@@ -30,25 +32,32 @@ export const CLOCKS = factor("clocks", [
 ]);
 const DRIFT = optional("drift", 18, ["-50ppm..50ppm", "-500ppm..500ppm"]);
 const SYNC = optional("sync", 4, ["100us", "1ms..10ms", "5ms..20ms", "5ms..20ms"]);
+/** No longer than a few message delays, by which episodes are timed. */
+const SYNC_IN_EPISODES = optional("sync", 2, ["100us", "1ms..5ms"]);
 const CPU = optional("cpu", 18, ["20us", "100us..300us"]);
 
 /** Drift and service times are rare and weak, so they are left to chance. */
-export const ENVIRONMENT_FACTORS = [LATENCY, LOSS, DUPLICATE, FIFO, CLOCKS, SYNC];
+export const environmentFactors = (kind: RunKind): Factor[] =>
+  hasEpisodes(kind)
+    ? [LOSS, DUPLICATE, FIFO, CLOCKS, SYNC_IN_EPISODES]
+    : [LATENCY, LOSS, DUPLICATE, FIFO, CLOCKS, SYNC];
 
-export function generateEnvironment({ allows, choose, stated, timescaleMs, exact = [] }: RunContext): Fields {
+export function generateEnvironment({ allows, choose, kind, stated, timescaleMs, exact = [] }: RunContext): Fields {
   const ifAllowed = <Value>(feature: string, setting: Factor<Value>): Value | undefined =>
     allows(feature) ? choose(setting) : undefined;
   const isFifo = stated.network?.["fifo"] ?? (ifAllowed("fifo", FIFO) === true || !allows("datagrams"));
   const clocks = ifAllowed("skew", CLOCKS);
   const sections: { readonly [name: string]: Fields } = {
     network: {
-      latency: choose(LATENCY) ?? (timescaleMs < 100 ? "lognormal(1ms 5ms)" : undefined),
+      latency: hasEpisodes(kind)
+        ? hopLatency(choose)
+        : (choose(LATENCY) ?? (timescaleMs < 100 ? "lognormal(1ms 5ms)" : undefined)),
       loss: ifAllowed("flaky", LOSS),
       duplicate: isFifo === true ? undefined : ifAllowed("duplicate", DUPLICATE),
       fifo: isFifo === true ? true : undefined,
     },
     clocks: { offset: clocks === "faults only" ? undefined : clocks, drift: ifAllowed("skew", DRIFT) },
-    disk: { sync: choose(SYNC) },
+    disk: { sync: choose(hasEpisodes(kind) ? SYNC_IN_EPISODES : SYNC) },
     cpu: { perMessage: ifAllowed("cpu", CPU) },
   };
   const scale = Math.min(1, timescaleMs / DEFAULT_TIMESCALE_MS);

@@ -20,6 +20,8 @@ import { DEFAULT_TIMESCALE_MS } from "./options.ts";
 import { outlast } from "./outlasting.ts";
 import * as patterns from "./patterns.ts";
 import type { Pattern, Stage } from "./patterns.ts";
+import { hasEpisodes } from "./episodes.ts";
+import { episodeFaults } from "./phases.ts";
 import { backlogOnFullDisk, badNetwork, cascades, interruptions } from "./reactions.ts";
 import type { RunKind } from "./run-kinds.ts";
 
@@ -130,7 +132,11 @@ export function generateFaults(context: RunContext, data: SwarmData, window: Fau
   if (stage.until - stage.from < SHORTEST_WINDOW) return [];
   const sequences = actionItems(context, stage, actions, window);
   const actionTimes = sequences.map(({ at }) => (millisecondsOf(at) ?? 0) / scale).filter((at) => at > stage.from);
-  const faults = scaleTimes(patternItems(context, stage, scale, actionTimes), scale);
+  const faults = hasEpisodes(kind)
+    ? episodeFaults(context, stage, window)
+        .filter((group) => group.every((item) => isAllowed(item, context, stage)))
+        .flat()
+    : scaleTimes(patternItems(context, stage, scale, actionTimes), scale);
   // An action may be harmless only as a whole, so it is never truncated.
   const kept = sequences.length <= maxFaults ? sequences : [];
   const backlog = scaleTimes(backlogItems(protocol, data, stage), scale);
@@ -169,14 +175,16 @@ function aimedAt(at: number, stage: Stage): Fields[] {
   return patterns.fault(stage, Math.max(from, start), dice.whole(20, dice.pick([150, 900])), item);
 }
 
+const isAllowed = (item: Fields, { kinds, allows }: RunContext, { scene }: Stage): boolean =>
+  isPossible(item, scene) &&
+  featuresOfFault(item).every((feature) =>
+    kinds === undefined ? allows(feature) : kinds.includes(feature) || !(feature in drawable),
+  );
+
 function patternItems(context: RunContext, stage: Stage, scale: number, actionTimes: readonly number[]): Fields[] {
-  const { protocol, kind, kinds, allows, choose } = context;
+  const { protocol, kind, choose } = context;
   const { dice } = stage;
-  const isAllowed = (item: Fields): boolean =>
-    isPossible(item, stage.scene) &&
-    featuresOfFault(item).every((feature) =>
-      kinds === undefined ? allows(feature) : kinds.includes(feature) || !(feature in drawable),
-    );
+  const isKept = (item: Fields): boolean => isAllowed(item, context, stage);
   const factors = patternFactors(protocol, kind);
   const [first, second] = factors.map(choose);
   const anyPattern = (): Pattern => dice.pick(factors[1]!.values.filter((pattern) => pattern !== undefined));
@@ -186,9 +194,9 @@ function patternItems(context: RunContext, stage: Stage, scale: number, actionTi
     ...(kind === "outlasting" ? outlast(context, stage, scale, actionAt) : []),
     ...[...new Set([first, second, third])].flatMap((pattern) => pattern?.(stage) ?? []),
     ...(dice.chance(AIMED_SHARE) ? dice.some(actionTimes, 2).flatMap((at) => aimedAt(at, stage)) : []),
-  ].filter(isAllowed);
+  ].filter(isKept);
   for (let attempt = 0; attempt < MAX_PATTERN_ATTEMPTS && items.length === 0; attempt += 1)
-    items.push(...anyPattern()(stage).filter(isAllowed));
+    items.push(...anyPattern()(stage).filter(isKept));
   return items;
 }
 

@@ -11,6 +11,7 @@ import { compact, isFields, millisecondsOf, omit, time, type Fields, type SwarmD
 import { callDeclared } from "./declared.ts";
 import type { Choose } from "./design.ts";
 import { CLOCKS, generateEnvironment } from "./environment.ts";
+import { hasEpisodes, withEpisodes } from "./episodes.ts";
 import { generateFaults } from "./faults.ts";
 import { faultsEndMs, guaranteesOf } from "./guarantees.ts";
 import {
@@ -55,8 +56,7 @@ export function generateScenario(generation: Generation, seed: number, attempt =
   // Each dimension has its own stream, so that holding one fixed leaves the others as they were.
   const diceFor: DiceFor = (dimension) => new Dice(new Stream(`${seed}/swarm/${attempt}/${dimension}`));
   const place = generation.kind === undefined ? placeOfSeed(seed) : { kind: generation.kind, index: seed };
-  // A limit on the number of faults would leave most of a long run without any.
-  const kind = place.kind === "long" && generation.maxFaults !== undefined ? "usual" : place.kind;
+  const kind = suitableKind(place.kind, generation);
   const choose = settingsOf(generation.protocol, generation.profile, { ...place, kind, seed, attempt });
   const { context, setup } = generateSetup({ ...generation, kind, choose }, diceFor);
   const workload = generateWorkload(context, diceFor("workload"));
@@ -70,6 +70,14 @@ export function generateScenario(generation: Generation, seed: number, attempt =
   return complete(context, base, outlineOf(context, workload, generation.length), diceFor);
 }
 
+function suitableKind(kind: RunKind, { maxFaults, kinds, faults, profile }: Generation): RunKind {
+  // A limit on the number of faults would leave most of a long run without any.
+  if (kind === "long" && maxFaults !== undefined) return "usual";
+  if (hasEpisodes(kind) && (maxFaults ?? kinds ?? faults) !== undefined) return "usual";
+  // A leader orders the operations, so they do not race.
+  return kind === "tiny" && profile.hasLeader ? "phased" : kind;
+}
+
 function generateSetup(
   generation: Generation & { readonly kind: RunKind; readonly choose: Choose },
   diceFor: DiceFor,
@@ -77,7 +85,7 @@ function generateSetup(
   const { protocol, profile, choose, defaultOptions = false } = generation;
   const { swarm = {} } = protocol;
   const stated = withDuration(generation.stated);
-  const cluster = generateCluster(protocol, stated, profile.leastNodes, choose);
+  const cluster = generateCluster(protocol, stated, { leastNodes: profile.leastNodes, kind: generation.kind }, choose);
   const nodes = nodeNames(protocol, cluster);
   const sampled = defaultOptions
     ? {}
@@ -133,7 +141,8 @@ function withDuration(stated: SwarmData): SwarmData {
 function complete(context: RunContext, base: SwarmData, outline: Outline, diceFor: DiceFor): SwarmData {
   const { stated } = context;
   const fitted = fit(context, base, outline);
-  const { ending, window, skipped } = fitted;
+  const { ending, skipped } = fitted;
+  const window = hasEpisodes(context.kind) ? withEpisodes(context, fitted.window, diceFor("episodes")) : fitted.window;
   const generated =
     context.faults ?? (generatesFaults(stated) ? generateFaults(context, base, window, diceFor("faults")) : []);
   const faults = [...(stated.faults ?? []), ...generated];

@@ -2,6 +2,7 @@
 import type { FaultWindow, RunContext } from "./context.ts";
 import type { Fields } from "./data.ts";
 import { factor, type Factor } from "./design.ts";
+import { hasEpisodes } from "./episodes.ts";
 import { faultsEndMs } from "./guarantees.ts";
 import { outlastingFactors, outlastingPhaseMs } from "./outlasting.ts";
 import type { RunKind } from "./run-kinds.ts";
@@ -31,16 +32,21 @@ export const outlineFactors = (kind: RunKind): Factor[] => [
 function faultPhaseMs(context: RunContext): number {
   const { kind, choose, timescaleMs } = context;
   if (kind === "outlasting") return outlastingPhaseMs(context);
-  return timescaleMs * choose<number>(kind === "long" ? LONG_FAULT_PHASE : FAULT_PHASE);
+  return timescaleMs * choose<number>(kind === "long" ? LONG_FAULT_PHASE : FAULT_PHASE) * (kind === "phased" ? 1.5 : 1);
 }
 
 /** `length` multiplies the length of the period with faults. */
 export function outlineOf(context: RunContext, workload: Fields | undefined, length = 1): Outline {
   const { choose, stated, plan, faults, timescaleMs } = context;
   const canRecover = workload?.["retry"] !== false;
-  const recovers = (canRecover && choose(ENDING) !== "stop and read") || "progress" in (stated.expect ?? {});
+  const recovers =
+    (canRecover && context.kind !== "tiny" && choose(ENDING) !== "stop and read") ||
+    "progress" in (stated.expect ?? {});
   const ending = { recovers, readsAtEnd: !recovers || choose(ENDING) !== "recover" };
-  const fromMs = recovers && !choose(WARMS_UP) ? 0 : Math.ceil(timescaleMs * (canRecover ? WARM_UP : 2 * WARM_UP));
+  const fromMs =
+    recovers && !hasEpisodes(context.kind) && !choose(WARMS_UP)
+      ? 0
+      : Math.ceil(timescaleMs * (canRecover ? WARM_UP : 2 * WARM_UP));
   const lastMs = faults && Math.max(fromMs + timescaleMs, faultsEndMs({ faults }));
   const startMs = Math.max(fromMs, plan.faultsFromMs ?? 0);
   const untilMs = Math.min(

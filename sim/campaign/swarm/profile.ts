@@ -7,6 +7,7 @@ import { parseScenario } from "../../scenario/parse.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { leastNodes } from "../hunt/least-nodes.ts";
 import { longestDelay, readOptions, retentionsOf, timescaleOf } from "./options.ts";
+import { Traffic, type Route } from "./traffic.ts";
 
 export interface Profile {
   /** The smallest cluster that serves clients. */
@@ -17,6 +18,8 @@ export interface Profile {
   readonly timeoutMs?: number | undefined;
   /** Timers that are too long to be timeouts, and that no option explains. */
   readonly periodsMs?: readonly number[] | undefined;
+  /** The messages of a run without faults. */
+  readonly routes?: readonly Route[] | undefined;
 }
 
 const MAX_NODES = 7;
@@ -26,7 +29,7 @@ const MAX_STEPS = 5_000;
 export function profileOf(protocol: AnyProtocol): Profile {
   const least = protocol.swarm?.nodes === undefined ? leastNodes(protocol, MAX_NODES) : 1;
   const delaysMs = new Set<number>();
-  const showsLeader = probe(recordingTimers(protocol, delaysMs), Math.max(3, least));
+  const { showsLeader, routes } = probe(recordingTimers(protocol, delaysMs), Math.max(3, least));
   const timeoutMs = Math.ceil(longestDelay([...delaysMs]));
   const isHardCoded = timeoutMs > (timescaleOf(protocol, readOptions(protocol, {})) ?? 0);
   const retentionsMs = retentionsOf(protocol, readOptions(protocol, {}));
@@ -34,13 +37,14 @@ export function profileOf(protocol: AnyProtocol): Profile {
   return {
     leastNodes: least,
     hasLeader: showsLeader || Object.hasOwn(protocol.events ?? {}, "election.won"),
+    routes,
     ...(isHardCoded && { timeoutMs }),
     ...(periodsMs.length > 0 && { periodsMs: periodsMs.slice(0, MAX_PERIODS) }),
   };
 }
 
-/** Runs the protocol without faults, and returns whether a node is the leader at the end. */
-function probe(protocol: AnyProtocol, nodes: number): boolean {
+/** Runs the protocol without faults, and returns its messages and whether a node is the leader at the end. */
+function probe(protocol: AnyProtocol, nodes: number): { showsLeader: boolean; routes: Route[] } {
   const cluster = protocol.roles === undefined && { nodes };
   const data = {
     version: 1,
@@ -52,11 +56,13 @@ function probe(protocol: AnyProtocol, nodes: number): boolean {
   };
   try {
     const context = { file: "-", protocols: () => protocol, protocolNames: [protocol.name] };
-    const run = new Run(parseScenario(JSON.stringify(data), context));
+    const traffic = new Traffic();
+    const run = new Run(parseScenario(JSON.stringify(data), context), { sinks: [traffic] });
     run.advance(MAX_STEPS);
-    return run.world.nodes.some((node) => node.isUp && node.standing().role === "leader");
+    const showsLeader = run.world.nodes.some((node) => node.isUp && node.standing().role === "leader");
+    return { showsLeader, routes: traffic.routes(run.world) };
   } catch (error) {
-    if (error instanceof InputError) return false; // The protocol needs another cluster or other options.
+    if (error instanceof InputError) return { showsLeader: false, routes: [] }; // The protocol needs another cluster or other options.
     throw error;
   }
 }

@@ -3,11 +3,15 @@
 /** Seeds out of every cycle. A long run costs about as much as ten usual ones. */
 const SEEDS = {
   /** A few fault patterns, for a few timeouts. */
-  usual: 26,
+  usual: 23,
+  /** Episodes of held messages, restarts and bursts, for bugs that need a particular order. */
+  phased: 14,
+  /** A few concurrent operations for each key of a new cluster, while half of all messages are slow. */
+  tiny: 14,
   /** An outage that outlasts a retention period, and then another fault or an operator's command. */
-  outlasting: 4,
+  outlasting: 8,
   /** Hundreds of operations, and faults for dozens of timeouts. */
-  long: 1,
+  long: 2,
 };
 
 export type RunKind = keyof typeof SEEDS;

@@ -2,10 +2,12 @@
 import type { AnyProtocol } from "../../protocol.ts";
 import { clusterFactors } from "./cluster.ts";
 import { Design, type Choose } from "./design.ts";
-import { ENVIRONMENT_FACTORS } from "./environment.ts";
+import { environmentFactors } from "./environment.ts";
 import { faultFactors } from "./faults.ts";
 import { optionFactors, shortRetentions } from "./options.ts";
 import { outlineFactors } from "./outline.ts";
+import { episodeFactors } from "./episodes.ts";
+import { phaseFactors } from "./phases.ts";
 import type { Profile } from "./profile.ts";
 import type { RunKind } from "./run-kinds.ts";
 import { workloadFactors } from "./workload.ts";
@@ -20,13 +22,15 @@ function designOf(protocol: AnyProtocol, profile: Profile, kind: RunKind): Desig
   const design =
     known.get(key) ??
     new Design(kind, [
-      ...clusterFactors(protocol, profile.leastNodes),
+      ...clusterFactors(protocol, { leastNodes: profile.leastNodes, kind }),
       ...optionFactors(protocol),
       ...(kind === "outlasting" ? [shortRetentions(protocol)] : []),
       ...workloadFactors(protocol, profile, kind),
-      ...ENVIRONMENT_FACTORS,
+      ...environmentFactors(kind),
       ...outlineFactors(kind),
       ...faultFactors(protocol, kind),
+      ...episodeFactors(kind),
+      ...phaseFactors(kind),
     ]);
   known.set(key, design);
   return design;

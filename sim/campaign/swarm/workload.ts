@@ -8,6 +8,7 @@ import { singleOperations, transactionsOf } from "../../scenario/workload/transa
 import type { FaultWindow, RunContext } from "./context.ts";
 import { clientCount, compact, isFields, millisecondsOf, omit, time, type Fields } from "./data.ts";
 import { factor, weighted, type Factor } from "./design.ts";
+import { burstStages, hasEpisodes } from "./episodes.ts";
 import type { Profile } from "./profile.ts";
 import type { RunKind } from "./run-kinds.ts";
 import { USUAL_RECOVERY } from "./timeline.ts";
@@ -31,11 +32,17 @@ const CLIENTS = factor("clients", [1, 2, 2, 3, 3, 4]);
 const KEYS = factor("keys", [1, 1, 1, 2, 2, 3, 6, 16]);
 /** Few keys would make the history of a long run too hard to check. */
 const KEYS_OF_LONG_RUN = factor("keys", [3, 3, 6, 16, 100]);
+/** The operations of a burst must conflict. */
+const KEYS_OF_EPISODES = factor("keys", [1, 1, 1, 2, 3]);
+/** Each key has its own race. */
+const KEYS_OF_TINY_RUN = factor("keys", [1, 4, 16, 16]);
 const KEYS_OF_OUTLASTING_RUN = factor("keys", [1, 2, 6, 16, 16]);
 const VALUES = factor("values", ["ascending", "descending", "repeated"]);
 const TRANSACTIONS = factor("transactions", [false, false, false, false, true]);
 const TARGET = factor("target", [undefined, "any", "any", "sticky"]);
 const TARGET_WITH_LEADER = factor("target", [...TARGET.values, "leader"]);
+/** A burst must reach several nodes. */
+const TARGET_IN_EPISODES = factor("target", [undefined, "any", "any", "any"]);
 const RETRY = factor("retry", ["never", "hedge", ...weighted([["retry", 5]])]);
 /** In timescales. */
 const RETRY_AFTER = factor("retry after", [0.15, 0.3, 0.6]);
@@ -71,9 +78,19 @@ const SURGES = [15, 30, 50];
 const MAX_SURGES = 3;
 
 const keysOf = (kind: RunKind): Factor<number> =>
-  kind === "long" ? KEYS_OF_LONG_RUN : kind === "outlasting" ? KEYS_OF_OUTLASTING_RUN : KEYS;
+  kind === "long"
+    ? KEYS_OF_LONG_RUN
+    : kind === "outlasting"
+      ? KEYS_OF_OUTLASTING_RUN
+      : kind === "tiny"
+        ? KEYS_OF_TINY_RUN
+        : kind === "phased"
+          ? KEYS_OF_EPISODES
+          : KEYS;
 const styleOf = (kind: RunKind): Factor<string> =>
   kind === "long" ? STYLE_OF_LONG_RUN : kind === "outlasting" ? STYLE_OF_OUTLASTING_RUN : STYLE;
+const targetOf = (kind: RunKind, hasLeader: boolean): Factor<string | undefined> =>
+  hasEpisodes(kind) ? TARGET_IN_EPISODES : hasLeader ? TARGET_WITH_LEADER : TARGET;
 const listedFactors = ({ swarm }: AnyProtocol): [key: string, Factor][] =>
   Object.entries(swarm?.workload ?? {}).map(([key, listed]) => [key, factor(`workload.${key}`, listed)]);
 
@@ -87,7 +104,7 @@ export function workloadFactors(protocol: AnyProtocol, { hasLeader }: Profile, k
     kind === "long" ? LONG_LOAD : LOAD,
     ...(isRegister(protocol) || toleratesRepeats(protocol) ? [VALUES] : []),
     ...(transactionsOf(protocol).length > 0 ? [TRANSACTIONS] : []),
-    ...(isProgram(protocol.client) ? [] : [hasLeader ? TARGET_WITH_LEADER : TARGET, RETRY, RETRY_AFTER]),
+    ...(isProgram(protocol.client) ? [] : [targetOf(kind, hasLeader), RETRY, RETRY_AFTER]),
   ];
   return [...usual.filter(({ name }) => !listed.some(([key]) => key === name)), ...listed.map(([, one]) => one)];
 }
@@ -162,7 +179,7 @@ function checkableOperations(protocol: AnyProtocol): string[] {
 }
 
 /** Where clients send requests, and how soon they send them again. */
-function requests({ protocol, profile, stated, timescaleMs, allows, choose }: RunContext, dice: Dice): Fields {
+function requests({ protocol, profile, stated, kind, timescaleMs, allows, choose }: RunContext, dice: Dice): Fields {
   const timeout = time(Math.max(1_000, 3 * timescaleMs));
   if (isProgram(protocol.client)) {
     // The settings of `network` do not apply to clients, and a program's messages may be all that the protocol sends.
@@ -171,16 +188,16 @@ function requests({ protocol, profile, stated, timescaleMs, allows, choose }: Ru
     const loss = dice.chance(0.15) && allows("flaky") ? "2%" : undefined;
     return { timeout, network: compact({ duplicate, loss }) };
   }
-  const target = choose(profile.hasLeader ? TARGET_WITH_LEADER : TARGET);
+  const target = choose(targetOf(kind, profile.hasLeader));
   // A stated network may be so slow that the generated delays would repeat every request.
   const leastMs = "network" in stated ? DEFAULT_RETRY_MS : 0;
-  const afterMs = Math.max(leastMs, timescaleMs * choose(RETRY_AFTER));
+  const afterMs = Math.max(leastMs, timescaleMs * (kind === "tiny" ? 1 : choose(RETRY_AFTER)));
   const retry = { after: time(afterMs), backoff: time(timescaleMs / 30), max: time(timescaleMs / 2) };
   // A client that does not retry follows no redirects, and may never find a primary that is not a `leader`.
   const needsRedirects = (protocol.client?.target ?? "any") !== "any" && !profile.hasLeader;
   const retries =
     ((choose(RETRY) !== "never" || needsRedirects) && allows("retries")) || "progress" in (stated.expect ?? {});
-  const hedges = retries && allows("hedging") && choose(RETRY) === "hedge";
+  const hedges = retries && allows("hedging") && kind !== "tiny" && choose(RETRY) === "hedge";
   const hedge = hedges ? { after: time(afterMs * dice.pick([0.02, 0.1, 0.5])) } : undefined;
   // Without retries, a request that is redirected does not complete.
   return { target: !retries && profile.hasLeader ? "leader" : target, timeout, retry: retries && retry, hedge };
@@ -213,20 +230,31 @@ export function generatePace(
   const recoveryPerMs = RECOVERY_OPERATIONS / Math.min(untilMs - window.untilMs, USUAL_RECOVERY * timescaleMs);
   const steady = Math.max(perMs, WARM_UP_OPERATIONS / window.untilMs, isRecovering ? recoveryPerMs : 0);
   if (["bursts", "arrivals", "from"].some((key) => key in workload)) return { rate: rateOf(steady) };
-  if (style === "think") {
+  if (style === "think" && !hasEpisodes(context.kind)) {
     const meanMs = clientCount(workload) / Math.min(steady, 5 / timescaleMs);
     return { think: `${time(meanMs / 10)}..${time(2 * meanMs)}` };
   }
   const totalMs = Math.min(untilMs, window.untilMs) - window.fromMs;
   const changesMs = faults.flatMap(changesOf).map((atMs) => atMs - window.fromMs);
   const stages = [
-    ...(window.fromMs > 0 ? [[window.fromMs, Math.max(perMs / 2, WARM_UP_OPERATIONS / window.fromMs)] as const] : []),
-    ...(style === "surges"
-      ? surges(totalMs, changesMs, timescaleMs, dice)
-      : stagesDuringFaults(style, totalMs, { perMs, timescaleMs }, dice)),
+    ...(window.fromMs > 0
+      ? [
+          [
+            window.fromMs,
+            context.kind === "tiny" ? 0 : Math.max(perMs / 2, WARM_UP_OPERATIONS / window.fromMs),
+          ] as const,
+        ]
+      : []),
+    ...(hasEpisodes(context.kind)
+      ? burstStages(context, window, context.choose(keysOf(context.kind)), dice)
+      : style === "surges"
+        ? surges(totalMs, changesMs, timescaleMs, dice)
+        : stagesDuringFaults(style, totalMs, { perMs, timescaleMs }, dice)),
   ];
   const rate = stages.map(([lengthMs, perMs]) => ({ for: time(lengthMs), rate: rateOf(perMs) }));
-  return { rate: isRecovering ? [...rate, { rate: rateOf(recoveryPerMs) }] : rate };
+  // Random arrivals would leave some tiny runs without any operation.
+  const arrivals = context.kind === "tiny" && { arrivals: "regular" };
+  return { rate: isRecovering ? [...rate, { rate: rateOf(recoveryPerMs) }] : rate, ...arrivals };
 }
 
 const rateOf = (perMs: number): string =>

@@ -154,7 +154,8 @@ export class Post {
     if (!receiver.isUp && receiver.refuses(flight)) return;
     if (!receiver.isUp || !receiver.hears(flight)) return this.drop(flight, "down", -1);
     receiver.deliver(flight);
-    if (this.#triggers !== undefined && flight.from !== flight.to) this.#trigger(this.#triggers.received.get(flight.name), flight, flight.to);
+    if (this.#triggers !== undefined && flight.from !== flight.to)
+      this.#trigger(this.#triggers.received.get(flight.name), flight, flight.to);
   }
 
   #trigger(event: string | undefined, flight: Flight, emitter: number): void {

@@ -1,0 +1,58 @@
+/** The message types of a protocol, and who sends them to whom. */
+import type { AnyProtocol } from "../../protocol.ts";
+import { acceptsAnyMessage } from "../../runtime/any-message.ts";
+import { isProgram } from "../../runtime/program.ts";
+import { messageNamesOf } from "../../scenario/cluster/fault-messages.ts";
+import type { TraceEvent, TraceSink } from "../../trace/event.ts";
+import type { World } from "../../world/world.ts";
+
+/** A client, or a node with its role if the protocol has roles. */
+export type Party = "client" | "node" | `role ${string}`;
+
+export interface Route {
+  readonly message: string;
+  /** Undefined if it is not known. */
+  readonly from?: Party | undefined;
+  readonly to: Party;
+}
+
+const MAX_ROUTES = 60;
+
+/** Collects the routes of a run. */
+export class Traffic implements TraceSink {
+  readonly takesAnnotations = false;
+  readonly #sends = new Map<string, { readonly name: string; readonly node: number; readonly peer: number }>();
+
+  event({ kind, name, node, peer }: TraceEvent): void {
+    if (kind === "send" && node !== peer) this.#sends.set(`${name} ${node} ${peer}`, { name, node, peer });
+  }
+
+  /** Without the messages of external services and of the operator. */
+  routes({ nodes, config, topology }: Pick<World, "nodes" | "config" | "topology">): Route[] {
+    const partyOf = (endpoint: number): Party => {
+      const role = topology.roleOf(endpoint);
+      return endpoint >= nodes.length ? "client" : role ? `role ${role}` : "node";
+    };
+    const routes = [...this.#sends.values()]
+      .filter(({ node, peer }) => Math.max(node, peer) < nodes.length + config.workload.clients)
+      .map(({ name, node, peer }) => ({ message: name, from: partyOf(node), to: partyOf(peer) }));
+    return [...new Map(routes.map((route) => [JSON.stringify(route), route])).values()].slice(0, MAX_ROUTES);
+  }
+}
+
+/**
+ * A run's routes: those that a fault-free run showed, and those of the other message types that its nodes handle.
+ * `protocol` has the run's own instances, which may be fewer than those of the fault-free run.
+ */
+export function routesOf(protocol: AnyProtocol, observed: readonly Route[] = []): { usual: Route[]; rare: Route[] } {
+  if (acceptsAnyMessage(protocol)) return { usual: [...observed], rare: [] };
+  const known = new Set(messageNamesOf(protocol));
+  const ofParts = Object.entries(protocol.parts ?? {}).flatMap(([part, { onMessage }]) =>
+    Object.keys(onMessage).map((name) => `${part}/${name}`),
+  );
+  const from = isProgram(protocol.client) ? undefined : "node";
+  const rare = [...Object.keys(protocol.onMessage), ...ofParts]
+    .filter((name) => !observed.some(({ message }) => message === name))
+    .map((message): Route => ({ message, from, to: "node" }));
+  return { usual: observed.filter(({ message }) => known.has(message)), rare };
+}
