@@ -33,6 +33,7 @@ interface Row extends Size {
   readonly before: Size;
   readonly pins: number;
   readonly attempts: number;
+  readonly isFinished: boolean;
   readonly seconds: number;
   /** The written file fails in the same way, and without the mutant it does not. */
   readonly isValid: boolean;
@@ -69,7 +70,7 @@ function withoutMutant(text: string): string {
 
 function firstFailure(plan: CampaignPlan): { readonly source: string; readonly target: Failure } | undefined {
   for (let seed = 1, events = 0; events < HUNT_EVENTS; seed += 1) {
-    const outcome = runJob(plan, { index: 0, seed }, { protocols });
+    const outcome = runJob(plan, { index: 0, seed, lean: true }, { protocols });
     const [target] = outcome.failures;
     const source = target && scenarioOf(plan, { index: 0, seed }, protocols).source;
     if (target !== undefined && source !== undefined) {
@@ -96,12 +97,12 @@ async function measure(plan: CampaignPlan): Promise<Row | undefined> {
   if (found === undefined) return undefined;
   const { source, target } = found;
   const began = process.cpuUsage();
-  const { text, pins, attempts } = await shrink(source, { attempt: attempter(plan, { protocols }), protocols, target, mostAttempts: MOST_ATTEMPTS });
+  const { text, pins, attempts, stoppedBy } = await shrink(source, { attempt: attempter(plan, { protocols }), protocols, target, mostAttempts: MOST_ATTEMPTS });
   const { user, system } = process.cpuUsage(began);
   const [after, fixed] = [plainRun(text), plainRun(withoutMutant(text))];
   const fails = ({ failures }: typeof after): boolean => failures.some((one) => isSameFailure(one, target));
   const isValid = fails(after) && !fails(fixed);
-  return { ...after, failure: target.name, before: plainRun(source), pins, attempts, seconds: (user + system) / 1e6, isValid, text };
+  return { ...after, failure: target.name, before: plainRun(source), pins, attempts, isFinished: stoppedBy === undefined, seconds: (user + system) / 1e6, isValid, text };
 }
 
 const meetsGoal = ({ operations, faults, seconds, isValid }: Row): boolean =>
@@ -127,7 +128,7 @@ export async function printShrink(words: readonly string[]): Promise<void> {
     const { before, operations, faults } = row;
     const sizes = [`${before.operations}→${operations}`, `${before.faults}→${faults}`, row.pins];
     const verdict = meetsGoal(row) ? "met" : row.isValid ? "missed" : "INVALID";
-    console.log(columns(name, hunt, row.failure.slice(0, 23), ...sizes, row.attempts, row.seconds.toFixed(1), verdict));
+    console.log(columns(name, hunt, row.failure.slice(0, 23), ...sizes, row.attempts, row.seconds.toFixed(1), verdict), row.isFinished ? "" : "stopped early");
     if (words.includes("--texts")) console.log(`\n${row.text}`);
   }
   const middle = (key: "operations" | "faults" | "pins" | "seconds"): string => median(rows.map((row) => row[key])).toFixed(1);

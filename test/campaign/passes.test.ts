@@ -7,6 +7,7 @@ import { fewerDisturbed } from "../../sim/campaign/shrink/gentle.ts";
 import { plainerKinds } from "../../sim/campaign/shrink/kinds.ts";
 import type { Observation } from "../../sim/campaign/shrink/observe.ts";
 import { fewerOperations } from "../../sim/campaign/shrink/operations.ts";
+import { lessIdleTime } from "../../sim/campaign/shrink/times.ts";
 import type { Pass } from "../../sim/campaign/shrink/pass.ts";
 import { Search } from "../../sim/campaign/shrink/search.ts";
 
@@ -28,6 +29,12 @@ describe("a pass of shrinking", () => {
   it("ends a run earlier also where the moment of its failure lies before what shows it", async () => {
     const left = await after(earlierEnd, { duration: "1.77197189s" }, ({ duration }) => ((timeOf(duration) ?? 0) >= 423e6 ? "fail" : "pass"));
     expect(left).toEqual({ duration: "500ms" });
+  });
+
+  it("cuts the middle out of a long pause, and moves the later pins along", async () => {
+    const pin = (at: string): object => ({ at, for: "10ms", node: "n1", timer: "election", takes: "150ms" });
+    const data = { duration: "9s", faults: [{ at: "8.2s", crash: "n1" }], timing: ["100ms", "4s", "8.3s"].map(pin) } as ScenarioData;
+    expect(await after(lessIdleTime, data, () => "fail")).toEqual({ duration: "2s", faults: [{ at: "1.2s", crash: "n1" }], timing: ["100ms", "1.3s"].map(pin) });
   });
 
   it("takes out an operation that does nothing but change what the others draw", async () => {

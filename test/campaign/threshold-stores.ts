@@ -14,7 +14,7 @@ interface Bug {
 }
 
 const store = (name: string, { fixedLength, dropsLast = false }: Bug): AnyProtocol =>
-  defineProtocol({
+  defineProtocol<State, never, never, { compactAt: number; maxKeys: number }>({
     name,
     model: "kv",
     options: { maxKeys: { type: "integer", default: 500 }, compactAt: { type: "integer", min: 1, default: 100 } },

@@ -103,17 +103,19 @@ function advance(run: Run, steps: number, cutoff: Cutoff | undefined): "more" | 
   return "more";
 }
 
-/** Attempts as runs in this thread. They measure no coverage. */
+/** Attempts as runs in this thread. They measure no coverage, and with a cutoff they are lean. */
 export function attempter(
-  { mostEvents, budget }: CampaignPlan,
+  { mostEvents, budget, module }: CampaignPlan,
   { protocols, guard = (part) => part() }: Means,
 ): (candidate: string | ScenarioData, cutoff?: Cutoff) => Outcome {
   const guarded = <Result>(part: () => Result): Result => guard(part, () => "while shrinking");
   return (candidate, cutoff) => {
     try {
       const scenario = scenarioFrom(candidate, protocols);
+      // Only a modified message or state needs frozen objects to fail, and bundled protocols have none.
+      const search = cutoff && { lean: true, strict: module !== undefined || cutoff.invariant === "handlers return" };
       let started: Run | undefined;
-      const start = (): Run => (started ??= new Run(scenario, { history: false, budget }));
+      const start = (): Run => (started ??= new Run(scenario, { history: false, budget, ...search }));
       let state: ReturnType<typeof advance> = "more";
       // Each call of the guard starts a thread, so the boot shares one with the first slice.
       for (let left = mostEvents; state === "more" && left > 0; left -= SLICE)

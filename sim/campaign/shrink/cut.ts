@@ -91,7 +91,7 @@ export const lighterLoad: Pass = async ({ search, seeds }) => {
   for (const share of [30, 10, 3, 2]) {
     const workload = search.data.workload ?? {};
     const rate = /^([\d.]+)\/s$/.exec(String(workload["rate"] ?? "100/s"))?.[1];
-    if (rate === undefined || workload["think"] !== undefined || workload.script !== undefined) return;
+    if (rate === undefined || workload["think"] !== undefined || workload.script !== undefined || workload["clients"] === 0) return;
     const lighter = Math.round(Number(rate) / share);
     if (lighter >= 1) await search.accepts({ ...search.data, workload: { ...workload, rate: `${lighter}/s` } }, share * seeds > 20 ? 3 * seeds : seeds);
   }

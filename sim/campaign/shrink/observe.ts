@@ -126,7 +126,7 @@ export function observe(text: string | ScenarioData, target: Failure, protocols:
   const scenario = { ...read, world: { ...read.world, faults: read.world.faults.map((fault, position) => (isNamedByHeal(fault) ? fault : { ...fault, name: String(position) })) } };
   const { nodes, workload, options } = scenario.world;
   const observer = new Observer([...nodes, ...outsiders(scenario.world)], nodes.length + workload.clients, faultsOf(data).length);
-  const run = new Run(scenario, { sinks: [observer], history: false });
+  const run = new Run(scenario, { sinks: [observer], history: false, lean: true });
   run.advance(MOST_STEPS);
   const { result } = run.finish();
   onRun?.(result.events);
@@ -145,7 +145,7 @@ export function observe(text: string | ScenarioData, target: Failure, protocols:
 export function record(data: ScenarioData, protocols: Registry): Recording {
   const recording = new Recording();
   const scenario = { ...scenarioFrom(data, protocols), expect: [], promised: undefined, invariants: "off" } as const;
-  const run = new Run(scenario, { history: false, onSample: recording.listener });
+  const run = new Run(scenario, { history: false, lean: true, onSample: recording.listener });
   run.advance(MOST_STEPS);
   if (scenario.deployment !== undefined) run.finish(); // Releases its servers.
   return recording;

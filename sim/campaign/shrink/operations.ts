@@ -15,21 +15,24 @@ const ENOUGH = 4;
 
 const operationsOf = (data: ScenarioData): readonly Fields[] => scriptOf(data) ?? [];
 
-/** What a long script was last reduced under. Until that changes, another attempt would repeat the work. */
-const settled = new WeakMap<Search, string>();
+/** What the script was last reduced under, and with how many seeds. Until that changes, most attempts would be repeats. */
+const settled = new WeakMap<Search, { readonly stamp: string; readonly seeds: number }>();
 const stampOf = (data: ScenarioData): string =>
   JSON.stringify([operationsOf(data).length, faultsOf(data).length, data["nodes"], data["options"]]);
 
 export const fewerOperations: Pass = async (bench) => {
   const { search, seeds } = bench;
   const count = (): number => operationsOf(search.data).length;
-  if (count() === 0 || (count() > 2 * COARSE_PARTS && settled.get(search) === stampOf(search.data))) return;
+  const last = settled.get(search);
+  const isSettled = last?.stamp === stampOf(search.data);
+  if (count() === 0 || (isSettled && count() > 2 * COARSE_PARTS)) return;
+  const seedsForFew = isSettled && last.seeds > 0 ? seeds : 8 * seeds;
   do {
-    await search.reduce(operationsOf, withScript, count() <= FEW ? 8 * seeds : seeds, { parts: COARSE_PARTS });
+    await search.reduce(operationsOf, withScript, count() <= FEW ? seedsForFew : seeds, { parts: COARSE_PARTS });
     if (count() > COARSE_PARTS) await fewerKinds(bench);
   } while (count() > ENOUGH && !search.isOver && (await lowerLimit(bench)));
   if (count() > COARSE_PARTS) await search.reduce(operationsOf, withScript, 0, { probes: PROBES });
-  if (!search.isOver) settled.set(search, stampOf(search.data));
+  if (!search.isOver) settled.set(search, { stamp: stampOf(search.data), seeds });
 };
 
 const nameOf = (operation: Fields): string => Object.keys(without(operation, "at", "client", "to"))[0] ?? "";

@@ -29,7 +29,7 @@ import type { Bench, Pass } from "./pass.ts";
 import { fewerPinnedFaults, fewerPins, likelyOperations, neededPins, pinAll, rounderPins, withoutPins } from "./pins.ts";
 import { isSameFailure, Search, type Attempt, type Limit } from "./search.ts";
 import { leavesTimeForCheck, MAX_SERVICES_EVENTS, shrinkServices, withExplicitTimes } from "./services.ts";
-import { inOrder, oneEarlyFault, rounderTimes, shorterFaults, shorterPauses } from "./times.ts";
+import { inOrder, lessIdleTime, oneEarlyFault, rounderTimes, shorterFaults, shorterPauses } from "./times.ts";
 
 export { attempter } from "./candidate.ts";
 export { isSameFailure, type Attempt } from "./search.ts";
@@ -75,7 +75,7 @@ const USUAL_EVENTS = 6_000_000;
 /** Cuts that shift what is drawn: they may try other seeds. */
 const reseeding: readonly Pass[] = [lighterLoad, earlierEnd, calmWorld, earlierEnd, fewerFaults, earlierEnd, plainerRoles, fewerNodes, asScript, fewerOperations];
 /** Cuts that keep the timing of what is left. */
-const pinned: readonly Pass[] = [pinAll, likelyOperations, earlierEnd, fewerPinnedFaults, fewerOperations, earlierEnd, fewerPinnedFaults];
+const pinned: readonly Pass[] = [pinAll, likelyOperations, earlierEnd, fewerPinnedFaults, fewerOperations, earlierEnd, lessIdleTime, fewerPinnedFaults, lessIdleTime];
 const then: readonly Pass[] = [
   fewerFaults, earlierEnd, calmWorld, asScript, lastOperations, fewerOperations, earlierEnd, plainerRoles, fewerNodes, singleStrikes, explicitFaults, plainerWaits, plainerKinds, fewerVictims, narrowerClogs, shorterFaults, fewerSettings,
   fewerClients, plainerOperations, fewerSteps, smallerValues, shorterPeriods, oneEarlyFault, shorterPauses, rounderTimes, earlierEnd, inOrder, plainerLists, withoutPins, neededPins,

@@ -22,6 +22,22 @@ export const shorterPauses: Pass = async ({ search, seeds }) => {
   }
 };
 
+/** Most heartbeats divide this, so that what follows a shorter pause meets them in the same phase. */
+const BEAT_NS = 500 * MS;
+const MOST_IDLE_CUTS = 4;
+
+/** Cuts the middle out of the longest pauses, with its pins, so that later attempts simulate fewer idle heartbeats. */
+export const lessIdleTime: Pass = async ({ search }) => {
+  const moments = [0, ...momentsOf(search.data)];
+  const cuts = moments.map((start, at) => ({ from: start + BEAT_NS, by: (Math.floor(((moments[at + 1] ?? start) - start) / BEAT_NS) - 2) * BEAT_NS }));
+  const longest = cuts.filter(({ by }) => by > 0).sort((a, b) => b.by - a.by).slice(0, MOST_IDLE_CUTS);
+  // The latest first, so that the earlier ones stay where they are.
+  for (const { from, by } of longest.sort((a, b) => b.from - a.from)) {
+    const kept = pinsOf(search.data).filter(({ at }) => (timeOf(at) ?? 0) < from || (timeOf(at) ?? 0) >= from + by);
+    await search.accepts(moved(withPins(search.data, kept), (time) => (time <= from ? time : Math.max(from, time - by))));
+  }
+};
+
 /** The scenario with one of its longest pauses shorter by `byNs`, and then with all of its times scaled to save as much. */
 export function withShorterPause(data: ScenarioData, byNs: number): ScenarioData[] {
   const endNs = timeOf(data["duration"]) ?? 0;
