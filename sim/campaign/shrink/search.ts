@@ -51,7 +51,7 @@ const LATER = { factor: 1.25, plusNs: 200_000_000 };
 type Trial = "same" | "otherwise" | "no run";
 
 /** A scenario file has room for 20,000 values. */
-const fitsInFile = (data: ScenarioData): boolean => 10 * pinsOf(data).length + 6 * (scriptOf(data)?.length ?? 0) < 15_000;
+export const fitsInFile = (data: ScenarioData): boolean => 10 * pinsOf(data).length + 6 * (scriptOf(data)?.length ?? 0) < 15_000;
 
 const pinNumbers = new WeakMap<Fields, number>();
 let nextPinNumber = 0;

@@ -27,7 +27,7 @@ import { observe, record, type Observation } from "./observe.ts";
 import { fewerOperations } from "./operations.ts";
 import type { Bench, Pass } from "./pass.ts";
 import { fewerPinnedFaults, fewerPins, likelyOperations, neededPins, pinAll, rounderPins, withoutPins } from "./pins.ts";
-import { isSameFailure, Search, type Attempt, type Limit } from "./search.ts";
+import { fitsInFile, isSameFailure, Search, type Attempt, type Limit } from "./search.ts";
 import { leavesTimeForCheck, MAX_SERVICES_EVENTS, shrinkServices, withExplicitTimes } from "./services.ts";
 import { inOrder, lessIdleTime, oneEarlyFault, rounderTimes, shorterFaults, shorterPauses } from "./times.ts";
 
@@ -121,8 +121,16 @@ export async function shrink(text: string, { attempt, protocols, target, mostAtt
     return { text, outcome: await attempt(text), attempts: search.attempts, faults: faultsOf(named).length, operations, pins: pinsOf(named).length, stoppedBy };
   };
   // Only this run reads the result as a user will.
-  const result = await written(search.writable);
+  const result = await written(writableOf(bench, (data) => look(data) !== undefined && checks.every((check) => check(data))));
   return result.outcome.failures.some((failure) => isSameFailure(failure, target)) ? result : written(original);
+}
+
+/** A search that stops early may have more pins than a file can hold. Most belong to operations and faults that are gone. */
+function writableOf({ search: { data, writable }, record: recordOf }: Bench, fails: (data: ScenarioData) => boolean): ScenarioData {
+  if (data === writable) return data;
+  const recording = recordOf?.(data);
+  const candidates = [[], recording?.pins(true) ?? [], recording?.pins(false) ?? []].map((pins) => withPins(data, pins));
+  return candidates.filter(fitsInFile).find(fails) ?? writable;
 }
 
 /** Each stage may spend up to a share of all events, so that something is left for the later ones. Returns the limit that cut the main rounds short. */
