@@ -135,6 +135,12 @@ describe("a protocol without a declaration", () => {
     expect("progress" in guaranteesOf(echo, { nodes, faults })).toBe(isDemanded);
   });
 
+  it("has faults aimed at a role that only one node has", () => {
+    const boot = (ctx: any) => ({ role: ctx.self === ctx.nodes[0] ? "primary" : "backup" });
+    const text = JSON.stringify(generated({ ...echo, boot }, 20));
+    expect([text.includes("role(primary)"), text.includes("role(backup)")]).toEqual([true, false]);
+  });
+
   it("still gets the command for its only node", () => {
     const alone = generated(echo, 100).filter(
       ({ nodes, faults = [] }) => nodes === 1 && faults.some((one: any) => one.retire),

@@ -296,7 +296,8 @@ function stageOf(
     )
     .map(([kind]) => kind);
   const ofParts = scene.events.flatMap((event) => /^(.+)\/election\.won$/.exec(event)?.[1] ?? []);
-  const targets = [...(profile.hasLeader ? ["leader"] : []), ...(context.swarm.targets ?? [])];
+  const others = protocol.swarm === undefined ? profile.targets : context.swarm.targets;
+  const targets = [...(profile.hasLeader ? ["leader"] : []), ...(others ?? [])];
   const leaders = [...targets, ...targets, ...ofParts.map((part) => `leader(${part})`)];
   const events = scene.events.filter((event) => protocol.optionalEvents?.includes(event) !== true);
   return { ...own, scene, clients, leaders, events, kinds };

@@ -18,6 +18,8 @@ export interface Profile {
   readonly timeoutMs?: number | undefined;
   /** Timers that are too long to be timeouts, and that no option explains. */
   readonly periodsMs?: readonly number[] | undefined;
+  /** Selectors for the other roles that only one of several nodes has, such as a primary. */
+  readonly targets?: readonly string[] | undefined;
   /** The messages of a run without faults. */
   readonly routes?: readonly Route[] | undefined;
 }
@@ -29,22 +31,30 @@ const MAX_STEPS = 5_000;
 export function profileOf(protocol: AnyProtocol): Profile {
   const least = protocol.swarm?.nodes === undefined ? leastNodes(protocol, MAX_NODES) : 1;
   const delaysMs = new Set<number>();
-  const { showsLeader, routes } = probe(recordingTimers(protocol, delaysMs), Math.max(3, least));
+  const { roles, routes } = probe(recordingTimers(protocol, delaysMs), Math.max(3, least));
   const timeoutMs = Math.ceil(longestDelay([...delaysMs]));
   const isHardCoded = timeoutMs > (timescaleOf(protocol, readOptions(protocol, {})) ?? 0);
   const retentionsMs = retentionsOf(protocol, readOptions(protocol, {}));
   const periodsMs = [...delaysMs].filter((delayMs) => delayMs > timeoutMs && !retentionsMs.includes(delayMs));
   return {
     leastNodes: least,
-    hasLeader: showsLeader || Object.hasOwn(protocol.events ?? {}, "election.won"),
+    hasLeader: roles.includes("leader") || Object.hasOwn(protocol.events ?? {}, "election.won"),
+    targets: roles.filter((role) => isSingular(role, roles)).map((role) => `role(${role})`),
     routes,
     ...(isHardCoded && { timeoutMs }),
     ...(periodsMs.length > 0 && { periodsMs: periodsMs.slice(0, MAX_PERIODS) }),
   };
 }
 
-/** Runs the protocol without faults, and returns its messages and whether a node is the leader at the end. */
-function probe(protocol: AnyProtocol, nodes: number): { showsLeader: boolean; routes: Route[] } {
+/** A role is free text, and only a word can be a selector's argument. */
+const isSingular = (role: string, roles: readonly string[]): boolean =>
+  /^[a-z]+$/i.test(role) &&
+  !["leader", "follower", "candidate"].includes(role) &&
+  roles.length > 2 &&
+  roles.indexOf(role) === roles.lastIndexOf(role);
+
+/** Runs the protocol without faults, and returns its messages and the roles of its nodes at the end. */
+function probe(protocol: AnyProtocol, nodes: number): { roles: string[]; routes: Route[] } {
   const cluster = protocol.roles === undefined && { nodes };
   const data = {
     version: 1,
@@ -59,10 +69,10 @@ function probe(protocol: AnyProtocol, nodes: number): { showsLeader: boolean; ro
     const traffic = new Traffic();
     const run = new Run(parseScenario(JSON.stringify(data), context), { sinks: [traffic] });
     run.advance(MAX_STEPS);
-    const showsLeader = run.world.nodes.some((node) => node.isUp && node.standing().role === "leader");
-    return { showsLeader, routes: traffic.routes(run.world) };
+    const roles = run.world.nodes.flatMap((node) => (node.isUp ? [node.standing().role ?? ""] : []));
+    return { roles, routes: traffic.routes(run.world) };
   } catch (error) {
-    if (error instanceof InputError) return { showsLeader: false, routes: [] }; // The protocol needs another cluster or other options.
+    if (error instanceof InputError) return { roles: [], routes: [] }; // The protocol needs another cluster or other options.
     throw error;
   }
 }

@@ -49,7 +49,7 @@ const RETRY_AFTER = factor("retry after", [0.15, 0.3, 0.6]);
 /** Operations per timescale while faults occur. */
 const LOAD = factor("load", [2, 3, 5, 5, 8, 14]);
 /** The operations of a long run while faults occur. */
-const LONG_LOAD = factor("long load", [500, 900, 1_400]);
+const LONG_LOAD = factor("long load", [500, 800, 1_100]);
 /** Operations per timescale, if the protocol or the user keeps a long run short. */
 const MAX_LONG_LOAD = 35;
 /** The most operations during a long outage. */
