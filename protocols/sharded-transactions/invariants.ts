@@ -12,14 +12,20 @@ function ofShards<Field extends keyof Shard>(shown: Shown | undefined, field: Fi
   return found;
 }
 
-/** The decisions that the shards on a node have just applied. */
-function* newDecisions(node: NodeId, view: View<Shown>): Generator<[shard: string, id: string, decision: Decision]> {
-  for (const [shard, decisions] of ofShards(view.shown(node), "decisions")) {
-    const before = view.before(node)?.[`${shard}/decisions`] as Shard["decisions"] | undefined;
-    if (before === decisions) continue;
-    for (const { key, after } of decisions.changes(before ?? SortedMap.of()))
-      if (after !== undefined) yield [shard, key, after];
+type NewDecision = [shard: string, id: string, decision: Decision];
+
+/** The decisions that the shards on a node have just applied. It runs after every change, and most apply none. */
+function newDecisions(node: NodeId, view: View<Shown>): NewDecision[] {
+  const [shown, shownBefore] = [view.shown(node), view.before(node)];
+  const found: NewDecision[] = [];
+  for (const name in shown) {
+    const value = shown[name];
+    if (typeof value !== "object" || value === shownBefore?.[name] || !name.endsWith("/decisions")) continue;
+    const before = (shownBefore?.[name] ?? SortedMap.of()) as Shard["decisions"];
+    for (const { key, after } of (value as Shard["decisions"]).changes(before))
+      if (after !== undefined) found.push([name.slice(0, name.lastIndexOf("/")), key, after]);
   }
+  return found;
 }
 
 const verb = ({ isCommitted }: Decision): string => (isCommitted ? "committed" : "aborted");

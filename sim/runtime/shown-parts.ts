@@ -31,6 +31,7 @@ export class ShownParts {
   }
 
   show(): State {
+    if (this.#sections.size === 1) return (this.#sections.get(undefined) as Section).actor.show();
     for (const section of this.#sections.values()) {
       if (!section.isStale) continue;
       section.shown = section.actor.show();
