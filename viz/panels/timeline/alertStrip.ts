@@ -48,7 +48,7 @@ export class AlertStrip {
     const click = (): void => this.#view.session.goToTime(span.fromNs);
     const element = h(
       "button",
-      { type: "button", class: `alert-bar is-${span.kind}`, title, "aria-label": title, click },
+      { type: "button", class: `alert-bar is-${span.kind}`, title, "aria-label": `${span.label}, ${title}`, click },
       span.label,
     );
     this.#bars.push({ span, element });
