@@ -8,7 +8,7 @@ import { withLongerLimits } from "../time-limits.ts";
 import { emptyFolder, outcomeOf, splitbrain, start } from "./cli.ts";
 import { hasFirstRuns, startHeld } from "./held.ts";
 import { broken, folderWith, huntJson, moduleWith, quick, sometimes, withModule, withoutTime, type Hunted } from "./hunting.ts";
-import { slow } from "../cases.ts";
+import { isNightly, slow } from "../cases.ts";
 
 describe("splitbrain hunt", () => {
   it("without a failure exits 0, and says what so many clean runs are worth", async () => {
@@ -198,7 +198,7 @@ describe("a hunt's reporters", () => {
     expect(readFileSync(join(cwd, "summary.md"), "utf8")).toMatch(/^### splitbrain hunt\n\nQuick: pass, no failure in 2 runs/);
   });
 
-  it("json: as --json", async () => {
+  it("json: as --json", slow, async () => {
     const { stdout } = await splitbrain(["hunt", "quick.yaml", "--runs", "2", "--reporter", "json"], { cwd: folderWith({ "quick.yaml": quick }) });
     expect(JSON.parse(stdout)).toMatchObject({ version: 1, scenario: "Quick", protocol: "raft", verdict: "pass", runs: 2, failures: [], neverReached: expect.arrayContaining(["prevote.denied"]), failureRate: { atMost: 1, confidence: 0.95 } });
   });
@@ -222,9 +222,9 @@ it("a hunt whose faults match no node has tested nothing, and claims no bound on
 
 it.each([
   ["role(consumer)", "{ at: 1s, for: 100ms, crash: n1 }", true],
-  ["role(consumer)", "{ every: 1s, between: [0s, 2s], for: 100ms, flaky: { nodes: n1, loss: 1% } }", true],
   ["all", "{ at: 1s, for: 100ms, crash: n1 }", false],
-])("a hunt warns if only its fixed faults take effect: random on %s, and %s", async (nodes, fixed, warns) => {
+  ["role(consumer)", "{ every: 1s, between: [0s, 2s], for: 100ms, flaky: { nodes: n1, loss: 1% } }", true],
+].slice(0, isNightly ? 3 : 2))("a hunt warns if only its fixed faults take effect: random on %s, and %s", async (nodes, fixed, warns) => {
   const faults = `faults: [{ random: { nodes: ${nodes}, kinds: [crash] } }, ${fixed}]\n`;
   const { result } = await huntJson(["quick.yaml", "--runs", "2"], folderWith({ "quick.yaml": quick + faults }));
   expect(result.verdict).toBe("pass");
