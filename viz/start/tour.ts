@@ -18,9 +18,9 @@ const steps: readonly Step[] = [
   },
   {
     scenario: "raft/stale-reads",
-    at: ".inspector",
+    at: ".summary",
     title: "The violation",
-    text: "The replay opens on the event that reveals the violation, and explains it here. Blue links go to the event's cause and effects.",
+    text: "The replay opens on the event that reveals the violation, and lists the steps that led to it. Click a step to go there.",
   },
   {
     scenario: "raft/leader-isolated",

@@ -15,7 +15,7 @@ export interface Crash {
 }
 
 /** A log is remembered by its length. */
-type Shown = { readonly entries: number } | { readonly value: unknown };
+type Shown = { readonly entries: number } | { readonly keys: Map<string, unknown> } | { readonly value: unknown };
 
 interface NodeState {
   readonly fields: Map<string, Shown>;
@@ -49,12 +49,17 @@ export class Restarts {
   change({ event, node, change }: Extract<Annotation, { readonly type: "change" }>): void {
     const { fields, crash } = this.#stateOf(node);
     for (const [field, one] of Object.entries(change)) {
-      if (one.type === "record") continue;
-      const [before, after] = [fields.get(field), shownBy(one)];
+      const before = fields.get(field);
+      const isLoss = crash?.restart?.event === event && before !== undefined && !VOLATILE.test(field);
+      const losses = isLoss ? crash!.restart!.losses : undefined;
+      if (one.type === "record") {
+        if (before !== undefined && "keys" in before) changeKeys(field, before.keys, one, losses);
+        continue;
+      }
+      const after = shownBy(one);
       fields.set(field, after);
-      if (crash?.restart?.event !== event || before === undefined || VOLATILE.test(field)) continue;
-      const loss = describeLoss(field, before, after);
-      if (loss !== undefined) crash.restart.losses.push(loss);
+      const loss = losses && describeLoss(field, before!, after);
+      if (loss !== undefined) losses!.push(loss);
     }
   }
 
@@ -73,15 +78,41 @@ export class Restarts {
 }
 
 function shownBy(change: Exclude<FieldChange, { readonly type: "record" }>): Shown {
-  return change.type === "log" ? { entries: change.from + change.entries.length } : { value: change.value };
+  if (change.type === "log") return { entries: change.from + change.entries.length };
+  const { value } = change;
+  const isRecord = typeof value === "object" && value !== null && !Array.isArray(value);
+  return isRecord ? { keys: new Map(Object.entries(value)) } : { value };
 }
+
+/** Applies a change to a record. At a restart, it also adds what the record lost to `losses`. */
+function changeKeys(
+  field: string,
+  keys: Map<string, unknown>,
+  { set, gone }: Extract<FieldChange, { readonly type: "record" }>,
+  losses: string[] | undefined,
+): void {
+  if (gone.length > 0) losses?.push(describeGone(field, gone));
+  for (const key of gone) keys.delete(key);
+  for (const [key, value] of Object.entries(set)) {
+    const loss = losses && describeLoss(`${field}[${key}]`, { value: keys.get(key) }, { value });
+    if (loss !== undefined) losses!.push(loss);
+    keys.set(key, value);
+  }
+}
+
+const describeGone = (field: string, gone: readonly string[]): string =>
+  `${gone.length > 2 ? countOf(gone.length, "key") : listOf(gone)} missing from its ${field}`;
 
 function describeLoss(field: string, before: Shown, after: Shown): string | undefined {
   if ("entries" in before && "entries" in after)
     return after.entries < before.entries
       ? `${countOf(after.entries, "entry")} in its ${field} (had ${before.entries})`
       : undefined;
-  if ("entries" in before || "entries" in after || after.value === undefined) return undefined;
+  if ("keys" in before && "keys" in after) {
+    const gone = [...before.keys.keys()].filter((key) => !after.keys.has(key));
+    return gone.length === 0 ? undefined : describeGone(field, gone);
+  }
+  if (!("value" in before) || !("value" in after) || after.value === undefined) return undefined;
   const [was, is] = [before.value, after.value];
   if (was === undefined || typeof was === "object" || was === is) return undefined;
   return `${field} = ${formatValue(is, 20)} (was ${formatValue(was, 20)})`;
@@ -89,7 +120,12 @@ function describeLoss(field: string, before: Shown, after: Shown): string | unde
 
 /** `restarts with votedFor = null (was n1)` */
 export function describeRestart({ restart }: Crash): string {
-  const losses = restart?.losses.slice(0, 3) ?? [];
+  // Records are often parallel, and then lose the same keys.
+  const subjectOf = (loss: string): string => loss.split(" missing from ")[0]!;
+  const all = restart?.losses.slice(0, 20) ?? [];
+  const losses = all
+    .filter((loss, at) => all.findIndex((one) => subjectOf(one) === subjectOf(loss)) === at)
+    .slice(0, 3);
   return losses.length === 0 ? "restarts" : `restarts with ${listOf(losses)}`;
 }
 

@@ -113,8 +113,11 @@ export class Survey implements TraceSink {
     const fields = this.assignments.get(node) ?? new Map<string, number>();
     this.assignments.set(node, fields);
     for (const [field, one] of Object.entries(change)) {
-      if (one.type !== "set" || one.value === undefined || Object(one.value) === one.value) continue;
-      fields.set(`${field} = ${formatValue(one.value, 24)}`, event);
+      const values =
+        one.type === "set" ? [["", one.value] as const] : Object.entries(one.type === "log" ? {} : one.set);
+      for (const [key, value] of values)
+        if (value !== undefined && Object(value) !== value)
+          fields.set(`${field}${key === "" ? "" : `[${key}]`} = ${formatValue(value, 24)}`, event);
     }
   }
 

@@ -10,15 +10,15 @@ export interface StepMark {
   readonly color: string;
 }
 
-/** The steps in the window. Those that would overlap are moved apart, in their order. */
+/** The steps in the window. Those that would overlap move left, so the last one stays at its event. */
 export function stepMarks(picture: Picture): StepMark[] {
   const steps = picture.view.run.story.summary?.steps ?? [];
   const marks = steps
     .map(({ event, kind }, at) => ({ x: picture.xOf(event), number: at + 1, color: COLORS[kind] }))
     .filter(({ x }) => x >= -1 && x <= picture.width + 1);
-  marks.forEach((mark, at) => (mark.x = Math.max(mark.x, (marks[at - 1]?.x ?? -RADIUS) + 2 * RADIUS)));
   for (let at = marks.length - 1; at >= 0; at -= 1)
     marks[at]!.x = Math.min(marks[at]!.x, (marks[at + 1]?.x ?? picture.width + RADIUS) - 2 * RADIUS);
+  marks.forEach((mark, at) => (mark.x = Math.max(mark.x, (marks[at - 1]?.x ?? -RADIUS) + 2 * RADIUS)));
   return marks;
 }
 
