@@ -43,7 +43,7 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
   {
     floor: "sim/explore",
     is: /^sim\/explore\//,
-    may: ["sim/data", "sim/protocol.ts", "sim/runtime", "sim/world", "sim/check", "sim/explain", "sim/scenario", "sim/run", "sim/guests/async", "sim/campaign"],
+    may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/runtime", "sim/world", "sim/check", "sim/explain", "sim/scenario", "sim/run", "sim/guests/async", "sim/campaign"],
   },
   { floor: "sim/cli", is: /^sim\/cli\//, may: ["sim", "protocols", "protocols/index.ts", "viz", "viz/worker.ts"] },
   { floor: "sim/index.ts", is: /^sim\/(index|library|verify)\.ts$/, may: ["sim", "protocols", "protocols/index.ts"] },
