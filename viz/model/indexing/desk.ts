@@ -199,7 +199,11 @@ export class Desk {
     const parting = partingOf(logs);
     // A log with at most one entry after its snapshot has just installed it, and may end far before the others.
     const snapshot = logs.find(({ base, length }) => base > 0 && length - base <= 1)?.base;
-    const top = firstRow(want, Math.max(0, ...logs.map(({ length }) => length)), parting ?? (snapshot && snapshot - BEFORE_PARTING));
+    const top = firstRow(
+      want,
+      Math.max(0, ...logs.map(({ length }) => length)),
+      parting ?? (snapshot && snapshot - BEFORE_PARTING),
+    );
     return { field, top, parting, of: values.map((value) => opened(value, top, want.rows)) };
   }
 
