@@ -45,7 +45,8 @@ export const environmentFactors = (kind: RunKind): Factor[] =>
 export function generateEnvironment({ allows, choose, kind, stated, timescaleMs, exact = [] }: RunContext): Fields {
   const ifAllowed = <Value>(feature: string, setting: Factor<Value>): Value | undefined =>
     allows(feature) ? choose(setting) : undefined;
-  const isFifo = stated.network?.["fifo"] ?? (ifAllowed("fifo", FIFO) === true || !allows("datagrams"));
+  const isFifo =
+    stated.network?.["fifo"] ?? ((kind !== "tiny" && ifAllowed("fifo", FIFO) === true) || !allows("datagrams"));
   const clocks = ifAllowed("skew", CLOCKS);
   const sections: { readonly [name: string]: Fields } = {
     network: {

@@ -5,7 +5,11 @@
  *
  * A `phased` run has several episodes. A `tiny` run has one, in which a few operations race for each key of a new cluster.
  */
+import type { AnyProtocol } from "../../protocol.ts";
+import { isProgram } from "../../runtime/program.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
+import { operationsOf } from "../../scenario/workload/operations.ts";
+import { transactionsOf } from "../../scenario/workload/transactions.ts";
 import type { Episode, FaultWindow, RunContext } from "./context.ts";
 import { time } from "./data.ts";
 import { factor, type Choose, type Factor } from "./design.ts";
@@ -14,10 +18,15 @@ import type { RunKind } from "./run-kinds.ts";
 
 export const hasEpisodes = (kind: RunKind): boolean => kind === "phased" || kind === "tiny";
 
+/** Whether the first operations on a key may decide it for good, as in single-decree consensus. A warm-up then hides all races. */
+export const decidesOnce = (protocol: AnyProtocol): boolean =>
+  protocol.model === "unique" ||
+  (operationsOf(protocol).length === 1 && transactionsOf(protocol).length === 0 && !isProgram(protocol.client));
+
 /** A hop is the mean latency of a message, in milliseconds. */
 const HOP = factor("hop", [2, 2, 6]);
 /** In hops. Much shorter races abort each other, and much longer ones do not overlap. */
-const RACE = factor("race", [20, 50]);
+const RACE = factor("race", [30, 60, 60]);
 const OPERATIONS_PER_KEY = 4;
 /** The share of the phases that last long enough for timeouts to expire. */
 const LONG_SHARE = factor("long phases", [0.2, 0.5, 0.8]);

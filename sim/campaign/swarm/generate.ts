@@ -11,7 +11,7 @@ import { compact, isFields, millisecondsOf, omit, time, type Fields, type SwarmD
 import { callDeclared } from "./declared.ts";
 import type { Choose } from "./design.ts";
 import { CLOCKS, generateEnvironment } from "./environment.ts";
-import { hasEpisodes, withEpisodes } from "./episodes.ts";
+import { decidesOnce, hasEpisodes, withEpisodes } from "./episodes.ts";
 import { generateFaults } from "./faults.ts";
 import { faultsEndMs, guaranteesOf } from "./guarantees.ts";
 import {
@@ -56,7 +56,7 @@ export function generateScenario(generation: Generation, seed: number, attempt =
   // Each dimension has its own stream, so that holding one fixed leaves the others as they were.
   const diceFor: DiceFor = (dimension) => new Dice(new Stream(`${seed}/swarm/${attempt}/${dimension}`));
   const place = generation.kind === undefined ? placeOfSeed(seed) : { kind: generation.kind, index: seed };
-  const kind = suitableKind(place.kind, generation);
+  const kind = suitableKind(place.kind, generation, seed);
   const choose = settingsOf(generation.protocol, generation.profile, { ...place, kind, seed, attempt });
   const { context, setup } = generateSetup({ ...generation, kind, choose }, diceFor);
   const workload = generateWorkload(context, diceFor("workload"));
@@ -70,12 +70,15 @@ export function generateScenario(generation: Generation, seed: number, attempt =
   return complete(context, base, outlineOf(context, workload, generation.length), diceFor);
 }
 
-function suitableKind(kind: RunKind, { maxFaults, kinds, faults, profile }: Generation): RunKind {
+function suitableKind(kind: RunKind, generation: Generation, seed: number): RunKind {
+  const { protocol, profile, maxFaults, kinds, faults } = generation;
   // A limit on the number of faults would leave most of a long run without any.
   if (kind === "long" && maxFaults !== undefined) return "usual";
-  if (hasEpisodes(kind) && (maxFaults ?? kinds ?? faults) !== undefined) return "usual";
+  if ((maxFaults ?? kinds ?? faults) !== undefined) return hasEpisodes(kind) ? "usual" : kind;
   // A leader orders the operations, so they do not race.
-  return kind === "tiny" && profile.hasLeader ? "phased" : kind;
+  if (profile.hasLeader) return kind === "tiny" ? "phased" : kind;
+  const mayRace = generation.kind === undefined && kind !== "outlasting" && seed % 3 !== 0;
+  return mayRace && decidesOnce(protocol) ? "tiny" : kind;
 }
 
 function generateSetup(

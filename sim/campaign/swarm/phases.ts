@@ -7,7 +7,7 @@ import { anyTarget, crashOf, type Stage } from "./patterns.ts";
 import type { RunKind } from "./run-kinds.ts";
 import { routesOf, type Party, type Route } from "./traffic.ts";
 
-const MAX_JITTER_HOPS = 50;
+const MAX_JITTER_HOPS = 60;
 
 interface Phase {
   readonly stage: Stage;
@@ -166,8 +166,8 @@ const INGREDIENTS: { readonly [Kind in RunKind]?: readonly (readonly [Ingredient
   ],
   tiny: [
     [jitter, factor("jitter", [1])],
-    [restart, factor("restarts", [0, 0, 0.7])],
-    [failureAtStep, factor("failures at steps", [0, 0, 2])],
+    [restart, factor("restarts", [0, 0, 0, 0, 0.7])],
+    [failureAtStep, factor("failures at steps", [0, 0, 0, 0, 2])],
   ],
 };
 

@@ -35,7 +35,7 @@ const KEYS_OF_LONG_RUN = factor("keys", [3, 3, 6, 16, 100]);
 /** The operations of a burst must conflict. */
 const KEYS_OF_EPISODES = factor("keys", [1, 1, 1, 2, 3]);
 /** Each key has its own race. */
-const KEYS_OF_TINY_RUN = factor("keys", [1, 4, 16, 16]);
+const KEYS_OF_TINY_RUN = factor("keys", [2, 8, 24, 24]);
 const KEYS_OF_OUTLASTING_RUN = factor("keys", [1, 2, 6, 16, 16]);
 const VALUES = factor("values", ["ascending", "descending", "repeated"]);
 const TRANSACTIONS = factor("transactions", [false, false, false, false, true]);
