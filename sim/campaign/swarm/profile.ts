@@ -69,7 +69,7 @@ function probe(protocol: AnyProtocol, nodes: number): { roles: string[]; routes:
     const traffic = new Traffic();
     const run = new Run(parseScenario(JSON.stringify(data), context), { sinks: [traffic] });
     run.advance(MAX_STEPS);
-    const roles = run.world.nodes.flatMap((node) => (node.isUp ? [node.standing().role ?? ""] : []));
+    const roles = run.world.nodes.flatMap((node) => (node.isUp ? [String(node.standing().role ?? "")] : []));
     return { roles, routes: traffic.routes(run.world) };
   } catch (error) {
     if (error instanceof InputError) return { roles: [], routes: [] }; // The protocol needs another cluster or other options.
