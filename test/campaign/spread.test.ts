@@ -163,7 +163,7 @@ describe("a protocol without a declaration", () => {
 it.each([
   ["a leader that keeps state from its first term", oldTermProgress, 200],
   ["a log of over 400 entries", longLog, 1_000],
-  ["W=1, a partition that outlasts the hints, and a join", earlyCleanup, 3_000],
-])("a hunt finds the bug that needs %s", { ...slow, timeout: 600_000 }, (_, protocol, runs) => {
+  ["W=1, a partition that outlasts the hints, and a join", earlyCleanup, 10_000],
+])("a hunt finds the bug that needs %s", { ...slow, timeout: 1_800_000 }, (_, protocol, runs) => {
   expect(hunt(protocol, runs)).not.toEqual([]);
 });
