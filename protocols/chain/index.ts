@@ -68,6 +68,8 @@ export interface State {
   heard: Record<NodeId, Report & { readonly at: number }>;
   started: number;
   isAsking: boolean;
+  /** Since when this controller's Raft replica has had a later configuration than `config`. */
+  outdatedSince: number | null;
 }
 
 type Message =
@@ -214,7 +216,21 @@ function onTick(state: State, ctx: Context): void {
   const others = ctx.nodesOf("controller").filter((node) => node !== ctx.self);
   for (const node of before === undefined ? others : [before, ...others])
     ctx.send(node, { type: "Alive", report: { epoch: config.epoch, since, isWhole, length: history.length, stable } });
-  if (ctx.role === "controller" && !state.isAsking) lookAfter(state, ctx);
+  if (ctx.role !== "controller") return;
+  adoptUnannounced(state, ctx);
+  if (!state.isAsking) lookAfter(state, ctx);
+}
+
+/** A controller announces the configuration that it has committed. If it fails first, the others find it in Raft. */
+function adoptUnannounced(state: State, ctx: Context): void {
+  const { kv } = ctx.part<{ kv: SortedMap<string, { value: Config }> }>("config").state!;
+  const stored = kv.get("chain")?.value;
+  if (stored === undefined || stored.epoch <= state.config.epoch) {
+    state.outdatedSince = null;
+    return;
+  }
+  state.outdatedSince ??= ctx.now;
+  if (ctx.now - state.outdatedSince >= ctx.options.deadAfter) follow(state, stored, ctx);
 }
 
 /** The first controller that is there looks after the chain. */
@@ -382,6 +398,7 @@ export const chain = defineSystem<State, Message, "tick", Options, typeof rules>
       heard: {},
       started: ctx.now,
       isAsking: false,
+      outdatedSince: null,
     };
   },
   durable: ["config", "history", "values", "places", "since", "isWhole", "stable"],

@@ -38,3 +38,23 @@ test("reads from any of three servers are worth it where 5 % are updates, and no
   expect(gains[0]).toBeGreaterThan(1.2);
   expect(gains[1]).toBeLessThan(1);
 });
+
+test("a configuration takes effect although its controller crashes before announcing it", () => {
+  // After its pause, controller-3 declares servers dead. Its disk is full when it learns that the change is committed.
+  const source = `
+version: 1
+protocol: chain
+options: { heartbeat: 100ms, deadAfter: 250ms }
+roles: { controller: 3, server: 3 }
+seed: 57
+duration: 4.6s
+workload: { clients: 1, until: 1.2s, final: { after: 3s }, script: [{ at: 1s, client: c1, write: k1 }] }
+faults:
+  - { at: 830ms, for: 260ms, pause: controller-3 }
+  - { at: 1.09s, for: 100ms, diskFull: controller-3 }
+expect: { converged: { within: 3s } }
+`;
+  const { result } = run(parseScenario(source, context));
+  expect(result.verdict).toBe("pass");
+  expect(result.metrics["operations.info"]).toBe(0);
+});
