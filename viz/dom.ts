@@ -23,6 +23,11 @@ function filled<E extends Element>(element: E, attributes: Attributes, children:
   return element;
 }
 
+/** A text with its spans in backticks as code. */
+export function withCode(text: string): Child[] {
+  return text.split(/`([^`]+)`/).map((part, at) => (at % 2 === 0 ? part : h("code", {}, part)));
+}
+
 /** Sets a text only where it differs: writing the same text again would make the browser lay it out again. */
 export function setText(element: Element, text: string): void {
   const first = element.firstChild;

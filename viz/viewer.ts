@@ -7,6 +7,7 @@ import type { Clock } from "./model/navigation/clock.ts";
 import { Latest } from "./model/latest.ts";
 import type { Link } from "./model/link.ts";
 import { Palette } from "./model/layout/palette.ts";
+import { evidenceAt } from "./model/narrative/evidence.ts";
 import { Run } from "./model/run.ts";
 import type { RunData } from "./model/indexing/indexer.ts";
 import { Rush } from "./model/navigation/rush.ts";
@@ -199,7 +200,7 @@ export class Viewer implements View {
 
   #askWorker(now: number): void {
     const { session } = this;
-    const want: Want = { event: session.event, field: session.tab, top: this.rows.top, rows: this.rows.count + 2, node: session.selectedNode, key: this.key };
+    const want: Want = { event: session.event, field: session.tab, top: this.rows.top, rows: this.rows.count + 2, node: session.selectedNode, key: this.key, evidence: session.playing ? undefined : evidenceAt(this.run, session.event) };
     const key = JSON.stringify(want);
     if (key !== this.#wanted) {
       this.#wanted = key;

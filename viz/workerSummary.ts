@@ -13,18 +13,44 @@ const MOST_EVENTS = 600_000;
 const MOST_LETTERS = 130;
 
 /** `isAtHand`: false for a trace that stays on its server, which is not read through. */
-export function runSummary(trace: Trace, result: RunResult, isAtHand: boolean): RunSummary | undefined {
+export function runSummary(trace: Trace, result: RunResult, isAtHand: boolean): RunSummary {
   try {
+    const protocol = protocolOf(trace.header.protocol);
     const summary = summaryOf(trace, result, {
-      protocol: protocolOf(trace.header.protocol),
+      protocol,
       counterexample: (level) => counterexampleIn(trace, level),
       mostEvents: isAtHand ? MOST_EVENTS : 0,
     });
-    return { ...summary, notes: [...scenarioNotes(trace.header.source, summary.kind), ...summary.definitions] };
-  } catch {
+    return {
+      ...summary,
+      notes: [...scenarioNotes(trace.header.source, summary.kind), ...summary.definitions],
+      units: unitsOf(protocol),
+    };
+  } catch (error) {
     // A trace must open even if a block is damaged, or if today's protocol cannot word its messages.
-    return undefined;
+    const notes = [{ term: "Cause", text: error instanceof Error ? error.message : String(error) }];
+    const headline = "The steps could not be derived from this trace";
+    return {
+      headline,
+      verdict: "unknown",
+      kind: "none",
+      definitions: [],
+      steps: [],
+      focus: -1,
+      course: undefined,
+      notes,
+      units: {},
+    };
   }
+}
+
+/** A metric that measures an event's field with a plural name, such as `records`, counts those. */
+function unitsOf(protocol: ReturnType<typeof protocolOf>): RunSummary["units"] {
+  return Object.fromEntries(
+    Object.entries(protocol?.metrics ?? {}).flatMap(([name, { field = "" }]) =>
+      /^[a-z]+s$/.test(field) ? [[name, field]] : [],
+    ),
+  );
 }
 
 /** The description. Without one, the settings that are most likely to matter. */

@@ -194,6 +194,9 @@ function headlineOf(
   if (result.verdict !== "pass") return "No expectation failed in this run";
   const longestNs = Math.max(0, ...(result.outages ?? []).map(lengthOf));
   if (longestNs > 0) return `Every expectation holds; the longest outage lasts ${formatDuration(longestNs)}`;
+  // A lower bound on a metric that is neither good nor bad describes what the scenario is meant to show.
+  if (metric?.limit?.comparison.startsWith(">") && metric.isHarmHigh === undefined)
+    return `${metric.name} is ${formatMeasured(metric.name, metric.value)}, as the scenario expects (${metric.limit.text}); no check fails`;
   return "Every expectation holds";
 }
 

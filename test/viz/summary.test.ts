@@ -2,8 +2,11 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
+import { evidenceAt, keysNamed, rowsNamed } from "../../viz/model/narrative/evidence.ts";
+import { isNeutral } from "../../viz/model/narrative/outcome.ts";
 import { Session } from "../../viz/model/navigation/session.ts";
 import { Run } from "../../viz/model/run.ts";
+import { outcomeOfTrace } from "../../viz/workerOutcome.ts";
 import { traceOf, wordsOf } from "../../viz/workerRun.ts";
 import { sequenceOf } from "../../viz/workerSequence.ts";
 import { runSummary } from "../../viz/workerSummary.ts";
@@ -17,11 +20,12 @@ async function open(source: string) {
   const blob = traceOf({ type: "run", scenario: "test", source, seed: undefined }, () => {});
   const trace = readTrace(new Uint8Array(await blob.arrayBuffer()));
   const result = trace.footer.result as RunResult;
-  const { data, events } = openTrace(trace);
-  const summary = runSummary(trace, result, true)!;
-  const session = new Session(new Run({ ...data, story: { ...data.story, summary } }));
+  const { data, desk, events } = openTrace(trace);
+  const summary = runSummary(trace, result, true);
+  const outcome = outcomeOfTrace(trace.header, result);
+  const session = new Session(new Run({ ...data, story: { ...data.story, summary, outcome } }));
   const texts = summary.steps.map(({ text }) => text);
-  return { trace, result, summary, session, events, texts, opening: events[session.event]! };
+  return { trace, result, summary, session, desk, events, texts, opening: events[session.event]! };
 }
 
 const TWO_LEADERS = `
@@ -126,11 +130,62 @@ test("a count opens on the first event that it counts, even if only an observer 
 test("a trace that stays on its server has its failure as its only step", async () => {
   const { trace, result } = await open(TWO_LEADERS);
   const { event, atNs: timeNs, message: text } = result.violations[0]!;
-  expect(runSummary(trace, result, false)?.steps).toEqual([{ event, timeNs, text, kind: "harm" }]);
+  expect(runSummary(trace, result, false).steps).toEqual([{ event, timeNs, text, kind: "harm" }]);
 });
 
 test("a weak store's steps show a read across its partition, and not a violation before it", async () => {
   const { summary, texts, result } = await open(bundled("lww-register/partition-heals"));
   expect(summary.steps[summary.focus]!.timeNs).toBeGreaterThan(result.faults[0]!.fromNs);
   expect(texts[summary.focus]).toMatch(/on the other side of the partition$/);
+});
+
+test("a sentence names keys, a log index, or the writes of a key", () => {
+  expect(keysNamed("n3 applied version 1 of k19 after k2", ["1", "k1", "k2", "k19"])).toEqual(["k19", "k2"]);
+  const log = [5, 6, 7].flatMap((value) => ["a", "b"].map((key) => ({ term: 1, command: { f: "write", key, value } })));
+  expect(rowsNamed("n1 accepted a write for slot 4 in ballot 6", [log])).toEqual([3]);
+  expect(rowsNamed("read of b by c2 returned 5, after c1's write of 7", [log.slice(0, 2), log])).toEqual([1, 5]);
+  expect(rowsNamed("n1 lacks entry 70", [log])).toEqual([]);
+});
+
+test("a rollback shows the logs as they were before it", async () => {
+  const { session, desk } = await open(bundled("replica-set/rollback"));
+  const want = { event: session.event, field: session.tab, top: "parting", rows: 10, node: undefined } as const;
+  expect(desk.shown(want).open?.parting).toBeUndefined();
+  const shown = desk.shown({ ...want, evidence: evidenceAt(session.run, session.event) });
+  expect(shown).toMatchObject({
+    event: session.event,
+    isBefore: true,
+    open: { parting: expect.any(Number) as number },
+  });
+});
+
+test("the navigator counts each event with a violation, and each violated level", async () => {
+  const { session, result } = await open(bundled("quorum-store/deleted-comes-back"));
+  const events = new Set(result.violations.map(({ event }) => event));
+  expect(session.run.outcome.checks.map((check) => session.run.violationsOf(check).length)).toEqual([events.size, 1]);
+  expect(session.run.countedOf("violation")).toHaveLength(events.size + 1);
+});
+
+test("a metric that is neither good nor bad is not shown as good news", async () => {
+  const { session, summary } = await open(
+    isolated('leader.changes: ">= 1", latency.p50: "< 1s"').replace(/faults.*/, ""),
+  );
+  const { outcome } = session.run;
+  expect(outcome.checks.filter((one) => isNeutral(outcome, one)).map(({ name }) => name)).toEqual(["leader.changes"]);
+  expect(summary.headline).toMatch(/^leader\.changes is \d+, as the scenario expects/);
+});
+
+test("a crowded diagram leaves out pings, and says so", async () => {
+  const { trace, summary } = await open(bundled("causal-store/reply-before-question"));
+  const [note, ...labels] = sequenceOf(trace, summary, wordsOf("causal-store"))!.map(({ label }) => label);
+  expect(note).toMatch(/^Not shown: .*Ping/);
+  expect(labels.filter((label) => /^(Put|Get|Ping|Pong)/.test(label))).toHaveLength(5);
+});
+
+test("a trace whose steps cannot be derived opens, and says why", async () => {
+  const { trace, result } = await open(TWO_LEADERS);
+  trace.forEach = () => {
+    throw new Error("block 0 is damaged");
+  };
+  expect(runSummary(trace, result, true)).toMatchObject({ steps: [], notes: [{ text: "block 0 is damaged" }] });
 });

@@ -1,5 +1,6 @@
 /** Which key's copies are drawn: that of the current event, or one that was chosen. */
 import { h, setAttribute } from "../dom.ts";
+import { evidenceAt, keysNamed } from "../model/narrative/evidence.ts";
 import type { View } from "../view.ts";
 import { changedKeys } from "./fields.ts";
 
@@ -55,9 +56,12 @@ export class KeyChoice {
     const asked = details.operation === undefined ? "" : run.keyOf(details.operation.begin.event);
     // Some protocols keep what they hold by the number of the operation.
     const changed = details.changes.flatMap(({ before, after }) => changedKeys(before, after));
-    const key = [details.event.key, asked, String(details.event.operation), ...changed].find((one) =>
-      keys.includes(one),
+    const touched = [details.event.key, asked, String(details.event.operation), ...changed];
+    // Where the keys are nodes, a sentence names the observer as well.
+    const named = keysNamed(evidenceAt(run, session.event), keys).filter(
+      (one) => touched.includes(one) || !run.nodes.includes(one),
     );
+    const key = named.find((one) => touched.includes(one)) ?? named[0] ?? touched.find((one) => keys.includes(one));
     if (key === undefined || key === this.#view.key) return;
     this.#view.key = key;
     session.onChange();

@@ -84,6 +84,8 @@ export interface Want {
   readonly node: number | undefined;
   /** Where replicas are drawn: the key whose copies are; undefined: one of which nodes have different ones. */
   readonly key?: string | undefined;
+  /** The sentence of the violation or step at this event. A log opens on the entries that it names. */
+  readonly evidence?: string | undefined;
 }
 
 /** A value that is too large to be sent along with every moment: its size instead. */
@@ -104,7 +106,9 @@ export interface Shown {
   /** By node. */
   readonly nodes: readonly (readonly FieldShown[])[];
   /** The open field, by node: a log's rows in view, or a record; undefined where the node shows none. */
-  readonly open: { readonly field: string; readonly top: number; /** Of logs: the row at which they part. */ readonly parting: number | undefined; readonly of: readonly OpenField[] } | undefined;
+  readonly open: { readonly field: string; readonly top: number; /** Of logs: the row at which they part. */ readonly parting: number | undefined; /** The rows that the evidence names. */ readonly named: readonly number[]; readonly of: readonly OpenField[] } | undefined;
+  /** Set if the event erased a difference between the logs: the nodes are then shown as they were just before it. */
+  readonly isBefore?: boolean;
   /** The open node, in full. */
   readonly node: readonly FieldShown[] | undefined;
   /** What the nodes hold, where their protocol says how that is drawn. */

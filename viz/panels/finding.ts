@@ -1,5 +1,5 @@
 /** Below the header: a question with its answers, or an outage with its reported figures and its fix. */
-import { h, setText } from "../dom.ts";
+import { h, setText, withCode } from "../dom.ts";
 import { Pool } from "../edit/pool.ts";
 import {
   measurementOf,
@@ -80,9 +80,10 @@ function questionParts({ asks, answer, change }: QuestionShown, second: Second, 
     h(
       "div",
       { class: "finding-text" },
-      h("h2", {}, asks),
-      h("p", { class: "finding-answer" }, answer),
-      change !== "" && h("p", { class: "finding-fix" }, "With ", h("code", {}, change), `: ${changed} `, compare),
+      h("h2", {}, ...withCode(asks)),
+      h("p", { class: "finding-answer" }, ...withCode(answer)),
+      change !== "" &&
+        h("p", { class: "finding-fix" }, "With ", h("code", {}, change), ...withCode(`: ${changed} `), compare),
     ),
   ];
 }
@@ -133,7 +134,7 @@ function caveats({ fitted, differences }: OutageShown): HTMLElement | undefined 
   if (differences !== undefined) lines.push(differences);
   if (lines.length === 0) return undefined;
   const summary = h("summary", {}, "How the model differs from the real outage");
-  return h("details", {}, summary, ...lines.map((line) => h("p", {}, line)));
+  return h("details", {}, summary, ...lines.map((line) => h("p", {}, ...withCode(line))));
 }
 
 const tones = { pass: "good", fail: "bad", harm: "warn", unknown: "warn", absent: undefined } as const;

@@ -20,6 +20,7 @@ export class ListTable implements StateTable {
   readonly #all: readonly ListRow[];
   readonly #scroll: HTMLElement;
   readonly #filter = h("input", { type: "search", class: "list-filter", placeholder: "Filter" });
+  readonly #note = h("p", { class: "table-note" });
   #rows: readonly ListRow[];
   #rendered = "";
   #hasSuggested = false;
@@ -30,8 +31,7 @@ export class ListTable implements StateTable {
     this.#scroll = h("div", { class: "table-scroll", tabindex: 0, role: "region", "aria-label": name });
     this.#filter.setAttribute("aria-label", `Filter the ${name.toLowerCase()}`);
     this.#filter.addEventListener("input", () => this.#setFilter(this.#filter.value));
-    const note = h("p", { class: "table-note" }, `${name} up to the current event. Later ones are grey.`);
-    const foot = h("div", { class: "log-foot" }, note, this.#filter);
+    const foot = h("div", { class: "log-foot" }, this.#note, this.#filter);
     this.element = h("div", { class: `record-table list-table is-${name.toLowerCase()}` }, this.#scroll, foot);
   }
 
@@ -46,6 +46,7 @@ export class ListTable implements StateTable {
     const contents = `${next} ${this.#filter.value}`;
     if (contents === this.#rendered) return;
     this.#rendered = contents;
+    this.#note.textContent = next < this.#rows.length ? "Rows after the current event are grey." : "";
     const past = folded(this.#rows, next - 1, -1, ROWS_BEFORE);
     const shown = [...past, ...folded(this.#rows, next, 1, ROWS_AFTER)];
     const times = formatTimeColumn(shown.map(({ event }) => run.timeOf(event)));

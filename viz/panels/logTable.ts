@@ -1,5 +1,6 @@
 /** The nodes' logs as columns: a row an index, the hue the entry's term, filled where it is committed. */
 import { formatCount } from "../../sim/explain/units.ts";
+import { listOf } from "../../sim/explain/value.ts";
 import { h, isNarrow, setAttribute, setText } from "../dom.ts";
 import { drawnIn } from "../drawing/drawing.ts";
 import { entryText, termOf, variants } from "../model/layout/entries.ts";
@@ -71,7 +72,7 @@ export class LogTable implements StateTable {
     const { shown } = this.#view;
     if (this.#view.rows.count < 3) this.resize();
     if (shown?.open?.field !== this.#field) return;
-    const { of, top, parting } = shown.open;
+    const { of, top, parting, named } = shown.open;
     const longest = Math.max(0, ...of.map((field) => (field.type === "log" ? field.length : 0)));
     if (longest !== this.#longest) {
       this.#longest = longest;
@@ -89,7 +90,16 @@ export class LogTable implements StateTable {
     this.#follow.hidden = this.#follows !== "reader" && isAtTail;
     this.#part.hidden = parting === undefined || this.#follows === "parting" || (parting >= top && parting < top + rows - 1);
     const highest = commits.reduce<number>((most, commit) => (typeof commit === "number" && commit > most ? commit : most), 0);
-    setText(this.#summary, summaryOf(longest, highest, parting));
+    // In Paxos, logs that hold the same command from different ballots diverge in name only.
+    const isInNameOnly = parting !== undefined && parting >= top && this.#isHarmless(parting, of.map((field) => (field.type === "log" ? field.entries[parting - top] : undefined)));
+    const marked = named.length === 0 ? "" : `; this event concerns index ${listOf(named.slice(-3).map((row) => formatCount(row + 1)))}`;
+    setText(this.#summary, `${shown.isBefore === true ? "Just before this event: " : ""}${summaryOf(longest, highest, isInNameOnly ? undefined : parting)}${isInNameOnly || parting === undefined ? marked : ""}`);
+  }
+
+  /** True for a row before the named ones whose entries differ only in their terms. */
+  #isHarmless(position: number, entries: readonly unknown[]): boolean {
+    const texts = new Set(entries.flatMap((entry) => (entry === undefined ? [] : entryText(entry))));
+    return texts.size === 1 && position < (this.#view.shown?.open?.named[0] ?? 0);
   }
 
   /** Leaves out the roles in which no node has an entry, such as controllers beside databases. */
@@ -117,7 +127,8 @@ export class LogTable implements StateTable {
     row.element.style.transform = `translateY(${position * this.#rowHeight}px)`;
     setText(row.index, String(index));
     const entries = of.map((field) => (field.type === "log" ? field.entries[at] : undefined));
-    const differs = variants(entries);
+    const differs = this.#isHarmless(position, entries) ? [] : variants(entries);
+    row.element.classList.toggle("is-named", this.#view.shown?.open?.named.includes(position) === true);
     row.cells.forEach((cell, node) => {
       const entry = entries[node];
       cell.hidden = this.#heads.cells[node]?.hidden ?? false;

@@ -3,6 +3,7 @@ import { withReadableTimes } from "../../sim/explain/time-fields.ts";
 import { formatCount } from "../../sim/explain/units.ts";
 import { h, setAttribute, setText } from "../dom.ts";
 import { cellText, variants } from "../model/layout/entries.ts";
+import { evidenceAt, keysNamed } from "../model/narrative/evidence.ts";
 import type { View } from "../view.ts";
 import { NodeHeads, type StateTable } from "./stateTable.ts";
 
@@ -58,9 +59,12 @@ export class RecordTable implements StateTable {
     setText(this.#note, noteOf(keys.length, different, this.#isShown.filter(Boolean).length));
   }
 
-  /** Scrolls to the key that the cluster shows, when that changes. */
+  /** Marks the keys that the current violation or step names. Scrolls to the first, or to the cluster's key, when that changes. */
   #showKey(keys: readonly string[]): void {
-    const { key } = this.#view;
+    const { run, session } = this.#view;
+    const named = keysNamed(evidenceAt(run, session.event), keys).filter((one) => one === this.#view.key || !run.nodes.includes(one));
+    this.#rows.forEach(({ element }, at) => element.classList.toggle("is-named", named.includes(keys[at] ?? "")));
+    const key = named[0] ?? this.#view.key;
     const row = this.#rows[keys.indexOf(key ?? "")]?.element;
     if (key === this.#key || row === undefined) return;
     this.#key = key;

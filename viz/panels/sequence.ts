@@ -7,11 +7,12 @@ import type { Panel, View } from "../view.ts";
 const HEAD = 30;
 /** Left of the lifelines: the time and the step's number. */
 const GUTTER = 84;
-const ROW = { least: 17, most: 62 };
+const LEAST_COLUMN = 56;
+const ROW = { least: 19, most: 62 };
 /** The extra height of a row that shows a change of state below its arrow. */
 const CHANGE = 12;
 /** The average width of a letter, which is close enough to keep a label inside the picture. */
-const LETTER = 6;
+const LETTER = 6.3;
 
 /** `onToggle` switches between the diagram and the timeline. Undefined if the run has no diagram. */
 export function sequencePanel(view: View, onToggle: () => void): Panel | undefined {
@@ -30,7 +31,11 @@ export function sequencePanel(view: View, onToggle: () => void): Panel | undefin
   return {
     element: h("section", { class: "panel sequence", "aria-label": "Sequence" }, head, box),
     resize() {
-      if (box.clientWidth > 0) groups = new Diagram(view, rows, box.clientWidth, box.clientHeight).renderInto(picture);
+      if (box.clientWidth === 0) return;
+      const isFirst = groups.length === 0;
+      groups = new Diagram(view, rows, box.clientWidth, box.clientHeight).renderInto(picture);
+      // The violation is the last row.
+      if (isFirst) box.scrollTop = box.scrollHeight;
     },
     update() {
       const current = rows.findLastIndex(
@@ -54,7 +59,7 @@ class Diagram {
     this.#rows = rows;
     const used = [...new Set(rows.flatMap(({ from, to }) => [from, to]))].filter((endpoint) => endpoint >= 0);
     this.#endpoints = used.sort((a, b) => Number(run.isClient(b)) - Number(run.isClient(a)) || a - b);
-    this.#width = Math.max(width, GUTTER + 90 * used.length);
+    this.#width = Math.max(width, GUTTER + LEAST_COLUMN * used.length);
     const room = height - HEAD - 12 - CHANGE * rows.filter(hasTwoLines).length;
     this.#rowHeight = Math.max(ROW.least, Math.min(ROW.most, Math.floor(room / rows.length)));
   }

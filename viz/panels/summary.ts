@@ -1,6 +1,7 @@
 /** What happened: the outcome in a sentence, the numbered steps that led to it, and the scenario's description. */
 import { formatStepTimes } from "../../sim/explain/times.ts";
-import { h, setAttribute, setText } from "../dom.ts";
+import { h, setAttribute, setText, withCode } from "../dom.ts";
+import { isNeutral } from "../model/narrative/outcome.ts";
 import type { RunSummary } from "../model/narrative/story.ts";
 import type { Panel, View } from "../view.ts";
 
@@ -13,9 +14,11 @@ export function summaryPanel(view: View): Panel | undefined {
   const body = h(
     "div",
     { class: "summary-body", tabindex: 0, role: "group", "aria-label": "Steps" },
-    h("p", { class: `summary-headline is-${summary.verdict}` }, summary.headline),
+    h("p", { class: `summary-headline is-${toneOf(view, summary)}` }, summary.headline),
     buttons.length > 0 && h("ol", { class: "steps" }, ...buttons.map((button) => h("li", {}, button))),
-    ...summary.notes.map(({ term, text }) => h("p", { class: "summary-note" }, h("strong", {}, `${term}: `), text)),
+    ...summary.notes.map(({ term, text }) =>
+      h("p", { class: "summary-note" }, h("strong", {}, `${term}: `), ...withCode(text)),
+    ),
   );
   toggle.addEventListener("click", () => {
     body.hidden = !body.hidden;
@@ -30,6 +33,12 @@ export function summaryPanel(view: View): Panel | undefined {
       buttons.forEach((button, at) => setAttribute(button, "aria-current", at === current ? "step" : undefined));
     },
   };
+}
+
+/** A pass is green only if nothing bad happened on the way. */
+function toneOf({ run: { outcome } }: View, { verdict, steps }: RunSummary): string {
+  const isMixed = steps.some(({ kind }) => kind === "harm") || outcome.checks.some((one) => isNeutral(outcome, one));
+  return verdict === "pass" && isMixed ? "neutral" : verdict;
 }
 
 function stepButtons({ session }: View, { steps }: RunSummary): HTMLElement[] {

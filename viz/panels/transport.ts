@@ -124,7 +124,7 @@ function jumpGroup(view: View, { what, title, noun, keys }: (typeof jumps)[numbe
     element,
     update() {
       const passed = counted.filter((event) => event <= session.event).length;
-      setText(count, isEmpty ? "none" : isAtEnd && passed === 0 ? "whole run" : `${passed}/${counted.length}`);
+      setText(count, isEmpty ? "none" : isAtEnd && passed === 0 ? `${counted.length} overall` : `${passed}/${counted.length}`);
       back.disabled = run.previous(what, session.event) < 0;
       forward.disabled = run.next(what, session.event) < 0;
       element.classList.toggle("is-empty", isEmpty);

@@ -2,6 +2,7 @@
 import { countOf } from "../../sim/explain/units.ts";
 import { h, icon } from "../dom.ts";
 import {
+  isNeutral,
   measurementOf,
   metricText,
   statuses,
@@ -40,11 +41,12 @@ export function verdicts(view: View): HTMLElement {
 }
 
 /** "3 passed", or "1 failed, 1 expected violation, 2 passed". */
-function summaryText(checks: readonly Check[]): string {
+function summaryText({ run }: View, checks: readonly Check[]): string {
+  const expected = checks.flatMap((check) => (check.status === "harm" ? run.violationsOf(check) : []));
   const count = (...wanted: Status[]): number => checks.filter(({ status }) => wanted.includes(status)).length;
   const parts = [
     `${count("fail", "absent")} failed`,
-    countOf(count("harm"), "expected violation"),
+    countOf(expected.length, "expected violation"),
     `${count("unknown")} unknown`,
     `${count("pass")} passed`,
   ];
@@ -63,28 +65,32 @@ function summary(view: View, checks: readonly Check[]): HTMLElement {
   const looks = classes[hasFailed ? "fail" : worstStatus(view.run.outcome)!];
   return menu(
     { class: `verdict-summary ${looks}`, title: "Show each expectation and its result" },
-    [h("span", {}, summaryText(checks))],
+    [h("span", {}, summaryText(view, checks))],
     rows,
     view.closed,
   );
 }
 
-function chipText({ run: { outcome } }: View, { name, status }: Check): string {
+function chipText({ run }: View, check: Check): string {
+  const [{ outcome }, { name, status }] = [run, check];
   if (measurementOf(outcome, name) !== undefined)
-    return `${name}: ${metricText(outcome, name)}${status === "harm" ? ", as expected" : ""}`;
+    return `${name}: ${metricText(outcome, name)}${status === "harm" || isNeutral(outcome, check) ? ", as expected" : ""}`;
   if (status === "absent") return `${name}: the expected violation did not occur`;
+  const { length } = run.violationsOf(check);
+  if (length > 1) return `${name}: ${countOf(length, "violation")}${status === "harm" ? ", as expected" : ""}`;
   return status === "harm" ? `${name}: ${BROKEN_AS_EXPECTED}` : name;
 }
 
 function chip(view: View, check: Check): HTMLElement {
   const { status, detail } = check;
   const text = chipText(view, check);
+  const isPlain = isNeutral(view.run.outcome, check);
   const attributes = {
-    class: `chip ${classes[status]}`,
+    class: `chip ${classes[status]}${isPlain ? " is-neutral" : ""}`,
     "aria-label": `${status === "harm" || status === "absent" ? text : `${text}: ${status}`}. ${detail}`,
   };
   const target = targetOf(view, check);
-  const content = [markOf(check), h("span", {}, text)];
+  const content = [!isPlain && markOf(check), h("span", {}, text)];
   if (target === undefined) return h("span", { ...attributes, title: detail, role: "img" }, ...content);
   const title = `${detail} Click to go to this event.`;
   return h("button", { ...attributes, type: "button", title, click: () => show(view, target) }, ...content);

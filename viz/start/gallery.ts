@@ -1,5 +1,5 @@
 /** The bundled scenarios as cards with a picture of what comes of each: outages and questions first, then by family. */
-import { h, isNarrow, setText } from "../dom.ts";
+import { h, isNarrow, setText, withCode } from "../dom.ts";
 import type { BundledScenario } from "../scenarios.ts";
 import { glimpses } from "./glimpses.ts";
 import { matches } from "./search.ts";
@@ -105,7 +105,7 @@ export function scenarioCard(scenario: BundledScenario, run: (scenario: BundledS
     { type: "button", class: "scenario-card", "data-scenario": id, click: () => run(scenario) },
     glimpse !== undefined && h("span", { class: "scenario-picture" }, thumbnail(glimpse)),
     h("strong", {}, asks ?? title),
-    h("span", { class: "scenario-description" }, description),
+    h("span", { class: "scenario-description" }, ...withCode(description)),
     h("code", {}, id),
   );
 }

@@ -2,7 +2,7 @@
 import "../style/tokens.css";
 import "../style/document.css";
 import "./sweep.css";
-import { h } from "../dom.ts";
+import { h, withCode } from "../dom.ts";
 import { themeButton } from "../themeButton.ts";
 import { drawCdf } from "./cdf.ts";
 import type { PlotData, SweepPage } from "./data.ts";
@@ -18,7 +18,7 @@ function header(page: SweepPage): HTMLElement {
     "header",
     {},
     h("div", { class: "title" }, h("h1", {}, page.title), themeButton()),
-    page.description !== "" && h("p", { class: "about" }, page.description),
+    page.description !== "" && h("p", { class: "about" }, ...withCode(page.description)),
     h("p", { class: "facts" }, ...page.facts.map((fact) => h("span", {}, fact)), h("span", { class: `chip is-${page.verdict}` }, page.outcomes)),
     page.failures.length > 0 && h("ul", { class: "failures" }, ...page.failures.map((failure) => h("li", {}, failure))),
   );

@@ -11,6 +11,7 @@ import { sizeOf } from "../../drawing/fields.ts";
 import { CLIENTS_TAB, overviewOf, PARTITIONS_TAB } from "../../drawing/partitions.ts";
 import { JOURNAL_TAIL, workflowsIn, WORKFLOWS_TAB } from "../../drawing/workflows.ts";
 import { partingOf } from "../narrative/divergence.ts";
+import { rowsNamed } from "../narrative/evidence.ts";
 import type { FieldAt } from "./fields.ts";
 import { NEVER } from "./intervals.ts";
 import type { Indexer } from "./indexer.ts";
@@ -76,6 +77,24 @@ export class Desk {
   }
 
   shown(want: Want): Shown {
+    const before = this.#beforeRollback(want);
+    if (before === undefined) return this.#shownAt(want);
+    return { ...this.#shownAt({ ...want, event: before }), event: want.event, isBefore: true };
+  }
+
+  /** If the handler behind a step or a violation made diverged logs agree: the last event at which they differed. */
+  #beforeRollback({ event, evidence, field, node }: Want): number | undefined {
+    if (evidence === undefined || field === undefined || node !== undefined) return undefined;
+    const diverges = (at: number): boolean => {
+      const values = this.#names.nodes.map((_, one) => this.#index.fields.valueAt(at, one, field));
+      return partingOf(values.filter((value) => value instanceof LogAt)) !== undefined;
+    };
+    const { kind, cause } = this.eventAt(event);
+    const before = (kind === "emit" ? cause : event) - 1;
+    return before >= 0 && !diverges(event) && diverges(before) ? before : undefined;
+  }
+
+  #shownAt(want: Want): Shown {
     const { fields } = this.#index;
     const nodes = this.#names.nodes.map((_, node) => fields.nodeAt(want.event, node));
     const event = want.node === undefined ? undefined : nodes[want.node];
@@ -199,12 +218,15 @@ export class Desk {
     const parting = partingOf(logs);
     // A log with at most one entry after its snapshot has just installed it, and may end far before the others.
     const snapshot = logs.find(({ base, length }) => base > 0 && length - base <= 1)?.base;
+    const named = want.evidence === undefined ? [] : rowsNamed(want.evidence, logs);
+    const last = named.at(-1);
+    const firstInView = named.find((row) => last! - row < want.rows - BEFORE_PARTING - 1);
     const top = firstRow(
       want,
       Math.max(0, ...logs.map(({ length }) => length)),
-      parting ?? (snapshot && snapshot - BEFORE_PARTING),
+      firstInView ?? parting ?? (snapshot && snapshot - BEFORE_PARTING),
     );
-    return { field, top, parting, of: values.map((value) => opened(value, top, want.rows)) };
+    return { field, top, parting, named, of: values.map((value) => opened(value, top, want.rows)) };
   }
 
   #changes(row: number): FieldDifference[] {

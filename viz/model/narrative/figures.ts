@@ -1,5 +1,6 @@
 /** Figures over a run: those that its protocol measures, and what its clients saw. */
 import type { MetricCourse } from "../../../sim/explain/steps/index.ts";
+import { formatMetric } from "../../../sim/explain/units.ts";
 import type { MetricUnit } from "../../../sim/metrics/metric.ts";
 import { NEVER } from "../indexing/intervals.ts";
 import type { Run } from "../run.ts";
@@ -20,6 +21,7 @@ export interface Figure {
 const NS_PER_S = 1_000_000_000;
 /** What clients saw is told of so many parts. */
 const PARTS = 240;
+const UNITS = Object.entries({ "completed per second": "ops/s", throughput: "ops/s", failures: "operations" });
 
 /** The metric that the run is about comes first, then the protocol's own. */
 export function figuresOf(run: Run): readonly Figure[] {
@@ -84,6 +86,15 @@ function ofClients(run: Run): Figure[] {
     ),
     figure("failures", "count", everyNs, failures, false),
   ];
+}
+
+/** A value with its unit. A plain number gets the name of what it counts, if that is known. */
+export function valueText({ story }: Run, { name, unit }: Figure, value: number): string {
+  const text = formatMetric(value, unit);
+  if (unit !== "count" && unit !== "number") return text;
+  const units = new Map([...UNITS, ...Object.entries(story.summary?.units ?? {})]);
+  const noun = units.get(name) ?? units.get(name.replace(/\.(max|min|mean|last|sum|p\d+)$/, ""));
+  return noun === undefined || (value === 1 && !noun.endsWith("/s")) ? text : `${text} ${noun}`;
 }
 
 /** What it was in the part of the run around a time; null where nothing was measured. */

@@ -70,6 +70,17 @@ export function metricText(outcome: RunOutcome, name: string): string {
   return formatMetric(value, unit);
 }
 
+/** A metric that only has the value that the scenario describes, such as `alerts.fired: "== 0"`. That is no good news. */
+export function isNeutral(outcome: RunOutcome, { name, status, detail }: Check): boolean {
+  const measurement = measurementOf(outcome, name);
+  return (
+    status === "pass" &&
+    measurement !== undefined &&
+    measurement.better === undefined &&
+    /\(expected [>=!]/.test(detail)
+  );
+}
+
 /** Removes the opening of an expected violation's detail, in its current wording and in that of older traces. */
 export function withoutExpectedPrefix(detail: string): string {
   return detail.replace(/^(?:Violated, as expected|As expected, it does not hold): /, "");

@@ -66,6 +66,8 @@ export interface Trouble {
 export interface RunSummary extends Summary {
   /** The scenario's description or settings, and the definitions. */
   readonly notes: Summary["definitions"];
+  /** By metric: what it counts, such as `records`. */
+  readonly units: { readonly [metric: string]: string };
 }
 
 /** A message, or a note on a lifeline. A note's endpoints are equal, and -1 if it concerns the whole cluster. */

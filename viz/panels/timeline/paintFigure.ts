@@ -1,6 +1,6 @@
 /** A figure's bars. The metric that a run is about also gets its limit, and a large chart gets a title and the faults. */
-import { formatDuration, formatMetric } from "../../../sim/explain/units.ts";
-import type { Figure } from "../../model/narrative/figures.ts";
+import { formatDuration } from "../../../sim/explain/units.ts";
+import { valueText, type Figure } from "../../model/narrative/figures.ts";
 import type { Picture } from "./brush.ts";
 
 /** A chart of this height has room for labels above its bars. */
@@ -11,7 +11,7 @@ const MARGIN = 6;
 const MOST_NAMED = 8;
 
 export function paintFigure(picture: Picture, figure: Figure, height: number): void {
-  const { course, unit } = figure;
+  const { course } = figure;
   const isRoomy = height >= ROOMY;
   // A limit far above all values would flatten them.
   const limit = course?.limit !== undefined && course.limit.value <= 4 * figure.greatest ? course.limit : undefined;
@@ -19,19 +19,22 @@ export function paintFigure(picture: Picture, figure: Figure, height: number): v
   const yOf = (value: number): number => height - 1 - (value / (top || 1)) * (height - (isRoomy ? LABELS : MARGIN));
   if (isRoomy) paintFaults(picture, height);
   paintBars(picture, figure, height, yOf);
-  label(picture, formatMetric(top, unit), "right", isRoomy ? LABELS - 15 : 3, "--ink-3");
+  // The menu beside a small chart may cut the name short.
+  const scale = `${isRoomy ? "" : `${figure.name}: `}0 to ${valueText(picture.view.run, figure, top)}`;
+  label(picture, scale, "right", 2, "--ink-3");
   if (isRoomy) label(picture, titleOf(figure), "left", 2, "--ink");
   if (limit === undefined) return;
   const { context, width } = picture;
   const y = Math.round(yOf(limit.value)) - 0.5;
-  context.strokeStyle = picture.color("--bad");
+  const color = picture.view.run.story.summary?.verdict === "pass" ? "--ink-2" : "--bad";
+  context.strokeStyle = picture.color(color);
   context.setLineDash([5, 3]);
   context.beginPath();
   context.moveTo(0, y);
   context.lineTo(width, y);
   context.stroke();
   context.setLineDash([]);
-  label(picture, `expected ${limit.text}`, "left", y > (isRoomy ? LABELS : 0) + 16 ? y - 15 : y + 2, "--bad");
+  label(picture, `expected ${limit.text}`, "left", y > (isRoomy ? LABELS : 0) + 16 ? y - 15 : y + 2, color);
 }
 
 function titleOf({ name, everyNs, course }: Figure): string {

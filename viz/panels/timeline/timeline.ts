@@ -27,7 +27,7 @@ import { paintOperations, type OperationBar } from "./paintOperations.ts";
 import { coversText, paintSteps, stepMarks } from "./paintSteps.ts";
 import { Tooltip } from "./tooltip.ts";
 
-const AXIS_HIGH = 22;
+const AXIS_HIGH = 28;
 
 /** `showSequence`: for a run that has a sequence diagram. */
 export function timelinePanel(view: View, showSequence?: () => void): Panel {
@@ -228,7 +228,7 @@ class TimelinePanel implements Panel {
       context.lineTo(x, AXIS_HIGH);
       const words = axis.kind === "time" ? tickText(tick, step) : axis.kind === "order" ? `#${formatCount(Math.round(tick))}` : tickText(axis.timeAt(tick), Math.max(1, axis.timeAt(tick + step) - axis.timeAt(tick)));
       const right = x + 4 + context.measureText(words).width;
-      if (right < width && !coversText(marks, x + 4, right)) context.fillText(words, x + 4, AXIS_HIGH / 2);
+      if (right < width && !coversText(marks, x + 4, right)) context.fillText(words, x + 4, AXIS_HIGH - 11);
     }
     context.stroke();
     const x = picture.x(session.position);
@@ -240,7 +240,7 @@ class TimelinePanel implements Panel {
     context.lineTo(x, AXIS_HIGH);
     context.lineTo(x - 5, AXIS_HIGH - 5);
     context.fill();
-    paintSteps(picture, marks);
+    paintSteps(picture, marks, AXIS_HIGH);
   }
 
   #placeLabels(): void {
