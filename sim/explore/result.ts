@@ -1,5 +1,6 @@
 /** What an exploration has shown. */
 import type { VerdictKind } from "../check/verdict.ts";
+import { countOf } from "../explain/units.ts";
 import type { Bounds } from "../protocol.ts";
 import type { RunResult } from "../scenario/outcome/result.ts";
 import type { Cluster } from "./cluster/cluster.ts";
@@ -151,7 +152,7 @@ export function resultOf(last: Round, finished: readonly RoundSummary[], method:
     scenario: scenario.name,
     protocol: scenario.protocolName,
     mutant: scenario.mutant,
-    ...(steps === undefined ? verdictOf(cluster, searches, method.stopped) : verdictOfPath(cluster, stuck)),
+    ...(steps === undefined ? verdictOf(cluster, searches, method.stopped) : verdictOfPath(last)),
     ...(cluster.doubts.identity !== undefined && { identityDependence: cluster.doubts.identity }),
     nodes: topology.nodeCount,
     clients: workload.clients,
@@ -169,7 +170,10 @@ export function resultOf(last: Round, finished: readonly RoundSummary[], method:
     transitions: total(({ transitions }) => transitions),
     // The smallest of several hashes is less uniform than one of them.
     collisionProbability: total(({ states }) => collisionProbability(states)) * fingerprints.count,
-    ...((method.stopped !== undefined || stuck?.state?.isProven === false) && { variety: varietyOf(cluster) }),
+    ...((method.stopped !== undefined ||
+      (stuck?.state?.isProven === false && last.stuck?.failure?.hasThrown !== true)) && {
+      variety: varietyOf(cluster),
+    }),
     ...(method.stopped === undefined && steps === undefined && { neverReached: neverReached(setup, searches, method) }),
     ...(stuck !== undefined && { stuck }),
     ...(steps !== undefined && { counterexample: { steps, scenario: counterexampleText(setup, steps), failures: [] } }),
@@ -183,13 +187,17 @@ function neverReached({ scenario }: Setup, searches: readonly RoundSummary[], { 
 }
 
 /** Of a search that ended on a path. */
-function verdictOfPath(
-  { setup, processes, doubts }: Cluster,
-  stuck: StuckSummary | undefined,
-): Pick<ExploreResult, "verdict" | "reason"> {
-  if (stuck?.state === undefined) return { verdict: "fail" };
+function verdictOfPath({ cluster, stuck, bounds }: Round): Pick<ExploreResult, "verdict" | "reason"> {
+  const { setup, processes, doubts } = cluster;
+  const failure = stuck?.failure;
+  if (failure === undefined) return { verdict: "fail" };
   const doubt = (reason: string) => ({ verdict: "unknown", reason: `a state may be stuck, but ${reason}` }) as const;
-  if (!stuck.state.isProven) return doubt("its fault-free continuations are too many to search them all");
+  if (failure.hasThrown) return doubt("a handler throws in one of its continuations; explore without --stuck first");
+  if (failure.isInitial && failure.isOutOfOperations) {
+    const reason = `no schedule with ${countOf(bounds.operations, "operation")} was seen to reach the goal, even without faults; check \`explore.goal\`, or try --operations ${bounds.operations + 1}`;
+    return { verdict: "unknown", reason };
+  }
+  if (!failure.isProven) return doubt("its fault-free continuations are too many to search them all");
   if (setup.allowsClocks && processes.probe.clockReadings > 0)
     return doubt("the clocks were stopped, and a continuation may need time to pass");
   return doubts.identity === undefined ? { verdict: "fail" } : doubt(byIdentity(doubts.identity));

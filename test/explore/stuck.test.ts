@@ -116,3 +116,30 @@ test("a declared `sometimes` that no state reaches is reported, with or without 
   expect([unreached(0), unreached(1)]).toEqual([["timed out"], []]);
   expect(stuck(marking, { down: 0, timeouts: 1 }).neverReached).toEqual([]);
 });
+
+test("a goal that needs more operations than the bound allows is unknown, not stuck", () => {
+  const counting = asking({
+    boot: () => ({ reads: 0 }),
+    onRequest: {
+      read(state, request, ctx) {
+        state.reads += 1;
+        ctx.reply(request, { type: "ok", value: null });
+      },
+    },
+    explore: { goal: ({ shown }) => (shown("n1") as { reads: number }).reads >= 1 },
+  });
+  const { verdict, reason } = stuck(counting, { operations: 0 }, { nodes: 1 });
+  expect([verdict, reason]).toEqual(["unknown", expect.stringContaining("try --operations 1") as string]);
+  expect(stuck(counting, { operations: 1 }, { nodes: 1 }).verdict).toBe("pass");
+});
+
+test("a handler that throws in the only continuation is named as the cause", () => {
+  const throwing = asking({
+    onMessage: {
+      Ask() {
+        throw new Error("broken");
+      },
+    },
+  });
+  expect(stuck(throwing, { down: 0 }, { nodes: 2 }).reason).toContain("a handler throws");
+});

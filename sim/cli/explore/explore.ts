@@ -65,7 +65,7 @@ async function load(args: Args): Promise<LoadedScenario> {
     ...boundNames.map((bound) => [bound, args.whole(bound, 0, MAX_BOUND)]),
     ["clocks", args.text("clocks")],
     ["down", args.whole("down", 0, MAX_BOUND)],
-    ["downAmong", among && JSON.stringify(among.split(",").map((one) => one.trim()))],
+    ["downAmong", JSON.stringify(among?.split(",").map((one) => one.trim()))],
   ];
   const overrides = [
     ...options.overrides,

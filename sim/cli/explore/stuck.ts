@@ -11,7 +11,8 @@ export function stuckSentence({ stuck }: ExploreResult, length: string): string 
   const open = listOf(stuck.state.openOperations.map(({ client, f }) => `${client}'s ${f}`));
   const target = stuck.target === "goal" ? "reaches the goal" : `completes ${open}`;
   const condition = down.length === 0 ? "" : ` while ${listOf(down)} ${down.length === 1 ? "is" : "are"} down`;
-  return `FAIL: stuck after ${length}: no fault-free continuation ${target}${condition}`;
+  const unless = stuck.state.isOutOfOperations === true ? ", if the clients invoke no more operations" : "";
+  return `FAIL: stuck after ${length}: no fault-free continuation ${target}${condition}${unless}`;
 }
 
 export function stuckState({ stuck }: ExploreResult, style: Pick<ReportStyle, "paint" | "columns">): string {

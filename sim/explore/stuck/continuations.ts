@@ -24,6 +24,8 @@ export class Continuations {
   work = 0;
   /** The names of the operations that succeeded in a continuation. */
   readonly succeeded = new Set<string>();
+  /** What limited the latest exhaustive search. */
+  limits: Pick<FaultFreeSteps, "hasThrown" | "isOutOfOperations"> = { hasThrown: false, isOutOfOperations: false };
   readonly #cluster: Cluster;
   readonly #operations: number;
   readonly #steps: FaultFreeSteps;
@@ -45,7 +47,9 @@ export class Continuations {
     const state = this.#steps.stateOf(words, length);
     if (this.#isDone(state)) return "done";
     for (let walk = 0; walk < WALKS; walk += 1) if (this.#walk(state, walk > 0)) return "live";
-    const capped = this.#search(new FaultFreeSteps(this.#cluster, this.#operations, "capped"), words, length);
+    const steps = new FaultFreeSteps(this.#cluster, this.#operations, "capped");
+    const capped = this.#search(steps, words, length);
+    this.limits = steps;
     if (capped === "live") this.#live.add(...this.#fingerprintOf(this.#steps, state));
     if (capped !== "undecided") return capped;
     const persistent = this.#search(new FaultFreeSteps(this.#cluster, this.#operations, "persistent"), words, length);

@@ -32,6 +32,9 @@ const MAX_QUEUED = 16;
 export class FaultFreeSteps {
   /** Whether a step was left out, because the network was full or a handler threw. */
   isIncomplete = false;
+  hasThrown = false;
+  /** Whether the clients could have invoked another operation, but for the bound. */
+  isOutOfOperations = false;
   readonly #cluster: Cluster;
   readonly #operations: number;
   readonly #isPersistent: boolean;
@@ -92,6 +95,8 @@ export class FaultFreeSteps {
     const { histories } = this.#cluster;
     const { history, nextOperation } = state;
     const mayInvoke = history.pending === 0 && history.invoked < this.#operations;
+    if (history.pending === 0 && !mayInvoke && histories.invocations(history, nextOperation).length > 0)
+      this.isOutOfOperations = true;
     const invocations = mayInvoke ? histories.invocations(history, nextOperation) : histories.resends(history);
     return [...this.#local(state, "timer"), ...invocations.map((one) => () => this.#invoke(state, one))];
   }
@@ -116,7 +121,7 @@ export class FaultFreeSteps {
   #run(state: ClusterState, endpoint: number, input: LocalInput): ClusterState[] {
     const outcomes = this.#cluster.processes.outcomes(state.locals[endpoint] as Local, input, state.nextOperation);
     return outcomes.flatMap((outcome) => {
-      if (outcome.hasThrown) this.isIncomplete = true;
+      if (outcome.hasThrown) this.isIncomplete = this.hasThrown = true;
       return outcome.hasThrown ? [] : this.#post(this.#after(state, outcome), outcome.sends);
     });
   }

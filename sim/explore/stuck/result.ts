@@ -3,6 +3,7 @@ import type { Cluster } from "../cluster/cluster.ts";
 import { isDown } from "../cluster/processes.ts";
 import { formatValue } from "../../explain/index.ts";
 import { FaultFreeSteps } from "./fault-free.ts";
+import type { StuckFailure } from "./space.ts";
 
 export interface StuckSummary {
   /** What a continuation has to achieve. */
@@ -14,16 +15,15 @@ export interface StuckSummary {
   readonly state?: {
     /** False if the continuations were too many to search. */
     readonly isProven: boolean;
+    /** Set if the clients have used up their operations, so that one more might reach the goal. */
+    readonly isOutOfOperations?: true;
     /** `fields` is absent for a node that is down. */
     readonly nodes: readonly { readonly node: string; readonly fields?: { readonly [field: string]: string } }[];
     readonly openOperations: readonly { readonly client: string; readonly f: string; readonly key: string }[];
   };
 }
 
-export function stuckSummaryOf(
-  cluster: Cluster,
-  failure: { readonly words: Int32Array; readonly isProven: boolean } | undefined,
-): StuckSummary | undefined {
+export function stuckSummaryOf(cluster: Cluster, failure: StuckFailure | undefined): StuckSummary | undefined {
   const { topology, stuck } = cluster.setup;
   if (stuck === undefined) return undefined;
   const summary: StuckSummary = {
@@ -40,5 +40,6 @@ export function stuckSummaryOf(
   const openOperations = history.operations
     .filter(({ end, sequence }) => end === undefined && sequence > 0)
     .map(({ client, f, key }) => ({ client: topology.nameOf(topology.nodeCount + client), f, key }));
-  return { ...summary, state: { isProven: failure.isProven, nodes, openOperations } };
+  const { isProven, isOutOfOperations } = failure;
+  return { ...summary, state: { isProven, ...(isOutOfOperations && { isOutOfOperations }), nodes, openOperations } };
 }

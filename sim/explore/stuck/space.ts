@@ -8,13 +8,23 @@ import { Continuations } from "./continuations.ts";
 /** The last move of a path to a stuck state. */
 const FINISH: Move = { cost: 0, message: undefined, invocation: undefined, outcome: undefined, isFinish: true };
 
+export interface StuckFailure {
+  readonly words: Int32Array;
+  readonly isProven: boolean;
+  /** Whether it is the state right after the boots. */
+  readonly isInitial: boolean;
+  readonly hasThrown: boolean;
+  readonly isOutOfOperations: boolean;
+}
+
 export class StuckSpace implements StateSpace<Move> {
   readonly initial: Int32Array;
   readonly continuations: Continuations;
   /** How many states were not done, and had a continuation. */
   continued = 0;
   /** The first state without a known continuation. It ends the search. */
-  failure: { readonly words: Int32Array; readonly isProven: boolean } | undefined;
+  failure: StuckFailure | undefined;
+  #isInitial = true;
   readonly #space: ClusterSpace;
   readonly #lastProcess: number;
 
@@ -41,9 +51,13 @@ export class StuckSpace implements StateSpace<Move> {
     if (this.failure !== undefined)
       return this.failure.words.length === length && this.failure.words.every((word, at) => word === state[at]);
     const prospect = this.continuations.prospectOf(state, length);
+    const isInitial = this.#isInitial;
+    this.#isInitial = false;
     if (prospect === "live") this.continued += 1;
     if (prospect === "live" || prospect === "done") return false;
-    this.failure = { words: state.slice(0, length), isProven: prospect === "stuck" };
+    const { hasThrown, isOutOfOperations } = this.continuations.limits;
+    const isProven = prospect === "stuck";
+    this.failure = { words: state.slice(0, length), isProven, isInitial, hasThrown, isOutOfOperations };
     return true;
   }
 }
