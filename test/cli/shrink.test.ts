@@ -38,3 +38,12 @@ it("shrink refuses a scenario that passes, and writes nothing", async () => {
   expect([code, stderr]).toEqual([2, expect.stringContaining("cannot shrink mine.yaml with seed 1: it passes")]);
   expect(readdirSync(cwd).sort()).toEqual(["mine.js", "mine.yaml"]);
 });
+
+it("shrink quotes the paths in its commands, and refuses an explicit schedule", async () => {
+  const scheduled = "version: 1\nprotocol: ./mine.js\nnodes: 1\nschedule: [{ crash: n1 }]\n";
+  const cwd = folderWith({ "mine.js": third, "mine.yaml": withModule, "scheduled.yaml": scheduled });
+  const { stdout } = await splitbrain(["shrink", "mine.yaml", "--time", "1ms", "--out", "my out"], { cwd });
+  expect(stdout).toContain("shrink 'my out/mine-shrunk.failure.yaml'");
+  const { code, stderr } = await splitbrain(["shrink", "scheduled.yaml"], { cwd });
+  expect([code, stderr]).toEqual([2, expect.stringContaining("it has an explicit `schedule`")]);
+});

@@ -5,7 +5,7 @@ import { SERVICES } from "../../scenario/services/config.ts";
 import { paragraph } from "../output/terminal.ts";
 import type { ReportStyle } from "../run/report.ts";
 import { actedText } from "./mutants-report.ts";
-import type { HuntResult } from "./result.ts";
+import { ONLY_EXCEPTIONS, type HuntResult } from "./result.ts";
 
 const MAX_LINES = 10;
 /** Warnings are never cut, and do not take the last lines of "Not tested". */
@@ -34,7 +34,8 @@ function workload({ protocol, operations, faults, wallTimeMs }: HuntResult): str
 }
 
 /** The expectations, each with its number of runs unless all runs checked it. */
-export function checkedText({ expected = [], checked, runs }: HuntResult): string {
+export function checkedText({ expected = [], checked, runs, warnings }: HuntResult): string {
+  if (warnings?.includes(ONLY_EXCEPTIONS) === true) return "only that no handler throws";
   const withRuns = (name: string, count = runs): string =>
     count === runs ? name : `${name} (${countOf(count, "run")})`;
   return expected.map((name) => withRuns(name, checked?.[name])).join(", ");
@@ -76,14 +77,30 @@ function listed(noun: string, items: readonly string[]): Gap[] {
 const counted = (noun: string, count: number, qualifier: string): Gap[] =>
   count === 0 ? [] : [() => `${countOf(count, noun)} ${qualifier}`];
 
+/** Generated runs check only what the protocol declares. */
+function undeclared({ protocol, checked, operations }: HuntResult, skipped: readonly string[]): string[] {
+  if (checked === undefined || protocol === SERVICES || (operations?.invoked ?? 0) === 0) return [];
+  const known = [...Object.keys(checked), ...skipped];
+  const hasSafety = known.some((name) => !["invariants", "progress", "converged"].includes(name));
+  return [...(hasSafety ? [] : ["consistency"]), ...(known.includes("progress") ? [] : ["progress"])];
+}
+
+/** The names of a module's own conditions mean something to its author. Those of a bundled protocol do not. */
+function unreached({ protocol, neverReached, sometimesNeverReached = [] }: HuntResult): Gap[] {
+  const named = /[./]/.test(protocol) ? neverReached : sometimesNeverReached;
+  const others = neverReached.filter((name) => !named.includes(name)).length;
+  return [...listed("unreached condition", named), ...counted("rare condition", others, "that no run reached")];
+}
+
 function gapsOf(result: HuntResult): Gap[] {
-  const { untested = [], notAsked = [], leftOut, sometimesNeverReached = [], rulesNeverReached } = result;
+  const { untested = [], notAsked = [], leftOut, rulesNeverReached } = result;
   const itemsOf = (wanted: Untested["dimension"]): readonly string[] =>
     untested.find(({ dimension }) => dimension === wanted)?.items ?? [];
   const skipped = [...itemsOf("guarantees"), ...notAsked.map(({ name }) => name), ...leftOut];
   return [
     ...listed("skipped check", skipped),
-    ...listed("unreached condition", sometimesNeverReached),
+    ...listed("undeclared guarantee", undeclared(result, skipped)),
+    ...unreached(result),
     ...listed("fault", itemsOf("faults")),
     ...listed("operation", itemsOf("operations")),
     ...listed("fixed option", itemsOf("options")),

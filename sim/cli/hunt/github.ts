@@ -3,12 +3,13 @@ import { countOf, formatCount, formatDuration, formatRatio } from "../../explain
 import { command, tableCell } from "../output/github.ts";
 import { missingSentence } from "./missing.ts";
 import { continuation } from "./report.ts";
+import { shellQuoted } from "../program.ts";
 import { whyUntested, type HuntResult } from "./result.ts";
 import { auditWarnings, markdownTable } from "./mutants-report.ts";
 
 /** A line a failure, and one of what it all comes to. */
 export function formatGithub(result: HuntResult): string {
-  const errors = result.failures.map(({ name, seed, message, scenario, shrinkingStopped }) => command("error", scenario || undefined, `${name} (seed ${seed})`, scenario === "" ? message : `${message}\nsplitbrain run ${scenario}${continuation(scenario, shrinkingStopped)}`));
+  const errors = result.failures.map(({ name, seed, message, scenario, shrinkingStopped }) => command("error", scenario || undefined, `${name} (seed ${seed})`, scenario === "" ? message : `${message}\nsplitbrain run ${shellQuoted(scenario)}${continuation(scenario, shrinkingStopped)}`));
   const warnings = result.withoutVerdict.map(({ kind, seed, runs, message }) => command("warning", undefined, `${kind} (seed ${seed}, ${countOf(runs, "run")})`, message === "" ? kind : message));
   const missing = (result.missing ?? []).map((part) => command("warning", undefined, `shard ${part.shard} is missing`, `${missingSentence(part)}\n${part.command}`));
   const vacuous = result.verdict === "fail" ? [] : whyUntested(result).map((why) => command("warning", undefined, "nothing was tested", why));

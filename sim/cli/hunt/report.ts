@@ -1,6 +1,7 @@
 /** A hunt's report for the terminal: the verdict and the failures first, then what was run and how much it covered. */
 import { countOf, formatCount, formatDuration, formatRatio, timesOf } from "../../explain/index.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
+import { shellQuoted } from "../program.ts";
 import type { ReportStyle } from "../run/report.ts";
 import { briefReport, checkedText } from "./brief.ts";
 import { missingSentence } from "./missing.ts";
@@ -77,15 +78,15 @@ export function failureLines(failure: HuntFailure, frequency: string, { paint, c
     ...notes.map((note) => paragraph(note, columns, "    ")),
     ...(failure.details ?? []).map((line) => `    ${line}`),
     // Commands are never wrapped, so that they can be copied.
-    ...(failure.recordedOnly === true ? [] : [`    rerun   ${program} run ${scenario}`, `    replay  ${paint.bold(`${program} view ${trace}`)}`]),
-    ...(failure.shrinkingStopped === undefined || !reproduced ? [] : [`    shrink  ${program} shrink ${scenario}`]),
+    ...(failure.recordedOnly === true ? [] : [`    rerun   ${program} run ${shellQuoted(scenario)}`, `    replay  ${paint.bold(`${program} view ${shellQuoted(trace)}`)}`]),
+    ...(failure.shrinkingStopped === undefined || !reproduced ? [] : [`    shrink  ${program} shrink ${shellQuoted(scenario)}`]),
   ];
 }
 
 const STOPS = { time: "--time ran out", budget: "it used up a hunt's budget", interrupted: "it was interrupted" };
 
 /** For the reporters that have no room for a sentence. */
-export const continuation = (scenario: string, stopped: HuntFailure["shrinkingStopped"]): string => (stopped === undefined ? "" : `\nshrinking stopped early: splitbrain shrink ${scenario}`);
+export const continuation = (scenario: string, stopped: HuntFailure["shrinkingStopped"]): string => (stopped === undefined ? "" : `\nshrinking stopped early: splitbrain shrink ${shellQuoted(scenario)}`);
 
 /** More operations than a person wants to read. */
 const MANY_OPERATIONS = 20;

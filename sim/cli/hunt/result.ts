@@ -125,12 +125,17 @@ const MAX_FINDINGS = 5;
 const ONLY_FIXED_FAULTS =
   "no random fault affected any node, so the runs tested only the scenario's fixed faults; check `nodes` under `random`, or try more runs";
 
+export const ONLY_EXCEPTIONS =
+  "no invariant or guarantee was checked, so wrong replies pass too; declare `invariants` or `promises` in the protocol, or `expect` in a scenario";
+
 export function huntResult({ plan, scenario, firstSeed, leftOut, notAsked, unmet: { needs, asks } }: PlannedHunt, campaign: HuntCampaign, failures: readonly WrittenFailure[], shard?: Shard): HuntResult {
   const { report } = campaign;
   const recorded = recordedResult({ scenario: scenario.name, protocol: scenario.protocolName, mutant: scenario.mutant, firstSeed, isGenerated: plan.swarm !== undefined }, campaign, failures);
   const known = Object.keys(scenario.protocol.events ?? {});
   const findings = Object.entries(coveredBy(report, "finding")).sort(([, a], [, b]) => b - a).slice(0, MAX_FINDINGS);
-  const warnings = [...(scenario.warnings ?? []), ...(recorded.warnings ?? []), ...findings.map(([finding, runs]) => `in ${countOf(runs, "run")}, ${finding}`)];
+  const expected = recorded.expected ?? scenario.expect.map(expectationName);
+  const isUnchecked = recorded.verdict === "pass" && scenario.deployment === undefined && (scenario.protocol.invariants ?? []).length === 0 && expected.every((name) => name === "invariants");
+  const warnings = [...(isUnchecked ? [ONLY_EXCEPTIONS] : []), ...(scenario.warnings ?? []), ...(recorded.warnings ?? []), ...findings.map(([finding, runs]) => `in ${countOf(runs, "run")}, ${finding}`)];
   return {
     ...recorded,
     momentsNeverSeen: known.filter((event) => recorded.moments[event] === undefined),

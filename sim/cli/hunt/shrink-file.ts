@@ -28,6 +28,11 @@ export async function shrinkScenario(args: Args, terminal: Terminal): Promise<nu
   const settings = huntSettings(args);
   const deadlineMs = settings.isTimeGiven === true ? performance.now() + settings.timeMs : Infinity;
   const loaded = await loadScenario(path, targetOf(args, settings));
+  if (loaded.scenario.world.schedule !== undefined)
+    throw new UsageError(
+      `cannot shrink ${loaded.scenario.file}: it has an explicit \`schedule\``,
+      "`splitbrain explore` finds the shortest schedule.",
+    );
   const { plan, failure, before } = failureOf(loaded, settings);
   const isFailureFile = FAILURE_FILE.test(path);
   const folder = args.text("out") ?? (isFailureFile ? dirname(path) : DEFAULT_FOLDER);
