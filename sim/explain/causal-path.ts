@@ -33,6 +33,9 @@ export const VIOLATED = ", which violates ";
 export function describePath({ kind, name }: Broken, subject: Subject, run: Reading): Told[] {
   return causalPath(subject, run).map((id) => {
     const step = describeStep(at(id, run), run);
+    // The last step of a schedule's `finish` did not cause the stuck state.
+    if (id === subject.end && name === "not stuck")
+      return { ...step, text: `${step.text}; the cluster is still stuck` };
     return id === subject.end && kind === "violation" ? { ...step, text: `${step.text}${VIOLATED}${name}` } : step;
   });
 }
