@@ -44,7 +44,11 @@ export function findingSection(view: View, actions: PageActions): HTMLElement | 
       toggle,
     );
   show(count > MOST_EVENTS ? "" : "Running…");
-  if (change !== "") void secondRun(view, actions, compare).then(show);
+  if (change === "") return element;
+  element.setAttribute("aria-busy", "true");
+  void secondRun(view, actions, compare)
+    .then(show)
+    .finally(() => element.removeAttribute("aria-busy"));
   return element;
 }
 

@@ -15,6 +15,9 @@ const LARGEST = { width: 56, height: 26 };
 /** Smaller cells have a colour but no symbol. */
 const SYMBOL_FROM = 8;
 
+/** These protocols store no entry for a founding member that has always been alive. */
+const SPARSE = new Set(["gossip-swim"]);
+
 const kinds: readonly Liveness[] = ["none", "alive", "suspect", "dead", "other"];
 
 interface Grid {
@@ -32,6 +35,7 @@ export class MemberMatrix implements StateTable {
   readonly #box = h("div", { class: "matrix-box" }, this.#svg);
   readonly #note = h("p", { class: "table-note" });
   readonly #names: readonly string[];
+  readonly #isSparse: boolean;
   #grid: Grid = { left: 0, top: 0, width: 1, height: 1 };
   #views: Views = [];
   #drawn: unknown;
@@ -40,6 +44,8 @@ export class MemberMatrix implements StateTable {
   constructor(view: View, field: string) {
     this.#view = view;
     this.#field = field;
+    const { header, spans } = view.run.story;
+    this.#isSparse = SPARSE.has(header.protocol) && !spans.flat().some(({ away }) => away === "not joined");
     const { nodes, endpoints } = view.run;
     this.#names = nodes.map((name) => (name.length <= 6 ? name : initialsOf(name, endpoints)));
     const key = (kind: Liveness, text: string): HTMLElement => h("span", {}, h("i", { class: `is-${kind}` }), text);
@@ -51,7 +57,7 @@ export class MemberMatrix implements StateTable {
         { class: "matrix-key" },
         h("span", {}, "Each row is one node’s view:"),
         ...(["alive", "suspect", "dead"] as const).map((kind) => key(kind, kind)),
-        key("none", "no entry"),
+        !this.#isSparse && key("none", "no entry"),
       ),
       this.#box,
       h("div", { class: "log-foot" }, this.#note),
@@ -103,7 +109,7 @@ export class MemberMatrix implements StateTable {
     const columns = new Map(nodes.map((name, member) => [name, member]));
     this.#views.forEach((view = {}, observer) => {
       const y = top + observer * height;
-      paths.get("none")!.push(box(left, y, nodes.length * width - gap, height - gap));
+      paths.get(this.#isSparse ? "alive" : "none")!.push(box(left, y, nodes.length * width - gap, height - gap));
       for (const [name, entry] of Object.entries(view))
         if (columns.has(name)) cell(livenessOf(statusIn(entry)), columns.get(name)!, y, height);
       if (!isUp[observer]) paths.get("stale")!.push(box(left, y, nodes.length * width, height));
@@ -151,7 +157,8 @@ export class MemberMatrix implements StateTable {
     const [observer, member] = [run.nodes[cell.observer]!, run.nodes[cell.member]!];
     const entry = this.#views[cell.observer]?.[member];
     const incarnation = isRecord(entry) ? entry["incarnation"] : undefined;
-    const opinion = entry === undefined ? `has no entry for ${member}` : `considers ${member} ${statusIn(entry)}`;
+    const status = statusIn(entry) ?? (this.#isSparse ? "alive" : undefined);
+    const opinion = status === undefined ? `has no entry for ${member}` : `considers ${member} ${status}`;
     const actual = statusWords(run.spanAt(cell.member, session.event));
     return `${observer} ${opinion}${typeof incarnation === "number" ? ` (incarnation ${incarnation})` : ""}. Actual status: ${actual}.`;
   }

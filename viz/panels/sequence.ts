@@ -7,7 +7,7 @@ import type { Panel, View } from "../view.ts";
 const HEAD = 30;
 /** Left of the lifelines: the time and the step's number. */
 const GUTTER = 84;
-const LEAST_COLUMN = 56;
+const LEAST_COLUMN = 48;
 const ROW = { least: 19, most: 62 };
 /** The extra height of a row that shows a change of state below its arrow. */
 const CHANGE = 12;

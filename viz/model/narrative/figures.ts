@@ -94,7 +94,7 @@ export function valueText({ story }: Run, { name, unit }: Figure, value: number)
   if (unit !== "count" && unit !== "number") return text;
   const units = new Map([...UNITS, ...Object.entries(story.summary?.units ?? {})]);
   const noun = units.get(name) ?? units.get(name.replace(/\.(max|min|mean|last|sum|p\d+)$/, ""));
-  return noun === undefined || (value === 1 && !noun.endsWith("/s")) ? text : `${text} ${noun}`;
+  return noun === undefined || noun === name || (value === 1 && !noun.endsWith("/s")) ? text : `${text} ${noun}`;
 }
 
 /** What it was in the part of the run around a time; null where nothing was measured. */

@@ -21,7 +21,7 @@ export function paintFigure(picture: Picture, figure: Figure, height: number): v
   paintBars(picture, figure, height, yOf);
   // The menu beside a small chart may cut the name short.
   const scale = `${isRoomy ? "" : `${figure.name}: `}0 to ${valueText(picture.view.run, figure, top)}`;
-  label(picture, scale, "right", 2, "--ink-3");
+  if (top > 0) label(picture, scale, "right", 2, "--ink-3");
   if (isRoomy) label(picture, titleOf(figure), "left", 2, "--ink");
   if (limit === undefined) return;
   const { context, width } = picture;
