@@ -71,13 +71,18 @@ function paintFaults(picture: Picture, height: number): void {
   context.font = picture.font(10.5);
   context.textBaseline = "top";
   context.fillStyle = picture.color("--fault");
-  for (const { begin, end, name, nodes } of faults) {
+  // One path, so that overlapping faults do not darken the bars.
+  context.beginPath();
+  for (const { begin, end } of faults) {
+    const [left, right] = [Math.max(0, picture.xOf(begin)), Math.min(width, picture.xOf(end))];
+    if (right > left) context.rect(left, 17, right - left, height);
+  }
+  context.globalAlpha = 0.1;
+  context.fill();
+  context.globalAlpha = 1;
+  for (const { begin, end, name, nodes } of faults.length > MOST_NAMED ? [] : faults) {
     const [left, right] = [picture.xOf(begin), Math.min(width, picture.xOf(end))];
     if (right < 0 || left > width) continue;
-    context.globalAlpha = faults.length > MOST_NAMED ? 0.04 : 0.1;
-    context.fillRect(left, 17, right - left, height);
-    context.globalAlpha = 1;
-    if (faults.length > MOST_NAMED) continue;
     context.fillRect(left, 17, 1, height);
     const targets = nodes.length > 3 ? [] : nodes.map((node) => view.run.endpoints[node] ?? "");
     const words = [name, ...targets.filter((target) => !name.includes(target))].join(" ");
