@@ -425,7 +425,7 @@ export const chain = defineSystem<State, Message, "tick", Options, typeof rules>
   replicated: (state) => (state.since < 0 || placeOf(state).role === "none" ? undefined : state.values),
   events: {
     "chain.changed":
-      "A controller reconfigures the chain. epoch: the new configuration's number; chain: its servers, from head to tail.",
+      "A controller changes the chain to `chain`, whose last server is the tail. epoch: the new configuration's number.",
   },
   model: "kv",
   copes: ["join", "leave"],

@@ -5,7 +5,7 @@ export const events = {
   "broker.started": "A broker's process starts.",
   "broker.fenced": "The controller declares a broker dead. broker: its name.",
   "broker.unfenced": "The controller admits a broker again. broker: its name.",
-  "leader.elected": "The controller elects a partition's leader. partition, leader, leaderEpoch.",
+  "leader.elected": "The controller elects `leader` to lead a partition. partition, leaderEpoch.",
   "leader.unclean": "The new leader was in neither the ISR nor the ELR. partition, leader.",
   "partition.offline": "A partition has no eligible leader. partition.",
   "follower.lagged":
@@ -22,7 +22,7 @@ export const events = {
   "transaction.ended": "A client learns how its transaction ended. outcome.",
   "producer.fenced": "A producer learns that another one has taken its transactional id. id.",
   "rebalance.started": "A group starts to rebalance. group, reason.",
-  "rebalance.completed": "A group has a new generation. group, generation, members; time: how long it took.",
+  "rebalance.completed": "A group completes a rebalance. group, generation, members; time: how long it took.",
   "member.expired": "The coordinator removes a consumer whose session timed out. group, consumer.",
   "poll.timeout": "A consumer leaves its group because it has not polled for maxPollInterval. group.",
   "partitions.assigned": "A consumer takes over partitions. group, generation, partitions.",
@@ -194,7 +194,7 @@ const consumerMetrics: Metrics = {
     ...byGroup,
     ...derived,
     harm: true,
-    summary: "Records that a group processed again. Aborted transactions do not count.",
+    summary: "Records that were processed again by the same group. Aborted transactions do not count.",
   },
   "records.skipped": {
     kind: "amount",

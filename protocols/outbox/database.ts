@@ -34,6 +34,11 @@ export function onCommit(state: State, ctx: Node, key: string): void {
   const isDualWrite = ctx.rules.isDualWrite(ctx.options);
   if (!isDualWrite) state.outbox = state.outbox.set((state.commits += 1), event);
   ctx.emit("transaction.committed", { number });
+  if (ctx.options.relay === "number" && number < state.cursor && !isDualWrite)
+    ctx.log(
+      "info",
+      `transaction ${number} commits when the cursor is at ${state.cursor}, so the relay skips its event`,
+    );
   ctx.persist();
   ctx.reply(request, { type: "ok" });
   // A crash at this point loses the event for good.

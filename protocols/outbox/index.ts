@@ -11,10 +11,15 @@ import { mutants } from "./mutants.ts";
 import { aliases, options, validate, type Options } from "./options.ts";
 import { onFetch, onFetched, onPoll, onPublished, startRelay } from "./relay.ts";
 import { rules, type Rules } from "./rules.ts";
-import { boot, databaseOf, durable, type Message, type State, type Timer } from "./state.ts";
+import { boot, databaseOf, durable, type Event, type Message, type State, type Timer } from "./state.ts";
 
 export { saga } from "./saga/index.ts";
 import { outboxSwarm } from "./swarm.ts";
+
+function eventsText(events: readonly Event[]): string {
+  const shown = events.slice(0, 4).map(({ number, key, version }) => `id ${number} (${key} version ${version})`);
+  return shown.join(", ") + (events.length > shown.length ? ` and ${events.length - shown.length} more` : "");
+}
 
 export const outbox = defineProtocol<State, Message, Timer, Options, Rules>({
   name: "outbox",
@@ -33,6 +38,10 @@ export const outbox = defineProtocol<State, Message, Timer, Options, Rules>({
   onMessage: { Fetch: onFetch, Fetched: onFetched, Publish: onPublish, Published: onPublished, Reconcile: onReconcile },
   onTimer: { commit: onCommit, relay: onPoll, reconcile: onReconcileTimer },
   onRequest: { read: onRead, write: onWrite },
+  words: {
+    Publish: ({ events }) => `Publish ${eventsText(events)}`,
+    Fetched: ({ events }) => `Fetched ${eventsText(events)}`,
+  },
   drawn: {
     roles: { first: "database", last: "consumer" },
     replicas: { field: ["rows", "view"], value: "value", version: "version" },

@@ -5,7 +5,7 @@ export const events = {
   "job.sent": "A producer tries to send a job.",
   "job.accepted": "The queue accepts a job.",
   "job.received": "A worker receives a job.",
-  "job.processed": "A worker finishes or abandons an attempt. took: its duration.",
+  "job.processed": "A worker ends its attempt at a job. took: its duration, whatever the outcome.",
   "job.redelivered": "A job is redelivered.",
   "job.done": "A job completes. took: the time since it was enqueued.",
   "job.overtook": "A job completes before an earlier job of the same key.",

@@ -238,20 +238,22 @@ export function unfinished(values: { readonly [name: string]: number | null | un
 }
 
 export const events = {
-  "workflow.started": "A run starts. workflow: its id; reason: continued or redriven, if it is not the first.",
+  "workflow.started":
+    "A workflow's run starts. workflow: its id; reason: continued or redriven, if it is not the first.",
   "workflow.signaled": "A signal enters a history. workflow, step.",
   "workflow.cancel-requested": "A cancellation request enters a history. workflow.",
-  "workflow.stuck": "A workflow fails to replay, or has made no progress for `stuckAfter`. workflow, reason.",
-  "workflow.closed": "A run closes. workflow, outcome.",
+  "workflow.stuck":
+    "A workflow is stuck: `reason`. It fails to replay, or has made no progress for `stuckAfter`. workflow.",
+  "workflow.closed": "A workflow's run closes. workflow, outcome.",
   "workflows.measured": "The server's counts have changed. open, stuck, backlog, deadLetters.",
   "backlog.measured": "The backlog has changed, or is still waiting. age: that of its oldest task.",
   "activity.scheduled": "A workflow schedules an activity. workflow, step.",
   "activity.completed": "An activity completes. workflow, step, attempt.",
-  "activity.failed": "An activity fails or times out for good. workflow, step, attempt, reason.",
+  "activity.failed": "An activity fails for good: `reason`. workflow, step, attempt.",
   "activity.canceled": "An activity ends because it was cancelled. workflow, step.",
   "attempt.started":
     "A worker takes an attempt. workflow, step, attempt, worker; duration: how long it waited for one.",
-  "attempt.failed": "An attempt fails or times out. workflow, step, attempt, reason.",
+  "attempt.failed": "An attempt fails: `reason`. workflow, step, attempt.",
   "timer.started": "A workflow starts a durable timer. workflow, step, duration.",
   "timer.fired": "A durable timer fires. workflow, step.",
   "timer.canceled": "A workflow cancels a timer. workflow, step.",

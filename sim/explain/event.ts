@@ -48,7 +48,7 @@ export function describeEvent(event: TraceEvent, names: Names, words: Words = {}
     case "synced":
       return `${who} synced`;
     case "emit":
-      return describeServerEvent(who, event.name, event.data) ?? spaced(`${who} emits ${event.name}`, describeFields(withReadableTimes(event.data)));
+      return describeServerEvent(who, event.name, event.data) ?? spaced(`${who} emits ${event.name}`, describeFields(withReadableTimes(event.data), [], ", "));
     case "fault":
       return describeFaultLine(event, names);
     case "faultEnd":

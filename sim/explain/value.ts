@@ -24,18 +24,21 @@ function writtenText(text: string): string {
 }
 
 /** The fields of a record, each as `name value`, those left out that are named. */
-export function formatFields(record: unknown, without: readonly string[] = []): string {
+export function formatFields(record: unknown, without: readonly string[] = [], separator = " "): string {
   if (typeof record !== "object" || record === null) return record === null || record === undefined ? "" : formatValue(record);
   const fields = Object.entries(record).filter(([name]) => !without.includes(name));
-  return fields.map(([name, value]) => `${name} ${formatValue(value, 40)}`).join(" ");
+  return fields.map(([name, value]) => (separator === " " ? `${name} ${formatValue(value, 40)}` : fieldText(name, formatValue(value, 40)))).join(separator);
 }
 
+/** `term 2`. A value that starts with its field's name stands alone: `group-1`. */
+export const fieldText = (field: string, text: string): string => (text.startsWith(`${field}-`) ? text : `${field} ${text}`);
+
 /** The same, with `isDryRun false` as `not dry run`. */
-export function describeFields(record: unknown, without: readonly string[] = []): string {
+export function describeFields(record: unknown, without: readonly string[] = [], separator = " "): string {
   if (typeof record !== "object" || record === null || Array.isArray(record)) return formatFields(record);
   const fields = Object.entries(record).filter(([name]) => !without.includes(name));
   const flags = fields.flatMap(([name, value]) => (typeof value === "boolean" ? [flagText(name, value)] : []));
-  const others = formatFields(Object.fromEntries(fields.filter(([, value]) => typeof value !== "boolean")));
+  const others = formatFields(Object.fromEntries(fields.filter(([, value]) => typeof value !== "boolean")), [], separator);
   return flags.length === 0 ? others : `${others} (${flags.join(", ")})`.trim();
 }
 

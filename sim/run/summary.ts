@@ -1,5 +1,5 @@
 /** What a finished run is about, and the steps that show it. `explain` and the replay both take them from here. */
-import { countOf, formatDuration, formatRatio, listOf } from "../explain/index.ts";
+import { countOf, formatCount, formatDuration, formatRatio, listOf } from "../explain/index.ts";
 import {
   stepsOf,
   type Limit,
@@ -34,8 +34,7 @@ export function summaryOf(trace: Searchable, result: RunResult, options: Summary
   const { protocol, counterexample, mostEvents = Infinity } = options;
   const { subject, expectation } = subjectOf(result);
   const about = subject.kind === "none" ? result.expectations.find(({ name }) => metricOf(name, result)) : expectation;
-  const measured = about && metricOf(about.name, result, about.detail);
-  const metric = measured && { ...measured, isHarmHigh: isHarmHigh(measured, about) };
+  const metric = about && metricFor(about, result, protocol);
   const heading = {
     headline: headlineOf(subject, metric, result),
     verdict:
@@ -58,7 +57,10 @@ export function summaryOf(trace: Searchable, result: RunResult, options: Summary
           }
         : subject,
     metric,
-    ending: endingOf(subject, result),
+    otherHarms: result.expectations
+      .filter((one) => one !== about && (one.harm === true || one.verdict === "fail"))
+      .flatMap((one) => metricFor(one, result, protocol) ?? []),
+    ending: subject.kind === "metric" && metric !== undefined ? metric.sentence : endingOf(subject, result),
     outages: outagesOf(trace),
     alerts: result.alerts,
     words: protocol?.words ?? {},
@@ -109,11 +111,44 @@ function subjectOf(result: RunResult): { readonly subject: Subject; readonly exp
   return { subject: { kind, name, message, event, isExpected: verdict === "pass" }, expectation };
 }
 
-function metricOf(
-  name: string,
-  { metrics, courses = {}, series = [] }: RunResult,
-  detail = "",
+function metricFor(
+  expectation: ExpectationResult,
+  result: RunResult,
+  protocol: AnyProtocol | undefined,
 ): MetricSubject | undefined {
+  const { name, detail } = expectation;
+  const measured = metricOf(name, result, detail);
+  if (measured === undefined) return undefined;
+  const value = /^Measured (.+?)(?:, but| \()/.exec(detail)?.[1] ?? formatMeasured(name, measured.value);
+  const counted = countSentence(countedBy(name, protocol), measured.value);
+  return { ...measured, isHarmHigh: isHarmHigh(measured, expectation), sentence: counted ?? `${name} is ${value}` };
+}
+
+/** "Jobs that took effect twice." reads `58 jobs took effect twice`. Undefined if the meaning is no short noun phrase. */
+function countSentence(meaning: string | undefined, count: number): string | undefined {
+  const [, phrase] =
+    /^(?:The number of |The )?((?!The |An? |How |number )[^,:;(`]{1,80}?)(?:[,:]|\.(?: |$)| \(| although )/.exec(
+      meaning ?? "",
+    ) ?? [];
+  if (phrase === undefined) return undefined;
+  const lower = phrase.replace(/^\p{Lu}(?=\p{Ll})/u, (letter) => letter.toLowerCase());
+  const [, things, predicate] = /^((?:\S+ ){0,2}\S+s) that ((?:are|were|have|took|\w+ed) .+)$/.exec(lower) ?? [];
+  if (things === undefined || count === 1) return `${lower}: ${formatCount(count)}`;
+  return `${formatCount(count)} ${things} ${predicate}`;
+}
+
+/** The meaning of a metric that counts things. A statistic of a measured value, such as its mean, has none. */
+function countedBy(name: string, protocol: AnyProtocol | undefined): string | undefined {
+  const [, family = "", statistic] = /^(.*)\.(\w+)$/.exec(name) ?? [];
+  const declared = protocol?.metrics?.[family];
+  if (declared === undefined) return metricInfo(name)?.unit === "count" ? metricInfo(name)?.summary : undefined;
+  const isLastCount = declared.kind === "gauge" && declared.unit === "count" && statistic === "last";
+  return isLastCount || (statistic === "count" && !isMeasured(declared)) ? declared.summary : undefined;
+}
+
+type Measured = Omit<MetricSubject, "sentence">;
+
+function metricOf(name: string, { metrics, courses = {}, series = [] }: RunResult, detail = ""): Measured | undefined {
   const key = [name, `${name}Ns`].find((one) => Object.hasOwn(metrics, one));
   const value = key === undefined ? null : (metrics[key] ?? null);
   if (value === null) return undefined;
@@ -126,7 +161,7 @@ function metricOf(
 }
 
 /** An expectation that demands harm names the bad side, and any other the good side. */
-function isHarmHigh({ name, limit }: MetricSubject, { harm, verdict }: ExpectationResult): boolean | undefined {
+function isHarmHigh({ name, limit }: Measured, { harm, verdict }: ExpectationResult): boolean | undefined {
   const { isHarmful, isWelcome } = metricInfo(name) ?? {};
   if (harm === true) return isWelcome !== true;
   if (limit?.comparison.startsWith("<")) return true;
@@ -139,7 +174,7 @@ function endingOf({ kind, message }: Subject, result: RunResult): string {
   const { expectations, metrics } = result;
   const phrase = (text: string): string =>
     text.replace(/^\p{Lu}(?=\p{Ll}+ )/u, (letter) => letter.toLowerCase()).replace(/( \(expected .*|\.)$/, "");
-  if (kind === "metric" || kind === "check") return phrase(message);
+  if (kind === "check") return phrase(message);
   const held = expectations.filter(({ verdict, event }) => verdict === "pass" && event === undefined);
   const last =
     held.find(({ name }) => /^(converged|eventual|check)$/.test(name)) ??
@@ -185,9 +220,12 @@ function headlineOf(
       ? `The expected violation of ${name} did not occur`
       : `${CHECKS.get(name) ?? `The expectation “${name}” fails`}${asExpected}`;
   if (kind === "metric" && metric !== undefined) {
-    const measured = `${name} is ${/ is (.+?)(?:, but| \()/.exec(message)?.[1] ?? formatMeasured(name, metric.value)}`;
-    if (metric.limit === undefined) return measured;
-    return `${measured}, ${isExpected ? `as the scenario expects (${metric.limit.text})` : `but must be ${metric.limit.text}`}`;
+    const { sentence, limit } = metric;
+    const [measured, which] = sentence.startsWith(`${name} is `)
+      ? [sentence, ""]
+      : [sentence.charAt(0).toUpperCase() + sentence.slice(1), `${name} `];
+    if (limit === undefined) return measured;
+    return `${measured}, ${isExpected ? `as the scenario expects (${which}${limit.text})` : `but ${which}must be ${limit.text}`}`;
   }
   const undecided = result.expectations.filter(({ verdict }) => verdict === "unknown").map((one) => one.name);
   if (undecided.length > 0) return `Nothing failed, but ${listOf(undecided)} could not be decided`;
@@ -205,10 +243,9 @@ function definitionsOf(
   { mutant }: RunResult,
   protocol: AnyProtocol | undefined,
 ): Summary["definitions"] {
-  const counted = name.endsWith(".count") ? protocol?.metrics?.[name.slice(0, -".count".length)] : undefined;
   const meaning =
     kind === "metric"
-      ? (counted !== undefined && !isMeasured(counted) ? counted : metricInfo(name))?.summary
+      ? (countedBy(name, protocol) ?? metricInfo(name)?.summary)
       : protocol?.invariants?.find((one) => one.name === name)?.summary;
   const bug = mutant === undefined ? undefined : protocol?.mutants?.[mutant]?.summary;
   return [

@@ -42,7 +42,7 @@ describe("an event is one short line", () => {
     [{ kind: "synced", node: 2 }, "n3 synced"],
     [{ kind: "write", node: 2, name: "log", data: { term: 1 } }, "n3 writes log: {term: 1}"],
     [{ kind: "emit", node: 2, name: "election.won", data: { term: 2 } }, "n3 emits election.won term 2"],
-    [{ kind: "emit", node: 2, name: "job.processed", data: { job: 45_552_202, took: 45_552_202 } }, "n3 emits job.processed job 45552202 took 45.6ms"],
+    [{ kind: "emit", node: 2, name: "job.processed", data: { job: 45_552_202, took: 45_552_202 } }, "n3 emits job.processed job 45552202, took 45.6ms"],
     [{ kind: "invoke", node: 5, name: "write", key: "k3", data: 17 }, "c1 invokes write k3 = 17"],
     [{ kind: "invoke", node: 5, name: "read", key: "k3" }, "c1 invokes read k3"],
     [{ kind: "invoke", node: 5, name: "cas", key: "k3", data: [17, 18] }, "c1 invokes cas k3 17 → 18"],

@@ -124,7 +124,7 @@ test("a count opens on the first event that it counts, even if only an observer 
   const { summary, opening } = await open(bundled("workflow/activity-runs-twice"));
   const first = summary.course!.values.findIndex((value) => (value ?? 0) > 0);
   expect(Math.floor(opening.time / summary.course!.everyNs)).toBe(first);
-  expect(summary.steps[summary.focus]!.text).toMatch(/duplicated.*first of 5$/);
+  expect(summary.steps[summary.focus]!.text).toMatch(/attempt 1 takes effect.*duplicated; first of 5$/);
 });
 
 test("a trace that stays on its server has its failure as its only step", async () => {
@@ -188,4 +188,38 @@ test("a trace whose steps cannot be derived opens, and says why", async () => {
     throw new Error("block 0 is damaged");
   };
   expect(runSummary(trace, result, true)).toMatchObject({ steps: [], notes: [{ text: "block 0 is damaged" }] });
+});
+
+test("a counter's steps show a lost response and its retry, and count as many repeats as the total is too high", async () => {
+  const { texts, events } = await open(bundled("crdt/retry-counts-twice"));
+  const increments = events.filter(({ kind, name }) => kind === "invoke" && name === "increment").length;
+  const total = events.findLast(({ kind, name }) => kind === "ok" && name === "read")!.data as number;
+  expect(texts[0]).toMatch(/increment of k1 by 1, but the response is lost$/);
+  expect(texts[1]).toContain(`first of ${total - increments} repeated acknowledgements`);
+});
+
+test("lost writes are a sentence, and their steps show the partitioned node that acknowledged them", async () => {
+  const { texts, summary, result } = await open(bundled("replica-set/rollback"));
+  const lost = result.metrics["writes.lost"];
+  expect(summary.headline).toMatch(`${lost} acknowledged writes are gone`);
+  expect(texts[1]).toMatch(`n1 keeps acknowledging writes during the partition: ${lost} writes`);
+});
+
+test("a resurrected key's steps include the purge of its tombstone", async () => {
+  expect((await open(bundled("quorum-store/deleted-comes-back"))).texts.join("\n")).toMatch(/purges tombstones/);
+});
+
+test("faults that share a name and a start are each a step", async () => {
+  const { texts } = await open(
+    isolated("linearizable: true").replace(
+      /faults: .*/,
+      "faults: [{ name: power, at: 1s, for: 1s, crash: n1 }, { name: power, at: 1s, for: 500ms, crash: n2 }]",
+    ),
+  );
+  expect(texts.flatMap((text) => /^power: (n\d) crashes/.exec(text)?.[1] ?? [])).toEqual(["n1", "n2"]);
+});
+
+test("a limit that is crossed before the first fault is reported as such", async () => {
+  const { summary } = await open(isolated('latency.max: "< 1us"'));
+  expect(summary.steps.find(({ text }) => text.includes("before any fault"))!.timeNs).toBeLessThan(1_000_000_000);
 });

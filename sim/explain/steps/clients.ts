@@ -57,14 +57,16 @@ export function clusterSteps(survey: Survey, upTo: number, anchor: number, isVio
       )
       .sort((a, b) => Math.abs(a.event - anchor) - Math.abs(b.event - anchor));
   const leaders = near("leader");
-  const changes = leaders.filter(({ event }) => event > firstFault).length;
-  const elections = leaders.slice(0, 3).map(({ event, timeNs, text, part }, rank): Candidate => {
+  const changes = leaders.filter(({ event, part }) => event > firstFault && part === leaders[0]!.part).length;
+  // Without the last election, the reader does not know who leads in the end.
+  const last = leaders.filter(({ part }) => part === leaders[0]!.part).sort((a, b) => b.event - a.event)[0];
+  const isSeries = !isViolation && changes > 1 && last!.event > firstFault;
+  const shown = isSeries ? [...new Set([leaders[0]!, last!, ...leaders])] : leaders;
+  const elections = shown.slice(0, 3).map(({ event, timeNs, text, part }, rank): Candidate => {
     const matters = event > firstFault || (isViolation && leaders.filter((one) => one.part === part).length > 1);
     const base = !matters ? WEIGHT.filler : part === undefined ? WEIGHT.topic + 2 : WEIGHT.context + 8;
-    const more =
-      rank === 0 && changes > 3 && !isViolation && / (leader|primary)/.test(text)
-        ? ` (one of ${changes} leader changes)`
-        : "";
+    const isLast = isSeries && event === last!.event && / (leader|primary)/.test(text);
+    const more = isLast ? ` (the last of ${changes} leader changes)` : "";
     return { event, timeNs, kind: "event", text: text + more, weight: base - rank * (isViolation ? 8 : 16) };
   });
   const others = near("node").map(({ event, timeNs, text }, rank): Candidate => {

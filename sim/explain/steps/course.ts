@@ -128,8 +128,15 @@ export function courseSteps(course: MetricCourse, survey: Survey, isHarmHigh: bo
   if (limit === undefined || kind !== "harm") return steps;
   const [first, last] = [isBeyond.indexOf(true), isBeyond.lastIndexOf(true)];
   const bound = formatMetric(limit.value, unit);
-  if (first >= 0 && first < worst && limit.value !== 0)
-    steps.push(at(first, kind, `${label} ${isHarmHigh ? "rises above" : "falls below"} ${bound}`, 15));
+  const crosses = `${label} ${isHarmHigh ? "rises above" : "falls below"} ${bound}`;
+  const faultNs = [...survey.faults.values()][0]?.start.time ?? 0;
+  const isEarly = (first + 1) * everyNs <= faultNs && (limit.value !== 0 || type === "total");
+  if (first >= 0 && (isEarly || (first < worst && limit.value !== 0)))
+    steps.push(at(first, kind, isEarly ? `${crosses} before any fault, so no fault caused this` : crosses, 15));
+  // The stretch that has the worst value may be a later one.
+  const again =
+    values.findLastIndex((value, interval) => interval < worst && value !== null && !isBeyond[interval]) + 1;
+  if (isEarly && again > first && again < worst) steps.push(at(again, kind, `${crosses} again`, 25));
   const back = values.findIndex((value, interval) => interval > last && value !== null);
   if (last >= 0 && back >= 0) steps.push(at(back, "recovery", `${label} is back at ${shown(back)}`, 35));
   return steps;

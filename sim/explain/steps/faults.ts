@@ -5,7 +5,8 @@ import { describeEvent } from "../event.ts";
 import { describeFault, describeFaultEnd } from "../fault.ts";
 import { endpointName } from "../names.ts";
 import { countOf, formatDuration } from "../units.ts";
-import { describeRestart, describeUnsynced } from "./restarts.ts";
+import { withGroupNames } from "./groups.ts";
+import { describeRestart, describeUnsynced, type Crash } from "./restarts.ts";
 import { WEIGHT, type Candidate } from "./step.ts";
 import type { FaultOccurrence, Survey } from "./survey.ts";
 
@@ -29,7 +30,13 @@ export function faultSteps(survey: Survey, upTo: number, anchor: number | undefi
   };
   const nearest = (a: FaultOccurrence, b: FaultOccurrence): number => distance(a) - distance(b);
   const shown = [...groups.values()]
-    .map((group) => ({ fault: group.toSorted(nearest)[0]!, count: group.length }))
+    .flatMap((group) => {
+      // Faults that begin together are parts of one, such as a power failure on two sets of nodes.
+      const fault = group.toSorted(nearest)[0]!;
+      const parts = group.filter(({ start }) => start.time === fault.start.time);
+      if (parts.length === group.length && parts.length <= 3) return parts.map((part) => ({ fault: part, count: 1 }));
+      return [{ fault, count: group.length }];
+    })
     .sort((a, b) => nearest(a.fault, b.fault));
   const isMany = shown.length > FEW;
   const steps = shown.slice(0, isMany ? 3 : FEW).map(({ fault, count }, rank): Candidate => {
@@ -37,7 +44,7 @@ export function faultSteps(survey: Survey, upTo: number, anchor: number | undefi
     const weight = rank === 0 ? WEIGHT.cause + 5 : WEIGHT.fault - rank * (isMany ? 12 : upTo === Infinity ? 7 : 4);
     return { event: fault.start.id, timeNs: fault.start.time, kind: "fault", text, weight };
   });
-  return [...steps, ...(isMany ? [overview(faults)] : []), ...lastEnd(faults, upTo)];
+  return [...steps, ...(isMany ? [overview(faults)] : []), ...healSteps(survey, upTo)];
 }
 
 function faultText({ start, end }: FaultOccurrence, { header, restarts }: Survey, upTo: number): string {
@@ -46,7 +53,7 @@ function faultText({ start, end }: FaultOccurrence, { header, restarts }: Survey
   const unsynced = crashes.length === 1 && crashes[0]!.timeNs === start.time && describeUnsynced(crashes[0]!);
   const phrase = unsynced
     ? `${endpointName(crashes[0]!.node, header)} crashes and ${unsynced}`
-    : describeFault(start.name, start.data, header.nodes);
+    : withGroupNames(describeFault(start.name, start.data, header.nodes), start.data, header);
   const { answer } = Object(end?.data);
   if (command !== undefined && end !== undefined && end.id <= upTo) {
     const outcome = answer?.type === "ok" ? "succeeds" : answer?.type === "fail" ? "fails" : "times out";
@@ -71,20 +78,29 @@ function overview(faults: readonly FaultOccurrence[]): Candidate {
   return { event: Math.max(0, id - 1), timeNs: time, kind: "fault", text, weight: WEIGHT.fault };
 }
 
-function lastEnd(faults: readonly FaultOccurrence[], upTo: number): Candidate[] {
-  const ends = faults.flatMap(({ start, end }) =>
+/** The last end of a fault, up to an event. */
+export function healSteps({ faults, header }: Survey, upTo: number): Candidate[] {
+  const ends = [...faults.values()].flatMap(({ start, end }) =>
     end && end.time > start.time && end.id <= upTo && !("answer" in Object(end.data)) ? [end] : [],
   );
   const end = ends.sort((a, b) => a.id - b.id).at(-1);
   if (end === undefined || hasEffect(end.name, "shutdown", "diskDamage")) return [];
-  const text = describeFaultEnd(end.name, end.data);
+  const text = withGroupNames(describeFaultEnd(end.name, end.data), end.data, header);
   return [{ event: end.id, timeNs: end.time, kind: "recovery", text, weight: WEIGHT.context }];
 }
 
-/** The last restarts up to an event. One that lost state may be the cause of a violation. */
-export function restartSteps({ restarts, header }: Survey, upTo: number, isViolation: boolean): Candidate[] {
+/** The last restarts up to an event. One that lost state may be the cause of a violation, above all on a node
+ * that the violation names. */
+export function restartSteps(
+  { restarts, header }: Survey,
+  upTo: number,
+  isViolation: boolean,
+  named: readonly string[] = [],
+): Candidate[] {
   const crashes = restarts.crashes.filter(({ restart }) => restart !== undefined && restart.event <= upTo);
   const lossy = isViolation ? crashes.filter(({ restart }) => restart!.losses.length > 0) : [];
+  const isNamed = ({ node }: Crash): number => Number(named.includes(endpointName(node, header)));
+  lossy.sort((a, b) => isNamed(a) - isNamed(b));
   return (lossy.length > 0 ? lossy.slice(-2).reverse() : crashes.slice(0, 1)).map((crash, rank) => ({
     event: crash.restart!.event,
     timeNs: crash.restart!.timeNs,

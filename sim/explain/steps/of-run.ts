@@ -3,10 +3,12 @@ import { formatCount } from "../units.ts";
 import { alertSteps, clusterSteps, outageSteps } from "./clients.ts";
 import { courseSteps, type MetricCourse } from "./course.ts";
 import { diskSteps, faultSteps, restartSteps } from "./faults.ts";
+import { otherHarmSteps } from "./harms.ts";
 import { endingStep, lighter, type Sources } from "./sources.ts";
 import { WEIGHT, type Candidate } from "./step.ts";
 import type { Report } from "./survey.ts";
 import { fewOperations } from "./violation.ts";
+import { partitionedWriteSteps } from "./writes.ts";
 
 export function ofRun(course: MetricCourse | undefined, sources: Sources): Candidate[] {
   const { facts, survey, reports, events } = sources;
@@ -30,6 +32,9 @@ export function ofRun(course: MetricCourse | undefined, sources: Sources): Candi
   return [
     ...harms,
     ...(isShown ? [] : endingStep(sources, kind === "none" ? "recovery" : "harm")),
+    ...(kind === "metric" ? earlySteps(ofMetric, sources) : []),
+    ...otherHarmSteps(sources, WEIGHT.topic + 3),
+    ...(kind === "metric" && /lost|rolled/i.test(name) ? partitionedWriteSteps(sources, WEIGHT.fault - 1) : []),
     ...operations,
     ...lighter(ofReports, operations.length > 0 ? 12 : 0),
     ...faultSteps(survey, Infinity, main?.event),
@@ -39,15 +44,23 @@ export function ofRun(course: MetricCourse | undefined, sources: Sources): Candi
   ];
 }
 
+/** Harm that precedes all faults has another cause, such as a slow start. The next rare event often ends it. */
+function earlySteps(ofMetric: readonly Candidate[], { survey, reports }: Sources): Candidate[] {
+  const faultNs = [...survey.faults.values()][0]?.start.time ?? 0;
+  const early = ofMetric.find(({ kind, timeNs }) => kind === "harm" && timeNs < faultNs);
+  const report = early && reports.rareBetween(early.timeNs, faultNs);
+  return report === undefined ? [] : [reports.stepOf(report, WEIGHT.effect + 6)];
+}
+
 function metricSteps(course: MetricCourse | undefined, sources: Sources, isSubject: boolean): Candidate[] {
   const { facts, survey, reports, events } = sources;
   const { metric, subject } = facts;
   if (metric === undefined) return [];
   const weight = isSubject ? WEIGHT.subject : WEIGHT.effect;
   const first = firstCounted(sources);
-  // A count that stays too low has no worst moment.
-  const isTooLow = course?.type === "total" && metric.isHarmHigh === false;
-  const ofCourse = course && !isTooLow ? courseSteps(course, survey, metric.isHarmHigh ?? true, weight) : [];
+  // A total has no worst moment if it stays too low, or does no harm.
+  const isPlain = course?.type === "total" && (metric.isHarmHigh === false || !isSubject);
+  const ofCourse = course && !isPlain ? courseSteps(course, survey, metric.isHarmHigh ?? true, weight) : [];
   if (first !== undefined)
     return [
       reports.stepOf(
@@ -57,10 +70,12 @@ function metricSteps(course: MetricCourse | undefined, sources: Sources, isSubje
         isSubject ? "harm" : "event",
       ),
       ...reports.historyOf(first, isSubject ? WEIGHT.topic + 6 : WEIGHT.context + 4),
-      ...ofCourse.filter(() => metric.value > 1).map((step) => ({ ...step, weight: step.weight - 35 })),
+      ...lighter(ofCourse.slice(1), 35),
     ];
   // A failed expectation knows the exact event, where the course has only its interval.
   const worst = isSubject ? events.at(subject.event ?? -1) : undefined;
+  if (course?.type === "total" && ofCourse[0] !== undefined && !metric.sentence.startsWith(metric.name))
+    ofCourse[0] = { ...ofCourse[0], text: `by now, ${metric.sentence}` };
   const [peak, ...others] = ofCourse;
   if (worst === undefined) return ofCourse;
   const text = peak?.text ?? subject.message.replace(/\.$/, "");

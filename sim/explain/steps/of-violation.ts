@@ -1,15 +1,24 @@
 /** The possible steps of a run that violates an invariant, a consistency level or a check. */
+import { circleName } from "../refutation.ts";
+import { isDelta } from "./calls.ts";
 import { clusterSteps, outageSteps } from "./clients.ts";
-import { diskSteps, faultSteps, restartSteps } from "./faults.ts";
+import { diskSteps, faultSteps, healSteps, restartSteps } from "./faults.ts";
+import { otherHarmSteps } from "./harms.ts";
 import { endingStep, lighter, type Sources } from "./sources.ts";
 import { WEIGHT, type Candidate } from "./step.ts";
+import type { Report } from "./survey.ts";
 import { assignmentSteps, causeSteps, fewOperations, operationSteps } from "./violation.ts";
+import { retrySteps, writesSeenBy } from "./writes.ts";
 
 export function ofViolation(reported: number, sources: Sources): Candidate[] {
   const { facts, survey, reports, events } = sources;
   const { subject } = facts;
   const { message, kind, isExpected, invocations = [] } = subject;
-  const operations = operationSteps(invocations, WEIGHT.cause, survey, events);
+  const calls = invocations.flatMap((id) => events.at(id) ?? []);
+  const retries = retrySteps(calls, reported, sources);
+  // A retry explains a wrong sum better than a few of the increments do.
+  const listed = calls.filter((call) => retries.length === 0 || !isDelta(call)).map(({ id }) => id);
+  const operations = counterexampleSteps(listed, sources);
   // A cycle is reported at one of its transactions, and divergence where it began. Both are complete only later.
   const event =
     subject.name === "converged"
@@ -19,24 +28,55 @@ export function ofViolation(reported: number, sources: Sources): Candidate[] {
   // A weak store violates a strong level all the time. Its scenario is then about the faults that follow.
   const isBeforeFaults = isExpected && [...survey.faults.values()].every(({ start }) => start.id > event);
   const causes = operations.length > 0 ? [] : causeSteps(subject, survey, events, facts.words);
-  const notable = reports.notable(event).map(({ step }) => step);
+  const keys = calls.map(({ key }) => key).filter((key) => key !== "");
+  const notable = reports
+    .notable(event)
+    .filter(({ report: { data } }) => keys.length === 0 || keys.includes(Object(data).key ?? keys[0]))
+    .flatMap(({ report, step }) =>
+      lighter([step], operations.length === 0 ? 0 : isRareChange(report, sources) ? 8 : 26),
+    );
+  const ending = isExpected && kind === "level" ? lighter(endingStep(sources, "recovery"), 25) : [];
   // What a node did in the handler that violated the invariant comes before the violation.
   const before = (step: Candidate): Candidate => (step.event === event ? { ...step, event: event - 1 } : step);
   return [
     ...withFailure(operations, event, sources),
-    ...fewOperations(event, survey, events).filter((step) => step.event < event),
+    ...retries,
+    ...operationSteps(writesSeenBy(calls, sources), WEIGHT.fault - 5, survey, events, event),
+    ...fewOperations(event, survey, events, kind === "level" && subject.name !== "linearizable" ? "" : message).filter(
+      (step) => step.event < event,
+    ),
     ...mentions,
     ...assignmentSteps(subject, survey, events),
     ...lighter(causes, mentions.length > 1 || kind === "check" ? 45 : 0),
     ...(kind === "level" ? [] : lighter(reports.lastOutput(message, event), mentions.length > 1 ? 20 : 0)),
-    ...lighter(notable, operations.length > 0 ? 26 : 0),
+    ...notable,
     ...(isBeforeFaults ? faultSteps(survey, Infinity, undefined) : faultSteps(survey, event, event)),
-    ...restartSteps(survey, event, true).map(before),
+    ...restartSteps(survey, event, true, subject.nodes).map(before),
     ...diskSteps(survey, event, events),
     ...clusterSteps(survey, event, event, true).filter((step) => step.event !== event),
     ...(kind === "check" ? outageSteps(facts, survey, WEIGHT.effect).filter((step) => step.event < event) : []),
-    ...(isExpected && kind === "level" ? lighter(endingStep(sources, "recovery"), 25) : []),
+    ...(ending.length > 0 ? [...healSteps(survey, Infinity), ...ending] : []),
+    ...(isExpected ? [...reports.titledLines(), ...otherHarmSteps(sources, WEIGHT.context)] : []),
   ];
+}
+
+/** Such as a reconfiguration: a counterexample needs no other events. */
+function isRareChange({ name, event, data }: Report, { survey }: Sources): boolean {
+  const followsFault = [...survey.faults.values()].some(({ start }) => start.id < event);
+  const isOfOperation = ["id", "keys", "operation"].some((field) => field in Object(data));
+  return followsFault && !isOfOperation && (survey.emitted.get(name)?.length ?? 0) <= 3;
+}
+
+/** A checker numbers transactions in the order of their invocations, and its message refers to them as `T1`. */
+function counterexampleSteps(invocations: readonly number[], { facts, survey, events }: Sources): Candidate[] {
+  const labels = invocations.map((id) => `T${survey.invocations.indexOf(id)}`);
+  const named: readonly string[] = facts.subject.message.match(/\bT\d+\b/g) ?? [];
+  const isLabelled = named.length > 0 && named.every((label) => labels.includes(label));
+  return invocations.flatMap((id, at) =>
+    operationSteps([id], WEIGHT.cause - (invocations.length - 1 - at) / 2, survey, events).map((step) =>
+      isLabelled ? { ...step, text: step.text.replace("a transaction that", `${labels[at]}, which`) } : step,
+    ),
+  );
 }
 
 /** The checker's sentence starts with the read that cannot be explained, so both make one step. */
@@ -44,7 +84,9 @@ function withFailure(operations: readonly Candidate[], event: number, { facts, s
   const message = facts.subject.message.replace(operations.length > 0 ? / at \d[\d.]*[mµun]?s\b|\.$/g : /\.$/, "");
   const last = operations.find((step) => step.event === event);
   const [read] = /^read of \S+ by \S+ returned (\[.*?\]|\S+?)(?=, )/i.exec(message) ?? [];
-  const text = last && read ? last.text + message.slice(read.length) : message;
+  const cycle = circleName(message);
+  const named = cycle === undefined ? message : cycle + message.slice(message.indexOf(": "));
+  const text = last && read ? last.text + message.slice(read.length) : named;
   const failure: Candidate = {
     event,
     timeNs: survey.times[event] ?? 0,

@@ -1,18 +1,18 @@
 /** The steps that come from what nodes reported: protocol events, log lines, and the statements that servers executed. */
 import { failoverPhrase } from "../failover.ts";
-import { phraseOfMeaning } from "../meaning.ts";
+import { phraseOfMeaning, phraseOfName } from "../meaning.ts";
 import { endpointName } from "../names.ts";
 import { withReadableTimes } from "../time-fields.ts";
 import { formatCount, formatDuration } from "../units.ts";
-import { formatValue } from "../value.ts";
+import { fieldText, formatValue } from "../value.ts";
 import { describeServerEvent } from "../wire/events.ts";
 import type { StatementRow } from "../wire/statements.ts";
 import { WEIGHT, type Candidate, type RunFacts } from "./step.ts";
 import type { Report, Survey } from "./survey.ts";
-import { isOnTopic, stemsOf, tokensOf } from "./topic.ts";
+import { isOnTopic, overlapOf, stemsOf, tokensOf } from "./topic.ts";
 
 /** The story has a better sentence for these, or they only sample a number. */
-const NOT_NEWS = /(^|\/)(election\.won|primary\.promoted|test\.\w+)$|\.(measured|sampled)$/;
+const NOT_NEWS = /(^|\/)(election\.won|primary\.promoted|test\.\w+)$|\/entry\.committed$|\.(measured|sampled)$/;
 /** An identifier that occurs more often is a key or a partition, and has no story to follow. */
 const MOST_MENTIONS = 60;
 const MOST_FIELDS = 4;
@@ -43,12 +43,12 @@ export class Reports {
     const { emitted, faults, header, times } = this.#survey;
     const topic = stemsOf(`${header.scenario} ${this.#facts.metric?.name ?? ""} ${this.#facts.subject.name}`);
     const faultNs = [...faults.values()][0]?.start.time ?? Infinity;
-    const samples = Object.values(this.#facts.metrics.declared ?? {}).filter(({ gauge }) => gauge !== undefined);
-    const isNews = (name: string): boolean => !NOT_NEWS.test(name) && !samples.some(({ event }) => event === name);
+    const { subject, meanings } = this.#facts;
+    const failure = stemsOf(`${header.scenario} ${subject.kind === "violation" ? subject.message : ""}`);
     // Among many elections, the first to start says nothing about the one that the steps show.
     const isElection = (name: string): boolean => name === "election.started" && emitted.has("election.won");
     const all = [...emitted].filter(
-      ([name, [first]]) => name !== "" && isNews(name) && !isElection(name) && first!.event <= upTo,
+      ([name, [first]]) => name !== "" && this.#isNews(first!) && !isElection(name) && first!.event <= upTo,
     );
     const most = Math.max(1, ...all.map(([, { length }]) => length));
     const startNs = Math.min(...all.map(([, [first]]) => first!.timeNs)) + 0.02 * (times.at(-1) ?? 0);
@@ -57,7 +57,10 @@ export class Reports {
       const isRoutine = reports[0]!.timeNs < Math.min(startNs, faultNs);
       const isRare = reports.length <= Math.max(3, most / 10);
       const report = (isRare || !isRoutine ? afterFault : undefined) ?? reports[0]!;
-      const matches = name.split(/[./]/).filter((word) => isOnTopic(word, topic)).length;
+      // One common word in a whole sentence may be a coincidence.
+      const inMeaning = overlapOf(String(meanings[name] ?? "").split(". ")[0]!, failure);
+      const inName = name.split(/[./]/).filter((word) => isOnTopic(word, topic)).length;
+      const matches = Math.max(inName, inMeaning > 1 ? inMeaning : 0);
       const isReaction = report === afterFault && (isRare || reports[0] === afterFault);
       // In a run with faults, what precedes them is its start.
       const isStriking = isReaction || (!isRoutine && isRare && faultNs > (times[upTo] ?? times.at(-1)!));
@@ -75,16 +78,34 @@ export class Reports {
 
   /** What happened earlier to the job, workflow or record that a report is about. */
   historyOf(report: Report, weight: number): Candidate[] {
-    // A derived event has few fields. The event that it was derived from has the same number, and comes first.
-    const origin = this.#survey.reports.find(({ event, name }) => event === report.event && name !== "");
-    const all = { ...Object(origin?.data), ...Object(report.data) };
+    // A derived event has few fields.
+    const all = { ...Object(report.origin?.data), ...Object(report.data) };
     const fields = Object.entries(all).filter(([field, value]) => this.#isIdentifier(field, value));
     const histories = fields.map(([field, value]) =>
       this.#survey.reports.filter(({ data }) => typeof data === "object" && Object(data)[field] === value),
     );
     const history = histories.filter(({ length }) => length <= MOST_MENTIONS).sort((a, b) => b.length - a.length)[0];
     const earlier = history?.filter((one) => one !== report && one.event <= report.event) ?? [];
-    return this.#rarestFirst(earlier).map((one, rank) => this.stepOf(one, weight - 4 * rank));
+    return this.#rarestFirst(earlier).map((one, rank) => {
+      const alike = earlier.filter(({ name }) => name === one.name);
+      const rest = alike.length > 2 ? `; ${one === alike[0] ? "first" : "last"} of ${alike.length} times` : "";
+      return this.stepOf(one, weight - 4 * rank, rest);
+    });
+  }
+
+  /** The first rare event in a stretch of time. */
+  rareBetween(fromNs: number, untilNs: number): Report | undefined {
+    const { reports, emitted } = this.#survey;
+    const isRare = (one: Report): boolean => (emitted.get(one.name)?.length ?? Infinity) <= 3 && this.#isNews(one);
+    return reports.find((one) => one.timeNs >= fromNs && one.timeNs < untilNs && isRare(one));
+  }
+
+  /** The first log line that shares several words with the scenario's title. */
+  titledLines(): Candidate[] {
+    const { reports, header } = this.#survey;
+    const topic = stemsOf(header.scenario);
+    const line = reports.find(({ name, data, isRequest }) => !name && !isRequest && overlapOf(`${data}`, topic) > 2);
+    return line === undefined ? [] : [this.stepOf(line, WEIGHT.topic)];
   }
 
   /** Earlier reports that mention an identifier from a failure's message, such as `order 1-0`. */
@@ -119,9 +140,16 @@ export class Reports {
     ].filter(({ weight }) => weight > 0);
   }
 
+  /** Not a periodic measurement, and not an observer's bookkeeping. */
+  #isNews({ name, origin }: Report): boolean {
+    const metrics = Object.values(this.#facts.metrics.declared ?? {}).filter(({ event }) => event === name);
+    if (NOT_NEWS.test(name) || metrics.some(({ kind, gauge }) => kind === "gauge" || gauge !== undefined)) return false;
+    return origin === undefined || metrics.some(({ harm }) => harm === true);
+  }
+
   #rarestFirst(reports: readonly Report[]): Report[] {
     const count = ({ name }: Report): number => this.#survey.emitted.get(name)?.length ?? 0;
-    const news = reports.filter(({ name }) => !NOT_NEWS.test(name));
+    const news = reports.filter((one) => this.#isNews(one));
     // Of several alike, the first and the last show the repetition.
     const ends = news.filter((one) => {
       const alike = news.filter(({ name }) => name === one.name);
@@ -145,7 +173,7 @@ export class Reports {
     return tokensOf(message).filter((token) => !isPlain(token) && this.#isIdentifier("", token));
   }
 
-  #describe({ name, node, data, isRequest }: Report): string {
+  #describe({ name, node, data, isRequest, origin, outcome }: Report): string {
     if (isRequest) return shortened(data as string);
     const who = endpointName(node, this.#survey.header);
     if (name === "") return `${who} logs “${shortened(data as string)}”`;
@@ -154,15 +182,28 @@ export class Reports {
     if (known !== undefined) return known;
     const { meanings, metrics } = this.#facts;
     const meaning = Object.hasOwn(meanings, name) ? meanings[name] : undefined;
+    if (meaning === undefined && origin !== undefined) {
+      const text = this.#describe(origin);
+      return text.includes(name.split(".").at(-1)!) ? text : `${text}, so ${phraseOfName(name)}`;
+    }
     const timed = Object.values(metrics.declared ?? {}).filter((one) => one.event === name && one.unit === "duration");
     const fields = Object.entries(Object(withReadableTimes(data))).map(([field, value]) => {
       const isTime = typeof value === "number" && timed.some((metric) => metric.field === field);
-      return [field, isTime ? formatDuration(value) : formatValue(value, 32).replace(/^"(.*)"$/, "$1")] as const;
+      return [field, isTime ? formatDuration(value) : valueText(value)] as const;
     });
     const { text, unused } = phraseOfMeaning(name, meaning, who, fields, (one) => this.#endpoints.has(one));
-    const details = unused.slice(0, MOST_FIELDS).map(([field, value]) => `${field} ${value}`);
+    const details = unused.slice(0, MOST_FIELDS).map(([field, value]) => fieldText(field, value));
+    if (outcome !== undefined && !("outcome" in Object(data))) details.push(`outcome ${outcome}`);
     return details.length === 0 ? text : `${text} (${details.join(", ")})`;
   }
+}
+
+/** A long list of consecutive numbers is a range. */
+function valueText(value: unknown): string {
+  const isRange = Array.isArray(value) && value.length > 2 && value.every((one, at) => one === value[0] + at);
+  return isRange
+    ? `${value[0]} to ${value.at(-1)}`
+    : formatValue(value, typeof value === "string" ? 100 : 40).replace(/^"(.*)"$/, "$1");
 }
 
 const tableOf = ({ text }: StatementRow): string | undefined => /\b(?:from|update|into) (\S+)/i.exec(text)?.[1];

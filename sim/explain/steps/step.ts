@@ -36,6 +36,8 @@ export interface MetricSubject {
   readonly isHarmHigh?: boolean | undefined;
   /** The metric's course as the result has it, for a metric that the protocol declares. */
   readonly course?: Course | undefined;
+  /** `78 records were processed twice`, or else `latency.max is 2s`. */
+  readonly sentence: string;
 }
 
 /** What the steps lead to. `check`: an expectation that is no metric, such as `converged` or a test's assertion. */
@@ -56,6 +58,8 @@ export interface RunFacts {
   readonly subject: Subject;
   /** The metric that failed, or else the one that the scenario is about. */
   readonly metric: MetricSubject | undefined;
+  /** Other metrics that failed, or that show harm which the scenario expects. */
+  readonly otherHarms: readonly MetricSubject[];
   /** What the checks at the end of the run found, such as convergence. Empty if there is nothing to add. */
   readonly ending: string;
   readonly outages: readonly Outage[];

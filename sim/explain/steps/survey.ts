@@ -5,6 +5,7 @@ import { Influence } from "../influence.ts";
 import { Story } from "../story.ts";
 import { formatValue } from "../value.ts";
 import { Statements } from "../wire/statements.ts";
+import { Replies } from "./replies.ts";
 import { Restarts } from "./restarts.ts";
 import type { RunFacts } from "./step.ts";
 
@@ -18,6 +19,10 @@ export interface Report {
   readonly data: unknown;
   /** The text is an HTTP request that the node sent. */
   readonly isRequest?: true;
+  /** No node emitted it: an observer derived it from this report. */
+  readonly origin?: Report | undefined;
+  /** The `outcome` of the message that its node sent next in the same handler. */
+  outcome?: string;
 }
 
 export interface FaultOccurrence {
@@ -48,6 +53,8 @@ export class Survey implements TraceSink {
   readonly influence: Influence;
   readonly statements: Statements;
   readonly restarts = new Restarts();
+  readonly replies: Replies;
+  #emission: { readonly report: Report; readonly cause: number } | undefined;
   readonly #violation: number;
   readonly #observers: readonly ((event: TraceEvent) => void)[];
 
@@ -56,13 +63,15 @@ export class Survey implements TraceSink {
     this.header = header;
     this.story = new Story({ names: header, atMost: MOST_MOMENTS, outages: [] });
     this.influence = new Influence(header);
+    this.replies = new Replies(header);
     this.statements = new Statements(header);
     const observers = new Set(Object.values(metrics.declared ?? {}).flatMap(({ derivedBy }) => derivedBy ?? []));
     this.#observers = [...observers].map(({ begin, onEvent, onCrash }) => {
       const memory = begin();
       return ({ kind, name, data, id, time, node }) => {
+        const origin = kind === "emit" ? this.#emission?.report : undefined;
         const emit = (derived: string, fields?: unknown): void =>
-          this.#report({ event: id, timeNs: time, node, name: derived, data: fields });
+          this.#report({ event: id, timeNs: time, node, name: derived, data: fields, origin });
         const at = { timeNs: time, source: node, emit };
         if (kind === "crash") onCrash?.(memory, at);
         else if (Object.hasOwn(onEvent, name)) onEvent[name]?.(memory, data, at);
@@ -71,14 +80,20 @@ export class Survey implements TraceSink {
   }
 
   event(event: TraceEvent): void {
-    const { id, kind, time, node, name, data } = event;
+    const { id, kind, time, node, name, data, cause } = event;
     this.times.push(time);
     this.story.event(event);
     this.influence.event(event);
     this.restarts.event(event);
+    this.replies.event(event);
     if (this.header.protocol === "services") this.statements.event(event);
     if (kind === "send" && name === "HTTP") this.#request(event);
-    if (kind === "emit") this.#report({ event: id, timeNs: time, node, name, data });
+    if (kind === "send" && this.#emission?.cause === cause && typeof Object(data).outcome === "string")
+      this.#emission.report.outcome ??= Object(data).outcome;
+    if (kind === "emit") {
+      this.#emission = { report: { event: id, timeNs: time, node, name, data }, cause };
+      this.#report(this.#emission.report);
+    }
     if (kind === "emit" || kind === "crash") this.#observe(event);
     else if (kind === "invoke") this.invocations.push(id);
     else if (kind === "ok" || kind === "fail" || kind === "info") this.completions.set(event.operation, id);

@@ -14,10 +14,15 @@ export function stemsOf(text: string): Set<string> {
 }
 
 /** Most titles and most sentences have these. */
-const COMMON = stemsOf("leader follower node nodes with from write writes commits primary");
+const COMMON = stemsOf(
+  "leader follower node nodes with from write writes commits primary that which when than after before replica another",
+);
 
-export const isOnTopic = (text: string, topic: ReadonlySet<string>): boolean =>
-  [...stemsOf(text)].some((stem) => topic.has(stem) && !COMMON.has(stem));
+/** How many words of the topic a text has. */
+export const overlapOf = (text: string, topic: ReadonlySet<string>): number =>
+  [...stemsOf(text)].filter((stem) => topic.has(stem) && !COMMON.has(stem)).length;
+
+export const isOnTopic = (text: string, topic: ReadonlySet<string>): boolean => overlapOf(text, topic) > 0;
 
 /** Words and identifiers such as `k1/0000048`. */
 export const tokensOf = (text: string): string[] => text.match(/[\p{L}\p{N}]+(?:[-_/.:][\p{L}\p{N}]+)*/gu) ?? [];

@@ -5,6 +5,7 @@ import { describeCall, describeEvent, type Words } from "../event.ts";
 import { endpointName, isClient, type Names } from "../names.ts";
 import { formatDuration } from "../units.ts";
 import { describeStep } from "../way.ts";
+import { callText, transactionText } from "./calls.ts";
 import { WEIGHT, type Candidate, type Subject } from "./step.ts";
 import type { Survey } from "./survey.ts";
 import { tokensOf } from "./topic.ts";
@@ -25,17 +26,19 @@ function causesOf(id: number, events: EventLookup): TraceEvent[] {
   return causes;
 }
 
-/** `n1 acknowledges c1's write k1 = 1`, at the operation's completion. */
+/** `n1 acknowledges c1's write k1 = 1`, at the operation's completion, or at its start if that is after `upTo`. */
 export function operationSteps(
   invocations: readonly number[],
   weight: number,
   survey: Survey,
   events: EventLookup,
+  upTo = Infinity,
 ): Candidate[] {
   return invocations.toReversed().flatMap((id, rank): Candidate[] => {
     const invocation = events.at(id);
     if (invocation === undefined) return [];
-    const last = events.at(survey.completions.get(invocation.operation) ?? -1) ?? invocation;
+    const end = events.at(survey.completions.get(invocation.operation) ?? -1);
+    const last = end === undefined || end.id > upTo || end.reason === "end of run" ? invocation : end;
     const reply = causesOf(last.id, events).find(({ kind, peer }) => kind === "send" && peer === last.node);
     const text = describeOperation(invocation, last, reply?.node, survey.header);
     return [{ event: last.id, timeNs: last.time, kind: "event", text, weight: weight - rank / 2 }];
@@ -44,13 +47,14 @@ export function operationSteps(
 
 function describeOperation(invocation: TraceEvent, last: TraceEvent, by: number | undefined, names: Names): string {
   const client = endpointName(last.node, names);
-  const call = describeCall(invocation.name, invocation.key, invocation.data);
-  if (last.kind === "invoke") return `${client} invokes ${call}, which never completes`;
+  const call = callText(invocation);
+  if (last.kind === "invoke") return `${client} starts its ${call}, which stays in progress`;
+  if (last.kind === "info") return `${client}'s ${call} has an unknown outcome (${last.reason})`;
   if (last.kind !== "ok") return describeEvent(last, names);
   const node = by === undefined || isClient(by, names) ? undefined : endpointName(by, names);
   const done = describeCall(last.name, last.key, last.data, true);
-  if (last.name === "txn") return `${client} commits ${done}`;
-  if (done === call && last.name !== "read")
+  if (last.name === "txn") return `${client} commits a transaction that ${transactionText(last.data)}`;
+  if (done === describeCall(invocation.name, invocation.key, invocation.data) && last.name !== "read")
     return node === undefined ? `${client}'s ${call} succeeds` : `${node} acknowledges ${client}'s ${call}`;
   const result = last.data === null ? "null" : done.slice(done.indexOf(" = ") + 3);
   return `${client}'s ${call} returns ${result}${node === undefined ? "" : ` from ${node}`}`;
@@ -74,16 +78,20 @@ export function assignmentSteps({ event = -1, nodes = [] }: Subject, survey: Sur
   });
 }
 
-/** In a run of few operations, each one is part of the story. Changes weigh more than reads. */
-export function fewOperations(upTo: number, survey: Survey, events: EventLookup): Candidate[] {
-  const earlier = survey.invocations.filter((id) => id <= upTo);
-  if (earlier.length > FEW_OPERATIONS || survey.header.protocol === "services") return [];
+/** In a run of few operations, each one is part of the story. Changes weigh more than reads. If `message` names keys,
+ * operations on other keys are left out. */
+export function fewOperations(upTo: number, survey: Survey, events: EventLookup, message = ""): Candidate[] {
+  const all = survey.invocations.filter((id) => id <= upTo);
+  if (all.length > FEW_OPERATIONS || survey.header.protocol === "services") return [];
+  const named = all.filter((id) => tokensOf(message).includes(events.at(id)!.key));
+  const earlier = named.length > 0 ? named : all;
   const isRead = (id: number): boolean => events.at(id)?.name === "read";
   const [reads, changes] = [earlier.filter(isRead), earlier.filter((id) => !isRead(id))];
+  const completed = reads.filter((id) => (survey.completions.get(events.at(id)!.operation) ?? Infinity) <= upTo);
   return [
-    ...operationSteps(changes, WEIGHT.effect + 2, survey, events),
-    ...operationSteps(reads.slice(-1), WEIGHT.effect + 6, survey, events),
-    ...operationSteps(reads.slice(0, -1), WEIGHT.context + 2, survey, events),
+    ...operationSteps(changes, WEIGHT.effect + 2, survey, events, upTo),
+    ...operationSteps(completed.slice(-1), WEIGHT.effect + 6, survey, events),
+    ...operationSteps(completed.slice(0, -1), WEIGHT.context + 2, survey, events),
   ];
 }
 

@@ -1,0 +1,43 @@
+/** A client's operation as part of a sentence. */
+import type { TraceEvent } from "../../trace/event.ts";
+import { describeCall } from "../event.ts";
+import { stepsText } from "../operation.ts";
+import { formatValue, listOf } from "../value.ts";
+
+const PREPOSITIONS = new Map([
+  ["add", "to"],
+  ["append", "to"],
+  ["enqueue", "to"],
+  ["remove", "from"],
+]);
+
+export const isDelta = ({ name }: TraceEvent): boolean => name === "increment" || name === "decrement";
+
+/** `write k1 = 1`, `increment of k1 by 1`, `add of 2 to cart` */
+export function callText(invocation: TraceEvent): string {
+  const { name, key, data } = invocation;
+  const preposition = PREPOSITIONS.get(name);
+  if (key === "" || data === null) return describeCall(name, key, data);
+  if (isDelta(invocation)) return `${name} of ${key} by ${formatValue(data)}`;
+  return preposition ? `${name} of ${formatValue(data)} ${preposition} ${key}` : describeCall(name, key, data);
+}
+
+/** `read k1 = 1 and k2 = 2, then wrote k2 = 3` */
+export function transactionText(steps: unknown): string {
+  if (!Array.isArray(steps) || !steps.every(Array.isArray)) return formatValue(steps);
+  const runs: { readonly verb: string; readonly objects: string[] }[] = [];
+  for (const step of steps) {
+    const [f, key, value] = step;
+    // The list that a read returned is shortened from its start.
+    const found = (): string => stepsText([step], true).slice(2).replace(" → ", " = ");
+    const [verb, object] =
+      f === "r"
+        ? ["read", found()]
+        : f === "append"
+          ? ["appended", `${formatValue(value)} to ${formatValue(key)}`]
+          : [f === "w" ? "wrote" : String(f), `${formatValue(key)} = ${formatValue(value)}`];
+    if (runs.at(-1)?.verb === verb) runs.at(-1)!.objects.push(object);
+    else runs.push({ verb, objects: [object] });
+  }
+  return runs.map(({ verb, objects }) => `${verb} ${listOf(objects)}`).join(", then ");
+}

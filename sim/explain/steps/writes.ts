@@ -1,0 +1,58 @@
+/** The steps for writes that a counterexample does not list, but that explain it. */
+import { equal } from "../../protocol.ts";
+import type { TraceEvent } from "../../trace/event.ts";
+import { endpointName } from "../names.ts";
+import { countOf, formatCount, formatDuration } from "../units.ts";
+import { callText, isDelta } from "./calls.ts";
+import type { Sources } from "./sources.ts";
+import { WEIGHT, type Candidate } from "./step.ts";
+
+/** How many writes before a read are searched for the value that it returned. */
+const MOST_SEARCHED = 500;
+
+/** The invocations of the writes whose values these reads returned, unless they are among them. */
+export function writesSeenBy(invocations: readonly TraceEvent[], { survey, events }: Sources): number[] {
+  const writes = [...survey.replies.writes.values()].map(({ invocation }) => invocation);
+  const seen = invocations.flatMap(({ name, key, operation }) => {
+    const result = name === "read" ? events.at(survey.completions.get(operation) ?? -1) : undefined;
+    if (result?.kind !== "ok" || result.data === null) return [];
+    const isSource = (id: number): boolean => {
+      const write = events.at(id)!;
+      return write.name === "write" && write.key === key && equal(write.data, result.data);
+    };
+    const earlier = writes.filter((id) => id < result.id).slice(-MOST_SEARCHED);
+    return earlier.findLast(isSource) ?? [];
+  });
+  return [...new Set(seen)].filter((id) => !invocations.some((one) => one.id === id));
+}
+
+/** An operation that two attempts executed. Increments are all alike, so any of them on the same key may be the cause. */
+export function retrySteps(invocations: readonly TraceEvent[], upTo: number, { survey, events }: Sources): Candidate[] {
+  const retried = [...survey.replies.writes.values()].flatMap(({ invocation, replies: [first, ...later] }) => {
+    const again = later.filter(({ attempt, event }) => attempt !== first!.attempt && event <= upTo);
+    const [second] = again;
+    const call = second && events.at(invocation)!;
+    const isRelated = invocations.some(({ id, key }) => id === invocation || (key === call?.key && isDelta(call)));
+    return call && second && isRelated ? [{ call, first: first!, second, repeats: again.length }] : [];
+  });
+  if (retried[0] === undefined) return [];
+  const { call, first, second } = retried[0];
+  const nameOf = ({ node }: { readonly node: number }): string => endpointName(node, survey.header);
+  const fate = first.isLost ? "is lost" : "does not arrive in time";
+  const total = retried.reduce((sum, { repeats }) => sum + repeats, 0);
+  const more = total > 1 ? `; first of ${formatCount(total)} repeated acknowledgements` : "";
+  return [
+    { ...first, text: `${nameOf(first)} executes ${nameOf(call)}'s ${callText(call)}, but the response ${fate}` },
+    { ...second, text: `${nameOf(call)} retries it, and ${nameOf(second)} acknowledges it a second time${more}` },
+  ].map(({ event, timeNs, text }) => ({ event, timeNs, text, kind: "event", weight: WEIGHT.cause + 1 }));
+}
+
+/** The partitioned node that acknowledged the most writes. */
+export function partitionedWriteSteps({ survey }: Sources, weight: number): Candidate[] {
+  const [most] = [...survey.replies.partitioned.values()].sort((a, b) => b.count - a.count);
+  if (most === undefined || most.count < 2) return [];
+  const { event, timeNs, node } = most.first;
+  const amount = `${countOf(most.count, "write")} in ${formatDuration(most.lastNs - timeNs)}`;
+  const text = `${endpointName(node, survey.header)} keeps acknowledging writes during the partition: ${amount}`;
+  return [{ event, timeNs, kind: "event", text, weight }];
+}
