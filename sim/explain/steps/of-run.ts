@@ -34,7 +34,7 @@ export function ofRun(course: MetricCourse | undefined, sources: Sources): Candi
     ...(isShown ? [] : endingStep(sources, kind === "none" ? "recovery" : "harm")),
     ...(kind === "metric" ? earlySteps(ofMetric, sources) : []),
     ...otherHarmSteps(sources, WEIGHT.topic + 3),
-    ...(kind === "metric" && /lost|rolled/i.test(name) ? partitionedWriteSteps(sources, WEIGHT.fault - 1) : []),
+    ...(kind === "metric" && /lost|rolled/i.test(name) ? partitionedWriteSteps(sources, WEIGHT.effect + 7) : []),
     ...operations,
     ...lighter(ofReports, operations.length > 0 ? 12 : 0),
     ...faultSteps(survey, Infinity, main?.event),

@@ -44,7 +44,7 @@ export class Reports {
     const topic = stemsOf(`${header.scenario} ${this.#facts.metric?.name ?? ""} ${this.#facts.subject.name}`);
     const faultNs = [...faults.values()][0]?.start.time ?? Infinity;
     const { subject, meanings } = this.#facts;
-    const failure = stemsOf(`${header.scenario} ${subject.kind === "violation" ? subject.message : ""}`);
+    const failure = stemsOf(subject.kind === "violation" ? `${header.scenario} ${subject.message}` : "");
     // Among many elections, the first to start says nothing about the one that the steps show.
     const isElection = (name: string): boolean => name === "election.started" && emitted.has("election.won");
     const all = [...emitted].filter(
