@@ -42,9 +42,10 @@ export function phraseOfMeaning(
     return adjective + fieldText(noun, text);
   });
   const rest = fields.filter(([field, text]) => !used.has(field) && text !== who && text !== "null");
-  const named = rest.filter(([field]) => notes.split(/\W+/).includes(field));
+  const isNoted = ([field]: Field): boolean => notes.split(/\W+/).includes(field);
+  const named = rest.filter(isNoted);
   const identifiers = rest.filter((field) => !named.includes(field) && /^[a-z]\S*\d/i.test(field[1]));
-  const unused = named.length > 0 ? [...identifiers.slice(0, 1), ...named] : rest;
+  const unused = fields.some(isNoted) ? [...identifiers.slice(0, 1), ...named] : rest;
   const [, noun = "", predicate = ""] = /^(?:An?|The) ([\p{L}-]+)((?:'s)? .*)$/su.exec(sentence) ?? [];
   // "A node leads" has no object. If a field names another node, that one is meant, and not the emitter.
   const other = /\b(another|an?|the|its|one)\b|`/.test(first.slice(2))

@@ -1,8 +1,8 @@
 /** The steps for writes that a counterexample does not list, but that explain it. */
-import { equal } from "../../protocol.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import { endpointName } from "../names.ts";
 import { countOf, formatCount, formatDuration } from "../units.ts";
+import { formatValue } from "../value.ts";
 import { callText, isDelta } from "./calls.ts";
 import type { Sources } from "./sources.ts";
 import { WEIGHT, type Candidate } from "./step.ts";
@@ -16,9 +16,10 @@ export function writesSeenBy(invocations: readonly TraceEvent[], { survey, event
   const seen = invocations.flatMap(({ name, key, operation }) => {
     const result = name === "read" ? events.at(survey.completions.get(operation) ?? -1) : undefined;
     if (result?.kind !== "ok" || result.data === null) return [];
+    const value = formatValue(result.data, Infinity);
     const isSource = (id: number): boolean => {
       const write = events.at(id)!;
-      return write.name === "write" && write.key === key && equal(write.data, result.data);
+      return write.name === "write" && write.key === key && formatValue(write.data, Infinity) === value;
     };
     const earlier = writes.filter((id) => id < result.id).slice(-MOST_SEARCHED);
     return earlier.findLast(isSource) ?? [];

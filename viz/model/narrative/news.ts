@@ -4,7 +4,7 @@
  */
 import { endpointName } from "../../../sim/explain/names.ts";
 import { formatCount } from "../../../sim/explain/units.ts";
-import { listOf } from "../../../sim/explain/value.ts";
+import { formatValue, listOf } from "../../../sim/explain/value.ts";
 import type { TraceEvent, TraceHeader } from "../../../sim/trace/event.ts";
 import type { Beat } from "./beats.ts";
 
@@ -105,7 +105,8 @@ function captionOf({ data, name, node }: TraceEvent, header: TraceHeader, meanin
   const meaning = Object.hasOwn(meanings, name) ? (meanings[name] as string) : undefined;
   if (meaning === undefined)
     return `${who} emits “${name.replace(/[^\p{L}\p{N}]+/gu, " ").trim()}”${inBrackets(detailsOf(data))}`;
-  const sentence = meaning.replace(/\.(\s.*)?$/s, "");
+  const filled = (_: string, field: string): string => formatValue(Object(data)[field] ?? field);
+  const sentence = meaning.replace(/\.(\s.*)?$/s, "").replace(/`(\w+)`/g, filled);
   const [, noun = "", rest = ""] = /^(?:An?|The) ([\p{L}-]+)( .*)$/su.exec(sentence) ?? [];
   // Nodes are often called after their role: database-2.
   if (noun === "node" || (noun !== "" && who.startsWith(noun))) {
