@@ -20,7 +20,10 @@ serverTest("explain lists a lost update's statements and lock wait, from a trace
   const env = { SPLITBRAIN_POSTGRES: join(cwd, "postgres") };
   const explained = await splitbrain(["explain", JSON.parse(stdout).files.trace, "--format", "markdown"], { cwd, env });
   const text = explained.stdout.replaceAll("\\", "");
-  expect(text.match(/SELECT balance FROM accounts WHERE id = \$1 \[1\] ⇒ SELECT 1: \(0\)/g)).toHaveLength(2);
+  // Both reads of the old balance are among the numbered steps, and again in the details.
+  const reads = (part: string) =>
+    part.match(/SELECT balance FROM accounts WHERE id = \$1 \[1\] ⇒ SELECT 1: \(0\)/g)?.length;
+  expect(text.split("## Impact").map(reads)).toEqual([2, 2]);
   expect(text).toMatch(/waits for a row of accounts in db, behind api-\d/);
   expect(text).toContain("cannot be rerun here");
 });
