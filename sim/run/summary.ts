@@ -230,6 +230,8 @@ function headlineOf(
   const undecided = result.expectations.filter(({ verdict }) => verdict === "unknown").map((one) => one.name);
   if (undecided.length > 0) return `Nothing failed, but ${listOf(undecided)} could not be decided`;
   if (result.verdict !== "pass") return "No expectation failed in this run";
+  if (result.faults.length > 0 && !result.faults.some(({ did }) => did))
+    return "Every expectation holds, but no fault affected any node";
   const longestNs = Math.max(0, ...(result.outages ?? []).map(lengthOf));
   if (longestNs > 0) return `Every expectation holds; the longest outage lasts ${formatDuration(longestNs)}`;
   // A lower bound on a metric that is neither good nor bad describes what the scenario is meant to show.

@@ -28,6 +28,12 @@ async function open(source: string) {
   return { trace, result, summary, session, desk, events, texts, opening: events[session.event]! };
 }
 
+test("a pass says so if its fault affected no node", async () => {
+  const faults = "faults: [{ at: 1ms, crash: leader }]";
+  const { summary } = await open(`version: 1\nprotocol: raft\nduration: 1s\nworkload: { rate: 20/s }\n${faults}`);
+  expect(summary.headline).toBe("Every expectation holds, but no fault affected any node");
+});
+
 const TWO_LEADERS = `
 version: 1
 protocol: raft
