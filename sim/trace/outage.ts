@@ -23,6 +23,9 @@ export function longPollOf({ kind, name, data, id, time }: TraceEvent): LongPoll
   return { operation, f, dueNs: time + wait, event: id };
 }
 
+/** Fewer unsuccessful operations, with idle time between them, are no evidence of an outage. */
+export const MIN_AFFECTED = 3;
+
 /**
  * Measures how long a group of operations goes without a success.
  *
@@ -36,6 +39,9 @@ export class OutageClock {
   pending = 0;
   /** The event that started the current wait: a success with operations still pending, or an invocation. */
   began: Start | undefined;
+  /** How many operations have started since the last success, and when that number reached MIN_AFFECTED. */
+  started = 0;
+  crowdedNs = 0;
   #polls = new Map<number, LongPoll>();
   #lastSuccessNs = 0;
   #lastFailureNs = -1;
@@ -45,6 +51,8 @@ export class OutageClock {
   invoke(event: number, timeNs: number): void {
     this.began ??= { event, timeNs };
     this.pending += 1;
+    this.started += 1;
+    if (this.started === MIN_AFFECTED) this.crowdedNs = timeNs;
   }
 
   /** An invoked operation turns out to be a long poll. */
@@ -52,6 +60,7 @@ export class OutageClock {
     if (this.pending === 0 || this.#polls.has(poll.operation)) return;
     this.#polls.set(poll.operation, poll);
     this.pending -= 1;
+    this.started = Math.max(0, this.started - 1);
     if (this.pending === 0 && this.#lastFailureNs < (this.began?.timeNs ?? 0)) this.began = undefined;
   }
 
@@ -73,6 +82,7 @@ export class OutageClock {
       this.#longestBegan = this.began;
     }
     this.pending = Math.max(0, this.pending - 1);
+    this.started = 0;
     this.#lastSuccessNs = timeNs;
     this.began = this.pending > 0 ? { event, timeNs } : undefined;
     return waitedNs;

@@ -42,6 +42,15 @@ test.each([2, 10, 100])("failing writes are one outage at %d operations a second
   ]);
 });
 
+test("a stall is an outage although a new operation succeeds before those that waited", () => {
+  const metrics = measure(100, ({ second }) => (second >= 10 && second < 10.7 ? 2_000 : 1));
+  expect(texts(metrics)).toEqual(["no operation succeeds for 701ms"]);
+});
+
+test("one slow operation does not make the idle time between quick ones an outage", () => {
+  expect(texts(measure(2, ({ index }) => (index === 20 ? 1_050 : 1)))).toEqual([]);
+});
+
 test("a client that fails while the others are served has an outage", () => {
   const metrics = measure(100, ({ second, client }) => (isDuring(second) && client === 1 ? "fail" : 1));
   expect(texts(metrics)).toEqual(["one client completes no operation for 30s"]);

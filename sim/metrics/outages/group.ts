@@ -1,12 +1,10 @@
 /** The disruptions of one group of operations: all of them, the reads, the writes, or those of one client. */
 import type { TraceEvent } from "../../trace/event.ts";
-import { OutageClock } from "../../trace/outage.ts";
+import { MIN_AFFECTED, OutageClock } from "../../trace/outage.ts";
 import { MIN_OUTAGE_NS, MIN_PARTIAL_NS, type Disruption } from "./outage.ts";
 
 /** A wait is abnormal from this multiple of the median latency, which is high in a wide-area cluster. */
 const ABNORMAL = 4;
-/** Fewer failures with idle time between them are no evidence of an outage. */
-const MIN_FAILURES = 3;
 /** Fewer successes do not show what latency is usual. */
 const MIN_SUCCESSES = 3;
 
@@ -83,9 +81,12 @@ export class OperationGroup {
   }
 
   #disruption(lengthNs: number, isOpen: boolean): Disruption | undefined {
-    const { began, pending } = this.clock;
+    const { began, pending, started, crowdedNs } = this.clock;
     if (began === undefined || !this.isAbnormal(lengthNs)) return undefined;
-    const isEvident = this.#failures >= MIN_FAILURES || this.isAbnormal(this.#slowestNs) || (isOpen && pending > 0);
+    // After a failover, a new operation often succeeds quickly while those that waited are still pending.
+    const haveWaited = started >= MIN_AFFECTED && this.isAbnormal(began.timeNs + lengthNs - crowdedNs);
+    const isEvident =
+      this.#failures >= MIN_AFFECTED || haveWaited || this.isAbnormal(this.#slowestNs) || (isOpen && pending > 0);
     if (!isEvident) return undefined;
     const { event, timeNs: fromNs } = began;
     const endEvent = Math.max(event, this.#lastEvent);
