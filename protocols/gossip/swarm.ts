@@ -78,6 +78,10 @@ export const swimSwarm: Swarm<SwimOptions> = {
     ],
   },
   plan: ({ options: { period } }) => ({ timescaleMs: (2 * period) / ms(1) }),
-  // Members that agree could all have missed the failure. The run lasts long enough only if it checks convergence.
-  guarantees: (run) => (run.options.forgetAfter === 0 && leavesWhileAlive(run) ? { "detection.count": ">= 1" } : {}),
+  guarantees(run) {
+    // While messages are lost, a live member can be declared dead at any time, so agreement need not last.
+    if (run.network["loss"] !== undefined) return { converged: undefined };
+    // Members that agree could all have missed the failure. The run lasts long enough only if it checks convergence.
+    return run.options.forgetAfter === 0 && leavesWhileAlive(run) ? { "detection.count": ">= 1" } : {};
+  },
 };
