@@ -128,7 +128,9 @@ class Pool implements Executor {
   async close(): Promise<void> {
     if (this.#isDestroyed) return;
     this.#isClosed = this.#isDestroyed = true;
-    await this.#pool.destroy();
+    // Idle workers do not keep Node.js running. If one were slow to end, it would exit here without a report.
+    const keepAlive = setInterval(() => undefined, 1000);
+    await this.#pool.destroy().finally(() => clearInterval(keepAlive));
   }
 
   async #try(job: Job): Promise<Outcome | undefined> {
