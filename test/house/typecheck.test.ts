@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { read, ROOT } from "./source.ts";
 
 /** Folders of a checkout that hold nothing of the project's own. */
-const FOREIGN = /^(node_modules|\.dist|\.git|\.splitbrain)$/;
+const FOREIGN = /^(node_modules|\.dist|\.git|\.site|\.splitbrain)$/;
 
 const sources = readdirSync(ROOT, { withFileTypes: true })
   .filter(({ name }) => !FOREIGN.test(name))

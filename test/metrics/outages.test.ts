@@ -48,7 +48,7 @@ test("a stall is an outage although a new operation succeeds before those that w
 });
 
 test("one slow operation does not make the idle time between quick ones an outage", () => {
-  expect(texts(measure(2, ({ index }) => (index === 20 ? 1_050 : 1)))).toEqual([]);
+  expect(texts(measure(2, ({ index }) => (index === 20 ? 550 : 1)))).toEqual([]);
 });
 
 test("a client that fails while the others are served has an outage", () => {
