@@ -137,7 +137,7 @@ export function differencesOf(journal: JournalHeader, ours: JournalHeader): stri
     [journal.plan.text !== plan.text, "the scenario, including overrides"],
     [differs(journal.plan.overrides, plan.overrides), "the --set overrides"],
     [differs(journal.plan.varied, plan.varied), "the settings that vary between runs"],
-    [differs(journal.plan.swarm, plan.swarm), "--vary or --default-options"],
+    [differs(chosen(journal.plan), chosen(plan)), "--vary or --default-options"],
     [journal.plan.mutant !== plan.mutant, `the mutant (${journal.plan.mutant ?? "none"} and ${plan.mutant ?? "none"})`],
     [differs(journal.plan.module, plan.module), "the protocol module"],
     [differs(journal.model, ours.model), "the model module"],
@@ -150,6 +150,9 @@ export function differencesOf(journal: JournalHeader, ours: JournalHeader): stri
   ];
   return rows.filter(([isDifferent]) => isDifferent).map(([, words]) => words);
 }
+
+/** The profile is measured, not chosen, and varies between versions. A rerun's digest shows whether that matters. */
+const chosen = ({ swarm }: JournalHeader["plan"]): unknown => swarm && { ...swarm, profile: undefined };
 
 /** What of a shard must be the same for it to be carried on. */
 function sharing({ shard }: JournalHeader): unknown {
