@@ -32,7 +32,7 @@ describe("a hunt that is killed", () => {
     const { code, result } = await huntJson([...args.slice(1), "--resume"], cwd);
     expect(withoutTime(result)).toEqual(withoutTime(whole.result));
     expect(code).toBe(0);
-    const digests = (folder: string): string[] => [...readFileSync(join(folder, ".splitbrain/quick-seed1.hunt.jsonl"), "utf8").matchAll(/"digest":"([0-9a-f]+)"/g)].map(([, digest]) => digest as string);
+    const digests = (folder: string): string[] => [...readFileSync(join(folder, ".splitbrain/quick-seed1.hunt.jsonl"), "utf8").matchAll(/"digest":"((?:lean-)?[0-9a-f]+)"/g)].map(([, digest]) => digest as string);
     expect(new Set(digests(cwd)).size).toBe(runs);
   });
 
