@@ -1,5 +1,5 @@
 /** How hunts vary chain replication. */
-import type { Swarm, SwarmAction } from "../../sim/protocol.ts";
+import type { Settings, Swarm, SwarmAction, SwarmRun } from "../../sim/protocol.ts";
 
 /** Only servers join. The controllers' Raft group keeps its members. */
 const join: SwarmAction = ({ nodes, faultsEndMs }, random) => {
@@ -7,14 +7,32 @@ const join: SwarmAction = ({ nodes, faultsEndMs }, random) => {
   return [{ at: `${random.whole(0, faultsEndMs)}ms`, join: `server-${servers + 1}` }];
 };
 
-/**
- * A node leaves for good, so that clients make progress only if the chain is reconfigured. It leaves before the first
- * reconfiguration, because later it could be the only server with every update.
- */
-const leave: SwarmAction = ({ nodes }, random) => {
+const AT_START = "0s";
+
+/** A node leaves for good, so that clients make progress only if the chain is reconfigured. */
+const leave: SwarmAction = ({ nodes, faultsEndMs }, random) => {
   const servers = nodes.filter((node) => node.startsWith("server-"));
-  return [{ at: `${random.whole(0, 200)}ms`, leave: random.pick([...servers, "controller-1"]) }];
+  const at = random.pick([AT_START, AT_START, `${random.whole(1, 200)}ms`, `${random.whole(1, faultsEndMs)}ms`]);
+  return [{ at, leave: random.pick([...servers, "controller-1"]) }];
 };
+
+/**
+ * Whether the network alone can make a live server miss its heartbeats, long after the last fault. The server is then
+ * removed and rejoins empty. On an ordered link, one late heartbeat also delays the next.
+ */
+const maySuspectAtAnyTime = ({ network: { loss, fifo, latency } }: SwarmRun): boolean =>
+  Number.parseFloat(String(loss)) > 0 || (fifo === true && /exponential|lognormal/.test(String(latency)));
+
+function guarantees(run: SwarmRun): Settings {
+  const { nodes, faults, uses } = run;
+  const leaves = faults.filter((fault) => String(fault["leave"]).startsWith("server-"));
+  // A server that has reported once counts as alive for `deadAfter`. If the others fall silent first, the chain shrinks
+  // to that server, and the controllers cannot know which writes it has acknowledged alone.
+  const mayLoseChain = leaves.some(({ at }) => at !== AT_START) && faults.length > leaves.length;
+  if (mayLoseChain) return { progress: undefined };
+  const remaining = nodes.filter((node) => node.startsWith("server-")).length - leaves.length + Number(uses("join"));
+  return remaining < 2 || maySuspectAtAnyTime(run) ? {} : { converged: { within: "3s" } };
+}
 
 export const swarm: Swarm = {
   roles: { controller: [3], server: [2, 3, 3, 3, 4] },
@@ -31,5 +49,5 @@ export const swarm: Swarm = {
   targets: ["role(head)", "role(tail)"],
   actions: { join, leave },
   plan: () => ({ timescaleMs: 400 }),
-  guarantees: () => ({ converged: { within: "3s" } }),
+  guarantees,
 };

@@ -1,21 +1,5 @@
-import {
-  ms,
-  type Settings,
-  type Swarm,
-  type SwarmAction,
-  type SwarmRandom,
-  type SwarmRun,
-} from "../../sim/protocol.ts";
+import type { Settings, Swarm, SwarmAction, SwarmRandom, SwarmRun } from "../../sim/protocol.ts";
 import type { Options } from "./context.ts";
-
-/** An ordered link retransmits after 200 ms or more, and delivers no heartbeat until then. */
-const RETRANSMISSION = ms(200);
-
-/** If losses never end and each can depose a leader, a transaction's several consensus rounds may not finish in time. */
-function keepsDeposingLeaders({ network, options, uses }: SwarmRun): boolean {
-  const isLossy = Number.parseFloat(String(network["loss"] ?? 0)) > 0;
-  return uses("fifo") && isLossy && options.shard.electionTimeout[0] <= RETRANSMISSION;
-}
 
 const WITHIN_BOUND = "offset within the bound";
 
@@ -94,8 +78,5 @@ export const swarm: Swarm<Options> = {
     without: options.clocks === "none" ? ["offsetsWithinBound"] : random.chance(0.7) ? ["skew"] : [],
   }),
   actions: { offsetsWithinBound },
-  guarantees: (run) => ({
-    ...(keepsDeposingLeaders(run) && { progress: undefined }),
-    ...(run.options.clocks !== "none" && exceedsBound(run) && BEYOND_BOUND),
-  }),
+  guarantees: (run) => (run.options.clocks !== "none" && exceedsBound(run) ? BEYOND_BOUND : {}),
 };

@@ -81,6 +81,9 @@ function guarantees({ options, uses }: SwarmRun<Options>): Settings {
   return mayStall || uses("skew") ? {} : { "workflows.open.last": "== 0" };
 }
 
+/** At the lower rate alone, a short run may start no workflow. */
+const RATE: readonly Value[] = [{ for: "200ms", rate: "20/s" }, { rate: "4/s" }];
+
 export const swarm: Swarm<Options> = {
   nodes: [2, 3, ["server", "worker-1", "payment"], ["server", "worker-1", "worker-2", "payment", "shipping"]],
   options: {
@@ -105,7 +108,7 @@ export const swarm: Swarm<Options> = {
       ...(options.cancelRate > 0 && { cancelAfter: "0ms..200ms" }),
       ...maybe(random, 0.3, { schedule: schedule(random) }),
     },
-    workload: { rate: "4/s" },
+    workload: { rate: RATE },
     timescaleMs: 200,
     settleMs: 30_000,
   }),

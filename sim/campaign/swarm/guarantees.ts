@@ -16,6 +16,13 @@ import { withinMs } from "./timeline.ts";
 
 const NEED_THE_DATA = { progress: undefined, converged: undefined, eventual: undefined, delivered: undefined };
 
+/**
+ * An ordered link delivers nothing while it retransmits: 200 ms after one loss, 600 ms after two, until it breaks. If
+ * losses never end, timeouts keep deposing live leaders, and progress needs a period in which they do not.
+ */
+const keepsStalling = ({ network }: SwarmRun): boolean =>
+  network["fifo"] === true && Number.parseFloat(String(network["loss"])) > 0;
+
 /** The guarantees that apply to the scenario's options, cluster, workload and faults, written like `expect`. */
 export function guaranteesOf(protocol: AnyProtocol, data: SwarmData): Fields {
   const options = readOptions(protocol, data.options ?? {});
@@ -36,7 +43,8 @@ export function guaranteesOf(protocol: AnyProtocol, data: SwarmData): Fields {
   const applies = (name: string): boolean =>
     !isLevel(name) || (model !== undefined && fits(name, knownModel(model as string)));
   const withoutData = mayRemoveLastHolder(protocol, run) && NEED_THE_DATA;
-  const all = compact({ ...promisesUnder(protocol, options), ...withoutData, ...declared });
+  const withStalls = keepsStalling(run) && { progress: undefined };
+  const all = compact({ ...promisesUnder(protocol, options), ...withoutData, ...withStalls, ...declared });
   return Object.fromEntries(Object.entries(all).filter(([name]) => applies(name)));
 }
 

@@ -1,0 +1,66 @@
+/** Runs in which a hunt must not demand progress or convergence, and their neighbours in which it must. */
+import { expect, test } from "vitest";
+import { protocols } from "../../protocols/index.ts";
+import { guaranteesOf } from "../../sim/campaign/swarm/guarantees.ts";
+import { run } from "../../sim/index.ts";
+
+function liveness(protocol: string, settings: object): string {
+  const names = Object.keys(guaranteesOf(protocols[protocol]!, { version: 1, protocol, ...settings } as never));
+  return ["progress", "converged"].filter((name) => names.includes(name)).join(" ");
+}
+
+const flaky = { at: "1s", for: "1s", flaky: { loss: "30%" } };
+const crash = { at: "0s", for: "700ms", crash: ["server-2", "server-3"] };
+const leave = (at: string, node: string) => ({ at, leave: node });
+
+test.each<[object, string]>([
+  [{ network: { fifo: true, loss: "3%" } }, ""],
+  [{ network: { fifo: true, loss: "0%" } }, "progress"],
+  [{ network: { loss: "3%" } }, "progress"],
+  [{ network: { fifo: true }, faults: [flaky] }, "progress"],
+])("a hunt of a protocol with leaders and %j checks: %s", (settings, checked) => {
+  const roles = { coordinator: 1, storage: 3 };
+  expect(liveness("multi-paxos", { nodes: 3, ...settings })).toBe(checked);
+  expect(liveness("sharded-transactions", { roles, ...settings })).toBe(checked);
+});
+
+test.each<[object, string]>([
+  [{}, "progress converged"],
+  [{ network: { fifo: true, latency: "1ms..10ms" }, faults: [flaky] }, "progress converged"],
+  [{ network: { loss: "3%" } }, "progress"],
+  [{ network: { fifo: true, latency: "exponential(50ms)" } }, "progress"],
+  [{ faults: [crash, leave("0s", "server-1")] }, "progress converged"],
+  [{ faults: [crash, leave("100ms", "controller-1")] }, "progress converged"],
+  [{ faults: [leave("100ms", "server-1")] }, "progress converged"],
+  [{ faults: [crash, leave("100ms", "server-1")] }, ""],
+  [{ roles: { controller: 3, server: 2 }, faults: [leave("0s", "server-1")] }, "progress"],
+])("a hunt of the chain with %j checks: %s", (settings, checked) => {
+  expect(liveness("chain", { roles: { controller: 3, server: 3 }, ...settings })).toBe(checked);
+});
+
+test.each([
+  ["0s", "pass"],
+  ["100ms", "fail"],
+])("if the other servers are down at first and one leaves at %s, the chain's progress is a %s", (at, verdict) => {
+  const scenario = {
+    version: 1,
+    protocol: "chain",
+    roles: { controller: 3, server: 3 },
+    duration: "4s",
+    workload: { clients: 1, rate: "5/s" },
+    faults: [crash, leave(at, "server-1")],
+    expect: { progress: { within: "3s" } },
+  };
+  expect(run(scenario as never).verdict).toBe(verdict);
+});
+
+test.each<[object, string]>([
+  [{}, "converged"],
+  [{ faults: [flaky] }, "converged"],
+  [{ network: { loss: "0%" } }, "converged"],
+  [{ network: { loss: "1%" } }, ""],
+  [{ faults: [leave("1s", "n1")] }, "converged"],
+  [{ nodes: 2, faults: [leave("1s", "n1")] }, ""],
+])("a hunt of SWIM with %j checks: %s", (settings, checked) => {
+  expect(liveness("gossip-swim", { nodes: 3, ...settings })).toBe(checked);
+});
