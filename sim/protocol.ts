@@ -397,7 +397,7 @@ export interface Protocol<
   readonly copes?: readonly ("join" | "leave")[];
   /** Whether it has work without clients under these options, as with a schedule. Its backlog and delays then need no operations as evidence. */
   hasOwnLoad?(options: Options): boolean;
-  /** For work that goes on after its operation: what a run has left undone, as a sentence. Without `expect`, that run is then unknown. */
+  /** For work that goes on after its operation: what a run has left undone, as a sentence. Without `expect`, that run is then unknown, and so is a hunt in which every run has one. */
   unfinished?(metrics: { readonly [name: string]: number | null | undefined }): string | undefined;
   /** How `splitbrain hunt PROTOCOL` may vary the cluster, the options, the workload and the faults. */
   readonly swarm?: Swarm<Options>;

@@ -32,9 +32,9 @@ export const expectationsOf = ({ expect, promised = [] }: Scenario): Expectation
 
 /** Whether the verdict needs more than the counts of operations. `writes.lost` is computed from the history. */
 export function readsMetrics(scenario: Scenario): boolean {
-  const { sometimes = [], monitoring, deployment, promised, protocol } = scenario;
+  const { sometimes = [], monitoring, deployment, protocol } = scenario;
   if (monitoring !== undefined || deployment !== undefined) return true;
-  if (promised !== undefined && protocol.unfinished !== undefined) return true;
+  if (protocol.unfinished !== undefined) return true;
   if (sometimes.some(({ type }) => type === "metrics")) return true;
   return expectationsOf(scenario).some((one) => one.type === "metric" && one.metric !== "writes.lost");
 }

@@ -32,6 +32,8 @@ export interface HuntReport {
   readonly faults: { readonly [kind: string]: { readonly runs: number; readonly times: number } };
   /** Set if fixed faults took effect, but no random fault did in any run. */
   readonly onlyFixedFaults?: true | undefined;
+  /** Set if every run that passed left its work unfinished: the protocol's sentence about the first. */
+  readonly unfinished?: string | undefined;
   /** In how many runs each thing was come by. */
   readonly covered: { readonly [what: string]: number };
   readonly withoutVerdict: readonly MissingVerdict[];
@@ -61,6 +63,8 @@ export class Tally {
   #acted: Acted | undefined;
   /** Undefined until a fault takes effect. */
   #onlyFixedFaults: boolean | undefined;
+  #firstUnfinished: string | undefined;
+  #hasFinishedWork = false;
 
   add(outcome: Outcome, job: Job): void {
     this.#runs += 1;
@@ -73,6 +77,8 @@ export class Tally {
     }
     if (outcome.onlyFixedFaults === true) this.#onlyFixedFaults ??= true;
     else if (Object.keys(outcome.faults).some((kind) => kind !== "heal")) this.#onlyFixedFaults = false;
+    this.#firstUnfinished ??= outcome.unfinished;
+    this.#hasFinishedWork ||= outcome.kind === "pass" && outcome.unfinished === undefined;
     for (const what of outcome.covered) this.#covered.set(what, (this.#covered.get(what) ?? 0) + 1);
     if (outcome.operations !== undefined) this.#operations = sumOf(this.#operations, outcome.operations);
     if (outcome.outages !== undefined) this.#outages = sumOutages(this.#outages, outcome.outages);
@@ -90,6 +96,7 @@ export class Tally {
       outcomes: { ...this.#outcomes },
       faults: Object.fromEntries([...this.#faults].sort(byName)),
       ...(this.#onlyFixedFaults === true && { onlyFixedFaults: true }),
+      ...(!this.#hasFinishedWork && this.#firstUnfinished !== undefined && { unfinished: this.#firstUnfinished }),
       covered: Object.fromEntries([...this.#covered].sort(byName)),
       withoutVerdict: [...this.#missing.values()],
       ...(this.#operations !== undefined && { operations: this.#operations }),

@@ -82,6 +82,8 @@ export interface Outcome {
   readonly faults: { readonly [kind: string]: number };
   /** Set if the scenario's fixed faults took effect but none of its random faults did. */
   readonly onlyFixedFaults?: true | undefined;
+  /** In a generated run, what the protocol's `unfinished` returned. */
+  readonly unfinished?: string | undefined;
   /** What the run came by: moments, and whatever else is counted as covered. */
   readonly covered: readonly string[];
   readonly metrics: { readonly [name: string]: number | null };

@@ -19,7 +19,7 @@ import { Patience, SlowRunError } from "./patience.ts";
 import { recall } from "./recall.ts";
 import { watchRules } from "../audit/rules.ts";
 import { variedBy } from "../hunt/variation.ts";
-import { quickScenario, swarmScenario } from "../swarm/plan.ts";
+import { quickScenario, statedIn, swarmScenario } from "../swarm/plan.ts";
 import { usageOf } from "../swarm/untested.ts";
 import { placeOf, Whereabouts } from "./whereabouts.ts";
 
@@ -105,6 +105,7 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
   // Of a run that was cut off, what broke in it is known, and nothing that is asked of its end.
   const failures = failuresOf(result).filter(({ name }) => !isEndless || result.violations.some(({ invariant }) => invariant === name));
   const [verdict, outages] = [verdictInCampaign(result), gradedOutages(result)];
+  const unfinished = plan.swarm !== undefined && statedIn(plan).expect === undefined ? scenario.protocol.unfinished?.(result.metrics) : undefined;
   const counted = Object.entries(result.metrics).filter(([name]) => plan.measure?.includes(name) === true);
   return {
     kind: failures.length > 0 ? "fail" : isEndless ? "endless" : verdict,
@@ -117,6 +118,7 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
     covered: [...coverage.covered, ...(result.services === undefined ? [] : servicesCovered(result, result.services)), ...(plan.swarm === undefined ? [] : usageOf(scenario)), ...(result.sometimes ?? []).flatMap(({ name, reached }) => (reached ? [`reached ${name}`] : []))].sort(),
     metrics: { ...Object.fromEntries(counted), ...heldIn(levels) },
     operations: operationsOf(result),
+    ...(unfinished !== undefined && { unfinished }),
     ...(outages !== undefined && { outages }),
     ...(scenario.mutant !== undefined && { acted: coverage.acted }),
     ...(verdict === "unknown" && !isEndless && { message: openText(result) }),

@@ -40,6 +40,8 @@ export interface HuntResult {
   readonly operations?: Operations | undefined;
   /** Set if an expectation is about missed outages: how those of all runs were graded. */
   readonly outages?: GradedOutages | undefined;
+  /** Set if no generated run finished its work: what the protocol's `unfinished` said about the first. */
+  readonly unfinished?: string | undefined;
   readonly failures: readonly HuntFailure[];
   /** Runs that came to no verdict, by why they did not, with the first of them. */
   readonly withoutVerdict: readonly { readonly kind: OutcomeKind; readonly message: string; readonly seed: number; readonly runs: number }[];
@@ -174,6 +176,7 @@ export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenera
     outcomes: report.outcomes,
     ...(report.operations !== undefined && { operations: report.operations }),
     ...(report.outages !== undefined && { outages: report.outages }),
+    ...(report.unfinished !== undefined && failures.length === 0 && { unfinished: report.unfinished }),
     failures: failures.map(failureJson),
     withoutVerdict: report.withoutVerdict.map(({ kind, message, seed, runs }) => ({ kind, message, seed, runs })),
     faults: report.faults,
@@ -236,11 +239,12 @@ function verdictOf(report: HuntCampaign["report"], isGenerated: boolean): Verdic
 }
 
 /** Why the absence of failures means nothing; empty if the runs did test the protocol. */
-export function whyUntested({ operations, outages, faults, outcomes, protocol }: Pick<HuntResult, "operations" | "outages" | "faults" | "outcomes"> & { readonly protocol?: string }): string[] {
+export function whyUntested({ operations, outages, unfinished, faults, outcomes, protocol }: Pick<HuntResult, "operations" | "outages" | "unfinished" | "faults" | "outcomes"> & { readonly protocol?: string }): string[] {
   const isUnanswered = operations !== undefined && operations.invoked > 0 && operations.answered === 0;
   const isFaultFree = outcomes.pass + outcomes.unknown > 0 && Object.keys(faults).every((kind) => kind === "heal");
   return [
     ...(isUnanswered ? [protocol === SERVICES ? "No call of `client` succeeded, so the runs do not show that the services work." : "No operation got a response, so the runs do not show that the protocol works."] : []),
+    ...(unfinished === undefined ? [] : [`Every run left its work unfinished, so the runs do not show that the protocol works. In the first: ${unfinished}`]),
     ...(outages !== undefined && outages.caught + outages.missed + outages.unknown === 0 ? [NO_OUTAGE] : []),
     ...(isFaultFree ? ["No fault affected any node. Check that `nodes` under `random` matches nodes of this protocol, or try more runs."] : []),
   ];

@@ -1,0 +1,38 @@
+import { expect, it } from "vitest";
+import { splitbrain } from "./cli.ts";
+import { folderWith, huntJson } from "./hunting.ts";
+
+/** It acknowledges each job at once, and does it on a timer. */
+const queue = (work: string) => `import { defineProtocol, ms } from "splitbrain";
+export default defineProtocol({
+  name: "queue",
+  boot: () => ({}),
+  onMessage: {},
+  onRequest: {
+    submit(state, request, ctx) {
+      ctx.setTimer("work", ms(10), String(request.operation));
+      ctx.reply(request, { type: "ok" });
+    },
+  },
+  onTimer: { work(state, ctx) { ${work} } },
+  events: { "job.done": "A job is done." },
+  metrics: { "jobs.done": { kind: "count", event: "job.done", summary: "Finished jobs." } },
+  unfinished: (metrics) => (metrics["jobs.done.count"] === 0 ? "No job finished." : undefined),
+});
+`;
+
+// Seeds 2 to 13 are lean runs, which compute metrics only if something reads them.
+const hunt = ["queue.ts", "--seed", "2", "--runs", "12", "--workers", "1"];
+
+it("a hunt of a module that never finishes a job does not pass, and says why", async () => {
+  const cwd = folderWith({ "queue.ts": queue("") });
+  const { code, stdout } = await splitbrain(["hunt", ...hunt], { cwd });
+  expect(code).toBe(3);
+  expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/Every run left its work unfinished.*No job finished\./);
+});
+
+it("a hunt passes if only some runs finish no job", async () => {
+  const cwd = folderWith({ "queue.ts": queue('if (ctx.nodes.length > 1) ctx.emit("job.done", {});') });
+  const verdictWith = async (...flags: string[]) => (await huntJson([...hunt, ...flags], cwd)).result.verdict;
+  expect([await verdictWith(), await verdictWith("--set", "nodes=1")]).toEqual(["pass", "unknown"]);
+});
