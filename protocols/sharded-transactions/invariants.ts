@@ -66,10 +66,13 @@ const commitsOnce: Invariant<Shown, Map<string, string>> = {
 /** The two seconds of calm before the end of a run are too short for a longer lock timeout. */
 const LONGEST_CHECKED_TIMEOUT = seconds(0.5);
 
+/** A final read may start just before the run ends, and is acknowledged before its locks are released. */
+const isFinalRead = (id: string): boolean => id.startsWith("final-");
+
 const noLocksRemain: Invariant<Shown, null> = {
   name: "no locks remain",
   summary:
-    "At the end of a run, if no coordinator has work left, every lock is released. Checked if `lockTimeout` is at most 500 ms.",
+    "At the end of a run, if no coordinator has work left, only final reads hold locks. Checked if `lockTimeout` is at most 500 ms.",
   begin: () => null,
   onEnd(_, view) {
     const running = view.nodes.filter((node) => view.isUp(node));
@@ -78,7 +81,7 @@ const noLocksRemain: Invariant<Shown, null> = {
       const shown = view.shown(node);
       if (!((shown?.["lockTimeout"] as number) <= LONGEST_CHECKED_TIMEOUT)) continue;
       for (const [shard, prepared] of ofShards(shown, "prepared")) {
-        const id = prepared.first()?.[0];
+        const id = [...prepared.keys()].find((one) => !isFinalRead(one));
         if (id !== undefined && shown?.[`${shard}/role`] === "leader")
           return { message: `transaction ${id} still holds locks on ${shard} at the end`, nodes: [node] };
       }
