@@ -13,4 +13,5 @@ export const swarm: Swarm<Options> = {
       ...(options.phase1Quorum + options.phase2Quorum > 0 && { without: ["bitrot"] }),
     };
   },
+  guarantees: ({ uses }) => (uses("transactions") ? { strictSerializable: true } : {}),
 };

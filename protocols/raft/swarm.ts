@@ -134,7 +134,9 @@ export const swarm: Swarm<Options> = {
     ...(options.reads === "lease" && { without: ["skew"] }),
   }),
   guarantees: (run) => ({
-    ...(run.options.reads === "lease" && run.uses("skew") && { linearizable: undefined }),
+    ...(run.options.reads === "lease" && run.uses("skew")
+      ? { linearizable: undefined }
+      : run.uses("transactions") && { strictSerializable: true }),
     ...(keepsAnInitialVoter(run) && { converged: { within: "2s" } }),
     ...(isThrottled(run) && { progress: undefined, converged: undefined }),
   }),
