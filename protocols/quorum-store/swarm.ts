@@ -6,6 +6,7 @@ import {
   type Settings,
   type Swarm,
   type SwarmAction,
+  type SwarmRandom,
   type SwarmRun,
   type SwarmSetup,
 } from "../../sim/protocol.ts";
@@ -72,7 +73,7 @@ function lastWriterGuarantees(run: SwarmRun<Options>): Settings {
 }
 
 const common = {
-  nodes: [1, 2, 3, 3, 3, 3, 4, 4, 5, 5, { eu: 2, us: 2 }],
+  nodes: [1, 2, 3, 3, 3, 3, 4, 4, 5, 5, { eu: 2, us: 2 }, { eu: 3, us: 2 }],
   options: {
     N: [1, 2, 3, 3, 3, 4],
     R: ["ONE", "ONE", "TWO", "QUORUM", "QUORUM", "ALL", "LOCAL_ONE", "LOCAL_QUORUM"],
@@ -100,6 +101,14 @@ const OVERLAPPING = [
   { R: "ALL", W: "ONE" },
 ];
 
+/** Most deployments in several data centres use local levels, which are like the others in a single one. */
+const inDataCentres = (nodes: readonly string[], random: SwarmRandom): Settings => ({
+  N: { eu: nodes.length - 2, us: random.whole(1, 2) },
+  proxies: 0,
+  ...(random.chance(0.6) && { R: "LOCAL_QUORUM" }),
+  ...(random.chance(0.4) && { W: random.pick(["LOCAL_QUORUM", "EACH_QUORUM"]) }),
+});
+
 export const lastWriterSwarm: Swarm<Options> = {
   ...common,
   options: { ...common.options, grace: ["3s", "60s"] },
@@ -111,7 +120,7 @@ export const lastWriterSwarm: Swarm<Options> = {
     const isStrong = random.chance(0.25);
     const hasSessions = !isStrong && random.chance(0.55);
     const options = {
-      ...(nodes[0] === "eu-1" && { N: { eu: 2, us: random.whole(1, 2) }, proxies: 0 }),
+      ...(nodes[0] === "eu-1" && inDataCentres(nodes, random)),
       ...(grace < ms(10_000) && { antiEntropy: "100ms" }),
       ...lastingHints(setup),
       ...(!hasSessions && NO_SESSIONS),

@@ -44,5 +44,7 @@ export interface Episode {
 export interface FaultWindow {
   readonly fromMs: number;
   readonly untilMs: number;
+  /** An idle period that follows, and ends with a power loss. */
+  readonly restMs?: number | undefined;
   readonly episodes?: readonly Episode[] | undefined;
 }

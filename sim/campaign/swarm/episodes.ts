@@ -10,6 +10,7 @@ import { isProgram } from "../../runtime/program.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
 import { operationsOf } from "../../scenario/workload/operations.ts";
 import { transactionsOf } from "../../scenario/workload/transactions.ts";
+import type { Burst } from "./bursts.ts";
 import type { Episode, FaultWindow, RunContext } from "./context.ts";
 import { time } from "./data.ts";
 import { factor, type Choose, type Factor } from "./design.ts";
@@ -81,13 +82,13 @@ export function withEpisodes(context: RunContext, { fromMs, untilMs }: FaultWind
   return { fromMs, untilMs: Math.min(untilMs, endMs + context.timescaleMs), episodes };
 }
 
-interface Burst {
+interface BurstInHops {
   readonly atMs: number;
   readonly hops: number;
   readonly operations: number;
 }
 
-function burstsOf(context: RunContext, { boundariesMs, isHandover }: Episode, keys: number, dice: Dice): Burst[] {
+function burstsOf(context: RunContext, { boundariesMs, isHandover }: Episode, keys: number, dice: Dice): BurstInHops[] {
   const { kind, choose } = context;
   if (kind === "tiny")
     return [{ atMs: boundariesMs[0] as number, hops: choose(RACE), operations: OPERATIONS_PER_KEY * keys }];
@@ -101,21 +102,7 @@ function burstsOf(context: RunContext, { boundariesMs, isHandover }: Episode, ke
   });
 }
 
-/** The workload within the window, as stages: their lengths in milliseconds, and their operations per millisecond. */
-export function burstStages(
-  context: RunContext,
-  window: FaultWindow,
-  keys: number,
-  dice: Dice,
-): (readonly [number, number])[] {
-  const bursts = (window.episodes ?? []).flatMap((episode) => burstsOf(context, episode, keys, dice));
-  const stages: (readonly [number, number])[] = [];
-  let nowMs = window.fromMs;
-  for (const { atMs, hops, operations } of bursts) {
-    const [startMs, lengthMs] = [Math.max(nowMs, atMs), hops * hopMs(context)];
-    const endMs = Math.min(window.untilMs, startMs + lengthMs);
-    stages.push([Math.min(startMs, endMs) - nowMs, 0], [endMs - startMs, operations / lengthMs]);
-    nowMs = endMs;
-  }
-  return [...stages, [window.untilMs - nowMs, 0] as const].filter(([lengthMs]) => lengthMs >= 1);
-}
+export const episodeBursts = (context: RunContext, { episodes = [] }: FaultWindow, keys: number, dice: Dice): Burst[] =>
+  episodes
+    .flatMap((episode) => burstsOf(context, episode, keys, dice))
+    .map(({ atMs, hops, operations }) => ({ atMs, lengthMs: hops * hopMs(context), operations }));

@@ -11,6 +11,7 @@ import { copedWith, Members } from "../../scenario/random/members.ts";
 import { drawSchedule } from "../../scenario/random/schedule.ts";
 import type { Scene } from "../../scenario/random/victims.ts";
 import { FAILURE_NS } from "../../world/disk/disk.ts";
+import { churn, churnFactors } from "./churn.ts";
 import type { FaultWindow, RunContext } from "./context.ts";
 import { clientCount, isFields, millisecondsOf, omit, scaleTimes, time, type Fields, type SwarmData } from "./data.ts";
 import { callDeclared } from "./declared.ts";
@@ -81,7 +82,9 @@ function patternFactors({ client, events = {} }: AnyProtocol, kind: RunKind): Fa
   ];
 }
 
-const FINAL_POWER_LOSS = factor("final power loss", [false, false, false, true]);
+const FINAL_POWER_LOSS = factor("final power loss", ["none", "none", "none", "none", "at once", "after a rest"]);
+/** In timescales. */
+const REST = 5;
 
 /** How many of the commands, actions and membership changes a run uses. */
 const ACTIONS = factor("actions", ["none", "none", "some", "some", "some"]);
@@ -103,7 +106,7 @@ function actionFactors(protocol: AnyProtocol, kind: RunKind): Factor<boolean>[] 
 export function faultFactors(protocol: AnyProtocol, kind: RunKind): Factor[] {
   const actions = actionFactors(protocol, kind);
   return [
-    ...patternFactors(protocol, kind),
+    ...(kind === "churn" ? churnFactors : patternFactors(protocol, kind)),
     FINAL_POWER_LOSS,
     ...(actions[0] ? [actions[0].gate!.factor] : []),
     ...actions,
@@ -114,6 +117,8 @@ export function faultFactors(protocol: AnyProtocol, kind: RunKind): Factor[] {
 const AIMED_SHARE = 0.4;
 /** In an outlasting run, actions come this late in the window. */
 const LATE = 0.75;
+/** The share of the churn runs whose actions end halfway, so that many faults meet the cluster that they leave. */
+const EARLY_SHARE = 0.6;
 const NAMED_ACTION_SHARE = 0.8;
 const BACKLOG_SHARE = 0.5;
 const SHORTEST_WINDOW = 50;
@@ -130,7 +135,13 @@ export function generateFaults(context: RunContext, data: SwarmData, window: Fau
   const span = { from: Math.ceil(window.fromMs / scale), until: Math.floor(window.untilMs / scale) - 1, dice };
   const stage = stageOf(context, data, span, actions);
   if (stage.until - stage.from < SHORTEST_WINDOW) return [];
-  const sequences = actionItems(context, stage, actions, window);
+  const sequences =
+    kind === "churn" && dice.chance(EARLY_SHARE)
+      ? actionItems(context, firstHalf(stage), actions, {
+          ...window,
+          untilMs: Math.ceil(firstHalf(stage).until * scale) + 1,
+        })
+      : actionItems(context, stage, actions, window);
   const actionTimes = sequences.map(({ at }) => (millisecondsOf(at) ?? 0) / scale).filter((at) => at > stage.from);
   const faults = hasEpisodes(kind)
     ? episodeFaults(context, stage, window)
@@ -140,14 +151,28 @@ export function generateFaults(context: RunContext, data: SwarmData, window: Fau
   // An action may be harmless only as a whole, so it is never truncated.
   const kept = sequences.length <= maxFaults ? sequences : [];
   const backlog = scaleTimes(backlogItems(protocol, data, stage), scale);
-  const finale = scaleTimes(finalPowerLoss(context, stage), scale);
+  const finale = scaleTimes(finalPowerLoss(context, stage, (window.restMs ?? 0) / scale), scale);
   return withHeal([...faults, ...backlog, ...finale], maxFaults - kept.length, window).concat(kept);
 }
 
+const firstHalf = (stage: Stage): Stage => ({ ...stage, until: Math.ceil((stage.from + stage.until) / 2) });
+
 /** Whatever the other faults have led to, every node must then recover it from its disk. */
-function finalPowerLoss({ allows, choose }: RunContext, stage: Stage): Fields[] {
-  if (!choose(FINAL_POWER_LOSS) || !stage.kinds.includes("crash") || !allows("powerLoss")) return [];
-  return patterns.fault(stage, stage.until - stage.dice.whole(10, 40), Infinity, { crash: "all" });
+function finalPowerLoss({ allows, choose }: RunContext, stage: Stage, rest: number): Fields[] {
+  if (choose(FINAL_POWER_LOSS) === "none" || !stage.kinds.includes("crash") || !allows("powerLoss")) return [];
+  const until = stage.until + Math.floor(rest);
+  return patterns.fault({ ...stage, until }, until - stage.dice.whole(10, 40), Infinity, { crash: "all" });
+}
+
+/**
+ * The idle time between the other faults and a final power loss. The nodes catch up meanwhile, and no later write
+ * syncs what they forgot to.
+ */
+export function restBeforePowerLossMs(context: RunContext, { untilMs }: FaultWindow): number {
+  const { allows, choose, plan, timescaleMs } = context;
+  const rests = choose(FINAL_POWER_LOSS) === "after a rest" && allows("crash") && allows("powerLoss");
+  const restMs = Math.ceil(REST * timescaleMs);
+  return rests && untilMs + restMs <= (plan.faultsEndMs ?? Infinity) ? restMs : 0;
 }
 
 /** Only if a sync can complete between a failed write and its error, and the protocol has a handler for either. */
@@ -186,12 +211,13 @@ function patternItems(context: RunContext, stage: Stage, scale: number, actionTi
   const { dice } = stage;
   const isKept = (item: Fields): boolean => isAllowed(item, context, stage);
   const factors = patternFactors(protocol, kind);
-  const [first, second] = factors.map(choose);
+  const [first, second] = kind === "churn" ? [] : factors.map(choose);
   const anyPattern = (): Pattern => dice.pick(factors[1]!.values.filter((pattern) => pattern !== undefined));
   const third = kind === "usual" && second !== undefined && dice.chance(THIRD_PATTERN_SHARE) ? anyPattern() : undefined;
   const actionAt = actionTimes.length > 0 ? Math.min(...actionTimes) : undefined;
   const items = [
     ...(kind === "outlasting" ? outlast(context, stage, scale, actionAt) : []),
+    ...(kind === "churn" ? churn(context, stage) : []),
     ...[...new Set([first, second, third])].flatMap((pattern) => pattern?.(stage) ?? []),
     ...(dice.chance(AIMED_SHARE) ? dice.some(actionTimes, 2).flatMap((at) => aimedAt(at, stage)) : []),
   ].filter(isKept);

@@ -6,13 +6,13 @@ import { withInstances } from "../../protocol/parts.ts";
 import { Dice } from "../../scenario/random/dice.ts";
 import { stays } from "../../world/faults/index.ts";
 import { generateCluster, nodeNames, zonesOf } from "./cluster.ts";
-import type { Restrictions, RunContext } from "./context.ts";
+import type { FaultWindow, Restrictions, RunContext } from "./context.ts";
 import { compact, isFields, millisecondsOf, omit, time, type Fields, type SwarmData } from "./data.ts";
 import { callDeclared } from "./declared.ts";
 import type { Choose } from "./design.ts";
 import { CLOCKS, generateEnvironment } from "./environment.ts";
 import { decidesOnce, hasEpisodes, withEpisodes } from "./episodes.ts";
-import { generateFaults } from "./faults.ts";
+import { generateFaults, restBeforePowerLossMs } from "./faults.ts";
 import { faultsEndMs, guaranteesOf } from "./guarantees.ts";
 import {
   DEFAULT_TIMESCALE_MS,
@@ -74,7 +74,7 @@ function suitableKind(kind: RunKind, generation: Generation, seed: number): RunK
   const { protocol, profile, maxFaults, kinds, faults } = generation;
   // A limit on the number of faults would leave most of a long run without any.
   if (kind === "long" && maxFaults !== undefined) return "usual";
-  if ((maxFaults ?? kinds ?? faults) !== undefined) return hasEpisodes(kind) ? "usual" : kind;
+  if ((maxFaults ?? kinds ?? faults) !== undefined) return hasEpisodes(kind) || kind === "churn" ? "usual" : kind;
   // A leader orders the operations, so they do not race.
   if (profile.hasLeader) return kind === "tiny" ? "phased" : kind;
   const mayRace = generation.kind === undefined && kind !== "outlasting" && seed % 3 !== 0;
@@ -145,7 +145,7 @@ function complete(context: RunContext, base: SwarmData, outline: Outline, diceFo
   const { stated } = context;
   const fitted = fit(context, base, outline);
   const { ending, skipped } = fitted;
-  const window = hasEpisodes(context.kind) ? withEpisodes(context, fitted.window, diceFor("episodes")) : fitted.window;
+  const window = windowOf(context, fitted, diceFor);
   const generated =
     context.faults ?? (generatesFaults(stated) ? generateFaults(context, base, window, diceFor("faults")) : []);
   const faults = [...(stated.faults ?? []), ...generated];
@@ -155,7 +155,8 @@ function complete(context: RunContext, base: SwarmData, outline: Outline, diceFo
     ? withDeadlines(guaranteed, (withinMs) => Math.min(withinMs, USUAL_RECOVERY * context.timescaleMs))
     : guaranteed;
   const tail = tailOf(context, base, expect, ending);
-  const untilMs = fitted.untilMs ?? Math.max(window.untilMs, faultsEndMs(stated)) + tail.recoveryMs;
+  const untilMs =
+    fitted.untilMs ?? Math.max(window.untilMs + (window.restMs ?? 0), faultsEndMs(stated)) + tail.recoveryMs;
   const duration = stated["duration"] ?? time(Math.max(untilMs, window.untilMs) + tail.quietMs);
   const timing = (workload: Fields): Fields => ({
     ...generatePace(context, workload, { window, untilMs, faults }, diceFor("pace")),
@@ -170,6 +171,13 @@ function complete(context: RunContext, base: SwarmData, outline: Outline, diceFo
     ...workload,
     expect: context.exact?.includes("expect") === true ? expect : { invariants: true, ...expect },
   };
+}
+
+function windowOf(context: RunContext, fitted: Fitted, diceFor: DiceFor): FaultWindow {
+  const window = hasEpisodes(context.kind) ? withEpisodes(context, fitted.window, diceFor("episodes")) : fitted.window;
+  const { faults, kinds, maxFaults, stated } = context;
+  const isFree = (fitted.untilMs ?? faults ?? kinds ?? maxFaults ?? stated.faults) === undefined;
+  return isFree ? { ...window, restMs: restBeforePowerLossMs(context, window) } : window;
 }
 
 /** A `random` item that restricts kinds or targets says which faults are wanted, and so does an empty list. */

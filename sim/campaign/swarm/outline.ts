@@ -20,19 +20,22 @@ export const MAX_WARM_UP_SHARE = 0.7;
 /** How long faults last, in timescales. Short runs find most bugs sooner; a few bugs need several changes of leader. */
 const FAULT_PHASE = factor("fault phase", [3, 5, 5, 8, 8, 12]);
 const LONG_FAULT_PHASE = factor("long fault phase", [30, 50]);
+const CHURN_PHASE = factor("churn phase", [14, 24]);
+const faultPhaseOf = (kind: RunKind): Factor<number> =>
+  kind === "long" ? LONG_FAULT_PHASE : kind === "churn" ? CHURN_PHASE : FAULT_PHASE;
 const ENDING = factor("ending", ["stop and read", "stop and read", "recover", "recover and read"]);
 const WARMS_UP = factor("warm-up", [true, true, true, false, false]);
 
 export const outlineFactors = (kind: RunKind): Factor[] => [
   ENDING,
   WARMS_UP,
-  ...(kind === "outlasting" ? outlastingFactors : [kind === "long" ? LONG_FAULT_PHASE : FAULT_PHASE]),
+  ...(kind === "outlasting" ? outlastingFactors : [faultPhaseOf(kind)]),
 ];
 
 function faultPhaseMs(context: RunContext): number {
   const { kind, choose, timescaleMs } = context;
   if (kind === "outlasting") return outlastingPhaseMs(context);
-  return timescaleMs * choose<number>(kind === "long" ? LONG_FAULT_PHASE : FAULT_PHASE) * (kind === "phased" ? 1.5 : 1);
+  return timescaleMs * choose(faultPhaseOf(kind)) * (kind === "phased" ? 1.5 : 1);
 }
 
 /** `length` multiplies the length of the period with faults. */

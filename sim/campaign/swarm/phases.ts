@@ -5,7 +5,7 @@ import { factor, type Factor } from "./design.ts";
 import { hopMs } from "./episodes.ts";
 import { anyTarget, crashOf, type Stage } from "./patterns.ts";
 import type { RunKind } from "./run-kinds.ts";
-import { routesOf, type Party, type Route } from "./traffic.ts";
+import { anyRoute, routesOf, type Party, type Route } from "./traffic.ts";
 
 const MAX_JITTER_HOPS = 60;
 
@@ -199,15 +199,4 @@ export function episodeFaults(context: RunContext, scaled: Stage, window: FaultW
       return isHandover && index === 0 ? [...handover(phase).map((item) => [item]), ...groups] : groups;
     });
   return episodes.flatMap(faultsOf);
-}
-
-/** Types are equally likely however frequent their messages are, so a vote gets as much attention as a heartbeat. */
-function anyRoute({ usual, rare }: ReturnType<typeof routesOf>, { dice, clients, scene }: Stage): Route | undefined {
-  const isOfClient = ({ from, to }: Route): boolean => from === "client" || to === "client";
-  const groups = [
-    { item: usual.filter((route) => !isOfClient(route)), weight: 3 },
-    { item: rare, weight: 2 },
-    { item: clients.length > 0 ? usual.filter(isOfClient) : [], weight: scene.programs?.length ? 3 : 1 },
-  ].filter(({ item }) => item.length > 0);
-  return groups.length === 0 ? undefined : dice.pick(dice.weigh(groups));
 }

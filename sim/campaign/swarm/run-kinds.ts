@@ -3,13 +3,15 @@
 /** Seeds out of every cycle. A long run costs about as much as ten usual ones. */
 const SEEDS = {
   /** A few fault patterns, for a few timeouts. */
-  usual: 23,
+  usual: 16,
   /** Episodes of held messages, restarts and bursts, for bugs that need a particular order. */
-  phased: 14,
+  phased: 9,
   /** A few concurrent operations for each key of a new cluster, while half of all messages are slow. */
-  tiny: 14,
+  tiny: 9,
+  /** Partitions, restarts and late messages without a pause, for twenty timeouts or so. */
+  churn: 18,
   /** An outage that outlasts a retention period, and then another fault or an operator's command. */
-  outlasting: 8,
+  outlasting: 7,
   /** Hundreds of operations, and faults for dozens of timeouts. */
   long: 2,
 };

@@ -5,6 +5,7 @@ import { isProgram } from "../../runtime/program.ts";
 import { messageNamesOf } from "../../scenario/cluster/fault-messages.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import type { World } from "../../world/world.ts";
+import type { Stage } from "./patterns.ts";
 
 /** A client, or a node with its role if the protocol has roles. */
 export type Party = "client" | "node" | `role ${string}`;
@@ -55,4 +56,18 @@ export function routesOf(protocol: AnyProtocol, observed: readonly Route[] = [])
     .filter((name) => !observed.some(({ message }) => message === name))
     .map((message): Route => ({ message, from, to: "node" }));
   return { usual: observed.filter(({ message }) => known.has(message)), rare };
+}
+
+/** Types are equally likely however frequent their messages are, so a vote gets as much attention as a heartbeat. */
+export function anyRoute(
+  { usual, rare }: ReturnType<typeof routesOf>,
+  { dice, clients, scene }: Stage,
+): Route | undefined {
+  const isOfClient = ({ from, to }: Route): boolean => from === "client" || to === "client";
+  const groups = [
+    { item: usual.filter((route) => !isOfClient(route)), weight: 3 },
+    { item: rare, weight: 2 },
+    { item: clients.length > 0 ? usual.filter(isOfClient) : [], weight: scene.programs?.length ? 3 : 1 },
+  ].filter(({ item }) => item.length > 0);
+  return groups.length === 0 ? undefined : dice.pick(dice.weigh(groups));
 }

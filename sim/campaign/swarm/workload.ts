@@ -5,10 +5,11 @@ import { isProgram } from "../../runtime/program.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
 import { operationsOf } from "../../scenario/workload/operations.ts";
 import { singleOperations, transactionsOf } from "../../scenario/workload/transactions.ts";
+import { burstStages, probes } from "./bursts.ts";
 import type { FaultWindow, RunContext } from "./context.ts";
 import { clientCount, compact, isFields, millisecondsOf, omit, time, type Fields } from "./data.ts";
 import { factor, weighted, type Factor } from "./design.ts";
-import { burstStages, hasEpisodes } from "./episodes.ts";
+import { episodeBursts, hasEpisodes } from "./episodes.ts";
 import type { Profile } from "./profile.ts";
 import type { RunKind } from "./run-kinds.ts";
 import { USUAL_RECOVERY } from "./timeline.ts";
@@ -27,9 +28,9 @@ const PRODUCERS = [
   "replace",
   "acquire",
 ];
-const CLIENTS = factor("clients", [1, 2, 2, 3, 3, 4]);
+const CLIENTS = factor<number>("clients", [1, 2, 2, 3, 3, 4]);
 /** With 16 keys, most are written once, so no later write hides a lost one. */
-const KEYS = factor("keys", [1, 1, 1, 2, 2, 3, 6, 16]);
+const KEYS = factor<number>("keys", [1, 1, 1, 2, 2, 3, 6, 16]);
 /** Few keys would make the history of a long run too hard to check. */
 const KEYS_OF_LONG_RUN = factor("keys", [3, 3, 6, 16, 100]);
 /** The operations of a burst must conflict. */
@@ -46,15 +47,17 @@ const TARGET_IN_EPISODES = factor("target", [undefined, "any", "any", "any"]);
 const RETRY = factor("retry", ["never", "hedge", ...weighted([["retry", 5]])]);
 /** In timescales. */
 const RETRY_AFTER = factor("retry after", [0.15, 0.3, 0.6]);
+/** In timescales. A patient client still retries after several changes of leader. */
+const PATIENCE = factor("patience", [3, 3, 10]);
 /** Operations per timescale while faults occur. */
-const LOAD = factor("load", [2, 3, 5, 5, 8, 14]);
+const LOAD = factor<number>("load", [2, 3, 5, 5, 8, 14]);
 /** The operations of a long run while faults occur. */
 const LONG_LOAD = factor("long load", [500, 800, 1_100]);
 /** Operations per timescale, if the protocol or the user keeps a long run short. */
 const MAX_LONG_LOAD = 35;
 /** The most operations during a long outage. */
 const MAX_OUTLASTING_LOAD = 120;
-const STYLE = factor(
+const STYLE = factor<string>(
   "style",
   weighted([
     ["think", 3],
@@ -68,6 +71,10 @@ const STYLE = factor(
 /** Nothing expires while clients keep renewing it. */
 const STYLE_OF_OUTLASTING_RUN = factor("style", ["surges", "surges", "stops", "stops", "steady", "gaps"]);
 const STYLE_OF_LONG_RUN = factor("style", ["steady", "steady", "steady", "gaps"]);
+const CLIENTS_IN_CHURN = factor("clients", [2, 3, 4, 5]);
+const KEYS_IN_CHURN = factor("keys", [1, 1, 2, 4, 12]);
+const LOAD_IN_CHURN = factor("load", [1, 2, 4, 7]);
+const STYLE_IN_CHURN = factor("style", ["probes", "probes", "probes", "steady", "think"]);
 /** `progress` needs several attempts by every client, and at every kind of operation. */
 const RECOVERY_OPERATIONS = 20;
 const WARM_UP_OPERATIONS = 10;
@@ -77,18 +84,16 @@ const DEFAULT_RETRY_MS = 200;
 const SURGES = [15, 30, 50];
 const MAX_SURGES = 3;
 
-const keysOf = (kind: RunKind): Factor<number> =>
-  kind === "long"
-    ? KEYS_OF_LONG_RUN
-    : kind === "outlasting"
-      ? KEYS_OF_OUTLASTING_RUN
-      : kind === "tiny"
-        ? KEYS_OF_TINY_RUN
-        : kind === "phased"
-          ? KEYS_OF_EPISODES
-          : KEYS;
-const styleOf = (kind: RunKind): Factor<string> =>
-  kind === "long" ? STYLE_OF_LONG_RUN : kind === "outlasting" ? STYLE_OF_OUTLASTING_RUN : STYLE;
+/** The factors of usual runs, and what the other kinds have in their place. */
+const USUAL = { clients: CLIENTS, keys: KEYS, style: STYLE, load: LOAD };
+const BY_KIND: { readonly [Kind in RunKind]?: { readonly [Name in keyof typeof USUAL]?: (typeof USUAL)[Name] } } = {
+  long: { keys: KEYS_OF_LONG_RUN, style: STYLE_OF_LONG_RUN, load: LONG_LOAD },
+  outlasting: { keys: KEYS_OF_OUTLASTING_RUN, style: STYLE_OF_OUTLASTING_RUN },
+  tiny: { keys: KEYS_OF_TINY_RUN },
+  phased: { keys: KEYS_OF_EPISODES },
+  churn: { clients: CLIENTS_IN_CHURN, keys: KEYS_IN_CHURN, style: STYLE_IN_CHURN, load: LOAD_IN_CHURN },
+};
+const factorsOf = (kind: RunKind): typeof USUAL => ({ ...USUAL, ...BY_KIND[kind] });
 const targetOf = (kind: RunKind, hasLeader: boolean): Factor<string | undefined> =>
   hasEpisodes(kind) ? TARGET_IN_EPISODES : hasLeader ? TARGET_WITH_LEADER : TARGET;
 const listedFactors = ({ swarm }: AnyProtocol): [key: string, Factor][] =>
@@ -98,10 +103,7 @@ export function workloadFactors(protocol: AnyProtocol, { hasLeader }: Profile, k
   if (operationsOf(protocol).length === 0) return [];
   const listed = listedFactors(protocol);
   const usual = [
-    CLIENTS,
-    keysOf(kind),
-    styleOf(kind),
-    kind === "long" ? LONG_LOAD : LOAD,
+    ...Object.values<Factor>(factorsOf(kind)),
     ...(isRegister(protocol) || toleratesRepeats(protocol) ? [VALUES] : []),
     ...(transactionsOf(protocol).length > 0 ? [TRANSACTIONS] : []),
     ...(isProgram(protocol.client) ? [] : [targetOf(kind, hasLeader), RETRY, RETRY_AFTER]),
@@ -115,8 +117,8 @@ export function generateWorkload(context: RunContext, dice: Dice): Fields | unde
   if (operationsOf(protocol).length === 0 || context.exact?.includes("workload") === true) return stated.workload;
   const listed = listedFactors(protocol).map(([key, one]) => [key, choose(one)]);
   const usual = {
-    clients: choose(CLIENTS),
-    keys: { count: choose(keysOf(kind)) },
+    clients: choose(factorsOf(kind).clients),
+    keys: { count: choose(factorsOf(kind).keys) },
     values: values(context, dice),
     ...operations(context, dice),
     ...requests(context, dice),
@@ -180,7 +182,7 @@ function checkableOperations(protocol: AnyProtocol): string[] {
 
 /** Where clients send requests, and how soon they send them again. */
 function requests({ protocol, profile, stated, kind, timescaleMs, allows, choose }: RunContext, dice: Dice): Fields {
-  const timeout = time(Math.max(1_000, 3 * timescaleMs));
+  const timeout = time(Math.max(1_000, (kind === "churn" ? choose(PATIENCE) : 3) * timescaleMs));
   if (isProgram(protocol.client)) {
     // The settings of `network` do not apply to clients, and a program's messages may be all that the protocol sends.
     const duplicate =
@@ -189,15 +191,17 @@ function requests({ protocol, profile, stated, kind, timescaleMs, allows, choose
     return { timeout, network: compact({ duplicate, loss }) };
   }
   const target = choose(targetOf(kind, profile.hasLeader));
+  // Early retries on top of a heavy load can congest a protocol so much that nothing completes.
+  const isBusy = kind === "tiny" || kind === "long";
   // A stated network may be so slow that the generated delays would repeat every request.
   const leastMs = "network" in stated ? DEFAULT_RETRY_MS : 0;
-  const afterMs = Math.max(leastMs, timescaleMs * (kind === "tiny" ? 1 : choose(RETRY_AFTER)));
+  const afterMs = Math.max(leastMs, timescaleMs * (isBusy ? 1 : choose(RETRY_AFTER)));
   const retry = { after: time(afterMs), backoff: time(timescaleMs / 30), max: time(timescaleMs / 2) };
   // A client that does not retry follows no redirects, and may never find a primary that is not a `leader`.
   const needsRedirects = (protocol.client?.target ?? "any") !== "any" && !profile.hasLeader;
   const retries =
     ((choose(RETRY) !== "never" || needsRedirects) && allows("retries")) || "progress" in (stated.expect ?? {});
-  const hedges = retries && allows("hedging") && kind !== "tiny" && choose(RETRY) === "hedge";
+  const hedges = retries && allows("hedging") && !isBusy && choose(RETRY) === "hedge";
   const hedge = hedges ? { after: time(afterMs * dice.pick([0.02, 0.1, 0.5])) } : undefined;
   // Without retries, a request that is redirected does not complete.
   return { target: !retries && profile.hasLeader ? "leader" : target, timeout, retry: retries && retry, hedge };
@@ -212,7 +216,7 @@ interface Schedule {
 /** Operations per millisecond while faults occur. */
 function loadOf({ kind, choose, timescaleMs }: RunContext, { fromMs, untilMs }: FaultWindow): number {
   if (kind === "long") return Math.min(choose(LONG_LOAD) / (untilMs - fromMs), MAX_LONG_LOAD / timescaleMs);
-  const perMs = choose(LOAD) / timescaleMs;
+  const perMs = choose(factorsOf(kind).load) / timescaleMs;
   return kind === "outlasting" ? Math.min(perMs, MAX_OUTLASTING_LOAD / (untilMs - fromMs)) : perMs;
 }
 
@@ -225,9 +229,10 @@ export function generatePace(
 ): Fields {
   if (["rate", "think", "script"].some((key) => key in workload) || workload["clients"] === 0) return {};
   const { timescaleMs } = context;
-  const [perMs, style] = [loadOf(context, window), context.choose(styleOf(context.kind))];
-  const isRecovering = untilMs > window.untilMs;
-  const recoveryPerMs = RECOVERY_OPERATIONS / Math.min(untilMs - window.untilMs, USUAL_RECOVERY * timescaleMs);
+  const [perMs, style] = [loadOf(context, window), context.choose(factorsOf(context.kind).style)];
+  const { restMs = 0 } = window;
+  const isRecovering = untilMs > window.untilMs + restMs;
+  const recoveryPerMs = RECOVERY_OPERATIONS / Math.min(untilMs - window.untilMs - restMs, USUAL_RECOVERY * timescaleMs);
   const steady = Math.max(perMs, WARM_UP_OPERATIONS / window.untilMs, isRecovering ? recoveryPerMs : 0);
   if (["bursts", "arrivals", "from"].some((key) => key in workload)) return { rate: rateOf(steady) };
   if (style === "think" && !hasEpisodes(context.kind)) {
@@ -246,10 +251,13 @@ export function generatePace(
         ]
       : []),
     ...(hasEpisodes(context.kind)
-      ? burstStages(context, window, context.choose(keysOf(context.kind)), dice)
-      : style === "surges"
-        ? surges(totalMs, changesMs, timescaleMs, dice)
-        : stagesDuringFaults(style, totalMs, { perMs, timescaleMs }, dice)),
+      ? burstStages(episodeBursts(context, window, context.choose(factorsOf(context.kind).keys), dice), window)
+      : style === "probes"
+        ? burstStages(probes(context, faults.flatMap(changesOf), dice), window)
+        : style === "surges"
+          ? surges(totalMs, changesMs, timescaleMs, dice)
+          : stagesDuringFaults(style, totalMs, { perMs, timescaleMs }, dice)),
+    ...(restMs > 0 ? [[restMs, 0] as const] : []),
   ];
   const rate = stages.map(([lengthMs, perMs]) => ({ for: time(lengthMs), rate: rateOf(perMs) }));
   // Random arrivals would leave some tiny runs without any operation.
