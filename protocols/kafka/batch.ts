@@ -106,7 +106,8 @@ export const lastOf = (log: Log<Batch>): Batch | undefined => log.at(log.length 
 
 /** The position of the first batch that passes a test which all later ones pass too; the log's length if none does. */
 export function firstWhere(log: Log<Batch>, test: (batch: Batch) => boolean): number {
-  let [low, high] = [0, log.length];
+  let low = 0;
+  let high = log.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (test(log.at(middle) as Batch)) high = middle;
@@ -115,17 +116,33 @@ export function firstWhere(log: Log<Batch>, test: (batch: Batch) => boolean): nu
   return low;
 }
 
+const CACHED = 256;
+
+/** Caches a search. Each follower, consumer and invariant asks the same of a log, which is immutable. */
+function cached<Result>(
+  search: (log: Log<Batch>, sought: number) => Result,
+): (log: Log<Batch>, sought: number) => Result {
+  const recent = Array.from<{ log: Log<Batch>; sought: number; result: Result } | undefined>({ length: CACHED });
+  return (log, sought) => {
+    const slot = (31 * log.length + sought + (lastOf(log)?.time ?? 0)) & (CACHED - 1);
+    const known = recent[slot];
+    if (known?.log === log && known.sought === sought) return known.result;
+    const result = search(log, sought);
+    recent[slot] = { log, sought, result };
+    return result;
+  };
+}
+
 /** The position of the batch that contains an offset. */
-export const positionOf = (log: Log<Batch>, offset: number): number =>
-  firstWhere(log, (batch) => endOf(batch) > offset);
+export const positionOf = cached((log, offset) => firstWhere(log, (batch) => endOf(batch) > offset));
 
 export type EpochEnd = { readonly epoch: number; readonly end: number };
 
 /** The log's highest leader epoch up to the given one, and the offset at which it ends (KIP-101, KIP-279). */
-export function epochEnd(log: Log<Batch>, epoch: number): EpochEnd {
+export const epochEnd = cached((log, epoch): EpochEnd => {
   const last = log.at(firstWhere(log, (batch) => batch.epoch > epoch) - 1);
   return { epoch: last?.epoch ?? -1, end: endOf(last) };
-}
+});
 
 /** A fetch returns about this many records of a partition, in place of `max.partition.fetch.bytes`. */
 const FETCHED_RECORDS = 500;

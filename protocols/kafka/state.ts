@@ -134,8 +134,8 @@ export interface State {
   /** The offsets of aborted batches. */
   aborted: MutableTable<SortedMap<number, true>>;
   deferred: MutableTable<readonly Deferred[]>;
-  /** By follower or consumer: the fetch that waits for records. */
-  parked: MutableTable<Of<"Fetch"> | Of<"ReplicaFetch">>;
+  /** The fetches that wait for records, at most one for each follower or consumer. */
+  parked: readonly { readonly to: string; readonly fetch: Of<"Fetch"> | Of<"ReplicaFetch"> }[];
   /** By producer: the next request id, and requests that overtook it. */
   connections: MutableTable<{ readonly next: number; readonly early: readonly Of<"Produce">[] }>;
 
@@ -177,7 +177,7 @@ export function boot(ctx: Node): State {
     unstable: {},
     aborted: {},
     deferred: {},
-    parked: {},
+    parked: [],
     connections: {},
     groups: {},
     offsets: {},

@@ -12,13 +12,17 @@ export const RESULTS = "results-0";
 export const isInternal = (partition: string): boolean => partition.startsWith("__");
 export const isInput = (partition: string): boolean => partition.startsWith("orders-");
 
+/** A cache: a string that was just built is slow to use as a key. */
+const inputNames: string[] = [];
+const inputName = (index: number): string => (inputNames[index] ??= `orders-${index}`);
+
 export const inputPartitions = (count: number): string[] =>
-  Array.from({ length: count }, (_, index) => `orders-${index}`);
+  Array.from({ length: count }, (_, index) => inputName(index));
 
 /** The number of partitions of `orders` in a broker's or client's metadata. New ones are created all at once. */
 export function partitionCount(known: Table<unknown>, { partitions }: Options): number {
   let count = partitions;
-  while (`orders-${count}` in known) count += 1;
+  while (inputName(count) in known) count += 1;
   return count;
 }
 
@@ -33,10 +37,10 @@ export function allPartitions(options: Options): string[] {
 
 /** The workload's keys are spread in turn, so that a scenario can predict their partitions. Other keys are hashed. */
 export function partitionOf(key: string, partitions: number): string {
-  if (/^k[1-9]\d{0,8}$/.test(key)) return `orders-${(Number(key.slice(1)) - 1) % partitions}`;
+  if (/^k[1-9]\d{0,8}$/.test(key)) return inputName((Number(key.slice(1)) - 1) % partitions);
   let hash = 0;
   for (let at = 0; at < key.length; at += 1) hash = (hash * 31 + key.charCodeAt(at)) % 1_000_003;
-  return `orders-${hash % partitions}`;
+  return inputName(hash % partitions);
 }
 
 /** `consumer-2.3` is the third session of `consumer-2`. */
@@ -90,6 +94,14 @@ export function replicationFactorOf(partition: string, options: Options): number
 export function minIsr(partition: string, options: Options): number {
   const own = partition === TRANSACTIONS ? options.transactionStateLogMinIsr : undefined;
   return Math.min(own ?? options.minInsyncReplicas, replicationFactorOf(partition, options));
+}
+
+/** `{ ...table, [name]: item }`, which V8 takes several times as long for. */
+export function withItem<Item>(table: Table<Item> | undefined, name: string, item: Item): Table<Item> {
+  const copy: MutableTable<Item> = {};
+  for (const other in table) copy[other] = table[other]!;
+  copy[name] = item;
+  return copy;
 }
 
 export function omit<Item>(table: Table<Item>, name: string): Table<Item> {

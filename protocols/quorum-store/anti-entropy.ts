@@ -2,7 +2,7 @@
 import type { NodeId } from "../../sim/protocol.ts";
 import { applyLocally, isBehind } from "./items.ts";
 import { gossipTo, peersOf } from "./members.ts";
-import { childrenOf, isLeaf, leafOf, treeOf, type Hashes } from "./merkle.ts";
+import { childrenOf, isLeaf, leafOf, treeOf, type Tree } from "./merkle.ts";
 import type { Compare, Entries } from "./messages.ts";
 import { nextReplicasOf, replicasOf } from "./placement.ts";
 import type { Item, State, StoreCtx } from "./state.ts";
@@ -13,15 +13,16 @@ export function onAntiEntropyTimeout(state: State, ctx: StoreCtx): void {
   if (peers.length === 0) return;
   const peer = ctx.pick(peers);
   if (state.memberships.size > 0) gossipTo(state, peer, ctx); // The peer may have missed a ring change.
-  ctx.send(peer, { type: "Compare", hashes: { "": sharedTree(state, peer, ctx)[""] ?? 0 } });
+  ctx.send(peer, { type: "Compare", hashes: { "": sharedTree(state, peer, 0, ctx).get("") ?? 0 } });
 }
 
 /** The Merkle tree of the keys that both nodes replicate. */
-function sharedTree(state: State, peer: NodeId, ctx: StoreCtx): Hashes {
+function sharedTree(state: State, peer: NodeId, depth: number, ctx: StoreCtx): Tree {
   return treeOf(
     state.items,
     (key, item) => ctx.rules.isCompared(item) && isShared(state, key, peer, ctx),
     ctx.rules.hashOf,
+    depth,
   );
 }
 
@@ -33,8 +34,14 @@ function isShared(state: State, key: string, peer: NodeId, ctx: StoreCtx): boole
 
 /** Each message descends one level where the trees differ. At the leaves, the nodes exchange entries. */
 export function onCompare(state: State, { hashes }: Compare, from: NodeId, ctx: StoreCtx): void {
-  const tree = sharedTree(state, from, ctx);
-  const differing = Object.keys(hashes).filter((path) => hashes[path] !== (tree[path] ?? 0));
+  const paths = Object.keys(hashes);
+  const tree = sharedTree(
+    state,
+    from,
+    paths.reduce((depth, path) => Math.max(depth, path.length + 1), 0),
+    ctx,
+  );
+  const differing = paths.filter((path) => hashes[path] !== (tree.get(path) ?? 0));
   if (differing.length === 0) return;
   if (!isLeaf(differing[0]!)) return ctx.send(from, { type: "Compare", hashes: childrenOf(differing, tree) });
   ctx.send(from, {

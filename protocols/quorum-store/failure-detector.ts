@@ -36,7 +36,8 @@ export function onPingTimeout(state: State, ctx: StoreCtx): void {
   if (peer !== undefined && state.heardFrom[peer] === undefined) suspect(state, peer, ctx);
   state.heardFrom = {};
 
-  for (const [node, missed] of Object.entries(state.missedPings)) {
+  for (const node of Object.keys(state.missedPings)) {
+    const missed = state.missedPings[node]!;
     if (!peers.includes(node)) {
       delete state.missedPings[node];
       continue;

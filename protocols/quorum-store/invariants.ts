@@ -46,8 +46,11 @@ function hasCleanedUp(node: NodeId, key: string, view: View<Shown>): boolean {
   return shown !== undefined && !shown.items.has(key) && !replicasSeenBy(shown, key).includes(node);
 }
 
-const hintsFor = (key: string, { nodes, shown }: View<Shown>): Hint[] =>
-  nodes.flatMap((node) => [...(shown(node)?.hints.values() ?? [])]).filter((hint) => hint.key === key);
+function hintsFor(key: string, { nodes, shown }: View<Shown>): Hint[] {
+  const found: Hint[] = [];
+  for (const node of nodes) shown(node)?.hints.forEach((hint) => void (hint.key === key && found.push(hint)));
+  return found;
+}
 
 /** Every version of the key that some node stores, as a replica or as a hint. */
 const versionsOf = (key: string, view: View<Shown>): Item[] => [
@@ -65,14 +68,12 @@ interface Regression {
 function regressionsOn(node: NodeId, versioning: Versioning, view: View<Shown>): Regression[] {
   const previous = view.before(node)?.items;
   if (previous === undefined) return [];
-  return view
-    .shown(node)!
-    .items.changes(previous)
-    .flatMap(({ key, before, after }) =>
-      before === undefined || includes(versioning, after, before) || (after === undefined && isTombstone(before))
-        ? []
-        : [{ key, before, after }],
-    );
+  const regressions: Regression[] = [];
+  for (const { key, before, after } of view.shown(node)!.items.changes(previous)) {
+    if (before === undefined || includes(versioning, after, before)) continue;
+    if (after !== undefined || !isTombstone(before)) regressions.push({ key, before, after });
+  }
+  return regressions;
 }
 
 type Incarnations = { [node: NodeId]: number };

@@ -8,11 +8,13 @@ import type { Item } from "./state.ts";
 
 /** Two hexadecimal digits give 256 leaves. */
 const DEPTH = 2;
+const DIGITS = [..."0123456789abcdef"];
+const LEAVES = DIGITS.flatMap((first) => DIGITS.map((second) => first + second));
 
-/** By path. An empty subtree has no entry. */
+/** Part of a tree in a message, by path. */
 export type Hashes = { readonly [path: string]: number };
 
-export const leafOf = (key: string): string => (hash(key) >>> (32 - 4 * DEPTH)).toString(16).padStart(DEPTH, "0");
+export const leafOf = (key: string): string => LEAVES[hash(key) >>> (32 - 4 * DEPTH)]!;
 export const isLeaf = (path: string): boolean => path.length === DEPTH;
 
 const digests = new WeakMap<Item, number>();
@@ -26,25 +28,32 @@ export function digestOf(item: Item): number {
 
 export const hashOf = (key: string, item: Item): number => Math.imul(hash(key), 31) ^ digestOf(item);
 
-/** A tree node's hash is the sum of its entries' hashes, so the order of insertion does not matter. */
+/** The hashes of a tree's nodes, by path. An empty subtree has no entry. */
+export type Tree = ReadonlyMap<string, number>;
+
+/** The tree down to `depth`. A node's hash is the sum of its entries' hashes, so the order of insertion does not matter. */
 export function treeOf(
   items: SortedMap<string, Item>,
   isShared: (key: string, item: Item) => boolean,
   ofEntry: (key: string, item: Item) => number,
-): Hashes {
-  const hashes: Record<string, number> = {};
+  depth = DEPTH,
+): Tree {
+  const tree = new Map<string, number>();
   items.forEach((item, key) => {
     if (!isShared(key, item)) return;
-    const [leaf, own] = [leafOf(key), ofEntry(key, item)];
-    for (let length = 0; length <= DEPTH; length += 1)
-      hashes[leaf.slice(0, length)] = ((hashes[leaf.slice(0, length)] ?? 0) + own) | 0;
+    const leaf = depth === 0 ? "" : leafOf(key);
+    const own = ofEntry(key, item);
+    for (let length = Math.min(depth, DEPTH); length >= 0; length -= 1) {
+      const path = leaf.slice(0, length);
+      tree.set(path, ((tree.get(path) ?? 0) + own) | 0);
+    }
   });
-  return hashes;
+  return tree;
 }
 
 /** The next level to compare: all children of the paths that differ, including the empty ones. */
-export function childrenOf(paths: readonly string[], tree: Hashes): Hashes {
-  return Object.fromEntries(
-    paths.flatMap((path) => [..."0123456789abcdef"].map((digit) => [path + digit, tree[path + digit] ?? 0])),
-  );
+export function childrenOf(paths: readonly string[], tree: Tree): Hashes {
+  const children: Record<string, number> = {};
+  for (const path of paths) for (const digit of DIGITS) children[path + digit] = tree.get(path + digit) ?? 0;
+  return children;
 }

@@ -15,9 +15,8 @@ export function pendingReplicaSets(state: State, key: string, ctx: StoreCtx): (r
 }
 
 /** The nodes that are replicas in one of those rings. On a stable ring there are none. */
-export const nextReplicasOf = (state: State, key: string, ctx: StoreCtx): readonly NodeId[] => [
-  ...new Set(pendingReplicaSets(state, key, ctx).flat()),
-];
+export const nextReplicasOf = (state: State, key: string, ctx: StoreCtx): readonly NodeId[] =>
+  state.pending.length === 0 ? [] : [...new Set(pendingReplicaSets(state, key, ctx).flat())];
 
 /** Whether this node is a current or pending replica of the key. */
 export const owns = (state: State, key: string, ctx: StoreCtx): boolean =>

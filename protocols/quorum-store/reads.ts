@@ -34,6 +34,13 @@ export function onRead(state: State, request: Request, ctx: StoreCtx): void {
   contact(state, request, targets, ctx);
 }
 
+/** `{ ...read, ...changes }`. In V8, each spread of an earlier spread gets a new hidden class, which slows all readers. */
+function updated(read: PendingRead, changes: Partial<PendingRead>): PendingRead {
+  const { request, replicas, startedAt, responses, result, upToDate, hasReplied, contacted, round } = read;
+  const copy = { request, replicas, startedAt, responses, result, upToDate, hasReplied, contacted, round };
+  return Object.assign(copy, changes);
+}
+
 function contact(state: State, { operation, key }: Request, replicas: readonly NodeId[], ctx: StoreCtx): void {
   ctx.setTimer("read", ctx.options.patience, String(operation));
   for (const node of replicas) if (node !== ctx.self) ctx.send(node, { type: "Get", operation, key });
@@ -68,7 +75,7 @@ function onResponse(state: State, operation: number, response: ReadResponse, ctx
   const before = state.reads[operation];
   if (before === undefined || !before.replicas.includes(response.node)) return;
   if (ctx.rules.isCounted(before, response.node)) return;
-  const read = { ...before, responses: [...before.responses, response] };
+  const read = updated(before, { responses: [...before.responses, response] });
   state.reads[operation] = read;
   if (read.result !== undefined && !read.hasReplied) repairBeforeReply(state, read, [response], ctx);
   else if (read.result === undefined && hasEnoughResponses(read, ctx)) resolve(state, read, ctx);
@@ -91,7 +98,7 @@ function resolve(state: State, read: PendingRead, ctx: StoreCtx): void {
   const isRecent = ctx.rules.suffices(merged, request);
   const returned = isRecent ? merged : ctx.rules.purgedTombstone(read);
   if (isRecent || returned !== undefined)
-    return repairBeforeReply(state, { ...read, result: { merged, returned } }, responses, ctx);
+    return repairBeforeReply(state, updated(read, { result: { merged, returned } }), responses, ctx);
   if (responses.length === replicas.length)
     state.blockedRead = { operation: request.operation, key: request.key, needs: requiredVersion(request)! };
 }
@@ -107,7 +114,7 @@ function repairBeforeReply(state: State, read: PendingRead, responses: readonly 
     ? nodesOf(responses.filter(({ item, isFallback }) => isFallback !== true && isBehind(item, merged, ctx)))
     : [];
   const upToDate = [...read.upToDate, ...nodesOf(responses).filter((node) => !stale.includes(node))];
-  replyIfRepaired(state, { ...read, upToDate }, ctx);
+  replyIfRepaired(state, updated(read, { upToDate }), ctx);
   if (merged === undefined || stale.length === 0) return;
   sendRepairs(read.request, merged, stale, ctx);
   if (!stale.includes(ctx.self)) return;
@@ -118,7 +125,7 @@ function repairBeforeReply(state: State, read: PendingRead, responses: readonly 
 function replyIfRepaired(state: State, read: PendingRead, ctx: StoreCtx): void {
   const { request, replicas, result, upToDate, hasReplied } = read;
   const isRepaired = ctx.rules.isReached(ctx.options.R, upToDate, planOf(replicas, ctx));
-  state.reads[request.operation] = { ...read, hasReplied: hasReplied || isRepaired };
+  state.reads[request.operation] = hasReplied || !isRepaired ? read : updated(read, { hasReplied: true });
   if (hasReplied || !isRepaired) return;
   traceRead(state, read, ctx);
   if (request.f === "cas") compareAndWrite(state, request, result?.returned, ctx);
@@ -152,7 +159,7 @@ export function onRepairReply(state: State, { operation, digest }: RepairReply, 
   const merged = read?.result?.merged;
   if (read === undefined || merged === undefined || read.upToDate.includes(from)) return;
   if (!ctx.rules.isAckOf(merged, digest)) return;
-  replyIfRepaired(state, { ...read, upToDate: [...read.upToDate, from] }, ctx);
+  replyIfRepaired(state, updated(read, { upToDate: [...read.upToDate, from] }), ctx);
   finishIfDone(state, operation, ctx);
 }
 
@@ -167,7 +174,7 @@ export function onReadTimeout(state: State, ctx: StoreCtx, id: string): void {
   const startsOver = read.result === undefined && (hasEnoughResponses(read, ctx) || !equal(replicas, read.replicas));
   const responses = startsOver ? [] : read.responses;
   const candidates = readCandidates(replicas, ctx);
-  state.reads[operation] = { ...read, replicas, responses, contacted: candidates.length, round: read.round + 1 };
+  state.reads[operation] = updated(read, { replicas, responses, contacted: candidates.length, round: read.round + 1 });
 
   const missing = candidates.filter((node) => !responses.some((response) => response.node === node));
   for (const node of missing) suspect(state, node, ctx);

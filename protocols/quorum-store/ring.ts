@@ -32,7 +32,7 @@ export function ringOf(members: readonly NodeId[], each: number): Ring {
     Array.from({ length: each }, (_, nth) => ({ at: hash(`${node}/${nth}`), node })),
   );
   tokens.sort((a, b) => a.at - b.at || (a.node < b.node ? -1 : 1));
-  const ring = { tokens, members, lists: [] };
+  const ring = { tokens, members, lists: Array.from<readonly NodeId[] | undefined>({ length: tokens.length }) };
   rings.set(members, { each, ring });
   return ring;
 }
@@ -45,7 +45,8 @@ export function preferenceList(ring: Ring, key: string): readonly NodeId[] {
 
 /** The index of the first token at or after a point, wrapping around. */
 function successor({ tokens }: Ring, point: number): number {
-  let [low, high] = [0, tokens.length];
+  let low = 0;
+  let high = tokens.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (tokens[middle]!.at < point) low = middle + 1;

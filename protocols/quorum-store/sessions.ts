@@ -31,9 +31,10 @@ const EMPTY_TOKEN: Token = { must: {}, past: {} };
 const tokenOf = ({ token }: Request): Token => (token as Token | null) ?? EMPTY_TOKEN;
 
 function latestOf(a: Versions = {}, b: Versions = {}): Versions {
-  const latest: Record<string, Version> = { ...a };
-  for (const key in b) if (!Object.hasOwn(a, key) || isLater(b[key]!, a[key]!)) latest[key] = b[key]!;
-  return latest;
+  let latest: Record<string, Version> | undefined;
+  for (const key in b)
+    if (!Object.hasOwn(a, key) || isLater(b[key]!, a[key]!)) (latest ??= Object.assign({}, a))[key] = b[key]!;
+  return latest ?? a;
 }
 
 const versionIn = (versions: Versions | undefined, key: string): Version | undefined =>

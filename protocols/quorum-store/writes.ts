@@ -18,7 +18,7 @@ export function onWrite(state: State, request: Request, ctx: StoreCtx): void {
   const { operation, key } = request;
   const pending = state.writes[operation];
   // A retry at the same coordinator keeps the original version.
-  if (pending !== undefined) return advance(state, { ...pending, request, hasReplied: false }, ctx);
+  if (pending !== undefined) return advance(state, updated(pending, { request, hasReplied: false }), ctx);
 
   const replicas = replicasOf(state, key, ctx);
   const replicaSets = state.next === state.members ? [replicas] : [replicas, ...pendingReplicaSets(state, key, ctx)];
@@ -41,7 +41,10 @@ function reject(state: State, request: Request, ctx: StoreCtx): void {
 function replicate(state: State, request: Request, replicaSets: PendingWrite["replicaSets"], ctx: StoreCtx): void {
   const { operation, key } = request;
   const item = ctx.rules.written(state, request, ctx);
-  const contacted = [...new Set(replicaSets.flatMap((replicas) => writeTargets(state, replicas, ctx)))];
+  const contacted = replicaSets.reduce<readonly NodeId[]>(
+    (nodes, replicas) => writeTargets(state, replicas, ctx).reduce(including, nodes),
+    [],
+  );
   state.writes[operation] = {
     request,
     item,
@@ -80,10 +83,18 @@ export function onPutReply(state: State, m: PutReply, from: NodeId, ctx: StoreCt
   const write = state.writes[m.operation];
   // After a restart, a retry gets a new timestamp. A late acknowledgement of the old version must not count for it.
   if (write === undefined || !ctx.rules.isAckOf(write.item, m.digest)) return;
-  if (m.instead !== undefined) return advance(state, { ...write, hinted: including(write.hinted, m.instead) }, ctx);
+  if (m.instead !== undefined)
+    return advance(state, updated(write, { hinted: including(write.hinted, m.instead) }), ctx);
   const appliedAt = m.at === undefined ? write.appliedAt : { ...write.appliedAt, [from]: m.at };
-  advance(state, { ...write, acknowledged: including(write.acknowledged, from), appliedAt }, ctx);
+  advance(state, updated(write, { acknowledged: including(write.acknowledged, from), appliedAt }), ctx);
 }
+
+/** `{ ...write, ...changes }`. In V8, each spread of an earlier spread gets a new hidden class, which slows all readers. */
+const updated = (write: PendingWrite, changes: Partial<PendingWrite>): PendingWrite => {
+  const { request, item, replicaSets, contacted, acknowledged, appliedAt, hinted, hasReplied, hasTimedOut } = write;
+  const copy = { request, item, replicaSets, contacted, acknowledged, appliedAt, hinted, hasReplied, hasTimedOut };
+  return Object.assign(copy, changes);
+};
 
 const including = (nodes: readonly NodeId[], node: NodeId): readonly NodeId[] =>
   nodes.includes(node) ? nodes : [...nodes, node];
@@ -91,7 +102,7 @@ const including = (nodes: readonly NodeId[], node: NodeId): readonly NodeId[] =>
 /** Replies once W replicas have acknowledged the write, and forgets it once all have. */
 function advance(state: State, write: PendingWrite, ctx: StoreCtx): void {
   const { request, item, acknowledged, hinted } = write;
-  const counted = ctx.rules.countsHints(ctx) ? [...new Set([...acknowledged, ...hinted])] : acknowledged;
+  const counted = ctx.rules.countsHints(ctx) ? hinted.reduce(including, acknowledged) : acknowledged;
   const satisfies = (replicas: readonly NodeId[]): boolean =>
     ctx.rules.isReached(
       ctx.options.W,
@@ -104,7 +115,7 @@ function advance(state: State, write: PendingWrite, ctx: StoreCtx): void {
     (state.memberships.size === 0 || satisfies(replicasOf(state, request.key, ctx)));
   if (isEnough && !write.hasReplied)
     ctx.reply(request, ctx.rules.acknowledged(item, request, ctx, traceWrite(state, write, ctx)));
-  state.writes[request.operation] = { ...write, hasReplied: isEnough };
+  state.writes[request.operation] = isEnough === write.hasReplied ? write : updated(write, { hasReplied: isEnough });
   if (write.contacted.every((node) => acknowledged.includes(node))) finish(state, write, ctx);
 }
 
@@ -118,7 +129,7 @@ export function onWriteTimeout(state: State, ctx: StoreCtx, id: string): void {
   const write = state.writes[operation];
   if (write === undefined) return;
   if (write.hasTimedOut) return finish(state, write, ctx);
-  state.writes[operation] = { ...write, hasTimedOut: true };
+  state.writes[operation] = updated(write, { hasTimedOut: true });
   ctx.setTimer("write", REQUEST_TIMEOUT, id);
 
   const unresponsive = write.contacted.filter((node) => !write.acknowledged.includes(node));

@@ -30,7 +30,7 @@ export function redirect(state: State, request: Request, ctx: RaftCtx): void {
 
 /** Rules for Servers, leaders: append the command to the log, and answer when it has been applied (§5.3). */
 function propose(state: State, request: Request, ctx: RaftCtx): void {
-  const command = ctx.options.sessionTimeout > 0 ? { ...commandOf(request), time: ctx.now } : commandOf(request);
+  const command = commandOf(request, ctx);
   const known = remembered(state, command);
   if (known !== undefined) {
     ctx.sometimes("command.repeated");
@@ -50,6 +50,7 @@ export function replicate(state: State, ctx: RaftCtx): void {
   streamToAll(state, ctx);
 }
 
-function commandOf({ f, key, value, client, sequence, firstOpen }: Request): Command {
+function commandOf({ f, key, value, client, sequence, firstOpen }: Request, ctx: RaftCtx): Command {
+  if (ctx.options.sessionTimeout > 0) return { f, key, value, client, sequence, firstOpen, time: ctx.now };
   return { f, key, value, client, sequence, firstOpen };
 }

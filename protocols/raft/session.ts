@@ -71,8 +71,8 @@ export function restoreSessions(state: State, saved: Snapshot["data"]["sessions"
 /** Expires idle sessions by the times in the log, so that all nodes do so at the same entry (dissertation §6.3). */
 export function expireSessions(state: State, { client, time }: Command, ctx: RaftCtx): void {
   if (time === undefined) return;
-  for (const [other, activeAt] of Object.entries(state.activeAt)) {
-    if (time - activeAt <= ctx.options.sessionTimeout) continue;
+  for (const other in state.activeAt) {
+    if (time - state.activeAt[other]! <= ctx.options.sessionTimeout) continue;
     ctx.rules.closeSession(state, other);
     delete state.activeAt[other];
     if (state.role === "leader") ctx.emit("session.expired", { client: other });

@@ -74,7 +74,7 @@ export const options = {
   mutant: { ...text, describe: "Run a mutant: a variant of the protocol with a known bug injected" },
   runEvents: { ...text, describe: "Abort a run after this many events", defaultDescription: "20,000,000" },
   runTimeout: { ...text, describe: "Abort a run if a handler does not return within this time", defaultDescription: "30s" },
-  runMemory: { ...text, describe: "Abort a run that needs more than this much memory", defaultDescription: "1GiB" },
+  runMemory: { ...text, describe: "Abort a run that needs more than this much memory", defaultDescription: "2GiB" },
   set: { ...text, describe: "Override a scenario setting, as path=value (repeatable)" },
 } as const satisfies { [name: string]: Options };
 

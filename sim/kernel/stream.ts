@@ -20,20 +20,26 @@ const BATCH = 32;
 
 /** One stream. Each method takes a fixed number of draws from the generator: next() one, all others two. */
 export class Stream {
-  #generator: Alea;
+  /** A seed until the first draw: seeding takes as long as hundreds of draws, and many streams of a run have none. */
+  #source: Alea | string;
   #ahead: number[] | undefined;
   #sampled = 0;
 
   /** A stream that begins from a seed, or goes on from the state of another. */
   constructor(from: string | StreamState) {
-    this.#generator = typeof from === "string" ? seeded(from) : alea("", { state: from });
+    this.#source = typeof from === "string" ? from : alea("", { state: from });
     this.#ahead = typeof from === "string" ? undefined : from.ahead?.slice();
   }
 
   /** Begins anew from a seed, for all who hold it. */
   renew(seed: string): void {
-    this.#generator = seeded(seed);
+    this.#source = seed;
     this.#ahead = undefined;
+  }
+
+  get #generator(): Alea {
+    const source = this.#source;
+    return typeof source === "string" ? (this.#source = seeded(source)) : source;
   }
 
   /**
@@ -56,7 +62,8 @@ export class Stream {
 
   /** From 0 up to, and without, 1: a multiple of 2^-32. */
   next(): number {
-    return this.#generator();
+    const generator = this.#generator;
+    return generator();
   }
 
   /** From 0 up to, and without, 1: a multiple of 2^-53. */
@@ -96,6 +103,7 @@ function seeded(seed: string): Alea {
 export class Streams {
   readonly seed: number;
   readonly #streams = new Map<string, Stream>();
+  readonly #byRoot = new Map<string, Map<string, Stream>>();
   /** What streams that are in use elsewhere had come to when this was copied, until they are asked for here. */
   #copied: ReadonlyMap<string, StreamState> = new Map();
 
@@ -121,6 +129,15 @@ export class Streams {
       stream = new Stream(this.#copied.get(name) ?? `${this.#root}/${name}`);
       this.#streams.set(name, stream);
     }
+    return stream;
+  }
+
+  /** `get(`${root}/${name}`)`, for callers that ask at every message: a new string must be flattened and hashed. */
+  below(root: string, name: string): Stream {
+    let byName = this.#byRoot.get(root);
+    if (byName === undefined) this.#byRoot.set(root, (byName = new Map()));
+    let stream = byName.get(name);
+    if (stream === undefined) byName.set(name, (stream = this.get(`${root}/${name}`)));
     return stream;
   }
 

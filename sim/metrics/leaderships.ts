@@ -7,7 +7,7 @@ import type { Claim } from "./kinds/gaps.ts";
 import type { MetricMoment, MetricValues } from "./metric.ts";
 
 /** The part that an event or message belongs to: `config` for `config/election.won`, "" for the protocol itself. */
-export const partOf = (name: string): string => name.slice(0, Math.max(0, name.lastIndexOf("/")));
+export const partOf = (name: string): string => (name.includes("/") ? name.slice(0, name.lastIndexOf("/")) : "");
 
 /** The name that the part itself uses: `election.won` for `config/election.won`. */
 export const withinPart = (name: string): string => name.slice(name.lastIndexOf("/") + 1);

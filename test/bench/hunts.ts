@@ -3,7 +3,7 @@ import { fork, spawnSync, type ChildProcess } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { build, type Plugin } from "esbuild";
-import { ENGINE_FLAGS } from "../../sim/campaign/workers/engine.ts";
+import { ENGINE_FLAGS, WORKER_MEMORY_MIB } from "../../sim/campaign/workers/engine.ts";
 import type { Batch, Done } from "./hunt-worker.ts";
 
 const MINUTE = "kafka-minute";
@@ -47,9 +47,12 @@ async function sideOf(root: string, checkout: string, name: string): Promise<Sid
   return { checkout, worker };
 }
 
+/** With the V8 flags that the checkout gives its workers. Before it declared their heap limit, that was 1 GiB. */
 function start({ checkout, worker }: Side, protocol: string): ChildProcess {
-  const hasFlags = existsSync(join(checkout, "sim/campaign/workers/engine.ts"));
-  return fork(worker, [protocol], { execArgv: hasFlags ? ENGINE_FLAGS : [] });
+  const file = join(checkout, "sim/campaign/workers/engine.ts");
+  const engine = existsSync(file) ? readFileSync(file, "utf8") : "";
+  const heap = `--max-old-space-size=${engine.includes("WORKER_MEMORY_MIB") ? WORKER_MEMORY_MIB : 1024}`;
+  return fork(worker, [protocol], { execArgv: engine === "" ? [heap] : [heap, ...ENGINE_FLAGS] });
 }
 
 function ask(child: ChildProcess, batch: Batch): Promise<Done> {

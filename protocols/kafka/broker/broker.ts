@@ -49,7 +49,7 @@ export function onMetadataUpdate(state: State, { image }: Of<"MetadataUpdate">, 
   );
   if (changed.length === 0) return;
   // Waiting fetches were checked against the old epochs.
-  for (const to of Object.keys(state.parked)) completeFetch(state, ctx, to);
+  for (const { to } of state.parked) completeFetch(state, ctx, to);
   for (const leader of ctx.nodesOf("broker")) if (leader !== ctx.self) fetchFrom(state, ctx, leader);
 }
 

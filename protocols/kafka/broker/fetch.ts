@@ -43,20 +43,22 @@ export function onFetch(state: State, fetch: Of<"Fetch">, client: string, ctx: N
 
 function serve(state: State, to: string, fetch: Fetch, ctx: Node): void {
   if (hasData(state, fetch, ctx)) return respond(state, to, fetch, ctx);
-  if ((state.parked[to]?.id ?? 0) > fetch.id) return;
-  state.parked[to] = fetch;
+  const earlier = state.parked.find((one) => one.to === to);
+  if (earlier === undefined) state.parked = [...state.parked, { to, fetch }];
+  else if (earlier.fetch.id > fetch.id) return;
+  else state.parked = state.parked.map((one) => (one === earlier ? { to, fetch } : one));
   ctx.setTimer("fetchWait", ctx.options.fetchMaxWait, to);
 }
 
 /** Answers the waiting fetches that have data now. It runs after each handler that may append or commit. */
 export function completeFetches(state: State, ctx: Node): void {
-  for (const to in state.parked) if (hasData(state, state.parked[to]!, ctx)) completeFetch(state, ctx, to);
+  for (const { to, fetch } of state.parked) if (hasData(state, fetch, ctx)) completeFetch(state, ctx, to);
 }
 
 export function completeFetch(state: State, ctx: Node, to: string): void {
-  const fetch = state.parked[to];
+  const fetch = state.parked.find((one) => one.to === to)?.fetch;
   if (fetch === undefined) return;
-  delete state.parked[to];
+  state.parked = state.parked.filter((one) => one.to !== to);
   ctx.cancelTimer("fetchWait", to);
   respond(state, to, fetch, ctx);
 }
@@ -101,7 +103,8 @@ function replicaData(state: State, fetch: Of<"ReplicaFetch">, ctx: Node): Mutabl
     const position = fetch.partitions[partition]!;
     if (!ctx.rules.isInLeaderEpoch(state, partition, position)) continue;
     const { leaderEpoch, offset, lastEpoch } = position;
-    const [end, highWatermark] = [state.ends[partition]!, state.highWatermarks[partition]!];
+    const end = state.ends[partition]!;
+    const highWatermark = state.highWatermarks[partition]!;
     const diverging = ctx.rules.findDivergence(state, partition, position);
     const batches = diverging !== undefined || offset >= end ? [] : readBatches(state.logs[partition]!, offset, end);
     const data = { leaderEpoch, offset, lastEpoch, batches, highWatermark };
@@ -123,7 +126,8 @@ export function knowsEnd(state: State, partition: string): boolean {
 /** The consumer's offset, or the one it is reset to. Undefined if this broker cannot serve the partition. */
 function startOf(state: State, partition: string, fetch: Of<"Fetch">, ctx: Node): number | undefined {
   if (state.leading[partition] === undefined) return undefined;
-  const [offset, start] = [fetch.offsets[partition]!, state.starts[partition]!];
+  const offset = fetch.offsets[partition]!;
+  const start = state.starts[partition]!;
   if (offset >= start && offset <= state.ends[partition]!) return offset;
   if (fetch.reset !== "latest") return start;
   return knowsEnd(state, partition) ? Math.max(start, ctx.rules.readableEnd(state, partition, ctx)) : undefined;

@@ -3,7 +3,7 @@ import type { NodeId, Value } from "../../../sim/protocol.ts";
 import type { Batch, Contents, Proposal } from "../batch.ts";
 import type { Message, Of } from "../messages.ts";
 import type { Node, Progress, State } from "../state.ts";
-import { minIsr } from "../topics.ts";
+import { minIsr, withItem } from "../topics.ts";
 import { appendBatches } from "./log.ts";
 import { advanceLastStableOffset, trackBatch } from "./producers.ts";
 
@@ -97,12 +97,13 @@ export function recordFetch(
   const { brokerEpoch, id: fetchId } = fetch;
   const before = state.progress[partition]![follower];
   if (before !== undefined && (brokerEpoch - before.brokerEpoch || fetchId - before.fetchId) <= 0) return;
-  const [leaderEnd, { now }] = [state.ends[partition]!, ctx];
+  const leaderEnd = state.ends[partition]!;
+  const { now } = ctx;
   const caughtUp = caughtUpAt(before, offset, leaderEnd, state.leading[partition]!.since, now);
   const progress = { end: offset, brokerEpoch, fetchId, caughtUpAt: caughtUp, fetchedAt: now, leaderEnd };
-  state.progress[partition] = { ...state.progress[partition], [follower]: progress };
+  state.progress[partition] = withItem(state.progress[partition], follower, progress);
   if (state.fetchEpochs[partition]![follower] !== leaderEpoch)
-    state.fetchEpochs[partition] = { ...state.fetchEpochs[partition], [follower]: leaderEpoch };
+    state.fetchEpochs[partition] = withItem(state.fetchEpochs[partition], follower, leaderEpoch);
   maybeExpandIsr(state, partition, follower, progress, ctx);
   if (offset > state.highWatermarks[partition]!) advanceHighWatermark(state, partition, ctx);
 }

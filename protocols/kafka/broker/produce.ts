@@ -12,7 +12,7 @@ export function onProduce(state: State, request: Of<"Produce">, client: string, 
 
 function handleInOrder(state: State, client: string, first: number, requests: Of<"Produce">[], ctx: Node): void {
   let next = first;
-  for (const request of requests.sort((a, b) => a.id - b.id)) {
+  for (const request of requests.length > 1 ? requests.sort((a, b) => a.id - b.id) : requests) {
     if (request.id !== next) continue;
     next += 1;
     for (const batch of request.batches) produce(state, batch, request.id, client, ctx);

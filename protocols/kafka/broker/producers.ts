@@ -3,6 +3,7 @@ import { SortedMap } from "../../../sim/protocol.ts";
 import type { Batch, Marker, Producer } from "../batch.ts";
 import { DEDUPLICATED_BATCHES } from "../options.ts";
 import type { Node, ProducerState, State } from "../state.ts";
+import { withItem } from "../topics.ts";
 
 export function loadProducers(state: State, partition: string, ctx: Node): void {
   state.producers[partition] = {};
@@ -24,7 +25,7 @@ export function trackBatch(state: State, partition: string, batch: Batch, ctx: N
   const before = state.producers[partition]![id];
   const earlier = before?.epoch === epoch ? before.recent : [];
   const recent = [...earlier, { sequence, count: records.length, offset }].slice(-ctx.rules.deduplicatedBatches());
-  state.producers[partition] = { ...state.producers[partition], [id]: { epoch, recent } };
+  state.producers[partition] = withItem(state.producers[partition], id, { epoch, recent });
 }
 
 function trackTransaction(state: State, partition: string, id: string, offset: number): void {
@@ -38,7 +39,7 @@ function trackTransaction(state: State, partition: string, id: string, offset: n
 
 function trackMarker(state: State, partition: string, { id, epoch, outcome }: Marker, offset: number): void {
   if (state.producers[partition]![id]?.epoch !== epoch)
-    state.producers[partition] = { ...state.producers[partition], [id]: { epoch, recent: [] } };
+    state.producers[partition] = withItem(state.producers[partition], id, { epoch, recent: [] });
   const open = state.unstable[partition]!.find((one) => one.id === id && one.markerAt === null);
   if (open === undefined) return;
   state.unstable[partition] = state.unstable[partition]!.map((one) =>

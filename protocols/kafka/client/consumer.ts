@@ -1,5 +1,6 @@
 /** The consuming application's poll loop. Rebalances and commits happen between two polls, as in Kafka's consumer. */
 import { ms, seconds, type ClientProgram, type NodeId } from "../../../sim/protocol.ts";
+import type { KafkaRecord } from "../batch.ts";
 import type { Of } from "../messages.ts";
 import { groupOf, NO_LEADER, OFFSETS, RESULTS, type MutableTable, type Table } from "../topics.ts";
 import { cancelCall, connectionTimers, leaderOf, onMetadataAge } from "./connection.ts";
@@ -112,7 +113,8 @@ function poll(state: Consumer, ctx: Client): boolean {
   state.polled = state.buffer.splice(0, maxPollRecords);
   state.pollDeadline = ctx.now + maxPollInterval;
   if (maxPollInterval <= ctx.options.heartbeatInterval) ctx.rules.watchPoll(state, ctx);
-  const records = state.polled.flatMap(({ record, next }) => (record === null ? [] : [[record, next - 1] as const]));
+  const records: [KafkaRecord, number][] = [];
+  for (const { record, next } of state.polled) if (record !== null) records.push([record, next - 1]);
   recordPoll(state.group, records, ctx);
   if (commit === "before") group.commit(state, positionsAfter(state.polled), true, ctx);
   return true;
@@ -128,7 +130,7 @@ function fail(state: Consumer, ctx: Client): void {
 }
 
 function noteBacklog(state: Consumer, ctx: Client): void {
-  const [oldest] = state.buffer;
+  const oldest = state.buffer[0];
   if (oldest?.record && ctx.now - oldest.appendedAt >= BEHIND) state.behindSince ??= ctx.now;
   if (oldest !== undefined || state.behindSince === null || state.owned.length === 0) return;
   if (state.owned.some((partition) => !(partition in state.readable) || hasBacklog(state, partition))) return;
@@ -159,8 +161,9 @@ function onProcessed(state: Consumer, ctx: Client): void {
 function process(state: Consumer, partition: string, items: readonly Item[], ctx: Client): void {
   const { window, commit } = ctx.options;
   const offsets: number[] = [];
-  const [lateBefore, { watermark }] = [state.late, state];
-  let [behind, age] = [0, 0];
+  const { late: lateBefore, watermark } = state;
+  let behind = 0;
+  let age = 0;
   for (const { record, next, appendedAt } of items) {
     if (record === null) continue;
     offsets.push(next - 1);
@@ -211,7 +214,7 @@ function inspect(state: Consumer): object {
   const shown = { group: name, member, generation, owned, positions, heartbeatAt, pollDeadline };
   if (seen === 0 && state.watermark === NO_WATERMARK) return shown;
   const watermark = state.watermark === NO_WATERMARK ? null : state.watermark;
-  return { ...shown, watermark, windows: state.windows, seen, closed: state.closed, late: state.late };
+  return Object.assign(shown, { watermark, windows: state.windows, seen, closed: state.closed, late: state.late });
 }
 
 const messages = {

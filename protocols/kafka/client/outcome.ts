@@ -15,10 +15,15 @@ export function recordPoll(
   records: readonly (readonly [KafkaRecord, offset: number])[],
   ctx: Client,
 ): void {
-  const parts: MutableTable<MutableTable<Value[]>> = {};
-  for (const [record, offset] of records)
-    ((parts[record.among ?? 0] ??= {})[record.key] ??= []).push([offsetInHistory(record, offset), record.value]);
-  for (const byKey of records.length === 0 ? [{}] : Object.values(parts))
+  const parts: { readonly among: number; readonly byKey: MutableTable<Value[]> }[] = [];
+  for (const [record, offset] of records) {
+    const { among = 0, key, value } = record;
+    let part = parts.find((one) => one.among === among);
+    if (part === undefined) parts.push((part = { among, byKey: {} }));
+    (part.byKey[key] ??= []).push([offsetInHistory(record, offset), value]);
+  }
+  if (parts.length > 1) parts.sort((a, b) => a.among - b.among);
+  for (const { byKey } of parts.length === 0 ? [{ byKey: {} }] : parts)
     ctx.complete(ctx.invoke("poll", by, [["poll"]]), { type: "ok", value: [["poll", byKey]] });
 }
 

@@ -12,7 +12,7 @@ import { newSender, type Client, type Producer } from "./state.ts";
 import * as transactions from "./transaction.ts";
 
 function boot(ctx: Client): Producer {
-  const state = { ...newSender(), waiting: [] };
+  const state = Object.assign(newSender(), { waiting: [] });
   onMetadataAge(state, ctx);
   onExpireTimer(state, ctx);
   if (ctx.options.transactional) transactions.initTransactions(state, ctx);

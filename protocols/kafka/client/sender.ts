@@ -14,7 +14,8 @@ export function enqueue(state: Sender, partition: string, record: KafkaRecord, c
   const { batchRecords, linger } = ctx.options;
   let batch: PendingBatch;
   if (last !== undefined && last.attempts === 0 && last.records.length < batchRecords) {
-    batch = { ...last, records: [...last.records, record] };
+    const { number, createdAt, attempts, sequence, flight } = last;
+    batch = { number, records: [...last.records, record], createdAt, attempts, sequence, flight };
     state.queues[partition] = queue.with(-1, batch);
   } else {
     const number = (state.batchCounts[partition] = (state.batchCounts[partition] ?? 0) + 1);
@@ -85,9 +86,11 @@ function sendRequest(state: Sender, broker: NodeId, partitions: readonly string[
     const batch = queue[at]!;
     const sequence = isIdempotent(ctx.options) ? ctx.rules.sequenceOf(state, partition, batch) : -1;
     const flight = { broker, id, isFirst: at === 0 };
-    state.queues[partition] = queue.with(at, { ...batch, attempts: batch.attempts + 1, sequence, flight });
+    const { number, records, createdAt, attempts } = batch;
+    const sent = { number, records, createdAt, attempts: attempts + 1, sequence, flight };
+    state.queues[partition] = queue.map((other) => (other === batch ? sent : other));
     const { leaderEpoch } = state.leaders[partition]!;
-    return { partition, leaderEpoch, producer: producerOf(state, partition, sequence, ctx), records: batch.records };
+    return { partition, leaderEpoch, producer: producerOf(state, partition, sequence, ctx), records };
   });
   if (ctx.options.acks === "0") {
     ctx.send(broker, { type: "Produce", id, oldest: 0, batches });
@@ -105,7 +108,8 @@ const remove = (state: Sender, partition: string, batch: PendingBatch): void =>
 
 function succeed(state: Sender, partition: string, batch: PendingBatch, offset: number, ctx: Client): void {
   remove(state, partition, batch);
-  for (const [at, record] of batch.records.entries()) {
+  for (let at = 0; at < batch.records.length; at += 1) {
+    const record = batch.records[at]!;
     const value = offsetInHistory(record, offset + at);
     if (state.phase !== "none") state.written.push({ id: record.id, offset: value });
     else completeSend(record.id, offset < 0 ? { type: "ok" } : { type: "ok", value }, ctx);
@@ -116,11 +120,9 @@ function onProduceResponse(state: Sender, response: Of<"ProduceResponse">, broke
   const { id, partition, error, offset } = response;
   if (error === "NOT_LEADER_OR_FOLLOWER") refreshMetadata(state, ctx);
   const before = state.inFlight[broker] ?? [];
-  const after = before.flatMap((request) => {
-    const partitions =
-      request.id === id ? request.partitions.filter((other) => other !== partition) : request.partitions;
-    return partitions.length === 0 ? [] : [{ id: request.id, partitions }];
-  });
+  const after = before
+    .map((one) => (one.id === id ? { id, partitions: one.partitions.filter((other) => other !== partition) } : one))
+    .filter(({ partitions }) => partitions.length > 0);
   state.inFlight[broker] = after;
   if (after.length === 0) ctx.cancelTimer("produceTimeout", broker);
   else if (after[0]!.id !== before[0]!.id) ctx.setTimer("produceTimeout", ctx.options.requestTimeout, broker);

@@ -22,7 +22,8 @@ export function onCommit<Memory extends Committed>(
       let message: string | undefined;
       // Only a partition's leader shows its last stable offset.
       for (const partition in shown.lastStableOffsets) {
-        const [from, until] = [memory.ends[partition] ?? 0, shown.highWatermarks[partition]!];
+        const from = memory.ends[partition] ?? 0;
+        const until = shown.highWatermarks[partition]!;
         if (until <= from) continue;
         memory.ends[partition] = until;
         const log = logIn(shown, partition)!;

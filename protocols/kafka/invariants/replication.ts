@@ -18,7 +18,8 @@ type Describe = (info: PartitionInfo, broker: NodeId) => string | undefined;
 
 /** A broker that is down, or has restarted and not registered again, cannot act in its old role. */
 function findIncomplete(memory: Holders, partition: string, describe: Describe, view: View<Shown>): Breach | undefined {
-  const [last, info] = [memory.last[partition], memory.image.partitions[partition]];
+  const last = memory.last[partition];
+  const info = memory.image.partitions[partition];
   if (last === undefined || info === undefined) return undefined;
   for (const broker of info.replicas) {
     const role = describe(info, broker);
@@ -101,10 +102,12 @@ export const logMatching: Invariant<Shown, Matching> = {
     const shown = view.shown(broker)!;
     const compared = (memory.compared[broker] ??= {});
     for (const partition in shown.highWatermarks) {
-      const [from, until] = [compared[partition] ?? 0, shown.highWatermarks[partition]!];
+      const from = compared[partition] ?? 0;
+      const until = shown.highWatermarks[partition]!;
       if (until === from) continue;
       compared[partition] = until;
-      const [log, committed] = [logIn(shown, partition)!, (memory.committed[partition] ??= [])];
+      const log = logIn(shown, partition)!;
+      const committed = (memory.committed[partition] ??= []);
       for (let at = positionOf(log, from); at < log.length && endOf(log.at(at)) <= until; at += 1) {
         const batch = log.at(at)!;
         const first = (committed[at] ??= Object.freeze({ batch, broker }));

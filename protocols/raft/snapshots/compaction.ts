@@ -22,7 +22,7 @@ function takeSnapshot(state: State, ctx: RaftCtx): void {
 /** Everything that the discarded entries determine: the state machine, the sessions and the configuration. */
 export function snapshotOf(state: State, ctx: RaftCtx): Snapshot {
   const index = state.lastApplied;
-  const data = { ...ctx.rules.captureMachine(state), sessions: captureSessions(state) };
+  const data = Object.assign({}, ctx.rules.captureMachine(state), { sessions: captureSessions(state) });
   return { index, entry: entryAt(state.log, index)!, ...configurationAt(state, index), data };
 }
 

@@ -8,3 +8,6 @@ export const ENGINE_FLAGS = [
   // Almost half of a run is spent in V8's own code.
   "--use-largepages=silent",
 ];
+
+/** A worker's default heap limit. Below 2 GiB, V8 calls its built-in functions indirectly, and runs take 5% longer. */
+export const WORKER_MEMORY_MIB = 2048;

@@ -39,7 +39,8 @@ export function consumerFindings(
 
 /** For each offset that is known to hold a message, the next one. */
 function successorsIn({ acknowledged, polled }: Partition): Map<Whole | null, Whole | undefined> {
-  const offsets = [...new Set([...acknowledged, ...polled].flatMap(({ offset }) => offset ?? []))].sort(compareWhole);
+  const known = new Set(acknowledged.concat(polled).map(({ offset }) => offset));
+  const offsets = [...known].filter((offset) => offset !== null && offset !== undefined).sort(compareWhole);
   return new Map(offsets.map((offset, place) => [offset, offsets[place + 1]]));
 }
 

@@ -107,8 +107,8 @@ function batchesOf({ polled }: Partition): Batches {
   const positions = new Map<string, Whole>();
   for (const { operation, offset } of polled) {
     if (offset === null) continue;
-    const batch = batches.get(operation) ?? { first: offset, reached: positions.get(operation.client) };
-    batches.set(operation, { ...batch, last: offset });
+    const { first, reached } = batches.get(operation) ?? { first: offset, reached: positions.get(operation.client) };
+    batches.set(operation, { first, reached, last: offset });
     positions.set(operation.client, offset);
   }
   return batches;

@@ -13,10 +13,8 @@ export function lostMessages(operations: readonly Operation[]): number | null {
   if (last === undefined) return null;
   const nameOf = ({ key, value }: { readonly key: string; readonly value: unknown }): string =>
     `${key} ${valueText(value)}`;
-  const found = new Set(polls.map(inSteps).flatMap(polledBy).map(nameOf));
+  const found = new Set<string>();
+  for (const poll of polls) for (const message of polledBy(inSteps(poll))) found.add(nameOf(message));
   const due = operations.filter(({ outcome, returned }) => outcome === "ok" && returned < last.invoked);
-  return due
-    .map(inSteps)
-    .flatMap(sentBy)
-    .filter((message) => !found.has(nameOf(message))).length;
+  return due.reduce((lost, one) => lost + sentBy(inSteps(one)).filter((sent) => !found.has(nameOf(sent))).length, 0);
 }

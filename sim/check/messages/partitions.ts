@@ -58,6 +58,8 @@ export function partitionsOf(operations: readonly Operation[]): Map<string, Part
 
 /** A send that did not return its offset takes it from a poll. */
 function learnOffsets({ sent, acknowledged, polled }: Partition): void {
+  const isUnplaced = ({ offset }: Message): boolean => offset === null;
+  if (!acknowledged.some(isUnplaced) && ![...sent.values()].some(isUnplaced)) return;
   const offsets = new Map(polled.toReversed().map(({ value, offset }) => [valueText(value), offset]));
   const placed = (message: Message): Message => (message.offset === null ? { ...message, offset: offsets.get(valueText(message.value)) ?? null } : message);
   for (const [text, message] of sent) sent.set(text, placed(message));
@@ -67,7 +69,7 @@ function learnOffsets({ sent, acknowledged, polled }: Partition): void {
 /** The partitions that an operation's polls name; undefined if it has no poll. */
 export function polledKeys(operation: Operation): string[] | undefined {
   const polls = stepsOf(operation).filter((step) => step[0] === "poll");
-  return polls.length === 0 ? undefined : polls.flatMap((step) => Object.keys(step[1] ?? {}));
+  return polls.length === 0 ? undefined : polls.reduce<string[]>((keys, step) => keys.concat(Object.keys(step[1] ?? {})), []);
 }
 
 /** As if what was polled from before all that was sent here had been sent, too: by somebody earlier. */
@@ -78,17 +80,24 @@ export function withEarlier(partition: Partition): Partition {
 }
 
 export function sentBy(operation: Operation): Message[] {
-  return stepsOf(operation).flatMap((step) => {
-    if (step[0] !== "send") return [];
-    const [, key, value] = step;
+  const sent: Message[] = [];
+  for (const step of stepsOf(operation)) {
+    if (step[0] !== "send") continue;
+    const { 1: key, 2: value } = step;
     const isPlaced = operation.outcome === "ok" && Array.isArray(value) && value.length === 2;
-    return [{ key, value: isPlaced ? (value as unknown[])[1] : value, offset: isPlaced ? ((value as unknown[])[0] as Whole | null) : null, operation }];
-  });
+    sent.push({ key, value: isPlaced ? (value as unknown[])[1] : value, offset: isPlaced ? ((value as unknown[])[0] as Whole | null) : null, operation });
+  }
+  return sent;
 }
 
 export function polledBy(operation: Operation): Message[] {
   if (operation.outcome !== "ok") return [];
-  return stepsOf(operation).flatMap((step) => (step[0] === "poll" ? Object.entries(step[1] ?? {}).flatMap(([key, messages]) => messages.map(([offset, value]) => ({ key, value, offset, operation }))) : []));
+  const polled: Message[] = [];
+  for (const step of stepsOf(operation)) {
+    const byKey = step[0] === "poll" ? step[1] : undefined;
+    for (const key in byKey) for (const { 0: offset, 1: value } of byKey[key] as readonly Sighting[]) polled.push({ key, value, offset, operation });
+  }
+  return polled;
 }
 
 function stepsOf({ f, input, output, outcome }: Operation): readonly Step[] {

@@ -2,6 +2,7 @@
 import { availableParallelism } from "node:os";
 import { parseDuration, parseSize, QuantityError } from "../../scenario/values/quantities.ts";
 import type { Shard } from "../../campaign/journal/shard.ts";
+import { WORKER_MEMORY_MIB } from "../../campaign/workers/engine.ts";
 import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
 import { isMutantSelection, type Reporter } from "./choices.ts";
@@ -61,7 +62,7 @@ export function huntSettings(args: Args): HuntSettings {
     queue: queueOf(args),
     budget: args.whole("budget", 1, Number.MAX_SAFE_INTEGER),
     mostEvents: args.whole("run-events", 1, Number.MAX_SAFE_INTEGER) ?? 20_000_000,
-    memoryMiB: memory(args) ?? 1024,
+    memoryMiB: memory(args) ?? WORKER_MEMORY_MIB,
     stallMs: duration(args, "run-timeout") ?? 30_000,
     reporter: reporterOf(args),
     quiet: args.flag("quiet"),

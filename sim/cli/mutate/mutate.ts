@@ -5,6 +5,7 @@ import { generateMutations } from "../../campaign/mutation/generate.node.ts";
 import { instrument } from "../../campaign/mutation/instrument.ts";
 import type { Mutation } from "../../campaign/mutation/mutation.ts";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
+import { WORKER_MEMORY_MIB } from "../../campaign/workers/engine.ts";
 import { poolExecutor } from "../../campaign/workers/pool.ts";
 import { countOf, formatCount } from "../../explain/index.ts";
 import type { AnyProtocol } from "../../protocol.ts";
@@ -41,7 +42,7 @@ function settingsOf(args: Args) {
     deadlineMs: performance.now() + (duration(args, "time") ?? Infinity),
     workers: args.whole("workers", 1, 1024) ?? availableParallelism(),
     stallMs: duration(args, "run-timeout") ?? 10_000,
-    memoryMiB: memory(args) ?? 1024,
+    memoryMiB: memory(args) ?? WORKER_MEMORY_MIB,
     quiet: args.flag("quiet"),
   };
 }

@@ -162,9 +162,9 @@ function checkCompany(shape: FieldsShape, spot: Spot, reader: Reader, present: R
 
 /** Fills in what the file leaves out. A map is filled in where it could be empty. */
 function addDefaults(shape: FieldsShape, held: Held, present: ReadonlySet<string>): void {
-  for (const [name, field] of Object.entries(shape.fields)) {
+  for (const name of Object.keys(shape.fields)) {
     if (present.has(name)) continue;
-    const value = defaultOf(field);
+    const value = defaultOf(shape.fields[name] as FileShape);
     if (value !== undefined) held[name] = value;
   }
 }
@@ -199,7 +199,25 @@ export function readFault(shape: ShapeOf<"fault">, spot: Spot, reader: Reader): 
 
   const definition = shape.kinds[kind] as (typeof shape.kinds)[string];
   const beside = definition.beside ?? {};
-  const { company } = definition;
+  const held = readEntries(fieldsOfFault(shape, kind), spot, reader, entries.map((entry) => (entry.key === kindEntry.key ? kindEntry : entry)));
+  const params: Held = { value: held[kind] };
+  const times: Held = {};
+  for (const name in held) {
+    if (Object.hasOwn(beside, name)) params[name] = held[name];
+    else if (name !== kind) times[name] = held[name];
+  }
+  return { kind, ...(definition.isCommand && { isCommand: true }), params: params as FaultItem["params"], common: times };
+}
+
+const faultFields = new WeakMap<ShapeOf<"fault">, Map<string, FieldsShape>>();
+
+/** The keys of an item of this kind. Cached, because a generated scenario has dozens of items. */
+function fieldsOfFault(shape: ShapeOf<"fault">, kind: string): FieldsShape {
+  const byKind = faultFields.get(shape) ?? new Map<string, FieldsShape>();
+  const known = byKind.get(kind);
+  if (known !== undefined) return known;
+  const definition = shape.kinds[kind] as (typeof shape.kinds)[string];
+  const { company, beside = {} } = definition;
   const common = company === undefined ? shape.common : Object.fromEntries(Object.entries(shape.common).filter(([name]) => company.includes(name)));
   const fields: FieldsShape = {
     type: "fields",
@@ -208,14 +226,8 @@ export function readFault(shape: ShapeOf<"fault">, spot: Spot, reader: Reader): 
     ...(definition.required !== undefined && { required: definition.required }),
     elsewhere: companyOf(shape, kind),
   };
-  const held = readEntries(fields, spot, reader, entries.map((entry) => (entry.key === kindEntry.key ? kindEntry : entry)));
-  const params: Held = { value: held[kind] };
-  const times: Held = {};
-  for (const name in held) {
-    if (Object.hasOwn(beside, name)) params[name] = held[name];
-    else if (name !== kind) times[name] = held[name];
-  }
-  return { kind, ...(definition.isCommand && { isCommand: true }), params: params as FaultItem["params"], common: times };
+  faultFields.set(shape, byKind.set(kind, fields));
+  return fields;
 }
 
 /** Keys that go with other kinds of faults, or are other kinds, with the reason why they are wrong beside this one. */

@@ -45,12 +45,15 @@ export class Schedules {
   #started = new Set<number>();
   /** While a fault with `when` selects its targets: the endpoint that emitted the event. */
   emitter: number | undefined;
+  /** The events that faults wait for. */
+  readonly #awaited: ReadonlySet<string>;
 
   constructor(world: ScheduleWorld) {
     this.#world = world;
     this.#names = streamNames(world.config.faults);
     this.#streams = this.#names.map((name) => world.streams.get(name));
     this.#seen = world.config.faults.map(() => 0);
+    this.#awaited = new Set(world.config.faults.flatMap(({ start }) => (start.type === "when" ? [start.event] : [])));
   }
 
   get unstarted(): UnstartedFault[] {
@@ -67,6 +70,7 @@ export class Schedules {
 
   /** An event of the protocol: some fault may wait for it. */
   onEmit(event: string, cause: number, emitter: number): void {
+    if (!this.#awaited.has(event)) return;
     this.#world.config.faults.forEach((fault, index) => {
       if (fault.start.type !== "when" || fault.start.event !== event || !this.#counts(fault.start.between)) return;
       this.#seen[index] = (this.#seen[index] as number) + 1;

@@ -140,7 +140,7 @@ export class Connection {
     const { latency, waiting, waitNs, lost, overflow, corrupt, corruptBy } = network.pass(link, now, segment.flight.body);
     if (waiting > 0) this.#world.post.waits(segment.flight, waiting, waitNs);
     const resendAt = now + (LEAST_RETRANSMISSION_NS + 2 * latency) * powerOfTwo(segment.attempts);
-    const sent: Segment = { ...segment, attempts: segment.attempts + 1, resendAt };
+    const sent: Segment = { flight: segment.flight, since: segment.since, attempts: segment.attempts + 1, resendAt, isHere: segment.isHere };
     this.#segments.set(serial, sent);
     const isLost = lost || overflow || (corrupt && link.config.checksum) || this.#isCut(this.from, this.to);
     if (isLost) return this.#resendLater(serial, sent);
@@ -160,7 +160,12 @@ export class Connection {
   #arrive(serial: number, flight: Flight): void {
     const segment = this.#segments.get(serial) as Segment;
     if (this.#isCut(this.from, this.to)) return this.#resendLater(serial, segment);
-    const segments = this.#segments.set(serial, { ...segment, flight, isHere: true });
+    const segments = this.#segments;
+    if (segments.size === 1) {
+      segments.delete(serial);
+      return this.#world.post.deliver(flight);
+    }
+    segments.set(serial, { flight, since: segment.since, attempts: segment.attempts, resendAt: segment.resendAt, isHere: true });
     for (const [first, { flight: next, isHere }] of segments) {
       if (!isHere || this.#segments !== segments) return; // What it handled last may have stopped the receiver.
       segments.delete(first);

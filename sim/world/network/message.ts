@@ -28,9 +28,8 @@ export function contentsOf(body: Flight["body"]): unknown {
   if (body.type === "message") return body.message;
   if (body.type === "reply") return sentOf(body.reply);
   const { key, value, sequence, firstOpen, token } = body.request;
-  const contents = { key, value, sequence, firstOpen };
-  if (token === null && body.hedge !== true) return contents;
-  return { ...contents, ...(token !== null && { token }), ...(body.hedge && { hedge: true }) };
+  if (body.hedge === true) return token === null ? { key, value, sequence, firstOpen, hedge: true } : { key, value, sequence, firstOpen, token, hedge: true };
+  return token === null ? { key, value, sequence, firstOpen } : { key, value, sequence, firstOpen, token };
 }
 
 /** A reply without its version, which nobody sends: it is for whoever judges the history. */

@@ -33,9 +33,10 @@ export function suffered(trouble: LinkTrouble): Suffered {
  */
 export function suffer(passage: Passage, troubles: Suffered[], streams: Streams, link: string, copyLatency: number, now: number): void {
   let added = 0;
-  for (const [at, trouble] of troubles.entries()) {
+  for (let at = 0; at < troubles.length; at += 1) {
+    const trouble = troubles[at] as Suffered;
     const { type, fault, stream: root, sample, rate = 0 } = trouble;
-    const stream = streams.get(`${root}/${link}`);
+    const stream = streams.below(root, link);
     if (type === "slow") {
       added += sample(stream);
       continue;

@@ -5,10 +5,9 @@
 import { Immutable } from "../../data/immutable.ts";
 import { RecordVersion, versionOf, walked } from "../../data/noted-record.ts";
 import { SortedMap, type AnyProtocol } from "../../protocol.ts";
-import { isPlainRecord } from "../../trace/change.ts";
-import { SeenRecord } from "../../trace/seen-record.ts";
 import { isRecord } from "../../trace/value.ts";
 import { digestOf } from "../../data/hash.ts";
+import { Contents } from "./contents.ts";
 import { Fingerprint } from "./fingerprint.ts";
 
 type Fields = { readonly [field: string]: unknown };
@@ -28,16 +27,23 @@ interface Copy {
 
 type Change = readonly [key: string, text: string | undefined, isTombstone?: true];
 
+const NO_CHANGES: readonly Change[] = [];
+
+/** A field of the state, as it was at the last look. */
+interface Looked {
+  readonly field: string;
+  readonly fingerprint: Fingerprint;
+  text: string;
+  contents: Contents | undefined;
+}
+
 export class CopyTracker {
   readonly #keeper: () => Keeper | undefined;
   readonly #onThrown: (error: unknown) => void;
   #last: unknown = undefined;
   readonly #copies = new Map<string, Copy>();
   /** The fields of the state by which the protocol has said what the node holds, as they were then. */
-  readonly #looked = new Map<
-    string,
-    { readonly fingerprint: Fingerprint; text: string; seen?: SeenRecord | undefined }
-  >();
+  readonly #looked: Looked[] = [];
   #protocol: AnyProtocol | undefined;
   changes: readonly Change[] = [];
   isRearranged = false;
@@ -71,9 +77,9 @@ export class CopyTracker {
 
   #note(fields: Fields, field: string): unknown {
     const value = fields[field];
-    if (!this.#looked.has(field) && typeof value !== "function") {
+    if (typeof value !== "function" && !this.#looked.some((one) => one.field === field)) {
       const fingerprint = new Fingerprint();
-      this.#looked.set(field, { fingerprint, text: fingerprint.of(value) });
+      this.#looked.push({ field, fingerprint, text: fingerprint.of(value), contents: undefined });
     }
     return value;
   }
@@ -82,11 +88,10 @@ export class CopyTracker {
     const { protocol, state } = this.#keeper() as Keeper;
     let isRearranged = this.#protocol !== protocol;
     this.#protocol = protocol;
-    for (const [field, looked] of this.#looked) {
-      const value = state[field];
-      const isPlain = isPlainRecord(value) || Array.isArray(value);
-      if (isPlain && looked.seen?.follow(value as Fields) === 0) continue;
-      looked.seen = isPlain ? new SeenRecord(Object.keys(value), Object.values(value), false) : undefined;
+    for (const looked of this.#looked) {
+      const value = state[looked.field];
+      if (looked.contents?.isHeldBy(value) === true) continue;
+      looked.contents = Contents.of(value);
       const text = looked.fingerprint.of(value);
       if (text !== looked.text) isRearranged = true;
       looked.text = text;
@@ -96,6 +101,7 @@ export class CopyTracker {
 
   #changesTo(now: unknown): readonly Change[] {
     const last = this.#last;
+    if (now === last && now instanceof SortedMap) return NO_CHANGES;
     if (now instanceof SortedMap && last instanceof SortedMap)
       return now.changes(last).flatMap(({ key, after }) => this.#changeOf(String(key), after));
     if (now instanceof RecordVersion && last instanceof RecordVersion)

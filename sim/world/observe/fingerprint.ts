@@ -8,6 +8,7 @@ import { Log, SortedMap } from "../../protocol.ts";
 import { digestOf } from "../../data/hash.ts";
 import { isRecord } from "../../trace/value.ts";
 import { canonicalJson } from "../../data/canonical.ts";
+import { Contents } from "./contents.ts";
 
 /** What has at most so many entries stands for itself, as text. */
 const SMALL = 32;
@@ -36,6 +37,8 @@ export class Fingerprint {
   readonly #known: KnownDigests;
   #last: unknown = undefined;
   #text = "";
+  /** Of the last value, if it is a small record or array whose elements cannot change. */
+  #contents: Contents | undefined;
   #sum: Sum = { high: 0, low: 0 };
   /** Of a plain record or array, which changes in place: its entries when it was looked at last. */
   #entries = new Map<string, Entry>();
@@ -46,7 +49,9 @@ export class Fingerprint {
 
   of(value: unknown): string {
     const now = versionOf(value);
-    if (now === this.#last && now instanceof Immutable) return this.#text;
+    if (now === this.#last && (typeof now === "string" || now instanceof Immutable)) return this.#text;
+    if (this.#contents?.isHeldBy(now) === true) return this.#text;
+    this.#contents = undefined;
     this.#text = this.#textOf(now);
     this.#last = now;
     return this.#text;
@@ -58,6 +63,8 @@ export class Fingerprint {
     if (value instanceof Log && value.length > SMALL) return this.#ofLog(value);
     if (Array.isArray(value) && value.length > SMALL) return this.#ofPlain(value as unknown as Plain, "[");
     if (isLargeRecord(value)) return this.#ofPlain(value, "{");
+    const contents = Contents.of(value);
+    if (contents?.every(isSettled) === true) this.#contents = contents;
     return canonicalJson(value);
   }
 
