@@ -40,7 +40,11 @@ function latestOf(a: Versions = {}, b: Versions = {}): Versions {
 const versionIn = (versions: Versions | undefined, key: string): Version | undefined =>
   versions !== undefined && Object.hasOwn(versions, key) ? versions[key] : undefined;
 
-export const requiredVersion = (request: Request): Version | undefined => versionIn(tokenOf(request).must, request.key);
+/** A compare-and-set is a write, so it must compare against a version that includes the write's dependencies. */
+export function requiredVersion(request: Request): Version | undefined {
+  const { must, past } = tokenOf(request);
+  return versionIn(request.f === "cas" ? latestOf(must, past) : must, request.key);
+}
 
 export function suffices(item: Item | undefined, request: Request): boolean {
   const required = requiredVersion(request);
