@@ -123,6 +123,15 @@ describe("a protocol without a declaration", () => {
       ],
     ],
     [
+      "a node leaves just before a fault",
+      false,
+      3,
+      [
+        { at: "1s", for: "1s", crash: "n2" },
+        { at: "990ms", leave: "n1" },
+      ],
+    ],
+    [
       "a node leaves before any fault",
       true,
       3,

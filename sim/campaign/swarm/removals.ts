@@ -2,6 +2,9 @@
 import type { AnyProtocol, Shape, SwarmRun } from "../../protocol.ts";
 import { commandsOf } from "../../scenario/random/item.ts";
 import { isFields, millisecondsOf, type Fields } from "./data.ts";
+import { DEFAULT_TIMESCALE_MS, timescaleOf } from "./options.ts";
+
+const HEARTBEATS_PER_TIMEOUT = 3;
 
 const groupOf = (node: string): string => node.replace(/\d+$/, "");
 
@@ -56,5 +59,8 @@ export function mayRemoveLastHolder(protocol: AnyProtocol, { options, nodes, fau
     ...faults.flatMap((item) => commands.flatMap(([name, shape]) => targetsOf(shape, item[name]))),
   ];
   const firstFaultMs = Math.min(...faults.filter((item) => !("leave" in item)).map(startMs));
-  return leaves.some((item) => startMs(item) > firstFaultMs) || mayLeaveTooFew(targets, nodes, replicasWanted(options));
+  // Nodes that fail within a heartbeat of the departure can be declared dead before the node that left.
+  const heartbeatMs = (timescaleOf(protocol, options) ?? DEFAULT_TIMESCALE_MS) / HEARTBEATS_PER_TIMEOUT;
+  const leavesLate = leaves.some((item) => startMs(item) + heartbeatMs > firstFaultMs);
+  return leavesLate || mayLeaveTooFew(targets, nodes, replicasWanted(options));
 }

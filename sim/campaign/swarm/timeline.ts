@@ -29,7 +29,7 @@ export interface Ending {
 /** Levels that have no verdict without final reads. */
 const NEED_FINAL_READS = ["delivered", "eventual"];
 /** In timescales: long enough for a client to drain a backlog of some hundred messages, one at a time. */
-const DRAINING = { quick: 8, full: 100, inBatches: 2 };
+const DRAINING = { quick: 8, full: 100, long: 400, inBatches: 2 };
 /** In timescales: how soon most runs make progress and converge. */
 export const USUAL_RECOVERY = 4;
 
@@ -71,7 +71,8 @@ export function tailOf(context: RunContext, data: SwarmData, expect: Fields, end
     );
   const stated = isFields(workload?.["final"]) ? millisecondsOf(workload["final"]["after"]) : undefined;
   const finalAfterMs = stated ?? (hasReads ? settleMs : undefined);
-  const oneByOne = context.isQuick || "duration" in context.stated ? DRAINING.quick : DRAINING.full;
+  const inFull = context.kind === "long" ? DRAINING.long : DRAINING.full;
+  const oneByOne = context.isQuick || "duration" in context.stated ? DRAINING.quick : inFull;
   const draining = finalKindOf(protocol) === undefined ? oneByOne : DRAINING.inBatches;
   const readingMs = Math.ceil(Math.max(300, timescaleMs * ("delivered" in expect ? draining : 1)));
   const quietMs = Math.max(
