@@ -45,7 +45,9 @@ function contact(state: State, { operation, key }: Request, replicas: readonly N
   ctx.setTimer("read", ctx.options.patience, String(operation));
   for (const node of replicas) if (node !== ctx.self) ctx.send(node, { type: "Get", operation, key });
   if (!replicas.includes(ctx.self) || !ctx.rules.serves(state, key, ctx)) return;
-  onResponse(state, operation, { node: ctx.self, item: state.items.get(key), at: ctx.now, ...purgedField(state) }, ctx);
+  const { purgedThrough } = purgedField(state);
+  const item = state.items.get(key);
+  onResponse(state, operation, { node: ctx.self, item, at: ctx.now, purgedThrough, isFallback: false }, ctx);
 }
 
 /** A former replica misses new writes and drops the key, so its response must not count towards R. */

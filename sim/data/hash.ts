@@ -31,7 +31,7 @@ function write(value: unknown): void {
   }
   if (typeof value !== "object" || value === null || !(Array.isArray(value) || isRecord(value))) {
     out.byte(3);
-    return out.string(canonicalJson(value));
+    return out.string(value === null || typeof value === "boolean" ? String(value) : canonicalJson(value));
   }
   writeParts(value);
 }

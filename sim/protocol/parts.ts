@@ -310,11 +310,13 @@ function partReader(
   part: string,
   parts: Table<unknown>,
 ): (fields: Table<unknown> | undefined) => Table<unknown> | undefined {
-  const known = new WeakMap<object, Table<unknown> | null>();
+  const known = new WeakMap<object, Table<unknown>>();
+  /** The last view of a node that does not run the part. Such nodes may be the busy ones, and a WeakMap is slow to add to. */
+  let foreign: object | undefined;
   /** By outside name, the part's own name for a field; null for the fields of others. */
   const names = new Map<string, string | null>();
   const layouts = new Layouts();
-  const ownFields = (fields: Table<unknown>): Table<unknown> | null => {
+  const ownFields = (fields: Table<unknown>): Table<unknown> | undefined => {
     const found: string[] = [];
     const values: unknown[] = [];
     for (const field in fields) {
@@ -324,13 +326,16 @@ function partReader(
       found.push(name);
       values.push(fields[field]);
     }
-    return found.length === 0 ? null : layouts.recordOf(found, values);
+    return found.length === 0 ? undefined : layouts.recordOf(found, values);
   };
   return (fields) => {
-    if (fields === undefined) return undefined;
+    if (fields === undefined || fields === foreign) return undefined;
     let own = known.get(fields);
-    if (own === undefined) known.set(fields, (own = ownFields(fields)));
-    return own ?? undefined;
+    if (own !== undefined) return own;
+    own = ownFields(fields);
+    if (own === undefined) foreign = fields;
+    else known.set(fields, own);
+    return own;
   };
 }
 

@@ -223,7 +223,7 @@ export class Actor implements Acting {
       before?.[SAVED_BY] === this.#version ? before : undefined,
       this.#isStrict,
     );
-    return capture && { ...capture, [SAVED_BY]: this.#version };
+    return capture && Object.assign(capture, { [SAVED_BY]: this.#version });
   }
 
   /** The run is over: whoever changes the state from here on is late, and hears of it. */

@@ -48,6 +48,6 @@ export function sessionName(client: string, session: number): string {
 
 /** What a session's name says; session 1 is not written. */
 export function readSession(name: string): { readonly client: string; readonly session: number } {
-  const dot = name.lastIndexOf(".");
+  const dot = name.includes(".") ? name.lastIndexOf(".") : -1; // `lastIndexOf` is a call into the engine's runtime.
   return dot < 0 ? { client: name, session: 1 } : { client: name.slice(0, dot), session: Number(name.slice(dot + 1)) };
 }

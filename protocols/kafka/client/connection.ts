@@ -52,7 +52,7 @@ type WithoutId<Each> = Each extends unknown ? Omit<Each, "id"> : never;
 
 /** Replaces the slot's previous request, whose response is then ignored. */
 export function call(state: Connection, slot: Slot, request: WithoutId<Call>, ctx: Client): void {
-  state.calls[slot] = { ...request, id: state.nextId++ } as Call;
+  state.calls[slot] = Object.assign({}, request, { id: state.nextId++ }) as Call;
   sendCall(state, slot, ctx);
 }
 

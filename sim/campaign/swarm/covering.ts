@@ -20,9 +20,13 @@ const PAIR_PRIORITY = 3;
 const MAX_LEVELS_FOR_TRIPLES = 240;
 
 /** Positions in the tables of pairs and triples, for levels in descending order. */
-const pairAt = (high: number, low: number): number => (high * (high - 1)) / 2 + low;
-const tripleAt = (high: number, middle: number, low: number): number =>
-  (high * (high - 1) * (high - 2)) / 6 + pairAt(middle, low);
+const pairAt = (high: number, low: number): number => ((high * (high - 1)) >> 1) + low;
+const tripleAt = (high: number, middle: number, low: number): number => TRIPLES_BELOW[high]! + pairAt(middle, low);
+
+// Tables in place of divisions, which took 3% of a hunt.
+const TRIPLES_BELOW = Int32Array.from({ length: MAX_LEVELS_FOR_TRIPLES + 1 }, (_, n) => (n * (n - 1) * (n - 2)) / 6);
+const RARITIES = Float64Array.from({ length: 256 }, (_, count) => 1 / (count + UNSEEN));
+const rarityOf = (count: number): number => (count < RARITIES.length ? RARITIES[count]! : 1 / (count + UNSEEN));
 
 export class CoveringArray {
   readonly #columns: readonly Column[];
@@ -82,13 +86,18 @@ export class CoveringArray {
     const count = chosen.length;
     if (count === 0) return 1 / (this.#singles[level]! + UNSEEN);
     const triples = this.#triples;
-    let [ofPairs, ofTriples] = [0, 0];
+    let ofPairs = 0;
+    let ofTriples = 0;
     for (let at = 0; at < count; at += 1) {
       const other = chosen[at]!;
       ofPairs += 1 / (this.#pairs[pairOf(level, other)]! + UNSEEN);
       if (triples === undefined) continue;
-      for (let lower = 0; lower < at; lower += 1)
-        ofTriples += 1 / (triples[tripleOf(level, other, chosen[lower]!)]! + UNSEEN);
+      // Among the levels below both, the triples are in one row of the table.
+      const row = level > other ? tripleAt(level, other, 0) : tripleAt(other, level, 0);
+      let lower = 0;
+      for (; lower < at && chosen[lower]! < level; lower += 1) ofTriples += rarityOf(triples[row + chosen[lower]!]!);
+      const column = tripleAt(other, 0, level);
+      for (; lower < at; lower += 1) ofTriples += rarityOf(triples[column + pairAt(chosen[lower]!, 0)]!);
     }
     return PAIR_PRIORITY * ofPairs + (2 * ofTriples) / Math.max(1, count - 1);
   }

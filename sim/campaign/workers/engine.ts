@@ -1,8 +1,15 @@
-/** The Node.js and V8 flags of a worker. */
-export const ENGINE_FLAGS = [
-  // With the default inlining, the optimizing compiler takes a third of a worker's first minute.
+/** With V8's defaults, the optimizing compiler takes a third of a hunt's first minute. These can be set while V8 runs. */
+export const COMPILER_FLAGS = [
   "--max-inlined-bytecode-size=200",
   "--max-inlined-bytecode-size-cumulative=300",
+  "--no-turbo-loop-peeling",
+];
+
+/** The Node.js and V8 flags of a worker. */
+export const ENGINE_FLAGS = [
+  ...COMPILER_FLAGS,
+  // The code of a rare fault or setting is needed again some runs later.
+  "--no-flush-bytecode",
   // Every core has a worker, so helper threads only add coordination.
   "--single-threaded-gc",
   // Almost half of a run is spent in V8's own code.

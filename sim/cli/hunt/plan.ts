@@ -15,6 +15,7 @@ import { embedTables } from "../../scenario/values/tables.ts";
 import { UsageError } from "../exit.ts";
 import { loadSource, type LoadedScenario } from "../load/load-scenario.ts";
 import { readBeside, readScenario, slugOf } from "../load/scenario-source.ts";
+import { expectManyRuns } from "../run/engine.ts";
 import { namesProtocol, planSwarm } from "./swarm.ts";
 
 export interface PlannedHunt {
@@ -49,6 +50,7 @@ export interface HuntTarget {
 
 /** Throws an InputError with every mistake in the scenario, or a UsageError where there is none, or no room for random faults in it. */
 export async function planHunt(name: string, target: HuntTarget): Promise<PlannedHunt> {
+  expectManyRuns();
   if (namesProtocol(name) || target.vary === true) return planSwarm(name, target);
   if (target.defaultOptions === true) throw new UsageError("--default-options needs a protocol, or a scenario and --vary", "Without --vary, a hunt does not change a scenario's options.");
   const source = readScenario(name);

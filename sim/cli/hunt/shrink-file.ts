@@ -13,6 +13,7 @@ import { slugOf } from "../load/scenario-source.ts";
 import { DEFAULT_FOLDER, prepareFolder } from "../output/output.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { programName } from "../program.ts";
+import { expectManyRuns } from "../run/engine.ts";
 import { writeFailure } from "./failures.ts";
 import { huntSettings, type HuntSettings } from "./options.ts";
 import { failureLines } from "./report.ts";
@@ -47,6 +48,7 @@ export async function shrinkScenario(args: Args, terminal: Terminal): Promise<nu
   const stop = (): ShrinkStop | undefined =>
     isInterrupted ? "interrupted" : performance.now() >= deadlineMs ? "time" : undefined;
   try {
+    expectManyRuns();
     const planned = { plan, registry: loaded.registry, loaded, slug };
     const shrink = shrinker(planned, settings.quiet ? undefined : terminal, stop, false);
     const file = { name, origin: "Written by `splitbrain shrink`" };

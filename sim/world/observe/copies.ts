@@ -102,8 +102,11 @@ export class CopyTracker {
   #changesTo(now: unknown): readonly Change[] {
     const last = this.#last;
     if (now === last && now instanceof SortedMap) return NO_CHANGES;
-    if (now instanceof SortedMap && last instanceof SortedMap)
-      return now.changes(last).flatMap(({ key, after }) => this.#changeOf(String(key), after));
+    if (now instanceof SortedMap && last instanceof SortedMap) {
+      const changes: Change[] = [];
+      for (const { key, after } of now.changes(last)) changes.push(...this.#changeOf(String(key), after));
+      return changes;
+    }
     if (now instanceof RecordVersion && last instanceof RecordVersion)
       return now.changes(last).flatMap(({ key, after }) => this.#changeOf(key, after));
     const all = now instanceof Immutable ? now.toJSON() : now;
