@@ -13,7 +13,7 @@ import {
 } from "../protocol.ts";
 import { migrated } from "../protocol/version.ts";
 import { sizeOf } from "../trace/value.ts";
-import { captureOf, mustHold, restored, type Capture } from "./durability/capture.ts";
+import { captureOf, mustHold, restored, unsavedFields, type Capture } from "./durability/capture.ts";
 import { contextFor } from "./context-host.ts";
 import type { Asked, NodeContext } from "./context.ts";
 import type { WriteBuffer } from "./durability/write-buffer.ts";
@@ -55,6 +55,8 @@ export interface Acting extends Observable {
   fields(): State;
   /** Continues from these fields, which handlers may then modify. */
   restore(fields: State): void;
+  /** The durable fields that have changed since the last `persist()`. */
+  unsaved(): readonly string[];
   boot(): unknown;
   knows(name: string, request: Request | undefined): boolean;
   onMessage(message: AnyMessage, from: NodeId, name: string): unknown;
@@ -209,6 +211,10 @@ export class Actor implements Acting {
 
   #lacks(what: string): TypeError {
     return new TypeError(`${this.protocol.name} has no ${what}`);
+  }
+
+  unsaved(): readonly string[] {
+    return unsavedFields(this.protocol.durable ?? [], this.#state, this.#latest());
   }
 
   /** What `persist()` saves: a copy of the durable fields, or undefined where they are as they were saved last. */

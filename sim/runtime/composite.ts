@@ -144,6 +144,11 @@ export class Composite implements Acting {
     }
   }
 
+  unsaved(): readonly string[] {
+    const ofParts = [...this.#parts].flatMap(([part, actor]) => actor.unsaved().map((field) => outside(part, field)));
+    return [...this.#main.unsaved(), ...ofParts];
+  }
+
   get state(): State {
     return this.#main.state;
   }

@@ -246,7 +246,7 @@ const plainHandlers = {
 } as const;
 
 /** The handler's name in the protocol's source, such as `onMessage.AppendEntries`. */
-function handlerOf(input: Input): string {
+export function handlerOf(input: Input): string {
   const named = (table: string, name: string): string => (name === "" ? table : `${table}.${name}`);
   switch (input.type) {
     case "message":

@@ -5,6 +5,7 @@ import { ACKNOWLEDGEMENT } from "../../world/clients/operation.ts";
 import { shapeOfCommand } from "../../world/faults/command.ts";
 import { faults } from "../../world/faults/index.ts";
 import { MESSAGE_TRIGGER } from "../../world/faults/message-triggers.ts";
+import { UNPERSISTED } from "../../world/faults/unpersisted.ts";
 import type { FaultKind, FileShape } from "../reading/shape.ts";
 import { serviceFaults } from "../random/kinds.ts";
 import { loaderOf } from "../services/config.ts";
@@ -32,7 +33,7 @@ function kindsFor(protocol: AnyProtocol | undefined): { readonly [kind: string]:
 }
 
 export function faultItem(protocol: AnyProtocol | undefined): FileShape {
-  const events = protocol?.events === undefined ? undefined : [...new Set([...Object.keys(protocol.events), ACKNOWLEDGEMENT])];
+  const events = protocol?.events === undefined ? undefined : [...new Set([...Object.keys(protocol.events), ACKNOWLEDGEMENT, UNPERSISTED])];
   return {
     type: "fault",
     summary: "One fault: its kind, its target, when it starts and how long it lasts.",
@@ -41,7 +42,7 @@ export function faultItem(protocol: AnyProtocol | undefined): FileShape {
       at: { type: "durationRange", summary: "The start time. A range gives a random time." },
       every: { type: "durationRange", min: 1, summary: "Repeats the fault with this interval between starts. A range is sampled for each repetition." },
       between: { type: "window", summary: "Restricts a fault with `every` or `when` to this time window. Default: the whole run." },
-      when: { type: "event", ...(events === undefined ? {} : { of: events, others: MESSAGE_TRIGGER }), summary: "Starts the fault when the protocol emits this event. `acknowledgement` occurs in every protocol, whenever a client completes an update. `sent(Vote)` and `received(Vote)` occur when a message of that type leaves or reaches a node." },
+      when: { type: "event", ...(events === undefined ? {} : { of: events, others: MESSAGE_TRIGGER }), summary: "Starts the fault when the protocol emits this event. `acknowledgement` occurs in every protocol, whenever a client completes an update. `sent(Vote)` and `received(Vote)` occur when a message of that type leaves or reaches a node. `unpersisted` occurs when a handler changes a durable field and sends a message without calling `persist()`, once for each handler and field." },
       nth: { type: "integer", min: 1, summary: "With `when`, which occurrence of the event triggers the fault. Default: 1." },
       after: { type: "durationRange", summary: "With `when`, the delay after the event. Default: none." },
       for: { type: "durationRange", min: 1, summary: "How long the fault lasts. Default: until a `heal` or the end of the run; `restart` and `upgrade` bring the node back at once." },

@@ -16,6 +16,7 @@ import { DAMAGED, EXITED, Node, type Crash, type NodeWorld } from "./node.ts";
 import { Storage, type DiskNews, type StorageHost, type StorageWorld } from "../disk/storage.ts";
 import type { Loss } from "../disk/store.ts";
 import { Timers, type SetTimer, type TimerWorld } from "./timers.ts";
+import { UNPERSISTED } from "../faults/unpersisted.ts";
 import type { World } from "../world.ts";
 
 export type SimulatedNodeWorld = NodeWorld &
@@ -349,6 +350,10 @@ export class SimulatedNode extends Node implements Host {
     if (this.ambushes.isEmpty) this.#runtime.performAll(effects, origin);
     else this.ambushes.apply(effects === undefined ? [] : [effects].flat(), origin);
     this.#world.onHandled(this, origin.event);
+    const { schedules } = this.#world;
+    if (schedules.unpersisted === undefined || !this.isUp) return;
+    if (schedules.unpersisted.isNew(this.index, this.#runtime.actor.unsaved(), input, effects))
+      schedules.onEmit(UNPERSISTED, origin.event, this.index);
   }
 
   apply(effect: HostEffect, origin: Origin): void {
