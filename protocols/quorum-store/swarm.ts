@@ -109,6 +109,9 @@ const inDataCentres = (nodes: readonly string[], random: SwarmRandom): Settings 
   ...(random.chance(0.4) && { W: random.pick(["LOCAL_QUORUM", "EACH_QUORUM"]) }),
 });
 
+/** A write may stay on one replica for good, so any step that drops or skips a replica's data loses it. */
+const UNREPAIRED = { W: "ONE", quorum: "strict", antiEntropy: "0s", hintWindow: "200ms", hintExpiry: "200ms" };
+
 export const lastWriterSwarm: Swarm<Options> = {
   ...common,
   options: { ...common.options, grace: ["3s", "60s"] },
@@ -119,17 +122,20 @@ export const lastWriterSwarm: Swarm<Options> = {
     } = setup;
     const isStrong = random.chance(0.25);
     const hasSessions = !isStrong && random.chance(0.55);
+    const isUnrepaired = random.chance(0.4) && !isStrong && grace >= ms(10_000);
     const options = {
       ...(nodes[0] === "eu-1" && inDataCentres(nodes, random)),
       ...(grace < ms(10_000) && { antiEntropy: "100ms" }),
       ...lastingHints(setup),
       ...(!hasSessions && NO_SESSIONS),
+      ...(isUnrepaired && UNREPAIRED),
       ...(isStrong && { ...random.pick(OVERLAPPING), quorum: "strict", readRepair: "blocking" }),
     };
     // A tombstone matters only if no later write replaces it while a replica is away.
     const testsDeletes = grace < ms(10_000) && random.chance(0.6);
     const workload = {
       ...(testsDeletes && { operations: { read: 1, write: 2, delete: 2 }, keys: { count: 8 } }),
+      ...(isUnrepaired && { keys: { count: 24 } }),
       ...(random.chance(0.4) && { final: FINAL_READS }),
       ...(isStrong && { operations: { read: 3, write: 2, delete: random.whole(0, 1) } }),
     };

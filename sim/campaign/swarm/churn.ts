@@ -2,12 +2,13 @@
  * Runs in which faults never let up. Each run has a few sources of faults, and each source keeps its habits for the
  * whole run, so that the same step is tried many times in different states. Times are as in `patterns.ts`.
  */
+import { hasEffect } from "../../faults/kinds.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
 import type { RunContext } from "./context.ts";
 import { time, type Fields } from "./data.ts";
 import { factor, weighted, type Factor } from "./design.ts";
 import { DEFAULT_TIMESCALE_MS as TIMESCALE } from "./options.ts";
-import { anyTarget, crashOf, fault, SHORTEST, type Stage } from "./patterns.ts";
+import { anyTarget, clientFaults, crashOf, fault, independentFaults, SHORTEST, type Stage } from "./patterns.ts";
 import { anyRoute, routesOf } from "./traffic.ts";
 
 /** In timescales: the mean length of a partition. */
@@ -169,8 +170,26 @@ const boundClients: Source = ({ choose }, stage) => {
   });
 };
 
-const SOURCES = { restarts, loss, stragglers, slowLinks, slowTypes, triggers };
-const NAMES = ["restarts", "restarts", "loss", "stragglers", "slowLinks", "slowTypes", "triggers"] as const;
+/** Pauses, clock jumps, disk errors and the like. */
+const otherKinds: Source = (_context, stage) => {
+  const kinds = stage.kinds.filter((kind) => !hasEffect(kind, "partition", "messages", "shutdown"));
+  return independentFaults({ ...stage, kinds }, [4, 12]);
+};
+
+const clients: Source = (_context, stage) => clientFaults(stage);
+
+const SOURCES = { restarts, loss, stragglers, slowLinks, slowTypes, triggers, otherKinds, clients };
+const NAMES = [
+  "restarts",
+  "restarts",
+  "loss",
+  "stragglers",
+  "slowLinks",
+  "slowTypes",
+  "triggers",
+  "otherKinds",
+  "clients",
+] as const;
 /** With more than two besides the partitions, a cluster hardly ever gets anything done. */
 const SOURCE = factor("source", [undefined, ...NAMES]);
 const SECOND_SOURCE = factor("second source", [...weighted([[undefined, NAMES.length]]), ...NAMES]);

@@ -1,4 +1,5 @@
 /** The faults of a generated run: one or two patterns, and some of the protocol's commands and membership changes. */
+import { hasEffect } from "../../faults/kinds.ts";
 import { Stream } from "../../kernel/stream.ts";
 import { ms } from "../../kernel/time.ts";
 import type { AnyProtocol, Shape, SwarmRandom } from "../../protocol.ts";
@@ -23,7 +24,7 @@ import * as patterns from "./patterns.ts";
 import type { Pattern, Stage } from "./patterns.ts";
 import { hasEpisodes } from "./episodes.ts";
 import { episodeFaults } from "./phases.ts";
-import { backlogOnFullDisk, badNetwork, cascades, interruptions } from "./reactions.ts";
+import { backlogOnFullDisk, badNetwork, cascades, crashesAfterMissedPersist, interruptions } from "./reactions.ts";
 import type { RunKind } from "./run-kinds.ts";
 
 /** The schedule that a scenario's `random` fault generates, with its own patterns for elections. */
@@ -119,7 +120,10 @@ const AIMED_SHARE = 0.4;
 const LATE = 0.75;
 /** The share of the churn runs whose actions end halfway, so that many faults meet the cluster that they leave. */
 const EARLY_SHARE = 0.6;
+/** How often a run repeats one command. */
+const MAX_COMMANDS = { usual: 3, churn: 7 };
 const NAMED_ACTION_SHARE = 0.8;
+const MISSED_PERSIST_SHARE = 0.7;
 const BACKLOG_SHARE = 0.5;
 const SHORTEST_WINDOW = 50;
 const MAX_PATTERN_ATTEMPTS = 8;
@@ -152,7 +156,8 @@ export function generateFaults(context: RunContext, data: SwarmData, window: Fau
   const kept = sequences.length <= maxFaults ? sequences : [];
   const backlog = scaleTimes(backlogItems(protocol, data, stage), scale);
   const finale = scaleTimes(finalPowerLoss(context, stage, (window.restMs ?? 0) / scale), scale);
-  return withHeal([...faults, ...backlog, ...finale], maxFaults - kept.length, window).concat(kept);
+  const reactions = scaleTimes(missedPersistItems(context, stage), scale);
+  return withHeal([...faults, ...backlog, ...reactions, ...finale], maxFaults - kept.length, window).concat(kept);
 }
 
 const firstHalf = (stage: Stage): Stage => ({ ...stage, until: Math.ceil((stage.from + stage.until) / 2) });
@@ -173,6 +178,14 @@ export function restBeforePowerLossMs(context: RunContext, { untilMs }: FaultWin
   const rests = choose(FINAL_POWER_LOSS) === "after a rest" && allows("crash") && allows("powerLoss");
   const restMs = Math.ceil(REST * timescaleMs);
   return rests && untilMs + restMs <= (plan.faultsEndMs ?? Infinity) ? restMs : 0;
+}
+
+/** Under a limit on the number of faults, those that may never start would displace others. */
+function missedPersistItems(context: RunContext, stage: Stage): Fields[] {
+  const { protocol, maxFaults } = context;
+  const hasDurable = [protocol, ...Object.values(protocol.parts ?? {})].some(({ durable = [] }) => durable.length > 0);
+  if (!hasDurable || maxFaults !== undefined || !stage.dice.chance(MISSED_PERSIST_SHARE)) return [];
+  return crashesAfterMissedPersist(stage).filter((item) => isAllowed(item, context, stage));
 }
 
 /** Only if a sync can complete between a failed write and its error, and the protocol has a handler for either. */
@@ -247,10 +260,14 @@ function actionItems(context: RunContext, stage: Stage, actions: readonly string
   // Progress is checked after a `leave` only if no fault came before it.
   const stageFor = (name: string): Stage =>
     name === "leave" && dice.chance(0.5) ? { ...stage, from: 0, until: from + 2 * patterns.SHORTEST } : own;
+  const mostOf = (name: string): number =>
+    context.kind === "churn" && !hasEffect(name, "membership") ? MAX_COMMANDS.churn : MAX_COMMANDS.usual;
   const generated = actions
     .filter((name) => swarm.actions?.[name] === undefined && drawableIn(scene, name)?.lacks?.(scene) === undefined)
     .filter((name) => drawableFor(scene).includes(name))
-    .flatMap((name) => (name === "upgrade" ? patterns.rollingUpgrade : patterns.repeated(name))(stageFor(name)));
+    .flatMap((name) =>
+      (name === "upgrade" ? patterns.rollingUpgrade : patterns.repeated(name, mostOf(name)))(stageFor(name)),
+    );
   const declared = actions.flatMap(
     (name) =>
       callDeclared(`actions.${name}`, () =>

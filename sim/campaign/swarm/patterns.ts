@@ -61,13 +61,16 @@ function slowLinks(stage: Stage): Fields[] {
 }
 
 /** A few independent faults of a few kinds. */
-export function scattered(stage: Stage): Fields[] {
+export const scattered: Pattern = (stage) => independentFaults(stage, [1, 6]);
+
+/** The number of faults is sampled from `range`. */
+export function independentFaults(stage: Stage, range: readonly [number, number]): Fields[] {
   const { scene, dice, from, until } = stage;
   // Only the random schedule keeps permanent damage to a minority.
   const usable = stage.kinds.filter((kind) => !hasEffect(kind, "diskDamage") || !scene.haltsOnDamage);
   if (usable.length === 0) return [];
   const kinds = dice.some(usable, dice.whole(1, 3));
-  return Array.from({ length: dice.whole(1, 6) }, () => {
+  return Array.from({ length: dice.whole(...range) }, () => {
     const kind = dice.pick(kinds);
     const { value, beside } = drawableIn(scene, kind).draw(dice, scene);
     const length = dice.whole(20, dice.pick([150, 700, 1_500]));
@@ -203,11 +206,11 @@ export function rollingUpgrade({ scene, dice, from, until }: Stage): Fields[] {
   return taken.map((step, index) => ({ at: time(from + gap * (index + dice.between(0.1, 0.9))), ...step }));
 }
 
-/** An operator command, a join or a leave, up to three times. */
-export function repeated(kind: string): Pattern {
+/** An operator command, a join or a leave, up to `most` times. */
+export function repeated(kind: string, most: number): Pattern {
   return (stage) => {
     const { scene, dice, from, until } = stage;
-    const times = Array.from({ length: dice.whole(1, 3) }, () => dice.whole(from, until - 2 * SHORTEST));
+    const times = Array.from({ length: dice.whole(1, most) }, () => dice.whole(from, until - 2 * SHORTEST));
     return times
       .sort((a, b) => a - b)
       .flatMap((at) => {

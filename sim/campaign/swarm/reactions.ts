@@ -1,6 +1,7 @@
 /** Fault patterns in which faults depend on the protocol's events or on each other. Times are as in `patterns.ts`. */
+import { UNPERSISTED } from "../../world/faults/unpersisted.ts";
 import { time, type Fields } from "./data.ts";
-import { anyTarget, crashOf, fault, starts, type Stage } from "./patterns.ts";
+import { anyTarget, crashOf, fault, SHORTEST, starts, type Stage } from "./patterns.ts";
 
 const MAX_TURNS = 10;
 
@@ -62,4 +63,22 @@ export function backlogOnFullDisk(stage: Stage): Fields[] {
     const [target, length] = [anyTarget(stage), dice.whole(100, scene.nodes.length > 1 ? 250 : 500)];
     return [...fault(stage, at, length, { pause: target }), ...fault(stage, at + length - 5, 30, { diskFull: target })];
   });
+}
+
+const MISSED_PERSISTS = 3;
+
+/**
+ * A node crashes when one of its handlers has left a durable field unpersisted, before a later `persist()` hides that.
+ * Where no handler does, the run is unchanged. Others may follow it once its messages have arrived.
+ */
+export function crashesAfterMissedPersist(stage: Stage): Fields[] {
+  const { dice, from, until } = stage;
+  return Array.from({ length: MISSED_PERSISTS }, (_, index) => {
+    const trigger = { when: UNPERSISTED, ...(index > 0 && { nth: index + 1 }), between: [time(from), time(until)] };
+    const others = { ...trigger, after: time(dice.whole(5, 40)), for: time(dice.whole(SHORTEST, 40)), crash: "all" };
+    return [
+      { ...trigger, for: time(dice.pick([0.1, 0.1, 30])), crash: "emitter" },
+      ...(dice.chance(0.3) ? [others] : []),
+    ];
+  }).flat();
 }

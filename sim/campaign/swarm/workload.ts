@@ -43,10 +43,17 @@ const TRANSACTIONS = factor("transactions", [false, false, false, false, true]);
 const TARGET = factor("target", [undefined, "any", "any", "sticky"]);
 const TARGET_WITH_LEADER = factor("target", [...TARGET.values, "leader"]);
 /** A burst must reach several nodes. */
-const TARGET_IN_EPISODES = factor("target", [undefined, "any", "any", "any"]);
+const TARGET_OF_BURSTS = factor("target", [undefined, "any", "any", "any"]);
 const RETRY = factor("retry", ["never", "hedge", ...weighted([["retry", 5]])]);
 /** In timescales. */
 const RETRY_AFTER = factor("retry after", [0.15, 0.3, 0.6]);
+/** Without a leader, an early retry competes with the attempt before it. A cluster may then complete nothing, at great cost. */
+const WITHOUT_LEADER = [
+  factor("retry", ["never", "never", "hedge", ...weighted([["retry", 6]])]),
+  factor("retry after", [0.15, 0.6, 0.6, 1, 1]),
+] as const;
+const retryFactors = (hasLeader: boolean): readonly [Factor<string>, Factor<number>] =>
+  hasLeader ? [RETRY, RETRY_AFTER] : WITHOUT_LEADER;
 /** In timescales. A patient client still retries after several changes of leader. */
 const PATIENCE = factor("patience", [3, 3, 10]);
 /** Operations per timescale while faults occur. */
@@ -72,7 +79,7 @@ const STYLE = factor<string>(
 const STYLE_OF_OUTLASTING_RUN = factor("style", ["surges", "surges", "stops", "stops", "steady", "gaps"]);
 const STYLE_OF_LONG_RUN = factor("style", ["steady", "steady", "steady", "gaps"]);
 const CLIENTS_IN_CHURN = factor("clients", [2, 3, 4, 5]);
-const KEYS_IN_CHURN = factor("keys", [1, 1, 2, 4, 12]);
+const KEYS_IN_CHURN = factor("keys", [1, 1, 1, 2, 4, 12]);
 const LOAD_IN_CHURN = factor("load", [1, 2, 4, 7]);
 const STYLE_IN_CHURN = factor("style", ["probes", "probes", "probes", "steady", "think"]);
 /** `progress` needs several attempts by every client, and at every kind of operation. */
@@ -95,7 +102,7 @@ const BY_KIND: { readonly [Kind in RunKind]?: { readonly [Name in keyof typeof U
 };
 const factorsOf = (kind: RunKind): typeof USUAL => ({ ...USUAL, ...BY_KIND[kind] });
 const targetOf = (kind: RunKind, hasLeader: boolean): Factor<string | undefined> =>
-  hasEpisodes(kind) ? TARGET_IN_EPISODES : hasLeader ? TARGET_WITH_LEADER : TARGET;
+  hasEpisodes(kind) || kind === "churn" ? TARGET_OF_BURSTS : hasLeader ? TARGET_WITH_LEADER : TARGET;
 const listedFactors = ({ swarm }: AnyProtocol): [key: string, Factor][] =>
   Object.entries(swarm?.workload ?? {}).map(([key, listed]) => [key, factor(`workload.${key}`, listed)]);
 
@@ -106,7 +113,7 @@ export function workloadFactors(protocol: AnyProtocol, { hasLeader }: Profile, k
     ...Object.values<Factor>(factorsOf(kind)),
     ...(isRegister(protocol) || toleratesRepeats(protocol) ? [VALUES] : []),
     ...(transactionsOf(protocol).length > 0 ? [TRANSACTIONS] : []),
-    ...(isProgram(protocol.client) ? [] : [targetOf(kind, hasLeader), RETRY, RETRY_AFTER]),
+    ...(isProgram(protocol.client) ? [] : [targetOf(kind, hasLeader), ...retryFactors(hasLeader)]),
   ];
   return [...usual.filter(({ name }) => !listed.some(([key]) => key === name)), ...listed.map(([, one]) => one)];
 }
@@ -165,8 +172,13 @@ function operations({ protocol, allows, choose }: RunContext, dice: Dice): Field
     return { operations: { txn: 1 }, txn, keys: { count: dice.pick([1, 2, 3, 6]) } };
   }
   const producer = PRODUCERS.find((f) => served.includes(f));
-  const chosen = served.filter((f) => f === producer || producer === undefined || dice.chance(0.8));
-  const weights = chosen.map((f) => [f, f === producer ? dice.pick([2, 2, 4]) : dice.pick([1, 2, 2, 4])]);
+  const chosen = served.filter(
+    (f) => f === producer || producer === undefined || dice.chance(f === "read" ? 0.9 : 0.75),
+  );
+  // Only a read sees a wrong value, and the next write replaces it.
+  const weightsOf = (f: string): number[] =>
+    f === producer ? [2, 2, 4] : f === "read" ? [1, 2, 4, 4, 8] : [1, 2, 2, 4];
+  const weights = chosen.map((f) => [f, dice.pick(weightsOf(f))]);
   return { operations: Object.fromEntries(weights) };
 }
 
@@ -191,17 +203,18 @@ function requests({ protocol, profile, stated, kind, timescaleMs, allows, choose
     return { timeout, network: compact({ duplicate, loss }) };
   }
   const target = choose(targetOf(kind, profile.hasLeader));
+  const [policy, after] = retryFactors(profile.hasLeader);
   // Early retries on top of a heavy load can congest a protocol so much that nothing completes.
   const isBusy = kind === "tiny" || kind === "long";
   // A stated network may be so slow that the generated delays would repeat every request.
   const leastMs = "network" in stated ? DEFAULT_RETRY_MS : 0;
-  const afterMs = Math.max(leastMs, timescaleMs * (isBusy ? 1 : choose(RETRY_AFTER)));
+  const afterMs = Math.max(leastMs, timescaleMs * (isBusy ? 1 : choose(after)));
   const retry = { after: time(afterMs), backoff: time(timescaleMs / 30), max: time(timescaleMs / 2) };
   // A client that does not retry follows no redirects, and may never find a primary that is not a `leader`.
   const needsRedirects = (protocol.client?.target ?? "any") !== "any" && !profile.hasLeader;
   const retries =
-    ((choose(RETRY) !== "never" || needsRedirects) && allows("retries")) || "progress" in (stated.expect ?? {});
-  const hedges = retries && allows("hedging") && !isBusy && choose(RETRY) === "hedge";
+    ((choose(policy) !== "never" || needsRedirects) && allows("retries")) || "progress" in (stated.expect ?? {});
+  const hedges = retries && allows("hedging") && !isBusy && choose(policy) === "hedge";
   const hedge = hedges ? { after: time(afterMs * dice.pick([0.02, 0.1, 0.5])) } : undefined;
   // Without retries, a request that is redirected does not complete.
   return { target: !retries && profile.hasLeader ? "leader" : target, timeout, retry: retries && retry, hedge };
