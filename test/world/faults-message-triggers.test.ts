@@ -42,6 +42,28 @@ describe("a fault that waits for a message", () => {
     expect(await started(trigger)).toEqual([expected]);
   });
 
+  it("crashes no process if the operator received the message", async () => {
+    const { faults } = await run({
+      protocol: {
+        ...pingPong,
+        client: { boot: () => ({}), onOperation: { read() {} }, onMessage: {} },
+        commands: { ask: { type: "node" } },
+        onCommand: { ask: (_: object, request: any, ctx: any) => ctx.reply(request, { type: "ok" }) },
+      } as any,
+      nodes: 2,
+      duration: "100ms",
+      workload: { clients: 0 },
+      faults: [
+        { at: "10ms", ask: "n1", to: "n1" },
+        { when: "received(reply)", for: "1ms", crash: "emitter" },
+      ],
+    });
+    expect(faults.map(({ fault, did }) => [fault, did])).toEqual([
+      ["ask", true],
+      ["crash", false],
+    ]);
+  });
+
   it("refuses a type that the protocol does not have", async () => {
     await expect(started({ when: "sent(Pang)" })).rejects.toThrow("has no message `Pang`");
   });

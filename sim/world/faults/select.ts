@@ -83,7 +83,7 @@ function inZone({ config }: SelectorWorld, zone: string): number[] {
 export function selectNodes(world: SelectorWorld, selector: Selector, stream: Stream): Node[] {
   return select(world, selector, stream)
     .filter((index) => !world.isClient(index) || (world.topology.hasPrograms && names(world, selector, index)))
-    .map((index) => world.node(index))
+    .flatMap((index) => (world.node(index) as Node | undefined) ?? []) // The emitter may be the operator, which has no process.
     .filter((node) => node.isThere);
 }
 
