@@ -1,7 +1,8 @@
 /** `npm run bench hunts OTHER_CHECKOUT [NAME=RUNS...]`: the CPU time of two checkouts on the same scenarios. */
-import { fork, spawnSync, type ChildProcess } from "node:child_process";
+import { execFile, fork, type ChildProcess } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { promisify } from "node:util";
 import { build, type Plugin } from "esbuild";
 import { ENGINE_FLAGS, WORKER_MEMORY_MIB } from "../../sim/campaign/workers/engine.ts";
 import type { Batch, Done } from "./hunt-worker.ts";
@@ -85,22 +86,23 @@ async function hunts(sides: readonly Side[], protocol: string, runs: number): Pr
 
 const PRINT_CPU = `data:text/javascript,process.on("exit", () => console.error(JSON.stringify(process.cpuUsage())))`;
 
-/** The whole command, with its trace. Both checkouts must be built. */
-function minutes(sides: readonly Side[], root: string, runs: number): Total[] {
+/** The whole command, with its trace. Both checkouts must be built. They run at the same time, under the same load. */
+async function minutes(sides: readonly Side[], root: string, runs: number): Promise<Total[]> {
   const measured = sides.map(({ checkout }) => ({ cli: join(checkout, ".dist/cli.js"), total: noTotal() }));
-  const cwd = join(root, ".dist/bench", MINUTE);
-  mkdirSync(cwd, { recursive: true });
-  for (let round = 0; round < runs; round += 1)
-    for (const { cli, total } of measured) {
-      const command = ["--import", PRINT_CPU, cli, "run", join(root, `test/bench/${MINUTE}.yaml`), "--json"];
-      const { stdout, stderr } = spawnSync(process.execPath, command, { cwd, encoding: "utf8", maxBuffer: 2 ** 28 });
-      const { events, verdict, digest } = JSON.parse(stdout) as { events: number; verdict: string; digest: string };
-      const { user, system } = JSON.parse(stderr.trim().split("\n").at(-1) as string) as NodeJS.CpuUsage;
-      total.cpuSeconds += (user + system) / 1e6;
-      total.events += events;
-      total.verdicts.push(`${verdict} ${digest}`);
-    }
-  rmSync(cwd, { recursive: true });
+  const folder = join(root, ".dist/bench", MINUTE);
+  const runOne = async ({ cli, total }: (typeof measured)[number], at: number): Promise<void> => {
+    const cwd = join(folder, String(at));
+    mkdirSync(cwd, { recursive: true });
+    const command = ["--import", PRINT_CPU, cli, "run", join(root, `test/bench/${MINUTE}.yaml`), "--json"];
+    const { stdout, stderr } = await promisify(execFile)(process.execPath, command, { cwd, maxBuffer: 2 ** 28 });
+    const { events, verdict, digest } = JSON.parse(stdout) as { events: number; verdict: string; digest: string };
+    const { user, system } = JSON.parse(stderr.trim().split("\n").at(-1) as string) as NodeJS.CpuUsage;
+    total.cpuSeconds += (user + system) / 1e6;
+    total.events += events;
+    total.verdicts.push(`${verdict} ${digest}`);
+  };
+  for (let round = 0; round < runs; round += 1) await Promise.all(measured.map(runOne));
+  rmSync(folder, { recursive: true });
   return measured.map(({ total }) => total);
 }
 
@@ -110,11 +112,12 @@ export async function printHunts(root: string, [other, ...cases]: readonly strin
   for (const one of cases.length > 0 ? cases : DEFAULTS) {
     const [name = "", count = "100"] = one.split("=");
     const runs = Number(count);
-    const totals = name === MINUTE ? minutes(sides, root, runs) : await hunts(sides, name, runs);
+    const totals = await (name === MINUTE ? minutes(sides, root, runs) : hunts(sides, name, runs));
     const [theirs, ours] = totals as [Total, Total];
-    const differing = ours.verdicts.filter((verdict, at) => verdict !== theirs.verdicts[at]).length;
+    const differing = [...ours.verdicts.keys()].filter((at) => ours.verdicts[at] !== theirs.verdicts[at]);
     const text = ({ cpuSeconds, events }: Total): string => `${cpuSeconds.toFixed(1)} s for ${events} events`;
     const ratio = (theirs.cpuSeconds / ours.cpuSeconds).toFixed(2);
-    console.log(`${one}: ${ratio} times as fast (other ${text(theirs)}, this ${text(ours)}; ${differing} differ)`);
+    console.log(`${one}: ${ratio} times as fast (other ${text(theirs)}, this ${text(ours)})`);
+    for (const at of differing) console.log(`  run ${at + 1}: other ${theirs.verdicts[at]}, this ${ours.verdicts[at]}`);
   }
 }

@@ -64,3 +64,19 @@ test("what is made anew at each look is looked at anew", () => {
   expect(print.of(rows(1))).toBe(print.of(rows(1)));
   expect(print.of(rows(2))).not.toBe(print.of(rows(1)));
 });
+
+test("a small record is printed again when it, or a list in it, changes in place", () => {
+  const fingerprint = new Fingerprint();
+  const flat: { [key: string]: number } = { b: 1 };
+  expect(fingerprint.of(flat)).toBe('{"b":1}');
+  flat["a"] = 2;
+  expect(fingerprint.of(flat)).toBe('{"a":2,"b":1}');
+  delete flat["a"];
+  expect(fingerprint.of(flat)).toBe('{"b":1}');
+
+  const nested = { list: [1] };
+  expect(fingerprint.of(nested)).toBe('{"list":[1]}');
+  nested.list.push(2);
+  expect(fingerprint.of(nested)).toBe('{"list":[1,2]}');
+  expect(fingerprint.of(flat)).toBe('{"b":1}');
+});
