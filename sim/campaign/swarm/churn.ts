@@ -1,5 +1,5 @@
 /**
- * Runs in which faults never let up. Each run has a few sources of faults, and each source keeps its habits for the
+ * Runs in which faults never let up. Each run has a few sources of faults, and each source repeats for the
  * whole run, so that the same step is tried many times in different states. Times are as in `patterns.ts`.
  */
 import { hasEffect } from "../../faults/kinds.ts";
@@ -26,7 +26,7 @@ const MAX_TRIGGERS = 5;
 
 type Source = (context: RunContext, stage: Stage) => Fields[];
 
-/** Between a third of the mean and twice as much. */
+/** Within 70% of the mean. */
 const around = (mean: number, dice: Dice): number => Math.round(mean * dice.between(0.3, 1.7));
 
 /** One side of a partition. Selectors also find the nodes that joined. */

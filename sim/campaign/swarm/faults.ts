@@ -1,28 +1,26 @@
 /** The faults of a generated run: one or two patterns, and some of the protocol's commands and membership changes. */
-import { hasEffect } from "../../faults/kinds.ts";
 import { Stream } from "../../kernel/stream.ts";
 import { ms } from "../../kernel/time.ts";
-import type { AnyProtocol, Shape, SwarmRandom } from "../../protocol.ts";
-import { hasHandler, insideOf, recoveryOf, saysRecovery } from "../../protocol/parts.ts";
+import type { AnyProtocol } from "../../protocol.ts";
+import { hasHandler, recoveryOf, saysRecovery } from "../../protocol/parts.ts";
 import { isProgram } from "../../runtime/program.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
 import { commandsOf, nodesByPart } from "../../scenario/random/item.ts";
-import { drawable, drawableFor, drawableIn } from "../../scenario/random/kinds.ts";
-import { copedWith, Members } from "../../scenario/random/members.ts";
+import { drawable } from "../../scenario/random/kinds.ts";
 import { drawSchedule } from "../../scenario/random/schedule.ts";
 import type { Scene } from "../../scenario/random/victims.ts";
 import { FAILURE_NS } from "../../world/disk/disk.ts";
+import { actionFactors, actionItems, actionsOf, SHORTEST_WINDOW } from "./actions.ts";
 import { churn, churnFactors } from "./churn.ts";
 import type { FaultWindow, RunContext } from "./context.ts";
 import { clientCount, isFields, millisecondsOf, omit, scaleTimes, time, type Fields, type SwarmData } from "./data.ts";
-import { callDeclared } from "./declared.ts";
 import { factor, weighted, type Factor } from "./design.ts";
+import { hasEpisodes } from "./episodes.ts";
 import { featuresOfFault } from "./features.ts";
 import { DEFAULT_TIMESCALE_MS } from "./options.ts";
 import { outlast } from "./outlasting.ts";
 import * as patterns from "./patterns.ts";
 import type { Pattern, Stage } from "./patterns.ts";
-import { hasEpisodes } from "./episodes.ts";
 import { episodeFaults } from "./phases.ts";
 import { backlogOnFullDisk, badNetwork, cascades, crashesAfterMissedPersist, interruptions } from "./reactions.ts";
 import type { RunKind } from "./run-kinds.ts";
@@ -87,23 +85,6 @@ const FINAL_POWER_LOSS = factor("final power loss", ["none", "none", "none", "no
 /** In timescales. */
 const REST = 5;
 
-/** How many of the commands, actions and membership changes a run uses. */
-const ACTIONS = factor("actions", ["none", "none", "some", "some", "some"]);
-const FEW_ACTIONS = 3;
-const ACTIONS_AFTER_OUTAGE = factor("actions", ["none", "some", "some", "some"]);
-
-function actionFactors(protocol: AnyProtocol, kind: RunKind): Factor<boolean>[] {
-  const gate = {
-    factor: kind === "outlasting" ? ACTIONS_AFTER_OUTAGE : ACTIONS,
-    allows: (isUsed: boolean, actions: unknown) => !isUsed || actions !== "none",
-  };
-  const names = actionsOf(protocol);
-  // Many actions in one run would get in each other's way.
-  const isFrequent = kind === "outlasting" && names.length <= FEW_ACTIONS;
-  const values = isFrequent ? [false, true, true] : [false, false, true];
-  return names.map((name) => ({ name: `actions.${name}`, values, gate }));
-}
-
 export function faultFactors(protocol: AnyProtocol, kind: RunKind): Factor[] {
   const actions = actionFactors(protocol, kind);
   return [
@@ -116,16 +97,11 @@ export function faultFactors(protocol: AnyProtocol, kind: RunKind): Factor[] {
 
 /** The share of the runs with actions in which faults also aim at them. */
 const AIMED_SHARE = 0.4;
-/** In an outlasting run, actions come this late in the window. */
-const LATE = 0.75;
 /** The share of the churn runs whose actions end halfway, so that many faults meet the cluster that they leave. */
 const EARLY_SHARE = 0.6;
-/** How often a run repeats one command. */
-const MAX_COMMANDS = { usual: 3, churn: 7 };
 const NAMED_ACTION_SHARE = 0.8;
 const MISSED_PERSIST_SHARE = 0.7;
 const BACKLOG_SHARE = 0.5;
-const SHORTEST_WINDOW = 50;
 const MAX_PATTERN_ATTEMPTS = 8;
 
 /** `data`: the scenario so far. Every fault has ended by the end of the window. */
@@ -237,65 +213,6 @@ function patternItems(context: RunContext, stage: Stage, scale: number, actionTi
   for (let attempt = 0; attempt < MAX_PATTERN_ATTEMPTS && items.length === 0; attempt += 1)
     items.push(...anyPattern()(stage).filter(isKept));
   return items;
-}
-
-/** Samples from the end of every range that is long enough to be one of times. */
-function late(dice: Dice, untilMs: number): SwarmRandom {
-  return {
-    pick: (list) => dice.pick(list),
-    chance: (probability) => dice.chance(probability),
-    shuffle: (list) => dice.shuffle(list),
-    whole: (min, max) => dice.whole(max < untilMs / 2 ? min : Math.floor(min + LATE * (max - min)), max),
-  };
-}
-
-function actionItems(context: RunContext, stage: Stage, actions: readonly string[], window: FaultWindow): Fields[] {
-  const { swarm, options, nodes, stated, timescaleMs } = context;
-  const { scene, dice, from, until } = stage;
-  const isLate = context.kind === "outlasting";
-  const random = isLate ? late(dice, window.untilMs) : dice;
-  const own = isLate
-    ? { ...stage, from: Math.min(until - SHORTEST_WINDOW, Math.floor(from + LATE * (until - from))) }
-    : stage;
-  // Progress is checked after a `leave` only if no fault came before it.
-  const stageFor = (name: string): Stage =>
-    name === "leave" && dice.chance(0.5) ? { ...stage, from: 0, until: from + 2 * patterns.SHORTEST } : own;
-  const mostOf = (name: string): number =>
-    context.kind === "churn" && !hasEffect(name, "membership") ? MAX_COMMANDS.churn : MAX_COMMANDS.usual;
-  const generated = actions
-    .filter((name) => swarm.actions?.[name] === undefined && drawableIn(scene, name)?.lacks?.(scene) === undefined)
-    .filter((name) => drawableFor(scene).includes(name))
-    .flatMap((name) =>
-      (name === "upgrade" ? patterns.rollingUpgrade : patterns.repeated(name, mostOf(name)))(stageFor(name)),
-    );
-  const declared = actions.flatMap(
-    (name) =>
-      callDeclared(`actions.${name}`, () =>
-        swarm.actions?.[name]?.({ options, nodes, faultsEndMs: window.untilMs }, random),
-      ) ?? [],
-  );
-  const taken = [...declared, ...(stated.faults ?? [])].flatMap((item) => [item["join"] ?? []].flat() as string[]);
-  return [...scaleTimes(new Members(nodes, taken).settle(generated), timescaleMs / DEFAULT_TIMESCALE_MS), ...declared];
-}
-
-/** The commands, actions and membership changes that a hunt can generate for a protocol. */
-export function actionsOf(protocol: AnyProtocol, declared: object = protocol.swarm?.actions ?? {}): string[] {
-  const commands = Object.entries(commandsOf(protocol)).flatMap(([name, shape]) =>
-    canSample(shape) && !needsAction(protocol, name) ? [name] : [],
-  );
-  return [...new Set([...commands, ...copedWith(protocol), ...Object.keys(declared)])];
-}
-
-/** Whether this is a command of a part that declares an action for it, so that random arguments may be unsafe. */
-function needsAction({ parts }: AnyProtocol, command: string): boolean {
-  const inside = insideOf(parts, command);
-  return inside !== undefined && parts?.[inside.part]?.swarm?.actions?.[inside.name] !== undefined;
-}
-
-function canSample(shape: Shape): boolean {
-  if (shape.type === "fields") return Object.values(shape.fields).every(canSample);
-  if (shape.type === "either") return canSample(shape.scalar) && canSample(shape.map);
-  return !["text", "map", "newcomers", "groups", "link", "drift"].includes(shape.type) || "default" in shape;
 }
 
 /** A single node has no links to other nodes. */

@@ -23,11 +23,12 @@ import {
   timescaleOf,
 } from "./options.ts";
 import { MAX_WARM_UP_SHARE, outlineOf, WARM_UP, type Outline } from "./outline.ts";
+import { generatePace } from "./pace.ts";
 import type { Profile } from "./profile.ts";
 import { placeOfSeed, type RunKind } from "./run-kinds.ts";
 import { settingsOf } from "./settings.ts";
 import { reconnectMs, tailOf, USUAL_RECOVERY, withDeadlines, type Ending, type Tail } from "./timeline.ts";
-import { generatePace, generateWorkload } from "./workload.ts";
+import { generateWorkload } from "./workload.ts";
 
 export interface Generation extends Restrictions {
   readonly protocol: AnyProtocol;

@@ -1,0 +1,103 @@
+/** The commands, declared actions and membership changes of a generated run. */
+import { hasEffect } from "../../faults/kinds.ts";
+import type { AnyProtocol, Shape, SwarmRandom } from "../../protocol.ts";
+import { insideOf } from "../../protocol/parts.ts";
+import type { Dice } from "../../scenario/random/dice.ts";
+import { commandsOf } from "../../scenario/random/item.ts";
+import { drawableFor, drawableIn } from "../../scenario/random/kinds.ts";
+import { copedWith, Members } from "../../scenario/random/members.ts";
+import type { FaultWindow, RunContext } from "./context.ts";
+import { scaleTimes, type Fields } from "./data.ts";
+import { callDeclared } from "./declared.ts";
+import { factor, type Factor } from "./design.ts";
+import { DEFAULT_TIMESCALE_MS } from "./options.ts";
+import * as patterns from "./patterns.ts";
+import type { Stage } from "./patterns.ts";
+import type { RunKind } from "./run-kinds.ts";
+
+/** How many of the commands, actions and membership changes a run uses. */
+const ACTIONS = factor("actions", ["none", "none", "some", "some", "some"]);
+const FEW_ACTIONS = 3;
+const ACTIONS_AFTER_OUTAGE = factor("actions", ["none", "some", "some", "some"]);
+
+export function actionFactors(protocol: AnyProtocol, kind: RunKind): Factor<boolean>[] {
+  const gate = {
+    factor: kind === "outlasting" ? ACTIONS_AFTER_OUTAGE : ACTIONS,
+    allows: (isUsed: boolean, actions: unknown) => !isUsed || actions !== "none",
+  };
+  const names = actionsOf(protocol);
+  // Many actions in one run would get in each other's way.
+  const isFrequent = kind === "outlasting" && names.length <= FEW_ACTIONS;
+  const values = isFrequent ? [false, true, true] : [false, false, true];
+  return names.map((name) => ({ name: `actions.${name}`, values, gate }));
+}
+
+/** In an outlasting run, actions come this late in the window. */
+const LATE = 0.75;
+/** How often a run repeats one command. */
+const MAX_COMMANDS = { usual: 3, churn: 7 };
+export const SHORTEST_WINDOW = 50;
+
+/** Samples from the end of every range that is long enough to be one of times. */
+function late(dice: Dice, untilMs: number): SwarmRandom {
+  return {
+    pick: (list) => dice.pick(list),
+    chance: (probability) => dice.chance(probability),
+    shuffle: (list) => dice.shuffle(list),
+    whole: (min, max) => dice.whole(max < untilMs / 2 ? min : Math.floor(min + LATE * (max - min)), max),
+  };
+}
+
+export function actionItems(
+  context: RunContext,
+  stage: Stage,
+  actions: readonly string[],
+  window: FaultWindow,
+): Fields[] {
+  const { swarm, options, nodes, stated, timescaleMs } = context;
+  const { scene, dice, from, until } = stage;
+  const isLate = context.kind === "outlasting";
+  const random = isLate ? late(dice, window.untilMs) : dice;
+  const own = isLate
+    ? { ...stage, from: Math.min(until - SHORTEST_WINDOW, Math.floor(from + LATE * (until - from))) }
+    : stage;
+  // Progress is checked after a `leave` only if no fault came before it.
+  const stageFor = (name: string): Stage =>
+    name === "leave" && dice.chance(0.5) ? { ...stage, from: 0, until: from + 2 * patterns.SHORTEST } : own;
+  const mostOf = (name: string): number =>
+    context.kind === "churn" && !hasEffect(name, "membership") ? MAX_COMMANDS.churn : MAX_COMMANDS.usual;
+  const generated = actions
+    .filter((name) => swarm.actions?.[name] === undefined && drawableIn(scene, name)?.lacks?.(scene) === undefined)
+    .filter((name) => drawableFor(scene).includes(name))
+    .flatMap((name) =>
+      (name === "upgrade" ? patterns.rollingUpgrade : patterns.repeated(name, mostOf(name)))(stageFor(name)),
+    );
+  const declared = actions.flatMap(
+    (name) =>
+      callDeclared(`actions.${name}`, () =>
+        swarm.actions?.[name]?.({ options, nodes, faultsEndMs: window.untilMs }, random),
+      ) ?? [],
+  );
+  const taken = [...declared, ...(stated.faults ?? [])].flatMap((item) => [item["join"] ?? []].flat() as string[]);
+  return [...scaleTimes(new Members(nodes, taken).settle(generated), timescaleMs / DEFAULT_TIMESCALE_MS), ...declared];
+}
+
+/** The commands, actions and membership changes that a hunt can generate for a protocol. */
+export function actionsOf(protocol: AnyProtocol, declared: object = protocol.swarm?.actions ?? {}): string[] {
+  const commands = Object.entries(commandsOf(protocol)).flatMap(([name, shape]) =>
+    canSample(shape) && !needsAction(protocol, name) ? [name] : [],
+  );
+  return [...new Set([...commands, ...copedWith(protocol), ...Object.keys(declared)])];
+}
+
+/** Whether this is a command of a part that declares an action for it, so that random arguments may be unsafe. */
+function needsAction({ parts }: AnyProtocol, command: string): boolean {
+  const inside = insideOf(parts, command);
+  return inside !== undefined && parts?.[inside.part]?.swarm?.actions?.[inside.name] !== undefined;
+}
+
+function canSample(shape: Shape): boolean {
+  if (shape.type === "fields") return Object.values(shape.fields).every(canSample);
+  if (shape.type === "either") return canSample(shape.scalar) && canSample(shape.map);
+  return !["text", "map", "newcomers", "groups", "link", "drift"].includes(shape.type) || "default" in shape;
+}
