@@ -11,7 +11,7 @@ import { didYouMean, InputError } from "../../scenario/reading/diagnostics.ts";
 import { parseDurationRange } from "../../scenario/values/quantities.ts";
 import { compact, time, type Fields, type SwarmData } from "../swarm/data.ts";
 import { swarmProblem } from "../swarm/declaration.ts";
-import { actionsOf } from "../swarm/actions.ts";
+import { actionsOf } from "../swarm/faults/actions.ts";
 import { generateScenario, type Generation } from "../swarm/generate.ts";
 import { firstValid } from "../swarm/plan.ts";
 import { profileOf, type Profile } from "../swarm/profile.ts";

@@ -7,7 +7,7 @@ import { Reader } from "../../scenario/reading/reader.ts";
 import { readers } from "../../scenario/reading/readers.ts";
 import { faults } from "../../world/faults/index.ts";
 import { isFields } from "./data.ts";
-import { actionsOf } from "./actions.ts";
+import { actionsOf } from "./faults/actions.ts";
 import { FEATURES } from "./features.ts";
 import { mergeOptions, optionPaths } from "./options.ts";
 

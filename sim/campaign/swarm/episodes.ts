@@ -10,7 +10,7 @@ import { isProgram } from "../../runtime/program.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
 import { operationsOf } from "../../scenario/workload/operations.ts";
 import { transactionsOf } from "../../scenario/workload/transactions.ts";
-import type { Burst } from "./bursts.ts";
+import type { Burst } from "./workload/bursts.ts";
 import type { Episode, FaultWindow, RunContext } from "./context.ts";
 import { time } from "./data.ts";
 import { factor, type Choose, type Factor } from "./design.ts";

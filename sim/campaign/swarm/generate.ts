@@ -12,7 +12,7 @@ import { callDeclared } from "./declared.ts";
 import type { Choose } from "./design.ts";
 import { CLOCKS, generateEnvironment } from "./environment.ts";
 import { decidesOnce, hasEpisodes, withEpisodes } from "./episodes.ts";
-import { generateFaults, restBeforePowerLossMs } from "./faults.ts";
+import { generateFaults, restBeforePowerLossMs } from "./faults/faults.ts";
 import { faultsEndMs, guaranteesOf } from "./guarantees.ts";
 import {
   DEFAULT_TIMESCALE_MS,
@@ -23,12 +23,12 @@ import {
   timescaleOf,
 } from "./options.ts";
 import { MAX_WARM_UP_SHARE, outlineOf, WARM_UP, type Outline } from "./outline.ts";
-import { generatePace } from "./pace.ts";
+import { generatePace } from "./workload/pace.ts";
 import type { Profile } from "./profile.ts";
 import { placeOfSeed, type RunKind } from "./run-kinds.ts";
 import { settingsOf } from "./settings.ts";
 import { reconnectMs, tailOf, USUAL_RECOVERY, withDeadlines, type Ending, type Tail } from "./timeline.ts";
-import { generateWorkload } from "./workload.ts";
+import { generateWorkload } from "./workload/workload.ts";
 
 export interface Generation extends Restrictions {
   readonly protocol: AnyProtocol;

@@ -4,7 +4,7 @@ import type { Fields } from "./data.ts";
 import { factor, type Factor } from "./design.ts";
 import { hasEpisodes } from "./episodes.ts";
 import { faultsEndMs } from "./guarantees.ts";
-import { outlastingFactors, outlastingPhaseMs } from "./outlasting.ts";
+import { outlastingFactors, outlastingPhaseMs } from "./faults/outlasting.ts";
 import type { RunKind } from "./run-kinds.ts";
 import type { Ending } from "./timeline.ts";
 

@@ -7,7 +7,7 @@ import { parseScenario } from "../../scenario/parse.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { leastNodes } from "../hunt/least-nodes.ts";
 import { longestDelay, readOptions, retentionsOf, timescaleOf } from "./options.ts";
-import { Traffic, type Route } from "./traffic.ts";
+import { Traffic, type Route } from "./faults/traffic.ts";
 
 export interface Profile {
   /** The smallest cluster that serves clients. */

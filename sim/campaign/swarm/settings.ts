@@ -3,14 +3,14 @@ import type { AnyProtocol } from "../../protocol.ts";
 import { clusterFactors } from "./cluster.ts";
 import { Design, type Choose } from "./design.ts";
 import { environmentFactors } from "./environment.ts";
-import { faultFactors } from "./faults.ts";
+import { faultFactors } from "./faults/faults.ts";
 import { optionFactors, shortRetentions } from "./options.ts";
 import { outlineFactors } from "./outline.ts";
 import { episodeFactors } from "./episodes.ts";
-import { phaseFactors } from "./phases.ts";
+import { phaseFactors } from "./faults/phases.ts";
 import type { Profile } from "./profile.ts";
 import type { RunKind } from "./run-kinds.ts";
-import { workloadFactors } from "./workload.ts";
+import { workloadFactors } from "./workload/workload.ts";
 
 const designs = new WeakMap<AnyProtocol, Map<string, Design>>();
 

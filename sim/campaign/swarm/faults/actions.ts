@@ -1,19 +1,19 @@
 /** The commands, declared actions and membership changes of a generated run. */
-import { hasEffect } from "../../faults/kinds.ts";
-import type { AnyProtocol, Shape, SwarmRandom } from "../../protocol.ts";
-import { insideOf } from "../../protocol/parts.ts";
-import type { Dice } from "../../scenario/random/dice.ts";
-import { commandsOf } from "../../scenario/random/item.ts";
-import { drawableFor, drawableIn } from "../../scenario/random/kinds.ts";
-import { copedWith, Members } from "../../scenario/random/members.ts";
-import type { FaultWindow, RunContext } from "./context.ts";
-import { scaleTimes, type Fields } from "./data.ts";
-import { callDeclared } from "./declared.ts";
-import { factor, type Factor } from "./design.ts";
-import { DEFAULT_TIMESCALE_MS } from "./options.ts";
+import { hasEffect } from "../../../faults/kinds.ts";
+import type { AnyProtocol, Shape, SwarmRandom } from "../../../protocol.ts";
+import { insideOf } from "../../../protocol/parts.ts";
+import type { Dice } from "../../../scenario/random/dice.ts";
+import { commandsOf } from "../../../scenario/random/item.ts";
+import { drawableFor, drawableIn } from "../../../scenario/random/kinds.ts";
+import { copedWith, Members } from "../../../scenario/random/members.ts";
+import type { FaultWindow, RunContext } from "../context.ts";
+import { scaleTimes, type Fields } from "../data.ts";
+import { callDeclared } from "../declared.ts";
+import { factor, type Factor } from "../design.ts";
+import { DEFAULT_TIMESCALE_MS } from "../options.ts";
 import * as patterns from "./patterns.ts";
 import type { Stage } from "./patterns.ts";
-import type { RunKind } from "./run-kinds.ts";
+import type { RunKind } from "../run-kinds.ts";
 
 /** How many of the commands, actions and membership changes a run uses. */
 const ACTIONS = factor("actions", ["none", "none", "some", "some", "some"]);

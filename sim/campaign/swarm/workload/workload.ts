@@ -1,17 +1,17 @@
 /** What the clients of a generated run do. */
-import { modelOf, models } from "../../check/index.ts";
-import type { AnyProtocol } from "../../protocol.ts";
-import { isProgram } from "../../runtime/program.ts";
-import type { Dice } from "../../scenario/random/dice.ts";
-import { operationsOf } from "../../scenario/workload/operations.ts";
-import { singleOperations, transactionsOf } from "../../scenario/workload/transactions.ts";
-import type { RunContext } from "./context.ts";
-import { compact, isFields, omit, time, type Fields } from "./data.ts";
-import { factor, weighted, type Factor } from "./design.ts";
-import { hasEpisodes } from "./episodes.ts";
+import { modelOf, models } from "../../../check/index.ts";
+import type { AnyProtocol } from "../../../protocol.ts";
+import { isProgram } from "../../../runtime/program.ts";
+import type { Dice } from "../../../scenario/random/dice.ts";
+import { operationsOf } from "../../../scenario/workload/operations.ts";
+import { singleOperations, transactionsOf } from "../../../scenario/workload/transactions.ts";
+import type { RunContext } from "../context.ts";
+import { compact, isFields, omit, time, type Fields } from "../data.ts";
+import { factor, weighted, type Factor } from "../design.ts";
+import { hasEpisodes } from "../episodes.ts";
 import { loadFactors } from "./load.ts";
-import type { Profile } from "./profile.ts";
-import type { RunKind } from "./run-kinds.ts";
+import type { Profile } from "../profile.ts";
+import type { RunKind } from "../run-kinds.ts";
 
 /** Operations that create the data that the others act on. Every mix has the first that the protocol serves. */
 const PRODUCERS = [

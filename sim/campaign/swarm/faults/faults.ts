@@ -1,29 +1,29 @@
 /** The faults of a generated run: one or two patterns, and some of the protocol's commands and membership changes. */
-import { Stream } from "../../kernel/stream.ts";
-import { ms } from "../../kernel/time.ts";
-import type { AnyProtocol } from "../../protocol.ts";
-import { hasHandler, recoveryOf, saysRecovery } from "../../protocol/parts.ts";
-import { isProgram } from "../../runtime/program.ts";
-import type { Dice } from "../../scenario/random/dice.ts";
-import { commandsOf, nodesByPart } from "../../scenario/random/item.ts";
-import { drawable } from "../../scenario/random/kinds.ts";
-import { drawSchedule } from "../../scenario/random/schedule.ts";
-import type { Scene } from "../../scenario/random/victims.ts";
-import { FAILURE_NS } from "../../world/disk/disk.ts";
+import { Stream } from "../../../kernel/stream.ts";
+import { ms } from "../../../kernel/time.ts";
+import type { AnyProtocol } from "../../../protocol.ts";
+import { hasHandler, recoveryOf, saysRecovery } from "../../../protocol/parts.ts";
+import { isProgram } from "../../../runtime/program.ts";
+import type { Dice } from "../../../scenario/random/dice.ts";
+import { commandsOf, nodesByPart } from "../../../scenario/random/item.ts";
+import { drawable } from "../../../scenario/random/kinds.ts";
+import { drawSchedule } from "../../../scenario/random/schedule.ts";
+import type { Scene } from "../../../scenario/random/victims.ts";
+import { FAILURE_NS } from "../../../world/disk/disk.ts";
 import { actionFactors, actionItems, actionsOf, SHORTEST_WINDOW } from "./actions.ts";
 import { churn, churnFactors } from "./churn.ts";
-import type { FaultWindow, RunContext } from "./context.ts";
-import { clientCount, isFields, millisecondsOf, omit, scaleTimes, time, type Fields, type SwarmData } from "./data.ts";
-import { factor, weighted, type Factor } from "./design.ts";
-import { hasEpisodes } from "./episodes.ts";
-import { featuresOfFault } from "./features.ts";
-import { DEFAULT_TIMESCALE_MS } from "./options.ts";
+import type { FaultWindow, RunContext } from "../context.ts";
+import { clientCount, isFields, millisecondsOf, omit, scaleTimes, time, type Fields, type SwarmData } from "../data.ts";
+import { factor, weighted, type Factor } from "../design.ts";
+import { hasEpisodes } from "../episodes.ts";
+import { featuresOfFault } from "../features.ts";
+import { DEFAULT_TIMESCALE_MS } from "../options.ts";
 import { outlast } from "./outlasting.ts";
 import * as patterns from "./patterns.ts";
 import type { Pattern, Stage } from "./patterns.ts";
 import { episodeFaults } from "./phases.ts";
 import { backlogOnFullDisk, badNetwork, cascades, crashesAfterMissedPersist, interruptions } from "./reactions.ts";
-import type { RunKind } from "./run-kinds.ts";
+import type { RunKind } from "../run-kinds.ts";
 
 /** The schedule that a scenario's `random` fault generates, with its own patterns for elections. */
 function randomSchedule({ scene, kinds, from, until, dice }: Stage): Fields[] {

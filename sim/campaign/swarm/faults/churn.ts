@@ -2,12 +2,12 @@
  * Runs in which faults never let up. Each run has a few sources of faults, and each source repeats for the
  * whole run, so that the same step is tried many times in different states. Times are as in `patterns.ts`.
  */
-import { hasEffect } from "../../faults/kinds.ts";
-import type { Dice } from "../../scenario/random/dice.ts";
-import type { RunContext } from "./context.ts";
-import { time, type Fields } from "./data.ts";
-import { factor, weighted, type Factor } from "./design.ts";
-import { DEFAULT_TIMESCALE_MS as TIMESCALE } from "./options.ts";
+import { hasEffect } from "../../../faults/kinds.ts";
+import type { Dice } from "../../../scenario/random/dice.ts";
+import type { RunContext } from "../context.ts";
+import { time, type Fields } from "../data.ts";
+import { factor, weighted, type Factor } from "../design.ts";
+import { DEFAULT_TIMESCALE_MS as TIMESCALE } from "../options.ts";
 import { anyTarget, clientFaults, crashOf, fault, independentFaults, SHORTEST, type Stage } from "./patterns.ts";
 import { anyRoute, routesOf } from "./traffic.ts";
 

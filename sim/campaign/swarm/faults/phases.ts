@@ -1,10 +1,10 @@
 /** The faults of episodes, phase by phase. Times are in milliseconds. */
-import type { Episode, FaultWindow, RunContext } from "./context.ts";
-import { time, type Fields } from "./data.ts";
-import { factor, type Factor } from "./design.ts";
-import { hopMs } from "./episodes.ts";
+import type { Episode, FaultWindow, RunContext } from "../context.ts";
+import { time, type Fields } from "../data.ts";
+import { factor, type Factor } from "../design.ts";
+import { hopMs } from "../episodes.ts";
 import { anyTarget, crashOf, type Stage } from "./patterns.ts";
-import type { RunKind } from "./run-kinds.ts";
+import type { RunKind } from "../run-kinds.ts";
 import { anyRoute, routesOf, type Party, type Route } from "./traffic.ts";
 
 const MAX_JITTER_HOPS = 60;

@@ -1,10 +1,10 @@
 /** The message types of a protocol, and who sends them to whom. */
-import type { AnyProtocol } from "../../protocol.ts";
-import { acceptsAnyMessage } from "../../runtime/any-message.ts";
-import { isProgram } from "../../runtime/program.ts";
-import { messageNamesOf } from "../../scenario/cluster/fault-messages.ts";
-import type { TraceEvent, TraceSink } from "../../trace/event.ts";
-import type { World } from "../../world/world.ts";
+import type { AnyProtocol } from "../../../protocol.ts";
+import { acceptsAnyMessage } from "../../../runtime/any-message.ts";
+import { isProgram } from "../../../runtime/program.ts";
+import { messageNamesOf } from "../../../scenario/cluster/fault-messages.ts";
+import type { TraceEvent, TraceSink } from "../../../trace/event.ts";
+import type { World } from "../../../world/world.ts";
 import type { Stage } from "./patterns.ts";
 
 /** A client, or a node with its role if the protocol has roles. */

@@ -1,6 +1,6 @@
 /** The clients, keys and rate of operations that suit each kind of run. */
-import { factor, weighted } from "./design.ts";
-import type { RunKind } from "./run-kinds.ts";
+import { factor, weighted } from "../design.ts";
+import type { RunKind } from "../run-kinds.ts";
 
 const CLIENTS = factor<number>("clients", [1, 2, 2, 3, 3, 4]);
 /** With 16 keys, most are written once, so no later write hides a lost one. */

@@ -2,11 +2,11 @@
  * Fault patterns for generated runs. Times are in milliseconds, for a protocol that reacts to a fault within 300 ms;
  * the caller scales them.
  */
-import { hasEffect } from "../../faults/kinds.ts";
-import type { Dice } from "../../scenario/random/dice.ts";
-import { drawableIn } from "../../scenario/random/kinds.ts";
-import type { Scene } from "../../scenario/random/victims.ts";
-import { time, type Fields } from "./data.ts";
+import { hasEffect } from "../../../faults/kinds.ts";
+import type { Dice } from "../../../scenario/random/dice.ts";
+import { drawableIn } from "../../../scenario/random/kinds.ts";
+import type { Scene } from "../../../scenario/random/victims.ts";
+import { time, type Fields } from "../data.ts";
 
 export interface Stage {
   readonly scene: Scene;

@@ -1,8 +1,8 @@
 /** Runs with an outage that outlasts the protocol's retention periods, such as the expiry of hints or sessions. */
-import type { RunContext } from "./context.ts";
-import type { Fields } from "./data.ts";
-import { factor } from "./design.ts";
-import { retentionsOf } from "./options.ts";
+import type { RunContext } from "../context.ts";
+import type { Fields } from "../data.ts";
+import { factor } from "../design.ts";
+import { retentionsOf } from "../options.ts";
 import { anyTarget, crashOf, fault, type Stage } from "./patterns.ts";
 
 /** In timescales: the longest period that the outage outlasts. Few runs can afford a period of production size. */

@@ -1,7 +1,7 @@
 /** Workloads that spend their operations in short bursts, at the instants when they can do or see the most. */
-import type { Dice } from "../../scenario/random/dice.ts";
-import type { FaultWindow, RunContext } from "./context.ts";
-import { factor } from "./design.ts";
+import type { Dice } from "../../../scenario/random/dice.ts";
+import type { FaultWindow, RunContext } from "../context.ts";
+import { factor } from "../design.ts";
 
 export interface Burst {
   readonly atMs: number;

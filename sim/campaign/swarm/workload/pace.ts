@@ -1,11 +1,11 @@
 /** When the clients of a generated run invoke their operations. */
-import type { Dice } from "../../scenario/random/dice.ts";
+import type { Dice } from "../../../scenario/random/dice.ts";
 import { burstStages, probes } from "./bursts.ts";
-import type { FaultWindow, RunContext } from "./context.ts";
-import { clientCount, millisecondsOf, time, type Fields } from "./data.ts";
-import { episodeBursts, hasEpisodes } from "./episodes.ts";
+import type { FaultWindow, RunContext } from "../context.ts";
+import { clientCount, millisecondsOf, time, type Fields } from "../data.ts";
+import { episodeBursts, hasEpisodes } from "../episodes.ts";
 import { loadFactors } from "./load.ts";
-import { USUAL_RECOVERY } from "./timeline.ts";
+import { USUAL_RECOVERY } from "../timeline.ts";
 
 /** Operations per timescale, if the protocol or the user keeps a long run short. */
 const MAX_LONG_LOAD = 35;

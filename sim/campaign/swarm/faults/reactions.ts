@@ -1,6 +1,6 @@
 /** Fault patterns in which faults depend on the protocol's events or on each other. Times are as in `patterns.ts`. */
-import { UNPERSISTED } from "../../world/faults/unpersisted.ts";
-import { time, type Fields } from "./data.ts";
+import { UNPERSISTED } from "../../../world/faults/unpersisted.ts";
+import { time, type Fields } from "../data.ts";
 import { anyTarget, crashOf, fault, SHORTEST, starts, type Stage } from "./patterns.ts";
 
 const MAX_TURNS = 10;
