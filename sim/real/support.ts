@@ -2,7 +2,9 @@
 import { countOf, listOf } from "../explain/index.ts";
 import { kindsWhere } from "../faults/kinds.ts";
 import { seconds } from "../kernel/time.ts";
+import type { AnyProtocol } from "../protocol.ts";
 import type { FaultConfig, WorldConfig } from "../world/config.ts";
+import { waitsForUnpersisted } from "../world/faults/unpersisted.ts";
 import { takesTime } from "../world/node/cpu.ts";
 import { RealHostError } from "./error.ts";
 
@@ -34,6 +36,15 @@ export function requireSupport({ nodes, duration, faults, schedule, options }: W
     `--host real does not support the ${refused.length === 1 ? "fault" : "faults"} ${listOf(refused.map((name) => `\`${name}\``))}`,
     `It supports ${listOf([...supportedFaults, "the protocol's commands"])}. Remove the others, or run without --host real.`,
   );
+}
+
+/** Throws a RealHostError if a fault waits for something that only the simulator sees. */
+export function requireTriggers({ faults }: WorldConfig, protocol: AnyProtocol): void {
+  if (faults.some((fault) => waitsForUnpersisted(fault, protocol)))
+    throw new RealHostError(
+      "--host real does not support `when: unpersisted`",
+      "Run the scenario without --host real.",
+    );
 }
 
 function unsupportedIn({ kind, isCommand, params }: FaultConfig): string[] {

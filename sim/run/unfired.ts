@@ -1,17 +1,25 @@
 /** Warnings for faults that did not happen. The run looks like a test under those faults, and is none. */
 import { countOf, formatInstant } from "../explain/index.ts";
+import type { AnyProtocol } from "../protocol.ts";
 import type { FaultResult } from "../scenario/outcome/result.ts";
+import { didYouMean } from "../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../scenario/scenario.ts";
+import { ACKNOWLEDGEMENT } from "../world/clients/operation.ts";
 import type { UnstartedFault } from "../world/faults/schedule.ts";
+import { hasDurableFields, UNPERSISTED, waitsForUnpersisted } from "../world/faults/unpersisted.ts";
 
 const MOST_NAMED = 3;
 
 /** Generated faults often miss, so only those that the file lists count. */
-export function unfiredFaults(unstarted: readonly UnstartedFault[], { random }: Scenario, endNs: number): string[] {
+export function unfiredFaults(
+  unstarted: readonly UnstartedFault[],
+  { random, protocol }: Scenario,
+  endNs: number,
+): string[] {
   const listed = unstarted.filter(({ index, config }) => random?.isGenerated[index] !== true && config.kind !== "heal");
   const warnings = listed.slice(0, MOST_NAMED).map((fault) => {
     const { name, kind } = fault.config;
-    return `the fault \`${name ?? kind}\` never started: ${reasonOf(fault, endNs)}`;
+    return `the fault \`${name ?? kind}\` never started: ${reasonOf(fault, endNs)}${hintOf(fault, protocol)}`;
   });
   const more = listed.length - warnings.length;
   return more === 0 ? warnings : [...warnings, `${countOf(more, "more fault")} never started`];
@@ -23,6 +31,15 @@ function reasonOf({ config: { start }, seen }: UnstartedFault, endNs: number): s
   const window = start.between === undefined ? "" : " in its time window";
   if (seen === 0) return `the event ${start.event} did not occur${window}`;
   return `it waits for occurrence ${start.nth} of ${start.event}, which occurred ${countOf(seen, "time")}${window}`;
+}
+
+/** A protocol without `events` may emit any, so the reader cannot refuse a misspelt one. */
+function hintOf({ config, seen }: UnstartedFault, protocol: AnyProtocol): string {
+  if (config.start.type !== "when" || seen > 0) return "";
+  if (waitsForUnpersisted(config, protocol))
+    return hasDurableFields(protocol) ? "" : "; the protocol has no `durable` fields";
+  const isUnchecked = protocol.events === undefined && config.start.event !== ACKNOWLEDGEMENT;
+  return isUnchecked ? didYouMean(config.start.event, [ACKNOWLEDGEMENT, UNPERSISTED]) : "";
 }
 
 /** For faults that started and found no node to affect. */

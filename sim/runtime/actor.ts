@@ -55,7 +55,7 @@ export interface Acting extends Observable {
   fields(): State;
   /** Continues from these fields, which handlers may then modify. */
   restore(fields: State): void;
-  /** The durable fields that have changed since the last `persist()`. */
+  /** The durable fields that have changed since the last `persist()`. Until there is one, since the first call. */
   unsaved(): readonly string[];
   boot(): unknown;
   knows(name: string, request: Request | undefined): boolean;
@@ -83,6 +83,8 @@ export class Actor implements Acting {
   #state: State = {};
   #hasState = false;
   #freezer = new StateFreezer();
+  /** What `unsaved` compares with until the first `persist()`: the durable fields when it was first called. */
+  #initial: Capture | undefined;
 
   constructor(environment: Environment, protocol: AnyProtocol, version: number, place: Place) {
     this.protocol = protocol;
@@ -214,7 +216,13 @@ export class Actor implements Acting {
   }
 
   unsaved(): readonly string[] {
-    return unsavedFields(this.protocol.durable ?? [], this.#state, this.#latest());
+    const { durable = [] } = this.protocol;
+    if (durable.length === 0) return durable;
+    const latest = this.#latest();
+    // Parts share a capture, which lacks the fields of one that has never persisted.
+    if (latest !== undefined && durable[0]! in latest) return unsavedFields(durable, this.#state, latest);
+    this.#initial ??= captureOf(durable, this.#state, undefined, false)!;
+    return unsavedFields(durable, this.#state, this.#initial);
   }
 
   /** What `persist()` saves: a copy of the durable fields, or undefined where they are as they were saved last. */
@@ -241,6 +249,7 @@ export class Actor implements Acting {
   copy(environment: Environment, protocol: AnyProtocol, place = placeOf(environment)): Actor {
     const copy = new Actor(environment, protocol, this.version, place);
     copy.#state = copyState(this.#state);
+    copy.#initial = this.#initial;
     copy.#hasState = this.#hasState;
     copy.#freezer = this.#freezer.copy();
     return copy;

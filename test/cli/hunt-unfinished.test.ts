@@ -36,3 +36,10 @@ it("a hunt passes if only some runs finish no job", async () => {
   const verdictWith = async (...flags: string[]) => (await huntJson([...hunt, ...flags], cwd)).result.verdict;
   expect([await verdictWith(), await verdictWith("--set", "nodes=1")]).toEqual(["pass", "unknown"]);
 });
+
+it("a passing hunt warns if many runs finish no job", async () => {
+  const cwd = folderWith({ "queue.ts": queue('if (ctx.nodes.length > 3) ctx.emit("job.done", {});') });
+  const { result } = await huntJson(["queue.ts", "--runs", "40", "--workers", "1"], cwd);
+  expect(result.verdict).toBe("pass");
+  expect(result.warnings?.join("\n")).toMatch(/\d+ of 40 runs left work unfinished. In the first: No job finished/);
+});

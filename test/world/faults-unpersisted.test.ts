@@ -11,7 +11,6 @@ const counting = (skipped: readonly number[], acknowledges = true) =>
     boot: () => ({ sent: 0, stored: 0 }),
     durable: ["stored"],
     onStart(_, ctx) {
-      ctx.persist();
       if (ctx.self === "n1") ctx.setTimer("tick", ms(10));
     },
     onTimer: {
@@ -54,8 +53,13 @@ describe("a fault that waits for a missed persist()", () => {
     expect(await started(counting([4], false))).toEqual([]);
   });
 
-  it("counts a handler and a field once", async () => {
-    expect(await started(counting([4, 7]), { nth: 2 })).toEqual([]);
+  it("starts even if the node has never persisted", async () => {
+    expect(await started(counting([1]))).toEqual([[12, "n2"]]);
+  });
+
+  it("counts a handler and a field three times", async () => {
+    expect(await started(counting([2, 4, 6, 8]), { nth: 3 })).toEqual([[62, "n2"]]);
+    expect(await started(counting([2, 4, 6, 8]), { nth: 4 })).toEqual([]);
   });
 
   it("leaves the name to a protocol that declares such an event", async () => {

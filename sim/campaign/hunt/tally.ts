@@ -34,6 +34,8 @@ export interface HuntReport {
   readonly onlyFixedFaults?: true | undefined;
   /** Set if every run that passed left its work unfinished: the protocol's sentence about the first. */
   readonly unfinished?: string | undefined;
+  /** Set if only some did: their number, and that sentence. */
+  readonly partlyUnfinished?: { readonly runs: number; readonly first: string } | undefined;
   /** In how many runs each thing was come by. */
   readonly covered: { readonly [what: string]: number };
   readonly withoutVerdict: readonly MissingVerdict[];
@@ -64,6 +66,7 @@ export class Tally {
   /** Undefined until a fault takes effect. */
   #onlyFixedFaults: boolean | undefined;
   #firstUnfinished: string | undefined;
+  #unfinishedRuns = 0;
   #hasFinishedWork = false;
 
   add(outcome: Outcome, job: Job): void {
@@ -78,6 +81,7 @@ export class Tally {
     if (outcome.onlyFixedFaults === true) this.#onlyFixedFaults ??= true;
     else if (Object.keys(outcome.faults).some((kind) => kind !== "heal")) this.#onlyFixedFaults = false;
     this.#firstUnfinished ??= outcome.unfinished;
+    if (outcome.unfinished !== undefined) this.#unfinishedRuns += 1;
     this.#hasFinishedWork ||= outcome.kind === "pass" && outcome.unfinished === undefined;
     for (const what of outcome.covered) this.#covered.set(what, (this.#covered.get(what) ?? 0) + 1);
     if (outcome.operations !== undefined) this.#operations = sumOf(this.#operations, outcome.operations);
@@ -97,6 +101,7 @@ export class Tally {
       faults: Object.fromEntries([...this.#faults].sort(byName)),
       ...(this.#onlyFixedFaults === true && { onlyFixedFaults: true }),
       ...(!this.#hasFinishedWork && this.#firstUnfinished !== undefined && { unfinished: this.#firstUnfinished }),
+      ...(this.#hasFinishedWork && this.#firstUnfinished !== undefined && { partlyUnfinished: { runs: this.#unfinishedRuns, first: this.#firstUnfinished } }),
       covered: Object.fromEntries([...this.#covered].sort(byName)),
       withoutVerdict: [...this.#missing.values()],
       ...(this.#operations !== undefined && { operations: this.#operations }),

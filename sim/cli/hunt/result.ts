@@ -161,6 +161,7 @@ export type HuntSubject = Pick<HuntResult, "scenario" | "protocol" | "mutant" | 
 /** The part of the result that a journal holds, and that needs neither the scenario nor the protocol. */
 export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenerated }: HuntSubject, { report, ended, elapsedMs, journal, missing }: HuntCampaign, failures: readonly WrittenFailure[]): HuntResult {
   const verdict = ended === "incomplete" && report.failures.length === 0 ? "unknown" : verdictOf(report, isGenerated || protocol === SERVICES);
+  const warnings = [...(report.onlyFixedFaults === true ? [ONLY_FIXED_FAULTS] : []), ...unfinishedWarning(report)];
   return {
     version: 1,
     scenario,
@@ -189,7 +190,7 @@ export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenera
     ...(report.acted !== undefined && { acted: report.acted }),
     ...(isGenerated && generatedChecks(report)),
     leftOut: [],
-    ...(report.onlyFixedFaults === true && failures.length === 0 && { warnings: [ONLY_FIXED_FAULTS] }),
+    ...(warnings.length > 0 && failures.length === 0 && { warnings }),
     ...(failures.length === 0 && report.outcomes.pass > 0 && whyUntested(report).length === 0 && { failureRate: { atMost: failureRateBound(report.outcomes.pass), confidence: CONFIDENCE } }),
     ...(ended === "interrupted" && { interrupted: true }),
     ...(missing !== undefined && missing.length > 0 && { missing }),
@@ -236,6 +237,14 @@ function verdictOf(report: HuntCampaign["report"], isGenerated: boolean): Verdic
   if (failures.length > 0) return "fail";
   const tolerated = isGenerated && outcomes.unknown <= MAX_UNKNOWN_SHARE * runs ? outcomes.unknown : 0;
   return outcomes.pass + tolerated === runs && runs > 0 && whyUntested(report).length === 0 ? "pass" : "unknown";
+}
+
+/** A correct protocol can leave work undone under faults, but hardly in this share of its runs. */
+const SUSPICIOUS_UNFINISHED = 0.25;
+
+function unfinishedWarning({ partlyUnfinished: some, runs }: HuntCampaign["report"]): string[] {
+  if (some === undefined || some.runs <= SUSPICIOUS_UNFINISHED * runs) return [];
+  return [`${some.runs} of ${countOf(runs, "run")} left work unfinished. In the first: ${some.first}`];
 }
 
 /** Why the absence of failures means nothing; empty if the runs did test the protocol. */

@@ -1,6 +1,7 @@
 /** `run --host real`: the same scenario on one process per node. */
 import { Driver } from "../../real/driver/driver.ts";
 import { RealHostError } from "../../real/error.ts";
+import { requireTriggers } from "../../real/support.ts";
 import { Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { onInterrupt } from "../interrupt.ts";
@@ -27,6 +28,7 @@ export async function runOnProcesses(
   const code: NodeCode = { name: scenario.protocolName, module: module?.bundled, mutant: scenario.mutant };
   let driver: Driver | undefined;
   try {
+    requireTriggers(scenario.world, scenario.protocol);
     driver = new Driver(scenario.world, {
       program: packagePath(".dist", "real-node.js"),
       code,

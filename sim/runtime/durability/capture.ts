@@ -13,12 +13,7 @@ export type Capture = { readonly [field: string]: unknown };
  * A copy of the durable fields as they are now, or undefined where they are as they were saved last. `isStrict`: what stands
  * in their records and arrays is frozen. Changed in place it would change on the disk too, and be durable without a sync.
  */
-export function captureOf(
-  fields: readonly string[],
-  state: Capture,
-  last: Capture | undefined,
-  isStrict: boolean,
-): Capture | undefined {
+export function captureOf(fields: readonly string[], state: Capture, last: Capture | undefined, isStrict: boolean): Capture | undefined {
   if (fields.length === 0) return undefined;
   if (last !== undefined && isAsSaved(fields, state, last)) return undefined;
   const part: { [field: string]: unknown } = {};
@@ -41,15 +36,12 @@ function isAsSaved(fields: readonly string[], state: Capture, last: Capture): bo
   return true;
 }
 
-/** The durable fields that differ from what was saved last. */
-export function unsavedFields(fields: readonly string[], state: Capture, last: Capture | undefined): readonly string[] {
-  if (last === undefined) return fields;
-  return isAsSaved(fields, state, last)
-    ? NONE
-    : fields.filter((field) => !isSame(last[field], versionOf(state[field])));
-}
-
 const NONE: readonly string[] = [];
+
+/** The durable fields that differ from what was saved last. */
+export function unsavedFields(fields: readonly string[], state: Capture, last: Capture): readonly string[] {
+  return isAsSaved(fields, state, last) ? NONE : fields.filter((field) => !isSame(last[field], versionOf(state[field])));
+}
 
 function copyOf(value: object): unknown {
   return Array.isArray(value) ? value.slice() : copyOfRecord(value);
@@ -68,10 +60,7 @@ export function restored(capture: Capture): Capture {
 /** A durable field that a fresh state does not have is a misspelt one: what was meant would be lost in a crash, without a word. */
 export function mustHold(state: object, durable: readonly string[]): void {
   const missing = durable.find((field) => !(field in state));
-  if (missing !== undefined)
-    throw new Error(
-      `durable names ${missing}, but the state that boot() returns has no such field; its fields are ${Object.keys(state).join(", ")}`,
-    );
+  if (missing !== undefined) throw new Error(`durable names ${missing}, but the state that boot() returns has no such field; its fields are ${Object.keys(state).join(", ")}`);
 }
 
 /** Freezes what a record or an array holds; what was saved in its place before is frozen already. */
@@ -88,13 +77,11 @@ function freezeWithin(now: object, saved: unknown): void {
 /** Whether a durable field is as it was saved: equal scalars and logs, and records and arrays with the same contents. */
 function isSame(saved: unknown, now: unknown): boolean {
   if (Object.is(saved, now)) return true;
-  if (saved instanceof RecordVersion && now instanceof RecordVersion)
-    return now.changes(saved).every(({ before, after }) => Object.is(before, after));
+  if (saved instanceof RecordVersion && now instanceof RecordVersion) return now.changes(saved).every(({ before, after }) => Object.is(before, after));
   if (saved instanceof RecordVersion) return isSame(saved.toJSON(), now);
   if (now instanceof RecordVersion) return isSame(saved, now.toJSON());
   if (typeof saved !== "object" || typeof now !== "object" || saved === null || now === null) return false;
-  if (saved instanceof Immutable || now instanceof Immutable || Array.isArray(saved) !== Array.isArray(now))
-    return false;
+  if (saved instanceof Immutable || now instanceof Immutable || Array.isArray(saved) !== Array.isArray(now)) return false;
   const before = saved as Capture;
   const after = now as Capture;
   let count = 0;

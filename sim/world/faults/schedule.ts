@@ -5,25 +5,11 @@ import { command } from "./command.ts";
 import { faults } from "./index.ts";
 import type { ActiveFault, FaultDefinition, FaultParams, Struck, FaultWorld } from "./fault.ts";
 import { EMITTER } from "./select.ts";
-import { UNPERSISTED, UnpersistedChanges } from "./unpersisted.ts";
+import { UnpersistedChanges, waitsForUnpersisted } from "./unpersisted.ts";
 import { HALTED } from "../node/node.ts";
 import type { World } from "../world.ts";
 
-export type ScheduleWorld = FaultWorld &
-  Pick<
-    World,
-    | "cancel"
-    | "cause"
-    | "config"
-    | "inEvent"
-    | "nameOf"
-    | "nodes"
-    | "now"
-    | "recorder"
-    | "schedule"
-    | "scheduleAt"
-    | "streams"
-  >;
+export type ScheduleWorld = FaultWorld & Pick<World, "cancel" | "cause" | "config" | "inEvent" | "nameOf" | "nodes" | "now" | "recorder" | "schedule" | "scheduleAt" | "streams">;
 
 interface Underway {
   readonly fault: ActiveFault;
@@ -71,14 +57,11 @@ export class Schedules {
     this.#streams = this.#names.map((name) => world.streams.get(name));
     this.#seen = world.config.faults.map(() => 0);
     this.#awaited = new Set(world.config.faults.flatMap(({ start }) => (start.type === "when" ? [start.event] : [])));
-    const isDeclared = Object.hasOwn(world.topology.protocol.events ?? {}, UNPERSISTED);
-    this.unpersisted = this.#awaited.has(UNPERSISTED) && !isDeclared ? new UnpersistedChanges() : undefined;
+    this.unpersisted = world.config.faults.some((fault) => waitsForUnpersisted(fault, world.topology.protocol)) ? new UnpersistedChanges() : undefined;
   }
 
   get unstarted(): UnstartedFault[] {
-    return this.#world.config.faults.flatMap((config, index) =>
-      this.#started.has(index) ? [] : [{ index, config, seen: this.#seen[index] ?? 0 }],
-    );
+    return this.#world.config.faults.flatMap((config, index) => (this.#started.has(index) ? [] : [{ index, config, seen: this.#seen[index] ?? 0 }]));
   }
 
   /** Sets the first occurrence of everything that does not wait for an event. */
@@ -96,13 +79,7 @@ export class Schedules {
       if (fault.start.type !== "when" || fault.start.event !== event || !this.#counts(fault.start.between)) return;
       this.#seen[index] = (this.#seen[index] as number) + 1;
       if (this.#seen[index] !== fault.start.nth) return;
-      this.#world.scheduleAt(this.#world.now + this.#draw(index, fault.start.after), {
-        type: "fault",
-        index,
-        occurrence: 0,
-        cause,
-        emitter,
-      });
+      this.#world.scheduleAt(this.#world.now + this.#draw(index, fault.start.after), { type: "fault", index, occurrence: 0, cause, emitter });
     });
   }
 
@@ -116,12 +93,9 @@ export class Schedules {
     const role = this.#world.topology.roleOf(this.#world.endpoint(node));
     return this.#world.config.faults.some((config, index) => {
       const { start, kind, params, lasts } = config;
-      if (start.type !== "when" || start.event !== event || start.after[1] > 0 || !this.#counts(start.between))
-        return false;
-      const isKill =
-        (kind === "kill" || kind === "crash") && params.amid === undefined && this.#fits(config, lasts?.[1] ?? 0);
-      const isTarget =
-        params.value?.type === "role" ? params.value.role === role : [EMITTER, node].includes(params.value?.node);
+      if (start.type !== "when" || start.event !== event || start.after[1] > 0 || !this.#counts(start.between)) return false;
+      const isKill = (kind === "kill" || kind === "crash") && params.amid === undefined && this.#fits(config, lasts?.[1] ?? 0);
+      const isTarget = params.value?.type === "role" ? params.value.role === role : [EMITTER, node].includes(params.value?.node);
       return isKill && isTarget && (this.#seen[index] as number) + count === start.nth;
     });
   }
@@ -162,12 +136,7 @@ export class Schedules {
     this.#underway.delete(id);
     this.#world.cancel(underway.end);
     const { type, value, error } = reply as { readonly type: string; readonly value?: Value; readonly error?: string };
-    const answer = {
-      by: this.#world.nameOf(node),
-      type,
-      ...(value !== undefined && { value }),
-      ...(error !== undefined && { error }),
-    };
+    const answer = { by: this.#world.nameOf(node), type, ...(value !== undefined && { value }), ...(error !== undefined && { error }) };
     this.#record("faultEnd", underway, event, { answer });
   }
 
@@ -184,27 +153,19 @@ export class Schedules {
     const open = underway.open - 1;
     if (open === 0) return this.onEnd(id);
     this.#underway.set(id, { ...underway, open });
-    this.#world.inEvent(underway.began, () =>
-      definitionOf(underway.config).end(this.#world, underway.fault, { nodes: [node], did: true }),
-    );
+    this.#world.inEvent(underway.began, () => definitionOf(underway.config).end(this.#world, underway.fault, { nodes: [node], did: true }));
   }
 
   /** Whom the faults under way have struck, with the nodes that are down because a handler threw; or whom those of one name or kind have. */
   struck(called?: string): number[] {
-    const struck = new Set(
-      called === undefined ? this.#world.nodes.filter((node) => node.isHalted).map((node) => node.index) : [],
-    );
+    const struck = new Set(called === undefined ? this.#world.nodes.filter((node) => node.isHalted).map((node) => node.index) : []);
     for (const [, underway] of this.#curable(called)) for (const node of underway.struck.nodes) struck.add(node);
     return [...struck].sort((a, b) => a - b);
   }
 
   /** Faults under way, by number; commands end when they are answered. */
   #curable(called: string | undefined): [number, Underway][] {
-    return [...this.#underway].filter(
-      ([, { config }]) =>
-        definitionOf(config).isAnswered !== true &&
-        (called === undefined || config.name === called || config.kind === called),
-    );
+    return [...this.#underway].filter(([, { config }]) => definitionOf(config).isAnswered !== true && (called === undefined || config.name === called || config.kind === called));
   }
 
   /** Ends the faults under way that have this name, or are of this kind. */
@@ -231,11 +192,7 @@ export class Schedules {
     const struck = definition.choose(this.#world, fault);
     const began = this.#record("fault", { fault, config, struck }, cause);
     this.#world.inEvent(began, () => definition.begin(this.#world, fault, struck));
-    if (
-      (definition.instant === true && definition.endsAtOnce !== true) ||
-      (definition.isAnswered === true && !struck.did)
-    )
-      return;
+    if ((definition.instant === true && definition.endsAtOnce !== true) || (definition.isAnswered === true && !struck.did)) return;
     const isWaiting = definition.liesInWait?.(fault.params) === true;
     const end = lasts >= 0 && !isWaiting ? this.#world.schedule(lasts, { type: "faultEnd", fault: fault.id }) : 0;
     this.#underway.set(fault.id, { fault, struck, config, lasts, open: struck.nodes.length, began, end });
@@ -270,12 +227,7 @@ export class Schedules {
     return (this.#streams[index] as Stream).between(range[0], range[1]);
   }
 
-  #record(
-    kind: "fault" | "faultEnd",
-    { fault, config, struck }: Pick<Underway, "fault" | "config" | "struck">,
-    cause: number,
-    outcome?: object,
-  ): number {
+  #record(kind: "fault" | "faultEnd", { fault, config, struck }: Pick<Underway, "fault" | "config" | "struck">, cause: number, outcome?: object): number {
     const recorder = this.#world.recorder;
     if (!recorder.isWatched) return recorder.skip();
     const names = (indexes: readonly number[]): string[] => indexes.map((index) => this.#world.nameOf(index));
@@ -303,10 +255,7 @@ export class Schedules {
     copy.#seen = this.#seen.slice();
     copy.unpersisted = this.unpersisted && new UnpersistedChanges(this.unpersisted);
     copy.#underway = new Map(
-      [...this.#underway].map(([id, underway]) => [
-        id,
-        { ...underway, fault: { ...underway.fault, stream: world.streams.get(underway.fault.streamName) } },
-      ]),
+      [...this.#underway].map(([id, underway]) => [id, { ...underway, fault: { ...underway.fault, stream: world.streams.get(underway.fault.streamName) } }]),
     );
     return copy;
   }
@@ -315,23 +264,11 @@ export class Schedules {
 /** The parameters of a fault that say how hard it strikes; whom it strikes is said by name already. */
 function readable(params: FaultParams): { [name: string]: unknown } {
   const { value, ...beside } = params;
-  const { by, loss, rate, good, bad, drift, stopped, link } = (
-    typeof value === "object" && value !== null ? value : {}
-  ) as FaultParams;
-  return {
-    by,
-    loss,
-    rate,
-    drift,
-    ...(good !== undefined && { good, bad }),
-    ...(stopped !== undefined && { stopped }),
-    ...(link !== undefined && { link: true }),
-    ...beside,
-  };
+  const { by, loss, rate, good, bad, drift, stopped, link } = (typeof value === "object" && value !== null ? value : {}) as FaultParams;
+  return { by, loss, rate, drift, ...(good !== undefined && { good, bad }), ...(stopped !== undefined && { stopped }), ...(link !== undefined && { link: true }), ...beside };
 }
 
-const definitionOf = (config: FaultConfig): FaultDefinition =>
-  config.isCommand === true ? command : (faults[config.kind] as FaultDefinition);
+const definitionOf = (config: FaultConfig): FaultDefinition => (config.isCommand === true ? command : (faults[config.kind] as FaultDefinition));
 
 /** A fault's streams are named for its text, and for its number among equals, so that removing others changes nothing for it. */
 function streamNames(configs: readonly FaultConfig[]): string[] {

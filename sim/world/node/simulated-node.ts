@@ -50,6 +50,8 @@ export type SimulatedNodeWorld = NodeWorld &
 export class SimulatedNode extends Node implements Host {
   readonly isStrict: boolean;
   lostUnsynced = false;
+  /** The first crash that lost a change to durable fields which no `persist()` had captured. */
+  lostChange: { readonly timeNs: number; readonly fields: readonly string[] } | undefined;
   readonly storage: Storage;
   readonly cpu: Cpu;
   readonly ambushes: Ambushes;
@@ -66,6 +68,7 @@ export class SimulatedNode extends Node implements Host {
     super(world, index);
     if (original !== undefined) this.continueFrom(original);
     this.isStrict = world.isStrict;
+    this.lostChange = original?.lostChange;
     this.#world = world;
     this.#clock = clock;
     this.#timers = original ? original.#timers.copy(world, clock) : new Timers(world, index, clock);
@@ -120,10 +123,13 @@ export class SimulatedNode extends Node implements Host {
     if (recovery !== undefined) this.storage.recover(recovery, flaws, event);
     this.storage.mount();
     this.handle({ type: "boot" }, originAt(event));
+    if (this.isUp) this.#runtime.actor.unsaved(); // The first call records the initial state.
     if (this.#world.isClient(this.index) && this.isUp) this.#world.clientAt(this.index).onBoot();
   }
 
   protected crash(crash: Crash): number {
+    const fields = crash.reason === "" ? this.#runtime.actor.unsaved() : [];
+    if (fields.length > 0) this.lostChange ??= { timeNs: this.#world.now, fields };
     const event = this.onCrashed(crash);
     this.#timers.clear();
     this.lostUnsynced = crash.lose !== "nothing";
@@ -352,7 +358,7 @@ export class SimulatedNode extends Node implements Host {
     this.#world.onHandled(this, origin.event);
     const { schedules } = this.#world;
     if (schedules.unpersisted === undefined || !this.isUp) return;
-    if (schedules.unpersisted.isNew(this.index, this.#runtime.actor.unsaved(), input, effects))
+    if (schedules.unpersisted.observe(this.index, this.#runtime.actor.unsaved(), input, effects))
       schedules.onEmit(UNPERSISTED, origin.event, this.index);
   }
 

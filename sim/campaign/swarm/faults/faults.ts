@@ -10,6 +10,7 @@ import { drawable } from "../../../scenario/random/kinds.ts";
 import { drawSchedule } from "../../../scenario/random/schedule.ts";
 import type { Scene } from "../../../scenario/random/victims.ts";
 import { FAILURE_NS } from "../../../world/disk/disk.ts";
+import { hasDurableFields } from "../../../world/faults/unpersisted.ts";
 import { actionFactors, actionItems, actionsOf, SHORTEST_WINDOW } from "./actions.ts";
 import { churn, churnFactors } from "./churn.ts";
 import type { FaultWindow, RunContext } from "../context.ts";
@@ -159,8 +160,7 @@ export function restBeforePowerLossMs(context: RunContext, { untilMs }: FaultWin
 /** Under a limit on the number of faults, those that may never start would displace others. */
 function missedPersistItems(context: RunContext, stage: Stage): Fields[] {
   const { protocol, maxFaults } = context;
-  const hasDurable = [protocol, ...Object.values(protocol.parts ?? {})].some(({ durable = [] }) => durable.length > 0);
-  if (!hasDurable || maxFaults !== undefined || !stage.dice.chance(MISSED_PERSIST_SHARE)) return [];
+  if (!hasDurableFields(protocol) || maxFaults !== undefined || !stage.dice.chance(MISSED_PERSIST_SHARE)) return [];
   return crashesAfterMissedPersist(stage).filter((item) => isAllowed(item, context, stage));
 }
 

@@ -65,7 +65,7 @@ export function backlogOnFullDisk(stage: Stage): Fields[] {
   });
 }
 
-const MISSED_PERSISTS = 3;
+const MISSED_PERSISTS = 4;
 
 /**
  * A node crashes when one of its handlers has left a durable field unpersisted, before a later `persist()` hides that.
