@@ -17,6 +17,8 @@ import { isNewer, type Stamps } from "./stamps.ts";
 interface Token {
   readonly must: Stamps;
   readonly past: Stamps;
+  /** What else it has read or written. With a slow clock, its next write would otherwise lose against that. */
+  readonly seen?: Stamps;
 }
 
 const tokenOf = (token: Value | undefined): Token =>
@@ -36,8 +38,8 @@ export function whoKnows({ key, token }: Request, item: Item | undefined): Stamp
 
 /** What a write of the session must be later than, whatever the node's clock says. */
 export function latestOf({ key, token }: Request): number {
-  const { must, past } = tokenOf(token);
-  return Math.max(must[key]?.stamp ?? -1, past[key]?.stamp ?? -1);
+  const { must, past, seen = {} } = tokenOf(token);
+  return Math.max(...[must, past, seen].map((stamps) => stamps[key]?.stamp ?? -1));
 }
 
 /** What goes along with a write, and obliges whoever reads it. */
@@ -60,7 +62,8 @@ export function learned({ f, key }: Request, item: Item | undefined, ctx: ItemCt
   const isRead = f === "read";
   const must = joined((isRead ? monotonicReads : readYourWrites) ? own : {}, isRead ? item.past : {});
   const past = (isRead ? writesFollowReads : monotonicWrites) ? joined(own, item.past) : {};
-  return { token: { must, past } as unknown as Value };
+  const isCovered = isRead ? monotonicReads || writesFollowReads : readYourWrites || monotonicWrites;
+  return { token: { must, past, ...(!isCovered && { seen: own }) } as unknown as Value };
 }
 
 export const client: ClientSide = {
@@ -68,6 +71,7 @@ export const client: ClientSide = {
   onReply(token: Value, _: Request, { token: news }: Extract<Reply, { readonly token?: Value }>): Value {
     if (news === undefined) return token;
     const [before, now] = [tokenOf(token), tokenOf(news)];
-    return { must: joined(before.must, now.must), past: joined(before.past, now.past) } as unknown as Value;
+    const seen = (before.seen ?? now.seen) && { seen: joined(before.seen, now.seen) };
+    return { must: joined(before.must, now.must), past: joined(before.past, now.past), ...seen } as unknown as Value;
   },
 };
