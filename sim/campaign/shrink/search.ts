@@ -1,3 +1,4 @@
+import { MOST_VALUES } from "../../scenario/reading/document.ts";
 import { assertionIn, sortOf } from "../hunt/failures.ts";
 import type { Failure, Outcome } from "../jobs/job.ts";
 import { hash32 } from "../journal/hash.ts";
@@ -50,8 +51,14 @@ const LATER = { factor: 1.25, plusNs: 200_000_000 };
 /** How a candidate ended: by the same failure, otherwise, or it could not be run. */
 type Trial = "same" | "otherwise" | "no run";
 
-/** A scenario file has room for 20,000 values. */
-export const fitsInFile = (data: ScenarioData): boolean => 10 * pinsOf(data).length + 6 * (scriptOf(data)?.length ?? 0) < 15_000;
+/** For everything but the pins and the script. */
+const OTHER_VALUES = 3_000;
+
+/** Whether the reader's limit leaves room for it. A pin counts as one value, and one more for each of its keys. */
+export function fitsInFile(data: ScenarioData): boolean {
+  const ofPins = pinsOf(data).reduce((sum, pin) => sum + 1 + Object.keys(pin).length, 0);
+  return ofPins + 7 * (scriptOf(data)?.length ?? 0) < MOST_VALUES - OTHER_VALUES;
+}
 
 const pinNumbers = new WeakMap<Fields, number>();
 let nextPinNumber = 0;
