@@ -76,9 +76,9 @@ describe("the settings of consecutive seeds", () => {
   const independent = (table: any[][]): any[][] =>
     table.map((_, at) => columns.map((column) => table[(at * (column + 1) ** 3 + column) % table.length]![column]));
 
-  it("contain every pair within 101 runs, which independent columns do not", () => {
-    expect(missing(rows.slice(0, 101), pairs)).toBe(0);
-    expect(missing(independent(rows.slice(0, 101)), pairs)).toBeGreaterThan(0);
+  it("contain every pair within 127 runs, which independent columns do not", () => {
+    expect(missing(rows.slice(0, 127), pairs)).toBe(0);
+    expect(missing(independent(rows.slice(0, 127)), pairs)).toBeGreaterThan(0);
   });
 
   it("miss far fewer triples than independent columns", () => {

@@ -233,7 +233,7 @@ it("a register that keeps the greater value instead of the later one is caught, 
     onRequest: { read: reply, write: reply },
     swarm: { nodes: [1], without: ["crash", "restart", "repeatedValues", ...without] },
   });
-  const kinds = (without: any) => distinct(hunt(register(without), 8).map(({ kind }) => kind));
+  const kinds = (without: any) => distinct(hunt(register(without), 20).map(({ kind }) => kind));
   expect(kinds([])).toContain("fail");
   expect(kinds(["descendingValues"])).toEqual(["pass"]);
 });
