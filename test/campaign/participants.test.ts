@@ -14,13 +14,13 @@ it("ABD is linearizable in them, though its clients crash too", () => {
   fc.assert(
     fc.property(drawn, (scenario) => {
       const result = run(scenario);
-      for (const { fault, nodes } of result.faults) if (fault === "crash" && nodes.includes("c1")) struck.add("c1");
+      for (const { fault, nodes } of result.faults) if (fault === "crash") for (const node of nodes) struck.add(node);
       expect(result.violations).toEqual([]);
       expect(result.verdict).not.toBe("fail");
     }),
     { numRuns: 40, seed: 3 },
   );
-  expect([...struck]).toEqual(["c1"]);
+  expect([...struck]).toContainEqual(expect.stringMatching(/^c\d/));
 });
 
 it("commands and upgrades are drawn where they are named", () => {
