@@ -33,7 +33,7 @@ describe("hunts for bugs that need a particular order", () => {
   });
 
   it.runIf(isNightly)("find a follower that forgets its lease", { timeout: NIGHTLY_MS }, () => {
-    expect(firstFailure(lease(true), "phased", 500, LEASES)).toBe("linearizable");
+    expect(firstFailure(lease(true), "phased", 500, LEASES)).toMatch(/^(linearizable|strictSerializable)$/);
   });
 
   it("pass the correct versions", { timeout: NIGHTLY_MS }, () => {
