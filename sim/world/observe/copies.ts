@@ -29,7 +29,7 @@ type Change = readonly [key: string, text: string | undefined, isTombstone?: tru
 
 const NO_CHANGES: readonly Change[] = [];
 
-/** A field of the state, as it was at the last look. */
+/** A field of the state, as it was when it was last compared. */
 interface Looked {
   readonly field: string;
   readonly fingerprint: Fingerprint;
