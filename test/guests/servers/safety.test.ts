@@ -66,6 +66,14 @@ serverTest("an error in an init file names its line, and reserved settings are r
   expect(start({ settings: { lock_timeot: "1s" } })).toThrow('unrecognized configuration parameter "lock_timeot"');
 });
 
+serverTest("an init file is read as UTF-8 whatever it declares, and an unclosed comment is an error", () => {
+  const sql = "SET NAMES 'LATIN1';\nSELECT 1 / (length('Café') = 4)::int;\n/* a note\nSELECT 1;";
+  const simulate = simulator(project({ "dump.sql": sql }));
+  expect(() => simulate({ services: { db: { postgres: { init: "./dump.sql" } } } })).toThrow(
+    /dump\.sql:3:1: .*unterminated \/\* comment at or near "\/\* a note…"/,
+  );
+});
+
 serverTest("a server cannot connect to a listener, and has none of our environment", async () => {
   let connections = 0;
   const count = (socket: { destroy(): void }) => ((connections += 1), socket.destroy());

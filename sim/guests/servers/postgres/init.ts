@@ -43,6 +43,10 @@ function placeOf({ file, line, lines }: Start, sql: string, position: number): S
   return { file, line: line + before.length - 1, column: indent + (before.at(-1) ?? "").length + 1, excerpt };
 }
 
+/** ParameterStatus reports every change of the encoding, whichever command made it. */
+const leavesUtf8 = ({ type, body }: Frame): boolean =>
+  type === "S" && body.startsWith("client_encoding\0") && body !== "client_encoding\0UTF8\0";
+
 class Session {
   /** `T` in a transaction. */
   status = "I";
@@ -66,8 +70,14 @@ class Session {
     const frames = framesOf(this.#server.send(bytes, (reply) => framesOf(reply).at(-1)?.type === "Z"));
     this.status = frames.at(-1)?.body ?? "";
     const error = frames.find(({ type }) => type === "E");
-    if (error === undefined) return frames;
-    const { M: text, D: detail, H: hint, P: position } = fieldsOf(error.body);
+    if (error === undefined) {
+      // Files are sent as UTF-8, even a converted dump that still declares its old encoding.
+      if (frames.some(leavesUtf8)) this.run({ text: "SET client_encoding = 'UTF8'" }, place);
+      return frames;
+    }
+    const { M: full = "", D: detail, H: hint, P: position } = fieldsOf(error.body);
+    // After an unterminated comment or string, the server quotes the rest of the file.
+    const text = full.replace(/(at or near ".*)\r?\n[^]*"$/, '$1…"');
     const advice = [detail, hint].filter((one) => one !== undefined).join(" ") || undefined;
     throw new ServerError(`PostgreSQL reports: ${text}`, advice, place && placeOf(place, sql, Number(position ?? 1)));
   }

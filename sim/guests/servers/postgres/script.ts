@@ -22,13 +22,13 @@ const TOKEN = new RegExp(
   "y",
 );
 
-/** Block comments nest. */
-function commentEnd(script: string, start: number): number {
+/** Block comments nest. Returns undefined if the comment is never closed. */
+function commentEnd(script: string, start: number): number | undefined {
   const marks = /\/\*|\*\//g;
   marks.lastIndex = start;
   for (let depth = 0, mark; (mark = marks.exec(script)) !== null;)
     if ((depth += mark[0] === "/*" ? 1 : -1) === 0) return marks.lastIndex;
-  return script.length;
+  return undefined;
 }
 
 function tokenAt(script: string, at: number): string {
@@ -38,6 +38,9 @@ function tokenAt(script: string, at: number): string {
 }
 
 const isBlank = (token: string): boolean => /^(\s|--|\/\*)/.test(token);
+
+/** It is sent like a statement, so that the server reports the error. */
+const isOpenComment = (token: string): boolean => token.startsWith("/*") && commentEnd(token, 0) === undefined;
 
 /** A semicolon ends a statement unless it is in parentheses, or in the `BEGIN ATOMIC … END` of a function. */
 function statementEnd(script: string, start: number): number {
@@ -66,7 +69,7 @@ export function splitScript(script: string): Statement[] {
       const [all = "", rows = ""] = /^.*\r?\n([^]*?)(?:(?<=\n)\\\.(?=\r?\n|$)|$)/.exec(script.slice(end)) ?? [];
       statements.push({ line, text, rows });
       end += all.length;
-    } else if (!isBlank(token)) statements.push({ line, text });
+    } else if (!isBlank(token) || isOpenComment(token)) statements.push({ line, text });
     line += script.slice(at, end).split("\n").length - 1;
     at = end;
   }
