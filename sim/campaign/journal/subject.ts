@@ -12,7 +12,7 @@ export interface JournalSubject {
 }
 
 export function subjectOf({ plan }: JournalHeader): JournalSubject {
-  const document = parseDocument(plan.text);
+  const document = parseDocument(plan.text, { merge: true });
   const textAt = (...path: string[]): string | undefined => {
     const value = document.getIn(path);
     return typeof value === "string" ? value : undefined;

@@ -4,6 +4,7 @@ import { Document, isAlias, isMap, isNode, isScalar, isSeq, parseDocument } from
 import { compactJsonTree } from "./compact-json.ts";
 import type { Diagnostic } from "./diagnostics.ts";
 import { InputError } from "./diagnostics.ts";
+import { expandMergeKeys } from "./merge-keys.ts";
 import { slipsOrElse } from "./slips.ts";
 import { openBefore } from "./unclosed.ts";
 
@@ -138,6 +139,15 @@ export function parse(source: Source): Document.Parsed {
     mistakes.push(source.diagnostic(0, 5, "this file declares another YAML version; scenarios must be YAML 1.2"));
   }
   if (mistakes.length > 0) throw new InputError(slipsOrElse(source, mistakes));
+  if (!text.includes("<<")) return document;
+  expandMergeKeys(document.contents, {
+    aliases: aliasesOf(document.contents),
+    maxValues: MOST_VALUES,
+    maxDepth: DEEPEST,
+    fail({ range }, message, hint) {
+      throw new InputError([source.diagnostic(range?.[0] ?? 0, range?.[1] ?? 1, message, hint)]);
+    },
+  });
   return document;
 }
 
