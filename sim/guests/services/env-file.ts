@@ -4,8 +4,16 @@ import { builtin, displayPath } from "../async/machine.ts";
 
 export type Variables = { readonly [name: string]: string };
 
-/** Throws an InputError. */
+/** `util.parseEnv` of Node.js 20 joins a line without `=` to the next name, and so loses that variable. */
+const ASSIGNMENT = /^[ \t]*(?:export[ \t]+)?([^\s=#][^=\n]*)=[ \t]*(?:"([^"]*)"|'([^']*)'|`([^`]*)`|([^#\n]*)).*/gm;
+
+/** Lines that assign nothing are skipped. Throws an InputError. */
 export function readEnvFile(path: string): Variables {
-  const text = wholeText([builtin("fs").readFileSync(path)], displayPath(path));
-  return builtin("util").parseEnv(text.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n")) as Variables;
+  const text = wholeText([builtin("fs").readFileSync(path)], displayPath(path)).replaceAll("\r\n", "\n");
+  return Object.fromEntries(
+    Array.from(text.matchAll(ASSIGNMENT), ([, name = "", double, single, backtick, plain = ""]) => [
+      name.trim(),
+      double?.replaceAll("\\n", "\n") ?? single ?? backtick ?? plain.trim(),
+    ]),
+  );
 }

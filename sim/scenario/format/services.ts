@@ -11,9 +11,11 @@ const service: FieldsShape = {
   type: "fields",
   noun: "key of a service",
   oneOf: [Object.keys(serviceKinds)],
+  elsewhere: {
+    image: "write `postgres: {}` or `redis: {}` for those servers, and `command` or `run` for any other program",
+  },
   aliases: {
     command: "run",
-    image: "run",
     environment: "env",
     env_file: "envFile",
     replicas: "count",
