@@ -30,7 +30,7 @@ export const FUEL = 100_000;
 
 export type Codec = "ascii" | "base64" | "base64url" | "hex" | "latin1" | "ucs2" | "utf8";
 
-/** `unlisted` is a file of the project that the node does not get. */
+/** `unlisted` is a file or folder of the project that the node does not get. */
 export type BaseKind = "file" | "folder" | "unlisted" | "";
 
 /** Computations that are cheaper or more exact in the host's Node.js. None has an effect. */
@@ -53,13 +53,15 @@ export interface Computations {
   isIP(text: string): number;
   /** `file:line:column` in the user's sources for a position in the bundle; empty if there is none. */
   sourcePosition(line: number, column: number, script: string): string;
+  /** The path on the node's disk of the module at this line of the bundle; empty if there is none. */
+  sourcePath(line: number, script: string): string;
   /** The path of the module that a computed specifier names; empty if there is none. */
   resolveModule(specifier: string, from: string, isImport: boolean): string;
   /** The text of a `LoadBundle` that defines a module which is not in the bundle. */
   moduleScript(path: string): string;
   /** The files that the disk starts with. */
   baseKind(path: string): BaseKind;
-  /** As JSON. */
+  /** As JSON, with the unlisted ones. */
   baseNames(folder: string): string;
   baseBytes(path: string): Uint8Array;
   /** Calls a method of `node:crypto`, `node:net` or `node:zlib`, or of an object that such a call returned. A class is constructed. */

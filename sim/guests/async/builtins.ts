@@ -43,7 +43,7 @@ export const supportedModules = [
 
 export type SupportedModule = (typeof supportedModules)[number];
 
-const ONE_PROCESS = "A node is one process with one thread. Add nodes to the scenario instead.";
+const ONE_PROCESS = "The simulated Node.js is one process with one thread.";
 
 /** What to use instead of a module's missing members. */
 export const hints: { readonly [name: string]: string } = {
@@ -54,8 +54,11 @@ export const hints: { readonly [name: string]: string } = {
     "The seed cannot repeat key generation or randomized signatures. Load fixed keys, and sign with HMAC, RSA or Ed25519.",
   dns: "A node's name is its host name. Use dns.lookup.",
   http2: "Use node:http.",
-  sqlite: "Native code cannot use the simulated disk. Use node:fs.",
+  sqlite: "It is native code, which cannot use the simulated disk.",
 };
+
+/** Follows the hint of every refusal in a service. */
+export const COMMAND_HINT = "To use the real Node.js, replace `run` with `command`, as in `command: npm start`.";
 
 export const GENERAL_HINT = "sim/guests/async/README.md lists what an async node can use.";
 

@@ -67,6 +67,7 @@ export function computationsFor(sources: Sources, files?: readonly string[]): Co
   return {
     ...pure,
     sourcePosition: (line, column, script) => sources.position(line, column, script),
+    sourcePath: (line, script) => sources.pathAt(line, script),
     resolveModule: (specifier, from, isImport) => modules.resolve(specifier, from, isImport),
     moduleScript: (path) => modules.script(path),
     baseKind: (path) => base.kindOf(path),

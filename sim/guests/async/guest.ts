@@ -4,6 +4,7 @@ import { ForbiddenError } from "../../runtime/forbidden.ts";
 import type { DiskFaults, Machine } from "../../runtime/host.ts";
 import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import { BUNDLE_FILE, type BootInfo, type Bridge, type Computations, type Entries } from "./bridge.ts";
+import { COMMAND_HINT } from "./builtins.ts";
 import type { NodeBundle } from "./bundle.ts";
 import { computationsFor } from "./computations.ts";
 import { openContext, type Context } from "./contexts.ts";
@@ -115,7 +116,7 @@ export class Guest {
     const opened = openContext(
       ctx.machine.orchestrator,
       ctx.self,
-      { ...this.#bridge(boot.service === undefined ? "an async node" : "a service"), ...hooks },
+      { ...this.#bridge(boot.service), ...hooks },
       JSON.stringify(info),
     );
     [this.#context, this.entries] = [opened.context, opened.entries];
@@ -181,7 +182,7 @@ export class Guest {
     if (this.#refusal !== undefined) throw this.#refusal;
   }
 
-  #bridge(subject: string): Bridge {
+  #bridge(service: BootInfo["service"]): Bridge {
     const ctx = this.#ctx;
     const { machine } = ctx;
     return {
@@ -212,8 +213,10 @@ export class Guest {
       },
       crash: (reason, message, stack) => void (this.crash ??= { reason, message, stack }),
       refuse: (what, hint, stack) => {
+        const subject = service === undefined ? "an async node" : "a service";
+        const advice = service === undefined || service.isTest ? hint : `${hint} ${COMMAND_HINT}`;
         const message = `${subject} cannot use \`${what}\`, which is not simulated`;
-        this.#refusal ??= new UnsupportedError(this.#program.sources.diagnostic(stack, message, hint));
+        this.#refusal ??= new UnsupportedError(this.#program.sources.diagnostic(stack, message, advice));
       },
     };
   }

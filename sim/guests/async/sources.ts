@@ -82,6 +82,14 @@ export class Sources {
     return position;
   }
 
+  /** The path on the node's disk of the module at this line; empty if it has none. */
+  pathAt(line: number, script: string): string {
+    const source = this.#scripts.get(script)?.findLast(({ offset }) => offset.line < line)?.map.sources[0];
+    if (source === undefined) return "";
+    const isFlat = this.layout.isFlat && !isInPackage(source);
+    return isFlat ? `/app/${builtin("path").basename(this.#bundle.path)}` : this.layout.pathOf(decoded(source));
+  }
+
   #find(line: number, column: number, script: string): string {
     const section = this.#scripts.get(script)?.findLast(({ offset }) => offset.line <= line);
     if (section === undefined) return "";

@@ -29,8 +29,15 @@ const { simulate, mistakes, parse } = project(
       if (process.env.ON_ERROR === "rethrow") throw cause;
       if (process.env.ON_ERROR === "wrap") throw new Error("no binding", { cause });
       if (process.env.ON_ERROR === "quote") throw new Error("Could not load: " + cause.message);
+      if (process.env.ON_ERROR === "replace") throw new Error("Please install it");
+      if (process.env.ON_ERROR === "exit") process.exit(1);
       console.log(cause.code);
     }`,
+    "node_modules/optional/addon.node": "",
+    "node_modules/optional/index.js": 'try { require("./addon.node"); } catch {}',
+    "fallback.cjs": 'require("optional"); throw new Error("unrelated");',
+    "thread.cjs": 'new (require("worker_threads").Worker)("./addon.cjs");',
+    "child.cjs": 'try { require("child_process").execSync("true"); } catch {}',
     "stuck.mjs": `import net from "node:net";
       setTimeout(() => net.createServer().listen(7), 1e6);`,
     "disk.mjs": `import fs from "node:fs";
@@ -107,9 +114,14 @@ test("a kill at a fault point stops the code at that line", () => {
 
 test("a native addon is refused unless the program falls back", () => {
   const start = (ON_ERROR: string) => simulate({ services: { job: once("addon.cjs", { env: { ON_ERROR } }) } });
-  for (const how of ["rethrow", "wrap", "quote"])
-    expect(() => start(how)).toThrow(/addon\.cjs:\d+:\d+: a service cannot use `addon\.node`.*native addon/);
+  for (const how of ["rethrow", "wrap", "quote", "replace", "exit"])
+    expect(() => start(how)).toThrow(/addon\.cjs:\d+:\d+: a service cannot use `addon\.node`.*native addon.*`command`/);
   expect(start("ignore").lines[0]).toBe("ERR_DLOPEN_FAILED");
+  expect(simulate({ services: { job: once("fallback.cjs") } }).lines[0]).toContain("Error: unrelated");
+});
+
+test.each(["thread.cjs", "child.cjs"])("%s is refused with the advice to use `command`", (file) => {
+  expect(() => simulate({ services: { job: once(file) } })).toThrow(/one thread.*replace `run` with `command`/);
 });
 
 test("the report names a server that the test stopped waiting for", () => {

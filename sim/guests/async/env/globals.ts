@@ -1,11 +1,11 @@
 /** The context's global object. Most of Node.js's globals load on first use, which keeps a boot cheap. */
-import { BUNDLE_FILE } from "../bridge.ts";
 import { disguiseAsyncFunctions } from "./scheduling/async-functions.ts";
 import { installClock, performance } from "./scheduling/clock.ts";
 import { host, refusing } from "./host.ts";
 import { loadModule } from "./modules.ts";
 import { SimulatedPromise } from "./scheduling/promise.ts";
 import { queueMicrotask, timers } from "./scheduling/timers.ts";
+import { installStacks } from "./stacks.ts";
 
 const members = (names: string, load: () => any): [string, () => unknown][] =>
   names.split(/\s+/).map((name) => [name, () => load()[name]]);
@@ -66,8 +66,7 @@ export function installGlobals(): void {
   installClock();
   disguiseAsyncFunctions();
   removeNondeterminism();
-  Error.stackTraceLimit = 30;
-  Error.prepareStackTrace = sourceMappedStack;
+  installStacks();
 }
 
 /** Garbage collection, threads and background compilation do not follow the seed. */
@@ -104,19 +103,4 @@ async function fromAsync(items: any, map = (item: unknown, _at: number): unknown
   for await (const item of Symbol.asyncIterator in Object(items) ? items : Array.from(items))
     all.push(await map(item, all.length));
   return all;
-}
-
-/** Only the user's frames, by their own files. A stack can reach a message, so it must not depend on the machine. */
-function sourceMappedStack(error: Error, frames: NodeJS.CallSite[]): string {
-  const lines = frames.flatMap((frame) => {
-    const script = frame.getScriptNameOrSourceURL();
-    if (!script?.startsWith(BUNDLE_FILE)) return [];
-    const position = host.sourcePosition(frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1, script);
-    const name = frame.getFunctionName();
-    if (position === "") return [];
-    return /^(?!__|body$)[\w$#.]+$/.test(name ?? "") && !position.startsWith(`${name}:`)
-      ? `    at ${name} (${position})`
-      : `    at ${position}`;
-  });
-  return [Error.prototype.toString.call(error), ...lines].join("\n");
 }

@@ -1,6 +1,7 @@
 /** The bridge to the simulator, and the two ways in which a process ends early. */
 import type { BootInfo, Bridge } from "../bridge.ts";
 import { GENERAL_HINT } from "../builtins.ts";
+import { codedError } from "./errors.ts";
 import { onReset } from "./reset.ts";
 
 export const host = {} as Bridge;
@@ -103,9 +104,15 @@ export function refuse(what: string, hint = GENERAL_HINT): never {
 /** Ends the run if this error is a refusal that a package did not catch. */
 export const reportRefusal = (error: unknown): void => probes.get(error as object)?.();
 
-export const NO_ADDON = "A simulated node cannot load the native addon";
-const ADDON_HINT = "It is a native addon. Use a package written in JavaScript or WebAssembly, or a fake.";
+const NO_ADDON = "A simulated node cannot load the native addon";
+const ADDON_HINT = "It is a native addon. Only JavaScript and WebAssembly are simulated.";
 const MAX_CAUSES = 5;
+
+/** The error of an addon that was required in this event, unless a package has fallen back to JavaScript since. */
+export const addon: { failure: Error | undefined } = { failure: undefined };
+
+export const noteAddonFailure = (path: string): Error =>
+  (addon.failure = codedError("ERR_DLOPEN_FAILED", `${NO_ADDON} ${path}`));
 
 /** Ends the run if this uncaught error comes from a native addon. Loaders often wrap it, or quote its message. */
 export function reportAddon(uncaught: unknown): void {
@@ -113,11 +120,17 @@ export function reportAddon(uncaught: unknown): void {
   for (let depth = 0; depth < MAX_CAUSES && error instanceof Error; depth += 1, error = error.cause) {
     const path = new RegExp(`${NO_ADDON} (.+?\\.node)\\b`).exec(error.message)?.[1];
     if (path === undefined) continue;
-    host.refuse(path.replace(/^\/app\//, ""), ADDON_HINT, framesOf(error));
+    // The user's own line says more than that of the package's loader.
+    const frames = framesOf(error);
+    const own = frames.split("\n").find((frame) => !frame.includes("node_modules/"));
+    host.refuse(path.replace(/^\/app\//, ""), ADDON_HINT, own ?? frames);
     status.hasEnded = true;
     return;
   }
 }
+
+/** Called when the process fails. Programs often catch an addon's error, and then exit or throw another. */
+export const reportFailedAddon = (): void => void (status.hasEnded || reportAddon(addon.failure));
 
 /** A function or class that refuses to be called. */
 export function refusing(what: string, hint?: string): any {

@@ -1,19 +1,27 @@
 /** `require` and `import` for the user's files and packages. Each file is a module of its own, as in Node.js. */
 import type { LoadBundle } from "../bridge.ts";
-import { codedError, invalidType } from "./errors.ts";
-import { boot, host, loading, NO_ADDON, reportRefusal } from "./host.ts";
+import { codedError } from "./errors.ts";
+import { addon, boot, host, loading, noteAddonFailure, refusing, reportRefusal } from "./host.ts";
 import { isProvided, loadModule, provide } from "./modules.ts";
 import { onReset } from "./reset.ts";
+import {
+  folderOf,
+  importerAt,
+  nodeModulePaths,
+  pathOfUrl,
+  resolveFilename,
+  resolveImport,
+  setImporter,
+  type Importer,
+  type ResolveOptions,
+} from "./resolve.ts";
 import { runAsyncGenerator } from "./scheduling/async-generator.ts";
 import { runAsync } from "./scheduling/promise.ts";
 import { refuel } from "./scheduling/tasks.ts";
+import { callableNamespace, tscExports } from "./tsc.ts";
 
 /** A file as `modules/script.ts` writes it. */
-export interface ModuleDefinition {
-  readonly path: string;
-  readonly format: "cjs" | "esm" | "async";
-  /** The paths of the specifiers that were resolved in advance; null for a module that does not exist. */
-  readonly imports: { readonly [specifier: string]: string | null };
+export interface ModuleDefinition extends Importer {
   /** The specifiers that an ES module imports statically. */
   readonly dependencies?: readonly string[];
   /** With `defineNode`, each of the user's own files reports the path of the node's module. */
@@ -33,8 +41,6 @@ export interface Module {
   require(specifier: string): unknown;
 }
 
-type Importer = Pick<ModuleDefinition, "path" | "imports" | "format">;
-
 /** What one boot has loaded. */
 class Registry {
   readonly definitions = new Map<string, ModuleDefinition>();
@@ -50,7 +56,6 @@ class Registry {
 const loaded = { registry: new Registry() };
 onReset(() => (loaded.registry = new Registry()));
 
-const folderOf = (path: string): string => path.slice(0, path.lastIndexOf("/")) || "/";
 const mainPath = (): string => loadModule("process").argv[1];
 
 export const helpers = {
@@ -66,25 +71,10 @@ function defineModules(modules: readonly ModuleDefinition[], entry?: string): un
   return entry === undefined ? undefined : importPath(entry, null, []);
 }
 
-function resolve(specifier: string, { path, imports, format }: Importer, isDynamicImport = false): string {
-  if (typeof specifier !== "string") throw invalidType("id", "of type string", specifier);
-  const isImport = isDynamicImport || format !== "cjs";
-  const key = isDynamicImport ? `import:${specifier}` : specifier;
-  const name = specifier.startsWith("file:") ? decodeURIComponent(new URL(specifier).pathname) : specifier;
-  const found = Object.hasOwn(imports, key) ? imports[key] : host.resolveModule(name, path, isImport);
-  if (found) return found;
-  if (!isImport) {
-    const error = codedError("MODULE_NOT_FOUND", `Cannot find module '${specifier}'\nRequire stack:\n- ${path}`);
-    throw Object.assign(error, { requireStack: [path] });
-  }
-  const kind = /^[./]/.test(name) ? "module" : "package";
-  throw codedError("ERR_MODULE_NOT_FOUND", `Cannot find ${kind} '${name}' imported from ${path}`);
-}
-
 function definitionOf(path: string): ModuleDefinition {
   const { definitions } = loaded.registry;
   // Packages catch this, and fall back to JavaScript.
-  if (path.endsWith(".node")) throw codedError("ERR_DLOPEN_FAILED", `${NO_ADDON} ${path}`);
+  if (path.endsWith(".node")) throw noteAddonFailure(path);
   // oxlint-disable-next-line no-eval
   if (!definitions.has(path)) ((0, eval)(host.moduleScript(path)) as LoadBundle)(helpers);
   return definitions.get(path) as ModuleDefinition;
@@ -99,15 +89,15 @@ function evaluate(path: string, parent: Module | null, later?: (rest: () => Prom
     throw codedError("ERR_REQUIRE_ASYNC_MODULE", `require() cannot load ${path}, which has a top-level await`);
   const module = (cache[path] = createModule(definition, parent));
   const isPackage = path.includes("/node_modules/");
-  const outer = loading.isPackage;
+  const [outer, addonFailure] = [loading.isPackage, addon.failure];
   loading.isPackage = isPackage;
   try {
-    const { exports, filename, require } = module;
+    const { exports, filename } = module;
     const meta = definition.format === "cjs" ? undefined : metaOf(definition, module);
     definition.body.call(
       exports,
       exports,
-      require,
+      definition.format === "cjs" ? requireOf(module) : importFrom(definition, module),
       module,
       filename,
       module.path,
@@ -121,61 +111,90 @@ function evaluate(path: string, parent: Module | null, later?: (rest: () => Prom
   } finally {
     loading.isPackage = outer;
   }
+  if (isPackage) addon.failure = addonFailure;
   if (definition.format !== "cjs") namespaces.add(module.exports);
   module.loaded = true;
   return module;
 }
 
-function createModule(definition: ModuleDefinition, parent: Module | null): Module {
+function createModule(definition: Importer & { readonly isFlat?: boolean }, parent: Module | null): Module {
   const filename = definition.isFlat ? `/app/${boot.file}` : definition.path;
-  const isMain = (): boolean => filename === mainPath();
-  const module: Module = {
+  const module = {
+    __proto__: Module.prototype,
     id: filename,
     path: folderOf(filename),
     exports: {},
     filename,
     loaded: false,
     children: [],
-    paths: [],
+    paths: Module._nodeModulePaths(folderOf(filename)),
     get parent() {
-      return definition.isFlat || isMain() ? null : parent;
+      return definition.isFlat || filename === mainPath() ? null : parent;
     },
-    require: requireFrom(definition, () => module),
-  };
-  parent?.children.push(module);
+  } as unknown as Module;
+  setImporter(module, definition);
+  parent?.children?.push(module);
   return module;
 }
 
-/** `own` is the module that gets the function; `createRequire` has none. */
-function requireFrom(importer: Importer, own: () => Module | null = () => null): (specifier: string) => unknown {
+function exportsAt(path: string, parent: Module | null, isRequire: boolean): unknown {
+  const { definitions, namespaces } = loaded.registry;
+  const { exports } = evaluate(path, parent);
+  // A test may have put its own module in `require.cache`.
+  if ((definitions.get(path)?.format ?? "cjs") === "cjs") return exports;
+  // In a cycle, the module has not finished yet.
+  namespaces.add(exports);
+  return isRequire && "module.exports" in exports ? exports["module.exports"] : exports;
+}
+
+const extensions = { ".js": Object, ".json": Object, ".node": Object };
+
+/** As in Node.js, `require` goes through these members, so that packages such as module-alias can replace them. */
+const Module = Object.assign(refusing("new Module"), {
+  _extensions: extensions,
+  _nodeModulePaths: (folder: string) => nodeModulePaths(folder.startsWith("/") ? folder : `/app/${folder}`),
+  _resolveFilename: resolveFilename,
+  _load(specifier: string, parent: Module | null = null): unknown {
+    const path = Module._resolveFilename(specifier, parent, false);
+    return isProvided(path) ? loadModule(path) : exportsAt(path, parent, true);
+  },
+  // `NODE_PATH` is read on every search.
+  _initPaths() {},
+  createRequire(file: string | URL): unknown {
+    const path = pathOfUrl(String(file));
+    return requireOf(createModule(importerAt(path.endsWith("/") ? `${path}index.js` : path), null), false);
+  },
+});
+Object.defineProperty(Module, "_cache", { get: () => loaded.registry.cache, enumerable: true });
+Module.prototype.require = function (this: Module, specifier: string): unknown {
+  return Module._load(specifier, this, false);
+};
+
+provide("module", () => (require("./library/module.ts") as typeof import("./library/module.ts")).completed(Module));
+
+/** The module of `createRequire` has no code, and is never the main one. */
+function requireOf(module: Module, hasCode = true): (specifier: string) => unknown {
   const { cache } = loaded.registry;
-  const isAliased = (specifier: string): boolean => Object.hasOwn(importer.imports, specifier);
-  function require(specifier: string): unknown {
-    if (isProvided(specifier) && !isAliased(specifier)) return loadModule(specifier);
-    const path = resolve(specifier, importer);
-    const { exports } = evaluate(path, own());
-    if (loaded.registry.definitions.get(path)?.format === "cjs") return exports;
-    // In a cycle, the module has not finished yet.
-    loaded.registry.namespaces.add(exports);
-    return importer.format === "cjs" && "module.exports" in exports ? exports["module.exports"] : exports;
-  }
-  require.resolve = (specifier: string) => (isProvided(specifier) ? specifier : resolve(specifier, importer));
-  require.cache = cache;
-  require.extensions = { ".js": Object, ".json": Object, ".node": Object };
-  return Object.defineProperty(require, "main", {
-    get: () => (own()?.filename === mainPath() ? own() : cache[mainPath()]),
+  const require = (specifier: string): unknown => module.require(specifier);
+  const resolve = (specifier: string, options?: ResolveOptions): string =>
+    Module._resolveFilename(specifier, module, false, options);
+  resolve.paths = (specifier: string) =>
+    isProvided(specifier) ? null : specifier.startsWith(".") ? [module.path] : [...module.paths];
+  return Object.defineProperty(Object.assign(require, { resolve, cache, extensions }), "main", {
+    get: () => (hasCode && module.filename === mainPath() ? module : cache[mainPath()]),
     configurable: true,
   });
 }
 
-function createRequire(file: string | URL): unknown {
-  const path = String(file).startsWith("file:") ? decodeURIComponent(new URL(file).pathname) : String(file);
-  return requireFrom({ path: path.endsWith("/") ? `${path}index.js` : path, imports: {}, format: "cjs" });
+/** The compiled `import` statements of an ES module call this. TypeScript may also use it as `require`. */
+function importFrom(definition: ModuleDefinition, module: Module): (specifier: string) => unknown {
+  const require = requireOf(module);
+  const load = (specifier: string): unknown => {
+    if (isProvided(specifier) || definition.dependencies?.includes(specifier) !== true) return require(specifier);
+    return exportsAt(resolveImport(specifier, definition), module, false);
+  };
+  return Object.defineProperties(load, Object.getOwnPropertyDescriptors(require));
 }
-
-provide("module", () =>
-  (require("./library/module.ts") as typeof import("./library/module.ts")).moduleWith(createRequire),
-);
 
 function metaOf(definition: ModuleDefinition, { filename, path }: Module): object {
   return {
@@ -183,7 +202,7 @@ function metaOf(definition: ModuleDefinition, { filename, path }: Module): objec
     dirname: path,
     filename,
     resolve: (specifier: string) =>
-      isProvided(specifier) ? specifier : `file://${encodeURI(resolve(specifier, definition, true))}`,
+      isProvided(specifier) ? specifier : `file://${encodeURI(resolveImport(specifier, definition, true))}`,
     get main() {
       return filename === mainPath();
     },
@@ -197,13 +216,15 @@ function hooksOf(definition: ModuleDefinition, module: Module, later: unknown): 
   return {
     later,
     isNamespace,
+    callableNamespace,
+    tscExports,
     exports: (getters: object) => Object.defineProperties(module.exports, Object.getOwnPropertyDescriptors(getters)),
     import: (toNamespace: (exports: unknown, isNodeMode: boolean) => unknown, call: (then: unknown) => unknown) =>
       Promise.resolve().then(() =>
         call((given: unknown, isNodeMode = definition.format !== "cjs" || /\.c?js$/.test(definition.path)) => {
           const specifier = String(given);
           if (isProvided(specifier)) return toNamespace(loadModule(specifier), true);
-          const path = resolve(specifier, definition, true);
+          const path = resolveImport(specifier, definition, true);
           if (isSynchronous(path)) return toNamespace(evaluate(path, module).exports, isNodeMode);
           return importPath(path, module, []);
         }),
@@ -212,7 +233,7 @@ function hooksOf(definition: ModuleDefinition, module: Module, later: unknown): 
 }
 
 const dependenciesOf = (definition: ModuleDefinition): string[] =>
-  (definition.dependencies ?? []).flatMap((name) => (isProvided(name) ? [] : resolve(name, definition)));
+  (definition.dependencies ?? []).flatMap((name) => (isProvided(name) ? [] : resolveImport(name, definition)));
 
 /** Whether no module that this one imports statically has a top-level `await`. */
 function isSynchronous(path: string): boolean {

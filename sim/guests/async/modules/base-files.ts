@@ -42,11 +42,11 @@ export class BaseFiles {
     if (isInPackage(`${path}/`) || this.#listed.some((one) => `${path}/`.startsWith(`${one}/`)))
       return isFolder ? "folder" : "file";
     if (isFlat) return "";
-    if (isFolder) return hasSources(real, 0) ? "folder" : "";
+    if (isFolder) return hasSources(real, 0) ? "folder" : "unlisted";
     return SOURCE.test(builtin("path").basename(real)) ? "file" : "unlisted";
   }
 
-  /** The names in a folder, sorted. */
+  /** The names in a folder, sorted, including those that are unlisted. */
   list(folder: string): string[] {
     const real = this.#layout.realOf(folder);
     const prefix = folder === "/" ? folder : `${folder}/`;
@@ -57,7 +57,7 @@ export class BaseFiles {
     ]);
     // The working directory of `defineNode` starts empty.
     if (this.#layout.isFlat && !isInPackage(prefix)) names.delete("node_modules");
-    return [...names].filter((name) => ["file", "folder"].includes(this.kindOf(prefix + name))).sort();
+    return [...names].filter((name) => this.kindOf(prefix + name) !== "").sort();
   }
 
   read(path: string): Uint8Array {

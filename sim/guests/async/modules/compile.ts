@@ -3,7 +3,8 @@ import type { BuildOptions, Loader } from "esbuild";
 import { builtin, esbuild } from "../machine.ts";
 import { nearest, withDecoratorMetadata } from "./decorators.ts";
 import { inputError, messagesOf } from "./diagnostics.ts";
-import { entryOptions, type SourceFile } from "./graph.ts";
+import { entryOptions, isTypeScript, type SourceFile } from "./graph.ts";
+import { withImportsInPlace } from "./import-order.ts";
 import { isInPackage } from "./layout.ts";
 import { asAsyncBody, BANNER, rewritten } from "./rewrite.ts";
 import { sourceMapComment } from "../source-map-comment.ts";
@@ -53,7 +54,18 @@ export function compile(files: readonly SourceFile[], root: string): Compiled[] 
       alone.push(compileAlone({ ...source, text }, root, source.text === undefined ? "js" : "ts"));
     return text === undefined;
   });
-  return [...alone, ...compileTogether(own, root, true), ...compileTogether(packages, root, false)];
+  // Node.js ignores tsconfig.json, whose `strict` would otherwise put JavaScript files in strict mode.
+  const isPlain = ({ file }: SourceFile): boolean => /\.c?js$/.test(file);
+  return [
+    ...alone,
+    ...compileTogether(
+      own.filter((source) => !isPlain(source)),
+      root,
+      {},
+    ),
+    ...compileTogether(own.filter(isPlain), root, { tsconfigRaw: {} }),
+    ...compileTogether(packages, root, { sourcesContent: false }),
+  ];
 }
 
 /** The files that failed only because of a top-level `await`. Throws an InputError for any other failure. */
@@ -64,18 +76,18 @@ function awaitingFiles(error: unknown, root: string): Set<string | undefined> {
   return new Set(messages.map(({ location }) => location?.file));
 }
 
-function compileTogether(files: readonly SourceFile[], root: string, sourcesContent: boolean): Compiled[] {
+function compileTogether(files: readonly SourceFile[], root: string, options: BuildOptions): Compiled[] {
   if (files.length === 0) return [];
   const entryPoints = files.map(({ file }, at) => ({ in: builtin("path").resolve(root, file), out: `.module-${at}` }));
   let built;
   try {
-    built = esbuild().buildSync({ ...common(root), entryPoints, outdir: root, sourcesContent });
+    built = esbuild().buildSync({ ...common(root), entryPoints, outdir: root, ...options });
   } catch (error) {
     const awaiting = awaitingFiles(error, root);
     const rest = files.filter(({ file }) => !awaiting.has(file));
     if (rest.length === files.length) throw inputError(messagesOf(error), root);
     const asyncModules = files.filter(({ file }) => awaiting.has(file)).map((one) => compileAsync(one, root, "ts"));
-    return [...asyncModules, ...compileTogether(rest, root, sourcesContent)];
+    return [...asyncModules, ...compileTogether(rest, root, options)];
   }
   const texts = new Map(built.outputFiles?.map(({ path, text }) => [builtin("path").basename(path), text]));
   return files.map((source, at) => {
@@ -117,12 +129,17 @@ function compileAsync(source: SourceFile, root: string, loader: Loader): Compile
 function finished(source: SourceFile, root: string, code = "", map = "", format: Compiled["format"]): Compiled {
   const path = builtin("path").resolve(root, source.file);
   const readSource = (): string => source.text ?? builtin("fs").readFileSync(path, "utf8");
-  return { ...source, code: rewritten(code, format === "async" && isNativeModule(path), readSource), map, format };
+  const dialect = {
+    isNodeMode: format === "async" && isNativeModule(path),
+    isTscCommonJs: format === "esm" && isTypeScript(path) && !isNativeModule(path),
+  };
+  const ordered = dialect.isTscCommonJs ? withImportsInPlace(code, map) : code;
+  return { ...source, code: rewritten(ordered, dialect, readSource), map, format };
 }
 
 /** Whether Node.js would load the file as an ES module. TypeScript in a CommonJS package follows `__esModule` instead. */
 function isNativeModule(path: string): boolean {
-  if (/\.m[jt]s$/.test(path)) return true;
+  if (/\.[cm][jt]s$/.test(path)) return /\.m[jt]s$/.test(path);
   const manifest = nearest("package.json", path);
   return manifest !== undefined && /"type"\s*:\s*"module"/.test(builtin("fs").readFileSync(manifest, "utf8"));
 }

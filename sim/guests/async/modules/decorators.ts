@@ -1,6 +1,7 @@
 /** esbuild cannot emit decorator metadata, so files that need it go through the project's own TypeScript compiler. */
 import { InputError } from "../../../scenario/reading/diagnostics.ts";
 import { builtin, displayPath } from "../machine.ts";
+import { isTypeScript } from "./graph.ts";
 
 const DECORATOR = /^[ \t]*(?:export |constructor\()?@[\w$]/m;
 
@@ -37,7 +38,7 @@ function resolved(specifiers: readonly string[], from: string): string | undefin
 
 /** JavaScript with an inline source map, or undefined if the file needs no metadata. Throws an InputError. */
 export function withDecoratorMetadata(path: string): string | undefined {
-  if (!/\.[cm]?tsx?$/.test(path)) return undefined;
+  if (!isTypeScript(path)) return undefined;
   const text = builtin("fs").readFileSync(path, "utf8");
   const decorator = DECORATOR.exec(text);
   const config = decorator === null ? undefined : nearest("tsconfig.json", path);

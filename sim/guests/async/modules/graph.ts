@@ -23,6 +23,8 @@ export interface Resolution {
 const CODE = /\.([cm]?[jt]s|[jt]sx|json)$/;
 export const isCode = (file: string): boolean => CODE.test(file) || builtin("path").extname(file) === "";
 
+export const isTypeScript = (file: string): boolean => /\.[cm]?tsx?$/.test(file);
+
 export function entryOptions({ file, text }: SourceFile, root: string, loader: Loader = "ts"): BuildOptions {
   const { basename, dirname, resolve } = builtin("path");
   const path = resolve(root, file);
@@ -32,6 +34,7 @@ export function entryOptions({ file, text }: SourceFile, root: string, loader: L
 
 function scan(options: BuildOptions, { root, alias, external = [] }: Resolution): Metafile["inputs"] {
   return esbuild().buildSync({
+    format: "esm",
     ...options,
     absWorkingDir: root,
     outdir: root,
@@ -39,7 +42,6 @@ function scan(options: BuildOptions, { root, alias, external = [] }: Resolution)
     write: false,
     metafile: true,
     minifyWhitespace: true,
-    format: "esm",
     platform: "node",
     target: "node20.19",
     conditions: ["module-sync"],
@@ -51,35 +53,56 @@ function scan(options: BuildOptions, { root, alias, external = [] }: Resolution)
   }).metafile.inputs;
 }
 
+/** What earlier attempts at a scan have found. */
+interface Exceptions {
+  /** By importer, the specifiers that have no file. */
+  readonly absent: Map<string, string[]>;
+  readonly loader: { [extension: string]: Loader };
+  /** Files that a bundler refuses although Node.js accepts them. They are compiled when they are first loaded. */
+  readonly deferred: Set<string>;
+  /** `esm` excludes sloppy code, and `cjs` excludes a top-level `await`. */
+  format: "esm" | "cjs";
+}
+
 /** The entry, and every file that it reaches. Throws an InputError. */
 export function reachable(entry: SourceFile, resolution: Resolution): SourceFile[] {
-  const absent = new Map<string, string[]>();
-  const loader: { [extension: string]: Loader } = { ".node": "empty" };
-  for (let known = -1; ;) {
-    const external = [...absent.values()].flat().map((name) => (/^[./]/.test(name) ? `*${name}` : name));
+  const { root } = resolution;
+  const exceptions: Exceptions = {
+    absent: new Map(),
+    loader: { ".node": "empty" },
+    deferred: new Set(),
+    format: "esm",
+  };
+  for (let known = ""; !exceptions.deferred.has(entry.file);) {
+    const { absent, loader, deferred, format } = exceptions;
+    const external = [
+      ...[...absent.values()].flat().map((name) => (/^[./]/.test(name) ? `*${name}` : name)),
+      ...[...deferred].map((file) => builtin("path").resolve(root, file)),
+    ];
+    const attempt = JSON.stringify([external, loader, format]);
     try {
-      const inputs = scan({ ...entryOptions(entry, resolution.root), external, loader }, resolution);
+      const inputs = scan({ ...entryOptions(entry, root), external, loader, format }, resolution);
       return Object.entries(inputs).flatMap(([file, input]) =>
         isCode(file) ? { ...(file === entry.file && entry), file, imports: importsOf(input, absent.get(file)) } : [],
       );
     } catch (error) {
       const messages = messagesOf(error);
-      const fatal = messages.filter((message) => !tolerate(message, entry, absent, loader));
-      const count = external.length + Object.keys(loader).length;
-      if (fatal.length > 0 || count === known) throw inputError(fatal.length > 0 ? fatal : messages, resolution.root);
-      known = count;
+      const fatal = messages.filter((one) => !tolerate(one, entry, exceptions) && !defer(one, root, exceptions));
+      if (fatal.length > 0 || attempt === known) throw inputError(fatal.length > 0 ? fatal : messages, root);
+      known = attempt;
     }
   }
+  return [entry];
 }
 
-/** As in Node.js, an optional package fails only when it is required. Returns false for an error that must be reported. */
-function tolerate(
-  { text, location }: Message,
-  entry: SourceFile,
-  absent: Map<string, string[]>,
-  loader: { [extension: string]: Loader },
-): boolean {
+/** As in Node.js, an optional module fails only when it is required. Returns false for any other error. */
+function tolerate({ text, location }: Message, entry: SourceFile, exceptions: Exceptions): boolean {
   if (location === null) return false;
+  const { absent, loader } = exceptions;
+  if (text.includes('with the "esm" output format')) {
+    exceptions.format = "cjs";
+    return true;
+  }
   const before = location.lineText.slice(0, location.column);
   const extension = /^No loader is configured for "(.+?)" files/.exec(text)?.[1];
   if (extension !== undefined && (isInPackage(location.file) || /\(\s*$/.test(before))) {
@@ -89,9 +112,29 @@ function tolerate(
   const name = /^Could not resolve "(.+)"$/.exec(text)?.[1];
   if (name === undefined) return false;
   const isLazy = /\brequire\(\s*$/.test(before) || (/\bimport\(\s*$/.test(before) && location.file !== entry.file);
-  if (!isInPackage(location.file) && (!isLazy || name.startsWith("."))) return false;
+  // A file of the user's that is required unconditionally, at the top level, is reported before the run.
+  const isCertain = name.startsWith(".") && /^((const|let|var) [^=]+= *)?(await )?\w+\(\s*$/.test(before);
+  if (!isInPackage(location.file) && (!isLazy || isCertain)) return false;
   absent.set(location.file, [...(absent.get(location.file) ?? []), name]);
   return true;
+}
+
+/** Errors of bundling alone, or of code that may never run. */
+const BUNDLING_ERROR =
+  /^Top-level await|^This require call is not allowed|^Cannot assign to .* constant|^Could not resolve \w+\(/;
+
+/** Returns false for an error that Node.js or tsc would report too. */
+function defer({ text, location, notes }: Message, root: string, { deferred }: Exceptions): boolean {
+  if (location === null) return false;
+  const { file } = location;
+  const isMadeStrict = !isTypeScript(file) && notes.some((note) => /^TypeScript's "\w+" setting/.test(note.text));
+  if (isMadeStrict || BUNDLING_ERROR.test(text)) return Boolean(deferred.add(file));
+  // tsc drops the export of a type. One file alone does not show that a name is a type.
+  const [, target, name = ""] = /^No matching export in "(.+)" for import "(.+)"$/.exec(text) ?? [];
+  if (target === undefined || !isTypeScript(file) || !isTypeScript(target)) return false;
+  const source = builtin("fs").readFileSync(builtin("path").resolve(root, file), "utf8");
+  const lists = source.match(/\bexport\s*(\{[^}]*\}|default\s+[\w$]+)/g) ?? [];
+  return lists.some((list) => list.split(/[^\w$]+/).includes(name)) && Boolean(deferred.add(target));
 }
 
 function importsOf(
@@ -124,8 +167,13 @@ export function resolveFile(
   const contents = `${isImport ? "import" : "require"}(${JSON.stringify(specifier)})`;
   const extensions = ["js", "cjs", "mjs", "jsx", "ts", "cts", "mts", "tsx", "json", "node"];
   const loader = Object.fromEntries(extensions.map((extension) => [`.${extension}`, "empty" as const]));
+  // Inside packages, esbuild adds no extension at all unless one of them has the loader `js`.
+  const search: BuildOptions = {
+    loader: { ...loader, ".unused": "js" },
+    resolveExtensions: [".js", ".jsx", ".ts", ".tsx", ".json", ".unused"],
+  };
   try {
-    const inputs = scan({ stdin: { contents, resolveDir: dirname(from) }, loader }, resolution);
+    const inputs = scan({ stdin: { contents, resolveDir: dirname(from) }, ...search }, resolution);
     const found = inputs["<stdin>"]?.imports.find(({ external }) => external !== true);
     return found && resolve(resolution.root, found.path);
   } catch (error) {

@@ -62,9 +62,9 @@ function withOwnNames(code: string, readSource: () => string): string {
   for (const name of numbered) {
     const stems = [name.slice(0, -1), name.replace(/\d\d$/, "")].filter((stem) => stem !== name && words.has(stem));
     const [stem = ""] = stems;
+    if (words.has(name) || stems.length !== 1 || MUST_STAY.test(stem)) continue;
     // A function in a block is declared under a second name, and then assigned to its own.
-    if (words.has(name) || stems.length !== 1 || MUST_STAY.test(stem) || code.includes(`var ${stem} = ${name};`))
-      continue;
+    if ([",", ";"].some((end) => code.includes(` ${stem} = ${name}${end}`))) continue;
     originals.set(name, stem.padEnd(name.length));
   }
   return originals.size === 0
@@ -88,14 +88,29 @@ const withOwnHelpers = (code: string, isNodeMode: boolean): string =>
       `__load.import(${toNamespace}, (then) => then((`.padEnd(call.length),
     );
 
-/** `isNodeMode`: the default import of a CommonJS module is `module.exports`, even if that is marked `__esModule`. */
-export function rewritten(code: string, isNodeMode: boolean, readSource: () => string): string {
-  const named = withOwnNames(code.replace(/^#!.*/, ""), readSource);
-  return withOwnHelpers(withLoopGuards(named.includes("class _") ? withClassNames(named) : named), isNodeMode);
+/** See `env/tsc.ts`. */
+const withTscSemantics = (code: string): string =>
+  code
+    .replace(/^module\.exports = (__toCommonJS\d*\(\S+\));$/m, "module.exports = __load.tscExports($1);")
+    .replace(/^var __toESM\d* = .*?__load\.isNamespace\((\w+)\) \? \1 : /m, "$&__load.callableNamespace($1) ?? ");
+
+export interface Dialect {
+  /** The default import of a CommonJS module is `module.exports`, even if that is marked `__esModule`. */
+  readonly isNodeMode: boolean;
+  /** TypeScript that tsc would compile to CommonJS. */
+  readonly isTscCommonJs: boolean;
 }
+
+export function rewritten(code: string, { isNodeMode, isTscCommonJs }: Dialect, readSource: () => string): string {
+  const named = withOwnNames(code.replace(/^#!.*/, ""), readSource);
+  const text = withOwnHelpers(withLoopGuards(named.includes("class _") ? withClassNames(named) : named), isNodeMode);
+  return isTscCommonJs ? withTscSemantics(text) : text;
+}
+
+/** Also in the form that `import-order.ts` writes. */
+const COMPILED_IMPORT =
+  /^(?:var (?:\S+, )?__import\d+ = \(\) => |var |(?=__reExport|require))(?:\S+ = (?:__toESM\d*\()?|__reExport\d*\(\S+ )?require\(("[^"\n]+")\)/gm;
 
 /** The specifiers of an ES module's `import` and `export … from` statements, in order. */
 export const staticImports = (code: string): string[] =>
-  [...code.matchAll(/^(?:var \S+ = (?:__toESM\d*\()?|__reExport\d*\(\S+ )?require\(("[^"\n]+")\)/gm)].map(
-    ([, name]) => JSON.parse(name as string) as string,
-  );
+  [...code.matchAll(COMPILED_IMPORT)].map(([, name]) => JSON.parse(name as string) as string);

@@ -62,3 +62,9 @@ console.log(String((await once(gzip.pipe(zlib.createGunzip()), "data"))[0]));
 const form = new FormData();
 form.append("file", new Blob([data]), "a.txt");
 console.log(await (await new Response(form).formData()).get("file").text());
+
+async function* rows() {}
+const up = Object.getPrototypeOf;
+const iteratorPrototype = up(up(rows.prototype));
+console.log(up(up(up(rows()))) === iteratorPrototype, Object.hasOwn(iteratorPrototype, Symbol.asyncIterator));
+console.log(up(rows.prototype) === up(rows).prototype, up(up(rows()))[Symbol.toStringTag]);

@@ -48,13 +48,17 @@ function addInode(number: number, isDirectory: boolean, mode = usualMode(isDirec
   return inode;
 }
 
+function reportUnlisted(paths: readonly string[]): void {
+  const [subject, them] = paths.length === 1 ? ["is", "it"] : [`and ${paths.length - 1} more are`, "them"];
+  const advice = `list ${them} in the service's \`files\``;
+  host.log("warn", `${paths[0]} ${subject} in the project but not on the node's disk; ${advice}`);
+  for (const path of paths) hidden.add(path);
+}
+
 /** Its number is a hash of its path, and so the same in every boot. */
 function baseInode(path: string): Inode | undefined {
   const kind = host.baseKind(path);
-  if (kind === "unlisted") {
-    host.log("warn", `${path} is in the project but not on the node's disk; list it in the service's \`files\``);
-    hidden.add(path);
-  }
+  if (kind === "unlisted") reportUnlisted([path]);
   if (kind !== "file" && kind !== "folder") return undefined;
   const number = 2 ** 32 + [...path].reduce((sum, letter) => (sum * 131 + letter.charCodeAt(0)) % (2 ** 45 - 55), 0);
   const bytes = Buffer.from(new Uint8Array(kind === "file" ? host.baseBytes(path) : []).buffer);
@@ -76,8 +80,13 @@ export function children(folder: string): string[] {
   const own = [...names.keys()].filter(
     (path) => path !== "/" && path.startsWith(prefix) && !path.includes("/", prefix.length),
   );
-  const base = (JSON.parse(host.baseNames(folder)) as string[]).map((name) => prefix + name);
-  return [...new Set([...own, ...base.filter((path) => !hidden.has(path))])].sort();
+  const all = (JSON.parse(host.baseNames(folder)) as string[]).map((name) => prefix + name);
+  const base = all.filter((path) => !hidden.has(path) && !names.has(path));
+  const unlisted = new Set(base.filter((path) => host.baseKind(path) === "unlisted"));
+  // The project's root always has files that the service does not need.
+  const missed = folder === "/app" ? [] : [...unlisted].filter((path) => !path.startsWith(`${prefix}.`));
+  if (missed.length > 0) reportUnlisted(missed);
+  return [...own, ...base.filter((path) => !unlisted.has(path))].sort();
 }
 
 /** Everything in a folder and below it, sorted. */

@@ -1,12 +1,9 @@
-/** `node:module`. The loader has no hooks. */
+/** `node:module`. `loader.ts` has the members that load modules. There are no hooks for ES modules. */
 import { builtinModules, isBuiltin } from "../../builtins.ts";
-import { refusing } from "../host.ts";
 
-export function moduleWith(createRequire: (file: string) => unknown): object {
-  const Module = refusing("new Module");
+export function completed(Module: object): object {
   return Object.assign(Module, {
     Module,
-    createRequire,
     isBuiltin,
     builtinModules: [...builtinModules],
     globalPaths: [],

@@ -2,7 +2,7 @@
 import type { Readable } from "node:stream";
 import { uptimeNs } from "../scheduling/clock.ts";
 import { EventEmitter } from "./events.ts";
-import { abort, endProcess, host, refuse } from "../host.ts";
+import { reportFailedAddon, abort, endProcess, host, refuse } from "../host.ts";
 import { output } from "./output.ts";
 import { codedError } from "../errors.ts";
 import { queueIo } from "../scheduling/loop.ts";
@@ -24,6 +24,7 @@ function exit(code?: number): never {
     isExiting = true;
     process.emit("exit", status);
   }
+  if (status !== 0) reportFailedAddon();
   return abort(`exited with code ${status}`, `called process.exit(${status})`);
 }
 
@@ -37,7 +38,7 @@ const env = new Proxy<NodeJS.ProcessEnv>({}, { set: (target, name, value) => Ref
 const description = {
   title: "node",
   version: "v20.19.0",
-  versions: { node: "20.19.0", v8: "11.3.244.8", uv: "1.46.0", modules: "115" },
+  versions: { node: "20.19.0", v8: "11.3.244.8", uv: "1.46.0", modules: "115", napi: "9" },
   release: { name: "node" },
   platform: "linux",
   arch: "x64",
@@ -51,6 +52,8 @@ const description = {
   features: {},
   allowedNodeEnvironmentFlags: { has: () => false },
   sourceMapsEnabled: false,
+  // The loaders of native addons read this to choose a file.
+  report: { getReport: () => ({ header: { glibcVersionRuntime: "2.36" }, sharedObjects: [] }) },
   config: { variables: {} },
   exitCode: undefined as number | undefined,
 };

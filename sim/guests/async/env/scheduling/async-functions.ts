@@ -4,7 +4,7 @@
  */
 
 const { toString, bind } = Function.prototype;
-const { getPrototypeOf } = Object;
+const { getPrototypeOf, getOwnPropertyDescriptor } = Object;
 
 type Kind = "function" | "generator";
 let natives: { readonly [kind in Kind]: any } | undefined;
@@ -40,6 +40,12 @@ function apparentPrototype(value: unknown): any {
   return kind === undefined ? undefined : nativePrototype(kind);
 }
 
+/** Whether this is the `prototype` of a lowered async generator function. */
+function isGeneratorPrototype(value: object): boolean {
+  const owner = getOwnPropertyDescriptor(value, "constructor")?.value;
+  return owner?.prototype === value && loweredKind(owner) === "generator";
+}
+
 function inheritedAccessor(name: string | symbol, usual: unknown): PropertyDescriptor {
   return {
     get(this: unknown) {
@@ -72,6 +78,7 @@ export function disguiseAsyncFunctions(): void {
     const native = owner.getPrototypeOf;
     owner.getPrototypeOf = (value: object) => {
       const prototype = native(value);
+      if (prototype === Object.prototype && isGeneratorPrototype(value)) return nativePrototype("generator").prototype;
       return prototype === Function.prototype ? (apparentPrototype(value) ?? prototype) : prototype;
     };
   }

@@ -2,6 +2,7 @@
  * Replaces esbuild's helper `__asyncGenerator`. After `return()`, that helper resumes every `await` with another
  * return, so a `finally` block ends at its first `await`, and a loop's `break` skips the generator's cleanup.
  */
+import { onReset } from "../reset.ts";
 import { nativePrototype } from "./async-functions.ts";
 import { SimulatedPromise } from "./promise.ts";
 
@@ -60,8 +61,13 @@ export function runAsyncGenerator(
   return generatorObject(call);
 }
 
+/** Stands for the `prototype` of the generator's function, which the lowered code does not pass. */
+let functionPrototype: object | undefined;
+onReset(() => (functionPrototype = undefined));
+
 function generatorObject(call: (method: Method) => unknown): object {
-  const iterator = Object.create(nativePrototype("generator").prototype);
+  functionPrototype ??= Object.create(nativePrototype("generator").prototype) as object;
+  const iterator = Object.create(functionPrototype);
   for (const method of ["next", "throw", "return"] as const)
     Object.defineProperty(iterator, method, { value: call(method), writable: true, configurable: true });
   return iterator;

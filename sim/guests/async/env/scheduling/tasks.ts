@@ -1,6 +1,6 @@
 /** The `process.nextTick` queue, the microtask queue, and what becomes of errors that nothing catches. */
 import { FUEL } from "../../bridge.ts";
-import { abort, endProcess, host, reportAddon, status } from "../host.ts";
+import { abort, addon, endProcess, host, reportAddon, reportFailedAddon, status } from "../host.ts";
 import { onReset } from "../reset.ts";
 
 /** The values of every `AsyncLocalStorage`. Each callback runs with the scope in which it was registered. */
@@ -43,6 +43,7 @@ export function beginEvent(): void {
   spent.tasks = 0;
   spent.iterations = 0;
   spent.clockReads = 0;
+  addon.failure = undefined;
 }
 
 export function noteClockRead(): void {
@@ -136,6 +137,7 @@ export function onUncaught(error: unknown, origin: "uncaughtException" | "unhand
   } catch (second) {
     error = second;
   }
+  reportFailedAddon();
   const what = origin === "uncaughtException" ? "an uncaught exception" : "an unhandled rejection";
   const text = describe(error);
   const stable = error instanceof Error && engineErrors.has(error.name) ? error.name : text;

@@ -1,6 +1,6 @@
 /** How a process starts and ends: its arguments and environment, signals, and the exit when its event loop is empty. */
 import type { ServiceBoot } from "../../service-bridge.ts";
-import { boot, endProcess } from "../host.ts";
+import { boot, endProcess, reportFailedAddon } from "../host.ts";
 import { loadModule } from "../modules.ts";
 import { onReset } from "../reset.ts";
 import { hasRefs, queueIo } from "../scheduling/loop.ts";
@@ -53,6 +53,7 @@ export function exitIfDone(): boolean {
   const code = (): number => Number(process.exitCode ?? (isLoaded || boot.service === undefined ? 0 : 13));
   const exit = (): void => {
     process.emit("exit", code());
+    if (code() !== 0) reportFailedAddon();
     endProcess(`exited with code ${code()}`, `exited with code ${code()}, because its event loop was empty`, null);
   };
   queueIo(hasEmittedBeforeExit ? exit : () => process.emit("beforeExit", code()));

@@ -1,0 +1,81 @@
+/** From a specifier to the path of a module on the node's disk. */
+import { codedError, invalidType } from "./errors.ts";
+import { addon, host, noteAddonFailure } from "./host.ts";
+import { isProvided, loadModule } from "./modules.ts";
+
+export interface Importer {
+  readonly path: string;
+  readonly format: "cjs" | "esm" | "async";
+  /** The paths of the specifiers that were resolved in advance; null for a module that does not exist. */
+  readonly imports: { readonly [specifier: string]: string | null };
+}
+
+/** A module, or the imitation of one that packages such as resolve-from pass. */
+export interface Parent {
+  readonly filename?: string | null;
+  readonly paths?: readonly string[];
+}
+
+export interface ResolveOptions {
+  readonly paths?: readonly string[];
+}
+
+const importers = new WeakMap<Parent, Importer>();
+export const setImporter = (module: Parent, importer: Importer): void => void importers.set(module, importer);
+
+export const importerAt = (path: string): Importer => ({ path, imports: {}, format: "cjs" });
+export const folderOf = (path: string): string => path.slice(0, path.lastIndexOf("/")) || "/";
+export const pathOfUrl = (name: string): string =>
+  name.startsWith("file:") ? decodeURIComponent(new URL(name).pathname) : name;
+
+const absolute = (...parts: string[]): string => loadModule("path").resolve(...parts);
+const isBare = (specifier: string): boolean => !/^(\.\.?(\/|$)|\/)/.test(specifier);
+
+function find(specifier: string, { path, imports }: Importer, isImport: boolean, key = specifier): string {
+  if (typeof specifier !== "string") throw invalidType("id", "of type string", specifier);
+  return Object.hasOwn(imports, key) ? (imports[key] ?? "") : host.resolveModule(pathOfUrl(specifier), path, isImport);
+}
+
+export function resolveImport(specifier: string, importer: Importer, isDynamic = false): string {
+  const found = find(specifier, importer, true, isDynamic ? `import:${specifier}` : specifier);
+  if (found) return found;
+  const name = pathOfUrl(specifier);
+  const kind = isBare(name) ? "package" : "module";
+  throw codedError("ERR_MODULE_NOT_FOUND", `Cannot find ${kind} '${name}' imported from ${importer.path}`);
+}
+
+/** `Module._nodeModulePaths`, for an absolute path. */
+export function nodeModulePaths(folder: string): string[] {
+  const own = folder.endsWith("/node_modules") ? [] : [`${folder === "/" ? "" : folder}/node_modules`];
+  return folder === "/" ? own : [...own, ...nodeModulePaths(folderOf(folder))];
+}
+
+/** Searches the folders that the program has added to `module.paths`, and those of `NODE_PATH`. */
+function findElsewhere(specifier: string, importer: Importer, parent: Parent | null | undefined): string {
+  const usual = nodeModulePaths(folderOf(importer.path));
+  const nodePath: string[] = loadModule("process").env.NODE_PATH?.split(":") ?? [];
+  for (const folder of [...(parent?.paths ?? []), ...nodePath]) {
+    const found = folder !== "" && !usual.includes(folder) && find(absolute(folder, specifier), importer, false);
+    if (found) return found;
+  }
+  return "";
+}
+
+/** `Module._resolveFilename`. */
+export function resolveFilename(
+  specifier: string,
+  parent?: Parent | null,
+  _isMain?: boolean,
+  options?: ResolveOptions,
+): string {
+  const importer = (parent && importers.get(parent)) ?? importerAt(parent?.filename ?? "/app/index.js");
+  if (isProvided(specifier) && !Object.hasOwn(importer.imports, specifier)) return specifier;
+  for (const start of options?.paths?.map((folder) => importerAt(absolute(folder, "index.js"))) ?? [importer]) {
+    const found = find(specifier, start, false) || (isBare(specifier) && findElsewhere(specifier, start, parent));
+    if (found) return found;
+  }
+  // The simulated machine is Linux on x64, for which the package may have installed no file.
+  if (specifier.endsWith(".node") && addon.failure === undefined) noteAddonFailure(specifier);
+  const error = codedError("MODULE_NOT_FOUND", `Cannot find module '${specifier}'\nRequire stack:\n- ${importer.path}`);
+  throw Object.assign(error, { requireStack: [importer.path] });
+}

@@ -1,0 +1,55 @@
+/** Stack traces name the user's files, although V8 sees only the bundle. */
+import { BUNDLE_FILE } from "../bridge.ts";
+import { host } from "./host.ts";
+import { onReset } from "./reset.ts";
+
+type Formatter = (error: Error, frames: NodeJS.CallSite[]) => unknown;
+
+/** Only the user's frames, by their own files. A stack can reach a message, so it must not depend on the machine. */
+function sourceMappedStack(error: Error, frames: NodeJS.CallSite[]): string {
+  const lines = frames.flatMap((frame) => {
+    const script = frame.getScriptNameOrSourceURL();
+    if (!script?.startsWith(BUNDLE_FILE)) return [];
+    const position = host.sourcePosition(frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1, script);
+    const name = frame.getFunctionName();
+    if (position === "") return [];
+    return /^(?!__|body$)[\w$#.]+$/.test(name ?? "") && !position.startsWith(`${name}:`)
+      ? `    at ${name} (${position})`
+      : `    at ${position}`;
+  });
+  return [Error.prototype.toString.call(error), ...lines].join("\n");
+}
+
+/** Packages such as bindings and parent-module find their caller's folder through `getFileName`. */
+function withFileName(frame: NodeJS.CallSite): NodeJS.CallSite {
+  const script = frame.getScriptNameOrSourceURL();
+  if (!script?.startsWith(BUNDLE_FILE)) return frame;
+  const getFileName = (): string => host.sourcePath(frame.getLineNumber() ?? 1, script) || script;
+  // The methods of a call site are read-only, and accept no other receiver.
+  return new Proxy({} as NodeJS.CallSite, {
+    getPrototypeOf: () => Object.getPrototypeOf(frame),
+    get: (_, name) => {
+      const member: unknown = Reflect.get(frame, name);
+      return name === "getFileName" ? getFileName : typeof member === "function" ? member.bind(frame) : member;
+    },
+  });
+}
+
+let formatter: unknown = sourceMappedStack;
+onReset(() => (formatter = sourceMappedStack));
+
+/** Formatters that take V8's own call sites. Packages save the current one, and restore it later. */
+const ours = new WeakSet<object>([sourceMappedStack]);
+
+function setFormatter(given: unknown): void {
+  formatter = given;
+  if (typeof given !== "function" || ours.has(given)) return;
+  const wrapped: Formatter = (error, frames) => given(error, frames.map(withFileName));
+  ours.add(wrapped);
+  formatter = wrapped;
+}
+
+export function installStacks(): void {
+  Error.stackTraceLimit = 30;
+  Object.defineProperty(Error, "prepareStackTrace", { get: () => formatter, set: setFormatter, configurable: true });
+}
