@@ -3,9 +3,10 @@ import type { FaultResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 
 /** A result does not name its item in `faults`, so it is matched by kind and start time. In doubt it counts as random. */
-export function hadOnlyFixedFaults({ random, world }: Scenario, results: readonly FaultResult[]): boolean {
+export function hadOnlyFixedFaults({ random, world }: Scenario, results: readonly FaultResult[], delayNs = 0): boolean {
   if (random === undefined) return false;
-  const isFixed = ({ fault, fromNs }: FaultResult): boolean => {
+  const isFixed = ({ fault, fromNs: startedNs }: FaultResult): boolean => {
+    const fromNs = startedNs - delayNs;
     const starts = (isGenerated: boolean) =>
       world.faults
         .filter(({ kind }, position) => kind === fault && random.isGenerated[position] === isGenerated)

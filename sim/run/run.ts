@@ -46,6 +46,8 @@ import { VERSION } from "../version.ts";
 /** Bounds the fault-free control of a monitored run, in case only a fault ended a livelock. */
 const MOST_RERUN_STEPS = 10_000_000;
 
+const NO_COST = { detectionNs: null, unavailableNs: null, recoveryNs: null };
+
 /** Runs the nodes outside the simulator. */
 export interface RunHost {
   readonly createNode: NonNullable<WorldOptions["createNode"]>;
@@ -153,7 +155,7 @@ export class Run {
   }
 
   get durationNs(): number {
-    return this.scenario.world.duration;
+    return this.world.endNs;
   }
 
   get events(): number {
@@ -176,6 +178,8 @@ export class Run {
       this.#lucks = this.#lucks.slice(1);
       return this.advance(maxSteps, untilNs);
     }
+    // A late setup has postponed the end.
+    if (arrived && targetNs < this.#endNs) return this.advance(maxSteps, untilNs);
     // The event at which the run ends interrupts it, and may leave some time.
     this.#isOver = arrived || this.world.now === this.#stop?.endNs;
     if (!this.#isOver && !this.#isInterrupted && this.#isJustKnown()) return this.advance(maxSteps, untilNs);
@@ -184,7 +188,7 @@ export class Run {
 
   /** Virtual time at which it ends, as far as it is known. */
   get #endNs(): number {
-    return Math.min(this.scenario.world.duration, this.#stop?.endNs ?? Infinity);
+    return Math.min(this.world.endNs, this.#stop?.endNs ?? Infinity);
   }
 
   /** True once: when the run has gone on to the event at which it is to end. */
@@ -218,6 +222,7 @@ export class Run {
     if (notAsked.length === 0 && this.scenario.invariants === "on") withoutMachine(() => this.world.watch.onEnd(this.world.events - 1, this.world.now));
     withoutMachine(() => this.world.finish(interrupted ? "interrupted" : this.#isStopped ? "stop" : "duration"));
     for (const node of this.world.nodes) node.seal();
+    this.#services?.finish(this.#faults.results(() => NO_COST), this.world.postponement.delayNs);
     const result = withNotes(this.#judge(interrupted, notAsked), this.scenario);
     this.#encoder.finish(result, !interrupted);
     const levels = Object.fromEntries((this.#options.levels ?? []).map((level) => [level, interrupted ? "unknown" : this.#levels.of(level).verdict]));
@@ -238,7 +243,7 @@ export class Run {
     const runsAlone = workload.clients === 0 && protocol.hasOwnLoad?.(options) === true;
     const servesClients = !runsAlone && (isProgram(protocol.client) || Object.keys(protocol.onRequest).length > 0);
     const isFaultActive = this.#faults.lasting.length > 0 || this.world.nodes.some(({ isHalted }) => isHalted) || this.#faults.lastEndNs === endNs;
-    return { endNs, workloadEndNs: Math.min(endNs, lastOperationNs(workload)), isFaultActive, servesClients };
+    return { endNs, workloadEndNs: Math.min(endNs, lastOperationNs(workload) + this.world.postponement.delayNs), isFaultActive, servesClients };
   }
 
   #judge(interrupted: boolean, notAskedAtEnd: readonly NotAsked[]): RunResult {
@@ -281,7 +286,7 @@ export class Run {
       ...(warnings.length > 0 && { warnings }),
       ...(this.#sometimes !== undefined && { sometimes: this.#sometimes.results(scenario.sometimes ?? [], values) }),
       violations: this.#violations(),
-      ...(this.#services && { services: this.#services.result() }),
+      ...(this.#services && { ...this.#services.notes(), services: this.#services.result() }),
       faults,
       outages: this.#metrics.outages(),
       ...(scenario.random !== undefined && { schedule: scenario.random.schedule }),
@@ -343,7 +348,7 @@ export class Run {
 
   /** Its event has come, and it ended before its duration. */
   get #isStopped(): boolean {
-    return !this.#isInterrupted && this.#stop?.endNs !== undefined && this.world.now < this.scenario.world.duration;
+    return !this.#isInterrupted && this.#stop?.endNs !== undefined && this.world.now < this.world.endNs;
   }
 
   /** From here on a last look takes out what is left, and nodes differ once more. */

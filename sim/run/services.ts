@@ -1,14 +1,17 @@
 /** The verdict on a run of services, from what its processes and its test reported. */
-import { byCount, countOf, formatCount, formatInstant, listOf } from "../explain/index.ts";
+import { weigh, type Evidence } from "../check/evidence.ts";
+import { byCount, countOf, formatCount, formatDuration, formatInstant, listOf } from "../explain/index.ts";
 import type { MetricValues } from "../metrics/index.ts";
-import type { TestStage } from "../runtime/process.ts";
-import type { ExpectationResult } from "../scenario/outcome/result.ts";
+import type { TestStage, UserError } from "../runtime/process.ts";
+import type { ExpectationResult, FaultResult, RunResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { plainText } from "../scenario/services/describe.ts";
 import type { LogLine, ServicesResult, TestFailure } from "../scenario/services/result.ts";
 import { SOMETIMES, type Annotation, type TraceEvent, type TraceSink } from "../trace/event.ts";
 import { outsiders } from "../world/endpoints.ts";
 import type { TimedNote } from "../world/node/supervisor.ts";
+import { Lifetimes } from "./lifetimes.ts";
+import { commonErrors, TestCalls, withoutIds, type Call } from "./test-calls.ts";
 
 type NoteOf<Type extends TimedNote["type"]> = Extract<TimedNote, { readonly type: Type }>;
 type Failed = NoteOf<"failed">;
@@ -16,6 +19,9 @@ type Failed = NoteOf<"failed">;
 const LOG_LINES = 10;
 const MAX_LINE_LENGTH = 300;
 const MAX_WARNINGS = 3;
+/** For the error that makes a run unknown. Only a whole page in a message is longer. */
+const FULL_LENGTH = 4_000;
+const HOW_TO_ASSERT = "Use `node:assert` or vitest's `expect`";
 
 /** The first frame outside packages, as `file:line`. */
 function placeIn(stack: string): string | undefined {
@@ -24,10 +30,23 @@ function placeIn(stack: string): string | undefined {
 }
 
 /** An error on one line, with its place. */
-function summaryOf({ message, stack }: { readonly message: string; readonly stack: string }): string {
+function summaryOf({ message, stack }: UserError, maxLength = MAX_LINE_LENGTH): string {
   const text = plainText(message).replace(/\s+/g, " ").trim();
   const place = placeIn(stack);
-  return `${text.length > MAX_LINE_LENGTH ? `${text.slice(0, MAX_LINE_LENGTH)}…` : text}${place ? ` (${place})` : ""}`;
+  return `${text.length > maxLength ? `${text.slice(0, maxLength)}…` : text}${place ? ` (${place})` : ""}`;
+}
+
+/** The result of a part of the test that has not failed. `passed` and the evidence's gap are sentences. */
+function weighed(name: string, evidence: Evidence, passed: string): ExpectationResult {
+  const { verdict, reason } = weigh(false, evidence);
+  return { name, verdict, detail: reason ?? passed, examined: { count: evidence.count, noun: evidence.noun } };
+}
+
+function commonestError(calls: readonly Call[]): string {
+  const [error] = commonErrors(calls);
+  const hung = calls.filter(({ outcome }) => outcome === "pending").length;
+  const threw = error === undefined ? "" : ` ${countOf(error.count, "call")} threw ${summaryOf(error, FULL_LENGTH)}.`;
+  return `${threw}${hung === 0 ? "" : ` ${countOf(hung, "call")} never returned.`}`;
 }
 
 export function missingHandlers(notes: readonly TimedNote[]): string[] {
@@ -41,16 +60,15 @@ export function missingHandlers(notes: readonly TimedNote[]): string[] {
 }
 
 /** What a hunt counts across its runs, although it fails none of them. */
-export function findingsOf({ exits, unsettled }: ServicesResult): string[] {
+export function findingsOf({ exits, unsettled, caught = [] }: ServicesResult): string[] {
   const crashes = exits
     .filter(({ isCrash }) => isCrash)
-    .map((exit) => {
-      const message = exit.message.replace(/\d[\d.:]*/g, (number) =>
-        exit.message.includes(`code ${number}`) ? number : "N",
-      );
-      return `${exit.node.replace(/-\d+$/, "")} ${summaryOf({ ...exit, message })}`;
-    });
-  return [...new Set([...crashes, ...unsettled.map((place) => `a promise created at ${place} never settled`)])];
+    .map((exit) => `${exit.node.replace(/-\d+$/, "")} ${summaryOf({ ...exit, message: withoutIds(exit.message) })}`);
+  return [
+    ...new Set(crashes),
+    ...unsettled.map((place) => `a promise created at ${place} never settled`),
+    ...caught.map((place) => `the test caught a failed assertion at ${place}`),
+  ];
 }
 
 export class ServicesJudge implements TraceSink {
@@ -66,16 +84,33 @@ export class ServicesJudge implements TraceSink {
   #isComplete = true;
   /** No call of `client` succeeded, so an ordinary error in `check` shows nothing new. */
   #wasUnreachable = false;
+  readonly #lifetimes: Lifetimes;
+  #calls = new TestCalls([], [], []);
+  #delayNs = 0;
 
   constructor(scenario: Scenario, notes: () => readonly TimedNote[]) {
     this.#scenario = scenario;
     this.#names = [...scenario.world.nodes, ...outsiders(scenario.world)];
     this.#allNotes = notes;
+    this.#lifetimes = new Lifetimes(scenario.world.nodes.length);
   }
 
-  event({ time }: TraceEvent): void {
-    if (time > this.#nowNs) this.#keepLines();
-    this.#nowNs = time;
+  event(event: TraceEvent): void {
+    if (event.time > this.#nowNs) this.#keepLines();
+    this.#nowNs = event.time;
+    this.#lifetimes.event(event);
+  }
+
+  /** Called before anything is judged. */
+  finish(faults: readonly FaultResult[], delayNs: number): void {
+    const calls = this.#notes("call").map(({ startedNs, atNs, outcome, error }) => ({
+      fromNs: startedNs,
+      untilNs: atNs,
+      outcome,
+      error,
+    }));
+    this.#calls = new TestCalls(calls, faults, this.#lifetimes.downtimes);
+    this.#delayNs = delayNs;
   }
 
   annotation(annotation: Annotation): void {
@@ -111,7 +146,17 @@ export class ServicesJudge implements TraceSink {
   #failure(stage: Failed["stage"]): Failed | undefined {
     if (stage !== "check") return this.#notes("failed").find((note) => note.stage === stage);
     const last = this.#checks.at(-1);
-    return last?.type === "failed" && this.#isComplete ? last : undefined;
+    return last?.type === "failed" && this.#isComplete && !this.#hasRaced(last) ? last : undefined;
+  }
+
+  /**
+   * Whether calls in flight may have made the last attempt of `check` fail. A fault can make a call hang for ever, so after
+   * one, a failure counts if it repeats exactly.
+   */
+  #hasRaced({ racing = 0, message }: Failed): boolean {
+    const previous = this.#checks.at(-2);
+    const isStable = previous?.type === "failed" && previous.message === message;
+    return racing > 0 && !(isStable && this.#calls.firstFaultNs !== Infinity);
   }
 
   /** `own` are the results of the scenario's `expect`. Services have no invariants, so a pass of those is left out. */
@@ -119,24 +164,50 @@ export class ServicesJudge implements TraceSink {
     this.#isComplete = isComplete;
     this.#wasUnreachable = (metrics["operations.invoked"] ?? 0) > 0 && metrics["operations.ok"] === 0;
     const test = this.#judgeTest(metrics["operations.invoked"] ?? 0, metrics["operations.ok"] ?? 0);
-    return [...test, ...own.filter(({ name, verdict }) => name !== "invariants" || verdict === "fail")];
+    return [
+      ...this.#judgeStartup(),
+      ...test,
+      ...own.filter(({ name, verdict }) => name !== "invariants" || verdict === "fail"),
+    ];
+  }
+
+  /** A process that crashed before any fault, and never stayed up. An expectation on crashes replaces this. */
+  #judgeStartup(): ExpectationResult[] {
+    const { expect, world, deployment } = this.#scenario;
+    if (deployment?.test === undefined) return [];
+    if (expect.some((one) => one.type === "metric" && one.metric === "process.crashes")) return [];
+    const failed = world.nodes.flatMap((node, index) => {
+      const exits = this.#notes("exit").filter((exit) => exit.node === node);
+      const hasCrashed = exits[0]?.isCrash === true && exits[0].atNs < this.#calls.firstFaultNs;
+      return hasCrashed && !this.#lifetimes.hasStarted(index) && exits.at(-1)?.isCrash === true ? [exits] : [];
+    });
+    const last = failed[0]?.at(-1);
+    if (last === undefined) return [];
+    const names = listOf(failed.map(([first]) => first?.node as string));
+    const gap = `${names} never stayed up for a second: ${last.node} ${summaryOf(last, FULL_LENGTH)}.`;
+    return [weighed("startup", { count: world.nodes.length, noun: "process", gap }, "")];
   }
 
   #judgeTest(invoked: number, succeeded: number): ExpectationResult[] {
     const always = this.#judgeAlways();
     if (this.#scenario.deployment?.test === undefined) {
       const detail = "The scenario has no `test` and no `expect`, so nothing was checked.";
-      const isChecked = always.length > 0 || this.#scenario.expect.some(({ type }) => type !== "invariants");
+      const isChecked = always.length > 0 || this.#hasOwnExpectations;
       return isChecked ? always : [{ name: "test", verdict: "unknown", detail }];
     }
     const stages = this.#notes("loaded")[0]?.stages ?? [];
     if (!this.#notes("passed").some(({ stage }) => stage === "setup")) return [this.#judgeSetup(), ...always];
     const hasClient = stages.includes("client") || this.#failure("client") !== undefined;
+    const isCheckedElsewhere = stages.includes("check") || always.length > 0 || this.#hasOwnExpectations;
     return [
-      ...(hasClient ? [this.#judgeClient(invoked, succeeded)] : []),
+      ...(hasClient ? [this.#judgeClient(invoked, succeeded, isCheckedElsewhere)] : []),
       ...(stages.includes("check") ? [this.#judgeCheck()] : []),
       ...always,
     ];
+  }
+
+  get #hasOwnExpectations(): boolean {
+    return this.#scenario.expect.some(({ type }) => type !== "invariants");
   }
 
   #failed(note: Failed, context: string): ExpectationResult {
@@ -155,7 +226,7 @@ export class ServicesJudge implements TraceSink {
     return { name: "setup", verdict: "unknown", detail: `It ${problem}, so no client ran and no fault started.` };
   }
 
-  #judgeClient(invoked: number, succeeded: number): ExpectationResult {
+  #judgeClient(invoked: number, succeeded: number, isCheckedElsewhere: boolean): ExpectationResult {
     const name = "client";
     const failure = this.#failure(name);
     if (failure !== undefined) {
@@ -163,10 +234,30 @@ export class ServicesJudge implements TraceSink {
       return this.#failed(failure, `${who}at ${formatInstant(failure.atNs)}`);
     }
     const calls = `${formatCount(succeeded)} of ${countOf(invoked, "call")} succeeded`;
-    if (succeeded > 0) return { name, verdict: "pass", detail: `${calls}, and no assertion failed.` };
-    const [error] = this.#errors();
-    const why = error === undefined ? "" : ` ${countOf(error.count, "call")} threw ${error.message}.`;
-    return { name, verdict: "unknown", detail: invoked === 0 ? "It was never called." : `${calls}.${why}` };
+    const count = this.#clientAssertions;
+    const gap = this.#gapInCalls(invoked, succeeded);
+    if (count === 0 && isCheckedElsewhere) return weighed(name, { count: succeeded, noun: "call", gap }, `${calls}.`);
+    const none = count === 0 ? `${calls}, but no assertion was evaluated. ${HOW_TO_ASSERT}.` : undefined;
+    const passed = `${calls}, and ${countOf(count, "assertion")} held.`;
+    return weighed(name, { count, noun: "assertion", gap: gap ?? none }, passed);
+  }
+
+  get #caught(): readonly UserError[] {
+    return this.#notes("asserted")[0]?.caught ?? [];
+  }
+
+  /** A failed assertion that the test caught is no evidence. */
+  get #clientAssertions(): number {
+    return Math.max(0, (this.#notes("asserted")[0]?.count ?? 0) - this.#caught.length);
+  }
+
+  #gapInCalls(invoked: number, succeeded: number): string | undefined {
+    const { all, faultFree, faultFreeFailures: failures, failMostlyWithoutFault } = this.#calls;
+    if (invoked === 0) return "It was never called.";
+    if (succeeded === 0) return `0 of ${countOf(invoked, "call")} succeeded.${commonestError(all)}`;
+    if (!failMostlyWithoutFault) return undefined;
+    const share = `${formatCount(failures.length)} of the ${countOf(faultFree.length, "call")}`;
+    return `${share} that ran while no fault was active failed.${commonestError(failures)}`;
   }
 
   #judgeCheck(): ExpectationResult {
@@ -176,36 +267,53 @@ export class ServicesJudge implements TraceSink {
     const attempts = checks.length === 1 ? "its only attempt" : `the last of ${formatCount(checks.length)} attempts`;
     if (!this.#isComplete && last?.type !== "passed")
       return { name, verdict: "unknown", detail: "The run ended early, before it had passed." };
+    if (last?.type === "failed" && this.#hasRaced(last)) {
+      const context = `in ${attempts}, but ${countOf(last.racing ?? 0, "call")} still in flight may have caused that`;
+      const { detail } = this.#failed(last, context);
+      return { name, verdict: "unknown", detail: `${detail} Increase \`duration\`, or set \`workload.timeout\`.` };
+    }
     if (last?.type === "failed") {
-      const isOpen = this.#wasUnreachable && !/^\w*AssertionError/.test(last.message);
+      const isOpen = this.#wasUnreachable && last.isOrdinary === true;
       return { ...this.#failed(last, `in ${attempts}`), verdict: isOpen ? "unknown" : "fail" };
     }
-    if (last !== undefined) {
-      const attempt = checks.length === 1 ? "" : `, in attempt ${formatCount(checks.length)}`;
-      return { name, verdict: "pass", detail: `It passed at ${formatInstant(last.atNs)}${attempt}.` };
-    }
+    if (last !== undefined) return this.#judgePassedCheck(last);
     const { reason } = this.#unfinished(name) ?? {};
     const detail = reason === undefined ? "It never returned." : `It never started: ${reason}. Increase \`duration\`.`;
     return { name, verdict: "unknown", detail };
+  }
+
+  #judgePassedCheck({ atNs, assertions }: NoteOf<"passed">): ExpectationResult {
+    // Without calls and faults, nothing happens after `setup`, so it may do the asserting.
+    const isIdle = this.#calls.all.length === 0 && this.#calls.firstFaultNs === Infinity;
+    const count = assertions || (isIdle ? (this.#notes("passed")[0]?.assertions ?? 0) : 0);
+    const checks = this.#checks;
+    const when = `at ${formatInstant(atNs)}${checks.length === 1 ? "" : `, in attempt ${formatCount(checks.length)}`}`;
+    const first = checks.findIndex(({ type }) => type === "failed");
+    const earlier = first < 0 ? "" : ` Attempt ${first + 1} failed with ${summaryOf(checks[first] as Failed)}.`;
+    const none = `It returned ${when}, but evaluated no assertion. ${HOW_TO_ASSERT}, or return a boolean.${earlier}`;
+    const passed = `${countOf(count, "assertion")} held ${when}.${earlier}`;
+    return weighed("check", { count, noun: "assertion", gap: count === 0 ? none : undefined }, passed);
   }
 
   #judgeAlways(): ExpectationResult[] {
     const failure = this.#failure("always");
     if (failure !== undefined) return [this.#failed(failure, `on ${failure.node} at ${formatInstant(failure.atNs)}`)];
     const count = this.#notes("evaluated").reduce((sum, note) => sum + note.count, 0);
-    return count === 0 ? [] : [{ name: "always", verdict: "pass", detail: `It held in ${countOf(count, "call")}.` }];
+    return count === 0
+      ? []
+      : [weighed("always", { count, noun: "assertion" }, `It held in ${countOf(count, "call")}.`)];
   }
 
-  #errors(): ServicesResult["errors"] {
-    const counts = new Map<string, number>();
-    for (const note of this.#notes("error").filter(({ isUncaught }) => !isUncaught))
-      counts.set(summaryOf(note), (counts.get(summaryOf(note)) ?? 0) + 1);
-    return [...counts].map(([message, count]) => ({ message, count })).sort((a, b) => b.count - a.count);
+  get #earlyErrors(): ReturnType<typeof commonErrors> {
+    return commonErrors(this.#calls.all.filter(({ untilNs }) => untilNs < this.#calls.firstFaultNs));
   }
 
   warnings(): string[] {
     const [crash] = this.#notes("exit").filter(({ isCrash }) => isCrash);
-    const uncaught = this.#notes("error").filter(({ isUncaught }) => isUncaught);
+    const uncaught = this.#notes("uncaught");
+    const caught = this.#caught;
+    const early = this.#calls.failMostlyWithoutFault ? [] : this.#earlyErrors;
+    const earlyCount = early.reduce((sum, { count }) => sum + count, 0);
     const hung = this.#unfinished("client")?.count ?? 0;
     const unsettled = this.#notes("unsettled").map(
       ({ count, place, node, sinceNs }) =>
@@ -224,13 +332,27 @@ export class ServicesJudge implements TraceSink {
       ...uncaught
         .slice(0, 1)
         .map((one) => `the test did not catch ${countOf(uncaught.length, "error")}; first, ${summaryOf(one)}`),
+      ...caught
+        .slice(0, 1)
+        .map((one) => `the test caught ${countOf(caught.length, "failed assertion")}; first, ${summaryOf(one)}`),
+      ...early
+        .slice(0, 1)
+        .map((one) => `${countOf(earlyCount, "call")} failed before any fault; most often, ${summaryOf(one)}`),
       ...(hung === 0 ? [] : [`${countOf(hung, "call")} of \`client\` never returned`]),
       ...unsettled.slice(0, MAX_WARNINGS),
     ];
   }
 
+  notes(): Pick<RunResult, "notes"> {
+    const setup = this.#notes("passed").find(({ stage }) => stage === "setup");
+    if (setup === undefined || this.#delayNs === 0) return {};
+    const what = `the workload, the faults and the end of the run were postponed by ${formatDuration(this.#delayNs)}`;
+    return { notes: [`startup and \`setup\` took until ${formatInstant(setup.atNs)}, so ${what}`] };
+  }
+
   result(): ServicesResult {
     this.#keepLines();
+    const last = this.#checks.at(-1);
     const failed = (["setup", "client", "check", "always"] as const).flatMap((stage) => this.#failure(stage) ?? []);
     const failureOf = (note: Failed): TestFailure => {
       const { stage: name, node, atNs, message, stack } = note;
@@ -247,7 +369,12 @@ export class ServicesJudge implements TraceSink {
         isCrash,
       })),
       failures: failed.map(failureOf),
-      errors: this.#errors(),
+      errors: commonErrors(this.#calls.all).map((error) => ({ message: summaryOf(error), count: error.count })),
+      delayNs: this.#delayNs,
+      assertions: this.#clientAssertions + (last?.type === "passed" ? last.assertions : 0),
+      caught: [...new Set(this.#caught.map(({ stack }) => placeIn(stack) ?? "an unknown place"))],
+      faultFreeCalls: this.#calls.faultFree.length - this.#calls.faultFreeFailures.length,
+      faultsDuringCalls: this.#calls.faultsDuringCalls,
     };
   }
 }

@@ -26,6 +26,8 @@ export const SIGTERM = "(SIGTERM)";
 export interface Orchestrator {
   /** Virtual time in nanoseconds, which no clock skew affects. */
   readonly now: number;
+  /** How much later than in the scenario the workload, the faults and the end are, because `setup` ended late. */
+  readonly delayNs: number;
   /** True while a fault that will end, a graceful stop or a deploy is in progress. */
   readonly hasActiveFaults: boolean;
   isUp(endpoint: string): boolean;
@@ -56,10 +58,27 @@ export type ProcessNote = { readonly node: string } & (
   | { readonly type: "unready" }
   /** The test module has loaded, and exports these functions. */
   | { readonly type: "loaded"; readonly stages: readonly TestStage[] }
-  | { readonly type: "passed"; readonly stage: "setup" | "check" }
-  | ({ readonly type: "failed"; readonly stage: TestStage | "always"; readonly call?: string } & UserError)
-  /** An error that does not fail the run: that of a call of `client`, or one that the test did not catch. */
-  | ({ readonly type: "error"; readonly isUncaught: boolean } & UserError)
+  | { readonly type: "passed"; readonly stage: "setup" | "check"; readonly assertions: number }
+  | ({
+      readonly type: "failed";
+      readonly stage: TestStage | "always";
+      readonly call?: string;
+      /** Of `check`: it threw neither an assertion nor an error in its own code. */
+      readonly isOrdinary?: boolean;
+      /** Of `check`: how many calls of `client` were in flight during the attempt. */
+      readonly racing?: number;
+    } & UserError)
+  /** A call of `client` has ended, or the run has. `error` is an exception that does not fail the run. */
+  | {
+      readonly type: "call";
+      readonly startedNs: number;
+      readonly outcome: "ok" | "error" | "failed" | "pending";
+      readonly error?: UserError | undefined;
+    }
+  /** An error that the test did not catch. It does not fail the run. */
+  | ({ readonly type: "uncaught" } & UserError)
+  /** At the end of the run: the assertions evaluated outside `setup` and `check`, and the failed ones that were caught. */
+  | { readonly type: "asserted"; readonly count: number; readonly caught: readonly UserError[] }
   /** At the end of the run: calls that have not returned, and why a stage has not started. */
   | { readonly type: "unfinished"; readonly stage: TestStage; readonly count: number; readonly reason?: string }
   /** At the end of the run: promises that were created at one place and are still pending. */

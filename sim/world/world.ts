@@ -24,6 +24,7 @@ import { SavedBytes } from "../runtime/durability/saved-bytes.ts";
 import { Schedules } from "./faults/schedule.ts";
 import { Stepper } from "./schedule/stepper.ts";
 import { SimulatedNode } from "./node/simulated-node.ts";
+import { Postponement } from "./node/postponement.ts";
 import { Supervisor } from "./node/supervisor.ts";
 import { PinnedStreams, timingOf, type SampleListener, type Timing } from "./timing.ts";
 import { Watch } from "./observe/watch.ts";
@@ -85,6 +86,7 @@ export class World {
   readonly schedules: Schedules;
   readonly watch: Watch;
   readonly supervisor: Supervisor;
+  readonly postponement: Postponement;
   readonly savedBytes = new SavedBytes();
   /** The event that is being handled: the cause of what the world does now. -1 between events. */
   cause = -1;
@@ -109,7 +111,8 @@ export class World {
     this.config = config;
     this.protocol = protocol;
     this.#options = options;
-    this.supervisor = new Supervisor(this, config.waitsForSetup === true);
+    this.postponement = new Postponement(this, config.workload, config.waitsForSetup === true);
+    this.supervisor = new Supervisor(this);
     const outside = outsiders(config);
     this.topology = original?.topology ?? new Topology(config, protocol, outside);
     const { names, founders, hasPrograms } = this.topology;
@@ -162,6 +165,11 @@ export class World {
     return this.#kernel.now;
   }
 
+  /** When the scenario's duration is over. */
+  get endNs(): number {
+    return this.config.duration + this.postponement.delayNs;
+  }
+
   /** The time of the next event in the queue; Infinity if there is none. */
   get nextEventAt(): number {
     return this.#kernel.nextTime();
@@ -178,12 +186,12 @@ export class World {
 
   /** Handles what is next in the queue; false when nothing is left, or the duration is over. */
   step(): boolean {
-    return this.#kernel.nextTime() <= this.config.duration && this.#kernel.step();
+    return this.#kernel.nextTime() <= this.endNs && this.#kernel.step();
   }
 
   /** Runs to a virtual time, at most to the duration, or through `maxSteps` of the queue; true when it got there. */
   runUntil(time: number, maxSteps?: number): boolean {
-    return this.#kernel.runUntil(Math.min(time, this.config.duration), maxSteps);
+    return this.#kernel.runUntil(Math.min(time, this.endNs), maxSteps);
   }
 
   /** Runs while the condition, asked before each step, holds and the duration is not over. */
@@ -360,7 +368,7 @@ export class World {
     for (const service of workload.services ?? []) this.node(this.endpoint(service)).boot(-1, -1);
     if (this.stepper !== undefined) return this.stepper.begin();
     for (const client of this.clients.slice(0, workload.clients)) client.start();
-    if (workload.final !== undefined) this.scheduleAt(workload.final.at, { type: "lastLook" });
+    if (workload.final !== undefined) this.postponement.plan(workload.final.at, { type: "lastLook" });
     const watchedFrom = this.#options.replicatedFromNs ?? workload.until;
     if (watchedFrom <= duration) this.scheduleAt(watchedFrom, { type: "settle" });
   }
@@ -415,7 +423,7 @@ export class World {
       case "settle":
         return this.#settle();
       case "lastLook":
-        return this.#lookAtAll();
+        return this.postponement.holds(event) ? undefined : this.#lookAtAll();
       default:
         return this.#dispatchToClient(event);
     }

@@ -127,7 +127,8 @@ export class Tally {
 }
 
 function sumOf(one: Operations = { invoked: 0, answered: 0 }, other: Operations): Operations {
-  return { invoked: one.invoked + other.invoked, answered: one.answered + other.answered };
+  const names = Object.keys({ ...one, ...other }) as (keyof Operations)[];
+  return { ...one, ...Object.fromEntries(names.map((name) => [name, (one[name] ?? 0) + (other[name] ?? 0)])) };
 }
 
 function byName([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number {

@@ -63,6 +63,9 @@ export type OutcomeKind = VerdictKind | "endless" | "died" | "error";
 export interface Operations {
   readonly invoked: number;
   readonly answered: number;
+  /** With `services`: the test's assertions that held, and the faults that were active while a call was in flight. */
+  readonly assertions?: number | undefined;
+  readonly faultsDuringCalls?: number | undefined;
 }
 
 /**

@@ -114,7 +114,7 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
     virtualNs: result.virtualTimeNs,
     failures,
     faults: coverage.faults,
-    ...(hadOnlyFixedFaults(scenario, result.faults) && { onlyFixedFaults: true }),
+    ...(hadOnlyFixedFaults(scenario, result.faults, result.services?.delayNs) && { onlyFixedFaults: true }),
     covered: [...coverage.covered, ...(result.services === undefined ? [] : servicesCovered(result, result.services)), ...(plan.swarm === undefined ? [] : usageOf(scenario)), ...(result.sometimes ?? []).flatMap(({ name, reached }) => (reached ? [`reached ${name}`] : []))].sort(),
     metrics: { ...Object.fromEntries(counted), ...heldIn(levels) },
     operations: operationsOf(result),
@@ -145,7 +145,10 @@ function openText({ expectations }: RunResult): string {
 function operationsOf({ metrics, services }: RunResult): Operations {
   const invoked = metrics["operations.invoked"] ?? 0;
   // A call of `client` that throws may never have reached a service.
-  if (services !== undefined) return { invoked, answered: metrics["operations.ok"] ?? 0 };
+  if (services !== undefined) {
+    const { assertions, faultsDuringCalls } = services;
+    return { invoked, answered: metrics["operations.ok"] ?? 0, assertions, faultsDuringCalls };
+  }
   return { invoked, answered: invoked - (metrics["operations.info"] ?? 0) };
 }
 

@@ -1,6 +1,7 @@
 /** Looks closely at one run: when it failed, what its clients asked, and whom its faults struck. */
 import type { AlertGrades } from "../../metrics/alerts/grade.ts";
 import { promisesUnder } from "../../scenario/protocol/promises.ts";
+import type { ServicesResult } from "../../scenario/services/result.ts";
 import { Run } from "../../run/run.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { outsiders } from "../../world/endpoints.ts";
@@ -31,6 +32,7 @@ export interface Observation {
   readonly isPromised: boolean;
   readonly events?: number;
   readonly alerts?: AlertGrades | undefined;
+  readonly services?: ServicesResult | undefined;
 }
 
 export interface ObservedOperation {
@@ -138,7 +140,7 @@ export function observe(text: string | ScenarioData, target: Failure, protocols:
   const operations = [...observer.operations.values()].filter(({ f }) => ownOperationsOf(scenario.protocol)?.includes(f) !== true).map((operation) => (isProgram(scenario.protocol.client) ? { ...operation, to: "" } : operation)); // A program decides whom it asks.
   const forGood = result.faults.filter(({ did, fault, nodes, untilNs }) => (did || nodes.length > 0) && (fault === "leave" || (untilNs === null && stays(fault))));
   const isPromised = options[target.name] === true || Object.hasOwn(promisesUnder(scenario.protocol, options), target.name);
-  return { failedNs, message: failure.message, nodes, operations, faults: observer.faults, disturbed: observer.disturbed, forGood, isPromised, events: result.events, alerts: result.alerts };
+  return { failedNs, message: failure.message, nodes, operations, faults: observer.faults, disturbed: observer.disturbed, forGood, isPromised, events: result.events, alerts: result.alerts, services: result.services };
 }
 
 /** Runs a candidate to record its samples, and checks nothing. */

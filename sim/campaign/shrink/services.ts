@@ -8,7 +8,9 @@ import { faultsOf, scriptOf, timeOf, timeText, without, withFaults, withScript }
 import type { Fields, ScenarioData } from "./data.ts";
 import type { Registry } from "../jobs/run-job.ts";
 import { explicitFaults, fewerVictims, kindOf, plainerLists, plainerWaits, singleStrikes } from "./kinds.ts";
+import type { Observation } from "./observe.ts";
 import type { Bench, Pass } from "./pass.ts";
+import type { Limit } from "./search.ts";
 import { inOrder, rounderTimes, shorterPauses } from "./times.ts";
 
 const MS = 1_000_000;
@@ -17,6 +19,9 @@ const STEP_NS = 100 * MS;
 export const MAX_SERVICES_EVENTS = 500_000;
 /** With this few calls, other seeds are cheap enough to try. */
 const FEW_CALLS = 12;
+
+/** A call that is added for evidence comes this long after the last fault, or before everything else. */
+const [RECOVERY_NS, LEAD_NS] = [3_000 * MS, 1_000 * MS];
 
 const roundUp = (timeNs: number): number => (Math.floor(timeNs / STEP_NS) + 1) * STEP_NS;
 const durationOf = (data: ScenarioData): number => timeOf(data["duration"]) ?? 0;
@@ -186,7 +191,49 @@ export function leavesTimeForCheck(original: ScenarioData): (candidate: Scenario
   return (candidate) => durationOf(candidate) - settledNs(candidate) >= quietNs;
 }
 
-export async function shrinkServices(bench: Bench, failed: string): Promise<void> {
+/** With the scenario's own times, which a late `setup` has postponed. */
+function withoutDelay(seen: Observation): Observation {
+  const delayNs = seen.services?.delayNs ?? 0;
+  const faults = seen.faults.map((all) =>
+    all.map((one) => ({ ...one, fromNs: one.fromNs - delayNs, untilNs: one.untilNs && one.untilNs - delayNs })),
+  );
+  const operations = seen.operations.map((one) => ({ ...one, atNs: one.atNs - delayNs }));
+  return { ...seen, failedNs: seen.failedNs - delayNs, faults, operations };
+}
+
+/**
+ * Lets the file pass once the bug is fixed. That takes a call that no fault can make fail, and the time that `check` had.
+ * `cuts` has that time.
+ */
+async function keepEvidence({ search, observe }: Bench, cuts: Cuts): Promise<void> {
+  if (search.data["test"] === undefined) return;
+  const script = scriptOf(search.data);
+  const calls = observe(search.data)?.services?.faultFreeCalls;
+  if (script !== undefined && calls === 0) {
+    const atNs = roundUp(settledNs(search.data)) + RECOVERY_NS;
+    const clients = Math.max(1, Number(search.data.workload?.["clients"] ?? 1));
+    const workload = { ...search.data.workload, clients, until: timeText(atNs + STEP_NS) };
+    const later = withScript({ ...search.data, workload }, [...script, { at: timeText(atNs), client: "c1" }]);
+    // If a later call hides the failure, an earlier one may not.
+    await search.acceptsOne([cuts.fitted(later), cuts.fitted(withEarlierCall(search.data, clients))]);
+  }
+  const fitted = cuts.fitted(search.data);
+  if (durationOf(fitted) > durationOf(search.data)) await search.accepts(fitted);
+}
+
+function withEarlierCall(data: ScenarioData, clients: number): ScenarioData {
+  const later = (time: unknown): string => timeText((timeOf(time) ?? 0) + LEAD_NS);
+  const faults = faultsOf(data).map((fault) => {
+    if (fault["at"] !== undefined) return { ...fault, at: later(fault["at"]) };
+    const window = fault["between"] === undefined ? [0, timeText(settledNs(data))] : windowOf(fault);
+    return { ...fault, between: window.map(later) };
+  });
+  const script = (scriptOf(data) ?? []).map((call) => ({ ...call, at: later(call["at"]) }));
+  const workload = { ...data.workload, clients, until: later(data.workload?.["until"]) };
+  return withScript(withFaults({ ...data, workload }, faults), [{ at: "0s", client: "c1" }, ...script]);
+}
+
+export async function shrinkServices(bench: Bench, failed: string): Promise<Limit | undefined> {
   const { search } = bench;
   const needsEnd = !["setup", "client", "always"].includes(failed);
   const quietNs = Math.max(0, durationOf(search.data) - settledNs(search.data));
@@ -194,15 +241,21 @@ export async function shrinkServices(bench: Bench, failed: string): Promise<void
   // A fault that waits for a fault point stays as it is, because that says more than a time.
   const observe: Bench["observe"] = (data) => {
     const seen = bench.observe(data);
-    return seen && { ...seen, faults: seen.faults.map((all, at) => (faultsOf(data)[at]?.["when"] ? [] : all)) };
+    const faults = seen?.faults.map((all, at) => (faultsOf(data)[at]?.["when"] ? [] : all)) ?? [];
+    return seen && withoutDelay({ ...seen, faults });
   };
   const run = async (...passes: readonly Pass[]): Promise<void> => {
     for (const pass of passes) if (!search.isOver) await pass({ ...bench, observe, seeds: 2 });
   };
   const [truncate, fewerFaults] = [() => cuts.truncate(), () => cuts.fewerFaults()];
+  const hadCalls = (bench.observe(search.data)?.operations.length ?? 0) > 0;
   await search.accepts(without(search.data, "sometimes", "question", "incident", "cost", "experiment"));
   await run(fewerFaults, () => cuts.firstOccurrences(), truncate, singleStrikes, explicitFaults, fewerFaults, asCalls);
   await run(steadyNetwork, fewerCalls, fewerFaults, plainerShutdowns, fewerVictims, plainerWaits);
   await run(() => cuts.shorterFaults(), fewerCalls, fewerClients, shorterPauses, truncate);
   await run(defaultNetwork, rounderTimes, () => cuts.rounderEnd(), inOrder, plainerLists);
+  const { limit } = search;
+  search.share = Infinity;
+  if (hadCalls && failed !== "setup") await keepEvidence(bench, new Cuts(bench, quietNs));
+  return limit;
 }

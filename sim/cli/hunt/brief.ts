@@ -1,4 +1,5 @@
 /** The report of a hunt that passed, in ten lines: what was checked, and what was not tested. */
+import type { Operations } from "../../campaign/jobs/job.ts";
 import type { Untested } from "../../campaign/swarm/untested.ts";
 import { countOf, formatCount, formatRatio } from "../../explain/index.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
@@ -30,7 +31,17 @@ function workload({ protocol, operations, faults, wallTimeMs }: HuntResult): str
   const { invoked = 0, answered = 0 } = operations ?? {};
   const share = `${formatRatio(answered / Math.max(1, invoked))} ${protocol === SERVICES ? "succeeded" : "got a response"}`;
   const invocations = invoked === 0 ? "no operations" : `${countOf(invoked, "operation")} (${share})`;
-  return `Simulated ${invocations} and ${countOf(injected, "fault")} in ${(wallTimeMs / 1000).toFixed(1)} s.`;
+  const simulated = `Simulated ${invocations} and ${countOf(injected, "fault")} in ${(wallTimeMs / 1000).toFixed(1)} s.`;
+  return [simulated, ...testEvidence(operations)].join(" ");
+}
+
+/** What the test of `services` examined; nothing for a protocol. */
+export function testEvidence({ invoked = 0, assertions = 0, faultsDuringCalls }: Partial<Operations> = {}): string[] {
+  const hasCalls = invoked > 0 && faultsDuringCalls !== undefined;
+  return [
+    ...(hasCalls ? [`${countOf(faultsDuringCalls, "fault")} coincided with a call.`] : []),
+    ...(assertions === 0 ? [] : [`${countOf(assertions, "assertion")} held.`]),
+  ];
 }
 
 /** The expectations, each with its number of runs unless all runs checked it. */

@@ -3,7 +3,7 @@ import { countOf, formatCount, formatDuration, formatRatio, timesOf } from "../.
 import { SERVICES } from "../../scenario/services/config.ts";
 import { shellQuoted } from "../program.ts";
 import type { ReportStyle } from "../run/report.ts";
-import { briefReport, checkedText } from "./brief.ts";
+import { briefReport, checkedText, testEvidence } from "./brief.ts";
 import { missingSentence } from "./missing.ts";
 import { whyUntested, type HuntFailure, type HuntResult } from "./result.ts";
 import { actedText, holes, mutantTable, needsText } from "./mutants-report.ts";
@@ -140,6 +140,7 @@ function runs(result: HuntResult, style: ReportStyle): string {
   if (operations !== undefined && operations.invoked > 0) {
     rows.push(["  operations", `${formatCount(operations.invoked)}, of which ${formatRatio(operations.answered / operations.invoked)} ${result.protocol === SERVICES ? "succeeded" : "got a response"}`]);
   }
+  if (testEvidence(operations).length > 0) rows.push(["  test", testEvidence(operations).join(" ")]);
   if (result.outages !== undefined) {
     const { caught, missed, unknown } = result.outages;
     rows.push(["  outages", `${formatCount(caught + missed)} graded: ${formatCount(caught)} caught, ${formatCount(missed)} missed${unknown === 0 ? "" : `; ${formatCount(unknown)} could not be graded`}`]);

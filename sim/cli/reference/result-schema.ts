@@ -75,7 +75,12 @@ const services = object({
   failures: listOf(object({ name: text, ...userError, logs: listOf(object({ node: text, atNs: count, text })) })),
   unsettled: { ...listOf(text), description: "Where promises were created that never settled." },
   errors: listOf(object({ message: text, count })),
-});
+  delayNs: nanoseconds("By how much a late `setup` postponed the workload, the faults and the end."),
+  assertions: count,
+  caught: { ...listOf(text), description: "Where assertions failed that the test caught." },
+  faultFreeCalls: count,
+  faultsDuringCalls: count,
+}, ["delayNs", "assertions", "caught", "faultFreeCalls", "faultsDuringCalls"]);
 
 const cost = object({
   currency: { type: "string" },

@@ -9,11 +9,13 @@ export interface ServiceBoot {
 }
 
 export interface TestError extends UserError {
-  readonly isAssertion: boolean;
+  /** `bug` is an error in the test's own code that no fault can cause. */
+  readonly kind: "assertion" | "bug" | "other";
 }
 
 export type ServiceReport =
-  | { readonly type: "loaded"; readonly stages: readonly TestStage[] }
+  /** With the `typeof` of each export. */
+  | { readonly type: "loaded"; readonly exports: { readonly [name: string]: string } }
   /** A call of the test has ended. Call 0 is the loading of its module. */
   | { readonly type: "settled"; readonly call: number; readonly error?: TestError }
   | { readonly type: "uncaught"; readonly error: TestError }
@@ -46,6 +48,10 @@ export interface ServiceEntries {
   machine(): string | undefined;
   /** How often `always` has been evaluated. */
   evaluations(): number;
+  /** How many assertions the test has evaluated, including `always`. */
+  assertions(): number;
+  /** The failed assertions that the test caught: a list of `TestError`, as JSON. */
+  caught(): string;
   /** A list of `Unsettled`, as JSON. */
   unsettled(): string;
   /** The user's `file:line` behind what is running. Exact only if the boot `isTraced`. */

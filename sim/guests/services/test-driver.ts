@@ -1,14 +1,16 @@
 /** Decides when the test's `setup`, `client` and `check` are called, and records how each call ends. */
 import { ms, seconds } from "../../kernel/time.ts";
 import type { AnyMessage, Operation } from "../../protocol.ts";
-import type { Orchestrator, TestStage } from "../../runtime/process.ts";
+import type { Orchestrator, TestStage, UserError } from "../../runtime/process.ts";
 import { TEST_MACHINE } from "../../scenario/services/config.ts";
 import { UnsupportedError } from "../async/guest.ts";
 import type { ServiceReport, TestError } from "../async/service-bridge.ts";
+import { problemWithExports, type Exports } from "./exports.ts";
 import { noteFindings } from "./findings.ts";
 import type { RunningServices } from "./run.ts";
 import { TestProcess, type ClientCtx } from "./test-process.ts";
 
+const STAGES = ["setup", "client", "check"] as const;
 const READY = "ready";
 const CHECK = "check";
 const POLL_NS = { ready: ms(10), check: ms(100) };
@@ -29,12 +31,17 @@ export class TestDriver {
   readonly #calls = new Map<number, Call>();
   readonly #iterations = new Map<string, number>();
   #process: TestProcess | undefined;
-  #stages: readonly TestStage[] | undefined;
+  #exports: Exports | undefined;
   #lastCall = 0;
   #attempts = 0;
   #hasStarted = false;
+  #mayRetry = true;
   /** Set if a call of `client` has ended since the last attempt of `check` started. */
   #isCheckStale = false;
+  /** How many calls of `client` were in flight when that attempt started. */
+  #racing = 0;
+  /** The assertions that were evaluated outside `setup` and `check`, and all up to the last start or end of those. */
+  readonly #assertions = { ofClients: 0, seen: 0 };
   /** When `check` stops waiting for calls of `client`. */
   #deadlineNs: number | undefined;
 
@@ -67,6 +74,7 @@ export class TestDriver {
 
   /** The module is loaded this late because its top level may connect to a service. */
   #onReady(ctx: ClientCtx): void {
+    if (this.#exports !== undefined) this.#checkExports(this.#exports);
     if (this.#process !== undefined) return this.#enter(ctx, () => this.#call({ stage: "setup" }));
     if (!this.#run.isReady) return ctx.setTimer(READY, POLL_NS.ready);
     for (const [node, { isAwaited }] of this.#run.members)
@@ -83,14 +91,14 @@ export class TestDriver {
     act(process);
     const { crash } = process.guest as TestProcess["guest"];
     if (crash !== undefined) this.#fail("client", ctx.self, { ...crash, message: `the test ${crash.message}` });
-    if (this.#stages?.some((stage) => stage !== "setup") === false) this.#refuseExports();
   }
 
-  #refuseExports(): never {
+  #checkExports(exports: Exports): void {
+    const problem = problemWithExports(exports);
+    if (problem === undefined) return;
     const { workspace, options } = this.#run;
     const { sources } = workspace.testProgram(options.deployment.test as string);
-    const hint = "Export at least one: export async function client({ id, iteration }) { … }";
-    throw new UnsupportedError(sources.diagnostic("", "the test exports neither `client` nor `check`", hint));
+    throw new UnsupportedError(sources.diagnostic("", ...problem));
   }
 
   #call(call: Pick<Call, "stage"> & Partial<Call>, argument = {}): void {
@@ -103,12 +111,11 @@ export class TestDriver {
     if (report.type === "settled") return this.#onSettled(report.call, report.error);
     if (report.type === "violated")
       return this.#orchestrator.note({ ...report.error, type: "failed", stage: "always", node });
-    if (report.type === "uncaught" && report.error.isAssertion) return this.#fail("client", node, report.error);
-    if (report.type === "uncaught")
-      return this.#orchestrator.note({ ...report.error, type: "error", isUncaught: true, node });
+    if (report.type === "uncaught" && report.error.kind !== "other") return this.#fail("client", node, report.error);
+    if (report.type === "uncaught") return this.#orchestrator.note({ ...report.error, type: "uncaught", node });
     this.#calls.delete(0);
-    this.#stages = report.stages;
-    this.#orchestrator.note({ ...report, node });
+    this.#exports = report.exports;
+    this.#orchestrator.note({ type: "loaded", stages: STAGES.filter((stage) => stage in report.exports), node });
     this.#orchestrator.setTimer(node, READY, 0);
   }
 
@@ -117,35 +124,50 @@ export class TestDriver {
     const { stage } = call;
     this.#calls.delete(number);
     if (stage === "client") return this.#onClientSettled(call, error);
-    if (error !== undefined) this.#fail(stage, TEST_MACHINE, error);
-    else this.#orchestrator.note({ type: "passed", stage, node: TEST_MACHINE });
+    const [node, assertions] = [TEST_MACHINE, this.#newAssertions()];
+    if (error === undefined) this.#orchestrator.note({ type: "passed", stage, node, assertions });
+    else {
+      const facts = { isOrdinary: error.kind === "other", racing: error.kind === "bug" ? 0 : this.#racing };
+      this.#orchestrator.note({ type: "failed", stage, node, message: error.message, stack: error.stack, ...facts });
+    }
     this.#process?.on(TEST_MACHINE, (ctx) => ctx.emit(`test.${stage}`, { passed: error === undefined }));
     if (stage === "setup") return error === undefined ? this.#start() : undefined;
+    // A retry could only hide an error in the test's own code.
+    if (error?.kind === "bug") return void (this.#mayRetry = false);
     const delayNs = Math.min(RETRY_NS.max, RETRY_NS.first * 2 ** (this.#attempts - 1));
     if (error !== undefined || this.#isCheckStale) this.#checkAfter(delayNs);
   }
 
-  #start(): void {
-    this.#hasStarted = true;
-    this.#orchestrator.start(this.#stages?.includes("client") === true);
-    if (this.#stages?.includes("check") === true)
-      this.#checkAfter(Math.max(POLL_NS.ready, this.#run.options.checkFromNs - this.#orchestrator.now + 1));
+  /** How many assertions the test has evaluated since this was last called. */
+  #newAssertions(): number {
+    const { seen } = this.#assertions;
+    this.#assertions.seen = this.#process?.guest.entries.service.assertions() ?? 0;
+    return this.#assertions.seen - seen;
   }
 
-  #onClientSettled({ machine, operation, iteration }: Call, error: TestError | undefined): void {
-    if (error?.isAssertion === true) this.#fail("client", machine, error, `iteration ${iteration}`);
-    else if (error !== undefined)
-      this.#orchestrator.note({ ...error, type: "error", isUncaught: false, node: machine });
+  #start(): void {
+    const exports = this.#exports as Exports;
+    this.#hasStarted = true;
+    this.#orchestrator.start("client" in exports);
+    const { now, delayNs } = this.#orchestrator;
+    if ("check" in exports)
+      this.#checkAfter(Math.max(POLL_NS.ready, this.#run.options.checkFromNs + delayNs - now + 1));
+  }
+
+  #onClientSettled({ machine, operation, iteration, startedNs }: Call, error: TestError | undefined): void {
+    const outcome = error === undefined ? "ok" : error.kind === "other" ? "error" : "failed";
+    if (outcome === "failed") this.#fail("client", machine, error as TestError, `iteration ${iteration}`);
+    this.#orchestrator.note({ type: "call", node: machine, startedNs, outcome, error });
     // An engine's own errors read differently in each version of Node.js, and the reason is part of the digest.
     const reason = error?.message.replace(/^((?:Type|Range|Reference|Syntax)Error): (?!fetch failed).*/s, "$1");
     const completion = reason === undefined ? { type: "ok" as const } : { type: "fail" as const, error: reason };
     this.#process?.on(machine, (ctx) => ctx.complete(operation as Operation, completion));
-    if (this.#attempts === 0) return;
+    if (this.#attempts === 0 || !this.#mayRetry) return;
     this.#isCheckStale = true;
     if (this.#pending("check").length === 0) this.#checkAfter(POLL_NS.check);
   }
 
-  #fail(stage: TestStage, node: string, { message, stack }: Omit<TestError, "isAssertion">, call?: string): void {
+  #fail(stage: TestStage, node: string, { message, stack }: UserError, call?: string): void {
     this.#orchestrator.note({ type: "failed", stage, node, message, stack, ...(call !== undefined && { call }) });
   }
 
@@ -159,23 +181,32 @@ export class TestDriver {
 
   /** A call that hangs gets half of the remaining time, so that `check` can still run. */
   #tryCheck(): void {
-    const { now, hasActiveFaults } = this.#orchestrator;
+    const { now, delayNs, hasActiveFaults } = this.#orchestrator;
     const { durationNs, timeoutNs } = this.#run.options;
     if (hasActiveFaults) return this.#checkAfter(POLL_NS.check);
-    this.#deadlineNs ??= (now + durationNs) / 2;
-    const isWaiting = this.#pending("client").some(({ startedNs }) => now < startedNs + timeoutNs);
-    if (isWaiting && now < this.#deadlineNs) return this.#checkAfter(POLL_NS.check);
+    this.#deadlineNs ??= (now + durationNs + delayNs) / 2;
+    this.#racing = this.#pending("client").filter(({ startedNs }) => now < startedNs + timeoutNs).length;
+    if (this.#racing > 0 && now < this.#deadlineNs) return this.#checkAfter(POLL_NS.check);
     this.#attempts += 1;
     this.#isCheckStale = false;
+    this.#assertions.ofClients += this.#newAssertions();
     this.#call({ stage: "check" });
+  }
+
+  #noteEvidence({ guest }: TestProcess): void {
+    noteFindings(guest, TEST_MACHINE, this.#orchestrator);
+    for (const { machine, startedNs } of this.#pending("client"))
+      this.#orchestrator.note({ type: "call", node: machine, startedNs, outcome: "pending" });
+    const count = this.#assertions.ofClients + (this.#pending("check").length > 0 ? 0 : this.#newAssertions());
+    const caught = JSON.parse(guest.entries.service.caught()) as TestError[];
+    this.#orchestrator.note({ type: "asserted", node: TEST_MACHINE, count, caught });
   }
 
   #onRunEnd(): void {
     const note = (stage: TestStage, count: number, reason?: string): void =>
       this.#orchestrator.note({ type: "unfinished", node: TEST_MACHINE, stage, count, ...(reason && { reason }) });
-    if (this.#process !== undefined) noteFindings(this.#process.guest, TEST_MACHINE, this.#orchestrator);
-    for (const stage of ["setup", "client", "check"] as const)
-      if (this.#pending(stage).length > 0) note(stage, this.#pending(stage).length);
+    if (this.#process !== undefined) this.#noteEvidence(this.#process);
+    for (const stage of STAGES) if (this.#pending(stage).length > 0) note(stage, this.#pending(stage).length);
     if (!this.#hasStarted || this.#attempts > 0) return;
     const { checkFromNs, durationNs } = this.#run.options;
     const isLate = checkFromNs >= durationNs || !this.#orchestrator.hasActiveFaults;

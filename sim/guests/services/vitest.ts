@@ -1,8 +1,21 @@
-/** Lets a test import `expect` from vitest, whose own entry works only inside its runner. */
+/** Lets a test import `expect` from vitest, whose own entry works only inside its runner, and lets us count Chai's assertions. */
 import { inputError } from "../../scenario/reading/diagnostics.ts";
 import { builtin, displayPath } from "../async/machine.ts";
 
-export const importsVitest = (text: string): boolean => /\b(from|import\(|require\()\s*["']vitest["']/.test(text);
+const imports = (name: string) => (text: string) =>
+  new RegExp(`\\b(from|import\\(?|require\\()\\s*["']${name}["']`).test(text);
+
+/** A module that prepares the assertion library that these sources use, and then loads the test. */
+export function glueFor(test: string, sources: readonly string[]): string | undefined {
+  if (sources.some(imports("vitest"))) return vitestGlue(test);
+  if (!sources.some(imports("chai(/register-\\w+(\\.js)?)?"))) return undefined;
+  return `
+import * as chai from "chai";
+import { watchChai } from "vitest";
+watchChai(chai, true);
+export default await import(${JSON.stringify(`./${builtin("path").basename(test)}`)});
+`;
+}
 
 /** The files of Chai and of vitest's matchers, in the versions that the project has installed. */
 function matcherFiles(test: string): [chai: string, matchers: string] {
@@ -23,7 +36,7 @@ function matcherFiles(test: string): [chai: string, matchers: string] {
 }
 
 /** A module in the test's folder that assembles `expect` as vitest does, and then loads the test. */
-export function vitestGlue(test: string): string {
+function vitestGlue(test: string): string {
   const { basename, dirname, relative } = builtin("path");
   const folder = builtin("fs").realpathSync(dirname(test));
   const [chai, matchers] = matcherFiles(test).map((file) => `./${relative(folder, file).replaceAll("\\", "/")}`);

@@ -5,7 +5,7 @@ import { Program } from "../async/guest.ts";
 import { builtin } from "../async/machine.ts";
 import { Sources } from "../async/sources.ts";
 import { readEnvFile, type Variables } from "./env-file.ts";
-import { importsVitest, vitestGlue } from "./vitest.ts";
+import { glueFor } from "./vitest.ts";
 
 /** What has been read so far, by absolute path. */
 export interface Cache {
@@ -61,8 +61,9 @@ export class Workspace {
     const options = { root: this.folder, external: ["vitest"] };
     return this.#program(entry, [], (path) => {
       const plain = bundleNode(path, undefined, options);
-      const usesVitest = new Sources(plain).own.some(({ text }) => importsVitest(text));
-      return usesVitest ? bundleNode(path, vitestGlue(path), options) : plain;
+      const texts = new Sources(plain).own.map(({ text }) => text);
+      const glue = glueFor(path, texts);
+      return glue === undefined ? plain : bundleNode(path, glue, options);
     });
   }
 

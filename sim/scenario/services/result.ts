@@ -11,6 +11,16 @@ export interface ServicesResult {
   readonly unsettled: readonly string[];
   /** The errors that calls of `client` threw, other than failed assertions, the most frequent first. */
   readonly errors: readonly { readonly message: string; readonly count: number }[];
+  /** How much later than in the scenario the workload, the faults and the end were. Earlier versions lack the rest too. */
+  readonly delayNs?: number;
+  /** Those that held in calls of `client`, and in the last attempt of `check` if it passed. */
+  readonly assertions?: number;
+  /** Where assertions failed that the test caught. */
+  readonly caught?: readonly string[];
+  /** The calls that overlapped no fault, and either succeeded or failed the run. */
+  readonly faultFreeCalls?: number;
+  /** The faults that were active while a call was in flight. */
+  readonly faultsDuringCalls?: number;
 }
 
 export interface ProcessExitResult {

@@ -23,7 +23,7 @@ import { thrownInWords } from "../../runtime/thrown.ts";
 import { valueMaker } from "./values.ts";
 import type { World } from "../world.ts";
 
-export type ClientWorld = Pick<World, "config" | "nameOf" | "nextOperation" | "nextProcess" | "nextValue" | "node" | "now" | "post" | "protocol" | "recorder" | "schedule" | "scheduleAt" | "schedules" | "serving" | "simulated" | "streams" | "topology" | "watch">;
+export type ClientWorld = Pick<World, "config" | "nameOf" | "nextOperation" | "nextProcess" | "nextValue" | "node" | "now" | "post" | "postponement" | "protocol" | "recorder" | "schedule" | "schedules" | "serving" | "simulated" | "streams" | "topology" | "watch">;
 
 /** The streams of one client, each for one decision. */
 interface ClientStreams {
@@ -78,7 +78,7 @@ export class Client {
   #accounts: readonly string[] | undefined;
   /** What it can speak of, where some operation does. */
   #received = new Received();
-  /** When it began its last operation; -1 before the first. Virtual nanoseconds. */
+  /** When it began its last operation; -1 before the first. In the scenario's times. */
   #invokedAt = -1;
   #token: Value;
 
@@ -155,7 +155,7 @@ export class Client {
     if (this.#look !== undefined) return this.#invoke(this.#look.take(), this.#look.node);
     if (this.#program?.isUp === false) this.#miss();
     else this.#invoke();
-    if (this.#think === undefined) this.#scheduleNext(this.#world.now);
+    if (this.#think === undefined) this.#scheduleNext(this.#world.postponement.now);
   }
 
   #miss(): void {
@@ -187,7 +187,7 @@ export class Client {
 
   /** Its process is back. */
   onBoot(): void {
-    if (this.#isOverdue && this.#think !== undefined) this.#scheduleNext(this.#world.now);
+    if (this.#isOverdue && this.#think !== undefined) this.#scheduleNext(this.#world.postponement.now);
     this.#isOverdue = false;
     this.#begunBefore = this.#begun;
   }
@@ -252,11 +252,12 @@ export class Client {
   #scheduleNext(after: number): void {
     if (this.#script !== undefined) return this.#scheduleScripted(this.#script[this.#begun]);
     const at = this.#think === undefined ? this.#arrivals.next(this.#streams.arrivals, after) : after + this.#pause(this.#think, after);
-    if (at !== undefined && at < this.#workload.until) this.#world.scheduleAt(at, { type: "arrival", client: this.index });
+    if (at !== undefined && at < this.#workload.until) this.#world.postponement.plan(at, { type: "arrival", client: this.index });
   }
 
   #scheduleScripted(next: ScriptedOperation | undefined): void {
-    if (next !== undefined) this.#world.scheduleAt(Math.max(next.at, this.#world.now), { type: "arrival", client: this.index });
+    const { postponement } = this.#world;
+    if (next !== undefined) postponement.plan(Math.max(next.at, postponement.now), { type: "arrival", client: this.index });
   }
 
   #pause(think: (stream: Stream) => number, after: number): number {
@@ -266,7 +267,7 @@ export class Client {
   /** `look`: what is asked, and of which node, wherever redirections lead. */
   #invoke(look?: Look, bound = -1): void {
     const nth = this.#begun++;
-    this.#invokedAt = this.#world.now;
+    this.#invokedAt = this.#world.postponement.now;
     this.requester.earn();
     const scripted: (Look & { readonly to?: number | undefined }) | undefined = look ?? this.#script?.[nth];
     const wanted = scripted?.f ?? this.#chooseOperation(this.#streams.operations, nth);
@@ -363,7 +364,7 @@ export class Client {
     if (kind !== "info") this.#idle.push(pending.process);
     const completed = this.#record(kind, cause, { operation: pending.operation, process: pending.process, f: pending.f, key: pending.key, value, reason });
     if (this.#look !== undefined) this.#lookOn(this.#look, pending, kind, value);
-    else if (this.#think !== undefined && pending.timeout !== 0) this.#scheduleNext(this.#world.now);
+    else if (this.#think !== undefined && pending.timeout !== 0) this.#scheduleNext(this.#world.postponement.now);
     return completed;
   }
 

@@ -9,7 +9,7 @@ import { UnpersistedChanges, waitsForUnpersisted } from "./unpersisted.ts";
 import { HALTED } from "../node/node.ts";
 import type { World } from "../world.ts";
 
-export type ScheduleWorld = FaultWorld & Pick<World, "cancel" | "cause" | "config" | "inEvent" | "nameOf" | "nodes" | "now" | "recorder" | "schedule" | "scheduleAt" | "streams">;
+export type ScheduleWorld = FaultWorld & Pick<World, "cancel" | "cause" | "config" | "inEvent" | "nameOf" | "nodes" | "now" | "postponement" | "recorder" | "schedule" | "scheduleAt" | "streams">;
 
 interface Underway {
   readonly fault: ActiveFault;
@@ -109,7 +109,7 @@ export class Schedules {
       this.#started.add(index);
       this.#strike(index, config, definition, lasts, cause);
     }
-    if (config.start.type === "every") this.#scheduleNext(config, index, occurrence + 1, this.#world.now);
+    if (config.start.type === "every") this.#scheduleNext(config, index, occurrence + 1, this.#world.postponement.now);
   }
 
   onStep(id: number, step: number): void {
@@ -201,13 +201,14 @@ export class Schedules {
 
   /** An event outside of the window of a fault that waits for it is none of its. */
   #counts(between: readonly [number, number] | undefined): boolean {
-    return between === undefined || (this.#world.now >= between[0] && this.#world.now < between[1]);
+    const { now } = this.#world.postponement;
+    return between === undefined || (now >= between[0] && now < between[1]);
   }
 
   /** What has a window, a series or a wait for an event, lies wholly within it; what would not is left out. */
   #fits({ start }: FaultConfig, lasts: number): boolean {
     if (start.type === "at" || start.between === undefined) return true;
-    return this.#world.now + Math.max(0, lasts) <= start.between[1];
+    return this.#world.postponement.now + Math.max(0, lasts) <= start.between[1];
   }
 
   /** A series begins with its window; without one, after a first period. */
@@ -220,7 +221,7 @@ export class Schedules {
   }
 
   #scheduleAt(time: number, index: number, occurrence: number, cause: number): void {
-    this.#world.scheduleAt(time, { type: "fault", index, occurrence, cause });
+    this.#world.postponement.plan(time, { type: "fault", index, occurrence, cause });
   }
 
   #draw(index: number, range: readonly [number, number]): number {

@@ -2,11 +2,13 @@
 import { ms } from "../../kernel/time.ts";
 import type { Orchestrator, ProcessNote } from "../../runtime/process.ts";
 import type { WorldEvent } from "../event.ts";
+import type { Postponement } from "./postponement.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
 
 interface SupervisorWorld {
   readonly now: number;
   readonly events: number;
+  readonly postponement: Postponement;
   readonly schedules: {
     readonly isAnyEnding: boolean;
     killsAt(node: string, event: string, count: number): boolean;
@@ -47,17 +49,18 @@ export class Supervisor implements Orchestrator {
   /** The nodes that have been sent SIGTERM. */
   readonly #signalled = new Set<number>();
   #rollouts = 0;
-  /** Undefined once the run has started. */
-  #held: WorldEvent[] | undefined;
   #hasWorkload = true;
 
-  constructor(world: SupervisorWorld, waitsForSetup: boolean) {
+  constructor(world: SupervisorWorld) {
     this.#world = world;
-    this.#held = waitsForSetup ? [] : undefined;
   }
 
   get now(): number {
     return this.#world.now;
+  }
+
+  get delayNs(): number {
+    return this.#world.postponement.delayNs;
   }
 
   get hasActiveFaults(): boolean {
@@ -83,20 +86,17 @@ export class Supervisor implements Orchestrator {
   }
 
   start(hasWorkload: boolean): void {
-    const held = this.#held ?? [];
-    this.#held = undefined;
     this.#hasWorkload = hasWorkload;
-    for (const event of held) this.#world.schedule(0, event);
+    this.#world.postponement.start();
   }
 
   /** Whether a fault or an operation that is due must not start now. */
   holds(event: Extract<WorldEvent, { readonly type: "fault" | "arrival" }>): boolean {
-    this.#held?.push(event);
-    return this.#held !== undefined || (event.type === "arrival" && !this.#hasWorkload);
+    return this.#world.postponement.holds(event) || (event.type === "arrival" && !this.#hasWorkload);
   }
 
   isKilledAt(node: string, event: string, count: number): boolean {
-    return this.#held === undefined && this.#world.schedules.killsAt(node, event, count);
+    return !this.#world.postponement.isWaiting && this.#world.schedules.killsAt(node, event, count);
   }
 
   note(note: ProcessNote): void {

@@ -133,10 +133,10 @@ test("the report names a server that the test stopped waiting for", () => {
 test("a random fault that waited for the test to start does not count as a fixed one", () => {
   const services = { stuck: { run: "stuck.mjs" } };
   const scenario = { services, test: "empty.sim.mjs", duration: "30s", faults: [{ random: { kinds: ["kill"] } }] };
-  // The test waits 10 s for the server, and the faults that are due start together.
-  const delayed = simulate(scenario).faults.filter(({ did, fromNs }) => did && fromNs < 10.02e9);
-  expect(delayed[0]?.fromNs).toBeGreaterThanOrEqual(10e9);
-  expect(hadOnlyFixedFaults(parse(scenario), delayed)).toBe(false);
+  // The test waits 10 s for the server.
+  const { faults, services: found } = simulate(scenario);
+  expect(faults[0]?.fromNs).toBeGreaterThanOrEqual(10e9);
+  expect(hadOnlyFixedFaults(parse(scenario), faults, found?.delayNs)).toBe(false);
 });
 
 test("a full disk reaches a service as ENOSPC, and does not restart it", () => {

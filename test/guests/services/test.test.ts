@@ -15,14 +15,14 @@ const folder = folders()({
     const calls: string[] = [];
     export const setup = async () => assert.equal(await get(), 1);
     export async function client({ id, iteration }) { await get(); calls.push(id + ":" + iteration); }
-    export async function check() { console.log(calls.join(), await get()); }`,
-  "late.ts": `let attempts = 0; export function check() { if ((attempts += 1) < 3) throw new Error("not yet"); }`,
+    export async function check() { console.log(calls.join(), await get()); assert(calls.length > 0); }`,
+  "late.ts": `let attempts = 0; export function check() { if ((attempts += 1) < 3) throw new Error("not yet"); return true; }`,
   "never.ts": `export function check() { throw new Error("wrong"); }`,
   "stuck.ts": `export const check = () => new Promise(() => {});`,
-  "throws.ts": `export function client() { throw new Error("down"); }\nexport function check() {}`,
+  "throws.ts": `export function client() { throw new Error("down"); }\nexport const check = () => true;`,
   "down.ts": `export const client = () => fetch("http://nowhere");\nexport const check = client;`,
   "hangs.ts": `export const client = ({ iteration }) => fetch(iteration === 1 ? "http://api/hang" : "http://api");
-    export function check() {}`,
+    export const check = () => true;`,
   "setup.ts": `export const setup = () => fetch("http://nowhere");\nexport function client() {}`,
   "vitest.ts": `import { expect } from "vitest";
     export function client({ iteration }) { console.log("\\x1b[33mcall\\x1b[39m", iteration); expect({ iteration }).toEqual({ iteration: 0 }); }`,

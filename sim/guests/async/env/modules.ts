@@ -4,6 +4,7 @@ import { codedError } from "./errors.ts";
 import { refusing, withRefused } from "./host.ts";
 import { library } from "./node.ts";
 import { assertions } from "./service/assert.ts";
+import { countedAssert } from "./service/tally.ts";
 import { promises, timers } from "./scheduling/timers.ts";
 
 const small = () => require("./library/small-modules.ts") as typeof import("./library/small-modules.ts");
@@ -16,7 +17,7 @@ const monitoring = () => require("./library/monitoring.ts") as typeof import("./
 
 /** `loader.ts` provides `module`. */
 const loaders: { [Name in Exclude<SupportedModule, "module">]: () => any } & { [name: string]: () => any } = {
-  assert: () => require("assert/"),
+  assert: () => countedAssert(require("assert/")),
   "assert/strict": () => loadModule("assert").strict,
   async_hooks: () => require("./scheduling/async-hooks.ts") as typeof import("./scheduling/async-hooks.ts"),
   buffer: () => (require("./library/buffer.ts") as typeof import("./library/buffer.ts")).buffer,

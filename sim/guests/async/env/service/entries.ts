@@ -4,7 +4,8 @@ import { counts } from "./assert.ts";
 import { terminate } from "./life-cycle.ts";
 import { currentMachine } from "./machine.ts";
 import { currentSite, unsettled } from "./places.ts";
-import { callTest } from "./test.ts";
+import { tally } from "./tally.ts";
+import { callTest, caughtAssertions } from "./test.ts";
 import { transports } from "../network/packets.ts";
 
 const tcp = () => require("../network/tcp.ts") as typeof import("../network/tcp.ts");
@@ -15,6 +16,8 @@ export const serviceEntries: ServiceEntries = {
   call: callTest,
   machine: currentMachine,
   evaluations: () => counts.evaluations,
+  assertions: () => tally.assertions + counts.evaluations,
+  caught: () => JSON.stringify(caughtAssertions()),
   unsettled: () => JSON.stringify(unsettled()),
   site: currentSite,
 };

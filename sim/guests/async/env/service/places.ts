@@ -11,6 +11,19 @@ const FRAME = /^ +at (?:.*? \()?(.+?:\d+):\d+\)?$/gm;
 const placesIn = (error: unknown): string[] => [...framesOf(error).matchAll(FRAME)].map((match) => match[1] as string);
 const isOwn = (place: string): boolean => !place.includes("node_modules/");
 
+export const isFromPackage = (error: unknown): boolean => !isOwn(placesIn(error)[0] ?? "");
+
+/** Enough to get past the environment's own frames. */
+const CALLER_DEPTH = 6;
+
+export function isCalledByPackage(): boolean {
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = CALLER_DEPTH;
+  const origin = new Error();
+  Error.stackTraceLimit = limit;
+  return isFromPackage(origin);
+}
+
 const SITE = {};
 
 /** The user's line that is running, or else the one that started the asynchronous work in progress. */

@@ -6,6 +6,8 @@ import { extracted } from "../library/format.ts";
 import { loadModule } from "../modules.ts";
 import { queueIo } from "../scheduling/loop.ts";
 import { enterMachine } from "./machine.ts";
+import { isFromPackage } from "./places.ts";
+import { tally, unreported } from "./tally.ts";
 import { onReset } from "../reset.ts";
 
 type TestModule = { readonly [Stage in TestStage]?: (argument: unknown) => unknown } & {
@@ -27,8 +29,13 @@ export async function loadTest(load: () => unknown): Promise<void> {
   process.on("uncaughtException", (error) => report({ type: "uncaught", error: describe(error) }));
   try {
     const exports = (await load()) as TestModule | undefined;
-    functions = [exports, exports?.default, exports?.default?.default].find((one) => stagesOf(one).length > 0) ?? {};
-    report({ type: "loaded", stages: stagesOf(functions) });
+    const candidates = [exports, exports?.default, exports?.default?.default];
+    functions = candidates.find((one) => stagesOf(one).length > 0) ?? exports ?? {};
+    const types = Object.entries(functions).flatMap(([name, value]) =>
+      value === undefined ? [] : [[name, typeof value]],
+    );
+    const inherited = stagesOf(functions).map((stage) => [stage, "function"]);
+    report({ type: "loaded", exports: Object.fromEntries([...types, ...inherited]) });
   } catch (error) {
     report({ type: "settled", call: 0, error: describe(error) });
   }
@@ -38,23 +45,50 @@ export function callTest(call: number, stage: TestStage, machine: string, argume
   queueIo(() => {
     enterMachine(machine);
     void (async () => functions[stage]?.(JSON.parse(argumentJson)))().then(
-      () => report({ type: "settled", call }),
+      (result) => report({ type: "settled", call, ...(stage === "check" && outcomeOfCheck(result)) }),
       (error: unknown) => report({ type: "settled", call, error: describe(error) }),
     );
   });
 }
 
+/** A boolean result is an assertion. */
+function outcomeOfCheck(result: unknown): { readonly error?: TestError } {
+  if (typeof result === "boolean") tally.assertions += 1;
+  return result === false ? { error: { kind: "assertion", message: "`check` returned false", stack: "" } } : {};
+}
+
+/** The error and those that it wraps, the outermost first. */
+function chainOf(error: unknown): unknown[] {
+  const chain = new Set([error]);
+  for (const one of chain) {
+    const { cause, errors, error: disposal, suppressed } = Object(one) as { readonly [key: string]: unknown };
+    for (const inner of [cause, disposal, suppressed, ...(Array.isArray(errors) ? errors : [])])
+      if (typeof inner === "object" && inner !== null) chain.add(inner);
+  }
+  return [...chain];
+}
+
 /** `node:assert`, Chai and Jest's matchers each mark their errors differently. */
 function isAssertion(error: unknown): boolean {
-  if (error instanceof AggregateError) return error.errors.some(isAssertion);
   const { name, code, matcherResult } = Object(error) as { name?: unknown; code?: unknown; matcherResult?: unknown };
   return String(name).endsWith("AssertionError") || code === "ERR_ASSERTION" || matcherResult !== undefined;
 }
 
-function describe(error: unknown): TestError {
-  if (error instanceof AggregateError && isAssertion(error)) return describe(error.errors.find(isAssertion));
-  const { inspect } = extracted();
-  const cause = error instanceof Error && error.cause instanceof Error ? ` (${error.cause.message})` : "";
-  const message = error instanceof Error ? `${error.name}: ${error.message}${cause}` : inspect(error);
-  return { message, stack: framesOf(error), isAssertion: isAssertion(error) };
+/** No fault makes a name undefined. Other errors of the engine can come from an unexpected response. */
+const isBug = (error: unknown): boolean => error instanceof ReferenceError && !isFromPackage(error);
+
+function messageOf(error: unknown): string {
+  if (!(error instanceof Error)) return extracted().inspect(error);
+  return `${error.name}: ${error.message}${error.cause instanceof Error ? ` (${error.cause.message})` : ""}`;
 }
+
+function describe(thrown: unknown): TestError {
+  const chain = chainOf(thrown);
+  for (const one of chain) unreported.delete(one);
+  const [assertion, bug] = [chain.find(isAssertion), chain.find(isBug)];
+  const error = assertion ?? bug ?? thrown;
+  const kind = assertion !== undefined ? "assertion" : bug !== undefined ? "bug" : "other";
+  return { kind, message: messageOf(error), stack: framesOf(error) };
+}
+
+export const caughtAssertions = (): TestError[] => [...unreported].filter(isAssertion).map(describe);

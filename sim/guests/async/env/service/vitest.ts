@@ -1,7 +1,8 @@
 /** The module `vitest` for a scenario's test: its assertions, without its runner. */
 import { withRefused } from "../host.ts";
+import { countedAssert, tally, watchChai, type ChaiAssertions } from "./tally.ts";
 
-interface Chai {
+interface Chai extends ChaiAssertions {
   use(plugin: unknown): void;
   readonly expect: (value: unknown, message?: string) => unknown;
   readonly assert: unknown;
@@ -20,7 +21,7 @@ const RUNNER = "test it describe suite beforeAll afterAll beforeEach afterEach o
 
 export function createVitest(): object {
   const vitest = withRefused(
-    { expect: undefined as unknown, assert: undefined as unknown, install },
+    { expect: undefined as unknown, assert: undefined as unknown, install, watchChai },
     "vitest",
     RUNNER,
     HINT,
@@ -29,7 +30,11 @@ export function createVitest(): object {
   function install(chai: Chai, matchers: Matchers): void {
     for (const plugin of ["JestExtend", "JestChaiExpect", "JestAsymmetricMatchers"] as const)
       chai.use(matchers[plugin]);
-    const expect = (value: unknown, message?: string): unknown => chai.expect(value, message);
+    watchChai(chai, false);
+    const expect = (value: unknown, message?: string): unknown => {
+      tally.assertions += 1;
+      return chai.expect(value, message);
+    };
     const { extend } = chai.expect as unknown as { extend(expect: object, added: object): void };
     Object.assign(expect, chai.expect, Reflect.get(globalThis, matchers.ASYMMETRIC_MATCHERS_OBJECT), {
       extend: (added: object) => extend(expect, added),
@@ -41,7 +46,7 @@ export function createVitest(): object {
     withRefused(expect, "expect", "poll", "Put the assertion in `check`, which is retried until it passes.");
     Reflect.set(globalThis, matchers.GLOBAL_EXPECT, expect);
     matchers.setState({ assertionCalls: 0 }, expect);
-    Object.assign(vitest, { expect, assert: chai.assert });
+    Object.assign(vitest, { expect, assert: countedAssert(chai.assert as never) });
   }
 
   return vitest;

@@ -1,0 +1,77 @@
+/** Compares the calls of a test's `client` with the faults, to tell the failures that a fault explains from the others. */
+import { seconds } from "../kernel/time.ts";
+import type { UserError } from "../runtime/process.ts";
+import type { FaultResult } from "../scenario/outcome/result.ts";
+import { stays } from "../world/faults/index.ts";
+
+export interface Span {
+  readonly fromNs: number;
+  readonly untilNs: number;
+}
+
+export interface Call extends Span {
+  /** `error` is an exception that does not fail the run, and `failed` one that does. */
+  readonly outcome: "ok" | "error" | "failed" | "pending";
+  readonly error?: UserError | undefined;
+}
+
+/** A fault also explains the failures in this time after it. */
+const RECOVERY_NS = seconds(2);
+/** Fewer failures between two faults can all belong to one slow recovery. */
+const MIN_FAILURES = 3;
+
+const overlap = (a: Span, b: Span): boolean => a.fromNs <= b.untilNs && b.fromNs <= a.untilNs;
+const hasFailed = ({ outcome }: Call): boolean => outcome === "error" || outcome === "pending";
+
+export class TestCalls {
+  readonly all: readonly Call[];
+  /** Those that overlap neither a fault nor the recovery from one. */
+  readonly faultFree: readonly Call[];
+  readonly firstFaultNs: number;
+  readonly #faults: readonly Span[];
+
+  /** `downtimes`: when processes were down, for any reason. */
+  constructor(all: readonly Call[], faults: readonly FaultResult[], downtimes: readonly Span[]) {
+    this.all = all;
+    this.#faults = faults
+      .filter(({ did, fault }) => did && fault !== "heal")
+      .map(({ fault, fromNs, untilNs }) => ({ fromNs, untilNs: untilNs ?? (stays(fault) ? Infinity : fromNs) }));
+    this.firstFaultNs = this.#faults[0]?.fromNs ?? Infinity;
+    const disturbances = [...this.#faults, ...downtimes.filter(({ fromNs }) => fromNs >= this.firstFaultNs)].map(
+      ({ fromNs, untilNs }) => ({ fromNs, untilNs: untilNs + RECOVERY_NS }),
+    );
+    this.faultFree = all.filter((call) => !disturbances.some((one) => overlap(call, one)));
+  }
+
+  get faultFreeFailures(): Call[] {
+    return this.faultFree.filter(hasFailed);
+  }
+
+  get failMostlyWithoutFault(): boolean {
+    const { length } = this.faultFreeFailures;
+    return length > this.faultFree.length / 2 && (length >= MIN_FAILURES || this.#faults.length === 0);
+  }
+
+  get faultsDuringCalls(): number {
+    return this.#faults.filter((fault) => this.all.some((call) => overlap(call, fault))).length;
+  }
+}
+
+/** The most frequent first. Errors that differ only in numbers, such as an order's id, are one. */
+export function commonErrors(calls: readonly Call[]): (UserError & { readonly count: number })[] {
+  const groups = new Map<string, UserError & { count: number }>();
+  for (const { outcome, error } of calls) {
+    if (outcome !== "error" || error === undefined) continue;
+    const key = `${withoutIds(error.message)}\n${error.stack.split("\n")[0]}`;
+    const group = groups.get(key) ?? { ...error, count: 0 };
+    groups.set(key, { ...group, count: group.count + 1 });
+  }
+  return [...groups.values()].sort((a, b) => b.count - a.count);
+}
+
+/** Addresses, ports, exit codes and HTTP statuses identify an error, so they stay. */
+export const withoutIds = (message: string): string =>
+  message.replace(
+    /(\d+(?:\.\d+){3}(?::\d+)?|(?<![\dT]\d):\d{2,5}\b|\bcode \d+|\b[45]\d\d\b)|\d+(?:\.\d+)?/g,
+    (_, kept?: string) => kept ?? "N",
+  );

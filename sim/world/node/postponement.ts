@@ -1,0 +1,66 @@
+/** Holds back the workload and the faults until a test's setup has ended, and postpones them if that was late. */
+import { ms } from "../../kernel/time.ts";
+import type { WorkloadConfig } from "../config.ts";
+import type { WorldEvent } from "../event.ts";
+
+interface Queue {
+  readonly now: number;
+  scheduleAt(time: number, event: WorldEvent): number;
+  cancel(handle: number): void;
+}
+
+/** After a shorter wait, what is overdue starts at once, and everything else keeps the time that the scenario gives. */
+const TOLERATED = { maxNs: ms(250), shareOfWorkload: 0.1 };
+
+export class Postponement {
+  /** How much later everything happens than the scenario says. */
+  delayNs = 0;
+  readonly #queue: Queue;
+  readonly #toleratedNs: number;
+  /** What the scenario has given a time. Undefined once the run has started. */
+  #planned: Map<WorldEvent, { readonly atNs: number; readonly handle: number }> | undefined;
+  #overdue: WorldEvent[] = [];
+
+  constructor(queue: Queue, { script, from, until }: WorkloadConfig, waitsForSetup: boolean) {
+    this.#queue = queue;
+    this.#planned = waitsForSetup ? new Map() : undefined;
+    const lengthNs = script === undefined ? until - from : Infinity;
+    this.#toleratedNs = Math.min(TOLERATED.maxNs, TOLERATED.shareOfWorkload * lengthNs);
+  }
+
+  get isWaiting(): boolean {
+    return this.#planned !== undefined;
+  }
+
+  /** The present, in the scenario's times. */
+  get now(): number {
+    return this.#queue.now - this.delayNs;
+  }
+
+  /** Schedules an event at one of the scenario's times. */
+  plan(atNs: number, event: WorldEvent): void {
+    const handle = this.#queue.scheduleAt(atNs + this.delayNs, event);
+    this.#planned?.set(event, { atNs, handle });
+  }
+
+  /** Whether an event that is due must wait. */
+  holds(event: WorldEvent): boolean {
+    if (this.isWaiting) this.#overdue.push(event);
+    return this.isWaiting;
+  }
+
+  start(): void {
+    const { now } = this.#queue;
+    const planned = this.#planned ?? new Map<never, never>();
+    this.#planned = undefined;
+    const waitNs = now - Math.min(now, ...[...planned.values()].map(({ atNs }) => atNs));
+    if (waitNs > this.#toleratedNs) this.delayNs = Math.ceil(waitNs / ms(1)) * ms(1);
+    for (const event of this.#overdue.splice(0))
+      if (this.delayNs === 0 || !planned.has(event as never)) this.#queue.scheduleAt(now, event);
+    if (this.delayNs === 0) return;
+    for (const [event, { atNs, handle }] of planned) {
+      this.#queue.cancel(handle);
+      this.plan(atNs, event);
+    }
+  }
+}

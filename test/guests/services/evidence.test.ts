@@ -1,0 +1,134 @@
+/** A broken test, or a broken system under a test, must not pass. */
+import { readdirSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { withoutIds } from "../../../sim/run/test-calls.ts";
+import { splitbrain } from "../../cli/cli.ts";
+import { ROOT } from "../../house/source.ts";
+import { folders } from "../async/support.ts";
+import { project } from "./support.ts";
+
+const HEAD = `import assert from "node:assert/strict";
+  const get = async (path = "") => (await fetch("http://api/" + path)).text();
+  const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));\n`;
+
+const tests = {
+  sound: `export const client = async () => assert.equal(await get(), "ok");
+    export function check() { assert(true); assert.ok(1); assert.deepEqual([1], [1]); }`,
+  silent: `export const client = get;`,
+  emptyLoop: `export const client = async () => assert(await get());
+    export function check() { for (const one of []) assert(one); }`,
+  library: `import { invariant } from "library"; export const client = async () => invariant(await get());`,
+  swallowed: `export async function client() { try { assert.equal(await get(), "no"); } catch {} }`,
+  untrue: `export const check = () => false;`,
+  wrapped: `export function client() {
+    try { assert.fail("deep"); } catch (cause) { throw new Error("a", { cause: new AggregateError([cause]) }); } }`,
+  typo: `export function client({ iteration }) { assert(true); if (iteration === 9) asert(false); }`,
+  typoOnce: `let attempts = 0; export const check = () => attempts++ > 0 || asert(false);`,
+  mostly: `export function client({ iteration }) { assert(true); if (iteration > 1) throw new Error("no order " + iteration); }`,
+  retried: `let attempts = 0; export const check = () => assert(attempts++ > 0, "charged twice");`,
+  racing: `export const client = ({ iteration }) => get(iteration === 9 ? "hang" : "");
+    export const check = () => assert.fail("half done");`,
+  slow: `export const setup = () => sleep(20_000);
+    export const client = async () => assert(await get());`,
+  chai: `import { expect } from "chai"; export const client = async () => expect(await get()).to.equal("ok");`,
+  vitest: `import { expect } from "vitest"; export const client = async () => expect(await get()).toHaveLength(2);`,
+  misspelt: `export const client = get; export function checks() {}`,
+  leak: `export async function client() { assert.equal(await (await fetch("http://gateway/")).text(), "ok"); }`,
+};
+
+const folder = folders()({
+  ...Object.fromEntries(Object.entries(tests).map(([name, text]) => [`${name}.mjs`, HEAD + text])),
+  "node_modules/library/index.js": `exports.invariant = (holds) => require("assert")(holds);`,
+  "api.cjs": `require("http").createServer(({ url }, response) => url === "/hang" || response.end("ok")).listen(80);`,
+  "broken.cjs": `throw new Error("DATABASE_URL is not set");`,
+  "gateway.cjs": `require("http").createServer((_, response) =>
+    fetch("http://api/", { signal: AbortSignal.timeout(300) }).then(
+      () => response.end("ok"),
+      () => (process.env.FIXED ? response.destroy() : response.end("made up")))).listen(80);`,
+  "leak.yaml": JSON.stringify({
+    version: 1,
+    services: { gateway: { run: "gateway.cjs", reliable: true }, api: { run: "api.cjs" } },
+    test: "leak.mjs",
+    duration: "3s",
+    workload: { clients: 1, rate: "4/s" },
+    faults: [{ random: { kinds: ["kill"], nodes: "api" } }],
+  }),
+});
+for (const name of ["chai", "vitest"])
+  symlinkSync(join(ROOT, "node_modules", name), join(folder, "node_modules", name));
+
+const { simulate } = project(folder);
+const services = { api: { run: "api.cjs" } };
+/** Ten calls, at 0.4 s, 0.8 s and so on. */
+const workload = { clients: 1, rate: "2.5/s", arrivals: "regular", until: "4100ms" };
+const run = (name: keyof typeof tests, more = {}) => simulate({ services, test: `${name}.mjs`, workload, ...more });
+
+test.each([
+  ["sound", "pass", /10 of 10 calls succeeded, and 10 assertions held\. 3 assertions held/],
+  ["chai", "pass", /10 assertions held/],
+  ["vitest", "pass", /10 assertions held/],
+  ["retried", "pass", /in attempt 2\. Attempt 1 failed with AssertionError: charged twice/],
+  ["silent", "unknown", /no assertion was evaluated/],
+  ["emptyLoop", "unknown", /evaluated no assertion/],
+  ["library", "unknown", /no assertion was evaluated/],
+  ["swallowed", "unknown", /no assertion was evaluated/],
+  ["mostly", "unknown", /8 of the 10 calls .* 8 calls threw Error: no order 2 \(mostly\.mjs:4\)/],
+  ["racing", "unknown", /1 call still in flight/],
+  ["untrue", "fail", /`check` returned false/],
+  ["wrapped", "fail", /AssertionError: deep/],
+  ["typo", "fail", /ReferenceError: asert is not defined/],
+  ["typoOnce", "fail", /ReferenceError: asert is not defined/],
+] as const)("the test %s is a %s", (name, verdict, pattern) => {
+  const result = run(name);
+  const details = result.expectations.map(({ detail }) => detail).join(" ");
+  expect([result.verdict, details]).toEqual([verdict, expect.stringMatching(pattern)]);
+});
+
+test("an export that would never be called is an input error", () => {
+  expect(() => run("misspelt")).toThrow(/exports `checks`.*did you mean `check`/);
+});
+
+test("a service that never starts makes the verdict unknown, although the test does not need it", () => {
+  const { verdicts } = run("sound", { services: { ...services, worker: { run: "broken.cjs" } } });
+  expect(verdicts).toEqual({ startup: "unknown", client: "pass", check: "pass" });
+});
+
+test("a fault excuses the calls that fail during it, and is counted if it meets one", () => {
+  const faults = [
+    { at: "1s", for: "3050ms", kill: "api" },
+    { at: "4500ms", for: "10ms", pause: "api" },
+  ];
+  const { verdict, services: found, metrics } = run("sound", { faults });
+  expect([verdict, metrics["operations.ok"], found?.faultsDuringCalls]).toEqual(["pass", 2, 1]);
+});
+
+test("a call that hangs after a fault does not hide a failure that repeats", () => {
+  const faults = [{ at: "1s", for: "10ms", pause: "api" }];
+  expect(run("racing", { faults }).verdicts["check"]).toBe("fail");
+});
+
+test("a slow setup postpones the calls, the faults and the end alike", () => {
+  const faults = [{ every: "1s", between: ["1s", "3s"], for: "10ms", pause: "api" }];
+  const longSetup = run("slow", { faults, duration: "21s" });
+  const delayNs = longSetup.services?.delayNs as number;
+  // The first call was due at 0.4 s.
+  expect(Math.round(delayNs / 1e8)).toBe(196);
+  expect([longSetup.verdict, longSetup.metrics["operations.ok"]]).toEqual(["pass", 10]);
+  expect(longSetup.faults.map(({ fromNs }) => fromNs - delayNs)).toEqual([1e9, 2e9]);
+  expect(longSetup.virtualTimeNs).toBe(21e9 + delayNs);
+});
+
+test("errors are grouped without their ids, but with their addresses and statuses", () => {
+  expect(withoutIds("order 17: 503 from api-1:81 (ECONNREFUSED 10.0.0.1:81)")).toBe(
+    "order N: 503 from api-N:81 (ECONNREFUSED 10.0.0.1:81)",
+  );
+});
+
+test("a shrunk failure passes once the bug is fixed", { timeout: 300_000 }, async () => {
+  const cwd = folder;
+  expect((await splitbrain(["hunt", "leak.yaml", "--workers", "1", "--out", "found"], { cwd })).code).toBe(1);
+  const file = `found/${readdirSync(join(folder, "found")).find((name) => name.endsWith(".failure.yaml"))}`;
+  const codeWith = async (...set: string[]) => (await splitbrain(["run", file, "--no-trace", ...set], { cwd })).code;
+  expect([await codeWith(), await codeWith("--set", "services.gateway.env.FIXED=1")]).toEqual([1, 0]);
+});
