@@ -115,7 +115,9 @@ describe("in a run", () => {
   });
 
   it("of the protocol itself nobody counts", () => {
-    expect(runJob({ text: text(""), file: "x.yaml", overrides: [], mostEvents: 1e6 }, { index: 0, seed: 1 }, { protocols })).not.toHaveProperty("acted");
+    const plan = { text: text(""), file: "x.yaml", overrides: [], mostEvents: 1e6 };
+    const outcome = runJob(plan, { index: 0, seed: 1 }, { protocols });
+    expect([outcome.kind, "acted" in outcome]).toEqual(["pass", false]);
   });
 });
 

@@ -22,6 +22,7 @@ const planOf = (text: string, mutant?: string): CampaignPlan => ({
 function expectSame(plan: CampaignPlan, seeds: number): Outcome[] {
   return Array.from({ length: seeds }, (_, at) => {
     const [lean, full] = [outcomeOf(plan, at + 2, true), outcomeOf(plan, at + 2, false)];
+    expect(full.kind, full.message).not.toBe("error");
     expect(lean).toEqual(full.kind === "fail" ? full : { ...full, digest: lean.digest });
     return lean;
   });

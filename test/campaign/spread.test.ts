@@ -46,7 +46,8 @@ function hunt(protocol: any, runs: number, settings = {}) {
   const failures: string[] = [];
   for (let seed = 1; seed <= runs && failures.length === 0; seed += 1) {
     const outcome = runJob(plan, { index: seed - 1, seed, lean: true }, { protocols: registry });
-    failures.push(...outcome.failures.map(({ name }) => name), ...(outcome.kind === "error" ? [outcome.message!] : []));
+    if (outcome.kind === "error") throw new Error(`seed ${seed}: ${outcome.message}`);
+    failures.push(...outcome.failures.map(({ name }) => name));
   }
   return failures;
 }
@@ -174,5 +175,8 @@ it.each([
   ["a log of over 400 entries", longLog, 1_000],
   ["W=1, a partition that outlasts the hints, and a join", earlyCleanup, 10_000],
 ])("a hunt finds the bug that needs %s", { ...slow, timeout: 1_800_000 }, (_, protocol, runs) => {
-  expect(hunt(protocol, runs)).not.toEqual([]);
+  const failures = hunt(protocol, runs);
+  expect(failures).not.toEqual([]);
+  // A planted bug that merely throws is not the bug that was meant.
+  expect(failures).not.toContain("handlers return");
 });

@@ -198,7 +198,7 @@ describe("generated scenarios", () => {
       promises: { progress: { within: "5s" } },
       swarm: { plan: () => ({ timescaleMs: 100 }) },
     };
-    expect(hunt(slow, 12).filter(({ kind }) => kind === "fail")).toEqual([]);
+    expect(distinct(hunt(slow, 12).map(({ kind }) => kind))).toEqual(["pass"]);
   });
 });
 

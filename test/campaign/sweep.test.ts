@@ -172,12 +172,14 @@ describe("a sweep of Raft", () => {
   it("reads a scenario once for all its seeds, unless it draws a random schedule", () => {
     const job = { index: 0, seed: 77, overrides: plan.cells[1]?.overrides };
     const fresh = runJob(campaign, job, { protocols: { ...protocols } });
+    expect(fresh.events).toBeGreaterThan(0);
     runJob(campaign, { ...job, seed: 3 }, { protocols });
     expect(runJob(campaign, job, { protocols })).toEqual(fresh);
     const random = { ...campaign, text: `${text}faults: [{ random: { kinds: [crash] } }]\n` };
     const drawn = [1, 2].map((seed) => JSON.stringify(scenarioOf(random, { index: 0, seed }, protocols).random?.schedule));
     expect(drawn[0]).not.toBe(drawn[1]);
     const digests = [1, 2].map((seed) => runJob(random, { index: 0, seed }, { protocols }).digest);
+    expect(digests[1]).not.toBe(digests[0]);
     expect(runJob(random, { index: 0, seed: 2 }, { protocols: { ...protocols } }).digest).toBe(digests[1]);
   });
 });
