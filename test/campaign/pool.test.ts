@@ -41,7 +41,7 @@ describe("the pool of workers", () => {
     const executor = open(raft, { workers: 2 });
     const jobs = [0, 1, 2, 3, 4].map((index) => ({ index, seed: 10 + index }));
     const outcomes = await Promise.all(jobs.map((job) => executor.run(job)));
-    expect(outcomes.map(({ kind }) => kind)).toEqual(jobs.map(() => "pass"));
+    expect(outcomes.map((outcome) => outcome?.kind)).toEqual(jobs.map(() => "pass"));
     expect(outcomes).toEqual(jobs.map((job) => JSON.parse(JSON.stringify(runJob(raft, job, { protocols }))) as Outcome));
   });
 
