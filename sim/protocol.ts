@@ -358,6 +358,11 @@ export interface Protocol<
   /** What must be equal on all nodes in the end; undefined where this node keeps no copy. */
   replicated?(state: State): Value | Log<any> | SortedMap<any, any> | undefined;
   /**
+   * The operations in this node's log, each with its key and argument; undefined once the log is compacted. With it,
+   * `writes.lost` counts a write that was rolled back even if a later one overwrote its key.
+   */
+  logged?(state: State): readonly { readonly key: string; readonly value: Value }[] | undefined;
+  /**
    * Of a protocol whose nodes each hold some of the keys: whether this node is to hold that one, as its state has it. Then
    * `replicated` is a record or a map by key, and each key must be equal on all who hold it; a holder that lacks it differs.
    */

@@ -4,7 +4,7 @@
  */
 import { equal, type NodeId } from "../../sim/protocol.ts";
 import { append, epochBefore, lastEpoch, rollBack } from "./log.ts";
-import { scheduleApply } from "./replica.ts";
+import { appliedReport, scheduleApply } from "./replica.ts";
 import type { Context, Entry, Of, State } from "./state.ts";
 
 export function onAppend(state: State, message: Of<"Append">, primary: NodeId, ctx: Context): void {
@@ -17,7 +17,7 @@ export function onAppend(state: State, message: Of<"Append">, primary: NodeId, c
     merge(state, from, entries, ctx);
     applyBuffered(state, ctx);
     ctx.persist(); // Before the acknowledgement: the primary counts this copy as durable.
-    ctx.send(primary, { type: "Held", epoch, length: state.matched });
+    ctx.send(primary, { type: "Held", epoch, length: state.matched, ...appliedReport(state, ctx) });
     if (state.matched > matchedBefore) scheduleApply(state, ctx);
   } else {
     state.buffered = state.buffered.setAll(entries.map((entry, index) => [from + index, entry] as const));

@@ -1,5 +1,6 @@
 /** A database's life cycle: heartbeats, the lease, promotion and demotion. */
 import { SortedMap } from "../../sim/protocol.ts";
+import { measureLag } from "./lag.ts";
 import { append, lastEpoch } from "./log.ts";
 import { backupsOf, commitAndReply, proposeStandby, sendEntries } from "./primary.ts";
 import { resetReplica } from "./replica.ts";
@@ -22,16 +23,9 @@ export function onHeartbeat(state: State, ctx: Context): void {
   for (const controller of ctx.nodesOf("controller")) ctx.send(controller, { type: "Alive", report });
   if (!isPrimary(state)) return;
   sendEntries(state, backupsOf(ctx), log.length, log.length, ctx);
-  measureLag(state, ctx);
+  // Before the first write and the first acknowledgement, there is nothing to measure.
+  if (log.length > 0 || Object.keys(state.acked).length > 0) measureLag(state, backupsOf(ctx), ctx);
   requestLease(ctx);
-}
-
-function measureLag({ acked, log }: State, ctx: Context): void {
-  const lengths = Object.values(acked);
-  if (lengths.length === 0) return; // A new primary does not know yet what its backups have.
-  const best = Math.max(...lengths);
-  const lag = Math.max(0, ctx.now - (log.at(best)?.at ?? ctx.now));
-  ctx.emit("replication.measured", { behind: log.length - best, lag });
 }
 
 function requestLease(ctx: Context): void {
@@ -76,5 +70,5 @@ function demote(state: State, ctx: Context): void {
   for (const { request } of state.waiting)
     ctx.reply(request, { type: "redirect", to: state.config.primary ?? undefined });
   ctx.cancelTimer("semiSync");
-  Object.assign(state, { ackedAt: {}, committed: 0, waiting: [], leaseUntil: 0, isDegraded: false });
+  Object.assign(state, { ackedAt: {}, replicas: {}, committed: 0, waiting: [], leaseUntil: 0, isDegraded: false });
 }

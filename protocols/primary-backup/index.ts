@@ -15,7 +15,7 @@ import { aliases, options, validate, type Options } from "./options.ts";
 import { onAcknowledgement, onRead, onRequest, onResend, onSemiSyncTimeout } from "./primary.ts";
 import { mergeToken, onApply, onPositionTimeout } from "./replica.ts";
 import { lastRow, rules, type Rules } from "./rules.ts";
-import { boot, durable, inspect, type Message, type Shown, type State, type Timer } from "./state.ts";
+import { boot, durable, inspect, isWrite, type Message, type Shown, type State, type Timer } from "./state.ts";
 import { replicaSwarm, swarm } from "./swarm.ts";
 
 const define = defineSystem<State, Message, Timer, Options, Rules, Shown>;
@@ -79,7 +79,7 @@ const definition: Parameters<typeof define>[0] = {
     "replication.degraded": "A primary falls back to asynchronous replication.",
     "replication.restored": "A primary resumes semi-synchronous replication. backup: the one that caught up.",
     "replication.measured":
-      "A primary measures its replication lag. behind: log entries that no backup has acknowledged; lag: the age of the oldest.",
+      "A primary measures its replication lag. behind: log entries that the slowest backup has not applied; lag: the age of the oldest.",
     "replica.read": "A backup serves a read. wait: how long the read waited for its session's position.",
     "replica.timed-out": "A backup redirects a read that has waited for `positionTimeout`.",
     "primary.read": "The primary serves a read, although backups may serve reads too.",
@@ -92,7 +92,8 @@ const definition: Parameters<typeof define>[0] = {
       gauge: "shared",
       unit: "duration",
       harm: "values",
-      summary: "Age of the oldest log entry that no backup has acknowledged, sampled at each heartbeat.",
+      summary:
+        "Age of the oldest log entry that some backup has not applied, even one that is down or partitioned. The primary samples it at each heartbeat.",
     },
     "replication.behind": {
       event: "replication.measured",
@@ -100,7 +101,7 @@ const definition: Parameters<typeof define>[0] = {
       gauge: "shared",
       unit: "count",
       harm: "values",
-      summary: "Log entries that no backup has acknowledged, sampled at each heartbeat.",
+      summary: "Log entries that the slowest backup has not applied, sampled at each heartbeat.",
     },
     "replication.fallbacks": {
       event: "replication.degraded",
@@ -146,6 +147,7 @@ export const primaryBackupKv = define({
   rules: { ...rules, readResult: lastRow },
   onRequest: { read: onRead, write: onRequest },
   replicated: (state) => (state.isController ? undefined : valuesOf(state)),
+  logged: ({ log }) => log.slice().filter(isWrite),
   model: "kv",
   swarm: replicaSwarm,
   mutants: replicaMutants,

@@ -1,5 +1,6 @@
 /** The primary serves clients, streams its log to the backups, and commits entries as they are acknowledged. */
 import type { NodeId, Request } from "../../sim/protocol.ts";
+import { noteProgress } from "./lag.ts";
 import { append, endOfEpoch, epochBefore } from "./log.ts";
 import { hasReplicas, usesStandby } from "./options.ts";
 import { hasJustWritten, onReplicaRead, readReply, tokenOf, waitsForPosition, writeReply } from "./replica.ts";
@@ -53,11 +54,13 @@ export function sendEntries(state: State, backups: readonly NodeId[], from: numb
     ctx.send(backup, { type: "Append", epoch: config.epoch, from, previousEpoch: epochBefore(log, from), entries });
 }
 
-export function onAcknowledgement(state: State, { epoch, length }: Of<"Held">, backup: NodeId, ctx: Context): void {
+export function onAcknowledgement(state: State, held: Of<"Held">, backup: NodeId, ctx: Context): void {
+  const { epoch, length } = held;
   if (!isPrimary(state) || epoch !== state.config.epoch) return;
   // A backup is ahead of its primary only if the primary has lost its disk.
   state.acked[backup] = Math.max(state.acked[backup] ?? 0, Math.min(length, state.log.length));
   state.ackedAt[backup] = ctx.now;
+  noteProgress(state, backup, held, ctx);
   if (state.isDegraded && length >= state.log.length) {
     state.isDegraded = false;
     ctx.emit("replication.restored", { backup });

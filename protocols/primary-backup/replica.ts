@@ -74,6 +74,12 @@ export function onPositionTimeout(state: State, ctx: Context, id: string): void 
   ctx.reply(parked.request, toPrimary(state));
 }
 
+/** A backup that has restarted counts what it had stored before as applied. */
+export function appliedReport({ applied, inherited, isRecovering }: State, { options }: Context): { applied?: number } {
+  if (!hasReplicas(options) || options.applyLag === undefined) return {};
+  return { applied: isRecovering ? inherited : applied };
+}
+
 /** The log matches the primary's further than before. */
 export function scheduleApply(state: State, ctx: Context): void {
   const { applyLag } = ctx.options;

@@ -54,6 +54,9 @@ export type Position = { readonly epoch: number; readonly length: number };
 /** What a session carries: the furthest position that it has seen, and the primary's clock at its last write. */
 export type Token = Position & { readonly wroteAt?: number };
 
+/** `applyLag`: the age of the oldest entry that it had stored but not applied. */
+export type ReplicaProgress = { readonly stored: number; readonly applied: number; readonly applyLag: number };
+
 export interface State {
   self: NodeId;
   isController: boolean;
@@ -73,6 +76,8 @@ export interface State {
   /** How many entries each backup has acknowledged in this epoch. */
   acked: Record<NodeId, number>;
   ackedAt: Record<NodeId, number>;
+  /** What each backup last reported, for the lag metrics. It outlasts a change of standby. */
+  replicas: Record<NodeId, ReplicaProgress>;
   committed: number;
   /** The log's length at promotion or restart. Any of those entries may have been acknowledged, so reads wait for them. */
   inherited: number;
@@ -108,8 +113,8 @@ export interface State {
 export type Message =
   /** Entries from position `from`. Without entries it is a heartbeat. */
   | { type: "Append"; epoch: number; from: number; previousEpoch: number; entries: readonly Entry[] }
-  /** A backup's acknowledgement of the first `length` entries. */
-  | { type: "Held"; epoch: number; length: number }
+  /** A backup's acknowledgement of the first `length` entries. With `applyLag`, it also reports how many it has applied. */
+  | { type: "Held"; epoch: number; length: number; applied?: number }
   /** A backup asks for the entries that it lacks before position `to`. */
   | { type: "Resend"; epoch: number; matched: number; length: number; lastEpoch: number; to: number }
   | { type: "Alive"; report: Report }
@@ -134,6 +139,7 @@ export function boot(ctx: Context): State {
     positions: SortedMap.of(),
     acked: {},
     ackedAt: {},
+    replicas: {},
     committed: 0,
     inherited: 0,
     waiting: [],

@@ -223,6 +223,7 @@ export function raftWith<Data extends object, Own = {}>(machine: StateMachine<Da
     onRequest: Object.fromEntries(operations.map((f) => [f, onRequest])),
     inspect: inspectMachine === undefined ? inspect : (state) => inspectWith(state, inspectMachine(dataOf(state))),
     replicated: (state) => (!mustConverge(state) ? undefined : replicated === undefined ? (dataOf(state) as Value) : replicated(dataOf(state))),
+    logged: ({ log }) => (log.base > 0 ? undefined : log.slice().flatMap(({ command }) => command ?? [])),
     invariants: [...invariants(host.isCommand), ...(machine.invariants ?? [])],
     mutants: { ...core.mutants, ...Object.fromEntries(ownMutants) },
   };

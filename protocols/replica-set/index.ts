@@ -77,6 +77,7 @@ export const replicaSet = defineProtocol<State, Message, Timer, Options, Rules, 
     HelloOk: ({ term, isPrimary }) => `HelloOk ${isPrimary ? "primary" : "secondary"} term ${term}`,
   },
   replicated: documentsOf,
+  logged: ({ oplog }) => oplog.slice().flatMap(({ write }) => write ?? []),
   model: "kv",
   promises: {
     "writes.lost": "== 0",

@@ -3,7 +3,8 @@
  * taken their place. What may have taken it counts as if it had, so a store that keeps its promises never loses any.
  *
  * - Of a register (a key that is written as a whole) only the last writes can be lost, and they count as one: where all that is left
- *   is older than an acknowledged write, that is, was written before that began.
+ *   is older than an acknowledged write, that is, was written before that began. If the nodes' logs are known, each
+ *   acknowledged write that is in none of them counts, even if its key was overwritten later.
  * - Of sets, logs, queues and stacks each element counts that was added, and not removed or taken.
  * - Of a counter that only grows it is the least number of increments by which the sum falls short.
  */
@@ -13,9 +14,16 @@ import { addTo } from "./lists.ts";
 import { models } from "./models/index.ts";
 import { type Model, valueText, writtenBy } from "./models/model.ts";
 
+export interface Logged {
+  readonly key: string;
+  readonly value: unknown;
+}
+
 export interface Ending {
   /** What each running node holds of what must converge; undefined where the protocol does not say. */
   readonly held: readonly unknown[] | undefined;
+  /** The log of each running node; undefined if some log is compacted, or the protocol does not say. */
+  readonly logs?: readonly (readonly Logged[])[] | undefined;
   /** Reads that began after this moment, and after the last change, are final. Virtual time in nanoseconds. */
   readonly settledNs: number;
 }
@@ -40,15 +48,32 @@ export function writesLost(
   const parts = new Map<string, Operation[]>();
   for (const operation of operations) addTo(parts, operation.key, operation);
   const held = heldByKey(ending.held, parts);
+  const unlogged = unloggedByKey(operations, model, ending.logs);
   let lost: number | null = null;
   for (const [key, part] of parts) {
     const found = countKey(part, model, (known) =>
       count(known, [...held(key), ...finalReads(known, model, ending.settledNs)]),
     );
     if (found === "unknown") return null;
-    if (found !== undefined) lost = (lost ?? 0) + found;
+    if (found !== undefined) lost = (lost ?? 0) + Math.max(found, unlogged.get(key) ?? 0);
   }
   return lost;
+}
+
+/** By key: how many acknowledged writes to a register are in no log. */
+function unloggedByKey(operations: readonly Operation[], model: Kind, logs: Ending["logs"]): Map<string, number> {
+  const counts = new Map<string, number>();
+  if (logs === undefined || model.access === undefined) return counts;
+  const textOf = (key: string, value: unknown): string => `${key}\0${valueText(value)}`;
+  const logged = new Set<string>();
+  for (const log of logs) for (const { key, value } of log) logged.add(textOf(key, value));
+  for (const operation of operations) {
+    const { key, input, outcome, f } = operation;
+    if (outcome !== "ok" || (input ?? null) === null || model.functions?.includes(f) === false) continue;
+    if (logged.has(textOf(key, input)) || model.misfit?.(operation) !== undefined) continue;
+    if (writtenBy(model.access(operation)) !== undefined) counts.set(key, (counts.get(key) ?? 0) + 1);
+  }
+  return counts;
 }
 
 /** What is asked of a model here. */

@@ -31,11 +31,13 @@ export function describeDetection(detection: Detection | null): string {
 
 /** `outage of 4 s (operations failed): no alert fired` */
 export function describeOutage(outage: GradedOutage): string {
-  const { fromNs, untilNs, symptoms, detection, pending, unrelated, unknown } = outage;
+  const { fromNs, untilNs, symptoms, detection, pending, unrelated, onRecovery, unknown } = outage;
   const shown = symptoms.filter((symptom) => symptoms.length === 1 || symptom !== "unavailable");
   const what = `outage of ${formatDuration(untilNs - fromNs)} (${shown.map((symptom) => SYMPTOMS[symptom]).join("; ")})`;
+  const grade =
+    unrelated === undefined ? describeDetection(detection) : `${unrelated} would have fired without this fault too`;
   const notes = [
-    unrelated === undefined ? describeDetection(detection) : `${unrelated} would have fired without this fault too`,
+    onRecovery === undefined ? grade : `${onRecovery} fired only because the system recovered`,
     ...(pending === undefined ? [] : [`${pending} was only pending`]),
     ...(unknown === undefined ? [] : [describeUnknown(unknown)]),
   ];

@@ -24,6 +24,8 @@ export interface FaultRecord {
     | "diskDamage" // Changes stored data at once. A node that detects it may halt permanently.
     | "membership"
     | "repair";
+  /** What its nodes must use for it to have any effect. */
+  readonly needs?: "message" | "disk";
   /**
    * How random schedules generate it. "custom" kinds have a generator in `sim/scenario/random/kinds.ts`. "whenNamed"
    * targets a random process, and only if `random.kinds` names it, so adding one changes no existing digest.

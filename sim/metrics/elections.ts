@@ -4,7 +4,7 @@
  * consensus algorithm” (USENIX ATC 2014) goes on to the new leader's first heartbeat: one message more.
  *
  * It begins with the run, and with the loss of a leader: when it crashes, pauses or steps down, or when so many nodes
- * have missed a message of it, because of a cut or because they are down, that it reaches no majority. A leader that
+ * are paused, have called an election or have missed a message of it that it reaches no majority. A leader that
  * goes on, or reaches a majority again, needs no election, so its absence counts only in the maximum. Where a leader is replaced that was
  * not lost, because messages are slow, the time begins when its successor calls the election.
  */
@@ -55,8 +55,8 @@ const NEVER = -1;
 /** The elections of one group of nodes that has one leader at a time. */
 export class Elections {
   readonly #nodes: number;
-  /** How many of the nodes belong to the group. */
-  readonly #voters: number;
+  /** The nodes that belong to the group. */
+  readonly #voters: readonly number[];
   readonly #totals: ElectionTotals;
   #leader = NEVER;
   /** Since when there is no leader: because it is down or has stepped down, pauses, or is cut off. -1 where it is not. */
@@ -68,7 +68,7 @@ export class Elections {
   #hasMissed: Uint8Array;
   #missing = 0;
 
-  constructor(nodes: number, voters: number, totals: ElectionTotals) {
+  constructor(nodes: number, voters: readonly number[], totals: ElectionTotals) {
     this.#voters = voters;
     this.#totals = totals;
     this.#nodes = nodes;
@@ -84,10 +84,12 @@ export class Elections {
   start(event: TraceEvent): void {
     this.#totals.started += 1;
     this.#calledAt[event.node] = event.time;
+    this.#miss(event.node, event.time);
   }
 
   pause(event: TraceEvent): void {
     if (event.node === this.#leader && this.#pausedAt === NEVER) this.#pausedAt = event.time;
+    this.#miss(event.node, event.time);
   }
 
   resume(event: TraceEvent): void {
@@ -118,10 +120,16 @@ export class Elections {
 
   /** A message from node to node was lost; `node` is where it was to go. */
   drop(event: TraceEvent): void {
-    if (event.peer !== this.#leader || event.reason === "loss" || this.#hasMissed[event.node] !== 0) return;
-    this.#hasMissed[event.node] = 1;
+    if (event.peer === this.#leader && event.reason !== "loss") this.#miss(event.node, event.time);
+  }
+
+  /** The leader does not reach a node, until that handles a message from it. */
+  #miss(node: number, nowNs: number): void {
+    if (this.#leader === NEVER || node === this.#leader) return;
+    if (this.#hasMissed[node] !== 0 || !this.#voters.includes(node)) return;
+    this.#hasMissed[node] = 1;
     this.#missing += 1;
-    if (this.#isInMinority() && this.#cutOffAt === NEVER) this.#cutOffAt = event.time;
+    if (this.#isInMinority() && this.#cutOffAt === NEVER) this.#cutOffAt = nowNs;
   }
 
   copy(totals: ElectionTotals): Elections {
@@ -136,7 +144,7 @@ export class Elections {
     return copy;
   }
 
-  win(event: TraceEvent): void {
+  win(event: TraceEvent, paused: readonly number[]): void {
     const totals = this.#totals;
     totals.lastWon = { event: event.id, timeNs: event.time };
     totals.lastNs = event.time - this.#lostAt(event);
@@ -146,15 +154,16 @@ export class Elections {
     this.#pausedAt = NEVER;
     this.#cutOffAt = NEVER;
     this.#hasMissed.fill(0);
+    this.#calledAt[event.node] = NEVER;
     this.#missing = 0;
+    for (const node of paused) this.#miss(node, event.time);
   }
 
   /** Since when there has been no leader, where one is elected now. */
   #lostAt(won: TraceEvent): number {
     const leaderlessNs = this.leaderlessNs(won.time);
-    if (leaderlessNs !== undefined) return won.time - leaderlessNs;
     const calledAt = this.#calledAt[won.node] ?? NEVER;
-    return calledAt === NEVER ? won.time : calledAt;
+    return Math.min(won.time - (leaderlessNs ?? 0), calledAt === NEVER ? won.time : calledAt);
   }
 
   lose(event: TraceEvent): void {
@@ -163,6 +172,6 @@ export class Elections {
 
   /** The leader itself and those who hear it are no majority. */
   #isInMinority(): boolean {
-    return this.#voters - this.#missing <= this.#voters / 2;
+    return this.#voters.length - this.#missing <= this.#voters.length / 2;
   }
 }

@@ -7,7 +7,7 @@
  * another's. Where faults overlap, each answers for all of it, because nothing tells whose it is.
  */
 import type { TraceEvent } from "../trace/event.ts";
-import { partOf as partOfName, withinPart } from "./leaderships.ts";
+import { causesOf, isDetection, observe, suspectOf, type Suspect } from "./detection.ts";
 import type { MetricInfo, MetricValues } from "./metric.ts";
 import { lengthOf, MIN_OUTAGE_NS, overlapOf, type Outage } from "./outages/outage.ts";
 
@@ -17,7 +17,12 @@ interface Load {
   readonly pending: number;
 }
 
-const detection = (which: string): MetricInfo => ({ unit: "duration", summary: `An estimate of the time to detect: from the start of a fault to the next election, membership event, disconnect or disk error that involves its nodes. The fault need not have caused that event. The ${which} over the faults that had one.` });
+const detection = (which: string): MetricInfo => ({
+  unit: "duration",
+  summary:
+    "Time to detect: from the start of a fault to the first election, suspicion, disconnect or disk error that is " +
+    `attributed to it. What its nodes do after they return does not count. The ${which} over the faults that had one.`,
+});
 const unavailability = (which: string): MetricInfo => ({ unit: "duration", isHarmful: true, summary: `The total outage attributed to a fault. The ${which} over all faults during which clients were active.` });
 const recovery = (which: string): MetricInfo => ({ unit: "duration", isHarmful: true, summary: `Time to recover: from the start of a fault until its last outage ends, or 0 if it caused none. The ${which} over all faults. An outage that never ended counts with its length so far.` });
 
@@ -42,30 +47,13 @@ export interface FaultCost {
 
 export const NO_COST: FaultCost = { detectionNs: null, unavailableNs: null, recoveryNs: null };
 
-/**
- * By what a cluster shows that it has noticed something: events of a protocol about who leads and who is there. What
- * happens anyway, such as a commit, is none.
- */
-const REACTION = /^(election|leader|primary|coordinator|view|member|peer|node|replica|failover)\./;
+type Leaders = ReadonlyMap<string, number>;
 
-/** Whether an event is of a kind by which a cluster can detect a fault. */
-export function isDetection({ kind, name }: TraceEvent): boolean {
-  return kind === "emit" ? REACTION.test(withinPart(name)) : kind === "diskError" || kind === "recover" || kind === "disconnect";
-}
-
-/** Of these, those that may be about whoever led: nobody names the leader that is missed. */
-const OF_LEADERS = /^(election|leader|primary|coordinator|view|failover)\./;
-
-interface Struck {
+interface Struck extends Suspect {
   readonly beganNs: number;
-  /** Whom it struck, by their names and numbers; and the parts whose leader was not among them, "" being the protocol itself. */
-  readonly names: readonly string[];
-  readonly nodes: readonly number[];
-  readonly sparedLeaders: readonly string[];
   /** What was so at its beginning: operations begun, and pending. */
   readonly invoked: number;
   readonly pending: number;
-  hasEnded: boolean;
   detectionNs: number | null;
   /** Set when a later fault takes over: the time, and the operations invoked until then. */
   settled?: { readonly atNs: number; readonly invoked: number };
@@ -77,6 +65,8 @@ export class FaultCosts {
   #settled = new Map<number, Struck>();
   /** Those that have begun and lie in wait for the middle of something, with whom they are to strike. */
   #lurking = new Map<number, readonly string[]>();
+  /** The undetected ones that have yet to take effect, or have ended. */
+  #watched: Struck[] = [];
   readonly #names: readonly string[];
 
   /** The names of the nodes, in the order of their numbers. */
@@ -88,17 +78,17 @@ export class FaultCosts {
   begin(event: TraceEvent, load: Load, leaders: ReadonlyMap<string, number>): void {
     const { did, amid, nodes = [] } = (event.data ?? {}) as { readonly did?: boolean; readonly amid?: string; readonly nodes?: readonly string[] };
     if (did === false || event.name === "heal") return; // To heal costs nobody anything.
-    if (amid === undefined) this.#strike(event, nodes, load, leaders);
+    if (amid === undefined) this.#strike(event, event.name, nodes, load, leaders);
     else this.#lurking.set(event.fault, nodes);
   }
 
   /** A node has crashed, perhaps of a fault that lay in wait. */
   crash(event: TraceEvent, load: Load, leaders: ReadonlyMap<string, number>): void {
     const names = this.#lurking.get(event.fault);
-    if (this.#lurking.delete(event.fault)) this.#strike(event, names ?? [], load, leaders);
+    if (this.#lurking.delete(event.fault)) this.#strike(event, "crash", names ?? [], load, leaders);
   }
 
-  #strike(event: TraceEvent, names: readonly string[], load: Load, leaders: ReadonlyMap<string, number>): void {
+  #strike(event: TraceEvent, kind: string, names: readonly string[], load: Load, leaders: Leaders): void {
     const { invoked, pending } = load;
     for (const [fault, struck] of this.#open) {
       if (!struck.hasEnded) continue;
@@ -106,25 +96,39 @@ export class FaultCosts {
       this.#settled.set(fault, { ...struck, settled: { atNs: event.time, invoked } });
     }
     const nodes = names.map((name) => this.#names.indexOf(name));
-    const sparedLeaders = [...leaders].filter(([, leader]) => !nodes.includes(leader)).map(([part]) => part);
-    this.#open.set(event.fault, { beganNs: event.time, names, nodes, sparedLeaders, invoked, pending, hasEnded: false, detectionNs: null });
+    const suspect = suspectOf(kind, names, nodes, leaders);
+    this.#open.set(event.fault, { ...suspect, beganNs: event.time, invoked, pending, detectionNs: null });
+    this.#watch();
+  }
+
+  /** A disk write, or a message that is sent, delivered or dropped. */
+  observe(event: TraceEvent): void {
+    for (let at = 0; at < this.#watched.length; at += 1) observe(this.#watched[at]!, event);
+  }
+
+  #watch(): void {
+    const undetected = [...this.#open.values()].filter(({ detectionNs }) => detectionNs === null);
+    this.#watched = undetected.filter(({ awaits, hasEnded }) => hasEnded === (awaits === undefined));
   }
 
   end(event: TraceEvent): void {
     this.#lurking.delete(event.fault);
     const struck = this.#open.get(event.fault);
     if (struck !== undefined) struck.hasEnded = true;
+    this.#watch();
   }
 
   emit(event: TraceEvent): void {
-    if (this.#open.size > 0 && REACTION.test(withinPart(event.name))) this.notice(event);
+    if (this.#open.size > 0 && isDetection(event)) this.notice(event);
   }
 
   /** Somebody has noticed something: a fault, where the event says which. */
   notice(event: TraceEvent): void {
-    for (const [fault, struck] of this.#open) {
-      if (event.fault < 0 ? isAbout(event, struck) : event.fault === fault) struck.detectionNs ??= event.time - struck.beganNs;
-    }
+    // A fault that has ended and was detected does not explain later events.
+    const suspects = [...this.#open.values()].filter(({ hasEnded, detectionNs }) => !hasEnded || detectionNs === null);
+    for (const struck of event.fault < 0 ? causesOf(event, suspects) : [this.#open.get(event.fault)])
+      if (struck !== undefined) struck.detectionNs ??= event.time - struck.beganNs;
+    this.#watch();
   }
 
   costOf(fault: number, load: Load, outages: readonly Outage[]): FaultCost {
@@ -147,16 +151,9 @@ export class FaultCosts {
     copy.#open = new Map([...this.#open].map(([fault, struck]) => [fault, { ...struck }]));
     copy.#settled = new Map(this.#settled);
     copy.#lurking = new Map(this.#lurking);
+    copy.#watch();
     return copy;
   }
-}
-
-/** Whether an event is about somebody that the fault struck: it happens there, it names them, or the leader is missed that it struck. */
-function isAbout({ node, peer, name, kind, data }: TraceEvent, { names, nodes, sparedLeaders }: Struck): boolean {
-  if (nodes.length === 0 || nodes.includes(node) || (kind === "disconnect" && nodes.includes(peer))) return true;
-  if (kind !== "emit") return false;
-  const told = typeof data === "object" && data !== null ? Object.values(data).flat() : [];
-  return told.some((value) => names.includes(value as string)) || (!sparedLeaders.includes(partOfName(name)) && OF_LEADERS.test(withinPart(name)));
 }
 
 function costOf({ beganNs, detectionNs, invoked, pending, settled }: Struck, load: Load, outages: readonly Outage[]): FaultCost {

@@ -18,7 +18,7 @@ import { FaultCosts, faultMetrics, type FaultCost } from "./faults.ts";
 import { Inbox, inboxMetrics } from "./inbox.ts";
 import type { Claim, RunEnd } from "./kinds/gaps.ts";
 import { Latency, latencyInfo, latencyMetrics } from "./latency.ts";
-import { Leaderships } from "./leaderships.ts";
+import { Leaderships, type PartNodes } from "./leaderships.ts";
 import { linkMetrics, LinkQueues } from "./link.ts";
 import { lostMetrics } from "./lost.ts";
 import { messageMetrics, Messages } from "./messages.ts";
@@ -89,8 +89,7 @@ export interface MetricsConfig {
   readonly hasPrograms?: boolean | undefined;
   /** The operations that client programs start themselves. Like final reads, they are left out of operation metrics. */
   readonly ownOperations?: readonly string[] | undefined;
-  /** How many nodes run each part of the protocol. */
-  readonly partSizes?: { readonly [part: string]: number } | undefined;
+  readonly partNodes?: PartNodes | undefined;
   /** The nodes' names; n1, n2, … unless it is said. */
   readonly names?: readonly string[] | undefined;
   readonly clientNames?: readonly string[] | undefined;
@@ -155,11 +154,12 @@ export class Metrics implements TraceSink {
     this.#processes = config.hasPrograms === true ? this.#outside : config.nodes;
     this.#outages = new OutageTracker(config.outages);
     this.#traffic = new Traffic(config.zones ?? []);
-    this.#elections = new Leaderships(config.nodes, config.partSizes);
-    if (Object.keys(config.partSizes ?? {}).length > 0) this.#parts = new PartMetrics(config.nodes, config.partSizes ?? {});
+    this.#elections = new Leaderships(config.nodes, config.partNodes);
+    const { partNodes = {} } = config;
+    if (Object.keys(partNodes).length > 0) this.#parts = new PartMetrics(config.nodes, partNodes);
     const names = config.names ?? Array.from({ length: config.nodes }, (_, index) => `n${index + 1}`);
     this.#declared = new Declared(config.declared, config.durationNs ?? config.untilNs, names, config.clientNames);
-    this.#faults = new FaultCosts(names);
+    this.#faults = new FaultCosts([...names, ...(config.clientNames ?? [])]);
   }
 
   event(event: TraceEvent): void {
@@ -187,10 +187,10 @@ export class Metrics implements TraceSink {
       case "persist":
       case "write":
         this.#disks.bytes += event.bytes;
-        return;
+        return this.#faults.observe(event);
       case "synced":
         this.#disks.syncs += 1;
-        return;
+        return this.#faults.observe(event);
       case "invoke":
       case "ok":
       case "fail":
@@ -328,6 +328,7 @@ export class Metrics implements TraceSink {
 
   #send(event: TraceEvent): void {
     this.#traffic.send(event);
+    this.#faults.observe(event);
     if (this.#isBetweenProcesses(event)) {
       this.#messages.sent += 1;
       this.#messages.bytes += event.bytes;
@@ -336,11 +337,13 @@ export class Metrics implements TraceSink {
   }
 
   #deliver(event: TraceEvent): void {
+    this.#faults.observe(event);
     if (this.#isBetweenProcesses(event)) this.#messages.delivered += 1;
     if (this.#isBetweenNodes(event)) this.#elections.deliver(event);
   }
 
   #drop(event: TraceEvent): void {
+    this.#faults.observe(event);
     this.#messages.drop(event, this.#isBetweenProcesses(event));
     if (this.#isBetweenNodes(event)) this.#elections.drop(event);
   }

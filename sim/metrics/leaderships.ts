@@ -12,20 +12,23 @@ export const partOf = (name: string): string => (name.includes("/") ? name.slice
 /** The name that the part itself uses: `election.won` for `config/election.won`. */
 export const withinPart = (name: string): string => name.slice(name.lastIndexOf("/") + 1);
 
+/** The numbers of the nodes that run each part. */
+export type PartNodes = { readonly [part: string]: readonly number[] };
+
 /** Each part has its own leader and its own majority. The metrics add them up. */
 export class Leaderships {
   readonly #nodes: number;
-  readonly #partSizes: { readonly [part: string]: number };
+  readonly #partNodes: PartNodes;
   #totals = new ElectionTotals();
   /** By part, from its first election on. */
   #groups = new Map<string, Elections>();
-  /** A delivery matters only after a drop, and finding its group is slow. */
+  /** A delivery matters only after a node has missed its leader, and finding its group is slow. */
   #hasDropped = false;
+  #paused: readonly number[] = [];
 
-  /** `partSizes`: how many nodes run each part. */
-  constructor(nodes: number, partSizes: { readonly [part: string]: number } = {}) {
+  constructor(nodes: number, partNodes: PartNodes = {}) {
     this.#nodes = nodes;
-    this.#partSizes = partSizes;
+    this.#partNodes = partNodes;
   }
 
   get lastWon(): MetricMoment | undefined {
@@ -41,13 +44,22 @@ export class Leaderships {
 
   emit(event: TraceEvent): void {
     if (event.node >= this.#nodes) return;
-    if (event.name.endsWith("election.started")) this.#groupFor(event, "election.started")?.start(event);
-    else if (event.name.endsWith("election.won")) this.#groupFor(event, "election.won")?.win(event);
+    if (event.name.endsWith("election.started")) this.#start(event);
+    else if (event.name.endsWith("election.won")) this.#groupFor(event, "election.won")?.win(event, this.#paused);
     else if (event.name.endsWith("leader.stepped-down")) this.#groupFor(event, "leader.stepped-down")?.lose(event);
+    else if (event.name.endsWith("primary.stepped-down")) this.#groupOfMessage(event)?.lose(event);
+  }
+
+  #start(event: TraceEvent): void {
+    const group = this.#groupFor(event, "election.started");
+    this.#hasDropped ||= group !== undefined && group.leader >= 0;
+    group?.start(event);
   }
 
   /** A node crashed, paused or resumed, which affects every part that it leads. */
   follow(change: "lose" | "pause" | "resume", event: TraceEvent): void {
+    this.#paused = this.#paused.filter((node) => node !== event.node).concat(change === "pause" ? event.node : []);
+    this.#hasDropped ||= change === "pause";
     for (const group of this.#groups.values()) group[change](event);
   }
 
@@ -75,7 +87,8 @@ export class Leaderships {
   }
 
   copy(): Leaderships {
-    const copy = new Leaderships(this.#nodes, this.#partSizes);
+    const copy = new Leaderships(this.#nodes, this.#partNodes);
+    copy.#paused = this.#paused;
     copy.#totals = this.#totals.copy();
     copy.#hasDropped = this.#hasDropped;
     for (const [part, group] of this.#groups) copy.#groups.set(part, group.copy(copy.#totals));
@@ -89,8 +102,9 @@ export class Leaderships {
   #groupFor({ name }: TraceEvent, expected: string): Elections | undefined {
     if (withinPart(name) !== expected) return undefined;
     const part = partOf(name);
-    const voters = Object.hasOwn(this.#partSizes, part) ? this.#partSizes[part] : undefined;
-    const group = this.#groups.get(part) ?? new Elections(this.#nodes, voters ?? this.#nodes, this.#totals);
+    const own = Object.hasOwn(this.#partNodes, part) ? this.#partNodes[part] : undefined;
+    const voters = own ?? Array.from({ length: this.#nodes }, (_, node) => node);
+    const group = this.#groups.get(part) ?? new Elections(this.#nodes, voters, this.#totals);
     this.#groups.set(part, group);
     return group;
   }

@@ -6,6 +6,6 @@ export const lostMetrics = {
     unit: "count",
     isHarmful: true,
     summary:
-      "Acknowledged writes that are gone at the end of the run although no later operation overwrote or removed them: no running node has them and no final read returns them. A register counts at most once; in a set, log or queue each element counts. Not measured if the protocol declares no `replicated` state and there are no final reads.",
+      "Acknowledged writes that are gone at the end of the run: no running node has them and no final read returns them. In a set, log or queue each element counts. So does each write to a register that is missing from the nodes' logs, even if it was overwritten later; without complete logs, only a register's last write counts. Not measured if the protocol declares no `replicated` state and there are no final reads.",
   },
 } as const satisfies Record<string, MetricInfo>;

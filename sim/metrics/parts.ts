@@ -3,7 +3,7 @@ import type { Evidence } from "../check/evidence.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import { electionMetrics } from "./elections.ts";
 import type { Claim } from "./kinds/gaps.ts";
-import { Leaderships, partOf } from "./leaderships.ts";
+import { Leaderships, partOf, type PartNodes } from "./leaderships.ts";
 import type { MetricInfo, MetricValues } from "./metric.ts";
 
 const perPart: Readonly<Record<string, MetricInfo>> = {
@@ -44,11 +44,10 @@ export class PartMetrics {
   readonly #nodes: number;
   readonly #parts = new Map<string, Counts>();
 
-  /** `sizes`: how many nodes run each part. */
-  constructor(nodes: number, sizes: { readonly [part: string]: number }) {
+  constructor(nodes: number, partNodes: PartNodes) {
     this.#nodes = nodes;
-    for (const part of Object.keys(sizes))
-      this.#parts.set(part, { elections: new Leaderships(nodes, sizes), sent: 0, bytes: 0 });
+    for (const part of Object.keys(partNodes))
+      this.#parts.set(part, { elections: new Leaderships(nodes, partNodes), sent: 0, bytes: 0 });
   }
 
   event(event: TraceEvent): void {

@@ -1,6 +1,7 @@
 import { HistoryError, type HistoryEvent, type Operation } from "../check/history.ts";
 import { check } from "../check/index.ts";
 import { writesLost } from "../check/lost.ts";
+import { logsOf } from "./node-logs.ts";
 import { Progress } from "../check/progress.ts";
 import { transactionModels } from "../check/transactional.ts";
 import type { Verdict, VerdictKind } from "../check/verdict.ts";
@@ -324,7 +325,8 @@ export class Run {
     if (this.#history === undefined || this.#isInterrupted) return null;
     const { model } = this.scenario;
     try {
-      return writesLost(this.#seen, model, { held: heldBy(this.world), settledNs: this.#faults.lastEndNs });
+      const left = { held: heldBy(this.world), logs: logsOf(this.world) };
+      return writesLost(this.#seen, model, { ...left, settledNs: this.#faults.lastEndNs });
     } catch (error) {
       if (typeof model === "object") return null; // A custom model that throws is reported by the checks that use it.
       throw error;
@@ -395,11 +397,13 @@ export class Run {
 
 function metricsOf({ world: config, protocol, prices, monitoring }: Scenario, operationsOnly: boolean): Metrics {
   const parts = operationsOnly ? {} : nodesByPart(protocol, config.nodes);
+  const numberOf = (node: string): number => config.nodes.indexOf(node);
   return new Metrics({
     nodes: config.nodes.length, names: config.nodes, clientNames: outsiders(config), clients: config.workload.clients, fromNs: config.workload.from, untilNs: config.workload.until, zones: config.zones, prices,
     declared: operationsOnly ? undefined : protocol.metrics, refusals: protocol.refusals, durationNs: config.duration, hasPrograms: isProgram(protocol.client), ownOperations: ownOperationsOf(protocol),
     outages: { minErrorRatio: monitoring?.minErrorRatio, slowNs: monitoring?.slo?.latencyNs },
-    partSizes: Object.fromEntries(Object.entries(parts).map(([part, nodes]) => [part, nodes.length])), operationsOnly,
+    partNodes: Object.fromEntries(Object.entries(parts).map(([part, own]) => [part, own.map(numberOf)])),
+    operationsOnly,
   });
 }
 

@@ -110,3 +110,13 @@ test("`node` follows `instance` in without and in matching, and a bucket's bound
     ["Bounds", {}],
   ]);
 });
+
+test.each([
+  ["changes(process_start_time_seconds[10s]) > 0", "crash: all"],
+  ["resets(messages_sent_total[10s]) > 0", "crash: all"],
+  ["up == 1 and up offset 2s == 0", "pause: all"],
+  ["increase(leader_changes_total[3s]) > 0", "isolate: all"],
+])("`%s` fires only when `%s` ends, and gets no credit", (expr, fault) => {
+  const { outages, verdict } = graded(`{ name: Back, expr: "${expr}" }`, `{ at: 8s, for: 8s, ${fault} }`);
+  expect([verdict, outages]).toMatchObject(["fail", [{ detection: null, onRecovery: "Back" }]]);
+});

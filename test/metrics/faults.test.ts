@@ -12,8 +12,8 @@ function fold(...events: Partial<TraceEvent>[]): Metrics {
   return metrics;
 }
 
-const begin = (fault: number, time: number, data: object = { did: true, nodes: ["n1"] }): Partial<TraceEvent> => ({ kind: "fault", fault, name: "isolate", time, data });
-const end = (fault: number, time: number): Partial<TraceEvent> => ({ kind: "faultEnd", fault, name: "isolate", time, data: null });
+const begin = (fault: number, time: number, data: object = { did: true, nodes: ["n1"] }): Partial<TraceEvent> => ({ kind: "fault", fault, name: "pause", time, data });
+const end = (fault: number, time: number): Partial<TraceEvent> => ({ kind: "faultEnd", fault, name: "pause", time, data: null });
 const emit = (name: string, time: number): Partial<TraceEvent> => ({ kind: "emit", name, node: 2, time });
 /** One operation after the other, answered in 10 ms each, from one time to another. */
 const steady = (from: number, until: number, first: number): Partial<TraceEvent>[] =>
@@ -24,7 +24,8 @@ const outage = [...steady(4 * S, 5 * S, 0), ...operation(900, 5 * S, 5.4 * S, "o
 
 describe("what a fault costs", () => {
   test("an outage of 400 ms from its beginning on: noticed by an election after 150 ms, 400 ms unavailable, over after 400 ms", () => {
-    const metrics = fold(...outage, begin(0, 5 * S), emit("election.started", 5.15 * S), emit("election.won", 5.3 * S), end(0, 10 * S), { kind: "end", time: 12 * S });
+    const first = { ...emit("election.won", 1 * S), node: 0 };
+    const metrics = fold(first, ...outage, begin(0, 5 * S), emit("election.started", 5.15 * S), emit("election.won", 5.3 * S), end(0, 10 * S), { kind: "end", time: 12 * S });
     expect(metrics.faultCost(0)).toEqual({ detectionNs: 150 * MS, unavailableNs: 400 * MS, recoveryNs: 400 * MS });
     expect(metrics.values()).toMatchObject({ "unavailable.total": 400 * MS, "faults.detection.mean": 150 * MS, "faults.unavailable.mean": 400 * MS, "faults.unavailable.max": 400 * MS, "faults.recovery.max": 400 * MS });
   });
@@ -86,7 +87,10 @@ describe("what a fault costs", () => {
   test("is noticed by what is about a node that it struck: there, by its name, or because it led", () => {
     const struck = (name: string, more: Partial<TraceEvent> = {}): number | null =>
       fold(...outage, { ...emit("election.won", 1 * S), node: 1 }, begin(0, 5 * S, { did: true, nodes: ["n4"] }), begin(1, 5 * S, { did: true, nodes: ["n2"] }), { ...emit(name, 5.2 * S), ...more }).faultCost(0).detectionNs;
-    expect([struck("election.started"), struck("election.started", { node: 3 }), struck("member.suspected", { data: { node: "n4" } }), struck("member.suspected", { data: { nodes: ["n5"] } })]).toEqual([null, 200 * MS, 200 * MS, null]);
+    expect([struck("election.started"), struck("election.started", { node: 3 }), struck("member.suspected", { data: { node: "n4" } }), struck("member.suspected", { data: { nodes: ["n5"] } })]).toEqual([null, null, 200 * MS, null]);
+    // Above, the other fault has paused the leader, which explains an election on n4 better.
+    const [won, onN4] = [{ ...emit("election.won", 1 * S), node: 1 }, { ...emit("election.started", 5.2 * S), node: 3 }];
+    expect(fold(won, begin(0, 5 * S, { did: true, nodes: ["n4"] }), onN4).faultCost(0).detectionNs).toBe(200 * MS);
     const leader = fold(...outage, { ...emit("election.won", 1 * S), node: 1 }, begin(0, 5 * S, { did: true, nodes: ["n2"] }), emit("election.started", 5.2 * S));
     expect(leader.faultCost(0).detectionNs).toBe(200 * MS);
   });

@@ -79,9 +79,31 @@ test("a client that returns a little later than the others does not extend the o
   expect(texts(metrics)).toEqual(["no operation succeeds for 6s"]);
 });
 
-test("a fault that slows every operation until the end does not become the norm", () => {
-  const metrics = measure(1, ({ second }) => (second < 10 ? 1 : 600));
-  expect(texts(metrics)).toEqual(["outage of 49.6s: no operation succeeds for up to 600ms at a time"]);
+test.each([1, 20])("successes at a new, steady latency are no outage at %d operations a second", (rate) => {
+  expect(texts(measure(rate, ({ second }) => (second < 10 ? 1 : 600)))).toEqual([]);
+  const slowWrites = ({ second, name, index }: Planned): number =>
+    isDuring(second) && name === "write" ? 1_200 + 100 * (index % 7) : 1;
+  expect(texts(measure(rate, slowWrites))).toEqual([]);
+});
+
+test("a stall and failures are outages at a new latency too", () => {
+  const stalled = ({ second }: Planned): number =>
+    second < 10 ? 1 : 200 + 1_000 * (second >= 30 && second < 35 ? 35 - second : 0);
+  expect(measure(2, stalled).outages()).toMatchObject([{ scope: "all", fromNs: 30 * S, untilNs: 35_200 * MS }]);
+  const failing = measure(2, ({ second }) => (second < 10 ? 1 : second >= 30 && second < 35 ? "fail" : 200));
+  expect(failing.outages()).toMatchObject([{ scope: "all", fromNs: 30 * S, untilNs: 35_200 * MS }]);
+});
+
+test("a client that is idle after a total outage neither extends it nor makes it partial", () => {
+  const events = [
+    ...[0, 1, 2].flatMap((index) => operation(index, index * S, index * S + MS, "ok")),
+    ...[10, 11, 12, 13, 14, 15].flatMap((at) => operation(at, at * S, at * S + MS, "fail", { node: 5 + (at % 2) })),
+    ...operation(16, 16 * S, 16 * S + MS, "ok", { node: 6 }),
+    ...operation(17, 50 * S, 50 * S + MS, "ok", { node: 5 }),
+  ];
+  const metrics = new Metrics({ nodes: 5, fromNs: 0, untilNs: 60 * S });
+  for (const event of byTime(events)) metrics.event(event);
+  expect(texts(metrics)).toEqual(["no operation succeeds for 6s"]);
 });
 
 test("an outage that lasts to the end is open, and its fault has no recovery", () => {

@@ -5,7 +5,7 @@ import type { TraceEvent } from "../../trace/event.ts";
 import type { EventLookup } from "../../trace/lookup.ts";
 import { isCausedBy } from "./caused.ts";
 import type { Rerun } from "./rerun.ts";
-import { isDetection } from "../../metrics/faults.ts";
+import { isDetection } from "../../metrics/detection.ts";
 import type { Evidence } from "./evidence.ts";
 import type { Trouble } from "../../campaign/hunt/trouble.ts";
 

@@ -40,6 +40,7 @@ const outage = {
   detection,
   pending: text,
   unrelated: text,
+  onRecovery: text,
   unknown,
 };
 
@@ -54,7 +55,7 @@ export const alertsSchema: object = {
       blind: list(object({ name: text, lacks: list(text), unsupported: text }, ["unsupported"])),
       before: { enum: ["steady", "empty"] },
       fired: list(object(fired, ["summary", "firesWithoutFaults"])),
-      outages: list(object(outage, ["pending", "unrelated", "unknown"])),
+      outages: list(object(outage, ["pending", "unrelated", "onRecovery", "unknown"])),
       faults: list(object({ fault: { ...number, description: "A position in `faults`." }, fromNs: number, detection })),
     },
     ["canFire", "blind", "before"],

@@ -9,6 +9,7 @@ import { grade, type AlertGrades, type BlindRule, type FaultSpan } from "./grade
 import type { Disruption } from "./impact.ts";
 import { lackingIn } from "./lacking.ts";
 import { operandsOf, type Expr } from "./promql/ast.ts";
+import { recoveryTest } from "./recovery.ts";
 import type { Recording } from "./recording.ts";
 import { evaluateRules, recordPast, type Evaluation, type Rule } from "./rules.ts";
 import { timingsOf, type Timing } from "./timing.ts";
@@ -51,6 +52,7 @@ export function assess(run: MonitoredRun): { grades: AlertGrades; errors: Evalua
       faults,
       control: control && { episodes: ofControl!.episodes, outages: control.outages },
       timingOf,
+      needsRecovery: recoveryTest(recording.store, live, Math.floor(run.endNs / MS)),
       mightCatch: (outage) => [
         ...new Set(suspects.filter((one) => mightCatch(one, outage, run)).map(({ rule }) => rule.name)),
       ],

@@ -34,6 +34,8 @@ export interface GradedOutage {
   readonly pending?: string | undefined;
   /** For a missed outage: a rule that was firing, but would have fired without the outage's fault too. */
   readonly unrelated?: string | undefined;
+  /** For a missed outage: a rule that fired only because the system recovered. */
+  readonly onRecovery?: string | undefined;
   /** Set if it is neither caught nor missed: the rules that might have caught it, and why that is unknown. */
   readonly unknown?:
     | { readonly reason: "cannot fire" | "still pending"; readonly rules: readonly string[] }
@@ -81,6 +83,8 @@ export interface Observed extends Circumstances {
   readonly faults: readonly FaultSpan[];
   /** The names of the rules that cannot fire, but might have caught this outage in production. */
   mightCatch(outage: Span): readonly string[];
+  /** Whether the alert would not have started if the outage had gone on. */
+  needsRecovery(episode: Episode, outage: Span): boolean;
 }
 
 const MS = 1_000_000;
@@ -111,13 +115,16 @@ export function grade(observed: Observed): Pick<AlertGrades, "fired" | "outages"
   const [related, catching] = [new Set<Episode>(), new Set<Episode>()];
   const gradeOutage = (outage: Disruption): GradedOutage => {
     const [firings, sinceNs] = [firingsFor(outage, true), triggerNs(outage, faults)];
-    const own = firings.filter(({ episode, atNs }) => atNs >= sinceNs || catching.has(episode));
+    const caused = firings.filter(({ episode, atNs }) => atNs >= sinceNs || catching.has(episode));
+    // One alert is enough, and the test evaluates the rules again.
+    const first = caused.findIndex(({ episode }) => !observed.needsRecovery(episode, outage));
+    const own = first < 0 ? [] : caused.slice(first);
     for (const { episode } of firings) related.add(episode);
     for (const { episode } of own) catching.add(episode);
     return {
       ...outage,
       detection: detectionOf(own[0], outage),
-      ...(own.length === 0 && whyUncaught(outage, observed, credit)),
+      ...(own.length === 0 && whyUncaught(outage, observed, credit, caused[0]?.episode.rule.name)),
     };
   };
   const gradeFault = ({ fault, fromNs, untilNs }: FaultSpan): GradedFault => {
@@ -147,7 +154,8 @@ function whyUncaught(
   outage: Span,
   observed: Observed,
   credit: Credit,
-): Pick<GradedOutage, "pending" | "unrelated" | "unknown"> {
+  onRecovery: string | undefined,
+): Pick<GradedOutage, "pending" | "unrelated" | "onRecovery" | "unknown"> {
   const near = observed.episodes.filter((episode) => credit.isNear(episode, outage));
   const pending = near.filter((episode) => episode.firedMs === null && !credit.occursAnyway(episode));
   const undecided = [...new Set(pending.filter(({ resolvedMs }) => resolvedMs === null).map(({ rule }) => rule.name))];
@@ -156,7 +164,7 @@ function whyUncaught(
   const unrelated = near.find(({ firedMs }) => firedMs !== null)?.rule.name;
   return {
     ...(pending[0] !== undefined && { pending: pending[0].rule.name }),
-    ...(unrelated !== undefined && { unrelated }),
+    ...(onRecovery === undefined ? unrelated !== undefined && { unrelated } : { onRecovery }),
     ...(rules.length > 0 && { unknown: { reason: "cannot fire", rules } }),
   };
 }

@@ -7,6 +7,8 @@ import type { Instrument } from "../series/target.ts";
 import { selects, type Selector } from "./promql/ast.ts";
 
 const MS = 1_000_000;
+/** Stored even if no rule selects them, because they show when a target comes back. */
+const ALWAYS = ["up", "process_start_time_seconds"];
 
 export class Recording {
   readonly sink: TraceSink;
@@ -45,7 +47,9 @@ export class Recording {
       this.scraped.set(name, (this.scraped.get(name) ?? new Map<string, Labels>()).set(seriesKey(labels), labels));
       if (family.type !== "gauge") this.#counters.add(name);
     }
-    const selected = [...series.keys()].filter((at) => this.#selectors.some((one) => selects(one, series[at]!)));
+    const isStored = (labels: Labels): boolean =>
+      ALWAYS.includes(labels.get(NAME) ?? "") || this.#selectors.some((one) => selects(one, labels));
+    const selected = [...series.keys()].filter((at) => isStored(series[at]!));
     this.#selected.set(instrument, selected);
     return selected;
   }

@@ -4,7 +4,7 @@ import { MIN_AFFECTED, OutageClock } from "../../trace/outage.ts";
 import { MIN_OUTAGE_NS, MIN_PARTIAL_NS, type Disruption } from "./outage.ts";
 
 /** A wait is abnormal from this multiple of the median latency, which is high in a wide-area cluster. */
-const ABNORMAL = 4;
+export const ABNORMAL = 4;
 /** Fewer successes do not show what latency is usual. */
 const MIN_SUCCESSES = 3;
 
@@ -22,6 +22,7 @@ export class OperationGroup {
   #failures = 0;
   #slowestNs = 0;
   #lastEvent = -1;
+  #evidentUntilNs = 0;
 
   constructor(identity: Identity) {
     this.#identity = identity;
@@ -46,6 +47,7 @@ export class OperationGroup {
     this.clock.endPoll(operation, time);
     this.#slowestNs = Math.max(this.#slowestNs, tookNs);
     this.#lastEvent = id;
+    if (tookNs >= MIN_OUTAGE_NS && this.isAbnormal(tookNs)) this.#evidentUntilNs = time;
     const ended = this.#disruption(this.clock.elapsedNs(time), false);
     this.clock.succeed(id, time);
     this.#failures = 0;
@@ -59,6 +61,7 @@ export class OperationGroup {
     this.clock.endPoll(operation, time);
     this.clock.fail(time);
     this.#failures += 1;
+    this.#evidentUntilNs = time;
     this.#slowestNs = Math.max(this.#slowestNs, tookNs);
     this.#lastEvent = id;
   }
@@ -77,6 +80,7 @@ export class OperationGroup {
     copy.#failures = this.#failures;
     copy.#slowestNs = this.#slowestNs;
     copy.#lastEvent = this.#lastEvent;
+    copy.#evidentUntilNs = this.#evidentUntilNs;
     return copy;
   }
 
@@ -90,7 +94,11 @@ export class OperationGroup {
     if (!isEvident) return undefined;
     const { event, timeNs: fromNs } = began;
     const endEvent = Math.max(event, this.#lastEvent);
-    return { ...this.#identity, fromNs, untilNs: fromNs + lengthNs, event, endEvent, isOpen };
+    const untilNs = fromNs + lengthNs;
+    // A pending operation other than the one that has just succeeded may have been waiting all along.
+    const evidentUntilNs = isOpen || pending > 1 ? untilNs : Math.max(fromNs, this.#evidentUntilNs);
+    const hasFailures = this.#failures > 0;
+    return { ...this.#identity, fromNs, untilNs, event, endEvent, isOpen, evidentUntilNs, hasFailures };
   }
 
   /** Rounded down to a power of two; 0 before the first success. */

@@ -20,11 +20,15 @@ export interface Disruption {
   readonly share?: number;
   /** For the scope `all`: how many operations had succeeded at normal latency when it ended. */
   readonly healthyBefore?: number;
+  /** When an operation last failed in it or ended after a long wait. Only idle time follows. Default: `untilNs`. */
+  readonly evidentUntilNs?: number;
+  /** False if operations only waited in it. */
+  readonly hasFailures?: boolean;
 }
 
-/** Overlapping disruptions. The scope and the share are those of the longest one. */
-export interface Outage extends Omit<Disruption, "client" | "healthyBefore"> {
-  /** The length of the longest disruption. */
+/** Overlapping disruptions. The scope and the share are those of the widest one that is nearly the longest. */
+export interface Outage extends Omit<Disruption, "client" | "healthyBefore" | "evidentUntilNs" | "hasFailures"> {
+  /** The length of that disruption. */
   readonly longestNs: number;
   /** For the scope `client`: how many clients were affected. */
   readonly clients?: number;
@@ -70,7 +74,9 @@ function isTail(disruption: Disruption, wider: readonly Cluster[]): boolean {
   }
   for (let at = low; at < wider.length && wider[at]!.fromNs < disruption.untilNs; at += 1) {
     const allowedNs = Math.min(MAX_TAIL_NS, Math.max(MIN_PARTIAL_NS, lengthOf(wider[at]!) / 4));
-    if (lengthOf(disruption) - overlapOf(disruption, wider[at]!) < allowedNs) return true;
+    const evident = { fromNs: disruption.fromNs, untilNs: disruption.evidentUntilNs ?? disruption.untilNs };
+    const span = overlapOf(disruption, wider[at]!) > 0 && evident.untilNs > wider[at]!.fromNs ? evident : disruption;
+    if (lengthOf(span) - overlapOf(span, wider[at]!) < allowedNs) return true;
   }
   return false;
 }
@@ -98,7 +104,9 @@ function continues(cluster: Cluster, next: Disruption): boolean {
 }
 
 function outageOf({ fromNs, untilNs, members }: Cluster): Outage {
-  const longest = members.reduce((most, one) => (lengthOf(one) > lengthOf(most) ? one : most));
+  const byLength = members.toSorted((a, b) => lengthOf(b) - lengthOf(a));
+  const long = byLength.filter((one) => lengthOf(one) >= 0.75 * lengthOf(byLength[0]!));
+  const longest = outageScopes.flatMap((scope) => long.filter((one) => one.scope === scope))[0]!;
   const last = members.find((one) => one.untilNs === untilNs)!;
   const { scope, share } = longest;
   return {

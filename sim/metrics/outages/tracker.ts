@@ -3,8 +3,9 @@ import type { TraceEvent } from "../../trace/event.ts";
 import type { LongPoll, OutageClock } from "../../trace/outage.ts";
 import { isReadOnly } from "../operations.ts";
 import { ErrorPeriods } from "./errors.ts";
-import { OperationGroup } from "./group.ts";
+import { ABNORMAL, OperationGroup } from "./group.ts";
 import { lengthOf, mergeDisruptions, MIN_PARTIAL_NS, type Disruption, type Outage } from "./outage.ts";
+import { LatencySamples, medianOf } from "./steady.ts";
 
 export interface OutageOptions {
   /** The share of operations that must fail for a partial outage. */
@@ -15,6 +16,12 @@ export interface OutageOptions {
 
 export const DEFAULT_MIN_ERROR_RATIO = 0.05;
 
+/** A disruption, with the bookmarks of the latencies that follow it. */
+interface Ended {
+  readonly disruption: Disruption;
+  readonly bookmarks: readonly (readonly [key: number, bookmark: number])[];
+}
+
 /** Takes the workload's operations: not final reads, commands, or what client programs start themselves. */
 export class OutageTracker {
   invoked = 0;
@@ -23,7 +30,9 @@ export class OutageTracker {
   /** By kind of operation, or by the client's endpoint. */
   #groups = new Map<"reads" | "writes" | number, OperationGroup>();
   #errors: ErrorPeriods;
-  #ended: Disruption[] = [];
+  #ended: Ended[] = [];
+  /** By `samplesKey`. */
+  #samples = new Map<number, LatencySamples>();
   /** By pending long poll: when it is due. */
   #dueNs = new Map<number, number>();
   /** Operations that succeeded at normal latency. */
@@ -57,11 +66,17 @@ export class OutageTracker {
     if (!this.#all.isAbnormal(tookNs)) this.#healthy += 1;
     const total = this.#all.succeed(event, tookNs);
     // The first election is not an outage, unless it is slow.
-    if (total !== undefined && !(this.#isStartingUp && lengthOf(total) < MIN_PARTIAL_NS))
-      this.#ended.push({ ...total, healthyBefore: this.#healthy });
+    const isStartUp = total !== undefined && this.#isStartingUp && lengthOf(total) < MIN_PARTIAL_NS;
     this.#isStartingUp = false;
-    this.#note(this.#group(event.node).succeed(event, tookNs));
-    this.#note(this.#group(kindOf(event.name)).succeed(event, tookNs));
+    const kind = kindOf(event.name);
+    const ofClient = this.#group(event.node).succeed(event, tookNs);
+    const ofKind = this.#group(kind).succeed(event, tookNs);
+    const [shared, own] = [samplesKey(kind, -1), samplesKey(kind, event.node)];
+    this.#samplesOf(shared).add(event.time, tookNs);
+    this.#samplesOf(own).add(event.time, tookNs);
+    if (total !== undefined && !isStartUp) this.#note({ ...total, healthyBefore: this.#healthy }, [shared, own]);
+    if (ofClient !== undefined) this.#note(ofClient, [shared, own]);
+    if (ofKind !== undefined) this.#note(ofKind, [shared, own]);
     if (tookNs > (this.#options.slowNs ?? Infinity)) this.#errors.fail(event, tookNs);
     else this.#errors.succeed();
   }
@@ -88,7 +103,13 @@ export class OutageTracker {
       ...Array.from(this.#groups.values(), (group) => group.unfinished(nowNs)),
       ...this.#errors.disruptions(),
     ];
-    const disruptions = [...this.#ended, ...unfinished.filter((one) => one !== undefined)];
+    const ended = this.#ended.filter(({ disruption, bookmarks }) =>
+      bookmarks.every(([key, bookmark]) => !isSteady(disruption, this.#samplesOf(key).after(bookmark))),
+    );
+    const open = unfinished
+      .filter((one) => one !== undefined)
+      .filter((one) => ![...this.#samples.values()].some(({ recent }) => isSteady(one, recent)));
+    const disruptions = [...ended.map(({ disruption }) => disruption), ...open];
     return mergeDisruptions(disruptions.filter((one) => !this.#isUsual(one)));
   }
 
@@ -116,6 +137,7 @@ export class OutageTracker {
     copy.#groups = new Map(Array.from(this.#groups, ([key, group]) => [key, group.copy()]));
     copy.#errors = this.#errors.copy();
     copy.#ended = this.#ended.slice();
+    copy.#samples = new Map(Array.from(this.#samples, ([key, samples]) => [key, samples.copy()]));
     copy.#dueNs = new Map(this.#dueNs);
     copy.#healthy = this.#healthy;
     copy.#isStartingUp = this.#isStartingUp;
@@ -130,8 +152,16 @@ export class OutageTracker {
     return Math.max(0, time - dueNs);
   }
 
-  #note(disruption: Disruption | undefined): void {
-    if (disruption !== undefined) this.#ended.push(disruption);
+  /** `keys`: the samples of operations like the one that ended it. */
+  #note(disruption: Disruption, keys: readonly number[]): void {
+    if (keys.some((key) => isSteady(disruption, this.#samplesOf(key).recent))) return;
+    this.#ended.push({ disruption, bookmarks: keys.map((key) => [key, this.#samplesOf(key).bookmark()]) });
+  }
+
+  #samplesOf(key: number): LatencySamples {
+    let samples = this.#samples.get(key);
+    if (samples === undefined) this.#samples.set(key, (samples = new LatencySamples()));
+    return samples;
   }
 
   #group(key: "reads" | "writes" | number): OperationGroup {
@@ -142,6 +172,13 @@ export class OutageTracker {
     return group;
   }
 }
+
+/** A wait without failures is normal if the successes just before or just after it take about as long. */
+const isSteady = (disruption: Disruption, latencies: readonly number[]): boolean =>
+  disruption.hasFailures === false && lengthOf(disruption) < ABNORMAL * medianOf(latencies);
+
+/** The reads or the writes of one client, or of all (-1). */
+const samplesKey = (kind: "reads" | "writes", client: number): number => 2 * (client + 1) + Number(kind === "writes");
 
 /** By name alone, because a completion does not repeat its invocation's value. Every transaction counts as a write. */
 const kindOf = (f: string): "reads" | "writes" => (isReadOnly(f) ? "reads" : "writes");

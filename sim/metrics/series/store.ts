@@ -67,6 +67,17 @@ export class SeriesStore {
     series.past = past;
   }
 
+  /** An independent copy of the series, each of them changed by `change`. */
+  map(change: (series: StoredSeries) => StoredSeries): SeriesStore {
+    const copy = new SeriesStore(this.intervalMs);
+    for (const series of this.series()) {
+      const { times, values, staleTimes, past } = change(series);
+      const samples = { times: times.slice(), values: values.slice(), staleTimes: staleTimes.slice() };
+      Object.assign(copy.#find(series.labels), samples, past && { past });
+    }
+    return copy;
+  }
+
   find(labels: Labels): StoredSeries | undefined {
     return this.#byKey.get(seriesKey(labels));
   }

@@ -118,6 +118,7 @@ const parts: { readonly [Name in keyof Required<AnyProtocol>]: Part } = {
     must: "{ names(options), standing(shown, partition) }",
   },
   replicated: ofState,
+  logged: ofState,
   holds: { check: isFunction, must: "a function of the state and a key that returns whether this node stores the key" },
   isTombstone: { check: isFunction, must: "a function of a replicated value that returns whether it records a delete" },
   shardOf: { check: isFunction, must: "a function of a key and the options that returns the key's shard" },

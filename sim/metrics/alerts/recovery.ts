@@ -1,0 +1,87 @@
+/** The series as they would be if an outage had not ended. An alert that needs the difference reports the recovery. */
+import { NAME, seriesKey } from "../series/labels.ts";
+import { countUpTo, type SeriesStore, type StoredSeries } from "../series/store.ts";
+import type { Span } from "./credit.ts";
+import { evaluateRules, type Episode, type Rule } from "./rules.ts";
+
+const MS = 1_000_000;
+/** The counters of new leaders: our own, and the etcd exporter's. */
+const FAILOVER_COUNTERS = ["leader_changes_total", "etcd_server_leader_changes_seen_total"];
+/** Clients find a new leader within about this time. */
+const REDIRECT_MS = 1_000;
+
+/** From when a series shows the recovery, in milliseconds; undefined if it never does. */
+type Recovery = (series: StoredSeries) => number | undefined;
+
+/** Returns a test of whether an alert fires only because an outage ended. `store` has the rules' results already. */
+export function recoveryTest(
+  store: SeriesStore,
+  rules: readonly Rule[],
+  endMs: number,
+): (episode: Episode, outage: Span) => boolean {
+  const derived = new Set(["ALERTS", ...rules.filter(({ type }) => type === "record").map(({ name }) => name)]);
+  const replays = new Map<Span, readonly Episode[]>();
+  return ({ rule, labels, pendingMs }, outage) => {
+    if (pendingMs < middleMs(outage)) return false;
+    if (!replays.has(outage)) {
+      const recovery = recoveryOf(store, outage);
+      const series = store.map((one) =>
+        derived.has(one.labels.get(NAME) ?? "")
+          ? { ...one, times: [], values: [], staleTimes: [] }
+          : heldFrom(recovery(one), one, store.intervalMs, endMs),
+      );
+      replays.set(outage, evaluateRules(rules, series, endMs).episodes);
+    }
+    const isSame = (other: Episode): boolean => other.rule === rule && seriesKey(other.labels) === seriesKey(labels);
+    const isActive = (other: Episode): boolean =>
+      other.pendingMs <= pendingMs + rule.intervalMs && (other.resolvedMs ?? Infinity) > pendingMs;
+    return !replays.get(outage)!.some((other) => isSame(other) && isActive(other));
+  };
+}
+
+const middleMs = ({ fromNs, untilNs }: Span): number => (fromNs + untilNs) / 2 / MS;
+
+/**
+ * What ends an outage: the targets that come back in its second half or later, and the election at its end. A target
+ * that comes back earlier, as in a crash loop, is part of the outage.
+ */
+function recoveryOf(store: SeriesStore, outage: Span): Recovery {
+  const fromMs = middleMs(outage);
+  const backAt = new Map<string, number>();
+  const note = ({ labels }: StoredSeries, timeMs: number | undefined): void => {
+    const instance = labels.get("instance") ?? "";
+    if (timeMs !== undefined) backAt.set(instance, Math.min(timeMs, backAt.get(instance) ?? Infinity));
+  };
+  for (const series of store.series("process_start_time_seconds"))
+    note(
+      series,
+      series.values.map((seconds) => Math.floor(seconds * 1_000)).find((ms) => ms >= fromMs),
+    );
+  for (const series of store.series("up")) {
+    const { times, values } = series;
+    const at = times.findIndex(
+      (_, index) => values[index] === 1 && values[index - 1] === 0 && times[index - 1]! >= fromMs,
+    );
+    note(series, times[at]);
+  }
+  const electedMs = Math.max(fromMs, outage.untilNs / MS - REDIRECT_MS);
+  return ({ labels }) => {
+    const backMs = backAt.get(labels.get("instance") ?? "");
+    return FAILOVER_COUNTERS.includes(labels.get(NAME) ?? "") ? Math.min(electedMs, backMs ?? Infinity) : backMs;
+  };
+}
+
+/** The series if it stays as it was before `cutMs`: at its last value, or stale. */
+function heldFrom(cutMs: number | undefined, series: StoredSeries, intervalMs: number, endMs: number): StoredSeries {
+  if (cutMs === undefined) return series;
+  const kept = countUpTo(series.times, cutMs - 1);
+  const [times, values] = [series.times.slice(0, kept), series.values.slice(0, kept)];
+  const staleTimes = series.staleTimes.filter((timeMs) => timeMs < cutMs);
+  const [lastMs, last] = [times.at(-1), values.at(-1)];
+  if (lastMs !== undefined && lastMs > (staleTimes.at(-1) ?? -Infinity))
+    for (let timeMs = lastMs + intervalMs; timeMs <= endMs; timeMs += intervalMs) {
+      times.push(timeMs);
+      values.push(last!);
+    }
+  return { ...series, times, values, staleTimes };
+}

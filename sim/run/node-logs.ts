@@ -1,0 +1,20 @@
+/** The logs in which `writes.lost` looks for acknowledged writes. */
+import type { Logged } from "../check/lost.ts";
+
+import type { World } from "../world/world.ts";
+import { withoutMachine } from "./guard.ts";
+
+/** Undefined unless some running node has a replica, and each one can list its whole log. */
+export function logsOf({ nodes, protocol }: World): (readonly Logged[])[] | undefined {
+  if (protocol.logged === undefined) return undefined;
+  try {
+    return withoutMachine(() => {
+      const running = nodes.flatMap(({ acting }) => acting ?? []);
+      if (running.every((node) => node.replicated() === undefined)) return undefined;
+      const logs = running.map((node) => node.protocol.logged?.(node.state));
+      return logs.every((log) => log !== undefined) ? logs : undefined;
+    });
+  } catch {
+    return undefined; // As for `replicated`: the last values still give a lower bound.
+  }
+}
