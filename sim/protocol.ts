@@ -14,6 +14,7 @@ import type { Explorable } from "./protocol/explore.ts";
 import type { Instances } from "./protocol/instances.ts";
 import type { Invariant } from "./protocol/invariant.ts";
 import type { ModelLimit } from "./protocol/limits.ts";
+import type { Shutdown } from "./protocol/shutdown.ts";
 import type { EventMetric } from "./protocol/metric.ts";
 import { withPartsOutside, type Answer, type PartEvent, type Role, type SystemCtx } from "./protocol/parts.ts";
 import type { Properties } from "./protocol/properties.ts";
@@ -37,6 +38,7 @@ export type { Answer, PartEvent, PartView, Question, Role, SystemCtx } from "./p
 export { givesGuarantees, sessionGuarantees, type SessionGuarantees } from "./protocol/sessions.ts";
 export type { Settings, Swarm, SwarmAction, SwarmFeature, SwarmPlan, SwarmRandom, SwarmRun, SwarmSetup, SwarmValues } from "./protocol/swarm.ts";
 export type { FinishedRun, InjectedFault, ModelLimit } from "./protocol/limits.ts";
+export type { Shutdown } from "./protocol/shutdown.ts";
 export type { Properties, Property, PropertyReading } from "./protocol/properties.ts";
 export type { Cluster, ClusterNode, OptionProblem, Setup } from "./protocol/validate.ts";
 export type { Upgrade } from "./protocol/version.ts";
@@ -336,6 +338,13 @@ export interface Protocol<
    * nothing is done, as with datagrams.
    */
   onDisconnect?(state: State, peer: NodeId, lost: readonly Message[], ctx: C): void;
+  /**
+   * For a transport that notices a lost message, as TCP does: the timer that fires on the sender once the network has
+   * dropped this message. Only the simulator fires it.
+   */
+  timerOnLoss?(message: Message): { readonly name: string; readonly key: string } | undefined;
+  /** How a node handles the SIGTERM of a `stop` fault. Without it, the node ends at once. */
+  readonly shutdown?: Shutdown<State, C>;
   /** A write or a sync failed. Without it the node stops, as a process that panics does. */
   onDiskError?(state: State, error: DiskError, ctx: C): void;
   /** What it does about a damaged disk at its start; `halt` unless said otherwise. */

@@ -3,18 +3,18 @@ import type { ClientId } from "../../sim/protocol.ts";
 import { opTimeAt, timeAt } from "./oplog.ts";
 import { advanceCommitPoint, appendEntry, replicate } from "./primary.ts";
 import { requestNote, resultAt, serveReads } from "./reads.ts";
-import type { Context, Of, Read, Result, State, Write } from "./state.ts";
+import { isWritable, type Context, type Of, type Read, type Result, type State, type Write } from "./state.ts";
 
 export function onHello(state: State, { sentAt }: Of<"Hello">, driver: ClientId, ctx: Context): void {
   state.drivers[driver] = true;
-  ctx.send(driver, { type: "HelloOk", term: state.term, isPrimary: state.role === "primary", sentAt });
+  ctx.send(driver, { type: "HelloOk", term: state.term, isPrimary: isWritable(state), sentAt });
 }
 
 export function onUpdate(state: State, { write, clusterTime }: Of<"Update">, client: ClientId, ctx: Context): void {
   const { operation } = write;
   const { w, j, wtimeout } = ctx.options;
   state.clusterTime = Math.max(state.clusterTime, clusterTime);
-  if (state.role !== "primary") return ctx.send(client, { type: "NotWritablePrimary", operation });
+  if (!isWritable(state)) return ctx.send(client, { type: "NotWritablePrimary", operation });
   const known = ctx.rules.earlierAttempt(state, operation);
   if (known === undefined && isTooOld(state, write)) return;
   if (known === undefined) appendEntry(state, write, ctx);
@@ -52,7 +52,7 @@ export function onWriteConcernTimeout(state: State, ctx: Context, key: string): 
 export function onFind(state: State, { read, clusterTime }: Of<"Find">, client: ClientId, ctx: Context): void {
   const { readPreference, readConcern } = ctx.options;
   state.clusterTime = Math.max(state.clusterTime, clusterTime);
-  if (readPreference === "primary" && state.role !== "primary")
+  if (readPreference === "primary" && !isWritable(state))
     return ctx.send(client, { type: "NotWritablePrimary", operation: read.operation });
   if (readConcern === "linearizable") return readLinearizably(state, read, client, ctx);
   state.reads = state.reads.set(read.operation, { client, read, since: ctx.now });

@@ -1,5 +1,6 @@
 /** A client's driver: it monitors the members, selects one for each operation, retries, and keeps the session's times. */
 import { defineClient, SortedMap, type ClientCtx, type NodeId, type Operation } from "../../sim/protocol.ts";
+import { dataBearing } from "./members.ts";
 import type { Options } from "./options.ts";
 import type { Rules } from "./rules.ts";
 import type { Message, Of, Read, Write } from "./state.ts";
@@ -34,7 +35,7 @@ type Context = ClientCtx<Message, Timer, Options, Rules>;
 function monitor(driver: Driver, ctx: Context): void {
   driver.helloAt = ctx.now;
   ctx.setTimer("monitor", ctx.options.heartbeatInterval);
-  for (const node of ctx.nodes) ctx.send(node, { type: "Hello", sentAt: ctx.now });
+  for (const node of dataBearing(ctx)) ctx.send(node, { type: "Hello", sentAt: ctx.now });
 }
 
 function onHelloOk(driver: Driver, { term, isPrimary, sentAt }: Of<"HelloOk">, node: NodeId, ctx: Context): void {

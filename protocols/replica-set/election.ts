@@ -1,24 +1,41 @@
 /** Elections as in MongoDB's protocol version 1: a dry run, then a vote in the next term. */
 import type { NodeId } from "../../sim/protocol.ts";
+import { outranks } from "./handoff.ts";
+import { electable, majorityOf, priorityOf } from "./members.ts";
 import { opTimeAt, reindex, timeAt } from "./oplog.ts";
-import { majorityOf } from "./options.ts";
 import { becomePrimary } from "./primary.ts";
 import { adoptTerm, resetElectionTimer } from "./roles.ts";
 import type { Context, Of, State } from "./state.ts";
 
-/** The first member calls an election at once, as after `rs.initiate()`. */
+/** The first member of the highest priority calls an election at once, as after `rs.initiate()`. */
 export function onStart(state: State, ctx: Context): void {
   reindex(state);
-  const isInitiating = state.term === 0 && ctx.self === ctx.nodes[0];
+  const isInitiating = state.term === 0 && ctx.self === electable(ctx)[0];
   if (isInitiating || ctx.peers.length === 0) onElectionTimeout(state, ctx);
   else resetElectionTimer(ctx);
 }
 
 export function onElectionTimeout(state: State, ctx: Context): void {
-  if (state.role === "primary") return;
+  if (!mayStand(state, ctx)) return;
   resetElectionTimer(ctx);
   state.role = "secondary";
   requestVotes(state, true, ctx);
+}
+
+const mayStand = ({ role, isStopping }: State, ctx: Context): boolean =>
+  role !== "primary" && !isStopping && priorityOf(ctx.self, ctx) > 0;
+
+/** The dry run fails while this member is behind the voters. The primary's next message then schedules another. */
+export function onTakeover(state: State, ctx: Context): void {
+  state.isTakeoverScheduled = false;
+  const { primary } = state;
+  if (primary !== null && outranks(primary, ctx)) onElectionTimeout(state, ctx);
+}
+
+export function onStepUp(state: State, { term }: Of<"StepUp">, _: NodeId, ctx: Context): void {
+  if (term !== state.term || !mayStand(state, ctx)) return;
+  resetElectionTimer(ctx);
+  callElection(state, ctx);
 }
 
 function requestVotes(state: State, isDryRun: boolean, ctx: Context): void {
@@ -54,7 +71,11 @@ export function onVote(state: State, vote: Of<"Vote">, voter: NodeId, ctx: Conte
 
 function countVotes(state: State, ctx: Context): void {
   if (state.votes.length < majorityOf(ctx.nodes.length)) return;
-  if (!state.isDryRun) return becomePrimary(state, ctx);
+  if (state.isDryRun) callElection(state, ctx);
+  else becomePrimary(state, ctx);
+}
+
+function callElection(state: State, ctx: Context): void {
   adoptTerm(state, state.term + 1, ctx);
   Object.assign(state, { role: "candidate", votedFor: ctx.self });
   ctx.persist();

@@ -5,12 +5,15 @@
 import { defineProtocol, type Observer } from "../../sim/protocol.ts";
 import { appendNote, onFind, onHello, onUpdate, onWriteConcernTimeout } from "./commands.ts";
 import { driver } from "./driver.ts";
-import { onElectionTimeout, onRequestVotes, onStart, onVote } from "./election.ts";
+import { onElectionTimeout, onRequestVotes, onStart, onStepUp, onTakeover, onVote } from "./election.ts";
+import { shutdown } from "./handoff.ts";
 import { invariants } from "./invariants.ts";
+import { limits } from "./limits.ts";
 import { mutants } from "./mutants.ts";
 import { documentsOf } from "./oplog.ts";
 import { aliases, guaranteesWith, options, validate, type Options } from "./options.ts";
 import { onHeartbeat, onRetransmit, onUpdatePosition } from "./primary.ts";
+import { becomeSecondary } from "./roles.ts";
 import { rules, type Rules } from "./rules.ts";
 import { onOplog } from "./secondary.ts";
 import { boot, inspect, type Message, type Shown, type State, type Timer } from "./state.ts";
@@ -43,6 +46,7 @@ export const replicaSet = defineProtocol<State, Message, Timer, Options, Rules, 
   options,
   aliases,
   validate,
+  limits,
   rules,
   boot,
   onStart,
@@ -52,6 +56,7 @@ export const replicaSet = defineProtocol<State, Message, Timer, Options, Rules, 
     UpdatePosition: onUpdatePosition,
     RequestVotes: onRequestVotes,
     Vote: onVote,
+    StepUp: onStepUp,
     AppendOplogNote: (state, { clusterTime }, _, ctx) => appendNote(state, clusterTime, ctx),
     Hello: onHello,
     Find: onFind,
@@ -62,7 +67,10 @@ export const replicaSet = defineProtocol<State, Message, Timer, Options, Rules, 
     heartbeat: onHeartbeat,
     retransmit: onRetransmit,
     wtimeout: onWriteConcernTimeout,
+    stepDown: (state, ctx) => becomeSecondary(state, ctx),
+    takeover: onTakeover,
   },
+  shutdown,
   onRequest: {},
   client: driver,
   inspect,
@@ -76,7 +84,7 @@ export const replicaSet = defineProtocol<State, Message, Timer, Options, Rules, 
     Ok: ({ result }) => ("value" in result ? `Ok ${JSON.stringify(result.value)}` : "Ok"),
     HelloOk: ({ term, isPrimary }) => `HelloOk ${isPrimary ? "primary" : "secondary"} term ${term}`,
   },
-  replicated: documentsOf,
+  replicated: (state) => (state.isArbiter ? undefined : documentsOf(state)),
   logged: ({ oplog }) => oplog.slice().flatMap(({ write }) => write ?? []),
   model: "kv",
   promises: {

@@ -24,8 +24,8 @@ type Committed = { readonly term: number; readonly node: NodeId; readonly inTerm
 
 function noteCommitted(known: Committed, node: NodeId, view: View<Shown>): void {
   // A single member shows an entry as committed while it is still syncing it. Its responses wait for the sync.
-  if (view.nodes.length === 1) return;
-  const { oplog, committed, term } = view.shown(node) as Shown;
+  const { oplog, committed, term, isOnlyReplica } = view.shown(node) as Shown;
+  if (view.nodes.length === 1 || isOnlyReplica) return;
   while (known.length < committed) known.push({ term: termAt(oplog, known.length + 1), node, inTerm: term });
 }
 

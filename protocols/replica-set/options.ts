@@ -1,5 +1,6 @@
 /** The options of replica-set, under MongoDB's names and with its defaults. */
 import { ms, seconds, type Cluster, type OptionProblem, type OptionShapes } from "../../sim/protocol.ts";
+import { dataBearing, electable, isArbiter } from "./members.ts";
 
 const READ_PREFERENCES = ["primary", "primaryPreferred", "secondary", "secondaryPreferred", "nearest"] as const;
 
@@ -15,6 +16,8 @@ export interface Options {
   readonly retryAfter: number;
   readonly heartbeatInterval: number;
   readonly electionTimeout: number;
+  readonly arbiters?: readonly string[];
+  readonly priorities?: { readonly [member: string]: number };
 }
 
 export const options: OptionShapes<Options> = {
@@ -79,6 +82,17 @@ export const options: OptionShapes<Options> = {
     summary:
       "How long a secondary waits for the primary before it calls an election, plus up to 15% at random. A primary steps down if it has not reached a majority for as long.",
   },
+  arbiters: {
+    type: "list",
+    of: { type: "text" },
+    summary: "The members that vote but store no data. Default: those named `arbiter`, `arbiter-1` and so on.",
+  },
+  priorities: {
+    type: "map",
+    values: { type: "number", min: 0, max: 1000 },
+    summary:
+      "By member; the default is 1. A secondary takes over from a primary with a lower priority. With 0 it is never elected.",
+  },
 };
 
 export const aliases = {
@@ -91,18 +105,36 @@ export const aliases = {
   socketTimeoutMS: "retryAfter",
   heartbeatIntervalMillis: "heartbeatInterval",
   electionTimeoutMillis: "electionTimeout",
+  arbiterOnly: "arbiters",
+  priority: "priorities",
 };
-
-export const majorityOf = (members: number): number => Math.floor(members / 2) + 1;
 
 export function validate(chosen: Options, { nodes }: Cluster): OptionProblem[] {
   const problems: OptionProblem[] = [];
   const refuse = (option: string, message: string, hint: string): void =>
     void problems.push({ option, severity: "error", message, hint });
-  if (Number(chosen.w) > nodes.length)
+  const members = { nodes: nodes.map(({ name }) => name), options: chosen };
+  const named = { arbiters: chosen.arbiters ?? [], priorities: Object.keys(chosen.priorities ?? {}) };
+  for (const [option, names] of Object.entries(named))
+    for (const name of names.filter((one) => !members.nodes.includes(one)))
+      refuse(
+        option,
+        `\`${option}\` names ${name}, which is not a member`,
+        `the members are ${members.nodes.join(", ")}`,
+      );
+  for (const name of named.priorities.filter((one) => isArbiter(one, members) && chosen.priorities![one]! > 0))
+    refuse("priorities", `the arbiter ${name} cannot have a priority`, "remove it from `priorities`");
+  if (electable(members).length === 0)
+    refuse(
+      chosen.priorities === undefined ? "arbiters" : "priorities",
+      "no member can become the primary",
+      "one member must store data and have a priority above 0",
+    );
+  const replicas = dataBearing(members).length;
+  if (Number(chosen.w) > replicas)
     refuse(
       "w",
-      `\`w: ${chosen.w}\` needs more members than the ${nodes.length} of this replica set`,
+      `\`w: ${chosen.w}\` needs more members than the ${replicas} ${replicas < nodes.length ? "that store data" : "of this replica set"}`,
       "use `w: majority`",
     );
   if (chosen.readConcern === "linearizable" && chosen.readPreference !== "primary")
@@ -113,7 +145,7 @@ export function validate(chosen: Options, { nodes }: Cluster): OptionProblem[] {
       "a causally consistent session cannot use `readConcern: linearizable`",
       "remove one of them",
     );
-  if (chosen.readPreference === "secondary" && nodes.length === 1)
+  if (chosen.readPreference === "secondary" && replicas === 1)
     refuse("readPreference", "a replica set with one member has no secondary to read from", "use `secondaryPreferred`");
   if (chosen.heartbeatInterval >= chosen.electionTimeout)
     problems.push({

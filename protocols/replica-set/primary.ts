@@ -1,7 +1,8 @@
 /** The primary appends to the oplog, streams it to the secondaries, and advances the majority commit point. */
 import { ms, type NodeId } from "../../sim/protocol.ts";
+import { handOff } from "./handoff.ts";
+import { isArbiter, majorityOf, writeMajority } from "./members.ts";
 import { append, termAt } from "./oplog.ts";
-import { majorityOf } from "./options.ts";
 import { serveReads } from "./reads.ts";
 import { adoptTerm, becomeSecondary, notifyDrivers } from "./roles.ts";
 import type { Context, Of, Progress, State, Write } from "./state.ts";
@@ -38,6 +39,12 @@ export function replicate(state: State, ctx: Context): void {
 }
 
 function send({ term, oplog, committed }: State, to: NodeId, from: number, isCatchUp: boolean, ctx: Context): void {
+  if (isArbiter(to, ctx)) {
+    // It only needs to know that there is a primary.
+    if (isCatchUp)
+      ctx.send(to, { type: "Oplog", term, from: 0, previousTerm: 0, entries: [], committed: 0, isCatchUp });
+    return;
+  }
   const entries = oplog.slice(from, Math.min(oplog.length, from + MAX_BATCH));
   ctx.send(to, { type: "Oplog", term, from, previousTerm: termAt(oplog, from), entries, committed, isCatchUp });
 }
@@ -58,7 +65,7 @@ export function onRetransmit(state: State, ctx: Context): void {
   ctx.setTimer("retransmit", RETRANSMISSION);
   for (const [peer, progress] of Object.entries(state.progress)) {
     const reached = progress.matched + progress.committed;
-    const isBehind = reached < state.oplog.length + state.committed;
+    const isBehind = !isArbiter(peer, ctx) && reached < state.oplog.length + state.committed;
     if (isBehind && reached === progress.checked) send(state, peer, progress.next, true, ctx);
     state.progress[peer] = { ...progress, checked: isBehind ? reached : null };
   }
@@ -76,6 +83,7 @@ export function onUpdatePosition(state: State, position: Of<"UpdatePosition">, s
   state.progress[secondary] = { ...known, matched, next, committed, heardAt: ctx.now };
   if (resumeFrom !== undefined && next !== known.next) send(state, secondary, next, true, ctx);
   advanceCommitPoint(state, ctx);
+  handOff(state, ctx);
 }
 
 /** The most entries that this many members have, the primary included. */
@@ -85,7 +93,7 @@ function lengthOn(members: number, { oplog, progress }: State): number {
 }
 
 export function advanceCommitPoint(state: State, ctx: Context): void {
-  const length = lengthOn(majorityOf(ctx.nodes.length), state);
+  const length = lengthOn(writeMajority(ctx), state);
   // An entry of an earlier term can be on a majority and still be rolled back (Figure 8 of the Raft paper).
   if (length > state.committed && termAt(state.oplog, length) === state.term) {
     reportOutOfOrder(state, length, ctx);

@@ -1,6 +1,6 @@
 /** Terms, and what a member does when it stops being the primary. */
 import { SortedMap } from "../../sim/protocol.ts";
-import type { Context, State } from "./state.ts";
+import { isWritable, type Context, type State } from "./state.ts";
 
 /** MongoDB's `replElectionTimeoutOffsetLimitFraction`. */
 const RANDOM_OFFSET = 0.15;
@@ -31,7 +31,7 @@ export function becomeSecondary(state: State, ctx: Context): void {
 }
 
 /** Drivers learn of a new role at once, as with MongoDB's streaming `hello`. */
-export function notifyDrivers({ drivers, term, role }: State, ctx: Context): void {
-  for (const driver in drivers)
-    ctx.send(driver, { type: "HelloOk", term, isPrimary: role === "primary", sentAt: null });
+export function notifyDrivers(state: State, ctx: Context): void {
+  for (const driver in state.drivers)
+    ctx.send(driver, { type: "HelloOk", term: state.term, isPrimary: isWritable(state), sentAt: null });
 }

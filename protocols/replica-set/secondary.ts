@@ -1,5 +1,6 @@
 /** A secondary copies the primary's oplog, and rolls back the entries of its own that the primary lacks. */
 import type { NodeId } from "../../sim/protocol.ts";
+import { outranks, scheduleTakeover } from "./handoff.ts";
 import { append, rollBack, termAt } from "./oplog.ts";
 import { MAX_BATCH } from "./primary.ts";
 import { requestNote, serveReads } from "./reads.ts";
@@ -9,9 +10,11 @@ import type { Context, Of, State } from "./state.ts";
 export function onOplog(state: State, batch: Of<"Oplog">, primary: NodeId, ctx: Context): void {
   adoptTerm(state, batch.term, ctx);
   if (!ctx.rules.acceptsTerm(batch.term, state.term)) return updatePosition(state, primary, undefined, ctx);
-  becomeSecondary(state, ctx);
+  // The dry run of a takeover goes on, although there is a primary.
+  if (state.role !== "secondary" || !state.isDryRun || !outranks(primary, ctx)) becomeSecondary(state, ctx);
   state.primary = primary;
   resetElectionTimer(ctx);
+  scheduleTakeover(state, primary, ctx);
 
   const isAttached = termAt(state.oplog, batch.from) === batch.previousTerm;
   if (isAttached) merge(state, batch, ctx);

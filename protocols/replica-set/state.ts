@@ -1,5 +1,6 @@
 /** A member's state, and the messages between members and drivers. */
 import { Log, SortedMap, type ClientId, type Ctx, type NodeId, type ToClient, type Value } from "../../sim/protocol.ts";
+import { isArbiter } from "./members.ts";
 import type { Options } from "./options.ts";
 import type { Rules } from "./rules.ts";
 
@@ -68,6 +69,11 @@ export interface State {
   oplog: Log<Entry>;
 
   role: Role;
+  readonly isArbiter: boolean;
+  /** The other members are arbiters. */
+  readonly isOnlyReplica: boolean;
+  /** After SIGTERM, it accepts no commands and calls no election. */
+  isStopping: boolean;
   primary: NodeId | null;
   /** The greatest cluster time seen in any message. At least that of the last entry. */
   clusterTime: number;
@@ -89,6 +95,7 @@ export interface State {
   // Elections.
   votes: readonly NodeId[];
   isDryRun: boolean;
+  isTakeoverScheduled: boolean;
 
   // The primary.
   progress: Record<NodeId, Progress>;
@@ -117,6 +124,8 @@ export type Message =
   | { type: "UpdatePosition"; term: number; matched: number; committed: number; resumeFrom?: number }
   | { type: "RequestVotes"; term: number; isDryRun: boolean; last: OpTime; lastTime: number }
   | { type: "Vote"; term: number; forTerm: number; isDryRun: boolean; isGranted: boolean }
+  /** From a primary that has stepped down in `term`: call an election without a dry run. */
+  | { type: "StepUp"; term: number }
   /** Asks the primary for a no-op, so that a read at this cluster time need not wait for the next write. */
   | { type: "AppendOplogNote"; clusterTime: number }
   | { type: "Hello"; sentAt: number }
@@ -129,14 +138,17 @@ export type Message =
   | ToClient<{ type: "WriteConcernTimeout"; operation: number }>;
 
 export type Of<Type extends Message["type"]> = Extract<Message, { readonly type: Type }>;
-export type Timer = "election" | "heartbeat" | "retransmit" | "wtimeout";
+export type Timer = "election" | "heartbeat" | "retransmit" | "wtimeout" | "stepDown" | "takeover";
 export type Context = Ctx<Message, Timer, Options, Rules>;
 
-export const boot = (): State => ({
+export const boot = (ctx: Context): State => ({
   term: 0,
   votedFor: null,
   oplog: Log.of(),
   role: "secondary",
+  isArbiter: isArbiter(ctx.self, ctx),
+  isOnlyReplica: ctx.peers.length > 0 && ctx.peers.every((peer) => isArbiter(peer, ctx)),
+  isStopping: false,
   primary: null,
   clusterTime: 0,
   committed: 0,
@@ -147,6 +159,7 @@ export const boot = (): State => ({
   sessions: SortedMap.of(),
   votes: [],
   isDryRun: false,
+  isTakeoverScheduled: false,
   progress: {},
   awaited: SortedMap.of(),
   matched: 0,
@@ -155,17 +168,22 @@ export const boot = (): State => ({
 
 /** What invariants and the replay see. The primary is the `leader` of selectors, and the others are its `followers`. */
 export interface Shown {
-  readonly role: "leader" | "follower" | "candidate";
+  readonly role: "leader" | "follower" | "candidate" | "arbiter";
   readonly term: number;
   readonly oplog: Log<Entry>;
   readonly committed: number;
+  readonly isOnlyReplica?: true;
 }
 
 const SELECTOR_ROLES = { primary: "leader", secondary: "follower", candidate: "candidate" } as const;
 
-export const inspect = ({ role, term, oplog, committed }: State): Shown => ({
-  role: SELECTOR_ROLES[role],
-  term,
-  oplog,
-  committed,
+export const inspect = (state: State): Shown => ({
+  role: state.isArbiter ? "arbiter" : SELECTOR_ROLES[state.role],
+  term: state.term,
+  oplog: state.oplog,
+  committed: state.committed,
+  ...(state.isOnlyReplica && { isOnlyReplica: true }),
 });
+
+/** Whether it accepts writes, and reads from the primary. */
+export const isWritable = ({ role, isStopping }: State): boolean => role === "primary" && !isStopping;

@@ -27,6 +27,8 @@ export const swarm: Swarm<Options> = {
     readPreference: ["primary", "primaryPreferred", "secondary", "secondaryPreferred", "nearest", "nearest"],
     causalConsistency: [true, true, false],
     localThreshold: [],
+    arbiters: [],
+    priorities: [],
     retryAfter: ["100ms", "200ms"],
     heartbeatInterval: ["100ms"],
     electionTimeout: ["300ms", "300ms", "400ms", "400ms", "800ms"],

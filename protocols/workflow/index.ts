@@ -12,10 +12,10 @@ import { rules, type Rules } from "./rules.ts";
 import { onSynced } from "./server/report.ts";
 import * as server from "./server/server.ts";
 import { inspect, type Shown } from "./shown.ts";
-import { boot, durable, type Message, type State, type Timer } from "./state.ts";
+import { boot, durable, keyOf, type Message, type State, type Timer } from "./state.ts";
 import { swarm } from "./swarm.ts";
 import { validate } from "./validate.ts";
-import { abortWork, beginWork } from "./worker/service.ts";
+import { abortWork, beginWork, onProbe } from "./worker/service.ts";
 import * as worker from "./worker/worker.ts";
 
 const which = (summary: string): Shape => ({ type: "choice", of: ["all", "oldest", "newest"], summary });
@@ -51,6 +51,8 @@ export const workflow = defineProtocol<State, Message, Timer, Options, Rules, Sh
       const accepted = beginWork(state, task, caller, ctx);
       if (accepted !== undefined) ctx.send(caller, accepted);
     },
+    Probe: onProbe,
+    Reset: worker.onReset,
     Abort: (state, { key }, _, ctx) => abortWork(state, key, ctx),
   },
   onTimer: {
@@ -58,10 +60,16 @@ export const workflow = defineProtocol<State, Message, Timer, Options, Rules, Sh
     schedule: server.onSchedule,
     notify: server.onNotifyTimer,
     resend: worker.onResendTimer,
-    call: worker.onCallTimeout,
+    call: worker.onCallOverdue,
+    lost: worker.onLost,
     heartbeat: worker.onHeartbeatTimer,
     work: worker.onWorkTimer,
   },
+  timerOnLoss(message) {
+    if (message.type === "Call") return { name: "lost", key: keyOf(message.task) };
+    return message.type === "Probe" || message.type === "Returned" ? { name: "lost", key: message.key } : undefined;
+  },
+  shutdown: worker.shutdown,
   onRequest: {},
   client,
   commands: {

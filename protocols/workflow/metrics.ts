@@ -6,10 +6,14 @@ import { undoOf } from "./plan.ts";
 interface Execution {
   /** By iteration and activity: how often it has taken effect. */
   readonly effects: Map<string, number>;
-  /** The steps of the latest iteration that have taken effect, have a compensation, and have not been undone. */
+  /** The effects of the latest iteration that have a compensation, and have been neither undone nor counted. */
   toUndo: { readonly step: string; readonly iteration: number }[];
   /** Whether it was cancelled, or has closed without completing. */
   isAbandoned: boolean;
+  /** Null while it is open. */
+  outcome: Outcome | null;
+  /** The steps whose effects have been counted as uncompensated. */
+  readonly kept: string[];
 }
 
 interface Memory {
@@ -29,12 +33,19 @@ interface Work {
 }
 
 function executionOf({ executions }: Memory, number: number): Execution {
-  const execution = executions.get(number) ?? { effects: new Map(), toUndo: [], isAbandoned: false };
+  const execution = executions.get(number) ?? {
+    effects: new Map(),
+    toUndo: [],
+    isAbandoned: false,
+    outcome: null,
+    kept: [],
+  };
   executions.set(number, execution);
   return execution;
 }
 
-const workKey = ({ execution, iteration, step }: Work): string => `${execution}/${iteration}/${step}`;
+const workKey = ({ execution, iteration, step }: Pick<Work, "execution" | "iteration" | "step">): string =>
+  `${execution}/${iteration}/${step}`;
 
 function onWorkEnded({ working }: Memory, work: Work, at: Observation): void {
   const nodes = working.get(workKey(work)) ?? [];
@@ -42,15 +53,32 @@ function onWorkEnded({ working }: Memory, work: Work, at: Observation): void {
   if (nodes.length === 0) working.delete(workKey(work));
 }
 
+/** Counts the effects that a failed workflow leaves in place. A redrive or a running compensation may still undo them. */
+function countKept(memory: Memory, number: number, at: Observation, isRunOver = false): void {
+  const execution = executionOf(memory, number);
+  const { outcome, toUndo, kept } = execution;
+  if (outcome === null || outcome === "completed" || (outcome === "dead-lettered" && !isRunOver)) return;
+  const mayBeUndone = ({ step, iteration }: Execution["toUndo"][number]): boolean =>
+    !isRunOver && memory.working.has(workKey({ execution: number, iteration, step: undoOf(step) }));
+  execution.toUndo = toUndo.filter(mayBeUndone);
+  for (const { step } of toUndo.filter((one) => !mayBeUndone(one))) {
+    kept.push(step);
+    at.emit("effect.kept", { step });
+  }
+}
+
 function onEffect(memory: Memory, work: Work, at: Observation): void {
   onWorkEnded(memory, work, at);
   const { step, iteration, idempotent } = work;
   const execution = executionOf(memory, work.execution);
   const { effects, isAbandoned } = execution;
-  const others = execution.toUndo.filter(
-    (one) => one.iteration === iteration && ![one.step, undoOf(one.step)].includes(step),
-  );
-  execution.toUndo = work.undoable ? [...others, { step, iteration }] : others;
+  const inPlace = execution.toUndo.filter((one) => one.iteration === iteration);
+  // A compensation undoes one effect, so one of two charges stays. An idempotent step has at most one.
+  const undone = inPlace.findIndex((one) => undoOf(one.step) === step);
+  const isRepeat = idempotent && (inPlace.some((one) => one.step === step) || execution.kept.includes(step));
+  execution.toUndo = inPlace.filter((_, position) => position !== undone);
+  if (work.undoable && !isRepeat) execution.toUndo.push({ step, iteration });
+  countKept(memory, work.execution, at);
   const count = (effects.get(`${iteration}/${step}`) ?? 0) + 1;
   effects.set(`${iteration}/${step}`, count);
   at.emit("effect", { step });
@@ -78,7 +106,7 @@ const observer: Observer<Memory> = {
   onEvent: {
     "workflow.started": once((memory, fields, at) => {
       if (fields.reason === "continued") return;
-      executionOf(memory, fields.execution).isAbandoned = false;
+      Object.assign(executionOf(memory, fields.execution), { isAbandoned: false, outcome: null });
       at.emit("execution.opened", fields);
       at.emit(fields.reason === "redriven" ? "execution.redriven" : "execution.started");
       if (fields.tick !== undefined) at.emit("tick.started");
@@ -90,8 +118,8 @@ const observer: Observer<Memory> = {
       at.emit(`execution.${fields.outcome}`);
       if (fields.outcome === "continued") return;
       executionOf(memory, fields.execution).isAbandoned ||= fields.outcome !== "completed";
-      if (fields.outcome === "compensated" || fields.outcome === "canceled")
-        for (const { step } of executionOf(memory, fields.execution).toUndo) at.emit("effect.kept", { step });
+      executionOf(memory, fields.execution).outcome = fields.outcome;
+      countKept(memory, fields.execution, at);
       if (fields.outcome !== "dead-lettered") at.emit("execution.closed", fields);
     }),
     "workflow.stuck": counting("execution.stuck"),
@@ -108,6 +136,9 @@ const observer: Observer<Memory> = {
     "work.took-effect": onEffect,
     "work.failed": onWorkEnded,
     "work.aborted": onWorkEnded,
+  },
+  onEnd(memory, at) {
+    for (const number of memory.executions.keys()) countKept(memory, number, at, true);
   },
   onCrash({ working }, { source }) {
     for (const [key, nodes] of working)
@@ -218,7 +249,7 @@ export const metrics: { readonly [name: string]: EventMetric } = {
   ),
   "effects.uncompensated": derived(
     "effect.kept",
-    "Steps with a compensation whose effect was in place when their workflow closed as compensated or cancelled, as after a timeout without `evenIfFailed`.",
+    "Effects of steps with a compensation that were never undone, although their workflow closed without completing. That includes late and duplicate effects, and workflows that timed out, were terminated or are still dead-lettered.",
     { ...byStep, ...harm },
   ),
   "schedule.started": derived("tick.started", "Scheduled times that started a workflow."),

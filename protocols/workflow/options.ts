@@ -236,7 +236,7 @@ export const options: OptionShapes<Options> = {
     min: ms(1),
     default: seconds(1),
     summary:
-      "How long a service has to accept a call before the attempt fails. Other messages are resent after as long.",
+      "How long a call to a service that is down or unreachable takes to fail. It does not limit a slow service. Other messages are resent after as long.",
   },
   stuckAfter: {
     type: "duration",

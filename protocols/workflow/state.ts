@@ -90,6 +90,17 @@ export type Levels = {
   readonly deadLetters: number;
 };
 
+/** An attempt in one of a worker's slots. */
+export interface Running {
+  readonly task: ActivityTask;
+  readonly service: NodeId;
+  readonly isAccepted: boolean;
+  /** The network has dropped the call or a probe, so the connection has failed. */
+  readonly isLost: boolean;
+  /** Set once the response is overdue: the delay before the next probe. */
+  readonly probeAfter: number | null;
+}
+
 export interface State {
   readonly role: Role;
   readonly plan: Plan;
@@ -128,15 +139,17 @@ export interface State {
   pollCount: number;
   poll: Of<"Poll"> | null;
   wantsPoll: boolean;
-  running: SortedMap<string, { readonly task: ActivityTask; readonly service: NodeId; readonly isAccepted: boolean }>;
+  running: SortedMap<string, Running>;
+  /** After SIGTERM, it takes no more tasks. */
+  isDraining: boolean;
   /** Reports that the server has not acknowledged. */
   outbox: SortedMap<string, Report>;
   /** On the server too: the delay before the next resend. */
   resendAfter: number;
 
   // Services, and workers for the steps without one.
-  /** By attempt. Null once it has ended. */
-  calls: SortedMap<string, { readonly task: ActivityTask; readonly caller: NodeId } | null>;
+  /** By attempt. Null once it has ended, and `reset` if its response was then lost. */
+  calls: SortedMap<string, { readonly task: ActivityTask; readonly caller: NodeId } | null | "reset">;
 }
 
 export type Response = { readonly workflow: string; readonly error?: "already-started" | "not-found" };
@@ -157,10 +170,14 @@ export type Message =
   | { type: "Call"; task: ActivityTask }
   | { type: "Accepted"; key: string; duration: number }
   | { type: "Returned"; key: string; error: "error" | "non-retryable" | null }
+  /** Tests the connection of a call whose response is overdue, like a TCP keepalive. */
+  | { type: "Probe"; key: string; isAccepted: boolean }
+  /** The response will never come. */
+  | { type: "Reset"; key: string }
   | { type: "Abort"; key: string };
 
 export type Of<Type extends Message["type"]> = Extract<Message, { readonly type: Type }>;
-export type Timer = "run" | "schedule" | "notify" | "resend" | "call" | "heartbeat" | "work";
+export type Timer = "run" | "schedule" | "notify" | "resend" | "call" | "lost" | "heartbeat" | "work";
 export type Context = Ctx<Message, Timer, Options, Rules>;
 
 export function boot(ctx: Context): State {
@@ -193,6 +210,7 @@ export function boot(ctx: Context): State {
     poll: null,
     wantsPoll: false,
     running: SortedMap.of(),
+    isDraining: false,
     outbox: SortedMap.of(),
     resendAfter: ctx.options.connectTimeout,
     calls: SortedMap.of(),

@@ -8,6 +8,9 @@ export interface FaultWords {
   readonly parameter: (name: string) => string;
 }
 
+/** `clock`: the time of day, which timers do not use. `signal`: a handler for SIGTERM. */
+export type Resource = "message" | "disk" | "clock" | "signal";
+
 export interface FaultRecord {
   /** Its name in a sentence: "the `packet loss` on n1 ends". */
   readonly noun: string;
@@ -24,8 +27,10 @@ export interface FaultRecord {
     | "diskDamage" // Changes stored data at once. A node that detects it may halt permanently.
     | "membership"
     | "repair";
-  /** What its nodes must use for it to have any effect. */
-  readonly needs?: "message" | "disk";
+  /** What its nodes must use for it to have its effect. */
+  readonly needs?: Resource;
+  /** The same for those of its keys that need something else. */
+  readonly keyNeeds?: { readonly [key: string]: Resource };
   /**
    * How random schedules generate it. "custom" kinds have a generator in `sim/scenario/random/kinds.ts`. "whenNamed"
    * targets a random process, and only if `random.kinds` names it, so adding one changes no existing digest.

@@ -215,7 +215,9 @@ export class Declared {
   }
 
   /** The run has ended. An open interval counts with its length so far, but not in `.count`. */
-  end(timeNs: number): void {
+  end(event: TraceEvent): void {
+    const timeNs = event.time;
+    for (const [observer, memory] of this.#memories) this.#observe(event, (at) => observer.onEnd?.(memory, at));
     for (const [name, started] of this.#started) {
       const metric = this.#metrics[name] as EventMetric;
       const medianNs = this.#figures.get(name)?.values.percentile(500) ?? 0;

@@ -392,7 +392,7 @@ export class Metrics implements TraceSink {
         this.#declared.emit(event);
         return this.#faults.emit(event);
       case "end":
-        return this.#declared.end(event.time);
+        return this.#declared.end(event);
       case "boot":
         return this.#declared.follow("boot", event);
       case "crash":

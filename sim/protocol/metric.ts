@@ -89,4 +89,6 @@ export interface Observer<Memory = any> {
   readonly onEvent: { readonly [event: string]: (memory: Memory, fields: any, at: Observation) => void };
   /** A node or client has stopped. */
   onCrash?(memory: Memory, at: Observation): void;
+  /** The run has ended. */
+  onEnd?(memory: Memory, at: Observation): void;
 }

@@ -1,6 +1,7 @@
 import { HistoryError, type HistoryEvent, type Operation } from "../check/history.ts";
 import { check } from "../check/index.ts";
 import { writesLost } from "../check/lost.ts";
+import { ignoredFaults } from "./ignored.ts";
 import { logsOf } from "./node-logs.ts";
 import { Progress } from "../check/progress.ts";
 import { transactionModels } from "../check/transactional.ts";
@@ -266,7 +267,7 @@ export class Run {
       momentOf: (metric) => alertMoment(metric, monitored?.result.alerts) ?? this.#metrics.momentOf(metric),
     };
     const { expectations, notAsked } = this.#judgeExpectations(this.#ending.settledNs, facts);
-    const warnings = [...expectations.flatMap(({ warning }) => warning ?? []), ...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...(this.#services?.warnings() ?? missingHandlers(world.supervisor.notes)), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...(verdictOf(expectations) === "fail" ? lostChanges(world, scenario) : []), ...(interrupted ? [] : unfiredFaults(world.schedules.unstarted, scenario, endNs)), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
+    const warnings = [...expectations.flatMap(({ warning }) => warning ?? []), ...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...(this.#services?.warnings() ?? missingHandlers(world.supervisor.notes)), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...(verdictOf(expectations) === "fail" ? lostChanges(world, scenario) : []), ...(interrupted ? [] : [...ignoredFaults(world, scenario), ...unfiredFaults(world.schedules.unstarted, scenario, endNs)]), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
     return {
       version: 1,
       scenario: scenario.name,

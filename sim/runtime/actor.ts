@@ -19,6 +19,7 @@ import type { Asked, NodeContext } from "./context.ts";
 import type { WriteBuffer } from "./durability/write-buffer.ts";
 import { atOnce } from "./forbidden.ts";
 import type { Choices, Host } from "./host.ts";
+import { SIGTERM } from "./process.ts";
 import { shownBy, type Observable, type State } from "./snapshot.ts";
 import { StateFreezer } from "./state-freezer.ts";
 import { OPERATOR, type Topology } from "./topology.ts";
@@ -186,6 +187,8 @@ export class Actor implements Acting {
 
   onTimer(name: string, key: string): unknown {
     const handler = this.protocol.onTimer?.[name];
+    const shutdown = handler === undefined && name === SIGTERM ? this.protocol.shutdown : undefined;
+    if (shutdown !== undefined) return shutdown.begin(this.#state, this.#context);
     if (handler === undefined) throw this.#lacks(`onTimer.${name}`);
     return handler(this.#state, this.#context, key);
   }

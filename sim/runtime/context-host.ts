@@ -53,6 +53,7 @@ class Lookups implements ContextHost {
   }
 
   get clockNow(): number {
+    if (this.#host.usage !== undefined) this.#host.usage.clock = true;
     return this.#host.clockNow;
   }
 

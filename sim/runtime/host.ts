@@ -73,6 +73,8 @@ export interface Host extends Transport {
   readonly lostUnsynced?: boolean;
   readonly orchestrator?: Orchestrator;
   takeDiskFaults?(): DiskFaults;
+  /** What the protocol has used so far. The runtime sets its fields. */
+  readonly usage?: { clock: boolean; disk: boolean };
   /** Whether messages and nested state are frozen, which exposes a handler that modifies them later. */
   readonly isStrict: boolean;
   /** The nodes that have joined and not left. */

@@ -176,14 +176,21 @@ export class Runtime {
       case "forward":
         return this.durability.holdOrRelease(effect, origin);
       case "persist":
+        this.#useDisk();
         return this.durability.persist(effect.capture, origin.event);
       case "write":
+        this.#useDisk();
         return this.durability.write(effect, origin.event);
       case "sync":
+        this.#useDisk();
         return this.durability.sync(effect.token, origin.event);
       default:
         return this.#host.apply(effect, origin);
     }
+  }
+
+  #useDisk(): void {
+    if (this.#host.usage !== undefined) this.#host.usage.disk = true;
   }
 
   #release(outgoing: Outgoing, origin: Origin): void {

@@ -22,7 +22,7 @@ export function beginWork(state: State, task: ActivityTask, caller: NodeId, ctx:
 
 /** The effect happens at the end of the work. */
 export function endWork(state: State, key: string, ctx: Context): { caller: NodeId; reply: Of<"Returned"> } {
-  const { task, caller } = state.calls.get(key)!;
+  const { task, caller } = state.calls.get(key) as { readonly task: ActivityTask; readonly caller: NodeId };
   const { failureRate = 0, nonRetryableRate = 0 } = state.plan.activities[task.step] ?? {};
   const chance = failureRate + nonRetryableRate > 0 ? random(ctx) : 1;
   const error = chance < failureRate ? "error" : chance < failureRate + nonRetryableRate ? "non-retryable" : null;
@@ -31,10 +31,16 @@ export function endWork(state: State, key: string, ctx: Context): { caller: Node
   return { caller, reply: { type: "Returned", key, error } };
 }
 
+/** A call that it does not know is still in flight, unless it was accepted before a restart. */
+export function onProbe(state: State, { key, isAccepted }: Of<"Probe">, caller: NodeId, ctx: Context): void {
+  const call = state.calls.get(key);
+  if (call === "reset" || (call === undefined && isAccepted)) ctx.send(caller, { type: "Reset", key });
+}
+
 export function abortWork(state: State, key: string, ctx: Context): void {
   const call = state.calls.get(key);
   state.calls = state.calls.set(key, null);
-  if (!call) return;
+  if (!call || call === "reset") return;
   ctx.cancelTimer("work", key);
   ctx.emit("work.aborted", fieldsOf(state, call.task));
 }

@@ -1,5 +1,5 @@
 /** A worker takes tasks, replays workflows, and runs activities in its slots. A crash loses all of them. */
-import { seconds, type NodeId } from "../../../sim/protocol.ts";
+import { seconds, type NodeId, type Shutdown } from "../../../sim/protocol.ts";
 import { instancesOf, slower } from "../plan.ts";
 import {
   keyOf,
@@ -29,6 +29,7 @@ export function startWorker(state: State, ctx: Context): void {
 
 /** One poll is in flight at a time, so that two cannot claim the same slots. */
 function poll(state: State, ctx: Context): void {
+  if (state.isDraining) return;
   state.wantsPoll = state.poll !== null;
   if (state.poll !== null) return;
   state.pollCount += 1;
@@ -104,18 +105,18 @@ function runActivity(state: State, task: ActivityTask, ctx: Context): void {
   const key = keyOf(task);
   const { service: name, heartbeatTimeout } = state.plan.activities[task.step] ?? {};
   const service = name === undefined ? ctx.self : ctx.pick(instancesOf(name, ctx.nodes));
-  state.running = state.running.set(key, { task, service, isAccepted: false });
+  state.running = state.running.set(key, { task, service, isAccepted: false, isLost: false, probeAfter: null });
   if (heartbeatTimeout !== undefined) onHeartbeatTimer(state, ctx, key);
   if (service === ctx.self) return void beginWork(state, task, ctx.self, ctx);
   ctx.setTimer("call", ctx.options.connectTimeout, key);
   ctx.send(service, { type: "Call", task });
 }
 
-/** A call that the service has accepted fails only once its response is overdue. */
+/** The worker does not test the connection again until the response is overdue. */
 export function onAccepted(state: State, { key, duration }: Of<"Accepted">, _: NodeId, ctx: Context): void {
   const running = state.running.get(key);
   if (running === undefined || running.isAccepted) return;
-  state.running = state.running.set(key, { ...running, isAccepted: true });
+  state.running = state.running.set(key, { ...running, isAccepted: true, isLost: false, probeAfter: null });
   ctx.setTimer("call", duration + ctx.options.connectTimeout, key);
 }
 
@@ -132,15 +133,41 @@ function finish(state: State, key: string, ending: Ending, ctx: Context): void {
   respond(state, { ...tokenOf(running.task), ...ending }, ctx);
 }
 
-export function onCallTimeout(state: State, ctx: Context, key: string): void {
-  const { service, isAccepted } = state.running.get(key)!;
-  finish(
-    state,
-    key,
-    { result: "failed", reason: `${service} ${isAccepted ? "did not respond" : "is unreachable"}`, isRetryable: true },
-    ctx,
-  );
+function failCall(state: State, key: string, ctx: Context): void {
+  const running = state.running.get(key);
+  if (running === undefined) return;
+  const reason = `${running.service} ${running.isAccepted ? "did not respond" : "is unreachable"}`;
+  finish(state, key, { result: "failed", reason, isRetryable: true }, ctx);
 }
+
+/** Only a failed connection fails the call. A service that is slow has the request, and the step's timeouts apply. */
+export function onCallOverdue(state: State, ctx: Context, key: string): void {
+  const running = state.running.get(key)!;
+  const { service, isAccepted, isLost, probeAfter } = running;
+  if (isLost) return failCall(state, key, ctx);
+  const delay = probeAfter === null ? ctx.options.connectTimeout : slower(probeAfter);
+  state.running = state.running.set(key, { ...running, probeAfter: delay });
+  ctx.setTimer("call", delay, key);
+  ctx.send(service, { type: "Probe", key, isAccepted });
+}
+
+/** The network has dropped a worker's call or probe, or a service's response. */
+export function onLost(state: State, ctx: Context, key: string): void {
+  const running = state.running.get(key);
+  if (running === undefined) {
+    if (state.calls.get(key) === null) state.calls = state.calls.set(key, "reset");
+  } else if (running.probeAfter !== null) failCall(state, key, ctx);
+  else state.running = state.running.set(key, { ...running, isLost: true });
+}
+
+export const onReset = (state: State, { key }: Of<"Reset">, _: NodeId, ctx: Context): void => failCall(state, key, ctx);
+
+/** On SIGTERM a worker stops polling, and exits once the server has the results of the tasks that it took. */
+export const shutdown: Shutdown<State, Context> = {
+  appliesTo: ({ role }) => role === "worker",
+  begin: (state) => void (state.isDraining = true),
+  isDone: ({ running, outbox, poll: polling }) => running.size === 0 && outbox.size === 0 && polling === null,
+};
 
 export function onReturned(state: State, { key, error }: Of<"Returned">, _: NodeId, ctx: Context): void {
   finish(

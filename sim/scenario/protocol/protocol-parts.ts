@@ -111,6 +111,11 @@ const parts: { readonly [Name in keyof Required<AnyProtocol>]: Part } = {
   onStart: handler,
   onSynced: handler,
   onDisconnect: handler,
+  timerOnLoss: { check: isFunction, must: "a function of a message that returns { name, key } or undefined" },
+  shutdown: {
+    check: (value) => isTable(value) && isRecord(value) && "begin" in value && "isDone" in value,
+    must: "{ begin(state, ctx), isDone(state) }, with an optional appliesTo(state)",
+  },
   onDiskError: handler,
   inspect: ofState,
   partitions: {

@@ -34,6 +34,8 @@ export interface UnstartedFault {
 
 /** When the faults of a scenario begin and end. */
 export class Schedules {
+  /** By position in the scenario: the endpoints that each fault has affected. */
+  targets = new Map<number, readonly number[]>();
   readonly #world: ScheduleWorld;
   /** By position in the scenario: the root name of its streams, and the stream that draws its times and choices. */
   readonly #names: readonly string[];
@@ -191,6 +193,7 @@ export class Schedules {
     };
     const struck = definition.choose(this.#world, fault);
     const began = this.#record("fault", { fault, config, struck }, cause);
+    if (struck.did) this.targets.set(index, [...new Set([...(this.targets.get(index) ?? []), ...struck.nodes])]);
     this.#world.inEvent(began, () => definition.begin(this.#world, fault, struck));
     if ((definition.instant === true && definition.endsAtOnce !== true) || (definition.isAnswered === true && !struck.did)) return;
     const isWaiting = definition.liesInWait?.(fault.params) === true;
@@ -254,6 +257,7 @@ export class Schedules {
     copy.#nextId = this.#nextId;
     copy.#started = new Set(this.#started);
     copy.#seen = this.#seen.slice();
+    copy.targets = new Map(this.targets);
     copy.unpersisted = this.unpersisted && new UnpersistedChanges(this.unpersisted);
     copy.#underway = new Map(
       [...this.#underway].map(([id, underway]) => [id, { ...underway, fault: { ...underway.fault, stream: world.streams.get(underway.fault.streamName) } }]),

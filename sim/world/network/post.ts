@@ -118,6 +118,7 @@ export class Post {
     fault: number,
   ): void {
     this.#recordPassing("drop", flight, flight.sentBy, fault, reason, -1);
+    this.#world.processOf(flight.from)?.onLost(flight);
   }
 
   /** Records a copy of a message, and returns it. */

@@ -178,6 +178,9 @@ export abstract class Node {
     this.#startIfFree(fault);
   }
 
+  /** The network has dropped a message that it sent. */
+  onLost(_flight: Flight): void {}
+
   /** It is about to be stopped on purpose. A client program may say goodbye. */
   shutDown(): void {}
 

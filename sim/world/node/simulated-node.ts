@@ -52,6 +52,8 @@ export class SimulatedNode extends Node implements Host {
   lostUnsynced = false;
   /** The first crash that lost a change to durable fields which no `persist()` had captured. */
   lostChange: { readonly timeNs: number; readonly fields: readonly string[] } | undefined;
+  /** What its protocol has used or handled so far, in any boot. */
+  readonly usage = { clock: false, disk: false, signal: false };
   readonly storage: Storage;
   readonly cpu: Cpu;
   readonly ambushes: Ambushes;
@@ -69,6 +71,8 @@ export class SimulatedNode extends Node implements Host {
     if (original !== undefined) this.continueFrom(original);
     this.isStrict = world.isStrict;
     this.lostChange = original?.lostChange;
+    if (original !== undefined) Object.assign(this.usage, original.usage);
+    this.#stoppedBy = original && original.#stoppedBy;
     this.#world = world;
     this.#clock = clock;
     this.#timers = original ? original.#timers.copy(world, clock) : new Timers(world, index, clock);
@@ -172,17 +176,44 @@ export class SimulatedNode extends Node implements Host {
     this.keepDown(fault);
   }
 
-  /** Sends SIGTERM, and says whether a process received it. A protocol has no signal handler, so its node ends at once. */
+  /** Sends SIGTERM, and says whether a process received it. A node with no work left, or no `shutdown`, ends at once. */
   terminate(fault: number, cause: number): boolean {
     if (!this.isUp || this.isStopping) return false;
-    if (socketsOf(this.#world.protocol) === undefined) {
+    this.usage.signal ||= this.#askShutdown("appliesTo") === true;
+    if (socketsOf(this.#world.protocol) === undefined && this.#askShutdown("isDone") !== false) {
       this.shutDown();
-      this.crash({ lose: "nothing", fault, reason: "", cause });
+      if (this.isUp) this.crash({ lose: "nothing", fault, reason: "", cause });
       return false;
     }
     this.#stoppedBy = fault;
     this.#timers.set(SIGTERM, "", 0, cause);
     return true;
+  }
+
+  /** Undefined if this node has no graceful shutdown. One that throws has halted. */
+  #askShutdown(question: "appliesTo" | "isDone"): boolean | undefined {
+    const { protocol, state } = this.#runtime.actor;
+    const { shutdown } = protocol;
+    if (shutdown === undefined || !this.isUp) return undefined;
+    try {
+      if (shutdown.appliesTo?.(state) === false) return undefined;
+      return question === "appliesTo" || shutdown.isDone(state);
+    } catch (error) {
+      this.#onFailure(new HandlerFailure(this.id, "shutdown", error), this.#world.cause);
+      return undefined;
+    }
+  }
+
+  /** The network has dropped a message from this node. */
+  override onLost({ body, name, sentBy }: Flight): void {
+    const { protocol } = this.#runtime.actor;
+    if (protocol.timerOnLoss === undefined || !this.isUp || body.type !== "message" || name.includes("/")) return;
+    try {
+      const timer = protocol.timerOnLoss(body.message);
+      if (timer !== undefined) this.#timers.set(timer.name, timer.key, 0, sentBy);
+    } catch (error) {
+      this.#onFailure(new HandlerFailure(this.id, "timerOnLoss", error), sentBy);
+    }
   }
 
   killAfterGrace(fault: number, cause: number): void {
@@ -356,6 +387,8 @@ export class SimulatedNode extends Node implements Host {
     if (this.ambushes.isEmpty) this.#runtime.performAll(effects, origin);
     else this.ambushes.apply(effects === undefined ? [] : [effects].flat(), origin);
     this.#world.onHandled(this, origin.event);
+    if (this.#stoppedBy !== undefined && this.#askShutdown("isDone") === true)
+      this.#exit("exited with code 0", 0, this.#stoppedBy, origin.event);
     const { schedules } = this.#world;
     if (schedules.unpersisted === undefined || !this.isUp) return;
     if (schedules.unpersisted.observe(this.index, this.#runtime.actor.unsaved(), input, effects))

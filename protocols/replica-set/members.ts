@@ -1,0 +1,30 @@
+/** Which members store data, and which may become the primary. */
+import type { NodeId } from "../../sim/protocol.ts";
+import type { Options } from "./options.ts";
+
+interface Members {
+  readonly nodes: readonly NodeId[];
+  readonly options: Pick<Options, "arbiters" | "priorities">;
+}
+
+export const majorityOf = (members: number): number => Math.floor(members / 2) + 1;
+
+export const isArbiter = (node: NodeId, { options }: Pick<Members, "options">): boolean =>
+  options.arbiters?.includes(node) ?? (node.startsWith("arbiter") && /^arbiter-?\d*$/.test(node));
+
+export const dataBearing = (members: Members): NodeId[] => members.nodes.filter((node) => !isArbiter(node, members));
+
+/** Arbiters raise the majority, but cannot acknowledge a write (MongoDB's `writeMajorityCount`). */
+export const writeMajority = (members: Members): number =>
+  Math.min(majorityOf(members.nodes.length), dataBearing(members).length);
+
+export function priorityOf(node: NodeId, members: Members): number {
+  const { priorities = {} } = members.options;
+  return isArbiter(node, members) ? 0 : Object.hasOwn(priorities, node) ? priorities[node]! : 1;
+}
+
+/** The members that may become the primary, from the highest priority down. */
+export const electable = (members: Members): NodeId[] =>
+  members.nodes
+    .filter((node) => priorityOf(node, members) > 0)
+    .toSorted((a, b) => priorityOf(b, members) - priorityOf(a, members));
