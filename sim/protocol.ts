@@ -20,6 +20,7 @@ import { withPartsOutside, type Answer, type PartEvent, type Role, type SystemCt
 import type { Properties } from "./protocol/properties.ts";
 import type { Swarm } from "./protocol/swarm.ts";
 import type { Cluster, OptionProblem, Setup } from "./protocol/validate.ts";
+import type { Work } from "./protocol/work.ts";
 import { changed, replaced, type Upgrade } from "./protocol/version.ts";
 
 export { equal } from "./data/equal.ts";
@@ -42,6 +43,7 @@ export type { Shutdown } from "./protocol/shutdown.ts";
 export type { Properties, Property, PropertyReading } from "./protocol/properties.ts";
 export type { Cluster, ClusterNode, OptionProblem, Setup } from "./protocol/validate.ts";
 export type { Upgrade } from "./protocol/version.ts";
+export type { SucceededOperation, Work, WorkObservation, WorkObserver } from "./protocol/work.ts";
 
 /** The name of a node: `n1`, `eu-2`. */
 export type NodeId = string;
@@ -411,7 +413,9 @@ export interface Protocol<
   readonly copes?: readonly ("join" | "leave")[];
   /** Whether it has work without clients under these options, as with a schedule. Its backlog and delays then need no operations as evidence. */
   hasOwnLoad?(options: Options): boolean;
-  /** For work that goes on after its operation: what a run has left undone, as a sentence. Without `expect`, that run is then unknown, and so is a hunt in which every run has one. */
+  /** The work that it accepts and does later, by its name in the plural: see {@link Work}. */
+  readonly work?: { readonly [name: string]: Work<Options> };
+  /** What a run has left undone, as a sentence, if `work` cannot express it. It counts like overdue work. */
   unfinished?(metrics: { readonly [name: string]: number | null | undefined }): string | undefined;
   /** How `splitbrain hunt PROTOCOL` may vary the cluster, the options, the workload and the faults. */
   readonly swarm?: Swarm<Options>;

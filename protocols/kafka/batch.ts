@@ -20,6 +20,12 @@ export type KafkaRecord = {
  */
 export const offsetInHistory = ({ among = 0 }: KafkaRecord, offset: number): number => among * 1e9 + offset;
 
+/** The inverse. */
+export const placeInLog = (inHistory: number): { readonly among: number | undefined; readonly offset: number } => ({
+  among: Math.floor(inHistory / 1e9) || undefined,
+  offset: inHistory % 1e9,
+});
+
 export type Producer = {
   /** The transactional id, or else the session. */
   readonly id: string;

@@ -31,6 +31,7 @@ import { boot, inspect, type Shown, type State, type Timer } from "./state.ts";
 import { swarm } from "./swarm.ts";
 import { allPartitions, OFFSETS } from "./topics.ts";
 import { validate } from "./validate.ts";
+import { work } from "./work.ts";
 
 /** These may append to a log or advance a high watermark, which can complete waiting fetches. */
 const writingMessages = {
@@ -160,6 +161,7 @@ export const kafka = defineSystem<State, Message, Timer, Options, Rules, Shown>(
   events,
   optionalEvents: ["segment.deleted", "transaction.hanging", "offsets.expired", "consumer.failed"],
   metrics,
+  work,
   sometimes,
   words,
   invariants,

@@ -80,7 +80,7 @@ const brokerMetrics: Metrics = {
   },
   "partitions.offline": {
     event: "partition.offline",
-    harm: true,
+    harm: "tolerated",
     summary: "Partitions that lost their leader and had no replacement (OfflinePartitionsCount).",
   },
   "isr.shrinks": { event: "isr.shrunk", ...byPartition, summary: "ISR shrinks (IsrShrinksPerSec)." },
@@ -138,7 +138,7 @@ const producerMetrics: Metrics = {
   "transactions.expired": {
     event: "transaction.expired",
     ...time,
-    harm: true,
+    harm: "tolerated",
     summary: "How long a transaction was open when it timed out.",
   },
 };
@@ -248,13 +248,17 @@ const consumerMetrics: Metrics = {
     detects: "consumer",
     summary: "The time from a consumer's crash until the coordinator removes it.",
   },
-  "poll.timeouts": { event: "poll.timeout", harm: true, summary: "Times that a consumer exceeded maxPollInterval." },
+  "poll.timeouts": {
+    event: "poll.timeout",
+    harm: "tolerated",
+    summary: "Times that a consumer exceeded maxPollInterval.",
+  },
   "consumers.failed": {
     event: "consumer.failed",
     harm: true,
     summary: "Consumers that stopped for lack of an offset.",
   },
-  "offsets.expired": { event: "offsets.expired", harm: true, summary: "Times that a group's offsets expired." },
+  "offsets.expired": { event: "offsets.expired", harm: "tolerated", summary: "Times that a group's offsets expired." },
   "commits.rejected": { event: "commit.rejected", summary: "Offset commits that the coordinator rejected." },
 };
 

@@ -13,6 +13,7 @@ export function onPublish(state: State, { events }: Of<"Publish">, from: string,
 function apply(state: State, { key, value, version, number }: Event, ctx: Node): void {
   const times = (state.inbox.get(number) ?? 0) + 1;
   const last = state.newest.get(key) ?? 0;
+  ctx.emit("event.applied", { number });
   if (times > 1) ctx.emit("event.repeated", { number });
   else if (version < last) ctx.emit("event.late", { number });
   for (let missed = last + 1; missed < version; missed += 1) ctx.emit("event.missed", { key, version: missed });

@@ -52,6 +52,7 @@ export const outbox = defineProtocol<State, Message, Timer, Options, Rules>({
   promises: { linearizable: true, converged: { within: "1s" }, progress: { within: "3s" } },
   events: {
     "transaction.committed": "A transaction commits. number: its id.",
+    "event.applied": "The consumer applies an event. number: the id of its transaction.",
     "event.missed": "The consumer finds a gap in a row's versions. version: the missing one.",
     "event.late": "The consumer applies an event after a newer event of the same row.",
     "event.repeated": "The consumer applies a duplicate event.",
@@ -91,6 +92,16 @@ export const outbox = defineProtocol<State, Message, Timer, Options, Rules>({
     },
     "events.repeated": { event: "event.repeated", harm: true, summary: "Duplicate events that the consumer applied." },
     "events.discarded": { event: "event.discarded", summary: "Duplicate events that the consumer's inbox discarded." },
+  },
+  work: {
+    events: {
+      noun: "event",
+      key: "number",
+      accepted: "transaction.committed",
+      completed: "event.applied",
+      verb: "were delivered",
+      durable: true,
+    },
   },
   invariants,
   swarm: outboxSwarm,

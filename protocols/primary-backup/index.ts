@@ -105,7 +105,7 @@ const definition: Parameters<typeof define>[0] = {
     },
     "replication.fallbacks": {
       event: "replication.degraded",
-      harm: true,
+      harm: "tolerated",
       summary: "Fallbacks from semi-synchronous to asynchronous replication.",
     },
     failovers: { event: "primary.promoted", summary: "Promotions to primary." },
@@ -114,7 +114,7 @@ const definition: Parameters<typeof define>[0] = {
       event: "writes.cut-off",
       field: "count",
       unit: "count",
-      harm: true,
+      harm: "tolerated",
       summary: "Writes that a database rolled back after a failover, whether or not they had been acknowledged.",
     },
     "replica.wait": {

@@ -35,7 +35,7 @@ export const metrics: { readonly [name: string]: EventMetric } = {
   },
   rejections: {
     event: "request.unavailable",
-    harm: true,
+    harm: "tolerated",
     summary: "The number of requests rejected as unavailable because too few replicas were up.",
   },
   "members.joined": { event: "member.joined", summary: "The number of nodes that finished joining the ring." },
@@ -44,7 +44,11 @@ export const metrics: { readonly [name: string]: EventMetric } = {
     event: "hint.delivered",
     summary: "The number of hints delivered. A node merges its hints for the same replica and key into one.",
   },
-  "hints.expired": { event: "hint.expired", harm: true, summary: "The number of hints that expired undelivered." },
+  "hints.expired": {
+    event: "hint.expired",
+    harm: "tolerated",
+    summary: "The number of hints that expired undelivered.",
+  },
   "entropy.repaired": {
     event: "entropy.repaired",
     field: "keys",

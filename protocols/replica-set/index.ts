@@ -107,7 +107,7 @@ export const replicaSet = defineProtocol<State, Message, Timer, Options, Rules, 
     "writes.rolledBack": {
       event: "write.rolled-back",
       derivedBy: eachWriteOnce("rollback", ({ writes }) => writes, "write.rolled-back"),
-      harm: true,
+      harm: "tolerated",
       summary: "Writes that a member rolled back, whether or not they had been acknowledged.",
     },
     "writes.outOfOrder": {

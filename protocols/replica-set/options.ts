@@ -161,7 +161,7 @@ export function validate(chosen: Options, { nodes }: Cluster): OptionProblem[] {
 export function guaranteesWith({ w, readConcern, causalConsistency }: Options) {
   const [writesLast, readsLast] = [w === "majority", causalConsistency && readConcern === "majority"];
   return {
-    ...(!writesLast && { "writes.lost": undefined, "writes.outOfOrder.count": undefined }),
+    ...(!writesLast && { "writes.outOfOrder.count": undefined }),
     ...(readsLast && { monotonicReads: true, writesFollowReads: true }),
     ...(readsLast && writesLast && { readYourWrites: true, monotonicWrites: true }),
     ...(readConcern === "linearizable" && writesLast && { linearizable: true }),

@@ -46,6 +46,7 @@ export const swarm: Swarm<Options> = {
   guarantees: ({ options }) => {
     // Each split vote costs another election timeout.
     const within = `${Math.ceil((10 * options.electionTimeout) / ms(1))}ms`;
-    return { progress: { within }, converged: { within } };
+    const mayRollBack = options.w !== "majority";
+    return { progress: { within }, converged: { within }, ...(mayRollBack && { "writes.lost": undefined }) };
   },
 };

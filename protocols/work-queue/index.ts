@@ -71,6 +71,17 @@ export const workQueue = defineProtocol<State, Message, NodeTimer, Options, Rule
     workers > 0 || limitCounts === "receives" ? { delivered: undefined } : {},
   events,
   metrics,
+  work: {
+    jobs: {
+      noun: "job",
+      key: "name",
+      accepted: "job.accepted",
+      completed: "job.done",
+      failed: { "job.died": "dead-lettered" },
+      durable: true,
+      held: { event: "queue.measured", field: "depth" },
+    },
+  },
   invariants,
   swarm,
   mutants,

@@ -52,20 +52,20 @@ export const metrics: { readonly [name: string]: EventMetric } = {
   },
   "jobs.redelivered": {
     event: "job.redelivered",
-    harm: true,
+    harm: "tolerated",
     summary: "Deliveries of a job to a worker after its first, including retries.",
   },
   "jobs.duplicated": { event: "job.duplicated", harm: true, summary: "Jobs that took effect more than once." },
   "jobs.overtook": {
     event: "job.overtook",
-    harm: true,
+    harm: "tolerated",
     summary: "Jobs that completed while an earlier job of the same key was still in the queue.",
   },
   "jobs.dead": { event: "job.died", harm: true, summary: "Moves of a job to the dead-letter queue." },
   "receives.empty": { event: "receive.empty", summary: "Receives that returned no job." },
   "effects.repeated": {
     event: "effect.repeated",
-    harm: true,
+    harm: "tolerated",
     summary: "Duplicate writes: every write of a job's result after the first.",
   },
   "effects.stale": {

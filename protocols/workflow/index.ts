@@ -15,6 +15,7 @@ import { inspect, type Shown } from "./shown.ts";
 import { boot, durable, keyOf, type Message, type State, type Timer } from "./state.ts";
 import { swarm } from "./swarm.ts";
 import { validate } from "./validate.ts";
+import { work } from "./work.ts";
 import { abortWork, beginWork, onProbe } from "./worker/service.ts";
 import * as worker from "./worker/worker.ts";
 
@@ -102,6 +103,7 @@ export const workflow = defineProtocol<State, Message, Timer, Options, Rules, Sh
     Returned: ({ error }) => `Returned ${error ?? "ok"}`,
   },
   hasOwnLoad: ({ schedule }) => schedule !== undefined,
+  work,
   unfinished,
   promises: { progress: { within: "3s" } },
   events,

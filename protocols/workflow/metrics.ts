@@ -169,6 +169,7 @@ const level = (field: string, summary: string): EventMetric => ({
 });
 
 const harm = { harm: true } as const;
+const tolerated = { harm: "tolerated" } as const;
 const byStep = { by: ["step"] } as const;
 const amount = { kind: "amount", field: "count", unit: "count" } as const;
 
@@ -196,7 +197,7 @@ export const metrics: { readonly [name: string]: EventMetric } = {
   "workflows.terminated": ended("terminated", "Workflows that were terminated, without compensation."),
   "workflows.timedOut": ended("timed-out", "Workflows that reached `executionTimeout`, without compensation.", harm),
   "workflows.continued": ended("continued", "Times that a workflow continued as new."),
-  "workflows.stalls": derived("execution.stuck", "Times that a workflow became stuck.", harm),
+  "workflows.stalls": derived("execution.stuck", "Times that a workflow became stuck.", tolerated),
   "workflows.stuck": level("stuck", "Open workflows that fail to replay, or have made no progress for `stuckAfter`."),
   "workflows.open": level("open", "Open workflows."),
   deadLetters: level("deadLetters", "Workflows in the dead-letter queue."),
@@ -222,16 +223,19 @@ export const metrics: { readonly [name: string]: EventMetric } = {
     },
   ),
   attempts: derived("attempt.counted", "Attempts that workers took, by activity.", byStep),
-  "attempts.failed": derived("attempt.lost", "Attempts that failed or timed out, by activity.", { ...byStep, ...harm }),
+  "attempts.failed": derived("attempt.lost", "Attempts that failed or timed out, by activity.", {
+    ...byStep,
+    ...tolerated,
+  }),
   "activities.failed": derived("activity.exhausted", "Activities that failed or timed out permanently.", {
     ...byStep,
-    ...harm,
+    ...tolerated,
   }),
   effects: derived("effect", "Attempts that took effect, by activity. A compensation is named `undo-STEP`.", byStep),
   "effects.repeated": derived(
     "effect.repeated",
     "Effects of an activity that had already taken effect in its workflow.",
-    { ...byStep, ...harm },
+    { ...byStep, ...tolerated },
   ),
   "effects.duplicated": derived("effect.duplicated", "The repeated effects of activities that are not idempotent.", {
     ...byStep,
@@ -240,7 +244,7 @@ export const metrics: { readonly [name: string]: EventMetric } = {
   "effects.overlapping": derived(
     "work.overlapped",
     "Attempts that began while an earlier one of the same activity was still running.",
-    { ...byStep, ...harm },
+    { ...byStep, ...tolerated },
   ),
   "effects.late": derived(
     "effect.late",
@@ -260,12 +264,10 @@ export const metrics: { readonly [name: string]: EventMetric } = {
   }),
 };
 
-/** A start is acknowledged once it is stored, so the clients' operations succeed even if no workflow ever runs. */
+/** A workflow that fails to replay is stuck long before it is overdue. */
 export function unfinished(values: { readonly [name: string]: number | null | undefined }): string | undefined {
   const [started, stuck] = [values["workflows.started.count"] ?? 0, values["workflows.stuck.last"] ?? 0];
-  if (stuck > 0) return `${stuck} of ${started} workflows ${stuck === 1 ? "was" : "were"} stuck at the end.`;
-  if ((values["workflows.completed.count"] ?? 0) > 0) return undefined;
-  return started === 0 ? "No workflow started." : `No workflow completed, of ${started} that started.`;
+  return stuck > 0 ? `${stuck} of ${started} workflows ${stuck === 1 ? "was" : "were"} stuck at the end.` : undefined;
 }
 
 export const events = {

@@ -23,7 +23,7 @@ export interface Rules {
 }
 
 /** Temporal's limit on the starts that `buffer-all` keeps. */
-const MAX_BUFFERED = 1000;
+export const MAX_BUFFERED = 1000;
 
 export const rules: Rules = {
   version: () => 1,

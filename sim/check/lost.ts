@@ -8,6 +8,7 @@
  * - Of sets, logs, queues and stacks each element counts that was added, and not removed or taken.
  * - Of a counter that only grows it is the least number of increments by which the sum falls short.
  */
+import { equal } from "../data/equal.ts";
 import { lostMessages } from "./messages/lost.ts";
 import { isOperations, operationsOf, type HistoryEvent, type Operation } from "./history.ts";
 import { addTo } from "./lists.ts";
@@ -24,6 +25,8 @@ export interface Ending {
   readonly held: readonly unknown[] | undefined;
   /** The log of each running node; undefined if some log is compacted, or the protocol does not say. */
   readonly logs?: readonly (readonly Logged[])[] | undefined;
+  /** Whether the replicas accept writes on their own, and merge them later. */
+  readonly merges?: boolean | undefined;
   /** Reads that began after this moment, and after the last change, are final. Virtual time in nanoseconds. */
   readonly settledNs: number;
 }
@@ -49,12 +52,15 @@ export function writesLost(
   for (const operation of operations) addTo(parts, operation.key, operation);
   const held = heldByKey(ending.held, parts);
   const unlogged = unloggedByKey(operations, model, ending.logs);
+  // While the replicas of a counter differ, each may hold increments that the others lack.
+  const differ = ending.held?.some((one) => !equal(one, ending.held?.[0])) === true;
+  const isUnmerged = ending.merges === true && model.countOf !== undefined && differ;
   let lost: number | null = null;
   for (const [key, part] of parts) {
     const found = countKey(part, model, (known) =>
       count(known, [...held(key), ...finalReads(known, model, ending.settledNs)]),
     );
-    if (found === "unknown") return null;
+    if (found === "unknown" || (isUnmerged && found !== undefined && found > 0)) return null;
     if (found !== undefined) lost = (lost ?? 0) + Math.max(found, unlogged.get(key) ?? 0);
   }
   return lost;

@@ -54,17 +54,26 @@ export function declaredInfos(declared: DeclaredMetrics = {}): Record<string, Me
   for (const [name, metric] of Object.entries(declared)) {
     const { event, summary, perNode, everywhere, detects } = metric;
     const unit = unitOf(metric);
-    const harm = metric.harm === true && { isHarmful: true as const };
-    infos[`${name}.count`] = {
-      unit: "count",
-      ...harm,
-      summary: countsItems(metric) ? summary : `The number of ${event} events.`,
-    };
+    const isGauge = kindOf(metric) === "gauge";
+    const harm = (metric.harm === true || metric.harm === "tolerated") && { isHarmful: true as const };
+    infos[`${name}.count`] = isGauge
+      ? { unit: "count", samplesOf: name, summary: `The number of samples of the gauge ${name}.` }
+      : {
+          unit: "count",
+          kind: "events",
+          ...harm,
+          summary: countsItems(metric) ? summary : `The number of ${event} events.`,
+        };
     const isDelay =
       metric.harm === "values" || (metric.harm === undefined && ["interval", "gauge"].includes(kindOf(metric)));
     const load = isDelay && detects === undefined && { needsLoad: true as const };
     if (perNode === true)
-      infos[`${name}.perNode`] = { unit: ofNodes.perNode.unit, ...harm, summary: ofNodes.perNode.summary(event) };
+      infos[`${name}.perNode`] = {
+        unit: ofNodes.perNode.unit,
+        kind: "events",
+        ...harm,
+        summary: ofNodes.perNode.summary(event),
+      };
     if (everywhere !== undefined)
       infos[`${name}.residue`] = {
         unit: ofNodes.residue.unit,
@@ -81,6 +90,7 @@ export function declaredInfos(declared: DeclaredMetrics = {}): Record<string, Me
     for (const [statistic, which] of Object.entries({ ...statistics, ...(hasSum(metric) && { sum: "the total" }) }))
       infos[`${name}.${statistic}`] = {
         unit,
+        ...(isGauge ? { kind: "level" } : statistic === "sum" && { kind: "events" }),
         ...(metric.harm !== undefined && { isHarmful: true }),
         ...load,
         ...(statistic === "sum" && metric.key !== undefined && { per: metric.key }),
@@ -229,6 +239,9 @@ export class Declared {
           this.#measure(figure, metric, { ...start, time: timeNs }, timeNs - start.time);
           if (figure.greatest === timeNs - start.time) figure.at = { event: start.id, timeNs: start.time };
         }
+      for (const start of started.open.filter(({ time }) => timeNs - time <= medianNs))
+        for (const figure of this.#figuresOf(name, start))
+          figure.open &&= { ...figure.open, count: figure.open.count + 1 };
     }
     this.#started.clear();
     for (const { cadence } of this.#figures.values()) {

@@ -19,22 +19,36 @@ export interface Observed {
   readonly end: RunEnd;
 }
 
-const QUANTILES: { readonly [statistic: string]: number } = { p50: 0.5, mean: 0.5, p95: 0.95, p99: 0.99, p999: 0.999 };
-
 /** `own`: what the metric's source says of its samples, if it keeps track of them. */
 export function metricEvidence(claim: Claim, info: MetricInfo, observed: Observed, own?: Evidence): Evidence {
-  const { metric, isUpperBound } = claim;
   const evidence = own ?? defaultEvidence(claim, info, observed);
-  if (metric === "availability" && !isUpperBound) return { ...evidence, gap: withoutClients(observed) };
-  if (!isUpperBound || evidence.gap !== undefined) return evidence;
-  if (metric.startsWith("latency.")) return { ...evidence, gap: censored(metric, observed) ?? withoutLoad(observed) };
-  if (/^(unavailable|faults\.(unavailable|recovery))\./.test(metric))
-    return {
-      ...evidence,
-      gap: unfinished(metric, observed) ?? withoutClients(observed),
-      warning: partial(claim, observed),
-    };
-  return info.needsLoad === true && observed.end.servesClients ? { ...evidence, gap: withoutLoad(observed) } : evidence;
+  if (info.samplesOf !== undefined) return { ...evidence, warning: samplesText(claim.metric, info.samplesOf) };
+  if (info.kind === "availability" && !claim.isUpperBound) return { ...evidence, gap: withoutClients(observed) };
+  if (!claim.isUpperBound || evidence.gap !== undefined) return evidence;
+  if (info.kind === "latency") return { ...evidence, gap: censored(info, observed) ?? withoutLoad(observed) };
+  if (info.kind === "outage") {
+    const gap = unfinished(info, observed) ?? withoutClients(observed);
+    return { ...evidence, gap, warning: info.scope === "all" ? partial(claim, observed) : undefined };
+  }
+  const load = info.needsLoad === true && observed.end.servesClients ? withoutLoad(observed) : undefined;
+  return { ...evidence, gap: load ?? (countsBadEvents(claim, info) ? withoutWork(observed) : undefined) };
+}
+
+const samplesText = (metric: string, gauge: string): string =>
+  `${metric} is the number of samples of a gauge, not of items; use ${gauge}.last or ${gauge}.max`;
+
+/** A gauge that must stay at zero is such a count too. With a higher limit, it measures the backlog itself. */
+function countsBadEvents({ limit }: Claim, { kind, unit, isHarmful }: MetricInfo): boolean {
+  return (
+    isHarmful === true &&
+    (kind === "events" || kind === "endings" || (kind === "level" && unit === "count" && limit <= 1))
+  );
+}
+
+/** Nothing goes wrong in work that is not done. */
+function withoutWork({ end, tallies }: Observed): string | undefined {
+  const isIdle = end.servesClients && total(tallies.values(), "invoked") === 0;
+  return end.undone ?? (isIdle ? "no client invoked an operation" : undefined);
 }
 
 /** For a metric that measures intervals, some of which may be open. */
@@ -43,29 +57,37 @@ export function intervalEvidence(count: number, open: OpenIntervals | undefined,
   return { count, noun: "interval", [isUpperBound ? "gap" : "note"]: text };
 }
 
-function defaultEvidence({ metric, isUpperBound }: Claim, info: MetricInfo, { tallies, events }: Observed): Evidence {
-  const isOfOperations = /^(operations|availability|unavailable|latency|staleness|writes\.lost|slo)\b/.test(metric);
+function defaultEvidence({ isUpperBound }: Claim, info: MetricInfo, { tallies, events }: Observed): Evidence {
+  const ofEvents = { count: events, noun: "event" };
   // “No operation was invoked” is a finding, and “no operation failed” is none without operations.
-  if (!isOfOperations || (isUpperBound && info.isHarmful !== true)) return { count: events, noun: "event" };
-  const [invoked, completed] = [total(tallies.values(), "invoked"), total(talliesOf(metric, tallies), "completed")];
-  if (/^(latency|staleness|writes)\./.test(metric)) return { count: completed, noun: "completed operation" };
-  return { count: invoked, noun: "operation" };
+  if (isUpperBound && info.isHarmful !== true) return ofEvents;
+  switch (info.kind) {
+    case "operations":
+    case "availability":
+    case "outage":
+      return { count: total(tallies.values(), "invoked"), noun: "operation" };
+    case "latency":
+    case "staleness":
+    case "durability":
+      return { count: total(talliesOf(info, tallies), "completed"), noun: "completed operation" };
+    default:
+      return ofEvents;
+  }
 }
 
 /** Those of the operation in `latency.read.p99`, or else all. */
-function talliesOf(metric: string, tallies: Observed["tallies"]): Tally[] {
-  const f = /^latency\.(.+)\.\w+$/.exec(metric)?.[1];
-  return [...tallies].flatMap(([name, tally]) => (f === undefined || f === name ? [tally] : []));
+function talliesOf({ operation }: MetricInfo, tallies: Observed["tallies"]): Tally[] {
+  return [...tallies].flatMap(([name, tally]) => (operation === undefined || operation === name ? [tally] : []));
 }
 
 const total = (tallies: Iterable<Tally>, field: keyof Tally): number =>
   [...tallies].reduce((sum, tally) => sum + tally[field], 0);
 
 /** Latency covers completed operations. A percentile is unknown if it falls among those that timed out. */
-function censored(metric: string, { tallies }: Observed): string | undefined {
-  const own = talliesOf(metric, tallies);
+function censored(info: MetricInfo, { tallies }: Observed): string | undefined {
+  const own = talliesOf(info, tallies);
   const [completed, timedOut] = [total(own, "completed"), total(own, "timedOut")];
-  const quantile = QUANTILES[metric.slice(metric.lastIndexOf(".") + 1)] ?? 1;
+  const quantile = info.quantile ?? 1;
   if (completed >= quantile * (completed + timedOut)) return undefined;
   return `it leaves out ${formatCount(timedOut)} of ${countOf(completed + timedOut, "operation")}, which never completed`;
 }
@@ -81,23 +103,21 @@ function withoutLoad(observed: Observed): string | undefined {
 }
 
 /** Clients that are down invoke nothing, so nothing fails. */
-function withoutClients({ tallies, lastOperationNs, end }: Observed): string | undefined {
+export function withoutClients({ tallies, lastOperationNs, end }: Observed): string | undefined {
   const usualNs = lastOperationNs / total(tallies.values(), "invoked");
   const isIdle = end.isFaultActive && end.workloadEndNs - lastOperationNs > Math.max(MIN_PARTIAL_NS, 10 * usualNs);
   return isIdle ? `no client started an operation after ${formatInstant(lastOperationNs)}` : undefined;
 }
 
-function unfinished(metric: string, observed: Observed): string | undefined {
+function unfinished({ scope }: MetricInfo, observed: Observed): string | undefined {
   const outage = openOutage(observed);
   if (outage === undefined) return undefined;
-  const scope = { longest: "all", reads: "reads", writes: "writes", worstClient: outage.scope }[metric.slice(12)];
   const isCovered = scope === undefined || outage.scope === "all" || outage.scope === scope;
   return isCovered ? `the outage that started at ${formatInstant(outage.fromNs)} never ended` : undefined;
 }
 
 /** `unavailable.longest` leaves out partial outages, also those that precede or follow a total one. */
 function partial({ metric, limit }: Claim, { outages }: Observed): string | undefined {
-  if (metric !== "unavailable.longest") return undefined;
   const [outage] = outages.filter((one) => lengthOf(one) > limit).sort((a, b) => lengthOf(b) - lengthOf(a));
   if (outage === undefined) return undefined;
   const which = `a partial outage of ${formatDuration(lengthOf(outage))}${outage.isOpen ? " that never ended" : ""}`;

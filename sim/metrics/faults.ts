@@ -23,8 +23,8 @@ const detection = (which: string): MetricInfo => ({
     "Time to detect: from the start of a fault to the first election, suspicion, disconnect or disk error that is " +
     `attributed to it. What its nodes do after they return does not count. The ${which} over the faults that had one.`,
 });
-const unavailability = (which: string): MetricInfo => ({ unit: "duration", isHarmful: true, summary: `The total outage attributed to a fault. The ${which} over all faults during which clients were active.` });
-const recovery = (which: string): MetricInfo => ({ unit: "duration", isHarmful: true, summary: `Time to recover: from the start of a fault until its last outage ends, or 0 if it caused none. The ${which} over all faults. An outage that never ended counts with its length so far.` });
+const unavailability = (which: string): MetricInfo => ({ unit: "duration", kind: "outage", isHarmful: true, summary: `The total outage attributed to a fault. The ${which} over all faults during which clients were active.` });
+const recovery = (which: string): MetricInfo => ({ unit: "duration", kind: "outage", isHarmful: true, summary: `Time to recover: from the start of a fault until its last outage ends, or 0 if it caused none. The ${which} over all faults. An outage that never ended counts with its length so far.` });
 
 export const faultMetrics: Readonly<Record<string, MetricInfo>> = {
   "faults.detection.mean": detection("mean"),

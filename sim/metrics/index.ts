@@ -4,16 +4,17 @@
 import type { Evidence } from "../check/evidence.ts";
 import { formatMetric, type SummedUnit } from "../explain/units.ts";
 import { PassingMap } from "../data/passing-map.ts";
+import type { AnyProtocol } from "../protocol.ts";
 import { LEAVES, type TraceEvent, type TraceSink } from "../trace/event.ts";
 import { longPollOf } from "../trace/outage.ts";
 import { alertMetrics } from "./alerts/metrics.ts";
 import { Cluster, clusterMetrics } from "./cluster.ts";
 import { convergenceMetrics } from "./convergence.ts";
 import { costMetrics, costOf, reportCost, type Cost, type Prices } from "./cost.ts";
-import { Declared, declaredInfo, type Course, type DeclaredMetrics, type Series } from "./declared.ts";
+import { Declared, declaredInfo, declaredInfos, type Course, type DeclaredMetrics, type Series } from "./declared.ts";
 import { diskMetrics, Disks } from "./disk.ts";
 import { electionMetrics } from "./elections.ts";
-import { metricEvidence } from "./evidence.ts";
+import { metricEvidence, type Observed } from "./evidence.ts";
 import { FaultCosts, faultMetrics, type FaultCost } from "./faults.ts";
 import { Inbox, inboxMetrics } from "./inbox.ts";
 import type { Claim, RunEnd } from "./kinds/gaps.ts";
@@ -22,16 +23,17 @@ import { Leaderships, type PartNodes } from "./leaderships.ts";
 import { linkMetrics, LinkQueues } from "./link.ts";
 import { lostMetrics } from "./lost.ts";
 import { messageMetrics, Messages } from "./messages.ts";
-import type { Invocation, MetricInfo, MetricMoment, MetricUnit, MetricValues } from "./metric.ts";
+import { ofKind, type Invocation, type MetricInfo, type MetricMoment, type MetricUnit, type MetricValues } from "./metric.ts";
 import { isAnswer, operationMetrics, Operations, type Tally } from "./operations.ts";
 import { availabilityMetrics, availabilityValues, outageMoment } from "./outages/metrics.ts";
 import type { Outage } from "./outages/outage.ts";
 import { OutageTracker, type OutageOptions } from "./outages/tracker.ts";
-import { partInfo, PartMetrics } from "./parts.ts";
+import { partInfo, partInfos, PartMetrics } from "./parts.ts";
 import { progressMetrics } from "./progress.ts";
 import { replicationMetrics } from "./replication.ts";
 import { Staleness, stalenessMetrics } from "./staleness.ts";
 import { Traffic, trafficMetrics } from "./traffic.ts";
+import { workInfo, workInfos } from "./work/balance.ts";
 
 export type { Cost, CostLine, Prices } from "./cost.ts";
 export { declaredInfos, declareMetrics, DECLARED_METRIC, labelledInfo, type Course, type Series } from "./declared.ts";
@@ -41,11 +43,11 @@ export type { MetricInfo, MetricMoment, MetricUnit, MetricValues } from "./metri
 
 /** Every metric by the name that it has in expectations, in the order of reports. */
 export const metrics: Readonly<Record<string, MetricInfo>> = {
-  ...operationMetrics,
-  ...availabilityMetrics,
-  ...lostMetrics,
+  ...ofKind("operations", operationMetrics),
+  ...ofKind("outage", availabilityMetrics),
+  ...ofKind("durability", lostMetrics),
   ...latencyMetrics,
-  ...stalenessMetrics,
+  ...ofKind("staleness", stalenessMetrics),
   ...messageMetrics,
   ...trafficMetrics,
   ...diskMetrics,
@@ -66,7 +68,12 @@ export const metrics: Readonly<Record<string, MetricInfo>> = {
  * metric that a protocol declares.
  */
 export function metricInfo(name: string): MetricInfo | undefined {
-  return Object.hasOwn(metrics, name) ? metrics[name] : (latencyInfo(name) ?? declaredInfo(name) ?? partInfo(name));
+  return Object.hasOwn(metrics, name) ? metrics[name] : (latencyInfo(name) ?? declaredInfo(name) ?? workInfo(name) ?? partInfo(name));
+}
+
+/** Every metric that a scenario of this protocol may name, without labels. */
+export function metricsFor({ parts, metrics: declared, work }: Partial<AnyProtocol> = {}): Record<string, MetricInfo> {
+  return { ...metrics, ...partInfos(parts), ...declaredInfos(declared), ...workInfos(work) };
 }
 
 export type ShownUnit = MetricUnit | SummedUnit;
@@ -108,6 +115,8 @@ export interface MetricsConfig {
   readonly outages?: OutageOptions | undefined;
   /** Counts operations and nothing else, for a run whose other metrics are not read. */
   readonly operationsOnly?: boolean | undefined;
+  /** Leaves out messages, timers and syncs, and with them the metrics of traffic, disks and elections. */
+  readonly skipsRoutine?: boolean | undefined;
 }
 
 /**
@@ -149,7 +158,7 @@ export class Metrics implements TraceSink {
 
   constructor(config: MetricsConfig) {
     this.#config = config;
-    this.takesRoutine = config.operationsOnly !== true;
+    this.takesRoutine = config.operationsOnly !== true && config.skipsRoutine !== true;
     this.#outside = config.clients === undefined ? Infinity : config.nodes + config.clients;
     this.#processes = config.hasPrograms === true ? this.#outside : config.nodes;
     this.#outages = new OutageTracker(config.outages);
@@ -168,7 +177,7 @@ export class Metrics implements TraceSink {
     this.#outageList = undefined;
     if (event.kind === "invoke" && event.node >= this.#outside) this.#lastLook = Math.min(this.#lastLook, event.operation);
     if (event.operation >= this.#lastLook) return;
-    if (!this.takesRoutine && !isOperation(event)) return;
+    if (this.#config.operationsOnly === true && !isOperation(event)) return;
     this.#parts?.event(event);
     switch (event.kind) {
       case "send":
@@ -241,10 +250,14 @@ export class Metrics implements TraceSink {
 
   /** What a metric examined, and what it could not see. `own`: from a sampler outside this fold. */
   evidence(claim: Claim, end: RunEnd, own?: Evidence): Evidence {
-    const observed = { tallies: this.tallies, outages: this.outages(), events: this.#events, lastOperationNs: this.#lastOperationNs, end };
     const ofElections = claim.metric.startsWith("election.time") ? this.#elections.evidence(claim, this.#nowNs) : this.#parts?.evidence(claim, this.#nowNs);
     const info = metricInfo(claim.metric) ?? { unit: "number", summary: "" };
-    return metricEvidence(claim, info, observed, own ?? ofElections ?? this.#declared.evidence(claim, end));
+    return metricEvidence(claim, info, this.observed(end), own ?? ofElections ?? this.#declared.evidence(claim, end));
+  }
+
+  observed(end: RunEnd): Observed {
+    const { tallies } = this;
+    return { tallies, outages: this.outages(), events: this.#events, lastOperationNs: this.#lastOperationNs, end };
   }
 
   /** The workload's operations, by name. */

@@ -12,6 +12,8 @@ const statistics = {
   mean: "the mean",
 } as const;
 
+const QUANTILES = { p50: 0.5, mean: 0.5, p95: 0.95, p99: 0.99, p999: 0.999, max: 1 };
+
 /** The kinds of operations that always have their rows; others get them when they occur. */
 const usualKinds = ["read", "write", "cas"];
 
@@ -27,7 +29,8 @@ function describeAll(): Record<string, MetricInfo> {
 
 function describe(prefix: string, statistic: keyof typeof statistics): MetricInfo {
   const of = prefix === "latency" ? "operations" : `${prefix.slice("latency.".length)} operations`;
-  return { unit: "duration", isHarmful: true, summary: `Latency of completed ${of}, from invocation to response: ${statistics[statistic]}.` };
+  const about = { quantile: QUANTILES[statistic], ...(prefix !== "latency" && { operation: prefix.slice("latency.".length) }) };
+  return { unit: "duration", kind: "latency", ...about, isHarmful: true, summary: `Latency of completed ${of}, from invocation to response: ${statistics[statistic]}.` };
 }
 
 /** `latency.append.p99`, for an operation of a protocol's own model; undefined where the name is not of that form. */

@@ -2,11 +2,28 @@
 export type MetricUnit = "count" | "ratio" | "duration" | "bytes" | "money" | "number";
 
 /**
+ * - `operations`, `availability`, `outage`: about the operations that were invoked.
+ * - `latency`, `staleness`, `durability`: about those that completed.
+ * - `events`: a protocol's count or total of its own events. `level`: a figure of one of its gauges.
+ * - `endings`: how many items of a protocol's work have ended in one way.
+ */
+export type FigureKind = "operations" | "availability" | "outage" | "latency" | "staleness" | "durability" | "events" | "level" | "endings";
+
+/**
  * Durations are nanoseconds; ratios go from 0 to 1; money is in the scenario's currency; a `number` is anything else, such
  * as messages per operation.
  */
 export interface MetricInfo {
   readonly unit: MetricUnit;
+  /** Decides which evidence a limit on it needs. Without one, any event of the run will do. */
+  readonly kind?: FigureKind;
+  /** For an outage: the operations that it covers, if not every outage counts. */
+  readonly scope?: "all" | "reads" | "writes";
+  /** For a latency: the share of operations that it covers, and their name if it is about one kind. */
+  readonly quantile?: number;
+  readonly operation?: string;
+  /** For `.count` of a gauge, which counts samples: the gauge's name. */
+  readonly samplesOf?: string;
   readonly summary: string;
   /** Whether more of it is better, so that its least value is the one to look into. */
   readonly isWelcome?: true;
@@ -17,6 +34,10 @@ export interface MetricInfo {
   /** For a sum of intervals that overlap: what each belongs to. It is then in `partition-seconds`, and no length of time. */
   readonly per?: string;
 }
+
+/** Gives a family's metrics their kind, unless they declare another. */
+export const ofKind = (kind: FigureKind, infos: Readonly<Record<string, MetricInfo>>): Record<string, MetricInfo> =>
+  Object.fromEntries(Object.entries(infos).map(([name, info]) => [name, { kind, ...info }]));
 
 /** Metrics by name; null where nothing was measured. */
 export type MetricValues = Record<string, number | null>;

@@ -47,9 +47,10 @@ export interface EventMetric {
   /**
    * Declares that the event is harmful, like a duplicate or a lost job. An expectation such as `> 0` on this metric then demands
    * harm, and reports mark it with "!" before the check mark when it passes. `"values"`: the event itself is normal, but large
-   * numbers in its field are harmful, as for a backlog or a delay.
+   * numbers in its field are harmful, as for a backlog or a delay. With `true`, the verdict line names events that no
+   * expectation covers. `"tolerated"` is the same without that, for what the protocol handles, such as a failed attempt.
    */
-  readonly harm?: true | "values";
+  readonly harm?: true | "tolerated" | "values";
   /**
    * The event's fields that label it: `["group", "partition"]`. Beside the overall figures, a run then measures one series for each group,
    * `consumer.lag(billing).max`, and one for each of its partitions, `consumer.lag(billing/orders-0).max`.

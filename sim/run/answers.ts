@@ -1,15 +1,13 @@
 /** Whether a run has shown anything: where no client was served, a protocol that does nothing does nothing wrong. */
 import { weigh } from "../check/evidence.ts";
 import { countOf, formatCount } from "../explain/index.ts";
-import type { MetricValues } from "../metrics/index.ts";
-import type { RunEnd } from "../metrics/kinds/gaps.ts";
+import { metricInfo, type MetricValues } from "../metrics/index.ts";
 import type { Tally } from "../metrics/operations.ts";
-import type { AnyProtocol } from "../protocol.ts";
 import type { ExpectationResult } from "../scenario/outcome/result.ts";
 import type { Expectation } from "../scenario/scenario.ts";
 
 /** Metrics that say something of clients that are not served. */
-const OF_SERVICE = /^(operations|availability|unavailable)\b/;
+const OF_SERVICE: readonly unknown[] = ["operations", "availability", "outage"];
 /** Fewer attempts can all fall into one failover. */
 const MIN_ATTEMPTS = 5;
 
@@ -40,20 +38,6 @@ export function judgeAnswers(
   return { name: "answers", verdict, detail: `${what} The run does not show that the protocol works.` };
 }
 
-/** The verdict on a run without `expect` whose protocol accepted work and has not done it. */
-export function judgeWork(
-  { unfinished }: Pick<AnyProtocol, "unfinished">,
-  values: MetricValues,
-  { servesClients, isFaultActive }: RunEnd,
-): ExpectationResult[] {
-  if (unfinished === undefined) return [];
-  // With clients, the skipped `progress` already says so.
-  const mayHaveStopped = isFaultActive && !servesClients;
-  const what = unfinished(values) ?? (mayHaveStopped ? "A fault was still active at the end." : undefined);
-  if (what === undefined) return [];
-  return [{ name: "work", verdict: "unknown", detail: `${what} The run does not show that the protocol works.` }];
-}
-
 const neverCompleted = (tallies: ReadonlyMap<string, Tally>): [string, Tally][] =>
   [...tallies].filter(([, { completed }]) => completed === 0);
 
@@ -65,7 +49,7 @@ function isTelling([expectation, { verdict, harm }]: Judged, completed: number):
   if (expectation.type !== "metric") return (expectation.type === "progress" && completed === 0) || !expectation.holds;
   const { metric, comparison } = expectation;
   const isExactCount = comparison === "==" && /^operations\.(ok|invoked)$/.test(metric);
-  return OF_SERVICE.test(metric) && (harm === true || isExactCount);
+  return OF_SERVICE.includes(metricInfo(metric)?.kind) && (harm === true || isExactCount);
 }
 
 function whatClientsGot(invoked: number, failed: number): string {

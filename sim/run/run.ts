@@ -11,12 +11,12 @@ import { Metrics, metricsJson } from "../metrics/index.ts";
 import type { RunEnd } from "../metrics/kinds/gaps.ts";
 import { ReplicationSampler } from "../metrics/replication.ts";
 import { TraceEncoder } from "../trace/encode.ts";
-import { eventKinds, eventSchema, TRACE_VERSION, type TraceHeader, type TraceSink } from "../trace/event.ts";
+import type { TraceSink } from "../trace/event.ts";
 import { outsiders } from "../world/endpoints.ts";
 import { isProgram, ownOperationsOf } from "../runtime/program.ts";
 import { thrownInWords } from "../runtime/thrown.ts";
 import { World, type WorldOptions } from "../world/world.ts";
-import { judgeAnswers, judgeWork, skippedSteps } from "./answers.ts";
+import { judgeAnswers, skippedSteps } from "./answers.ts";
 import { lostChanges } from "./lost-changes.ts";
 import { missedFaults, unfiredFaults } from "./unfired.ts";
 import { checkShown, neverDrawn } from "../scenario/protocol/drawn.ts";
@@ -42,8 +42,9 @@ import type { Scenario, Stop } from "../scenario/scenario.ts";
 import { SometimesWatch } from "../scenario/outcome/sometimes.ts";
 import { missingHandlers, ServicesJudge } from "./services.ts";
 import { StopWatch } from "./stop.ts";
-import { drawnWithParts } from "../protocol/drawn.ts";
-import { VERSION } from "../version.ts";
+import { uncheckedHarm, type Aftermath } from "./unchecked.ts";
+import { judgeWork, RunWork, workResult, type WorkDone } from "./work.ts";
+import { headerOf } from "./header.ts";
 
 /** Bounds the fault-free control of a monitored run, in case only a fault ended a livelock. */
 const MOST_RERUN_STEPS = 10_000_000;
@@ -75,6 +76,8 @@ export interface RunOptions {
   readonly measuresConvergence?: boolean | undefined;
   /** Unless the verdict reads metrics: counts only operations, writes no trace, and has a checksum for a digest. */
   readonly lean?: boolean | undefined;
+  /** True: the harm that no expectation covers is found even in a run that is lean, or returns no history. */
+  readonly findsHarm?: boolean | undefined;
   /** False: messages and state are not frozen, so a handler that modifies them in place is not detected. */
   readonly strict?: boolean | undefined;
   readonly host?: RunHost | undefined;
@@ -112,6 +115,7 @@ export class Run {
   readonly #monitor: Monitor | undefined;
   readonly #services: ServicesJudge | undefined;
   readonly #levels: LevelVerdicts;
+  readonly #work: RunWork;
   #isInterrupted = false;
   #givenUp: string | undefined;
   #isOver = false;
@@ -127,11 +131,12 @@ export class Run {
     this.#lucks = scenario.luck ?? [];
     const isLean = options.lean === true && !readsMetrics(scenario);
     this.#encoder = isLean ? new Checksum() : new TraceEncoder({ ...headerOf(scenario), ...(options.host && { host: "real" }) }, options.write);
-    this.#metrics = metricsOf(scenario, isLean);
+    this.#metrics = metricsOf(scenario, isLean && options.findsHarm !== true, isLean);
     const asked = expectationsOf(scenario);
     const levels = [...asked.flatMap((one) => (one.type === "consistency" ? [one.level] : [])), ...(options.levels ?? [])];
     this.#levels = new LevelVerdicts(levels, (level) => this.#check(level));
-    const isHistoryKept = options.history !== false || levels.length > 0 || asked.some((one) => one.type === "metric" && one.metric === "writes.lost");
+    const countsLostWrites = options.findsHarm === true || asked.some((one) => one.type === "metric" && one.metric === "writes.lost");
+    const isHistoryKept = options.history !== false || levels.length > 0 || countsLostWrites;
     this.#history = isHistoryKept ? new HistoryLog(config.nodes.length, outsiders(config)) : undefined;
     this.#progress = new Progress({ refusals: protocol.refusals, ownOperations: ownOperationsOf(protocol), outside: config.nodes.length + config.workload.clients });
     this.#lastWrite = new LastWrite(config);
@@ -141,11 +146,12 @@ export class Run {
     this.#sometimes = scenario.sometimes && new SometimesWatch();
     this.#monitor = scenario.monitoring && new Monitor(scenario, scenario.monitoring);
     this.#services = scenario.deployment && new ServicesJudge(scenario, () => (this.world as World | undefined)?.supervisor.notes ?? []);
+    this.#work = new RunWork(scenario);
     const optional = (sink: TraceSink | undefined): TraceSink[] => (sink === undefined ? [] : [sink]);
-    const sinks = [...optional(this.#stop), this.#encoder, this.#metrics, ...optional(this.#history), this.#faults, this.#lastWrite, this.#progress, ...optional(this.#sometimes), ...optional(this.#services), ...(this.#monitor?.sinks ?? []), ...(options.sinks ?? [])];
+    const sinks = [...optional(this.#stop), this.#encoder, this.#metrics, ...optional(this.#history), this.#faults, this.#lastWrite, this.#progress, ...this.#work.sinks, ...optional(this.#sometimes), ...optional(this.#services), ...(this.#monitor?.sinks ?? []), ...(options.sinks ?? [])];
     const { convergence, told } = convergenceOf(protocol, config.nodes.length, this.#drainedNs);
     this.#convergence = convergence;
-    const isCompared = !isLean || asked.some(({ type }) => type === "converged");
+    const isCompared = !isLean || options.findsHarm === true || asked.some(({ type }) => type === "converged");
     const watched = { ...told, replicatedFromNs: isCompared ? comparedFromNs(config, options.measuresConvergence === true || expectsConvergence(scenario)) : Infinity };
     const onMeasure = (world: World): number => (isLean ? Infinity : this.#replication.sample(world.now, shownByName(world)));
     this.world = withoutMachine(() => new World(config, protocol, { sinks, ...watched, onSample: options.onSample, onMeasure, strict: options.strict !== false, createNode: options.host?.createNode, invariants: scenario.invariants === "on" }));
@@ -252,21 +258,14 @@ export class Run {
     const { scenario, world } = this;
     const endNs = world.now;
     const settledNs = Math.max(this.#lastWrite.endedNs(endNs), this.#faults.lastChangeNs);
-    this.#setFinalMetrics(this.#isStopped && endNs < settledNs ? null : this.#convergence.timeToConverge(settledNs));
+    this.#setFinalMetrics(settledNs);
     const faults = this.#faults.results((fault) => this.#metrics.faultCost(fault));
     const monitored = this.#monitor?.finish(endNs, faults, this.#metrics.outages(), this.#rerun);
-    const values = { ...this.#metrics.values(), ...this.#replication.values(), ...monitored?.values };
-    const facts: Facts = {
-      invariants: scenario.protocol.invariants?.length ?? 0,
-      violations: world.watch.violations,
-      check: (level) => this.#levels.of(level),
-      convergence: (withinNs) => this.#judgeConvergence(settledNs, withinNs),
-      progress: (withinNs) => this.#progress.verdict(withinNs, endNs, (endpoint) => world.nameOf(endpoint), formatInstant),
-      metrics: values,
-      evidenceOf: (claim) => alertEvidence(claim.metric, monitored?.result.alerts) ?? this.#metrics.evidence(claim, this.#runEnd, this.#replication.evidence(claim, this.#runEnd)),
-      momentOf: (metric) => alertMoment(metric, monitored?.result.alerts) ?? this.#metrics.momentOf(metric),
-    };
-    const { expectations, notAsked } = this.#judgeExpectations(this.#ending.settledNs, facts);
+    const measured = { ...this.#metrics.values(), ...this.#replication.values(), ...monitored?.values };
+    const work = this.#work.finish(this.#runEnd, measured);
+    const { values } = work;
+    const facts = this.#facts(settledNs, work, monitored?.result.alerts);
+    const { expectations, notAsked } = this.#judgeExpectations(this.#ending.settledNs, facts, work);
     const warnings = [...expectations.flatMap(({ warning }) => warning ?? []), ...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...(this.#services?.warnings() ?? missingHandlers(world.supervisor.notes)), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...(verdictOf(expectations) === "fail" ? lostChanges(world, scenario) : []), ...(interrupted ? [] : [...ignoredFaults(world, scenario), ...unfiredFaults(world.schedules.unstarted, scenario, endNs)]), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
     return {
       version: 1,
@@ -283,7 +282,7 @@ export class Run {
       wallTimeMs: 0,
       ...(this.#givenUp !== undefined ? { givenUp: this.#givenUp } : interrupted && { interrupted }),
       ...(this.#isStopped && { stopped: (scenario.stop as Stop).event }),
-      expectations,
+      expectations, ...this.#unchecked({ expectations, work, facts }), ...workResult(work),
       ...(notAsked.length + notAskedAtEnd.length > 0 && { notAsked: [...notAsked, ...notAskedAtEnd] }),
       ...(warnings.length > 0 && { warnings }),
       ...(this.#sometimes !== undefined && { sometimes: this.#sometimes.results(scenario.sometimes ?? [], values) }),
@@ -299,8 +298,34 @@ export class Run {
     };
   }
 
-  #setFinalMetrics(convergenceNs: number | null): void {
-    this.#metrics.set("convergence.time", convergenceNs);
+  #facts(settledNs: number, { values, undone }: WorkDone, alerts: RunResult["alerts"]): Facts {
+    const { scenario, world } = this;
+    const [endNs, end] = [world.now, { ...this.#runEnd, undone }];
+    return {
+      invariants: scenario.protocol.invariants?.length ?? 0,
+      violations: world.watch.violations,
+      check: (level) => this.#levels.of(level),
+      convergence: (withinNs) => this.#judgeConvergence(settledNs, withinNs),
+      progress: (withinNs) => this.#progress.verdict(withinNs, endNs, (endpoint) => world.nameOf(endpoint), formatInstant),
+      metrics: values,
+      evidenceOf: (claim) => alertEvidence(claim.metric, alerts) ?? this.#metrics.evidence(claim, end, this.#replication.evidence(claim, end)),
+      momentOf: (metric) => alertMoment(metric, alerts) ?? this.#metrics.momentOf(metric),
+    };
+  }
+
+  /** A test of services has assertions in place of metrics, and a lean run has neither. */
+  #unchecked(judged: Pick<Aftermath, "expectations" | "work" | "facts">): Pick<RunResult, "unchecked"> {
+    const { scenario, world } = this;
+    const isBlind = this.#encoder instanceof Checksum && this.#options.findsHarm !== true;
+    if (verdictOf(judged.expectations) !== "pass" || this.#services !== undefined || isBlind) return {};
+    const [observed, isEveryNodeDown] = [this.#metrics.observed(this.#runEnd), world.nodes.every(({ isUp }) => !isUp)];
+    const unchecked = uncheckedHarm({ ...judged, scenario, observed, ending: this.#ending, isEveryNodeDown });
+    return unchecked.length === 0 ? {} : { unchecked };
+  }
+
+  #setFinalMetrics(settledNs: number): void {
+    const isTooEarly = this.#isStopped && this.world.now < settledNs;
+    this.#metrics.set("convergence.time", isTooEarly ? null : this.#convergence.timeToConverge(settledNs));
     this.#metrics.set("recovery.time", this.#progress.timeToRecover());
     this.#metrics.set("writes.lost", this.#writesLost());
     this.#metrics.set("process.crashes", this.#services?.crashes ?? null);
@@ -326,7 +351,8 @@ export class Run {
     if (this.#history === undefined || this.#isInterrupted) return null;
     const { model } = this.scenario;
     try {
-      const left = { held: heldBy(this.world), logs: logsOf(this.world) };
+      const merges = this.scenario.protocol.promises?.["converged"] !== undefined;
+      const left = { held: heldBy(this.world), logs: logsOf(this.world), merges };
       return writesLost(this.#seen, model, { ...left, settledNs: this.#faults.lastEndNs });
     } catch (error) {
       if (typeof model === "object") return null; // A custom model that throws is reported by the checks that use it.
@@ -335,7 +361,7 @@ export class Run {
   }
 
   /** What the scenario expects, or what its protocol promises; and whether anybody was served, without which little can fail. */
-  #judgeExpectations(settledNs: number, facts: Facts): { readonly expectations: readonly ExpectationResult[]; readonly notAsked: readonly NotAsked[] } {
+  #judgeExpectations(settledNs: number, facts: Facts, work: WorkDone): { readonly expectations: readonly ExpectationResult[]; readonly notAsked: readonly NotAsked[] } {
     const { expect, promised = [], stop, world } = this.scenario;
     if (this.#givenUp !== undefined) return { expectations: judgeGivenUp([...expect, ...promised.map(({ expectation }) => expectation)], facts), notAsked: [] };
     const own = judge(expect, facts);
@@ -345,7 +371,8 @@ export class Run {
     const { results, notAsked } = judgePromises(promised, facts, { clients, lasting: this.#faults.lasting, settledNs, endNs: this.world.now, stoppedBy });
     const isAsked = clients > 0 && world.schedule === undefined && stoppedBy === undefined && ![...own, ...results].some(({ verdict }) => verdict === "fail");
     const unanswered = isAsked ? judgeAnswers(facts.metrics, this.#metrics.tallies, expect.map((one, index) => [one, own[index] as ExpectationResult]), this.scenario.promised !== undefined) : undefined;
-    const undone = promised.length > 0 && stoppedBy === undefined && world.schedule === undefined ? judgeWork(this.scenario.protocol, facts.metrics, this.#runEnd) : [];
+    const isWorkAsked = this.scenario.promised !== undefined && stoppedBy === undefined && world.schedule === undefined;
+    const undone = isWorkAsked ? judgeWork(this.scenario, work, this.#runEnd) : [];
     return { expectations: [...own, ...results, ...undone, ...(unanswered === undefined ? [] : [unanswered])], notAsked };
   }
 
@@ -396,7 +423,7 @@ export class Run {
   }
 }
 
-function metricsOf({ world: config, protocol, prices, monitoring }: Scenario, operationsOnly: boolean): Metrics {
+function metricsOf({ world: config, protocol, prices, monitoring }: Scenario, operationsOnly: boolean, skipsRoutine: boolean): Metrics {
   const parts = operationsOnly ? {} : nodesByPart(protocol, config.nodes);
   const numberOf = (node: string): number => config.nodes.indexOf(node);
   return new Metrics({
@@ -404,7 +431,7 @@ function metricsOf({ world: config, protocol, prices, monitoring }: Scenario, op
     declared: operationsOnly ? undefined : protocol.metrics, refusals: protocol.refusals, durationNs: config.duration, hasPrograms: isProgram(protocol.client), ownOperations: ownOperationsOf(protocol),
     outages: { minErrorRatio: monitoring?.minErrorRatio, slowNs: monitoring?.slo?.latencyNs },
     partNodes: Object.fromEntries(Object.entries(parts).map(([part, own]) => [part, own.map(numberOf)])),
-    operationsOnly,
+    operationsOnly, skipsRoutine,
   });
 }
 
@@ -449,23 +476,3 @@ export function run(scenario: Scenario, options: RunOptions = {}): RunOutcome {
   while (whole.advance(Infinity));
   return whole.finish();
 }
-
-function headerOf(scenario: Scenario): TraceHeader {
-  return {
-    version: TRACE_VERSION,
-    program: VERSION,
-    protocol: scenario.protocolName,
-    seed: scenario.world.seed,
-    scenario: scenario.name,
-    source: scenario.source,
-    ...(scenario.random !== undefined && { undrawn: scenario.random.undrawn }),
-    nodes: scenario.world.nodes,
-    ...(scenario.world.zones.some((zone) => zone !== "") && { zones: scenario.world.zones }),
-    ...(scenario.world.roles !== undefined && { roles: scenario.world.roles }),
-    ...(scenario.protocol.drawn !== undefined && { drawn: { ...drawnWithParts(scenario.protocol) } }),
-    clients: outsiders(scenario.world),
-    durationNs: scenario.world.duration,
-    kinds: eventKinds.map((kind) => ({ kind, fields: eventSchema[kind].fields })),
-  };
-}
-

@@ -8,7 +8,9 @@ import {
   type Subject,
   type Summary,
 } from "../explain/steps/index.ts";
+import { uncheckedText } from "../explain/unchecked.ts";
 import { outagesOf } from "../explain/wait.ts";
+import { balanceText } from "../explain/work.ts";
 import { formatMeasured, metricInfo, type MetricUnit } from "../metrics/index.ts";
 import { isMeasured } from "../metrics/kinds/kind.ts";
 import { seriesName } from "../metrics/labels.ts";
@@ -37,10 +39,9 @@ export function summaryOf(trace: Searchable, result: RunResult, options: Summary
   const metric = about && metricFor(about, result, protocol);
   const heading = {
     headline: headlineOf(subject, metric, result),
-    verdict:
-      subject.kind !== "none" ? (subject.isExpected ? "harm" : "fail") : result.verdict === "pass" ? "pass" : "unknown",
+    verdict: toneOf(subject, result),
     kind: subject.kind,
-    definitions: definitionsOf(subject, result, protocol),
+    definitions: [...definitionsOf(subject, result, protocol), ...workNotes(subject, result)],
   } as const;
   if (trace.footer.events > mostEvents) {
     const { event, message: text } = subject;
@@ -76,6 +77,12 @@ export function summaryOf(trace: Searchable, result: RunResult, options: Summary
           },
   };
   return { ...heading, ...stepsOf(trace, facts, result.virtualTimeNs) };
+}
+
+function toneOf({ kind, isExpected }: Subject, { verdict, unchecked }: RunResult): Summary["verdict"] {
+  if (kind !== "none") return isExpected ? "harm" : "fail";
+  if (verdict !== "pass") return "unknown";
+  return unchecked === undefined ? "pass" : "harm";
 }
 
 /** A better example than a violation that the scenario expects, and that precedes all its faults. */
@@ -230,6 +237,7 @@ function headlineOf(
   const undecided = result.expectations.filter(({ verdict }) => verdict === "unknown").map((one) => one.name);
   if (undecided.length > 0) return `Nothing failed, but ${listOf(undecided)} could not be decided`;
   if (result.verdict !== "pass") return "No expectation failed in this run";
+  if (result.unchecked !== undefined) return `Every expectation holds, but ${uncheckedText(result.unchecked)}`;
   if (result.faults.length > 0 && !result.faults.some(({ did }) => did))
     return "Every expectation holds, but no fault affected any node";
   const longestNs = Math.max(0, ...(result.outages ?? []).map(lengthOf));
@@ -238,6 +246,14 @@ function headlineOf(
   if (metric?.limit?.comparison.startsWith(">") && metric.isHarmHigh === undefined)
     return `${metric.name} is ${formatMeasured(metric.name, metric.value)}, as the scenario expects (${metric.limit.text}); no check fails`;
   return "Every expectation holds";
+}
+
+/** A headline about nothing else has named the unchecked harm already. */
+function workNotes({ kind }: Subject, { work = [], unchecked }: RunResult): Summary["definitions"] {
+  return [
+    ...work.map((balance) => ({ term: "Work", text: `${balanceText(balance)}.` })),
+    ...(unchecked === undefined || kind === "none" ? [] : [{ term: "Also", text: `${uncheckedText(unchecked)}.` }]),
+  ];
 }
 
 function definitionsOf(

@@ -43,3 +43,22 @@ it("a passing hunt warns if many runs finish no job", async () => {
   expect(result.verdict).toBe("pass");
   expect(result.warnings?.join("\n")).toMatch(/\d+ of 40 runs left work unfinished. In the first: No job finished/);
 });
+
+it("a passing hunt of a scenario names lost writes, which lean runs do not count otherwise", async () => {
+  const scenario = `version: 1
+protocol: primary-backup
+options: { replication: asynchronous }
+duration: 6s
+workload: { rate: 20/s }
+faults: [{ at: 2s, for: 2s, isolate: role(primary) }]
+expect: { invariants: off }
+`;
+  const cwd = folderWith({ "s.yaml": scenario });
+  const { code, stdout } = await splitbrain(["hunt", "s.yaml", "--seed", "2", "--runs", "4", "--workers", "1"], {
+    cwd,
+  });
+  expect(code).toBe(0);
+  expect(stdout.replaceAll(/\s+/g, " ")).toMatch(
+    /PASS: no failure in 4 runs, but \d+ acknowledged writes? w\w+ lost \(seed/,
+  );
+});

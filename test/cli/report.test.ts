@@ -65,7 +65,9 @@ duration: 6s
 workload: { clients: 8, rate: 40/s, timeout: 200ms, operations: { read: 80, add: 20 } }
 faults: [{ at: 2s, crash: database-2 }]
 expect: { unavailable.longest: "< 2s" }`);
-    expect(verdictSentence(partial.result)).toMatch(/^PASS: .*, with a warning about unavailable\.longest$/);
+    expect(verdictSentence(partial.result)).toMatch(
+      /^PASS, with a warning about unavailable\.longest, but no write succeeded after 2\.\d+s/,
+    );
     expect(formatVerdictLine(partial, plain)).toMatch(/warning: .* partial outage of [34][.\d]*s that never ended/);
   });
 

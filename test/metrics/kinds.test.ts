@@ -74,11 +74,12 @@ test("an interval that is open at the end counts, and leaves a higher limit unkn
     { "jobs.max": "< 5s", "jobs.last": "< 1m", "jobs.sum": "> 1s" },
     { at: "2.05s", crash: "n1" },
   );
-  const open = "interval was still open after 8.05s when the run ended";
+  // n2 has just started a job too.
+  const open = "2 intervals were still open when the run ended, the longest after 8.05s";
   expect(checks).toEqual([
-    `fail: Measured 8.05s, but expected < 5s. An ${open}.`,
-    `unknown: Measured 8.05s (expected < 1m), but an ${open}.`,
-    `pass: Measured 19.9 job-seconds (expected > 1s). An ${open}.`,
+    `fail: Measured 8.05s, but expected < 5s. ${open}.`,
+    `unknown: Measured 8.05s (expected < 1m), but ${open}.`,
+    `pass: Measured 19.9 job-seconds (expected > 1s). ${open}.`,
   ]);
   expect(metrics["jobs.count"]).toBe(19 + 99);
 });
@@ -96,7 +97,7 @@ test("an answer does not present an open interval as finished, in either run of 
   });
   const question = scenario.question!;
   const open = (time: string): string =>
-    `In this run, jobs.max was ${time}. jobs.max is a lower bound: an interval was still open after ${time} when the run ended.`;
+    `In this run, jobs.max was ${time}. jobs.max is a lower bound: 2 intervals were still open when the run ended, the longest after ${time}.`;
   expect(withAnswer(run(scenario).result, question, run(question.changed!).result).question).toMatchObject({
     answer: open("8.05s"),
     changed: open("3.05s"),

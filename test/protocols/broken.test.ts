@@ -1,11 +1,12 @@
 /**
  * A broken system must look broken. Every bundled protocol is broken in crude ways and held to generous expectations about
- * liveness, latency and lag, none of which may pass. Protocols and metrics come from their registries.
+ * liveness, latency and lag, none of which may pass. Any other limit may pass only with a verdict that names the harm.
+ * Protocols and metrics come from their registries.
  */
 import { describe, expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { ms, seconds } from "../../sim/kernel/time.ts";
-import { declaredInfos, metrics, partInfos } from "../../sim/metrics/index.ts";
+import { declaredInfos, metrics, metricsFor, partInfos } from "../../sim/metrics/index.ts";
 import type { AnyProtocol } from "../../sim/protocol.ts";
 import { run } from "../../sim/run/run.ts";
 import { isProgram } from "../../sim/runtime/program.ts";
@@ -43,8 +44,8 @@ function delaysOf({ metrics: declared = {} }: AnyProtocol): string[] {
 
 /** Limits that a healthy run meets with ease. */
 function ofService(protocol: AnyProtocol): Expectation[] {
-  const builtIn = Object.keys(metrics).filter((name) =>
-    /^(latency|unavailable|recovery|faults\.(unavailable|recovery)|follower\.lag)\b/.test(name),
+  const builtIn = Object.entries(metrics).flatMap(([name, { kind, needsLoad }]) =>
+    kind === "latency" || kind === "outage" || needsLoad === true || name === "recovery.time" ? [name] : [],
   );
   const limits = [...builtIn, ...delaysOf(protocol)].map((name) => atMost(name, seconds(3)));
   return [progress, availability, ...limits];
@@ -65,6 +66,32 @@ function passing(scenario: Scenario, expectations: readonly Expectation[]): stri
     .filter(({ verdict }) => verdict === "pass")
     .map(({ name, detail }) => `${name}: ${detail}`);
 }
+
+/** For every metric that the healthy run measures, the tightest limits that it meets and that demand no harm. */
+function limitsOf(healthy: Scenario): Expectation[] {
+  const { metrics: measured } = run(healthy).result;
+  return Object.entries(metricsFor(healthy.protocol)).flatMap(([name, { isHarmful, isWelcome }]) => {
+    const value = measured[name] ?? measured[`${name}Ns`] ?? null;
+    if (value === null) return [];
+    const atLeast = { ...atMost(name, value), comparison: ">=" } as Expectation;
+    return [...(isWelcome ? [] : [atMost(name, value)]), ...(isHarmful ? [] : [atLeast])];
+  });
+}
+
+/** The limits that pass without a qualification. Fewer limits cover less harm, so one run decides for each of them. */
+function unqualified(scenario: Scenario, limits: readonly Expectation[]): string[] {
+  const resultWith = (expected: readonly Expectation[]) =>
+    run({ ...scenario, expect: expected, promised: undefined }).result;
+  const { expectations } = resultWith(limits);
+  const passed = limits.filter((_, at) => expectations[at]?.verdict === "pass");
+  const { verdict, unchecked, expectations: judged } = resultWith(passed);
+  return verdict === "pass" && unchecked === undefined ? judged.map(({ name }) => name) : [];
+}
+
+const ofBadEvents = (protocol: AnyProtocol): Expectation[] =>
+  Object.entries(metricsFor(protocol)).flatMap(([name, { kind, isHarmful }]) =>
+    isHarmful && (kind === "events" || kind === "endings") ? [atMost(name, 1000)] : [],
+  );
 
 function clientsOf({ world }: Scenario): string[] {
   return outsiders(world).slice(0, world.workload.clients);
@@ -99,8 +126,24 @@ describe.each(Object.entries(protocols))("%s", (name, protocol) => {
 
   test("without clients, nothing about service or delivery passes", () => {
     const idle = scenarioOf(name, { rate: undefined, clients: 0 });
-    expect(passing(idle, all)).toEqual([]);
+    const counts = hasClients ? ofBadEvents(protocol) : [];
+    expect(passing(idle, [...all, ...counts])).toEqual([]);
   });
+
+  test.runIf(isNightly || protocol.metrics !== undefined)(
+    "dead or idle, no limit passes without a qualification",
+    () => {
+      const limits = limitsOf(healthy);
+      const consumers = consumersOf(healthy);
+      const broken = [
+        scenarioOf(name, {}, { crash: "all" }),
+        ...(hasClients ? [scenarioOf(name, { rate: undefined, clients: 0 })] : []),
+        ...(hasClients && isNightly ? [scenarioOf(name, {}, { isolate: clientsOf(healthy) })] : []),
+        ...(consumers.length > 0 ? [scenarioOf(name, {}, { crash: consumers })] : []),
+      ];
+      expect(broken.flatMap((scenario) => unqualified(scenario, limits))).toEqual([]);
+    },
+  );
 
   test.runIf(isProgram(protocol.client))("with every client program down, nothing about service passes", () => {
     expect(passing(scenarioOf(name, {}, { crash: clientsOf(healthy) }), ofService(protocol))).toEqual([]);
@@ -117,14 +160,15 @@ describe.each(Object.entries(protocols))("%s", (name, protocol) => {
       });
     const broken = scenarioOf(name, {}, { crash: consumersOf(healthy) });
     const isClientsWork = consumersOf(healthy).some((one) => clientsOf(healthy).includes(one));
-    expect(passing(broken, [...limits, ...ofDelivery(protocol), ...(isClientsWork ? [progress] : [])])).toEqual([]);
+    const others = isClientsWork ? [progress] : [];
+    expect(passing(broken, [...limits, ...ofBadEvents(protocol), ...ofDelivery(protocol), ...others])).toEqual([]);
   });
 
   // Otherwise a check that is always unknown would pass the tests above.
   test.runIf(hasClients && (isNightly || protocol.metrics !== undefined))(
     "when healthy, everything that is measured passes",
     () => {
-      const limits = [...ofService(protocol), ...ofLeaders(protocol)].map((one) =>
+      const limits = [...ofService(protocol), ...ofLeaders(protocol), ...ofBadEvents(protocol)].map((one) =>
         one.type === "metric" && one.comparison === "<=" ? atMost(one.metric, seconds(60)) : one,
       );
       const { result } = run({ ...healthy, expect: limits, promised: undefined });
@@ -132,6 +176,7 @@ describe.each(Object.entries(protocols))("%s", (name, protocol) => {
         ({ verdict, detail }) => verdict !== "pass" && !detail.startsWith("Not measured"),
       );
       expect(short.map((one) => `${one.name}: ${one.detail}`)).toEqual([]);
+      expect(run(healthy).result.unchecked).toBeUndefined();
     },
   );
 });

@@ -31,6 +31,7 @@ export const saga = defineProtocol<State, Message, Timer, Options, typeof rules>
   refusals: { "order-cancelled": "A service rejected its step or timed out, and the order was compensated." },
   promises: { progress: { within: "5s" } },
   events: {
+    "saga.started": "The orchestrator accepts an order.",
     "saga.done": "An order completes all its steps. took: its duration.",
     "saga.undone": "An order is cancelled and its compensations are acknowledged. took: its duration.",
     "step.after-its-undoing": "A service executes a step after its compensation.",
@@ -61,6 +62,16 @@ export const saga = defineProtocol<State, Message, Timer, Options, typeof rules>
       event: "step.after-its-undoing",
       harm: true,
       summary: "Steps that ran after their compensation, counted once per order and service.",
+    },
+  },
+  work: {
+    orders: {
+      noun: "order",
+      key: "saga",
+      accepted: "saga.started",
+      completed: "saga.done",
+      failed: { "saga.undone": "compensated" },
+      durable: true,
     },
   },
   invariants,

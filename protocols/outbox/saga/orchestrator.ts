@@ -9,6 +9,7 @@ export function onOrder(state: State, request: Request, ctx: Node): void {
   const { operation: saga } = request;
   state.requests[saga] = request;
   const known = state.sagas.get(saga);
+  if (known === undefined) ctx.emit("saga.started", { saga });
   if (known === undefined) advance(state, saga, { at: 0, last: 0, phase: "doing", since: ctx.now }, ctx);
   else if (isFinished(known)) respond(state, saga, known, ctx);
 }

@@ -1,5 +1,6 @@
 /** Schedules: the catch-up window after downtime, and the overlap policies. */
 import type { ScheduleOptions } from "../options.ts";
+import { MAX_BUFFERED } from "../rules.ts";
 import type { Context, State } from "../state.ts";
 import { cancel, terminate } from "./requests.ts";
 import { openRunOf, record, startRun } from "./runs.ts";
@@ -23,10 +24,22 @@ export function onScheduleTimer(state: State, ctx: Context): void {
       ? first
       : Math.min(last + 1, Math.max(first, Math.ceil((ctx.now - catchupWindow) / every)));
   if (oldest > first) record(state, SCHEDULE, { type: "ScheduleMissed", tick: first, count: oldest - first }, ctx);
-  const due = Array.from({ length: Math.max(0, last - oldest + 1) }, (_, offset) => oldest + offset);
+  const due = fitting(state, oldest, Math.max(0, last - oldest + 1), ctx);
   const next = ctx.rules.nextTick(first, Math.max(first, last + 1));
   state.schedule = { ...state.schedule, next, buffer: [...state.schedule.buffer, ...due] };
   setScheduleTimer(state, ctx);
+}
+
+const replacesRun = (overlap: ScheduleOptions["overlap"]): boolean =>
+  overlap === "cancel-other" || overlap === "terminate-other";
+
+/** One time starts and a full buffer waits. The others are skipped as one range, because there may be millions. */
+function fitting(state: State, oldest: number, due: number, ctx: Context): number[] {
+  const length = Math.min(due, MAX_BUFFERED + 1);
+  const [count, keepsNewest] = [due - length, replacesRun((ctx.options.schedule as ScheduleOptions).overlap)];
+  const [kept, tick] = keepsNewest ? [oldest + count, oldest] : [oldest, oldest + length];
+  if (count > 0) record(state, SCHEDULE, { type: "ScheduleSkipped", tick, count }, ctx);
+  return Array.from({ length }, (_, offset) => kept + offset);
 }
 
 function start(state: State, tick: number, ctx: Context): void {
@@ -46,7 +59,7 @@ function skip(state: State, ticks: readonly number[], ctx: Context): void {
 export function startBuffered(state: State, ctx: Context): void {
   if (state.schedule.buffer.length === 0) return;
   const { overlap } = ctx.options.schedule as ScheduleOptions;
-  const replaces = overlap === "cancel-other" || overlap === "terminate-other";
+  const replaces = replacesRun(overlap);
   if (replaces) {
     for (const workflow of state.schedule.running)
       (overlap === "cancel-other" ? cancel : terminate)(state, openRunOf(state, workflow), ctx);

@@ -21,6 +21,14 @@ export interface MissingVerdict {
   readonly diagnostics?: Outcome["diagnostics"];
 }
 
+/** One kind of harm that no expectation covers, with the first run that had it and how many did. */
+export interface UncheckedRuns {
+  readonly name: string;
+  readonly text: string;
+  readonly seed: number;
+  readonly runs: number;
+}
+
 export interface HuntReport {
   readonly runs: number;
   readonly events: number;
@@ -36,6 +44,7 @@ export interface HuntReport {
   readonly unfinished?: string | undefined;
   /** Set if only some did: their number, and that sentence. */
   readonly partlyUnfinished?: { readonly runs: number; readonly first: string } | undefined;
+  readonly unchecked?: readonly UncheckedRuns[] | undefined;
   /** In how many runs each thing was come by. */
   readonly covered: { readonly [what: string]: number };
   readonly withoutVerdict: readonly MissingVerdict[];
@@ -60,6 +69,7 @@ export class Tally {
   readonly #faults = new Map<string, { runs: number; times: number }>();
   readonly #covered = new Map<string, number>();
   readonly #missing = new Map<string, MissingVerdict>();
+  readonly #unchecked = new Map<string, UncheckedRuns>();
   #operations: Operations | undefined;
   #outages: GradedOutages | undefined;
   #acted: Acted | undefined;
@@ -87,6 +97,7 @@ export class Tally {
     if (outcome.operations !== undefined) this.#operations = sumOf(this.#operations, outcome.operations);
     if (outcome.outages !== undefined) this.#outages = sumOutages(this.#outages, outcome.outages);
     if (outcome.acted !== undefined) this.#acted = { runs: (this.#acted?.runs ?? 0) + (outcome.acted > 0 ? 1 : 0), times: (this.#acted?.times ?? 0) + outcome.acted };
+    this.#noteUnchecked(outcome);
     this.#fail(outcome, job);
     if (outcome.kind !== "pass" && outcome.kind !== "fail") this.#miss(outcome);
   }
@@ -102,12 +113,20 @@ export class Tally {
       ...(this.#onlyFixedFaults === true && { onlyFixedFaults: true }),
       ...(!this.#hasFinishedWork && this.#firstUnfinished !== undefined && { unfinished: this.#firstUnfinished }),
       ...(this.#hasFinishedWork && this.#firstUnfinished !== undefined && { partlyUnfinished: { runs: this.#unfinishedRuns, first: this.#firstUnfinished } }),
+      ...(this.#unchecked.size > 0 && { unchecked: [...this.#unchecked.values()] }),
       covered: Object.fromEntries([...this.#covered].sort(byName)),
       withoutVerdict: [...this.#missing.values()],
       ...(this.#operations !== undefined && { operations: this.#operations }),
       ...(this.#outages !== undefined && { outages: this.#outages }),
       ...(this.#acted !== undefined && { acted: this.#acted }),
     };
+  }
+
+  #noteUnchecked({ unchecked = [], seed }: Outcome): void {
+    for (const [name, harm] of new Map(unchecked.map((one) => [one.name, one]))) {
+      const known = this.#unchecked.get(name) ?? { ...harm, seed, runs: 0 };
+      this.#unchecked.set(name, { ...known, runs: known.runs + 1 });
+    }
   }
 
   #fail({ failures: [first, ...others], digest }: Outcome, job: Job): void {

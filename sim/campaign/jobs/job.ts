@@ -85,8 +85,10 @@ export interface Outcome {
   readonly faults: { readonly [kind: string]: number };
   /** Set if the scenario's fixed faults took effect but none of its random faults did. */
   readonly onlyFixedFaults?: true | undefined;
-  /** In a generated run, what the protocol's `unfinished` returned. */
+  /** In a generated run, why it does not show that the protocol's work gets done. */
   readonly unfinished?: string | undefined;
+  /** In a scenario's run that passed, the harm that no expectation covers. */
+  readonly unchecked?: readonly { readonly name: string; readonly text: string }[] | undefined;
   /** What the run came by: moments, and whatever else is counted as covered. */
   readonly covered: readonly string[];
   readonly metrics: { readonly [name: string]: number | null };

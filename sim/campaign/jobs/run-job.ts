@@ -47,6 +47,8 @@ const SLICE_MS = 50;
 /** One seed in so many runs with every guard and metric, even if its job is lean. */
 const FULL_EVERY = 32;
 const FULL: RunOptions = {};
+/** Random faults may take up most of a run, so a hunt reports only downtime that never ends. */
+const OF_DOWNTIME = ["availability", "unavailable.total"];
 
 const unguarded: Guard = (part) => part();
 
@@ -85,7 +87,9 @@ export function runJob(plan: CampaignPlan, job: Job, means: Means): Outcome {
 function search(plan: CampaignPlan, job: Job, means: Means): Omit<Outcome, "index" | "seed"> {
   const isLean = job.lean === true && plan.measure === undefined && job.seed % FULL_EVERY !== 1;
   // A user's module is always frozen: it may modify a sent message on a path that only one run reaches.
-  const options = isLean ? { lean: true, strict: plan.module !== undefined } : FULL;
+  const lean = { lean: true, strict: plan.module !== undefined };
+  const findsHarm = job.lean === true && plan.swarm === undefined && plan.measure === undefined;
+  const options = { ...(isLean ? lean : FULL), findsHarm };
   const quick = quickScenario(plan, job, means.protocols);
   const early = quick && outcomeOf(plan, quick, means, options);
   if (early?.kind === "pass") return early;
@@ -105,7 +109,8 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
   // Of a run that was cut off, what broke in it is known, and nothing that is asked of its end.
   const failures = failuresOf(result).filter(({ name }) => !isEndless || result.violations.some(({ invariant }) => invariant === name));
   const [verdict, outages] = [verdictInCampaign(result), gradedOutages(result)];
-  const unfinished = plan.swarm !== undefined && statedIn(plan).expect === undefined ? scenario.protocol.unfinished?.(result.metrics) : undefined;
+  const unfinished = plan.swarm !== undefined && statedIn(plan).expect === undefined ? result.unfinished : undefined;
+  const unchecked = options.findsHarm === true ? (result.unchecked ?? []).filter(({ name }) => !OF_DOWNTIME.includes(name)) : [];
   const counted = Object.entries(result.metrics).filter(([name]) => plan.measure?.includes(name) === true);
   return {
     kind: failures.length > 0 ? "fail" : isEndless ? "endless" : verdict,
@@ -119,6 +124,7 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
     metrics: { ...Object.fromEntries(counted), ...heldIn(levels) },
     operations: operationsOf(result),
     ...(unfinished !== undefined && { unfinished }),
+    ...(unchecked.length > 0 && { unchecked }),
     ...(outages !== undefined && { outages }),
     ...(scenario.mutant !== undefined && { acted: coverage.acted }),
     ...(verdict === "unknown" && !isEndless && { message: openText(result) }),

@@ -1,5 +1,6 @@
 /** A hunt's report for the terminal: the verdict and the failures first, then what was run and how much it covered. */
 import { countOf, formatCount, formatDuration, formatRatio, timesOf } from "../../explain/index.ts";
+import { uncheckedText } from "../../explain/unchecked.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import { shellQuoted } from "../program.ts";
 import type { ReportStyle } from "../run/report.ts";
@@ -32,7 +33,7 @@ function header({ scenario, protocol, mutant, firstSeed, runs: count, shard }: H
 
 function conclusion(result: HuntResult, { paint, columns }: ReportStyle): string {
   const { verdict, ended, failureRate, failures: found, files, warnings = [] } = result;
-  const colour = verdict === "pass" ? paint.green : verdict === "fail" ? paint.red : paint.yellow;
+  const colour = verdict === "pass" && result.unchecked === undefined ? paint.green : verdict === "fail" ? paint.red : paint.yellow;
   const notes = verdict === "fail" ? [] : whyUntested(result);
   if (failureRate !== undefined && failureRate.atMost < 1) {
     notes.push(`With 95% confidence, at most ${formatRatio(failureRate.atMost)} of runs like these fail (rule of three).`);
@@ -45,12 +46,16 @@ function conclusion(result: HuntResult, { paint, columns }: ReportStyle): string
   ].join("\n");
 }
 
-function verdictSentence({ verdict, ended, runs: count, failures: found, outcomes }: HuntResult): string {
+function verdictSentence({ verdict, ended, runs: count, failures: found, outcomes, unchecked }: HuntResult): string {
   const cut = ended === "interrupted" ? "INTERRUPTED: " : ended === "incomplete" ? "INCOMPLETE: " : "";
   const all = countOf(count, "run");
+  const harms = unchecked?.map(({ text, seed, runs: times }) => ({
+    text: `${text} (seed ${seed}${times > 1 ? `, the first of ${formatCount(times)} such runs` : ""})`,
+  }));
+  const but = harms === undefined ? "" : `, but ${uncheckedText(harms)}`;
   if (verdict === "fail") return `${cut}FAIL: ${found.length === 1 ? "1 failure" : `${formatCount(found.length)} distinct failures`} in ${all}`;
   if (count === 0) return `${cut}UNKNOWN: no run finished`;
-  if (verdict === "pass") return `${cut}PASS: no failure in ${all}${outcomes.pass < count ? `, of which ${formatCount(count - outcomes.pass)} had no verdict` : ""}`;
+  if (verdict === "pass") return `${cut}PASS: no failure in ${all}${outcomes.pass < count ? `, of which ${formatCount(count - outcomes.pass)} had no verdict` : ""}${but}`;
   if (outcomes.pass < count) return `${cut}UNKNOWN: no failure, but ${formatCount(count - outcomes.pass)} of ${all} had no verdict`;
   return `${cut}UNKNOWN: no failure in ${all}, but ${ended === "incomplete" ? "some runs are missing" : "nothing was tested"}`;
 }

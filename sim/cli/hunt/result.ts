@@ -42,6 +42,8 @@ export interface HuntResult {
   readonly outages?: GradedOutages | undefined;
   /** Set if no generated run finished its work: what the protocol's `unfinished` said about the first. */
   readonly unfinished?: string | undefined;
+  /** Set if runs of a scenario passed with harm that no expectation covers. */
+  readonly unchecked?: HuntCampaign["report"]["unchecked"];
   readonly failures: readonly HuntFailure[];
   /** Runs that came to no verdict, by why they did not, with the first of them. */
   readonly withoutVerdict: readonly { readonly kind: OutcomeKind; readonly message: string; readonly seed: number; readonly runs: number }[];
@@ -178,6 +180,7 @@ export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenera
     ...(report.operations !== undefined && { operations: report.operations }),
     ...(report.outages !== undefined && { outages: report.outages }),
     ...(report.unfinished !== undefined && failures.length === 0 && { unfinished: report.unfinished }),
+    ...(report.unchecked !== undefined && verdict === "pass" && { unchecked: report.unchecked }),
     failures: failures.map(failureJson),
     withoutVerdict: report.withoutVerdict.map(({ kind, message, seed, runs }) => ({ kind, message, seed, runs })),
     faults: report.faults,

@@ -4,6 +4,7 @@ import { parse } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
 import { anyModelOf, knownLevels, levelsFor, models, transactionModels } from "../../check/index.ts";
 import { declaredInfos, metrics } from "../../metrics/index.ts";
+import { workInfos } from "../../metrics/work/balance.ts";
 import { ownMutants } from "../../protocol/parts.ts";
 import { faultKinds, isLevel, scenarioShape } from "../../scenario/format/index.ts";
 import type { Listed } from "../commands/list.ts";
@@ -164,7 +165,7 @@ function levelEntries(all: readonly ProtocolEntry[], ofModels: readonly ModelEnt
 function metricEntries(): Entry[] {
   const declared = Object.entries(protocols).map(([name, protocol]) => ({
     name,
-    infos: declaredInfos(protocol.metrics),
+    infos: { ...declaredInfos(protocol.metrics), ...workInfos(protocol.work) },
   }));
   const all = Object.assign({}, metrics, ...declared.map(({ infos }) => infos)) as typeof metrics;
   return Object.entries(all).map(([name, { summary, unit }]) => ({

@@ -1,5 +1,6 @@
 /** Everything that a protocol declares about itself, as an entry of the reference. */
 import { declaredInfos } from "../../metrics/index.ts";
+import { WORK_FIGURES } from "../../metrics/work/balance.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { declaredName, instanceOptions } from "../../protocol/instances.ts";
 import { declaredParts, ownMutants } from "../../protocol/parts.ts";
@@ -44,13 +45,18 @@ export function protocolEntry(protocol: AnyProtocol, scenarios: readonly Listed[
     invariants: once(invariants.map((invariant) => ({ name: invariant.name, summary: invariant.summary ?? "" }))),
     commands: once(commandsOf(protocol)),
     events: once(listed(protocol.events)),
-    metrics: once(
-      Object.entries(metrics).map(([family, metric]) => ({
+    metrics: once([
+      ...Object.entries(metrics).map(([family, metric]) => ({
         name: family,
         summary: metric.summary,
         statistics: Object.keys(declaredInfos({ [family]: metric })).map((full) => full.slice(family.length + 1)),
       })),
-    ),
+      ...Object.keys(protocol.work ?? {}).map((work) => ({
+        name: `work.${work}`,
+        summary: `What became of the accepted ${work}.`,
+        statistics: WORK_FIGURES,
+      })),
+    ]),
     mutants: listed(ownMutants(protocol)),
     scenarios,
     page,

@@ -53,6 +53,13 @@ const fault = object({
   answer,
 }, ["command", "answer"]);
 
+const text = { type: "string" } as const;
+const ending = object({ outcome: { enum: ["failed", "canceled", "lost"] }, event: text, words: text, count }, ["event"]);
+const work = object({
+  name: text, noun: text, verb: text, accepted: count, completed: count, endings: { type: "array", items: ending },
+  open: count, overdue: count, waiting: count, oldestNs: nanoseconds("The age of the oldest open item, or 0."),
+});
+
 const outage = object({
   scope: { enum: outageScopes, description: "The operations that its longest disruption affected. `some` means that a share of them failed." },
   fromNs: nanoseconds("Virtual time at which it started."),
@@ -65,7 +72,6 @@ const outage = object({
   share: { type: "number", minimum: 0, maximum: 1 },
 }, ["clients", "share"]);
 
-const text = { type: "string" } as const;
 const listOf = (items: object) => ({ type: "array", items }) as const;
 const userError = { node: text, atNs: nanoseconds("When it happened."), message: text, stack: text } as const;
 
@@ -120,6 +126,9 @@ export const resultSchema: object = {
       givenUp: { type: "string", description: "Why the run was aborted: it exceeded its limit on events or memory." },
       stopped: { type: "string", description: "The event that ended the run early, as configured by the scenario's `stop`." },
       expectations: { type: "array", items: expectation },
+      unchecked: { type: "array", items: object({ name: { type: "string" }, text: { type: "string" } }), description: "For a run that passed: harm that no expectation covers, each with the expectation or metric that would." },
+      work: { type: "array", items: work, description: "What became of the work that the protocol declares." },
+      unfinished: { type: "string", description: "Why the run does not show that the protocol's work gets done." },
       notAsked: { type: "array", items: object({ name: { type: "string" }, reason: { type: "string" } }), description: "Guarantees and end-of-run invariants that were skipped, each with the reason. They do not affect the verdict." },
       notes: { type: "array", items: { type: "string" }, description: "Limits of the protocol's model that affect this run." },
       warnings: { type: "array", items: { type: "string" }, description: "Likely problems in the protocol or scenario, such as an unknown field. They do not affect the verdict." },
@@ -141,6 +150,6 @@ export const resultSchema: object = {
       cost: { ...cost, description: "The cost of the run, if the scenario has prices." },
       files: object({ trace: { type: "string" }, history: { type: "string" }, scenario: { type: "string" }, schedule: { type: "string" } }, ["trace", "history", "scenario", "schedule"]),
     },
-    ["mutant", "host", "interrupted", "givenUp", "stopped", "notAsked", "warnings", "notes", "sometimes", "outages", "services", "schedule", "courses", "series", "caveats", "alerts", "slo", "incident", "question", "cured", "cost"],
+    ["mutant", "host", "interrupted", "givenUp", "stopped", "unchecked", "work", "unfinished", "notAsked", "warnings", "notes", "sometimes", "outages", "services", "schedule", "courses", "series", "caveats", "alerts", "slo", "incident", "question", "cured", "cost"],
   ),
 };

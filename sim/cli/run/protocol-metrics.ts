@@ -97,7 +97,7 @@ export function protocolMetricLines(
     metricInfo(`${name}.sum`)?.unit === "count" && text(`${name}.sum`) === text(`${name}.count`);
   const rows = names.map((name) => [
     isLong(name) ? "" : `  ${name}`,
-    text(`${name}.count`),
+    metricInfo(`${name}.count`)?.samplesOf === undefined ? text(`${name}.count`) : "",
     ...statistics.map((statistic) => (hasValues(name) && !isTotal(name) ? text(`${name}.${statistic}`) : "")),
     sparkline(result.courses?.[name]?.values ?? []),
   ]);

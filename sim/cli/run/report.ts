@@ -1,5 +1,7 @@
 /** A run's report for the terminal: the result first, then what was run, what happened when, and the figures. */
 import { byCount, countOf, describeLeftOut, formatCount, formatDuration, formatInstant, formatTimeColumn, listOf, type Moment, type MomentKind } from "../../explain/index.ts";
+import { uncheckedText } from "../../explain/unchecked.ts";
+import { balanceText } from "../../explain/work.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Experiment, RandomSchedule, Scenario } from "../../scenario/scenario.ts";
 import { servicesSections } from "../../scenario/services/describe.ts";
@@ -37,7 +39,7 @@ export function formatReport(input: ReportInput, style: ReportStyle): string {
   const sections = [
     header(input, style),
     section(result.question?.asks ?? "", answerLines(result, style)),
-    [verdictLine(input, style), ...expectationLines(result, style), ...warningLines(result, style)].join("\n"),
+    [verdictLine(input, style), ...workLines(result, style), ...expectationLines(result, style), ...warningLines(result, style)].join("\n"),
     section("Violated invariants", violationLines(result, style)),
     ...servicesSections(result.services).map(([title, lines]) => section(title, lines)),
     section("Compared with the real outage", incidentLines(result, scenario.incident, style)),
@@ -67,6 +69,7 @@ export function formatVerdictLine({ result, changed }: Pick<ReportInput, "result
   };
   return [
     `${paintVerdict(result, paint, result.verdict)}  ${result.scenario}${mutant}  seed ${result.seed}  ${result.host === "real" ? "real processes, not repeatable" : `digest ${result.digest}`}`,
+    ...(result.unchecked === undefined ? [] : [`  ${paint.yellow("but")} ${uncheckedText(result.unchecked)}`]),
     ...details(result, "", true),
     ...(result.cured === undefined ? [] : details(result.cured, "with the fix: ", false)),
     ...(changed?.givenUp === undefined ? [] : details(changed, "with the changed settings: ", false)),
@@ -105,6 +108,10 @@ function answerLines({ question }: RunResult, { paint, columns }: ReportStyle): 
 
 function verdictLine({ result, changed }: ReportInput, { paint, columns }: ReportStyle): string {
   return painted(verdictSentence(result, changed), columns, (line) => paint.bold(paintVerdict(result, paint, line)));
+}
+
+function workLines({ work = [] }: RunResult, { columns }: ReportStyle): string[] {
+  return work.map((balance) => paragraph(balanceText(balance), columns, "  "));
 }
 
 function warningLines({ warnings = [], notes = [] }: RunResult, { paint, columns }: ReportStyle): string[] {

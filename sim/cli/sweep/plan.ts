@@ -1,4 +1,5 @@
 /** From a scenario on the command line to the plan of a sweep. Whatever is wrong with it is found before anything is run. */
+import { workMetric } from "../../metrics/work/balance.ts";
 import { existsSync, readdirSync } from "node:fs";
 import { resolve } from "node:path";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
@@ -50,6 +51,14 @@ const USUAL_REPEAT = 100;
 /** Collected where the experiment names nothing; what no run has is left out of the report. */
 const USUAL_METRICS = ["availability", "latency.p50", "latency.p99", "unavailable.longest", "staleness.share", "election.time", "convergence.time", "messages.perOperation"];
 
+/** Operations succeed once work is accepted, whatever becomes of it. */
+function workMeasures({ protocol }: Scenario): string[] {
+  return Object.entries(protocol.work ?? {}).flatMap(([name, { failed, lost, held }]) => {
+    const figures = ["completed", failed && "failed", (lost ?? held) && "lost", "open"] as const;
+    return figures.flatMap((figure) => (figure === undefined ? [] : [workMetric(name, figure)]));
+  });
+}
+
 /** Throws an InputError with every mistake in the scenario, or a UsageError. */
 export async function planSweep(name: string, target: SweepTarget): Promise<PlannedSweep> {
   const source = readScenario(name);
@@ -63,7 +72,7 @@ export async function planSweep(name: string, target: SweepTarget): Promise<Plan
 
   const cells = cellsOf(experiment.axes);
   const { reference, published } = experiment.reference === undefined ? {} : findReference(experiment.reference, loaded.folder);
-  const measured = experiment.measure.length === 0 ? USUAL_METRICS : experiment.measure;
+  const measured = experiment.measure.length === 0 ? [...workMeasures(scenario), ...USUAL_METRICS] : experiment.measure;
   const measure = [...new Set([...measured, ...(reference === undefined ? [] : [reference.metric]), ...(published?.metrics ?? [])])];
   const plan: CampaignPlan = {
     text: experiment.text,

@@ -144,7 +144,7 @@ export class Reports {
   #isNews({ name, origin }: Report): boolean {
     const metrics = Object.values(this.#facts.metrics.declared ?? {}).filter(({ event }) => event === name);
     if (NOT_NEWS.test(name) || metrics.some(({ kind, gauge }) => kind === "gauge" || gauge !== undefined)) return false;
-    return origin === undefined || metrics.some(({ harm }) => harm === true);
+    return origin === undefined || metrics.some(({ harm }) => harm === true || harm === "tolerated");
   }
 
   #rarestFirst(reports: readonly Report[]): Report[] {

@@ -3,6 +3,10 @@ import { ratio, type MetricInfo, type MetricValues } from "../metric.ts";
 import { isMissed, type AlertGrades, type Detection } from "./grade.ts";
 
 const harm = (unit: MetricInfo["unit"], summary: string): MetricInfo => ({ unit, isHarmful: true, summary });
+const sloHarm = (unit: MetricInfo["unit"], summary: string): MetricInfo => ({
+  ...harm(unit, summary),
+  kind: "operations",
+});
 
 export const alertMetrics: Readonly<Record<string, MetricInfo>> = {
   "alerts.fired": { unit: "count", summary: "Alerts that fired. Each set of labels counts, each time it fires." },
@@ -29,11 +33,12 @@ export const alertMetrics: Readonly<Record<string, MetricInfo>> = {
   },
   "slo.attainment": {
     unit: "ratio",
+    kind: "operations",
     isWelcome: true,
     summary: "The share of operations that were good under the SLO.",
   },
-  "slo.burnRate": harm("number", "The share of bad operations, divided by the share that the SLO allows."),
-  "slo.budgetSpent": harm(
+  "slo.burnRate": sloHarm("number", "The share of bad operations, divided by the share that the SLO allows."),
+  "slo.budgetSpent": sloHarm(
     "ratio",
     "The share of the SLO window's error budget that the run spent, at its request rate.",
   ),

@@ -11,6 +11,8 @@ export interface RunEnd {
   readonly isFaultActive: boolean;
   /** False for a protocol without operations, which makes its own load. */
   readonly servesClients: boolean;
+  /** Why the run does not show that the protocol's work gets done. A clause. */
+  readonly undone?: string | undefined;
 }
 
 /** What an expectation claims about a metric. */

@@ -3,22 +3,29 @@ import { ratio, type MetricInfo, type MetricMoment, type MetricValues } from "..
 import { lengthOf, type Outage } from "./outage.ts";
 import type { OutageTracker } from "./tracker.ts";
 
-const harm = (summary: string): MetricInfo => ({ unit: "duration", isHarmful: true, summary });
+const harm = (summary: string, scope?: MetricInfo["scope"]): MetricInfo => ({
+  unit: "duration",
+  isHarmful: true,
+  summary,
+  ...(scope && { scope }),
+});
 
 export const availabilityMetrics = {
   availability: {
     unit: "ratio",
+    kind: "availability",
     isWelcome: true,
     summary:
       "The share of operations that completed: (ok + mismatch + refused) / invoked. Timeouts, errors and operations still pending at the end count against it.",
   },
   "unavailable.longest": harm(
     "The longest time in which no operation succeeded: from the first one that had to wait or failed until the next success, including any idle time between failures.",
+    "all",
   ),
   "unavailable.total": harm("The total length of all outages, including partial ones."),
   "unavailable.worstClient": harm("Like unavailable.longest, for the operations of a single client."),
-  "unavailable.reads": harm("Like unavailable.longest, for read-only operations."),
-  "unavailable.writes": harm("Like unavailable.longest, for operations that change data."),
+  "unavailable.reads": harm("Like unavailable.longest, for read-only operations.", "reads"),
+  "unavailable.writes": harm("Like unavailable.longest, for operations that change data.", "writes"),
 } as const satisfies Record<string, MetricInfo>;
 
 const SCOPES = new Map<string, Parameters<OutageTracker["clockOf"]>[0]>([

@@ -1,7 +1,8 @@
 /** `expect`: what must hold. */
 import { knownLevels } from "../../check/index.ts";
 import { seconds } from "../../kernel/time.ts";
-import { DECLARED_METRIC, declaredInfos, labelledInfo, metrics, PART_METRIC, partInfos } from "../../metrics/index.ts";
+import { DECLARED_METRIC, labelledInfo, metricsFor, PART_METRIC, type MetricInfo } from "../../metrics/index.ts";
+import { WORK_METRIC } from "../../metrics/work/balance.ts";
 import { latencyInfo } from "../../metrics/latency.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { operationsOf } from "../workload/operations.ts";
@@ -76,9 +77,9 @@ export function expect(protocol: AnyProtocol | undefined): FieldsShape {
 /** Any metric, with a comparison. */
 export function metricFields(protocol: AnyProtocol | undefined): Required<Pick<FieldsShape, "fields" | "others">> {
   const fields: { [name: string]: FileShape } = {};
-  const known = { ...metrics, ...partInfos(protocol?.parts), ...declaredInfos(protocol?.metrics) };
+  const known = metricsFor(protocol);
   for (const metric in known) {
-    const info = known[metric] as (typeof metrics)[string];
+    const info = known[metric] as MetricInfo;
     fields[metric] = { type: "comparison", unit: info.unit, summary: info.summary };
   }
   const served = protocol === undefined ? undefined : operationsOf(protocol);
@@ -88,7 +89,7 @@ export function metricFields(protocol: AnyProtocol | undefined): Required<Pick<F
       pattern: OPERATION_METRIC,
       shape: { type: "comparison", unit: "duration" },
       shapeOf: (name) => operationMetric(name, served) ?? labelledMetric(name, protocol),
-      more: { [DECLARED_METRIC]: { type: "text" }, [PART_METRIC]: { type: "text" } }, // Which unit it has only its protocol knows.
+      more: { [DECLARED_METRIC]: { type: "text" }, [PART_METRIC]: { type: "text" }, [WORK_METRIC]: { type: "text" } }, // Which unit it has only its protocol knows.
     },
   };
 }

@@ -58,7 +58,7 @@ export function experiment(protocol: AnyProtocol | undefined): FieldsShape {
       cell: { type: "text", summary: "The name of the cell that comes first, and that `splitbrain run` runs." },
       vary: { type: "vary", summary: "Maps the path of each setting to a list of values, or to a map of labels to values. Every combination is run." },
       stop: stop(protocol),
-      measure: { type: "oneOrMany", of: metric, summary: "The metrics to collect. For a consistency level, the sweep reports the fraction of runs in which it held." },
+      measure: { type: "oneOrMany", of: metric, summary: "The metrics to collect. Default: the outcomes of the protocol's work, availability, latency and a few more. For a consistency level, the sweep reports the fraction of runs in which it held." },
       plot: { type: "oneOrMany", of: plot(served) },
       reference: { type: "text", summary: "Published results to compare with: the name of a bundled reference, or a file." },
     },

@@ -1,6 +1,6 @@
 /** `incident`: the public outage that a scenario imitates, with its cure. */
 import type { AnyProtocol } from "../../protocol.ts";
-import { DECLARED_METRIC, declaredInfos, metrics, partInfos, type MetricUnit } from "../../metrics/index.ts";
+import { DECLARED_METRIC, metricsFor, type MetricUnit } from "../../metrics/index.ts";
 import type { FieldsShape, FileShape } from "../reading/shape.ts";
 import { expect } from "./expect.ts";
 
@@ -19,7 +19,7 @@ export function incident(protocol: AnyProtocol | undefined): FieldsShape {
     note: { type: "text", summary: "Other facts from the report, as text." },
   };
   const fitted: { [name: string]: FileShape } = {};
-  const known = { ...metrics, ...partInfos(protocol?.parts), ...declaredInfos(protocol?.metrics) };
+  const known = metricsFor(protocol);
   for (const [name, { unit, summary }] of Object.entries(known)) {
     reported[name] = { ...figures[unit], summary };
     fitted[name] = { type: "text" };

@@ -104,8 +104,8 @@ function judgeMetric(expectation: MetricExpectation, facts: Facts): ExpectationR
   const remark = (text: string | undefined): string => (text === undefined ? "" : ` ${capital(text)}.`);
   if (verdict === "pass") return { ...judged, detail: `${was} (expected ${wanted}).${remark(evidence.note)}`, ...(evidence.warning !== undefined && { warning: evidence.warning }) };
   if (verdict === "unknown") return { ...judged, detail: `${was} (expected ${wanted}), but ${reason}.` };
-  const moment = facts.momentOf?.(name);
-  const result: ExpectationResult = { ...judged, detail: `${was}, but expected ${wanted}.${remark(evidence.gap)}${moment?.note === undefined ? "" : ` ${moment.note}`}` };
+  const [moment, isOfSamples] = [facts.momentOf?.(name), metricInfo(name)?.samplesOf !== undefined];
+  const result: ExpectationResult = { ...judged, detail: `${was}, but expected ${wanted}.${remark(evidence.gap)}${isOfSamples ? ` ${evidence.warning}.` : ""}${moment?.note === undefined ? "" : ` ${moment.note}`}` };
   return moment === undefined ? result : { ...result, event: moment.event, atNs: moment.timeNs };
 }
 

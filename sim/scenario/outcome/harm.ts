@@ -6,12 +6,12 @@ import type { Expectation } from "../scenario.ts";
 export function demandsHarm(expectation: Expectation): boolean {
   if (expectation.type !== "metric") return !expectation.holds;
   const { metric, comparison, value: limit } = expectation;
-  const { unit, isHarmful, isWelcome } = metricInfo(metric) ?? {};
+  const { unit, kind, isHarmful, isWelcome } = metricInfo(metric) ?? {};
   if (isHarmful === true) {
     if (comparison === ">") return limit >= 0;
     if (comparison === "!=") return limit === 0;
     // Every operation takes some time, so an exact latency is a measurement and not a complaint.
-    if (comparison === "==") return limit > 0 && !metric.startsWith("latency.");
+    if (comparison === "==") return limit > 0 && kind !== "latency";
     return comparison === ">=" && limit > 0;
   }
   if (isWelcome !== true) return false;

@@ -1,5 +1,5 @@
 /** Scenarios that answer a question with figures from their run, and from a second run with changed settings. */
-import { declaredInfos, labelledInfo, metricInfo, metrics, partInfos } from "../../metrics/index.ts";
+import { labelledInfo, metricInfo, metricsFor } from "../../metrics/index.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { fill, formatted, isWellFormed, metricsIn, placeholdersIn, valueOf } from "./answer-template.ts";
 import { didYouMean } from "../reading/diagnostics.ts";
@@ -29,7 +29,7 @@ function checkTemplate(template: string, path: string, protocol: AnyProtocol, re
   const placeholders = placeholdersIn(template);
   if (placeholders.length === 0)
     reader.report(at, "an answer must quote at least one metric", "write the metric's name in braces: {latency.p99}");
-  const known = Object.keys({ ...metrics, ...partInfos(protocol.parts), ...declaredInfos(protocol.metrics) });
+  const known = Object.keys(metricsFor(protocol));
   for (const placeholder of placeholders) {
     const { text, metric } = placeholder;
     const isKnown = known.includes(metric) || labelledInfo(metric, protocol.metrics) !== undefined;

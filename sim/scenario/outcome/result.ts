@@ -4,6 +4,7 @@ import type { AlertGrades } from "../../metrics/alerts/grade.ts";
 import type { SloResult } from "../../metrics/alerts/metrics.ts";
 import type { Cost, Course, Series } from "../../metrics/index.ts";
 import type { Outage } from "../../metrics/outages/outage.ts";
+import type { WorkBalance } from "../../metrics/work/balance.ts";
 import type { ServicesResult } from "../services/result.ts";
 
 export interface RunResult {
@@ -27,6 +28,12 @@ export interface RunResult {
   /** The event at which it ended before its duration, as its scenario asks. */
   readonly stopped?: string | undefined;
   readonly expectations: readonly ExpectationResult[];
+  /** Set if the run passed with harm that no expectation covers. The most serious comes first. */
+  readonly unchecked?: readonly UncheckedHarm[] | undefined;
+  /** What became of the work that the protocol declares. */
+  readonly work?: readonly WorkBalance[] | undefined;
+  /** Why the run does not show that this work gets done. */
+  readonly unfinished?: string | undefined;
   /** Of a scenario that expects nothing: what its protocol promises and this run had no room for. It does not count in the verdict. */
   readonly notAsked?: readonly NotAsked[] | undefined;
   /** What the scenario's `sometimes` names, and whether this run came by it. It does not count in the verdict: a campaign's runs reach it together. */
@@ -78,6 +85,13 @@ export interface ExpectationResult {
   /** The trace event that a failure points to. */
   readonly event?: number | undefined;
   readonly atNs?: number | undefined;
+}
+
+export interface UncheckedHarm {
+  /** The expectation or metric that would cover it. */
+  readonly name: string;
+  /** A clause, such as "46 acknowledged writes were lost". */
+  readonly text: string;
 }
 
 /** A promise that was not held against a run, and why. */

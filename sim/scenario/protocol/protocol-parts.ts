@@ -10,6 +10,7 @@ import { faultItem, faultKinds } from "../format/faults.ts";
 import { nameProblem } from "../values/node-name.ts";
 import { instancesField, wrongInstances } from "./instances.ts";
 import { wrongMetrics } from "./metric-mistakes.ts";
+import { wrongWork } from "./work-mistakes.ts";
 import { isOwnModel } from "./own-model.ts";
 import { operationsOf } from "../workload/operations.ts";
 import { readPromises } from "./promises.ts";
@@ -137,6 +138,7 @@ const parts: { readonly [Name in keyof Required<AnyProtocol>]: Part } = {
   ...realSystemFields,
   validate: { check: isFunction, must: "a function of the options and the cluster that returns a list of problems" },
   rules: { check: isRecord, must: "an object of functions" },
+  work: { check: isTableOfRecords, must: 'an object of kinds of work by name: work: { jobs: { noun: "job", … } }' },
   unfinished: { check: isFunction, must: "a function of the metrics that returns a sentence or undefined" },
   hasOwnLoad: { check: isFunction, must: "a function of the options that returns true or false" },
   copes: {
@@ -266,6 +268,7 @@ export function checkParts(value: unknown): PartsCheck {
           ...wrongClients(value as unknown as AnyProtocol),
           ...wrongTakes(value as unknown as AnyProtocol),
           ...wrongPromises(value as unknown as AnyProtocol),
+          ...wrongWork(value as unknown as AnyProtocol),
           ...wrongDrawn(value["drawn"]),
         ]
       : [];

@@ -21,10 +21,10 @@ describe("a run without expectations", () => {
   });
 
   it.each([
-    ["a step is retried for ever", ["options.steps.pay.failureRate=100%"], /were stuck at the end/],
-    ["every workflow is dead-lettered", ["options.steps.pay.nonRetryableRate=100%"], /No workflow completed/],
-    ["a schedule's workers are down", [...SCHEDULED, crash("role(worker)")], /1 of 2 workflows was stuck/],
-    ["a schedule's server is down", [...SCHEDULED, crash("server")], /A fault was still active/],
+    ["a step is retried for ever", ["options.steps.pay.failureRate=100%"], /^(\d+) of \1 workflows were overdue/],
+    ["every workflow is dead-lettered", ["options.steps.pay.nonRetryableRate=100%"], /^0 of \d+ workflows completed/],
+    ["a schedule's workers are down", [...SCHEDULED, crash("role(worker)")], /1 of 2 workflows was overdue/],
+    ["a schedule's server is down", [...SCHEDULED, crash("server")], /scheduled starts were overdue/],
   ])("is unknown if %s", (_, settings, reason) => {
     const { verdict, expectations } = resultOf(...settings);
     expect(verdict).toBe("unknown");

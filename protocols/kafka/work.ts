@@ -1,0 +1,123 @@
+/** Kafka's work: each consumer group has to process every acknowledged record. */
+import type { SucceededOperation, Work, WorkObservation, WorkObserver } from "../../sim/protocol.ts";
+import { placeInLog } from "./batch.ts";
+import type { Options } from "./options.ts";
+import { groupOf, partitionOf, type Table } from "./topics.ts";
+
+interface Processed {
+  readonly group: string;
+  readonly partition: string;
+  readonly offsets: readonly number[];
+  readonly next: number;
+  readonly tentative?: true;
+}
+
+interface Group {
+  /** The acknowledged records that it has not processed, with their places. Under acks=0 a place is unknown. */
+  readonly pending: Map<string, { readonly partition: string; readonly offset: number } | undefined>;
+  /** A consumer may process a record before its producer has the acknowledgement. */
+  readonly processed: Set<string>;
+  /** By partition: the highest position that a consumer has reached. */
+  readonly frontier: Map<string, number>;
+}
+
+interface Memory {
+  readonly partitions: number;
+  readonly hasOffsets: boolean;
+  readonly groups: Map<string, Group>;
+  /** By consumer, partition and offset: the records that it has polled and not yet processed. */
+  readonly polled: Map<string, string>;
+  /** By consumer: work that counts only if its transaction commits. */
+  readonly tentative: Map<number, Processed[]>;
+}
+
+const recordOf = (key: string, value: unknown): string => `${key} ${JSON.stringify(value)}`;
+
+function placeOf(memory: Memory, key: string, inHistory: number): { partition: string; offset: number } {
+  const { among, offset } = placeInLog(inHistory);
+  return { partition: partitionOf(key, among ?? memory.partitions), offset };
+}
+
+function onSent(memory: Memory, { key, value, result }: SucceededOperation, at: WorkObservation): void {
+  const record = recordOf(key, value);
+  for (const [name, group] of memory.groups) {
+    at.emit("record.acknowledged", `${name} ${record}`);
+    if (group.processed.has(record)) at.emit("record.consumed", `${name} ${record}`);
+    else group.pending.set(record, memory.hasOffsets ? placeOf(memory, key, result as number) : undefined);
+  }
+}
+
+function onPolled(memory: Memory, { result }: SucceededOperation, at: WorkObservation): void {
+  const [[, byKey]] = result as unknown as [["poll", Table<readonly [number, unknown][]>]];
+  for (const [key, records] of Object.entries(byKey))
+    for (const [inHistory, value] of records) {
+      const { partition, offset } = placeOf(memory, key, inHistory);
+      memory.polled.set(`${at.source} ${partition} ${offset}`, recordOf(key, value));
+    }
+}
+
+function advance({ groups }: Memory, group: string, partition: string, offset: number): void {
+  const frontier = groups.get(group)?.frontier;
+  frontier?.set(partition, Math.max(offset, frontier.get(partition) ?? 0));
+}
+
+function complete(memory: Memory, { group: name, partition, offsets, next }: Processed, at: WorkObservation): void {
+  advance(memory, name, partition, next);
+  const group = memory.groups.get(name);
+  for (const offset of offsets) {
+    const record = memory.polled.get(`${at.source} ${partition} ${offset}`);
+    memory.polled.delete(`${at.source} ${partition} ${offset}`);
+    if (record === undefined) continue;
+    group?.processed.add(record);
+    if (group?.pending.delete(record) === true) at.emit("record.consumed", `${name} ${record}`);
+  }
+}
+
+/** A record behind the group's position was skipped, deleted or truncated. No consumer will return to it. */
+function dropPassed({ groups }: Memory, at: WorkObservation): void {
+  for (const [name, { pending, frontier }] of groups)
+    for (const [record, place] of pending)
+      if (place !== undefined && place.offset < (frontier.get(place.partition) ?? 0))
+        at.emit("records.skipped", `${name} ${record}`);
+}
+
+const observer: WorkObserver<Memory, Options> = {
+  begin(options, clients) {
+    const names = clients.filter((client) => client.startsWith("consumer-")).map((one) => groupOf(one, options));
+    if (names.length === 0) return undefined;
+    const groups = new Map<string, Group>();
+    for (const name of names) groups.set(name, { pending: new Map(), processed: new Set(), frontier: new Map() });
+    const { partitions, acks } = options;
+    return { partitions, hasOffsets: String(acks) !== "0", groups, polled: new Map(), tentative: new Map() };
+  },
+  onEvent: {
+    "records.processed"(memory, work: Processed, at) {
+      if (work.tentative !== true) complete(memory, work, at);
+      else memory.tentative.set(at.source, [...(memory.tentative.get(at.source) ?? []), work]);
+    },
+    "transaction.ended"(memory, { outcome }, at) {
+      if (outcome === "commit") for (const work of memory.tentative.get(at.source) ?? []) complete(memory, work, at);
+      memory.tentative.delete(at.source);
+    },
+    "partition.resumed": (memory, { group, partition, offset }) => advance(memory, group, partition, offset),
+    "offset.reset": (memory, { group, partition, to }) => advance(memory, group, partition, to),
+  },
+  onOperation(memory, operation, at) {
+    if (operation.f === "send") onSent(memory, operation, at);
+    else if (operation.f === "poll" && memory.groups.has(operation.key)) onPolled(memory, operation, at);
+  },
+  onCrash: ({ tentative }, { source }) => void tentative.delete(source),
+  onEnd: dropPassed,
+};
+
+export const work: { readonly [name: string]: Work<Options> } = {
+  records: {
+    noun: "record",
+    key: "record",
+    accepted: "record.acknowledged",
+    completed: "record.consumed",
+    verb: "were processed",
+    lost: { "records.skipped": "skipped" },
+    derivedBy: observer,
+  },
+};

@@ -1,0 +1,121 @@
+/** Feeds a run's events to the ledger of one kind of work. It also runs in lean runs, which have no metrics. */
+import type { Value } from "../../protocol.ts";
+import type { Work, WorkObservation } from "../../protocol/work.ts";
+import type { TraceEvent, TraceSink } from "../../trace/event.ts";
+import { fieldOf } from "../kinds/intervals.ts";
+import type { WorkBalance } from "./balance.ts";
+import { Ledger } from "./ledger.ts";
+
+interface Unsynced {
+  readonly key: string;
+  readonly node: number;
+  readonly event: number;
+}
+
+export class WorkWatch implements TraceSink {
+  readonly takesRoutine: boolean;
+  readonly #name: string;
+  readonly #work: Work;
+  readonly #options: unknown;
+  readonly #ledger: Ledger;
+  #memory: unknown;
+  /** By operation: its argument. */
+  readonly #invoked = new Map<number, Value>();
+  #unsynced: Unsynced[] = [];
+  #hasMatch = false;
+  #strayEvent: string | undefined;
+  #problem: string | undefined;
+
+  constructor(name: string, work: Work, options: unknown, clients: readonly string[]) {
+    this.takesRoutine = work.durable === true;
+    this.#name = name;
+    this.#work = work;
+    this.#options = options;
+    this.#ledger = new Ledger(name, work);
+    this.#guard(() => (this.#memory = work.derivedBy?.begin(options, clients)));
+  }
+
+  event(event: TraceEvent): void {
+    switch (event.kind) {
+      case "emit":
+        return this.#emit(event);
+      case "synced":
+        // A sync covers what the node had saved when it started.
+        if (this.#unsynced.length > 0)
+          this.#unsynced = this.#unsynced.filter((one) => one.node !== event.node || one.event > event.cause);
+        return;
+      case "crash":
+        for (const { key, node } of this.#unsynced) if (node === event.node) this.#ledger.retract(key);
+        this.#unsynced = this.#unsynced.filter(({ node }) => node !== event.node);
+        return this.#observe(event, (at) => this.#work.derivedBy?.onCrash?.(this.#memory, at));
+      case "invoke":
+      case "ok":
+      case "fail":
+      case "info":
+        return this.#work.derivedBy?.onOperation === undefined ? undefined : this.#operation(event);
+      case "end":
+        return this.#observe(event, (at) => this.#work.derivedBy?.onEnd?.(this.#memory, at));
+    }
+  }
+
+  /** Undefined if the run has no work of this kind. */
+  balance(endNs: number, isFaultActive: boolean): WorkBalance | undefined {
+    let withinNs: number | undefined;
+    if (this.#work.derivedBy !== undefined && this.#memory === undefined) return undefined;
+    this.#guard(() => (withinNs = this.#work.within?.(this.#options)));
+    return this.#ledger.balance(endNs, withinNs, isFaultActive);
+  }
+
+  /** Why the balance cannot be trusted, as a clause. */
+  get problem(): string | undefined {
+    const { accepted, key } = this.#work;
+    const stray = `no ${this.#strayEvent} event had the \`${key}\` of an earlier ${accepted} event`;
+    const problem = this.#problem ?? (this.#strayEvent !== undefined && !this.#hasMatch ? stray : undefined);
+    return problem && `the work \`${this.#name}\` does not add up: ${problem}`;
+  }
+
+  #emit(event: TraceEvent): void {
+    const { derivedBy, held, accepted, key } = this.#work;
+    const count = event.name === held?.event ? fieldOf(event, held.field) : undefined;
+    if (typeof count === "number") this.#ledger.reconcile(count, event.time);
+    if (derivedBy !== undefined) {
+      if (Object.hasOwn(derivedBy.onEvent, event.name))
+        this.#observe(event, (at) => derivedBy.onEvent[event.name]?.(this.#memory, event.data, at));
+    } else if (event.name === accepted || this.#ledger.ends(event.name)) {
+      const id = fieldOf(event, key);
+      if (id === undefined) this.#problem ??= `the event ${event.name} has no field \`${key}\``;
+      else this.#record(event, event.name, typeof id === "object" ? JSON.stringify(id) : String(id));
+    }
+  }
+
+  #operation(event: TraceEvent): void {
+    const { kind, operation, name: f, key } = event;
+    if (kind === "invoke") return void this.#invoked.set(operation, event.data as Value);
+    const succeeded = { f, key, value: this.#invoked.get(operation) ?? null, result: event.data as Value };
+    this.#invoked.delete(operation);
+    if (kind === "ok") this.#observe(event, (at) => this.#work.derivedBy?.onOperation?.(this.#memory, succeeded, at));
+  }
+
+  #record({ time, node, id }: TraceEvent, name: string, key: string, { count = 1, sinceNs = time } = {}): void {
+    if (name === this.#work.accepted) {
+      const isNew = this.#ledger.accept(key, { count, sinceNs });
+      if (isNew && this.#work.durable === true) this.#unsynced.push({ key, node, event: id });
+    } else if (!this.#ledger.ends(name)) this.#problem ??= `its observer derived the undeclared event ${name}`;
+    else if (this.#ledger.end(key, name, time)) this.#hasMatch = true;
+    else this.#strayEvent ??= name;
+  }
+
+  #observe(event: TraceEvent, handle: (at: WorkObservation) => void): void {
+    if (this.#memory === undefined) return;
+    const emit: WorkObservation["emit"] = (name, key, batch) => this.#record(event, name, String(key), batch);
+    this.#guard(() => handle({ timeNs: event.time, source: event.node, emit }));
+  }
+
+  #guard(call: () => unknown): void {
+    try {
+      call();
+    } catch (error) {
+      this.#problem ??= `its declaration threw ${String(error)}`;
+    }
+  }
+}

@@ -1,0 +1,25 @@
+/** The header of a run's trace. */
+import { drawnWithParts } from "../protocol/drawn.ts";
+import type { Scenario } from "../scenario/scenario.ts";
+import { eventKinds, eventSchema, TRACE_VERSION, type TraceHeader } from "../trace/event.ts";
+import { VERSION } from "../version.ts";
+import { outsiders } from "../world/endpoints.ts";
+
+export function headerOf(scenario: Scenario): TraceHeader {
+  return {
+    version: TRACE_VERSION,
+    program: VERSION,
+    protocol: scenario.protocolName,
+    seed: scenario.world.seed,
+    scenario: scenario.name,
+    source: scenario.source,
+    ...(scenario.random !== undefined && { undrawn: scenario.random.undrawn }),
+    nodes: scenario.world.nodes,
+    ...(scenario.world.zones.some((zone) => zone !== "") && { zones: scenario.world.zones }),
+    ...(scenario.world.roles !== undefined && { roles: scenario.world.roles }),
+    ...(scenario.protocol.drawn !== undefined && { drawn: { ...drawnWithParts(scenario.protocol) } }),
+    clients: outsiders(scenario.world),
+    durationNs: scenario.world.duration,
+    kinds: eventKinds.map((kind) => ({ kind, fields: eventSchema[kind].fields })),
+  };
+}

@@ -1,0 +1,179 @@
+/** The harm in a run that no expectation covers. It qualifies a pass, and does not change the verdict. */
+import { outageSymptom } from "../explain/outages.ts";
+import { formatInstant } from "../explain/times.ts";
+import { byCount, countOf, formatDuration, formatRatio } from "../explain/units.ts";
+import { completedText, endingText, openText } from "../explain/work.ts";
+import { hasEffect } from "../faults/kinds.ts";
+import { withoutClients, type Observed } from "../metrics/evidence.ts";
+import { formatMeasured, metricInfo } from "../metrics/index.ts";
+import { kindOf } from "../metrics/kinds/kind.ts";
+import { readLabelled } from "../metrics/labels.ts";
+import { lengthOf, MIN_PARTIAL_NS } from "../metrics/outages/outage.ts";
+import { endedAs, workMetric, type WorkBalance, type WorkFigure } from "../metrics/work/balance.ts";
+import { CONVERGED_WITHIN, isLevel } from "../scenario/format/index.ts";
+import type { Facts } from "../scenario/outcome/expectations.ts";
+import type { ExpectationResult, UncheckedHarm } from "../scenario/outcome/result.ts";
+import { promisesUnder } from "../scenario/protocol/promises.ts";
+import type { Scenario } from "../scenario/scenario.ts";
+import { parseDuration } from "../scenario/values/quantities.ts";
+import type { Ending } from "./calm.ts";
+import type { WorkDone } from "./work.ts";
+
+export interface Aftermath {
+  readonly scenario: Scenario;
+  readonly expectations: readonly ExpectationResult[];
+  readonly facts: Facts;
+  readonly observed: Observed;
+  readonly work: WorkDone;
+  readonly ending: Ending;
+  readonly isEveryNodeDown: boolean;
+}
+
+/** Faults cause outages and errors. Unless a scenario says otherwise, they are harm once they take up half of it. */
+const MOST = 0.5;
+/** More waiting items than this share of all are a backlog. */
+const BACKLOG = 0.05;
+
+/** The most serious first. */
+export function uncheckedHarm(run: Aftermath): UncheckedHarm[] {
+  // A scenario that demands harm has shown already that the system stalls or misbehaves. Only damage is news there.
+  const isDemonstration = run.expectations.some(({ harm }) => harm === true);
+  const ofService =
+    isDemonstration || run.ending.isCutShort ? [] : [...backlogs(run), ...downtime(run), ...anomalies(run)];
+  return [
+    ...lostWrites(run),
+    ...run.work.balances.flatMap((one) => badEndings(one, run)),
+    ...ofService,
+    ...badEvents(run),
+  ];
+}
+
+const expects = ({ expectations }: Aftermath, ...names: string[]): boolean =>
+  expectations.some(({ name }) => names.includes(name));
+
+const harmIf = (isHarm: boolean, name: string, text: () => string): UncheckedHarm[] =>
+  isHarm ? [{ name, text: text() }] : [];
+
+function lostWrites(run: Aftermath): UncheckedHarm[] {
+  const lost = run.facts.metrics["writes.lost"] ?? 0;
+  const text = (): string => `${countOf(lost, "acknowledged write")} ${byCount(lost, "was", "were")} lost`;
+  return harmIf(lost > 0 && !expects(run, "writes.lost"), "writes.lost", text);
+}
+
+/** Whether expectations limit all of a declared metric's events. One with a label covers only its own. */
+function coversAll(family: string, { expectations, facts: { metrics: values } }: Aftermath): boolean {
+  const own = expectations.filter(({ name }) => (readLabelled(name)?.figure ?? name).replace(/\.\w+$/, "") === family);
+  const counts = new Set(own.map(({ name }) => name.replace(/\w+$/, "count")));
+  const covered = [...counts].reduce((sum, name) => sum + (values[name] ?? 0), 0);
+  return own.length > 0 && covered >= (values[`${family}.count`] ?? 0);
+}
+
+const coversEvent = (event: string | undefined, run: Aftermath): boolean =>
+  Object.entries(run.scenario.protocol.metrics ?? {}).some(
+    ([family, metric]) => metric.event === event && coversAll(family, run),
+  );
+
+function badEndings(balance: WorkBalance, run: Aftermath): UncheckedHarm[] {
+  const { name, accepted, endings } = balance;
+  const isMostlyCanceled = endedAs(balance, "canceled") > MOST * accepted;
+  return endings.flatMap((ending) => {
+    const metric = workMetric(name, ending.outcome);
+    const isCovered = expects(run, metric) || coversEvent(ending.event, run);
+    const isHarm = ending.outcome !== "canceled" || isMostlyCanceled;
+    return harmIf(isHarm && !isCovered, metric, () => endingText(ending, balance));
+  });
+}
+
+function backlogs(run: Aftermath): UncheckedHarm[] {
+  const found = run.work.balances.flatMap((balance) => {
+    const { accepted, completed, endings, overdue, waiting, open } = balance;
+    const metric = (figure: WorkFigure): string => workMetric(balance.name, figure);
+    if (expects(run, metric("open"))) return [];
+    if (overdue > 0)
+      return harmIf(!expects(run, metric("overdue")), metric("overdue"), () => openText(overdue, "overdue", balance));
+    if (completed + endings.length === 0) return [{ name: metric("completed"), text: completedText(balance) }];
+    const isBacklog = waiting > Math.max(1, BACKLOG * accepted);
+    return harmIf(isBacklog, metric("open"), () => openText(open, "still open", balance));
+  });
+  const isExplained =
+    found.length > 0 || run.work.balances.some(({ overdue, completed }) => overdue > 0 || completed === 0);
+  return isExplained || run.work.undone === undefined ? found : [{ name: "work", text: run.work.undone }];
+}
+
+/** The worst thing that happened to the clients. */
+function downtime(run: Aftermath): UncheckedHarm[] {
+  const { observed, isEveryNodeDown, scenario } = run;
+  const values = run.facts.metrics;
+  const { servesClients, workloadEndNs } = observed.end;
+  const name = "availability";
+  if (servesClients && values["operations.invoked"] === 0)
+    return [{ name: "operations.invoked", text: "no client invoked an operation" }];
+  const open = observed.outages.findLast((one) => one.isOpen && lengthOf(one) >= MIN_PARTIAL_NS);
+  if (open !== undefined)
+    return [{ name: "progress", text: `${outageSymptom(open, "past")} after ${formatInstant(open.fromNs)}` }];
+  if (isEveryNodeDown) return [{ name: "progress", text: "every node was down at the end" }];
+  const idle = servesClients ? withoutClients(observed) : undefined;
+  if (idle !== undefined) return [{ name: "progress", text: idle }];
+  if (expects(run, name, "unavailable.total")) return [];
+  const [share, downNs] = [values[name] ?? 1, values["unavailable.total"] ?? 0];
+  if (share < MOST) return [{ name, text: `only ${formatRatio(share)} of the operations completed` }];
+  const workloadNs = workloadEndNs - scenario.world.workload.from;
+  const text = (): string => `outages took up ${formatDuration(downNs)} of a ${formatDuration(workloadNs)} workload`;
+  return harmIf(downNs > Math.max(MIN_PARTIAL_NS, MOST * workloadNs), "unavailable.total", text);
+}
+
+/** A lag or a stale read this long shows that replication has stopped. */
+const longNs = ({ ending }: Aftermath): number => Math.max(MIN_PARTIAL_NS, ending.endNs / 4);
+
+function staleReads(run: Aftermath, isLinearizable: boolean): UncheckedHarm[] {
+  const { "staleness.share": share, "staleness.time.max": staleNs } = run.facts.metrics;
+  if (!share || run.expectations.some(({ name }) => metricInfo(name)?.kind === "staleness")) return [];
+  const isBroken = isLinearizable && !run.expectations.some(({ name }) => isLevel(name));
+  const text = (): string => `${formatRatio(share)} of the reads were stale, by up to ${formatDuration(staleNs ?? 0)}`;
+  return harmIf(isBroken || (staleNs ?? 0) > longNs(run), "staleness.time.max", text);
+}
+
+/** Replicas that differ although they had the time that the protocol asks for, or that can never catch up. */
+function divergence(run: Aftermath, guarantee: unknown): UncheckedHarm[] {
+  if (!guarantee || expects(run, "converged", "convergence.time")) return [];
+  const { settledNs, endNs, lasting } = run.ending;
+  const { within } = guarantee as { readonly within?: string };
+  const withinNs = within === undefined ? CONVERGED_WITHIN : parseDuration(within);
+  const differsAfter = (ns: number): boolean => run.facts.convergence(ns).verdict === "fail";
+  if (settledNs + withinNs <= endNs)
+    return harmIf(differsAfter(withinNs), "converged", () => "the replicas did not converge");
+  const isSplit = lasting.some((kind) => hasEffect(kind, "partition")) && differsAfter(0);
+  return harmIf(isSplit, "converged", () => "the replicas still differed behind a partition at the end");
+}
+
+/** The work has its own rules for a backlog. */
+function lags(run: Aftermath): UncheckedHarm[] {
+  const { metrics = {}, work } = run.scenario.protocol;
+  return Object.entries(work === undefined ? metrics : {}).flatMap(([family, metric]) => {
+    const isLag = metric.harm === "values" && kindOf(metric) === "gauge" && metric.unit === "duration";
+    const [name, lagNs] = [`${family}.last`, run.facts.metrics[`${family}.last`] ?? 0];
+    const isHarm = isLag && lagNs > longNs(run) && !expects(run, name, `${family}.max`);
+    return harmIf(isHarm, name, () => `${family} was ${formatDuration(lagNs)} at the end`);
+  });
+}
+
+/** What shows without a checker. */
+function anomalies(run: Aftermath): UncheckedHarm[] {
+  const { linearizable, converged } = promisesUnder(run.scenario.protocol, run.scenario.world.options ?? {});
+  return [...divergence(run, converged), ...lags(run), ...staleReads(run, linearizable === true)];
+}
+
+/** An event that ends work is named with that work, where a later redrive takes it back. */
+function badEvents(run: Aftermath): UncheckedHarm[] {
+  const { metrics = {}, work = {} } = run.scenario.protocol;
+  const endsWork = (event: string): boolean =>
+    Object.values(work).some(({ failed, lost }) => Object.hasOwn({ ...failed, ...lost }, event));
+  return Object.entries(metrics).flatMap(([family, metric]) => {
+    const isDetector = metric.detects !== undefined;
+    const name = `${family}.${isDetector ? "falseAlarms" : kindOf(metric) === "gauge" ? "last" : "count"}`;
+    const count = run.facts.metrics[name] ?? 0;
+    const isCovered = isDetector ? expects(run, name) : endsWork(metric.event) || coversAll(family, run);
+    const isHarm = (isDetector || metric.harm === true) && count > 0 && !isCovered;
+    return harmIf(isHarm, name, () => `${name} was ${formatMeasured(name, count)}`);
+  });
+}

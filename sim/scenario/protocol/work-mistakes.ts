@@ -1,0 +1,53 @@
+/** What is wrong with the work that a protocol declares. */
+import { BAD_OUTCOMES, WORK_METRIC, workMetric } from "../../metrics/work/balance.ts";
+import type { AnyProtocol, Work } from "../../protocol.ts";
+import { didYouMean } from "../reading/diagnostics.ts";
+import type { PartMistake } from "./protocol-parts.ts";
+
+const EXAMPLE =
+  'For example: work: { jobs: { noun: "job", key: "id", accepted: "job.accepted", completed: "job.done" } }';
+const REQUIRED = ["noun", "key", "accepted", "completed"] as const;
+const FIELDS = [...REQUIRED, ...BAD_OUTCOMES, "verb", "durable", "held", "within", "derivedBy"];
+
+export function wrongWork({ work = {}, events = {} }: AnyProtocol): PartMistake[] {
+  return Object.entries(work).flatMap(([name, one]) => {
+    const problem = wrongFields(name, one) ?? wrongEvents(one, Object.keys(events));
+    return problem === undefined ? [] : [{ message: `the work \`${name}\` ${problem}`, hint: EXAMPLE, about: name }];
+  });
+}
+
+const isTextTable = (value: unknown): boolean =>
+  typeof value === "object" &&
+  value !== null &&
+  !Array.isArray(value) &&
+  Object.values(value).every((one) => typeof one === "string");
+
+function wrongFields(name: string, work: Work): string | undefined {
+  if (!new RegExp(WORK_METRIC).test(workMetric(name, "open"))) return "needs a name of letters, digits, _ and -";
+  const unknown = Object.keys(work).find((field) => !FIELDS.includes(field));
+  if (unknown !== undefined) return `has the unknown field \`${unknown}\`${didYouMean(unknown, FIELDS)}`;
+  const missing = REQUIRED.find((field) => typeof work[field] !== "string");
+  if (missing !== undefined) return `needs \`${missing}\`, a string`;
+  const { verb = "", held, within, derivedBy } = work;
+  const outcome = BAD_OUTCOMES.find((one) => !isTextTable(work[one] ?? {}));
+  if (outcome !== undefined) return `needs words by event in \`${outcome}\`, as in { "job.died": "dead-lettered" }`;
+  if (typeof verb !== "string") return "has a `verb` that is not a string";
+  if (held !== undefined && [held?.event, held?.field].some((one) => typeof one !== "string"))
+    return "needs `event` and `field` in `held`";
+  if (within !== undefined && typeof within !== "function") return "needs a function of the options in `within`";
+  if (derivedBy !== undefined && (typeof derivedBy?.begin !== "function" || !derivedBy.onEvent))
+    return "needs `begin` and `onEvent` in `derivedBy`";
+  return undefined;
+}
+
+function wrongEvents(work: Work, declared: readonly string[]): string | undefined {
+  const own = [work.accepted, work.completed, ...BAD_OUTCOMES.flatMap((outcome) => Object.keys(work[outcome] ?? {}))];
+  const repeated = own.find((event, at) => own.indexOf(event) < at);
+  if (repeated !== undefined) return `uses the event \`${repeated}\` twice`;
+  const emitted = [
+    ...(work.derivedBy ? Object.keys(work.derivedBy.onEvent) : own),
+    ...(work.held ? [work.held.event] : []),
+  ];
+  const unknown = declared.length === 0 ? undefined : emitted.find((event) => !declared.includes(event));
+  return unknown && `uses the event \`${unknown}\`, which is not in \`events\`${didYouMean(unknown, declared)}`;
+}
