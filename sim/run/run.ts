@@ -240,7 +240,7 @@ export class Run {
   }
 
   get #ending(): Ending {
-    const settledNs = Math.max(this.scenario.world.workload.until, this.#faults.lastEndNs);
+    const settledNs = Math.max(this.scenario.world.workload.until + this.world.postponement.delayNs, this.#faults.lastEndNs);
     return { lasting: this.#faults.lasting, settledNs, endNs: this.world.now, isCutShort: !this.#isOver || this.#isStopped || this.world.stepper !== undefined };
   }
 
@@ -305,7 +305,7 @@ export class Run {
       invariants: scenario.protocol.invariants?.length ?? 0,
       violations: world.watch.violations,
       check: (level) => this.#levels.of(level),
-      convergence: (withinNs) => this.#judgeConvergence(settledNs, withinNs),
+      convergence: (withinNs) => this.#services?.finalReads?.verdict() ?? this.#judgeConvergence(settledNs, withinNs),
       progress: (withinNs) => this.#progress.verdict(withinNs, endNs, (endpoint) => world.nameOf(endpoint), formatInstant),
       metrics: values,
       evidenceOf: (claim) => alertEvidence(claim.metric, alerts) ?? this.#metrics.evidence(claim, end, this.#replication.evidence(claim, end)),
@@ -365,7 +365,7 @@ export class Run {
     const { expect, promised = [], stop, world } = this.scenario;
     if (this.#givenUp !== undefined) return { expectations: judgeGivenUp([...expect, ...promised.map(({ expectation }) => expectation)], facts), notAsked: [] };
     const own = judge(expect, facts);
-    if (this.#services !== undefined) return { expectations: this.#services.expectations(own, facts.metrics, this.#isOver && !this.#isStopped), notAsked: [] };
+    if (this.#services !== undefined) return { expectations: this.#judgeServices(this.#services, own, facts), notAsked: [] };
     const { clients } = world.workload;
     const stoppedBy = this.#isStopped ? stop?.event : undefined;
     const { results, notAsked } = judgePromises(promised, facts, { clients, lasting: this.#faults.lasting, settledNs, endNs: this.world.now, stoppedBy });
@@ -374,6 +374,14 @@ export class Run {
     const isWorkAsked = this.scenario.promised !== undefined && stoppedBy === undefined && world.schedule === undefined;
     const undone = isWorkAsked ? judgeWork(this.scenario, work, this.#runEnd) : [];
     return { expectations: [...own, ...results, ...undone, ...(unanswered === undefined ? [] : [unanswered])], notAsked };
+  }
+
+  #judgeServices(services: ServicesJudge, own: readonly ExpectationResult[], { metrics }: Facts): ExpectationResult[] {
+    const all = services.expectations(own, metrics, this.#isOver && !this.#isStopped);
+    if (services.finalReads === undefined || verdictOf(all) !== "pass") return all;
+    const judged = this.scenario.expect.map((one, index) => [one, own[index] as ExpectationResult] as const);
+    const unanswered = judgeAnswers(metrics, this.#metrics.tallies, judged, true);
+    return unanswered === undefined ? all : [...all, unanswered];
   }
 
   /** Its event has come, and it ended before its duration. */

@@ -10,6 +10,7 @@ import type { LogLine, ServicesResult, TestFailure } from "../scenario/services/
 import { SOMETIMES, type Annotation, type TraceEvent, type TraceSink } from "../trace/event.ts";
 import { outsiders } from "../world/endpoints.ts";
 import type { TimedNote } from "../world/node/supervisor.ts";
+import { FinalReads } from "./final-reads.ts";
 import { Lifetimes } from "./lifetimes.ts";
 import { commonErrors, TestCalls, withoutIds, type Call } from "./test-calls.ts";
 
@@ -73,6 +74,8 @@ export function findingsOf({ exits, unsettled, caught = [] }: ServicesResult): s
 
 export class ServicesJudge implements TraceSink {
   readonly takesAnnotations = "lines";
+  /** Set if the test exports `operations`. */
+  readonly finalReads: FinalReads | undefined;
   readonly #scenario: Scenario;
   readonly #names: readonly string[];
   readonly #allNotes: () => readonly TimedNote[];
@@ -92,6 +95,7 @@ export class ServicesJudge implements TraceSink {
     this.#scenario = scenario;
     this.#names = [...scenario.world.nodes, ...outsiders(scenario.world)];
     this.#allNotes = notes;
+    this.finalReads = scenario.world.workload.servers && new FinalReads(scenario);
     this.#lifetimes = new Lifetimes(scenario.world.nodes.length);
   }
 
@@ -99,16 +103,18 @@ export class ServicesJudge implements TraceSink {
     if (event.time > this.#nowNs) this.#keepLines();
     this.#nowNs = event.time;
     this.#lifetimes.event(event);
+    this.finalReads?.event(event);
   }
 
   /** Called before anything is judged. */
   finish(faults: readonly FaultResult[], delayNs: number): void {
-    const calls = this.#notes("call").map(({ startedNs, atNs, outcome, error }) => ({
-      fromNs: startedNs,
-      untilNs: atNs,
-      outcome,
-      error,
-    }));
+    // An operation is over at its timeout, whatever the test's code does after that.
+    const timeoutNs = this.finalReads === undefined ? Infinity : this.#scenario.world.workload.timeout;
+    const calls = this.#notes("call").map(({ startedNs: fromNs, atNs, outcome, error }): Call =>
+      atNs - fromNs >= timeoutNs
+        ? { fromNs, untilNs: fromNs + timeoutNs, outcome: "error", error: { message: "a timeout", stack: "" } }
+        : { fromNs, untilNs: atNs, outcome, error },
+    );
     this.#calls = new TestCalls(calls, faults, this.#lifetimes.downtimes);
     this.#delayNs = delayNs;
   }
@@ -199,6 +205,12 @@ export class ServicesJudge implements TraceSink {
     if (!this.#notes("passed").some(({ stage }) => stage === "setup")) return [this.#judgeSetup(), ...always];
     const hasClient = stages.includes("client") || this.#failure("client") !== undefined;
     const isCheckedElsewhere = stages.includes("check") || always.length > 0 || this.#hasOwnExpectations;
+    if (this.finalReads !== undefined)
+      return [
+        ...this.#judgeOperations(invoked, isCheckedElsewhere),
+        ...(stages.includes("check") ? [this.#judgeCheck()] : []),
+        ...always,
+      ];
     return [
       ...(hasClient ? [this.#judgeClient(invoked, succeeded, isCheckedElsewhere)] : []),
       ...(stages.includes("check") ? [this.#judgeCheck()] : []),
@@ -240,6 +252,18 @@ export class ServicesJudge implements TraceSink {
     const none = count === 0 ? `${calls}, but no assertion was evaluated. ${HOW_TO_ASSERT}.` : undefined;
     const passed = `${calls}, and ${countOf(count, "assertion")} held.`;
     return weighed(name, { count, noun: "assertion", gap: gap ?? none }, passed);
+  }
+
+  /** The scenario's expectations check the history, so this shows only what keeps them from meaning anything. */
+  #judgeOperations(invoked: number, isCheckedElsewhere: boolean): ExpectationResult[] {
+    if (this.#failure("client") !== undefined) return [this.#judgeClient(invoked, 0, false)];
+    if (this.#scenario.world.workload.clients === 0 && isCheckedElsewhere) return [];
+    const count = this.#clientAssertions;
+    const none = "Nothing checks their history. Add an expectation, such as `expect: { linearizable: true }`.";
+    const completed = this.#calls.all.filter(({ outcome }) => outcome === "ok").length;
+    const gap = this.#gapInCalls(invoked, completed) ?? (count === 0 && !isCheckedElsewhere ? none : undefined);
+    if (gap === undefined && count === 0) return [];
+    return [weighed("operations", { count, noun: "assertion", gap }, `${countOf(count, "assertion")} held.`)];
   }
 
   get #caught(): readonly UserError[] {
@@ -314,7 +338,8 @@ export class ServicesJudge implements TraceSink {
     const caught = this.#caught;
     const early = this.#calls.failMostlyWithoutFault ? [] : this.#earlyErrors;
     const earlyCount = early.reduce((sum, { count }) => sum + count, 0);
-    const hung = this.#unfinished("client")?.count ?? 0;
+    // The history has the timeouts of `operations`.
+    const hung = this.finalReads === undefined ? (this.#unfinished("client")?.count ?? 0) : 0;
     const unsettled = this.#notes("unsettled").map(
       ({ count, place, node, sinceNs }) =>
         `${countOf(count, "promise")} created at ${place} never settled (on ${node}, since ${formatInstant(sinceNs)})`,
@@ -332,6 +357,9 @@ export class ServicesJudge implements TraceSink {
       ...uncaught
         .slice(0, 1)
         .map((one) => `the test did not catch ${countOf(uncaught.length, "error")}; first, ${summaryOf(one)}`),
+      ...this.#notes("leaderless").map(
+        ({ error }) => `\`leader\` never returned an instance${error ? `; last, it threw ${summaryOf(error)}` : ""}`,
+      ),
       ...caught
         .slice(0, 1)
         .map((one) => `the test caught ${countOf(caught.length, "failed assertion")}; first, ${summaryOf(one)}`),
@@ -344,10 +372,10 @@ export class ServicesJudge implements TraceSink {
   }
 
   notes(): Pick<RunResult, "notes"> {
-    const setup = this.#notes("passed").find(({ stage }) => stage === "setup");
-    if (setup === undefined || this.#delayNs === 0) return {};
+    if (this.#delayNs === 0) return {};
+    const cause = this.#scenario.deployment?.cluster?.hasLeader === true ? "the first leader" : "`setup`";
     const what = `the workload, the faults and the end of the run were postponed by ${formatDuration(this.#delayNs)}`;
-    return { notes: [`startup and \`setup\` took until ${formatInstant(setup.atNs)}, so ${what}`] };
+    return { notes: [`${what}, to wait for startup and ${cause}`] };
   }
 
   result(): ServicesResult {

@@ -1,6 +1,6 @@
 /** Compares the calls of a test's `client` with the faults, to tell the failures that a fault explains from the others. */
 import { seconds } from "../kernel/time.ts";
-import type { UserError } from "../runtime/process.ts";
+import type { CallOutcome, UserError } from "../runtime/process.ts";
 import type { FaultResult } from "../scenario/outcome/result.ts";
 import { stays } from "../world/faults/index.ts";
 
@@ -10,8 +10,7 @@ export interface Span {
 }
 
 export interface Call extends Span {
-  /** `error` is an exception that does not fail the run, and `failed` one that does. */
-  readonly outcome: "ok" | "error" | "failed" | "pending";
+  readonly outcome: CallOutcome;
   readonly error?: UserError | undefined;
 }
 

@@ -52,6 +52,9 @@ export interface UserError {
 
 export type TestStage = "setup" | "client" | "check";
 
+/** `error` is an exception that does not fail the run, and `failed` one that does. */
+export type CallOutcome = "ok" | "error" | "failed" | "pending";
+
 export type ProcessNote = { readonly node: string } & (
   | ({ readonly type: "exit"; readonly isCrash: boolean } & UserError)
   /** The test stopped waiting for this process to listen. */
@@ -68,13 +71,18 @@ export type ProcessNote = { readonly node: string } & (
       /** Of `check`: how many calls of `client` were in flight during the attempt. */
       readonly racing?: number;
     } & UserError)
-  /** A call of `client` has ended, or the run has. `error` is an exception that does not fail the run. */
+  /** A call of `client` has ended, or the run has. */
   | {
       readonly type: "call";
       readonly startedNs: number;
-      readonly outcome: "ok" | "error" | "failed" | "pending";
+      /** Of `operations`: its number, and the instance that it went to. */
+      readonly operation?: number | undefined;
+      readonly target?: string | undefined;
+      readonly outcome: CallOutcome;
       readonly error?: UserError | undefined;
     }
+  /** At the end of the run: `leader` never named an instance. `error` is the last that it threw. */
+  | { readonly type: "leaderless"; readonly error?: UserError | undefined }
   /** An error that the test did not catch. It does not fail the run. */
   | ({ readonly type: "uncaught" } & UserError)
   /** At the end of the run: the assertions evaluated outside `setup` and `check`, and the failed ones that were caught. */

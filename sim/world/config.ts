@@ -157,6 +157,8 @@ export interface WorkloadConfig {
   /** What clients' messages suffer. */
   readonly network: LinkConfig;
   readonly final?: FinalConfig | undefined;
+  /** The nodes that a test's `operations` go to. The client chooses one, and passes it to its program. */
+  readonly servers?: readonly string[] | undefined;
   /** Further endpoints that run the client program, and invoke no operations. */
   readonly services?: readonly string[] | undefined;
 }

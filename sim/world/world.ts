@@ -136,7 +136,7 @@ export class World {
     });
     this.nodes = this.#processes.slice(0, config.nodes.length) as Node[];
     this.present = original?.present ?? founders.map((_, index) => index);
-    this.serving = this.topology.serving(this.present);
+    this.serving = this.#servingNow();
     this.clients = outside.filter((name) => name !== OPERATOR).map(
       (id, index) => original?.clients[index]?.copy(this) ?? new Client(this, config.nodes.length + index, Client.streams(this, id)),
     );
@@ -240,7 +240,11 @@ export class World {
   /** Somebody has joined or left. */
   countPresent(): void {
     this.present = this.nodes.filter((node) => node.isThere).map(({ index }) => index);
-    this.serving = this.topology.serving(this.present);
+    this.serving = this.#servingNow();
+  }
+
+  #servingNow(): readonly number[] {
+    return this.config.workload.servers?.map((name) => this.endpoint(name)) ?? this.topology.serving(this.present);
   }
 
   /** Whether somebody listens there; clients that are no programs always do. */
@@ -450,7 +454,8 @@ export class World {
     // A kind of client that does the final reads starts its own operations, and one such client is enough.
     const readsItself = finalKindOf(this.protocol) !== undefined;
     const first = clients + (readsItself ? (this.serving[0] ?? 0) : 0);
-    for (const program of programs.slice(first, first + (readsItself ? 1 : this.nodes.length))) {
+    for (const [at, program] of programs.slice(first, first + (readsItself ? 1 : this.nodes.length)).entries()) {
+      if (this.config.workload.servers !== undefined && !this.serving.includes(at)) continue;
       program.install(newest, HALTED, "");
       program.releaseDown(HALTED);
     }

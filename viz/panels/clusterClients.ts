@@ -20,7 +20,7 @@ export class ClusterClients {
   readonly #view: View;
   readonly #marks: readonly SVGGElement[];
   readonly #below: number;
-  /** The clients of the workload, which come first. */
+  /** The clients of the workload, and a test's own machine. */
   readonly #names: readonly string[];
   /** How many have a chip of their own; the last stands for all others, too. */
   #chips = 0;
@@ -33,7 +33,7 @@ export class ClusterClients {
     this.#names = clients.some(isOfWorkload) ? clients.filter(isOfWorkload) : clients;
     this.#marks = this.#names
       .slice(0, CLIENTS_UP_TO)
-      .map((name, client) => clientMark(name, zones?.[run.nodes.length + client] ?? ""));
+      .map((name) => clientMark(name, zones?.[run.endpoints.indexOf(name)] ?? ""));
     this.element.append(...this.#marks);
   }
 
@@ -58,7 +58,7 @@ export class ClusterClients {
     const busy = new Set(run.operations.openAt(session.event).map((operation) => run.clientOf(operation)));
     const others = this.#names.length - this.#chips;
     this.#marks.forEach((mark, client) => {
-      const endpoint = run.nodes.length + client;
+      const endpoint = run.endpoints.indexOf(this.#names[client] as string);
       const place = places.of[endpoint] as Point;
       const isLast = client === this.#chips - 1 && others > 0;
       const lane = run.clientLanes.find((one) => one.endpoint === endpoint);

@@ -4,14 +4,21 @@ import { gradesOutages, isMonitoringMetric } from "../../metrics/alerts/metrics.
 import { longFaults } from "./long-faults.ts";
 import type { ScenarioDocument } from "../../scenario/reading/document.ts";
 import { applyOverrides } from "../../scenario/reading/overrides.ts";
+import { demandsHarm } from "../../scenario/outcome/harm.ts";
 import type { Expectation, Scenario } from "../../scenario/scenario.ts";
 
 /**
  * Adds a random schedule to the scenario's faults. What it expects of metrics was said of its own faults, and under others
  * fails without telling anything: that is taken out. Returns the names of what was.
  */
-export function putUnderRandomFaults(document: ScenarioDocument, { expect, monitoring }: Scenario): string[] {
-  const leftOut = expect.flatMap((one) => (one.type === "metric" && !limitsMonitoring(one) ? [one.metric] : []));
+export function putUnderRandomFaults(
+  document: ScenarioDocument,
+  { expect, monitoring, deployment }: Scenario,
+): string[] {
+  // A real cluster that is expected to lose no write must not lose one under any faults.
+  const isKept = (one: Extract<Expectation, { readonly type: "metric" }>): boolean =>
+    limitsMonitoring(one) || (deployment !== undefined && one.metric === "writes.lost" && !demandsHarm(one));
+  const leftOut = expect.flatMap((one) => (one.type === "metric" && !isKept(one) ? [one.metric] : []));
   const expectations = document.resolve(valueOf(document, "expect"));
   if (isMap(expectations)) for (const metric of leftOut) expectations.delete(metric);
   const faults = document.resolve(valueOf(document, "faults"));

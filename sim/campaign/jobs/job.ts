@@ -4,6 +4,7 @@ import type { VerdictKind } from "../../check/verdict.ts";
 import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { SwarmSettings } from "../swarm/plan.ts";
+import type { ClusterPlan } from "../hunt/cluster.ts";
 import type { Variation } from "../hunt/variation.ts";
 
 /** What all runs of a campaign share. */
@@ -16,6 +17,8 @@ export interface CampaignPlan {
   readonly overrides: readonly Override[];
   /** Settings that only some of the runs have, by their seeds. */
   readonly varied?: readonly Variation[] | undefined;
+  /** Set if the services have a cluster, whose faults are generated from each run's seed. */
+  readonly cluster?: ClusterPlan | undefined;
   /** Set if each run's scenario is generated from its seed. */
   readonly swarm?: SwarmSettings | undefined;
   /** A run that takes more events has not ended: that is its outcome. */

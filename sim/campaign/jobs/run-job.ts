@@ -11,6 +11,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { isProgram } from "../../runtime/program.ts";
 import { Coverage } from "../guidance/coverage.ts";
 import { watchMutant } from "../audit/deeds.ts";
+import { clusterFaults } from "../hunt/cluster.ts";
 import { failuresOf } from "../hunt/failures.ts";
 import { hadOnlyFixedFaults } from "../fixed-faults.ts";
 import type { CampaignPlan, Job, Operations, Outcome } from "./job.ts";
@@ -59,7 +60,7 @@ export function scenarioOf(plan: CampaignPlan, job: Job, protocols: Registry): S
     file: plan.file,
     protocols: (name) => (Object.hasOwn(protocols, name) ? protocols[name] : undefined),
     protocolNames: Object.keys(protocols),
-    overrides: [...plan.overrides, ...variedBy(plan, job.seed), ...(job.overrides ?? [])],
+    overrides: [...plan.overrides, ...variedBy(plan, job.seed), ...clusterFaults(plan.cluster, job.seed), ...(job.overrides ?? [])],
     seed: job.seed,
     mutant: plan.mutant,
   });
@@ -67,7 +68,7 @@ export function scenarioOf(plan: CampaignPlan, job: Job, protocols: Registry): S
 
 /** What all runs of a plan have in common, under its first seed. Throws an InputError where the plan is wrong. */
 export function commonScenario(plan: CampaignPlan, seed: number, protocols: Registry): Scenario {
-  return scenarioOf({ ...plan, varied: undefined }, { index: 0, seed }, protocols);
+  return scenarioOf({ ...plan, varied: undefined, cluster: undefined }, { index: 0, seed }, protocols);
 }
 
 /** One run. Whatever goes wrong in it is an outcome too. */

@@ -137,7 +137,8 @@ export function observe(text: string | ScenarioData, target: Failure, protocols:
   const violation = result.violations.find(({ invariant }) => invariant === failure.name);
   const expectation = result.expectations.find(({ name }) => name === failure.name);
   const failedNs = violation?.atNs ?? expectation?.atNs ?? result.virtualTimeNs;
-  const operations = [...observer.operations.values()].filter(({ f }) => ownOperationsOf(scenario.protocol)?.includes(f) !== true).map((operation) => (isProgram(scenario.protocol.client) ? { ...operation, to: "" } : operation)); // A program decides whom it asks.
+  const targets = new Map(run.world.supervisor.notes.flatMap((one) => (one.type === "call" ? [[one.operation, one.target]] : [])));
+  const operations = [...observer.operations].filter(([, { f }]) => ownOperationsOf(scenario.protocol)?.includes(f) !== true).map(([id, operation]) => (isProgram(scenario.protocol.client) ? { ...operation, to: targets.get(id) ?? "" } : operation)); // A program decides whom it asks.
   const forGood = result.faults.filter(({ did, fault, nodes, untilNs }) => (did || nodes.length > 0) && (fault === "leave" || (untilNs === null && stays(fault))));
   const isPromised = options[target.name] === true || Object.hasOwn(promisesUnder(scenario.protocol, options), target.name);
   return { failedNs, message: failure.message, nodes, operations, faults: observer.faults, disturbed: observer.disturbed, forGood, isPromised, events: result.events, alerts: result.alerts, services: result.services };

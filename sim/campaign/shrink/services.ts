@@ -2,6 +2,8 @@
  * Shrinks a scenario with `services`. Its runs are slow, so it first makes the cuts that leave the rest of a run as it
  * was. The services stay as they are, and `check` keeps all its time: with less, any test could fail.
  */
+import { isReadOnly } from "../../metrics/operations.ts";
+import { isLevel } from "../../scenario/format/index.ts";
 import { scenarioFrom } from "./candidate.ts";
 import { fewerClients, scripted } from "./cut.ts";
 import { faultsOf, scriptOf, timeOf, timeText, without, withFaults, withScript } from "./data.ts";
@@ -146,6 +148,7 @@ const asCalls: Pass = async ({ search, observe }) => {
   if (seen === undefined || scriptOf(search.data) !== undefined || search.data["test"] === undefined) return;
   const calls = (delayNs: number): ScenarioData => {
     const data = scripted(search.data, seen, delayNs);
+    if (seen.operations.some(({ to }) => to !== "")) return data;
     return withScript(
       data,
       (scriptOf(data) ?? []).map(({ at, client }) => ({ at, client })),
@@ -205,7 +208,7 @@ function withoutDelay(seen: Observation): Observation {
  * Lets the file pass once the bug is fixed. That takes a call that no fault can make fail, and the time that `check` had.
  * `cuts` has that time.
  */
-async function keepEvidence({ search, observe }: Bench, cuts: Cuts): Promise<void> {
+async function keepEvidence({ search, observe }: Bench, cuts: Cuts, call: Fields): Promise<void> {
   if (search.data["test"] === undefined) return;
   const script = scriptOf(search.data);
   const calls = observe(search.data)?.services?.faultFreeCalls;
@@ -213,15 +216,22 @@ async function keepEvidence({ search, observe }: Bench, cuts: Cuts): Promise<voi
     const atNs = roundUp(settledNs(search.data)) + RECOVERY_NS;
     const clients = Math.max(1, Number(search.data.workload?.["clients"] ?? 1));
     const workload = { ...search.data.workload, clients, until: timeText(atNs + STEP_NS) };
-    const later = withScript({ ...search.data, workload }, [...script, { at: timeText(atNs), client: "c1" }]);
+    const later = withScript({ ...search.data, workload }, [...script, { at: timeText(atNs), ...call }]);
     // If a later call hides the failure, an earlier one may not.
-    await search.acceptsOne([cuts.fitted(later), cuts.fitted(withEarlierCall(search.data, clients))]);
+    await search.acceptsOne([cuts.fitted(later), cuts.fitted(withEarlierCall(search.data, clients, call))]);
   }
   const fitted = cuts.fitted(search.data);
   if (durationOf(fitted) > durationOf(search.data)) await search.accepts(fitted);
 }
 
-function withEarlierCall(data: ScenarioData, clients: number): ScenarioData {
+/** A call of `client`, or an update of a key that the workload does not use. Undefined if the run had no calls. */
+function harmlessCall(operations: Observation["operations"]): Fields | undefined {
+  const { f, steps, to } = operations.find((one) => !isReadOnly(one.f)) ?? operations[0] ?? {};
+  if (f === undefined) return undefined;
+  return { client: "c1", ...(to !== "" && { [f]: steps?.map((step) => step.replace(/ .*/, " k0")) ?? "k0", to }) };
+}
+
+function withEarlierCall(data: ScenarioData, clients: number, first: Fields): ScenarioData {
   const later = (time: unknown): string => timeText((timeOf(time) ?? 0) + LEAD_NS);
   const faults = faultsOf(data).map((fault) => {
     if (fault["at"] !== undefined) return { ...fault, at: later(fault["at"]) };
@@ -230,14 +240,21 @@ function withEarlierCall(data: ScenarioData, clients: number): ScenarioData {
   });
   const script = (scriptOf(data) ?? []).map((call) => ({ ...call, at: later(call["at"]) }));
   const workload = { ...data.workload, clients, until: later(data.workload?.["until"]) };
-  return withScript(withFaults({ ...data, workload }, faults), [{ at: "0s", client: "c1" }, ...script]);
+  return withScript(withFaults({ ...data, workload }, faults), [
+    { at: timeText(timeOf(data.workload?.["from"]) ?? 0), ...first },
+    ...script,
+  ]);
 }
 
 export async function shrinkServices(bench: Bench, failed: string): Promise<Limit | undefined> {
   const { search } = bench;
-  const needsEnd = !["setup", "client", "always"].includes(failed);
   const quietNs = Math.max(0, durationOf(search.data) - settledNs(search.data));
-  const cuts = new Cuts(bench, needsEnd ? quietNs : Math.min(quietNs, 5_000 * MS));
+  const short = new Cuts(bench, Math.min(quietNs, 5_000 * MS));
+  // A consistency level may or may not need the final reads to fail.
+  const needsEnd = isLevel(failed)
+    ? !(await search.accepts(short.fitted(search.data)))
+    : !["setup", "client", "always"].includes(failed);
+  const cuts = needsEnd ? new Cuts(bench, quietNs) : short;
   // A fault that waits for a fault point stays as it is, because that says more than a time.
   const observe: Bench["observe"] = (data) => {
     const seen = bench.observe(data);
@@ -248,7 +265,7 @@ export async function shrinkServices(bench: Bench, failed: string): Promise<Limi
     for (const pass of passes) if (!search.isOver) await pass({ ...bench, observe, seeds: 2 });
   };
   const [truncate, fewerFaults] = [() => cuts.truncate(), () => cuts.fewerFaults()];
-  const hadCalls = (bench.observe(search.data)?.operations.length ?? 0) > 0;
+  const call = harmlessCall(bench.observe(search.data)?.operations ?? []);
   await search.accepts(without(search.data, "sometimes", "question", "incident", "cost", "experiment"));
   await run(fewerFaults, () => cuts.firstOccurrences(), truncate, singleStrikes, explicitFaults, fewerFaults, asCalls);
   await run(steadyNetwork, fewerCalls, fewerFaults, plainerShutdowns, fewerVictims, plainerWaits);
@@ -256,6 +273,6 @@ export async function shrinkServices(bench: Bench, failed: string): Promise<Limi
   await run(defaultNetwork, rounderTimes, () => cuts.rounderEnd(), inOrder, plainerLists);
   const { limit } = search;
   search.share = Infinity;
-  if (hadCalls && failed !== "setup") await keepEvidence(bench, new Cuts(bench, quietNs));
+  if (call !== undefined && failed !== "setup") await keepEvidence(bench, new Cuts(bench, quietNs), call);
   return limit;
 }

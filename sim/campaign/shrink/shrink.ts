@@ -96,7 +96,7 @@ export async function shrink(text: string, { attempt, protocols, target, mostAtt
     return observed.get(data);
   };
   const checks = [keepsGuarantee(target, original, protocols[String(original["protocol"])]), fairness(target, original, found, look), needsMutant(original, look)];
-  if (isServices && target.name === "check") checks.push(leavesTimeForCheck(original));
+  if (isServices && ["check", "converged", "writes.lost"].includes(target.name)) checks.push(leavesTimeForCheck(original));
   const search: Search = new Search(original, {
     attempt,
     target,

@@ -2,6 +2,7 @@
 import { askingForPromises } from "../../campaign/hunt/asking.ts";
 import { asOverrides, unmetBy, type Unmet } from "../../campaign/audit/audit.ts";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
+import { clusterPlan } from "../../campaign/hunt/cluster.ts";
 import { putUnderRandomFaults } from "../../campaign/hunt/storm.ts";
 import { variationsOf } from "../../campaign/hunt/variation.ts";
 import { commonScenario, type Registry } from "../../campaign/jobs/run-job.ts";
@@ -76,7 +77,8 @@ export async function planHunt(name: string, target: HuntTarget): Promise<Planne
   const { plan: asking, notAsked } = askingForPromises(given, scenario, registry);
   // What the runs have in common is told of them all.
   const first = firstScenario(asking, firstSeed, registry);
-  const plan = { ...asking, varied: variationsOf(asking, first) };
+  const cluster = scenario.random === undefined ? clusterPlan(scenario) : undefined;
+  const plan = { ...asking, ...(cluster === undefined ? { varied: variationsOf(asking, first) } : { cluster }) };
   const mutant = scenario.mutant === undefined ? "" : `-${slugOf(scenario.mutant)}`;
   const slug = `${loaded.slug ?? slugOf(scenario.name)}${mutant}`;
   return { plan, firstSeed, scenario: first, loaded, registry, leftOut, notAsked, unmet, slug };

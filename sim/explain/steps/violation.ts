@@ -82,7 +82,8 @@ export function assignmentSteps({ event = -1, nodes = [] }: Subject, survey: Sur
  * operations on other keys are left out. */
 export function fewOperations(upTo: number, survey: Survey, events: EventLookup, message = ""): Candidate[] {
   const all = survey.invocations.filter((id) => id <= upTo);
-  if (all.length > FEW_OPERATIONS || survey.header.protocol === "services") return [];
+  const isCall = survey.header.protocol === "services" && all.every((id) => events.at(id)?.name === "call");
+  if (all.length > FEW_OPERATIONS || isCall) return [];
   const named = all.filter((id) => tokensOf(message).includes(events.at(id)!.key));
   const earlier = named.length > 0 ? named : all;
   const isRead = (id: number): boolean => events.at(id)?.name === "read";

@@ -41,14 +41,16 @@ function discoverOperations(program: Program, name: string | undefined, { option
   return [...new Set(calls.map(([, operation]) => operation as string))];
 }
 
-function runAlone(
+/** Runs until `isDone`, or until nothing is left to do. */
+export function runAlone(
   program: Program,
-  boot: { name: string | undefined; isProbe: boolean },
+  boot: ConstructorParameters<typeof Guest>[3],
   options: object,
   isDone: (guest: Guest) => boolean,
+  hooks: ConstructorParameters<typeof Guest>[4] = {},
 ): Guest {
   const pending = { now: 0, timer: undefined as number | undefined, syncs: [] as number[] };
-  const guest = new Guest(program, lonelyCtx(options, pending), { shown: {}, syncs: 0 }, boot);
+  const guest = new Guest(program, lonelyCtx(options, pending), { shown: {}, syncs: 0 }, boot, hooks);
   guest.boot();
   guest.whileStarting(() => {
     for (let event = 0; event < MAX_EVENTS && guest.crash === undefined && !isDone(guest); event += 1) {

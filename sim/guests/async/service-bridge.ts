@@ -1,4 +1,5 @@
 /** The part of a context's boundary that services, their test and `splitbrain/assert` use. */
+import type { Value } from "../../protocol.ts";
 import type { TestStage, UserError } from "../../runtime/process.ts";
 
 export interface ServiceBoot {
@@ -13,11 +14,27 @@ export interface TestError extends UserError {
   readonly kind: "assertion" | "bug" | "other";
 }
 
+/** `operation` is one of the test's `operations`. */
+export type TestFunction = TestStage | "operation" | "leader";
+
+export interface TestOutcome {
+  readonly error?: TestError;
+  /** What an operation or `leader` returned. */
+  readonly result?: Value;
+  /** The reason that an operation gave to `fail`. */
+  readonly refusal?: string;
+}
+
 export type ServiceReport =
   /** With the `typeof` of each export. */
-  | { readonly type: "loaded"; readonly exports: { readonly [name: string]: string } }
+  | {
+      readonly type: "loaded";
+      readonly exports: { readonly [name: string]: string };
+      readonly operations?: readonly string[];
+      readonly model?: string;
+    }
   /** A call of the test has ended. Call 0 is the loading of its module. */
-  | { readonly type: "settled"; readonly call: number; readonly error?: TestError }
+  | ({ readonly type: "settled"; readonly call: number } & TestOutcome)
   | { readonly type: "uncaught"; readonly error: TestError }
   /** `always` was false. */
   | { readonly type: "violated"; readonly error: UserError };
@@ -43,7 +60,7 @@ export interface ServiceEntries {
   terminate(): void;
   isListening(): boolean;
   /** Calls a function of the test. `machine` is where its connections start. */
-  call(call: number, stage: TestStage, machine: string, argumentJson: string): void;
+  call(call: number, stage: TestFunction, machine: string, argumentJson: string): void;
   /** The machine of the test's call that is running; undefined outside one. */
   machine(): string | undefined;
   /** How often `always` has been evaluated. */

@@ -1,14 +1,36 @@
 /** Checks what a test module exports. A misspelt name would be a check that never runs. */
 import { didYouMean } from "../../scenario/reading/diagnostics.ts";
+import type { Cluster } from "../../scenario/services/config.ts";
 
 /** The `typeof` of each export. */
 export type Exports = { readonly [name: string]: string };
 
-const KNOWN: Exports = { setup: "function", client: "function", check: "function" };
+const KNOWN: Exports = {
+  setup: "function",
+  client: "function",
+  check: "function",
+  operations: "object",
+  leader: "function",
+};
 const NAMES = Object.keys(KNOWN);
-const LIST = "A test exports `setup`, `client` and `check`.";
+const LIST = "A test exports `setup`, `client` or `operations`, `check` and `leader`.";
 
-export function problemWithExports(exports: Exports): readonly [message: string, hint: string] | undefined {
+type Problem = readonly [message: string, hint: string];
+
+const notFound = (name: string): Problem => [
+  `the test's \`${name}\` was not found when the scenario was read`,
+  `Declare it with \`export const ${name} = …\`, and connect to services in \`setup\`, not at the top level.`,
+];
+
+function problemWithOperations(exports: Exports, cluster: Cluster | undefined): Problem | undefined {
+  if ("client" in exports) return ["the test exports both `client` and `operations`", "Keep one of them."];
+  if ((exports["model"] ?? "string") !== "string")
+    return ["the test's `model` is not a name", "For a model of your own, put its path in the scenario's `model`."];
+  return cluster?.hasOperations === true ? undefined : notFound("operations");
+}
+
+export function problemWithExports(exports: Exports, cluster: Cluster | undefined): Problem | undefined {
+  if (exports["leader"] === "function" && cluster?.hasLeader !== true) return notFound("leader");
   for (const [name, type] of Object.entries(exports)) {
     if (Object.hasOwn(KNOWN, name) && type !== KNOWN[name])
       return [`the test's export \`${name}\` has the type ${type}, not ${KNOWN[name]}`, LIST];
@@ -18,9 +40,10 @@ export function problemWithExports(exports: Exports): readonly [message: string,
         `${LIST} Remove \`export\` from a helper, or move it to another file.`,
       ];
   }
+  if ("operations" in exports) return problemWithOperations(exports, cluster);
   if ("client" in exports || "check" in exports) return undefined;
   return [
-    "the test exports neither `client` nor `check`",
+    "the test exports neither `client` nor `check` nor `operations`",
     "Export at least one: export async function client({ id, iteration }) { … }",
   ];
 }

@@ -1,9 +1,11 @@
 /** Finds, bundles and opens what a scenario's services name. Its caches last as long as the scenario's protocol. */
 import type { CodeFacts, Deployment, DeploymentLoader, ServiceConfig } from "../../scenario/services/config.ts";
+import type { TestInterface } from "../../scenario/services/config.ts";
 import { builtin } from "../async/machine.ts";
 import { factsOf } from "./code-facts.ts";
 import type { Instance, ServiceKind, ServiceProcess } from "./kind.ts";
 import { kinds } from "./kinds.ts";
+import { testInterfaceOf } from "./test-interface.ts";
 import { Workspace, type Cache } from "./workspace.ts";
 
 export class Loader implements DeploymentLoader {
@@ -26,6 +28,11 @@ export class Loader implements DeploymentLoader {
 
   problemWith(folder: string, path: string, mayBeFolder: boolean): string | undefined {
     return this.workspace(folder).problemWith(path, mayBeFolder);
+  }
+
+  interfaceOf(folder: string, test: string): TestInterface | undefined {
+    const workspace = this.workspace(folder);
+    return workspace.problemWith(test, false) === undefined ? testInterfaceOf(workspace.testProgram(test)) : undefined;
   }
 
   open(service: ServiceConfig, workspace: Workspace): (instance: Instance) => ServiceProcess {

@@ -3,11 +3,12 @@ import type { AnyMessage, AnyProtocol, ClientProgram, Operation, Value } from ".
 import { forAnyMessage } from "../../runtime/any-message.ts";
 import { SIGTERM, SOCKETS, type Orchestrator, type SocketLayer } from "../../runtime/process.ts";
 import { ProcessExit } from "../../runtime/thrown.ts";
-import { CALL, LOADER, SERVICES, type DeploymentOptions } from "../../scenario/services/config.ts";
+import { CALL, ELECTED, LOADER, SERVICES, type DeploymentOptions } from "../../scenario/services/config.ts";
 import type { Crash, GuestCtx, GuestState } from "../async/guest.ts";
 import { markAsync, socketWords } from "../async/protocol.ts";
 import { refuseSegment } from "../async/sockets.ts";
 import type { ServiceProcess } from "./kind.ts";
+import { ROLE, type Role } from "./leader.ts";
 import type { Loader } from "./loader.ts";
 import { RunningServices, type Member } from "./run.ts";
 import { TestDriver } from "./test-driver.ts";
@@ -27,7 +28,7 @@ export function servicesProtocol(loader: Loader): AnyProtocol {
     boot: (): GuestState => ({ shown: {}, syncs: 0 }),
     onStart: (state: GuestState, ctx: GuestCtx) => start(loader, state, ctx),
     durable: ["syncs"],
-    inspect: ({ shown }: GuestState) => shown,
+    inspect: ({ shown, role }: WithRole) => (role === undefined ? shown : { ...shown, role }),
     onMessage: forAnyMessage(onMessage),
     onRequest: {},
     onTimer: new Proxy({}, { get: timerHandler }),
@@ -68,10 +69,23 @@ function onMessage(state: GuestState, message: AnyMessage, from: string, ctx: Gu
 function timerHandler(_: object, name: string | symbol): unknown {
   if (typeof name === "symbol") return undefined;
   if (name === EXIT) return exit;
+  if (name === ROLE) return showRole;
   return (state: GuestState, ctx: GuestCtx, key: string): void => {
     if (name === SIGTERM) (members.get(state) as Member).isTerminating = true;
     enter(state, ctx, (process) => (name === SIGTERM ? process.terminate() : process.onTimer(name, key)));
   };
+}
+
+type WithRole = GuestState & { role?: Role | undefined };
+
+function showRole(state: WithRole, ctx: GuestCtx): void {
+  const run = runs.get(ctx.machine.orchestrator as Orchestrator) as RunningServices;
+  const before = state.role;
+  const leadership = tests.get(run)?.leadership;
+  state.role = leadership?.roleOf(ctx.self);
+  if (state.role === before) return;
+  if (state.role === "leader") ctx.emit(ELECTED);
+  else if (before === "leader" && leadership?.leader === undefined) ctx.emit("leader.stepped-down");
 }
 
 function enter(state: GuestState, ctx: GuestCtx, act: (process: ServiceProcess) => void): void {

@@ -1,31 +1,47 @@
 /** Decides when the test's `setup`, `client` and `check` are called, and records how each call ends. */
-import { ms, seconds } from "../../kernel/time.ts";
-import type { AnyMessage, Operation } from "../../protocol.ts";
-import type { Orchestrator, TestStage, UserError } from "../../runtime/process.ts";
+import { ms, NS_PER_MS, seconds } from "../../kernel/time.ts";
+import type { AnyMessage, Completion, Operation } from "../../protocol.ts";
+import type { CallOutcome, Orchestrator, TestStage, UserError } from "../../runtime/process.ts";
 import { TEST_MACHINE } from "../../scenario/services/config.ts";
 import { UnsupportedError } from "../async/guest.ts";
-import type { ServiceReport, TestError } from "../async/service-bridge.ts";
+import type { ServiceReport, TestError, TestOutcome } from "../async/service-bridge.ts";
 import { problemWithExports, type Exports } from "./exports.ts";
 import { noteFindings } from "./findings.ts";
+import { LeaderWatch } from "./leader.ts";
 import type { RunningServices } from "./run.ts";
 import { TestProcess, type ClientCtx } from "./test-process.ts";
 
 const STAGES = ["setup", "client", "check"] as const;
 const READY = "ready";
 const CHECK = "check";
+const LEADER = "leader";
+/** The longest that the workload waits for a first leader. */
+const FIRST_LEADER_NS = seconds(30);
 const POLL_NS = { ready: ms(10), check: ms(100) };
 const RETRY_NS = { first: ms(100), max: seconds(1) };
 
 interface Call {
-  readonly stage: TestStage;
+  readonly stage: TestStage | "leader";
   readonly machine: string;
   readonly startedNs: number;
-  readonly operation?: Operation;
+  /** `node` is set if the test exports `operations`. */
+  readonly operation?: Operation & { readonly node?: string };
   readonly iteration?: number;
 }
 
+/** An operation that throws may have taken effect. A call of `client` has no effect that a checker looks at. */
+function completionOf({ error, result, refusal }: TestOutcome, isOperation: boolean): Completion {
+  if (refusal !== undefined) return { type: "fail", error: refusal };
+  if (error === undefined) return { type: "ok", ...(result !== undefined && { value: result }) };
+  // An engine's own errors read differently in each version of Node.js, and the reason is part of the digest.
+  const reason = error.message.replace(/^((?:Type|Range|Reference|Syntax)Error): (?!fetch failed).*/s, "$1");
+  return { type: isOperation ? "info" : "fail", error: reason };
+}
+
 export class TestDriver {
-  static readonly timers = [READY, CHECK, ...TestProcess.timers];
+  static readonly timers = [READY, CHECK, LEADER, ...TestProcess.timers];
+  /** Undefined unless the test exports `leader`. */
+  readonly leadership: LeaderWatch | undefined;
   readonly #run: RunningServices;
   readonly #orchestrator: Orchestrator;
   readonly #calls = new Map<number, Call>();
@@ -35,6 +51,9 @@ export class TestDriver {
   #lastCall = 0;
   #attempts = 0;
   #hasStarted = false;
+  #setupEndNs = 0;
+  #hasFoundLeader = false;
+  #leaderError: UserError | undefined;
   #mayRetry = true;
   /** Set if a call of `client` has ended since the last attempt of `check` started. */
   #isCheckStale = false;
@@ -48,6 +67,8 @@ export class TestDriver {
   constructor(run: RunningServices) {
     this.#run = run;
     this.#orchestrator = run.orchestrator;
+    const { cluster } = run.options.deployment;
+    this.leadership = cluster?.hasLeader === true ? new LeaderWatch(run, cluster.instances) : undefined;
     run.onEnd(() => this.#onRunEnd());
   }
 
@@ -58,6 +79,7 @@ export class TestDriver {
 
   onTimer(ctx: ClientCtx, name: string): void {
     if (name === READY) return this.#onReady(ctx);
+    if (name === LEADER) return this.#enter(ctx, () => this.#askLeader());
     this.#enter(ctx, (process) => (name === CHECK ? this.#tryCheck() : process.onTimer(name)));
   }
 
@@ -65,10 +87,14 @@ export class TestDriver {
     this.#enter(ctx, ({ guest }) => guest.onMessage(message, from));
   }
 
-  onOperation(ctx: ClientCtx, operation: Operation): void {
+  onOperation(ctx: ClientCtx, operation: NonNullable<Call["operation"]>): void {
     const iteration = this.#iterations.get(ctx.self) ?? 0;
     this.#iterations.set(ctx.self, iteration + 1);
-    const argument = { id: Number(ctx.self.slice(1)), iteration };
+    const timeoutMs = this.#run.options.timeoutNs / NS_PER_MS;
+    const argument =
+      operation.node === undefined
+        ? { id: Number(ctx.self.slice(1)), iteration }
+        : { ...operation, client: ctx.self, attempt: 1, timeoutMs };
     this.#enter(ctx, () => this.#call({ stage: "client", machine: ctx.self, operation, iteration }, argument));
   }
 
@@ -94,7 +120,7 @@ export class TestDriver {
   }
 
   #checkExports(exports: Exports): void {
-    const problem = problemWithExports(exports);
+    const problem = problemWithExports(exports, this.#run.options.deployment.cluster);
     if (problem === undefined) return;
     const { workspace, options } = this.#run;
     const { sources } = workspace.testProgram(options.deployment.test as string);
@@ -103,12 +129,12 @@ export class TestDriver {
 
   #call(call: Pick<Call, "stage"> & Partial<Call>, argument = {}): void {
     this.#calls.set((this.#lastCall += 1), { machine: TEST_MACHINE, ...call, startedNs: this.#orchestrator.now });
-    this.#process?.call(this.#lastCall, call.stage, argument);
+    this.#process?.call(this.#lastCall, call.operation?.node === undefined ? call.stage : "operation", argument);
   }
 
   #onReport(report: ServiceReport): void {
     const node = TEST_MACHINE;
-    if (report.type === "settled") return this.#onSettled(report.call, report.error);
+    if (report.type === "settled") return this.#onSettled(report.call, report);
     if (report.type === "violated")
       return this.#orchestrator.note({ ...report.error, type: "failed", stage: "always", node });
     if (report.type === "uncaught" && report.error.kind !== "other") return this.#fail("client", node, report.error);
@@ -119,11 +145,13 @@ export class TestDriver {
     this.#orchestrator.setTimer(node, READY, 0);
   }
 
-  #onSettled(number: number, error: TestError | undefined): void {
+  #onSettled(number: number, outcome: TestOutcome): void {
+    const { error } = outcome;
     const call = this.#calls.get(number) as Call;
     const { stage } = call;
     this.#calls.delete(number);
-    if (stage === "client") return this.#onClientSettled(call, error);
+    if (stage === "client") return this.#onClientSettled(call, outcome);
+    if (stage === "leader") return this.#onLeader(call, outcome);
     const [node, assertions] = [TEST_MACHINE, this.#newAssertions()];
     if (error === undefined) this.#orchestrator.note({ type: "passed", stage, node, assertions });
     else {
@@ -131,7 +159,7 @@ export class TestDriver {
       this.#orchestrator.note({ type: "failed", stage, node, message: error.message, stack: error.stack, ...facts });
     }
     this.#process?.on(TEST_MACHINE, (ctx) => ctx.emit(`test.${stage}`, { passed: error === undefined }));
-    if (stage === "setup") return error === undefined ? this.#start() : undefined;
+    if (stage === "setup") return error === undefined ? this.#afterSetup() : undefined;
     // A retry could only hide an error in the test's own code.
     if (error?.kind === "bug") return void (this.#mayRetry = false);
     const delayNs = Math.min(RETRY_NS.max, RETRY_NS.first * 2 ** (this.#attempts - 1));
@@ -145,23 +173,56 @@ export class TestDriver {
     return this.#assertions.seen - seen;
   }
 
+  #afterSetup(): void {
+    this.#setupEndNs = this.#orchestrator.now;
+    if (this.leadership === undefined) this.#start();
+    else this.#orchestrator.setTimer(TEST_MACHINE, LEADER, 0);
+  }
+
+  /** Calls may overlap, because one that asks a paused instance never returns. */
+  #askLeader(): void {
+    const patienceNs = Math.min(FIRST_LEADER_NS, this.#run.options.durationNs / 3);
+    if (!this.#hasStarted && this.#orchestrator.now - this.#setupEndNs >= patienceNs) this.#start();
+    this.#orchestrator.setTimer(TEST_MACHINE, LEADER, (this.leadership as LeaderWatch).nextPollNs());
+    this.#call({ stage: "leader" }, { nodes: this.#run.options.deployment.cluster?.instances });
+  }
+
+  #onLeader({ startedNs }: Call, { error, result }: TestOutcome): void {
+    const instances = this.#run.options.deployment.cluster?.instances ?? [];
+    const leader = instances.find((name) => name === result);
+    if (leader === undefined && Boolean(result)) {
+      const message = `\`leader\` returned ${JSON.stringify(result)}, but must return one of ${instances.join(", ")}, or nothing`;
+      this.#fail("client", TEST_MACHINE, { message, stack: "" });
+    }
+    if (error !== undefined && error.kind !== "other") this.#fail("client", TEST_MACHINE, error);
+    this.#leaderError = error ?? this.#leaderError;
+    this.#hasFoundLeader ||= leader !== undefined;
+    // An error says only that the test could not ask.
+    if (error === undefined) this.leadership?.onResult(leader, startedNs);
+    if (!this.#hasStarted && leader !== undefined) this.#start();
+  }
+
   #start(): void {
     const exports = this.#exports as Exports;
     this.#hasStarted = true;
-    this.#orchestrator.start("client" in exports);
+    this.#orchestrator.start("client" in exports || "operations" in exports);
     const { now, delayNs } = this.#orchestrator;
     if ("check" in exports)
       this.#checkAfter(Math.max(POLL_NS.ready, this.#run.options.checkFromNs + delayNs - now + 1));
   }
 
-  #onClientSettled({ machine, operation, iteration, startedNs }: Call, error: TestError | undefined): void {
-    const outcome = error === undefined ? "ok" : error.kind === "other" ? "error" : "failed";
-    if (outcome === "failed") this.#fail("client", machine, error as TestError, `iteration ${iteration}`);
-    this.#orchestrator.note({ type: "call", node: machine, startedNs, outcome, error });
-    // An engine's own errors read differently in each version of Node.js, and the reason is part of the digest.
-    const reason = error?.message.replace(/^((?:Type|Range|Reference|Syntax)Error): (?!fetch failed).*/s, "$1");
-    const completion = reason === undefined ? { type: "ok" as const } : { type: "fail" as const, error: reason };
-    this.#process?.on(machine, (ctx) => ctx.complete(operation as Operation, completion));
+  #noteCall({ machine, startedNs, operation }: Call, outcome: CallOutcome, error?: UserError): void {
+    const chosen = { operation: operation?.operation, target: operation?.node };
+    this.#orchestrator.note({ type: "call", node: machine, startedNs, outcome, error, ...chosen });
+  }
+
+  #onClientSettled(call: Call, outcome: TestOutcome): void {
+    const [{ machine, operation, iteration }, { error }] = [call, outcome];
+    const isOperation = operation?.node !== undefined;
+    const isFailure = error !== undefined && error.kind !== "other";
+    if (isFailure) this.#fail("client", machine, error, isOperation ? `a ${operation.f}` : `iteration ${iteration}`);
+    this.#noteCall(call, error === undefined ? "ok" : isFailure ? "failed" : "error", error);
+    this.#process?.on(machine, (ctx) => ctx.complete(operation as Operation, completionOf(outcome, isOperation)));
     if (this.#attempts === 0 || !this.#mayRetry) return;
     this.#isCheckStale = true;
     if (this.#pending("check").length === 0) this.#checkAfter(POLL_NS.check);
@@ -195,8 +256,9 @@ export class TestDriver {
 
   #noteEvidence({ guest }: TestProcess): void {
     noteFindings(guest, TEST_MACHINE, this.#orchestrator);
-    for (const { machine, startedNs } of this.#pending("client"))
-      this.#orchestrator.note({ type: "call", node: machine, startedNs, outcome: "pending" });
+    for (const call of this.#pending("client")) this.#noteCall(call, "pending");
+    if (this.leadership !== undefined && this.#hasStarted && !this.#hasFoundLeader)
+      this.#orchestrator.note({ type: "leaderless", node: TEST_MACHINE, error: this.#leaderError });
     const count = this.#assertions.ofClients + (this.#pending("check").length > 0 ? 0 : this.#newAssertions());
     const caught = JSON.parse(guest.entries.service.caught()) as TestError[];
     this.#orchestrator.note({ type: "asserted", node: TEST_MACHINE, count, caught });

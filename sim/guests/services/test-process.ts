@@ -3,12 +3,12 @@
  * an ordinary test do, but each connection belongs to the machine whose call opened it.
  */
 import { Log, type AnyMessage, type Completion, type Operation, type Value } from "../../protocol.ts";
-import type { TestStage } from "../../runtime/process.ts";
 import { TEST_MACHINE } from "../../scenario/services/config.ts";
 import { timerKinds } from "../async/bridge.ts";
 import { Guest, type GuestCtx } from "../async/guest.ts";
-import type { ServiceReport } from "../async/service-bridge.ts";
+import type { ServiceReport, TestFunction } from "../async/service-bridge.ts";
 import type { RunningServices } from "./run.ts";
+import { TEST_BOOT } from "./test-interface.ts";
 
 export type ClientCtx = GuestCtx & { complete(operation: Operation, completion: Completion): void };
 type Action = (ctx: ClientCtx) => void;
@@ -33,13 +33,12 @@ export class TestProcess {
     const entry = options.deployment.test as string;
     this.#run = run;
     this.#ctx = ctx;
-    const service = { argv: ["/app/test-runner"], env: {}, isTest: true };
     const hooks = {
       hasNode: (name: string) => run.members.has(name) || name === TEST_MACHINE,
       resolveService: (name: string) => run.resolve(name).join(" "),
       report: (json: string) => onReport(JSON.parse(json) as ServiceReport),
     };
-    const boot = { name: undefined, isProbe: false, service };
+    const boot = { name: undefined, isProbe: false, service: TEST_BOOT };
     this.guest = new Guest(workspace.testProgram(entry), this.#sharedCtx(), { shown: {}, syncs: 0 }, boot, hooks);
   }
 
@@ -57,7 +56,7 @@ export class TestProcess {
     if (queue.push(action) === 1) this.#run.orchestrator.setTimer(machine, WAKE, 0);
   }
 
-  call(call: number, stage: TestStage, argument: object): void {
+  call(call: number, stage: TestFunction, argument: object): void {
     this.guest.enter(({ service }) => service.call(call, stage, this.#ctx.self, JSON.stringify(argument)));
   }
 

@@ -54,7 +54,10 @@ const service: FieldsShape = {
 
 export const servicesFields: { readonly [key: string]: FileShape } = {
   services: { type: "map", values: service, summary: "Programs and servers by name, used instead of `protocol`." },
-  test: { type: "text", summary: "With `services`, the module that exports `setup`, `client` and `check`." },
+  test: {
+    type: "text",
+    summary: "With `services`, the module that exports `setup`, `client` or `operations`, `check` and `leader`.",
+  },
   folder: {
     type: "text",
     summary: "With `services`, the folder where paths start, which programs see as /app. Default: the scenario's.",

@@ -4,7 +4,7 @@ import type { AnyProtocol } from "../../protocol.ts";
 import { clientsShape } from "../workload/client-kinds.ts";
 import { operationsOf } from "../workload/operations.ts";
 import type { FieldsShape } from "../reading/shape.ts";
-import { loaderOf } from "../services/config.ts";
+import { interfaceOf, loaderOf } from "../services/config.ts";
 import { TRANSACTION_MODELS, transactionsOf } from "../workload/transactions.ts";
 import { clientNetwork, clientZones } from "./network.ts";
 import { script } from "./script.ts";
@@ -20,6 +20,11 @@ const clients = {
   max: MOST_CLIENTS,
   default: 3,
   summary: "The number of clients, named c1, c2, … Each is one session. If the protocol's clients have kinds, a count for each: { producer: 2, consumer: 3 }.",
+} as const;
+
+const service = {
+  type: "text",
+  summary: "With `services`, the cluster whose instances the test's `operations` go to, and that hunts target. Default: the only service with several instances.",
 } as const;
 
 const retry: FieldsShape = {
@@ -91,13 +96,22 @@ const txn = (models: readonly string[]): FieldsShape => ({
   },
 });
 
+const final: FieldsShape = {
+  type: "fields",
+  summary: "Final reads: after the workload and all faults have ended, a new client on each node reads every key, or drains every queue. They appear in the history but not in operation metrics.",
+  required: ["after"],
+  fields: { after: { type: "duration", summary: "The delay before the final reads. It must be long enough for the protocol to settle, for example longer than a job's lease." } },
+};
+
 export function workload(protocol: AnyProtocol | undefined): FieldsShape {
   const served = protocol === undefined ? undefined : operationsOf(protocol);
+  const hasCalls = loaderOf(protocol) !== undefined && interfaceOf(protocol)?.operations === undefined;
   return {
     type: "fields",
     summary: "The client workload. Default: 3 clients and 100 operations per second in total.",
     fields: {
       clients: clientsShape(protocol, clients),
+      service,
       rate: {
         type: "rates",
         summary: "Open loop: the total rate of all clients, or a list of stages such as { for: 5s, rate: 100/s..1000/s }. Default: 100/s, unless `think` is set.",
@@ -109,7 +123,7 @@ export function workload(protocol: AnyProtocol | undefined): FieldsShape {
         summary: "Open loop: whether operations arrive as a Poisson process, or evenly spaced and round-robin across clients. Default: poisson.",
       },
       think: { type: "distribution", summary: "Closed loop: the time a client waits after each operation before it starts the next. Cannot be used with `rate`." },
-      script: script(loaderOf(protocol) === undefined ? served : [], protocol === undefined || transactionsOf(protocol).length > 0),
+      script: script(hasCalls ? [] : served, protocol === undefined || transactionsOf(protocol).length > 0),
       keys,
       values,
       txn: txn(protocol === undefined ? TRANSACTION_MODELS : transactionsOf(protocol)),
@@ -122,12 +136,7 @@ export function workload(protocol: AnyProtocol | undefined): FieldsShape {
       inTurn: { type: "boolean", default: false, summary: "Makes each client cycle through `operations` in order, repeating each according to its weight, instead of choosing at random." },
       from: { type: "duration", default: 0, summary: "When clients start invoking operations." },
       until: { type: "duration", summary: "When clients stop invoking operations. Default: `duration`, less the time that `converged` and `final` need." },
-      final: {
-        type: "fields",
-        summary: "Final reads: after the workload and all faults have ended, a new client on each node reads every key, or drains every queue. They appear in the history but not in operation metrics.",
-        required: ["after"],
-        fields: { after: { type: "duration", summary: "The delay before the final reads. It must be long enough for the protocol to settle, for example longer than a job's lease." } },
-      },
+      final,
       timeout: { type: "duration", min: 1, default: seconds(1), summary: "How long a client waits for an operation, including retries. After that, the outcome is recorded as unknown." },
       retry: { type: "either", scalar: { type: "boolean" }, map: retry, summary: "The retry policy, or false to disable retries." },
       hedge: hedge(served),

@@ -8,7 +8,10 @@ import type { Comparison } from "../reading/leaves.ts";
 import type { Reader } from "../reading/reader.ts";
 import { knownModel } from "../protocol/own-model.ts";
 import type { Expectation } from "../scenario.ts";
+import { SERVICES } from "../services/config.ts";
 import { modelOfHistory, transactionsOf } from "../workload/transactions.ts";
+
+const NO_OPERATIONS = "the scenario has no `test` that exports `operations`";
 
 /** Notes expectations that the protocol gives nothing to judge by. */
 export function checkExpect(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {
@@ -18,13 +21,16 @@ export function checkExpect(file: ScenarioFile, protocol: AnyProtocol, reader: R
     const why = whyNotJudged(level, protocol, modelOfHistory(file, protocol));
     if (why !== undefined) reader.report(reader.spotOf(`expect.${level}`), why, cureFor(level, protocol));
   }
-  if (file.expect?.["converged"] !== undefined && protocol.replicated === undefined && comparedParts(protocol).length === 0) {
-    const why = `convergence cannot be checked: the protocol ${protocol.name} declares no \`replicated\` state`;
+  const hasFinalReads = file.deployment?.cluster?.hasOperations === true;
+  if (file.expect?.["converged"] !== undefined && !hasFinalReads && protocol.replicated === undefined && comparedParts(protocol).length === 0) {
+    const lack = file.deployment ? NO_OPERATIONS : `the protocol ${protocol.name} declares no \`replicated\` state`;
+    const why = `convergence cannot be checked: ${lack}`;
     reader.report(reader.spotOf("expect.converged"), why);
   }
 }
 
 function whyNotJudged(level: string, protocol: AnyProtocol, model: string | Model | undefined): string | undefined {
+  if (model === undefined && protocol.name === SERVICES) return `consistency cannot be checked: ${NO_OPERATIONS}`;
   if (model === undefined) return `consistency cannot be checked: the protocol ${protocol.name} declares no \`model\``;
   const asked = knownModel(model);
   if (fits(level, asked)) return undefined;

@@ -8,6 +8,7 @@ import type { Selector } from "../../world/config.ts";
 import { isProgram } from "../../runtime/program.ts";
 import type { FaultItem } from "../reading/collections.ts";
 import type { ScenarioFile } from "../file.ts";
+import { ELECTED } from "../services/config.ts";
 import type { Scene } from "./victims.ts";
 
 /** What stands under `random`. */
@@ -37,13 +38,14 @@ export function sceneOf(file: ScenarioFile, protocol: AnyProtocol, zones: readon
   const nodes = (file.nodes ?? []).slice(0, -(file.newcomers ?? 0) || undefined);
   const clients = Array.from({ length: (file.workload?.clients ?? 0) - (file.joiningClients ?? 0) }, (_, index) => file.clientNames?.[index] ?? `c${index + 1}`);
   const { deployment, codeFacts = { faultPoints: [], sometimes: [], usesDisk: false } } = file;
+  const events = deployment?.cluster?.hasLeader === true ? [ELECTED] : Object.keys(protocol.events ?? {});
   return {
     ...(deployment !== undefined && { services: { ...codeFacts, services: deployment.services, clients } }),
     nodes,
     zones: [...new Set(zones)],
-    events: Object.keys(protocol.events ?? {}).filter((event) => !optional.includes(event)),
+    events: events.filter((event) => !optional.includes(event)),
     // Metrics and stories know an election by this event as well.
-    hasLeader: Object.hasOwn(protocol.events ?? {}, "election.won"),
+    hasLeader: events.includes(ELECTED),
     hasServiceTime: takesTime(file.cpu ?? {}),
     // Who stays broken is drawn for one schedule; another's would have to damage the same few nodes.
     haltsOnDamage: (schedules.length === 1 || schedules.every(([, item]) => paramsOf(item).heal !== "quorum")) && saysRecovery(protocol) && recoveryOf(protocol, file.options ?? {}) === "halt",

@@ -8,6 +8,9 @@ export const TEST_MACHINE = "test";
 /** The workload's one operation: a call of the test's `client`. */
 export const CALL = "call";
 
+/** The event of an instance that the test's `leader` has newly named. Protocols that elect a leader emit the same. */
+export const ELECTED = "election.won";
+
 export interface ServiceConfig {
   readonly name: string;
   /** The key that selects its kind, such as `run`. */
@@ -33,7 +36,27 @@ export interface Deployment {
   readonly test: string | undefined;
   /** The entry files that `deploy` faults install. */
   readonly releases: readonly string[];
+  readonly cluster?: Cluster | undefined;
 }
+
+/** The service that `workload.service` names, which the test's `operations` and `leader` are about. */
+export interface Cluster {
+  readonly instances: readonly string[];
+  readonly hasLeader: boolean;
+  readonly hasOperations: boolean;
+}
+
+/** What a test exports that changes how its scenario is read. */
+export interface TestInterface {
+  readonly operations: readonly string[] | undefined;
+  readonly model: string | undefined;
+  readonly hasLeader: boolean;
+}
+
+export const TEST_INTERFACE = Symbol.for("splitbrain.testInterface");
+
+export const interfaceOf = (protocol: AnyProtocol | undefined): TestInterface | undefined =>
+  protocol && Reflect.get(protocol, TEST_INTERFACE);
 
 /** What the protocol receives as its options. Times are in nanoseconds. */
 export interface DeploymentOptions {
@@ -56,6 +79,8 @@ export interface CodeFacts {
 export interface DeploymentLoader {
   /** Why a path cannot be used; undefined if it can. */
   problemWith(folder: string, path: string, mayBeFolder: boolean): string | undefined;
+  /** Undefined if the test is missing, or exports neither `operations` nor `leader`. Throws an InputError. */
+  interfaceOf(folder: string, test: string): TestInterface | undefined;
   /** Bundles the programs. Throws an InputError. */
   load(deployment: Deployment): CodeFacts;
 }

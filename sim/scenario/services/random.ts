@@ -35,8 +35,12 @@ function omits({ kind, isReliable }: ServiceConfig, fault: string): boolean {
   return (isReliable && losesData) || serviceKinds[kind]?.omits?.includes(fault) === true;
 }
 
+/** The kinds that a hunt aims at a cluster. */
+export const clusterKinds = (service: ServiceConfig): string[] =>
+  [...usualKinds, "bridge", "ring", "diskSlow", "diskStall"].filter((kind) => !omits(service, kind));
+
 /** The nodes that a generated selector means. */
-function namesOf(selector: unknown, nodes: readonly string[], dice: Dice): readonly string[] {
+export function namesOf(selector: unknown, nodes: readonly string[], dice: Dice): readonly string[] {
   if (Array.isArray(selector)) return selector.flatMap((one) => namesOf(one, nodes, dice));
   const counts = { all: nodes.length, random: 1, minority: (nodes.length - 1) >> 1, majority: (nodes.length >> 1) + 1 };
   const name = String(selector);
@@ -95,7 +99,7 @@ function faultPointFaults([from, until]: Window, kinds: readonly string[], scene
 type Window = readonly [from: number, until: number];
 
 /** No real clock stops, and a program that waits for `Date.now()` to pass a deadline is not wrong. */
-const stopsClock = ({ skew }: DrawnFault): boolean => Object.hasOwn(Object(skew) as object, "stopped");
+export const stopsClock = ({ skew }: DrawnFault): boolean => Object.hasOwn(Object(skew) as object, "stopped");
 
 export function forServices(faults: DrawnFault[], settings: RandomSettings, scene: Scene, dice: Dice): DrawnFault[] {
   const { services } = scene;

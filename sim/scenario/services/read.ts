@@ -7,7 +7,7 @@ import { didYouMean } from "../reading/diagnostics.ts";
 import type { Reader } from "../reading/reader.ts";
 import { nameProblem } from "../values/node-name.ts";
 import { quote } from "../values/quantities.ts";
-import { loaderOf, TEST_MACHINE, type Deployment, type DeploymentLoader } from "./config.ts";
+import { ELECTED, interfaceOf, loaderOf, TEST_MACHINE, type Deployment, type DeploymentLoader } from "./config.ts";
 import type { DeploymentOptions, ServiceConfig } from "./config.ts";
 import { serviceKinds } from "./kinds.ts";
 import type { PostgresSpec } from "./servers.ts";
@@ -29,6 +29,7 @@ const DEFAULT_RATE = 10;
 
 const unusedKeys = ["protocol", "nodes", "roles", "model", "options", "explore", "schedule"];
 const unusedWorkloadKeys = ["keys", "values", "txn", "crossShard", "final", "retry", "hedge", "target"];
+const keysOfOperations = ["model", "keys", "values", "txn", "final", "target"];
 
 /** The file with the nodes that its services make. */
 export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefined, reader: Reader): ScenarioFile {
@@ -39,7 +40,10 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
         refuseKey(reader, `faults.${at}.deploy`, "`deploy` requires `services`", "a protocol has `upgrade` instead");
     return file;
   }
-  for (const key of unusedKeys) refuseKey(reader, key, `\`${key}\` and \`services\` cannot be used together`);
+  const { operations, hasLeader } = interfaceOf(protocol) ?? {};
+  const isUnused = (key: string): boolean => operations === undefined || !keysOfOperations.includes(key);
+  for (const key of unusedKeys.filter(isUnused))
+    refuseKey(reader, key, `\`${key}\` and \`services\` cannot be used together`);
   const loader = loaderOf(protocol);
   if (protocol === undefined)
     refuseKey(
@@ -49,8 +53,8 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
       "use `npx splitbrain run`, or `verify` in a test",
     );
   if (loader === undefined || file.services === undefined) return { ...file, nodes: undefined as never };
-  for (const key of unusedWorkloadKeys)
-    refuseKey(reader, `workload.${key}`, `\`${key}\` has no effect: the test's \`client\` makes the requests`);
+  for (const key of unusedWorkloadKeys.filter(isUnused))
+    refuseKey(reader, `workload.${key}`, `\`${key}\` has no effect: the test makes the requests`);
   if (reader.keyAt("test") === undefined) refuseKey(reader, "workload", "`workload` requires a `test` to call");
 
   const services = Object.entries(file.services).map(([name, one = {}]) => serviceOf(name, one));
@@ -63,6 +67,7 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
   checkUnmodelled(file, services, reader);
   const codeFacts = reader.diagnostics.length === 0 ? loader.load(deployment) : undefined;
   const events = services.flatMap(({ kind }) => serviceKinds[kind]?.events ?? []);
+  if (hasLeader === true) events.push(ELECTED);
   if (codeFacts !== undefined) checkEvents(file, [...new Set([...codeFacts.faultPoints, ...events])], reader);
   return {
     ...file,
@@ -194,11 +199,13 @@ function lastStartOf({ start }: FaultConfig): number {
 
 export function withDeployment(world: WorldConfig, deployment: Deployment, reader: Reader): WorldConfig {
   const { duration, workload, faults } = world;
-  // Nothing but the test's own code gives up on a request.
-  const timeout = reader.at("workload.timeout") === undefined ? duration + 1 : workload.timeout;
-  const checkFromNs = Math.max(workload.until, ...faults.map(lastStartOf));
+  // Nothing but the test's own code gives up on a call of `client`.
+  const servers = deployment.cluster?.hasOperations === true ? deployment.cluster.instances : undefined;
+  const timeout =
+    reader.at("workload.timeout") === undefined && servers === undefined ? duration + 1 : workload.timeout;
+  const checkFromNs = Math.max(workload.until, workload.final?.at ?? 0, ...faults.map(lastStartOf));
   const options = { deployment, checkFromNs, durationNs: duration, timeoutNs: timeout } satisfies DeploymentOptions;
   const hasTest = deployment.test !== undefined;
   const services = hasTest ? [TEST_MACHINE] : [];
-  return { ...world, options, waitsForSetup: hasTest, workload: { ...workload, timeout, services } };
+  return { ...world, options, waitsForSetup: hasTest, workload: { ...workload, timeout, services, servers } };
 }

@@ -27,6 +27,9 @@ function lookOf(file: ScenarioFile, protocol: AnyProtocol): Pick<FinalConfig, "f
   return f === undefined ? undefined : { f, drains: take !== undefined };
 }
 
+export const finalDrains = (file: ScenarioFile, protocol: AnyProtocol): boolean =>
+  lookOf(file, protocol)?.drains === true;
+
 /** Whether a protocol's clients can ask what is there. */
 export function canBeLookedAt(protocol: AnyProtocol): boolean {
   return (

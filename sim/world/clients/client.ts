@@ -276,7 +276,15 @@ export class Client {
     const chosen = isTransaction ? ([wanted, this.#steps(scripted?.steps, nth)] as const) : this.#asked(wanted, chosenKey);
     const usual = { f: chosen[0], key: chosenKey, value: chosen[1] };
     const { f, key, value } = this.#generate === undefined || look !== undefined ? usual : freeze(this.#generate(usual, (n) => this.#streams.values().below(n)));
-    this.#begin(nth, f, key, value, bound >= 0 ? bound : scripted?.to ?? this.#targets.first(this.#streams.target), bound);
+    this.#begin(nth, f, key, value, bound >= 0 ? bound : scripted?.to ?? this.#firstTarget(), bound);
+  }
+
+  /** A real server sends no redirect from which a client could learn the leader. */
+  #firstTarget(): number {
+    const { servers, target } = this.#workload;
+    const chosen = this.#targets.first(this.#streams.target);
+    if (servers === undefined || target !== "leader") return chosen;
+    return this.#world.serving.find((node) => this.#world.node(node).standing().role === "leader") ?? chosen;
   }
 
   /** A step of an explicit schedule. A client program ignores `node`. */

@@ -353,9 +353,11 @@ export class SimulatedNode extends Node implements Host {
     this.handle({ type: "disconnect", peer: this.#world.nameOf(news.peer), lost: lostMessages(news) }, originAt(event));
   }
 
-  #onOperation({ operation, sequence, f, key, value, invokeEvent }: PendingOperation): void {
+  #onOperation({ operation, sequence, f, key, value, invokeEvent, node }: PendingOperation): void {
     const origin = { event: invokeEvent, operation, attempt: 1 };
-    this.handle({ type: "operation", operation: Object.freeze({ operation, sequence, f, key, value }) }, origin);
+    const chosen = this.#world.config.workload.servers && { node: this.#world.nameOf(node) };
+    const asked = Object.freeze({ operation, sequence, f, key, value, ...chosen });
+    this.handle({ type: "operation", operation: asked }, origin);
   }
 
   #onTimer(timer: SetTimer): void {

@@ -50,7 +50,7 @@ function randomSchedule({ scene, kinds, from, until, dice }: Stage): Fields[] {
 }
 
 /** With their weights in usual runs and in long runs, which need patterns that repeat throughout. */
-const PATTERNS: readonly (readonly [Pattern, usual: number, long: number])[] = [
+export const PATTERNS: readonly (readonly [Pattern, usual: number, long: number])[] = [
   [randomSchedule, 6, 5],
   [patterns.scattered, 2, 0],
   [patterns.powerLoss, 3, 1],

@@ -1,27 +1,28 @@
 /** Calls the functions of a scenario's `test`, and reports how each call ends. */
-import type { TestStage } from "../../../../runtime/process.ts";
-import type { ServiceReport, TestError } from "../../service-bridge.ts";
+import type { ServiceReport, TestError, TestFunction, TestOutcome } from "../../service-bridge.ts";
 import { framesOf, host } from "../host.ts";
 import { extracted } from "../library/format.ts";
 import { loadModule } from "../modules.ts";
-import { queueIo } from "../scheduling/loop.ts";
+import { queueIo, steadyNs } from "../scheduling/loop.ts";
 import { enterMachine } from "./machine.ts";
 import { isFromPackage } from "./places.ts";
 import { tally, unreported } from "./tally.ts";
 import { onReset } from "../reset.ts";
 
-type TestModule = { readonly [Stage in TestStage]?: (argument: unknown) => unknown } & {
+type Callable = (argument: unknown) => unknown;
+type TestModule = { readonly [Name in TestFunction]?: Callable } & {
   readonly default?: TestModule;
+  readonly operations?: { readonly [f: string]: Callable };
+  readonly model?: unknown;
 };
 
-const STAGES = ["setup", "client", "check"] as const;
+const NAMES = ["setup", "client", "check", "leader", "operations"] as const;
 let functions: TestModule = {};
 onReset(() => (functions = {}));
 
 const report = (what: ServiceReport): void => host.report(JSON.stringify(what));
 
-const stagesOf = (module: TestModule | undefined): TestStage[] =>
-  STAGES.filter((stage) => typeof module?.[stage] === "function");
+const namesIn = (module: TestModule | undefined): string[] => NAMES.filter((name) => module?.[name] !== undefined);
 
 export async function loadTest(load: () => unknown): Promise<void> {
   // A library that emits an error on an idle connection must not end the other clients' calls.
@@ -30,25 +31,69 @@ export async function loadTest(load: () => unknown): Promise<void> {
   try {
     const exports = (await load()) as TestModule | undefined;
     const candidates = [exports, exports?.default, exports?.default?.default];
-    functions = candidates.find((one) => stagesOf(one).length > 0) ?? exports ?? {};
-    const types = Object.entries(functions).flatMap(([name, value]) =>
-      value === undefined ? [] : [[name, typeof value]],
-    );
-    const inherited = stagesOf(functions).map((stage) => [stage, "function"]);
-    report({ type: "loaded", exports: Object.fromEntries([...types, ...inherited]) });
+    functions = candidates.find((one) => namesIn(one).length > 0) ?? exports ?? {};
+    const { operations, model } = functions;
+    const types = [...Object.keys(functions), ...namesIn(functions)].map((name) => [
+      name,
+      typeof Reflect.get(functions, name),
+    ]);
+    report({
+      type: "loaded",
+      exports: Object.fromEntries(types.filter(([, type]) => type !== "undefined")),
+      operations: Object.keys(operations ?? {}).filter((f) => typeof operations?.[f] === "function"),
+      ...(operations !== undefined && typeof model === "string" && { model }),
+    });
   } catch (error) {
     report({ type: "settled", call: 0, error: describe(error) });
   }
 }
 
-export function callTest(call: number, stage: TestStage, machine: string, argumentJson: string): void {
+export function callTest(call: number, stage: TestFunction, machine: string, argumentJson: string): void {
   queueIo(() => {
     enterMachine(machine);
-    void (async () => functions[stage]?.(JSON.parse(argumentJson)))().then(
-      (result) => report({ type: "settled", call, ...(stage === "check" && outcomeOfCheck(result)) }),
-      (error: unknown) => report({ type: "settled", call, error: describe(error) }),
-    );
+    void outcomeOf(stage, JSON.parse(argumentJson))
+      .then((outcome) => report({ type: "settled", call, ...outcome }))
+      .catch((error: unknown) => report({ type: "settled", call, error: describe(error) }));
   });
+}
+
+async function outcomeOf(stage: TestFunction, argument: any): Promise<TestOutcome> {
+  if (stage === "operation") return outcomeOfOperation(argument);
+  const result = await functions[stage]?.(argument);
+  return stage === "check" ? outcomeOfCheck(result) : stage === "leader" ? { result: result as never } : {};
+}
+
+/** What `fail` returns. An operation returns or throws it. */
+class Refusal {
+  readonly reason: string;
+
+  constructor(reason: unknown = "failed") {
+    this.reason = reason instanceof Error ? reason.message : String(reason);
+  }
+}
+
+/** What a client library returns for these is its own affair. The history has the argument. */
+const WITHOUT_RESULT = new Set(["write", "cas"]);
+
+async function outcomeOfOperation({ timeoutMs, ...request }: { f: string; timeoutMs: number }): Promise<TestOutcome> {
+  const deadlineMs = steadyNs() / 1e6 + timeoutMs;
+  let signal: AbortSignal | undefined;
+  const argument = {
+    ...request,
+    fail: (reason?: unknown) => new Refusal(reason),
+    get signal() {
+      return (signal ??= AbortSignal.timeout(Math.max(0, Math.ceil(deadlineMs - steadyNs() / 1e6))));
+    },
+  };
+  try {
+    const result = await functions.operations?.[request.f]?.(argument);
+    if (result instanceof Refusal) return { refusal: result.reason };
+    if (request.f === "cas" && result === false) return { refusal: "mismatch" };
+    return WITHOUT_RESULT.has(request.f) ? {} : { result: (result instanceof Set ? [...result] : result) as never };
+  } catch (error) {
+    if (error instanceof Refusal) return { refusal: error.reason };
+    throw error;
+  }
 }
 
 /** A boolean result is an assertion. */

@@ -1,0 +1,62 @@
+/** Follows what the test's `leader` returns, and shows it as the roles of the cluster's instances. */
+import { ms, seconds } from "../../kernel/time.ts";
+import type { Member, RunningServices } from "./run.ts";
+
+/** The timer with which an instance learns its role. */
+export const ROLE = "(role)";
+
+export type Role = "leader" | "follower";
+
+/** Each call is traffic for the cluster, so calls are frequent only while an election is likely. */
+const POLL_NS = { unsettled: ms(200), settled: seconds(1) };
+const UNSETTLED_NS = seconds(2);
+
+export class LeaderWatch {
+  readonly #run: RunningServices;
+  readonly #instances: readonly string[];
+  #leader: string | undefined;
+  /** When the call started whose result counts. One that hung must not overrule a later one. */
+  #askedNs = -1;
+  #unsettledNs = 0;
+  /** The role that each instance shows, and in which of its boots. */
+  readonly #shown = new Map<string, { readonly role: Role; readonly bootedNs: number }>();
+
+  constructor(run: RunningServices, instances: readonly string[]) {
+    this.#run = run;
+    this.#instances = instances;
+  }
+
+  get leader(): string | undefined {
+    return this.#leader;
+  }
+
+  roleOf(instance: string): Role | undefined {
+    return this.#shown.get(instance)?.role;
+  }
+
+  /** The time until the next call. */
+  nextPollNs(): number {
+    const { now, hasActiveFaults } = this.#run.orchestrator;
+    if (hasActiveFaults || this.#leader === undefined) this.#unsettledNs = now;
+    return now - this.#unsettledNs < UNSETTLED_NS ? POLL_NS.unsettled : POLL_NS.settled;
+  }
+
+  onResult(leader: string | undefined, askedNs: number): void {
+    const { orchestrator, members } = this.#run;
+    if (askedNs < this.#askedNs) return;
+    if (leader !== this.#leader) this.#unsettledNs = orchestrator.now;
+    [this.#leader, this.#askedNs] = [leader, askedNs];
+    // The old leader steps down before the new one appears.
+    for (const name of [
+      ...this.#instances.filter((one) => one !== leader),
+      ...(leader === undefined ? [] : [leader]),
+    ]) {
+      const { bootedNs } = members.get(name) as Member;
+      const role = name === leader ? "leader" : "follower";
+      const shown = this.#shown.get(name);
+      if (!orchestrator.isUp(name) || (shown?.role === role && shown.bootedNs === bootedNs)) continue;
+      this.#shown.set(name, { role, bootedNs });
+      orchestrator.setTimer(name, ROLE, 0);
+    }
+  }
+}

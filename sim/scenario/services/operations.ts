@@ -1,0 +1,108 @@
+/** Reads what a test's `operations` and `leader` change in a scenario: its workload, its model and its cluster. */
+import { isMap, isScalar } from "yaml";
+import { models, transactionModels } from "../../check/index.ts";
+import { NS_PER_MS } from "../../kernel/time.ts";
+import type { AnyProtocol } from "../../protocol.ts";
+import { programOf } from "../../runtime/program.ts";
+import { TXN } from "../../world/clients/steps.ts";
+import type { ScenarioFile } from "../file.ts";
+import { lastEnd } from "../outcome/settling.ts";
+import { didYouMean } from "../reading/diagnostics.ts";
+import type { ScenarioDocument } from "../reading/document.ts";
+import type { Reader } from "../reading/reader.ts";
+import { quote } from "../values/quantities.ts";
+import { canBeLookedAt, finalDrains } from "../workload/final.ts";
+import { clientsOf, convergedWithin, READING } from "../workload/workload.ts";
+import { CALL, interfaceOf, loaderOf, TEST_INTERFACE, type Cluster, type TestInterface } from "./config.ts";
+
+/** Each run of a hunt is parsed, so the adapted protocols are shared. */
+const adapted = new WeakMap<AnyProtocol, Map<TestInterface, AnyProtocol>>();
+
+function textAt(document: ScenarioDocument, key: string): string | undefined {
+  const node = isMap(document.root) ? document.resolve(document.root.get(key, true)) : null;
+  return isScalar(node) && typeof node.value === "string" ? node.value : undefined;
+}
+
+/** The protocol of services, serving the operations that this scenario's test exports. */
+export function withTestInterface(protocol: AnyProtocol, document: ScenarioDocument): AnyProtocol {
+  const test = textAt(document, "test");
+  const found =
+    test === undefined ? undefined : loaderOf(protocol)?.interfaceOf(textAt(document, "folder") ?? ".", test);
+  if (found === undefined) return protocol;
+  const known = adapted.get(protocol) ?? new Map<TestInterface, AnyProtocol>();
+  adapted.set(protocol, known);
+  if (!known.has(found))
+    known.set(found, { ...protocol, ...operationParts(protocol, found), [TEST_INTERFACE]: found } as AnyProtocol);
+  return known.get(found) as AnyProtocol;
+}
+
+function operationParts(protocol: AnyProtocol, { operations, model }: TestInterface): object {
+  const { generator: _, ...client } = programOf(protocol) ?? {
+    onOperation: {} as { [f: string]: unknown },
+    generator: undefined,
+  };
+  if (operations === undefined) return {};
+  const onOperation = Object.fromEntries(operations.map((f) => [f, client.onOperation[CALL]]));
+  const usual = operations.join() === TXN ? "list-append" : "kv";
+  // A model of the user's own, from the scenario, is on the protocol already.
+  return { client: { ...client, onOperation }, model: protocol.model ?? (isModel(model) ? model : usual) };
+}
+
+export const operationsOfModel = (name: string): readonly string[] =>
+  Object.hasOwn(models, name) ? (models[name]?.functions ?? []) : [TXN];
+
+const modelNames = (): string[] => Object.keys({ ...models, ...transactionModels });
+const isModel = (name: string | undefined): boolean => modelNames().includes(name ?? "");
+
+/** The file with its cluster, and with final reads unless it has no time for them. */
+export function withOperations(file: ScenarioFile, protocol: AnyProtocol | undefined, reader: Reader): ScenarioFile {
+  const { deployment } = file;
+  const key = reader.keyAt("workload.service");
+  if (reader.keyAt("services") === undefined && key !== undefined) reader.report(key, "`service` requires `services`");
+  if (deployment === undefined || protocol === undefined) return file;
+  const { operations, model, hasLeader = false } = interfaceOf(protocol) ?? {};
+  if (model !== undefined && !isModel(model)) {
+    const message = `the test's \`model\` is ${quote(model)}, which is not a model${didYouMean(model, modelNames())}`;
+    reader.report(reader.spotOf("test"), message, `models: ${modelNames().join(", ")}`);
+  }
+  if (operations === undefined && !hasLeader && key === undefined) return file;
+  const instances = instancesOf(file, reader);
+  const cluster: Cluster = { instances, hasLeader, hasOperations: operations !== undefined };
+  const clustered = { ...file, deployment: { ...deployment, cluster } };
+  return cluster.hasOperations ? withFinalReads(clustered, protocol, reader) : clustered;
+}
+
+/** Those of `workload.service`. It may be left out if only one service can be meant. */
+function instancesOf({ deployment, workload }: ScenarioFile, reader: Reader): readonly string[] {
+  const all = deployment?.services ?? [];
+  const name = workload?.service;
+  const replicated = all.filter(({ instances }) => instances.length > 1);
+  const meant = name !== undefined ? all.filter((one) => one.name === name) : all.length === 1 ? all : replicated;
+  if (meant.length === 1) return meant[0]?.instances ?? [];
+  const names = all.map((one) => one.name);
+  const message =
+    name === undefined
+      ? "set `workload.service` to the service that the test's `operations` or `leader` are about"
+      : `there is no service ${quote(name)}${didYouMean(name, names)}`;
+  reader.report(reader.spotOf("workload.service", "workload", "test"), message, `services: ${names.join(", ")}`);
+  return [];
+}
+
+/** Real systems take seconds to recover, so the reads start halfway through the time that is left. */
+function withFinalReads(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): ScenarioFile {
+  const within = convergedWithin(file);
+  const canCompare = canBeLookedAt(protocol) || programOf(protocol)?.onOperation[TXN] !== undefined;
+  if (within !== undefined && (!canCompare || finalDrains(file, protocol))) {
+    const message = "`converged` compares what each instance returns, so the test's `operations` need a `read`";
+    reader.report(reader.spotOf("expect.converged"), message);
+    return file;
+  }
+  if (reader.keyAt("workload.final") !== undefined || !canCompare || clientsOf(file, protocol, reader) === 0)
+    return file;
+  const leftNs = (file.duration ?? 0) - lastEnd(file, protocol, reader).at;
+  const isStated = typeof file.expect?.["converged"] === "object";
+  const halfNs = Math.floor(leftNs / 2 / NS_PER_MS) * NS_PER_MS;
+  const after = isStated ? (within as number) : Math.max(within ?? 0, halfNs);
+  if (within === undefined && leftNs < 2 * READING) return file;
+  return { ...file, workload: { ...file.workload, final: { after } } };
+}
