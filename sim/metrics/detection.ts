@@ -1,5 +1,5 @@
 /** Decides which fault an event detects. An event counts only for a fault that can have caused it. */
-import { faultRecord } from "../faults/kinds.ts";
+import { faultRecord, hasEffect } from "../faults/kinds.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import { partOf, withinPart } from "./leaderships.ts";
 
@@ -56,13 +56,14 @@ export function observe(suspect: Suspect, { kind, node, peer }: TraceEvent): voi
   if (nodes.length === 0 || nodes.includes(node) || nodes.includes(peer)) suspect.awaits = undefined;
 }
 
-/** The faults that explain an event best. One that stops or partitions nodes goes before one that only degrades them. */
+/** Whether it stops or partitions nodes. Other faults only degrade them. */
+export const isTotal = ({ kind }: Suspect): boolean => hasEffect(kind, "shutdown", "freeze", "partition");
+
+/** The faults that explain an event best. */
 export function causesOf<T extends Suspect>(event: TraceEvent, suspects: readonly T[]): T[] {
   const scores = suspects.map((suspect) => {
     const link = linkOf(event, suspect);
-    const effect = faultRecord(suspect.kind)?.effect;
-    const isTotal = effect === "shutdown" || effect === "freeze" || effect === "partition";
-    return link === 0 ? 0 : 2 * link + Number(isTotal);
+    return link === UNRELATED ? 0 : 2 * link + Number(isTotal(suspect));
   });
   const best = Math.max(1, ...scores);
   return suspects.filter((_, at) => scores[at] === best);
@@ -82,7 +83,7 @@ function linkOf(event: TraceEvent, suspect: Suspect): number {
   if (wasLeaderHit === undefined && withinPart(name).startsWith("election.")) return UNRELATED;
   if (hasEnded) {
     // What its own nodes do now shows the recovery. Other nodes can still miss them, or a leader that has restarted.
-    const isDeposed = isOfLeader && wasLeaderHit === true && faultRecord(suspect.kind)?.effect === "shutdown";
+    const isDeposed = isOfLeader && wasLeaderHit === true && hasEffect(suspect.kind, "shutdown");
     if (nodes.includes(node) || (suspect.reassured.includes(node) && !isDeposed)) return UNRELATED;
   }
   const named = kind === "emit" && typeof data === "object" && data !== null ? Object.values(data).flat() : [];

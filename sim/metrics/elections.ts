@@ -4,7 +4,7 @@
  * consensus algorithm” (USENIX ATC 2014) goes on to the new leader's first heartbeat: one message more.
  *
  * It begins with the run, and with the loss of a leader: when it crashes, pauses or steps down, or when so many nodes
- * are paused, have called an election or have missed a message of it that it reaches no majority. A leader that
+ * are paused, have called an election or have lost a message to or from it that it reaches no majority. A leader that
  * goes on, or reaches a majority again, needs no election, so its absence counts only in the maximum. Where a leader is replaced that was
  * not lost, because messages are slow, the time begins when its successor calls the election.
  */
@@ -51,6 +51,8 @@ export class ElectionTotals {
 }
 
 const NEVER = -1;
+/** The directions in which a node can be cut off, as bits. */
+const [FROM_LEADER, TO_LEADER] = [1, 2];
 
 /** The elections of one group of nodes that has one leader at a time. */
 export class Elections {
@@ -63,7 +65,7 @@ export class Elections {
   #goneAt = 0;
   #pausedAt = NEVER;
   #cutOffAt = NEVER;
-  /** By node: when it last called an election, and whether it has missed the leader's last message. */
+  /** By node: when it last called an election, and in which directions it is cut off from the leader. */
   #calledAt: Float64Array;
   #hasMissed: Uint8Array;
   #missing = 0;
@@ -100,8 +102,11 @@ export class Elections {
 
   /** A message from node to node has arrived. Cheap while the leader is heard. */
   deliver(event: TraceEvent): void {
-    if (this.#missing === 0 || event.peer !== this.#leader || this.#hasMissed[event.node] !== 1) return;
-    this.#hasMissed[event.node] = 0;
+    if (this.#missing === 0 || (event.peer !== this.#leader && event.node !== this.#leader)) return;
+    const [node, direction] = event.peer === this.#leader ? [event.node, FROM_LEADER] : [event.peer, TO_LEADER];
+    const missed = this.#hasMissed[node] ?? 0;
+    this.#hasMissed[node] = missed & ~direction;
+    if (missed !== direction) return;
     this.#missing -= 1;
     if (this.#isInMinority()) return;
     this.#noteAbsence(event.time);
@@ -121,13 +126,15 @@ export class Elections {
   /** A message from node to node was lost; `node` is where it was to go. */
   drop(event: TraceEvent): void {
     if (event.peer === this.#leader && event.reason !== "loss") this.#miss(event.node, event.time);
+    if (event.node === this.#leader && event.reason === "cut") this.#miss(event.peer, event.time, TO_LEADER);
   }
 
-  /** The leader does not reach a node, until that handles a message from it. */
-  #miss(node: number, nowNs: number): void {
-    if (this.#leader === NEVER || node === this.#leader) return;
-    if (this.#hasMissed[node] !== 0 || !this.#voters.includes(node)) return;
-    this.#hasMissed[node] = 1;
+  /** A node is cut off from the leader, until a message in that direction is handled. */
+  #miss(node: number, nowNs: number, direction = FROM_LEADER): void {
+    if (this.#leader === NEVER || node === this.#leader || !this.#voters.includes(node)) return;
+    const missed = this.#hasMissed[node] ?? 0;
+    this.#hasMissed[node] = missed | direction;
+    if (missed !== 0) return;
     this.#missing += 1;
     if (this.#isInMinority() && this.#cutOffAt === NEVER) this.#cutOffAt = nowNs;
   }

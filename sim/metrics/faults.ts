@@ -7,7 +7,7 @@
  * another's. Where faults overlap, each answers for all of it, because nothing tells whose it is.
  */
 import type { TraceEvent } from "../trace/event.ts";
-import { causesOf, isDetection, observe, suspectOf, type Suspect } from "./detection.ts";
+import { causesOf, isDetection, isTotal, observe, suspectOf, type Suspect } from "./detection.ts";
 import type { MetricInfo, MetricValues } from "./metric.ts";
 import { lengthOf, MIN_OUTAGE_NS, overlapOf, type Outage } from "./outages/outage.ts";
 
@@ -124,8 +124,14 @@ export class FaultCosts {
 
   /** Somebody has noticed something: a fault, where the event says which. */
   notice(event: TraceEvent): void {
-    // A fault that has ended and was detected does not explain later events.
-    const suspects = [...this.#open.values()].filter(({ hasEnded, detectionNs }) => !hasEnded || detectionNs === null);
+    const open = [...this.#open.values()];
+    // Once a crash or a partition is detected, its aftermath says nothing about a milder fault that was there already.
+    const aftermathNs = open
+      .filter((one) => isTotal(one) && one.detectionNs !== null)
+      .reduce((latest, { beganNs, detectionNs }) => Math.max(latest, beganNs + detectionNs!), -1);
+    const suspects = open
+      .filter(({ hasEnded, detectionNs }) => !hasEnded || detectionNs === null)
+      .filter((one) => isTotal(one) || one.beganNs > aftermathNs);
     for (const struck of event.fault < 0 ? causesOf(event, suspects) : [this.#open.get(event.fault)])
       if (struck !== undefined) struck.detectionNs ??= event.time - struck.beganNs;
     this.#watch();

@@ -65,6 +65,7 @@ test.each([
   ["multi-paxos", "pause: followers"],
   ["replica-set", "pause: followers"],
   ["raft", "clog: all"],
+  ["raft", "block: { from: followers, to: leader }"],
 ])("%s has no leader for as long as `%s` lasts", (protocol, fault) => {
   const { metrics } = traced(`protocol: ${protocol}\nduration: 8s\nfaults: [{ at: 2s, for: 4s, ${fault} }]`);
   expect(metrics["election.time.maxNs"]! / S).toBeCloseTo(4, 0);
@@ -85,6 +86,12 @@ faults: [${faults}]`);
     const { times, named } = detections("protocol: raft", `${beside}, { at: 2s, for: 2s, crash: leader }`);
     const election = named("election.started").find(({ time }) => time > 2 * S)!;
     expect(times).toEqual([null, null, election.time - 2 * S]);
+  });
+
+  test("belongs to a crash although the failover's events name nodes that another fault affects", () => {
+    const faults = "{ at: 1s, slow: { nodes: all, by: 1ms } }, { at: 2s, for: 2s, crash: role(primary) }";
+    const { times, named } = detections(DATABASES, faults);
+    expect(times).toEqual([null, named("primary.lost")[0]!.time - 2 * S]);
   });
 
   test("is missing if only the nodes' return shows the fault", () => {
