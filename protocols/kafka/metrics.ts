@@ -190,6 +190,7 @@ const consumerMetrics: Metrics = {
     summary: "Records that a group processed for the first time.",
   },
   "records.duplicated": {
+    work: "records",
     event: "record.duplicated",
     ...byGroup,
     ...derived,
@@ -197,6 +198,7 @@ const consumerMetrics: Metrics = {
     summary: "Records that were processed again by the same group. Aborted transactions do not count.",
   },
   "records.skipped": {
+    work: "records",
     kind: "amount",
     event: "records.skipped",
     field: "offsets",
@@ -249,11 +251,13 @@ const consumerMetrics: Metrics = {
     summary: "The time from a consumer's crash until the coordinator removes it.",
   },
   "poll.timeouts": {
+    work: "records",
     event: "poll.timeout",
     harm: "tolerated",
     summary: "Times that a consumer exceeded maxPollInterval.",
   },
   "consumers.failed": {
+    work: "records",
     event: "consumer.failed",
     harm: true,
     summary: "Consumers that stopped for lack of an offset.",
@@ -274,6 +278,7 @@ const streamMetrics: Metrics = {
     summary: "Results that a record within the allowed lateness corrected.",
   },
   "records.late": {
+    work: "records",
     event: "record.late",
     harm: true,
     summary: "Records dropped because their window had closed (numLateRecordsDropped).",

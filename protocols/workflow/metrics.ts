@@ -257,8 +257,12 @@ export const metrics: { readonly [name: string]: EventMetric } = {
     { ...byStep, ...harm },
   ),
   "schedule.started": derived("tick.started", "Scheduled times that started a workflow."),
-  "schedule.skipped": derived("tick.skipped", "Scheduled times that the overlap policy dropped.", amount),
+  "schedule.skipped": derived("tick.skipped", "Scheduled times that the overlap policy dropped.", {
+    ...amount,
+    work: "starts",
+  }),
   "schedule.missed": derived("tick.missed", "Scheduled times that were older than `catchupWindow`.", {
+    work: "starts",
     ...amount,
     ...harm,
   }),

@@ -62,6 +62,7 @@ export function declaredInfos(declared: DeclaredMetrics = {}): Record<string, Me
           unit: "count",
           kind: "events",
           ...harm,
+          ...(metric.work !== undefined && { work: metric.work }),
           summary: countsItems(metric) ? summary : `The number of ${event} events.`,
         };
     const isDelay =

@@ -31,22 +31,21 @@ export function metricEvidence(claim: Claim, info: MetricInfo, observed: Observe
     return { ...evidence, gap, warning: info.scope === "all" ? partial(claim, observed) : undefined };
   }
   const load = info.needsLoad === true && observed.end.servesClients ? withoutLoad(observed) : undefined;
-  return { ...evidence, gap: load ?? (countsBadEvents(claim, info) ? withoutWork(observed) : undefined) };
+  return { ...evidence, gap: load ?? (countsBadEvents(claim, info) ? withoutWork(info, observed) : undefined) };
 }
 
 const samplesText = (metric: string, gauge: string): string =>
   `${metric} is the number of samples of a gauge, not of items; use ${gauge}.last or ${gauge}.max`;
 
 /** A gauge that must stay at zero is such a count too. With a higher limit, it measures the backlog itself. */
-function countsBadEvents({ limit }: Claim, { kind, unit, isHarmful }: MetricInfo): boolean {
-  return (
-    isHarmful === true &&
-    (kind === "events" || kind === "endings" || (kind === "level" && unit === "count" && limit <= 1))
-  );
+function countsBadEvents({ limit }: Claim, { kind, unit, isHarmful, work }: MetricInfo): boolean {
+  const isCount = kind === "events" || kind === "endings" || (kind === "level" && unit === "count" && limit <= 1);
+  return isCount && (isHarmful === true || work !== undefined);
 }
 
 /** Nothing goes wrong in work that is not done. */
-function withoutWork({ end, tallies }: Observed): string | undefined {
+function withoutWork({ work }: MetricInfo, { end, tallies }: Observed): string | undefined {
+  if (work !== undefined && end.work?.includes(work) === false) return `the scenario has no ${work} to process`;
   const isIdle = end.servesClients && total(tallies.values(), "invoked") === 0;
   return end.undone ?? (isIdle ? "no client invoked an operation" : undefined);
 }

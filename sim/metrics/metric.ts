@@ -22,6 +22,8 @@ export interface MetricInfo {
   /** For a latency: the share of operations that it covers, and their name if it is about one kind. */
   readonly quantile?: number;
   readonly operation?: string;
+  /** For a count: the kind of work that it is about. */
+  readonly work?: string;
   /** For `.count` of a gauge, which counts samples: the gauge's name. */
   readonly samplesOf?: string;
   readonly summary: string;

@@ -56,6 +56,8 @@ export interface EventMetric {
    * `consumer.lag(billing).max`, and one for each of its partitions, `consumer.lag(billing/orders-0).max`.
    */
   readonly by?: readonly string[];
+  /** For a count: the kind of `work` that it is about. A limit on it is then unknown in a run without that work. */
+  readonly work?: string | undefined;
   /** Also measures `.sum`, the total of the field's numbers. */
   readonly sum?: true;
   /**

@@ -171,6 +171,7 @@ function metricsOf({ metrics, parts = {} }: AnyProtocol): NonNullable<AnyProtoco
       `${part}.${name}`,
       {
         ...metric,
+        work: undefined, // Only the whole protocol's work is accounted for.
         event: outside(part, metric.event),
         ...(metric.start !== undefined && { start: outside(part, metric.start) }),
         ...(metric.cancel !== undefined && { cancel: outside(part, metric.cancel) }),

@@ -298,9 +298,9 @@ export class Run {
     };
   }
 
-  #facts(settledNs: number, { values, undone }: WorkDone, alerts: RunResult["alerts"]): Facts {
+  #facts(settledNs: number, { values, undone, balances }: WorkDone, alerts: RunResult["alerts"]): Facts {
     const { scenario, world } = this;
-    const [endNs, end] = [world.now, { ...this.#runEnd, undone }];
+    const [endNs, end] = [world.now, { ...this.#runEnd, undone, work: balances.map(({ name }) => name) }];
     return {
       invariants: scenario.protocol.invariants?.length ?? 0,
       violations: world.watch.violations,

@@ -29,7 +29,8 @@ export interface Aftermath {
   readonly isEveryNodeDown: boolean;
 }
 
-/** Faults cause outages and errors. Unless a scenario says otherwise, they are harm once they take up half of it. */
+/** Faults cause outages and errors. Unless a scenario says otherwise, they are harm beyond this share. */
+const TOLERATED = 0.25;
 const MOST = 0.5;
 /** More waiting items than this share of all are a backlog. */
 const BACKLOG = 0.05;
@@ -109,17 +110,18 @@ function downtime(run: Aftermath): UncheckedHarm[] {
   if (servesClients && values["operations.invoked"] === 0)
     return [{ name: "operations.invoked", text: "no client invoked an operation" }];
   const open = observed.outages.findLast((one) => one.isOpen && lengthOf(one) >= MIN_PARTIAL_NS);
-  if (open !== undefined)
+  // An outage looks open if the workload ends just after its fault. A check of progress has told the two apart.
+  if (open !== undefined && (observed.end.isFaultActive || open.scope !== "some" || !expects(run, "progress")))
     return [{ name: "progress", text: `${outageSymptom(open, "past")} after ${formatInstant(open.fromNs)}` }];
   if (isEveryNodeDown) return [{ name: "progress", text: "every node was down at the end" }];
   const idle = servesClients ? withoutClients(observed) : undefined;
   if (idle !== undefined) return [{ name: "progress", text: idle }];
   if (expects(run, name, "unavailable.total")) return [];
   const [share, downNs] = [values[name] ?? 1, values["unavailable.total"] ?? 0];
-  if (share < MOST) return [{ name, text: `only ${formatRatio(share)} of the operations completed` }];
+  if (share < 1 - TOLERATED) return [{ name, text: `only ${formatRatio(share)} of the operations completed` }];
   const workloadNs = workloadEndNs - scenario.world.workload.from;
   const text = (): string => `outages took up ${formatDuration(downNs)} of a ${formatDuration(workloadNs)} workload`;
-  return harmIf(downNs > Math.max(MIN_PARTIAL_NS, MOST * workloadNs), "unavailable.total", text);
+  return harmIf(downNs > Math.max(MIN_PARTIAL_NS, TOLERATED * workloadNs), "unavailable.total", text);
 }
 
 /** A lag or a stale read this long shows that replication has stopped. */
@@ -142,8 +144,11 @@ function divergence(run: Aftermath, guarantee: unknown): UncheckedHarm[] {
   const differsAfter = (ns: number): boolean => run.facts.convergence(ns).verdict === "fail";
   if (settledNs + withinNs <= endNs)
     return harmIf(differsAfter(withinNs), "converged", () => "the replicas did not converge");
-  const isSplit = lasting.some((kind) => hasEffect(kind, "partition")) && differsAfter(0);
-  return harmIf(isSplit, "converged", () => "the replicas still differed behind a partition at the end");
+  const { "messages.dropped.loss": lost, "messages.sent": sent } = run.facts.metrics;
+  const isPartitioned = lasting.some((kind) => hasEffect(kind, "partition"));
+  const isSplit = (isPartitioned || (Boolean(sent) && (lost ?? 0) > MOST * (sent ?? 0))) && differsAfter(0);
+  const cause = isPartitioned ? "behind a partition" : "over a network that lost most messages";
+  return harmIf(isSplit, "converged", () => `the replicas still differed at the end, ${cause}`);
 }
 
 /** The work has its own rules for a backlog. */
@@ -173,7 +178,7 @@ function badEvents(run: Aftermath): UncheckedHarm[] {
     const name = `${family}.${isDetector ? "falseAlarms" : kindOf(metric) === "gauge" ? "last" : "count"}`;
     const count = run.facts.metrics[name] ?? 0;
     const isCovered = isDetector ? expects(run, name) : endsWork(metric.event) || coversAll(family, run);
-    const isHarm = (isDetector || metric.harm === true) && count > 0 && !isCovered;
+    const isHarm = (metric.harm === true || (isDetector && metric.harm === "values")) && count > 0 && !isCovered;
     return harmIf(isHarm, name, () => `${name} was ${formatMeasured(name, count)}`);
   });
 }

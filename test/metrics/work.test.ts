@@ -103,6 +103,12 @@ describe("work", () => {
     expect(() => resultOf(reading("double.count"), noDoubles)).toThrow("did you mean `doubles.count`?");
   });
 
+  test("a limit on skipped records is unknown without consumers, and one on the brokers is not", () => {
+    const { expectations } = bundled(`protocol: kafka, duration: 3s, workload: { rate: 5/s, clients: { consumer: 0 } },
+      expect: { invariants: off, records.skipped.count: "== 0", leader.unclean.count: "== 0" }`);
+    expect(expectations.map(({ verdict }) => verdict)).toEqual(["unknown", "pass"]);
+  });
+
   test("a crash of the queue loses no job, and the loss of its disk does", () => {
     const lost = (lose: string) =>
       bundled(`protocol: work-queue, options: { workers: 1, work: 1h, lease: 2h }, duration: 3s, disk: { sync: 80ms },
@@ -154,6 +160,8 @@ describe("the verdict line", () => {
 
   test.each([
     ["protocol: raft, faults: [{ at: 6s, crash: [n1, n2] }], expect: { linearizable: true }", "progress"],
+    ["protocol: crdt-or-set, network: { loss: 100% }, expect: {}", "converged"],
+    ["protocol: raft, faults: [{ at: 2s, for: 3s, crash: all }], expect: { linearizable: true }", "availability"],
     ["protocol: crdt-g-counter, faults: [{ at: 1s, isolate: n1 }], expect: { availability: '> 99%' }", "converged"],
     [
       "protocol: primary-backup, options: { replication: asynchronous }, faults: [{ at: 2s, crash: role(backup) }], expect: {}",

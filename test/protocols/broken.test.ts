@@ -172,8 +172,10 @@ describe.each(Object.entries(protocols))("%s", (name, protocol) => {
         one.type === "metric" && one.comparison === "<=" ? atMost(one.metric, seconds(60)) : one,
       );
       const { result } = run({ ...healthy, expect: limits, promised: undefined });
+      const absent = Object.keys(protocol.work ?? {}).filter((one) => !result.work?.some(({ name }) => name === one));
+      const applies = (metric: string): boolean => !absent.includes(metricsFor(protocol)[metric]?.work ?? "");
       const short = result.expectations.filter(
-        ({ verdict, detail }) => verdict !== "pass" && !detail.startsWith("Not measured"),
+        ({ name, verdict, detail }) => verdict !== "pass" && applies(name) && !detail.startsWith("Not measured"),
       );
       expect(short.map((one) => `${one.name}: ${one.detail}`)).toEqual([]);
       expect(run(healthy).result.unchecked).toBeUndefined();

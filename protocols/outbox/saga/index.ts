@@ -45,6 +45,7 @@ export const saga = defineProtocol<State, Message, Timer, Options, typeof rules>
       summary: "The duration of orders that completed.",
     },
     "sagas.undone": {
+      work: "orders",
       event: "saga.undone",
       field: "took",
       unit: "duration",

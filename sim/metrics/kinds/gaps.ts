@@ -13,6 +13,8 @@ export interface RunEnd {
   readonly servesClients: boolean;
   /** Why the run does not show that the protocol's work gets done. A clause. */
   readonly undone?: string | undefined;
+  /** The kinds of work that the run had. */
+  readonly work?: readonly string[];
 }
 
 /** What an expectation claims about a metric. */

@@ -9,7 +9,17 @@ const EXAMPLE =
 const REQUIRED = ["noun", "key", "accepted", "completed"] as const;
 const FIELDS = [...REQUIRED, ...BAD_OUTCOMES, "verb", "durable", "held", "within", "derivedBy"];
 
-export function wrongWork({ work = {}, events = {} }: AnyProtocol): PartMistake[] {
+export const wrongWork = (protocol: AnyProtocol): PartMistake[] => [...wrongKinds(protocol), ...wrongMetrics(protocol)];
+
+function wrongMetrics({ work = {}, metrics = {} }: AnyProtocol): PartMistake[] {
+  return Object.entries(metrics).flatMap(([name, { work: kind }]) => {
+    if (kind === undefined || Object.hasOwn(work, kind)) return [];
+    const message = `the metric \`${name}\` is about the undeclared work \`${kind}\`${didYouMean(String(kind), Object.keys(work))}`;
+    return [{ message, hint: EXAMPLE, about: name }];
+  });
+}
+
+function wrongKinds({ work = {}, events = {} }: AnyProtocol): PartMistake[] {
   return Object.entries(work).flatMap(([name, one]) => {
     const problem = wrongFields(name, one) ?? wrongEvents(one, Object.keys(events));
     return problem === undefined ? [] : [{ message: `the work \`${name}\` ${problem}`, hint: EXAMPLE, about: name }];
