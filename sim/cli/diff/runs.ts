@@ -16,7 +16,7 @@ import { Progress } from "../output/progress.ts";
 import { advance, fileName, notesOption } from "../run/scenario.ts";
 import { budgetOf } from "../run/budget.ts";
 import { readScenario, type ScenarioSource } from "../load/scenario-source.ts";
-import { requireWithinBudget } from "../load/subject.ts";
+import { folderOfTrace, requireWithinBudget } from "../load/subject.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { checkTrace } from "../load/trace-file.ts";
 
@@ -126,7 +126,8 @@ async function find(side: Side, args: Args, other: TraceHeader | undefined, acro
   }
   const trace = across as Extract<Side, { type: "trace" }>;
   const { source, scenario } = other as TraceHeader;
-  const again = await loadSource({ text: source, file: `the scenario in ${trace.path}`, folder: process.cwd(), slug: undefined }, options);
+  const folder = folderOfTrace(other as TraceHeader, trace.path);
+  const again = await loadSource({ text: source, file: `the scenario in ${trace.path}`, folder, slug: undefined }, options);
   return { name: `${trace.path}, run again`, loaded: { ...again, scenario: { ...again.scenario, name: scenario } } };
 }
 

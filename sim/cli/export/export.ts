@@ -7,7 +7,7 @@ import type { LoadedScenario } from "../load/load-scenario.ts";
 import { addressIn, momentOf, type Moment } from "../view/moment.ts";
 import { DEFAULT_FOLDER, prepareFolder, writeWhole } from "../output/output.ts";
 import { fileName } from "../run/scenario.ts";
-import { isRealTrace, mustBeRunOf, requireWithinBudget, runOnce, subjectOf } from "../load/subject.ts";
+import { isRecordedOnly, mustBeRunOf, requireWithinBudget, runOnce, subjectOf } from "../load/subject.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { baseOf, linkTo } from "./link.ts";
 import { carriedRun, pageOf, pageWithTrace } from "./page.ts";
@@ -53,7 +53,7 @@ export async function exportRun(args: Args, terminal: Terminal): Promise<Exporte
   const folder = args.text("out") ?? DEFAULT_FOLDER;
   const removeEmptyFolder = prepareFolder(folder);
   try {
-    const loaded = isRealTrace(args.text("what") as string) ? undefined : await subjectOf(args);
+    const loaded = isRecordedOnly(args.text("what") as string) ? undefined : await subjectOf(args);
     // A browser cannot run real processes, async nodes or services, so it gets the trace instead of the scenario.
     if (
       loaded === undefined ||

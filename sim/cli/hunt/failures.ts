@@ -1,5 +1,5 @@
 /** What a hunt leaves of each failure: a scenario that fails the same way, its trace, and its history. */
-import { join } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { failuresOf } from "../../campaign/hunt/failures.ts";
 import { scenarioOf } from "../../campaign/jobs/run-job.ts";
 import { readData, writeData } from "../../campaign/shrink/data.ts";
@@ -13,6 +13,7 @@ import { Run, type RunOutcome } from "../../run/run.ts";
 import { rerunWithServers } from "../../run/servers.ts";
 import { detailLines } from "../../scenario/outcome/thrown.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { failureName } from "./failure-name.ts";
 import type { HuntSettings } from "./options.ts";
 import type { PlannedHunt } from "./plan.ts";
 import type { ShrinkStop } from "./shrink.ts";
@@ -45,7 +46,10 @@ export interface WrittenFailure extends FoundFailure {
 export type Shrink = (scenario: Scenario, failure: FoundFailure) => Promise<{ readonly text: string; readonly stopped?: ShrinkStop | undefined }>;
 
 /** Of a hunt's settings, what its failures are written by. */
-export type FailureSettings = Pick<HuntSettings, "folder" | "mostEvents" | "quiet">;
+export type FailureSettings = Pick<HuntSettings, "folder" | "mostEvents" | "quiet"> & {
+  /** Takes notes for standard error. */
+  readonly say?: ((text: string) => void) | undefined;
+};
 
 /** Throws a UsageError where a file cannot be written. */
 export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedHunt, "plan" | "registry" | "loaded" | "slug">, settings: FailureSettings, shrink: Shrink, file?: { readonly name: string; readonly origin: string }): Promise<WrittenFailure> {
@@ -56,9 +60,14 @@ export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedH
   const { text: shrunk, stopped } = await shrink(found, failure);
   // A generated scenario is a single line of JSON.
   const small = planned.plan.swarm === undefined || shrunk !== found.source ? shrunk : writeData(readData(shrunk));
-  const { name, origin } = file ?? { name: `${planned.slug}-seed${failure.job.seed}.failure`, origin: `Found by \`splitbrain hunt\` with seed ${failure.job.seed}` };
+  const origin = file?.origin ?? `Found by \`splitbrain hunt\` with seed ${failure.job.seed}`;
+  const usual = `${planned.slug}-seed${failure.job.seed}.failure`;
+  const source = resolve(planned.loaded.folder, basename(planned.plan.file));
+  const { name, sourceLine } = file === undefined ? failureName(usual, source, folder) : { ...file, sourceLine: "" };
+  if (file === undefined && name !== usual)
+    settings.say?.(`note: ${usual}.yaml is from another scenario file, so it is not overwritten`);
   const path = join(folder, `${name}.yaml`);
-  const text = `# ${origin}. Run this file with \`splitbrain run\` to reproduce the failure.\n${servers}${explicitText({ ...found, source: small }, planned.loaded.folder, folder)}`;
+  const text = `# ${origin}. Run this file with \`splitbrain run\` to reproduce the failure.\n${sourceLine}${servers}${explicitText({ ...found, source: small }, planned.loaded.folder, folder)}`;
   writeWhole(path, text, "the failure's scenario");
 
   // From here on it is what `run` does with that file, so that what is shown is what others will see.

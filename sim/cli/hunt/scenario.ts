@@ -76,12 +76,13 @@ export async function writeFailures({ report: { failures }, ended, hasForeignRun
   });
   let ownDeadlineMs = deadlineMs;
   const shrink = shrinker(planned, settings.quiet ? undefined : terminal, () => (isInterrupted ? "interrupted" : performance.now() >= ownDeadlineMs ? "time" : undefined));
+  const writing = { ...settings, say: settings.quiet ? undefined : (text: string) => terminal.say(text) };
   const written: WrittenFailure[] = [];
   try {
     for (const failure of failures) {
       const nowMs = performance.now();
       ownDeadlineMs = nowMs + (deadlineMs - nowMs) / (failures.length - written.length);
-      written.push(hasForeignRuns === true && !failsAgain(planned, failure) ? recordedFailure(failure) : await writeFailure(failure, planned, settings, shrink));
+      written.push(hasForeignRuns === true && !failsAgain(planned, failure) ? recordedFailure(failure) : await writeFailure(failure, planned, writing, shrink));
     }
   } finally {
     terminal.progress("");

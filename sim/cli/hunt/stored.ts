@@ -6,6 +6,9 @@ import { Tally } from "../../campaign/hunt/tally.ts";
 import { JournalError, type Journal, type JournalHeader } from "../../campaign/journal/journal.ts";
 import { mergeShards, type FoundShard, type MergedShards } from "../../campaign/journal/merge.ts";
 import { stemOf, subjectOf } from "../../campaign/journal/subject.ts";
+import { ScenarioDocument } from "../../scenario/reading/document.ts";
+import { applyOverrides } from "../../scenario/reading/overrides.ts";
+import { SERVICES } from "../../scenario/services/config.ts";
 import { loadSource } from "../load/load-scenario.ts";
 import { programState } from "../program-state.ts";
 import type { HuntCampaign } from "./campaign.ts";
@@ -35,7 +38,7 @@ export async function openShards(found: readonly FoundShard[], folder: string): 
   const { header } = merged;
   const builds = new Map(found.map(({ journal }) => [journal.header.shard?.state, journal]));
   const foreign = [...builds].flatMap(([build, journal]) => (build === programState() ? [] : [journal]));
-  const rerun = await tryRerun(() => planOfShards(merged), foreign);
+  const rerun = await tryRerun(header, () => planOfShards(merged), foreign);
   if (rerun.obstacle !== undefined && builds.size > 1) {
     const names = [...builds.keys()].toSorted().join(" and ");
     throw new JournalError(
@@ -61,7 +64,7 @@ export async function openWholeHunt({ name, journal }: FoundShard): Promise<Stor
   for (const outcome of outcomes.filter(({ index }) => index <= last))
     tally.add(outcome, { index: outcome.index, seed: outcome.seed });
   const campaign = { report: tally.report(), ended: endOf(journal), elapsedMs, journal: name, hasForeignRuns: true };
-  return { ...(await tryRerun(() => planOfWhole(header, stemOf(name)), [journal])), header, campaign };
+  return { ...(await tryRerun(header, () => planOfWhole(header, stemOf(name)), [journal])), header, campaign };
 }
 
 function endOf({ isEnded, endedBy, damaged }: Journal): HuntCampaign["ended"] {
@@ -69,9 +72,20 @@ function endOf({ isEnded, endedBy, damaged }: Journal): HuntCampaign["ended"] {
   return endedBy === "failure" || endedBy === "time" ? endedBy : "runs";
 }
 
-async function tryRerun(plan: () => Promise<PlannedHunt>, journals: readonly Journal[]): Promise<Rerun> {
+function hasCommand({ plan: { text, file, overrides } }: JournalHeader): boolean {
+  const document = new ScenarioDocument(text, file);
+  applyOverrides(document, overrides);
+  return Object.values(document.yaml.toJS()?.services ?? {}).some((service) => "command" in Object(service));
+}
+
+async function tryRerun(
+  header: JournalHeader,
+  plan: () => Promise<PlannedHunt>,
+  journals: readonly Journal[],
+): Promise<Rerun> {
   let planned: PlannedHunt;
   try {
+    if (hasCommand(header)) return { obstacle: "opening a journal does not run a service's `command`" };
     planned = await plan();
   } catch (error) {
     const [reason] = (error instanceof Error ? error.message : String(error)).split("\n");
@@ -87,9 +101,12 @@ async function planOfWhole(header: JournalHeader, slug: string): Promise<Planned
   const folder = resolve(existsSync(file) ? dirname(file) : ".");
   const complain = (message: string) => ({ file, line: 1, column: 1, message });
   const { loadProtocolModule } = await import("../load/module.node.ts");
-  const module = named && (await loadProtocolModule({ name: named.name, folder, complain })).bundled;
-  const given = { seed: header.firstSeed, mutant: undefined, overrides: [] };
-  const model = header.model && (await loadSource({ text, file, folder, slug }, given)).model?.bundled;
+  const load = () =>
+    loadSource({ text, file, folder, slug }, { seed: header.firstSeed, mutant: undefined, overrides: [] });
+  const open = async (name: string) =>
+    name === SERVICES ? (await load()).module : loadProtocolModule({ name, folder, complain });
+  const module = named && (await open(named.name))?.bundled;
+  const model = header.model && (await load()).model?.bundled;
   return planOfShards({ header, campaign: { module, model, folder, slug, leftOut: [] } });
 }
 

@@ -3,9 +3,10 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, relative, resolve, sep } from "node:path";
 import { protocols } from "../../../protocols/index.ts";
 import { closest } from "../../scenario/reading/diagnostics.ts";
+import { SERVICES } from "../../scenario/services/config.ts";
 import { UsageError } from "../exit.ts";
-import { moduleExtensions } from "../../input/module-name.ts";
 import { packagePath } from "../package.ts";
+import { moduleDefining } from "./protocol-by-name.ts";
 import { readText } from "./text-file.ts";
 
 export interface ScenarioSource {
@@ -54,9 +55,9 @@ function readFile(path: string, file: string, slug: string): ScenarioSource {
  */
 function asFile(text: string, folder: string): string {
   const [, inside = text] = /^(?:Counterexample: )?\[\r?(\n(?:#|version:)[^]*?\n)\]/.exec(text) ?? [];
-  return inside.replace(/^(protocol: *)([A-Za-z][\w-]*) *$/m, (line, key: string, name: string) => {
-    const module = Object.hasOwn(protocols, name) ? undefined : moduleExtensions.find((extension) => existsSync(resolve(folder, `${name}${extension}`)));
-    return module === undefined ? line : `${key}./${name}${module}`;
+  return inside.replace(/^(protocol: *)([A-Za-z][\w -]*?) *$/m, (line, key: string, name: string) => {
+    const module = Object.hasOwn(protocols, name) || name === SERVICES ? undefined : moduleDefining(name, folder);
+    return module === undefined ? line : `${key}${/^[\w./-]+$/.test(module) ? module : JSON.stringify(module)}`;
   });
 }
 

@@ -1,11 +1,12 @@
 /** What `export` and `explain` are about: a scenario, or the one that a trace carries, which is run again. */
 import { existsSync } from "node:fs";
-import { basename, dirname, resolve } from "node:path";
+import { basename, dirname, posix, resolve } from "node:path";
 import { Whereabouts } from "../../campaign/jobs/whereabouts.ts";
 import { readData } from "../../campaign/shrink/data.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
+import type { TraceHeader } from "../../trace/event.ts";
 import { openTraceFile } from "../../trace/file.node.ts";
 import { isForbidden } from "../../runtime/forbidden.ts";
 import type { Args } from "../command.ts";
@@ -34,7 +35,8 @@ async function scenarioIn(path: string, args: Args): Promise<LoadedScenario> {
       "A trace records a finished run. Pass a scenario to run it with other options.",
     );
   checkTrace(path);
-  const { source, seed, protocol, scenario: name, host } = headerOf(path);
+  const header = headerOf(path);
+  const { source, seed, scenario: name, host } = header;
   if (host === "real")
     throw new UsageError(
       `${path} was recorded on real processes, so the run cannot be repeated`,
@@ -45,12 +47,24 @@ async function scenarioIn(path: string, args: Args): Promise<LoadedScenario> {
     {
       text: source,
       file: `the scenario in ${path}`,
-      folder: folderOf(protocol === SERVICES ? entryIn(source) : protocol, path),
+      folder: folderOfTrace(header, path),
       slug,
     },
     { seed, mutant: undefined, overrides: [], ...notesOption(args) },
   );
   return { ...loaded, scenario: { ...loaded.scenario, name } };
+}
+
+/** The folder in which to rerun a trace's scenario. Throws a UsageError if its services' files are not there. */
+export function folderOfTrace({ protocol, source }: TraceHeader, path: string): string {
+  if (protocol !== SERVICES) return folderOf(protocol, path);
+  const entry = entryIn(source);
+  const folder = folderOf(entry, path);
+  if (existsSync(resolve(folder, entry))) return folder;
+  throw new UsageError(
+    `rerunning ${path} needs the files of its services, and ${posix.normalize(entry)} is not here`,
+    "Run this in the scenario's folder. `view`, `logs`, `export`, and `diff` of two traces need no files.",
+  );
 }
 
 /** Where the scenario most likely was: a trace says how it names its module, and not from where. Runs leave their traces a folder below. */
@@ -76,10 +90,12 @@ function entryIn(source: string): string {
 
 const headerOf = (path: string) => withTrace(path, ({ header }) => header);
 
-export function isRealTrace(what: string): boolean {
+/** Whether it is a trace of real processes or of services, which a browser cannot rerun. */
+export function isRecordedOnly(what: string): boolean {
   if (!isTraceFile(what)) return false;
   checkTrace(what);
-  return headerOf(what).host === "real";
+  const { host, protocol } = headerOf(what);
+  return host === "real" || protocol === SERVICES;
 }
 
 function withTrace<Result>(path: string, look: (trace: ReturnType<typeof openTraceFile>["trace"]) => Result): Result {
