@@ -133,45 +133,49 @@ export interface Disk {
  * simulator draws it, an explorer branches on it, and a real runtime rolls it.
  */
 export interface Ctx<Message extends AnyMessage = AnyMessage, Timer extends string = string, Options = unknown, Rules = unknown> {
+  /** This node's name, such as `n1`. */
   readonly self: NodeId;
-  /** The nodes that the cluster began with, in a fixed order; this one among them, unless it joined later. Who is a member is for the protocol to say. */
+  /**
+   * The initial nodes, in a fixed order. A node that joined later is not among them, so the protocol must track
+   * membership itself.
+   */
   readonly nodes: readonly NodeId[];
-  /** The same without this one. */
+  /** The same without this node. */
   readonly peers: readonly NodeId[];
+  /** The scenario's options, with defaults applied. */
   readonly options: Options;
-  /** The protocol's replaceable rules; a mutant replaces one of them. */
+  /** The protocol's `rules`, with a mutant's replacements. */
   readonly rules: Rules;
-  /** This node's own clock in nanoseconds, which may be wrong. */
+  /** This node's clock, in nanoseconds, which may be skewed. */
   readonly now: Nanoseconds;
+  /** Files of entries, with `append(file, entry)`, `truncate(file, length)`, `sync(token)` and `read(file)`. */
   readonly disk: Disk;
   /**
-   * Sends a message, which is frozen from here on. Held back while an earlier `persist()` of this node is under way. Where
-   * clients are programs it may go to one of them, by the name of its session.
+   * Sends a message to a node or a client program, and freezes it. It waits for any earlier `persist()` of this node.
    */
   send(to: NodeId | ClientId, message: Message): void;
-  /** Sets a timer, in place of one of the same name and key. Runs on this node's clock; a crash cancels it. */
+  /** Sets or replaces the timer with this name and key. It runs on this node's clock, and a crash cancels it. */
   setTimer(name: Timer, after: DurationRange, key?: string): void;
+  /** Cancels that timer. */
   cancelTimer(name: Timer, key?: string): void;
-  /** One of a list, each as likely; throws on an empty list. */
+  /** Returns a random item. Throws if the list is empty. */
   pick<T>(list: readonly T[]): T;
   /**
-   * Saves the durable part of the state as it is at this call, atomically, and holds back this node's later sends and
-   * replies, of later handlers too, until it is on disk. Free where nothing durable changed since the last save. What
-   * stands in the saved records and arrays is frozen from here on: `state.lists[key] = [...list, value]`, not a `push`.
+   * Saves the `durable` fields atomically, and delays later messages and replies until they are on disk. This includes
+   * those of later handlers. It is free if nothing durable has changed. Values inside the saved records and arrays are
+   * frozen: write `state.lists[key] = [...list, value]`, not `push`.
    */
   persist(): void;
-  /** Answers a request; held back as `send` is. */
+  /** Replies to a request, which may have been kept in the state. It is delayed as `send` is. */
   reply(request: Request, reply: Reply): void;
-  /** Says what happened in the protocol's words (`election.won`): part of the run, its digest and its metrics. */
+  /** Records an event, such as `election.won`, for faults and metrics. It is part of the digest. */
   emit(event: string, fields?: { readonly [key: string]: Value }): void;
   /**
-   * Marks that something good or rare has come about (`an uncommitted entry was cut off`), so that a campaign can say what
-   * it never reached, and search where it is reached. In a run it is a line for people, as {@link Ctx.log} writes one, and
-   * no event: what a protocol marks may grow without a single digest changing, and nothing can be made to wait for it.
-   * What scenarios and metrics go by is for {@link Ctx.emit}.
+   * Marks a rare condition that a hunt should reach. It is a log line and not an event, so it changes no digest, and
+   * no fault can wait for it. Use {@link Ctx.emit} for that.
    */
   sometimes(name: string): void;
-  /** Says something to people; never part of the digest. */
+  /** Writes a log line at the level `debug`, `info`, `warn` or `error`. It is not part of the digest. */
   log(level: LogLevel, text: string, fields?: { readonly [key: string]: Value }): void;
 }
 
@@ -282,7 +286,9 @@ export interface Protocol<
   State extends object = any, Message extends AnyMessage = any, Timer extends string = any, Options = any, Rules = any, Shown = any,
   C = Ctx<Message, Timer, Options, Rules>,
 > {
+  /** Names the protocol in reports. */
   readonly name: string;
+  /** One sentence for `splitbrain describe`. */
   readonly summary?: string;
   readonly options?: OptionShapes<Options>;
   /**
@@ -299,15 +305,20 @@ export interface Protocol<
   /** Checks the options, with defaults filled in, against each other and the cluster. Called when a scenario is read. */
   validate?(options: Options, cluster: Cluster, setup: Setup): readonly OptionProblem[];
   readonly rules?: Rules;
-  /** The version of the messages on the wire; nodes of different versions may meet. 1 unless said otherwise. */
+  /** @deprecated Accepted, and never read. */
   readonly wireVersion?: number;
-  /** At every start: fresh volatile state. The world then restores the durable part, and calls `onStart`. */
+  /** Returns the initial state, at every start. The durable fields are then restored, and `onStart` is called. */
   boot(ctx: C): State;
-  /** After the durable part has been restored. */
+  /** Runs after `boot`, once the durable fields are restored. */
   onStart?(state: State, ctx: C): void;
+  /** Handles a message whose `type` is NAME. */
   readonly onMessage: MessageHandlers<State, Message, C>;
+  /** Handles a timer. */
   readonly onTimer?: TimerHandlers<State, Timer, C>;
-  /** What clients ask. Where they are programs nobody asks so, and it may be empty. */
+  /**
+   * Handles a client's operation, with its `key`, `value`, `client` and `sequence`. It may be empty if the clients are
+   * programs.
+   */
   readonly onRequest: RequestHandlers<State, C>;
   /**
    * What operators may ask for, each with the shape of what it takes, `{ transfer: { type: "node" } }`, or with those of its
@@ -316,8 +327,8 @@ export interface Protocol<
    */
   readonly commands?: { readonly [command: string]: Shape | { readonly [parameter: string]: Shape } };
   /**
-   * Serves them. An operator asks as a client does: the leader first, it follows redirections, and asks again until it is
-   * answered. `request.f` is the command, and `request.value` what it was given.
+   * Handles an operator's command. The operator tries the leader first, follows redirects, and retries until it gets a
+   * reply. `request.f` is the command, and `request.value` its argument.
    */
   readonly onCommand?: RequestHandlers<State, C>;
   /**
@@ -327,17 +338,16 @@ export interface Protocol<
   readonly parts?: { readonly [part: string]: AnyProtocol };
   /** The parts that run several times, as `shard-1`, `shard-2`, …: `{ shard: { count: 2, replicas: 3 } }`. A scenario may change both numbers. */
   readonly instances?: { readonly [part: string]: Instances };
-  /** A part on this node has emitted an event. Called as soon as the part's handler has returned. */
+  /** Handles a part's `{ part, event, fields }`, in the step that emits it. It runs as soon as the part's handler has returned. */
   onPartEvent?(state: State, event: PartEvent, ctx: C): void;
-  /** A part has answered what `ctx.ask` asked. */
+  /** Handles the reply to `ctx.ask`. */
   onAnswer?(state: State, answer: Answer, ctx: C): void;
   /** Where nodes differ: the roles that a scenario gives them by `roles: { controller: 3, broker: 3 }`. */
   readonly roles?: { readonly [role: string]: Role };
-  /** Everything written before a `disk.sync(token)` is durable now. */
+  /** Runs once the writes before `ctx.disk.sync(token)` are durable. */
   onSynced?(state: State, token: Value, ctx: C): void;
   /**
-   * An ordered connection (`network.fifo`) to a peer broke: what was under way to it, oldest first, is lost. Without it
-   * nothing is done, as with datagrams.
+   * Runs when a `network.fifo` connection breaks, with the messages that were lost. They are in order, oldest first.
    */
   onDisconnect?(state: State, peer: NodeId, lost: readonly Message[], ctx: C): void;
   /**
@@ -347,11 +357,11 @@ export interface Protocol<
   timerOnLoss?(message: Message): { readonly name: string; readonly key: string } | undefined;
   /** How a node handles the SIGTERM of a `stop` fault. Without it, the node ends at once. */
   readonly shutdown?: Shutdown<State, C>;
-  /** A write or a sync failed. Without it the node stops, as a process that panics does. */
+  /** Handles a failed write or sync, which would otherwise stop the node. */
   onDiskError?(state: State, error: DiskError, ctx: C): void;
-  /** What it does about a damaged disk at its start; `halt` unless said otherwise. */
+  /** What a node does if it starts with a damaged disk: `halt` (the default), `discard` or `truncate`. */
   readonly recovery?: Recovery | ((options: Options) => Recovery);
-  /** The fields of the state that `persist()` captures; the state that `boot` returns has all of them. */
+  /** The fields of the state that `persist()` saves. The state that `boot` returns must have all of them. */
   readonly durable?: readonly (unknown extends State ? any : keyof State & string)[];
   /**
    * What a viewer and an invariant may see: a flat record of scalars, arrays, plain records, logs and sorted maps, `role` and
@@ -369,8 +379,8 @@ export interface Protocol<
   /** What must be equal on all nodes in the end; undefined where this node keeps no copy. */
   replicated?(state: State): Value | Log<any> | SortedMap<any, any> | undefined;
   /**
-   * The operations in this node's log, each with its key and argument; undefined once the log is compacted. With it,
-   * `writes.lost` counts a write that was rolled back even if a later one overwrote its key.
+   * Lists the `key` and `value` of each logged write, so that `writes.lost` counts rollbacks. It then counts one even
+   * if a later write overwrote its key. Returns undefined once the log is compacted.
    */
   logged?(state: State): readonly { readonly key: string; readonly value: Value }[] | undefined;
   /**
@@ -389,11 +399,11 @@ export interface Protocol<
    * value, or none.
    */
   readonly takes?: { readonly [operation: string]: string };
-  /** The shard that a key belongs to. With it, `workload.crossShard` sets the share of transactions that span shards. */
+  /** Returns a key's shard, for `workload.crossShard`. That sets the share of transactions that span shards. */
   shardOf?(key: string, options: Options): string | number;
-  /** What the clients' history means: `kv`, `register`, `counter`, …, or a model of one's own, as `defineModel` makes it. */
+  /** The data type that the history is checked against, such as `kv`. It may also be a result of `defineModel`. */
   readonly model?: string | { readonly name: string };
-  /** Of a protocol that serves `txn`: what a history of transactions may mean. The first unless a scenario says otherwise. */
+  /** The models of its `txn` operations: `list-append`, `rw-register` or both. The first is the default. */
   readonly transactions?: readonly TransactionModel[];
   /**
    * What it promises whatever goes wrong, beside its invariants, as a scenario's `expect` says it: `{ linearizable: true }`,

@@ -1,11 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
-import { run, scenarios } from "../../sim/index.ts";
+import { membersOf } from "../../sim/cli/reference/interface-blocks.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { cases } from "../cases.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
 import { read } from "../house/source.ts";
 import { pages, textsOf } from "./pages.ts";
@@ -74,12 +72,11 @@ test("the guide's invariant detects two leaders, with its mutant in place", asyn
   expect(JSON.stringify(result)).toContain("n1 and n2 both lead term 1");
 });
 
-test("the guide's property holds on ten scenarios", { timeout: 180_000 }, () => {
-  expect(exampleWith("fc.assert")).toContain(
-    'fc.assert(fc.property(scenarios("raft"), (scenario) => run(scenario).verdict === "pass"));',
-  );
-  fc.assert(
-    fc.property(scenarios("raft"), (scenario) => run(scenario).verdict === "pass"),
-    { numRuns: cases(10) },
-  );
+test("the guide has a row or an explanation for every field of a definition and every member of the context", () => {
+  const guide = read("protocols/writing.md");
+  const fields = membersOf("Protocol").map(({ name }) => name);
+  expect(fields).toEqual(expect.arrayContaining(["name", "onStart", "partitions", "mutants"]));
+  expect(fields.filter((name) => !new RegExp(`\`${name}\\b|^ *${name}:`, "m").test(guide))).toEqual([]);
+  for (const usage of ["ctx.self", "ctx.setTimer(name, after, key?)", "onRequest.NAME(state, request, ctx)"])
+    expect(guide).toContain(`| \`${usage}\` |`);
 });

@@ -92,9 +92,10 @@ import { run, scenarios } from "splitbrain";
 import { test } from "vitest";
 import protocol from "./NAME.ts";
 
-// Generates small clusters with crashes, partitions and delays. A failure is shrunk and printed as a scenario for \`splitbrain run\`.
+// Generates small clusters with crashes, partitions and delays, and prints a failure as a shrunk scenario.
 test("NAME keeps its guarantees under random faults", { timeout: 300_000 }, () => {
-  fc.assert(fc.property(scenarios(protocol), (scenario) => run(scenario).verdict !== "fail"), { numRuns: 2_000 });
+  const property = fc.property(scenarios(protocol), (scenario) => run(scenario).verdict !== "fail");
+  fc.assert(property, { numRuns: 2_000 });
 });
 `;
 

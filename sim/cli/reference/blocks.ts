@@ -7,6 +7,7 @@ import { faultFacts } from "./fault-pages.ts";
 import { faultReference, type Parameter } from "./fault-reference.ts";
 import { commandsBlock, exitCodesBlock } from "./command-blocks.ts";
 import { ofKind, sentence, type Entry, type FaultEntry, type ProtocolEntry, type Setting } from "./entry.ts";
+import { contextBlock, definitionBlock, propertyTestBlock } from "./interface-blocks.ts";
 import { code, codeList, prose, table } from "./markdown.ts";
 import { metricFamilies, withoutRepeatedKeys, withoutRepeatedTitles } from "./repeated-rows.ts";
 
@@ -44,6 +45,9 @@ export const blocks: { readonly [kind: string]: (context: BlockContext) => strin
       ofKind(entries, "level").map(({ name, summary, implies }) => [code(name), sentence(summary), codeList(implies)]),
     ),
   models: ({ entries }) => prose(`The models are ${codeList(ofKind(entries, "model").map(({ name }) => name))}.`),
+  context: contextBlock,
+  definition: ({ names }) => definitionBlock(names),
+  "property-test": ({ names }) => propertyTestBlock(names.join("-")),
   commands: commandsBlock,
   "exit-codes": exitCodesBlock,
 };
