@@ -10,6 +10,8 @@ export interface Command {
   readonly summary: string;
   readonly positionals?: { readonly [name: string]: PositionalOptions };
   readonly options: { readonly [name: string]: Options };
+  /** The options that `--help` shows first. */
+  readonly common?: readonly string[];
   readonly examples?: readonly (readonly [command: string, meaning: string])[];
   /** Does it, and tells the exit code. */
   run(args: Args, terminal: Terminal): Promise<number>;

@@ -40,8 +40,8 @@ async function main(): Promise<number> {
     return exitCodes.pass;
   }
   mustHaveFolder(); // What reads command lines asks for it as soon as it is loaded.
-  const [{ commands }, { parseCommandLine }] = await Promise.all([import("./commands/index.ts"), import("./parse.ts")]);
-  return parseCommandLine(argv, commands, terminal);
+  const [{ tasks }, { parseCommandLine }] = await Promise.all([import("./commands/index.ts"), import("./parse.ts")]);
+  return parseCommandLine(argv, tasks, terminal);
 }
 
 try {

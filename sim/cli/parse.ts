@@ -5,10 +5,16 @@ import { didYouMean, oneOf } from "../scenario/reading/diagnostics.ts";
 import { VERSION } from "../version.ts";
 import { Args, options, STANDARD_INPUT, type Command } from "./command.ts";
 import { exitCodes, UsageError } from "./exit.ts";
+import { formatHelp, type Task } from "./help.ts";
 import type { Terminal } from "./output/terminal.ts";
 
 /** Reads the command line and runs its command. Returns the exit code; throws a UsageError where it is wrong. */
-export async function parseCommandLine(argv: readonly string[], commands: readonly Command[], terminal: Terminal): Promise<number> {
+export async function parseCommandLine(argv: readonly string[], tasks: readonly Task[], terminal: Terminal): Promise<number> {
+  const commands = tasks.flatMap((task) => task.commands);
+  if (asksForCommands(argv, commands)) {
+    terminal.print(formatHelp(tasks, terminal));
+    return exitCodes.pass;
+  }
   checkCommandName(argv, commands);
   // The command is run when yargs is done: while one runs inside of it, yargs composes its help, which nobody reads.
   let chosen: (() => Promise<number>) | undefined;
@@ -28,7 +34,6 @@ export async function parseCommandLine(argv: readonly string[], commands: readon
 function configure(parser: Argv, terminal: Terminal): Argv {
   return parser
     .scriptName("splitbrain")
-    .usage("$0 <command>\n\nSimulate a distributed system under faults, check its guarantees, and replay what happened. The same scenario and seed always give the same run.")
     .version(VERSION)
     .locale("en")
     .help()
@@ -36,7 +41,6 @@ function configure(parser: Argv, terminal: Terminal): Argv {
     .parserConfiguration({ "boolean-negation": false, "camel-case-expansion": false, "dot-notation": false, "greedy-arrays": false, "parse-numbers": false, "parse-positional-numbers": false })
     .option("no-color", { ...options.noColor, global: true })
     .wrap(terminal.columns)
-    .epilogue("Start with: splitbrain run raft/leader-isolated\nFor a command's options: splitbrain <command> --help")
     .exitProcess(false)
     .fail((message, error) => {
       throw message ? inOurWords(message) : error;
@@ -46,7 +50,14 @@ function configure(parser: Argv, terminal: Terminal): Argv {
 function describe(parser: Argv, command: Command): Argv {
   for (const [name, positional] of Object.entries(command.positionals ?? {})) parser.positional(name, positional);
   for (const example of command.examples ?? []) parser.example(example[0], example[1]);
-  return parser.options(command.options).epilogue("");
+  if (command.common !== undefined)
+    parser.group([...command.common], "Common options:").updateStrings({ "Options:": "Other options:" });
+  return parser.options(command.options);
+}
+
+function asksForCommands(argv: readonly string[], commands: readonly Command[]): boolean {
+  if (argv.includes("--get-yargs-completions") || commands.some(({ name }) => argv.includes(name))) return false;
+  return argv.includes("--help") || argv.includes("-h") || argv[0] === "help";
 }
 
 /** The first word must be a command; yargs would only say so after it had looked at everything else. */

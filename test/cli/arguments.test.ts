@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { commands } from "../../sim/cli/commands/index.ts";
 import { VERSION } from "../../sim/version.ts";
 import { emptyFolder, program, root, splitbrain } from "./cli.ts";
 
@@ -33,7 +34,16 @@ describe("the command line", () => {
   it("lists its commands on --help", async () => {
     const { code, stdout } = await splitbrain(["--help"], { cwd: emptyFolder() });
     expect(code).toBe(0);
-    for (const command of ["run <scenario>", "explore <scenario>", "check <history..>", "view [what]", "diff <a> [b]", "list [kind]", "new <kind> [name]"]) expect(stdout).toContain(`splitbrain ${command}`);
+    for (const command of ["run <scenario>", "explore <scenario>", "check <history..>", "view [what]", "diff <a> [b]", "list [kind]", "new <kind> [name]"]) expect(stdout).toContain(`\n  ${command}`);
+    expect(stdout).toMatch(/\nFind bugs:\n {2}hunt /);
+  });
+
+  it("shows a command's common options first, and hides those without effect", async () => {
+    const { stdout } = await splitbrain(["hunt", "--help"], { cwd: emptyFolder() });
+    expect(stdout).toMatch(/Common options:\n +--runs[^]*Other options:[^]*--shard/);
+    expect(stdout).not.toMatch(/--guided|--search/);
+    for (const { common = [], options } of commands)
+      expect(Object.keys(options)).toEqual(expect.arrayContaining([...common]));
   });
 
   it.each([

@@ -92,9 +92,14 @@ describe("splitbrain new", () => {
     expect({ code, verdict: (JSON.parse(stdout) as RunResult).verdict }).toEqual({ code: 0, verdict: "pass" });
   });
 
+  it("still takes the former name of `ci`", async () => {
+    const { stdout } = await splitbrain(["new", "workflow"], { cwd: emptyFolder() });
+    expect(stdout).toContain("Wrote .github/workflows/hunt.yaml.");
+  });
+
   it("writes a workflow that hunts every night in shards, with commands and options that there are, and keeps what failed", async () => {
     const cwd = emptyFolder();
-    const made = await splitbrain(["new", "workflow"], { cwd });
+    const made = await splitbrain(["new", "ci"], { cwd });
     expect([made.code, made.stdout]).toEqual([0, expect.stringContaining("Wrote .github/workflows/hunt.yaml.")]);
     const { on, env, jobs } = parse(readFileSync(join(cwd, ".github/workflows/hunt.yaml"), "utf8")) as Workflow;
     expect(on.schedule.map(({ cron }) => cron.split(" ").length)).toEqual([5]);

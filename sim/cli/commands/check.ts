@@ -26,6 +26,7 @@ export const checkCommand: Command = {
     json: options.json,
     quiet: { ...options.quiet, describe: "Print one line per history" },
   },
+  common: ["consistency", "model", "html"],
   examples: [["$0 check .splitbrain/raft-leader-isolated-seed1.history.jsonl", "Check the history of a run"], ["$0 check etcd.log --html etcd.html", "Check a Jepsen log and write its timeline"]],
 
   async run(args, terminal) {

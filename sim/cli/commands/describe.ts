@@ -6,6 +6,7 @@ import { isModuleName } from "../../input/module-name.ts";
 import { entryKinds, ofKind, type Entry, type ProtocolEntry } from "../reference/entry.ts";
 import { findEntries, likelyName, mentioning, type Found } from "../reference/find.ts";
 import { namesIn, sections, selectTopic } from "../reference/protocol-sections.ts";
+import { findTopic, type Topic } from "../reference/topics.ts";
 import { paragraph, type Terminal } from "../output/terminal.ts";
 import { readCatalogue } from "./list.ts";
 
@@ -39,16 +40,22 @@ export const describeCommand: Command = {
     ["$0 describe kafka acks", "One option"],
     ["$0 describe cassandra", "Which protocol models Cassandra, and how its settings map"],
     ["$0 describe visibilityTimeout", "Our option for a real system's setting"],
-    ["$0 describe counter --kind model", "The model, not the protocol of the same name"],
+    ["$0 describe packet loss", "Ordinary words work too"],
   ],
 
   async run(args, terminal) {
-    const [name, kind] = [args.text("name") as string, args.text("kind")];
+    const kind = args.text("kind");
     const entries = readCatalogue().entries.filter((entry) => kind === undefined || entry.kind === kind);
+    const [name, topic] = nameAndTopic(entries, args.text("name") as string, args.text("topic"));
     const isModule = isModuleName(name) && /\.[cm]?[jt]s$/.test(name);
     const found = isModule ? { matches: [await moduleEntry(name)], others: [] } : findEntries(entries, name);
-    if (found.matches.length === 0) throw unknownName(entries, name, kind);
-    const topic = args.text("topic");
+    if (found.matches.length === 0) {
+      const advice = kind === undefined ? findTopic(name) : undefined;
+      if (advice === undefined) throw unknownName(entries, name, kind);
+      const json = { version: 1, name, matches: [], summary: advice.summary, page: advice.page };
+      terminal.print(args.flag("json") ? JSON.stringify(json, null, 2) : formatTopic(advice, terminal));
+      return exitCodes.pass;
+    }
     const selected = topic === undefined ? undefined : await topicOf(protocolOf(name, found), topic);
     const matches = selected === undefined ? found.matches : [selected];
     const { formatEntry, formatIndex, formatSections, formatSummary } = await import("../reference/print.ts");
@@ -63,6 +70,21 @@ export const describeCommand: Command = {
     return exitCodes.pass;
   },
 };
+
+/** `describe packet loss` needs no quotes. */
+function nameAndTopic(
+  entries: readonly Entry[],
+  name: string,
+  topic?: string,
+): [name: string, topic?: string | undefined] {
+  const isProtocol = findEntries(entries, name).matches.some(({ kind }) => kind === "protocol" || kind === "system");
+  if (topic === undefined || isProtocol) return [name, topic];
+  const phrase = `${name} ${topic}`;
+  return findTopic(phrase) !== undefined || findEntries(entries, phrase).matches.length > 0 ? [phrase] : [name, topic];
+}
+
+const formatTopic = ({ summary, page }: Topic, { columns }: Terminal): string =>
+  `${paragraph(summary, columns)}\n\nManual: ${page}`;
 
 /** The one protocol that a name refers to, directly or as a real system. */
 function protocolOf(name: string, { matches }: Found): ProtocolEntry {

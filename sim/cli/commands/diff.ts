@@ -26,6 +26,7 @@ export const diffCommand: Command = {
     json: options.json,
     quiet: { ...options.quiet, describe: "Print only one line, without progress" },
   },
+  common: ["seed", "mutant", "set-b"],
   examples: [
     ["$0 diff a.trace b.trace", "Compare two traces"],
     ["$0 diff raft/leader-isolated --seed 1 --seed 2", "Compare two seeds"],

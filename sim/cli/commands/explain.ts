@@ -43,6 +43,7 @@ export const explainCommand: Command = {
     json: options.json,
     quiet: { ...options.quiet, describe: "Print only the summary, without progress" },
   },
+  common: ["format", "runs"],
   examples: [
     ["$0 explain raft/stale-reads", "Explain a stale read and find what prevents it"],
     ["$0 explain raft/figure-8 --mutant commit-old-term --chances 10", "Also find when the failure became inevitable"],

@@ -50,6 +50,7 @@ export const exploreCommand: Command = {
     json: options.json,
     quiet: { ...options.quiet, describe: "Print only the summary line" },
   },
+  common: ["operations", "timeouts", "crashes", "drops", "time"],
   examples: [
     ["$0 explore ./my-protocol.ts", "Check your protocol within bounds that finish quickly"],
     ["$0 explore raft --mutant vote-not-persisted", "Find the shortest schedule in which a node votes twice"],

@@ -54,6 +54,7 @@ export const exportCommand: Command = {
     json: options.json,
     quiet: { ...options.quiet, describe: "Print only the path or link, without progress" },
   },
+  common: ["to", "at", "out"],
   examples: [
     ["$0 export raft/stale-reads", "Write an HTML file that replays a stale read"],
     ["$0 export run.trace --at 7.3s", "Export a replay that opens at 7.3 seconds"],

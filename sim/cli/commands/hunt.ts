@@ -21,8 +21,9 @@ export const huntCommand: Command = {
     workers: { ...text, describe: "Number of worker processes", defaultDescription: "one per core" },
     "keep-going": { type: "boolean", describe: "Continue after a failure, and report every distinct failure" },
     resume: { type: "boolean", describe: "Continue an interrupted or finished hunt from its journal" },
-    search: { ...text, choices: searches, describe: "Has no effect: a hunt tries consecutive seeds" },
-    guided: { type: "boolean", describe: "Has no effect, like --search" },
+    // These two have no effect, and stay for old scripts.
+    search: { ...text, choices: searches, hidden: true },
+    guided: { type: "boolean", hidden: true },
     seed: { ...options.seed, describe: "Seed of the first run, instead of the scenario's seed" },
     mutant: { ...text, describe: "Hunt with this mutant (an injected bug). With a comma-separated list, `all`, or `own` (those that a module did not inherit from a bundled protocol), hunt each mutant until it is caught, and exit 1 if any is missed; --runs and --time then apply per mutant" },
     audit: { type: "boolean", describe: "After a hunt without failures, repeat its runs with each mutant to show which bugs it would have found. Does not affect the exit code" },
@@ -39,10 +40,10 @@ export const huntCommand: Command = {
     verbose: { type: "boolean", describe: "Also print the coverage: injected faults, protocol events, and handlers that never ran" },
     quiet: { ...options.quiet, describe: "Print only the summary line" },
   },
+  common: ["runs", "time", "set", "seed"],
   examples: [
     ["$0 hunt raft", "Vary the cluster, options, workload and faults from run to run"],
     ["$0 hunt ./my-protocol.ts --set nodes=3", "The same for your own protocol, always with three nodes"],
-    ["$0 hunt raft/random-faults --time 10m", "Try seeds for ten minutes"],
     ["$0 hunt raft/random-faults --runs 10000 --shard 3/64", "Run the third of 64 shards on this machine"],
     ["$0 hunt raft/random-faults --time 8h --queue redis://build-7:6379", "Use every worker that is connected to this Redis server"],
     ["$0 hunt raft/random-faults --mutant vote-not-persisted", "Find one injected bug"],

@@ -1,5 +1,6 @@
-/** Every command, in the order of `--help`. */
+/** Every command, grouped as in `--help`. */
 import type { Command } from "../command.ts";
+import type { Task } from "../help.ts";
 import { checkCommand } from "./check.ts";
 import { describeCommand } from "./describe.ts";
 import { diffCommand } from "./diff.ts";
@@ -19,4 +20,16 @@ import { sweepCommand } from "./sweep.ts";
 import { viewCommand } from "./view.ts";
 import { workerCommand } from "./worker.ts";
 
-export const commands: readonly Command[] = [runCommand, huntCommand, shrinkCommand, exploreCommand, mutateCommand, sweepCommand, workerCommand, mergeCommand, checkCommand, maelstromCommand, viewCommand, explainCommand, logsCommand, exportCommand, diffCommand, listCommand, describeCommand, newCommand];
+export const tasks: readonly Task[] = [
+  { title: "Get started", commands: [newCommand, listCommand, describeCommand] },
+  { title: "Run and compare", commands: [runCommand, sweepCommand] },
+  { title: "Find bugs", commands: [huntCommand, exploreCommand, mutateCommand] },
+  {
+    title: "Understand a run",
+    commands: [viewCommand, explainCommand, logsCommand, diffCommand, shrinkCommand, exportCommand],
+  },
+  { title: "Work with Jepsen and Maelstrom", commands: [checkCommand, maelstromCommand] },
+  { title: "Use several machines", commands: [workerCommand, mergeCommand] },
+];
+
+export const commands: readonly Command[] = tasks.flatMap((task) => task.commands);

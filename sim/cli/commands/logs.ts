@@ -32,6 +32,7 @@ export const logsCommand: Command = {
     ...budgetOptions,
     json: { ...options.json, describe: "Print JSON Lines, as `export --to logs` writes them" },
   },
+  common: ["node", "level", "since", "until"],
   examples: [
     ["$0 logs raft/leader-isolated --level warn", "Print the warnings and errors of a run"],
     ["$0 logs run.trace --node n1 --since 3s --until 4s", "Print one second of a node's log"],

@@ -105,6 +105,7 @@ export const maelstromCommand: Command = {
     },
   },
   options: { ...sharedOptions, ...testOptions, ...huntOptions, ...nodeOptions },
+  common: ["workload", "bin", "node-count", "time-limit", "nemesis", "virtual"],
   examples: [
     [
       "$0 maelstrom test -w lin-kv --bin ./raft.py --node-count 3 --time-limit 20 --rate 10 --nemesis partition",

@@ -50,6 +50,7 @@ export const mutateCommand: Command = {
     json: options.json,
     quiet: { ...options.quiet, describe: "Print only the summary line" },
   },
+  common: ["sample", "time", "list"],
   examples: [
     ["$0 mutate ./my-protocol.ts", "Show which bugs your invariants would miss"],
     ["$0 mutate raft --sample 50", "Estimate the score from 50 random mutants"],

@@ -4,8 +4,10 @@ import { options } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { programName } from "../program.ts";
 
-const kinds = ["services", "example", "node", "protocol", "system", "scenario", "workflow"] as const;
+const kinds = ["services", "example", "node", "protocol", "system", "scenario", "ci"] as const;
 type Kind = (typeof kinds)[number];
+
+const currentName = (kind: string): string => (kind === "workflow" ? "ci" : kind);
 
 interface NewFile {
   readonly name: string;
@@ -17,11 +19,11 @@ export const newCommand: Command = {
   usage: "new <kind> [name]",
   summary: "Create a service, protocol, scenario or CI workflow from a template",
   positionals: {
-    kind: { type: "string", choices: kinds, describe: "The template to use" },
+    kind: { type: "string", choices: kinds, coerce: currentName, describe: "The template to use" },
     name: { type: "string", describe: "The name to use for it and its files" },
   },
   options: { out: { ...options.out, describe: "Folder for the new files", defaultDescription: "the current folder" }, json: options.json, quiet: options.quiet },
-  examples: [["$0 new services shop", "Create an API, a worker and a test, with one bug to find"], ["$0 new example lost-update", "Copy a service that uses a real PostgreSQL server, with one bug to find"], ["$0 new node kv", "Create an HTTP key-value service, a scenario and a test"], ["$0 new protocol ring-election", "Create a TypeScript protocol, a scenario and a property test"], ["$0 new system shop", "Create a protocol with node roles and a client program"], ["$0 new workflow", "Create a GitHub Actions workflow for a nightly hunt"]],
+  examples: [["$0 new services shop", "Create an API, a worker and a test, with one bug to find"], ["$0 new example lost-update", "Copy a service that uses a real PostgreSQL server, with one bug to find"], ["$0 new node kv", "Create an HTTP key-value service, a scenario and a test"], ["$0 new protocol ring-election", "Create a TypeScript protocol, a scenario and a property test"], ["$0 new system shop", "Create a protocol with node roles and a client program"], ["$0 new ci", "Create a GitHub Actions workflow for a nightly hunt"]],
 
   async run(args, terminal) {
     const kind = args.text("kind") as Kind;
@@ -39,11 +41,11 @@ export const newCommand: Command = {
 /** A test lies beside what one is to change oneself. */
 const hasTest = (kind: Kind): boolean => kind === "node" || kind === "protocol" || kind === "system";
 
-const usualNames: { readonly [K in Kind]: string } = { services: "shop", example: "lost-update", node: "my-node", protocol: "my-protocol", system: "my-system", scenario: "my-scenario", workflow: "hunt" };
+const usualNames: { readonly [K in Kind]: string } = { services: "shop", example: "lost-update", node: "my-node", protocol: "my-protocol", system: "my-system", scenario: "my-scenario", ci: "hunt" };
 
 async function filesOf(kind: Kind, name: string): Promise<NewFile[]> {
   const fill = (template: string): string => template.replaceAll("NAME", name);
-  if (kind === "workflow") {
+  if (kind === "ci") {
     const { workflowPath, workflowTemplate } = await import("../new/workflow.ts");
     return [{ name: fill(workflowPath), text: fill(workflowTemplate) }];
   }
@@ -112,7 +114,7 @@ function servicesSteps(paths: readonly string[], missing: readonly string[]): st
 }
 
 function nextSteps(kind: Kind, paths: readonly string[], missing: readonly string[]): string {
-  if (kind === "workflow") return [`Wrote ${paths.join(" and ")}.`, "", "Set the scenario and the number of runs under `env`. The workflow runs", "`npm ci`, so add Splitbrain to your dependencies from its git repository", "or from a tarball that you commit:", "", "  npm install --save-dev git+REPOSITORY_URL"].join("\n");
+  if (kind === "ci") return [`Wrote ${paths.join(" and ")}.`, "", "Set the scenario and the number of runs under `env`. The workflow runs", "`npm ci`, so add Splitbrain to your dependencies from its git repository", "or from a tarball that you commit:", "", "  npm install --save-dev git+REPOSITORY_URL"].join("\n");
   const scenario = paths[paths.length - 1] as string;
   const steps = [`Wrote ${hasTest(kind) ? paths.slice(0, -1).join(", ") + " and " : ""}${scenario}.`, "", `  ${programName()} run ${scenario}`, `  ${programName()} view ${scenario}`];
   if (kind === "protocol" || kind === "system") steps.push("", "Check every schedule of a few operations and faults:", "", `  ${programName()} explore ${quoted(paths[0] as string)}`);

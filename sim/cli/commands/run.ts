@@ -20,6 +20,7 @@ export const runCommand: Command = {
     quiet: options.quiet,
     "log-level": options.logLevel,
   },
+  common: ["seed", "set", "json"],
   examples: [
     ["$0 run raft/leader-isolated", "Partition a Raft leader from the majority"],
     ["$0 run raft/leader-isolated --seed 7 --set network.loss=1%", "The same, with a different seed and 1% packet loss"],

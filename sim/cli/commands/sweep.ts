@@ -26,6 +26,7 @@ export const sweepCommand: Command = {
     json: options.json,
     quiet: { ...options.quiet, describe: "Print only the summary line" },
   },
+  common: ["runs", "set", "resume"],
   examples: [
     ["$0 sweep experiments/election-timeout --runs 100", "Compare ranges of Raft's election timeout"],
     ["$0 sweep raft/steady --runs 20 --set experiment.vary.network.loss='[0%, 1%, 5%]'", "Vary any setting of any scenario"],

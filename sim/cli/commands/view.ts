@@ -27,6 +27,7 @@ export const viewCommand: Command = {
     quiet: { ...options.quiet, describe: "Print only the URL, without progress" },
     "log-level": options.logLevel,
   },
+  common: ["at", "seed", "set", "screenshot"],
   examples: [
     ["$0 view raft/leader-isolated", "Run a scenario and open its replay"],
     ["$0 view run.trace --at 7.3s", "Open a trace at 7.3 seconds"],

@@ -1,4 +1,4 @@
-/** What `splitbrain new workflow` writes: a hunt every night, spread over four machines of GitHub Actions. */
+/** What `splitbrain new ci` writes: a hunt every night, spread over four machines of GitHub Actions. */
 
 /** From the top of the repository. */
 export const workflowPath = ".github/workflows/NAME.yaml";

@@ -1,4 +1,5 @@
 /** Finds the entries that a name refers to. */
+import { wordsForFault } from "../../faults/words.ts";
 import { normalized } from "../../scenario/protocol/aliases.ts";
 import { closest } from "../../scenario/reading/diagnostics.ts";
 import type { Entry } from "./entry.ts";
@@ -35,6 +36,8 @@ function namesOf(entry: Entry): string[] {
   switch (entry.kind) {
     case "system":
       return [name, ...name.split(" ")];
+    case "fault":
+      return [name, ...wordsForFault(name)];
     case "level":
       return [name, withoutArgument(name)];
     case "mutant":

@@ -3,6 +3,7 @@ import { isMap, isScalar, Scalar } from "yaml";
 import { keyForSetting } from "../protocol/aliases.ts";
 import { closest, didYouMean, oneOf } from "./diagnostics.ts";
 import { numbered } from "./leaves.ts";
+import { faultHint } from "./nearest-faults.ts";
 import { quote } from "../values/quantities.ts";
 import type { Reader } from "./reader.ts";
 import type { FieldsShape, FileShape, ShapeOf } from "./shape.ts";
@@ -250,18 +251,20 @@ function kindOf(shape: ShapeOf<"fault">, spot: Spot, reader: Reader, entries: re
   if (served !== undefined) return served;
 
   const known = [...kinds, ...Object.keys(shape.common)];
-  const expected = `expected one of ${oneOf(kinds)}`;
   const strangers = entries.filter(({ name }) => !Object.hasOwn(shape.common, name));
   for (const stranger of strangers) {
     const meant = closest(stranger.name, known) ?? "";
     if (!kinds.includes(meant)) continue;
-    reader.report(stranger.key, `unknown fault ${quote(stranger.name)}, did you mean \`${meant}\`?`, expected);
+    const hint = faultHint(stranger.name, kinds, meant);
+    reader.report(stranger.key, `unknown fault ${quote(stranger.name)}, did you mean \`${meant}\`?`, hint);
     return { ...stranger, name: meant, value: reader.below(spot, stranger.value.node, meant) };
   }
 
   readCommon(shape, spot, reader, entries);
-  for (const { key, name } of strangers) reader.report(key, `unknown fault ${quote(name)}${didYouMean(name, known)}`, expected);
-  return strangers.length > 0 ? undefined : reader.report(spot, "this item does not name a fault", expected);
+  for (const { key, name } of strangers)
+    reader.report(key, `unknown fault ${quote(name)}${didYouMean(name, known)}`, faultHint(name, kinds));
+  const hint = faultHint("", kinds);
+  return strangers.length > 0 ? undefined : reader.report(spot, "this item does not name a fault", hint);
 }
 
 /** What every fault has is checked even where the fault itself is not known. */

@@ -1,0 +1,32 @@
+/** The ordinary words for each kind of fault, by which `describe` and error messages find it. */
+import { faultRecord, type FaultKind } from "./kinds.ts";
+
+/** Besides the noun that reports use. */
+const synonyms: { readonly [kind: string]: readonly string[] | undefined } = {
+  partition: ["network partition", "netsplit", "split brain"],
+  isolate: ["disconnect", "unreachable", "offline"],
+  block: ["asymmetric partition", "firewall", "black hole"],
+  bridge: ["partial partition"],
+  slow: ["network delay", "slow network", "latency spike", "jitter"],
+  flaky: ["message loss", "packet drop", "dropped messages", "lossy network"],
+  crash: ["power loss", "power failure", "node down", "machine failure"],
+  restart: ["reboot"],
+  pause: ["gc pause", "garbage collection", "freeze", "hang", "SIGSTOP"],
+  slowCpu: ["slow node", "CPU throttling"],
+  skew: ["clock drift", "clock jump"],
+  diskSlow: ["slow disk", "slow fsync"],
+  diskFull: ["out of space", "ENOSPC"],
+  diskError: ["fsync failure", "disk failure", "EIO"],
+  bitrot: ["disk corruption"],
+  join: ["add node", "scale out"],
+  leave: ["remove node", "decommission"],
+  kill: ["SIGKILL", "kill -9", "OOM kill", "out of memory"],
+  stop: ["SIGTERM", "graceful shutdown", "terminate"],
+  deploy: ["rolling deploy", "rolling update", "rollout"],
+  random: ["chaos", "nemesis"],
+} satisfies { readonly [Kind in FaultKind | "random"]?: readonly string[] };
+
+export function wordsForFault(kind: string): string[] {
+  const noun = faultRecord(kind)?.noun;
+  return [...(noun === undefined ? [] : [noun]), ...((Object.hasOwn(synonyms, kind) && synonyms[kind]) || [])];
+}
