@@ -54,7 +54,7 @@ describe("a job", () => {
   it("may have settings of its own", () => {
     const alone = runJob(plan, { index: 0, seed: 1, overrides: [{ path: "nodes", value: "1" }, { path: "faults", value: "[]" }] }, { protocols });
     const other = runJob({ ...plan, overrides: [{ path: "nodes", value: "1" }, { path: "faults", value: "[]" }] }, { index: 0, seed: 1 }, { protocols });
-    expect(alone.digest).toBe(other.digest);
+    expect([alone.kind, alone.digest]).toEqual(["pass", other.digest]);
     expect(alone.faults).toEqual({});
   });
 
@@ -83,6 +83,7 @@ describe("a job", () => {
     const forbidden = { ...spinning, boot: () => ({ spins: Date.now() }) } as AnyProtocol;
     const outcome = runJob({ ...plan, text: spinningText }, { index: 0, seed: 1 }, { protocols: { spinning: forbidden }, locate: () => diagnostics });
     expect([outcome.kind, outcome.diagnostics]).toEqual(["error", diagnostics]);
+    expect(outcome.message).toContain("Date.now");
   });
 
   it("of a plan that is wrong is an error, with the mistakes", () => {

@@ -2,6 +2,7 @@
 import { formatTime } from "../../explain/index.ts";
 import { parseDuration, QuantityError } from "../../scenario/values/quantities.ts";
 import { openTraceFile } from "../../trace/file.node.ts";
+import type { RunResult } from "../../scenario/outcome/result.ts";
 import { UsageError } from "../exit.ts";
 
 export type Moment = { readonly event: number } | { readonly timeNs: number };
@@ -22,7 +23,8 @@ export function momentOf(text: string | undefined): Moment | undefined {
 export function addressAt(moment: Moment, path: string): string {
   const { trace, close } = openTraceFile(path, { mayBeCut: true });
   close();
-  return addressIn(moment, { name: path, events: trace.footer.events, durationNs: trace.header.durationNs });
+  const delayNs = (trace.footer.result as RunResult | null)?.services?.delayNs ?? 0;
+  return addressIn(moment, { name: path, events: trace.footer.events, durationNs: trace.header.durationNs + delayNs });
 }
 
 /** The part of the viewer's address that names the moment. Throws a UsageError where the run does not reach so far. */
