@@ -27,6 +27,7 @@ test("traces of services are exported and compared without their programs", asyn
   rmSync(join(cwd, "app"), { recursive: true });
   expect(JSON.parse((await call("export s-seed1.trace --json")).stdout)).toMatchObject({ hasTrace: true });
   expect(await call("diff s-seed1.trace s-seed1.trace")).toMatchObject({ code: 0, stderr: "" });
+  expect((await call("explain s-seed1.trace")).stdout).toContain("Post-mortem: s");
   const again = await call("diff s-seed2.trace");
   expect([again.code, again.stderr]).toEqual([2, expect.stringContaining("api.js is not here")]);
 });

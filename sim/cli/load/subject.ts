@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { basename, dirname, posix, resolve } from "node:path";
 import { Whereabouts } from "../../campaign/jobs/whereabouts.ts";
 import { readData } from "../../campaign/shrink/data.ts";
+import { inputError } from "../../scenario/reading/diagnostics.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
@@ -55,15 +56,16 @@ async function scenarioIn(path: string, args: Args): Promise<LoadedScenario> {
   return { ...loaded, scenario: { ...loaded.scenario, name } };
 }
 
-/** The folder in which to rerun a trace's scenario. Throws a UsageError if its services' files are not there. */
+/** The folder in which to rerun a trace's scenario. Throws an InputError if its services' files are not there. */
 export function folderOfTrace({ protocol, source }: TraceHeader, path: string): string {
   if (protocol !== SERVICES) return folderOf(protocol, path);
   const entry = entryIn(source);
   const folder = folderOf(entry, path);
   if (existsSync(resolve(folder, entry))) return folder;
-  throw new UsageError(
-    `rerunning ${path} needs the files of its services, and ${posix.normalize(entry)} is not here`,
-    "Run this in the scenario's folder. `view`, `logs`, `export`, and `diff` of two traces need no files.",
+  throw inputError(
+    path,
+    `its services' file ${posix.normalize(entry)} is not here`,
+    "To rerun it, use the scenario's folder. `view`, `logs`, `export`, and `diff` of two traces need no files.",
   );
 }
 
