@@ -1,6 +1,7 @@
-/** A real server is not our code, so a failure that involves one is repeated before it is reported. */
+/** A real program is not our code, so a failure that involves one is repeated before it is reported. */
 import type { Scenario } from "../scenario/scenario.ts";
-import { SERVER_STARTED, serverKinds } from "../scenario/services/servers.ts";
+import { realKinds } from "../scenario/services/kinds.ts";
+import { SERVER_STARTED } from "../scenario/services/servers.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import { run } from "./run.ts";
 
@@ -11,16 +12,16 @@ export interface Rerun {
   readonly warning: string | undefined;
 }
 
-/** Undefined if the scenario has no server. */
+/** Undefined if the scenario has no server and no command. */
 export function rerunWithServers(scenario: Scenario, digest: string): Rerun | undefined {
-  if (scenario.deployment?.services.some(({ kind }) => Object.hasOwn(serverKinds, kind)) !== true) return undefined;
+  if (scenario.deployment?.services.some(({ kind }) => realKinds.includes(kind)) !== true) return undefined;
   const versions = new Set<string>();
   const event = ({ kind, name, data }: TraceEvent): void => {
     if (kind === "emit" && name === SERVER_STARTED) versions.add((data as { version: string }).version);
   };
   const again = run(scenario, { history: false, sinks: [{ event }] }).result.digest;
   const warning =
-    `this run is not repeatable: a rerun had the digest ${again}, not ${digest}. A statement or command probably ` +
-    "reads something of the real machine, such as a file, a path or a memory figure, or runs a program.";
+    `this run is not repeatable: a rerun had the digest ${again}, not ${digest}. A program probably ` +
+    "reads something of the real machine, such as a file that changes, an inode number or a hardware random number.";
   return { versions: [...versions], warning: again === digest ? undefined : warning };
 }

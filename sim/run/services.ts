@@ -11,6 +11,7 @@ import { SOMETIMES, type Annotation, type TraceEvent, type TraceSink } from "../
 import { outsiders } from "../world/endpoints.ts";
 import type { TimedNote } from "../world/node/supervisor.ts";
 import { FinalReads } from "./final-reads.ts";
+import { defaultsThatMattered, judgeJobs } from "./programs.ts";
 import { Lifetimes } from "./lifetimes.ts";
 import { commonErrors, TestCalls, withoutIds, type Call } from "./test-calls.ts";
 
@@ -169,6 +170,8 @@ export class ServicesJudge implements TraceSink {
   expectations(own: readonly ExpectationResult[], metrics: MetricValues, isComplete: boolean): ExpectationResult[] {
     this.#isComplete = isComplete;
     this.#wasUnreachable = (metrics["operations.invoked"] ?? 0) > 0 && metrics["operations.ok"] === 0;
+    const jobs = judgeJobs(this.#allNotes(), summaryOf);
+    if (jobs.length > 0) return jobs;
     const test = this.#judgeTest(metrics["operations.invoked"] ?? 0, metrics["operations.ok"] ?? 0);
     return [
       ...this.#judgeStartup(),
@@ -368,6 +371,7 @@ export class ServicesJudge implements TraceSink {
         .map((one) => `${countOf(earlyCount, "call")} failed before any fault; most often, ${summaryOf(one)}`),
       ...(hung === 0 ? [] : [`${countOf(hung, "call")} of \`client\` never returned`]),
       ...unsettled.slice(0, MAX_WARNINGS),
+      ...defaultsThatMattered(this.#allNotes()),
     ];
   }
 

@@ -1,5 +1,6 @@
 /** What a host provides when its nodes are operating-system processes, as async nodes and services are. */
 import type { AnyMessage, AnyProtocol } from "../protocol.ts";
+import type { Origin } from "./context.ts";
 
 export interface Packet {
   readonly to: string;
@@ -30,6 +31,11 @@ export interface Orchestrator {
   readonly delayNs: number;
   /** True while a fault that will end, a graceful stop or a deploy is in progress. */
   readonly hasActiveFaults: boolean;
+  /**
+   * The client's operation that the running handler serves, if any. A handler that continues earlier work, such as a
+   * commit after its sync, sets it, and its messages then belong to that operation.
+   */
+  serving: Pick<Origin, "operation" | "attempt">;
   isUp(endpoint: string): boolean;
   /** The entry file that a deploy has installed on a node. */
   deployedOn(node: string): string | undefined;
@@ -57,6 +63,13 @@ export type CallOutcome = "ok" | "error" | "failed" | "pending";
 
 export type ProcessNote = { readonly node: string } & (
   | ({ readonly type: "exit"; readonly isCrash: boolean } & UserError)
+  | ({ readonly type: "failedJob" } & UserError)
+  | { readonly type: "unfinishedJob" }
+  /** A server restarted with writes that its stock settings could have lost. */
+  | {
+      readonly type: "keptByDefault";
+      readonly settings: readonly { readonly name: string; readonly ours: string; readonly stock: string }[];
+    }
   /** The test stopped waiting for this process to listen. */
   | { readonly type: "unready" }
   /** The test module has loaded, and exports these functions. */

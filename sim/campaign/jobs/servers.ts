@@ -1,13 +1,13 @@
-import { serverKinds } from "../../scenario/services/servers.ts";
+import { realKinds } from "../../scenario/services/kinds.ts";
 import { applyOverrides } from "../../scenario/reading/overrides.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
 import type { CampaignPlan } from "./job.ts";
 
-/** Whether a campaign's scenario has a real server. A single run's overrides can still add one. */
+/** Whether a campaign's scenario has a real server or a command. A single run's overrides can still add one. */
 export function startsServers({ text, file, overrides, module }: CampaignPlan): boolean {
   if (module === undefined) return false;
   const document = new ScenarioDocument(text, file);
   applyOverrides(document, overrides);
   const services: object[] = Object.values(document.yaml.toJS()?.services ?? {});
-  return services.some((service) => Object.keys(serverKinds).some((kind) => kind in Object(service)));
+  return services.some((service) => realKinds.some((kind) => kind in Object(service)));
 }

@@ -1,5 +1,6 @@
 /** A limit of wall time for code that does not come back of itself. */
 import { Script } from "node:vm";
+import { wallLimitMs } from "../../run/program-limits.ts";
 import type { Guard } from "../jobs/run-job.ts";
 
 const PART = "splitbrain part of a run";
@@ -16,7 +17,7 @@ export function watchdog(limitMs: number, onStop: (whereabouts: string) => never
   return (part, whereabouts) => {
     (globalThis as unknown as { [name: string]: unknown })[PART] = part;
     try {
-      return script.runInThisContext({ timeout: limitMs }) as ReturnType<typeof part>;
+      return script.runInThisContext({ timeout: wallLimitMs(limitMs) }) as ReturnType<typeof part>;
     } catch (error) {
       if ((error as NodeJS.ErrnoException | null)?.code === "ERR_SCRIPT_EXECUTION_TIMEOUT") return onStop(whereabouts());
       throw error;

@@ -1,6 +1,7 @@
 /** What runs in a worker: one job after the other, in a process of its own. */
 import { writeSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
+import { programLimits, wallLimitMs } from "../../run/program-limits.ts";
 import type { CampaignPlan, Job, Outcome } from "../jobs/job.ts";
 import { runJob, type Means } from "../jobs/run-job.ts";
 import { watchdog } from "./watchdog.ts";
@@ -50,9 +51,10 @@ export function makeWorker(builtIn: Means, openModules: OpenModules): (task: Tas
 
   return async ({ plan: copy, job, stallMs }) => {
     if (!isDeepStrictEqual(plan, copy)) plan = copy;
+    programLimits.cpuMs = stallMs;
     process.send?.({ begun: job.index } satisfies Begun);
     const means = plan.module === undefined && plan.model === undefined ? builtIn : await open(plan);
-    return runJob(plan, job, { ...means, patienceMs: SLOWER * stallMs, guard: watchdog(stallMs, (whereabouts) => giveUp(stallMs, whereabouts)) });
+    return runJob(plan, job, { ...means, patienceMs: wallLimitMs(SLOWER * stallMs), guard: watchdog(stallMs, (whereabouts) => giveUp(stallMs, whereabouts)) });
   };
 }
 

@@ -35,7 +35,7 @@ export async function openExecutor({ plan, name, runs, isOver }: CampaignRuns, s
   if (queue === undefined) return poolExecutor(plan, { worker: packagePath(".dist/worker.js"), workers: Math.min(workers, runs), memoryMiB, stallMs });
   const { queueExecutor } = await import("../../campaign/workers/queue.ts");
   const say = (text: string): void => (quiet ? undefined : terminal.say(text));
-  if (startsServers(plan)) say("this scenario starts PostgreSQL or Redis, so only workers started with --allow-servers run it");
+  if (startsServers(plan)) say("this scenario starts real programs, so only workers started with --allow-servers run it");
   const { module, warnings } = plan.module !== undefined && isDeployment(plan.module) ? forQueue(plan.module) : { module: plan.module, warnings: [] };
   for (const warning of warnings) terminal.say(`warning: ${warning}`);
   return queueExecutor({ url: queue, name, version: programState(), plan: { ...plan, module }, memoryMiB, stallMs, patienceMs: PATIENCE_MS, isOver, say });

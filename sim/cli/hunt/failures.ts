@@ -56,7 +56,7 @@ export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedH
   const { folder } = settings;
   const found = scenarioOf(planned.plan, failure.job, planned.registry);
   const rerun = rerunWithServers(found, failure.digest);
-  const servers = rerun === undefined ? "" : `# Servers: ${rerun.versions.join(", ")}. Another version may give a different run.\n`;
+  const servers = rerun === undefined || rerun.versions.length === 0 ? "" : `# Servers: ${rerun.versions.join(", ")}. Another version may give a different run.\n`;
   const { text: shrunk, stopped } = await shrink(found, failure);
   // A generated scenario is a single line of JSON.
   const small = planned.plan.swarm === undefined || shrunk !== found.source ? shrunk : writeData(readData(shrunk));

@@ -17,6 +17,7 @@ interface Entry extends StatementRow {
   /** Whether a client's operation caused it, and not a poll or the test's `check`. */
   readonly isOfOperation: boolean;
   hasCommitted?: boolean;
+  hasWaited?: boolean;
   reply?: string;
   delayNs?: number;
 }
@@ -29,8 +30,13 @@ interface Segment {
 
 /** A reply that takes longer is shown with its delay. */
 const LATE_NS = 100_000_000;
+/** A reply within this time has at most waited for a healthy disk. */
+const SYNC_NS = 20_000_000;
 const SHOWN_EVENTS = /^(postgres\.(lock\.wait|commit|execute)|redis\.failover)$/;
 const HANDSHAKE = /^(connect as|connected,|disconnect$|SSL request|no SSL|(INFO|HELLO|CLIENT SETINFO)\b)/;
+
+const isImmediate = ({ timeNs, hasWaited }: Entry, { time }: TraceEvent): boolean =>
+  time === timeNs || (hasWaited !== true && time - timeNs <= SYNC_NS);
 
 function outcomeOf({ reply, delayNs, hasCommitted }: Entry): string {
   if (reply === undefined) return hasCommitted === true ? "committed (no reply was sent)" : "";
@@ -60,11 +66,11 @@ export class Statements implements TraceSink {
     if (event.kind === "deliver" || event.kind === "drop") this.#inFlight.delete(event.message);
     if (event.kind !== "emit" || !SHOWN_EVENTS.test(event.name)) return;
     const { statement, process } = Object(event.data);
-    if (event.name === "postgres.commit" && /^commit;?$/i.test(statement)) {
-      // The statement's own row shows it.
-      const request = this.#lastRequests.get(this.#connections.get(`${event.node}:${process}`) ?? -1);
-      if (request?.timeNs === event.time) return void (request.hasCommitted = true);
-    }
+    const request = this.#lastRequests.get(this.#connections.get(`${event.node}:${process}`) ?? -1);
+    if (event.name === "postgres.lock.wait" && request !== undefined) request.hasWaited = true;
+    // The statement's own row shows it.
+    if (event.name === "postgres.commit" && /^commit;?$/i.test(statement) && request && isImmediate(request, event))
+      return void (request.hasCommitted = true);
     const server = endpointName(event.node, this.#names);
     const text = describeServerEvent(server, event.name, event.data);
     if (text !== undefined) this.#add(event, server, text);
@@ -128,7 +134,9 @@ export class Statements implements TraceSink {
   #onReply(sent: TraceEvent, connection: number, between: string, reply: string): Entry | undefined {
     const request = this.#lastRequests.get(connection);
     if (request === undefined) return undefined;
-    const isImmediate = request.timeNs === sent.time && request.reply === undefined;
-    return Object.assign(isImmediate ? request : this.#add(sent, between, ""), { reply });
+    return Object.assign(
+      isImmediate(request, sent) && request.reply === undefined ? request : this.#add(sent, between, ""),
+      { reply },
+    );
   }
 }

@@ -82,6 +82,7 @@ function lonelyCtx(options: object, pending: { now: number; timer: number | unde
         return pending.now;
       },
       lostUnsynced: false,
+      diskWipes: 0,
       random: () => stream.double(),
       hasNode: () => true,
     },

@@ -1,5 +1,6 @@
 /** The library's watchdog. The command line has its own. */
 import { restoreMachine } from "../../run/guard.ts";
+import { wallLimitMs } from "../../run/program-limits.ts";
 import { Run, run, type RunOptions, type RunOutcome } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { withTimeLimit } from "./machine.ts";
@@ -19,6 +20,6 @@ export function runWithTimeLimit(scenario: Scenario, options?: RunOptions): RunO
       `a node did not return to the event loop within ${LIMIT_MS / 1000}s, at ${at}. Look for an endless loop.`,
     );
   };
-  while (withTimeLimit(LIMIT_MS, () => whole.advance(STEPS), onTimeout));
+  while (withTimeLimit(wallLimitMs(LIMIT_MS), () => whole.advance(STEPS), onTimeout));
   return whole.finish();
 }

@@ -1,65 +1,63 @@
 /** `postgres` and `redis` as kinds of service. Nothing starts before the first boot, so a trace opens without a server. */
 import { wholeText } from "../../input/decode.ts";
 import { withMachine } from "../../run/guard.ts";
+import { programLimits } from "../../run/program-limits.ts";
 import { inputError } from "../../scenario/reading/diagnostics.ts";
 import type { ServiceConfig } from "../../scenario/services/config.ts";
-import { REFUSE_SERVERS, type PostgresSpec, type RedisSpec } from "../../scenario/services/servers.ts";
-import { UnsupportedError } from "../async/guest.ts";
+import { SERVER_STARTED, type PostgresSpec, type RedisSpec } from "../../scenario/services/servers.ts";
 import { builtin, displayPath } from "../async/machine.ts";
-import type { Instance, ServiceKind, ServiceProcess, ServicesRun } from "../services/kind.ts";
+import { shortHash } from "../programs/cache.ts";
+import { hostOf, locate, requirePermission, type Host } from "../programs/host.ts";
+import { ProgramProcess, type Observed } from "../programs/process.ts";
+import type { Image, Sandbox } from "../programs/sandbox.ts";
+import type { Observer } from "../programs/surroundings.ts";
+import type { Instance, OpenService, ServiceKind } from "../services/kind.ts";
 import type { Workspace } from "../services/workspace.ts";
-import { shortHash } from "./cache.ts";
 import type { Engine } from "./engine.ts";
-import { ServerError } from "./errors.ts";
-import { lease } from "./pool.ts";
 import { postgresEngine } from "./postgres/engine.ts";
 import { SUPERUSER, type InitFile } from "./postgres/init.ts";
-import { ServerProcess, type Server } from "./process.ts";
 import { redisEngine } from "./redis/engine.ts";
 
 /** By configuration, so that scenarios with the same one share prepared servers. */
 const engines = new Map<string, Engine>();
-const servers = new WeakMap<ServicesRun, Map<string, Server>>();
+const images = new Map<string, Image>();
+const observers = new WeakMap<Host, (observed: Observed) => Observer>();
 
-function locate(service: ServiceConfig, error: unknown): unknown {
-  if (!(error instanceof ServerError)) return error;
-  return new UnsupportedError({
-    column: 1,
-    ...(error.place ?? { file: `services.${service.name}`, line: 1 }),
-    message: error.message,
-    ...(error.hint && { hint: error.hint }),
-  });
+/** `afterJobs` is a folder with the server's data as the scenario's jobs left it. */
+function imageOf(key: string, engine: Engine, afterJobs: string | undefined): Image {
+  const prepare = (sandbox: Sandbox): void =>
+    afterJobs === undefined
+      ? engine.prepare(sandbox)
+      : builtin("fs").cpSync(afterJobs, sandbox.data, { recursive: true });
+  const image = images.get(key + afterJobs) ?? { project: undefined, installed: [engine.program.path], prepare };
+  images.set(key + afterJobs, image);
+  return image;
 }
 
-function serverOf({ run, ctx }: Instance, engine: Engine): Server {
-  const byName = servers.get(run) ?? new Map<string, Server>();
-  servers.set(run, byName);
-  if (!byName.has(ctx.self)) {
-    const { supervisor, release } = withMachine(() => lease(engine));
-    run.onEnd(release);
-    byName.set(ctx.self, { engine, supervisor, observe: engine.observers(supervisor), endedAtNs: undefined });
-  }
-  return byName.get(ctx.self) as Server;
+function startServer(key: string, engine: Engine, instance: Instance): ProgramProcess {
+  const host = hostOf(instance, imageOf(key, engine, instance.run.dataAfterJobs(instance.ctx.self)));
+  const observe = observers.get(host) ?? engine.observers(host.sandbox);
+  observers.set(host, observe);
+  instance.ctx.emit(SERVER_STARTED, { version: engine.program.version });
+  return new ProgramProcess(instance, host, { launch: engine.launch, observe });
 }
 
-function processes(configuration: unknown, create: () => Engine): (instance: Instance) => ServiceProcess {
-  const { SPLITBRAIN_POSTGRES, SPLITBRAIN_REDIS, SPLITBRAIN_SERVER_TIMEOUT } = process.env;
-  const key = shortHash(
-    JSON.stringify([configuration, SPLITBRAIN_POSTGRES, SPLITBRAIN_REDIS, SPLITBRAIN_SERVER_TIMEOUT]),
-  );
-  return (instance) => {
+function openServer(service: ServiceConfig, configuration: unknown, create: () => Engine): OpenService {
+  const { SPLITBRAIN_POSTGRES, SPLITBRAIN_REDIS } = process.env;
+  const key = shortHash(JSON.stringify([configuration, SPLITBRAIN_POSTGRES, SPLITBRAIN_REDIS]));
+  const withEngine = <Result>(act: (engine: Engine) => Result): Result => {
     try {
-      if (process.env[REFUSE_SERVERS] !== undefined)
-        throw new ServerError(
-          "this worker does not start servers",
-          "Start it with `splitbrain worker --allow-servers`.",
-        );
+      requirePermission();
       if (!engines.has(key)) engines.set(key, withMachine(create));
-      const server = serverOf(instance, engines.get(key) as Engine);
-      return new ServerProcess(server, instance.ctx, (error) => locate(instance.service, error));
+      return act(engines.get(key) as Engine);
     } catch (error) {
-      throw locate(instance.service, error);
+      throw locate(service, error);
     }
+  };
+  programLimits.isInUse = true;
+  return {
+    start: (instance) => withEngine((engine) => startServer(key, engine, instance)),
+    fingerprint: () => withEngine(({ program, launch }) => JSON.stringify([key, program.build, launch])),
   };
 }
 
@@ -80,19 +78,21 @@ function readInit(path: string, workspace: Workspace): InitFile[] {
 }
 
 export const postgres: ServiceKind = {
-  open({ spec, env }, workspace) {
+  open(service, workspace) {
+    const { spec, env } = service;
     const { init = [], settings = {}, ...named } = spec as PostgresSpec;
     // As in the Docker image.
     const user = named.user ?? env["POSTGRES_USER"] ?? SUPERUSER;
     const database = named.database ?? env["POSTGRES_DB"] ?? user;
     const initial = { user, database, files: init.flatMap((path) => readInit(path, workspace)) };
-    return processes(["postgres", initial, settings], () => postgresEngine(initial, settings));
+    return openServer(service, ["postgres", initial, settings], () => postgresEngine(initial, settings));
   },
 };
 
 export const redis: ServiceKind = {
-  open({ spec }) {
+  open(service) {
+    const { spec } = service;
     const { settings = {}, replicaLag } = spec as RedisSpec;
-    return processes(["redis", spec], () => redisEngine(settings, replicaLag));
+    return openServer(service, ["redis", spec], () => redisEngine(settings, replicaLag));
   },
 };

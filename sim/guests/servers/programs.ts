@@ -1,12 +1,16 @@
 /** Finds the installed servers. */
 import { builtin } from "../async/machine.ts";
-import { ServerError } from "./errors.ts";
+import { requirePlatform } from "../programs/build.ts";
+import { ProgramError } from "../programs/errors.ts";
+import { findIn, isFile, pathFolders } from "../programs/search-path.ts";
 
 export interface Program {
   /** Such as `PostgreSQL 15.18`. */
   readonly version: string;
   readonly major: number;
   readonly path: string;
+  /** Changes when the server is reinstalled. */
+  readonly build: string;
 }
 
 const DEBIAN_POSTGRES = "/usr/lib/postgresql";
@@ -29,20 +33,6 @@ const products = {
 };
 export type Product = keyof typeof products;
 
-function isFile(path: string): boolean {
-  try {
-    return builtin("fs").statSync(path).isFile();
-  } catch {
-    return false;
-  }
-}
-
-const pathFolders = (): string[] => (process.env["PATH"] ?? "").split(":").filter((one) => one.startsWith("/"));
-
-export function findIn(files: readonly string[], folders = pathFolders()): string | undefined {
-  return files.flatMap((file) => folders.map((folder) => builtin("path").join(folder, file))).find(isFile);
-}
-
 /** The newest first. */
 function debianFolders(): string[] {
   const { existsSync, readdirSync } = builtin("fs");
@@ -52,44 +42,31 @@ function debianFolders(): string[] {
 
 function locate(product: Product): string {
   const { title, variable, files, install } = products[product];
-  if (process.platform !== "linux") {
-    const hint =
-      'Run Splitbrain in a Linux container, for example `docker run -it -v "$PWD:/app" -w /app node:22 bash`.';
-    throw new ServerError(`a scenario with a ${title} server runs only on Linux`, hint);
-  }
+  requirePlatform(`a ${title} server`);
   const named = process.env[variable];
   if (named) {
     const found = isFile(named) ? named : findIn(files, [named, `${named}/bin`]);
     if (found !== undefined) return found;
-    throw new ServerError(`${variable} is ${named}, which is not \`${files[0]}\` or a folder that contains it`);
+    throw new ProgramError(`${variable} is ${named}, which is not \`${files[0]}\` or a folder that contains it`);
   }
   const found = findIn(files, [...pathFolders(), ...(product === "postgres" ? debianFolders() : [])]);
   if (found !== undefined) return found;
   const hint = `Install it with ${install}, or set ${variable} to the path of \`${files[0]}\`.`;
-  throw new ServerError(`${title} is not installed`, hint);
+  throw new ProgramError(`${title} is not installed`, hint);
 }
 
-/** The library cannot be loaded into a script or a static executable. */
-function isDynamicExecutable(path: string): boolean {
-  const { openSync, readSync, closeSync } = builtin("fs");
-  const [start, file] = [Buffer.alloc(65_536), openSync(path, "r")];
-  readSync(file, start);
-  closeSync(file);
-  return /^\x7fELF.*(\/ld-(linux|musl)|libc\.so)/s.test(start.toString("latin1"));
-}
-
-/** Throws a ServerError that says how to install the server. */
+/** Throws a ProgramError that says how to install the server. */
 export function findProgram(product: Product): Program {
   const { title, variable, install, oldest } = products[product];
   const found = builtin("path").resolve(locate(product));
   // Redis chooses its mode by the name that it is called by. PostgreSQL looks for its files beside the real program.
   const path = product === "redis" ? found : builtin("fs").realpathSync(found);
   const hint = `Install ${title} with ${install}, and set ${variable} to its path.`;
-  if (!isDynamicExecutable(path)) throw new ServerError(`${path} is not a dynamically linked executable`, hint);
   const { stdout } = builtin("child_process").spawnSync(path, ["--version"], { env: {}, timeout: 30_000 });
   const [, name, number, major] = /(PostgreSQL|Redis|Valkey)\D*((\d+)[\w.]*)/.exec(String(stdout)) ?? [];
   if (name === undefined || (name === "PostgreSQL") !== (product === "postgres"))
-    throw new ServerError(`${path} is not a ${title} server`, hint);
-  if (Number(major) < oldest) throw new ServerError(`${name} ${number} is too old: use ${oldest} or newer`, hint);
-  return { version: `${name} ${number}`, major: Number(major), path };
+    throw new ProgramError(`${path} is not a ${title} server`, hint);
+  if (Number(major) < oldest) throw new ProgramError(`${name} ${number} is too old: use ${oldest} or newer`, hint);
+  const { size, mtimeMs } = builtin("fs").statSync(path);
+  return { version: `${name} ${number}`, major: Number(major), path, build: `${path} ${size} ${mtimeMs}` };
 }

@@ -1,82 +1,96 @@
-/** Runs a server outside any simulation, to load its initial state. Virtual time passes only while it sleeps. */
-import { outputOf, type Engine } from "./engine.ts";
-import { ServerError } from "./errors.ts";
-import type { ServerEvent, ServerOperation, Supervisor } from "./supervisor.ts";
+/** Runs a server or its tools outside any simulation, to load its initial state. Virtual time passes only while it sleeps. */
+import { Boot, type Launch } from "../programs/boot.ts";
+import { ProgramError } from "../programs/errors.ts";
+import type { Sandbox } from "../programs/sandbox.ts";
+import { cpuLimitMs } from "../programs/supervisor.ts";
+import type { Connection } from "../tcp/connection.ts";
+import type { Program } from "./programs.ts";
 
-const MAX_TICKS = 10_000;
+/** Of virtual time, for one statement. */
+const MAX_WAIT_NS = 3_600e9;
+/** Loading a large dump may take far longer than a step of a run. */
+const CPU_LIMIT_FACTOR = 10;
+const LOG_LINES = 5;
+const SET_UP_ADDRESS = "10.0.0.1";
 
-export class SetUpServer {
+export class SetUp {
   nowNs = 0;
-  readonly #engine: Engine;
-  readonly #supervisor: Supervisor;
-  #deadlineNs = Infinity;
-  #requests = 0;
-  #connection = 0;
+  readonly #title: string;
+  readonly #boot: Boot;
+  #connection: Connection | undefined;
+  #received: Buffer[] = [];
+  #isClosed = false;
 
-  constructor(engine: Engine, supervisor: Supervisor) {
-    this.#engine = engine;
-    this.#supervisor = supervisor;
-    this.#requireRunning(this.#request("start", engine.command));
+  /** `title` names the program in errors. */
+  constructor(sandbox: Sandbox, launch: Launch, title: string) {
+    let requests = 0;
+    const nothing = (): void => undefined;
+    this.#title = title;
+    this.#boot = new Boot(sandbox, launch, {
+      name: "set-up",
+      address: SET_UP_ADDRESS,
+      cpuLimitMs: CPU_LIMIT_FACTOR * cpuLimitMs(),
+      steadyNs: () => this.nowNs,
+      moment: () => ({ steadyNs: this.nowNs, clockNs: this.nowNs, seed: (requests += 1) }),
+      random: () => 0,
+      lookUp: () => [],
+      send: nothing,
+      print: nothing,
+      warn: nothing,
+      startSync: () => false,
+    });
+    this.#boot.start();
   }
 
   /** Replaces the connection that `send` uses. */
-  connect(): void {
-    this.#request("close");
-    this.#connection += 1;
-    this.#requireRunning(this.#request("connect", [this.#engine.socket]));
+  connect(port: number): void {
+    this.#waitUntil(() => this.#boot.streams.isListening, "listen");
+    this.#connection?.close();
+    const onClosed = (): void => void (this.#isClosed = true);
+    const onData = (bytes: Buffer): boolean => this.#received.push(bytes) > 0;
+    this.#isClosed = false;
+    this.#connection = this.#boot.streams.connectLocally(port, {
+      onConnect() {},
+      onData,
+      onEnd: onClosed,
+      onError: onClosed,
+    });
   }
 
   /** Returns the reply once it is complete, or the server has closed the connection. */
   send(bytes: Buffer, isComplete: (reply: Buffer) => boolean): Buffer {
-    let events = this.#request("write", bytes);
-    let reply = Buffer.alloc(0);
-    for (let ticks = 0; ticks < MAX_TICKS; ticks += 1) {
-      this.#requireRunning(events);
-      reply = Buffer.concat([reply, outputOf(events, this.#connection)]);
-      if (isComplete(reply) || events.some(({ kind }) => kind === "closed")) return reply;
-      events = this.#tick();
-    }
-    throw new ServerError("it did not reply during its set-up");
+    this.#received = [];
+    this.#connection?.write(bytes, () => undefined);
+    this.#waitUntil(() => this.#isClosed || isComplete(Buffer.concat(this.#received)), "reply");
+    return Buffer.concat(this.#received);
   }
 
   stop(): void {
-    this.#request("close");
-    let events = this.#request("signal", [], this.#engine.stopSignal);
-    for (let ticks = 0; !events.some(({ kind }) => kind === "exited"); ticks += 1) {
-      if (ticks === MAX_TICKS) throw new ServerError("it did not shut down after its set-up", this.#supervisor.log());
-      events = this.#tick();
+    this.#connection?.close();
+    this.#boot.terminate();
+    this.awaitExit();
+  }
+
+  awaitExit(): void {
+    this.#waitUntil(
+      () => this.#boot.exit !== undefined && "code" in this.#boot.exit && this.#boot.exit.code === 0,
+      "exit",
+    );
+  }
+
+  #waitUntil(isDone: () => boolean, what: string): void {
+    const untilNs = this.nowNs + MAX_WAIT_NS;
+    for (this.#boot.settle(); !isDone(); this.#boot.settle()) {
+      const log = this.#boot.tail.slice(-LOG_LINES).join("\n");
+      if (this.#boot.exit !== undefined) throw new ProgramError(`${this.#title} failed: ${log}`);
+      this.nowNs = Math.min(this.#boot.deadlineNs, this.#boot.loop.deadlineNs);
+      if (this.nowNs > untilNs) throw new ProgramError(`${this.#title} did not ${what} during its set-up`, log);
     }
-  }
-
-  requireVirtualTime(isFollowed: boolean): void {
-    if (isFollowed) return;
-    const { version, path } = this.#engine.program;
-    const hint = "Use a build from Debian or conda-forge.";
-    throw new ServerError(`${version} (${path}) does not follow virtual time, so runs would not be repeatable`, hint);
-  }
-
-  #tick(): readonly ServerEvent[] {
-    if (this.#deadlineNs < Infinity) this.nowNs = this.#deadlineNs;
-    return this.#request("tick");
-  }
-
-  #request(operation: ServerOperation, data?: Buffer | readonly string[], id = this.#connection) {
-    const moment = { steadyNs: this.nowNs, clockNs: this.nowNs, seed: (this.#requests += 1) };
-    const { events, deadlineNs } = this.#supervisor.request(operation, data, id, moment);
-    this.#deadlineNs = deadlineNs;
-    return events;
-  }
-
-  #requireRunning(events: readonly ServerEvent[]): void {
-    if (events.some(({ kind }) => kind === "stuck")) throw new ServerError("it was stuck during its set-up");
-    if (events.some(({ kind }) => kind === "exited"))
-      throw failedToStart(this.#engine.program.version, this.#supervisor);
   }
 }
 
-export function failedToStart(what: string, supervisor: Supervisor): ServerError {
-  const log = supervisor.log();
-  const isDenied = process.geteuid?.() === 0 && log.includes("Permission denied");
-  const hint = "Under root the server runs as `nobody`. Install it in a folder that every user can read.";
-  return new ServerError(`${what} failed: ${log}`, isDenied ? hint : undefined);
+export function requireVirtualTime({ version, path }: Program, isFollowed: boolean): void {
+  if (isFollowed) return;
+  const hint = "Use a build from Debian or conda-forge.";
+  throw new ProgramError(`${version} (${path}) does not follow virtual time, so runs would not be repeatable`, hint);
 }

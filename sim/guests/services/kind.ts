@@ -1,4 +1,4 @@
-/** What a kind of service provides. A scenario selects the kind by a key: `run`, `postgres` or `redis`. */
+/** What a kind of service provides. A scenario selects the kind by a key: `run`, `command`, `postgres` or `redis`. */
 import type { AnyMessage, Value } from "../../protocol.ts";
 import type { Packet } from "../../runtime/process.ts";
 import type { ServiceConfig } from "../../scenario/services/config.ts";
@@ -20,6 +20,12 @@ export interface ServicesRun {
   resolve(host: string): readonly string[];
   /** Whether a node or one of the test's machines has this name. */
   hasMachine(name: string): boolean;
+  /** What `deploy` faults install. */
+  readonly releases: readonly string[];
+  /** The folder with a server's data as the cached jobs left it. */
+  dataAfterJobs(instance: string): string | undefined;
+  /** Set while a job's result is being cached. It is called with each real file that the job looks at. */
+  inputsOf(instance: string): ((path: string) => void) | undefined;
   /** Calls `dispose` when the run has finished. */
   onEnd(dispose: () => void): void;
 }
@@ -32,6 +38,8 @@ export interface ServiceProcess {
   readonly isListening: boolean;
   /** False if it may never listen, in which case `setup` waits only until it is idle. */
   readonly mayListen: boolean;
+  /** The real folder in which a server keeps its data. */
+  readonly dataFolder?: string;
   boot(): void;
   /** `from` is an instance, a client such as `c1`, or `test`. `ctx.send` accepts each of them. */
   onMessage(message: AnyMessage, from: string): void;
@@ -49,10 +57,17 @@ export interface ServiceProcess {
   onRunEnd?(): void;
 }
 
+export interface OpenService {
+  /** Creates the process for one boot. */
+  start(instance: Instance): ServiceProcess;
+  /** Changes when something changes that the result of a job depends on, other than the files that a `command` reads. */
+  fingerprint(): string;
+}
+
 export interface ServiceKind {
   /**
    * Checks a service and does its expensive set-up, outside any run. It is called once in each process for each distinct
-   * service. Throws an InputError. The result creates a process at every boot.
+   * service. Throws an InputError.
    */
-  open(service: ServiceConfig, workspace: Workspace): (instance: Instance) => ServiceProcess;
+  open(service: ServiceConfig, workspace: Workspace): OpenService;
 }

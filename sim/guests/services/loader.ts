@@ -2,8 +2,9 @@
 import type { CodeFacts, Deployment, DeploymentLoader, ServiceConfig } from "../../scenario/services/config.ts";
 import type { TestInterface } from "../../scenario/services/config.ts";
 import { builtin } from "../async/machine.ts";
+import type { JobResult } from "../programs/job-cache.ts";
 import { factsOf } from "./code-facts.ts";
-import type { Instance, ServiceKind, ServiceProcess } from "./kind.ts";
+import type { OpenService, ServiceKind } from "./kind.ts";
 import { kinds } from "./kinds.ts";
 import { testInterfaceOf } from "./test-interface.ts";
 import { Workspace, type Cache } from "./workspace.ts";
@@ -12,8 +13,9 @@ export class Loader implements DeploymentLoader {
   /** The scenario's folder. */
   readonly base: string;
   readonly cache: Cache;
+  readonly jobResults = new Map<string, JobResult | undefined>();
   readonly #workspaces = new Map<string, Workspace>();
-  readonly #opened = new Map<string, (instance: Instance) => ServiceProcess>();
+  readonly #opened = new Map<string, OpenService>();
 
   constructor(base: string, cache: Cache = { bundles: new Map(), envFiles: new Map(), files: new Set() }) {
     this.base = base;
@@ -35,10 +37,10 @@ export class Loader implements DeploymentLoader {
     return workspace.problemWith(test, false) === undefined ? testInterfaceOf(workspace.testProgram(test)) : undefined;
   }
 
-  open(service: ServiceConfig, workspace: Workspace): (instance: Instance) => ServiceProcess {
-    const key = JSON.stringify([workspace.folder, service]);
+  open(service: ServiceConfig, workspace: Workspace): OpenService {
+    const key = JSON.stringify([workspace.folder, { ...service, place: undefined }]);
     if (!this.#opened.has(key)) this.#opened.set(key, (kinds[service.kind] as ServiceKind).open(service, workspace));
-    return this.#opened.get(key) as (instance: Instance) => ServiceProcess;
+    return this.#opened.get(key) as OpenService;
   }
 
   load({ folder, services, test, releases }: Deployment): CodeFacts {
@@ -50,7 +52,7 @@ export class Loader implements DeploymentLoader {
     return {
       faultPoints: [...new Set(facts.flatMap(({ faultPoints }) => faultPoints))],
       sometimes: [...new Set([...facts.flatMap(({ sometimes }) => sometimes), ...tested])],
-      usesDisk: facts.some(({ usesDisk }) => usesDisk),
+      usesDisk: facts.some(({ usesDisk }) => usesDisk) || services.some(({ kind }) => kind !== "run"),
     };
   }
 }

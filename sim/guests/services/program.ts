@@ -11,8 +11,10 @@ import { noteFindings } from "./findings.ts";
 export const program: ServiceKind = {
   open(service, workspace) {
     const env = { ...workspace.readEnv(service.envFile), ...service.env };
-    workspace.program(service.spec as string, service.files);
-    return (instance) => {
+    const { bundle } = workspace.program(service.spec as string, service.files);
+    const fingerprint = (): string =>
+      JSON.stringify([bundle.text, env, service.files.map((path) => contentsOf(workspace.resolve(path)))]);
+    const start = (instance: Instance): ServiceProcess => {
       const { self, machine } = instance.ctx;
       const entry = machine.orchestrator?.deployedOn(self) ?? (service.spec as string);
       const code = workspace.program(entry, service.files);
@@ -20,8 +22,18 @@ export const program: ServiceKind = {
       const boot = { argv, env: { HOSTNAME: self, ...env }, isTest: false };
       return new ProgramProcess(code, instance, boot);
     };
+    return { start, fingerprint };
   },
 };
+
+/** The names, sizes and times of a file, or of everything in a folder. */
+function contentsOf(path: string): unknown {
+  const { readdirSync, statSync } = builtin("fs");
+  const status = statSync(path);
+  return status.isDirectory()
+    ? readdirSync(path).map((name) => [name, contentsOf(`${path}/${name}`)])
+    : [status.size, status.mtimeMs];
+}
 
 const mainPaths = new WeakMap<Program, string>();
 

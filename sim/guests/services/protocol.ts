@@ -1,5 +1,7 @@
 /** Presents a scenario's services and test to the runtime as one protocol. The scenario arrives as its options. */
+import { ms } from "../../kernel/time.ts";
 import type { AnyMessage, AnyProtocol, ClientProgram, Operation, Value } from "../../protocol.ts";
+import { withMachine } from "../../run/guard.ts";
 import { forAnyMessage } from "../../runtime/any-message.ts";
 import { SIGTERM, SOCKETS, type Orchestrator, type SocketLayer } from "../../runtime/process.ts";
 import { ProcessExit } from "../../runtime/thrown.ts";
@@ -7,31 +9,35 @@ import { CALL, ELECTED, LOADER, SERVICES, type DeploymentOptions } from "../../s
 import type { Crash, GuestCtx, GuestState } from "../async/guest.ts";
 import { markAsync, socketWords } from "../async/protocol.ts";
 import { refuseSegment } from "../async/sockets.ts";
+import { resultOfJobs, type JobSetUp } from "./jobs.ts";
 import type { ServiceProcess } from "./kind.ts";
 import { ROLE, type Role } from "./leader.ts";
 import type { Loader } from "./loader.ts";
 import { RunningServices, type Member } from "./run.ts";
+import { FinishedJob, Waiting } from "./stand-ins.ts";
 import { TestDriver } from "./test-driver.ts";
 import type { ClientCtx } from "./test-process.ts";
 
 /** The runtime discards the effects of a handler that throws. A process's last output counts, so a timer ends it. */
 const EXIT = "(exit)";
+/** An instance looks this often whether the services in its `after` are ready. */
+const AFTER = { timer: "(after)", intervalNs: ms(10) };
 
 const runs = new WeakMap<Orchestrator, RunningServices>();
 const tests = new WeakMap<RunningServices, TestDriver>();
 const members = new WeakMap<object, Member>();
 
-export function servicesProtocol(loader: Loader): AnyProtocol {
+export function servicesProtocol(loader: Loader, jobSetUp?: JobSetUp): AnyProtocol {
   const protocol = {
     name: SERVICES,
     words: socketWords,
     boot: (): GuestState => ({ shown: {}, syncs: 0 }),
-    onStart: (state: GuestState, ctx: GuestCtx) => start(loader, state, ctx),
+    onStart: (state: GuestState, ctx: GuestCtx) => start(loader, state, ctx, jobSetUp),
     durable: ["syncs"],
     inspect: ({ shown, role }: WithRole) => (role === undefined ? shown : { ...shown, role }),
     onMessage: forAnyMessage(onMessage),
     onRequest: {},
-    onTimer: new Proxy({}, { get: timerHandler }),
+    onTimer: new Proxy({}, { get: (_, name) => timerHandler(loader, name) }),
     onSynced: (state: GuestState, token: Value, ctx: GuestCtx) => enter(state, ctx, (one) => one.onSynced(token)),
     client: clientProgram(loader),
     [SOCKETS]: sockets,
@@ -40,21 +46,39 @@ export function servicesProtocol(loader: Loader): AnyProtocol {
   return markAsync(protocol as AnyProtocol);
 }
 
-function runOf(loader: Loader, ctx: GuestCtx): RunningServices {
+function runOf(loader: Loader, ctx: GuestCtx, jobSetUp?: JobSetUp): RunningServices {
   const orchestrator = ctx.machine.orchestrator as Orchestrator;
   if (!runs.has(orchestrator)) {
     const options = ctx.options as DeploymentOptions;
-    runs.set(orchestrator, new RunningServices(options, orchestrator, loader.workspace(options.deployment.folder)));
+    const run = new RunningServices(options, orchestrator, loader.workspace(options.deployment.folder));
+    runs.set(orchestrator, run);
+    if (jobSetUp !== undefined) [run.jobSetUp, jobSetUp.run] = [jobSetUp, run];
+    else if (options.deployment.services.some(({ isJob }) => isJob))
+      run.jobResult = withMachine(() =>
+        resultOfJobs(options.deployment, loader, (setUp) => servicesProtocol(loader, setUp)),
+      );
   }
   return runs.get(orchestrator) as RunningServices;
 }
 
-function start(loader: Loader, state: GuestState, ctx: GuestCtx): void {
-  const run = runOf(loader, ctx);
+function processOf(loader: Loader, run: RunningServices, state: GuestState, ctx: GuestCtx): ServiceProcess {
   const member = run.members.get(ctx.self) as Member;
   const { service } = member;
+  const output = member.job === "finished" ? [] : run.jobResult?.output[ctx.self];
+  if (output !== undefined) return new FinishedJob(ctx, output);
+  if (member.startedNs === undefined && !run.mayStart(member)) {
+    ctx.setTimer(AFTER.timer, AFTER.intervalNs);
+    return new Waiting(ctx);
+  }
+  member.startedNs ??= run.orchestrator.now;
+  return loader.open(service, run.workspace).start({ service, ctx, state, run });
+}
+
+function start(loader: Loader, state: GuestState, ctx: GuestCtx, jobSetUp?: JobSetUp): void {
+  const run = runOf(loader, ctx, jobSetUp);
+  const member = run.members.get(ctx.self) as Member;
   members.set(state, member);
-  member.process = loader.open(service, run.workspace)({ service, ctx, state, run });
+  member.process = processOf(loader, run, state, ctx);
   member.bootedNs = member.activeNs = run.orchestrator.now;
   member.isTerminating = member.hasExitedForGood = false;
   enter(state, ctx, (process) => process.boot());
@@ -66,10 +90,11 @@ function onMessage(state: GuestState, message: AnyMessage, from: string, ctx: Gu
 }
 
 /** A kind of service names its own timers. */
-function timerHandler(_: object, name: string | symbol): unknown {
+function timerHandler(loader: Loader, name: string | symbol): unknown {
   if (typeof name === "symbol") return undefined;
   if (name === EXIT) return exit;
   if (name === ROLE) return showRole;
+  if (name === AFTER.timer) return (state: GuestState, ctx: GuestCtx) => start(loader, state, ctx);
   return (state: GuestState, ctx: GuestCtx, key: string): void => {
     if (name === SIGTERM) (members.get(state) as Member).isTerminating = true;
     enter(state, ctx, (process) => (name === SIGTERM ? process.terminate() : process.onTimer(name, key)));
@@ -109,6 +134,9 @@ function exit(state: GuestState, ctx: GuestCtx): never {
   // A clean exit is normal after SIGTERM, and for a job that runs once.
   const isCrash = !isClean(crash) || (!isTerminating && service.restart);
   orchestrator.note({ type: "exit", node: ctx.self, message: crash.message, stack: crash.stack, isCrash });
+  if (service.isJob && !isTerminating) member.job = crash.reason === "exited with code 0" ? "finished" : "failed";
+  if (member.job === "failed")
+    orchestrator.note({ type: "failedJob", node: ctx.self, message: crash.message, stack: crash.stack });
   member.hasExitedForGood = !isTerminating && !service.restart;
   const restart = isTerminating ? 0 : service.restart ? member.nextRestartDelay(orchestrator.now) : "never";
   throw new ProcessExit(crash.reason, crash.message, restart);

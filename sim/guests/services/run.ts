@@ -2,6 +2,9 @@
 import { ms, seconds } from "../../kernel/time.ts";
 import type { Orchestrator } from "../../runtime/process.ts";
 import { TEST_MACHINE, type DeploymentOptions, type ServiceConfig } from "../../scenario/services/config.ts";
+import { isServer } from "../../scenario/services/kinds.ts";
+import type { JobResult } from "../programs/job-cache.ts";
+import type { JobSetUp } from "./jobs.ts";
 import type { ServiceProcess, ServicesRun } from "./kind.ts";
 import type { Workspace } from "./workspace.ts";
 
@@ -20,6 +23,9 @@ export class Member {
   activeNs = 0;
   isTerminating = false;
   hasExitedForGood = false;
+  /** When the services in its `after` were first ready. */
+  startedNs: number | undefined;
+  job: "finished" | "failed" | undefined;
   #delayNs = RESTART.firstNs;
 
   constructor(service: ServiceConfig) {
@@ -39,10 +45,12 @@ export class Member {
 
   isReady(nowNs: number, patienceNs: number): boolean {
     const { process } = this;
+    if (this.service.isJob || this.startedNs === undefined) return this.job === "finished";
     if (this.hasExitedForGood || process?.isListening === true) return true;
-    const isServer = process?.mayListen !== false;
-    if (!isServer && nowNs - this.activeNs >= QUIET_NS) return true;
-    return nowNs >= Math.min(patienceNs, MAX_WAIT_NS[isServer ? "server" : "other"]);
+    const mayListen = process?.mayListen !== false;
+    if (!mayListen && nowNs - this.activeNs >= QUIET_NS) return true;
+    const limitNs = MAX_WAIT_NS[mayListen ? "server" : "other"];
+    return nowNs - this.startedNs >= (this.service.kind === "command" ? limitNs : Math.min(patienceNs, limitNs));
   }
 }
 
@@ -55,6 +63,11 @@ export class RunningServices implements ServicesRun {
   /** The test's machines, as they boot. */
   readonly #clients = new Set<string>();
 
+  /** Set if the jobs that need only servers have already run. */
+  jobResult: JobResult | undefined;
+  /** Set if this is the run in which they do. */
+  jobSetUp: JobSetUp | undefined;
+
   constructor(options: DeploymentOptions, orchestrator: Orchestrator, workspace: Workspace) {
     this.options = options;
     this.orchestrator = orchestrator;
@@ -64,6 +77,34 @@ export class RunningServices implements ServicesRun {
       for (const host of [service.name, ...service.hosts]) this.#hosts.set(host.toLowerCase(), service.instances);
     }
     orchestrator.onEnd(() => this.members.forEach(({ process }) => process?.onRunEnd?.()));
+    orchestrator.onEnd(() => this.#noteUnfinishedJobs());
+  }
+
+  get releases(): readonly string[] {
+    return this.options.deployment.commandReleases ?? [];
+  }
+
+  dataAfterJobs(instance: string): string | undefined {
+    return this.jobResult && `${this.jobResult.folder}/${instance}`;
+  }
+
+  inputsOf(instance: string): ((path: string) => void) | undefined {
+    const inputs = this.members.get(instance)?.service.isJob === true ? this.jobSetUp?.inputs : undefined;
+    return inputs && ((path) => void inputs.add(path));
+  }
+
+  /** Whether the services in its `after` are ready. A job also waits for the servers. */
+  mayStart({ service }: Member): boolean {
+    const isNeeded = (other: ServiceConfig): boolean =>
+      service.after.includes(other.name) || (service.isJob && isServer(other) && other.after.length === 0);
+    const { now } = this.orchestrator;
+    return [...this.members.values()].every((one) => !isNeeded(one.service) || one.isReady(now, Infinity));
+  }
+
+  #noteUnfinishedJobs(): void {
+    for (const [node, { service, startedNs, job }] of this.members)
+      if (service.isJob && startedNs !== undefined && job === undefined)
+        this.orchestrator.note({ type: "unfinishedJob", node });
   }
 
   addClient(name: string): void {
@@ -76,6 +117,7 @@ export class RunningServices implements ServicesRun {
 
   /** As in Docker's DNS, instances that are down are left out, unless all are. */
   resolve(host: string): readonly string[] {
+    this.jobSetUp?.hosts.add(host.toLowerCase());
     const instances = this.#hosts.get(host.toLowerCase().replace(/\.$/, "")) ?? [];
     const running = instances.filter((name) => this.orchestrator.isUp(name));
     return running.length > 0 ? running : instances;
@@ -85,7 +127,7 @@ export class RunningServices implements ServicesRun {
     this.orchestrator.onEnd(dispose);
   }
 
-  /** Whether each service is listening or idle. The wait takes at most a third of the run. */
+  /** Whether each service is listening or idle. The wait for a `run` service takes at most a third of the run. */
   get isReady(): boolean {
     const { now } = this.orchestrator;
     return [...this.members.values()].every((member) => member.isReady(now, this.options.durationNs / 3));

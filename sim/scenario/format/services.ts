@@ -15,7 +15,7 @@ const service: FieldsShape = {
     image: "write `postgres: {}` or `redis: {}` for those servers, and `command` or `run` for any other program",
   },
   aliases: {
-    command: "run",
+    depends_on: "after",
     environment: "env",
     env_file: "envFile",
     replicas: "count",
@@ -30,15 +30,21 @@ const service: FieldsShape = {
       default: 1,
       summary: "The number of instances. One is named `api`; several are named `api-1`, `api-2`, …",
     },
-    args: texts("Command-line arguments after the entry file."),
+    args: texts("Command-line arguments after the entry file or the command."),
     env: {
       type: "map",
       values: { type: "scalar" },
       summary: "Environment variables. They override those of `envFile`.",
     },
     envFile: texts("Files of environment variables, in the format of `node --env-file`."),
-    files: texts("Files and folders that are on each instance's disk, at the same path below /app."),
+    files: texts("With `run`, files and folders that are on each instance's disk, at the same path below /app."),
     hosts: texts("Further host names that resolve to the service, such as api.payments.example."),
+    once: {
+      type: "boolean",
+      summary:
+        "Makes it a job, such as a migration. It must exit with 0 before the test starts, and no fault targets it.",
+    },
+    after: texts("Services that must listen before this one starts, or have finished if they are jobs."),
     reliable: {
       type: "boolean",
       summary: "Random faults only delay, pause or partition it. Use it for a fake that keeps its state in memory.",

@@ -25,7 +25,8 @@ export const readers: Readers = {
   either: readEither,
   map: readMap,
   list: readList,
-  oneOrMany: readOneOrMany,
+  oneOrMany: (shape, spot, reader) =>
+    shape.keepsOne === true && !isSeq(spot.node) ? reader.read(shape.of, spot) : readOneOrMany(shape, spot, reader),
   metric: readMetric,
   roles: readRoles,
   vary: readVary,

@@ -11,6 +11,9 @@ export const CALL = "call";
 /** The event of an instance that the test's `leader` has newly named. Protocols that elect a leader emit the same. */
 export const ELECTED = "election.won";
 
+/** A string is run by `sh -c`, and a list is executed directly. */
+export type Command = string | readonly string[];
+
 export interface ServiceConfig {
   readonly name: string;
   /** The key that selects its kind, such as `run`. */
@@ -25,6 +28,12 @@ export interface ServiceConfig {
   readonly files: readonly string[];
   readonly args: readonly string[];
   readonly restart: boolean;
+  /** `once`: it must exit with 0 before the test starts. */
+  readonly isJob: boolean;
+  /** The services that must listen, or have finished, before it starts. */
+  readonly after: readonly string[];
+  /** Where the scenario names its kind, for errors that arise in a run. */
+  readonly place?: { readonly file: string; readonly line: number; readonly column: number; readonly excerpt?: string };
   /** Random schedules do not make it lose its memory or its data. */
   readonly isReliable: boolean;
 }
@@ -37,6 +46,8 @@ export interface Deployment {
   /** The entry files that `deploy` faults install. */
   readonly releases: readonly string[];
   readonly cluster?: Cluster | undefined;
+  /** The commands that they install. */
+  readonly commandReleases?: readonly string[];
 }
 
 /** The service that `workload.service` names, which the test's `operations` and `leader` are about. */

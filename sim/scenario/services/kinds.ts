@@ -1,6 +1,6 @@
 /** The kinds of service, by the key that selects each. `sim/guests/services/kinds.ts` runs them. */
 import type { FileShape } from "../reading/shape.ts";
-import { serverKinds } from "./servers.ts";
+import { serverKinds, UNSIMULATED_DAMAGE } from "./servers.ts";
 
 export interface ServiceKindFormat {
   readonly shape: FileShape;
@@ -16,5 +16,19 @@ export const serviceKinds: { readonly [key: string]: ServiceKindFormat } = {
   run: {
     shape: { type: "text", summary: "The entry file, in TypeScript or JavaScript. It starts as with `node FILE`." },
   },
+  command: {
+    omits: UNSIMULATED_DAMAGE,
+    shape: {
+      type: "oneOrMany",
+      of: { type: "scalar" },
+      keepsOne: true,
+      summary: "Any Linux program, which runs for real. A string is run by `sh -c`, and a list is executed directly.",
+    },
+  },
   ...serverKinds,
 };
+
+export const isServer = ({ kind }: { readonly kind: string }): boolean => Object.hasOwn(serverKinds, kind);
+
+/** The keys of the kinds that start real processes. */
+export const realKinds = ["command", ...Object.keys(serverKinds)];

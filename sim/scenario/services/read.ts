@@ -1,7 +1,7 @@
 /** Reads `services` and `test`: the nodes that they make, their mistakes, and what they change in a run. */
 import { NS_PER_MS } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
-import type { FaultConfig, Selector, WorldConfig } from "../../world/config.ts";
+import type { FaultConfig, WorldConfig } from "../../world/config.ts";
 import type { ScenarioFile } from "../file.ts";
 import { didYouMean } from "../reading/diagnostics.ts";
 import type { Reader } from "../reading/reader.ts";
@@ -9,6 +9,8 @@ import { nameProblem } from "../values/node-name.ts";
 import { quote } from "../values/quantities.ts";
 import { ELECTED, interfaceOf, loaderOf, TEST_MACHINE, type Deployment, type DeploymentLoader } from "./config.ts";
 import type { DeploymentOptions, ServiceConfig } from "./config.ts";
+import { checkDeploys, releasesOf } from "./deploys.ts";
+import { checkJobs, namedTargets } from "./jobs.ts";
 import { serviceKinds } from "./kinds.ts";
 import type { PostgresSpec } from "./servers.ts";
 
@@ -20,6 +22,8 @@ export interface ServiceFile {
   readonly files?: readonly string[];
   readonly hosts?: readonly string[];
   readonly reliable?: boolean;
+  readonly once?: boolean;
+  readonly after?: readonly string[];
   readonly restart?: boolean | string;
   readonly [kind: string]: unknown;
 }
@@ -57,10 +61,10 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
     refuseKey(reader, `workload.${key}`, `\`${key}\` has no effect: the test makes the requests`);
   if (reader.keyAt("test") === undefined) refuseKey(reader, "workload", "`workload` requires a `test` to call");
 
-  const services = Object.entries(file.services).map(([name, one = {}]) => serviceOf(name, one));
-  const deploys = (file.faults ?? []).flatMap((item) => (item?.kind === "deploy" ? [item.params["to"]] : []));
-  const releases = deploys.filter((entry) => typeof entry === "string");
-  const deployment = { folder: file.folder ?? ".", services, test: file.test, releases };
+  const services = Object.entries(file.services).map(([name, one = {}]) => serviceOf(name, one, reader));
+  const [releases, commandReleases] = [releasesOf(file, services, "run"), releasesOf(file, services, "command")];
+  const deployment = { folder: file.folder ?? ".", services, test: file.test, releases, commandReleases };
+  checkJobs(file, services, reader);
   checkNames(services, reader);
   checkPaths(file, deployment, loader, reader);
   checkDeploys(file, services, reader);
@@ -84,13 +88,22 @@ function refuseKey(reader: Reader, path: string, message: string, hint?: string)
   if (key !== undefined) reader.report(key, message, hint);
 }
 
-function serviceOf(name: string, file: ServiceFile): ServiceConfig {
+function placeOf(reader: Reader, path: string): ServiceConfig["place"] {
+  const { node, source } = reader.keyAt(path) ?? {};
+  const from = node?.range?.[0];
+  if (source === undefined || from === undefined) return undefined;
+  const { file, line, column, excerpt } = source.diagnostic(from, from + 1, "");
+  return { file, line, column, ...(excerpt !== undefined && { excerpt }) };
+}
+
+function serviceOf(name: string, file: ServiceFile, reader: Reader): ServiceConfig {
   const { count = 1, hosts = [], env = {}, envFile = [], files = [], args = [], restart } = file;
   const kinds = Object.keys(serviceKinds);
   // A kind whose keys all have defaults is filled in although the file does not name it.
   const kind = (Object.keys(file).find((key) => kinds.includes(key)) ?? kinds[0]) as string;
   const instances = count === 1 ? [name] : Array.from({ length: count }, (_, at) => `${name}-${at + 1}`);
-  const restarts = restart !== false && restart !== "no";
+  const restarts = restart !== false && restart !== "no" && file.once !== true;
+  const place = placeOf(reader, `services.${name}.${kind}`);
   return {
     name,
     kind,
@@ -102,6 +115,9 @@ function serviceOf(name: string, file: ServiceFile): ServiceConfig {
     files,
     args,
     restart: restarts,
+    isJob: file.once === true,
+    after: file.after ?? [],
+    ...(place && { place }),
     isReliable: file.reliable === true,
   };
 }
@@ -144,33 +160,21 @@ function checkPaths(file: ScenarioFile, deployment: Deployment, loader: Deployme
     envFile.forEach((one, at) => check(one, false, `${path}.envFile.${at}`, `${path}.envFile`));
     files.forEach((one, at) => check(one, true, `${path}.files.${at}`, `${path}.files`));
   }
-  file.faults?.forEach((item, at) => item?.kind === "deploy" && check(item.params["to"], false, `faults.${at}.to`));
-}
-
-function checkDeploys({ faults = [] }: ScenarioFile, services: readonly ServiceConfig[], reader: Reader): void {
-  const names = services.filter(({ kind }) => kind === "run").flatMap(({ name, instances }) => [name, ...instances]);
-  for (const [at, item] of faults.entries()) {
-    const selector = item?.kind === "deploy" ? (item.params.value as Selector | undefined) : undefined;
-    const targets = selector?.type === "list" ? selector.of : selector === undefined ? [] : [selector];
-    if (targets.every((one) => names.includes(one.type === "node" ? one.node : one.type === "role" ? one.role : "")))
-      continue;
-    const hint = `services and instances with \`run\`: ${[...new Set(names)].join(", ")}`;
-    reader.report(reader.spotOf(`faults.${at}.deploy`), "`deploy` takes the name of a program", hint);
-  }
+  for (const [at, item] of (file.faults ?? []).entries())
+    if (item?.kind === "deploy" && deployment.releases.includes(item.params["to"] as string))
+      check(item.params["to"], false, `faults.${at}.to`);
 }
 
 /** A fault that names a server and cannot affect it would give a pass that means nothing. */
 function checkUnmodelled({ faults = [] }: ScenarioFile, services: readonly ServiceConfig[], reader: Reader): void {
   for (const [at, item] of faults.entries()) {
     if (item === undefined || item.kind === "deploy") continue;
-    const named = new Set(
-      [...JSON.stringify(item.params).matchAll(/"(?:node|role)":"([^"]+)"/g)].map(([, name]) => name),
-    );
+    const named = namedTargets(item.params);
     for (const { name, kind, instances } of services) {
       if (!serviceKinds[kind]?.omits?.includes(item.kind) || ![name, ...instances].some((one) => named.has(one)))
         continue;
-      const message = `\`${item.kind}\` cannot affect ${name}, because a real server's disk is not simulated`;
-      reader.report(reader.spotOf(`faults.${at}.${item.kind}`), message, "to stall the server, use `pause`");
+      const message = `\`${item.kind}\` cannot affect ${name}, because damage to a real program's files is not simulated`;
+      reader.report(reader.spotOf(`faults.${at}.${item.kind}`), message, "a `crash` loses its unsynced writes");
     }
   }
 }

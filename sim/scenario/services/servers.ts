@@ -18,13 +18,14 @@ export interface RedisSpec {
 
 /** The event at each boot of a server. Its field `version` names the build. */
 export const SERVER_STARTED = "server.started";
-/** A process with this environment variable starts no server. */
+/** A process with this environment variable starts no server and no command. */
 export const REFUSE_SERVERS = "SPLITBRAIN_REFUSE_SERVERS";
 
 const settings = (summary: string): FileShape => ({ type: "map", values: { type: "scalar" }, summary });
 
-/** A server's files are real ones, which faults of the simulated disk do not reach. */
-const omits = ["diskSlow", "diskStall", "diskFull", "diskError", "bitrot", "lostWrite", "misdirected", "deploy"];
+/** A real program's disk can be slow, full or failing, but its files are never damaged. */
+export const UNSIMULATED_DAMAGE = ["bitrot", "lostWrite", "misdirected"];
+const omits = [...UNSIMULATED_DAMAGE, "deploy"];
 
 export const serverKinds: { readonly [key: string]: ServiceKindFormat } = {
   postgres: {

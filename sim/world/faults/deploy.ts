@@ -6,11 +6,12 @@ import { grace } from "./stop.ts";
 
 export const deploy: FaultDefinition = {
   kind: "deploy",
-  summary: "A rolling deploy of a service: stops its instances one at a time, and starts each from another entry file.",
+  summary:
+    "A rolling deploy of a service: stops its instances one at a time, and starts each from another entry file or command.",
   source: "Zhang et al., “Understanding and detecting software upgrade failures in distributed systems”, SOSP 2021.",
   params: { type: "selector" },
   beside: {
-    to: { type: "text", summary: "The new entry file." },
+    to: { type: "text", summary: "The new entry file, or the new shell command." },
     interval: {
       type: "duration",
       default: seconds(1),

@@ -50,6 +50,7 @@ export type SimulatedNodeWorld = NodeWorld &
 export class SimulatedNode extends Node implements Host {
   readonly isStrict: boolean;
   lostUnsynced = false;
+  diskWipes = 0;
   /** The first crash that lost a change to durable fields which no `persist()` had captured. */
   lostChange: { readonly timeNs: number; readonly fields: readonly string[] } | undefined;
   /** What its protocol has used or handled so far, in any boot. */
@@ -137,6 +138,7 @@ export class SimulatedNode extends Node implements Host {
     const event = this.onCrashed(crash);
     this.#timers.clear();
     this.lostUnsynced = crash.lose !== "nothing";
+    if (crash.lose === "disk") this.diskWipes += 1;
     this.storage.crash(crash.lose, crash.stream ?? "");
     this.cpu.crash(crash.fault);
     this.ambushes.onCrash();
@@ -153,6 +155,7 @@ export class SimulatedNode extends Node implements Host {
   override holdDown(fault: number, lose: Loss, stream: string): boolean {
     if (!this.isUp && this.#isMachineUp && lose !== "nothing" && socketsOf(this.#world.protocol) !== undefined) {
       [this.#isMachineUp, this.lostUnsynced] = [false, true];
+      if (lose === "disk") this.diskWipes += 1;
       this.storage.crash(lose, stream);
     }
     return super.holdDown(fault, lose, stream);
@@ -381,9 +384,12 @@ export class SimulatedNode extends Node implements Host {
   }
 
   /** The state change is recorded before the effects, and invariants are checked after them. */
-  handle(input: Input, origin: Origin): void {
-    this.#world.supervisor.cause = origin.event;
+  handle(input: Input, given: Origin): void {
+    const { supervisor } = this.#world;
+    supervisor.cause = given.event;
+    supervisor.serving = given;
     const effects = this.#runtime.step(input);
+    const origin = supervisor.serving === given ? given : { ...supervisor.serving, event: given.event };
     if (effects instanceof HandlerFailure) return this.#onFailure(effects, origin.event);
     this.#world.onChanged(this, origin.event);
     if (this.ambushes.isEmpty) this.#runtime.performAll(effects, origin);

@@ -43,6 +43,7 @@ export class Supervisor implements Orchestrator {
   readonly notes: TimedNote[] = [];
   /** The event whose handler is running. */
   cause = -1;
+  serving: Orchestrator["serving"] = { operation: -1, attempt: 0 };
   readonly #world: SupervisorWorld;
   readonly #entries = new Map<number, string>();
   readonly #endListeners: (() => void)[] = [];

@@ -1,12 +1,13 @@
 /** Set-up errors, and what a server cannot do or leave behind. */
 import { once } from "node:events";
-import fs, { chmodSync, existsSync, mkdirSync, readdirSync, readlinkSync, statSync } from "node:fs";
+import fs, { chmodSync, mkdirSync, readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { startsServers } from "../../../sim/campaign/jobs/servers.ts";
 import type { CampaignPlan } from "../../../sim/campaign/jobs/job.ts";
-import { cacheFolder } from "../../../sim/guests/servers/cache.ts";
+import { buildFolder } from "../../../sim/guests/programs/build.ts";
+import { cacheFolder } from "../../../sim/guests/programs/cache.ts";
 import { findProgram } from "../../../sim/guests/servers/programs.ts";
 import { emptyFolder, printed, splitbrain, start } from "../../cli/cli.ts";
 import { projects, serverTest, simulator } from "./support.ts";
@@ -33,21 +34,27 @@ const scenarioText = JSON.stringify({ version: 1, name: "test", services: { db }
 
 test("a missing server or compiler is reported with the command that installs it", () => {
   if (process.platform !== "linux") return void expect(() => findProgram("redis")).toThrow("only on Linux");
-  stubEnv({ PATH: "/nonexistent", CC: "", SPLITBRAIN_REDIS: "", XDG_CACHE_HOME: emptyFolder() });
+  stubEnv({
+    PATH: "/nonexistent",
+    CC: "",
+    SPLITBRAIN_NATIVE_BUILD: "",
+    SPLITBRAIN_REDIS: "",
+    XDG_CACHE_HOME: emptyFolder(),
+  });
   const hint = (text: string) => expect.objectContaining({ hint: expect.stringContaining(text) });
   expect(() => findProgram("redis")).toThrow(hint("apt-get install redis-server"));
-  expect(cacheFolder).toThrow(hint("apt-get install gcc"));
+  expect(buildFolder).toThrow(hint("apt-get install gcc"));
   stubEnv({ SPLITBRAIN_POSTGRES: join(project({ postgres: "#!/bin/sh\n" }), "postgres") });
-  expect(() => findProgram("postgres")).toThrow("not a dynamically linked executable");
+  expect(() => findProgram("postgres")).toThrow("is not a PostgreSQL server");
 });
 
-test("a disk fault that names a server is refused", () => {
-  const faults = [{ at: "1s", for: "1s", diskStall: "db" }];
-  expect(() => simulator(project())({ services: { db }, faults })).toThrow("disk is not simulated");
+test("damage to the files of a server is refused", () => {
+  const faults = [{ at: "1s", bitrot: "db" }];
+  expect(() => simulator(project())({ services: { db }, faults })).toThrow("files is not simulated");
 });
 
 serverTest("the cache is private, and one that others can write is refused", () => {
-  expect(statSync(dirname(cacheFolder())).mode & 0o777).toBe(0o700);
+  expect(statSync(cacheFolder()).mode & 0o777).toBe(0o700);
   const home = emptyFolder();
   const folder = join(home, `splitbrain/servers-${process.geteuid?.()}`);
   mkdirSync(folder, { recursive: true });
@@ -98,8 +105,8 @@ serverTest("a server cannot connect to a listener, and has none of our environme
     console.log(await cache.info("replication"));`;
   const services = { db, cache: { redis: {} } };
   const { lines } = simulator(project({ "test.js": testFile(body) }))({ services, test: "./test.js" });
-  expect(lines[0]).toContain("Permission denied");
-  expect(lines[1]).toContain("Permission denied");
+  expect(lines[0]).toContain("Connection refused");
+  expect(lines[1]).toContain("No such file or directory");
   expect(lines[2]).toContain("TZ=UTC");
   expect(lines[2]).not.toMatch(/SOME_SECRET|HOME=| (root|postgres)$/);
   expect(lines[3]).toContain("master_link_status:down");
@@ -135,18 +142,19 @@ function processesIn(folder: string): string[] {
 }
 
 serverTest("a killed simulator leaves no process and no file, even in the middle of a statement", async () => {
-  const body = `console.log(await one("SHOW data_directory")); ${ENDLESS}`;
+  const body = `console.log("spinning"); ${ENDLESS}`;
+  const folder = realpathSync(emptyFolder());
   const cwd = project({ "test.js": testFile(body), "s.yaml": scenarioText });
-  const child = start(["run", "s.yaml", "--log-level", "info"], { cwd });
-  const folder = /\/\S+(?=\/data)/.exec(await printed(child, "stderr", /\/data/))?.[0] as string;
-  expect(statSync(folder).mode & 0o777).toBe(0o700);
+  const child = start(["run", "s.yaml", "--log-level", "info"], { cwd, env: { TMPDIR: folder } });
+  await printed(child, "stderr", /spinning/);
+  expect(readdirSync(folder).map((name) => statSync(join(folder, name)).mode & 0o777)).toEqual([0o700]);
   expect(processesIn(folder).length).toBeGreaterThan(3);
   child.kill("SIGKILL");
-  await expect.poll(() => [existsSync(folder), processesIn(folder)]).toEqual([false, []]);
+  await expect.poll(() => [readdirSync(folder), processesIn(folder)]).toEqual([[], []]);
 });
 
 serverTest("a failure that depends on the real machine is reported as not repeatable", async () => {
-  const body = `await one("SELECT pg_read_file('/proc/sys/kernel/random/uuid')"); (await import("node:assert")).fail();`;
+  const body = `await one("SELECT pg_read_file('/proc/self/maps')"); (await import("node:assert")).fail();`;
   const cwd = project({ "test.js": testFile(body), "s.yaml": scenarioText });
   const { code, stdout } = await splitbrain(["run", "s.yaml", "--json"], { cwd });
   expect([code, JSON.parse(stdout).warnings.join()]).toEqual([1, expect.stringContaining("not repeatable")]);

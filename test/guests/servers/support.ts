@@ -47,7 +47,8 @@ export function simulator(folder: string) {
     const [lines, events]: [string[], string[]] = [[], []];
     const sink = {
       event: (event: TraceEvent) => void (/send|emit/.test(event.kind) && events.push(describeEvent(event, names))),
-      annotation: (annotation: any) => void (annotation.type === "log" && lines.push(annotation.text)),
+      annotation: (annotation: any) =>
+        void (annotation.type === "log" && annotation.level !== "debug" && lines.push(annotation.text)),
     };
     const { result } = run(parsed, { sinks: [sink] });
     const problems = result.expectations.flatMap(({ verdict, detail }) => (verdict === "pass" ? [] : [detail]));

@@ -1,15 +1,6 @@
+import { bytesOf as decode, type Payload } from "../../tcp/payload.ts";
 import { Buffer } from "./library/buffer.ts";
 
-/** Bytes in a message or on the disk: as text if they are ASCII, which the replay can show, and otherwise as base64. */
-export interface Payload {
-  readonly text?: string;
-  readonly base64?: string;
-}
+export { payloadOf, type Payload } from "../../tcp/payload.ts";
 
-export function payloadOf(bytes: Buffer): Payload {
-  const text = bytes.toString("latin1");
-  return /^[\t\n\r -~]*$/.test(text) ? { text } : { base64: bytes.toString("base64") };
-}
-
-export const bytesOf = ({ text, base64 }: Payload): Buffer =>
-  text === undefined ? Buffer.from(base64 ?? "", "base64") : Buffer.from(text, "latin1");
+export const bytesOf = (payload: Payload): Buffer => decode(payload, Buffer);

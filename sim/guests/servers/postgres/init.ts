@@ -1,11 +1,13 @@
 /** Creates the scenario's role and database, and runs its `init` files. */
 import { fieldsOf, valuesOf, type Frame } from "../../../explain/wire/postgres.ts";
-import { ServerError } from "../errors.ts";
-import type { SetUpServer } from "../set-up.ts";
-import { EPOCH_SECONDS } from "../supervisor.ts";
+import { ProgramError } from "../../programs/errors.ts";
+import { EPOCH_SECONDS } from "../../programs/messages.ts";
+import type { Program } from "../programs.ts";
+import { requireVirtualTime, type SetUp } from "../set-up.ts";
 import { framesOf, message, query, startup } from "./messages.ts";
 import { splitScript, type Statement } from "./script.ts";
 
+export const PORT = 5432;
 export const SUPERUSER = "postgres";
 
 export interface InitFile {
@@ -33,7 +35,7 @@ interface Start {
 }
 
 /** PostgreSQL's `position` counts characters of the statement from 1. */
-function placeOf({ file, line, lines }: Start, sql: string, position: number): ServerError["place"] {
+function placeOf({ file, line, lines }: Start, sql: string, position: number): ProgramError["place"] {
   const before = Array.from(sql)
     .slice(0, position - 1)
     .join("")
@@ -50,14 +52,14 @@ const leavesUtf8 = ({ type, body }: Frame): boolean =>
 class Session {
   /** `T` in a transaction. */
   status = "I";
-  readonly #server: SetUpServer;
+  readonly #server: SetUp;
 
-  constructor(server: SetUpServer) {
+  constructor(server: SetUp) {
     this.#server = server;
   }
 
   connect(user: string, database: string, place?: Start): void {
-    this.#server.connect();
+    this.#server.connect(PORT);
     this.#send(startup(user, database), "", place);
   }
 
@@ -79,14 +81,14 @@ class Session {
     // After an unterminated comment or string, the server quotes the rest of the file.
     const text = full.replace(/(at or near ".*)\r?\n[^]*"$/, '$1…"');
     const advice = [detail, hint].filter((one) => one !== undefined).join(" ") || undefined;
-    throw new ServerError(`PostgreSQL reports: ${text}`, advice, place && placeOf(place, sql, Number(position ?? 1)));
+    throw new ProgramError(`PostgreSQL reports: ${text}`, advice, place && placeOf(place, sql, Number(position ?? 1)));
   }
 }
 
-function checkClock(server: SetUpServer, session: Session): void {
+function checkClock(server: SetUp, session: Session, program: Program): void {
   const row = session.run({ text: "SELECT pg_sleep(0.5), extract(epoch FROM clock_timestamp())" });
   const seconds = Number(valuesOf(row.find(({ type }) => type === "D")?.body ?? "")[1]);
-  server.requireVirtualTime(server.nowNs > 0 && Math.abs(seconds - EPOCH_SECONDS - server.nowNs / 1e9) < 0.001);
+  requireVirtualTime(program, server.nowNs > 0 && Math.abs(seconds - EPOCH_SECONDS - server.nowNs / 1e9) < 0.001);
 }
 
 function runFile(session: Session, { file, text }: InitFile, { user, database }: Initial): void {
@@ -99,7 +101,7 @@ function runFile(session: Session, { file, text }: InitFile, { user, database }:
     else if (!statement.text.startsWith("\\")) session.run(statement, place);
     else if (!IGNORED.test(statement.text)) {
       const hint = "Use SQL or `\\connect DATABASE`. To include a file, list it in `init`.";
-      throw new ServerError(
+      throw new ProgramError(
         `the psql command \`${statement.text.trim()}\` is not supported`,
         hint,
         placeOf(place, statement.text, 1),
@@ -107,10 +109,10 @@ function runFile(session: Session, { file, text }: InitFile, { user, database }:
     }
   }
   const end = { file, line: text.trimEnd().split("\n").length };
-  if (session.status === "T") throw new ServerError("the file ends inside a transaction", "Add COMMIT.", end);
+  if (session.status === "T") throw new ProgramError("the file ends inside a transaction", "Add COMMIT.", end);
 }
 
-export function initialize(server: SetUpServer, initial: Initial): void {
+export function initialize(server: SetUp, initial: Initial, program: Program): void {
   const { user, database, files } = initial;
   const session = new Session(server);
   session.connect(SUPERUSER, "postgres");
@@ -120,5 +122,5 @@ export function initialize(server: SetUpServer, initial: Initial): void {
   // Last, so that the rows from `init` are not dated after the start of a run.
   session.connect(SUPERUSER, "template1");
   session.run({ text: "SET statement_timeout = 0" });
-  checkClock(server, session);
+  checkClock(server, session, program);
 }

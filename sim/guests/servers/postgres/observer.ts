@@ -8,12 +8,11 @@ import {
   readFrames,
   startupParameters,
   stringsOf,
-  valuesOf,
   type Frame,
 } from "../../../explain/wire/postgres.ts";
-import type { Boot, Observer } from "../engine.ts";
-import { SUPERUSER } from "./init.ts";
-import { framesOf, query, startup } from "./messages.ts";
+import type { Observed } from "../../programs/process.ts";
+import type { Observer } from "../../programs/surroundings.ts";
+import { describeLock, LockMonitor, type LockRow } from "./lock-monitor.ts";
 
 interface Session {
   readonly client: string;
@@ -26,47 +25,46 @@ interface Session {
   pid: number;
   input: string;
   output: string;
-  hasSynced: boolean;
+  hasWritten: boolean;
   hasFailed: boolean;
   hasJustParsed: boolean;
   /** The last lock wait that was emitted for its statement. */
   wait: string;
 }
 
-/** A transaction that waits for a row also holds or wants that row's tuple lock, which names the table. */
-const LOCK_WAITS = `
-  WITH locks AS MATERIALIZED (SELECT * FROM pg_lock_status())
-  SELECT pid, locktype, mode, array_to_string(pg_blocking_pids(pid), ' '), (classid::int8 << 32) | objid::int8,
-    coalesce(relation, (SELECT min(relation) FROM locks t WHERE t.pid = w.pid AND t.locktype = 'tuple'))::regclass
-  FROM locks w WHERE NOT granted ORDER BY pid`;
-
-function describeLock([, type, mode, , key, table]: readonly (string | null)[]): string {
-  if (type === "advisory") return `advisory lock ${key}`;
-  if (type === "relation") return `${mode} on ${table}`;
-  if (type !== "tuple" && type !== "transactionid") return `${type} lock`;
-  return table === null ? "an uncommitted row" : `a row of ${table}`;
-}
+/**
+ * The tags of commands that change nothing, or no row. A function in a SELECT may still write, which its sync shows,
+ * and so may a WITH clause.
+ */
+const READING_TAG =
+  /^(SELECT|SHOW|SET|RESET|BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|FETCH|MOVE|DECLARE|CLOSE|EXPLAIN|PREPARE|DEALLOCATE|DISCARD|LISTEN|UNLISTEN|LOCK|COPY|DO|CALL|CHECKPOINT)\b|\d* 0\0$/;
+const WRITING_TEXT =
+  /^\s*(WITH\b.*\b(INSERT\s+INTO|UPDATE\s+\S+\s+SET|DELETE\s+FROM)\b|COPY\b.*\bFROM\s+STDIN|CREATE\b)/is;
 
 export class PostgresObserver implements Observer {
   lastRequest = "";
-  readonly #boot: Boot;
+  readonly #observed: Observed;
   readonly #sessions = new Map<number, Session>();
-  readonly #monitored = new Set<string>();
+  readonly #monitors = new Map<string, LockMonitor>();
   #mayHaveNewWaits = false;
 
-  constructor(boot: Boot) {
-    this.#boot = boot;
+  constructor(observed: Observed) {
+    this.#observed = observed;
   }
 
-  onOpen(connection: number, client: string): void {
-    const texts = { database: "", input: "", output: "", wait: "" };
-    const flags = { hasJustParsed: false, hasSynced: false, hasFailed: false };
-    this.#sessions.set(connection, { client, prepared: new Map(), pending: [], batch: [], pid: 0, ...texts, ...flags });
+  onOpen(connection: number, address: string): void {
+    const texts = { client: this.#observed.nameOf(address), database: "", input: "", output: "", wait: "" };
+    const flags = { hasJustParsed: false, hasWritten: false, hasFailed: false };
+    this.#sessions.set(connection, { prepared: new Map(), pending: [], batch: [], pid: 0, ...texts, ...flags });
   }
 
+  /** Our connection leaves a database with its last client, so that the database can be dropped. */
   onClose(connection: number): void {
+    const { database } = this.#sessions.get(connection) as Session;
     this.#sessions.delete(connection);
     this.#mayHaveNewWaits = true;
+    if ([...this.#sessions.values()].some((session) => session.database === database)) return;
+    this.#monitors.get(database)?.close();
   }
 
   onInput(connection: number, bytes: Buffer): void {
@@ -76,28 +74,35 @@ export class PostgresObserver implements Observer {
     for (const frame of frames) this.#onRequest(session, frame);
   }
 
-  onOutput(connection: number, bytes: Buffer, hasSynced: boolean): Buffer {
+  onOutput(connection: number, bytes: Buffer): void {
     const session = this.#sessions.get(connection) as Session;
     const text = bytes.toString("latin1");
-    if (session.pid === 0 && text === "N") return bytes; // The reply to an SSL request has no frame.
+    if (session.pid === 0 && text === "N") return; // The reply to an SSL request has no frame.
     const { frames, rest } = readFrames(session.output + text);
     session.output = rest;
-    session.hasSynced ||= hasSynced;
     for (const frame of frames) this.#onReply(session, frame);
-    return bytes;
+  }
+
+  onSync(process: number): void {
+    for (const session of this.#sessions.values())
+      session.hasWritten ||= session.pid === process && session.pending.length > 0;
   }
 
   onIdle(): void {
-    const running = [...this.#sessions.values()].filter(({ pending }) => pending.length > 0);
+    const syncing = this.#observed.boot.syncingThreads;
+    const running = [...this.#sessions.values()].filter(({ pending, pid }) => pending.length > 0 && !syncing.has(pid));
     const unexplained = this.#mayHaveNewWaits ? running : running.filter(({ wait }) => wait === "");
     this.#mayHaveNewWaits = false;
     for (const database of new Set(unexplained.map((session) => session.database))) {
-      const rows = this.#lockWaits(database);
-      for (const session of unexplained.filter((one) => one.database === database))
-        this.#onWait(
-          session,
-          rows.find(([pid]) => Number(pid) === session.pid),
-        );
+      const sessions = unexplained.filter((one) => one.database === database);
+      for (const session of sessions) session.wait ||= "no lock";
+      this.#monitorOf(database).ask((rows) => {
+        for (const session of sessions.filter(({ pending }) => pending.length > 0))
+          this.#onWait(
+            session,
+            rows.find(([pid]) => Number(pid) === session.pid),
+          );
+      });
     }
   }
 
@@ -112,6 +117,7 @@ export class PostgresObserver implements Observer {
       const statement =
         type === "Q" ? describeStatement(first) : session.prepared.get(second) + describeParameters(body);
       session.batch.push((this.lastRequest = statement));
+      session.hasWritten ||= WRITING_TEXT.test(statement);
       // The text of a prepared statement is not in the message that executes it.
       if (type === "B" && !session.hasJustParsed) this.#emit("postgres.execute", session, { statement });
     }
@@ -121,6 +127,8 @@ export class PostgresObserver implements Observer {
 
   #onReply(session: Session, { type, body }: Frame): void {
     if (type === "K") session.pid = int32(body, 0);
+    if (type === "C" && !READING_TAG.test(body)) session.hasWritten = true;
+    if (type === "C" && body.startsWith("ROLLBACK")) session.hasFailed = true;
     if (type === "E") {
       const { C: code = "", M: message = "" } = fieldsOf(body);
       session.hasFailed = true;
@@ -128,14 +136,14 @@ export class PostgresObserver implements Observer {
     }
     if (type !== "Z") return;
     const statement = session.pending.shift();
-    const hasCommitted = session.hasSynced && !session.hasFailed && body === "I" && statement !== undefined;
+    const hasCommitted = session.hasWritten && !session.hasFailed && body === "I" && statement !== undefined;
     if (hasCommitted) this.#emit("postgres.commit", session, { statement });
     // The end of a transaction passes its locks on, so the remaining waiters may wait for another session.
     this.#mayHaveNewWaits ||= body !== "T";
-    Object.assign(session, { hasSynced: false, hasFailed: false, wait: "" });
+    Object.assign(session, { hasWritten: session.hasWritten && body !== "I", hasFailed: false, wait: "" });
   }
 
-  #onWait(session: Session, row: readonly (string | null)[] | undefined): void {
+  #onWait(session: Session, row: LockRow | undefined): void {
     const before = session.wait;
     session.wait = row?.join() ?? "no lock";
     if (row === undefined || session.wait === before) return;
@@ -147,16 +155,13 @@ export class PostgresObserver implements Observer {
     this.#emit("postgres.lock.wait", session, fields);
   }
 
-  #lockWaits(database: string): (string | null)[][] {
-    const isNew = !this.#monitored.has(database);
-    if (isNew) this.#boot.ask(database, startup(SUPERUSER, database));
-    this.#monitored.add(database);
-    const sql = `${isNew ? `PREPARE waits AS ${LOCK_WAITS};` : ""} EXECUTE waits`;
-    const frames = framesOf(this.#boot.ask(database, query(sql)));
-    return frames.flatMap(({ type, body }) => (type === "D" ? [valuesOf(body)] : []));
+  #monitorOf(database: string): LockMonitor {
+    if (this.#monitors.get(database)?.isOpen !== true)
+      this.#monitors.set(database, new LockMonitor(this.#observed.boot, database));
+    return this.#monitors.get(database) as LockMonitor;
   }
 
   #emit(event: string, { client, pid }: Session, fields: { readonly [name: string]: string }): void {
-    this.#boot.emit(event, { client, process: pid, ...fields });
+    this.#observed.emit(event, { client, process: pid, ...fields });
   }
 }

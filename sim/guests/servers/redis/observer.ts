@@ -1,54 +1,47 @@
-/** Emits Redis's writes, and removes from its replies what depends on the real machine. */
-import { describeCommand, readValues, type RedisValue } from "../../../explain/wire/redis.ts";
-import type { Boot, Observer } from "../engine.ts";
+/** Emits Redis's writes. */
+import { describeCommand, readValues } from "../../../explain/wire/redis.ts";
+import { FIRST_PROCESS_ID } from "../../programs/messages.ts";
+import type { Observed } from "../../programs/process.ts";
+import type { Observer } from "../../programs/surroundings.ts";
 import type { WriteLog } from "./write-log.ts";
 
 interface Session {
   readonly client: string;
   input: string;
-  /** The start of an incomplete reply, which is held back. */
-  output: string;
 }
 
-/** The fields of INFO that measure memory or describe the machine. ioredis and BullMQ send INFO when they connect. */
-const MACHINE_FIELDS =
-  /^((?:used_|allocator_|mem_|rss_|total_system_|total_net_|instantaneous_|client_recent_|current_cow_|overhead_)\w*|\w+_cow_size|os|executable|listener\d+):.*$/gm;
-
-function withoutMachineFields(bytes: string, start: number, { type, content, end }: RedisValue): string {
-  if (typeof content === "string" && /^(txt:)?# [A-Z]\w+\r\n\w+:/.test(content)) {
-    const text = content.replace(MACHINE_FIELDS, "$1:0");
-    return `${type}${text.length}\r\n${text}\r\n`;
-  }
-  if (typeof content === "string" || content === null) return bytes.slice(start, end);
-  const first = bytes.indexOf("\r\n", start) + 2;
-  return bytes.slice(start, first) + rewriteAll(bytes, first, content);
+/** What one segment from a client asked for. */
+interface Request {
+  readonly client: string;
+  readonly command: string;
 }
 
-const rewriteAll = (bytes: string, start: number, values: readonly RedisValue[]): string =>
-  values.map((value, index) => withoutMachineFields(bytes, values[index - 1]?.end ?? start, value)).join("");
+/** Common commands that cannot be the cause of a write. */
+const READS =
+  /^(GET|MGET|EXISTS|P?TTL|HGET|HMGET|HGETALL|LLEN|LRANGE|SMEMBERS|SISMEMBER|ZSCORE|ZRANGE|PING|INFO|WATCH)\b/i;
 
 export class RedisObserver implements Observer {
   lastRequest = "";
-  readonly #boot: Boot;
+  readonly #observed: Observed;
   readonly #log: WriteLog;
   readonly #sessions = new Map<number, Session>();
-  /** The connections that have sent INFO. */
-  readonly #filtered = new Set<number>();
-  /** The client whose command is being executed. */
-  #caller: string | undefined;
+  /** Requests that the server has not read, because it waits for the disk. */
+  readonly #unread: Request[] = [];
+  /** Requests whose writes are being synced. */
+  #syncing: Request[] = [];
+  #hasReplied = false;
 
-  constructor(boot: Boot, log: WriteLog) {
-    this.#boot = boot;
+  constructor(observed: Observed, log: WriteLog) {
+    this.#observed = observed;
     this.#log = log;
   }
 
-  onOpen(connection: number, client: string): void {
-    this.#sessions.set(connection, { client, input: "", output: "" });
+  onOpen(connection: number, address: string): void {
+    this.#sessions.set(connection, { client: this.#observed.nameOf(address), input: "" });
   }
 
   onClose(connection: number): void {
     this.#sessions.delete(connection);
-    this.#filtered.delete(connection);
   }
 
   onInput(connection: number, bytes: Buffer): void {
@@ -56,25 +49,27 @@ export class RedisObserver implements Observer {
     const { values, rest } = readValues(session.input + bytes.toString("latin1"));
     session.input = rest;
     const commands = values.map(describeCommand);
-    if (commands.some((command) => /^INFO\b/i.test(command))) this.#filtered.add(connection);
     this.lastRequest = commands.slice(0, 5).join("; ");
-    this.#caller = session.client;
+    if (commands.some((command) => !READS.test(command)))
+      this.#unread.push({ client: session.client, command: this.lastRequest });
   }
 
-  onOutput(connection: number, bytes: Buffer): Buffer {
-    const session = this.#sessions.get(connection) as Session;
-    const text = session.output + bytes.toString("latin1");
-    const { values, rest } = readValues(text);
-    session.output = rest;
-    const complete = this.#filtered.has(connection)
-      ? rewriteAll(text, 0, values)
-      : text.slice(0, values.at(-1)?.end ?? 0);
-    return Buffer.from(complete, "latin1");
+  onOutput(): void {
+    this.#hasReplied = true;
   }
 
+  onSync(): void {}
+
+  /** With `appendfsync: always` a write is committed when its sync ends, and otherwise at once. */
   onIdle(): void {
-    const [client, hasWritten] = [this.#caller, this.#log.noteGrowth(this.#boot.steadyNs)];
-    if (hasWritten && client !== undefined) this.#boot.emit("redis.write", { client, command: this.lastRequest });
-    this.#caller = undefined;
+    const { boot, instance, emit } = this.#observed;
+    const isSyncing = boot.syncingThreads.has(FIRST_PROCESS_ID);
+    const hasGrown = this.#log.noteGrowth(instance.ctx.machine.steadyNow);
+    if (isSyncing && !hasGrown && !this.#hasReplied) return;
+    const requests = this.#unread.splice(0);
+    const written = hasGrown ? requests : [];
+    for (const request of [...this.#syncing, ...(isSyncing ? [] : written)]) emit("redis.write", { ...request });
+    this.#syncing = isSyncing ? written : [];
+    this.#hasReplied = false;
   }
 }

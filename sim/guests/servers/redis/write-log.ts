@@ -1,37 +1,51 @@
 /** Redis's append-only file has the same commands as its replication stream, so a prefix of it is a lagging replica. */
 import { builtin } from "../../async/machine.ts";
-import { ServerError } from "../errors.ts";
-import type { Supervisor } from "../supervisor.ts";
-
-const FILE = "data/appendonlydir/appendonly.aof.1.incr.aof";
+import { ProgramError } from "../../programs/errors.ts";
 
 export class WriteLog {
-  readonly #supervisor: Supervisor;
+  readonly #file: string;
+  /** What jobs have written. */
+  readonly #initialSize: number;
   #writes: { readonly atNs: number; readonly size: number }[] = [];
 
-  constructor(supervisor: Supervisor) {
-    this.#supervisor = supervisor;
+  constructor(data: string) {
+    this.#file = `${data}/appendonlydir/appendonly.aof.1.incr.aof`;
+    this.#initialSize = this.#size() ?? 0;
+  }
+
+  get hasWrites(): boolean {
+    return this.#writes.length > 0;
+  }
+
+  /** Forgets the writes that a crash has lost. */
+  onBoot(): void {
+    const size = this.#size() ?? 0;
+    this.#writes = this.#writes.filter((write) => write.size <= size);
   }
 
   /** True if the file has grown since the last call. */
   noteGrowth(atNs: number): boolean {
     const size = this.#size() ?? 0;
-    if (size <= (this.#writes.at(-1)?.size ?? 0)) return false;
+    if (size <= this.#knownSize) return false;
     this.#writes.push({ atNs, size });
     return true;
   }
 
   /** Returns the number of writes that were lost. A script, a transaction or a pipeline counts once. */
   discardAfter(timeNs: number): number {
-    if (this.#size() === undefined)
-      throw new ServerError("a failover cannot be simulated after a client has rewritten the append-only file");
-    const count = this.#writes.length;
-    this.#writes = this.#writes.filter(({ atNs }) => atNs <= timeNs);
-    this.#supervisor.request("truncate", [FILE, String(this.#writes.at(-1)?.size ?? 0)]);
+    const [count, size] = [this.#writes.length, this.#size()];
+    if (size === undefined)
+      throw new ProgramError("a failover cannot be simulated after a client has rewritten the append-only file");
+    this.#writes = this.#writes.filter((write) => write.atNs <= timeNs && write.size <= size);
+    builtin("fs").truncateSync(this.#file, this.#knownSize);
     return count - this.#writes.length;
   }
 
+  get #knownSize(): number {
+    return this.#writes.at(-1)?.size ?? this.#initialSize;
+  }
+
   #size(): number | undefined {
-    return builtin("fs").statSync(`${this.#supervisor.folder}/${FILE}`, { throwIfNoEntry: false })?.size;
+    return builtin("fs").statSync(this.#file, { throwIfNoEntry: false })?.size;
   }
 }

@@ -3,7 +3,7 @@ import { codedError, socketError, type SystemCode } from "../errors.ts";
 import type { Buffer } from "../library/buffer.ts";
 import type { AbortSignal } from "../library/event-target.ts";
 import { isLoopback, LOOPBACK, nodeAt, resolveHost, warnOutside } from "../network/addresses.ts";
-import { Connection, type Endpoint } from "../network/tcp.ts";
+import { keepAliveAfter, openConnection, type Connection, type Endpoint } from "../network/tcp.ts";
 import { perBoot } from "../reset.ts";
 import { MS, queueIo, Reference } from "../scheduling/loop.ts";
 import { setTimeout, type Timeout } from "../scheduling/timers.ts";
@@ -60,9 +60,9 @@ class Client implements Endpoint {
 
   constructor(pool: Client[], address: string, port: number) {
     this.#pool = pool;
-    this.#connection = Connection.open(address, port);
+    this.#connection = openConnection(address, port);
     this.#connection.endpoint = this;
-    this.#connection.setKeepAlive(KEEP_ALIVE_NS);
+    this.#connection.setKeepAlive(keepAliveAfter(KEEP_ALIVE_NS));
     const onTimeout = (): void =>
       this.#close(undiciError("UND_ERR_CONNECT_TIMEOUT", "ConnectTimeoutError", "Connect Timeout Error"));
     this.#timer = setTimeout(onTimeout, CONNECT_TIMEOUT_MS).unref();

@@ -1,32 +1,22 @@
 /** Host names and IPv4 addresses. Only the scenario's nodes and the loopback interface exist. */
+import { addressFor, isLoopback, LOOPBACK } from "../../../tcp/addresses.ts";
 import { systemError } from "../errors.ts";
 import { boot, host } from "../host.ts";
 import { perBoot } from "../reset.ts";
 
-export const LOOPBACK = "127.0.0.1";
+export { isLoopback, LOOPBACK };
 
 const names = perBoot(new Map<string, string>());
 const addresses = perBoot(new Map<string, string>());
 
-/** `n7` is 10.0.0.7. Other founders are numbered in 10.1.0.0/16, and other names are hashed into 10.128.0.0/9. */
 export function addressOf(name: string): string {
   const known = addresses.get(name);
   if (known !== undefined) return known;
-  const position = boot.nodes.indexOf(name) + 1;
-  const hash = [...name].reduce((sum, letter) => (sum * 131 + letter.charCodeAt(0)) % 0x7fffff, 0);
-  const number = /^n[1-9]\d{0,3}$/.test(name)
-    ? Number(name.slice(1))
-    : position > 0
-      ? 0x10000 + position
-      : 0x800000 + hash;
-  const address = `10.${number >> 16}.${(number >> 8) & 255}.${number & 255}`;
+  const address = addressFor(name, boot.nodes);
   names.set(address, name);
   addresses.set(name, address);
   return address;
 }
-
-export const isLoopback = (address: string): boolean =>
-  address === LOOPBACK || /^(127\.[\d.]+|0\.0\.0\.0|::1?)$/.test(address);
 
 /** The node with this address; undefined if there is none. */
 export function nodeAt(address: string): string | undefined {

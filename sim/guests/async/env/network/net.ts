@@ -10,7 +10,7 @@ import { MS, queueIo, Reference } from "../scheduling/loop.ts";
 import { bindAddress, ephemeralPort, familyOf, localAddressFor, requirePort } from "./packets.ts";
 import { stream } from "../library/stream.ts";
 import { current } from "../scheduling/tasks.ts";
-import { Connection, listeners } from "./tcp.ts";
+import { keepAliveAfter, listeners, openConnection, type Connection } from "./tcp.ts";
 import { nextTick, setTimeout, type Timeout } from "../scheduling/timers.ts";
 
 type Callback = (...parameters: any[]) => void;
@@ -92,7 +92,7 @@ export class Socket extends adoptable(stream.Duplex) {
   #open(resolved: string | Error, port: number): void {
     const address = typeof resolved === "string" && isLoopback(resolved) ? LOOPBACK : resolved;
     if (typeof address !== "string") queueIo(() => this.destroy(address));
-    else if (nodeAt(address) !== undefined) this.attach(Connection.open(address, port));
+    else if (nodeAt(address) !== undefined) this.attach(openConnection(address, port));
     else {
       warnOutside(address);
       queueIo(() => this.destroy(socketError("ENETUNREACH", "connect", address, port)));
@@ -113,7 +113,7 @@ export class Socket extends adoptable(stream.Duplex) {
     this.localPort = connection.localPort;
     this.localFamily = "IPv4";
     this.#reference.isActive = true;
-    connection.setKeepAlive(this.#keepAliveNs);
+    connection.setKeepAlive(keepAliveAfter(this.#keepAliveNs));
     if (!this.connecting) this.#describePeer(connection);
     connection.endpoint = {
       onConnect: inScope(() => this.#onConnect(connection)),
@@ -240,7 +240,7 @@ export class Socket extends adoptable(stream.Duplex) {
     const idleNs = delayMs >= 1000 ? Math.floor(delayMs / 1000) * 1000 * MS : (this.#keepAliveNs ?? 7_200_000 * MS);
     if ((isEnabled ? idleNs : undefined) === this.#keepAliveNs) return this;
     this.#keepAliveNs = isEnabled ? idleNs : undefined;
-    this.#connection?.setKeepAlive(this.#keepAliveNs);
+    this.#connection?.setKeepAlive(keepAliveAfter(this.#keepAliveNs));
     return this;
   }
 

@@ -62,8 +62,6 @@ export function bindAddress(name: string, port: number, syscall: string): string
   return socketError("EADDRNOTAVAIL", syscall, address, port);
 }
 
-/** A socket that is bound to the loopback interface is not reachable from other nodes, and the reverse. */
-export const accepts = (bound: string, from: string): boolean =>
-  bound === "0.0.0.0" || bound === "::" || isLoopback(bound) === isLoopback(from);
+export { accepts } from "../../../tcp/addresses.ts";
 
 export const familyOf = (address: string): string => (address.includes(":") ? "IPv6" : "IPv4");

@@ -1,52 +1,15 @@
-/**
- * A reliable, ordered byte stream over the simulated network, which may lose, duplicate and reorder messages. Segments
- * are numbered and acknowledged cumulatively. Retransmission follows Linux's defaults. A reader that falls behind
- * stops its peer. There is no congestion control.
- */
-import { serverMessageType } from "../../../../explain/wire/types.ts";
+/** The simulated TCP on this context's event loop. */
+import { listenerOn } from "../../../tcp/addresses.ts";
+import { Connection, type KeepAlive, type Segment, type TcpHost } from "../../../tcp/connection.ts";
 import { Buffer } from "../library/buffer.ts";
-import type { SystemCode } from "../errors.ts";
 import { nodeAt } from "./addresses.ts";
 import { boot, host } from "../host.ts";
 import { cancelAlarm, MS, queueIo, setAlarm, steadyNs, whenIdle, type Alarm } from "../scheduling/loop.ts";
-import { accepts, ephemeralPort, refuseSegment, sendPacket, transports, type Packet } from "./packets.ts";
-import { bytesOf, payloadOf } from "../payload.ts";
+import { accepts, ephemeralPort, refuseSegment, sendPacket, transports } from "./packets.ts";
 import { perBoot } from "../reset.ts";
 import { taskOf } from "../scheduling/tasks.ts";
 
-interface Segment extends Packet {
-  /** Distinguishes connections between the same ports. */
-  readonly id: number;
-  /** Absent from `ACK` and `RST`. */
-  readonly seq?: number;
-  /** The next segment that its sender expects. */
-  ack: number;
-  /** Its sender's receive buffer is full, as a zero window says. */
-  full?: true | undefined;
-  /** A keep-alive or window probe, which asks for an acknowledgement. */
-  probe?: true;
-  /** The data of a segment that stays on the machine. */
-  readonly bytes?: Buffer;
-}
-
-export interface Endpoint {
-  onConnect(): void;
-  /** Returns false to get no more until `resume`. */
-  onData(bytes: Buffer): boolean;
-  onEnd(): void;
-  onError(code: SystemCode): void;
-}
-
-const MAX_SEGMENT_BYTES = 65_536;
-/** A write completes at once while fewer bytes than this are unacknowledged. */
-const SEND_BUFFER_BYTES = 2_500_000;
-/** Linux's default. */
-const RECEIVE_BUFFER_BYTES = 131_072;
-/** libuv sets these when keep-alive is turned on. */
-const KEEP_ALIVE = { intervalNs: 1_000 * MS, probes: 10 };
-const DELAYED_ACK_NS = 40 * MS;
-const MAX_TIMEOUT_NS = 120_000 * MS;
-const retransmission = { handshake: { firstNs: 1_000 * MS, times: 6 }, data: { firstNs: 200 * MS, times: 15 } };
+export type { Connection, Endpoint } from "../../../tcp/connection.ts";
 
 interface Listener {
   readonly address: string;
@@ -54,324 +17,34 @@ interface Listener {
 }
 
 export const listeners = perBoot(new Map<number, Listener>());
-const connections = perBoot(new Map<string, Connection>());
 
-/** A service without a listener on the port of HTTPS is taken to run behind a proxy that terminates TLS. */
-function listenerOn(port: number): Listener | undefined {
-  if (port !== 443 || listeners.has(port)) return listeners.get(port);
-  return listeners.size === 1 ? listeners.values().next().value : listeners.get(80);
+const tcpHost: TcpHost<Alarm> = {
+  Buffer,
+  connections: perBoot(new Map()),
+  steadyNs,
+  setAlarm: (afterNs, act) => setAlarm("tcp", afterNs, taskOf(act)),
+  cancelAlarm,
+  queueIo,
+  whenIdle,
+  send: sendPacket,
+  isLocal: (address) => nodeAt(address) === boot.id,
+  // Only services can reach real servers.
+  hasServers: () => boot.service !== undefined,
+  acceptorFor(port, address) {
+    const listener = listenerOn(listeners, port);
+    return listener && accepts(listener.address, address) ? (connection) => listener.accept(connection) : undefined;
+  },
+};
+
+transports.tcp = (segment: Segment, address) => {
+  if (!Connection.receive(tcpHost, segment, address)) refuseSegment(segment, address);
+};
+
+export function openConnection(address: string, port: number): Connection {
+  const localPort = ephemeralPort((one) => listeners.has(one));
+  return new Connection(tcpHost, address, { port, localPort, id: Math.floor(host.random() * 2 ** 24) }, "SYN");
 }
 
-function typeOf(text: string): string {
-  if (text.startsWith("HTTP/1.")) return "HTTPResponse";
-  return /^[A-Z-]+ \S+ HTTP\/1\.\d\r/.test(text) ? "HTTP" : "TCP";
-}
-
-export class Connection {
-  endpoint: Endpoint | undefined;
-  readonly address: string;
-  readonly port: number;
-  readonly localPort: number;
-  readonly #id: number;
-  #isEstablished = false;
-  #written: Buffer[] = [];
-  #unacknowledged: { readonly segment: Segment; readonly bytes: number }[] = [];
-  #bufferedBytes = 0;
-  #bytesInFlight = 0;
-  #isPeerFull = false;
-  #onRoom: (() => void) | undefined;
-  #nextSeq = 0;
-  #expected = 0;
-  readonly #early = new Map<number, Segment>();
-  /** Received in order, and not read yet. */
-  #unread: Buffer[] = [];
-  #unreadBytes = 0;
-  #isPaused = false;
-  #hasReportedEnd = false;
-  /** Why the connection failed while its reader was paused. */
-  #error: SystemCode | undefined;
-  #fin: "no" | "wanted" | "sent" = "no";
-  #hasPeerEnded = false;
-  #isRemoved = false;
-  #retries = 0;
-  #retransmitAlarm: Alarm | undefined;
-  #ackAlarm: Alarm | undefined;
-  #keepAliveAlarm: Alarm | undefined;
-  #heardNs = 0;
-
-  private constructor(address: string, port: number, localPort: number, id: number, opening: "SYN" | "SYN-ACK") {
-    this.address = address;
-    this.port = port;
-    this.localPort = localPort;
-    this.#id = id;
-    this.#expected = opening === "SYN" ? 0 : 1;
-    connections.set(this.#key, this);
-    this.#sendReliably(this.#numbered(opening), 0);
-  }
-
-  static open(address: string, port: number): Connection {
-    const localPort = ephemeralPort((one) => listeners.has(one));
-    return new Connection(address, port, localPort, Math.floor(host.random() * 2 ** 24), "SYN");
-  }
-
-  static {
-    transports.tcp = (segment: Segment, address) => {
-      const known = connections.get(`${address}:${segment.fromPort}:${segment.port}:${segment.id}`);
-      if (known !== undefined) return known.#receive(segment);
-      const listener = segment.type === "SYN" ? listenerOn(segment.port) : undefined;
-      if (listener === undefined || !accepts(listener.address, address)) return refuseSegment(segment, address);
-      void new Connection(address, segment.fromPort, segment.port, segment.id, "SYN-ACK");
-    };
-  }
-
-  get #key(): string {
-    return `${this.address}:${this.port}:${this.localPort}:${this.#id}`;
-  }
-
-  /** Writes of one turn of the event loop share a segment. */
-  write(bytes: Buffer, done: () => void): void {
-    if (this.#error !== undefined) return this.endpoint?.onError(this.#error);
-    this.#written.push(Buffer.from(bytes));
-    this.#bufferedBytes += bytes.length;
-    whenIdle(this.#flush);
-    if (this.#bufferedBytes < SEND_BUFFER_BYTES) done();
-    else this.#onRoom = done;
-  }
-
-  end(): void {
-    if (this.#fin === "no") this.#fin = "wanted";
-    whenIdle(this.#flush);
-  }
-
-  /** As `close(2)`: what was written is still delivered, and data that arrives later is answered with a reset. */
-  close(): void {
-    this.endpoint = undefined;
-    if (this.#unreadBytes > 0) this.reset();
-    else if (this.#isEstablished) this.end();
-    else this.#remove();
-  }
-
-  /** The reader wants data again. */
-  resume(): void {
-    if (this.#isPaused) queueIo(() => this.#catchUp());
-  }
-
-  #catchUp(): void {
-    const wasFull = this.#isFull;
-    this.#isPaused = false;
-    if (wasFull && !this.#isRemoved) {
-      this.#takeInOrder();
-      this.#acknowledge();
-    }
-    this.#deliver();
-  }
-
-  get #isFull(): boolean {
-    return this.#isPaused && this.#unreadBytes >= RECEIVE_BUFFER_BYTES;
-  }
-
-  /** Probes a peer that has been silent for `idleNs` (RFC 1122, 4.2.3.6). Without an argument, stops that. */
-  setKeepAlive(idleNs?: number): void {
-    cancelAlarm(this.#keepAliveAlarm);
-    if (idleNs === undefined || this.#isRemoved) return;
-    let probes = 0;
-    let probedNs = -1;
-    const check = (): void => {
-      const silentNs = steadyNs() - this.#heardNs;
-      if (this.#heardNs >= probedNs) probes = 0;
-      // Retransmission watches a connection that has unacknowledged data.
-      if (silentNs < idleNs || this.#unacknowledged.length > 0)
-        return wait(silentNs < idleNs ? idleNs - silentNs : idleNs);
-      if ((probes += 1) > KEEP_ALIVE.probes) return this.#fail("ETIMEDOUT");
-      probedNs = steadyNs();
-      wait(KEEP_ALIVE.intervalNs);
-      this.#probe();
-    };
-    const wait = (afterNs: number): void => void (this.#keepAliveAlarm = setAlarm("tcp", afterNs, taskOf(check)));
-    wait(idleNs);
-  }
-
-  #probe(): void {
-    this.#send(Object.assign(this.#control("ACK"), { probe: true as const }));
-  }
-
-  reset(): void {
-    this.#flush();
-    if (!this.#isRemoved) this.#send(this.#control("RST"));
-    this.#remove();
-  }
-
-  readonly #flush = (): void => {
-    if (!this.#isEstablished || this.#isRemoved) return;
-    const written = this.#written.splice(0);
-    const bytes = written.length === 1 ? (written[0] as Buffer) : Buffer.concat(written);
-    for (let at = 0; at < bytes.length; at += MAX_SEGMENT_BYTES) {
-      if (this.#bytesInFlight >= SEND_BUFFER_BYTES || (this.#isPeerFull && this.#bytesInFlight > 0))
-        return void this.#written.push(bytes.subarray(at));
-      const part = bytes.length > MAX_SEGMENT_BYTES ? bytes.subarray(at, at + MAX_SEGMENT_BYTES) : bytes;
-      this.#sendReliably(this.#carrying(part), part.length);
-    }
-    if (this.#fin !== "wanted") return;
-    this.#fin = "sent";
-    this.#sendReliably(this.#numbered("FIN"), 0);
-  };
-
-  // Segments are object literals, because V8 gives each result of a spread a shape of its own, which is slow to read.
-
-  #control(type: string): Segment {
-    return { type, port: this.port, fromPort: this.localPort, id: this.#id, ack: 0 };
-  }
-
-  #numbered(type: string): Segment {
-    return { type, port: this.port, fromPort: this.localPort, id: this.#id, seq: this.#nextSeq, ack: 0 };
-  }
-
-  #carrying(bytes: Buffer): Segment {
-    const { port, localPort: fromPort } = this;
-    const [id, seq] = [this.#id, this.#nextSeq];
-    if (nodeAt(this.address) === boot.id) return { type: "TCP", bytes, port, fromPort, id, seq, ack: 0 };
-    const { text, base64 = "" } = payloadOf(bytes);
-    // Only services can reach real servers.
-    const type = boot.service && serverMessageType(port, fromPort);
-    if (text === undefined) return { type: type ?? "TCP", base64, port, fromPort, id, seq, ack: 0 };
-    return { type: type ?? typeOf(text), text, port, fromPort, id, seq, ack: 0 };
-  }
-
-  #sendReliably(segment: Segment, bytes: number): void {
-    this.#nextSeq += 1;
-    this.#bytesInFlight += bytes;
-    if (this.#unacknowledged.push({ segment, bytes }) === 1) this.#awaitAck();
-    this.#send(segment);
-  }
-
-  #send(segment: Segment): void {
-    cancelAlarm(this.#ackAlarm);
-    this.#ackAlarm = undefined;
-    segment.ack = this.#expected;
-    if (this.#isFull || segment.full) segment.full = this.#isFull || undefined;
-    sendPacket(this.address, segment);
-  }
-
-  readonly #acknowledge = (): void => this.#send(this.#control("ACK"));
-
-  #awaitAck(): void {
-    const { firstNs, times } = retransmission[this.#isEstablished ? "data" : "handshake"];
-    const sinceNs = steadyNs();
-    const retransmit = (): void => {
-      this.#retries += 1;
-      // A peer that answers window probes is alive, however long it does not read.
-      const isAlive = this.#isPeerFull && this.#heardNs >= sinceNs;
-      if (this.#retries > times && !isAlive) return this.#fail("ETIMEDOUT");
-      if (this.#isPeerFull) this.#probe();
-      else for (const { segment } of this.#unacknowledged) this.#send(segment);
-      this.#awaitAck();
-    };
-    this.#retransmitAlarm = setAlarm("tcp", Math.min(MAX_TIMEOUT_NS, firstNs * 2 ** this.#retries), taskOf(retransmit));
-  }
-
-  #receive(segment: Segment): void {
-    if (segment.type === "RST") return this.#fail(this.#isEstablished ? "ECONNRESET" : "ECONNREFUSED");
-    this.#heardNs = steadyNs();
-    this.#isPeerFull = segment.full === true;
-    this.#onAcknowledged(segment.ack);
-    if (segment.probe === true && this.#isEstablished) this.#acknowledge();
-    if (segment.type === "SYN-ACK" && !this.#isEstablished) return this.#onAccepted();
-    if (segment.ack > 0 && !this.#isEstablished) return this.#onHandshakeCompleted(segment);
-    if (segment.seq !== undefined) this.#onNumbered(segment, segment.seq);
-    if (this.#hasPeerEnded && this.#fin === "sent" && this.#unacknowledged.length === 0) this.#remove();
-  }
-
-  #onAccepted(): void {
-    this.#isEstablished = true;
-    this.#expected = 1;
-    this.endpoint?.onConnect();
-    whenIdle(() => {
-      this.#flush();
-      if (this.#nextSeq === 1 && !this.#isRemoved) this.#acknowledge();
-    });
-  }
-
-  /** The segment's data arrives in a later callback than the connection. */
-  #onHandshakeCompleted(segment: Segment): void {
-    this.#isEstablished = true;
-    const listener = listenerOn(this.localPort);
-    if (listener === undefined) return this.reset();
-    if (segment.seq !== undefined) queueIo(() => this.#isRemoved || this.#receive(segment));
-    listener.accept(this);
-  }
-
-  #onAcknowledged(ack: number): void {
-    const open = this.#unacknowledged;
-    if (!((open[0]?.segment.seq ?? Infinity) < ack)) return;
-    while ((open[0]?.segment.seq ?? Infinity) < ack) {
-      const bytes = open.shift()?.bytes ?? 0;
-      this.#bufferedBytes -= bytes;
-      this.#bytesInFlight -= bytes;
-    }
-    if (this.#written.length > 0) whenIdle(this.#flush);
-    this.#retries = 0;
-    cancelAlarm(this.#retransmitAlarm);
-    if (open.length > 0) this.#awaitAck();
-    if (this.#bufferedBytes >= SEND_BUFFER_BYTES) return;
-    const onRoom = this.#onRoom;
-    this.#onRoom = undefined;
-    onRoom?.();
-  }
-
-  #onNumbered(segment: Segment, seq: number): void {
-    if (seq < this.#expected) {
-      // A repeated SYN means that the SYN-ACK was lost.
-      return this.#isEstablished ? this.#acknowledge() : this.#unacknowledged.forEach((one) => this.#send(one.segment));
-    }
-    this.#early.set(seq, segment);
-    this.#takeInOrder();
-    if (this.#unreadBytes > 0 && this.endpoint === undefined) return this.reset();
-    if (this.#hasPeerEnded || this.#isFull) this.#acknowledge();
-    else this.#ackAlarm ??= setAlarm("tcp", DELAYED_ACK_NS, taskOf(this.#acknowledge));
-    this.#deliver();
-  }
-
-  /** A segment for which there is no room stays unacknowledged, so it keeps filling its sender's buffer. */
-  #takeInOrder(): void {
-    for (let next; !this.#isFull && (next = this.#early.get(this.#expected)) !== undefined; this.#expected += 1) {
-      this.#early.delete(this.#expected);
-      if (next.type === "FIN") this.#hasPeerEnded = true;
-      else {
-        const bytes = next.bytes ?? bytesOf(next);
-        this.#unread.push(bytes);
-        this.#unreadBytes += bytes.length;
-      }
-    }
-  }
-
-  #deliver(): void {
-    if (this.#isPaused) return;
-    const parts = this.#unread.splice(0);
-    this.#unreadBytes = 0;
-    if (parts.length > 0) {
-      const bytes = parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts);
-      this.#isPaused = this.endpoint?.onData(bytes) === false;
-    }
-    if (this.#hasPeerEnded && !this.#hasReportedEnd) {
-      this.#hasReportedEnd = true;
-      this.endpoint?.onEnd();
-    }
-    if (this.#error !== undefined) this.endpoint?.onError(this.#error);
-  }
-
-  #fail(code: SystemCode): void {
-    this.#remove();
-    if (this.#hasPeerEnded && this.#fin !== "no" && this.#onRoom === undefined) return;
-    // A socket that neither reads nor writes does not notice.
-    if (this.#isPaused && this.#onRoom === undefined) this.#error = code;
-    else this.endpoint?.onError(code);
-  }
-
-  #remove(): void {
-    this.#isRemoved = true;
-    connections.delete(this.#key);
-    cancelAlarm(this.#retransmitAlarm);
-    cancelAlarm(this.#ackAlarm);
-    cancelAlarm(this.#keepAliveAlarm);
-  }
-}
+/** libuv sets the interval and the number of probes when keep-alive is turned on. */
+export const keepAliveAfter = (idleNs: number | undefined): KeepAlive | undefined =>
+  idleNs === undefined ? undefined : { idleNs, intervalNs: 1_000 * MS, probes: 10 };

@@ -1,0 +1,153 @@
+/** One boot of a real program. After each input it lets the program and its sockets run until both wait. */
+import type { AnyMessage } from "../../protocol.ts";
+import type { Segment } from "../tcp/connection.ts";
+import { Datagrams, type Datagram } from "./datagrams.ts";
+import { EventLoop } from "./event-loop.ts";
+import { addressNumber, type Operation, type Report } from "./messages.ts";
+import { refusalOf } from "./refusals.ts";
+import type { Sandbox } from "./sandbox.ts";
+import { Streams } from "./streams.ts";
+import type { Surroundings } from "./surroundings.ts";
+
+export interface Launch {
+  /** The executable, as the program sees its path. */
+  readonly path: string;
+  readonly argv: readonly string[];
+  readonly env: { readonly [name: string]: string };
+  /** The signal for a graceful stop. */
+  readonly stopSignal: number;
+  /** The first process is a `sh -c` of ours, which would not pass the signal on. */
+  readonly isShell?: boolean;
+  /** Whether the seed also switches and delays threads that could run on. */
+  readonly mayPreempt?: boolean;
+}
+
+export type Exit = { readonly code: number } | { readonly signal: number };
+
+const MAX_OUTPUT_MEGABYTES = 32;
+const MAX_LINE_LENGTH = 16_384;
+const TAIL_LINES = 20;
+const EIO = 5;
+
+export class Boot {
+  exit: Exit | undefined;
+  /** The last lines of its output. */
+  readonly tail: string[] = [];
+  readonly streams: Streams;
+  /** When a thread next wakes, on the steady clock. */
+  deadlineNs = Infinity;
+  /** The threads that wait for the disk. A main thread has the id of its process. */
+  readonly syncingThreads = new Set<number>();
+  readonly loop: EventLoop;
+  readonly #sandbox: Sandbox;
+  readonly #launch: Launch;
+  readonly #datagrams: Datagrams;
+  readonly #decoder = new TextDecoder();
+  readonly #world: Surroundings;
+  #operations: Operation[] = [];
+  #line = "";
+  #outputBytes = 0;
+
+  constructor(sandbox: Sandbox, launch: Launch, world: Surroundings) {
+    this.#sandbox = sandbox;
+    this.#launch = launch;
+    this.#world = world;
+    const request = (operation: Operation): void => void this.#operations.push(operation);
+    this.loop = new EventLoop(world.steadyNs);
+    this.streams = new Streams(world, this.loop, request);
+    this.#datagrams = new Datagrams(world, request);
+  }
+
+  start(): void {
+    const { path, argv, env, mayPreempt = false } = this.#launch;
+    const { name, address, onInput } = this.#world;
+    this.#sandbox.setIdentity(name, address);
+    const data = [name, path, ...argv, ...Object.entries(env).map((entry) => entry.join("="))];
+    this.#operations.push({
+      kind: "start",
+      id: addressNumber(address),
+      values: [1 + argv.length, mayPreempt, onInput !== undefined],
+      data,
+    });
+    this.settle();
+  }
+
+  receive(packet: AnyMessage, from: string): void {
+    if (packet.type === "UDP") this.#datagrams.receive(packet as Datagram, from);
+    else this.streams.receive(packet as Segment, from);
+    this.settle();
+  }
+
+  onSynced(thread: number, hasFailed: boolean): void {
+    this.syncingThreads.delete(thread);
+    this.#operations.push({ kind: "synced", id: thread, values: [hasFailed ? EIO : 0] });
+    this.settle();
+  }
+
+  terminate(): void {
+    this.#operations.push({ kind: "signal", id: this.#launch.stopSignal, values: [this.#launch.isShell === true] });
+    this.settle();
+  }
+
+  /** Does everything that is due. Writes of one instant share a segment, so sockets are flushed last. */
+  settle(): void {
+    this.loop.runAlarms();
+    let hasRun = false;
+    for (;;) {
+      this.loop.runIo();
+      if (this.exit === undefined && (this.#operations.length > 0 || this.deadlineNs <= this.#world.steadyNs())) {
+        this.#exchange();
+        hasRun = true;
+      } else if (hasRun) {
+        hasRun = false;
+        if (this.exit === undefined) this.streams.observer?.onIdle();
+      } else if (!this.loop.runIdle()) return;
+    }
+  }
+
+  #exchange(): void {
+    const operations = this.#operations;
+    this.#operations = [];
+    const { reports, deadlineNs } = this.#sandbox.supervisor.request(
+      operations,
+      this.#world.moment(),
+      this.#world.cpuLimitMs,
+    );
+    this.deadlineNs = deadlineNs;
+    for (const report of reports) this.#onReport(report);
+  }
+
+  #onReport(report: Report): void {
+    const { kind, id, bytes } = report;
+    if (kind === "output") this.#onOutput(bytes);
+    else if (kind === "input") this.#world.onInput?.(String(bytes));
+    else if (kind === "sync") this.#onSync(id, report.values[0]);
+    else if (kind === "refused")
+      throw refusalOf(report, this.#world.cpuLimitMs, this.streams.observer?.lastRequest ?? "");
+    else if (kind === "exited") {
+      if (this.#line !== "") this.#print(this.#line);
+      this.exit = (id & 127) === 0 ? { code: id >> 8 } : { signal: id & 127 };
+    } else if (!this.#datagrams.onReport(report)) this.streams.onReport(report);
+  }
+
+  #onSync(thread: number, process: number): void {
+    this.streams.observer?.onSync(process);
+    if (this.#world.startSync(thread)) this.syncingThreads.add(thread);
+    else this.#operations.push({ kind: "synced", id: thread });
+  }
+
+  #onOutput(bytes: Buffer): void {
+    const limit = MAX_OUTPUT_MEGABYTES * 1e6;
+    if (this.#outputBytes > limit) return;
+    const lines = (this.#line + this.#decoder.decode(bytes, { stream: true })).split(/\r?\n/);
+    this.#line = (lines.at(-1) as string).length > MAX_LINE_LENGTH ? "" : (lines.pop() as string);
+    for (const line of lines) this.#print(line);
+    if ((this.#outputBytes += bytes.length) > limit)
+      this.#world.warn({ type: "outputDropped", megabytes: MAX_OUTPUT_MEGABYTES });
+  }
+
+  #print(line: string): void {
+    if (this.tail.push(line) > TAIL_LINES) this.tail.shift();
+    this.#world.print(line);
+  }
+}

@@ -1,0 +1,81 @@
+/** Compiles `native/` on first use. */
+import { builtin } from "../async/machine.ts";
+import { cacheFolder, ensureEntry, shortHash } from "./cache.ts";
+import { ProgramError } from "./errors.ts";
+import { findIn } from "./search-path.ts";
+
+const INSTALL_COMPILER = "Install one with `sudo apt-get install gcc libc6-dev`, or set CC to its path.";
+const CONTAINER =
+  'Run Splitbrain in a Linux container, for example `docker run -it -v "$PWD:/app" -w /app node:22 bash`.';
+
+const COMMON = ["-std=gnu11", "-O1", "-D_GNU_SOURCE", "-U_FORTIFY_SOURCE", "-fno-strict-aliasing"];
+const FREESTANDING = ["-ffreestanding", "-nostdlib", "-fno-stack-protector", "-Wl,-z,noexecstack"];
+/** `SHIM_ADDRESS` in `native/common/shared.h`. */
+const SHIM_ADDRESS = "0x5a0000000000";
+
+export type Target = "shim" | "vdso.so" | "supervisor";
+
+const targets: { readonly [Name in Target]: { readonly folders: string[]; readonly flags: string[] } } = {
+  shim: {
+    folders: ["shim", "common"],
+    flags: [...FREESTANDING, "-fPIE", "-static", "-no-pie", `-Wl,-Ttext-segment=${SHIM_ADDRESS}`],
+  },
+  "vdso.so": {
+    folders: ["vdso"],
+    flags: [
+      ...FREESTANDING,
+      "-fPIC",
+      "-shared",
+      "-Wl,-T,vdso/vdso.lds,--hash-style=both,--build-id=none,-soname=linux-vdso.so.1",
+    ],
+  },
+  supervisor: { folders: ["supervisor", "common"], flags: ["-DIN_SUPERVISOR"] },
+};
+
+/** Our tests add warnings and sanitizers. A user's newer compiler must not fail on a new warning. */
+export type ExtraFlags = { readonly [Name in Target]?: readonly string[] };
+
+function sourceFolder(): string {
+  const { dirname, join } = builtin("path");
+  const file = builtin("url").fileURLToPath(import.meta.url);
+  if (file.endsWith(".ts")) return join(dirname(file), "native");
+  return join(file.slice(0, file.lastIndexOf("/.dist/")), "sim/guests/programs/native");
+}
+
+const filesIn = (folder: string): string[] =>
+  builtin("fs")
+    .readdirSync(`${sourceFolder()}/${folder}`)
+    .toSorted()
+    .map((name) => `${folder}/${name}`);
+
+export function requirePlatform(what: string): void {
+  if (process.platform !== "linux") throw new ProgramError(`a scenario with ${what} runs only on Linux`, CONTAINER);
+  if (process.arch !== "x64") throw new ProgramError(`a scenario with ${what} runs only on x86-64`);
+}
+
+export function compile(folder: string, extra: ExtraFlags = {}): void {
+  const compiler = process.env["CC"] || findIn(["cc", "gcc", "clang"]);
+  const missing = "real programs need a C compiler, which builds their loader on first use";
+  if (compiler === undefined) throw new ProgramError(missing, INSTALL_COMPILER);
+  for (const [name, { folders, flags }] of Object.entries(targets)) {
+    const sources = folders.flatMap(filesIn).filter((file) => file.endsWith(".c"));
+    const all = [...COMMON, ...flags, ...(extra[name as Target] ?? []), ...sources, "-o", `${folder}/${name}`];
+    const { status, stderr, error } = builtin("child_process").spawnSync(compiler, all, { cwd: sourceFolder() });
+    if (error !== undefined) throw new ProgramError(`${missing}, and ${compiler} cannot be run`, INSTALL_COMPILER);
+    const reason = /^.*error.*$/m.exec(String(stderr))?.[0] ?? String(stderr).trim();
+    if (status !== 0) throw new ProgramError(`${compiler} cannot compile the ${name}: ${reason}`, INSTALL_COMPILER);
+  }
+}
+
+let version: string | undefined;
+
+/** The folder with the targets. SPLITBRAIN_NATIVE_BUILD names another one, which is how the tests use a sanitizer. */
+export function buildFolder(): string {
+  const named = process.env["SPLITBRAIN_NATIVE_BUILD"];
+  if (named) return named;
+  const files = filesIn(".").flatMap(filesIn);
+  version ??= shortHash(files.map((file) => builtin("fs").readFileSync(`${sourceFolder()}/${file}`, "utf8")).join(""));
+  const folder = `${cacheFolder()}/${process.arch}-${version}`;
+  ensureEntry(folder, compile);
+  return folder;
+}

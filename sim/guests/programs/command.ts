@@ -1,0 +1,114 @@
+/** The service kind `command`: any Linux program. */
+import { withMachine } from "../../run/guard.ts";
+import { programLimits } from "../../run/program-limits.ts";
+import type { Command, ServiceConfig } from "../../scenario/services/config.ts";
+import { builtin } from "../async/machine.ts";
+import type { Instance, ServiceKind } from "../services/kind.ts";
+import { addressFor } from "../tcp/addresses.ts";
+import type { Launch } from "./boot.ts";
+import { buildFolder, requirePlatform } from "./build.ts";
+import { ProgramError } from "./errors.ts";
+import { hostOf, locate, requirePermission } from "./host.ts";
+import { HOME } from "./machine-files.ts";
+import { ProgramProcess } from "./process.ts";
+import type { Image } from "./sandbox.ts";
+import { findIn, isBelow, isFile, pathFolders, statusOf } from "./search-path.ts";
+import { APP } from "./view.ts";
+
+type Variables = { readonly [name: string]: string };
+
+const SIGTERM = 15;
+const ABSOLUTE_PATH = /(?<![\w.:/-])\/[\w.@+-]+(\/[\w.@+-]+)+/g;
+/** Variables that say where something is installed, such as PYTHONPATH and JAVA_HOME. */
+const NAMES_INSTALLATION = /(PATH|_HOME|PREFIX|ROOT|LIB|_DIR)$/;
+
+const wordsOf = (command: Command): readonly string[] => (typeof command === "string" ? [command] : command);
+
+/** The real files and folders that a service names, and that a private folder such as /tmp must not hide. */
+function installedPaths(commands: readonly Command[], env: Variables, folders: readonly string[]): string[] {
+  const { realpathSync } = builtin("fs");
+  const words = commands.flatMap(wordsOf);
+  const named = [...words, ...Object.values(env)].flatMap((text) => text.match(ABSOLUTE_PATH) ?? []).filter(isFile);
+  const installations = Object.entries(env).flatMap(([name, value]) =>
+    NAMES_INSTALLATION.test(name) ? value.split(":") : [],
+  );
+  const programs = words.flatMap((text) => text.split(/\s+/)).flatMap((word) => findIn([word], [...folders]) ?? []);
+  const all = [...folders, ...named, ...programs, ...installations.filter((path) => path.startsWith("/"))];
+  return all.filter((path) => statusOf(path) !== undefined).flatMap((path) => [path, realpathSync(path)]);
+}
+
+class Program {
+  readonly image: Image;
+  readonly #service: ServiceConfig;
+  readonly #project: string;
+  readonly #env: Variables;
+  /** The real folders of its PATH. */
+  readonly #folders: string[];
+
+  constructor(service: ServiceConfig, folder: string, env: Variables, releases: readonly string[]) {
+    requirePlatform("`command`");
+    this.#service = service;
+    this.#project = builtin("fs").realpathSync(folder);
+    this.#folders = env["PATH"]?.split(":").map((one) => this.#real(one)) ?? pathFolders();
+    this.#env = { PATH: this.#folders.map((one) => this.#seen(one)).join(":"), HOME, ...env };
+    const installed = installedPaths([service.spec as Command, ...releases], env, this.#folders);
+    this.image = { project: this.#project, installed };
+  }
+
+  launch({ ctx }: Instance): Launch {
+    const { instances, args, spec } = this.#service;
+    const command = ctx.machine.orchestrator?.deployedOn(ctx.self) ?? (spec as Command);
+    const env = {
+      HOSTNAME: ctx.self,
+      SPLITBRAIN_INDEX: String(instances.indexOf(ctx.self) + 1),
+      SPLITBRAIN_ADDRESS: addressFor(ctx.self, ctx.nodes),
+      SPLITBRAIN_PEERS: instances.join(","),
+      ...this.#env,
+    };
+    const common = { env, stopSignal: SIGTERM, mayPreempt: true };
+    if (typeof command !== "string")
+      return { ...common, path: this.#find(command[0] ?? ""), argv: [...command, ...args] };
+    const script = args.length === 0 ? [command] : [`${command.trimEnd()} "$@"`, "sh", ...args];
+    return { ...common, path: "/bin/sh", argv: ["sh", "-c", ...script], isShell: true };
+  }
+
+  #seen(real: string): string {
+    return isBelow(real, this.#project) ? APP + real.slice(this.#project.length) : real;
+  }
+
+  #real(seen: string): string {
+    return builtin("path").resolve(this.#project, isBelow(seen, APP) ? `.${seen.slice(APP.length)}` : seen);
+  }
+
+  #find(name: string): string {
+    const found = name.includes("/") ? name : findIn([name], this.#folders);
+    if (found !== undefined) return this.#seen(found);
+    const isOwn = isFile(this.#real(name));
+    const hint = /\s/.test(name)
+      ? "A list has one word in each item. For a shell command, give a string."
+      : isOwn
+        ? `For the file in the scenario's folder, write \`./${name}\`.`
+        : "Install it, or add its folder to PATH.";
+    throw new ProgramError(`there is no program \`${name}\` on the PATH`, hint);
+  }
+}
+
+/** Nothing starts before the first boot, so a trace opens without its programs. */
+export const command: ServiceKind = {
+  open(service, workspace) {
+    const env = { ...workspace.readEnv(service.envFile), ...service.env };
+    let program: Program | undefined;
+    programLimits.isInUse = true;
+    const start = (instance: Instance): ProgramProcess => {
+      try {
+        requirePermission();
+        program ??= withMachine(() => new Program(service, workspace.folder, env, instance.run.releases));
+        const launch = program.launch(instance);
+        return new ProgramProcess(instance, hostOf(instance, program.image), { launch });
+      } catch (error) {
+        throw locate(service, error);
+      }
+    };
+    return { start, fingerprint: () => JSON.stringify([env, pathFolders(), buildFolder()]) };
+  },
+};

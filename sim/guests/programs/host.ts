@@ -1,0 +1,76 @@
+/** One instance of a real program in one run, over all its boots. */
+import { withMachine } from "../../run/guard.ts";
+import type { Machine } from "../../runtime/host.ts";
+import type { ServiceConfig } from "../../scenario/services/config.ts";
+import { REFUSE_SERVERS } from "../../scenario/services/servers.ts";
+import { UnsupportedError } from "../async/guest.ts";
+import type { Instance, ServicesRun } from "../services/kind.ts";
+import { ProgramError } from "./errors.ts";
+import { lease } from "./pool.ts";
+import type { Image, Sandbox } from "./sandbox.ts";
+
+/** Turns a ProgramError into the error that ends the run. */
+export function locate(service: ServiceConfig, error: unknown): unknown {
+  if (!(error instanceof ProgramError)) return error;
+  const place = error.place ?? service.place ?? { file: `services.${service.name}`, line: 1 };
+  return new UnsupportedError({ column: 1, ...place, message: error.message, ...(error.hint && { hint: error.hint }) });
+}
+
+export function requirePermission(): void {
+  if (process.env[REFUSE_SERVERS] === undefined) return;
+  throw new ProgramError(
+    "this worker does not start servers or commands",
+    "Start it with `splitbrain worker --allow-servers`.",
+  );
+}
+
+export class Host {
+  readonly sandbox: Sandbox;
+  /** When its last process ended, on the steady clock. */
+  #endedAtNs: number | undefined;
+  #hasExited = false;
+  #wipes = 0;
+
+  constructor(sandbox: Sandbox) {
+    this.sandbox = sandbox;
+  }
+
+  onEnded(steadyNs: number, hasExited: boolean): void {
+    this.#hasExited = hasExited;
+    this.#endedAtNs = steadyNs;
+  }
+
+  /** Leaves on the disk what the end of the previous boot left there. */
+  recover({ steadyNow, lostUnsynced, diskWipes }: Machine): {
+    isFirst: boolean;
+    crashedAtNs: number | undefined;
+    wasStopped: boolean;
+  } {
+    const [endedAtNs, isWiped] = [this.#endedAtNs, diskWipes > this.#wipes];
+    this.#wipes = diskWipes;
+    if (endedAtNs === undefined) return { isFirst: true, crashedAtNs: undefined, wasStopped: false };
+    const lose = { kind: "lose", values: [(steadyNow - endedAtNs) / 1e6] } as const;
+    if (isWiped) this.sandbox.reset();
+    else
+      this.sandbox.supervisor.request([{ kind: "kill" }, ...(lostUnsynced ? [lose] : [])], {
+        steadyNs: steadyNow,
+        clockNs: 0,
+        seed: 0,
+      });
+    this.sandbox.clearSharedMemory();
+    return { isFirst: false, crashedAtNs: lostUnsynced ? endedAtNs : undefined, wasStopped: this.#hasExited };
+  }
+}
+
+const hosts = new WeakMap<ServicesRun, Map<string, Host>>();
+
+export function hostOf({ run, ctx }: Instance, image: Image): Host {
+  const byName = hosts.get(run) ?? new Map<string, Host>();
+  hosts.set(run, byName);
+  if (!byName.has(ctx.self)) {
+    const { sandbox, release } = withMachine(() => lease(image));
+    run.onEnd(release);
+    byName.set(ctx.self, new Host(sandbox));
+  }
+  return byName.get(ctx.self) as Host;
+}

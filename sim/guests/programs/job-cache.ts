@@ -1,0 +1,75 @@
+/** The cached results of jobs. An entry is valid while every file that the jobs looked at is unchanged. */
+import { builtin } from "../async/machine.ts";
+import { cacheFolder, ensureEntry, shortHash } from "./cache.ts";
+import { isBelow, statusOf } from "./search-path.ts";
+
+export interface JobResult {
+  /** It has a subfolder for each instance of a server. */
+  readonly folder: string;
+  /** The last lines that each instance of a job printed. */
+  readonly output: { readonly [instance: string]: readonly string[] };
+}
+
+interface Index extends Pick<JobResult, "output"> {
+  readonly inputs: readonly string[];
+}
+
+const PREFIX = "jobs-";
+const MAX_ENTRIES = 24;
+
+/** Only the project's folders count with their entries, because a job also passes through /tmp and the home folder. */
+function stateOf(path: string, project: string): unknown {
+  const status = statusOf(path);
+  if (status?.isDirectory() !== true) return status?.isFile() === true ? [status.size, status.mtimeMs] : 0;
+  return isBelow(path, project)
+    ? builtin("fs")
+        .readdirSync(path)
+        .filter((name) => !name.startsWith("."))
+        .toSorted()
+    : 1;
+}
+
+function entryName(key: string, project: string, inputs: readonly string[]): string {
+  const real = builtin("fs").realpathSync(project);
+  return `${PREFIX}${shortHash(key)}-${shortHash(JSON.stringify(inputs.map((path) => stateOf(path, real))))}`;
+}
+
+/** The most recently used first. */
+function entries(): string[] {
+  const folder = cacheFolder();
+  const usedAt = (name: string): number => statusOf(`${folder}/${name}`)?.mtimeMs ?? 0;
+  const names = builtin("fs")
+    .readdirSync(folder)
+    .filter((name) => name.startsWith(PREFIX) && !name.includes("."));
+  return names.toSorted((a, b) => usedAt(b) - usedAt(a));
+}
+
+export function findJobResult(key: string, project: string): JobResult | undefined {
+  const { readFileSync, utimesSync } = builtin("fs");
+  for (const name of entries().filter((one) => one.startsWith(PREFIX + shortHash(key)))) {
+    const folder = `${cacheFolder()}/${name}`;
+    const { inputs, output } = JSON.parse(readFileSync(`${folder}/.index.json`, "utf8")) as Index;
+    if (entryName(key, project, inputs) !== name) continue;
+    utimesSync(folder, new Date(), new Date());
+    return { folder, output };
+  }
+  return undefined;
+}
+
+/** `fill` copies the servers' data. */
+export function storeJobResult(
+  key: string,
+  project: string,
+  inputs: readonly string[],
+  output: JobResult["output"],
+  fill: (folder: string) => void,
+): JobResult {
+  const { rmSync, writeFileSync } = builtin("fs");
+  for (const name of entries().slice(MAX_ENTRIES)) rmSync(`${cacheFolder()}/${name}`, { recursive: true, force: true });
+  const folder = `${cacheFolder()}/${entryName(key, project, inputs)}`;
+  ensureEntry(folder, (draft) => {
+    fill(draft);
+    writeFileSync(`${draft}/.index.json`, JSON.stringify({ inputs, output } satisfies Index));
+  });
+  return { folder, output };
+}

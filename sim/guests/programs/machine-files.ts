@@ -1,0 +1,101 @@
+/** The files that describe a program's machine. The real ones differ between machines, and some at every read. */
+
+/** Docker's address for its own DNS server. */
+export const DNS_ADDRESS = "127.0.0.11";
+export const HOME = "/home/app";
+
+const lines = (...all: string[]): string => `${all.join("\n")}\n`;
+const memory = (fields: { readonly [name: string]: number }): string[] =>
+  Object.entries(fields).map(([name, kilobytes]) => `${`${name}:`.padEnd(16)}${String(kilobytes).padStart(8)} kB`);
+
+const CPU_TIMES = "100 0 100 10000 0 0 0 0 0 0";
+const ADDRESS_SPACE = "268435456 16384 18446744073709551615";
+
+/** These are the same for every instance. Paths are relative to the root. */
+export const commonFiles: { readonly [path: string]: string } = {
+  "etc/resolv.conf": lines(`nameserver ${DNS_ADDRESS}`, "options ndots:0"),
+  "etc/nsswitch.conf": lines(
+    "passwd: files",
+    "group: files",
+    "hosts: files dns",
+    "protocols: files",
+    "services: files",
+  ),
+  "etc/passwd": lines("root:x:0:0:root:/root:/bin/sh", `app:x:1000:1000::${HOME}:/bin/sh`),
+  "etc/group": lines("root:x:0:", "app:x:1000:"),
+  "etc/timezone": lines("Etc/UTC"),
+  "etc/machine-id": lines("5b11b7a1".repeat(4)),
+  "proc/cpuinfo": lines(
+    "processor\t: 0",
+    "model name\t: Simulated CPU",
+    "cpu MHz\t\t: 1000.000",
+    "physical id\t: 0",
+    "core id\t\t: 0",
+    "cpu cores\t: 1",
+    "flags\t\t: fpu sse sse2",
+    "",
+  ),
+  "proc/meminfo": lines(
+    ...memory({
+      MemTotal: 4 << 20,
+      MemFree: 2 << 20,
+      MemAvailable: 3 << 20,
+      Buffers: 0,
+      Cached: 1 << 20,
+      Active: 1 << 20,
+      Inactive: 1 << 20,
+      SwapTotal: 0,
+      SwapFree: 0,
+      Shmem: 0,
+    }),
+  ),
+  "proc/stat": lines(`cpu  ${CPU_TIMES}`, `cpu0 ${CPU_TIMES}`, "intr 0", "ctxt 0", "btime 1735689599", "processes 1"),
+  "proc/loadavg": lines("0.00 0.00 0.00 1/1 7"),
+  "proc/uptime": lines("1.00 1.00"),
+  "proc/version": lines("Linux version 5.15.0"),
+  "proc/mounts": lines("/dev/sda / ext4 rw 0 0"),
+  "proc/self/mounts": lines("/dev/sda / ext4 rw 0 0"),
+  "proc/self/mountinfo": lines("1 0 8:0 / / rw - ext4 /dev/sda rw"),
+  "proc/self/cgroup": lines("0::/"),
+  "proc/self/stat": lines(`7 (program) S 1 7 7 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 100 ${ADDRESS_SPACE}${" 0".repeat(27)}`),
+  "proc/self/statm": lines("65536 16384 0 0 0 0 0"),
+  "proc/self/status": lines(
+    "Name:\tprogram",
+    "State:\tS (sleeping)",
+    "TracerPid:\t0",
+    "Uid:\t1000\t1000\t1000\t1000",
+    "Gid:\t1000\t1000\t1000\t1000",
+    "VmSize:\t  262144 kB",
+    "VmRSS:\t   65536 kB",
+    "Threads:\t1",
+  ),
+  "proc/self/limits": lines(
+    "Limit                     Soft Limit           Hard Limit           Units",
+    "Max open files            2048                 2048                 files",
+  ),
+  "proc/sys/kernel/random/boot_id": lines("5b11b7a1-5b11-47a1-8b11-b7a15b11b7a1"),
+  "proc/sys/net/core/somaxconn": lines("4096"),
+  "proc/sys/vm/overcommit_memory": lines("1"),
+  "sys/devices/system/cpu/online": lines("0"),
+  "sys/devices/system/cpu/possible": lines("0"),
+  "sys/devices/system/cpu/present": lines("0"),
+  "sys/devices/system/cpu/cpu0/tsc_freq_khz": lines("1000000"),
+};
+
+export const instanceFiles = (name: string, address: string): { readonly [path: string]: string } => ({
+  "etc/hostname": lines(name),
+  "etc/hosts": lines("127.0.0.1 localhost", `${address} ${name}`),
+});
+
+/** The real machine's versions of these are hidden. Without /etc/localtime, the time zone is UTC. */
+export const replacedPaths = [
+  "/proc",
+  "/sys",
+  "/etc/localtime",
+  ...Object.keys({ ...commonFiles, ...instanceFiles("", "") }).flatMap((path) =>
+    path.startsWith("etc/") ? `/${path}` : [],
+  ),
+];
+
+/** These describe only the process itself. */
+export const realProcPaths = ["fd", "maps", "cwd", "cmdline", "environ", "task"].map((name) => `/proc/self/${name}`);

@@ -1,0 +1,44 @@
+/* Code that both the supervisor and the programs run. */
+#pragma once
+#include "messages.h"
+#include "raw.h"
+#include "shared.h"
+
+/* schedule.c */
+
+struct task *new_task(struct process *process, int id);
+struct process *new_process(void);
+struct task *find_task(int id);
+struct process *find_process(int id);
+/* A random runnable task other than `excluded`, or NULL. */
+struct task *pick_task(const struct task *excluded);
+/* After this the caller must not touch shared memory. */
+void give_turn(struct task *task);
+/* Makes the tasks runnable whose deadlines have passed, and fires timers. */
+void expire_deadlines(void);
+int64_t next_deadline(void);
+/* With some probability, arranges that a thread is delayed within the next few calls. */
+void plan_delay(void);
+
+/* pending.c */
+
+bool is_ignored(const struct process *process, int signal);
+void signal_task(struct task *task, int signal, struct origin origin);
+void signal_process(struct process *process, int signal, struct origin origin);
+/* Makes one of its threads bring its eventfds up to date. */
+void announce_events(struct process *process);
+/* Frees its threads, except `survivor`, and lets a parent go on that waits in `vfork`. */
+void end_threads(struct process *process, const struct task *survivor);
+void end_process(struct process *process, int status);
+
+/* undo.c */
+
+/* Writes up to this order, or up to this time, can no longer be lost. */
+void forget_undos(struct file *file, uint64_t order, int64_t time);
+
+/* sockets.c */
+
+struct socket *new_socket(enum socket_kind kind);
+int option_of(const struct socket *socket, int level, int name, int otherwise);
+/* The RECORD_KEEP_ALIVE for its options. */
+struct message keep_alive_of(const struct socket *socket);

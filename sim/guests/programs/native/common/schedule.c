@@ -1,0 +1,106 @@
+/* Decides which thread runs next. */
+#include "common.h"
+#include <linux/futex.h>
+#include <signal.h>
+#include <sys/epoll.h>
+
+#define DELAY_ODDS 4
+/* A planned delay comes within 2^this calls. */
+#define DELAY_REACH_BITS 7
+
+struct task *new_task(struct process *process, int id) {
+  struct task *task = shared->tasks;
+  while (task < shared->tasks + shared->task_count && task->id != 0) task++;
+  if (task == shared->tasks + MAX_TASKS) return NULL;
+  if (task == shared->tasks + shared->task_count) shared->task_count++;
+  *task = (struct task){.id = id, .process = (int)(process - shared->processes), .deadline = NEVER};
+  task->is_runnable = true;
+  return task;
+}
+
+struct process *new_process(void) {
+  struct process *process = shared->processes;
+  while (process < shared->processes + shared->process_count && process->state != PROCESS_FREE) process++;
+  if (process == shared->processes + MAX_PROCESSES) return NULL;
+  if (process == shared->processes + shared->process_count) shared->process_count++;
+  *process = (struct process){.state = PROCESS_ALIVE, .id = ++shared->last_id, .signal_fd = -1};
+  uint64_t seed = shared->boot_seed ^ (uint64_t)process->id << 32;
+  process->random = next_random(&seed);
+  return process;
+}
+
+struct task *find_task(int id) {
+  EACH_TASK(task) if (task->id == id && id != 0) return task;
+  return NULL;
+}
+
+struct process *find_process(int id) {
+  EACH_PROCESS(process) if (process->state != PROCESS_FREE && process->id == id) return process;
+  return NULL;
+}
+
+/*
+ * A task that waits for descriptors has them in the epoll instance READY_FD. The kernel decides which are ready, so no
+ * way of writing to a descriptor can leave its reader asleep.
+ */
+static void wake_ready_tasks(void) {
+  struct epoll_event events[16];
+  long count;
+  do {
+    count = RAW(epoll_pwait, READY_FD, events, COUNT(events), 0, NULL, 8);
+    for (long at = 0; at < count; at++) {
+      struct task *task = &shared->tasks[(uint32_t)events[at].data.u64];
+      if ((uint64_t)task->id == events[at].data.u64 >> 32) task->is_runnable = true;
+    }
+  } while (count == COUNT(events));
+}
+
+struct task *pick_task(const struct task *excluded) {
+  wake_ready_tasks();
+  struct task *chosen = NULL;
+  int candidates = 0;
+  EACH_TASK(task) {
+    if (task->id == 0 || !task->is_runnable || task == excluded) continue;
+    if (++candidates == 1 || random_below(candidates) == 0) chosen = task;
+  }
+  return chosen;
+}
+
+void give_turn(struct task *task) {
+  shared->current = (int)(task - shared->tasks);
+  __atomic_store_n(&task->turn, 1, __ATOMIC_RELEASE);
+  RAW(futex, &task->turn, FUTEX_WAKE, 1);
+}
+
+static void fire(struct timer *timer) {
+  struct process *process = &shared->processes[timer->process];
+  int64_t periods = timer->interval == 0 ? 1 : 1 + (shared->steady - timer->deadline) / timer->interval;
+  timer->deadline = timer->interval == 0 ? NEVER : timer->deadline + periods * timer->interval;
+  if (timer->kind == TIMER_DESCRIPTOR) {
+    timer->expirations += (uint64_t)periods;
+    announce_events(process);
+    return;
+  }
+  struct origin origin = {.code = timer->kind == TIMER_POSIX ? SI_TIMER : SI_KERNEL, .value = timer->value};
+  struct task *task = find_task(timer->task);
+  if (timer->signal == 0) return;
+  if (task != NULL) signal_task(task, timer->signal, origin);
+  else if (timer->task == 0) signal_process(process, timer->signal, origin);
+}
+
+void expire_deadlines(void) {
+  EACH_TIMER(timer) if (timer->kind != TIMER_FREE && timer->deadline <= shared->steady) fire(timer);
+  EACH_TASK(task) if (task->id != 0 && task->deadline <= shared->steady) task->is_runnable = true;
+}
+
+int64_t next_deadline(void) {
+  int64_t next = NEVER;
+  EACH_TIMER(timer) if (timer->kind != TIMER_FREE) next = MIN(next, timer->deadline);
+  EACH_TASK(task) if (task->id != 0) next = MIN(next, task->is_runnable ? shared->steady : task->deadline);
+  return next;
+}
+
+void plan_delay(void) {
+  if (!shared->may_preempt || shared->calls_until_delay != 0 || random_below(DELAY_ODDS) != 0) return;
+  shared->calls_until_delay = 1 + (int)random_below(2 << random_below(DELAY_REACH_BITS));
+}

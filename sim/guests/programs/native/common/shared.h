@@ -1,0 +1,238 @@
+/*
+ * The state of one simulated machine, in memory that its processes share with their supervisor. Exactly one of their
+ * threads has the turn, and only that thread touches this memory, so nothing here needs a lock.
+ */
+#pragma once
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#define NEVER INT64_MAX
+#define MICROSECOND 1000LL
+#define MILLISECOND 1000000LL
+#define SECOND 1000000000LL
+#define PAGE 4096
+#define COUNT(array) ((int)(sizeof(array) / sizeof *(array)))
+#define MIN(a, b) ((a) < (b) ? (a) : (b))
+#define MAX(a, b) ((a) > (b) ? (a) : (b))
+
+#define MAX_TASKS 4096
+#define MAX_PROCESSES 1024
+#define MAX_TIMERS 2048
+#define MAX_SOCKETS 4096
+#define MAX_FILES 2048
+#define MAX_UNDOS 65536
+#define MAX_MAPPINGS 128
+#define MAX_PATH 4096
+#define SIGNALS 64
+
+/* A program has the descriptors below MAX_DESCRIPTORS. Ours come after them, and it cannot close them. */
+#define MAX_DESCRIPTORS 2048
+enum { SHARED_FD = MAX_DESCRIPTORS, CONTROL_FD, READY_FD, SHIM_FD, VDSO_FD, FIRST_WATCH_FD };
+#define DESCRIPTOR_LIMIT 4096
+
+/* Every process has the same layout, so that addresses are the same in every run. */
+#define EXECUTABLE_ADDRESS 0x555500000000
+#define SHARED_ADDRESS 0x590000000000
+#define VDSO_ADDRESS 0x591000000000
+#define INTERPRETER_ADDRESS 0x592000000000
+#define STACK_TOP 0x593000000000
+#define LISTING_ADDRESS 0x594000000000
+#define SHIM_ADDRESS 0x5a0000000000
+#define SHIM_BYTES 0x100000
+#define HEAP_ADDRESS (SHIM_ADDRESS + 0x48000000)
+#define MAPPINGS_TOP 0x6f0000000000
+#define STACK_BYTES (8 << 20)
+
+/* What a program sees. The first process has the parent 1, which does not exist. */
+#define FIRST_PROCESS_ID 7
+#define USER_ID 1000
+
+/* A program that polls must not keep the clock still: it sleeps once it has done this much work at one instant. */
+#define WORK_PER_INSTANT 20000
+
+#define SIGNAL_BIT(signal) (1ULL << ((signal)-1))
+
+/* The kernel's `struct sigaction`, which differs from the C library's. */
+struct action {
+  uintptr_t handler;
+  unsigned long flags;
+  uintptr_t restorer;
+  uint64_t mask;
+};
+
+/* The fields of `siginfo_t` that describe a pending signal. */
+struct origin {
+  int code, sender, status;
+  uint64_t value;
+};
+
+enum process_state { PROCESS_FREE, PROCESS_ALIVE, PROCESS_ZOMBIE };
+
+struct process {
+  enum process_state state;
+  /* Simulated ids, except `real_id`. Every process is really a child of the supervisor. */
+  int id, parent, group, session, real_id;
+  /* As `wait` reports it. */
+  int status;
+  int executions;
+  /* The id of the thread that waits until this process executes a program or ends, or 0. */
+  int vfork_parent;
+  uint64_t random;
+  /* Signals that every thread blocked when they were sent. */
+  uint64_t pending;
+  /* An eventfd that stands for its signalfd, or -1. */
+  int signal_fd;
+  uint64_t signal_fd_mask;
+  /* A timer or a signal may have made one of its eventfds readable. */
+  bool has_events;
+  struct action actions[SIGNALS];
+  struct origin origins[SIGNALS];
+  char executable[MAX_PATH];
+  char name[16];
+};
+
+enum wait { WAIT_OTHER, WAIT_FUTEX, WAIT_CHILD, WAIT_SYNC };
+
+/* A thread. */
+struct task {
+  /* 0 if the slot is free. */
+  int id;
+  int real_id;
+  int process;
+  /* The futex on which it waits for its turn. */
+  uint32_t turn;
+  bool is_runnable;
+  enum wait wait;
+  int64_t deadline;
+  /* `awaited` has the signals of a `sigtimedwait`. */
+  uint64_t blocked, pending, awaited;
+  uintptr_t futex;
+  uint32_t futex_bits;
+  bool is_futex_private;
+  uint64_t futex_order;
+  int sync_error;
+  int *id_to_clear;
+};
+
+enum timer_kind { TIMER_FREE, TIMER_ALARM, TIMER_POSIX, TIMER_DESCRIPTOR };
+
+struct timer {
+  enum timer_kind kind;
+  /* `name` is a POSIX timer's id or an eventfd. `task` is the id of the thread to signal, or 0. */
+  int process, name, clock, signal, task;
+  uint64_t value, expirations;
+  int64_t deadline, interval;
+};
+
+/* In host byte order. */
+struct endpoint {
+  uint32_t address, port;
+};
+
+enum socket_kind { SOCKET_FREE, SOCKET_STREAM, SOCKET_DATAGRAM, SOCKET_NETLINK };
+enum socket_state { SOCKET_NEW, SOCKET_LISTENING, SOCKET_CONNECTING, SOCKET_CONNECTED, SOCKET_FAILED };
+
+/* An Internet socket is really one end of a Unix socket pair. The supervisor has the other end. */
+struct socket {
+  enum socket_kind kind;
+  enum socket_state state;
+  /* Programs create even ids, and the simulator odd ones. */
+  uint32_t id;
+  uint64_t inode;
+  int family, error;
+  struct endpoint local, peer;
+  int option_count;
+  struct option {
+    int level, name, value;
+  } options[16];
+};
+
+/* Bytes that keep a connecting socket from being writable. */
+#define PLUG_BYTES 65536
+#define SOCKET_BUFFER_BYTES 106496
+
+/* A file with writes that a crash would lose. */
+struct file {
+  uint64_t device, inode;
+  bool is_used, is_mapped;
+  /* Its newest undo record, or 0. */
+  int newest;
+};
+
+/* What one write replaced: up to a page of data. If `length` is 0, `offset` is the file's size; if it is -1, nothing. */
+struct undo {
+  int older, length;
+  int64_t offset, time;
+  uint64_t order;
+};
+
+/* A path that starts with `from` means one that starts with `to`. The first match wins. */
+struct mapping {
+  char from[1024], to[1024];
+};
+
+struct shared {
+  /* Virtual time in nanoseconds. */
+  int64_t steady, wall;
+  /* For scheduling. Each process has its own generator for `getrandom`. */
+  uint64_t random;
+  uint64_t boot_seed, cycles, last_order;
+  int work;
+  /* The running thread is delayed when this many more calls have been made; never if 0. */
+  int calls_until_delay;
+  bool may_preempt, is_disk_full, reports_inputs, has_filter;
+  int supervisor_id, real_user, last_id;
+  uint32_t last_socket_id, last_port, address;
+  char host_name[65];
+  /* Real paths. Programs may write only below the second, which is `disk` in the first. */
+  char private_folder[1000], writable_folder[1024];
+
+  /* The task that has the turn. */
+  int current;
+  /* In each table, no slot from its count on is in use. */
+  int task_count, process_count, timer_count, socket_count, file_count, undo_count, mapping_count;
+  int free_undo, cpuid_count;
+  struct cpuid {
+    uint32_t leaf, subleaf, registers[4];
+  } cpuids[128];
+  struct mapping mappings[MAX_MAPPINGS];
+  struct task tasks[MAX_TASKS];
+  struct timer timers[MAX_TIMERS];
+  struct socket sockets[MAX_SOCKETS];
+  struct file files[MAX_FILES];
+  struct undo undos[MAX_UNDOS];
+  struct process processes[MAX_PROCESSES];
+  char undo_pages[MAX_UNDOS][PAGE];
+};
+
+#ifdef IN_SUPERVISOR
+extern struct shared *shared;
+#else
+#define shared ((struct shared *)SHARED_ADDRESS)
+#endif
+
+#define EACH(type, one, table, count) \
+  for (struct type *one = shared->table; one < shared->table + shared->count; one++)
+#define EACH_TASK(one) EACH(task, one, tasks, task_count)
+#define EACH_PROCESS(one) EACH(process, one, processes, process_count)
+#define EACH_TIMER(one) EACH(timer, one, timers, timer_count)
+#define EACH_SOCKET(one) EACH(socket, one, sockets, socket_count)
+#define EACH_FILE(one) EACH(file, one, files, file_count)
+
+static inline struct task *current_task(void) { return &shared->tasks[shared->current]; }
+static inline struct process *process_of(const struct task *task) { return &shared->processes[task->process]; }
+static inline struct process *current_process(void) { return process_of(current_task()); }
+static inline bool belongs_to(const struct task *task, const struct process *process) {
+  return task->id != 0 && process_of(task) == process;
+}
+
+/* SplitMix64. */
+static inline uint64_t next_random(uint64_t *state) {
+  uint64_t z = (*state += 0x9e3779b97f4a7c15);
+  z = (z ^ (z >> 30)) * 0xbf58476d1ce4e5b9;
+  z = (z ^ (z >> 27)) * 0x94d049bb133111eb;
+  return z ^ (z >> 31);
+}
+
+static inline int64_t random_below(int64_t bound) { return (int64_t)(next_random(&shared->random) % (uint64_t)bound); }

@@ -1,0 +1,85 @@
+/* `execve`. The kernel always executes the shim again, which then loads the program that was asked for. */
+#include "shim.h"
+#include <sys/mman.h>
+#include <unistd.h>
+
+/* Linux's limits. */
+#define MAX_SCRIPT_DEPTH 4
+#define FIRST_LINE_BYTES 256
+
+static bool is_blank(char letter) { return letter == ' ' || letter == '\t'; }
+
+/* Splits `#!interpreter argument` in place. `argument` is NULL if there is none. */
+static char *split_first_line(char *line, char **argument) {
+  char *end = line;
+  while (*end != '\0' && *end != '\n') end++;
+  while (is_blank(end[-1])) end--;
+  *end = '\0';
+  char *interpreter = line + 2, *rest;
+  while (is_blank(*interpreter)) interpreter++;
+  for (rest = interpreter; *rest != '\0' && !is_blank(*rest);) rest++;
+  while (is_blank(*rest)) *rest++ = '\0';
+  *argument = *rest == '\0' ? NULL : rest;
+  return interpreter;
+}
+
+static long open_executable(int folder, const char *path) {
+  const char *real = real_path(folder, path, 0);
+  if (path[0] == '\0' && folder != AT_FDCWD) real = link_to(folder);
+  struct stat status;
+  long error = RAW(newfstatat, folder, real, &status, 0);
+  if (error == 0) error = S_ISREG(status.st_mode) ? RAW(faccessat, folder, real, X_OK) : -EACCES;
+  return error < 0 ? error : RAW(openat, folder, real, O_RDONLY | O_CLOEXEC);
+}
+
+static long execute_image(int fd, char **arguments, char *const *environment) {
+  long error = check_image(fd);
+  if (error == -ELIBBAD) refuse(REFUSED_EXECUTABLE, ENOEXEC, arguments[0]);
+  if (error < 0) return error;
+  struct process *process = current_process();
+  static char before[MAX_PATH];
+  memcpy(before, process->executable, sizeof before);
+  process->executable[0] = '\0';
+  append(process->executable, sizeof process->executable, path_of(fd));
+  error = RAW(execveat, SHIM_FD, "", arguments, environment, AT_EMPTY_PATH);
+  memcpy(process->executable, before, sizeof before);
+  return error;
+}
+
+/* `arguments` has room before it for those of interpreters. */
+static long execute(int folder, const char *path, char **arguments, char *const *environment) {
+  static char lines[MAX_SCRIPT_DEPTH + 1][FIRST_LINE_BYTES];
+  for (int depth = 0; depth <= MAX_SCRIPT_DEPTH; depth++) {
+    long fd = open_executable(folder, path);
+    if (fd < 0) return fd;
+    char *line = memset(lines[depth], 0, FIRST_LINE_BYTES), *argument;
+    long result = RAW(pread64, fd, line, FIRST_LINE_BYTES - 1, 0);
+    bool is_script = starts_with(line, "#!");
+    if (result >= 0 && !is_script) result = execute_image((int)fd, arguments, environment);
+    RAW(close, fd);
+    if (result < 0) return result;
+    *arguments = (char *)path;
+    path = split_first_line(line, &argument);
+    if (argument != NULL) *--arguments = argument;
+    *--arguments = (char *)path;
+    folder = AT_FDCWD;
+  }
+  return -ELOOP;
+}
+
+long sys_execve(int folder, const char *path, char *const *arguments, char *const *environment) {
+  if (path == NULL) return -EFAULT;
+  size_t count = 0, room = 2 * (MAX_SCRIPT_DEPTH + 1);
+  while (arguments != NULL && arguments[count] != NULL) count++;
+  /* After `posix_spawn` the parent has the same memory, and keeps a mapping. Most lists need none. */
+  static char *usual[512];
+  size_t bytes = (room + count + 2) * sizeof(char *);
+  long address = bytes <= sizeof usual ? (long)usual : RAW(mmap, 0, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  if (is_error(address)) return address;
+  char **copy = (char **)memset((void *)address, 0, bytes) + room;
+  copy[0] = (char *)"";
+  for (size_t at = 0; at < count; at++) copy[at] = arguments[at];
+  long error = execute(folder, path, copy, environment);
+  if (address != (long)usual) RAW(munmap, address, bytes);
+  return error;
+}

@@ -1,0 +1,128 @@
+/* The simulated machine as system calls describe it: one processor, 4 GiB of memory and two network interfaces. */
+#include "shim.h"
+#include <net/if.h>
+#include <netinet/in.h>
+#include <sys/ioctl.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/shm.h>
+#include <sys/sysinfo.h>
+#include <sys/utsname.h>
+
+#define MEMORY_BYTES (4ULL << 30)
+
+void fill_random(void *bytes, size_t count) {
+  for (size_t at = 0; at < count; at += sizeof(uint64_t)) {
+    uint64_t word = next_random(&current_process()->random);
+    memcpy((char *)bytes + at, &word, MIN(sizeof word, count - at));
+  }
+}
+
+long sys_uname(void *names) {
+  struct utsname own = {.sysname = "Linux", .release = "5.15.0", .version = "#1 SMP", .domainname = "(none)"};
+  append(own.nodename, sizeof own.nodename, shared->host_name);
+  append(own.machine, sizeof own.machine, MACHINE_NAME);
+  memcpy(names, &own, sizeof own);
+  return 0;
+}
+
+long sys_sysinfo(void *information) {
+  struct sysinfo own = {.totalram = MEMORY_BYTES, .freeram = MEMORY_BYTES / 2, .procs = 1, .mem_unit = 1};
+  own.uptime = read_clock(CLOCK_BOOTTIME) / SECOND;
+  memcpy(information, &own, sizeof own);
+  return 0;
+}
+
+/* A new limit is accepted and has no effect. */
+long sys_prlimit(int resource, void *before) {
+  rlim_t limit = resource == RLIMIT_NOFILE ? MAX_DESCRIPTORS : resource == RLIMIT_STACK ? STACK_BYTES : RLIM_INFINITY;
+  if (resource == RLIMIT_CORE) limit = 0;
+  if (before != NULL) *(struct rlimit *)before = (struct rlimit){limit, limit};
+  return 0;
+}
+
+/* With one processor, no runtime spins while it waits for another thread. */
+long sys_sched_getaffinity(size_t size, void *mask) {
+  if (size < sizeof(uint64_t)) return -EINVAL;
+  memcpy(mask, &(uint64_t){1}, sizeof(uint64_t));
+  return sizeof(uint64_t);
+}
+
+long sys_prctl(const struct call *call) {
+  switch (call->arguments[0]) {
+  case PR_SET_NAME:
+  case PR_GET_NAME:
+  case PR_GET_DUMPABLE:
+  case PR_GET_NO_NEW_PRIVS:
+  case PR_SET_THP_DISABLE:
+  case PR_GET_THP_DISABLE: return pass_through(call);
+  case PR_SET_PDEATHSIG:
+  case PR_SET_DUMPABLE:
+  case PR_SET_NO_NEW_PRIVS:
+  case PR_SET_KEEPCAPS:
+  case PR_SET_TIMERSLACK:
+  case PR_SET_CHILD_SUBREAPER:
+  case PR_CAPBSET_READ: return 0;
+  default: return -EINVAL;
+  }
+}
+
+static const char *const interfaces[] = {"lo", "eth0"};
+
+static void set_address(struct ifreq *request, uint32_t address) {
+  struct sockaddr_in own = {.sin_family = AF_INET, .sin_addr = {__builtin_bswap32(address)}};
+  memcpy(&request->ifr_addr, &own, sizeof own);
+}
+
+static long list_interfaces(struct ifconf *list) {
+  int room = list->ifc_req == NULL ? COUNT(interfaces) : MIN(COUNT(interfaces), list->ifc_len / (int)sizeof(struct ifreq));
+  for (int at = 0; at < room && list->ifc_req != NULL; at++) {
+    struct ifreq *request = memset(&list->ifc_req[at], 0, sizeof *request);
+    append(request->ifr_name, IFNAMSIZ, interfaces[at]);
+    set_address(request, at == 0 ? LOOPBACK : shared->address);
+  }
+  list->ifc_len = room * (int)sizeof(struct ifreq);
+  return 0;
+}
+
+/* `../../netlink.ts` describes the same interfaces. */
+long interface_ioctl(unsigned long request, void *argument) {
+  if (request == SIOCGIFCONF) return list_interfaces(argument);
+  struct ifreq *named = argument;
+  bool is_loopback = strcmp(named->ifr_name, interfaces[0]) == 0;
+  if (!is_loopback && strcmp(named->ifr_name, interfaces[1]) != 0) return -ENODEV;
+  memset(&named->ifr_ifru, 0, sizeof named->ifr_ifru);
+  switch (request) {
+  case SIOCGIFINDEX: named->ifr_ifindex = is_loopback ? 1 : 2; break;
+  case SIOCGIFFLAGS: named->ifr_flags = IFF_UP | IFF_RUNNING | (is_loopback ? IFF_LOOPBACK : 0); break;
+  case SIOCGIFADDR: set_address(named, is_loopback ? LOOPBACK : shared->address); break;
+  case SIOCGIFNETMASK: set_address(named, 0xff000000); break;
+  case SIOCGIFMTU: named->ifr_mtu = 1500; break;
+  case SIOCGIFHWADDR:
+    if (!is_loopback) named->ifr_hwaddr.sa_data[0] = 2;
+    if (!is_loopback) memcpy(named->ifr_hwaddr.sa_data + 2, &(uint32_t){__builtin_bswap32(shared->address)}, 4);
+    break;
+  default: return -EINVAL;
+  }
+  return 0;
+}
+
+/*
+ * A System V segment would outlive the run. Each is anonymous memory instead, which only children share.
+ * PostgreSQL uses one as a lock on its folder.
+ */
+static size_t segment_bytes;
+
+long sys_shmget(size_t size, int flags) {
+  if ((flags & IPC_CREAT) == 0) return -ENOENT;
+  segment_bytes = size;
+  return 1;
+}
+
+long sys_shmat(void) {
+  if (segment_bytes == 0) return -EINVAL;
+  size_t size = segment_bytes;
+  segment_bytes = 0;
+  return RAW(mmap, 0, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+}

@@ -1,0 +1,263 @@
+/*
+ * The shim is a static executable without a C library. It loads a program into its own process, and handles the system
+ * calls that a seccomp filter turns into SIGSYS. A `sys_` function returns what the kernel would.
+ *
+ * Only one thread runs at a time, so static buffers are safe until the thread waits. They keep the stack small, which
+ * may be a signal stack of a few kilobytes.
+ */
+#pragma once
+#include "../common/clock.h"
+#include "../common/common.h"
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/time.h>
+#include <sys/uio.h>
+#include <ucontext.h>
+
+/* As in the kernel: the call is repeated if the signal's handler has SA_RESTART, and otherwise fails with EINTR. */
+#define ERESTARTSYS 512
+/* A thread that blocked one of these would be killed by its next system call or `rdtsc`. */
+#define NEVER_BLOCKED (SIGNAL_BIT(SIGSYS) | SIGNAL_BIT(SIGSEGV) | SIGNAL_BIT(SIGKILL) | SIGNAL_BIT(SIGSTOP))
+
+struct call {
+  long number, arguments[6];
+  ucontext_t *context;
+};
+
+static inline long pass_through(const struct call *call) {
+  const long *a = call->arguments;
+  return raw_call(call->number, a[0], a[1], a[2], a[3], a[4], a[5]);
+}
+
+/* x86-64.c */
+struct call call_in(ucontext_t *context);
+void set_result(const struct call *call, long result);
+void restart_call(const struct call *call);
+/* Rewrites a call that only older processors' kernels have, such as `open`, to its general form. */
+void modernize(struct call *call);
+/* Clones the caller onto `stack`. The copy runs `start(task)`, and then returns from `call` with 0. */
+long clone_onto(const struct call *call, long flags, char *stack, long tls, void (*start)(struct task *), struct task *);
+/* Gives the turn to `next` and ends the thread, without using its stack, which `next` may free. */
+_Noreturn void exit_to(struct task *next);
+_Noreturn void jump_to(uintptr_t entry, void *stack);
+__attribute__((visibility("hidden"))) void return_from_signal(void);
+/* Makes instructions fault that would show the real machine, and emulates one that did. */
+void trap_instructions(void);
+bool emulate_instruction(const siginfo_t *info, ucontext_t *context);
+extern const uint32_t AUDIT_ARCHITECTURE;
+extern const uint16_t ELF_MACHINE;
+extern const char MACHINE_NAME[];
+
+/* text.c */
+bool starts_with(const char *text, const char *prefix);
+bool contains(const char *text, const char *part);
+/* Whether `path` is `folder` or lies below it. */
+bool is_below(const char *path, const char *folder);
+/* Appends as much as fits in `size` bytes, and returns whether all did. */
+bool append(char *buffer, size_t size, const char *text);
+void append_number(char *buffer, size_t size, unsigned long number);
+
+/* notices.c */
+/* `fd` is sent along unless it is -1. */
+void notify(struct message message, const void *bytes, int fd);
+/* Ends the run. */
+_Noreturn void refuse(enum refusal refusal, long number, const char *text);
+/* Returns the result of a call that cannot fail unless the machine is out of resources, or ends the run. */
+long require(long result, const char *what);
+
+/* turns.c */
+void await_turn(struct task *task);
+/* Lets other threads run until something makes this one runnable, or until the deadline. That may also be spurious. */
+void suspend(int64_t deadline);
+/* The same, but returns -ERESTARTSYS if a signal is pending, -ETIMEDOUT if the deadline has passed, and otherwise 0. */
+long park(int64_t deadline);
+void sleep_until(int64_t deadline);
+void yield_turn(void);
+/* The caller looked for something that was not there. */
+void count_poll(void);
+void consider_preemption(void);
+
+/* trap.c, filter.c, dispatch.c */
+void install_handlers(void);
+void install_filter(void);
+long dispatch(struct call *call);
+
+/* signals.c */
+bool has_signal(void);
+bool restarts_calls(void);
+/* The kernel runs their handlers as soon as the real mask allows it. */
+void raise_signals(void);
+/* Returns the mask to pass to `end_wait`, which also turns a result of -ERESTARTSYS into -EINTR. */
+uint64_t begin_wait(const uint64_t *mask);
+long end_wait(uint64_t mask, long result);
+void update_signal_fd(void);
+long read_signal_fd(void *buffer, size_t size);
+long sys_sigaction(int signal, const struct action *action, struct action *before);
+long sys_sigprocmask(int how, const uint64_t *mask, uint64_t *before);
+long sys_sigpending(uint64_t *pending);
+long sys_sigsuspend(const uint64_t *mask);
+long sys_sigtimedwait(const uint64_t *set, siginfo_t *info, const struct timespec *timeout);
+long sys_signalfd(int fd, const uint64_t *mask, int flags);
+long sys_kill(int id, int signal);
+long sys_tkill(int id, int signal);
+
+/* time.c */
+int64_t nanoseconds_of(const struct timespec *time);
+/* NEVER if there is no timeout. */
+int64_t deadline_after(const struct timespec *timeout);
+int64_t deadline_at(int clock, const struct timespec *time);
+void update_timer_fds(void);
+void forget_timer_fds(unsigned first, unsigned last);
+long sys_clock_nanosleep(int clock, int flags, const struct timespec *time, struct timespec *left);
+long sys_setitimer(int which, const struct itimerval *value, struct itimerval *before);
+long sys_alarm(unsigned seconds);
+long sys_timer_create(int clock, const struct sigevent *event, int *name);
+long sys_timer_delete(int name);
+long sys_timerfd_create(int clock, int flags);
+/* Only reads the timer if `value` is NULL. */
+long set_timer(enum timer_kind kind, int name, int flags, const struct itimerspec *value, struct itimerspec *before);
+
+/* futex.c */
+long wake_futex(uintptr_t address, bool is_private, int count, uint32_t bits);
+long sys_futex(uint32_t *address, int operation, uint32_t value, const void *timeout, uint32_t last);
+
+/* processes.c */
+void die_with_supervisor(void);
+long sys_clone(const struct call *call, long flags, char *stack, int *parent_id, int *child_id, long tls);
+_Noreturn void sys_exit(int status);
+long sys_wait4(int id, int *status, int options, void *usage);
+long sys_waitid(int type, int id, siginfo_t *info, int options);
+long sys_setpgid(int id, int group);
+long sys_setsid(void);
+
+/* execute.c, load.c */
+long sys_execve(int folder, const char *path, char *const *arguments, char *const *environment);
+struct image {
+  uintptr_t base, entry, headers, header_count;
+  /* Empty for a static executable. */
+  char interpreter[256];
+};
+/* 0 if the file is an executable for this processor. */
+long check_image(int fd);
+/* Position-independent code goes to `address`. */
+long load_image(int fd, uintptr_t address, struct image *image);
+
+/* polling.c */
+/* Whether a read would return at once, if only with an error. */
+bool is_readable(int fd);
+long await_descriptor(int fd, short events, int64_t deadline);
+long sys_poll(struct pollfd *fds, unsigned count, int64_t deadline, const uint64_t *mask);
+long sys_select(int count, uint64_t *sets[3], int64_t deadline, const uint64_t *mask);
+long sys_epoll_wait(int fd, void *events, int count, int64_t deadline, const uint64_t *mask);
+
+/* descriptors.c */
+/* Closes a new descriptor that is beyond the program's limit. */
+long within_limit(long fd);
+long sys_close(int fd);
+long sys_close_range(unsigned first, unsigned last, unsigned flags);
+long sys_dup3(int from, int to, int flags);
+long sys_fcntl(const struct call *call);
+long sys_flock(int fd, int operation);
+long sys_ioctl(const struct call *call);
+
+/* transfer.c */
+size_t total_length(const struct iovec *parts, size_t count);
+/* What remains of the part in which byte number `done` lies. */
+struct iovec rest_of(const struct iovec *parts, size_t count, size_t done);
+long sys_readv(int fd, struct iovec *parts, int count);
+/* At the file's position if `offset` is -1. */
+long sys_writev(int fd, struct iovec *parts, int count, int64_t offset);
+long sys_sendfile(int to, int from, int64_t *offset, size_t count);
+
+/* sockets.c, socket-options.c, socket-io.c, unix-sockets.c, addresses.c */
+#define LOOPBACK 0x7f000001
+/* Stands for ::1, and for an IPv6 address that accepts no IPv4 connections. */
+#define IPV6_LOOPBACK 0x7f000006
+long read_address(const struct socket *socket, const void *address, socklen_t length, struct endpoint *endpoint);
+void write_address(const struct socket *socket, struct endpoint endpoint, void *address, socklen_t *length);
+/* NULL unless it is an Internet or netlink socket. */
+struct socket *socket_with(uint64_t inode);
+struct socket *socket_at(int fd);
+/* Gives it a port if it has none. */
+long bind_any(struct socket *socket);
+long take_error(struct socket *socket);
+/* Waits if the socket blocks. Returns 0 if the call should be tried again. */
+long await_socket(int fd, short events, int flags, int64_t start);
+long sys_socket(int family, int type, int protocol);
+long sys_bind(int fd, const void *address, socklen_t length);
+long sys_listen(int fd, int backlog);
+long sys_connect(int fd, const void *address, socklen_t length);
+long sys_accept(int fd, void *address, socklen_t *length, int flags);
+long get_address(const struct call *call, bool is_peer);
+long sys_setsockopt(const struct call *call);
+long sys_getsockopt(const struct call *call);
+long sys_sendmsg(int fd, struct socket *socket, const struct msghdr *message, int flags);
+long sys_recvmsg(int fd, struct socket *socket, struct msghdr *message, int flags);
+long sys_sendto(int fd, void *data, size_t size, int flags, void *address, socklen_t length);
+long sys_recvfrom(int fd, void *data, size_t size, int flags, void *address, socklen_t *length);
+long transfer_messages(int fd, struct mmsghdr *messages, unsigned count, int flags, bool sends);
+long bind_unix(int fd, const void *address, socklen_t length);
+long connect_unix(int fd, const void *address, socklen_t length);
+
+/* paths.c */
+/* The real path for a program's path, in one of two static buffers. */
+const char *real_path(int folder, const char *path, int buffer);
+/* The reverse, in place. The buffer has MAX_PATH bytes. */
+void to_program_path(char *path);
+/* The real, absolute path of a descriptor or of AT_FDCWD, in a static buffer. Empty if it has none. */
+char *path_of(int fd);
+/* "/proc/self/fd/N", in a static buffer. */
+const char *link_to(int fd);
+long sys_getcwd(char *buffer, size_t size);
+long sys_readlinkat(int folder, const char *path, char *buffer, size_t size);
+
+/* guard.c */
+/* Each returns 0 if the program may make the change, and -EROFS if it would change the real machine. */
+long guard_descriptor(int fd);
+long guard_file(int folder, const char *real, bool follows);
+/* For creating, removing or renaming an entry. A refused entry that exists gives -EEXIST. */
+long guard_entry(int folder, const char *real);
+/* In a static buffer. */
+const char *parent_of(const char *path);
+
+/* files.c, status.c, folders.c */
+long sys_openat(int folder, const char *path, int flags, int mode);
+long sys_truncate(const char *path, int64_t size);
+long sys_utimensat(int folder, const char *path, const struct timespec times[2], int flags);
+long sys_renameat(const struct call *call);
+long sys_linkat(int from_folder, const char *from, int to_folder, const char *to, int flags);
+long sys_symlinkat(const char *target, int folder, const char *path);
+/* Passes on a call whose first two arguments are a folder and a path. */
+enum effect { READS, CHANGES_FILE, CHANGES_ENTRY };
+long pass_with_path(struct call *call, enum effect effect);
+/* Sets the time of a file, or of `path` below the folder `fd`, to virtual time. */
+void stamp(int fd, const char *path);
+struct timespec stored_time(struct timespec time);
+long sys_fstatat(int folder, const char *path, struct stat *status, int flags);
+long sys_statx(int folder, const char *path, int flags, struct statx *status);
+long sys_statfs(const struct call *call, bool has_path);
+long sys_getdents(int fd, char *buffer, size_t size);
+
+/* disk.c */
+long write_file(int fd, const struct stat *status, struct iovec *parts, int count, int64_t offset);
+long sys_ftruncate(int fd, int64_t size);
+long sys_fallocate(const struct call *call);
+long sys_mmap(const struct call *call);
+long sys_fsync(int fd);
+long sync_files(bool only_mapped);
+
+/* machine.c */
+void fill_random(void *bytes, size_t count);
+long sys_uname(void *names);
+long sys_sysinfo(void *information);
+long sys_prlimit(int resource, void *before);
+long sys_sched_getaffinity(size_t size, void *mask);
+long sys_prctl(const struct call *call);
+long interface_ioctl(unsigned long request, void *argument);
+long sys_shmget(size_t size, int flags);
+long sys_shmat(void);

@@ -1,0 +1,47 @@
+/* The two signal handlers through which a program enters the shim. */
+#include "shim.h"
+
+#define SA_RESTORER 0x04000000
+
+static uint64_t *mask_in(ucontext_t *context) { return (uint64_t *)(void *)&context->uc_sigmask; }
+
+/* Signals are blocked in here. Those that it raises arrive when it returns, as after a real system call. */
+static void on_system_call(int signal, siginfo_t *info, void *context) {
+  (void)signal, (void)info;
+  const struct call original = call_in(context);
+  struct task *task = current_task();
+  task->blocked = *mask_in(context);
+  consider_preemption();
+  struct call call = original;
+  modernize(&call);
+  long result = dispatch(&call);
+  if (result == -ERESTARTSYS && restarts_calls()) restart_call(&original);
+  else set_result(&original, result == -ERESTARTSYS ? -EINTR : result);
+  *mask_in(context) = current_task()->blocked;
+  raise_signals();
+}
+
+static void handle(int signal, uintptr_t handler, uint64_t mask) {
+  /* Go's stacks are too small for a signal frame, so it gives each thread a signal stack. */
+  struct action action = {handler, SA_SIGINFO | SA_ONSTACK | SA_NODEFER | SA_RESTORER, (uintptr_t)return_from_signal, mask};
+  require(RAW(rt_sigaction, signal, &action, NULL, sizeof mask), "sigaction");
+}
+
+/* Java and Go handle segmentation faults as part of their normal work. */
+static void on_fault(int signal, siginfo_t *info, void *context) {
+  if (emulate_instruction(info, context)) return;
+  struct action *stored = &current_process()->actions[signal - 1], action = *stored;
+  if (action.handler == (uintptr_t)SIG_DFL || action.handler == (uintptr_t)SIG_IGN) {
+    handle(signal, (uintptr_t)SIG_DFL, 0);
+    RAW(tkill, current_task()->real_id, signal);
+    return;
+  }
+  if (action.flags & SA_RESETHAND) stored->handler = (uintptr_t)SIG_DFL;
+  if (action.mask & ~NEVER_BLOCKED) RAW(rt_sigprocmask, SIG_BLOCK, &(uint64_t){action.mask & ~NEVER_BLOCKED}, NULL, 8);
+  ((void (*)(int, siginfo_t *, void *))action.handler)(signal, info, context);
+}
+
+void install_handlers(void) {
+  handle(SIGSYS, (uintptr_t)on_system_call, ~NEVER_BLOCKED);
+  handle(SIGSEGV, (uintptr_t)on_fault, 0);
+}

@@ -1,0 +1,69 @@
+/* Passes the turn between threads. The supervisor gets it when none of them can run. */
+#include "shim.h"
+#include <linux/futex.h>
+
+#define POLL_WORK 100
+#define WORK_PAUSE MILLISECOND
+/* At one call in this many, another runnable thread goes first. */
+#define SWITCH_ODDS 16
+/* A delay lasts from 20 µs to 2.5 ms. Each power of two is equally likely. */
+#define SHORTEST_DELAY (20 * MICROSECOND)
+#define DELAY_DOUBLINGS 7
+
+void await_turn(struct task *task) {
+  while (__atomic_exchange_n(&task->turn, 0, __ATOMIC_ACQUIRE) == 0) RAW(futex, &task->turn, FUTEX_WAIT, 0, NULL);
+}
+
+static void switch_to(struct task *next) {
+  struct task *self = current_task();
+  if (next == NULL) notify((struct message){.kind = NOTICE_IDLE}, NULL, -1);
+  else if (next != self) give_turn(next);
+  if (next != self) await_turn(self);
+  if (!current_process()->has_events) return;
+  current_process()->has_events = false;
+  update_timer_fds();
+  update_signal_fd();
+}
+
+void suspend(int64_t deadline) {
+  struct task *self = current_task();
+  self->is_runnable = current_process()->has_events;
+  self->deadline = deadline;
+  switch_to(pick_task(NULL));
+  self->deadline = NEVER;
+}
+
+long park(int64_t deadline) {
+  if (has_signal()) return -ERESTARTSYS;
+  if (deadline <= shared->steady) return -ETIMEDOUT;
+  suspend(deadline);
+  return 0;
+}
+
+void sleep_until(int64_t deadline) {
+  while (shared->steady < deadline) suspend(deadline);
+}
+
+void yield_turn(void) {
+  struct task *next = pick_task(current_task());
+  switch_to(next == NULL ? current_task() : next);
+}
+
+void count_poll(void) {
+  shared->work += POLL_WORK;
+  yield_turn();
+}
+
+/* Threads that ran until they blocked would hide the races between them. */
+void consider_preemption(void) {
+  if (++shared->work > WORK_PER_INSTANT) {
+    shared->work = 0;
+    sleep_until(shared->steady + WORK_PAUSE);
+  }
+  if (!shared->may_preempt || shared->task_count == 1) return;
+  if (shared->calls_until_delay > 0 && --shared->calls_until_delay == 0) {
+    int64_t shortest = SHORTEST_DELAY << random_below(DELAY_DOUBLINGS);
+    plan_delay();
+    sleep_until(shared->steady + shortest + random_below(shortest));
+  } else if (random_below(SWITCH_ODDS) == 0) yield_turn();
+}

@@ -1,0 +1,157 @@
+/* Reads requests and carries out their operations. Usage: supervisor FOLDER, where the private folder is created. */
+#include "supervisor.h"
+#include <signal.h>
+#include <sys/mman.h>
+#include <sys/resource.h>
+
+/*
+ * A sleep of less than this ends without a visit to the simulator, so the clock may be this much ahead of it.
+ * Go's monitor thread sleeps for 20 µs after every event. Linux's timers have the same slack.
+ */
+#define TIMER_SLACK (50 * MICROSECOND)
+
+struct shared *shared;
+/* Opened before any namespace makes it read-only. */
+static int parent_folder = -1;
+static char folder_name[] = "splitbrain-XXXXXX";
+
+void shut_down(void) {
+  static bool is_shutting_down;
+  if (is_shutting_down || parent_folder < 0) exit(1);
+  is_shutting_down = true;
+  kill_processes();
+  unmount_all();
+  remove_tree(parent_folder, folder_name);
+  exit(0);
+}
+
+static void raise_limits(void) {
+  struct rlimit files, stack;
+  check(getrlimit(RLIMIT_NOFILE, &files), "getrlimit");
+  files.rlim_cur = MIN(files.rlim_max, 4 * DESCRIPTOR_LIMIT);
+  errno = EMFILE;
+  check(files.rlim_cur < DESCRIPTOR_LIMIT ? -1 : setrlimit(RLIMIT_NOFILE, &files), "raising `ulimit -n` to 4096");
+  /* An unlimited stack changes where the kernel places mappings. */
+  check(getrlimit(RLIMIT_STACK, &stack), "getrlimit");
+  stack.rlim_cur = MIN(stack.rlim_max, STACK_BYTES);
+  check(setrlimit(RLIMIT_STACK, &stack), "setrlimit");
+  check(setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0}), "setrlimit");
+}
+
+static void prepare(const char *temporary_folder) {
+  raise_limits();
+  int memory = (int)check(memfd_create("splitbrain", 0), "memfd_create");
+  check(ftruncate(memory, sizeof *shared), "ftruncate");
+  shared = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_NORESERVE, memory, 0);
+  if (shared == MAP_FAILED) fail("mmap");
+  check(dup2(memory, SHARED_FD), "dup2");
+  check(close(memory), "close");
+  shared->supervisor_id = getpid();
+  shared->real_user = (int)geteuid();
+  check(chdir(temporary_folder), temporary_folder);
+  int parent = (int)check(open(".", O_PATH | O_CLOEXEC), temporary_folder);
+  if (mkdtemp(folder_name) == NULL) fail(temporary_folder);
+  parent_folder = parent;
+  check(chdir(folder_name), "chdir");
+  if (getcwd(shared->private_folder, sizeof shared->private_folder) == NULL) fail("getcwd");
+  snprintf(shared->writable_folder, sizeof shared->writable_folder, "%s/disk", shared->private_folder);
+  prepare_processes();
+  prepare_connections();
+}
+
+static char *next_text(char *text) { return text + strlen(text) + 1; }
+
+static void set_mappings(char *texts, const char *end) {
+  for (shared->mapping_count = 0; texts < end; texts = next_text(next_text(texts))) {
+    struct mapping *mapping = &shared->mappings[shared->mapping_count];
+    errno = ENAMETOOLONG;
+    if (shared->mapping_count++ == MAX_MAPPINGS || strlen(texts) >= sizeof mapping->from) fail(texts);
+    if (strlen(next_text(texts)) >= sizeof mapping->to) fail(next_text(texts));
+    strcpy(mapping->from, texts);
+    strcpy(mapping->to, next_text(texts));
+  }
+}
+
+static void finish_sync(int id, int error) {
+  struct task *task = find_task(id);
+  if (task == NULL || task->wait != WAIT_SYNC) return;
+  task->wait = WAIT_OTHER, task->sync_error = error, task->is_runnable = true;
+}
+
+static void add_result(int error) { add_record((struct message){.kind = RECORD_RESULT, .id = (uint32_t)error}, NULL); }
+
+static void apply(const struct message *operation, char *bytes) {
+  const char *folder = shared->private_folder;
+  switch (operation->kind) {
+  case OP_DESCRIBE: add_record((struct message){.kind = RECORD_FOLDER, .length = (uint32_t)strlen(folder)}, folder); break;
+  case OP_ISOLATE: add_result(enter_namespaces()); break;
+  case OP_MOUNT: add_result(mount_project(bytes)); break;
+  case OP_UNMOUNT: unmount_project(); break;
+  case OP_MIRROR: mirror(bytes, next_text(bytes)); break;
+  case OP_MAP: set_mappings(bytes, bytes + operation->length); break;
+  case OP_START: start_program(operation, bytes); break;
+  case OP_KILL: kill_processes(); break;
+  case OP_LOSE:
+    if (!operation->values[1]) lose_writes(shared->steady - operation->values[0] * MILLISECOND);
+    forget_files();
+    break;
+  case OP_SIGNAL: signal_program((int)operation->id, operation->values[0]); break;
+  case OP_SYNCED: finish_sync((int)operation->id, (int)operation->values[0]); break;
+  default: apply_to_socket(operation, bytes);
+  }
+}
+
+/* The clocks of a running program never go back, although they may be ahead of the request's. */
+static void set_clocks(const struct request *request, int64_t steady) {
+  if (shared->task_count > 0) steady = MAX(steady, shared->steady);
+  if (steady != shared->steady) shared->work = 0;
+  shared->steady = steady;
+  shared->wall = request->wall + (steady - request->steady);
+}
+
+static void serve(const struct request *request, char *operations) {
+  set_clocks(request, request->steady);
+  shared->random = request->seed;
+  shared->is_disk_full = request->is_disk_full;
+  for (char *at = operations; at < operations + request->length;) {
+    struct message operation;
+    memcpy(&operation, at, sizeof operation);
+    apply(&operation, at + sizeof operation);
+    at += sizeof operation + operation.length;
+  }
+  if (shared->task_count > 0) write_back(shared->steady);
+  for (;;) {
+    expire_deadlines();
+    run_until_idle(request->cpu_limit_ms);
+    collect_output();
+    collect_sockets();
+    /* A writer may have room again. The simulator first gets a chance to hold back its output. */
+    if (pick_task(NULL) != NULL || next_deadline() > request->steady + TIMER_SLACK) break;
+    set_clocks(request, next_deadline());
+  }
+  send_reply(next_deadline());
+}
+
+static void read_exactly(void *buffer, size_t size) {
+  for (size_t done = 0; done < size;) {
+    ssize_t count = read(STDIN_FILENO, (char *)buffer + done, size - done);
+    if (count <= 0) shut_down();
+    done += (size_t)count;
+  }
+}
+
+int main(int count, char **arguments) {
+  if (count != 2) return 2;
+  /* Only the end of standard input stops it, so that it always cleans up. */
+  sigset_t all;
+  sigfillset(&all);
+  check(sigprocmask(SIG_SETMASK, &all, NULL), "sigprocmask");
+  prepare(arguments[1]);
+  static char *operations;
+  for (struct request request;;) {
+    read_exactly(&request, sizeof request);
+    operations = resize(operations, request.length + 1);
+    read_exactly(operations, request.length);
+    serve(&request, operations);
+  }
+}

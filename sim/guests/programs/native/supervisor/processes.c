@@ -1,0 +1,194 @@
+/* Starts and ends a program's processes, and waits while they have the turn. */
+#include "supervisor.h"
+#include <poll.h>
+#include <signal.h>
+#include <sys/epoll.h>
+#include <sys/signalfd.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+
+static int control = -1, exits = -1, output = -1;
+/* The real process group of the running program, or 0. */
+static pid_t group;
+
+static void move_to(long fd, int target, const char *what) {
+  check(dup2((int)check(fd, what), target), "dup2");
+  check(close((int)fd), "close");
+}
+
+void prepare_processes(void) {
+  move_to(openat(BUILD_FD, "shim", O_RDONLY), SHIM_FD, "opening the shim");
+  move_to(openat(BUILD_FD, "vdso.so", O_RDONLY), VDSO_FD, "opening the vDSO");
+  check(close(BUILD_FD), "close");
+  move_to(epoll_create1(0), READY_FD, "epoll_create1");
+  sigset_t child;
+  sigemptyset(&child);
+  sigaddset(&child, SIGCHLD);
+  exits = (int)check(signalfd(-1, &child, SFD_CLOEXEC | SFD_NONBLOCK), "signalfd");
+}
+
+static void close_if_open(int *fd) {
+  if (*fd >= 0) check(close(*fd), "close");
+  *fd = -1;
+}
+
+static void end_processes(void) {
+  if (group != 0 && kill(-group, SIGKILL) < 0 && errno != ESRCH) fail("kill");
+  group = 0;
+  while (waitpid(-1, NULL, __WALL) > 0) continue;
+  shared->task_count = shared->process_count = shared->timer_count = 0;
+}
+
+void kill_processes(void) {
+  end_processes();
+  close_sockets();
+  close_if_open(&control);
+  close_if_open(&output);
+}
+
+/* Runs in the child, which must not report errors to the simulator. The shim takes the path as its first argument. */
+static _Noreturn void execute_shim(int writer, char **arguments, char **environment) {
+  int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
+  if (setpgid(0, 0) < 0 || nothing < 0 || dup2(nothing, 0) < 0 || dup2(writer, 1) < 0 || dup2(writer, 2) < 0) _exit(70);
+  for (int signal = 1; signal <= SIGNALS; signal++) RAW(rt_sigaction, signal, &(struct action){0}, NULL, 8);
+  umask(022);
+  drop_privileges();
+  RAW(execveat, SHIM_FD, "", arguments, environment, AT_EMPTY_PATH);
+  _exit(70);
+}
+
+static void reset_machine(const struct message *operation, const char *host_name) {
+  snprintf(shared->host_name, sizeof shared->host_name, "%s", host_name);
+  shared->address = operation->id;
+  shared->may_preempt = operation->values[1], shared->reports_inputs = operation->values[2];
+  shared->boot_seed = next_random(&shared->random);
+  /* A restarted program uses other ports. */
+  shared->last_port = (uint32_t)random_below(1 << 16);
+  shared->last_id = FIRST_PROCESS_ID - 1;
+  shared->cycles = shared->last_socket_id = 0;
+  shared->work = shared->calls_until_delay = shared->current = 0;
+  shared->has_filter = false;
+}
+
+void start_program(const struct message *operation, char *texts) {
+  kill_processes();
+  reset_machine(operation, texts);
+  /* The arguments, a null pointer, the environment, and another null pointer. */
+  char **list = resize(NULL, (operation->length + 2) * sizeof *list), **end = list;
+  for (char *text = texts + strlen(texts) + 1; text < texts + operation->length; text += strlen(text) + 1) {
+    *end++ = text;
+    if (end == list + operation->values[0]) *end++ = NULL;
+  }
+  *end = NULL;
+  int pair[2], pipe_ends[2];
+  check(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair), "socketpair");
+  control = pair[0];
+  move_to(pair[1], CONTROL_FD, "socketpair");
+  check(pipe2(pipe_ends, O_CLOEXEC), "pipe");
+  check(fcntl(output = pipe_ends[0], F_SETFL, O_NONBLOCK), "fcntl");
+  struct process *process = new_process();
+  process->parent = 1, process->group = process->session = process->id;
+  struct task *task = new_task(process, process->id);
+  pid_t child = (pid_t)check(fork(), "fork");
+  if (child == 0) execute_shim(pipe_ends[1], list, list + operation->values[0] + 1);
+  /* Both set the group, because either may come first. Once the child has executed the shim, this call is refused. */
+  if (setpgid(child, child) < 0 && errno != EACCES) fail("setpgid");
+  group = process->real_id = task->real_id = child;
+  check(close(pipe_ends[1]), "close");
+  free(list);
+}
+
+/* `sh -c` does not pass on a signal, and would end at once. */
+void signal_program(int signal, bool skips_shell) {
+  struct process *first = find_process(FIRST_PROCESS_ID);
+  if (first == NULL) return;
+  bool is_sent = false;
+  EACH_PROCESS(child) {
+    if (!skips_shell || first->executions > 1 || child->state != PROCESS_ALIVE || child->parent != first->id) continue;
+    signal_process(child, signal, (struct origin){.code = SI_USER});
+    is_sent = true;
+  }
+  if (!is_sent) signal_process(first, signal, (struct origin){.code = SI_USER});
+}
+
+bool collect_output(void) {
+  static char text[65536];
+  ssize_t length = output < 0 ? 0 : read(output, text, sizeof text);
+  if (length < 0 && errno != EAGAIN) fail("reading a program's output");
+  if (length > 0) add_record((struct message){.kind = RECORD_OUTPUT, .length = (uint32_t)length}, text);
+  return length > 0;
+}
+
+/* Returns whether the turn is back with the supervisor. */
+static bool read_notices(void) {
+  static struct {
+    struct message header;
+    char bytes[MAX_NOTICE_BYTES];
+  } notice;
+  for (;;) {
+    char rights[CMSG_SPACE(sizeof(int))] __attribute__((aligned(8)));
+    struct msghdr envelope = {.msg_iov = &(struct iovec){&notice, sizeof notice}, .msg_iovlen = 1};
+    envelope.msg_control = rights, envelope.msg_controllen = sizeof rights;
+    ssize_t length = recvmsg(control, &envelope, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
+    if (length < 0 && errno == EAGAIN) return false;
+    check(length, "reading a notice");
+    if (envelope.msg_flags & MSG_CTRUNC) errno = EMFILE, fail("receiving a descriptor");
+    int fd = -1;
+    if (CMSG_FIRSTHDR(&envelope) != NULL) memcpy(&fd, CMSG_DATA(CMSG_FIRSTHDR(&envelope)), sizeof fd);
+    if (notice.header.kind == NOTICE_IDLE) return true;
+    if (notice.header.kind == NOTICE_SOCKET) adopt_socket(notice.header.id, fd);
+    else if (notice.header.kind == NOTICE_FILE) adopt_file(notice.header.id, fd);
+    else add_record(notice.header, notice.bytes);
+    if (notice.header.kind == RECORD_REFUSED) return end_processes(), true;
+  }
+}
+
+/* As in a container, the end of the first process is the end of all. */
+static void on_exit_of(struct process *process, int status) {
+  if (process->id != FIRST_PROCESS_ID) {
+    end_process(process, status);
+    return;
+  }
+  end_processes();
+  while (collect_output()) continue;
+  collect_sockets();
+  add_record((struct message){.kind = RECORD_EXITED, .id = (uint32_t)status}, NULL);
+}
+
+/* Returns whether a process has ended. Only the one that has the turn can, unless something else killed it. */
+static bool reap(void) {
+  struct signalfd_siginfo ignored;
+  if (read(exits, &ignored, sizeof ignored) < 0 && errno != EAGAIN) fail("signalfd");
+  int status;
+  pid_t real_id = waitpid(-1, &status, WNOHANG | __WALL);
+  if (real_id <= 0) return false;
+  /* It may have sent these just before it ended. */
+  if (read_notices() && group == 0) return true;
+  if (current_process()->real_id == real_id) return on_exit_of(current_process(), status), true;
+  const struct process *killed = current_process();
+  EACH_PROCESS(process) if (process->state == PROCESS_ALIVE && process->real_id == real_id) killed = process;
+  report_refusal(REFUSED_KILLED, WIFSIGNALED(status) ? WTERMSIG(status) : 0, killed);
+  return end_processes(), true;
+}
+
+static void await_turn(struct watchdog *watchdog, uint32_t cpu_limit_ms) {
+  for (;;) {
+    /* Without any event, `poll` still reports that the simulator has closed standard input. */
+    struct pollfd sources[] = {{STDIN_FILENO, 0, 0}, {control, POLLIN, 0}, {exits, POLLIN, 0}};
+    check(poll(sources, COUNT(sources), WATCHDOG_INTERVAL_MS), "poll");
+    if (sources[0].revents != 0) shut_down();
+    if (sources[1].revents != 0 && read_notices()) return;
+    if (sources[2].revents != 0 && reap()) return;
+    if (!finds_stall(watchdog, cpu_limit_ms)) continue;
+    end_processes();
+    return;
+  }
+}
+
+void run_until_idle(uint32_t cpu_limit_ms) {
+  struct watchdog watchdog = {0};
+  for (struct task *task; (task = pick_task(NULL)) != NULL;) {
+    give_turn(task);
+    await_turn(&watchdog, cpu_limit_ms);
+  }
+}

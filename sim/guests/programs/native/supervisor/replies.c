@@ -1,0 +1,42 @@
+/* Collects the records of one reply, and sends them to the simulator in one write. */
+#include "supervisor.h"
+
+static char *reply;
+static size_t length, capacity;
+
+void *resize(void *memory, size_t size) {
+  void *resized = realloc(memory, size);
+  if (resized == NULL) shut_down();
+  return resized;
+}
+
+void add_record(struct message record, const void *bytes) {
+  size_t end = length + sizeof record + record.length;
+  if (end > capacity) reply = resize(reply, capacity = 2 * end);
+  memcpy(reply + length, &record, sizeof record);
+  if (record.length > 0) memcpy(reply + length + sizeof record, bytes, record.length);
+  length = end;
+}
+
+void send_reply(int64_t deadline) {
+  add_record((struct message){.kind = RECORD_DONE, .length = sizeof deadline}, &deadline);
+  for (size_t sent = 0; sent < length;) {
+    ssize_t count = write(STDOUT_FILENO, reply + sent, length - sent);
+    if (count < 0) shut_down();
+    sent += (size_t)count;
+  }
+  length = 0;
+}
+
+void fail(const char *what) {
+  char text[MAX_PATH];
+  snprintf(text, sizeof text, "%s: %s", what, strerror(errno));
+  add_record((struct message){.kind = RECORD_FAILED, .length = (uint32_t)strlen(text)}, text);
+  send_reply(NEVER);
+  shut_down();
+}
+
+long check(long result, const char *what) {
+  if (result < 0) fail(what);
+  return result;
+}

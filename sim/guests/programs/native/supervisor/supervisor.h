@@ -1,0 +1,77 @@
+/*
+ * The supervisor owns one instance: its private folder, its processes and the far ends of their sockets. It answers
+ * the simulator's requests on standard input, and cleans up when that input ends, however the simulator ended.
+ */
+#pragma once
+#include "../common/common.h"
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+/* The folder with the shim and the vDSO, which the simulator passes in. */
+#define BUILD_FD 3
+
+/* main.c */
+/* Kills the processes, removes the private folder and exits. */
+_Noreturn void shut_down(void);
+
+/* replies.c */
+void add_record(struct message record, const void *bytes);
+void send_reply(int64_t deadline);
+/* Reports that a call failed, with `errno`, and shuts down. */
+_Noreturn void fail(const char *what);
+/* Returns the result of a call, unless it is negative. */
+long check(long result, const char *what);
+void *resize(void *memory, size_t size);
+
+/* processes.c */
+void prepare_processes(void);
+void start_program(const struct message *operation, char *texts);
+void kill_processes(void);
+void signal_program(int signal, bool skips_shell);
+/* Gives threads turns until all of them wait, or the program has ended. */
+void run_until_idle(uint32_t cpu_limit_ms);
+/* Returns whether there was any. */
+bool collect_output(void);
+
+/* watchdog.c */
+struct watchdog {
+  int idle_checks;
+  int64_t next_check, first_cpu, last_cpu;
+};
+#define WATCHDOG_INTERVAL_MS 250
+/* Reports a thread that computes for too long or waits in the kernel, and returns whether it did. */
+bool finds_stall(struct watchdog *watchdog, uint32_t cpu_limit_ms);
+void report_refusal(enum refusal refusal, long number, const struct process *process);
+
+/* connections.c */
+void prepare_connections(void);
+void adopt_socket(uint32_t slot, int fd);
+void apply_to_socket(const struct message *operation, const char *bytes);
+/* Reports what programs have sent and closed, and passes on input for which there is room now. */
+void collect_sockets(void);
+void close_sockets(void);
+
+/* disk.c */
+void adopt_file(uint32_t slot, int fd);
+void write_back(int64_t now);
+void lose_writes(int64_t crash_time);
+void forget_files(void);
+
+/* folders.c */
+/* Never follows a symbolic link. */
+void remove_tree(int parent, const char *name);
+void mirror(const char *from, const char *to);
+
+/* isolation.c */
+/* These two return 0 or an error number. */
+int enter_namespaces(void);
+int mount_project(const char *project);
+void unmount_project(void);
+/* A mount point cannot be removed. */
+void unmount_all(void);
+void drop_privileges(void);

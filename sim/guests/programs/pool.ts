@@ -1,0 +1,46 @@
+/** Keeps prepared sandboxes between runs, because a run then only has to restore the files that changed. */
+import { Sandbox, type Image } from "./sandbox.ts";
+
+export interface Lease {
+  readonly sandbox: Sandbox;
+  release(): void;
+}
+
+interface Entry {
+  readonly image: Image;
+  readonly sandbox: Sandbox;
+  isLeased: boolean;
+}
+
+const MAX_IDLE = 24;
+/** A run that ends with an exception never releases its lease. */
+const MAX_ENTRIES = 128;
+
+/** The most recently leased is last. */
+let entries: Entry[] = [];
+
+function evict(): void {
+  const idle = entries.filter(({ isLeased }) => !isLeased);
+  const broken = entries.filter(({ sandbox }) => !sandbox.supervisor.isUsable);
+  const evicted = [...broken, ...idle.slice(0, -MAX_IDLE), ...entries.slice(0, -MAX_ENTRIES)];
+  for (const { sandbox } of evicted) sandbox.supervisor.close();
+  entries = entries.filter((entry) => !evicted.includes(entry));
+}
+
+/** A sandbox with no process, and with the image's disk. */
+export function lease(image: Image): Lease {
+  evict();
+  const idle = entries.find((one) => one.image === image && !one.isLeased);
+  const entry = idle ?? { image, sandbox: new Sandbox(image), isLeased: false };
+  const { sandbox } = entry;
+  entries = [...entries.filter((one) => one !== entry), entry];
+  sandbox.reset();
+  entry.isLeased = true;
+  return {
+    sandbox,
+    release() {
+      if (sandbox.supervisor.isUsable) sandbox.supervisor.request([{ kind: "kill" }]);
+      entry.isLeased = false;
+    },
+  };
+}

@@ -1,0 +1,276 @@
+/** A real program as a service's process: its clocks, timers, network and disk are those of a simulated node. */
+import { ms, seconds, type AnyMessage, type Value } from "../../protocol.ts";
+import type { Orchestrator, Packet } from "../../runtime/process.ts";
+import type { Crash, GuestCtx } from "../async/guest.ts";
+import { refuseSegment, SocketTable } from "../async/sockets.ts";
+import type { Instance, ServiceProcess } from "../services/kind.ts";
+import { addressFor } from "../tcp/addresses.ts";
+import { Boot, type Exit, type Launch } from "./boot.ts";
+import { locate, type Host } from "./host.ts";
+import { signalName } from "./refusals.ts";
+import { cpuLimitMs } from "./supervisor.ts";
+import type { Observer, Surroundings, Warning } from "./surroundings.ts";
+
+type Fields = { readonly [name: string]: Value };
+
+/** What an observer can do. It reaches the program only through a connection of its own, as any client would. */
+export interface Observed {
+  readonly boot: Boot;
+  readonly instance: Instance;
+  /** When the machine crashed, if that is what ended the previous boot. On the steady clock. */
+  readonly crashedAtNs: number | undefined;
+  /** Whether the previous boot ended by itself, for example after SIGTERM. */
+  readonly wasStopped: boolean;
+  nameOf(address: string): string;
+  readonly emit: (event: string, fields: Fields) => void;
+}
+
+export interface Behaviour {
+  readonly launch: Launch;
+  /** Set for a server. It is up when the run begins, and its output is logged at the level `debug`. */
+  readonly observe?: (observed: Observed) => Observer;
+}
+
+const timers = { start: "start", program: "program", tcp: "tcp" };
+/** The runtime takes shorter timers for a confusion of units. */
+const MIN_WAIT_NS = 10_000;
+/** Members of a cluster that started at the same instant would split their votes. */
+const MAX_START_DELAY_NS = ms(5);
+/** A program that does not listen is taken for a worker this long after it started, or after it connected to another service. */
+const WORKER_AFTER_NS = { start: seconds(5), connection: seconds(1) };
+/** A thread that wakes this soon after a request is taken to continue it. The seed delays a thread for less. */
+const CONTINUATION_NS = ms(5);
+const CRASH_LINES = 5;
+const SIGTERM = 15;
+
+function describe(warning: Warning): string {
+  if (warning.type === "unknownHost") return `${warning.host} is not a node of this scenario, so it cannot be reached`;
+  if (warning.type === "outputDropped")
+    return `its output exceeded ${warning.megabytes} MB, and the rest is not logged`;
+  return `it listens on port ${warning.port} of the loopback interface only, so other machines are refused. Bind it to 0.0.0.0`;
+}
+
+export class ProgramProcess implements ServiceProcess {
+  crash: Crash | undefined;
+  readonly #instance: Instance;
+  readonly #ctx: GuestCtx;
+  readonly #host: Host;
+  readonly #behaviour: Behaviour;
+  readonly #boot: Boot;
+  readonly #diskFaults;
+  readonly #table = new SocketTable();
+  readonly #names = new Map<string, string>();
+  readonly #addresses = new Map<string, string>();
+  readonly #armed = new Map<string, number>();
+  readonly #emitted: string[] = [];
+  readonly #warned = new Set<string>();
+  readonly #orchestrator: Orchestrator;
+  /** The client's operation for which each thread last started a sync. */
+  readonly #syncedFor = new Map<number, Orchestrator["serving"]>();
+  #lastWork = { served: { operation: -1, attempt: 0 }, atNs: -Infinity };
+  #startedNs: number | undefined;
+  /** A server is up when the run begins, so its first start takes no time and is not logged. */
+  #isPrestarting = false;
+  /** A fault ends the process at an event that it has emitted, so nothing after that event leaves the machine. */
+  #isKilled = false;
+
+  constructor(instance: Instance, host: Host, behaviour: Behaviour) {
+    this.#instance = instance;
+    this.#ctx = instance.ctx;
+    this.#orchestrator = instance.ctx.machine.orchestrator as Orchestrator;
+    this.#host = host;
+    this.#behaviour = behaviour;
+    this.#diskFaults = instance.ctx.machine.takeDiskFaults?.();
+    for (const node of instance.ctx.nodes) this.#addressOf(node);
+    this.#boot = new Boot(host.sandbox, behaviour.launch, this.#surroundings());
+  }
+
+  get dataFolder(): string {
+    return this.#host.sandbox.data;
+  }
+
+  get isListening(): boolean {
+    return this.#boot.streams.isListening;
+  }
+
+  get mayListen(): boolean {
+    if (this.#startedNs === undefined || this.#behaviour.observe !== undefined) return true;
+    const { deadlineNs, streams, syncingThreads } = this.#boot;
+    if (deadlineNs === Infinity && streams.isIdle && syncingThreads.size === 0) return false;
+    const sinceNs = Math.min(
+      this.#startedNs + WORKER_AFTER_NS.start,
+      streams.connectedSinceNs + WORKER_AFTER_NS.connection,
+    );
+    return this.#ctx.machine.steadyNow < sinceNs;
+  }
+
+  boot(): void {
+    const { machine } = this.#ctx;
+    this.#handle(() => {
+      const { isFirst, ...previous } = this.#host.recover(machine);
+      const { observe } = this.#behaviour;
+      if (observe === undefined)
+        return this.#ctx.setTimer(timers.start, MIN_WAIT_NS + Math.floor(machine.random() * MAX_START_DELAY_NS));
+      const nameOf = (address: string): string => this.#names.get(address) ?? address;
+      this.#boot.streams.observer = observe({
+        boot: this.#boot,
+        instance: this.#instance,
+        ...previous,
+        nameOf,
+        emit: this.#emit,
+      });
+      this.#isPrestarting = isFirst;
+      this.#start();
+      this.#isPrestarting = false;
+    });
+  }
+
+  onMessage(message: AnyMessage, from: string): void {
+    this.#table.onReceived(from, message);
+    if (message.type !== "ACK") this.#noteWork();
+    if (this.#startedNs !== undefined) return this.#handle(() => this.#boot.receive(message, this.#addressOf(from)));
+    const reset = refuseSegment(message);
+    if (reset !== undefined) this.#ctx.send(from, reset);
+  }
+
+  onTimer(name: string): void {
+    // A timer on a drifting clock can fire a nanosecond early, and is then set again.
+    this.#armed.delete(name);
+    const { served, atNs } = this.#lastWork;
+    if (name === timers.program && this.#ctx.machine.steadyNow - atNs <= CONTINUATION_NS)
+      this.#orchestrator.serving = served;
+    this.#handle(() => (name === timers.start ? this.#start() : this.#boot.settle()));
+  }
+
+  onSynced(thread: Value): void {
+    this.#orchestrator.serving = this.#syncedFor.get(thread as number) ?? this.#orchestrator.serving;
+    this.#noteWork();
+    this.#handle(() => this.#boot.onSynced(thread as number, this.#diskFaults?.failSync() !== undefined));
+  }
+
+  terminate(): void {
+    if (this.#startedNs === undefined)
+      this.crash = { reason: "was ended by SIGTERM", message: "was ended by SIGTERM", stack: "" };
+    else this.#handle(() => this.#boot.terminate());
+  }
+
+  /** The threads stay parked until the next boot, or the end of the run, kills them. */
+  close(): readonly Packet[] {
+    this.#host.onEnded(this.#ctx.machine.steadyNow, this.crash !== undefined);
+    return this.#table.close();
+  }
+
+  #start(): void {
+    this.#startedNs = this.#ctx.machine.steadyNow;
+    this.#boot.start();
+  }
+
+  #noteWork(): void {
+    const served = this.#orchestrator.serving;
+    if (served.operation >= 0) this.#lastWork = { served, atNs: this.#ctx.machine.steadyNow };
+  }
+
+  #startSync(thread: number): boolean {
+    if (this.#isPrestarting) return false;
+    this.#syncedFor.set(thread, this.#orchestrator.serving);
+    this.#ctx.disk.sync(thread);
+    return true;
+  }
+
+  #addressOf(name: string): string {
+    const address = this.#addresses.get(name) ?? addressFor(name, this.#ctx.nodes);
+    this.#addresses.set(name, address);
+    this.#names.set(address, name);
+    return address;
+  }
+
+  #surroundings(): Surroundings {
+    const ctx = this.#ctx;
+    const { machine } = ctx;
+    const onInput = this.#instance.run.inputsOf(ctx.self);
+    const level = this.#behaviour.observe === undefined ? "info" : "debug";
+    return {
+      name: ctx.self,
+      address: this.#addressOf(ctx.self),
+      cpuLimitMs: cpuLimitMs(),
+      onInput: onInput && ((path) => this.#host.sandbox.sourceOf(path).forEach(onInput)),
+      steadyNs: () => machine.steadyNow,
+      moment: () => ({
+        steadyNs: machine.steadyNow,
+        clockNs: ctx.now,
+        seed: Math.floor(machine.random() * 2 ** 32),
+        isDiskFull: this.#diskFaults?.isFull() === true,
+      }),
+      random: () => machine.random(),
+      lookUp: (host) => this.#lookUp(host),
+      send: (address, packet) => this.#send(address, packet),
+      print: (line) => (this.#isPrestarting ? undefined : ctx.log(level, line)),
+      warn: (warning) => this.#warn(describe(warning)),
+      startSync: (thread) => this.#startSync(thread),
+    };
+  }
+
+  /** As in Docker's DNS, a service's instances take turns at being first. */
+  #lookUp(host: string): string[] {
+    const { run } = this.#instance;
+    const machine = [host, ...this.#ctx.nodes].find(
+      (one) => one.toLowerCase() === host.toLowerCase() && run.hasMachine(one),
+    );
+    const names = machine === undefined ? run.resolve(host) : [machine];
+    const first = names.length > 1 ? Math.floor(this.#ctx.machine.random() * names.length) : 0;
+    return [...names.slice(first), ...names.slice(0, first)].map((name) => this.#addressOf(name));
+  }
+
+  #send(address: string, packet: AnyMessage): void {
+    const to = this.#names.get(address);
+    if (to === undefined) return this.#warn(describe({ type: "unknownHost", host: address }));
+    if (this.#isKilled) return;
+    // A retransmission changes its segment, and the runtime freezes messages.
+    const message = Object.fromEntries(Object.entries(packet).filter(([, value]) => value !== undefined)) as AnyMessage;
+    this.#table.onSent(to, message);
+    this.#ctx.send(to, message);
+  }
+
+  #warn(text: string): void {
+    if (!this.#warned.has(text)) this.#ctx.log("warn", text);
+    this.#warned.add(text);
+  }
+
+  readonly #emit = (event: string, fields: Fields): void => {
+    if (this.#isKilled) return;
+    this.#ctx.emit(event, fields);
+    this.#emitted.push(event);
+    const count = this.#emitted.filter((one) => one === event).length;
+    this.#isKilled = this.#orchestrator.isKilledAt(this.#ctx.self, event, count);
+  };
+
+  #handle(act: () => void): void {
+    this.#emitted.length = 0;
+    try {
+      act();
+    } catch (error) {
+      throw locate(this.#instance.service, error);
+    }
+    if (this.#boot.exit !== undefined) return this.#onExit(this.#boot.exit);
+    this.#arm(timers.program, this.#boot.deadlineNs);
+    this.#arm(timers.tcp, this.#boot.loop.deadlineNs);
+  }
+
+  #arm(timer: string, deadlineNs: number): void {
+    if (deadlineNs === (this.#armed.get(timer) ?? Infinity)) return;
+    this.#armed.set(timer, deadlineNs);
+    if (deadlineNs === Infinity) this.#ctx.cancelTimer(timer);
+    else this.#ctx.setTimer(timer, Math.max(MIN_WAIT_NS, deadlineNs - this.#ctx.machine.steadyNow));
+  }
+
+  #onExit(exit: Exit): void {
+    const isSignal = "signal" in exit;
+    // A shell and a JVM exit with 128 + 15 after SIGTERM.
+    const signal = isSignal ? exit.signal : exit.code === 128 + SIGTERM ? SIGTERM : undefined;
+    const code = isSignal ? undefined : exit.code;
+    const reason = signal === undefined ? `exited with code ${code}` : `was ended by ${signalName(signal)}`;
+    const output = code === 0 || signal === SIGTERM ? [] : this.#boot.tail.filter((line) => line.trim() !== "");
+    const message = output.length === 0 ? reason : `${reason}: ${output.slice(-CRASH_LINES).join("\n")}`;
+    this.crash = { reason, message, stack: "" };
+  }
+}

@@ -1,0 +1,66 @@
+/** Words the reasons for which a supervisor ends a run. */
+import { formatCount } from "../../explain/index.ts";
+import { builtin } from "../async/machine.ts";
+import { ProgramError } from "./errors.ts";
+import { refusals, type Report } from "./messages.ts";
+
+/** The system calls of x86-64 that are refused or may wait in the kernel. */
+// oxfmt-ignore
+const callNames: { readonly [number: number]: string } = {
+  0: "read", 1: "write", 17: "pread", 19: "readv", 20: "writev", 64: "semget", 65: "semop", 66: "semctl", 68: "msgget",
+  69: "msgsnd", 70: "msgrcv", 71: "msgctl", 78: "getdents", 132: "utime", 220: "semtimedop", 235: "utimes", 240: "mq_open",
+  241: "mq_unlink", 257: "openat", 261: "futimesat", 300: "fanotify_init",
+};
+
+const OUT_OF_REACH = "sim/guests/programs/README.md lists what is out of reach.";
+
+const callName = (number: number): string =>
+  callNames[number] === undefined ? `system call ${number}` : `the system call \`${callNames[number]}\``;
+
+export function signalName(number: number): string {
+  const found = Object.entries(builtin("os").constants.signals).find(([, one]) => one === number);
+  return found?.[0] ?? `signal ${number}`;
+}
+
+function errorText(number: number): string {
+  const [code, text] = builtin("util").getSystemErrorMap().get(-number) ?? [`error ${number}`, "failed"];
+  return number === builtin("os").constants.errno.ENOEXEC
+    ? "it is not an executable for this machine"
+    : `${text} (${code})`;
+}
+
+/** `lastRequest` is the last statement or command that a server received, or empty. */
+export function refusalOf({ id, values, bytes }: Report, cpuLimitMs: number, lastRequest: string): ProgramError {
+  const [name = "", text = ""] = String(bytes).split("\0");
+  const [who, number] = [name === "" ? "the program" : `\`${name}\``, values[0] | 0];
+  switch (refusals[id]) {
+    case "call":
+      return new ProgramError(`${who} used ${callName(number)}, which is not simulated`, OUT_OF_REACH);
+    case "feature":
+      return new ProgramError(`${who} used ${text}, which is not simulated`, OUT_OF_REACH);
+    case "executable":
+      return new ProgramError(
+        `${text} cannot be executed: ${errorText(number)}`,
+        "A script needs a `#!` line that names an installed program, and `chmod +x`.",
+      );
+    case "limit":
+      return new ProgramError(`${who} exceeded the limit of ${formatCount(number)} ${text} for one instance`);
+    case "spinning":
+      return new ProgramError(
+        `${who} computed for more than ${cpuLimitMs / 1000}s of CPU time without waiting${lastRequest && ` after it received \`${lastRequest}\``}`,
+        "Its other threads and its clock stand still until it makes a system call, so a loop that waits for either never ends. If it is only slow, raise --run-timeout.",
+      );
+    case "blocked":
+      return new ProgramError(
+        `${who} waits for the real machine${number < 0 ? "" : ` in ${callName(number)}`}`,
+        OUT_OF_REACH,
+      );
+    case "killed":
+      return new ProgramError(
+        `${who} was ended from outside the simulation, by ${signalName(number)}`,
+        "The machine may be out of memory.",
+      );
+    default:
+      return new ProgramError(`${who} cannot go on: ${text} failed: ${errorText(number)}`);
+  }
+}

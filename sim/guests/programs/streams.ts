@@ -1,0 +1,189 @@
+/** Joins a program's TCP sockets to the simulated TCP. */
+import { seconds, ms, type AnyMessage } from "../../protocol.ts";
+import { accepts, isLoopback, listenerOn, LOOPBACK } from "../tcp/addresses.ts";
+import { Connection, type ConnectionError, type Endpoint, type Segment, type TcpHost } from "../tcp/connection.ts";
+import type { Alarm, EventLoop } from "./event-loop.ts";
+import { addressNumber, addressText, type Operation, type Report } from "./messages.ts";
+import type { Observer, Surroundings } from "./surroundings.ts";
+
+interface Listener {
+  readonly id: number;
+  readonly address: string;
+  readonly port: number;
+}
+
+interface Stream {
+  readonly connection: Connection;
+  readonly observer: Observer | undefined;
+  /** The program has not read what it was given. */
+  isFull: boolean;
+  /** The peer has not acknowledged what the program wrote. */
+  isPaused: boolean;
+}
+
+const errorNumbers: { readonly [Code in ConnectionError]: number } = {
+  ECONNRESET: 104,
+  ETIMEDOUT: 110,
+  ECONNREFUSED: 111,
+};
+/** `IPV6_LOOPBACK` in `native/shim/shim.h`. */
+const IPV6_LOOPBACK = "127.0.0.6";
+/** Below the ports that programs are given. */
+const OWN_PORTS = { first: 20_000, count: 10_000 };
+
+export class Streams {
+  observer: Observer | undefined;
+  /** When the first connection to another machine was established. */
+  connectedSinceNs = Infinity;
+  readonly #world: Surroundings;
+  readonly #request: (operation: Operation) => void;
+  readonly #host: TcpHost<Alarm>;
+  /** Several share a port with SO_REUSEPORT, or on different addresses. */
+  readonly #listeners = new Map<number, Listener[]>();
+  readonly #streams = new Map<number, Stream>();
+  #lastId = -1;
+  #ownConnections = 0;
+
+  constructor(world: Surroundings, loop: EventLoop, request: (operation: Operation) => void) {
+    this.#world = world;
+    this.#request = request;
+    const { setAlarm, cancelAlarm, queueIo, whenIdle } = loop;
+    const isLocal = (address: string): boolean => address === world.address || isLoopback(address);
+    const send = (address: string, segment: Segment): void =>
+      isLocal(address) ? queueIo(() => this.receive(segment, address)) : world.send(address, segment as AnyMessage);
+    this.#host = {
+      Buffer,
+      connections: new Map(),
+      steadyNs: world.steadyNs,
+      setAlarm,
+      cancelAlarm,
+      queueIo,
+      whenIdle,
+      send,
+      isLocal,
+      hasServers: () => true,
+      acceptorFor: this.#acceptorFor,
+    };
+  }
+
+  /** Whether other machines can connect. */
+  get isListening(): boolean {
+    return [...this.#listeners.values()].some((all) =>
+      all.some(({ address }) => !isLoopback(address) || address === "0.0.0.0"),
+    );
+  }
+
+  get isIdle(): boolean {
+    return this.#streams.size === 0;
+  }
+
+  /** A plain ACK gets no reset: it may acknowledge a FIN, which the peer must see as an orderly close. */
+  receive(segment: Segment, from: string): void {
+    if (Connection.receive(this.#host, segment, from) || (segment.seq === undefined && segment.probe !== true)) return;
+    const { type, port, fromPort, id } = segment;
+    if (type === "SYN" && this.#listeners.has(port) && !isLoopback(from))
+      this.#world.warn({ type: "loopbackOnly", port });
+    this.#host.send(from, { type: "RST", port: fromPort, fromPort: port, id } as Segment);
+  }
+
+  /** A connection of Splitbrain's own over the loopback interface. No observer sees it, and it sends no message. */
+  connectLocally(port: number, endpoint: Endpoint): Connection {
+    const id = (this.#ownConnections += 1);
+    const ends = { port, localPort: OWN_PORTS.first + (id % OWN_PORTS.count), id };
+    return Object.assign(new Connection(this.#host, LOOPBACK, ends, "SYN"), { endpoint });
+  }
+
+  onReport({ kind, id, values: [first, second, third, fourth], bytes }: Report): void {
+    const stream = this.#streams.get(id);
+    if (kind === "listen")
+      this.#listeners.set(second, [
+        ...(this.#listeners.get(second) ?? []),
+        { id, address: addressText(first), port: second },
+      ]);
+    else if (kind === "connect") {
+      const ends = { port: second, localPort: third, id: Math.floor(this.#world.random() * 2 ** 24) };
+      this.#attach(id, new Connection(this.#host, addressText(first), ends, "SYN"), undefined);
+    } else if (kind === "closed") this.#onClosed(id, first !== 0);
+    else if (stream === undefined) return;
+    else if (kind === "data") this.#onOutput(id, stream, bytes);
+    else if (kind === "end") stream.connection.end();
+    else if (kind === "full") {
+      stream.isFull = first !== 0;
+      if (!stream.isFull) stream.connection.resume();
+    } else if (kind === "keepAlive") {
+      stream.connection.userTimeoutNs = ms(fourth) || Infinity;
+      stream.connection.setKeepAlive(
+        first === 0 ? undefined : { idleNs: seconds(first), intervalNs: seconds(second), probes: third },
+      );
+    }
+  }
+
+  readonly #acceptorFor = (port: number, from: string): ((connection: Connection) => void) | undefined => {
+    const reaches = ({ address }: Listener): boolean =>
+      address === IPV6_LOOPBACK
+        ? from === address
+        : accepts(address, from) && (address === "0.0.0.0" || from !== IPV6_LOOPBACK);
+    const listeners = listenerOn(this.#listeners, port)?.filter(reaches) ?? [];
+    if (listeners.length === 0) return undefined;
+    return (connection) => {
+      const listener = listeners[connection.port % listeners.length] as Listener;
+      const [id, local] = [(this.#lastId += 2), isLoopback(from) ? from : this.#world.address];
+      this.#request({
+        kind: "accept",
+        id,
+        values: [listener.id, addressNumber(from), connection.port, addressNumber(local)],
+      });
+      this.#attach(id, connection, this.#host.isLocal(from) ? undefined : this.observer);
+    };
+  };
+
+  #attach(id: number, connection: Connection, observer: Observer | undefined): void {
+    const stream: Stream = { connection, observer, isFull: false, isPaused: false };
+    this.#streams.set(id, stream);
+    observer?.onOpen(id, connection.address);
+    connection.endpoint = {
+      onConnect: () => {
+        this.#request({ kind: "connected", id });
+        if (!this.#host.isLocal(connection.address))
+          this.connectedSinceNs = Math.min(this.connectedSinceNs, this.#world.steadyNs());
+      },
+      onData: (data) => {
+        this.#request({ kind: "data", id, data });
+        observer?.onInput(id, data);
+        return !stream.isFull;
+      },
+      onEnd: () => this.#request({ kind: "end", id }),
+      onError: (code) => {
+        this.#request({ kind: "fail", id, values: [errorNumbers[code]] });
+        this.#forget(id);
+      },
+    };
+  }
+
+  #onOutput(id: number, stream: Stream, bytes: Buffer): void {
+    let hasRoom = false;
+    stream.connection.write(bytes, () => {
+      hasRoom = true;
+      if (stream.isPaused) this.#request({ kind: "pause", id, values: [(stream.isPaused = false)] });
+    });
+    stream.observer?.onOutput(id, bytes);
+    if (!hasRoom && !stream.isPaused) this.#request({ kind: "pause", id, values: [(stream.isPaused = true)] });
+  }
+
+  #onClosed(id: number, isReset: boolean): void {
+    for (const [port, listeners] of this.#listeners) {
+      const others = listeners.filter((listener) => listener.id !== id);
+      if (others.length === 0) this.#listeners.delete(port);
+      else this.#listeners.set(port, others);
+    }
+    const connection = this.#streams.get(id)?.connection;
+    if (isReset) connection?.reset();
+    connection?.close();
+    this.#forget(id);
+  }
+
+  #forget(id: number): void {
+    this.#streams.get(id)?.observer?.onClose(id);
+    this.#streams.delete(id);
+  }
+}

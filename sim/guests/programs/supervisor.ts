@@ -1,0 +1,122 @@
+/** Synchronous requests to `native/supervisor`, which owns one instance's processes and its private folder. */
+import { programLimits } from "../../run/program-limits.ts";
+import { builtin } from "../async/machine.ts";
+import { buildFolder } from "./build.ts";
+import { ProgramError } from "./errors.ts";
+import { decodeRecord, encodeRequest, recordLength, type Moment, type Operation, type Report } from "./messages.ts";
+
+export interface Reply {
+  readonly reports: readonly Report[];
+  /** When the program next needs a request, on the steady clock. */
+  readonly deadlineNs: number;
+}
+
+const START: Moment = { steadyNs: 0, clockNs: 0, seed: 0 };
+
+/** The CPU time that a program may use without waiting. */
+export const cpuLimitMs = (): number => Number(process.env["SPLITBRAIN_SERVER_TIMEOUT"]) * 1000 || programLimits.cpuMs;
+
+/** Two pipes with blocking descriptors, which Node.js creates only from named ones. */
+function openPipes(): { ours: [number, number]; theirs: [number, number] } {
+  const { mkdtempSync, openSync, closeSync, rmSync } = builtin("fs");
+  const folder = mkdtempSync(`${builtin("os").tmpdir()}/splitbrain-pipes-`);
+  const open = (name: string): [read: number, write: number] => {
+    const both = openSync(`${folder}/${name}`, "r+");
+    const ends: [number, number] = [openSync(`${folder}/${name}`, "r"), openSync(`${folder}/${name}`, "w")];
+    closeSync(both);
+    return ends;
+  };
+  try {
+    const env = { PATH: `/usr/bin:/bin:${process.env["PATH"]}` };
+    builtin("child_process").execFileSync("mkfifo", ["requests", "replies"], { cwd: folder, env });
+    const [requests, replies] = [open("requests"), open("replies")];
+    return { ours: [replies[0], requests[1]], theirs: [requests[0], replies[1]] };
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+export class Supervisor {
+  /** Its private folder, which is removed when it ends. */
+  readonly folder: string;
+  readonly #build = buildFolder();
+  readonly #replies: number;
+  readonly #requests: number;
+  readonly #chunk = Buffer.allocUnsafe(65_536);
+  #state: "idle" | "busy" | "closed" = "idle";
+
+  constructor() {
+    const { openSync, closeSync } = builtin("fs");
+    const { ours, theirs } = openPipes();
+    const build = openSync(this.#build, "r");
+    [this.#replies, this.#requests] = ours;
+    const options = { cwd: "/", env: {}, detached: true, argv0: "splitbrain-supervisor" };
+    const temporary = builtin("path").resolve(builtin("os").tmpdir());
+    builtin("child_process")
+      .spawn(`${this.#build}/supervisor`, [temporary], { ...options, stdio: [...theirs, "ignore", build] })
+      .on("error", () => undefined) // The first request reports it.
+      .unref();
+    for (const fd of [...theirs, build]) closeSync(fd);
+    this.folder = String(this.request([{ kind: "describe" }]).reports[0]?.bytes);
+  }
+
+  /** False after it was closed, or a watchdog interrupted a request. */
+  get isUsable(): boolean {
+    return this.#state === "idle";
+  }
+
+  /** Returns when every thread of the program waits. */
+  request(operations: readonly Operation[], moment = START, limitMs = cpuLimitMs()): Reply {
+    if (!this.isUsable)
+      throw new ProgramError("its process was stopped, because too many runs were in progress at once");
+    this.#state = "busy";
+    this.#write(encodeRequest(operations, moment, limitMs));
+    return this.#readReply();
+  }
+
+  /** The supervisor kills the processes, removes the folder and exits. So it does when this process ends in any way. */
+  close(): void {
+    if (this.#state !== "closed") for (const fd of [this.#requests, this.#replies]) builtin("fs").closeSync(fd);
+    this.#state = "closed";
+  }
+
+  #write(bytes: Buffer): void {
+    try {
+      for (let at = 0; at < bytes.length;) at += builtin("fs").writeSync(this.#requests, bytes, at);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "EPIPE") throw error; // The read reports why it has exited.
+    }
+  }
+
+  #readReply(): Reply {
+    const reports: Report[] = [];
+    for (let rest = this.#read(); ; rest = rest.subarray(recordLength(rest))) {
+      while (rest.length < recordLength(rest)) rest = Buffer.concat([rest, this.#read()]);
+      const report = decodeRecord(rest);
+      if (report.kind === "failed") {
+        this.close();
+        throw new ProgramError(`its supervisor failed: ${String(report.bytes)}`);
+      }
+      if (report.kind === "done") {
+        this.#state = "idle";
+        const deadline = report.bytes.readBigInt64LE();
+        return { reports, deadlineNs: deadline > Number.MAX_SAFE_INTEGER ? Infinity : Number(deadline) };
+      }
+      reports.push(report);
+    }
+  }
+
+  #read(): Buffer {
+    for (;;) {
+      try {
+        const count = builtin("fs").readSync(this.#replies, this.#chunk, 0, this.#chunk.length, null);
+        if (count > 0) return Buffer.from(this.#chunk.subarray(0, count));
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code === "EINTR") continue;
+      }
+      this.close();
+      const hint = `It needs /proc, and permission to execute programs in ${this.#build}.`;
+      throw new ProgramError("its supervisor was killed or could not start", hint);
+    }
+  }
+}

@@ -1,0 +1,45 @@
+/** What one boot of a real program needs from the simulator, or from a server's set-up. */
+import type { AnyMessage } from "../../protocol.ts";
+import type { Moment } from "./messages.ts";
+
+export interface Surroundings {
+  readonly name: string;
+  readonly address: string;
+  /** The CPU time that the program may use without waiting. */
+  readonly cpuLimitMs: number;
+  steadyNs(): number;
+  moment(): Moment;
+  /** A number in [0, 1). */
+  random(): number;
+  /** The addresses of a host name; none if it is unknown. */
+  lookUp(host: string): readonly string[];
+  /** A packet to an address that no machine has is lost. */
+  send(address: string, packet: AnyMessage): void;
+  /** A line of the program's output. */
+  print(line: string): void;
+  /** Something that the user probably did not intend. */
+  warn(warning: Warning): void;
+  /** A thread waits for the disk. False if the sync takes no time; otherwise `Boot.onSynced` ends it. */
+  startSync(thread: number): boolean;
+  /** Set if the files that the program reads are to be reported, by their real paths. */
+  readonly onInput?: ((path: string) => void) | undefined;
+}
+
+export type Warning =
+  | { readonly type: "unknownHost"; readonly host: string }
+  | { readonly type: "loopbackOnly"; readonly port: number }
+  | { readonly type: "outputDropped"; readonly megabytes: number };
+
+/** Watches the connections that other machines open. It sees the data after it has been passed on, and cannot change it. */
+export interface Observer {
+  onOpen(connection: number, address: string): void;
+  onInput(connection: number, bytes: Buffer): void;
+  onOutput(connection: number, bytes: Buffer): void;
+  onClose(connection: number): void;
+  /** The process with this id has started a sync. */
+  onSync(process: number): void;
+  /** Every thread waits. What they have written has not left the machine yet. */
+  onIdle(): void;
+  /** The last statement or command that was received. */
+  readonly lastRequest: string;
+}

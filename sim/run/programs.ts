@@ -1,0 +1,31 @@
+/** What a report says about jobs, and about the settings of servers. */
+import { listOf } from "../explain/index.ts";
+import type { UserError } from "../runtime/process.ts";
+import type { ExpectationResult } from "../scenario/outcome/result.ts";
+import type { TimedNote } from "../world/node/supervisor.ts";
+
+const FULL_LENGTH = 2_000;
+
+/** Empty if every job that started has finished. Otherwise nothing else has been tested. */
+export function judgeJobs(
+  notes: readonly TimedNote[],
+  summaryOf: (error: UserError, maxLength: number) => string,
+): ExpectationResult[] {
+  const name = "jobs";
+  const failed = notes.find((note) => note.type === "failedJob");
+  if (failed !== undefined) {
+    const { node, event, atNs } = failed;
+    return [{ name, verdict: "fail", detail: `The job ${node} ${summaryOf(failed, FULL_LENGTH)}`, event, atNs }];
+  }
+  const unfinished = notes.filter((note) => note.type === "unfinishedJob").map(({ node }) => node);
+  const detail = `${listOf(unfinished)} did not exit before the run ended, so the test never started.`;
+  return unfinished.length === 0 ? [] : [{ name, verdict: "unknown", detail }];
+}
+
+export function defaultsThatMattered(notes: readonly TimedNote[]): string[] {
+  const kept = notes.filter((note) => note.type === "keptByDefault");
+  return [...new Map(kept.map((note) => [note.node, note.settings]))].map(([node, settings]) => {
+    const list = (which: "ours" | "stock"): string => listOf(settings.map((one) => `\`${one.name}: ${one[which]}\``));
+    return `${node} kept its writes through a restart because Splitbrain sets ${list("ours")}. A stock server has ${list("stock")}, and may lose them`;
+  });
+}

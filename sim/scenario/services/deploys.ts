@@ -1,0 +1,38 @@
+/** What the `deploy` faults of a scenario install, and where. */
+import type { Selector } from "../../world/config.ts";
+import type { ScenarioFile } from "../file.ts";
+import type { Reader } from "../reading/reader.ts";
+import type { ServiceConfig } from "./config.ts";
+
+type Fault = NonNullable<ScenarioFile["faults"]>[number];
+
+/** The kind of each target; undefined for one that is no program. */
+function kindsOf(fault: Fault, services: readonly ServiceConfig[]): (string | undefined)[] {
+  const selector = fault?.kind === "deploy" ? (fault.params.value as Selector | undefined) : undefined;
+  const targets = selector?.type === "list" ? selector.of : selector === undefined ? [] : [selector];
+  return targets.map((one) => {
+    const target = one.type === "node" ? one.node : one.type === "role" ? one.role : "";
+    return programsOf(services).find(({ name, instances }) => name === target || instances.includes(target))?.kind;
+  });
+}
+
+const programsOf = (services: readonly ServiceConfig[]): ServiceConfig[] =>
+  services.filter(({ kind }) => kind === "run" || kind === "command");
+
+/** Entry files for `run`, or commands. */
+export function releasesOf({ faults = [] }: ScenarioFile, services: readonly ServiceConfig[], kind: string): string[] {
+  const deploys = faults.filter((fault) => kindsOf(fault, services).includes(kind));
+  return deploys.map((fault) => fault?.params["to"]).filter((release) => typeof release === "string");
+}
+
+export function checkDeploys({ faults = [] }: ScenarioFile, services: readonly ServiceConfig[], reader: Reader): void {
+  for (const [at, fault] of faults.entries()) {
+    const kinds = new Set(kindsOf(fault, services));
+    const names = [...new Set(programsOf(services).flatMap(({ name, instances }) => [name, ...instances]))];
+    const hint = `services and instances with \`run\` or \`command\`: ${names.join(", ")}`;
+    if (kinds.has(undefined))
+      reader.report(reader.spotOf(`faults.${at}.deploy`), "`deploy` takes the name of a program", hint);
+    else if (kinds.size > 1)
+      reader.report(reader.spotOf(`faults.${at}.deploy`), "one `deploy` cannot target both `run` and `command`");
+  }
+}

@@ -1,0 +1,58 @@
+/** The mistakes in `once` and `after`. */
+import type { ScenarioFile } from "../file.ts";
+import { didYouMean } from "../reading/diagnostics.ts";
+import type { Reader } from "../reading/reader.ts";
+import type { ServiceConfig } from "./config.ts";
+import { isServer } from "./kinds.ts";
+
+/** The services and instances that a fault's parameters name. */
+export const namedTargets = (params: object): Set<string | undefined> =>
+  new Set([...JSON.stringify(params).matchAll(/"(?:node|role)":"([^"]+)"/g)].map(([, name]) => name));
+
+/** The names along a cycle of `after` that starts and ends with the first of `path`. */
+function cycleFrom(path: readonly string[], services: readonly ServiceConfig[]): readonly string[] | undefined {
+  for (const next of services.find(({ name }) => name === path.at(-1))?.after ?? []) {
+    const cycle =
+      next === path[0] ? [...path, next] : path.includes(next) ? undefined : cycleFrom([...path, next], services);
+    if (cycle !== undefined) return cycle;
+  }
+  return undefined;
+}
+
+function checkAfter(services: readonly ServiceConfig[], reader: Reader): void {
+  const names = services.map(({ name }) => name);
+  for (const { name, after } of services) {
+    const spot = reader.spotOf(`services.${name}.after`);
+    for (const other of after.filter((one) => one !== undefined && !names.includes(one)))
+      reader.report(
+        spot,
+        `there is no service \`${other}\`${didYouMean(other, names)}`,
+        `services: ${names.join(", ")}`,
+      );
+  }
+  const cycle = names.map((name) => cycleFrom([name], services)).find((one) => one !== undefined);
+  if (cycle !== undefined)
+    reader.report(
+      reader.spotOf(`services.${cycle[0]}.after`),
+      `these services wait for each other: ${cycle.join(" → ")}`,
+    );
+}
+
+export function checkJobs({ faults = [] }: ScenarioFile, services: readonly ServiceConfig[], reader: Reader): void {
+  checkAfter(services, reader);
+  for (const service of services.filter(({ isJob }) => isJob)) {
+    const { name, instances } = service;
+    if (isServer(service))
+      reader.report(
+        reader.spotOf(`services.${name}.once`),
+        "a server never exits, so it cannot be a job",
+        "`once` goes with `command` or `run`",
+      );
+    for (const [at, fault] of faults.entries())
+      if (fault !== undefined && [name, ...instances].some((one) => namedTargets(fault.params).has(one)))
+        reader.report(
+          reader.spotOf(`faults.${at}.${fault.kind}`),
+          `${name} is a job, which finishes before any fault starts`,
+        );
+  }
+}
