@@ -20,19 +20,19 @@ enum operation {
   OP_ISOLATE,  /* Enters namespaces. Replies with RECORD_RESULT. */
   OP_MOUNT,    /* ; ; the project's folder. Replies with RECORD_RESULT. */
   OP_UNMOUNT,
-  OP_MIRROR,   /* ; ; source and target */
-  OP_MAP,      /* ; ; pairs of paths */
-  OP_START,    /* address; number of arguments, may preempt, reports inputs; host name, arguments, environment */
+  OP_MIRROR, /* ; ; source and target */
+  OP_MAP,    /* ; ; pairs of paths */
+  OP_START,  /* address; number of arguments, may preempt, reports inputs; host name, arguments, environment */
   OP_KILL,
-  OP_LOSE,     /* ; milliseconds since the crash, whether all writes are kept */
-  OP_SIGNAL,   /* signal; whether a waiting shell is skipped */
-  OP_ACCEPT,   /* new socket; listener, peer address, peer port, local address */
+  OP_LOSE,   /* ; milliseconds since the crash, whether all writes are kept */
+  OP_SIGNAL, /* signal; whether a waiting shell is skipped */
+  OP_ACCEPT, /* new socket; listener, peer address, peer port, local address */
   OP_CONNECTED,
-  OP_FAIL,     /* socket; error number */
-  OP_DATA,     /* socket; ; data, after a `struct endpoint` for a datagram */
+  OP_FAIL, /* socket; error number */
+  OP_DATA, /* socket; ; data, after a `struct endpoint` for a datagram */
   OP_END,
-  OP_PAUSE,    /* socket; whether its output is held back */
-  OP_SYNCED,   /* thread; error number */
+  OP_PAUSE,  /* socket; whether its output is held back */
+  OP_SYNCED, /* thread; error number */
 };
 
 enum record {
@@ -46,13 +46,13 @@ enum record {
   RECORD_KEEP_ALIVE, /* socket; idle seconds or 0, interval, probes, user timeout in milliseconds */
   RECORD_DATA,
   RECORD_END,
-  RECORD_CLOSED,     /* socket; whether it is reset */
-  RECORD_FULL,       /* socket; whether its input waits for room */
-  RECORD_SYNC,       /* thread; process */
-  RECORD_OUTPUT,     /* ; ; text */
-  RECORD_INPUT,      /* ; ; the real path of a file that was read */
-  RECORD_EXITED,     /* status, as `wait` reports it */
-  RECORD_REFUSED,    /* enum refusal; a number; the process's name, a zero byte, and a text */
+  RECORD_CLOSED,  /* socket; whether it is reset */
+  RECORD_FULL,    /* socket; whether its input waits for room */
+  RECORD_SYNC,    /* thread; process */
+  RECORD_OUTPUT,  /* ; ; text */
+  RECORD_INPUT,   /* ; ; the real path of a file that was read */
+  RECORD_EXITED,  /* status, as `wait` reports it */
+  RECORD_REFUSED, /* enum refusal; a number; the process's name, a zero byte, and a text */
   /* From a program to the supervisor only. */
   NOTICE_IDLE,
   NOTICE_SOCKET, /* slot; with the far end */
@@ -65,8 +65,8 @@ enum refusal {
   REFUSED_EXECUTABLE, /* error number, path */
   REFUSED_LIMIT,      /* the limit, and what it counts */
   REFUSED_SPINNING,
-  REFUSED_BLOCKED, /* the number of a system call, or -1 */
-  REFUSED_KILLED,  /* signal */
+  REFUSED_BLOCKED,  /* the number of a system call, or -1 */
+  REFUSED_KILLED,   /* signal */
   REFUSED_INTERNAL, /* error number, what failed */
 };
 

@@ -36,7 +36,8 @@ void signal_process(struct process *process, int signal, struct origin origin) {
   if (process->state != PROCESS_ALIVE) return;
   struct task *target = NULL;
   EACH_TASK(task) {
-    if (belongs_to(task, process) && accepts(task, signal) && (target == NULL || task->id == process->id)) target = task;
+    if (belongs_to(task, process) && accepts(task, signal) && (target == NULL || task->id == process->id))
+      target = task;
   }
   if (target != NULL) {
     signal_task(target, signal, origin);
@@ -48,7 +49,8 @@ void signal_process(struct process *process, int signal, struct origin origin) {
 }
 
 void end_threads(struct process *process, const struct task *survivor) {
-  EACH_TASK(task) if (belongs_to(task, process) && task != survivor) task->id = 0;
+  EACH_TASK(task)
+    if (belongs_to(task, process) && task != survivor) task->id = 0;
   EACH_TIMER(timer) {
     bool survives = survivor != NULL && timer->kind == TIMER_ALARM;
     if (&shared->processes[timer->process] == process && !survives) timer->kind = TIMER_FREE;
@@ -71,7 +73,8 @@ void end_process(struct process *process, int status) {
   const struct action *action = &parent->actions[SIGCHLD - 1];
   if (action->handler != (uintptr_t)SIG_IGN && (action->flags & SA_NOCLDWAIT) == 0) process->state = PROCESS_ZOMBIE;
   process->status = status;
-  EACH_TASK(task) if (belongs_to(task, parent) && task->wait == WAIT_CHILD) task->is_runnable = true;
+  EACH_TASK(task)
+    if (belongs_to(task, parent) && task->wait == WAIT_CHILD) task->is_runnable = true;
   struct origin origin = {.code = CLD_EXITED, .sender = process->id, .status = WEXITSTATUS(status)};
   if (WIFSIGNALED(status)) origin.code = CLD_KILLED, origin.status = WTERMSIG(status);
   signal_process(parent, SIGCHLD, origin);

@@ -30,12 +30,14 @@ struct process *new_process(void) {
 }
 
 struct task *find_task(int id) {
-  EACH_TASK(task) if (task->id == id && id != 0) return task;
+  EACH_TASK(task)
+    if (task->id == id && id != 0) return task;
   return NULL;
 }
 
 struct process *find_process(int id) {
-  EACH_PROCESS(process) if (process->state != PROCESS_FREE && process->id == id) return process;
+  EACH_PROCESS(process)
+    if (process->state != PROCESS_FREE && process->id == id) return process;
   return NULL;
 }
 
@@ -89,14 +91,18 @@ static void fire(struct timer *timer) {
 }
 
 void expire_deadlines(void) {
-  EACH_TIMER(timer) if (timer->kind != TIMER_FREE && timer->deadline <= shared->steady) fire(timer);
-  EACH_TASK(task) if (task->id != 0 && task->deadline <= shared->steady) task->is_runnable = true;
+  EACH_TIMER(timer)
+    if (timer->kind != TIMER_FREE && timer->deadline <= shared->steady) fire(timer);
+  EACH_TASK(task)
+    if (task->id != 0 && task->deadline <= shared->steady) task->is_runnable = true;
 }
 
 int64_t next_deadline(void) {
   int64_t next = NEVER;
-  EACH_TIMER(timer) if (timer->kind != TIMER_FREE) next = MIN(next, timer->deadline);
-  EACH_TASK(task) if (task->id != 0) next = MIN(next, task->is_runnable ? shared->steady : task->deadline);
+  EACH_TIMER(timer)
+    if (timer->kind != TIMER_FREE) next = MIN(next, timer->deadline);
+  EACH_TASK(task)
+    if (task->id != 0) next = MIN(next, task->is_runnable ? shared->steady : task->deadline);
   return next;
 }
 

@@ -160,7 +160,8 @@ struct file {
   int newest;
 };
 
-/* What one write replaced: up to a page of data. If `length` is 0, `offset` is the file's size; if it is -1, nothing. */
+/* What one write replaced: up to a page of data. If `length` is 0, `offset` is the file's size; if it is -1, nothing.
+ */
 struct undo {
   int older, length;
   int64_t offset, time;
@@ -212,8 +213,7 @@ extern struct shared *shared;
 #define shared ((struct shared *)SHARED_ADDRESS)
 #endif
 
-#define EACH(type, one, table, count) \
-  for (struct type *one = shared->table; one < shared->table + shared->count; one++)
+#define EACH(type, one, table, count) for (struct type *one = shared->table; one < shared->table + shared->count; one++)
 #define EACH_TASK(one) EACH(task, one, tasks, task_count)
 #define EACH_PROCESS(one) EACH(process, one, processes, process_count)
 #define EACH_TIMER(one) EACH(timer, one, timers, timer_count)

@@ -42,7 +42,8 @@ void write_address(const struct socket *socket, struct endpoint endpoint, void *
     struct sockaddr_nl netlink = {.nl_family = AF_NETLINK, .nl_pid = endpoint.port};
     copy_out(&netlink, sizeof netlink, address, length);
   } else if (socket->family == AF_INET) {
-    struct sockaddr_in ipv4 = {.sin_family = AF_INET, .sin_port = port, .sin_addr = {__builtin_bswap32(endpoint.address)}};
+    struct sockaddr_in ipv4 = {
+        .sin_family = AF_INET, .sin_port = port, .sin_addr = {__builtin_bswap32(endpoint.address)}};
     copy_out(&ipv4, sizeof ipv4, address, length);
   } else {
     struct sockaddr_in6 ipv6 = {.sin6_family = AF_INET6, .sin6_port = port};

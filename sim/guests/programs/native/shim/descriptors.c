@@ -56,7 +56,8 @@ static long get_lock(const struct call *call) {
   if (result < 0 || lock->l_type == F_UNLCK || lock->l_pid <= 0) return result;
   int real_id = lock->l_pid;
   lock->l_pid = 1;
-  EACH_PROCESS(process) if (process->state == PROCESS_ALIVE && process->real_id == real_id) lock->l_pid = process->id;
+  EACH_PROCESS(process)
+    if (process->state == PROCESS_ALIVE && process->real_id == real_id) lock->l_pid = process->id;
   return result;
 }
 

@@ -9,16 +9,20 @@
 #define MAX_MAPPED_BYTES (4 << 20)
 
 static struct file *find_file(const struct stat *status) {
-  EACH_FILE(file) if (file->is_used && file->inode == status->st_ino && file->device == status->st_dev) return file;
+  EACH_FILE(file)
+    if (file->is_used && file->inode == status->st_ino && file->device == status->st_dev) return file;
   return NULL;
 }
 
 /* Linux also writes pages back when too many are dirty. */
-static void write_back_all(void) { EACH_FILE(file) forget_undos(file, UINT64_MAX, NEVER); }
+static void write_back_all(void) {
+  EACH_FILE(file) forget_undos(file, UINT64_MAX, NEVER);
+}
 
 static struct file *unused_file(void) {
   if (shared->file_count < MAX_FILES) return &shared->files[shared->file_count++];
-  EACH_FILE(file) if (file->newest == 0 && !file->is_mapped) return file;
+  EACH_FILE(file)
+    if (file->newest == 0 && !file->is_mapped) return file;
   write_back_all();
   return shared->files;
 }
@@ -86,7 +90,8 @@ long sys_fsync(int fd) {
 long sync_files(bool only_mapped) {
   long order = await_disk();
   if (order < 0) return order;
-  EACH_FILE(file) if (file->is_mapped || !only_mapped) forget_undos(file, (uint64_t)order, -1);
+  EACH_FILE(file)
+    if (file->is_mapped || !only_mapped) forget_undos(file, (uint64_t)order, -1);
   return 0;
 }
 

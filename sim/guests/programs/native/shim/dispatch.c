@@ -70,7 +70,8 @@ static long descriptor_call(struct call *call) {
   switch (call->number) {
   case SYS_read: return sys_readv(INT(0), ONE_PART, 1);
   case SYS_readv: return sys_readv(INT(0), POINTER(1), INT(2));
-  case SYS_preadv2: return LONG(3) == -1 ? sys_readv(INT(0), POINTER(1), INT(2)) : RAW(preadv, INT(0), LONG(1), INT(2), LONG(3));
+  case SYS_preadv2:
+    return LONG(3) == -1 ? sys_readv(INT(0), POINTER(1), INT(2)) : RAW(preadv, INT(0), LONG(1), INT(2), LONG(3));
   case SYS_write: return sys_writev(INT(0), ONE_PART, 1, -1);
   case SYS_writev: return sys_writev(INT(0), POINTER(1), INT(2), -1);
   case SYS_pwrite64: return LONG(3) < 0 ? -EINVAL : sys_writev(INT(0), ONE_PART, 1, LONG(3));
@@ -260,6 +261,7 @@ static long machine_call(struct call *call) {
   }
 }
 
+/* clang-format off */
 static long constant_call(struct call *call) {
   switch (call->number) {
   /* They succeed and do nothing. */
@@ -286,10 +288,12 @@ static long constant_call(struct call *call) {
   default: return call->number >= FIRST_COMMON_CALL ? -ENOSYS : UNKNOWN;
   }
 }
+/* clang-format on */
 
 long dispatch(struct call *call) {
-  static long (*const groups[])(struct call *) = {descriptor_call, waiting_call, path_call,    socket_call,  signal_call,
-                                                  disk_call,       time_call,    process_call, machine_call, constant_call};
+  static long (*const groups[])(struct call *) = {descriptor_call, waiting_call, path_call, socket_call,
+                                                  signal_call,     disk_call,    time_call, process_call,
+                                                  machine_call,    constant_call};
   for (int at = 0; at < COUNT(groups); at++) {
     long result = groups[at](call);
     if (result != UNKNOWN) return result;

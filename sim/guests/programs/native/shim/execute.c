@@ -74,7 +74,9 @@ long sys_execve(int folder, const char *path, char *const *arguments, char *cons
   /* After `posix_spawn` the parent has the same memory, and keeps a mapping. Most lists need none. */
   static char *usual[512];
   size_t bytes = (room + count + 2) * sizeof(char *);
-  long address = bytes <= sizeof usual ? (long)usual : RAW(mmap, 0, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  long address = bytes <= sizeof usual
+                     ? (long)usual
+                     : RAW(mmap, 0, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
   if (is_error(address)) return address;
   char **copy = (char **)memset((void *)address, 0, bytes) + room;
   copy[0] = (char *)"";

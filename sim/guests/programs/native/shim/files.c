@@ -80,7 +80,8 @@ long sys_linkat(int from_folder, const char *from, int to_folder, const char *to
   from = real_path(from_folder, from, 0), to = real_path(to_folder, to, 1);
   if (from == NULL) return -EFAULT;
   /* A write through the new link would change the original. */
-  long error = from[0] == '\0' ? guard_descriptor(from_folder) : guard_file(from_folder, from, flags & AT_SYMLINK_FOLLOW);
+  long error =
+      from[0] == '\0' ? guard_descriptor(from_folder) : guard_file(from_folder, from, flags & AT_SYMLINK_FOLLOW);
   if (error < 0) return error == -EROFS ? -EXDEV : error;
   if ((error = guard_entry(to_folder, to)) == 0) error = RAW(linkat, from_folder, from, to_folder, to, flags);
   if (error == 0) stamp_parent(to_folder, to);
@@ -100,7 +101,9 @@ long pass_with_path(struct call *call, enum effect effect) {
   int folder = (int)call->arguments[0];
   const char *real = real_path(folder, (const char *)call->arguments[1], 0);
   call->arguments[1] = (long)real;
-  long result = effect == READS ? 0 : effect == CHANGES_FILE ? guard_file(folder, real, true) : guard_entry(folder, real);
+  long result = effect == READS          ? 0
+                : effect == CHANGES_FILE ? guard_file(folder, real, true)
+                                         : guard_entry(folder, real);
   if (result == -EEXIST && call->number == SYS_unlinkat) return -EROFS;
   if (result == 0) result = pass_through(call);
   if (result == 0 && effect == CHANGES_ENTRY) stamp_parent(folder, real);

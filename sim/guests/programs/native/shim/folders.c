@@ -25,7 +25,8 @@ static void sort(struct dirent64 **entries, size_t count) {
     for (size_t at = gap; at < count; at++) {
       struct dirent64 *entry = entries[at];
       size_t to = at;
-      for (; to >= gap && strcmp(entries[to - gap]->d_name, entry->d_name) > 0; to -= gap) entries[to] = entries[to - gap];
+      for (; to >= gap && strcmp(entries[to - gap]->d_name, entry->d_name) > 0; to -= gap)
+        entries[to] = entries[to - gap];
       entries[to] = entry;
     }
   }

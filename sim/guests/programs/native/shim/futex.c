@@ -46,7 +46,8 @@ long wake_futex(uintptr_t address, bool is_private, int count, uint32_t bits) {
   return MIN(woken, count);
 }
 
-/* Woken threads go first. Otherwise V8's compiler thread gets no turn while JavaScript computes, at a tenth of its speed. */
+/* Woken threads go first. Otherwise V8's compiler thread gets no turn while JavaScript computes, at a tenth of its
+ * speed. */
 static long yield_to_woken(long woken) {
   if (woken > 0) yield_turn();
   return woken;

@@ -43,7 +43,8 @@ long load_image(int fd, uintptr_t address, struct image *image) {
   *image = (struct image){.base = base, .entry = base + header.e_entry, .header_count = header.e_phnum};
   for (const Elf64_Phdr *segment = segments; error >= 0 && segment < segments + header.e_phnum; segment++) {
     if (segment->p_type == PT_INTERP)
-      error = RAW(pread64, fd, image->interpreter, MIN(segment->p_filesz, sizeof image->interpreter - 1), segment->p_offset);
+      error = RAW(pread64, fd, image->interpreter, MIN(segment->p_filesz, sizeof image->interpreter - 1),
+                  segment->p_offset);
     if (segment->p_type != PT_LOAD) continue;
     error = map_segment(fd, base, segment);
     if (header.e_phoff >= segment->p_offset && header.e_phoff < segment->p_offset + segment->p_filesz)

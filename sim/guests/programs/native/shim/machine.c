@@ -76,7 +76,8 @@ static void set_address(struct ifreq *request, uint32_t address) {
 }
 
 static long list_interfaces(struct ifconf *list) {
-  int room = list->ifc_req == NULL ? COUNT(interfaces) : MIN(COUNT(interfaces), list->ifc_len / (int)sizeof(struct ifreq));
+  int room =
+      list->ifc_req == NULL ? COUNT(interfaces) : MIN(COUNT(interfaces), list->ifc_len / (int)sizeof(struct ifreq));
   for (int at = 0; at < room && list->ifc_req != NULL; at++) {
     struct ifreq *request = memset(&list->ifc_req[at], 0, sizeof *request);
     append(request->ifr_name, IFNAMSIZ, interfaces[at]);

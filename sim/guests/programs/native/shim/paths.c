@@ -25,7 +25,8 @@ static const char *translate(const char *path, char *buffer) {
   if (path[0] != '/') return path;
   path = without_process_id(path);
   if (strcmp(path, "/proc/self/exe") == 0) return current_process()->executable;
-  EACH_MAPPING(mapping) if (is_below(path, mapping->from)) return joined(buffer, mapping->to, path + strlen(mapping->from));
+  EACH_MAPPING(mapping)
+    if (is_below(path, mapping->from)) return joined(buffer, mapping->to, path + strlen(mapping->from));
   return path;
 }
 

@@ -9,7 +9,8 @@ static short next_watch[DESCRIPTOR_LIMIT];
 static int watch(int list, int fd, short events) {
   long copy = RAW(fcntl, fd, F_DUPFD_CLOEXEC, FIRST_WATCH_FD);
   if (copy == -EBADF) return list;
-  if (copy < 0 || copy >= DESCRIPTOR_LIMIT) refuse(REFUSED_LIMIT, DESCRIPTOR_LIMIT - FIRST_WATCH_FD, "awaited descriptors");
+  if (copy < 0 || copy >= DESCRIPTOR_LIMIT)
+    refuse(REFUSED_LIMIT, DESCRIPTOR_LIMIT - FIRST_WATCH_FD, "awaited descriptors");
   uint64_t owner = (uint64_t)current_task()->id << 32 | (uint32_t)shared->current;
   struct epoll_event event = {(uint16_t)events | EPOLLONESHOT, {.u64 = owner}};
   long result = RAW(epoll_ctl, READY_FD, EPOLL_CTL_ADD, copy, &event);
@@ -61,7 +62,8 @@ long sys_epoll_wait(int fd, void *events, int count, int64_t deadline, const uin
   uint64_t before = begin_wait(mask);
   int64_t start = shared->steady;
   long result;
-  while ((result = RAW(epoll_pwait, fd, events, count, 0)) == 0 && (result = await_descriptor(fd, POLLIN, deadline)) == 0)
+  while ((result = RAW(epoll_pwait, fd, events, count, 0)) == 0 &&
+         (result = await_descriptor(fd, POLLIN, deadline)) == 0)
     continue;
   return finish(before, result, start, deadline);
 }

@@ -9,7 +9,8 @@
 /* The shim does these itself, with simulated ids and without waiting for real. */
 #define EMULATED (CLONE_PARENT_SETTID | CLONE_CHILD_SETTID | CLONE_CHILD_CLEARTID | CLONE_VFORK | CSIGNAL)
 #define SUPPORTED \
-  (EMULATED | CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD | CLONE_SYSVSEM | CLONE_SETTLS | CLONE_DETACHED)
+  (EMULATED | CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD | CLONE_SYSVSEM | CLONE_SETTLS | \
+   CLONE_DETACHED)
 
 void die_with_supervisor(void) {
   if (RAW(prctl, PR_SET_PDEATHSIG, SIGKILL) < 0 || RAW(getppid) != shared->supervisor_id) RAW(exit_group, 70);
@@ -70,7 +71,8 @@ long sys_clone(const struct call *call, long flags, char *stack, int *parent_id,
 
 void sys_exit(int status) {
   struct task *self = current_task(), *sibling = NULL;
-  EACH_TASK(task) if (belongs_to(task, current_process()) && task != self) sibling = task;
+  EACH_TASK(task)
+    if (belongs_to(task, current_process()) && task != self) sibling = task;
   if (sibling == NULL) RAW(exit_group, status);
   if (self->id_to_clear != NULL) {
     *self->id_to_clear = 0;

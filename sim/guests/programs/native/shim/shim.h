@@ -41,7 +41,8 @@ void restart_call(const struct call *call);
 /* Rewrites a call that only older processors' kernels have, such as `open`, to its general form. */
 void modernize(struct call *call);
 /* Clones the caller onto `stack`. The copy runs `start(task)`, and then returns from `call` with 0. */
-long clone_onto(const struct call *call, long flags, char *stack, long tls, void (*start)(struct task *), struct task *);
+long clone_onto(const struct call *call, long flags, char *stack, long tls, void (*start)(struct task *),
+                struct task *);
 /* Gives the turn to `next` and ends the thread, without using its stack, which `next` may free. */
 _Noreturn void exit_to(struct task *next);
 _Noreturn void jump_to(uintptr_t entry, void *stack);

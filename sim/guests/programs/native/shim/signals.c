@@ -41,7 +41,8 @@ static void raise_signal(int signal) {
   siginfo_t info = take_signal(signal);
   if (signal == SIGSYS) info.si_signo = signal = SIGKILL;
   if (action->flags & SA_RESETHAND && signal != SIGSEGV) action->handler = (uintptr_t)SIG_DFL;
-  require(RAW(rt_tgsigqueueinfo, current_process()->real_id, current_task()->real_id, signal, &info), "raising a signal");
+  require(RAW(rt_tgsigqueueinfo, current_process()->real_id, current_task()->real_id, signal, &info),
+          "raising a signal");
 }
 
 void raise_signals(void) {
@@ -134,7 +135,8 @@ void update_signal_fd(void) {
   const struct process *process = current_process();
   if (process->signal_fd < 0) return;
   uint64_t count = 1;
-  if (all_pending() & process->signal_fd_mask) require(RAW(write, process->signal_fd, &count, sizeof count), "signalfd");
+  if (all_pending() & process->signal_fd_mask)
+    require(RAW(write, process->signal_fd, &count, sizeof count), "signalfd");
   else if (is_readable(process->signal_fd)) require(RAW(read, process->signal_fd, &count, sizeof count), "signalfd");
 }
 
@@ -164,7 +166,9 @@ long sys_kill(int id, int signal) {
   if (thread != NULL) id = process_of(thread)->id;
   long result = -ESRCH;
   EACH_PROCESS(process) {
-    bool is_named = id > 0 ? process->id == id : id == -1 ? process != self : process->group == (id ? -id : self->group);
+    bool is_named = id > 0     ? process->id == id
+                    : id == -1 ? process != self
+                               : process->group == (id ? -id : self->group);
     if (process->state == PROCESS_FREE || !is_named) continue;
     if (signal != 0) signal_process(process, signal, (struct origin){.code = SI_USER, .sender = self->id});
     result = 0;

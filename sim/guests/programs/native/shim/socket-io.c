@@ -98,7 +98,8 @@ long sys_recvmsg(int fd, struct socket *socket, struct msghdr *message, int flag
 }
 
 long sys_sendto(int fd, void *data, size_t size, int flags, void *address, socklen_t length) {
-  struct msghdr message = {.msg_name = address, .msg_namelen = length, .msg_iov = &(struct iovec){data, size}, .msg_iovlen = 1};
+  struct msghdr message = {
+      .msg_name = address, .msg_namelen = length, .msg_iov = &(struct iovec){data, size}, .msg_iovlen = 1};
   return sys_sendmsg(fd, socket_at(fd), &message, flags);
 }
 

@@ -1,10 +1,13 @@
-/* Socket options. Keep-alive, timeouts, lingering and the reuse of ports take effect. The others are only remembered. */
+/* Socket options. Keep-alive, timeouts, lingering and the reuse of ports take effect. The others are only remembered.
+ */
 #include "shim.h"
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 
 /* The Unix socket underneath stores these. */
-static bool is_timeout(int level, int name) { return level == SOL_SOCKET && (name == SO_RCVTIMEO || name == SO_SNDTIMEO); }
+static bool is_timeout(int level, int name) {
+  return level == SOL_SOCKET && (name == SO_RCVTIMEO || name == SO_SNDTIMEO);
+}
 
 static bool affects_keep_alive(int level, int name) {
   if (level != IPPROTO_TCP) return level == SOL_SOCKET && name == SO_KEEPALIVE;
@@ -51,7 +54,10 @@ static int tcp_option(const struct socket *socket, int name) {
   case TCP_KEEPCNT: return (int)defaults.values[2];
   case TCP_MAXSEG: return 1460;
   /* Only the first field, the state. */
-  case TCP_INFO: return socket->state == SOCKET_CONNECTED ? TCP_ESTABLISHED : socket->state == SOCKET_LISTENING ? TCP_LISTEN : TCP_CLOSE;
+  case TCP_INFO:
+    return socket->state == SOCKET_CONNECTED   ? TCP_ESTABLISHED
+           : socket->state == SOCKET_LISTENING ? TCP_LISTEN
+                                               : TCP_CLOSE;
   default: return option_of(socket, IPPROTO_TCP, name, 0);
   }
 }
@@ -60,7 +66,8 @@ static long unix_option(const struct call *call) {
   long result = pass_through(call);
   if (result < 0 || call->arguments[1] != SOL_SOCKET || call->arguments[2] != SO_PEERCRED) return result;
   struct ucred *peer = (struct ucred *)call->arguments[3], simulated = {1, USER_ID, USER_ID};
-  EACH_PROCESS(process) if (process->state == PROCESS_ALIVE && process->real_id == peer->pid) simulated.pid = process->id;
+  EACH_PROCESS(process)
+    if (process->state == PROCESS_ALIVE && process->real_id == peer->pid) simulated.pid = process->id;
   *peer = simulated;
   return 0;
 }
@@ -75,7 +82,8 @@ long sys_getsockopt(const struct call *call) {
   if (buffer == NULL || length == NULL) return -EFAULT;
   if (level == SOL_SOCKET) values[0] = socket_level_option(socket, name);
   else values[0] = level == IPPROTO_TCP ? tcp_option(socket, name) : option_of(socket, level, name, 0);
-  if (level == SOL_SOCKET && name == SO_LINGER) values[1] = MAX(values[0] - 1, 0), values[0] = values[0] != 0, size *= 2;
+  if (level == SOL_SOCKET && name == SO_LINGER)
+    values[1] = MAX(values[0] - 1, 0), values[0] = values[0] != 0, size *= 2;
   /* OpenSSH and rsh look for source routes. */
   if (level == IPPROTO_IP && name == IP_OPTIONS) size = 0;
   if (level == IPPROTO_TCP && name == TCP_INFO) size = *length, memset(buffer, 0, size);

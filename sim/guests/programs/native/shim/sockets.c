@@ -10,7 +10,8 @@
 #define NETLINK_PORT 1
 
 struct socket *socket_with(uint64_t inode) {
-  EACH_SOCKET(socket) if (socket->inode == inode && socket->kind != SOCKET_FREE) return socket;
+  EACH_SOCKET(socket)
+    if (socket->inode == inode && socket->kind != SOCKET_FREE) return socket;
   return NULL;
 }
 

@@ -101,12 +101,14 @@ static _Noreturn void start_first_process(long *stack) {
   install_filter();
   shared->has_filter = true;
   require(RAW(chdir, real_path(AT_FDCWD, "/app", 0)), "entering the working directory");
-  refuse(REFUSED_EXECUTABLE, -sys_execve(AT_FDCWD, arguments[0], arguments + 1, arguments + stack[0] + 1), arguments[0]);
+  refuse(REFUSED_EXECUTABLE, -sys_execve(AT_FDCWD, arguments[0], arguments + 1, arguments + stack[0] + 1),
+         arguments[0]);
 }
 
 void start(long *stack) {
   int flags = MAP_SHARED | MAP_FIXED | MAP_NORESERVE;
-  if (is_error(RAW(mmap, SHARED_ADDRESS, sizeof *shared, PROT_READ | PROT_WRITE, flags, SHARED_FD, 0))) RAW(exit_group, 70);
+  if (is_error(RAW(mmap, SHARED_ADDRESS, sizeof *shared, PROT_READ | PROT_WRITE, flags, SHARED_FD, 0)))
+    RAW(exit_group, 70);
   die_with_supervisor();
   if (!shared->has_filter) start_first_process(stack);
   reset_process();

@@ -8,7 +8,9 @@
 /* A day before every run begins. */
 #define FIXED_TIME 1735603200
 
-struct timespec stored_time(struct timespec time) { return (struct timespec){time.tv_sec + STORED_OFFSET, time.tv_nsec}; }
+struct timespec stored_time(struct timespec time) {
+  return (struct timespec){time.tv_sec + STORED_OFFSET, time.tv_nsec};
+}
 
 void stamp(int fd, const char *path) {
   /* Only the owner can set a time. If that fails, the file shows the fixed time. */
@@ -63,7 +65,8 @@ long sys_statx(int folder, const char *path, int flags, struct statx *status) {
 /* An ext4 file system of 64 GiB that is half full. */
 long sys_statfs(const struct call *call, bool has_path) {
   struct statfs *status = (struct statfs *)call->arguments[1];
-  long error = has_path ? RAW(statfs, real_path(AT_FDCWD, (const char *)call->arguments[0], 0), status) : pass_through(call);
+  long error =
+      has_path ? RAW(statfs, real_path(AT_FDCWD, (const char *)call->arguments[0], 0), status) : pass_through(call);
   if (error < 0) return error;
   enum { EXT4 = 0xef53, BLOCKS = 1 << 24, VALID_FLAGS = 0x20 };
   unsigned long free = shared->is_disk_full ? 0 : BLOCKS / 2;

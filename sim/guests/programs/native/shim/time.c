@@ -30,7 +30,8 @@ long sys_clock_nanosleep(int clock, int flags, const struct timespec *time, stru
 }
 
 static struct timer *find_timer(enum timer_kind kind, int name) {
-  EACH_TIMER(timer) if (timer->kind == kind && timer->process == current_task()->process && timer->name == name) return timer;
+  EACH_TIMER(timer)
+    if (timer->kind == kind && timer->process == current_task()->process && timer->name == name) return timer;
   return NULL;
 }
 
@@ -46,8 +47,7 @@ static struct timer *new_timer(enum timer_kind kind, int name, int clock) {
 static void discard_expirations(struct timer *timer) {
   uint64_t count;
   timer->expirations = 0;
-  if (is_readable(timer->name))
-    require(RAW(read, timer->name, &count, sizeof count), "timerfd");
+  if (is_readable(timer->name)) require(RAW(read, timer->name, &count, sizeof count), "timerfd");
 }
 
 long set_timer(enum timer_kind kind, int name, int flags, const struct itimerspec *value, struct itimerspec *before) {
@@ -121,7 +121,8 @@ long sys_timerfd_create(int clock, int flags) {
 
 void update_timer_fds(void) {
   EACH_TIMER(timer) {
-    if (timer->kind != TIMER_DESCRIPTOR || timer->process != current_task()->process || timer->expirations == 0) continue;
+    if (timer->kind != TIMER_DESCRIPTOR || timer->process != current_task()->process || timer->expirations == 0)
+      continue;
     require(RAW(write, timer->name, &timer->expirations, sizeof timer->expirations), "timerfd");
     timer->expirations = 0;
   }
@@ -130,6 +131,7 @@ void update_timer_fds(void) {
 void forget_timer_fds(unsigned first, unsigned last) {
   EACH_TIMER(timer) {
     bool is_closed = (unsigned)timer->name >= first && (unsigned)timer->name <= last;
-    if (timer->kind == TIMER_DESCRIPTOR && timer->process == current_task()->process && is_closed) timer->kind = TIMER_FREE;
+    if (timer->kind == TIMER_DESCRIPTOR && timer->process == current_task()->process && is_closed)
+      timer->kind = TIMER_FREE;
   }
 }

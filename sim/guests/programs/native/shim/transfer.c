@@ -38,7 +38,8 @@ long sys_readv(int fd, struct iovec *parts, int count) {
   if (error < 0) return error;
   if (S_ISREG(status.st_mode) || count <= 0) return RAW(readv, fd, parts, count);
   if (S_ISSOCK(status.st_mode))
-    return sys_recvmsg(fd, socket_with(status.st_ino), &(struct msghdr){.msg_iov = parts, .msg_iovlen = (size_t)count}, 0);
+    return sys_recvmsg(fd, socket_with(status.st_ino), &(struct msghdr){.msg_iov = parts, .msg_iovlen = (size_t)count},
+                       0);
   if (fd == current_process()->signal_fd) return read_signal_fd(parts->iov_base, parts->iov_len);
   if (!is_random_device(&status)) return transfer(SYS_readv, fd, parts, count);
   for (int at = 0; at < count; at++) fill_random(parts[at].iov_base, parts[at].iov_len);
@@ -52,7 +53,8 @@ long sys_writev(int fd, struct iovec *parts, int count, int64_t offset) {
   if (S_ISREG(status.st_mode)) return write_file(fd, &status, parts, count, offset);
   if (offset != -1) return RAW(pwritev, fd, parts, count, offset);
   if (S_ISSOCK(status.st_mode))
-    return sys_sendmsg(fd, socket_with(status.st_ino), &(struct msghdr){.msg_iov = parts, .msg_iovlen = (size_t)count}, 0);
+    return sys_sendmsg(fd, socket_with(status.st_ino), &(struct msghdr){.msg_iov = parts, .msg_iovlen = (size_t)count},
+                       0);
   done = transfer(SYS_writev, fd, parts, count);
   /* A blocking write returns only when all of it has been written. */
   while (done > 0 && (size_t)done < total_length(parts, (size_t)count) && (RAW(fcntl, fd, F_GETFL) & O_NONBLOCK) == 0) {
@@ -72,7 +74,8 @@ long sys_sendfile(int to, int from, int64_t *offset, size_t count) {
   long buffer = RAW(mmap, 0, BYTES, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
   if (is_error(buffer)) return buffer;
   long done = 0, result = 0;
-  while ((size_t)done < count && (result = RAW(pread64, from, buffer, MIN(count - (size_t)done, BYTES), position + done)) > 0 &&
+  while ((size_t)done < count &&
+         (result = RAW(pread64, from, buffer, MIN(count - (size_t)done, BYTES), position + done)) > 0 &&
          (result = sys_writev(to, &(struct iovec){(void *)buffer, (size_t)result}, 1, -1)) > 0)
     done += result;
   RAW(munmap, buffer, BYTES);

@@ -23,7 +23,8 @@ static void on_system_call(int signal, siginfo_t *info, void *context) {
 
 static void handle(int signal, uintptr_t handler, uint64_t mask) {
   /* Go's stacks are too small for a signal frame, so it gives each thread a signal stack. */
-  struct action action = {handler, SA_SIGINFO | SA_ONSTACK | SA_NODEFER | SA_RESTORER, (uintptr_t)return_from_signal, mask};
+  struct action action = {handler, SA_SIGINFO | SA_ONSTACK | SA_NODEFER | SA_RESTORER, (uintptr_t)return_from_signal,
+                          mask};
   require(RAW(rt_sigaction, signal, &action, NULL, sizeof mask), "sigaction");
 }
 

@@ -131,7 +131,8 @@ static struct cpuid real_cpuid(uint32_t leaf, uint32_t subleaf) {
 static struct cpuid simulated_cpuid(uint32_t leaf, uint32_t subleaf) {
   /* These take no subleaf, so its register holds anything. */
   if (leaf <= 3 || (leaf >= 0x80000000 && leaf <= 0x80000008)) subleaf = 0;
-  EACH(cpuid, known, cpuids, cpuid_count) if (known->leaf == leaf && known->subleaf == subleaf) return *known;
+  EACH(cpuid, known, cpuids, cpuid_count)
+    if (known->leaf == leaf && known->subleaf == subleaf) return *known;
   struct cpuid answer = real_cpuid(leaf, subleaf);
   if (shared->cpuid_count < COUNT(shared->cpuids)) shared->cpuids[shared->cpuid_count++] = answer;
   return answer;

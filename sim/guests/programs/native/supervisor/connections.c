@@ -49,13 +49,15 @@ static bool send_descriptor(int over, int fd) {
   char rights[CMSG_SPACE(sizeof fd)] __attribute__((aligned(8))) = {0};
   struct msghdr envelope = {.msg_iov = &(struct iovec){(char[]){0}, 1}, .msg_iovlen = 1};
   envelope.msg_control = rights, envelope.msg_controllen = sizeof rights;
-  *CMSG_FIRSTHDR(&envelope) = (struct cmsghdr){.cmsg_len = CMSG_LEN(sizeof fd), .cmsg_level = SOL_SOCKET, .cmsg_type = SCM_RIGHTS};
+  *CMSG_FIRSTHDR(&envelope) =
+      (struct cmsghdr){.cmsg_len = CMSG_LEN(sizeof fd), .cmsg_level = SOL_SOCKET, .cmsg_type = SCM_RIGHTS};
   memcpy(CMSG_DATA(CMSG_FIRSTHDR(&envelope)), &fd, sizeof fd);
   return sendmsg(over, &envelope, MSG_DONTWAIT | MSG_NOSIGNAL) == 1;
 }
 
 static struct socket *find_socket(uint32_t id) {
-  EACH_SOCKET(socket) if (socket->kind != SOCKET_FREE && socket->id == id) return socket;
+  EACH_SOCKET(socket)
+    if (socket->kind != SOCKET_FREE && socket->id == id) return socket;
   return NULL;
 }
 
@@ -85,7 +87,8 @@ static void accept_connection(const struct message *operation) {
 static char buffer[MAX_READ_BYTES];
 
 static void remove_plug(struct socket *socket) {
-  if (socket->state == SOCKET_CONNECTING) check(recv(end_of(socket)->fd, buffer, PLUG_BYTES, MSG_DONTWAIT), "connecting");
+  if (socket->state == SOCKET_CONNECTING)
+    check(recv(end_of(socket)->fd, buffer, PLUG_BYTES, MSG_DONTWAIT), "connecting");
   socket->state = SOCKET_CONNECTED;
   end_of(socket)->needs_look = true;
 }
@@ -117,7 +120,8 @@ static void add_input(struct socket *socket, const char *bytes, size_t length) {
   plan_delay();
   if (socket->kind != SOCKET_STREAM) {
     /* A datagram for which there is no room is dropped. */
-    if (send(end->fd, bytes, length, MSG_DONTWAIT | MSG_NOSIGNAL) < 0 && errno != EAGAIN && errno != EPIPE) fail("send");
+    if (send(end->fd, bytes, length, MSG_DONTWAIT | MSG_NOSIGNAL) < 0 && errno != EAGAIN && errno != EPIPE)
+      fail("send");
     return;
   }
   end->backlog = resize(end->backlog, end->backlog_bytes + length + 1);
@@ -152,7 +156,8 @@ static bool read_output(struct socket *socket) {
   struct far_end *end = end_of(socket);
   for (bool is_reset = false;;) {
     ssize_t length = recv(end->fd, buffer, sizeof buffer, MSG_DONTWAIT);
-    if (length > 0) add_record((struct message){.kind = RECORD_DATA, .id = socket->id, .length = (uint32_t)length}, buffer);
+    if (length > 0)
+      add_record((struct message){.kind = RECORD_DATA, .id = socket->id, .length = (uint32_t)length}, buffer);
     else if (length < 0 && errno == ECONNRESET) is_reset = true;
     else if (length < 0 && errno != EAGAIN) fail("recv");
     else {
@@ -179,5 +184,6 @@ void collect_sockets(void) {
   static struct epoll_event events[MAX_SOCKETS];
   int count = (int)check(epoll_wait(changes, events, COUNT(events), 0), "epoll_wait");
   for (int at = 0; at < count; at++) ends[events[at].data.u32].needs_look = true;
-  EACH_SOCKET(socket) if (end_of(socket)->needs_look && end_of(socket)->is_open) look_at(socket);
+  EACH_SOCKET(socket)
+    if (end_of(socket)->needs_look && end_of(socket)->is_open) look_at(socket);
 }

@@ -44,7 +44,8 @@ static void undo_writes(const struct file *file) {
 
 void lose_writes(int64_t crash_time) {
   write_back(crash_time);
-  EACH_FILE(file) if (file->newest != 0 && handles[file - shared->files] != 0) undo_writes(file);
+  EACH_FILE(file)
+    if (file->newest != 0 && handles[file - shared->files] != 0) undo_writes(file);
 }
 
 void forget_files(void) {

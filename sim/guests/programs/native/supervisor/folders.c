@@ -5,7 +5,9 @@
 
 static bool is_dots(const char *name) { return strcmp(name, ".") == 0 || strcmp(name, "..") == 0; }
 
-#define EACH_ENTRY(folder, entry) for (struct dirent *entry; (entry = readdir(folder)) != NULL;) if (!is_dots(entry->d_name))
+#define EACH_ENTRY(folder, entry) \
+  for (struct dirent * entry; (entry = readdir(folder)) != NULL;) \
+    if (!is_dots(entry->d_name))
 
 static DIR *open_folder(int parent, const char *name) {
   int fd = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
@@ -29,7 +31,8 @@ static int64_t nanoseconds_of(struct timespec time) { return time.tv_sec * SECON
 static int64_t last_change, previous_change;
 
 static bool is_copy(const struct stat *copy, const struct stat *original) {
-  bool has_same_time = copy->st_mtim.tv_sec == original->st_mtim.tv_sec && copy->st_mtim.tv_nsec == original->st_mtim.tv_nsec;
+  bool has_same_time =
+      copy->st_mtim.tv_sec == original->st_mtim.tv_sec && copy->st_mtim.tv_nsec == original->st_mtim.tv_nsec;
   return copy->st_mode == original->st_mode && copy->st_size == original->st_size && has_same_time &&
          nanoseconds_of(copy->st_ctim) <= previous_change;
 }
@@ -59,7 +62,8 @@ static void mirror_folder(int from_parent, const char *from_name, int to_parent,
   DIR *from = open_folder(from_parent, from_name), *to = open_folder(to_parent, to_name);
   if (from == NULL || to == NULL) fail(from_name);
   EACH_ENTRY(to, entry) {
-    if (fstatat(dirfd(from), entry->d_name, &(struct stat){0}, AT_SYMLINK_NOFOLLOW) < 0) remove_tree(dirfd(to), entry->d_name);
+    if (fstatat(dirfd(from), entry->d_name, &(struct stat){0}, AT_SYMLINK_NOFOLLOW) < 0)
+      remove_tree(dirfd(to), entry->d_name);
   }
   EACH_ENTRY(from, entry) mirror_entry(dirfd(from), entry->d_name, dirfd(to), entry->d_name);
   check(closedir(from), "closedir");

@@ -32,14 +32,16 @@ static bool try_namespaces(void) {
   int user = (int)geteuid(), group = (int)getegid();
   const char *folder = shared->private_folder;
   if (unshare(CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWIPC | (user == 0 ? 0 : CLONE_NEWUSER)) < 0) return false;
-  if (user != 0 && !(write_text("/proc/self/setgroups", "deny", 0) && write_text("/proc/self/uid_map", "%d %d 1", user) &&
-                     write_text("/proc/self/gid_map", "%d %d 1", group)))
+  if (user != 0 &&
+      !(write_text("/proc/self/setgroups", "deny", 0) && write_text("/proc/self/uid_map", "%d %d 1", user) &&
+        write_text("/proc/self/gid_map", "%d %d 1", group)))
     return false;
   return mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) == 0 && mount(folder, folder, NULL, MS_BIND, NULL) == 0 &&
          set_attributes("/", RECURSIVE, READ_ONLY, 0) && set_attributes(folder, 0, 0, READ_ONLY) && chdir(folder) == 0;
 }
 
-/* A child tries first, because a failure halfway cannot be undone. Ubuntu 24.04 allows `unshare` and refuses the rest. */
+/* A child tries first, because a failure halfway cannot be undone. Ubuntu 24.04 allows `unshare` and refuses the rest.
+ */
 int enter_namespaces(void) {
   pid_t child = (pid_t)check(fork(), "fork");
   if (child == 0) _exit(try_namespaces() ? 0 : errno);
@@ -56,8 +58,8 @@ int mount_project(const char *project) {
   int lower = open(project, O_PATH | O_CLOEXEC);
   if (lower < 0) return errno;
   char options[128];
-  snprintf(options, sizeof options, "lowerdir=/proc/self/fd/%d,upperdir=disk/changes,workdir=disk/work,volatile%s", lower,
-           shared->real_user == 0 ? "" : ",userxattr");
+  snprintf(options, sizeof options, "lowerdir=/proc/self/fd/%d,upperdir=disk/changes,workdir=disk/work,volatile%s",
+           lower, shared->real_user == 0 ? "" : ",userxattr");
   is_mounted = mount("overlay", "disk/app", "overlay", 0, options) == 0;
   int error = is_mounted ? 0 : errno;
   check(close(lower), "close");

@@ -83,7 +83,9 @@ static void add_result(int error) { add_record((struct message){.kind = RECORD_R
 static void apply(const struct message *operation, char *bytes) {
   const char *folder = shared->private_folder;
   switch (operation->kind) {
-  case OP_DESCRIBE: add_record((struct message){.kind = RECORD_FOLDER, .length = (uint32_t)strlen(folder)}, folder); break;
+  case OP_DESCRIBE:
+    add_record((struct message){.kind = RECORD_FOLDER, .length = (uint32_t)strlen(folder)}, folder);
+    break;
   case OP_ISOLATE: add_result(enter_namespaces()); break;
   case OP_MOUNT: add_result(mount_project(bytes)); break;
   case OP_UNMOUNT: unmount_project(); break;

@@ -166,7 +166,8 @@ static bool reap(void) {
   if (read_notices() && group == 0) return true;
   if (current_process()->real_id == real_id) return on_exit_of(current_process(), status), true;
   const struct process *killed = current_process();
-  EACH_PROCESS(process) if (process->state == PROCESS_ALIVE && process->real_id == real_id) killed = process;
+  EACH_PROCESS(process)
+    if (process->state == PROCESS_ALIVE && process->real_id == real_id) killed = process;
   report_refusal(REFUSED_KILLED, WIFSIGNALED(status) ? WTERMSIG(status) : 0, killed);
   return end_processes(), true;
 }

@@ -21,7 +21,8 @@ static int64_t cpu_time(void) {
   total += (ended.ru_utime.tv_usec + ended.ru_stime.tv_usec) * MICROSECOND;
   clockid_t clock;
   EACH_PROCESS(process) {
-    if (process->state == PROCESS_ALIVE && clock_getcpuclockid(process->real_id, &clock) == 0) total += read_real_clock(clock);
+    if (process->state == PROCESS_ALIVE && clock_getcpuclockid(process->real_id, &clock) == 0)
+      total += read_real_clock(clock);
   }
   return total;
 }
@@ -64,7 +65,8 @@ bool finds_stall(struct watchdog *watchdog, uint32_t cpu_limit_ms) {
   watchdog->idle_checks = cpu == watchdog->last_cpu && is_asleep() ? watchdog->idle_checks + 1 : 0;
   watchdog->last_cpu = cpu;
   if (watchdog->idle_checks == MAX_IDLE_CHECKS) report_refusal(REFUSED_BLOCKED, blocking_call(), current_process());
-  else if (cpu - watchdog->first_cpu > cpu_limit_ms * MILLISECOND) report_refusal(REFUSED_SPINNING, 0, current_process());
+  else if (cpu - watchdog->first_cpu > cpu_limit_ms * MILLISECOND)
+    report_refusal(REFUSED_SPINNING, 0, current_process());
   else return false;
   return true;
 }
