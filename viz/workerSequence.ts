@@ -1,6 +1,6 @@
 /** A small run as the rows of a sequence diagram. Only the worker imports this. */
 import { describeEvent, lossText, type Words } from "../sim/explain/event.ts";
-import { endpointName } from "../sim/explain/names.ts";
+import { endpointName, fieldLabel } from "../sim/explain/names.ts";
 import type { Summary } from "../sim/explain/steps/index.ts";
 import { withReadableTimes } from "../sim/explain/time-fields.ts";
 import { formatValue } from "../sim/explain/value.ts";
@@ -87,7 +87,7 @@ interface Context {
 
 function rowOf(event: TraceEvent, { events, header, words, steps, changes }: Context): SequenceRow | undefined {
   const { id, kind, node, name, time: timeNs } = event;
-  const change = describeChange(changes.get(id));
+  const change = describeChange(header, changes.get(id));
   if (kind === "deliver" || kind === "drop") {
     const sent = events.find(
       (one) => one.message === event.message && (one.kind === "send" || one.kind === "duplicate"),
@@ -119,16 +119,17 @@ function rowOf(event: TraceEvent, { events, header, words, steps, changes }: Con
 }
 
 /** `role = leader, term = 2`. Plain values come first, because they are short. */
-function describeChange(change: Change = {}): string {
+function describeChange(header: TraceHeader, change: Change = {}): string {
   const parts = Object.entries(change).flatMap(([field, one]): string[] => {
     const shown = (name: string, value: unknown): string =>
       `${name} = ${formatValue(Object(withReadableTimes({ [field]: value }))[field], 24)}`;
     if (one.type === "record")
       return Object.entries(one.set).map(([key, value]) => shown(`${field}[${key}]`, Object(value).value ?? value));
     if (one.type === "log") return [`${field} length = ${one.from + one.entries.length}`];
-    return one.value === undefined ? [] : [shown(field, one.value)];
+    return one.value === undefined ? [] : [shown(fieldLabel(field, header), one.value)];
   });
-  const rank = (part: string): number => (/^(role|term|currentTerm|voted)/.test(part) ? 0 : /[[{]/.test(part) ? 2 : 1);
+  const first = ["role", fieldLabel("term", header), "currentTerm", "voted"];
+  const rank = (part: string): number => (first.some((one) => part.startsWith(one)) ? 0 : /[[{]/.test(part) ? 2 : 1);
   const hasPlain = parts.some((part) => !part.includes("{"));
   return parts
     .filter((part) => !hasPlain || !part.includes("{"))

@@ -1,4 +1,5 @@
 /** The steps that `explain` prints, with what the scenario says about itself. Only the worker imports this. */
+import { shorten } from "../sim/explain/shorten.ts";
 import { summaryOf } from "../sim/run/summary.ts";
 import type { RunResult } from "../sim/scenario/outcome/result.ts";
 import { flowText } from "../sim/scenario/reading/written.ts";
@@ -53,18 +54,21 @@ function unitsOf(protocol: ReturnType<typeof protocolOf>): RunSummary["units"] {
   );
 }
 
-/** The description. Without one, the settings that are most likely to matter. */
+/** The options and the description. Without a description, also the other settings that are most likely to matter. */
 function scenarioNotes(source: string, kind: RunSummary["kind"]): RunSummary["notes"] {
   const { description, options, workload, network } = mappingOf(plainData(source));
+  const { mutant: _, ...others } = mappingOf(options);
   // A hunt's description only repeats the failure.
   if (typeof description === "string" && !description.startsWith("A shrunk scenario in which "))
-    return [{ term: "Scenario", text: description }];
-  const { mutant: _, ...others } = mappingOf(options);
-  const settings = { Options: others, ...(kind === "metric" && { Workload: workload, Network: network }) };
+    return [...settingNotes({ Options: others }), { term: "Scenario", text: description }];
+  return settingNotes({ Options: others, ...(kind === "metric" && { Workload: workload, Network: network }) });
+}
+
+function settingNotes(settings: { readonly [term: string]: unknown }): RunSummary["notes"] {
   return Object.entries(settings).flatMap(([term, fields]) => {
     const text = Object.entries(mappingOf(fields))
       .map(([name, value]) => `${name}: ${flowText(value)}`)
       .join(", ");
-    return text === "" ? [] : [{ term, text: text.length > MOST_LETTERS ? `${text.slice(0, MOST_LETTERS)}…` : text }];
+    return text === "" ? [] : [{ term, text: shorten(text, MOST_LETTERS) }];
   });
 }

@@ -1,9 +1,10 @@
 /** Any event of a run as one short line, for transcripts, the terminal and the viewer's inspector. */
+import { equal } from "../data/equal.ts";
 import { LEAVES, type TraceEvent } from "../trace/event.ts";
 import { describeDisk } from "./disks.ts";
 import { crashTiming, describeFault, describeFaultEnd, lossPhrase } from "./fault.ts";
 import { isProcessEnd } from "./process-end.ts";
-import { endpointName, isClient, type Names } from "./names.ts";
+import { endpointName, fieldLabel, isClient, type Names } from "./names.ts";
 import { stepsText } from "./operation.ts";
 import { withReadableTimes } from "./time-fields.ts";
 import { countOf, formatBytes, formatDuration } from "./units.ts";
@@ -48,7 +49,7 @@ export function describeEvent(event: TraceEvent, names: Names, words: Words = {}
     case "synced":
       return `${who} synced`;
     case "emit":
-      return describeServerEvent(who, event.name, event.data) ?? spaced(`${who} emits ${event.name}`, describeFields(withReadableTimes(event.data), [], ", "));
+      return describeServerEvent(who, event.name, event.data) ?? spaced(`${who} emits ${event.name}`, emittedFields(event, names));
     case "fault":
       return describeFaultLine(event, names);
     case "faultEnd":
@@ -68,6 +69,13 @@ export function describeEvent(event: TraceEvent, names: Names, words: Words = {}
     default:
       return describeOperation(event, who);
   }
+}
+
+function emittedFields({ data }: TraceEvent, names: Names): string {
+  const fields = withReadableTimes(data);
+  if (!Object.hasOwn(Object(fields), "term")) return describeFields(fields, [], ", ");
+  const labelled = Object.entries(Object(fields)).map(([field, value]) => [fieldLabel(field, names), value]);
+  return describeFields(Object.fromEntries(labelled), [], ", ");
 }
 
 const endReasons: { readonly [reason: string]: string } = { duration: "duration reached", stop: "stop event reached" };
@@ -126,9 +134,22 @@ export function describeCall(f: string, key: string, value: unknown, isDone = fa
   return value === null || value === undefined ? target : `${target} = ${formatValue(value)}`;
 }
 
+/** A success with both its argument and its result: `c1 send k1 = 123 ok, at offset 122`. Undefined without an argument. */
+export function describeResult(invocation: TraceEvent, completion: TraceEvent, names: Names): string | undefined {
+  const { name, key, data } = invocation;
+  if (completion.kind !== "ok" || data === null || Array.isArray(data)) return undefined;
+  const done = `${endpointName(completion.node, names)} ${describeCall(name, key, data)} ok`;
+  if (completion.data === null || equal(completion.data, data)) return done;
+  const isOffset = name === "send" && typeof completion.data === "number";
+  return `${done}, ${isOffset ? "at offset" : "returns"} ${formatValue(completion.data)}`;
+}
+
 function describeOperation(event: TraceEvent, who: string): string {
   const call = describeCall(event.name, event.key, event.data, event.kind === "ok");
   if (event.kind === "invoke") return `${who} invokes ${call}`;
+  // What a send returns is an offset, and only its invocation has the value.
+  if (event.kind === "ok" && event.name === "send" && event.key !== "")
+    return `${who} send ${event.key} ok → ${formatValue(event.data)}`;
   if (event.kind === "ok") return event.name === "read" && event.data === null ? `${who} ${call} = null ok` : `${who} ${call} ok`;
   return event.kind === "fail" ? `${who} ${call} fails: ${failureText(event.reason)}` : `${who} ${call} outcome unknown: ${event.reason}`;
 }

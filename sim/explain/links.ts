@@ -39,12 +39,13 @@ export function linkPhrase(kind: string, data: FaultData, nodes: readonly string
 /** All links of some nodes, or those between two sides. */
 function where({ nodes = [], groups, link }: FaultData): string {
   if (link === undefined || groups === undefined) return `to and from ${listOf(nodes)}`;
-  return `between ${listOf(groups[0] ?? [])} and ${listOf(groups[1] ?? [])}`;
+  const [near = [], far = []] = groups;
+  return isSameGroup(near, far) ? `among ${listOf(near)}` : `between ${listOf(near)} and ${listOf(far)}`;
 }
 
 function clogPhrase(data: FaultData): string {
   const { groups: [from = [], to = []] = [], oneWay, message, count } = data;
-  const path = oneWay === true ? `from ${listOf(from)} to ${listOf(to)}` : where(data);
+  const path = oneWay === true ? direction(from, to) : where(data);
   const noun = message === undefined ? "message" : `${String(message)} message`;
   if (count === undefined) return `${noun}s ${path} are held back`;
   const each = oneWay === true && from.length * to.length === 1 ? "" : " on each link";
@@ -66,8 +67,19 @@ function forgottenBy(groups: readonly (readonly string[])[], nodes: readonly str
 }
 
 function blockPhrase([from = [], to = []]: readonly (readonly string[])[]): string {
-  return `messages from ${listOf(from)} to ${listOf(to)} are blocked`;
+  return `messages ${direction(from, to)} are blocked`;
 }
+
+/** A node sends nothing to itself, so a side with one node is left out of the other side. */
+function direction(from: readonly string[], to: readonly string[]): string {
+  if (isSameGroup(from, to)) return `among ${listOf(from)}`;
+  const without = (side: readonly string[], other: readonly string[]): readonly string[] =>
+    other.length === 1 && side.length > 1 ? side.filter((node) => node !== other[0]) : side;
+  return `from ${listOf(without(from, to))} to ${listOf(without(to, from))}`;
+}
+
+const isSameGroup = (a: readonly string[], b: readonly string[]): boolean =>
+  a.length > 1 && a.length === b.length && a.every((node) => b.includes(node));
 
 function bridgePhrase(groups: readonly (readonly string[])[], nodes: readonly string[]): string {
   const [near = [], middle = [], far = []] = groups;

@@ -1,5 +1,6 @@
 /** A protocol's event as a phrase, from the meaning that the protocol declares for it. */
-import { fieldText } from "./value.ts";
+import { withReadableTimes } from "./time-fields.ts";
+import { fieldText, formatValue } from "./value.ts";
 
 type Field = readonly [name: string, text: string];
 
@@ -13,6 +14,13 @@ export function phraseOfName(name: string): string {
   const subject = /[^s]s$/.test(noun) ? `${noun} are` : `${/^[aeio]/.test(noun) ? "an" : "a"} ${noun} is`;
   return `${subject} ${state.replace("-back", " back")}`;
 }
+
+/** Replaces each `field` in a meaning with its value in the event. Any other name only loses its backticks. */
+export const withValues = (meaning: string, data: unknown): string =>
+  meaning.replace(/`([^`]+)`/g, (_, field: string) => {
+    const value = Object.hasOwn(Object(data), field) ? Object(withReadableTimes(data))[field] : field;
+    return typeof value === "string" ? value : formatValue(value);
+  });
 
 /**
  * With the meaning "A node declares `member` dead.", n3's event reads `n3 declares n1 dead`. `unused`: the fields that

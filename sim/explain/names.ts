@@ -2,7 +2,15 @@
 export interface Names {
   readonly nodes: readonly string[];
   readonly clients: readonly string[];
+  /** The protocol's `drawn`, as a trace's header has it. */
+  readonly drawn?: { readonly term?: unknown } | undefined;
 }
+
+/** What the protocol calls a term, such as `ballot`. */
+export const termName = ({ drawn }: Names): string => (typeof drawn?.term === "string" ? drawn.term : "term");
+
+/** The name under which a field of a node or of an event is shown. */
+export const fieldLabel = (field: string, names: Names): string => (field === "term" ? termName(names) : field);
 
 export function endpointName(endpoint: number, names: Names): string {
   const name = endpoint < names.nodes.length ? names.nodes[endpoint] : names.clients[endpoint - names.nodes.length];

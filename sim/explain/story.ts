@@ -6,7 +6,7 @@ import { describeRecovery } from "./disks.ts";
 import { failoverPhrase } from "./failover.ts";
 import { crashTiming, describeFault, describeFaultEnd } from "./fault.ts";
 import { isProcessEnd } from "./process-end.ts";
-import { endpointName, type Names } from "./names.ts";
+import { endpointName, termName, type Names } from "./names.ts";
 import { outageText } from "./outages.ts";
 import { PartitionLines, type PartitionLine } from "./partitions.ts";
 import { countOf } from "./units.ts";
@@ -122,7 +122,7 @@ export class Story implements TraceSink {
     if (!this.#hasElections) this.#moments.leader = this.#moments.leader.filter((moment) => !this.#byRole.has(moment));
     this.#hasElections = true;
     const { term } = (event.data ?? {}) as { readonly term?: number };
-    const inTerm = term === undefined ? "" : ` in term ${term}`;
+    const inTerm = term === undefined ? "" : ` in ${termName(this.#names)} ${term}`;
     this.#tell("leader", event.time, event.id, `${endpointName(event.node, this.#names)} is elected leader${inTerm}`);
   }
 
@@ -143,7 +143,7 @@ export class Story implements TraceSink {
 
   #electInPart({ data, id, node, time }: TraceEvent, part: string): void {
     const { term } = (data ?? {}) as { readonly term?: number };
-    const inTerm = term === undefined ? "" : ` in term ${term}`;
+    const inTerm = term === undefined ? "" : ` in ${termName(this.#names)} ${term}`;
     this.#tell("leader", time, id, `${endpointName(node, this.#names)} is elected leader of the ${part} group${inTerm}`, part);
   }
 

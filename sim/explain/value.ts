@@ -1,10 +1,10 @@
 /** Plain data in a few characters. */
+import { shorten } from "./shorten.ts";
 import { formatBytes } from "./units.ts";
 
 /** A value as people write it: `17`, `blue`, `[1, 2]`, `{a: 1}`; cut with `…` beyond `atMost` characters. */
 export function formatValue(value: unknown, atMost = 60): string {
-  const text = written(value);
-  return text.length <= atMost ? text : `${text.slice(0, atMost - 1)}…`;
+  return shorten(written(value), atMost);
 }
 
 function written(value: unknown): string {

@@ -25,6 +25,8 @@ export interface Drawn {
   readonly links?: { readonly field: string; readonly without?: string };
   /** The field that lists nodes in an order, such as a chain: they stand in a row. */
   readonly row?: string;
+  /** What the protocol calls the `term` that its nodes and events show, such as `ballot`, `view` or `epoch`. */
+  readonly term?: string;
 }
 
 /** Copies by key. Of one key at a time it is drawn which version each node has. */

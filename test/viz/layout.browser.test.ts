@@ -167,3 +167,35 @@ for (const [scenario, width] of isNightly ? others : [])
     await open(page, `?scenario=${scenario}`);
     expect(await problemsOf(page, "light")).toEqual([]);
   });
+
+/** Runs in the page: the words that the visible lower edge of a scrolling panel goes through. */
+function cutTexts(): string[] {
+  return [...document.querySelectorAll<HTMLElement>(".summary-body, .inspector-body")].flatMap((box) => {
+    const covered = Number.parseFloat(getComputedStyle(box).getPropertyValue("--cut"));
+    const edge = box.getBoundingClientRect().bottom - covered;
+    const [walker, range] = [document.createTreeWalker(box, NodeFilter.SHOW_TEXT), document.createRange()];
+    const cut: string[] = Number.isNaN(edge) ? ["no edge"] : [];
+    while (walker.nextNode()) {
+      range.selectNodeContents(walker.currentNode);
+      if ([...range.getClientRects()].some(({ top, bottom }) => top < edge - 3 && bottom > edge + 3))
+        cut.push(range.toString());
+    }
+    return cut;
+  });
+}
+
+browserTest("the steps and the inspector end between two lines, and the caption between two words", async (page) => {
+  await show(page, 1024, "light");
+  await open(page, "?scenario=crdt/cart-lost");
+  for (const height of [700, 707, 800, 807]) {
+    await page.setViewportSize({ width: 900, height });
+    await expect.poll(() => page.evaluate(cutTexts)).toEqual([]);
+  }
+  const [shown, whole, overflow] = await page.$eval(".now", (one: HTMLElement) => [
+    one.textContent,
+    one.title,
+    Math.max(one.scrollWidth - one.clientWidth, one.scrollHeight - one.clientHeight),
+  ]);
+  expect(`${whole} `.toLowerCase()).toContain(`${shown} `.replace("…", "").toLowerCase());
+  expect(overflow).toBeLessThanOrEqual(1);
+});

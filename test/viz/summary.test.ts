@@ -215,6 +215,53 @@ test("a resurrected key's steps include the purge of its tombstone", async () =>
   expect((await open(bundled("quorum-store/deleted-comes-back"))).texts.join("\n")).toMatch(/purges tombstones/);
 });
 
+test("Figure 8 has the paper's steps (a) to (d) in order, and the winner of each term", async () => {
+  const { texts } = await open(bundled("raft/figure-8"));
+  expect([...new Set(texts.flatMap((text) => /^\((\w)\)/.exec(text)?.[1] ?? []))]).toEqual(["a", "b", "c", "d"]);
+  expect(texts.flatMap((text) => /^(n\d) is elected/.exec(text)?.[1] ?? [])).toEqual(["n1", "n5", "n1", "n5"]);
+  expect(texts[0]).toContain("messages among n2, n3, n4 and n5 are blocked");
+});
+
+test("disjoint quorums are shown with their sizes, and with ballots in place of terms", async () => {
+  const { texts, summary, session, desk, events } = await open(bundled("multi-paxos/disjoint-quorums"));
+  expect(texts).toContain("n1 is elected leader in ballot 6 by 3 of 5 nodes (n1, n4 and n5)");
+  expect(summary.notes[0]).toEqual({ term: "Options", text: "phase1Quorum: 3, phase2Quorum: 2" });
+  const emitted = events.filter(({ kind }) => kind === "emit").map(({ id }) => desk.sentence(id));
+  const roles = session.run.story.spans.flat().map(({ termName = "term" }) => termName);
+  const captions = session.run.story.beats.map(({ text }) => text);
+  expect([...texts, ...emitted, ...roles, ...captions].filter((text) => /\bterm\b/.test(text))).toEqual([]);
+});
+
+test("a lost addition's steps show the replica that overwrote it", async () => {
+  const { texts } = await open(bundled("crdt/cart-lost"));
+  expect(texts.at(-2)).toBe("eu overwrites cart = [1, 2] with [3] from us, which discards c1's add of 2");
+});
+
+test("a write that loses to a fast clock is shown being overwritten", async () => {
+  const { texts } = await open(`
+version: 1
+protocol: lww-register
+nodes: 2
+duration: 3s
+workload:
+  clients: 1
+  script:
+    - { at: 200ms, client: c1, write: k1, to: n1 }
+    - { at: 300ms, client: c1, write: k1, to: n2 }
+    - { at: 2s, client: c1, read: k1, to: n2 }
+faults: [{ at: 0s, skew: { nodes: n1, by: 10s } }, { at: 100ms, for: 500ms, partition: [n1, n2] }]
+expect: { linearizable: true }`);
+  expect(texts).toContain("n2 overwrites k1 = 2 with 1 from n1, which discards c1's write of 2");
+});
+
+test("an acknowledged send shows its value and its offset apart", async () => {
+  const { desk, events } = await open(
+    "version: 1\nprotocol: kafka\noptions: { partitions: 1 }\nduration: 2s\nworkload: { clients: { producer: 1 }, rate: 5/s, keys: { count: 1 } }",
+  );
+  const first = events.find(({ kind, name }) => kind === "ok" && name === "send")!;
+  expect(desk.sentence(first.id)).toBe("producer-1 send k1 = 1 ok, at offset 0");
+});
+
 test("faults that share a name and a start are each a step", async () => {
   const { texts } = await open(
     isolated("linearizable: true").replace(

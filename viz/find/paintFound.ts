@@ -1,4 +1,5 @@
 /** Paints on the timeline what one has found: the lit way from a fault to what broke, and the bookmarks. */
+import { shorten } from "../../sim/explain/shorten.ts";
 import type { Picture } from "../panels/timeline/brush.ts";
 import { faultBand } from "../panels/timeline/lanes.ts";
 import { laneY } from "../panels/timeline/paintEvents.ts";
@@ -114,7 +115,7 @@ function paintBookmark(picture: Picture, event: number, note: string): void {
   if (note === "") return;
   context.font = picture.font(10.5, 600);
   context.textBaseline = "bottom";
-  const words = note.length > 40 ? `${note.slice(0, 39)}…` : note;
+  const words = shorten(note, 40);
   const room = context.measureText(words).width;
   const left = Math.min(x + 4, width - room - 6);
   context.globalAlpha = 0.85;

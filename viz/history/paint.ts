@@ -1,4 +1,5 @@
 /** Draws the operations of a history on a canvas: bars, the points at which they took effect, and what refutes it. */
+import { leadingWords } from "../../sim/explain/shorten.ts";
 import { color, font } from "../theme.ts";
 import type { HistoryData } from "./data.ts";
 import type { Layout } from "./layout.ts";
@@ -114,7 +115,7 @@ function fitted(context: CanvasRenderingContext2D, text: string, width: number):
   let room = Math.floor((text.length * width) / context.measureText(text).width) - 1;
   // Wide letters may stand first.
   while (room >= 3 && context.measureText(`${text.slice(0, room)}…`).width > width) room--;
-  return room < 3 ? "" : `${text.slice(0, room)}…`;
+  return room < 3 ? "" : `${leadingWords(text, room)}…`;
 }
 
 /** So much of a bar's edge is free of what stands in it. */

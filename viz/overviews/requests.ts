@@ -104,7 +104,7 @@ export class Requests implements TraceSink {
     // A test's call that succeeds says nothing that its requests do not.
     if (kind === "ok" && call === "call") return;
     const isEcho = name !== "read" && describeCall(name, key, data) === call;
-    const success = isEcho ? "ok" : formatValue(data);
+    const success = isEcho ? "ok" : `${name === "send" ? "offset " : ""}${formatValue(data)}`;
     const result = kind === "ok" ? success : `${kind === "fail" ? "failed" : "outcome unknown"}: ${reason}`;
     this.#add(event, "operation", call, result, kind !== "ok");
   }

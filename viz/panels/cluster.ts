@@ -1,4 +1,5 @@
 /** The cluster as a picture: who is what, who is cut off from whom, what each node holds, and the messages on their way. */
+import { termName } from "../../sim/explain/names.ts";
 import * as d3 from "d3";
 import { formatCount } from "../../sim/explain/units.ts";
 import { h, s, setAttribute, setText } from "../dom.ts";
@@ -70,7 +71,7 @@ class ClusterPanel implements Panel {
     this.#clients = new ClusterClients(view);
     this.#svg.append(this.#ground.element, this.#clients.element, this.#dots.under, this.#nodes.element, this.#dots.counts, this.#dots.over, this.#way.element, this.#nodes.counts, this.#nodes.callout.element);
     this.#hearPointer();
-    const head = h("div", { class: "panel-head" }, h("h2", {}, "Cluster"), this.#keys.element, this.#caption, legendButton("Cluster legend", () => [...clusterLegend(hasTerms(run), run.story.fields.some(({ shape }) => shape === "log")), ...drawnLegend(run)]));
+    const head = h("div", { class: "panel-head" }, h("h2", {}, "Cluster"), this.#keys.element, this.#caption, legendButton("Cluster legend", () => [...clusterLegend(termName(run.story.header), hasTerms(run), run.story.fields.some(({ shape }) => shape === "log")), ...drawnLegend(run)]));
     this.element = h("section", { class: "panel cluster", "aria-label": "Cluster" }, head, h("div", { class: "cluster-body" }, this.#svg as unknown as HTMLElement), legend(view));
     this.resize();
   }

@@ -29,7 +29,9 @@ export function roleTexts(span: Span | undefined): string[] {
   const role = roleWords(span.role);
   // Instances of a part have unrelated terms, so their names say more.
   const instance = role === "leader" && /-\d+$/.test(span.part ?? "") ? span.part : undefined;
-  const usual = span.term < 0 || role === "" ? [role] : [`${role} · term ${span.term}`, `${role} t${span.term}`, role];
+  const { term, termName = "term" } = span;
+  const withTerm = [`${role} · ${termName} ${term}`, `${role} ${termName.charAt(0)}${term}`, role];
+  const usual = term < 0 || role === "" ? [role] : withTerm;
   const texts = instance === undefined ? usual : [`leader of ${instance}`, instance, role];
   return span.version === undefined ? texts : texts.map((text) => `${text}${text === "" ? "" : " · "}v${span.version}`);
 }

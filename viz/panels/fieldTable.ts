@@ -1,4 +1,5 @@
 /** All fields of all nodes: a row a field, a column a node, what the current event changed marked. */
+import { fieldLabel } from "../../sim/explain/names.ts";
 import { withReadableTimes } from "../../sim/explain/time-fields.ts";
 import { countOf } from "../../sim/explain/units.ts";
 import { formatValue } from "../../sim/explain/value.ts";
@@ -21,7 +22,8 @@ export class FieldTable implements StateTable {
       h("div", { class: "table-scroll", tabindex: 0, role: "region", "aria-label": "All fields" },
         h("table", {},
           h("thead", {}, h("tr", {}, h("th", { scope: "col" }, "field"), ...this.#heads.cells.map((cell) => h("th", { scope: "col" }, cell)))),
-          h("tbody", {}, ...this.#rows.map(({ field, cells }) => h("tr", {}, h("th", { scope: "row" }, field), ...cells))),
+          h("tbody", {}, ...this.#rows.map(({ field, cells }) =>
+            h("tr", {}, h("th", { scope: "row" }, fieldLabel(field, view.run.story.header)), ...cells))),
         ),
       ),
     );

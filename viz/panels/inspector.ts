@@ -1,4 +1,6 @@
 /** Everything about the current event, or about the selected node. */
+import { withValues } from "../../sim/explain/meaning.ts";
+import { fieldLabel, termName } from "../../sim/explain/names.ts";
 import { withReadableTimes } from "../../sim/explain/time-fields.ts";
 import { countOf, formatBytes, formatCount, formatDuration } from "../../sim/explain/units.ts";
 import { formatValue } from "../../sim/explain/value.ts";
@@ -11,6 +13,7 @@ import type { Details, FieldDifference, FieldShown, Mention } from "../model/wir
 import type { Panel, View } from "../view.ts";
 import { statusSentence } from "./clusterWords.ts";
 import { byKey, contentsOf } from "./eventContents.ts";
+import { hideCutLine } from "./fitting.ts";
 import { tree } from "./tree.ts";
 import { BROKEN_AS_EXPECTED } from "./verdicts.ts";
 
@@ -28,6 +31,7 @@ class InspectorPanel implements Panel {
   constructor(view: View) {
     this.#view = view;
     this.element = h("section", { class: "panel inspector", "aria-label": "Inspector" }, h("div", { class: "panel-head" }, h("h2", {}, "Inspector"), this.#tabs), this.#body);
+    hideCutLine(this.#body, this.element);
   }
 
   update(): void {
@@ -58,7 +62,7 @@ function eventParts(view: View, details: Details): HTMLElement[] {
   for (const { name, status, detail } of event.id === run.count - 1 ? run.checksAtEnd() : []) {
     parts.push(h("div", { class: `callout ${status === "harm" ? "is-warn" : "is-bad"}` }, h("strong", {}, status === "harm" ? `${name}: ${BROKEN_AS_EXPECTED}` : `Failed: ${name}`), h("p", {}, withoutExpectedPrefix(detail))));
   }
-  parts.push(h("p", { class: "event-sentence" }, sentence), h("p", { class: "event-means" }, firstSentence(details.means)));
+  parts.push(h("p", { class: "event-sentence" }, sentence), h("p", { class: "event-means" }, withValues(firstSentence(details.means), event.data)));
   parts.push(factList(view, details));
   if (details.operation !== undefined) parts.push(section("Operation", mention(view, details.operation.begin), details.operation.end === undefined ? h("p", { class: "hint" }, "never completed") : mention(view, details.operation.end)));
   if (details.changes.length > 0) parts.push(section("What changed", ...details.changes.flatMap((change) => byKey(change)).map((change) => changeLine(view, change))));
@@ -131,7 +135,8 @@ function mention(view: View, { event, timeNs, sentence }: Mention): HTMLElement 
 }
 
 function changeLine(view: View, { node, field, before, after, log }: FieldDifference): HTMLElement {
-  const name = h("span", { class: "change-name" }, `${view.run.endpoints[node]} ${field}`);
+  const label = fieldLabel(field, view.run.story.header);
+  const name = h("span", { class: "change-name" }, `${view.run.endpoints[node]} ${label}`);
   if (log === undefined) {
     return h("div", { class: "change" }, name, h("span", { class: "change-values" }, before !== undefined && h("del", {}, formatValue(withReadableTimes(before, field), 60)), before !== undefined && " → ", h("ins", {}, after === undefined ? "removed" : formatValue(withReadableTimes(after, field), 80))));
   }
@@ -146,7 +151,7 @@ function changeLine(view: View, { node, field, before, after, log }: FieldDiffer
 function nodeParts(view: View, node: number, fields: readonly FieldShown[]): HTMLElement[] {
   const { run, session } = view;
   const span = run.roleAt(node, session.event);
-  const role = span === undefined || span.role === "" || span.away !== undefined ? "" : ` (${span.role}${span.part === undefined ? "" : ` of ${span.part}`}${span.term < 0 ? "" : ` in term ${span.term}`})`;
+  const role = span === undefined || span.role === "" || span.away !== undefined ? "" : ` (${span.role}${span.part === undefined ? "" : ` of ${span.part}`}${span.term < 0 ? "" : ` in ${termName(run.story.header)} ${span.term}`})`;
   const head = h("p", { class: "event-sentence" }, `${statusSentence(run.nodes[node] ?? "", span)}${role}${span?.version === undefined ? "" : `, version ${span.version}`}`);
   const since = span === undefined ? undefined : h("p", { class: "event-means" }, "since ", link(view, span.from, momentText(run.timeOf(span.from))));
   const rows = fields.map((field) => nodeField(view, { ...field, value: withReadableTimes(field.value, field.name) }));
@@ -159,7 +164,7 @@ function nodeField(view: View, { name, value, summary, since }: FieldShown): HTM
   const large = typeof value === "object" && value !== null && formatValue(value, 200).length > 48;
   const words = summary?.type === "log" ? countOf(summary.length, "entry") : "";
   return h("div", { class: `node-field${isNew ? " is-changed" : ""}` },
-    h("div", { class: "node-field-head" }, h("span", { class: "node-field-name" }, name), isNew ? h("span", { class: "changed-mark" }, icon("check"), "just changed") : link(view, since, `since ${momentText(view.run.timeOf(since))}`)),
+    h("div", { class: "node-field-head" }, h("span", { class: "node-field-name" }, fieldLabel(name, view.run.story.header)), isNew ? h("span", { class: "changed-mark" }, icon("check"), "just changed") : link(view, since, `since ${momentText(view.run.timeOf(since))}`)),
     large || summary?.type === "log" ? h("details", { open: summary?.type !== "log" && !Array.isArray(value) }, h("summary", {}, words || formatValue(value, 44)), tree(value)) : h("span", { class: "leaf" }, formatValue(value, 200)),
   );
 }

@@ -48,11 +48,11 @@ const bar = (height: number, attributes: { readonly [name: string]: string | num
     ...attributes,
   });
 
-export function clusterLegend(hasTerms: boolean, hasLogs: boolean): readonly Entry[] {
+export function clusterLegend(termName: string, hasTerms: boolean, hasLogs: boolean): readonly Entry[] {
   const terms: readonly Entry[] = [
     [
       mark(disc({ class: "is-term", r: 5.5 }), disc({ class: "is-term-line", r: 8.5 })),
-      "leader; the colour shows the term",
+      `leader; the colour shows the ${termName}`,
     ],
     [mark(disc({ class: "is-term-line" })), "follower"],
     [mark(disc({ class: "is-term-line", "stroke-dasharray": "4 3" })), "candidate"],
@@ -95,9 +95,9 @@ export function laneLegend({ partitionLeaders, story }: Run): readonly Entry[] {
   return [...(partitionLeaders.length > 0 ? ofPartitions : []), ...(story.result?.alerts ? ofAlerts : [])];
 }
 
-export function timelineLegend(hasTerms: boolean): readonly Entry[] {
+export function timelineLegend(termName: string, hasTerms: boolean): readonly Entry[] {
   const terms: readonly Entry[] = [
-    [mark(bar(13)), "leader; the colour shows the term"],
+    [mark(bar(13)), `leader; the colour shows the ${termName}`],
     [mark(bar(3)), "follower"],
     [mark(bar(8, { class: "is-term-line" })), "candidate"],
   ];

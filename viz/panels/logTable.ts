@@ -1,4 +1,5 @@
 /** The nodes' logs as columns: a row an index, the hue the entry's term, filled where it is committed. */
+import { termName } from "../../sim/explain/names.ts";
 import { formatCount } from "../../sim/explain/units.ts";
 import { listOf } from "../../sim/explain/value.ts";
 import { h, isNarrow, setAttribute, setText } from "../dom.ts";
@@ -154,7 +155,7 @@ export class LogTable implements StateTable {
     const index = Number(row.index.textContent);
     const entry = field.entries[index - 1 - open.top];
     const state = cell.classList.contains("is-committed") ? "committed" : "not known to be committed";
-    cell.title = entry === undefined ? "" : `${this.#view.run.nodes[node]} [${index}] term ${termOf(entry)}: ${entryText(entry)}, ${state}`;
+    cell.title = entry === undefined ? "" : `${this.#view.run.nodes[node]} [${index}] ${termName(this.#view.run.story.header)} ${termOf(entry)}: ${entryText(entry)}, ${state}`;
   }
 
   /** A scroll that is not ours is the reader's: from then on the reader's place stays. */

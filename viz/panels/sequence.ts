@@ -1,4 +1,5 @@
 /** A small counterexample as a sequence diagram: a lifeline for each node and client, and a labelled arrow for each message. */
+import { shorten } from "../../sim/explain/shorten.ts";
 import { formatStepTimes } from "../../sim/explain/times.ts";
 import { h, s, setAttribute } from "../dom.ts";
 import type { SequenceRow } from "../model/narrative/story.ts";
@@ -153,7 +154,7 @@ class Diagram {
   /** Centred on `middle`, but shifted and shortened to stay inside the picture. */
   #text(kind: string, words: string, middle: number, y: number): { element: SVGElement; x: number; width: number } {
     const most = Math.floor((this.#width - GUTTER - 16) / LETTER);
-    const text = words.length > most ? `${words.slice(0, most - 1)}…` : words;
+    const text = shorten(words, most);
     const width = text.length * LETTER;
     const x = Math.min(Math.max(middle, GUTTER + 8 + width / 2), this.#width - 8 - width / 2);
     return { element: s("text", { class: kind, x, y }, text), x, width };

@@ -4,6 +4,7 @@ import { h, setAttribute, setText, withCode } from "../dom.ts";
 import { isNeutral } from "../model/narrative/outcome.ts";
 import type { RunSummary } from "../model/narrative/story.ts";
 import type { Panel, View } from "../view.ts";
+import { hideCutLine } from "./fitting.ts";
 
 /** Undefined for a run without a result, such as a truncated trace. */
 export function summaryPanel(view: View): Panel | undefined {
@@ -26,8 +27,10 @@ export function summaryPanel(view: View): Panel | undefined {
     setText(toggle, body.hidden ? "Show" : "Hide");
   });
   const head = h("div", { class: "panel-head" }, h("h2", {}, "What happened"), toggle);
+  const element = h("section", { class: "panel summary", "aria-label": "What happened" }, head, body);
+  hideCutLine(body, element);
   return {
-    element: h("section", { class: "panel summary", "aria-label": "What happened" }, head, body),
+    element,
     update() {
       const current = summary.steps.findLastIndex(({ event }) => event === view.session.event);
       buttons.forEach((button, at) => setAttribute(button, "aria-current", at === current ? "step" : undefined));

@@ -5,6 +5,7 @@ import { moment } from "../model/layout/clocktext.ts";
 import type { Jump } from "../model/run.ts";
 import type { Panel, View } from "../view.ts";
 import { whatIfMenu, type WhatIfActions } from "./whatIf.ts";
+import { fitText } from "./fitting.ts";
 
 const jumps: readonly { readonly what: Jump; readonly title: string; readonly noun: string; readonly keys: readonly [string, string] }[] = [
   { what: "fault", title: "Fault", noun: "fault", keys: ["⇧←", "⇧→"] },
@@ -20,6 +21,7 @@ export function transportPanel(view: View, actions: WhatIfActions): Panel {
   const clock = { seconds: h("span", { class: "clock-seconds" }), millis: h("span"), micros: h("span", { class: "clock-micros" }) };
   const event = h("span", { class: "event-number" });
   const sentence = h("p", { class: "now", "aria-live": "polite", "aria-atomic": "true" });
+  new ResizeObserver(() => fitText(sentence, capital(sentence.title))).observe(sentence);
   const speed = speedGroup(view);
   const scrub = h("input", { type: "range", class: "scrub", min: 0, max: run.count - 1, step: 1, "aria-label": "Current event", input: () => show(Number(scrub.value)) });
   const whatIf = whatIfMenu(view, actions);
@@ -85,7 +87,7 @@ function updateSentence(sentence: HTMLElement, { session, details }: View): void
   const words = session.caption ?? (!session.playing && details?.event.id === session.event ? details.sentence : undefined);
   sentence.classList.toggle("is-caption", session.caption !== undefined);
   if (words === undefined || sentence.title === words) return;
-  setText(sentence, capital(words));
+  fitText(sentence, capital(words));
   sentence.title = words;
 }
 

@@ -3,6 +3,8 @@ import { lengthOf } from "../../metrics/outages/outage.ts";
 import { alertMoments } from "../alerts.ts";
 import { outageText } from "../outages.ts";
 import type { Moment } from "../story.ts";
+import { listOf } from "../value.ts";
+import { phasesOf } from "./script.ts";
 import { WEIGHT, type Candidate, type RunFacts } from "./step.ts";
 import type { FaultOccurrence, Survey } from "./survey.ts";
 import { isOnTopic, stemsOf } from "./topic.ts";
@@ -62,12 +64,15 @@ export function clusterSteps(survey: Survey, upTo: number, anchor: number, isVio
   const last = leaders.filter(({ part }) => part === leaders[0]!.part).sort((a, b) => b.event - a.event)[0];
   const isSeries = !isViolation && changes > 1 && last!.event > firstFault;
   const shown = isSeries ? [...new Set([leaders[0]!, last!, ...leaders])] : leaders;
-  const elections = shown.slice(0, 3).map(({ event, timeNs, text, part }, rank): Candidate => {
+  // The elections of a script are what its faults are for.
+  const isScript = phasesOf([...survey.faults.values()]) !== undefined;
+  const elections = shown.slice(0, isScript ? 5 : 3).map(({ event, timeNs, text, part }, rank): Candidate => {
     const matters = event > firstFault || (isViolation && leaders.filter((one) => one.part === part).length > 1);
     const base = !matters ? WEIGHT.filler : part === undefined ? WEIGHT.topic + 2 : WEIGHT.context + 8;
     const isLast = isSeries && event === last!.event && / (leader|primary)/.test(text);
     const more = isLast ? ` (the last of ${changes} leader changes)` : "";
-    return { event, timeNs, kind: "event", text: text + more, weight: base - rank * (isViolation ? 8 : 16) };
+    const weight = base - rank * (isScript ? 1 : isViolation ? 8 : 16);
+    return { event, timeNs, kind: "event", text: text + quorumText(event, survey) + more, weight };
   });
   const others = near("node").map(({ event, timeNs, text }, rank): Candidate => {
     const isCrash = /^\S+ (crashes|exited|was )/.test(text);
@@ -80,4 +85,9 @@ export function clusterSteps(survey: Survey, upTo: number, anchor: number, isVio
     return { event: Math.min(event, upTo - 1), timeNs, kind: isCrash ? "fault" : "event", text, weight };
   });
   return [...elections, ...others.filter((step, rank) => rank < 3 || step.weight > WEIGHT.effect)];
+}
+
+function quorumText(election: number, { voters, header }: Survey): string {
+  const quorum = voters.get(election);
+  return quorum === undefined ? "" : ` by ${quorum.length} of ${header.nodes.length} nodes (${listOf(quorum)})`;
 }

@@ -7,6 +7,7 @@ import { endpointName } from "../names.ts";
 import { countOf, formatDuration } from "../units.ts";
 import { withGroupNames } from "./groups.ts";
 import { describeRestart, describeUnsynced, type Crash } from "./restarts.ts";
+import { phasesOf, phaseSteps } from "./script.ts";
 import { WEIGHT, type Candidate } from "./step.ts";
 import type { FaultOccurrence, Survey } from "./survey.ts";
 
@@ -17,6 +18,8 @@ const FEW = 5;
  * the one whose effects reached it. */
 export function faultSteps(survey: Survey, upTo: number, anchor: number | undefined): Candidate[] {
   const faults = [...survey.faults.values()].filter(({ start }) => start.id <= upTo && start.name !== "heal");
+  const phases = phasesOf(faults);
+  if (phases !== undefined) return phaseSteps(phases, (fault) => faultText(fault, survey, upTo));
   const groups = new Map<string, FaultOccurrence[]>();
   for (const fault of faults) {
     const { name, data } = fault.start;

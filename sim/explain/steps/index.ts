@@ -3,6 +3,7 @@ import { EventLookup, type Searchable } from "../../trace/lookup.ts";
 import { CourseRecorder, type MetricCourse } from "./course.ts";
 import { ofRun } from "./of-run.ts";
 import { ofViolation } from "./of-violation.ts";
+import { Overwrites } from "./overwrites.ts";
 import { Reports } from "./reports.ts";
 import { chooseSteps, type Candidate, type RunFacts, type Step } from "./step.ts";
 import { Survey } from "./survey.ts";
@@ -30,18 +31,23 @@ export interface Summary extends Steps {
 export function stepsOf(trace: Searchable, facts: RunFacts, endNs: number): Steps {
   const survey = new Survey(trace.header, facts);
   const recorder = facts.metric && new CourseRecorder(facts.metric, trace.header, endNs, facts);
+  const events = new EventLookup(trace);
+  const calls = (facts.subject.invocations ?? []).flatMap((id) => events.at(id) ?? []);
+  const overwrites = new Overwrites(trace.header, calls);
   trace.forEach({
-    event: (event) => void (survey.event(event), recorder?.event(event)),
-    annotation: (annotation) => survey.annotation(annotation),
+    event: (event) => void (survey.event(event), overwrites.event(event), recorder?.event(event)),
+    annotation: (annotation) => void (survey.annotation(annotation), overwrites.annotation(annotation)),
   });
   const course = recorder?.finish();
-  const sources = { facts, survey, reports: new Reports(survey, facts), events: new EventLookup(trace) };
+  const sources = { facts, survey, reports: new Reports(survey, facts), events };
   const { kind, event } = facts.subject;
   const isViolation = kind !== "metric" && kind !== "none" && event !== undefined;
-  const chosen = chooseSteps(isViolation ? ofViolation(event, sources) : ofRun(course, sources));
+  const chosen = chooseSteps(
+    isViolation ? [...ofViolation(event, sources), ...overwrites.steps()] : ofRun(course, sources),
+  );
   // A fault is where a story starts, so the replay opens on it only if nothing came of it.
   const rank = (step: Candidate): number => step.weight - { harm: 0, event: 0, fault: 60, recovery: 50 }[step.kind];
   const ranks = chosen.map(rank);
-  const steps = chosen.map(({ weight: _, ...step }) => step);
+  const steps = chosen.map(({ event, timeNs, kind, text }) => ({ event, timeNs, kind, text }));
   return { steps, focus: ranks.indexOf(Math.max(...ranks)), course };
 }

@@ -1,7 +1,8 @@
 /** The steps that come from what nodes reported: protocol events, log lines, and the statements that servers executed. */
 import { failoverPhrase } from "../failover.ts";
 import { phraseOfMeaning, phraseOfName } from "../meaning.ts";
-import { endpointName } from "../names.ts";
+import { endpointName, fieldLabel } from "../names.ts";
+import { shortenMiddle } from "../shorten.ts";
 import { withReadableTimes } from "../time-fields.ts";
 import { formatCount, formatDuration } from "../units.ts";
 import { fieldText, formatValue } from "../value.ts";
@@ -192,7 +193,9 @@ export class Reports {
       return [field, isTime ? formatDuration(value) : valueText(value)] as const;
     });
     const { text, unused } = phraseOfMeaning(name, meaning, who, fields, (one) => this.#endpoints.has(one));
-    const details = unused.slice(0, MOST_FIELDS).map(([field, value]) => fieldText(field, value));
+    const details = unused
+      .slice(0, MOST_FIELDS)
+      .map(([field, value]) => fieldText(fieldLabel(field, this.#survey.header), value));
     if (outcome !== undefined && !("outcome" in Object(data))) details.push(`outcome ${outcome}`);
     return details.length === 0 ? text : `${text} (${details.join(", ")})`;
   }
@@ -217,4 +220,4 @@ function withTablesRead(rows: readonly StatementRow[]): readonly StatementRow[] 
 
 const BOILERPLATE = /^(begin|commit)\b[^(]*$/i;
 
-const shortened = (text: string): string => (text.length > 130 ? `${text.slice(0, 80)} … ${text.slice(-45)}` : text);
+const shortened = (text: string): string => shortenMiddle(text, 80, 45);

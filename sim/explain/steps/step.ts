@@ -15,6 +15,8 @@ export interface Step {
 /** A possible step. Those of the highest weights are shown. */
 export interface Candidate extends Step {
   readonly weight: number;
+  /** A phase that the scenario scripts. It is always shown, and takes no other step's place. */
+  readonly isScripted?: true;
 }
 
 /** The weights that decide between kinds of steps. Within a kind, each further step weighs a little less. */
@@ -75,11 +77,12 @@ const MOST_STEPS = 7;
 /** The heaviest candidates in order of time. Fillers only complete a very short list. */
 export function chooseSteps(candidates: readonly Candidate[]): Candidate[] {
   const chosen: Candidate[] = [];
-  for (const one of candidates.toSorted((a, b) => b.weight - a.weight)) {
-    if (chosen.length >= (one.weight > WEIGHT.filler ? MOST_STEPS : 4)) break;
+  const scripted = candidates.filter(({ isScripted }) => isScripted);
+  for (const one of candidates.filter(({ isScripted }) => !isScripted).sort((a, b) => b.weight - a.weight)) {
+    if (chosen.length >= (one.weight > WEIGHT.filler ? MOST_STEPS : 4 - scripted.length)) break;
     const isRepeat = ({ event, kind, text }: Step): boolean =>
       (text === one.text && kind !== "event") || (event === one.event && (kind === one.kind || one.kind === "event"));
     if (!chosen.some(isRepeat)) chosen.push(one);
   }
-  return chosen.sort((a, b) => a.timeNs - b.timeNs || a.event - b.event || a.weight - b.weight);
+  return [...chosen, ...scripted].sort((a, b) => a.timeNs - b.timeNs || a.event - b.event || a.weight - b.weight);
 }

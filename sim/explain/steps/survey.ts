@@ -47,6 +47,8 @@ export class Survey implements TraceSink {
   readonly invocations: number[] = [];
   /** Up to a violation, by node: the last event that assigned a plain value, by a text such as `role = leader`. */
   readonly assignments = new Map<number, Map<string, number>>();
+  /** By event, up to a violation: the `votes` that a node showed when it became leader there. */
+  readonly voters = new Map<number, readonly string[]>();
   /** Disk errors and damage. */
   readonly diskEvents: number[] = [];
   readonly story: Story;
@@ -55,6 +57,7 @@ export class Survey implements TraceSink {
   readonly restarts = new Restarts();
   readonly replies: Replies;
   #emission: { readonly report: Report; readonly cause: number } | undefined;
+  readonly #votes = new Map<number, unknown>();
   readonly #violation: number;
   readonly #observers: readonly ((event: TraceEvent) => void)[];
 
@@ -94,6 +97,7 @@ export class Survey implements TraceSink {
       this.#emission = { report: { event: id, timeNs: time, node, name, data }, cause };
       this.#report(this.#emission.report);
     }
+    if (kind === "emit" && name === "election.won" && id <= this.#violation) this.#onElection(id, node);
     if (kind === "emit" || kind === "crash") this.#observe(event);
     else if (kind === "invoke") this.invocations.push(id);
     else if (kind === "ok" || kind === "fail" || kind === "info") this.completions.set(event.operation, id);
@@ -125,6 +129,7 @@ export class Survey implements TraceSink {
     const { event, node, change } = annotation;
     this.restarts.change(annotation);
     if (event > this.#violation) return;
+    if (change["votes"]?.type === "set") this.#votes.set(node, change["votes"].value);
     const fields = this.assignments.get(node) ?? new Map<string, number>();
     this.assignments.set(node, fields);
     for (const [field, one] of Object.entries(change)) {
@@ -134,6 +139,12 @@ export class Survey implements TraceSink {
         if (value !== undefined && Object(value) !== value)
           fields.set(`${field}${key === "" ? "" : `[${key}]`} = ${formatValue(value, 24)}`, event);
     }
+  }
+
+  #onElection(event: number, node: number): void {
+    const votes = this.#votes.get(node);
+    if (Array.isArray(votes) && votes.length > 0 && votes.every((voter) => this.header.nodes.includes(voter)))
+      this.voters.set(event, votes.toSorted());
   }
 
   #request(event: TraceEvent): void {

@@ -57,7 +57,7 @@ function describeOperation(invocation: TraceEvent, last: TraceEvent, by: number 
   if (done === describeCall(invocation.name, invocation.key, invocation.data) && last.name !== "read")
     return node === undefined ? `${client}'s ${call} succeeds` : `${node} acknowledges ${client}'s ${call}`;
   const result = last.data === null ? "null" : done.slice(done.indexOf(" = ") + 3);
-  return `${client}'s ${call} returns ${result}${node === undefined ? "" : ` from ${node}`}`;
+  return `${client}'s ${call} returns ${last.name === "send" ? "offset " : ""}${result}${node === undefined ? "" : ` from ${node}`}`;
 }
 
 /** Where the nodes that an invariant names took the state that the last of them took at the violation. */

@@ -1,4 +1,5 @@
 /** Wire formats are read from strings with one character for each byte, which works in browsers too. */
+import { shorten } from "../shorten.ts";
 
 const decoder = new TextDecoder();
 
@@ -11,7 +12,7 @@ export function abridge(text: string, length: number): string {
     .slice(0, 8 * length)
     .replace(/\s+/g, " ")
     .trim();
-  return line.length > length ? `${line.slice(0, length - 1)}…` : line;
+  return shorten(line, length);
 }
 
 export const isBinary = (text: string): boolean => /[\0-\x08\x0e-\x1f\x7f\ufffd]/.test(text);

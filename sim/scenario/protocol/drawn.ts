@@ -34,7 +34,12 @@ const kinds: {
   links: { field: "shown", without: "shown" },
   roles: { first: "text", others: "text", last: "text" },
 };
-const whole: KindsOf<Omit<Drawn, keyof typeof kinds>> = { fields: "shown, several", notes: "texts", row: "shown" };
+const whole: KindsOf<Omit<Drawn, keyof typeof kinds>> = {
+  fields: "shown, several",
+  notes: "texts",
+  row: "shown",
+  term: "text",
+};
 
 const must: { readonly [K in Kind]: string } = {
   shown: "the name of a field that `inspect` returns",

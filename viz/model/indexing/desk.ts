@@ -1,5 +1,5 @@
 /** Answers the page's questions about a run that the worker holds. */
-import { describeEvent, type Words } from "../../../sim/explain/event.ts";
+import { describeEvent, describeResult, type Words } from "../../../sim/explain/event.ts";
 import type { Names } from "../../../sim/explain/names.ts";
 import { FilePaths, journalEntryOf } from "../../../sim/explain/wire/files.ts";
 import { isSegment } from "../../../sim/explain/wire/http.ts";
@@ -56,6 +56,9 @@ export class Desk {
 
   sentence(event: number): string {
     const full = this.eventAt(event);
+    const [invocation] = (full.kind === "ok" && this.#index.operations.of(full.operation)) || [];
+    const result = invocation === undefined ? undefined : describeResult(this.eventAt(invocation), full, this.#names);
+    if (result !== undefined) return result;
     const sent = full.kind === "deliver" ? this.#sendOf(full) : undefined;
     // "SQLQuery arrives" would not say which one.
     if (sent !== undefined && isSegment(sent.data) && (sent.data.text ?? sent.data.base64) !== undefined)

@@ -3,7 +3,7 @@
  * is an event that play slows down for, with the caption that stands under it.
  */
 import { describeFault, describeFaultEnd, type FaultData } from "../../../sim/explain/fault.ts";
-import { endpointName } from "../../../sim/explain/names.ts";
+import { endpointName, termName } from "../../../sim/explain/names.ts";
 import { countOf, formatDuration } from "../../../sim/explain/units.ts";
 import { listOf } from "../../../sim/explain/value.ts";
 import { isProcessEnd } from "../../../sim/explain/process-end.ts";
@@ -123,8 +123,9 @@ export class Beats {
     const rival = this.#players.findIndex(
       (other) => other !== player && other.isUp && other.role === "leader" && other.term < term,
     );
-    const still = rival < 0 ? "" : `, while ${this.#name(rival)} still leads term ${this.#players[rival]?.term}`;
-    this.#tell(event, `${this.#name(node)} is elected leader${term < 0 ? "" : ` in term ${term}`}${still}`);
+    const word = termName(this.#header);
+    const still = rival < 0 ? "" : `, while ${this.#name(rival)} still leads ${word} ${this.#players[rival]?.term}`;
+    this.#tell(event, `${this.#name(node)} is elected leader${term < 0 ? "" : ` in ${word} ${term}`}${still}`);
   }
 
   #boot({ id, incarnation, node }: TraceEvent): void {

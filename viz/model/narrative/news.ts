@@ -2,9 +2,10 @@
  * What a protocol says of itself that is news in its run: a job that dies, a backup that is promoted, a node that is taken for dead.
  * What it says from the beginning on, or all the time, is its everyday work: that is news only where it ends long before the run does.
  */
+import { withValues } from "../../../sim/explain/meaning.ts";
 import { endpointName } from "../../../sim/explain/names.ts";
 import { formatCount } from "../../../sim/explain/units.ts";
-import { formatValue, listOf } from "../../../sim/explain/value.ts";
+import { listOf } from "../../../sim/explain/value.ts";
 import type { TraceEvent, TraceHeader } from "../../../sim/trace/event.ts";
 import type { Beat } from "./beats.ts";
 
@@ -105,8 +106,7 @@ function captionOf({ data, name, node }: TraceEvent, header: TraceHeader, meanin
   const meaning = Object.hasOwn(meanings, name) ? (meanings[name] as string) : undefined;
   if (meaning === undefined)
     return `${who} emits “${name.replace(/[^\p{L}\p{N}]+/gu, " ").trim()}”${inBrackets(detailsOf(data))}`;
-  const filled = (_: string, field: string): string => formatValue(Object(data)[field] ?? field);
-  const sentence = meaning.replace(/\.(\s.*)?$/s, "").replace(/`(\w+)`/g, filled);
+  const sentence = withValues(meaning.replace(/\.(\s.*)?$/s, ""), data);
   const [, noun = "", rest = ""] = /^(?:An?|The) ([\p{L}-]+)( .*)$/su.exec(sentence) ?? [];
   // Nodes are often called after their role: database-2.
   if (noun === "node" || (noun !== "" && who.startsWith(noun))) {

@@ -1,4 +1,5 @@
 /** Folds a run into its story: roles and terms, faults, troubles. */
+import { termName } from "../../../sim/explain/names.ts";
 import type { RunResult } from "../../../sim/scenario/outcome/result.ts";
 import type { Change, TraceEvent, TraceHeader, Violation } from "../../../sim/trace/event.ts";
 import { isTurn, type SkimmedChange } from "../../../sim/trace/skim-changes.ts";
@@ -138,7 +139,8 @@ export class StoryTeller {
 
   #close(node: number, until: number): void {
     const now = this.#now[node] as Now;
-    if (until > now.from) this.#spans[node]?.push({ node, ...now, until });
+    const word = termName(this.#header);
+    if (until > now.from) this.#spans[node]?.push({ node, ...now, until, ...(word !== "term" && { termName: word }) });
   }
 
   #beginFault(event: TraceEvent, row: number): void {

@@ -1,4 +1,5 @@
 /** What the timeline's painters share: a canvas, its colours, and where the window lies. */
+import { leadingWords } from "../../../sim/explain/shorten.ts";
 import type { Axis } from "../../model/layout/axis.ts";
 import { firstAbove, firstAtLeast } from "../../model/indexing/columns.ts";
 import { NEVER } from "../../model/indexing/intervals.ts";
@@ -64,7 +65,7 @@ export class Picture {
       let keep = Math.floor((text.length * room) / context.measureText(text).width);
       while (keep > 0 && context.measureText(`${words.slice(0, keep)}…`).width > room) keep -= 1;
       if (keep < 2) return 0;
-      text = `${words.slice(0, keep)}…`;
+      text = `${leadingWords(words, keep)}…`;
     }
     context.fillText(text, x, y);
     return context.measureText(text).width;

@@ -152,8 +152,9 @@ function paintSpan(picture: Picture, span: Span): void {
     // What is marked at its beginning, as an election mostly is, must not cover the words.
     const x = Math.max(6, left + 11);
     const room = right - x - 4;
-    const [leader, short] = span.part === undefined ? [span.role, "term"] : [`leader of ${span.part}`, span.part];
-    const words = span.term < 0 || short.includes(", ") ? [leader, ...(span.part === undefined ? [] : [short])] : [`${leader} · term ${span.term}`, `${short} ${span.term}`, String(span.term)];
+    const { termName = "term" } = span;
+    const [leader, short] = span.part === undefined ? [span.role, termName] : [`leader of ${span.part}`, span.part];
+    const words = span.term < 0 || short.includes(", ") ? [leader, ...(span.part === undefined ? [] : [short])] : [`${leader} · ${termName} ${span.term}`, `${short} ${span.term}`, String(span.term)];
     const fitting = words.find((text) => context.measureText(text).width <= room);
     if (fitting !== undefined) context.fillText(fitting, x, lane.middle + 0.5);
   } else {

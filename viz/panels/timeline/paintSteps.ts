@@ -54,7 +54,7 @@ export function paintSteps(picture: Picture, marks: readonly StepMark[], height:
     context.arc(x, RADIUS, RADIUS - 0.5, 0, 2 * Math.PI);
     context.fill();
     context.fillStyle = picture.color("--panel");
-    context.fillText(String(number), x, RADIUS + 0.5);
+    context.fillText(String(number), x, RADIUS + 0.5, 2 * RADIUS - 4);
   }
   context.restore();
 }

@@ -1,4 +1,5 @@
 /** The timeline: a lane for each node, for faults and for operations; pan, zoom, point and click. */
+import { termName } from "../../../sim/explain/names.ts";
 import * as d3 from "d3";
 import { countOf, formatCount } from "../../../sim/explain/units.ts";
 import { h, iconButton, setAttribute, setText } from "../../dom.ts";
@@ -112,7 +113,7 @@ class TimelinePanel implements Panel {
       h("div", { class: "segmented", role: "group", "aria-label": "Axis" }, ...this.#axisButtons),
       this.#caption,
       showSequence && h("button", { type: "button", class: "link show-sequence", click: showSequence }, "Show the sequence"),
-      legendButton("Timeline legend", () => [...laneLegend(this.#view.run), ...timelineLegend(hasTerms(this.#view.run) || this.#view.run.story.partLeaders.length > 0)]),
+      legendButton("Timeline legend", () => [...laneLegend(this.#view.run), ...timelineLegend(termName(this.#view.run.story.header), hasTerms(this.#view.run) || this.#view.run.story.partLeaders.length > 0)]),
       h("div", { class: "head-buttons" },
         iconButton("minus", "Zoom out", "−", () => session.zoom(1.6)),
         iconButton("plus", "Zoom in", "+", () => session.zoom(1 / 1.6)),
