@@ -34,6 +34,20 @@ test("a pass says so if its fault affected no node", async () => {
   expect(summary.headline).toBe("Every expectation holds, but no fault affected any node");
 });
 
+test("a pass names the harm that no expectation covers, and accounts for the work", async () => {
+  const { summary } = await open(`version: 1
+protocol: outbox-saga
+options: { refusals: 100% }
+duration: 2s
+workload: { clients: 1, script: [{ at: 1s, client: c1, order: k1 }] }
+expect: {}`);
+  expect(summary.headline).toBe(
+    "Every expectation holds, but 1 of 1 order was compensated, which no expectation checks",
+  );
+  expect(summary.verdict).toBe("harm");
+  expect(summary.notes).toContainEqual({ term: "Work", text: "0 of 1 order completed; 1 was compensated." });
+});
+
 const TWO_LEADERS = `
 version: 1
 protocol: raft
