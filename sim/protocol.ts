@@ -2,10 +2,7 @@
  * The one interface between a protocol and the world. A protocol is plain data and handlers; the world owns the state,
  * calls one handler at a time, and applies the effects that the handler asked for, in order, when it has returned.
  */
-import { Immutable } from "./data/immutable.ts";
 import type { Log } from "./data/log.ts";
-import { copyOfRecord } from "./data/copy.ts";
-import { copyOfNoted } from "./data/noted-record.ts";
 import type { SortedMap } from "./data/sorted-map.ts";
 import type { Nanoseconds } from "./kernel/time.ts";
 import type { ClientProgram, ForNodes } from "./protocol/client.ts";
@@ -28,6 +25,7 @@ export { Log } from "./data/log.ts";
 export { SortedMap, type MapChange } from "./data/sorted-map.ts";
 export { ms, seconds, us } from "./kernel/time.ts";
 export * from "./protocol/client.ts";
+export { copyState } from "./protocol/copy-state.ts";
 export type { Drawn, DrawnLog, DrawnPartitions, DrawnQueue, DrawnReplicas } from "./protocol/drawn.ts";
 export { defineClientKinds, type ClientKindDefinition } from "./protocol/client-kinds.ts";
 export type { Breach, Invariant, View } from "./protocol/invariant.ts";
@@ -492,15 +490,4 @@ function withParts(protocol: AnyProtocol, mutant: Mutant): AnyProtocol {
     ...(parts !== undefined && { parts: Object.fromEntries(Object.entries(protocol.parts ?? {}).map(([part, own]) => [part, parts[part] === undefined ? own : withParts(own, parts[part] as Mutant)])) }),
     ...(versions !== undefined && { versions: Object.fromEntries(Object.entries(protocol.versions ?? {}).map(([version, own]) => [version, changed(own, versions[Number(version)] ?? {})])) }),
   };
-}
-
-/** A copy of a protocol's state that shares nothing that may change: one level deep, by the rules for states. */
-export function copyState<State extends object>(state: State): State {
-  const copy = { ...state };
-  for (const field in copy) {
-    const value: unknown = copy[field];
-    if (typeof value !== "object" || value === null || value instanceof Immutable) continue;
-    copy[field] = (Array.isArray(value) ? value.slice() : (copyOfNoted(value) ?? copyOfRecord(value))) as typeof copy[typeof field];
-  }
-  return copy;
 }

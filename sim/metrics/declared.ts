@@ -48,6 +48,9 @@ const statistics = {
 /** The names of a declared metric's figures, as a pattern. */
 export const DECLARED_METRIC = `^[A-Za-z][A-Za-z0-9_-]*(\\.[A-Za-z0-9_-]+)*(${LABELS})?\\.(count|perNode|residue|falseAlarms|p50|p99|p999|max|last|sum)$`;
 
+const isDelay = (metric: EventMetric): boolean =>
+  metric.harm === "values" || (metric.harm === undefined && ["interval", "gauge"].includes(kindOf(metric)));
+
 /** Every figure that a protocol's metrics give, by its name in expectations. */
 export function declaredInfos(declared: DeclaredMetrics = {}): Record<string, MetricInfo> {
   const infos: Record<string, MetricInfo> = {};
@@ -65,9 +68,7 @@ export function declaredInfos(declared: DeclaredMetrics = {}): Record<string, Me
           ...(metric.work !== undefined && { work: metric.work }),
           summary: countsItems(metric) ? summary : `The number of ${event} events.`,
         };
-    const isDelay =
-      metric.harm === "values" || (metric.harm === undefined && ["interval", "gauge"].includes(kindOf(metric)));
-    const load = isDelay && detects === undefined && { needsLoad: true as const };
+    const load = isDelay(metric) && detects === undefined && { needsLoad: true as const };
     if (perNode === true)
       infos[`${name}.perNode`] = {
         unit: ofNodes.perNode.unit,
