@@ -10,7 +10,9 @@ interface Members {
 export const majorityOf = (members: number): number => Math.floor(members / 2) + 1;
 
 export const isArbiter = (node: NodeId, { options }: Pick<Members, "options">): boolean =>
-  options.arbiters?.includes(node) ?? (node.startsWith("arbiter") && /^arbiter-?\d*$/.test(node));
+  options.arbiters === undefined
+    ? node.startsWith("arbiter") && /^arbiter-?\d*$/.test(node)
+    : options.arbiters[node] === true;
 
 export const dataBearing = (members: Members): NodeId[] => members.nodes.filter((node) => !isArbiter(node, members));
 

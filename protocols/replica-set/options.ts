@@ -16,7 +16,7 @@ export interface Options {
   readonly retryAfter: number;
   readonly heartbeatInterval: number;
   readonly electionTimeout: number;
-  readonly arbiters?: readonly string[];
+  readonly arbiters?: { readonly [member: string]: boolean };
   readonly priorities?: { readonly [member: string]: number };
 }
 
@@ -83,9 +83,10 @@ export const options: OptionShapes<Options> = {
       "How long a secondary waits for the primary before it calls an election, plus up to 15% at random. A primary steps down if it has not reached a majority for as long.",
   },
   arbiters: {
-    type: "list",
-    of: { type: "text" },
-    summary: "The members that vote but store no data. Default: those named `arbiter`, `arbiter-1` and so on.",
+    type: "map",
+    values: { type: "boolean" },
+    summary:
+      "The members that vote but store no data: `{ n3: true }`. Default: those named `arbiter`, `arbiter-1` and so on.",
   },
   priorities: {
     type: "map",
@@ -114,7 +115,7 @@ export function validate(chosen: Options, { nodes }: Cluster): OptionProblem[] {
   const refuse = (option: string, message: string, hint: string): void =>
     void problems.push({ option, severity: "error", message, hint });
   const members = { nodes: nodes.map(({ name }) => name), options: chosen };
-  const named = { arbiters: chosen.arbiters ?? [], priorities: Object.keys(chosen.priorities ?? {}) };
+  const named = { arbiters: Object.keys(chosen.arbiters ?? {}), priorities: Object.keys(chosen.priorities ?? {}) };
   for (const [option, names] of Object.entries(named))
     for (const name of names.filter((one) => !members.nodes.includes(one)))
       refuse(

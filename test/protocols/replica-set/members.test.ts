@@ -23,7 +23,7 @@ faults: [${faults}]`);
 
 it.each([
   ["[a, b, arbiter]", "", "b"],
-  ["3", "arbiters: [n3]", "n2"],
+  ["3", "arbiters: { n3: true }", "n2"],
 ])("%s with an arbiter keeps its primary without the secondary, but acknowledges only w: 1", (nodes, option, down) => {
   const fault = `{ at: 3s, for: 8s, crash: ${down} }`;
   const majority = replicaSet(nodes, option, fault);
@@ -72,10 +72,10 @@ it("the report names the driver's timeout if it shortens a failover", () => {
 });
 
 it.each([
-  ["arbiters: [n9]", "n9, which is not a member"],
+  ["arbiters: { n9: true }", "n9, which is not a member"],
   ["priorities: { n1: 0, n2: 0, n3: 0 }", "no member can become the primary"],
-  ["arbiters: [n3], priorities: { n3: 2 }", "cannot have a priority"],
-  ["arbiters: [n3], w: 3", "the 2 that store data"],
+  ["arbiters: { n3: true }, priorities: { n3: 2 }", "cannot have a priority"],
+  ["arbiters: { n3: true }, w: 3", "the 2 that store data"],
 ])("%s is an input error", (options, message) => {
   expect(() => scenarioOf(`protocol: replica-set\noptions: { ${options} }`)).toThrow(message);
 });
