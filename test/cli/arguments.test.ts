@@ -38,10 +38,10 @@ describe("the command line", () => {
     expect(stdout).toMatch(/\nFind bugs:\n {2}hunt /);
   });
 
-  it("shows a command's common options first, and hides those without effect", async () => {
+  it("shows a command's common options first, and those without effect last", async () => {
     const { stdout } = await splitbrain(["hunt", "--help"], { cwd: emptyFolder() });
     expect(stdout).toMatch(/Common options:\n +--runs[^]*Other options:[^]*--shard/);
-    expect(stdout).not.toMatch(/--guided|--search/);
+    expect(stdout).toMatch(/--quiet[^]*--search +No effect[^]*--guided +No effect/);
     for (const { common = [], options } of commands)
       expect(Object.keys(options)).toEqual(expect.arrayContaining([...common]));
   });

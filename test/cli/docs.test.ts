@@ -68,8 +68,9 @@ describe("a generated block", () => {
     const sections = fill(block("commands")).split(/^### /m);
     for (const { name, options } of commands) {
       const section = sections.find((text) => text.startsWith(`${name}\n`));
-      for (const [option, { hidden }] of Object.entries(options))
-        if (hidden !== true) expect(section, name).toMatch(new RegExp(`\`--${option}( VALUE)?\``));
+      for (const [option, { hidden, deprecated }] of Object.entries(options))
+        if (hidden !== true && deprecated !== true)
+          expect(section, name).toMatch(new RegExp(`\`--${option}( VALUE)?\``));
     }
   });
 

@@ -6,7 +6,7 @@ import { isMutantSelection, reporters, searches } from "../hunt/choices.ts";
 import { withPipedProgress } from "../hunt/piped-progress.ts";
 
 const text = { type: "string", requiresArg: true } as const;
-
+const withoutEffect = { deprecated: true, describe: "No effect; accepted for old scripts" } as const;
 
 export const huntCommand: Command = {
   name: "hunt",
@@ -21,9 +21,6 @@ export const huntCommand: Command = {
     workers: { ...text, describe: "Number of worker processes", defaultDescription: "one per core" },
     "keep-going": { type: "boolean", describe: "Continue after a failure, and report every distinct failure" },
     resume: { type: "boolean", describe: "Continue an interrupted or finished hunt from its journal" },
-    // These two have no effect, and stay for old scripts.
-    search: { ...text, choices: searches, hidden: true },
-    guided: { type: "boolean", hidden: true },
     seed: { ...options.seed, describe: "Seed of the first run, instead of the scenario's seed" },
     mutant: { ...text, describe: "Hunt with this mutant (an injected bug). With a comma-separated list, `all`, or `own` (those that a module did not inherit from a bundled protocol), hunt each mutant until it is caught, and exit 1 if any is missed; --runs and --time then apply per mutant" },
     audit: { type: "boolean", describe: "After a hunt without failures, repeat its runs with each mutant to show which bugs it would have found. Does not affect the exit code" },
@@ -39,6 +36,8 @@ export const huntCommand: Command = {
     json: { ...options.json, describe: "Print the result as JSON; same as --reporter json" },
     verbose: { type: "boolean", describe: "Also print the coverage: injected faults, protocol events, and handlers that never ran" },
     quiet: { ...options.quiet, describe: "Print only the summary line" },
+    search: { ...text, choices: searches, ...withoutEffect },
+    guided: { type: "boolean", ...withoutEffect },
   },
   common: ["runs", "time", "set", "seed"],
   examples: [

@@ -19,7 +19,7 @@ export const newCommand: Command = {
   usage: "new <kind> [name]",
   summary: "Create a service, protocol, scenario or CI workflow from a template",
   positionals: {
-    kind: { type: "string", choices: kinds, coerce: currentName, describe: "The template to use" },
+    kind: { type: "string", choices: [...kinds, "workflow"], coerce: currentName, describe: "The template to use; workflow is the old name of ci" },
     name: { type: "string", describe: "The name to use for it and its files" },
   },
   options: { out: { ...options.out, describe: "Folder for the new files", defaultDescription: "the current folder" }, json: options.json, quiet: options.quiet },
