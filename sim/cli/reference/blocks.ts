@@ -23,12 +23,7 @@ export const blocks: { readonly [kind: string]: (context: BlockContext) => strin
   options: optionsBlock,
   invariants: invariantsBlock,
   metrics: (context) => (context.names.length === 0 ? commonMetrics(context) : protocolMetrics(context)),
-  mutants: (context) =>
-    listTable(
-      "Mutant",
-      "Injected bug",
-      fromProtocols(context, ({ mutants }) => mutants),
-    ) || "There are no mutants.",
+  mutants: mutantsBlock,
   scenarios: (context) =>
     listTable(
       "Scenario",
@@ -121,6 +116,19 @@ function optionsBlock(context: BlockContext): string {
     );
   }
   return parts.join("\n\n").trim() || "There are no options.";
+}
+
+/** With more mutants than this, a page only names them. */
+const MOST_MUTANT_ROWS = 10;
+
+function mutantsBlock(context: BlockContext): string {
+  const mutants = fromProtocols(context, (protocol) => protocol.mutants);
+  if (mutants.length <= MOST_MUTANT_ROWS)
+    return listTable("Mutant", "Injected bug", mutants) || "There are no mutants.";
+  const [only, ...others] = protocolsIn(context);
+  const command = code(`splitbrain describe ${others.length === 0 ? only?.name : "PROTOCOL"} mutants`);
+  const names = [...new Set(mutants.map(({ name }) => name))];
+  return [`${command} explains the bug that each of these injects:`, prose(`${codeList(names)}.`)].join("\n\n");
 }
 
 function invariantsBlock(context: BlockContext): string {

@@ -49,7 +49,7 @@ const isSameRow = (one: Row, other: Row): boolean => one[0] === other[0] && one[
 
 function optionRows({ options }: Command): Row[] {
   return Object.entries(options).flatMap(([name, definition]) =>
-    definition.hidden === true ? [] : [optionRow(name, definition)],
+    definition.hidden === true || definition.deprecated === true ? [] : [optionRow(name, definition)],
   );
 }
 
@@ -73,7 +73,9 @@ function commandSection(command: Command, sharedRows: readonly Row[]): string {
     ...Object.entries(positionals).map(([argument, { describe = "" }]) => [code(argument), sentence(describe)]),
     ...optionRows(command).filter((row) => !isShared(row)),
   ];
-  const shown = examples.flatMap(([line, meaning]) => [`# ${meaning}`, line.replaceAll("$0", "splitbrain")]);
+  const shown = examples
+    .slice(0, 1)
+    .flatMap(([line, meaning]) => [`# ${meaning}`, line.replaceAll("$0", "splitbrain")]);
   return [
     `### ${name}`,
     prose(`${code(`splitbrain ${usage}`)}: ${sentence(summary)}`),
