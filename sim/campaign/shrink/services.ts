@@ -17,8 +17,9 @@ import { inOrder, rounderTimes, shorterPauses } from "./times.ts";
 
 const MS = 1_000_000;
 const STEP_NS = 100 * MS;
-/** The events of all attempts together. */
-export const MAX_SERVICES_EVENTS = 500_000;
+/** The events of all attempts together. One run of a real cluster has tens of thousands. */
+export const maxServicesEvents = ({ operations }: Observation): number =>
+  operations.some(({ to }) => to !== "") ? 1_000_000 : 500_000;
 /** With this few calls, other seeds are cheap enough to try. */
 const FEW_CALLS = 12;
 

@@ -28,7 +28,7 @@ import { fewerOperations } from "./operations.ts";
 import type { Bench, Pass } from "./pass.ts";
 import { fewerPinnedFaults, fewerPins, likelyOperations, neededPins, pinAll, rounderPins, withoutPins } from "./pins.ts";
 import { fitsInFile, isSameFailure, Search, type Attempt, type Limit } from "./search.ts";
-import { leavesTimeForCheck, MAX_SERVICES_EVENTS, shrinkServices, withExplicitTimes } from "./services.ts";
+import { leavesTimeForCheck, maxServicesEvents, shrinkServices, withExplicitTimes } from "./services.ts";
 import { inOrder, lessIdleTime, oneEarlyFault, rounderTimes, shorterFaults, shorterPauses } from "./times.ts";
 
 export { attempter } from "./candidate.ts";
@@ -101,7 +101,7 @@ export async function shrink(text: string, { attempt, protocols, target, mostAtt
     attempt,
     target,
     mostAttempts,
-    mostEvents: mostEvents ?? (isServices ? MAX_SERVICES_EVENTS : isRetryStorm(found) ? MAX_STORM_EVENTS : USUAL_EVENTS),
+    mostEvents: mostEvents ?? (isServices ? maxServicesEvents(found) : isRetryStorm(found) ? MAX_STORM_EVENTS : USUAL_EVENTS),
     isStopped,
     otherEvents: () => spent,
     isFair: (candidate) => checks.every((check) => check(candidate)),
