@@ -193,14 +193,14 @@ export interface DiskError {
  */
 export type Recovery = "halt" | "discard" | "truncate";
 
-/** A setting of a protocol or a parameter of a fault: what may stand there, in the scenario file's terms. */
+/** A setting of a protocol or a parameter of a fault: what may stand there, in the scenario file's terms. `tolerance`: a limit that `explain` tries to raise. */
 export type Shape =
   | { readonly type: "boolean"; readonly default?: boolean; readonly weakens?: boolean; readonly summary?: string }
-  | { readonly type: "integer" | "number"; readonly min?: number; readonly max?: number; readonly default?: number; readonly weakens?: boolean; readonly summary?: string }
+  | { readonly type: "integer" | "number"; readonly tolerance?: boolean; readonly min?: number; readonly max?: number; readonly default?: number; readonly weakens?: boolean; readonly summary?: string }
   /** `1%`, held as a share from 0 to 1. */
   | { readonly type: "ratio"; readonly default?: number; readonly summary?: string }
   /** `20ms`, held in nanoseconds. `retention`: how long data is kept, not a delay, so the time limits of guarantees do not scale with it. */
-  | { readonly type: "duration"; readonly retention?: boolean; readonly min?: Nanoseconds; readonly max?: Nanoseconds; readonly signed?: boolean; readonly default?: Nanoseconds; readonly weakens?: boolean; readonly summary?: string }
+  | { readonly type: "duration"; readonly retention?: boolean; readonly tolerance?: boolean; readonly min?: Nanoseconds; readonly max?: Nanoseconds; readonly signed?: boolean; readonly default?: Nanoseconds; readonly weakens?: boolean; readonly summary?: string }
   /** `150ms..300ms`, or one duration, held as `[min, max]` in nanoseconds. */
   | { readonly type: "durationRange"; readonly min?: Nanoseconds; readonly max?: Nanoseconds; readonly signed?: boolean; readonly default?: readonly [Nanoseconds, Nanoseconds]; readonly summary?: string }
   /** `500ppm`, held in parts per billion (500000); signed. */

@@ -1,4 +1,5 @@
 /** The steps that `explain` prints, with what the scenario says about itself. Only the worker imports this. */
+import { lostChangeText } from "../sim/explain/lost-changes.ts";
 import { shorten } from "../sim/explain/shorten.ts";
 import { summaryOf } from "../sim/run/summary.ts";
 import type { RunResult } from "../sim/scenario/outcome/result.ts";
@@ -24,7 +25,11 @@ export function runSummary(trace: Trace, result: RunResult, isAtHand: boolean): 
     });
     return {
       ...summary,
-      notes: [...scenarioNotes(trace.header.source, summary.kind), ...summary.definitions],
+      notes: [
+        ...(result.lostChanges ?? []).map((lost) => ({ term: "Not persisted", text: `${lostChangeText(lost)}.` })),
+        ...scenarioNotes(trace.header.source, summary.kind),
+        ...summary.definitions,
+      ],
       units: unitsOf(protocol),
     };
   } catch (error) {

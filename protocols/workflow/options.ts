@@ -63,7 +63,8 @@ export interface Options {
   readonly stuckAfter: number;
 }
 
-const timeout = (summary: string): Shape => ({ type: "duration", min: ms(1), summary });
+const period = (summary: string): Shape => ({ type: "duration", min: ms(1), summary });
+const timeout = (summary: string): Shape => ({ type: "duration", min: ms(1), tolerance: true, summary });
 
 const activity: { readonly [Name in keyof ActivityOptions]-?: Shape } = {
   service: { type: "text", summary: "The node that does the work. Default: the worker itself." },
@@ -85,6 +86,7 @@ const activity: { readonly [Name in keyof ActivityOptions]-?: Shape } = {
       maximumAttempts: {
         type: "integer",
         min: 0,
+        tolerance: true,
         summary: "Includes the first: three retries are 4. Default: unlimited.",
       },
       initialInterval: timeout("The delay before the first retry. Default: 1s."),
@@ -123,7 +125,7 @@ const step: Shape = {
       },
     },
     onFailure: onFailure("Overrides the workflow's `onFailure` for this step."),
-    sleep: timeout("Makes the step a durable timer."),
+    sleep: period("Makes the step a durable timer."),
     signal: {
       type: "fields",
       summary: "Makes the step wait for a signal.",

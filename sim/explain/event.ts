@@ -1,5 +1,4 @@
 /** Any event of a run as one short line, for transcripts, the terminal and the viewer's inspector. */
-import { equal } from "../data/equal.ts";
 import { LEAVES, type TraceEvent } from "../trace/event.ts";
 import { describeDisk } from "./disks.ts";
 import { crashTiming, describeFault, describeFaultEnd, lossPhrase } from "./fault.ts";
@@ -8,7 +7,7 @@ import { endpointName, fieldLabel, isClient, type Names } from "./names.ts";
 import { stepsText } from "./operation.ts";
 import { withReadableTimes } from "./time-fields.ts";
 import { countOf, formatBytes, formatDuration } from "./units.ts";
-import { describeFields, formatValue } from "./value.ts";
+import { describeFields, formatValue, isSameValue } from "./value.ts";
 import { describeServerEvent } from "./wire/events.ts";
 import { describeFileChange, describeServiceTimer } from "./wire/files.ts";
 import { describeSegment } from "./wire/http.ts";
@@ -139,7 +138,7 @@ export function describeResult(invocation: TraceEvent, completion: TraceEvent, n
   const { name, key, data } = invocation;
   if (completion.kind !== "ok" || data === null || Array.isArray(data)) return undefined;
   const done = `${endpointName(completion.node, names)} ${describeCall(name, key, data)} ok`;
-  if (completion.data === null || equal(completion.data, data)) return done;
+  if (completion.data === null || isSameValue(completion.data, data)) return done;
   const isOffset = name === "send" && typeof completion.data === "number";
   return `${done}, ${isOffset ? "at offset" : "returns"} ${formatValue(completion.data)}`;
 }

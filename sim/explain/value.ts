@@ -7,6 +7,8 @@ export function formatValue(value: unknown, atMost = 60): string {
   return shorten(written(value), atMost);
 }
 
+export const isSameValue = (a: unknown, b: unknown): boolean => a === b || written(a) === written(b);
+
 function written(value: unknown): string {
   if (typeof value === "string") return writtenText(value);
   if (typeof value !== "object" || value === null) return String(value);

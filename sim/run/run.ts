@@ -17,6 +17,7 @@ import { isProgram, ownOperationsOf } from "../runtime/program.ts";
 import { thrownInWords } from "../runtime/thrown.ts";
 import { World, type WorldOptions } from "../world/world.ts";
 import { judgeAnswers, skippedSteps } from "./answers.ts";
+import { lostChangeText } from "../explain/lost-changes.ts";
 import { lostChanges } from "./lost-changes.ts";
 import { missedFaults, unfiredFaults } from "./unfired.ts";
 import { checkShown, neverDrawn } from "../scenario/protocol/drawn.ts";
@@ -266,7 +267,8 @@ export class Run {
     const { values } = work;
     const facts = this.#facts(settledNs, work, monitored?.result.alerts);
     const { expectations, notAsked } = this.#judgeExpectations(this.#ending.settledNs, facts, work);
-    const warnings = [...expectations.flatMap(({ warning }) => warning ?? []), ...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...(this.#services?.warnings() ?? missingHandlers(world.supervisor.notes)), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...(verdictOf(expectations) === "fail" ? lostChanges(world, scenario) : []), ...(interrupted ? [] : [...ignoredFaults(world, scenario), ...unfiredFaults(world.schedules.unstarted, scenario, endNs)]), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
+    const lost = verdictOf(expectations) === "fail" ? lostChanges(world, scenario) : [];
+    const warnings = [...expectations.flatMap(({ warning }) => warning ?? []), ...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...(this.#services?.warnings() ?? missingHandlers(world.supervisor.notes)), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...lost.map(lostChangeText), ...(interrupted ? [] : [...ignoredFaults(world, scenario), ...unfiredFaults(world.schedules.unstarted, scenario, endNs)]), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
     return {
       version: 1,
       scenario: scenario.name,
@@ -285,6 +287,7 @@ export class Run {
       expectations, ...this.#unchecked({ expectations, work, facts }), ...workResult(work),
       ...(notAsked.length + notAskedAtEnd.length > 0 && { notAsked: [...notAsked, ...notAskedAtEnd] }),
       ...(warnings.length > 0 && { warnings }),
+      ...(lost.length > 0 && { lostChanges: lost }),
       ...(this.#sometimes !== undefined && { sometimes: this.#sometimes.results(scenario.sometimes ?? [], values) }),
       violations: this.#violations(),
       ...(this.#services && { ...this.#services.notes(), services: this.#services.result() }),

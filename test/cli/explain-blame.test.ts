@@ -87,3 +87,48 @@ test("three times too much load needs four cores", async () => {
   );
   expect(remedies).toMatchObject([{ what: "with cpu.cores=4", outcome: "unconfirmed" }]);
 });
+
+/** A timer of 100ms to 200ms races with one of 160ms, so 40% of the seeds lose. A pause delays only the first. */
+const racing = `boot: () => ({ isDone: false }),
+  onStart: (_, ctx) => ctx.setTimer("done", ctx.self === "n1" ? [1e8, 2e8] : 1.6e8),
+  onTimer: { done(state) { state.isDone = true; } },
+  invariants: [{ name: "n1 first", summary: "", begin: () => null, onChange: (_, __, view) =>
+    view.shown("n2")?.isDone && !view.shown("n1")?.isDone ? { message: "n2 was first", nodes: view.nodes } : undefined }]`;
+
+test("a fault that only widens a race is never called its cause, whichever seed is explained", async () => {
+  const causes = [];
+  for (const seed of [1, 2, 3, 4]) {
+    const faults = "faults: [{ at: 50ms, for: 200ms, pause: n1 }]";
+    causes.push((await explained(racing, `nodes: 2, duration: 300ms, seed: ${seed}, ${faults}`)).summary[1]!);
+  }
+  expect(causes.filter((cause) => !cause.startsWith("It also happens without any injected fault"))).toEqual([]);
+  expect(causes.join()).toContain("at most makes it more likely");
+});
+
+/** The payment service is down for 6 s, from just before the last workflows start. */
+async function remediesOf(step: string, length = "for: 6s, "): Promise<[string, string][]> {
+  const cwd = emptyFolder();
+  writeFileSync(
+    join(cwd, "s.yaml"),
+    `{ version: 1, protocol: workflow, nodes: [server, worker-1, payment], duration: 40s,
+       options: { steps: { pay: { service: payment, ${step} } } },
+       workload: { clients: 1, rate: 1/s, arrivals: regular, until: 4s },
+       faults: [{ at: 2500ms, ${length}crash: payment }], expect: { workflows.deadLettered.count: "== 0" } }`,
+  );
+  const { stdout } = await splitbrain(["explain", "s.yaml", "--runs", "24", "--json"], { cwd });
+  return (JSON.parse(stdout) as PostMortem).remedies.map(({ what, outcome }) => [what, outcome]);
+}
+
+test("compensating instead of dead-lettering is no remedy, and enough attempts to outlast the fault are", async () => {
+  const remedies = await remediesOf("startToClose: 5s, retry: { maximumAttempts: 2 }");
+  expect(remedies).toContainEqual(["with onFailure=compensate", "shifted"]);
+  // Each attempt fails after 1 s, and the pauses are 1 s, 2 s and 4 s: the fourth starts after 10 s.
+  expect(remedies).toContainEqual(["with steps.pay.retry.maximumAttempts=4", "unconfirmed"]);
+});
+
+test("a longer timeout is a remedy too, but nothing is if the service never returns", async () => {
+  const helpful = (all: [string, string][]): string[] =>
+    all.flatMap(([what, outcome]) => (what.startsWith("with ") && /gone|unconfirmed/.test(outcome) ? [what] : []));
+  expect(helpful(await remediesOf("scheduleToClose: 4s"))).toEqual(["with steps.pay.scheduleToClose=16s"]);
+  expect(helpful(await remediesOf("startToClose: 5s, retry: { maximumAttempts: 2 }", ""))).toEqual([]);
+});

@@ -50,3 +50,12 @@ it("a misspelt trigger gets a suggestion, although the module declares no events
 it("the real host refuses the trigger", async () => {
   expect(await report("unpersisted", "--host", "real")).toEqual([2, expect.stringContaining("does not support")]);
 });
+
+it.each([
+  ["hunt", "--runs", "1", "--workers", "1"],
+  ["explain", "--runs", "0"],
+])("%s names that field too", async (command, ...flags) => {
+  const cwd = folderWith({ "forgetful.ts": forgetful, "s.yaml": scenario("unpersisted") });
+  const { stdout } = await splitbrain([command, "s.yaml", ...flags], { cwd });
+  expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/n1 crashed at \S+ and lost a change to `values`/);
+});

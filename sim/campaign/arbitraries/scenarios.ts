@@ -12,6 +12,8 @@ import type { AnyProtocol } from "../../protocol.ts";
 import { run } from "../../run/run.ts";
 import { textOfObject, type ScenarioObject } from "../../scenario/object.ts";
 import { parseScenario } from "../../scenario/parse.ts";
+import { failuresOf } from "../hunt/failures.ts";
+import { failsAlike, faultFreeScenarios, faultFreeText, MAX_FAULT_FREE_EVENTS } from "../hunt/fault-free.ts";
 import { writeData } from "../shrink/data.ts";
 import { Recipes, type Recipe } from "./recipes.ts";
 
@@ -88,9 +90,17 @@ class Scenarios extends fc.Arbitrary<DrawnScenario> {
 function reasonsIn(scenario: DrawnScenario): string {
   try {
     const { text, named } = textOfObject(scenario);
-    const { result } = run(parseScenario(text, { file: "-", protocols: (name) => named[name], protocolNames: Object.keys(named) }));
+    const parsed = parseScenario(text, { file: "-", protocols: (name) => named[name], protocolNames: Object.keys(named) });
+    const { result } = run(parsed);
     const broken = result.expectations.filter(({ verdict }) => verdict !== "pass");
-    return broken.map(({ name, detail }) => `# ${name}: ${detail.replace(/\s+/g, " ")}\n`).join("");
+    const [failure] = failuresOf(result);
+    const candidates = faultFreeScenarios(parsed).slice(0, Math.ceil(MAX_FAULT_FREE_EVENTS / result.events));
+    const faultFree = failure && candidates.find((one) => failsAlike(run(one).result, failure));
+    const reasons = [
+      ...broken.map(({ name, detail }) => `${name}: ${detail}`),
+      ...(faultFree === undefined ? [] : [faultFreeText(faultFree.world.seed)]),
+    ];
+    return reasons.map((reason) => `# ${reason.replace(/\s+/g, " ")}\n`).join("");
   } catch {
     return ""; // What is thrown has met the property too, and stands beside the counterexample.
   }

@@ -1,4 +1,5 @@
 /** Which fault a failure depends on, decided by running the scenario again without it. */
+import { faultFreeScenarios, firstFailingSeed, MAX_FAULT_FREE_EVENTS } from "../../campaign/hunt/fault-free.ts";
 import type { Remains, Trouble } from "../../campaign/hunt/trouble.ts";
 import type { FaultResult, RunResult } from "../../scenario/outcome/result.ts";
 import type { FaultConfig } from "../../world/config.ts";
@@ -10,6 +11,13 @@ export type Blame =
   | { readonly type: "needed" | "untested"; readonly fault: FaultResult; readonly harmless: readonly FaultResult[] }
   /** The failure needs faults, but none of those that were tried is needed alone. */
   | { readonly type: "several"; readonly fault: FaultResult; readonly harmless: readonly FaultResult[] }
+  /** This run needs its faults, but with `seed` the failure occurs without any. */
+  | {
+      readonly type: "likelier";
+      readonly fault: FaultResult;
+      readonly harmless: readonly FaultResult[];
+      readonly seed: number;
+    }
   /** It also occurs without any fault. */
   | { readonly type: "none"; readonly fault?: undefined; readonly harmless: readonly FaultResult[] };
 
@@ -20,6 +28,24 @@ const isPrevented = ({ outcome }: Remains): boolean => outcome === "gone" || out
 
 /** `suspect`: the fault that the trace suggests. */
 export async function blameFor(
+  trouble: Trouble,
+  suspect: FaultResult,
+  result: RunResult,
+  rerun: Rerun | undefined,
+): Promise<Blame> {
+  const blame = await blameInRun(trouble, suspect, result, rerun);
+  // An outage at another time is not this one.
+  if (rerun === undefined || blame.type === "none" || blame.type === "untested" || trouble.kind === "wait")
+    return blame;
+  const reseeded = faultFreeScenarios(rerun.scenario).slice(1, Math.floor(MAX_FAULT_FREE_EVENTS / result.events));
+  const seed = await firstFailingSeed(reseeded, async (scenario) => ({
+    isFailed: occurs(await rerun.remainsIn(scenario, trouble, result)),
+    events: result.events,
+  }));
+  return seed === undefined ? blame : { ...blame, type: "likelier", seed };
+}
+
+async function blameInRun(
   trouble: Trouble,
   suspect: FaultResult,
   result: RunResult,

@@ -7,40 +7,24 @@ import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { loadSource, type LoadedScenario } from "../load/load-scenario.ts";
-import type { Candidate } from "./confirm.ts";
-import { tryWith, type Trials } from "./trial.ts";
+import type { Scaling } from "./scaling.ts";
 
 /** The settings that multiply one kind of capacity by a factor. */
 type Resource = (factor: number) => readonly (Override & { readonly label?: string })[];
 
-const FACTORS = [8, 4, 2];
 /** Options do not declare that they are capacities, so their names decide. */
 const IS_PARALLELISM = /partitions|workers|relays|consumers|concurrency|parallel|threads|pool|connections|slots/i;
 const IS_SERVICE_TIME = /^work$|(work|process|processing|service|handling|job|task)(time|duration)/i;
 
-/** For each resource, the smallest factor that prevents the failure, or else the largest that is valid. */
-export async function capacityCandidates(
-  trials: Trials,
-  runs: number,
-): Promise<{ readonly candidates: Candidate[]; readonly runs: number } | "interrupted"> {
-  const candidates: Candidate[] = [];
-  let used = 0;
-  if (trials.trouble.kind !== "expectation" && trials.trouble.kind !== "wait") return { candidates, runs: used };
-  for (const resource of resourcesOf(trials.loaded.scenario)) {
-    let last: Candidate | undefined;
-    for (const settings of FACTORS.map(resource)) {
-      const scenario = used < runs ? await withSettings(trials.loaded, settings) : undefined;
-      if (scenario === undefined) continue;
-      used += 1;
-      const remains = await tryWith(scenario, trials);
-      if (remains === "interrupted") return remains;
-      const what = `with ${settings.map(({ path, value, label = `${path}=${value}` }) => label.replace(/^options\./, "")).join(" and ")}`;
-      if (last === undefined || remains.outcome === "gone") last = { what, scenario, remains };
-      if (remains.outcome !== "gone") break;
-    }
-    if (last !== undefined) candidates.push(last);
-  }
-  return { candidates, runs: used };
+export function capacityScalings(loaded: LoadedScenario): Scaling[] {
+  return resourcesOf(loaded.scenario).map((resource) => ({
+    async by(factor) {
+      const settings = resource(factor);
+      const scenario = await withSettings(loaded, settings);
+      const labels = settings.map(({ path, value, label = `${path}=${value}` }) => label.replace(/^options\./, ""));
+      return scenario && { what: `with ${labels.join(" and ")}`, scenario };
+    },
+  }));
 }
 
 function resourcesOf(scenario: Scenario): Resource[] {

@@ -5,7 +5,7 @@
 import { cameAgain, type Remains } from "../../campaign/hunt/trouble.ts";
 import { countOf } from "../../explain/index.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { tryWith, type Trials } from "./trial.ts";
+import { tryWith, type Effect, type Trials } from "./trial.ts";
 
 const LEAST_SEEDS = 20;
 /** If a change made no difference, so many failures would all fall to the unchanged scenario less than once in 100 times. */
@@ -17,13 +17,13 @@ export interface Candidate {
   readonly what: string;
   readonly scenario: Scenario;
   /** With the explained run's seed. */
-  readonly remains: Remains;
+  readonly remains: Effect;
 }
 
 export interface Remedy {
   readonly what: string;
   /** `gone`: confirmed on many seeds. `unconfirmed`: it never failed, but the runs were too few to tell. */
-  readonly outcome: Remains["outcome"] | "unconfirmed";
+  readonly outcome: Effect["outcome"] | "unconfirmed";
   readonly detail: string;
   /** How many seeds the change was tried with, including the run's own. */
   readonly seeds: number;

@@ -1,5 +1,6 @@
 /** A post-mortem as text for the terminal, as Markdown and as a page. */
 import { countOf, formatTimeColumn } from "../../explain/index.ts";
+import { lostChangeText } from "../../explain/lost-changes.ts";
 import { formatStepTimes } from "../../explain/times.ts";
 import { withPolicy } from "../../../viz/policy.node.ts";
 import { shellQuoted } from "../program.ts";
@@ -30,7 +31,7 @@ export function formatPostMortem(told: PostMortem, format: Format, style: Style)
   const sections = sectionsOf(told).filter(({ rows, note }) => rows.length > 0 || note !== undefined);
   const replay = `${style.program} view ${shellQuoted(told.trace)}${told.trouble?.event === undefined ? "" : ` --at ${told.trouble.event}`}`;
   return { text: asText, markdown: asMarkdown, html: asPage }[format](
-    { title: `Post-mortem: ${told.scenario}`, facts: factsOf(told), summary: told.summary.join(" "), sections, replay },
+    { title: `Post-mortem: ${told.scenario}`, facts: factsOf(told), summary: summaryOf(told), sections, replay },
     style,
   );
 }
@@ -44,6 +45,10 @@ function timed<Item>(
   const times = formatTimeColumn(items.map(timeOf));
   return items.map((item, index) => [times[index] as string, ...cells(item)]);
 }
+
+/** A lost change follows the failure that it may have caused. */
+const summaryOf = ({ summary, lostChanges = [] }: PostMortem): string =>
+  summary.toSpliced(1, 0, ...lostChanges.map((lost) => `${lostChangeText(lost)}.`)).join(" ");
 
 const factsOf = ({ protocol, mutant, seed, digest }: PostMortem): string =>
   [`${protocol}${mutant === null ? "" : ` with the mutant ${mutant}`}`, `seed ${seed}`, `digest ${digest}`].join(" · ");
@@ -62,6 +67,7 @@ const outcomes = {
   gone: "✓ prevents it",
   unconfirmed: "? unconfirmed",
   less: "~ halves it",
+  shifted: "✗ only moves it",
   remains: "✗ does not help",
   unknown: "? inconclusive",
   same: "– no effect",

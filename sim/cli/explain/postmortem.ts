@@ -1,4 +1,5 @@
 /** A post-mortem as data: what broke, what it did to clients, how it came about, and what would have helped. */
+import { faultFreeText } from "../../campaign/hunt/fault-free.ts";
 import type { Trouble } from "../../campaign/hunt/trouble.ts";
 import { decidedIn, type Chance } from "../../explain/chances.ts";
 import { countOf, formatCount, formatInstant, listOf } from "../../explain/index.ts";
@@ -30,6 +31,8 @@ export interface PostMortem {
   readonly trouble: Trouble | null;
   /** Three sentences. */
   readonly summary: readonly string[];
+  /** The crashes that lost changes which were not persisted. */
+  readonly lostChanges?: RunResult["lostChanges"];
   /** The few events that show what happened. The replay lists the same ones. */
   readonly steps: readonly Step[];
   readonly impact: readonly { readonly what: string; readonly value: string }[];
@@ -80,6 +83,7 @@ export async function postMortemOf(
       scheduleSentence(evidence) ?? howItCame(trouble, struck, blame),
       whatHelps(trouble, tried, note),
     ],
+    lostChanges: result.lostChanges,
     steps: numberedSteps(evidence),
     impact: impactOf(result),
     timeline: await phasesOf(evidence, symptom, struck, rerun),
@@ -171,6 +175,7 @@ function scheduleSentence({ scenario: loaded }: Evidence): string | undefined {
 function howItCame(trouble: Trouble | undefined, fault: FaultResult | undefined, blame: Blame | undefined): string {
   if (blame?.type === "none")
     return "It also happens without any injected fault, so the cause lies in the protocol or the scenario's settings.";
+  if (blame?.type === "likelier") return faultFreeText(blame.seed);
   if (blame?.type === "several")
     return "It does not happen without faults, but no single fault that was removed prevented it.";
   if (fault === undefined)

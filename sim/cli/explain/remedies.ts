@@ -5,16 +5,12 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { hasValidOptions } from "../../scenario/protocol/validate.ts";
 import type { FaultConfig } from "../../world/config.ts";
 import type { LoadedScenario } from "../load/load-scenario.ts";
-import { capacityCandidates } from "./capacity.ts";
-import { tryWith, type Trials } from "./trial.ts";
+import { capacityScalings } from "./capacity.ts";
+import { scaledCandidates, type Change } from "./scaling.ts";
+import { toleranceScalings } from "./tolerance.ts";
+import { tryRemedy, type Trials } from "./trial.ts";
 import { confirm, CONFIRMATION, type Candidate, type Remedy } from "./confirm.ts";
 import type { Trouble } from "../../campaign/hunt/trouble.ts";
-
-interface Change {
-  /** As in “without the fault …”, “with preVote: true”. */
-  readonly what: string;
-  readonly scenario: Scenario;
-}
 
 export interface Remedies {
   readonly tried: readonly Remedy[];
@@ -34,29 +30,31 @@ export async function remediesFor(trials: Trials, runs: number | undefined): Pro
   if (trials.loaded.scenario.world.schedule !== undefined) return { tried: [], note: SCHEDULED };
   const mostRuns = runs ?? Math.max(LEAST_RUNS, Math.min(MOST_RUNS, Math.floor(USUAL_EVENTS / trials.before.events)));
   const changes = changesOf(trials.loaded, trials.trouble);
-  const capacity = await capacityCandidates(trials, mostRuns - Math.min(changes.length, mostRuns >> 1));
-  if (capacity === "interrupted") return capacity;
-  if (changes.length + capacity.candidates.length === 0)
+  const isOfDegree = trials.trouble.kind === "expectation" || trials.trouble.kind === "wait";
+  const scalings = isOfDegree ? [...toleranceScalings(trials.loaded.scenario), ...capacityScalings(trials.loaded)] : [];
+  const scaled = await scaledCandidates(scalings, trials, mostRuns - Math.min(changes.length, mostRuns >> 1));
+  if (scaled === "interrupted") return scaled;
+  if (changes.length + scaled.candidates.length === 0)
     return { tried: [], note: "there is no earlier fault, mutant or alternative option to change" };
   const candidates: Candidate[] = [];
-  for (const change of changes.slice(0, mostRuns - capacity.runs)) {
-    const remains = await tryWith(change.scenario, trials);
+  for (const change of changes.slice(0, mostRuns - scaled.runs)) {
+    const remains = await tryRemedy(change.scenario, trials);
     if (remains === "interrupted") return remains;
     candidates.push({ ...change, remains });
   }
   const tried = await confirm(
-    [...candidates, ...capacity.candidates],
+    [...candidates, ...scaled.candidates],
     trials,
-    mostRuns - candidates.length - capacity.runs,
+    mostRuns - candidates.length - scaled.runs,
   );
   if (tried === "interrupted") return tried;
-  const order: readonly Remedy["outcome"][] = ["gone", "unconfirmed", "less", "unknown", "remains", "same"];
+  const order: readonly Remedy["outcome"][] = ["gone", "unconfirmed", "less", "unknown", "shifted", "remains", "same"];
   tried.sort((a, b) => order.indexOf(a.outcome) - order.indexOf(b.outcome));
   const left = changes.length - candidates.length;
   if (left > 0)
     return {
       tried,
-      note: `${countOf(left, "more change")} can be tried with --runs ${changes.length + capacity.runs}`,
+      note: `${countOf(left, "more change")} can be tried with --runs ${changes.length + scaled.runs}`,
     };
   if (tried.every(({ outcome }) => outcome !== "unconfirmed")) return { tried };
   return { tried, note: `${CONFIRMATION}; --runs ${Math.min(10_000, Math.max(200, 5 * mostRuns))} tries more seeds` };

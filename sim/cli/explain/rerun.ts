@@ -48,8 +48,12 @@ export class Rerun {
   }
 
   /** Whether the failure also occurs with these faults instead of the scenario's. */
-  async remainsWith(faults: readonly FaultConfig[], trouble: Trouble, before: RunResult): Promise<Remains> {
-    const { scenario, options } = askingFor(trouble, { ...this.scenario, world: { ...this.scenario.world, faults } });
+  remainsWith(faults: readonly FaultConfig[], trouble: Trouble, before: RunResult): Promise<Remains> {
+    return this.remainsIn({ ...this.scenario, world: { ...this.scenario.world, faults } }, trouble, before);
+  }
+
+  async remainsIn(changed: Scenario, trouble: Trouble, before: RunResult): Promise<Remains> {
+    const { scenario, options } = askingFor(trouble, changed);
     const outcome = await this.#run(scenario, options);
     if (outcome === undefined) return { outcome: "unknown", detail: "interrupted" };
     const first = before.outages?.[0];

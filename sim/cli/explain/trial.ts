@@ -1,4 +1,5 @@
 /** One more run, to see whether it has the same trouble. */
+import type { RunOutcome } from "../../run/run.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Args } from "../command.ts";
@@ -6,6 +7,7 @@ import type { LoadedScenario } from "../load/load-scenario.ts";
 import { runOnce } from "../load/subject.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { askingFor, remainsIn, type Remains, type Trouble } from "../../campaign/hunt/trouble.ts";
+import { shiftOf, shiftText } from "./shifted.ts";
 
 /** What all trials of a post-mortem share. */
 export interface Trials {
@@ -17,11 +19,25 @@ export interface Trials {
   readonly terminal: Terminal;
 }
 
-export async function tryWith(
-  scenario: Scenario,
-  { trouble, before, loaded, args, terminal }: Trials,
-): Promise<Remains | "interrupted"> {
+/** `shifted`: the failed count fell, and other harm rose as much. */
+export type Effect = Remains | { readonly outcome: "shifted"; readonly detail: string };
+
+export async function tryWith(scenario: Scenario, trials: Trials): Promise<Remains | "interrupted"> {
+  const outcome = await outcomeOf(scenario, trials);
+  return outcome.result.interrupted === true ? "interrupted" : remainsIn(outcome, trials.trouble, trials.before);
+}
+
+/** For a change with the explained run's seed, whose counts can be compared with that run's. */
+export async function tryRemedy(scenario: Scenario, trials: Trials): Promise<Effect | "interrupted"> {
+  const { trouble, before } = trials;
+  const outcome = await outcomeOf(scenario, trials);
+  if (outcome.result.interrupted === true) return "interrupted";
+  const remains = remainsIn(outcome, trouble, before);
+  const shift = remains.outcome === "gone" && shiftOf(trouble.name, scenario.protocol, before, outcome.result);
+  return shift ? { outcome: "shifted", detail: shiftText(shift) } : remains;
+}
+
+function outcomeOf(scenario: Scenario, { trouble, loaded, args, terminal }: Trials): Promise<RunOutcome> {
   const asked = askingFor(trouble, scenario);
-  const outcome = await runOnce({ ...loaded, scenario: asked.scenario }, args, terminal, asked.options);
-  return outcome.result.interrupted === true ? "interrupted" : remainsIn(outcome, trouble, before);
+  return runOnce({ ...loaded, scenario: asked.scenario }, args, terminal, asked.options);
 }

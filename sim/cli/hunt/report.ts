@@ -1,5 +1,7 @@
 /** A hunt's report for the terminal: the verdict and the failures first, then what was run and how much it covered. */
 import { countOf, formatCount, formatDuration, formatRatio, timesOf } from "../../explain/index.ts";
+import { faultFreeText } from "../../campaign/hunt/fault-free.ts";
+import { lostChangeText } from "../../explain/lost-changes.ts";
 import { uncheckedText } from "../../explain/unchecked.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import { shellQuoted } from "../program.ts";
@@ -69,6 +71,8 @@ export function failureLines(failure: HuntFailure, frequency: string, { paint, c
   const { seed, name, message, also, scenario, trace, reproduced } = failure;
   const notes = [
     message,
+    ...(failure.lostChanges ?? []).map((lost) => `${lostChangeText(lost)}.`),
+    ...(failure.faultFreeSeed === undefined ? [] : [faultFreeText(failure.faultFreeSeed)]),
     ...(also.length > 0 ? [`The original run also violated: ${also.join(", ")}.`] : []),
     ...(failure.beyondGuarantees === true ? [BEYOND_GUARANTEES] : []),
     ...(failure.options === undefined ? [] : [optionsNote(failure.options)]),

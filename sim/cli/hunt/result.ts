@@ -114,6 +114,10 @@ export interface HuntFailure {
   readonly beyondGuarantees?: true | undefined;
   /** With `services`: the stack, the faults and the last log lines of the shrunk run. */
   readonly details?: readonly string[] | undefined;
+  /** The crashes of the shrunk run that lost changes which were not persisted. */
+  readonly lostChanges?: WrittenFailure["lostChanges"];
+  /** A seed with which the hunted scenario fails the same way without any fault. */
+  readonly faultFreeSeed?: number | undefined;
   /** False where the run did not fail in this way when it was done again by itself. */
   readonly reproduced: boolean;
   /** Set if shrinking stopped early, and why. `splitbrain shrink` continues from `scenario`. */
@@ -227,8 +231,9 @@ function reachedBy({ sometimes = [], protocol }: Scenario, report: HuntCampaign[
   return { reached, neverReached, ...(own.length > 0 && { sometimesNeverReached: own }) };
 }
 
-export function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, details, shrinkingStopped }: WrittenFailure): HuntFailure {
-  return { seed: job.seed, name, message, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), ...(details && { details }), reproduced: isReproduced, ...(shrinkingStopped && { shrinkingStopped }), ...(recordedOnly && { recordedOnly }) };
+export function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, details, shrinkingStopped, lostChanges, faultFreeSeed }: WrittenFailure): HuntFailure {
+  const causes = { ...(lostChanges && { lostChanges }), ...(faultFreeSeed !== undefined && { faultFreeSeed }) };
+  return { seed: job.seed, name, message, ...causes, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), ...(details && { details }), reproduced: isReproduced, ...(shrinkingStopped && { shrinkingStopped }), ...(recordedOnly && { recordedOnly }) };
 }
 
 /** Some generated runs complete no operation, or exhaust the checker's budget. This share of them is tolerated. */

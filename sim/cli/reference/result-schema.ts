@@ -132,6 +132,15 @@ export const resultSchema: object = {
       notAsked: { type: "array", items: object({ name: { type: "string" }, reason: { type: "string" } }), description: "Guarantees and end-of-run invariants that were skipped, each with the reason. They do not affect the verdict." },
       notes: { type: "array", items: { type: "string" }, description: "Limits of the protocol's model that affect this run." },
       warnings: { type: "array", items: { type: "string" }, description: "Likely problems in the protocol or scenario, such as an unknown field. They do not affect the verdict." },
+      lostChanges: {
+        type: "array",
+        items: object({
+          node: { type: "string" },
+          timeNs: { type: "integer" },
+          fields: { type: "array", items: { type: "string" } },
+        }),
+        description: "In a failed run of your own module: crashes that lost unpersisted changes to durable fields.",
+      },
       sometimes: { type: "array", items: object({ name: { type: "string" }, reached: { type: "boolean" } }), description: "The scenario's `sometimes` conditions, and whether this run reached each. They do not affect the verdict." },
       violations: { type: "array", items: violation },
       faults: { type: "array", items: fault },
@@ -150,6 +159,6 @@ export const resultSchema: object = {
       cost: { ...cost, description: "The cost of the run, if the scenario has prices." },
       files: object({ trace: { type: "string" }, history: { type: "string" }, scenario: { type: "string" }, schedule: { type: "string" } }, ["trace", "history", "scenario", "schedule"]),
     },
-    ["mutant", "host", "interrupted", "givenUp", "stopped", "unchecked", "work", "unfinished", "notAsked", "warnings", "notes", "sometimes", "outages", "services", "schedule", "courses", "series", "caveats", "alerts", "slo", "incident", "question", "cured", "cost"],
+    ["mutant", "host", "interrupted", "givenUp", "stopped", "unchecked", "work", "unfinished", "notAsked", "warnings", "lostChanges", "notes", "sometimes", "outages", "services", "schedule", "courses", "series", "caveats", "alerts", "slo", "incident", "question", "cured", "cost"],
   ),
 };

@@ -1,8 +1,7 @@
 /** Where a replica dropped an acknowledged write that a later read lacks, because a peer sent it another value. */
-import { equal } from "../../data/equal.ts";
 import type { Annotation, TraceEvent, TraceHeader, TraceSink } from "../../trace/event.ts";
 import { endpointName, isClient } from "../names.ts";
-import { formatValue } from "../value.ts";
+import { formatValue, isSameValue } from "../value.ts";
 import { WEIGHT, type Candidate } from "./step.ts";
 
 const WRITES = new Set(["write", "add", "append"]);
@@ -18,7 +17,7 @@ interface Overwrite {
 }
 
 const contains = (stored: unknown, value: unknown): boolean =>
-  equal(stored, value) || (Array.isArray(stored) && stored.some((one) => equal(one, value)));
+  isSameValue(stored, value) || (Array.isArray(stored) && stored.some((one) => isSameValue(one, value)));
 
 /** Follows the keys of a counterexample in the fields that the protocol declares as `drawn.replicas`. */
 export class Overwrites implements TraceSink {
@@ -48,7 +47,7 @@ export class Overwrites implements TraceSink {
     if (kind !== "ok" || !this.#reads.some((read) => read.operation === operation)) return;
     // Any register is overwritten in time. That explains a read only if the read returns the new value.
     const explains = ({ write, after }: Overwrite): boolean =>
-      write.key === key && !contains(data, write.data) && (write.name !== "write" || equal(after, data));
+      write.key === key && !contains(data, write.data) && (write.name !== "write" || isSameValue(after, data));
     this.#found = this.#overwrites.findLast(explains) ?? this.#found;
   }
 

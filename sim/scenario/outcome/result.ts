@@ -1,4 +1,5 @@
 /** What a run leaves, as `run --json` prints it (version 1; fields are only ever added). */
+import type { LostChange } from "../../explain/lost-changes.ts";
 import type { VerdictKind } from "../../check/verdict.ts";
 import type { AlertGrades } from "../../metrics/alerts/grade.ts";
 import type { SloResult } from "../../metrics/alerts/metrics.ts";
@@ -40,6 +41,8 @@ export interface RunResult {
   readonly sometimes?: readonly { readonly name: string; readonly reached: boolean }[] | undefined;
   /** What looks wrong in the protocol and changes nothing, such as a field that nobody reads. */
   readonly warnings?: readonly string[] | undefined;
+  /** Set if a run of a user's module failed after such a crash. Also among the warnings. */
+  readonly lostChanges?: readonly LostChange[] | undefined;
   /** Limits of the protocol's model that affect this run. */
   readonly notes?: readonly string[] | undefined;
   readonly violations: readonly ViolationResult[];

@@ -1,0 +1,46 @@
+/** Remedies that come in degrees: 2, 4 or 8 times a capacity, a timeout or the attempts. */
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { Candidate } from "./confirm.ts";
+import { tryRemedy, type Trials } from "./trial.ts";
+
+export interface Change {
+  /** As in “without the fault …”, “with preVote: true”. */
+  readonly what: string;
+  readonly scenario: Scenario;
+}
+
+export interface Scaling {
+  /** Undefined if the scenario is not valid with this factor. */
+  by(factor: number): Change | undefined | Promise<Change | undefined>;
+  /** It is tried only if none of these has helped alone. */
+  readonly combines?: readonly Scaling[];
+}
+
+const FACTORS = [8, 4, 2];
+
+/** For each scaling, the smallest factor that prevents the failure, or else the largest that is valid. */
+export async function scaledCandidates(
+  scalings: readonly Scaling[],
+  trials: Trials,
+  runs: number,
+): Promise<{ readonly candidates: Candidate[]; readonly runs: number } | "interrupted"> {
+  const candidates: Candidate[] = [];
+  const helpful = new Set<Scaling>();
+  let used = 0;
+  for (const scaling of scalings) {
+    if (scaling.combines?.some((one) => helpful.has(one))) continue;
+    let last: Candidate | undefined;
+    for (const factor of FACTORS) {
+      const change = used < runs ? await scaling.by(factor) : undefined;
+      if (change === undefined) continue;
+      used += 1;
+      const remains = await tryRemedy(change.scenario, trials);
+      if (remains === "interrupted") return remains;
+      if (last === undefined || remains.outcome === "gone") last = { ...change, remains };
+      if (remains.outcome !== "gone") break;
+      helpful.add(scaling);
+    }
+    if (last !== undefined) candidates.push(last);
+  }
+  return { candidates, runs: used };
+}

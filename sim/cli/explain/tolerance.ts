@@ -1,0 +1,53 @@
+/** More attempts and longer timeouts as remedies: the options whose shapes declare `tolerance`. */
+import { formatTime } from "../../explain/index.ts";
+import type { Shape } from "../../protocol.ts";
+import { hasValidOptions } from "../../scenario/protocol/validate.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { Change, Scaling } from "./scaling.ts";
+
+interface Limit {
+  /** From the top of the options: `steps`, `pay`, `retry`, `maximumAttempts`. */
+  readonly path: readonly string[];
+  readonly value: number;
+  readonly isDuration: boolean;
+}
+
+const MOST_NAMED = 3;
+
+/** One for each name, such as every step's `startToClose`, and one for all, because one limit may hide another. */
+export function toleranceScalings(scenario: Scenario): Scaling[] {
+  const limits = limitsIn({ type: "fields", fields: scenario.protocol.options ?? {} }, scenario.world.options, []);
+  const names = [...new Set(limits.map(({ path }) => path.at(-1)))];
+  const singles = names
+    .map((name) => limits.filter(({ path }) => path.at(-1) === name))
+    .map((group): Scaling => ({ by: (factor) => raised(scenario, group, factor) }));
+  const all: Scaling = { by: (factor) => raised(scenario, limits, factor), combines: singles };
+  return singles.length > 1 ? [...singles, all] : singles;
+}
+
+/** Those that are set. 0 means unlimited. */
+function limitsIn(shape: Shape, value: unknown, path: readonly string[]): Limit[] {
+  if (shape.type === "either") return limitsIn(shape.map, value, path);
+  if (typeof value === "number" && value > 0 && "tolerance" in shape && shape.tolerance === true)
+    return [{ path, value, isDuration: shape.type === "duration" }];
+  return Object.entries(Object(value)).flatMap(([name, inner]) => {
+    const innerShape = shape.type === "map" ? shape.values : shape.type === "fields" ? shape.fields[name] : undefined;
+    return innerShape === undefined ? [] : limitsIn(innerShape, inner, [...path, name]);
+  });
+}
+
+function raised(scenario: Scenario, limits: readonly Limit[], factor: number): Change | undefined {
+  const options = limits.reduce((all, { path, value }) => withValue(all, path, value * factor), scenario.world.options);
+  const world = { ...scenario.world, options };
+  if (!hasValidOptions(scenario.protocol, world)) return undefined;
+  const settings = limits.map(
+    ({ path, value, isDuration }) => `${path.join(".")}=${isDuration ? formatTime(value * factor) : value * factor}`,
+  );
+  const names = new Set(limits.map(({ path }) => path.at(-1)));
+  const what = limits.length > MOST_NAMED ? `${factor} times every ${[...names].join(", ")}` : settings.join(" and ");
+  return { what: `with ${what}`, scenario: { ...scenario, world } };
+}
+
+function withValue<Fields>(fields: Fields, [name = "", ...rest]: readonly string[], value: number): Fields {
+  return { ...fields, [name]: rest.length === 0 ? value : withValue(Object(fields)[name], rest, value) };
+}
