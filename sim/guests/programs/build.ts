@@ -13,6 +13,12 @@ const FREESTANDING = ["-ffreestanding", "-nostdlib", "-fno-stack-protector", "-W
 /** `SHIM_ADDRESS` in `native/common/shared.h`. */
 const SHIM_ADDRESS = "0x5a0000000000";
 
+/** By `process.arch`. GCC's atomics for arm64 would call a library that the shim does not have. */
+const processors: { readonly [arch: string]: { readonly file: string; readonly flags: string[] } } = {
+  x64: { file: "shim/x86-64.c", flags: [] },
+  arm64: { file: "shim/arm64.c", flags: ["-mno-outline-atomics"] },
+};
+
 export type Target = "shim" | "vdso.so" | "supervisor";
 
 const targets: { readonly [Name in Target]: { readonly folders: string[]; readonly flags: string[] } } = {
@@ -50,16 +56,19 @@ const filesIn = (folder: string): string[] =>
 
 export function requirePlatform(what: string): void {
   if (process.platform !== "linux") throw new ProgramError(`a scenario with ${what} runs only on Linux`, CONTAINER);
-  if (process.arch !== "x64") throw new ProgramError(`a scenario with ${what} runs only on x86-64`);
+  if (!(process.arch in processors)) throw new ProgramError(`a scenario with ${what} runs only on x86-64 and arm64`);
 }
 
 export function compile(folder: string, extra: ExtraFlags = {}): void {
   const compiler = process.env["CC"] || findIn(["cc", "gcc", "clang"]);
   const missing = "real programs need a C compiler, which builds their loader on first use";
   if (compiler === undefined) throw new ProgramError(missing, INSTALL_COMPILER);
+  const own = processors[process.arch];
+  const foreign = Object.values(processors).flatMap((one) => (one === own ? [] : one.file));
+  const common = [...COMMON, ...(own?.flags ?? [])];
   for (const [name, { folders, flags }] of Object.entries(targets)) {
-    const sources = folders.flatMap(filesIn).filter((file) => file.endsWith(".c"));
-    const all = [...COMMON, ...flags, ...(extra[name as Target] ?? []), ...sources, "-o", `${folder}/${name}`];
+    const sources = folders.flatMap(filesIn).filter((file) => file.endsWith(".c") && !foreign.includes(file));
+    const all = [...common, ...flags, ...(extra[name as Target] ?? []), ...sources, "-o", `${folder}/${name}`];
     const { status, stderr, error } = builtin("child_process").spawnSync(compiler, all, { cwd: sourceFolder() });
     if (error !== undefined) throw new ProgramError(`${missing}, and ${compiler} cannot be run`, INSTALL_COMPILER);
     const reason = /^.*error.*$/m.exec(String(stderr))?.[0] ?? String(stderr).trim();

@@ -4,18 +4,27 @@ import { builtin } from "../async/machine.ts";
 import { ProgramError } from "./errors.ts";
 import { refusals, type Report } from "./messages.ts";
 
-/** The system calls of x86-64 that are refused or may wait in the kernel. */
+/** The system calls that are refused or may wait in the kernel, by `process.arch` and number. */
 // oxfmt-ignore
-const callNames: { readonly [number: number]: string } = {
-  0: "read", 1: "write", 17: "pread", 19: "readv", 20: "writev", 64: "semget", 65: "semop", 66: "semctl", 68: "msgget",
-  69: "msgsnd", 70: "msgrcv", 71: "msgctl", 78: "getdents", 132: "utime", 220: "semtimedop", 235: "utimes", 240: "mq_open",
-  241: "mq_unlink", 257: "openat", 261: "futimesat", 300: "fanotify_init",
+const callNames: { readonly [arch: string]: { readonly [number: number]: string } } = {
+  x64: {
+    0: "read", 1: "write", 17: "pread", 19: "readv", 20: "writev", 64: "semget", 65: "semop", 66: "semctl",
+    68: "msgget", 69: "msgsnd", 70: "msgrcv", 71: "msgctl", 78: "getdents", 132: "utime", 220: "semtimedop",
+    235: "utimes", 240: "mq_open", 241: "mq_unlink", 257: "openat", 261: "futimesat", 300: "fanotify_init",
+  },
+  arm64: {
+    56: "openat", 63: "read", 64: "write", 65: "readv", 66: "writev", 67: "pread", 180: "mq_open", 181: "mq_unlink",
+    186: "msgget", 187: "msgctl", 188: "msgrcv", 189: "msgsnd", 190: "semget", 191: "semctl", 192: "semtimedop",
+    193: "semop", 262: "fanotify_init",
+  },
 };
 
 const OUT_OF_REACH = "sim/guests/programs/README.md lists what is out of reach.";
 
-const callName = (number: number): string =>
-  callNames[number] === undefined ? `system call ${number}` : `the system call \`${callNames[number]}\``;
+function callName(number: number): string {
+  const name = callNames[process.arch]?.[number];
+  return name === undefined ? `system call ${number}` : `the system call \`${name}\``;
+}
 
 export function signalName(number: number): string {
   const found = Object.entries(builtin("os").constants.signals).find(([, one]) => one === number);

@@ -184,6 +184,8 @@ struct shared {
   int calls_until_delay;
   bool may_preempt, is_disk_full, reports_inputs, has_filter;
   int supervisor_id, real_user, last_id;
+  /* The kernel's page size, which on arm64 may be a multiple of PAGE. */
+  uintptr_t page_bytes;
   uint32_t last_socket_id, last_port, address;
   char host_name[65];
   /* Real paths. Programs may write only below the second, which is `disk` in the first. */

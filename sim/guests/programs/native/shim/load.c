@@ -18,8 +18,8 @@ long check_image(int fd) {
   return RAW(pread64, fd, segments, bytes, header.e_phoff) == bytes ? 0 : -ENOEXEC;
 }
 
-static uintptr_t page_start(uintptr_t address) { return address & ~(uintptr_t)(PAGE - 1); }
-static uintptr_t page_end(uintptr_t address) { return page_start(address + PAGE - 1); }
+static uintptr_t page_start(uintptr_t address) { return address & ~(shared->page_bytes - 1); }
+static uintptr_t page_end(uintptr_t address) { return page_start(address + shared->page_bytes - 1); }
 
 static long map_segment(int fd, uintptr_t base, const Elf64_Phdr *segment) {
   int access = (segment->p_flags & PF_R ? PROT_READ : 0) | (segment->p_flags & PF_W ? PROT_WRITE : 0) |

@@ -2,6 +2,7 @@
 #include "shim.h"
 #include <linux/futex.h>
 #include <sched.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
@@ -39,6 +40,14 @@ static void await_execution(int id) {
   for (const struct process *child; (child = find_process(id)) != NULL && child->vfork_parent != 0;) suspend(NEVER);
 }
 
+/* musl's `posix_spawn` gives its child a stack of 5 KB, in which a signal frame and the shim do not fit. */
+static stack_t signal_stack_for(long flags) {
+  enum { BYTES = 65536 };
+  if ((flags & CLONE_VM) == 0 || (flags & CLONE_VFORK) == 0) return (stack_t){.ss_flags = SS_DISABLE};
+  long address = require(RAW(mmap, 0, BYTES, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0), "mmap");
+  return (stack_t){.ss_sp = (void *)address, .ss_size = BYTES};
+}
+
 long sys_clone(const struct call *call, long flags, char *stack, int *parent_id, int *child_id, long tls) {
   /* Go probes for CLONE_PIDFD. */
   if (flags & ~SUPPORTED) return flags & CLONE_PIDFD ? -EINVAL : -EPERM;
@@ -56,7 +65,9 @@ long sys_clone(const struct call *call, long flags, char *stack, int *parent_id,
 
   /* The supervisor is the real parent, so it sees every exit, and no real SIGCHLD arrives out of turn. */
   long real_flags = (flags & ~(long)EMULATED) | (is_thread ? 0 : CLONE_PARENT);
-  long real_id = stack == NULL ? RAW(clone, real_flags) : clone_onto(call, real_flags, stack, tls, begin, task);
+  stack_t signal_stack = signal_stack_for(flags);
+  long real_id =
+      stack == NULL ? RAW(clone, real_flags) : clone_onto(call, real_flags, stack, signal_stack, tls, begin, task);
   if (require(real_id, "clone") == 0) {
     begin(task);
     if (flags & CLONE_CHILD_SETTID) *child_id = id;
@@ -66,6 +77,7 @@ long sys_clone(const struct call *call, long flags, char *stack, int *parent_id,
   if (!is_thread) process->real_id = (int)real_id;
   plan_delay();
   if (flags & CLONE_VFORK) process->vfork_parent = current_task()->id, await_execution(id);
+  if (signal_stack.ss_size != 0) RAW(munmap, signal_stack.ss_sp, signal_stack.ss_size);
   return id;
 }
 

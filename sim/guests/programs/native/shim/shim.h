@@ -21,6 +21,7 @@
 
 /* As in the kernel: the call is repeated if the signal's handler has SA_RESTART, and otherwise fails with EINTR. */
 #define ERESTARTSYS 512
+#define SA_RESTORER 0x04000000
 /* A thread that blocked one of these would be killed by its next system call or `rdtsc`. */
 #define NEVER_BLOCKED (SIGNAL_BIT(SIGSYS) | SIGNAL_BIT(SIGSEGV) | SIGNAL_BIT(SIGKILL) | SIGNAL_BIT(SIGSTOP))
 
@@ -34,15 +35,15 @@ static inline long pass_through(const struct call *call) {
   return raw_call(call->number, a[0], a[1], a[2], a[3], a[4], a[5]);
 }
 
-/* x86-64.c */
-struct call call_in(ucontext_t *context);
+/* x86-64.c or arm64.c */
+struct call call_in(const siginfo_t *info, ucontext_t *context);
 void set_result(const struct call *call, long result);
 void restart_call(const struct call *call);
 /* Rewrites a call that only older processors' kernels have, such as `open`, to its general form. */
 void modernize(struct call *call);
 /* Clones the caller onto `stack`. The copy runs `start(task)`, and then returns from `call` with 0. */
-long clone_onto(const struct call *call, long flags, char *stack, long tls, void (*start)(struct task *),
-                struct task *);
+long clone_onto(const struct call *call, long flags, char *stack, stack_t signal_stack, long tls,
+                void (*start)(struct task *), struct task *);
 /* Gives the turn to `next` and ends the thread, without using its stack, which `next` may free. */
 _Noreturn void exit_to(struct task *next);
 _Noreturn void jump_to(uintptr_t entry, void *stack);
@@ -50,6 +51,8 @@ __attribute__((visibility("hidden"))) void return_from_signal(void);
 /* Makes instructions fault that would show the real machine, and emulates one that did. */
 void trap_instructions(void);
 bool emulate_instruction(const siginfo_t *info, ucontext_t *context);
+/* What a program sees of AT_HWCAP or AT_HWCAP2. */
+uint64_t visible_features(uint64_t type, uint64_t features);
 extern const uint32_t AUDIT_ARCHITECTURE;
 extern const uint16_t ELF_MACHINE;
 extern const char MACHINE_NAME[];

@@ -73,6 +73,8 @@ long sys_sigaction(int signal, const struct action *action, struct action *befor
   if (action != NULL) {
     struct action real = *action;
     real.mask &= ~NEVER_BLOCKED;
+    /* On arm64 the handler would otherwise return through the kernel's own vDSO, whose address is random. */
+    if ((real.flags & SA_RESTORER) == 0) real.flags |= SA_RESTORER, real.restorer = (uintptr_t)return_from_signal;
     long result = signal == SIGSYS || signal == SIGSEGV ? 0 : RAW(rt_sigaction, signal, &real, NULL, sizeof real.mask);
     if (result < 0) return result;
     *stored = *action;

@@ -65,6 +65,8 @@ static uint64_t auxiliary_value(const Elf64_auxv_t *entry, const struct image *p
   case AT_EUID:
   case AT_GID:
   case AT_EGID: return USER_ID;
+  case AT_HWCAP:
+  case AT_HWCAP2: return visible_features(entry->a_type, entry->a_un.a_val);
   case AT_SECURE: return 0;
   case AT_EXECFN: {
     static char path[MAX_PATH];

@@ -1,14 +1,12 @@
 /* The two signal handlers through which a program enters the shim. */
 #include "shim.h"
 
-#define SA_RESTORER 0x04000000
-
 static uint64_t *mask_in(ucontext_t *context) { return (uint64_t *)(void *)&context->uc_sigmask; }
 
 /* Signals are blocked in here. Those that it raises arrive when it returns, as after a real system call. */
 static void on_system_call(int signal, siginfo_t *info, void *context) {
-  (void)signal, (void)info;
-  const struct call original = call_in(context);
+  (void)signal;
+  const struct call original = call_in(info, context);
   struct task *task = current_task();
   task->blocked = *mask_in(context);
   consider_preemption();
@@ -23,8 +21,8 @@ static void on_system_call(int signal, siginfo_t *info, void *context) {
 
 static void handle(int signal, uintptr_t handler, uint64_t mask) {
   /* Go's stacks are too small for a signal frame, so it gives each thread a signal stack. */
-  struct action action = {handler, SA_SIGINFO | SA_ONSTACK | SA_NODEFER | SA_RESTORER, (uintptr_t)return_from_signal,
-                          mask};
+  struct action action = {handler, SA_SIGINFO | SA_ONSTACK | SA_NODEFER | SA_RESTART | SA_RESTORER,
+                          (uintptr_t)return_from_signal, mask};
   require(RAW(rt_sigaction, signal, &action, NULL, sizeof mask), "sigaction");
 }
 

@@ -1,4 +1,4 @@
-/* Everything that depends on the processor. */
+/* Everything that depends on the processor, for x86-64. */
 #include "shim.h"
 #include <asm/prctl.h>
 #include <cpuid.h>
@@ -23,7 +23,8 @@ __asm__(".text\n"
         "  movq $15, %rax\n"
         "  syscall\n");
 
-struct call call_in(ucontext_t *context) {
+struct call call_in(const siginfo_t *info, ucontext_t *context) {
+  (void)info;
   const greg_t *r = context->uc_mcontext.gregs;
   return (struct call){r[REG_RAX], {r[REG_RDI], r[REG_RSI], r[REG_RDX], r[REG_R10], r[REG_R8], r[REG_R9]}, context};
 }
@@ -62,15 +63,15 @@ void modernize(struct call *call) {
   }
 }
 
-long clone_onto(const struct call *call, long flags, char *stack, long tls, void (*start)(struct task *),
-                struct task *task) {
+long clone_onto(const struct call *call, long flags, char *stack, stack_t signal_stack, long tls,
+                void (*start)(struct task *), struct task *task) {
   /* The copy returns through a signal frame of its own, which lies below the red zone of its stack. */
   ucontext_t *frame = (ucontext_t *)(((uintptr_t)stack - 128 - sizeof *frame) & ~(uintptr_t)15);
   memcpy(frame, call->context, offsetof(ucontext_t, uc_sigmask) + sizeof(uint64_t));
   frame->uc_mcontext.gregs[REG_RAX] = 0;
   frame->uc_mcontext.gregs[REG_RSP] = (greg_t)stack;
   frame->uc_mcontext.fpregs = NULL;
-  frame->uc_stack = (stack_t){.ss_flags = SS_DISABLE};
+  frame->uc_stack = signal_stack;
   register long r8 __asm__("r8") = tls, r12 __asm__("r12") = (long)start, r13 __asm__("r13") = (long)task;
   long result;
   __asm__ volatile("syscall\n"
@@ -114,6 +115,9 @@ void trap_instructions(void) {
   /* Only some processors can trap `cpuid`. On the others a program can find and use `rdrand`. */
   RAW(arch_prctl, ARCH_SET_CPUID, 0);
 }
+
+/* Programs ask `cpuid` instead. */
+uint64_t visible_features(uint64_t type, uint64_t features) { return (void)type, features; }
 
 /* Hides the hardware's random numbers, and the number of the core that the process happens to run on. */
 static struct cpuid real_cpuid(uint32_t leaf, uint32_t subleaf) {

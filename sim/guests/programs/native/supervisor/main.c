@@ -39,6 +39,9 @@ static void raise_limits(void) {
 }
 
 static void prepare(const char *temporary_folder) {
+  /* The stack is at the top of the address space, which has only 39 or 42 bits under some arm64 kernels. */
+  errno = ENOTSUP;
+  if ((uintptr_t)__builtin_frame_address(0) < MAPPINGS_TOP) fail("a kernel with addresses of fewer than 47 bits");
   raise_limits();
   int memory = (int)check(memfd_create("splitbrain", 0), "memfd_create");
   check(ftruncate(memory, sizeof *shared), "ftruncate");
@@ -48,6 +51,7 @@ static void prepare(const char *temporary_folder) {
   check(close(memory), "close");
   shared->supervisor_id = getpid();
   shared->real_user = (int)geteuid();
+  shared->page_bytes = (uintptr_t)getpagesize();
   check(chdir(temporary_folder), temporary_folder);
   int parent = (int)check(open(".", O_PATH | O_CLOEXEC), temporary_folder);
   if (mkdtemp(folder_name) == NULL) fail(temporary_folder);

@@ -30,3 +30,7 @@ long __vdso_time(long *result) {
   if (result != NULL) *result = seconds;
   return seconds;
 }
+
+/* Their names on arm64. */
+__typeof__(__vdso_clock_gettime) __kernel_clock_gettime __attribute__((alias("__vdso_clock_gettime")));
+__typeof__(__vdso_gettimeofday) __kernel_gettimeofday __attribute__((alias("__vdso_gettimeofday")));

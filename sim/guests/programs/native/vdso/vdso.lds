@@ -22,4 +22,7 @@ VERSION {
     global: __vdso_*;
     local: *;
   };
+  LINUX_2.6.39 {
+    global: __kernel_*;
+  };
 }
