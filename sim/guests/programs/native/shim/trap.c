@@ -3,6 +3,13 @@
 
 static uint64_t *mask_in(ucontext_t *context) { return (uint64_t *)(void *)&context->uc_sigmask; }
 
+/* The kernel sends this one itself. A program that blocks it, and takes it with `sigwait`, must find it pending. */
+static void adopt_sigpipe(void) {
+  uint64_t wanted = SIGNAL_BIT(SIGPIPE);
+  if (RAW(rt_sigtimedwait, &wanted, NULL, &(struct timespec){0}, sizeof wanted) == SIGPIPE)
+    sys_tkill(current_task()->id, SIGPIPE);
+}
+
 /* Signals are blocked in here. Those that it raises arrive when it returns, as after a real system call. */
 static void on_system_call(int signal, siginfo_t *info, void *context) {
   (void)signal;
@@ -13,6 +20,7 @@ static void on_system_call(int signal, siginfo_t *info, void *context) {
   struct call call = original;
   modernize(&call);
   long result = dispatch(&call);
+  if (result == -EPIPE) adopt_sigpipe();
   if (result == -ERESTARTSYS && restarts_calls()) restart_call(&original);
   else set_result(&original, result == -ERESTARTSYS ? -EINTR : result);
   *mask_in(context) = current_task()->blocked;
