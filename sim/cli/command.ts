@@ -77,6 +77,7 @@ export const options = {
   runEvents: { ...text, describe: "Abort a run after this many events", defaultDescription: "20,000,000" },
   runTimeout: { ...text, describe: "Abort a run if a handler does not return within this time", defaultDescription: "30s" },
   runMemory: { ...text, describe: "Abort a run that needs more than this much memory", defaultDescription: "2GiB" },
+  allowCommands: { type: "boolean", describe: "Let the scenario in a trace or journal run its services' commands" },
   set: { ...text, describe: "Override a scenario setting, as path=value (repeatable)" },
 } as const satisfies { [name: string]: Options };
 

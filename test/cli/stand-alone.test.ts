@@ -42,7 +42,7 @@ test("merge writes the failure of a hunt of services, but runs no command of a j
   const text = header.plan.text.replace("run: ./api.js", "command: touch ran");
   JournalFile.begin(join(cwd, "other.hunt.jsonl"), { ...header, plan: { ...header.plan, text } }).close();
   const { warnings } = JSON.parse((await call("merge other.hunt.jsonl --json")).stdout) as { warnings: string[] };
-  expect(warnings[0]).toContain("does not run a service's `command`");
+  expect(warnings[0]).toContain("needs --allow-commands");
 });
 
 test("scenario files of the same name keep their own failures", async () => {

@@ -23,6 +23,7 @@ export const diffCommand: Command = {
     context: { ...text, describe: "Number of events to show on each side of the first difference", defaultDescription: "3" },
     out: { ...options.out, describe: "Folder for the traces of the scenarios that are run" },
     ...budgetOptions,
+    "allow-commands": options.allowCommands,
     json: options.json,
     quiet: { ...options.quiet, describe: "Print only one line, without progress" },
   },

@@ -40,6 +40,7 @@ export const explainCommand: Command = {
     set: options.set,
     out: { ...options.out, describe: "Folder for the trace, if a scenario is run" },
     ...budgetOptions,
+    "allow-commands": options.allowCommands,
     json: options.json,
     quiet: { ...options.quiet, describe: "Print only the summary, without progress" },
   },

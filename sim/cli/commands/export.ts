@@ -51,6 +51,7 @@ export const exportCommand: Command = {
     set: options.set,
     out: options.out,
     ...budgetOptions,
+    "allow-commands": options.allowCommands,
     json: options.json,
     quiet: { ...options.quiet, describe: "Print only the path or link, without progress" },
   },

@@ -12,6 +12,7 @@ export const mergeCommand: Command = {
   options: {
     reporter: { type: "string", requiresArg: true, choices: reporters, describe: "Output format", defaultDescription: "text" },
     out: options.out,
+    "allow-commands": options.allowCommands,
     json: { ...options.json, describe: "Print the result as JSON; same as --reporter json" },
     verbose: { type: "boolean", describe: "Also print a hunt's coverage" },
     quiet: { ...options.quiet, describe: "Print only the summary line" },

@@ -11,7 +11,7 @@ export const workerCommand: Command = {
   options: {
     queue: { ...text, describe: "The Redis server given to `hunt --queue` or `sweep --queue`: redis://host:6379" },
     workers: { ...text, describe: "Number of worker processes", defaultDescription: "one per core" },
-    "allow-servers": { type: "boolean", describe: "Also run scenarios with real PostgreSQL or Redis servers, whose SQL can run programs" },
+    "allow-servers": { type: "boolean", describe: "Also run scenarios with a `command`, or with a real server, whose SQL can run programs" },
     quiet: { type: "boolean", describe: "Print only the summary line" },
   },
   examples: [

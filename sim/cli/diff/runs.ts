@@ -1,4 +1,5 @@
 /** The two traces that `splitbrain diff` compares: opened where they are there, and written where a scenario is to be run. */
+import { refuseStoredCommands } from "../load/stored-commands.ts";
 import { rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { Whereabouts } from "../../campaign/jobs/whereabouts.ts";
@@ -128,6 +129,7 @@ async function find(side: Side, args: Args, other: TraceHeader | undefined, acro
   const { source, scenario } = other as TraceHeader;
   const folder = folderOfTrace(other as TraceHeader, trace.path);
   const again = await loadSource({ text: source, file: `the scenario in ${trace.path}`, folder, slug: undefined }, options);
+  refuseStoredCommands(again.scenario, trace.path, args.flag("allow-commands"));
   return { name: `${trace.path}, run again`, loaded: { ...again, scenario: { ...again.scenario, name: scenario } } };
 }
 

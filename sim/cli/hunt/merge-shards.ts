@@ -29,7 +29,10 @@ export async function mergeJournals(args: Args, terminal: Terminal): Promise<num
     const found = findShards(args.texts("journals"), settings.quiet ? undefined : terminal);
     const whole = found.length === 1 ? found.find(({ journal }) => journal.header.shard === undefined) : undefined;
     if (whole?.journal.header.steering?.startsWith(MATRIX) === true) return reportStoredSweep(whole, settings, terminal);
-    const stored = await (whole === undefined ? openShards(found, settings.folder) : openWholeHunt(whole));
+    const allowsCommands = args.flag("allow-commands");
+    const stored = await (whole === undefined
+      ? openShards(found, settings.folder, allowsCommands)
+      : openWholeHunt(whole, allowsCommands));
     const result = await resultOf(stored, settings, terminal);
     report(result, settings, terminal);
     return huntExitCode(result);

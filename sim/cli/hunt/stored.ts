@@ -6,10 +6,9 @@ import { Tally } from "../../campaign/hunt/tally.ts";
 import { JournalError, type Journal, type JournalHeader } from "../../campaign/journal/journal.ts";
 import { mergeShards, type FoundShard, type MergedShards } from "../../campaign/journal/merge.ts";
 import { stemOf, subjectOf } from "../../campaign/journal/subject.ts";
-import { ScenarioDocument } from "../../scenario/reading/document.ts";
-import { applyOverrides } from "../../scenario/reading/overrides.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import { loadSource } from "../load/load-scenario.ts";
+import { refuseStoredCommands } from "../load/stored-commands.ts";
 import { programState } from "../program-state.ts";
 import type { HuntCampaign } from "./campaign.ts";
 import type { WrittenFailure } from "./failures.ts";
@@ -33,12 +32,16 @@ export type StoredHunt = Rerun & {
 };
 
 /** Throws a JournalError if they are not the shards of one hunt. */
-export async function openShards(found: readonly FoundShard[], folder: string): Promise<StoredHunt> {
+export async function openShards(
+  found: readonly FoundShard[],
+  folder: string,
+  allowsCommands = false,
+): Promise<StoredHunt> {
   const merged = mergeShards(found);
   const { header } = merged;
   const builds = new Map(found.map(({ journal }) => [journal.header.shard?.state, journal]));
   const foreign = [...builds].flatMap(([build, journal]) => (build === programState() ? [] : [journal]));
-  const rerun = await tryRerun(header, () => planOfShards(merged), foreign);
+  const rerun = await tryRerun(header, () => planOfShards(merged), foreign, allowsCommands);
   if (rerun.obstacle !== undefined && builds.size > 1) {
     const names = [...builds.keys()].toSorted().join(" and ");
     throw new JournalError(
@@ -55,7 +58,7 @@ export async function openShards(found: readonly FoundShard[], folder: string): 
   return { ...rerun, header, campaign, merged };
 }
 
-export async function openWholeHunt({ name, journal }: FoundShard): Promise<StoredHunt> {
+export async function openWholeHunt({ name, journal }: FoundShard, allowsCommands = false): Promise<StoredHunt> {
   const { header, elapsedMs, endedBy } = journal;
   const outcomes = [...journal.outcomes.values()].toSorted((a, b) => a.index - b.index);
   // Other workers may have finished later runs, which a hunt that stops at its first failure does not count.
@@ -64,7 +67,11 @@ export async function openWholeHunt({ name, journal }: FoundShard): Promise<Stor
   for (const outcome of outcomes.filter(({ index }) => index <= last))
     tally.add(outcome, { index: outcome.index, seed: outcome.seed });
   const campaign = { report: tally.report(), ended: endOf(journal), elapsedMs, journal: name, hasForeignRuns: true };
-  return { ...(await tryRerun(header, () => planOfWhole(header, stemOf(name)), [journal])), header, campaign };
+  return {
+    ...(await tryRerun(header, () => planOfWhole(header, stemOf(name)), [journal], allowsCommands)),
+    header,
+    campaign,
+  };
 }
 
 function endOf({ isEnded, endedBy, damaged }: Journal): HuntCampaign["ended"] {
@@ -72,21 +79,16 @@ function endOf({ isEnded, endedBy, damaged }: Journal): HuntCampaign["ended"] {
   return endedBy === "failure" || endedBy === "time" ? endedBy : "runs";
 }
 
-function hasCommand({ plan: { text, file, overrides } }: JournalHeader): boolean {
-  const document = new ScenarioDocument(text, file);
-  applyOverrides(document, overrides);
-  return Object.values(document.yaml.toJS()?.services ?? {}).some((service) => "command" in Object(service));
-}
-
 async function tryRerun(
   header: JournalHeader,
   plan: () => Promise<PlannedHunt>,
   journals: readonly Journal[],
+  allowsCommands: boolean,
 ): Promise<Rerun> {
   let planned: PlannedHunt;
   try {
-    if (hasCommand(header)) return { obstacle: "opening a journal does not run a service's `command`" };
     planned = await plan();
+    refuseStoredCommands(planned.scenario, header.plan.file, allowsCommands);
   } catch (error) {
     const [reason] = (error instanceof Error ? error.message : String(error)).split("\n");
     return { obstacle: `its scenario cannot be loaded: ${reason}` };

@@ -19,6 +19,7 @@ import { budgetOf } from "../run/budget.ts";
 import { advance, loadOptionsOf, notesOption } from "../run/scenario.ts";
 import { abortedText } from "../run/verdict.ts";
 import type { Terminal } from "../output/terminal.ts";
+import { refuseStoredCommands } from "./stored-commands.ts";
 import { checkTrace, isTraceFile } from "./trace-file.ts";
 
 /** Finds and checks it. Throws an error for the user where there is none, or where it is wrong. */
@@ -53,6 +54,7 @@ async function scenarioIn(path: string, args: Args): Promise<LoadedScenario> {
     },
     { seed, mutant: undefined, overrides: [], ...notesOption(args) },
   );
+  refuseStoredCommands(loaded.scenario, path, args.flag("allow-commands"));
   return { ...loaded, scenario: { ...loaded.scenario, name } };
 }
 
