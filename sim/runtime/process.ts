@@ -65,6 +65,8 @@ export type ProcessNote = { readonly node: string } & (
   | ({ readonly type: "exit"; readonly isCrash: boolean } & UserError)
   | ({ readonly type: "failedJob" } & UserError)
   | { readonly type: "unfinishedJob" }
+  /** At the end of the run: how many a `command` has made since it started. */
+  | { readonly type: "systemCalls"; readonly count: number }
   /** A server restarted with writes that its stock settings could have lost. */
   | {
       readonly type: "keptByDefault";

@@ -4,10 +4,10 @@ import { ScenarioDocument } from "../../scenario/reading/document.ts";
 import type { CampaignPlan } from "./job.ts";
 
 /** Whether a campaign's scenario has a real server or a command. A single run's overrides can still add one. */
-export function startsServers({ text, file, overrides, module }: CampaignPlan): boolean {
+export function startsServers({ text, file, overrides, module }: CampaignPlan, kinds = realKinds): boolean {
   if (module === undefined) return false;
   const document = new ScenarioDocument(text, file);
   applyOverrides(document, overrides);
   const services: object[] = Object.values(document.yaml.toJS()?.services ?? {});
-  return services.some((service) => realKinds.some((kind) => kind in Object(service)));
+  return services.some((service) => kinds.some((kind) => kind in Object(service)));
 }

@@ -18,6 +18,11 @@ export const huntCommand: Command = {
     time: { ...text, describe: "Stop after this much wall time, such as 10m. Includes shrinking" },
     vary: { type: "boolean", describe: "Also vary whatever the scenario does not state: cluster size, options, workload, network, disks, commands" },
     "default-options": { type: "boolean", describe: "With a protocol or --vary, hold the protocol's options at their defaults" },
+    rounds: {
+      ...text,
+      describe: "With services, repeat the workload this many times in each run, so that one boot meets more faults",
+      defaultDescription: "1 to 8, by the cost of booting",
+    },
     workers: { ...text, describe: "Number of worker processes", defaultDescription: "one per core" },
     "keep-going": { type: "boolean", describe: "Continue after a failure, and report every distinct failure" },
     resume: { type: "boolean", describe: "Continue an interrupted or finished hunt from its journal" },

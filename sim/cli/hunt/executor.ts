@@ -1,6 +1,7 @@
 /** Who does a campaign's runs: processes of this machine, or workers wherever they are. */
 import type { Executor } from "../../campaign/jobs/executor.ts";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
+import { checkNamespaces } from "../../guests/programs/sandbox.ts";
 import { startsServers } from "../../campaign/jobs/servers.ts";
 import { poolExecutor } from "../../campaign/workers/pool.ts";
 import { forQueue, isDeployment } from "../../guests/services/module.ts";
@@ -32,6 +33,7 @@ export async function checkQueue({ queue, quiet }: HuntSettings, terminal: Termi
 
 export async function openExecutor({ plan, name, runs, isOver }: CampaignRuns, settings: HuntSettings, terminal: Terminal): Promise<Executor> {
   const { memoryMiB, stallMs, queue, workers, quiet } = settings;
+  if (queue === undefined && startsServers(plan, ["command"])) checkNamespaces();
   if (queue === undefined) return poolExecutor(plan, { worker: packagePath(".dist/worker.js"), workers: Math.min(workers, runs), memoryMiB, stallMs });
   const { queueExecutor } = await import("../../campaign/workers/queue.ts");
   const say = (text: string): void => (quiet ? undefined : terminal.say(text));

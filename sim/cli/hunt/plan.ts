@@ -17,6 +17,7 @@ import { UsageError } from "../exit.ts";
 import { loadSource, type LoadedScenario } from "../load/load-scenario.ts";
 import { readBeside, readScenario, slugOf } from "../load/scenario-source.ts";
 import { expectManyRuns } from "../run/engine.ts";
+import { overridesForRounds, roundsOf } from "./rounds.ts";
 import { namesProtocol, planSwarm } from "./swarm.ts";
 
 export interface PlannedHunt {
@@ -44,6 +45,8 @@ export interface HuntTarget {
   readonly mostEvents: number;
   /** Varies whatever the scenario does not state. A hunt of a protocol always does. */
   readonly vary?: boolean | undefined;
+  /** How many times each run repeats a test's workload. */
+  readonly rounds?: number | undefined;
   readonly defaultOptions?: boolean | undefined;
   /** Takes notes for standard error. */
   readonly say?: ((text: string) => void) | undefined;
@@ -61,6 +64,10 @@ export async function planHunt(name: string, target: HuntTarget): Promise<Planne
   const document = new ScenarioDocument(scenario.experiment?.text ?? source.text, source.file);
   applyOverrides(document, target.overrides);
   embedTables(document, (file) => readBeside(source, file));
+  const rounds = roundsOf(scenario, target.rounds, document.yaml.hasIn(["workload", "script"]));
+  if (rounds > 1) applyOverrides(document, overridesForRounds(scenario, rounds));
+  if (rounds > 1 && target.rounds === undefined)
+    target.say?.(`note: booting is slow, so each run has ${rounds} rounds of the workload; --rounds changes that`);
   const leftOut = scenario.random === undefined ? putUnderRandomFaults(document, scenario) : [];
   const unmet = lackOf(scenario, registry);
   const given: CampaignPlan = {

@@ -50,7 +50,9 @@ function shrinkDeadline(startMs: number, { isTimeGiven, timeMs }: HuntSettings):
 
 /** What the command line asks for beside the scenario's name. */
 export function targetOf(args: Args, { budget, mostEvents, quiet }: HuntSettings): HuntTarget {
-  return { seed: args.whole("seed", 0, Number.MAX_SAFE_INTEGER), mutant: args.text("mutant"), overrides: args.texts("set").map((text) => parseOverride(text)), budget, mostEvents, vary: args.flag("vary"), defaultOptions: args.flag("default-options"), ...(quiet && { say: () => undefined }) };
+  return { seed: args.whole("seed", 0, Number.MAX_SAFE_INTEGER), mutant: args.text("mutant"), overrides: args.texts("set").map((text) => parseOverride(text)), budget, mostEvents,
+    rounds: args.whole("rounds", 1, 1_000),
+    vary: args.flag("vary"), defaultOptions: args.flag("default-options"), ...(quiet && { say: () => undefined }) };
 }
 
 /** The same runs of every mutant, where the protocol itself passed them: of a campaign that failed, that is not asked. */

@@ -36,6 +36,7 @@ export class Boot {
   readonly streams: Streams;
   /** When a thread next wakes, on the steady clock. */
   deadlineNs = Infinity;
+  systemCalls = 0;
   /** The threads that wait for the disk. A main thread has the id of its process. */
   readonly syncingThreads = new Set<number>();
   readonly loop: EventLoop;
@@ -108,12 +109,13 @@ export class Boot {
   #exchange(): void {
     const operations = this.#operations;
     this.#operations = [];
-    const { reports, deadlineNs } = this.#sandbox.supervisor.request(
+    const { reports, deadlineNs, systemCalls } = this.#sandbox.supervisor.request(
       operations,
       this.#world.moment(),
       this.#world.cpuLimitMs,
     );
     this.deadlineNs = deadlineNs;
+    this.systemCalls = systemCalls;
     for (const report of reports) this.#onReport(report);
   }
 

@@ -19,7 +19,7 @@ const processors: { readonly [arch: string]: { readonly file: string; readonly f
   arm64: { file: "shim/arm64.c", flags: ["-mno-outline-atomics"] },
 };
 
-export type Target = "shim" | "vdso.so" | "supervisor";
+export type Target = "shim" | "vdso.so" | "unlock.so" | "supervisor";
 
 const targets: { readonly [Name in Target]: { readonly folders: string[]; readonly flags: string[] } } = {
   shim: {
@@ -35,6 +35,7 @@ const targets: { readonly [Name in Target]: { readonly folders: string[]; readon
       "-Wl,-T,vdso/vdso.lds,--hash-style=both,--build-id=none,-soname=linux-vdso.so.1",
     ],
   },
+  "unlock.so": { folders: ["preload"], flags: [...FREESTANDING, "-fPIC", "-shared"] },
   supervisor: { folders: ["supervisor", "common"], flags: ["-DIN_SUPERVISOR"] },
 };
 

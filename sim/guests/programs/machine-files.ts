@@ -4,6 +4,9 @@
 export const DNS_ADDRESS = "127.0.0.11";
 export const HOME = "/home/app";
 
+/** `native/preload`, as programs see it. */
+export const PRELOADED = "/proc/splitbrain.so";
+
 const lines = (...all: string[]): string => `${all.join("\n")}\n`;
 const memory = (fields: { readonly [name: string]: number }): string[] =>
   Object.entries(fields).map(([name, kilobytes]) => `${`${name}:`.padEnd(16)}${String(kilobytes).padStart(8)} kB`);
@@ -23,6 +26,7 @@ export const commonFiles: { readonly [path: string]: string } = {
   ),
   "etc/passwd": lines("root:x:0:0:root:/root:/bin/sh", `app:x:1000:1000::${HOME}:/bin/sh`),
   "etc/group": lines("root:x:0:", "app:x:1000:"),
+  "etc/ld.so.preload": lines(PRELOADED),
   "etc/timezone": lines("Etc/UTC"),
   "etc/machine-id": lines("5b11b7a1".repeat(4)),
   "proc/cpuinfo": lines(

@@ -160,6 +160,11 @@ export class ProgramProcess implements ServiceProcess {
     return this.#table.close();
   }
 
+  onRunEnd(): void {
+    if (this.#behaviour.observe === undefined)
+      this.#orchestrator.note({ type: "systemCalls", node: this.#ctx.self, count: this.#boot.systemCalls });
+  }
+
   #start(): void {
     this.#startedNs = this.#ctx.machine.steadyNow;
     this.#boot.start();

@@ -3,8 +3,9 @@
  * the program changes, and `template`, from which `disk` is restored for each run.
  */
 import { builtin } from "../async/machine.ts";
+import { buildFolder, requirePlatform } from "./build.ts";
 import { ProgramError } from "./errors.ts";
-import { commonFiles, instanceFiles } from "./machine-files.ts";
+import { commonFiles, instanceFiles, PRELOADED } from "./machine-files.ts";
 import type { Operation } from "./messages.ts";
 import { copyProject } from "./project-copy.ts";
 import { isBelow } from "./search-path.ts";
@@ -20,12 +21,41 @@ export interface Image extends View {
 /** The overlay keeps the program's changes to the project in these. */
 const OVERLAY_FOLDERS = ["changes", "work"];
 
+let hasAnnounced = false;
+
+/** A hunt's workers print nothing, so its main process asks first. */
+function announceFallback(): void {
+  if (hasAnnounced) return;
+  hasAnnounced = true;
+  console.error(
+    "note: Linux namespaces are not available here. The project is copied for each instance, and only Splitbrain's " +
+      "checks of system calls protect your files and network, without a read-only mount behind them.",
+  );
+}
+
+/** Says so, once, if programs will run without namespaces. */
+export function checkNamespaces(): void {
+  try {
+    requirePlatform("`command`");
+    const supervisor = new Supervisor();
+    if (!isolate(supervisor)) announceFallback();
+    supervisor.close();
+  } catch (error) {
+    // The first run reports it, with its place in the scenario.
+    if (!(error instanceof ProgramError)) throw error;
+  }
+}
+
+/** SPLITBRAIN_NAMESPACES=0 turns namespaces off. */
+const isolate = (supervisor: Supervisor): boolean =>
+  process.env["SPLITBRAIN_NAMESPACES"] !== "0" && supervisor.request([{ kind: "isolate" }]).reports[0]?.id === 0;
+
 export class Sandbox {
   readonly supervisor = new Supervisor();
   readonly folder = this.supervisor.folder;
   /** The real path of /data. */
   readonly data = `${this.folder}/disk/data`;
-  /** Whether namespaces back up the shim's own checks. SPLITBRAIN_NAMESPACES=0 turns them off. */
+  /** Whether namespaces back up the shim's own checks. */
   readonly hasNamespaces: boolean;
   readonly #project: string | undefined;
   #overlay: Operation | undefined;
@@ -34,7 +64,8 @@ export class Sandbox {
   constructor(image: Image) {
     this.#project = image.project;
     try {
-      this.hasNamespaces = process.env["SPLITBRAIN_NAMESPACES"] !== "0" && this.#succeeds({ kind: "isolate" });
+      this.hasNamespaces = isolate(this.supervisor);
+      if (!this.hasNamespaces && image.project !== undefined) announceFallback();
       this.#prepare(image);
     } catch (error) {
       this.supervisor.close();
@@ -85,8 +116,11 @@ export class Sandbox {
   }
 
   #prepare(image: Image): void {
-    const { mkdirSync, renameSync } = builtin("fs");
+    const { copyFileSync, mkdirSync, renameSync } = builtin("fs");
     this.#write(commonFiles);
+    // Only programs have their threads switched, and servers have no project.
+    if (image.project === undefined) this.#write({ "etc/ld.so.preload": "" });
+    else copyFileSync(`${buildFolder()}/unlock.so`, `${this.folder}/machine${PRELOADED}`);
     for (const name of [...privateFolders.map(([, one]) => one), ...OVERLAY_FOLDERS])
       mkdirSync(`${this.folder}/disk/${name}`, { recursive: true, mode: name === "data" ? 0o700 : 0o755 });
     const linked = image.project === undefined ? [] : this.#addProject(image.project);

@@ -9,6 +9,8 @@ export interface Reply {
   readonly reports: readonly Report[];
   /** When the program next needs a request, on the steady clock. */
   readonly deadlineNs: number;
+  /** Since the program started. */
+  readonly systemCalls: number;
 }
 
 const START: Moment = { steadyNs: 0, clockNs: 0, seed: 0 };
@@ -100,7 +102,11 @@ export class Supervisor {
       if (report.kind === "done") {
         this.#state = "idle";
         const deadline = report.bytes.readBigInt64LE();
-        return { reports, deadlineNs: deadline > Number.MAX_SAFE_INTEGER ? Infinity : Number(deadline) };
+        return {
+          reports,
+          deadlineNs: deadline > Number.MAX_SAFE_INTEGER ? Infinity : Number(deadline),
+          systemCalls: report.id,
+        };
       }
       reports.push(report);
     }

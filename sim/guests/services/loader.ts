@@ -52,7 +52,7 @@ export class Loader implements DeploymentLoader {
     return {
       faultPoints: [...new Set(facts.flatMap(({ faultPoints }) => faultPoints))],
       sometimes: [...new Set([...facts.flatMap(({ sometimes }) => sometimes), ...tested])],
-      usesDisk: facts.some(({ usesDisk }) => usesDisk) || services.some(({ kind }) => kind !== "run"),
+      usesDisk: facts.some(({ usesDisk }) => usesDisk) || services.some(({ kind }) => kind === "command"),
     };
   }
 }

@@ -1,4 +1,4 @@
-/** The mistakes in `once` and `after`. */
+/** The mistakes in `command`, `once` and `after`. */
 import type { ScenarioFile } from "../file.ts";
 import { didYouMean } from "../reading/diagnostics.ts";
 import type { Reader } from "../reading/reader.ts";
@@ -40,6 +40,9 @@ function checkAfter(services: readonly ServiceConfig[], reader: Reader): void {
 
 export function checkJobs({ faults = [] }: ScenarioFile, services: readonly ServiceConfig[], reader: Reader): void {
   checkAfter(services, reader);
+  for (const { name, kind, spec } of services)
+    if (kind === "command" && spec !== undefined && String(spec).trim() === "")
+      reader.report(reader.spotOf(`services.${name}.command`), "`command` is empty");
   for (const service of services.filter(({ isJob }) => isJob)) {
     const { name, instances } = service;
     if (isServer(service))

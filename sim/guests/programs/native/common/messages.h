@@ -36,7 +36,7 @@ enum operation {
 };
 
 enum record {
-  RECORD_DONE,       /* ; ; the next deadline. It ends a reply. */
+  RECORD_DONE,       /* system calls so far; ; the next deadline. It ends a reply. */
   RECORD_FAILED,     /* ; ; text */
   RECORD_FOLDER,     /* ; ; path */
   RECORD_RESULT,     /* error number */

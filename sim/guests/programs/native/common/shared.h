@@ -179,7 +179,10 @@ struct shared {
   /* For scheduling. Each process has its own generator for `getrandom`. */
   uint64_t random;
   uint64_t boot_seed, cycles, last_order;
-  int work;
+  /* At this instant. */
+  int work, unlocks;
+  /* Since the boot. */
+  uint32_t system_calls;
   /* The running thread is delayed when this many more calls have been made; never if 0. */
   int calls_until_delay;
   bool may_preempt, is_disk_full, reports_inputs, has_filter;

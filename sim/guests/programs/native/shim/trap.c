@@ -16,6 +16,7 @@ static void on_system_call(int signal, siginfo_t *info, void *context) {
   const struct call original = call_in(info, context);
   struct task *task = current_task();
   task->blocked = *mask_in(context);
+  shared->system_calls++;
   consider_preemption();
   struct call call = original;
   modernize(&call);

@@ -45,8 +45,9 @@ static void prepare(const char *temporary_folder) {
   raise_limits();
   int memory = (int)check(memfd_create("splitbrain", 0), "memfd_create");
   check(ftruncate(memory, sizeof *shared), "ftruncate");
-  shared = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_NORESERVE, memory, 0);
-  if (shared == MAP_FAILED) fail("mmap");
+  void *address = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_NORESERVE, memory, 0);
+  if (address == MAP_FAILED) fail("mmap");
+  shared = address;
   check(dup2(memory, SHARED_FD), "dup2");
   check(close(memory), "close");
   shared->supervisor_id = getpid();
@@ -110,7 +111,7 @@ static void apply(const struct message *operation, char *bytes) {
 /* The clocks of a running program never go back, although they may be ahead of the request's. */
 static void set_clocks(const struct request *request, int64_t steady) {
   if (shared->task_count > 0) steady = MAX(steady, shared->steady);
-  if (steady != shared->steady) shared->work = 0;
+  if (steady != shared->steady) shared->work = shared->unlocks = 0;
   shared->steady = steady;
   shared->wall = request->wall + (steady - request->steady);
 }

@@ -19,7 +19,7 @@ void add_record(struct message record, const void *bytes) {
 }
 
 void send_reply(int64_t deadline) {
-  add_record((struct message){.kind = RECORD_DONE, .length = sizeof deadline}, &deadline);
+  add_record((struct message){RECORD_DONE, shared == NULL ? 0 : shared->system_calls, sizeof deadline}, &deadline);
   for (size_t sent = 0; sent < length;) {
     ssize_t count = write(STDOUT_FILENO, reply + sent, length - sent);
     if (count < 0) shut_down();

@@ -1,0 +1,31 @@
+/*
+ * Loaded into dynamically linked programs through /etc/ld.so.preload. Releasing a mutex that no thread waits for makes
+ * no system call, so without this no other thread could ever run between two critical sections.
+ */
+#include "../common/raw.h"
+#include "../common/shared.h"
+#include <dlfcn.h>
+#include <pthread.h>
+
+/* One unlock in this many is a chance to switch threads, even if no delay is planned. */
+#define SWITCH_ODDS 16
+/* After this many unlocks at one instant, the program computes and serves no request. */
+#define MAX_UNLOCKS 256
+
+/* Programs that do not link libdl, which older C libraries keep apart, do not use threads either. */
+#pragma weak dlsym
+
+int pthread_mutex_unlock(pthread_mutex_t *mutex) {
+  static int (*real)(pthread_mutex_t *);
+  if (real == NULL && dlsym != NULL) real = (int (*)(pthread_mutex_t *))dlsym(RTLD_NEXT, "pthread_mutex_unlock");
+  int result = real == NULL ? 0 : real(mutex);
+  if (!shared->may_preempt || shared->task_count == 1) return result;
+  /* A thread that polls under a mutex must let time pass. */
+  if (++shared->work > WORK_PER_INSTANT) RAW(getpid);
+  if (shared->unlocks >= MAX_UNLOCKS) return result;
+  shared->unlocks++;
+  if (shared->calls_until_delay > 1) shared->calls_until_delay--;
+  else if (shared->calls_until_delay == 1) RAW(getpid);
+  else if (random_below(SWITCH_ODDS) == 0) RAW(sched_yield);
+  return result;
+}
