@@ -16,10 +16,11 @@ const overrides = [
 ];
 
 /** A supervisor is our child, and the kernel adds to it the time of the server processes that it has reaped. */
-function cpuMs(): readonly [simulator: number, servers: number] {
+export function cpuMs(): readonly [simulator: number, servers: number] {
   const { user, system } = process.cpuUsage();
-  const children = readFileSync(`/proc/self/task/${process.pid}/children`, "utf8").trim().split(" ");
-  const ticks = children.flatMap((id) => readFileSync(`/proc/${id}/stat`, "utf8").split(" ").slice(13, 17));
+  const children = readFileSync(`/proc/self/task/${process.pid}/children`, "utf8").match(/\d+/g) ?? [];
+  const fieldsOf = (id: string): string[] => readFileSync(`/proc/${id}/stat`, "utf8").split(" ");
+  const ticks = [...fieldsOf("self").slice(15, 17), ...children.flatMap((id) => fieldsOf(id).slice(13, 17))];
   return [(user + system) / 1000, TICK_MS * ticks.reduce((sum, one) => sum + Number(one), 0)];
 }
 

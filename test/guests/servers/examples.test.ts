@@ -58,6 +58,7 @@ const examples = [
   ["missing-outbox", "api", "was never queued"],
   ["expired-lock", "api", "two invoices have the number"],
   ["stalled-job", "worker", "was credited twice"],
+  ["oversold-tickets", "api", "was sold twice"],
 ] as const;
 
 for (const [name, service, message] of isNightly ? examples : []) {

@@ -1,0 +1,7 @@
+version: 1
+name: No ticket is sold twice
+services:
+  api: { command: python3 api.py }
+test: ./test.mjs
+duration: 10s
+workload: { clients: 2, rate: 3/s }

@@ -1,0 +1,155 @@
+/** What a program cannot do to the real machine, with namespaces and without them. */
+import { execFileSync, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { chmodSync, cpSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { createServer, type AddressInfo } from "node:net";
+import { join } from "node:path";
+import { expect, onTestFinished } from "vitest";
+import { buildFolder } from "../../../sim/guests/programs/build.ts";
+import { emptyFolder, splitbrain } from "../../cli/cli.ts";
+import { ROOT } from "../../house/source.ts";
+import { projects } from "../servers/support.ts";
+import { compileC, programTest, PYTHON, runCommand, stubEnv } from "./support.ts";
+
+const project = projects();
+const snapshot = (folder: string) =>
+  readdirSync(folder).map((name) => {
+    const { mode, mtimeMs, nlink, size } = statSync(join(folder, name));
+    return name === "node_modules" ? name : [name, mode, mtimeMs, nlink, size];
+  });
+
+const CHANGES = `echo x >> $F; true > $F; rm $F; mv $F moved; chmod 0 $F; touch $F; truncate -s 1 $F; ln $F hard; echo x > $D/new
+  mkdir $D/new; ln -s $F soft; echo x > soft; ln -s $D/new dangling; echo x > dangling; cd $D; echo x > file; cat file`;
+
+for (const [mode, SPLITBRAIN_NAMESPACES] of [
+  ["with namespaces", ""],
+  ["without namespaces", "0"],
+] as const) {
+  programTest(`${mode}, a program changes only its own view of the project, and nothing outside it`, () => {
+    stubEnv({ SPLITBRAIN_NAMESPACES, SOME_SECRET: "1" });
+    const [folder, outside] = [project({ file: "old\n", other: "" }), project({ file: "real\n" })];
+    symlinkSync(outside, join(folder, "outside"));
+    const before = [snapshot(folder), snapshot(outside)];
+    const own =
+      "pwd; echo new >> file; rm other; echo t > /tmp/t; echo h > ~/h; cat file /tmp/t ~/h; echo ${SOME_SECRET-unset}";
+    const command = `${own}; D=${outside}; F=$D/file; { ${CHANGES}; } 2>/dev/null`;
+    const expected = ["/app", "old", "new", "t", "h", "unset", "real"];
+    expect([runCommand(folder, command).output, runCommand(folder, command).output]).toEqual([expected, expected]);
+    expect([snapshot(folder), snapshot(outside)]).toEqual(before);
+  });
+
+  programTest(
+    `${mode}, a program reaches no real socket and signals no real process`,
+    async () => {
+      stubEnv({ SPLITBRAIN_NAMESPACES });
+      let connections = 0;
+      const count = (socket: { destroy(): void }) => ((connections += 1), socket.destroy());
+      const [folder, outside, abstract] = [project(), emptyFolder(), `splitbrain-test-${process.pid}`];
+      symlinkSync(outside, join(folder, "outside"));
+      const places = [{ port: 0, host: "127.0.0.1" }, { path: join(outside, "s") }, { path: `\0${abstract}` }];
+      const servers = places.map((place) => createServer(count).listen(place));
+      onTestFinished(() => servers.forEach((server) => server.close()));
+      await Promise.all(servers.map((server) => once(server, "listening")));
+      const script = `
+import os, socket
+print(socket.socket().connect_ex(("127.0.0.1", ${(servers[0]!.address() as AddressInfo).port})) != 0)
+for name in ["outside/s", "\\0${abstract}".ljust(108, "\\0"), "\\0${abstract}"]: print(socket.socket(socket.AF_UNIX).connect_ex(name) != 0)
+try: os.kill(${process.pid}, 0)
+except ProcessLookupError: print(True)`;
+      expect(runCommand(folder, [PYTHON, "-S", "-c", script]).output).toEqual(Array(5).fill("True"));
+      await new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
+      expect(connections).toBe(0);
+    },
+    ["python3"],
+  );
+}
+
+/** What Docker's default profile does: these calls fail with EPERM. */
+const DENY = `
+#include <errno.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+#define DENY(call) BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_##call, 0, 1), BPF_STMT(BPF_RET, SECCOMP_RET_ERRNO | EPERM)
+int main(int count, char **words) {
+  struct sock_filter code[] = {BPF_STMT(BPF_LD | BPF_ABS, 0), DENIED, BPF_STMT(BPF_RET, SECCOMP_RET_ALLOW)};
+  prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+  if (prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &(struct sock_fprog){sizeof code / sizeof *code, code}) < 0) return 9;
+  return execv(words[1], words + 1);
+}`;
+
+programTest(
+  "an ordinary user gets the same run as root, also where namespaces are refused, and is told so",
+  () => {
+    const script =
+      "import os; open('new', 'w'); print(sorted(os.listdir()), os.getuid(), id(object()), os.urandom(4).hex()); raise SystemExit(1)";
+    const scenario = {
+      version: 1,
+      name: "t",
+      duration: "10ms",
+      services: { one: { command: [PYTHON, "-S", "-c", script], restart: "no" } },
+    };
+    const [folder, tools] = [emptyFolder(), emptyFolder()];
+    writeFileSync(join(folder, "s.yaml"), JSON.stringify(scenario));
+    writeFileSync(join(tools, "deny.c"), DENY);
+    compileC("deny.c", tools, "docker", "-DDENIED=DENY(unshare),DENY(mount),DENY(personality)");
+    // Ubuntu 24.04 creates the namespace, and refuses what follows.
+    compileC("deny.c", tools, "ubuntu", "-DDENIED=DENY(mount)");
+    // Another user may not be able to read the checkout, the cache or Node.js.
+    for (const name of [".dist", "package.json"]) cpSync(join(ROOT, name), join(tools, name), { recursive: true });
+    cpSync(buildFolder(), join(tools, "build"), { recursive: true });
+    cpSync(process.execPath, join(tools, "node"), { dereference: true });
+    symlinkSync(join(ROOT, "node_modules"), join(tools, "node_modules"));
+    execFileSync("chmod", ["-R", "a+rX", tools, folder]);
+    const out = emptyFolder();
+    chmodSync(out, 0o777);
+    const run = (wrapper: string | undefined, uid: number | undefined) => {
+      const words = [...(wrapper ? [wrapper] : []), "node"].map((name) => join(tools, name));
+      const flags = ["run", "s.yaml", "--json", "--no-trace", "--out", join(out, `${wrapper}-${uid}`)];
+      const env = { PATH: "/usr/bin:/bin", SPLITBRAIN_NATIVE_BUILD: join(tools, "build") };
+      const { stdout, stderr } = spawnSync(words[0]!, [...words.slice(1), join(tools, ".dist/cli.js"), ...flags], {
+        cwd: folder,
+        env,
+        uid,
+        gid: uid,
+      });
+      expect(String(stdout), String(stderr)).not.toBe("");
+      return {
+        message: JSON.parse(String(stdout)).services.exits[0].message,
+        isTold: String(stderr).includes("namespaces"),
+      };
+    };
+    const user = process.getuid?.() === 0 ? 65_534 : undefined;
+    const runs = [run(undefined, undefined), run(undefined, user), run("docker", undefined), run("ubuntu", user)];
+    expect(runs[0]!.message).toContain("['new', 's.yaml'] 1000 ");
+    expect(runs.map(({ message }) => message)).toEqual(Array(4).fill(runs[0]!.message));
+    expect(runs.slice(2).map(({ isTold }) => isTold)).toEqual([true, true]);
+    expect(readdirSync(folder)).toEqual(["s.yaml"]);
+  },
+  ["python3"],
+);
+
+programTest("a call that is not simulated, and a loop that never waits, end the run and are named", () => {
+  const folder = project({
+    "semaphore.c": "#include <sys/sem.h>\nint main(void) { return semget(IPC_PRIVATE, 1, 0600); }",
+    "spin.c": "int main(void) { for (volatile int done = 0; !done;) {} }",
+  });
+  for (const name of ["semaphore", "spin"]) compileC(`${name}.c`, folder, name);
+  expect(() => runCommand(folder, "./semaphore")).toThrow(
+    "`semaphore` used the system call `semget`, which is not simulated",
+  );
+  stubEnv({ SPLITBRAIN_SERVER_TIMEOUT: "0.2" });
+  expect(() => runCommand(folder, "./spin")).toThrow("`spin` computed for more than 0.2s of CPU time");
+});
+
+programTest("a trace's commands run only with --allow-commands", async () => {
+  const scenario = { version: 1, name: "t", duration: "1s", services: { one: { command: "sleep 9" } } };
+  const cwd = project({ "s.yaml": JSON.stringify(scenario) });
+  const { trace } = JSON.parse((await splitbrain(["run", "s.yaml", "--json"], { cwd })).stdout).files;
+  expect(readFileSync(join(cwd, trace)).length).toBeGreaterThan(0);
+  const refused = await splitbrain(["diff", trace], { cwd });
+  expect([refused.code, refused.stderr]).toEqual([2, expect.stringContaining("needs --allow-commands")]);
+  expect((await splitbrain(["diff", trace, "--allow-commands"], { cwd })).code).toBe(0);
+});
