@@ -298,6 +298,15 @@ const records = {
     inMaelstrom: false,
     yieldsToCommand: true,
   },
+  promote: {
+    noun: "promotion",
+    phrase: ({ nodes }) => `${nodes} is promoted`,
+    effect: "repair",
+    random: "never",
+    onRealHost: false,
+    inMaelstrom: false,
+    yieldsToCommand: true,
+  },
   heal: {
     noun: "heal",
     phrase: "detailed",

@@ -22,6 +22,8 @@ export const socketsOf = (protocol: AnyProtocol): SocketLayer | undefined => Ref
 
 /** The signal arrives as the timer of this name. */
 export const SIGTERM = "(SIGTERM)";
+/** So does the fault `promote`. */
+export const PROMOTE = "(promote)";
 
 /** What the services of one run can do across machines. Only the simulator provides it. */
 export interface Orchestrator {

@@ -236,7 +236,8 @@ function checkWhole(file: ScenarioFile, protocol: AnyProtocol | undefined, reade
 function namedBy(file: ScenarioFile, protocol: AnyProtocol | undefined, reader: Reader): Pick<Cast, "clientNames" | "roles" | "partitions"> {
   const hasOptions = !reader.diagnostics.length;
   const partitions = protocol?.partitions && (hasOptions ? protocol.partitions.names(file.options ?? {}) : "unknown");
-  return { clientNames: file.clientNames, roles: [...Object.keys(protocol?.roles ?? file.services ?? {}), ...countedKinds(protocol).map(([kind]) => kind)], partitions };
+  return { clientNames: file.clientNames, roles: [...(file.deployment?.services.map(({ name }) => name) ?? Object.keys(protocol?.roles ?? file.services ?? {})),
+    ...countedKinds(protocol).map(([kind]) => kind)], partitions };
 }
 
 /** As the text runs: the file first, then what the command line put in. */

@@ -42,14 +42,14 @@ const MAX_ATTEMPTS = 8;
 
 /** Undefined unless the scenario has a cluster. `scenario` is the user's, without random faults. */
 export function clusterPlan({ deployment, world, expect }: Scenario): ClusterPlan | undefined {
-  const { instances = [], hasLeader = false } = deployment?.cluster ?? {};
+  const { instances = [], hasLeader = false, hasPrimary = false } = deployment?.cluster ?? {};
   const service = deployment?.services.find((one) => one.instances.includes(instances[0] as string));
   if (service === undefined || instances.length < 2) return undefined;
   const { from, until, clients } = world.workload;
   const calmNs = expect.flatMap((one) => (one.type === "progress" ? [one.within] : []))[0] ?? (until - from) / 5;
   return {
     instances,
-    hasLeader,
+    hasLeader: hasLeader || hasPrimary,
     hasOthers: world.nodes.length > instances.length,
     clients,
     kinds: clusterKinds(service),

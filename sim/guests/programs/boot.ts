@@ -20,6 +20,8 @@ export interface Launch {
   readonly isShell?: boolean;
   /** Whether the seed also switches and delays threads that could run on. */
   readonly mayPreempt?: boolean;
+  /** A server that seeds its randomness from the clock. Instances that started together would always act together. */
+  readonly isStaggered?: boolean;
 }
 
 export type Exit = { readonly code: number } | { readonly signal: number };

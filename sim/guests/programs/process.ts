@@ -36,6 +36,8 @@ const timers = { start: "start", program: "program", tcp: "tcp" };
 const MIN_WAIT_NS = 10_000;
 /** Members of a cluster that started at the same instant would split their votes. */
 const MAX_START_DELAY_NS = ms(5);
+/** Less than a usual latency, so that each server listens before a peer's first SYN arrives. */
+const MAX_STAGGER_NS = ms(0.3);
 /** A program that does not listen is taken for a worker this long after it started, or after it connected to another service. */
 const WORKER_AFTER_NS = { start: seconds(5), connection: seconds(1) };
 /** A thread that wakes this soon after a request is taken to continue it. The seed delays a thread for less. */
@@ -119,6 +121,8 @@ export class ProgramProcess implements ServiceProcess {
         nameOf,
         emit: this.#emit,
       });
+      if (this.#behaviour.launch.isStaggered === true)
+        return this.#ctx.setTimer(timers.start, MIN_WAIT_NS + Math.floor(machine.random() * MAX_STAGGER_NS));
       this.#isPrestarting = isFirst;
       this.#start();
       this.#isPrestarting = false;

@@ -1,9 +1,12 @@
 /** What differs between PostgreSQL and Redis. Each is a program with a set-up and an observer. */
 import type { Launch } from "../programs/boot.ts";
 import { ProgramError } from "../programs/errors.ts";
-import type { Observed } from "../programs/process.ts";
+import type { Host } from "../programs/host.ts";
+import type { Observed, ProgramProcess } from "../programs/process.ts";
 import type { Sandbox } from "../programs/sandbox.ts";
 import type { Observer } from "../programs/surroundings.ts";
+import type { Instance } from "../services/kind.ts";
+import type { ServerBehaviour } from "./member.ts";
 import type { Program } from "./programs.ts";
 
 export type Settings = { readonly [name: string]: string | number };
@@ -11,15 +14,17 @@ export type Settings = { readonly [name: string]: string | number };
 export interface Engine {
   readonly program: Program;
   readonly launch: Launch;
+  /** Set if the server is replicated. */
+  readonly Process?: (new (instance: Instance, host: Host, behaviour: ServerBehaviour) => ProgramProcess) | undefined;
   /** Leaves the state that every run starts from in /data, and checks that the server follows virtual time. */
   prepare(sandbox: Sandbox): void;
   /** Called for each run. The result is called before each boot. */
   observers(sandbox: Sandbox): (observed: Observed) => Observer;
 }
 
-export function refuseSettings(settings: Settings, reserved: RegExp): void {
+export function refuseSettings(settings: Settings, reserved: RegExp, chosen = "files and sockets"): void {
   const name = Object.keys(settings).find((one) => reserved.test(one) || !/^\w[\w.-]*$/.test(one));
   if (name === undefined) return;
-  const hint = "Splitbrain chooses the server's files and sockets. To choose them yourself, start it with `command`.";
+  const hint = `Splitbrain chooses the server's ${chosen}. To choose them yourself, start it with \`command\`.`;
   throw new ProgramError(`the setting \`${name}\` cannot be changed`, hint);
 }

@@ -4,6 +4,7 @@ import { withMachine } from "../../run/guard.ts";
 import { programLimits } from "../../run/program-limits.ts";
 import { inputError } from "../../scenario/reading/diagnostics.ts";
 import type { ServiceConfig } from "../../scenario/services/config.ts";
+import { isSentinel, startsFromOneCopy } from "../../scenario/services/replication.ts";
 import { SERVER_STARTED, type PostgresSpec, type RedisSpec } from "../../scenario/services/servers.ts";
 import { builtin, displayPath } from "../async/machine.ts";
 import { shortHash } from "../programs/cache.ts";
@@ -16,7 +17,7 @@ import type { Workspace } from "../services/workspace.ts";
 import type { Engine } from "./engine.ts";
 import { postgresEngine } from "./postgres/engine.ts";
 import { SUPERUSER, type InitFile } from "./postgres/init.ts";
-import { redisEngine } from "./redis/engine.ts";
+import { redisEngine, sentinelEngine } from "./redis/engine.ts";
 
 /** By configuration, so that scenarios with the same one share prepared servers. */
 const engines = new Map<string, Engine>();
@@ -25,21 +26,30 @@ const observers = new WeakMap<Host, (observed: Observed) => Observer>();
 
 /** `afterJobs` is a folder with the server's data as the scenario's jobs left it. */
 function imageOf(key: string, engine: Engine, afterJobs: string | undefined): Image {
-  const prepare = (sandbox: Sandbox): void =>
-    afterJobs === undefined
-      ? engine.prepare(sandbox)
-      : builtin("fs").cpSync(afterJobs, sandbox.data, { recursive: true });
+  let source = afterJobs;
+  const prepare = (sandbox: Sandbox): void => {
+    const { cpSync, existsSync } = builtin("fs");
+    if (source !== undefined && existsSync(source)) return cpSync(source, sandbox.data, { recursive: true });
+    engine.prepare(sandbox);
+    // Further instances copy the result, for as long as this sandbox exists.
+    source = `${sandbox.folder}/template/data`;
+  };
   const image = images.get(key + afterJobs) ?? { project: undefined, installed: [engine.program.path], prepare };
   images.set(key + afterJobs, image);
   return image;
 }
 
+function dataAfterJobs({ service, run, ctx }: Instance): string | undefined {
+  if (service.replication === undefined) return run.dataAfterJobs(ctx.self);
+  return startsFromOneCopy(service) ? run.dataAfterJobs(service.name) : undefined;
+}
+
 function startServer(key: string, engine: Engine, instance: Instance): ProgramProcess {
-  const host = hostOf(instance, imageOf(key, engine, instance.run.dataAfterJobs(instance.ctx.self)));
+  const host = hostOf(instance, imageOf(key, engine, dataAfterJobs(instance)));
   const observe = observers.get(host) ?? engine.observers(host.sandbox);
   observers.set(host, observe);
   instance.ctx.emit(SERVER_STARTED, { version: engine.program.version });
-  return new ProgramProcess(instance, host, { launch: engine.launch, observe });
+  return new (engine.Process ?? ProgramProcess)(instance, host, { launch: engine.launch, observe });
 }
 
 function openServer(service: ServiceConfig, configuration: unknown, create: () => Engine): OpenService {
@@ -85,14 +95,16 @@ export const postgres: ServiceKind = {
     const user = named.user ?? env["POSTGRES_USER"] ?? SUPERUSER;
     const database = named.database ?? env["POSTGRES_DB"] ?? user;
     const initial = { user, database, files: init.flatMap((path) => readInit(path, workspace)) };
-    return openServer(service, ["postgres", initial, settings], () => postgresEngine(initial, settings));
+    const isReplicated = service.replication !== undefined;
+    const configuration = ["postgres", initial, settings, isReplicated];
+    return openServer(service, configuration, () => postgresEngine(initial, settings, isReplicated));
   },
 };
 
 export const redis: ServiceKind = {
   open(service) {
-    const { spec } = service;
-    const { settings = {}, replicaLag } = spec as RedisSpec;
-    return openServer(service, ["redis", spec], () => redisEngine(settings, replicaLag));
+    const spec = service.spec as RedisSpec;
+    if (isSentinel(service)) return openServer(service, ["sentinel", spec], () => sentinelEngine(spec));
+    return openServer(service, ["redis", spec], () => redisEngine(spec));
   },
 };

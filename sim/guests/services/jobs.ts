@@ -9,6 +9,7 @@ import { SIGTERM } from "../../runtime/process.ts";
 import { parseScenario } from "../../scenario/parse.ts";
 import type { Deployment, ServiceConfig } from "../../scenario/services/config.ts";
 import { isServer } from "../../scenario/services/kinds.ts";
+import { hostNamesOf, startsFromOneCopy, withoutReplicas } from "../../scenario/services/replication.ts";
 import type { Annotation } from "../../trace/event.ts";
 import { builtin } from "../async/machine.ts";
 import { findJobResult, storeJobResult, type JobResult } from "../programs/job-cache.ts";
@@ -104,8 +105,12 @@ export function resultOfJobs(
   protocolFor: (setUp: JobSetUp) => AnyProtocol,
 ): JobResult | undefined {
   const jobs = earlyJobs(deployment);
-  const included = deployment.services.filter((service) => isServer(service) || jobs.includes(service));
+  const included = deployment.services
+    .map((service) => (startsFromOneCopy(service) ? withoutReplicas(service) : service))
+    .filter((service) => (isServer(service) && service.replication === undefined) || jobs.includes(service));
   if (jobs.length === 0 || included.some((service) => isServer(service) && service.after.length > 0)) return undefined;
+  const isMissing = (name: string): boolean => !included.some((service) => service.name === name);
+  if (jobs.some(({ after }) => after.some(isMissing))) return undefined;
   const services = Object.fromEntries(included.map((service) => [service.name, fileOf(service)]));
   const text = JSON.stringify({
     version: 1,
@@ -114,9 +119,11 @@ export function resultOfJobs(
     duration: `${JOB_LIMIT_NS}ns`,
     services,
   });
+  const own = included.flatMap(hostNamesOf);
   const others = deployment.services
-    .filter((service) => !included.includes(service))
-    .flatMap(({ name, instances, hosts }) => [name, ...instances, ...hosts].map((host) => host.toLowerCase()));
+    .flatMap(hostNamesOf)
+    .filter((host) => !own.includes(host))
+    .map((host) => host.toLowerCase());
   const workspace = loader.workspace(deployment.folder);
   const known = JSON.stringify([workspace.folder, text, others]);
   if (!loader.jobResults.has(known)) {

@@ -18,6 +18,10 @@ export interface Instance {
 export interface ServicesRun {
   /** The instances that a host name resolves to; none if the name is unknown. */
   resolve(host: string): readonly string[];
+  /** From now on the host name resolves to these instances. */
+  pointHost(host: string, instances: readonly string[]): void;
+  /** Whether this instance is of the replicated server whose primary is the selector `leader`. */
+  showsLeader(instance: string): boolean;
   /** Whether a node or one of the test's machines has this name. */
   hasMachine(name: string): boolean;
   /** What `deploy` faults install. */

@@ -3,6 +3,7 @@ import { ms, seconds } from "../../kernel/time.ts";
 import type { Orchestrator } from "../../runtime/process.ts";
 import { TEST_MACHINE, type DeploymentOptions, type ServiceConfig } from "../../scenario/services/config.ts";
 import { isServer } from "../../scenario/services/kinds.ts";
+import { hasPrimary } from "../../scenario/services/replication.ts";
 import type { JobResult } from "../programs/job-cache.ts";
 import type { JobSetUp } from "./jobs.ts";
 import type { ServiceProcess, ServicesRun } from "./kind.ts";
@@ -121,6 +122,16 @@ export class RunningServices implements ServicesRun {
     const instances = this.#hosts.get(host.toLowerCase().replace(/\.$/, "")) ?? [];
     const running = instances.filter((name) => this.orchestrator.isUp(name));
     return running.length > 0 ? running : instances;
+  }
+
+  pointHost(host: string, instances: readonly string[]): void {
+    this.#hosts.set(host.toLowerCase(), instances);
+  }
+
+  showsLeader(instance: string): boolean {
+    const { cluster, services } = this.options.deployment;
+    const leading = cluster?.hasPrimary === true ? cluster : services.find(hasPrimary);
+    return cluster?.hasLeader !== true && leading?.instances.includes(instance) === true;
   }
 
   onEnd(dispose: () => void): void {

@@ -38,7 +38,8 @@ export function sceneOf(file: ScenarioFile, protocol: AnyProtocol, zones: readon
   const nodes = (file.nodes ?? []).slice(0, -(file.newcomers ?? 0) || undefined);
   const clients = Array.from({ length: (file.workload?.clients ?? 0) - (file.joiningClients ?? 0) }, (_, index) => file.clientNames?.[index] ?? `c${index + 1}`);
   const { deployment, codeFacts = { faultPoints: [], sometimes: [], usesDisk: false } } = file;
-  const events = deployment?.cluster?.hasLeader === true ? [ELECTED] : Object.keys(protocol.events ?? {});
+  const { hasLeader, hasPrimary } = deployment?.cluster ?? {};
+  const events = hasLeader === true || hasPrimary === true ? [ELECTED] : Object.keys(protocol.events ?? {});
   return {
     ...(deployment !== undefined && { services: { ...codeFacts, services: deployment.services, clients } }),
     nodes,

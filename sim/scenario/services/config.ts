@@ -36,6 +36,19 @@ export interface ServiceConfig {
   readonly place?: { readonly file: string; readonly line: number; readonly column: number; readonly excerpt?: string };
   /** Random schedules do not make it lose its memory or its data. */
   readonly isReliable: boolean;
+  /** Set for a replicated server, and for its Sentinels. */
+  readonly replication?: Replication;
+}
+
+export interface Replication {
+  /** The service whose instances are the `servers`. */
+  readonly name: string;
+  readonly servers: readonly string[];
+  readonly sentinels: readonly string[];
+  /** The number of primaries of a Redis Cluster. */
+  readonly shards: number | undefined;
+  /** The host name of the replicas. A Redis Cluster has none. */
+  readonly replicaHost: string | undefined;
 }
 
 export interface Deployment {
@@ -55,6 +68,8 @@ export interface Cluster {
   readonly instances: readonly string[];
   readonly hasLeader: boolean;
   readonly hasOperations: boolean;
+  /** It is a replicated server, whose primary is the leader unless the test exports `leader`. */
+  readonly hasPrimary?: boolean;
 }
 
 /** What a test exports that changes how its scenario is read. */

@@ -14,6 +14,7 @@ import { quote } from "../values/quantities.ts";
 import { canBeLookedAt, finalDrains } from "../workload/final.ts";
 import { clientsOf, convergedWithin, READING } from "../workload/workload.ts";
 import { CALL, interfaceOf, loaderOf, TEST_INTERFACE, type Cluster, type TestInterface } from "./config.ts";
+import { hasPrimary, isSentinel } from "./replication.ts";
 
 /** Each run of a hunt is parsed, so the adapted protocols are shared. */
 const adapted = new WeakMap<AnyProtocol, Map<TestInterface, AnyProtocol>>();
@@ -65,9 +66,16 @@ export function withOperations(file: ScenarioFile, protocol: AnyProtocol | undef
     const message = `the test's \`model\` is ${quote(model)}, which is not a model${didYouMean(model, modelNames())}`;
     reader.report(reader.spotOf("test"), message, `models: ${modelNames().join(", ")}`);
   }
-  if (operations === undefined && !hasLeader && key === undefined) return file;
-  const instances = instancesOf(file, reader);
-  const cluster: Cluster = { instances, hasLeader, hasOperations: operations !== undefined };
+  const servers = deployment.services.filter(hasPrimary);
+  const isImplied = operations === undefined && !hasLeader && key === undefined;
+  if (isImplied && servers.length === 0) return file;
+  const instances = isImplied ? (servers[0]?.instances ?? []) : instancesOf(file, reader);
+  const cluster: Cluster = {
+    instances,
+    hasLeader,
+    hasOperations: operations !== undefined,
+    ...(servers.some((one) => one.instances === instances) && { hasPrimary: true }),
+  };
   const clustered = { ...file, deployment: { ...deployment, cluster } };
   return cluster.hasOperations ? withFinalReads(clustered, protocol, reader) : clustered;
 }
@@ -76,7 +84,7 @@ export function withOperations(file: ScenarioFile, protocol: AnyProtocol | undef
 function instancesOf({ deployment, workload }: ScenarioFile, reader: Reader): readonly string[] {
   const all = deployment?.services ?? [];
   const name = workload?.service;
-  const replicated = all.filter(({ instances }) => instances.length > 1);
+  const replicated = all.filter((one) => one.instances.length > 1 && !isSentinel(one));
   const meant = name !== undefined ? all.filter((one) => one.name === name) : all.length === 1 ? all : replicated;
   if (meant.length === 1) return meant[0]?.instances ?? [];
   const names = all.map((one) => one.name);

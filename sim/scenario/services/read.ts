@@ -12,6 +12,7 @@ import type { DeploymentOptions, ServiceConfig } from "./config.ts";
 import { checkDeploys, releasesOf } from "./deploys.ts";
 import { checkJobs, namedTargets } from "./jobs.ts";
 import { serviceKinds } from "./kinds.ts";
+import { checkPromotions, hasPrimary, hostNamesOf, withReplicas } from "./replication.ts";
 import type { PostgresSpec } from "./servers.ts";
 
 export interface ServiceFile {
@@ -42,6 +43,8 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
     for (const [at, item] of (file.faults ?? []).entries())
       if (item?.kind === "deploy" && item.isCommand !== true)
         refuseKey(reader, `faults.${at}.deploy`, "`deploy` requires `services`", "a protocol has `upgrade` instead");
+      else if (item?.kind === "promote" && item.isCommand !== true)
+        refuseKey(reader, `faults.${at}.promote`, "`promote` requires a `postgres` service with `replicas`");
     return file;
   }
   const { operations, hasLeader } = interfaceOf(protocol) ?? {};
@@ -61,17 +64,20 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
     refuseKey(reader, `workload.${key}`, `\`${key}\` has no effect: the test makes the requests`);
   if (reader.keyAt("test") === undefined) refuseKey(reader, "workload", "`workload` requires a `test` to call");
 
-  const services = Object.entries(file.services).map(([name, one = {}]) => serviceOf(name, one, reader));
+  const services = Object.entries(file.services).flatMap(([name, one = {}]) =>
+    withReplicas(serviceOf(name, one, reader), reader),
+  );
   const [releases, commandReleases] = [releasesOf(file, services, "run"), releasesOf(file, services, "command")];
   const deployment = { folder: file.folder ?? ".", services, test: file.test, releases, commandReleases };
   checkJobs(file, services, reader);
   checkNames(services, reader);
   checkPaths(file, deployment, loader, reader);
   checkDeploys(file, services, reader);
+  checkPromotions(file, services, reader);
   checkUnmodelled(file, services, reader);
   const codeFacts = reader.diagnostics.length === 0 ? loader.load(deployment) : undefined;
   const events = services.flatMap(({ kind }) => serviceKinds[kind]?.events ?? []);
-  if (hasLeader === true) events.push(ELECTED);
+  if (hasLeader === true || services.some(hasPrimary)) events.push(ELECTED);
   if (codeFacts !== undefined) checkEvents(file, [...new Set([...codeFacts.faultPoints, ...events])], reader);
   return {
     ...file,
@@ -127,8 +133,9 @@ const HOST_NAME = /^(?!localhost$)(?=.*[a-z])[a-z\d_-]+(\.[a-z\d_-]+)*$/i;
 /** Host names ignore case. */
 function checkNames(services: readonly ServiceConfig[], reader: Reader): void {
   const taken = new Set<string>();
-  for (const { name, instances, hosts } of services) {
-    const path = `services.${name}`;
+  for (const service of services) {
+    const { name, hosts, replication } = service;
+    const path = `services.${replication?.name ?? name}`;
     const problem = nameProblem(name, [])?.replace("node name", "service name");
     if (problem !== undefined) refuseKey(reader, path, problem);
     else if ([TEST_MACHINE, "localhost", "operator", "emitter"].includes(name.toLowerCase()))
@@ -139,7 +146,7 @@ function checkNames(services: readonly ServiceConfig[], reader: Reader): void {
         `${quote(host)} is not a host name`,
         "leave out the scheme and port",
       );
-    for (const host of new Set([name, ...instances, ...hosts].map((one) => String(one).toLowerCase()))) {
+    for (const host of new Set(hostNamesOf(service).map((one) => String(one).toLowerCase()))) {
       if (taken.has(host)) refuseKey(reader, path, `two services have the host name ${quote(host)}`);
       taken.add(host);
     }

@@ -8,13 +8,21 @@ export interface PostgresSpec {
   readonly init?: readonly string[];
   readonly user?: string;
   readonly database?: string;
+  readonly replicas?: number;
+  readonly failoverAfter?: number;
   readonly settings?: Settings;
 }
 
 export interface RedisSpec {
   readonly replicaLag?: number;
+  readonly replicas?: number;
+  readonly sentinels?: number;
+  readonly cluster?: number;
   readonly settings?: Settings;
 }
+
+/** Those of a Redis service's `settings` that go to its Sentinels. */
+export const SENTINEL_SETTINGS = ["quorum", "down-after-milliseconds", "failover-timeout", "parallel-syncs"];
 
 /** The event at each boot of a server. Its field `version` names the build. */
 export const SERVER_STARTED = "server.started";
@@ -43,6 +51,11 @@ export const serverKinds: { readonly [key: string]: ServiceKindFormat } = {
         },
         user: { type: "text", summary: "A superuser that is created, and that runs `init`. Default: `postgres`." },
         database: { type: "text", summary: "A database that is created for `init`. Default: the user's name." },
+        replicas: { type: "integer", min: 0, max: 8, summary: "The number of streaming hot standbys." },
+        failoverAfter: {
+          type: "duration",
+          summary: "Promotes a standby when no standby has reached the primary for this long.",
+        },
         settings: settings("Parameters of postgresql.conf, such as `lock_timeout: 1s`."),
       },
     },
@@ -59,6 +72,9 @@ export const serverKinds: { readonly [key: string]: ServiceKindFormat } = {
           type: "duration",
           summary: "Makes each `crash` a failover to a replica that lags by this much, and lacks the last writes.",
         },
+        replicas: { type: "integer", min: 0, max: 8, summary: "The number of replicas of each primary." },
+        sentinels: { type: "integer", min: 0, max: 9, summary: "The number of Sentinels, on port 26379." },
+        cluster: { type: "integer", min: 1, max: 10, summary: "Makes it a Redis Cluster with this many primaries." },
         settings: settings("Directives of redis.conf, such as `appendonly: no`."),
       },
     },

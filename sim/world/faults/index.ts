@@ -24,6 +24,7 @@ import { lostWrite } from "./lostWrite.ts";
 import { misdirected } from "./misdirected.ts";
 import { partition } from "./partition.ts";
 import { pause } from "./pause.ts";
+import { promote } from "./promote.ts";
 import { restart } from "./restart.ts";
 import { ring } from "./ring.ts";
 import { skew } from "./skew.ts";
@@ -70,5 +71,6 @@ export const faults: { readonly [kind: string]: FaultDefinition } = {
   kill,
   stop,
   deploy,
+  promote,
   heal,
 } satisfies { readonly [kind in FaultKind]: FaultDefinition };

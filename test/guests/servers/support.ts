@@ -13,8 +13,8 @@ import { ROOT } from "../../house/source.ts";
 import { folders } from "../async/support.ts";
 
 /** Without PostgreSQL and Redis it is skipped, or fails if SPLITBRAIN_REQUIRE_PROGRAMS=1. */
-export function serverTest(name: string, body: () => Promise<void> | void): void {
-  test(name, async ({ skip }) => {
+export function serverTest(name: string, body: () => Promise<void> | void, options = {}): void {
+  test(name, options, async ({ skip }) => {
     try {
       found ??= [findProgram("postgres"), findProgram("redis")];
     } catch (error) {

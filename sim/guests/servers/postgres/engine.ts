@@ -7,6 +7,7 @@ import { refuseSettings, type Engine, type Settings } from "../engine.ts";
 import { findProgram, type Program } from "../programs.ts";
 import { SetUp } from "../set-up.ts";
 import { initialize, PORT, SUPERUSER, type Initial } from "./init.ts";
+import { PostgresMember } from "./member.ts";
 import { PostgresObserver } from "./observer.ts";
 
 /** A fast shutdown, as in the Docker image. */
@@ -34,6 +35,9 @@ const defaults: Settings = {
   recovery_init_sync_method: "syncfs",
 };
 
+/** A standby that was away finds the WAL that it needs, and one that lost its connection soon tries again. */
+const replicationDefaults: Settings = { wal_keep_size: "1GB", wal_retrieve_retry_interval: "500ms" };
+
 const fixed = ({ major }: Program): Settings => ({
   listen_addresses: "0.0.0.0",
   port: PORT,
@@ -58,18 +62,23 @@ function createCluster(program: Program, sandbox: Sandbox): void {
   cpSync(entry, sandbox.data, { recursive: true });
 }
 
-export function postgresEngine(initial: Initial, settings: Settings): Engine {
+export function postgresEngine(initial: Initial, settings: Settings, isReplicated: boolean): Engine {
   refuseSettings(settings, RESERVED);
+  if (isReplicated)
+    refuseSettings(settings, /^(primary.(conninfo|slot.name)|hot.standby)$/i, "replication connections");
   const program = findProgram("postgres");
-  const all = Object.entries({ ...defaults, ...settings, ...fixed(program) });
+  const all = Object.entries({ ...defaults, ...(isReplicated && replicationDefaults), ...settings, ...fixed(program) });
   const argv = [program.path, "-D", "/data", ...all.flatMap(([name, value]) => ["-c", `${name}=${value}`])];
   const launch = { path: program.path, argv, env: ENV, stopSignal: SIGINT };
   return {
     program,
     launch,
+    Process: isReplicated ? PostgresMember : undefined,
     prepare(sandbox) {
       createCluster(program, sandbox);
-      const server = new SetUp(sandbox, launch, program.version);
+      // No standby exists yet that could confirm a commit.
+      const alone = isReplicated ? { ...launch, argv: [...argv, "-c", "synchronous_commit=local"] } : launch;
+      const server = new SetUp(sandbox, alone, program.version);
       initialize(server, initial, program);
       server.stop();
     },

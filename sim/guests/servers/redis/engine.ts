@@ -1,17 +1,22 @@
 /** How Redis is set up and started. */
 import { readValue } from "../../../explain/wire/redis.ts";
 import { seconds } from "../../../protocol.ts";
+import { SENTINEL_SETTINGS, type RedisSpec } from "../../../scenario/services/servers.ts";
 import { builtin } from "../../async/machine.ts";
 import { ProgramError } from "../../programs/errors.ts";
 import { EPOCH_SECONDS } from "../../programs/messages.ts";
 import type { Observed } from "../../programs/process.ts";
+import type { Observer } from "../../programs/surroundings.ts";
 import { refuseSettings, type Engine, type Settings } from "../engine.ts";
 import { findProgram, type Program } from "../programs.ts";
 import { requireVirtualTime, SetUp } from "../set-up.ts";
+import { AofGrowth } from "./aof-growth.ts";
+import { command } from "./commands.ts";
+import { RedisMember } from "./member.ts";
 import { RedisObserver } from "./observer.ts";
+import { CONFIG_FILE, PORT, writeTopology } from "./topology.ts";
 import { WriteLog } from "./write-log.ts";
 
-const PORT = 6379;
 const SIGTERM = 15;
 
 /** A scenario may change these. `../README.md` lists them. */
@@ -28,13 +33,11 @@ const stock: Settings = { appendonly: "no", appendfsync: "everysec" };
 const fixed: Settings = { port: PORT, dir: "/data" };
 
 const RESERVED =
-  /^(port|bind|tls-.*|dir|unixsocket.*|append(filename|dirname)|daemonize|supervised|include|.*file(name)?|replicaof|slaveof|cluster-.*|sentinel|enable-protected-configs)$/i;
+  /^(port|bind|tls-.*|dir|unixsocket.*|append(filename|dirname)|daemonize|supervised|include|.*file(name)?|replicaof|slaveof|cluster-(enabled|port|announce-.*)|sentinel|enable-protected-configs)$/i;
 
 function checkClock(server: SetUp, program: Program, password: unknown): void {
-  const send = (...words: string[]): string => {
-    const command = `*${words.length}\r\n${words.map((one) => `$${Buffer.byteLength(one)}\r\n${one}\r\n`).join("")}`;
-    return String(server.send(Buffer.from(command), (reply) => readValue(reply.toString("latin1")) !== undefined));
-  };
+  const send = (...words: string[]): string =>
+    String(server.send(command(...words), (reply) => readValue(reply.toString("latin1")) !== undefined));
   server.connect(PORT);
   if (password !== undefined) send("AUTH", String(password));
   send("BLPOP", "key", "2");
@@ -51,22 +54,42 @@ function noteDurability({ instance, crashedAtNs }: Observed, settings: Settings)
   instance.ctx.machine.orchestrator?.note({ type: "keptByDefault", node: instance.ctx.self, settings: values });
 }
 
-/** With `replicaLagNs`, a crash is a failover to a replica that lags by so much. */
-export function redisEngine(settings: Settings, replicaLagNs: number | undefined): Engine {
+/** Stock Redis delays a full sync by 5 seconds, and declares a cluster's node failed after 15. */
+function replicationDefaults({ settings, cluster }: RedisSpec): Settings {
+  const password = settings?.["requirepass"];
+  return {
+    "repl-diskless-sync-delay": 0,
+    ...(password !== undefined && { masterauth: password }),
+    ...(cluster !== undefined && { "cluster-node-timeout": 3_000 }),
+  };
+}
+
+const isForSentinels = (name: string): boolean => SENTINEL_SETTINGS.includes(name);
+
+/** With `replicaLag`, a crash is a failover to a replica that lags by so much. */
+export function redisEngine(spec: RedisSpec): Engine {
+  const { replicaLag: replicaLagNs, replicas = 0, cluster } = spec;
+  const settings = Object.fromEntries(
+    Object.entries(spec.settings ?? {}).filter(([name]) => !isForSentinels(name) || !spec.sentinels),
+  );
+  const isReplicated = replicas > 0 || cluster !== undefined;
   refuseSettings(settings, RESERVED);
   const text = (value: unknown): string =>
     String(value)
       .replace(/^true$/, "yes")
       .replace(/^false$/, "no");
-  const all = { ...defaults, ...settings, ...fixed };
+  const all = { ...defaults, ...(isReplicated && replicationDefaults(spec)), ...settings, ...fixed };
   if (replicaLagNs !== undefined && text(all["appendonly"]) !== "yes")
     throw new ProgramError("`replicaLag` needs the setting `appendonly`, because that file stands in for the replica");
   const program = findProgram("redis");
   const argv = [program.path, ...Object.entries(all).flatMap(([name, value]) => [`--${name}`, text(value)])];
   const launch = { path: program.path, argv, env: {}, stopSignal: SIGTERM };
+  // Arguments override the file, which holds only what a failover changes.
+  const member = [`/data/${CONFIG_FILE}`, ...argv.slice(1), "--cluster-enabled", text(cluster !== undefined)];
   return {
     program,
-    launch,
+    launch: isReplicated ? { ...launch, argv: [program.path, ...member], isStaggered: cluster !== undefined } : launch,
+    Process: isReplicated ? RedisMember : undefined,
     prepare(sandbox) {
       const server = new SetUp(sandbox, launch, program.version);
       checkClock(server, program, settings["requirepass"]);
@@ -81,8 +104,35 @@ export function redisEngine(settings: Settings, replicaLagNs: number | undefined
           observed.emit("redis.failover", { lostWrites: log.discardAfter(crashedAtNs - replicaLagNs) });
         else if (log.hasWrites && !observed.wasStopped) noteDurability(observed, settings);
         log.onBoot();
-        return new RedisObserver(observed, log);
+        return new RedisObserver(observed, isReplicated ? new AofGrowth(sandbox.data) : log);
       };
+    },
+  };
+}
+
+const nothing = (): void => undefined;
+const unobserved: Observer = {
+  onOpen: nothing,
+  onInput: nothing,
+  onOutput: nothing,
+  onClose: nothing,
+  onSync: nothing,
+  onIdle: nothing,
+  lastRequest: "",
+};
+
+export function sentinelEngine({ settings = {} }: RedisSpec): Engine {
+  const wrong = Object.keys(settings).find((name) => isForSentinels(name) && !/^[1-9]\d*$/.test(settings[name] ?? ""));
+  if (wrong !== undefined) throw new ProgramError(`the setting \`${wrong}\` must be a positive integer`);
+  const program = findProgram("redis");
+  const argv = [program.path, `/data/${CONFIG_FILE}`, "--sentinel", "--jemalloc-bg-thread", "no"];
+  return {
+    program,
+    launch: { path: program.path, argv, env: {}, stopSignal: SIGTERM, isStaggered: true },
+    prepare: nothing,
+    observers: (sandbox) => (observed) => {
+      writeTopology(observed.instance, sandbox.data, settings);
+      return unobserved;
     },
   };
 }

@@ -23,7 +23,7 @@ const READS =
 export class RedisObserver implements Observer {
   lastRequest = "";
   readonly #observed: Observed;
-  readonly #log: WriteLog;
+  readonly #log: Pick<WriteLog, "noteGrowth">;
   readonly #sessions = new Map<number, Session>();
   /** Requests that the server has not read, because it waits for the disk. */
   readonly #unread: Request[] = [];
@@ -31,7 +31,7 @@ export class RedisObserver implements Observer {
   #syncing: Request[] = [];
   #hasReplied = false;
 
-  constructor(observed: Observed, log: WriteLog) {
+  constructor(observed: Observed, log: Pick<WriteLog, "noteGrowth">) {
     this.#observed = observed;
     this.#log = log;
   }
