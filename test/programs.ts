@@ -9,8 +9,13 @@ export function findProgram(name: string): string | undefined {
 }
 
 /** A test that needs programs on the PATH. Without one it is skipped, or fails if SPLITBRAIN_REQUIRE_PROGRAMS=1. */
-export function programTest(programs: readonly string[], name: string, body: () => Promise<void> | void): void {
-  test(name, async ({ skip }) => {
+export function programTest(
+  programs: readonly string[],
+  name: string,
+  body: () => Promise<void> | void,
+  options = {},
+): void {
+  test(name, options, async ({ skip }) => {
     const missing = programs.filter((program) => findProgram(program) === undefined);
     if (missing.length === 0) return body();
     const message = `not found on the PATH: ${missing.join(", ")}`;

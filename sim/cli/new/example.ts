@@ -4,6 +4,7 @@ import { dirname, join } from "node:path";
 import { UsageError } from "../exit.ts";
 import { packagePath } from "../package.ts";
 import { programName, shellQuoted } from "../program.ts";
+import { clusterSteps } from "./cluster-examples.ts";
 
 export function exampleFiles(name: string): { readonly name: string; readonly text: string }[] {
   const folder = packagePath("sim/guests/servers/examples");
@@ -20,8 +21,11 @@ export function exampleSteps(paths: readonly string[]): string {
   const scenario = join(folder, "scenario.yaml");
   const service = /^ +(\w+):/m.exec(readFileSync(scenario, "utf8"))?.[1];
   const hunt = `  ${programName()} hunt ${shellQuoted(scenario)}`;
+  const written = ["Wrote:", "", ...paths.map((path) => `  ${path}`), ""];
+  const ofCluster = clusterSteps(folder);
+  if (ofCluster !== undefined) return [...written, ofCluster].join("\n");
   return [
-    ...["Wrote:", "", ...paths.map((path) => `  ${path}`), ""],
+    ...written,
     ...["Install its packages, and hunt for its bug:", "", `  npm install --prefix ${shellQuoted(folder)}`, hunt, ""],
     ...["With its fix, the hunt passes:", "", `${hunt} --set services.${service}.env.FIXED=1`],
   ].join("\n");

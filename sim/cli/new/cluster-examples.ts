@@ -1,0 +1,101 @@
+/** What to run after `splitbrain new example NAME`, for the examples that test a real cluster. */
+import { basename, join, resolve } from "node:path";
+import { findIn, pathFolders } from "../../guests/programs/search-path.ts";
+import { programName, shellQuoted } from "../program.ts";
+
+export interface ExampleStep {
+  readonly text: string;
+  readonly file: string;
+  readonly set?: readonly string[];
+  readonly passes: boolean;
+}
+
+interface ClusterExample {
+  /** The server that `command` starts, and its place in a Debian package. Without it, the example needs npm packages. */
+  readonly server?: { readonly path: string; readonly debian: string };
+  readonly steps: readonly ExampleStep[];
+}
+
+const synchronous = "services.db.postgres.settings.synchronous_standby_names=ANY 1 (*)";
+
+export const clusterExamples: { readonly [name: string]: ClusterExample } = {
+  etcd: {
+    server: { path: "usr/bin/etcd", debian: "etcd-server" },
+    steps: [
+      { text: "etcd stays linearizable while its leader is isolated", file: "scenario.yaml", passes: true },
+      { text: "Serializable reads are stale", file: "scenario.yaml", set: ["test=serializable.js"], passes: false },
+    ],
+  },
+  nats: {
+    server: { path: "usr/sbin/nats-server", debian: "nats-server" },
+    steps: [
+      { text: "In NATS 2.9.10, replicas diverge after a partition", file: "scenario.yaml", passes: false },
+      { text: "A power cut loses acknowledged messages", file: "power-cut.yaml", passes: false },
+      {
+        text: "If only the processes are killed, none is lost",
+        file: "power-cut.yaml",
+        set: ["faults=[{ at: 2s, for: 1s, kill: nats }]"],
+        passes: true,
+      },
+    ],
+  },
+  "postgres-standby": {
+    steps: [
+      { text: "A read on the standby misses the client's own write", file: "scenario.yaml", passes: false },
+      {
+        text: "It passes if commits wait until the standby has applied them",
+        file: "scenario.yaml",
+        set: [synchronous, "services.db.postgres.settings.synchronous_commit=remote_apply"],
+        passes: true,
+      },
+      { text: "A failover loses commits", file: "lost-commit.yaml", passes: false },
+      { text: "With a synchronous standby, it loses none", file: "lost-commit.yaml", set: [synchronous], passes: true },
+    ],
+  },
+  "redis-sentinel": {
+    steps: [
+      { text: "A failover loses acknowledged writes", file: "scenario.yaml", passes: false },
+      {
+        text: "It loses none if each write waits for both replicas",
+        file: "scenario.yaml",
+        set: ["test=wait.js"],
+        passes: true,
+      },
+    ],
+  },
+};
+
+export const argumentsOf = (folder: string, { file, set = [] }: ExampleStep): string[] => [
+  ...["run", join(folder, file)],
+  ...set.flatMap((one) => ["--set", one]),
+];
+
+const paragraph = (text: string, ...commands: string[]): string =>
+  [`${text}:`, "", ...commands.map((command) => `  ${command}`)].join("\n");
+
+function installation(folder: string, { server }: ClusterExample): string[] {
+  if (server === undefined) return [paragraph("Install its packages", `npm install --prefix ${shellQuoted(folder)}`)];
+  const name = basename(server.path);
+  if (findIn([name], pathFolders()) !== undefined) return [];
+  const unpacked = resolve(server.debian);
+  return [
+    paragraph(
+      `\`${name}\` is not on the PATH. On Debian or Ubuntu, unpack it without starting a system service`,
+      `apt-get download ${server.debian} && dpkg -x ${server.debian}_*.deb ${server.debian}`,
+      `export PATH=${shellQuoted(join(unpacked, server.path, ".."))}:"$PATH"`,
+    ),
+  ];
+}
+
+/** Undefined for any other example. */
+export function clusterSteps(folder: string): string | undefined {
+  const example = clusterExamples[basename(folder)];
+  if (example === undefined) return undefined;
+  const command = (words: readonly string[]): string => [programName(), ...words.map(shellQuoted)].join(" ");
+  const hunt = ["hunt", join(folder, "scenario.yaml"), "--set", "faults=[]"];
+  return [
+    ...installation(folder, example),
+    ...example.steps.map((step) => paragraph(step.text, command(argumentsOf(folder, step)))),
+    paragraph("Try random faults instead", command(hunt)),
+  ].join("\n\n");
+}

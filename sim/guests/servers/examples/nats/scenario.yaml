@@ -1,0 +1,13 @@
+version: 1
+name: Every JetStream replica has every acknowledged message
+services:
+  nats:
+    count: 3
+    command: >-
+      exec nats-server --name $HOSTNAME --jetstream --store_dir /data --cluster_name test
+      --cluster nats://$SPLITBRAIN_ADDRESS:6222 --routes nats://nats-1:6222,nats://nats-2:6222,nats://nats-3:6222
+test: ./test.js
+duration: 30s
+workload: { clients: 1, rate: 2/s, until: 20s }
+faults:
+  - { at: 2s, for: 10s, isolate: leader }
