@@ -227,7 +227,8 @@ function faultOf(protocol: AnyProtocol): Schema {
     type: "object",
     properties: { random, ...Object.fromEntries(commands.map(([name, { summary, params }]) => [name, { description: summary, ...schemaOf(params as FileShape) }])) },
     propertyNames: { anyOf: [key, { enum: [...names, "to"] }] },
-    oneOf: [world, ...names.map((name) => ({ required: [name] }))],
+    // `world` already matches a command that has the name of a fault.
+    oneOf: [world, ...names.filter((name) => !Object.hasOwn(faultKinds, name)).map((name) => ({ required: [name] }))],
   };
 }
 
