@@ -39,12 +39,7 @@ const keysOfOperations = ["model", "keys", "values", "txn", "final", "target"];
 /** The file with the nodes that its services make. */
 export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefined, reader: Reader): ScenarioFile {
   if (reader.keyAt("services") === undefined) {
-    for (const key of ["test", "folder"]) refuseKey(reader, key, `\`${key}\` requires \`services\``);
-    for (const [at, item] of (file.faults ?? []).entries())
-      if (item?.kind === "deploy" && item.isCommand !== true)
-        refuseKey(reader, `faults.${at}.deploy`, "`deploy` requires `services`", "a protocol has `upgrade` instead");
-      else if (item?.kind === "promote" && item.isCommand !== true)
-        refuseKey(reader, `faults.${at}.promote`, "`promote` requires a `postgres` service with `replicas`");
+    refuseWithoutServices(file, reader);
     return file;
   }
   const { operations, hasLeader } = interfaceOf(protocol) ?? {};
@@ -87,6 +82,15 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
     roleOf: services.flatMap(({ name, instances }) => instances.map(() => name)),
     workload: { rate: DEFAULT_RATE, ...file.workload, ...(file.test === undefined && { clients: 0 }) },
   };
+}
+
+function refuseWithoutServices(file: ScenarioFile, reader: Reader): void {
+  for (const key of ["test", "folder"]) refuseKey(reader, key, `\`${key}\` requires \`services\``);
+  for (const [at, item] of (file.faults ?? []).entries())
+    if (item?.kind === "deploy" && item.isCommand !== true)
+      refuseKey(reader, `faults.${at}.deploy`, "`deploy` requires `services`", "a protocol has `upgrade` instead");
+    else if (item?.kind === "promote" && item.isCommand !== true)
+      refuseKey(reader, `faults.${at}.promote`, "`promote` requires a `postgres` service with `replicas`");
 }
 
 function refuseKey(reader: Reader, path: string, message: string, hint?: string): void {
