@@ -75,5 +75,10 @@ int main(void) {
   close(ends[0]);
   FAILS(write(ends[1], "x", 1), EPIPE);
   CHECK(count == 5);
+  sigset_t broken;
+  sigemptyset(&broken), sigaddset(&broken, SIGPIPE), sigprocmask(SIG_BLOCK, &broken, NULL);
+  FAILS(write(ends[1], "x", 1), EPIPE);
+  CHECK(sigtimedwait(&broken, NULL, &(struct timespec){0}) == SIGPIPE);
+  CHECK(sigprocmask(SIG_UNBLOCK, &broken, NULL) == 0 && count == 5);
   return passed();
 }
