@@ -13,7 +13,7 @@ export const topics: readonly Topic[] = [
     words: ["docker compose", "compose", "docker", "container", "microservices", "integration test"],
     summary:
       "A scenario's `services` are like those of a Compose file, but run without containers. " +
-      "`splitbrain new services` creates an example.",
+      "`splitbrain new services --from compose.yaml` converts yours.",
     page: "scenarios/guides/own-service.md",
   },
   {

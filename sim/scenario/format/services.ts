@@ -13,6 +13,9 @@ const service: FieldsShape = {
   oneOf: [Object.keys(serviceKinds)],
   elsewhere: {
     image: "write `postgres: {}` or `redis: {}` for those servers, and `command` or `run` for any other program",
+    build: "give its `command`, or convert the file with `splitbrain new services --from compose.yaml`",
+    ports: "leave it out: services and the test reach every port by the service's name",
+    deploy: "write `count` for `deploy.replicas`",
   },
   aliases: {
     depends_on: "after",
