@@ -84,7 +84,7 @@ test("a quotation with a wrong number or order is detected", () => {
 
 test("every command starts with splitbrain, except the README's npm commands", () => {
   const others = userPages.flatMap((page) => {
-    const allowed = page === "README.md" ? /^(splitbrain|npm (install|start|test|pack)) / : /^(npx )?splitbrain /;
+    const allowed = page === "README.md" ? /^(npx splitbrain|npm (install|run|test|pack)) / : /^(npx )?splitbrain /;
     return commandsOf(page).flatMap((line) => (allowed.test(line) ? [] : [`${page}: ${line}`]));
   });
   expect(others).toEqual([]);

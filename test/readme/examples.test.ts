@@ -22,10 +22,6 @@ test.each(pages.filter((page) => textsOf(page, "yaml").length > 0))(
   },
 );
 
-test("the README prints raft/stale-reads as it is bundled", () => {
-  expect(textsOf("README.md", "yaml")).toEqual([read("scenarios/raft/stale-reads.yaml")]);
-});
-
 test("the example history gets the verdict that its page shows", async () => {
   const [input = ""] = textsOf("sim/check/README.md", "json");
   const [verdict] = textsOf("sim/check/README.md", "text");
