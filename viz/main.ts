@@ -119,6 +119,7 @@ function welcome(...notices: readonly Notice[]): void {
 async function load(title: string, originOf: () => Origin | Promise<Origin>, wanted: Wanted, worker = startWorker()): Promise<void> {
   const isShown = besideIn(location.hash) === undefined;
   const address = addressOf(wanted);
+  const wantsPlay = new URLSearchParams(location.search).has("play") && !matchMedia("(prefers-reduced-motion)").matches;
   const loading = loadingPage(title);
   const left = turnTo(() => loading.element);
   const link = new Link(worker);
@@ -141,6 +142,7 @@ async function load(title: string, originOf: () => Origin | Promise<Origin>, wan
     const viewer = new Viewer(data, link, all, scenarios, run.signal, clock, prefixOf(wanted));
     workspace.add({ address, viewer, actions: all, trace: blob, close: () => run.abort() }, isShown);
     if (wantsEnd) viewer.session.visit({ event: viewer.run.count - 1 });
+    else if (wantsPlay) viewer.session.togglePlaying();
   } catch (error) {
     if (!left.aborted) complain([{ title: error instanceof OpenError ? error.title : "Could not open this run", message: error instanceof Error ? error.message : String(error) }]);
   }

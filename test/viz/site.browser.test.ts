@@ -48,7 +48,13 @@ function writeManual(source: string): void {
   };
   const complete = isNightly ? pages : ["scenarios/guides/sqs.md", "protocols/work-queue/README.md"];
   const linked = complete.flatMap(linksOf).map(({ path }) => path);
-  for (const path of ["README.md", `scenarios/${SCENARIO}.yaml`, "viz/picture", ...linked]) {
+  for (const path of [
+    "README.md",
+    "scenarios/guides/README.md",
+    `scenarios/${SCENARIO}.yaml`,
+    "viz/picture",
+    ...linked,
+  ]) {
     if (path.endsWith(".md"))
       write(
         path,
@@ -111,6 +117,7 @@ browserTest("a search leads to a guide whose scenario runs in the playground, un
 
 /** Starts a new scenario, then loads a nested page directly, switches the theme and follows a link to a file. */
 async function browseFurther(page: Page, site: string): Promise<void> {
+  await useHomePage(page, site);
   await page.goto(`${site}playground/?scenarios`);
   await page.getByRole("button", { name: "New scenario" }).click();
   await expect.poll(() => page.locator(".bench-told").textContent()).toBe("No errors");
@@ -126,4 +133,21 @@ async function browseFurther(page: Page, site: string): Promise<void> {
   await expect.poll(picture).toContain("replay-dark");
   await page.getByRole("link", { name: "a file" }).click();
   await expect.poll(() => page.locator(".vp-doc").textContent()).toContain("protocol: work-queue");
+}
+
+/** The replay plays by itself, and ordinary words find their pages. */
+async function useHomePage(page: Page, site: string): Promise<void> {
+  await page.goto(site, { waitUntil: "networkidle" });
+  await page.frameLocator(".live-replay").getByRole("button", { name: "Pause" }).waitFor();
+  await page.getByRole("button", { name: "Search" }).click();
+  const searches = {
+    "docker compose": "guides/own-service",
+    "packet loss": "scenarios/reference",
+    "race condition": "guides/own-service",
+    Jepsen: "sim/check/",
+  };
+  for (const [words, path] of Object.entries(searches)) {
+    await page.getByRole("searchbox").fill(words);
+    await expect.poll(() => page.locator(".VPLocalSearchBox a.result").first().getAttribute("href")).toContain(path);
+  }
 }

@@ -2,30 +2,42 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { homePage } from "../../viz/site/home.ts";
 import { brokenLinks } from "../../viz/site/links.node.ts";
 import { readManual } from "../../viz/site/manual.node.ts";
 import { sidebarOf } from "../../viz/site/sidebar.ts";
-import { ROOT } from "../house/source.ts";
-import { pages } from "../readme/pages.ts";
+import { read, ROOT } from "../house/source.ts";
+import { anchorsOf, pages } from "../readme/pages.ts";
 
 test("the sidebar has every page of the manual once", () => {
   const links = sidebarOf(readManual(ROOT).pages).flatMap(({ items }) => items.map(({ link }) => link));
   expect(links.map((link) => link.replace(/\/$/, "/README.md").slice(1)).toSorted()).toEqual(pages);
 });
 
-test("the README's index orders the sidebar, and a page that it omits comes last", () => {
+test("the index orders the sidebar, and a page that it omits comes last", () => {
   const texts = {
-    "README.md": "# Splitbrain\n[a](scenarios/guides/a.md)\n## Documentation\n[b](scenarios/guides/b.md#x)",
+    "README.md": "# Splitbrain",
+    "scenarios/guides/README.md": "# Index\n[a](a.md)\n## Design questions\n[b](b.md#x)",
     "scenarios/guides/a.md": "# The `<a>` guide",
     "scenarios/guides/b.md": "# B",
     "sim/new/README.md": "# New",
   };
   const groups = sidebarOf(new Map(Object.entries(texts)));
   expect(groups.map(({ text, items }) => [text, items.map((item) => item.text)])).toEqual([
-    ["Getting started", ["Overview"]],
+    ["Getting started", ["Home", "Index"]],
     ["Guides", ["B", "The &lt;a> guide"]],
     ["Tools", ["New"]],
   ]);
+});
+
+test("the home page has a card for each of the README's three routes", () => {
+  const { features } = JSON.parse(homePage(read("README.md")).split("\n")[1] ?? "") as {
+    features: { link: string; details: string }[];
+  };
+  const routes = ["ask-a-model-a-question", "test-real-programs", "write-a-protocol-and-property-test-it"];
+  expect(features.map(({ link }) => link.slice(1))).toEqual(routes);
+  expect(anchorsOf("README.md")).toEqual(expect.arrayContaining(routes));
+  for (const { details } of features) expect(details).toMatch(/^[^[`]+\.$/);
 });
 
 test("missing pages and anchors, absolute links and outside resources are reported", () => {

@@ -5,7 +5,7 @@ import { addressOf } from "../model/navigation/origin.ts";
 import { githubMarkdown } from "./markdown.ts";
 import { PLAYGROUND } from "./paths.ts";
 import { playgroundLinks } from "./playground.node.ts";
-import type { SidebarGroup } from "./sidebar.ts";
+import { INDEX, type SidebarGroup } from "./sidebar.ts";
 
 export interface SiteSettings {
   readonly sidebar: SidebarGroup[];
@@ -31,7 +31,10 @@ export function siteConfig(settings: SiteSettings): UserConfig<DefaultTheme.Conf
     themeConfig: {
       logo: { src: "/logo.svg", alt: "" },
       // With a target, the browser loads the page itself instead of VitePress's router.
-      nav: [{ text: "Playground", link: `/${PLAYGROUND}${addressOf({ type: "list" })}`, target: "_self" }],
+      nav: [
+        { text: "Manual", link: `/${INDEX.replace("README.md", "")}` },
+        { text: "Playground", link: `/${PLAYGROUND}${addressOf({ type: "list" })}`, target: "_self" },
+      ],
       sidebar: settings.sidebar,
       outline: [2, 3],
       search: {

@@ -1,4 +1,4 @@
-/** Derives the sidebar: a page's path gives its group, its heading the label, and the README's index the order. */
+/** Derives the sidebar: a page's path gives its group, its heading the label, and the index page the order. */
 import { isExternal, resolveLink, stagedPath } from "./paths.ts";
 
 /** Markdown texts by their path in the repository. */
@@ -12,7 +12,7 @@ export interface SidebarGroup {
 
 /** A page belongs to the first group that matches it, or else to the group without a pattern. */
 const GROUPS: readonly { readonly text: string; readonly paths?: RegExp }[] = [
-  { text: "Getting started", paths: /^(scenarios\/)?README\.md$/ },
+  { text: "Getting started", paths: /^(scenarios\/(guides\/)?)?README\.md$/ },
   { text: "Guides", paths: /^scenarios\/guides\// },
   { text: "Tools" },
   { text: "Protocols", paths: /^protocols\// },
@@ -20,16 +20,17 @@ const GROUPS: readonly { readonly text: string; readonly paths?: RegExp }[] = [
   { text: "The project", paths: /^(test\/|sim\/README\.md$|[^/]+$)/ },
 ];
 
+export const INDEX = "scenarios/guides/README.md";
 const CATALOGUE = "protocols/README.md";
 
 export function sidebarOf(pages: Pages): SidebarGroup[] {
-  const readme = pages.get("README.md") ?? "";
-  const index = readme.slice(Math.max(0, readme.search(/^## Documentation$/m)));
+  const whole = pages.get(INDEX) ?? "";
+  const index = whole.slice(Math.max(0, whole.search(/^## Design questions$/m)));
   const catalogue = (pages.get(CATALOGUE) ?? "").match(/^\|.*/gm)?.join("\n") ?? "";
-  const order = ["README.md", CATALOGUE, ...linkedPaths(CATALOGUE, catalogue), ...linkedPaths("README.md", index)];
+  const order = ["README.md", INDEX, CATALOGUE, ...linkedPaths(CATALOGUE, catalogue), ...linkedPaths(INDEX, index)];
   const sorted = [...new Set([...order, ...pages.keys()])].filter((path) => pages.has(path));
   const itemOf = (path: string): SidebarGroup["items"][number] => ({
-    text: path === "README.md" ? "Overview" : labelOf(/^# (.*)/m.exec(pages.get(path) ?? "")?.[1] ?? path),
+    text: path === "README.md" ? "Home" : labelOf(/^# (.*)/m.exec(pages.get(path) ?? "")?.[1] ?? path),
     link: `/${stagedPath(path).replace(/index\.md$/, "")}`,
   });
   return GROUPS.map(({ text, paths }, position) => ({
