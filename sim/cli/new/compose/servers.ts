@@ -10,7 +10,7 @@ import { wordsOf, type Variables } from "./values.ts";
 const INIT_FOLDER = "/docker-entrypoint-initdb.d";
 const PLAIN = /^(postgres|postgresql|redis|valkey)$/;
 const POSTGRES = /^(postgres|postgresql|postgis|pgvector|timescaledb(-ha)?)$/;
-const REDIS = /^(redis|valkey|redis-stack(-server)?)$/;
+const REDIS = /^(redis|valkey|redismod|redis-stack(-server)?)$/;
 /** Splitbrain chooses these itself. */
 const OWN_SETTINGS =
   /^(port|bind|dir|logfile|daemonize|protected-mode|listen_addresses|config_file|hba_file|data_directory|ssl.*)$/;
