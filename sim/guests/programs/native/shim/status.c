@@ -38,6 +38,8 @@ long sys_fstatat(int folder, const char *path, struct stat *status, int flags) {
   status->st_atim = status->st_ctim = status->st_mtim;
   status->st_gid = status->st_uid = shown_owner(status->st_uid);
   status->st_blksize = PAGE;
+  /* MariaDB never syncs a log that is on the same device as /dev/shm. */
+  if (path != NULL && strcmp(path, "/dev/shm") == 0) status->st_dev ^= 1;
   if (S_ISDIR(status->st_mode)) status->st_size = PAGE;
   status->st_blocks = (status->st_size + PAGE - 1) / PAGE * (PAGE / 512);
   return 0;
