@@ -1,4 +1,4 @@
-/** What differs between PostgreSQL and Redis. Each is a program with a set-up and an observer. */
+/** What differs between the servers. Each is a program with a set-up and an observer. */
 import type { Launch } from "../programs/boot.ts";
 import { ProgramError } from "../programs/errors.ts";
 import type { Host } from "../programs/host.ts";
@@ -21,6 +21,17 @@ export interface Engine {
   /** Called for each run. The result is called before each boot. */
   observers(sandbox: Sandbox): (observed: Observed) => Observer;
 }
+
+const nothing = (): void => undefined;
+export const unobserved: Observer = {
+  onOpen: nothing,
+  onInput: nothing,
+  onOutput: nothing,
+  onClose: nothing,
+  onSync: nothing,
+  onIdle: nothing,
+  lastRequest: "",
+};
 
 export function refuseSettings(settings: Settings, reserved: RegExp, chosen = "files and sockets"): void {
   const name = Object.keys(settings).find((one) => reserved.test(one) || !/^\w[\w.-]*$/.test(one));

@@ -1,11 +1,16 @@
-/** `postgres` and `redis` as kinds of service. Nothing starts before the first boot, so a trace opens without a server. */
+/** The servers as kinds of service. Nothing starts before the first boot, so a trace opens without a server. */
 import { wholeText } from "../../input/decode.ts";
 import { withMachine } from "../../run/guard.ts";
 import { programLimits } from "../../run/program-limits.ts";
 import { inputError } from "../../scenario/reading/diagnostics.ts";
 import type { ServiceConfig } from "../../scenario/services/config.ts";
 import { isSentinel, startsFromOneCopy } from "../../scenario/services/replication.ts";
-import { SERVER_STARTED, type PostgresSpec, type RedisSpec } from "../../scenario/services/servers.ts";
+import {
+  SERVER_STARTED,
+  type MariadbSpec,
+  type PostgresSpec,
+  type RedisSpec,
+} from "../../scenario/services/servers.ts";
 import { builtin, displayPath } from "../async/machine.ts";
 import { shortHash } from "../programs/cache.ts";
 import { hostOf, locate, requirePermission, type Host } from "../programs/host.ts";
@@ -15,6 +20,7 @@ import type { Observer } from "../programs/surroundings.ts";
 import type { Instance, OpenService, ServiceKind } from "../services/kind.ts";
 import type { Workspace } from "../services/workspace.ts";
 import type { Engine } from "./engine.ts";
+import { mariadbEngine } from "./mariadb/engine.ts";
 import { postgresEngine } from "./postgres/engine.ts";
 import { SUPERUSER, type InitFile } from "./postgres/init.ts";
 import { redisEngine, sentinelEngine } from "./redis/engine.ts";
@@ -53,8 +59,8 @@ function startServer(key: string, engine: Engine, instance: Instance): ProgramPr
 }
 
 function openServer(service: ServiceConfig, configuration: unknown, create: () => Engine): OpenService {
-  const { SPLITBRAIN_POSTGRES, SPLITBRAIN_REDIS } = process.env;
-  const key = shortHash(JSON.stringify([configuration, SPLITBRAIN_POSTGRES, SPLITBRAIN_REDIS]));
+  const { SPLITBRAIN_POSTGRES, SPLITBRAIN_REDIS, SPLITBRAIN_MARIADB } = process.env;
+  const key = shortHash(JSON.stringify([configuration, SPLITBRAIN_POSTGRES, SPLITBRAIN_REDIS, SPLITBRAIN_MARIADB]));
   const withEngine = <Result>(act: (engine: Engine) => Result): Result => {
     try {
       requirePermission();
@@ -106,5 +112,15 @@ export const redis: ServiceKind = {
     const spec = service.spec as RedisSpec;
     if (isSentinel(service)) return openServer(service, ["sentinel", spec], () => sentinelEngine(spec));
     return openServer(service, ["redis", spec], () => redisEngine(spec));
+  },
+};
+
+export const mariadb: ServiceKind = {
+  open(service, workspace) {
+    const { init = [], settings = {}, ...named } = service.spec as MariadbSpec;
+    // As in the Docker image.
+    const database = named.database ?? service.env["MARIADB_DATABASE"] ?? service.env["MYSQL_DATABASE"] ?? "test";
+    const files = init.flatMap((path) => readInit(path, workspace));
+    return openServer(service, ["mariadb", database, files, settings], () => mariadbEngine(database, files, settings));
   },
 };

@@ -30,6 +30,13 @@ const products = {
     install: "`sudo apt-get install redis-server` or `conda install -c conda-forge redis-server`",
     oldest: 7,
   },
+  mariadb: {
+    title: "MariaDB",
+    variable: "SPLITBRAIN_MARIADB",
+    files: ["mariadbd"],
+    install: "`sudo apt-get install mariadb-server-core`",
+    oldest: 10,
+  },
 };
 export type Product = keyof typeof products;
 
@@ -49,7 +56,7 @@ function locate(product: Product): string {
     if (found !== undefined) return found;
     throw new ProgramError(`${variable} is ${named}, which is not \`${files[0]}\` or a folder that contains it`);
   }
-  const found = findIn(files, [...pathFolders(), ...(product === "postgres" ? debianFolders() : [])]);
+  const found = findIn(files, [...pathFolders(), ...(product === "postgres" ? debianFolders() : ["/usr/sbin"])]);
   if (found !== undefined) return found;
   const hint = `Install it with ${install}, or set ${variable} to the path of \`${files[0]}\`.`;
   throw new ProgramError(`${title} is not installed`, hint);
@@ -63,9 +70,9 @@ export function findProgram(product: Product): Program {
   const path = product === "redis" ? found : builtin("fs").realpathSync(found);
   const hint = `Install ${title} with ${install}, and set ${variable} to its path.`;
   const { stdout } = builtin("child_process").spawnSync(path, ["--version"], { env: {}, timeout: 30_000 });
-  const [, name, number, major] = /(PostgreSQL|Redis|Valkey)\D*((\d+)[\w.]*)/.exec(String(stdout)) ?? [];
-  if (name === undefined || (name === "PostgreSQL") !== (product === "postgres"))
-    throw new ProgramError(`${path} is not a ${title} server`, hint);
+  const text = String(stdout).replace(/^.* Ver (\S+)-(MariaDB)/, "$2 $1");
+  const [, name, number, major] = /(PostgreSQL|Redis|Valkey|MariaDB)\D*((\d+)[\w.]*)/.exec(text) ?? [];
+  if (name?.replace("Valkey", "Redis") !== title) throw new ProgramError(`${path} is not a ${title} server`, hint);
   if (Number(major) < oldest) throw new ProgramError(`${name} ${number} is too old: use ${oldest} or newer`, hint);
   const { size, mtimeMs } = builtin("fs").statSync(path);
   return { version: `${name} ${number}`, major: Number(major), path, build: `${path} ${size} ${mtimeMs}` };

@@ -1,4 +1,4 @@
-/** What a kind of service provides. A scenario selects the kind by a key: `run`, `command`, `postgres` or `redis`. */
+/** What a kind of service provides. A scenario selects the kind by a key: `run`, `command` or a server's. */
 import type { AnyMessage, Value } from "../../protocol.ts";
 import type { Packet } from "../../runtime/process.ts";
 import type { ServiceConfig } from "../../scenario/services/config.ts";

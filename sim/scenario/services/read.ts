@@ -166,8 +166,8 @@ function checkPaths(file: ScenarioFile, deployment: Deployment, loader: Deployme
   for (const { name, kind, spec, envFile, files } of deployment.services) {
     const path = `services.${name}`;
     if (kind === "run") check(spec, false, `${path}.run`);
-    if (kind === "postgres")
-      (spec as PostgresSpec | undefined)?.init?.forEach((one) => check(one, true, `${path}.postgres.init`));
+    if (kind === "postgres" || kind === "mariadb")
+      (spec as PostgresSpec | undefined)?.init?.forEach((one) => check(one, true, `${path}.${kind}.init`));
     envFile.forEach((one, at) => check(one, false, `${path}.envFile.${at}`, `${path}.envFile`));
     files.forEach((one, at) => check(one, true, `${path}.files.${at}`, `${path}.files`));
   }

@@ -1,4 +1,4 @@
-/** The format of `postgres` and `redis`, the services that are real servers. `sim/guests/servers` runs them. */
+/** The format of `postgres`, `redis` and `mariadb`, the services that are real servers. `sim/guests/servers` runs them. */
 import type { FileShape } from "../reading/shape.ts";
 import type { ServiceKindFormat } from "./kinds.ts";
 
@@ -12,6 +12,8 @@ export interface PostgresSpec {
   readonly failoverAfter?: number;
   readonly settings?: Settings;
 }
+
+export type MariadbSpec = Pick<PostgresSpec, "init" | "database" | "settings">;
 
 export interface RedisSpec {
   readonly replicaLag?: number;
@@ -76,6 +78,19 @@ export const serverKinds: { readonly [key: string]: ServiceKindFormat } = {
         sentinels: { type: "integer", min: 0, max: 9, summary: "The number of Sentinels, on port 26379." },
         cluster: { type: "integer", min: 1, max: 10, summary: "Makes it a Redis Cluster with this many primaries." },
         settings: settings("Directives of redis.conf, such as `appendonly: no`."),
+      },
+    },
+  },
+  mariadb: {
+    omits,
+    events: [SERVER_STARTED],
+    shape: {
+      type: "fields",
+      summary: "The installed MariaDB server, on port 3306. It accepts any user and password.",
+      fields: {
+        init: { type: "oneOrMany", of: { type: "scalar" }, summary: "As for `postgres`." },
+        database: { type: "text", summary: "A database that is created for `init`. Default: `test`." },
+        settings: settings("Server options, such as `innodb_snapshot_isolation: 1`."),
       },
     },
   },

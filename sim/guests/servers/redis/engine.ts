@@ -6,8 +6,7 @@ import { builtin } from "../../async/machine.ts";
 import { ProgramError } from "../../programs/errors.ts";
 import { EPOCH_SECONDS } from "../../programs/messages.ts";
 import type { Observed } from "../../programs/process.ts";
-import type { Observer } from "../../programs/surroundings.ts";
-import { refuseSettings, type Engine, type Settings } from "../engine.ts";
+import { refuseSettings, unobserved, type Engine, type Settings } from "../engine.ts";
 import { findProgram, type Program } from "../programs.ts";
 import { requireVirtualTime, SetUp } from "../set-up.ts";
 import { AofGrowth } from "./aof-growth.ts";
@@ -110,17 +109,6 @@ export function redisEngine(spec: RedisSpec): Engine {
   };
 }
 
-const nothing = (): void => undefined;
-const unobserved: Observer = {
-  onOpen: nothing,
-  onInput: nothing,
-  onOutput: nothing,
-  onClose: nothing,
-  onSync: nothing,
-  onIdle: nothing,
-  lastRequest: "",
-};
-
 export function sentinelEngine({ settings = {} }: RedisSpec): Engine {
   const wrong = Object.keys(settings).find((name) => isForSentinels(name) && !/^[1-9]\d*$/.test(settings[name] ?? ""));
   if (wrong !== undefined) throw new ProgramError(`the setting \`${wrong}\` must be a positive integer`);
@@ -129,7 +117,7 @@ export function sentinelEngine({ settings = {} }: RedisSpec): Engine {
   return {
     program,
     launch: { path: program.path, argv, env: {}, stopSignal: SIGTERM, isStaggered: true },
-    prepare: nothing,
+    prepare() {},
     observers: (sandbox) => (observed) => {
       writeTopology(observed.instance, sandbox.data, settings);
       return unobserved;
