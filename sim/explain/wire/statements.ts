@@ -55,13 +55,16 @@ export class Statements implements TraceSink {
   readonly #processes = new Map<number, string>();
   /** By server and PostgreSQL process. */
   readonly #connections = new Map<string, number>();
+  /** What they send each other is replication and monitoring. */
+  readonly #servers = new Set<number>();
 
   constructor(names: Names) {
     this.#names = names;
   }
 
   event(event: TraceEvent): void {
-    if (event.kind === "send") this.#onSend(event);
+    if (event.kind === "emit" && event.name === "server.started") this.#servers.add(event.node);
+    if (event.kind === "send" && !(this.#servers.has(event.node) && this.#servers.has(event.peer))) this.#onSend(event);
     if (event.kind === "deliver") this.#inFlight.get(event.message)?.(event);
     if (event.kind === "deliver" || event.kind === "drop") this.#inFlight.delete(event.message);
     if (event.kind !== "emit" || !SHOWN_EVENTS.test(event.name)) return;

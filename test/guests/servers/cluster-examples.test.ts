@@ -29,3 +29,16 @@ for (const [name, { server, steps }] of Object.entries(clusterExamples))
     if (server === undefined) serverTest(`${name}: ${step.text}`, body, options);
     else programTest([server.path.split("/").at(-1) as string], `${name}: ${step.text}`, body, options);
   }
+
+serverTest(
+  "explain lists the statements of a stale read, and not the replication stream",
+  async () => {
+    const cwd = project();
+    await splitbrain(["new", "example", "postgres-standby"], { cwd });
+    const { stdout } = await splitbrain(["run", "postgres-standby/scenario.yaml", "--json"], { cwd });
+    const explained = await splitbrain(["explain", JSON.parse(stdout).files.trace, "--format", "markdown"], { cwd });
+    expect(explained.stdout).toContain("SELECT FROM orders");
+    expect(explained.stdout).not.toContain("COPY data");
+  },
+  slow,
+);
