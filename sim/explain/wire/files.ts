@@ -29,6 +29,8 @@ const sentences: { readonly [op: string]: (file: string, entry: JournalEntry) =>
 };
 
 const timers: { readonly [name: string]: string } = {
+  execve: "starts its command",
+  nanosleep: "wakes from a sleep or a timeout",
   fs: "runs a file system callback",
   tcp: "runs its TCP timer",
   setTimeout: "runs a setTimeout callback",

@@ -31,7 +31,7 @@ export interface Behaviour {
   readonly observe?: (observed: Observed) => Observer;
 }
 
-const timers = { start: "start", program: "program", tcp: "tcp" };
+const timers = { start: "execve", program: "nanosleep", tcp: "tcp" };
 /** The runtime takes shorter timers for a confusion of units. */
 const MIN_WAIT_NS = 10_000;
 /** Members of a cluster that started at the same instant would split their votes. */

@@ -88,7 +88,9 @@ export class Sandbox {
 
   /** As a restarted container, it starts with no shared memory. */
   clearSharedMemory(): void {
-    this.supervisor.request([{ kind: "mirror", data: ["template/shm", "disk/shm"] }]);
+    const { readdirSync, rmSync } = builtin("fs");
+    const folder = `${this.folder}/disk/shm`;
+    for (const name of readdirSync(folder)) rmSync(`${folder}/${name}`, { recursive: true });
   }
 
   /** The file of the real machine that a real path of this sandbox shows; none for a private file. */

@@ -1,7 +1,7 @@
 /** What a real program finds on its disk after a fault. */
 import { expect } from "vitest";
 import { projects, simulator } from "../servers/support.ts";
-import { programTest, PYTHON } from "./support.ts";
+import { programTest, PYTHON, stubEnv } from "./support.ts";
 
 const project = projects();
 
@@ -72,6 +72,15 @@ programTest(
   },
   ["python3"],
 );
+
+programTest("each run starts from the project's files, whatever the previous run did to its copy", () => {
+  stubEnv({ SPLITBRAIN_NAMESPACES: "0" });
+  const simulate = simulator(project({ "a/file": "1", "b/file": "2", gone: "3", changed: "4", swapped: "5" }));
+  const change = "mv a c; mv b a; mv c b; rm gone; printf 0 > changed; printf 0 > new; mv new swapped; echo > extra";
+  const services = { one: { command: `cat a/file b/file gone changed swapped; echo; ls; ${change}`, restart: "no" } };
+  const outputs = [1, 2, 3].map(() => simulate({ services }).lines.slice(0, -1).join(" "));
+  expect(outputs).toEqual(Array(3).fill("12345 a b changed gone node_modules swapped"));
+});
 
 programTest("a full disk refuses writes until the fault ends", () => {
   const command = "sleep 1; echo a > file; sleep 2; echo b > file; cat file";

@@ -185,7 +185,7 @@ struct shared {
   uint32_t system_calls;
   /* The running thread is delayed when this many more calls have been made; never if 0. */
   int calls_until_delay;
-  bool may_preempt, is_disk_full, reports_inputs, has_filter;
+  bool may_preempt, is_disk_full, reports_inputs, has_filter, has_moved_folder;
   int supervisor_id, real_user, last_id;
   /* The kernel's page size, which on arm64 may be a multiple of PAGE. */
   uintptr_t page_bytes;

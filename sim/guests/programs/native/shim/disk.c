@@ -152,6 +152,8 @@ long sys_mmap(const struct call *call) {
   struct stat status;
   if (is_error(address) || (call->arguments[2] & PROT_WRITE) == 0 || call->arguments[3] & MAP_ANONYMOUS) return address;
   if (RAW(fstat, fd, &status) < 0 || !S_ISREG(status.st_mode) || status.st_nlink == 0) return address;
+  /* Shared memory is gone after any restart. */
+  if (starts_with(path_of(fd) + strlen(shared->writable_folder), "/shm/")) return address;
   struct file *file = track_file(fd, &status);
   if (!file->is_mapped && status.st_size <= MAX_MAPPED_BYTES) save_data(file, fd, 0, status.st_size);
   file->is_mapped = true;

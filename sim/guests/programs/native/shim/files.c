@@ -72,8 +72,12 @@ long sys_renameat(const struct call *call) {
   long error = guard_existing((int)a[0], from);
   if (error == 0) error = guard_existing((int)a[2], to);
   if (error == 0) error = raw_call(call->number, a[0], (long)from, a[2], (long)to, a[4], 0);
-  if (error == 0) stamp_parent((int)a[0], from), stamp_parent((int)a[2], to);
-  return error;
+  if (error < 0) return error;
+  stamp_parent((int)a[0], from), stamp_parent((int)a[2], to);
+  struct stat moved;
+  if (RAW(newfstatat, a[2], to, &moved, AT_SYMLINK_NOFOLLOW) < 0 || S_ISDIR(moved.st_mode))
+    shared->has_moved_folder = true;
+  return 0;
 }
 
 long sys_linkat(int from_folder, const char *from, int to_folder, const char *to, int flags) {

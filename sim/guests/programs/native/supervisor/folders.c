@@ -37,6 +37,17 @@ static bool is_copy(const struct stat *copy, const struct stat *original) {
          nanoseconds_of(copy->st_ctim) <= previous_change;
 }
 
+/* Most files need only this one call. Renaming a folder would move them without changing their times. */
+static bool is_untouched(int folder, const char *name) {
+  struct stat copy;
+  return !shared->has_moved_folder && fstatat(folder, name, &copy, AT_SYMLINK_NOFOLLOW) == 0 && S_ISREG(copy.st_mode) &&
+         nanoseconds_of(copy.st_ctim) < previous_change;
+}
+
+static bool exists(int folder, const char *name) {
+  return fstatat(folder, name, &(struct stat){0}, AT_SYMLINK_NOFOLLOW) == 0;
+}
+
 static void copy_file(int from_folder, int to_folder, const char *name, const struct stat *original) {
   int from = (int)check(openat(from_folder, name, O_RDONLY | O_CLOEXEC), name);
   int to = (int)check(openat(to_folder, name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600), name);
@@ -61,11 +72,24 @@ static void mirror_entry(int from_parent, const char *from_name, int to_parent, 
 static void mirror_folder(int from_parent, const char *from_name, int to_parent, const char *to_name) {
   DIR *from = open_folder(from_parent, from_name), *to = open_folder(to_parent, to_name);
   if (from == NULL || to == NULL) fail(from_name);
-  EACH_ENTRY(to, entry) {
-    if (fstatat(dirfd(from), entry->d_name, &(struct stat){0}, AT_SYMLINK_NOFOLLOW) < 0)
-      remove_tree(dirfd(to), entry->d_name);
+  int missing = 0;
+  EACH_ENTRY(from, entry) missing++;
+  /* A copy replaces its entry, which `readdir` might then return again. */
+  struct dirent **entries;
+  int count = (int)check(scandirat(dirfd(to), ".", &entries, NULL, NULL), to_name);
+  for (int at = 0; at < count; free(entries[at++])) {
+    const char *name = entries[at]->d_name;
+    if (is_dots(name)) continue;
+    if (is_untouched(dirfd(to), name)) missing--;
+    else if (!exists(dirfd(from), name)) remove_tree(dirfd(to), name);
+    else mirror_entry(dirfd(from), name, dirfd(to), name), missing--;
   }
-  EACH_ENTRY(from, entry) mirror_entry(dirfd(from), entry->d_name, dirfd(to), entry->d_name);
+  free(entries);
+  rewinddir(from);
+  if (missing > 0)
+    EACH_ENTRY(from, entry) {
+      if (!exists(dirfd(to), entry->d_name)) mirror_entry(dirfd(from), entry->d_name, dirfd(to), entry->d_name);
+    }
   check(closedir(from), "closedir");
   check(closedir(to), "closedir");
 }
@@ -90,4 +114,5 @@ static void mirror_entry(int from_parent, const char *from_name, int to_parent, 
 void mirror(const char *from, const char *to) {
   previous_change = last_change;
   mirror_entry(AT_FDCWD, from, AT_FDCWD, to);
+  shared->has_moved_folder = false;
 }
