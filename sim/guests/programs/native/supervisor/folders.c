@@ -98,7 +98,7 @@ static void mirror_entry(int from_parent, const char *from_name, int to_parent, 
   struct stat original, copy = {0};
   check(fstatat(from_parent, from_name, &original, AT_SYMLINK_NOFOLLOW), from_name);
   if (fstatat(to_parent, to_name, &copy, AT_SYMLINK_NOFOLLOW) < 0 && errno != ENOENT) fail(to_name);
-  if (S_ISREG(original.st_mode) && is_copy(&copy, &original)) return;
+  if (S_ISREG(original.st_mode) && !shared->has_moved_folder && is_copy(&copy, &original)) return;
   if (!S_ISDIR(original.st_mode) || copy.st_mode != original.st_mode) {
     remove_tree(to_parent, to_name);
     if (S_ISDIR(original.st_mode)) check(mkdirat(to_parent, to_name, 0700), to_name);
