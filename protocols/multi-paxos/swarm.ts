@@ -1,5 +1,11 @@
-import type { Swarm } from "../../sim/protocol.ts";
-import type { Options } from "./context.ts";
+import type { Swarm, SwarmRun } from "../../sim/protocol.ts";
+import { quorumsOf, type Options } from "./context.ts";
+
+/** A retransmission on an ordered link can start a new ballot, or block a quorum that has few acceptors to spare. */
+function isStalled({ options, nodes, stallNs }: SwarmRun<Options>): boolean {
+  const isLargeQuorum = quorumsOf(options, nodes.length).phase2 > Math.floor(nodes.length / 2) + 1;
+  return stallNs > 0 && (options.electionTimeout[0] < stallNs + options.heartbeat || isLargeQuorum);
+}
 
 export const swarm: Swarm<Options> = {
   nodes: [1, 2, 3, 3, 3, 4, 5, 5],
@@ -13,5 +19,8 @@ export const swarm: Swarm<Options> = {
       ...(options.phase1Quorum + options.phase2Quorum > 0 && { without: ["bitrot"] }),
     };
   },
-  guarantees: ({ uses }) => (uses("transactions") ? { strictSerializable: true } : {}),
+  guarantees: (run) => ({
+    ...(run.uses("transactions") && { strictSerializable: true }),
+    ...(isStalled(run) && { progress: undefined }),
+  }),
 };

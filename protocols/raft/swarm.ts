@@ -93,6 +93,11 @@ function isThrottled({ options: { maxInflight, maxEntries }, uses }: SwarmRun<Op
   return messages * maxEntries <= 4;
 }
 
+/** Each retransmission on an ordered link starts an election, or blocks a window that is too small to catch up. */
+function isStalled({ options: { electionTimeout, heartbeat, maxEntries }, stallNs }: SwarmRun<Options>): boolean {
+  return stallNs > 0 && (electionTimeout[1] <= stallNs + heartbeat || maxEntries <= 2);
+}
+
 /** A removed node hears of its removal only from a member that it knows, and every node knows the initial ones. */
 function keepsAnInitialVoter({ nodes, faults }: SwarmRun<Options>): boolean {
   const changes = faults.filter((fault) => "reconfigure" in fault || "removeMember" in fault);
@@ -138,6 +143,7 @@ export const swarm: Swarm<Options> = {
       ? { linearizable: undefined }
       : run.uses("transactions") && { strictSerializable: true }),
     ...(keepsAnInitialVoter(run) && { converged: { within: "2s" } }),
+    ...(isStalled(run) && { progress: undefined }),
     ...(isThrottled(run) && { progress: undefined, converged: undefined }),
   }),
 };

@@ -40,6 +40,10 @@ const BEYOND_BOUND = {
   progress: undefined,
 };
 
+/** One retransmission on an ordered link is enough to abort a transaction, which sends dozens of messages. */
+const isStalled = ({ options: { lockTimeout, deadline }, stallNs }: SwarmRun<Options>): boolean =>
+  stallNs > 0 && Math.min(lockTimeout, deadline) <= stallNs;
+
 export const swarm: Swarm<Options> = {
   roles: { coordinator: [1, 2, 3], storage: [3, 3, 4, 5] },
   options: {
@@ -78,5 +82,8 @@ export const swarm: Swarm<Options> = {
     without: options.clocks === "none" ? ["offsetsWithinBound"] : random.chance(0.7) ? ["skew"] : [],
   }),
   actions: { offsetsWithinBound },
-  guarantees: (run) => (run.options.clocks !== "none" && exceedsBound(run) ? BEYOND_BOUND : {}),
+  guarantees: (run) => ({
+    ...(run.options.clocks !== "none" && exceedsBound(run) && BEYOND_BOUND),
+    ...(isStalled(run) && { progress: undefined }),
+  }),
 };

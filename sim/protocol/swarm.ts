@@ -55,6 +55,8 @@ export interface SwarmRun<Options = any> extends SwarmSetup<Options> {
   /** When the last fault has ended. */
   readonly faultsEndMs: number;
   uses(feature: SwarmFeature): boolean;
+  /** If ordered links lose packets for the whole run: how long each loss blocks its link, at least. Otherwise 0. */
+  readonly stallNs: number;
 }
 
 /** What `plan` decides for one run. Settings that the user holds fixed take precedence. */

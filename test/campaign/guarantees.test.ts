@@ -13,15 +13,38 @@ const flaky = { at: "1s", for: "1s", flaky: { loss: "30%" } };
 const crash = { at: "0s", for: "700ms", crash: ["server-2", "server-3"] };
 const leave = (at: string, node: string) => ({ at, leave: node });
 
-test.each<[object, string]>([
-  [{ network: { fifo: true, loss: "3%" } }, ""],
-  [{ network: { fifo: true, loss: "0%" } }, "progress"],
-  [{ network: { loss: "3%" } }, "progress"],
-  [{ network: { fifo: true }, faults: [flaky] }, "progress"],
-])("a hunt of a protocol with leaders and %j checks: %s", (settings, checked) => {
-  const roles = { coordinator: 1, storage: 3 };
-  expect(liveness("multi-paxos", { nodes: 3, ...settings })).toBe(checked);
-  expect(liveness("sharded-transactions", { roles, ...settings })).toBe(checked);
+const lossy = { fifo: true, loss: "3%" };
+const hasty = { electionTimeout: "75ms..150ms", heartbeat: "25ms" };
+const patient = { electionTimeout: "700ms..1400ms", heartbeat: "25ms" };
+const shards = { roles: { coordinator: 1, storage: 3 } };
+
+test.each<[string, object, boolean]>([
+  ["abd", { network: lossy }, true],
+  ["chain", { network: lossy, roles: { controller: 3, server: 3 } }, true],
+  ["raft", { network: lossy }, true],
+  ["raft", { network: lossy, options: hasty }, false],
+  ["raft", { network: lossy, options: { maxEntries: 1, maxInflight: 8 } }, false],
+  ["multi-paxos", { network: lossy, options: patient }, true],
+  ["multi-paxos", { network: lossy, nodes: 5, options: { ...patient, phase1Quorum: 2 } }, false],
+  ["multi-paxos", { network: lossy }, false],
+  ["multi-paxos", { network: { fifo: true, loss: "0%" }, options: hasty }, true],
+  ["multi-paxos", { network: { loss: "3%" }, options: hasty }, true],
+  ["multi-paxos", { network: { fifo: true }, faults: [flaky], options: hasty }, true],
+  ["sharded-transactions", { ...shards, network: lossy, options: { lockTimeout: "500ms", deadline: "1s" } }, true],
+  ["sharded-transactions", { ...shards, network: lossy, options: { lockTimeout: "60ms" } }, false],
+])("a hunt of %s with %j checks progress: %s", (protocol, settings, isChecked) => {
+  expect(liveness(protocol, settings).includes("progress")).toBe(isChecked);
+});
+
+test("stalls on ordered links depose leaders, unless the election timeout outlasts them", () => {
+  const leaders = (network: object, options: object): number => {
+    const scenario = { version: 1, protocol: "multi-paxos", nodes: 3, duration: "4s", network, options };
+    return run(scenario as never).metrics["leader.changes"]!;
+  };
+  const controls = [leaders({ loss: "3%" }, hasty), leaders(lossy, patient)];
+  // Two proposers may compete for the first ballot.
+  expect(Math.max(...controls)).toBeLessThanOrEqual(2);
+  expect(leaders(lossy, hasty)).toBeGreaterThan(3);
 });
 
 test.each<[object, string]>([

@@ -6,6 +6,7 @@ import { knownModel } from "../../scenario/protocol/own-model.ts";
 import { promisesUnder } from "../../scenario/protocol/promises.ts";
 import { drawable } from "../../scenario/random/kinds.ts";
 import { transactionsOf } from "../../scenario/workload/transactions.ts";
+import { LEAST_RETRANSMISSION_NS } from "../../world/network/connection.ts";
 import { nodeNames } from "./cluster.ts";
 import { compact, isFields, millisecondsOf, type Fields, type SwarmData } from "./data.ts";
 import { callDeclared } from "./declared.ts";
@@ -16,12 +17,9 @@ import { withinMs } from "./timeline.ts";
 
 const NEED_THE_DATA = { progress: undefined, converged: undefined, eventual: undefined, delivered: undefined };
 
-/**
- * An ordered link delivers nothing while it retransmits: 200 ms after one loss, 600 ms after two, until it breaks. If
- * losses never end, timeouts keep deposing live leaders, and progress needs a period in which they do not.
- */
-const keepsStalling = ({ network }: SwarmRun): boolean =>
-  network["fifo"] === true && Number.parseFloat(String(network["loss"])) > 0;
+/** An ordered link delivers nothing while it retransmits. */
+const stallOf = (network: Settings): number =>
+  network["fifo"] === true && Number.parseFloat(String(network["loss"])) > 0 ? LEAST_RETRANSMISSION_NS : 0;
 
 /** The guarantees that apply to the scenario's options, cluster, workload and faults, written like `expect`. */
 export function guaranteesOf(protocol: AnyProtocol, data: SwarmData): Fields {
@@ -35,6 +33,7 @@ export function guaranteesOf(protocol: AnyProtocol, data: SwarmData): Fields {
     workload: (data.workload ?? {}) as Settings,
     faults: (data.faults ?? []) as readonly Settings[],
     faultsEndMs: faultsEndMs(data),
+    stallNs: stallOf((data.network ?? {}) as Settings),
     uses: (feature) => features.has(feature) || (features.has("random") && mayGenerate(data, feature)),
   };
   const declared = callDeclared("guarantees", () => protocol.swarm?.guarantees?.(run));
@@ -43,8 +42,7 @@ export function guaranteesOf(protocol: AnyProtocol, data: SwarmData): Fields {
   const applies = (name: string): boolean =>
     !isLevel(name) || (model !== undefined && fits(name, knownModel(model as string)));
   const withoutData = mayRemoveLastHolder(protocol, run) && NEED_THE_DATA;
-  const withStalls = keepsStalling(run) && { progress: undefined };
-  const all = compact({ ...promisesUnder(protocol, options), ...withoutData, ...withStalls, ...declared });
+  const all = compact({ ...promisesUnder(protocol, options), ...withoutData, ...declared });
   return Object.fromEntries(Object.entries(all).filter(([name]) => applies(name)));
 }
 
