@@ -132,3 +132,21 @@ test("a longer timeout is a remedy too, but nothing is if the service never retu
   expect(helpful(await remediesOf("scheduleToClose: 4s"))).toEqual(["with steps.pay.scheduleToClose=16s"]);
   expect(helpful(await remediesOf("startToClose: 5s, retry: { maximumAttempts: 2 }", ""))).toEqual([]);
 });
+
+/** An update takes 10 ms. A pause makes two of them start together. */
+const readThenWrite = `boot: () => ({ open: 0, isLost: false }),
+  onRequest: { write(state, request, ctx) {
+    state.isLost ||= state.open > 0; state.open += 1; ctx.setTimer("write", 1e7, request.client); ctx.reply(request, { type: "ok" });
+  } },
+  onTimer: { write(state) { state.open -= 1; } },
+  invariants: [{ name: "no overlap", summary: "", begin: () => null, onChange: (_, node, view) =>
+    view.shown(node).isLost ? { message: "two updates overlap", nodes: [node] } : undefined }]`;
+
+test("a pause that only makes two scripted operations overlap is reported as widening a race", async () => {
+  const { summary } = await explained(
+    readThenWrite,
+    `nodes: 1, duration: 1s, faults: [{ at: 50ms, for: 400ms, pause: n1 }],
+     workload: { clients: 2, script: [{ at: 100ms, client: c1, write: k1 }, { at: 300ms, client: c2, write: k1 }] }`,
+  );
+  expect(summary[1]).toContain("if the operations start at the same time, so a fault only widens a race");
+});

@@ -13,7 +13,7 @@ import { run } from "../../run/run.ts";
 import { textOfObject, type ScenarioObject } from "../../scenario/object.ts";
 import { parseScenario } from "../../scenario/parse.ts";
 import { failuresOf } from "../hunt/failures.ts";
-import { failsAlike, faultFreeScenarios, faultFreeText, MAX_FAULT_FREE_EVENTS } from "../hunt/fault-free.ts";
+import { failsAlike, faultFreeText, MAX_FAULT_FREE_EVENTS, reseededRuns } from "../hunt/fault-free.ts";
 import { writeData } from "../shrink/data.ts";
 import { Recipes, type Recipe } from "./recipes.ts";
 
@@ -94,11 +94,11 @@ function reasonsIn(scenario: DrawnScenario): string {
     const { result } = run(parsed);
     const broken = result.expectations.filter(({ verdict }) => verdict !== "pass");
     const [failure] = failuresOf(result);
-    const candidates = faultFreeScenarios(parsed).slice(0, Math.ceil(MAX_FAULT_FREE_EVENTS / result.events));
-    const faultFree = failure && candidates.find((one) => failsAlike(run(one).result, failure));
+    const candidates = reseededRuns(parsed).slice(0, Math.ceil(MAX_FAULT_FREE_EVENTS / result.events));
+    const faultFree = failure && candidates.find((one) => failsAlike(run(one.scenario).result, failure));
     const reasons = [
       ...broken.map(({ name, detail }) => `${name}: ${detail}`),
-      ...(faultFree === undefined ? [] : [faultFreeText(faultFree.world.seed)]),
+      ...(faultFree === undefined ? [] : [faultFreeText(faultFree.how)]),
     ];
     return reasons.map((reason) => `# ${reason.replace(/\s+/g, " ")}\n`).join("");
   } catch {

@@ -12,30 +12,58 @@ const MOST_SEEDS_OF_SERVICES = 3;
 /** The events of all these runs together. */
 export const MAX_FAULT_FREE_EVENTS = 60_000;
 
+/** How a failure occurred without any fault. */
+export interface FaultFree {
+  readonly seed: number;
+  /** Set if the scripted operations all started at once. */
+  readonly simultaneous?: true;
+}
+
+export interface FaultFreeRun {
+  readonly scenario: Scenario;
+  readonly how: FaultFree;
+}
+
 interface Trial {
   readonly isFailed: boolean;
   readonly events: number;
 }
 
+const hasFaults = ({ world }: Scenario): boolean => world.faults.length > 0 && world.schedule === undefined;
+
 /** The scenario without its faults: with its own seed first, and then with a few others. */
-export function faultFreeScenarios(scenario: Scenario): Scenario[] {
+export function reseededRuns(scenario: Scenario): FaultFreeRun[] {
+  if (!hasFaults(scenario)) return [];
   const { world, protocolName } = scenario;
-  if (world.faults.length === 0 || world.schedule !== undefined) return [];
   const count = protocolName === SERVICES ? MOST_SEEDS_OF_SERVICES : MOST_SEEDS;
   const others = Array.from({ length: count }, (_, at) => at + 1).filter((seed) => seed !== world.seed);
   const reseeded = others.slice(0, count - 1).map((seed) => ({ ...world, seed, timing: undefined }));
-  return [world, ...reseeded].map((one) => ({ ...scenario, world: { ...one, faults: [] } }));
+  return [world, ...reseeded].map((one) => ({
+    scenario: { ...scenario, world: { ...one, faults: [] } },
+    how: { seed: one.seed },
+  }));
 }
 
-/** The seed of the first of these scenarios that fails, as long as they are cheap to run. */
-export async function firstFailingSeed(
-  scenarios: readonly Scenario[],
+/** A pause or a slow link often does no more than make a script's operations overlap. This does so without a fault. */
+export function simultaneousRuns(scenario: Scenario): FaultFreeRun[] {
+  const { world } = scenario;
+  const { script = [] } = world.workload;
+  if (!hasFaults(scenario) || new Set(script.map(({ at }) => at)).size < 2) return [];
+  const at = Math.min(...script.map((one) => one.at));
+  const workload = { ...world.workload, script: script.map((one) => ({ ...one, at })) };
+  const changed = { ...world, workload, faults: [], timing: undefined };
+  return [{ scenario: { ...scenario, world: changed }, how: { seed: world.seed, simultaneous: true } }];
+}
+
+/** The first of these runs that fails, as long as they are cheap. */
+export async function firstFailing(
+  runs: readonly FaultFreeRun[],
   attempt: (scenario: Scenario) => Promise<Trial>,
-): Promise<number | undefined> {
+): Promise<FaultFree | undefined> {
   let spent = 0;
-  for (const scenario of scenarios) {
+  for (const { scenario, how } of runs) {
     const { isFailed, events } = await attempt(scenario);
-    if (isFailed) return scenario.world.seed;
+    if (isFailed) return how;
     spent += events;
     if (spent + events > MAX_FAULT_FREE_EVENTS) break;
   }
@@ -45,5 +73,7 @@ export async function firstFailingSeed(
 export const failsAlike = (result: RunResult, failure: Failure): boolean =>
   failuresOf(result).some((one) => isSameFailure(one, failure));
 
-export const faultFreeText = (seed: number): string =>
-  `It also happens without any injected fault, with seed ${seed}, so a fault at most makes it more likely.`;
+export const faultFreeText = ({ seed, simultaneous }: FaultFree): string =>
+  simultaneous
+    ? "It also happens without any injected fault if the operations start at the same time, so a fault only widens a race."
+    : `It also happens without any injected fault, with seed ${seed}, so a fault at most makes it more likely.`;

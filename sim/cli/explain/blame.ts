@@ -1,5 +1,11 @@
 /** Which fault a failure depends on, decided by running the scenario again without it. */
-import { faultFreeScenarios, firstFailingSeed, MAX_FAULT_FREE_EVENTS } from "../../campaign/hunt/fault-free.ts";
+import {
+  firstFailing,
+  MAX_FAULT_FREE_EVENTS,
+  reseededRuns,
+  simultaneousRuns,
+  type FaultFree,
+} from "../../campaign/hunt/fault-free.ts";
 import type { Remains, Trouble } from "../../campaign/hunt/trouble.ts";
 import type { FaultResult, RunResult } from "../../scenario/outcome/result.ts";
 import type { FaultConfig } from "../../world/config.ts";
@@ -11,12 +17,12 @@ export type Blame =
   | { readonly type: "needed" | "untested"; readonly fault: FaultResult; readonly harmless: readonly FaultResult[] }
   /** The failure needs faults, but none of those that were tried is needed alone. */
   | { readonly type: "several"; readonly fault: FaultResult; readonly harmless: readonly FaultResult[] }
-  /** This run needs its faults, but with `seed` the failure occurs without any. */
+  /** This run needs its faults, but the failure also occurs in a run without any. */
   | {
       readonly type: "likelier";
       readonly fault: FaultResult;
       readonly harmless: readonly FaultResult[];
-      readonly seed: number;
+      readonly faultFree: FaultFree;
     }
   /** It also occurs without any fault. */
   | { readonly type: "none"; readonly fault?: undefined; readonly harmless: readonly FaultResult[] };
@@ -37,12 +43,13 @@ export async function blameFor(
   // An outage at another time is not this one.
   if (rerun === undefined || blame.type === "none" || blame.type === "untested" || trouble.kind === "wait")
     return blame;
-  const reseeded = faultFreeScenarios(rerun.scenario).slice(1, Math.floor(MAX_FAULT_FREE_EVENTS / result.events));
-  const seed = await firstFailingSeed(reseeded, async (scenario) => ({
-    isFailed: occurs(await rerun.remainsIn(scenario, trouble, result)),
+  const runs = [...simultaneousRuns(rerun.scenario), ...reseededRuns(rerun.scenario).slice(1)];
+  const affordable = runs.slice(0, Math.floor(MAX_FAULT_FREE_EVENTS / result.events));
+  const faultFree = await firstFailing(affordable, async (scenario) => ({
+    isFailed: await rerun.recursIn(scenario, trouble, result),
     events: result.events,
   }));
-  return seed === undefined ? blame : { ...blame, type: "likelier", seed };
+  return faultFree === undefined ? blame : { ...blame, type: "likelier", faultFree };
 }
 
 async function blameInRun(

@@ -175,7 +175,7 @@ function scheduleSentence({ scenario: loaded }: Evidence): string | undefined {
 function howItCame(trouble: Trouble | undefined, fault: FaultResult | undefined, blame: Blame | undefined): string {
   if (blame?.type === "none")
     return "It also happens without any injected fault, so the cause lies in the protocol or the scenario's settings.";
-  if (blame?.type === "likelier") return faultFreeText(blame.seed);
+  if (blame?.type === "likelier") return faultFreeText(blame.faultFree);
   if (blame?.type === "several")
     return "It does not happen without faults, but no single fault that was removed prevented it.";
   if (fault === undefined)

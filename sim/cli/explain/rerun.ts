@@ -1,5 +1,7 @@
 /** Reruns of the explained scenario that watch it more closely than a trace does, or leave out a fault. */
-import { askingFor, remainsIn, type Remains, type Trouble } from "../../campaign/hunt/trouble.ts";
+import { failuresOf } from "../../campaign/hunt/failures.ts";
+import { failsAlike } from "../../campaign/hunt/fault-free.ts";
+import { askingFor, cameAgain, remainsIn, type Remains, type Trouble } from "../../campaign/hunt/trouble.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import type { RunOptions, RunOutcome } from "../../run/run.ts";
 import type { ExpectationResult, RunResult } from "../../scenario/outcome/result.ts";
@@ -48,12 +50,8 @@ export class Rerun {
   }
 
   /** Whether the failure also occurs with these faults instead of the scenario's. */
-  remainsWith(faults: readonly FaultConfig[], trouble: Trouble, before: RunResult): Promise<Remains> {
-    return this.remainsIn({ ...this.scenario, world: { ...this.scenario.world, faults } }, trouble, before);
-  }
-
-  async remainsIn(changed: Scenario, trouble: Trouble, before: RunResult): Promise<Remains> {
-    const { scenario, options } = askingFor(trouble, changed);
+  async remainsWith(faults: readonly FaultConfig[], trouble: Trouble, before: RunResult): Promise<Remains> {
+    const { scenario, options } = askingFor(trouble, { ...this.scenario, world: { ...this.scenario.world, faults } });
     const outcome = await this.#run(scenario, options);
     if (outcome === undefined) return { outcome: "unknown", detail: "interrupted" };
     const first = before.outages?.[0];
@@ -66,6 +64,15 @@ export class Rerun {
       0,
     );
     return { outcome: 2 * overlapNs > first.untilNs - first.fromNs ? "remains" : "gone", detail: "" };
+  }
+
+  /** Whether a changed scenario fails in the same way. Another assertion of a test does not count. */
+  async recursIn(changed: Scenario, trouble: Trouble, before: RunResult): Promise<boolean> {
+    const { scenario, options } = askingFor(trouble, changed);
+    const outcome = await this.#run(scenario, options);
+    if (outcome === undefined || cameAgain(remainsIn(outcome, trouble, before)) !== true) return false;
+    const failure = trouble.kind === "expectation" && failuresOf(before).find(({ name }) => name === trouble.name);
+    return !failure || failsAlike(outcome.result, failure);
   }
 
   async #run(scenario: Scenario, options: RunOptions): Promise<RunOutcome | undefined> {

@@ -1,7 +1,7 @@
 /** What a hunt leaves of each failure: a scenario that fails the same way, its trace, and its history. */
 import { basename, join, resolve } from "node:path";
 import { failuresOf } from "../../campaign/hunt/failures.ts";
-import { failsAlike, faultFreeScenarios, firstFailingSeed } from "../../campaign/hunt/fault-free.ts";
+import { failsAlike, firstFailing, reseededRuns, simultaneousRuns, type FaultFree } from "../../campaign/hunt/fault-free.ts";
 import { scenarioOf } from "../../campaign/jobs/run-job.ts";
 import { readData, writeData } from "../../campaign/shrink/data.ts";
 import { isSameFailure } from "../../campaign/shrink/shrink.ts";
@@ -37,8 +37,8 @@ export interface WrittenFailure extends FoundFailure {
   readonly beyondGuarantees?: true | undefined;
   readonly details?: readonly string[] | undefined;
   readonly lostChanges?: RunResult["lostChanges"];
-  /** A seed with which the hunted scenario fails the same way without any fault. */
-  readonly faultFreeSeed?: number | undefined;
+  /** Set if it also occurs without any fault. */
+  readonly faultFree?: FaultFree | undefined;
   /** False where the run, done again by itself, did not fail in this way: then it depends on more than its seed. */
   readonly isReproduced: boolean;
   readonly shrinkingStopped?: ShrinkStop | undefined;
@@ -88,23 +88,20 @@ export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedH
     const isBeyond = planned.plan.swarm !== undefined && exceedsGuarantees(found.protocol, readData(found.source), failure.name);
     const hint = (await needsRetries(scenario, result, failure, settings.mostEvents)) ? ` ${RETRIES}` : "";
     const message = `${again?.message ?? failure.message}${hint}${rerun?.warning === undefined ? "" : ` Warning: ${rerun.warning}`}`;
-    const isHurried = stopped === "time";
     const hasFaults = isReproduced && scenario.world.faults.length > 0 && stopped !== "interrupted";
-    const faultFreeSeed = hasFaults ? await faultFreeSeedOf(found, failure, settings.mostEvents, isHurried) : undefined;
-    const causes = { lostChanges: result.lostChanges, faultFreeSeed };
+    // The whole workload has more chances to race than the few operations that are left of it.
+    const shrunkRuns = [...simultaneousRuns(scenario), ...reseededRuns(scenario).slice(0, 1)];
+    const runs = hasFaults ? [...shrunkRuns, ...reseededRuns(found)] : [];
+    const faultFree = await firstFailing(stopped === "time" ? runs.slice(0, 1) : runs, async (one) => {
+      const other = (await runTo(one, settings.mostEvents, () => undefined)).result;
+      return { isFailed: failsAlike(other, again ?? failure), events: other.events };
+    });
+    const causes = { lostChanges: result.lostChanges, faultFree };
     return { ...failure, ...causes, message, scenario: path, trace: files.trace, history: files.history, faults: scenario.world.faults.length, operations, isReproduced, ...(stopped && { shrinkingStopped: stopped }), ...(result.services && { details: detailLines(result, failure.name) }), ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };
   } catch (error) {
     files.abort();
     throw error;
   }
-}
-
-/** Tries the whole workload, because the few operations of a shrunk scenario may race only under their fault. */
-async function faultFreeSeedOf(found: Scenario, failure: FoundFailure, mostSteps: number, isHurried: boolean) {
-  return firstFailingSeed(faultFreeScenarios(found), async (scenario) => {
-    const { result } = await runTo(scenario, mostSteps, () => undefined);
-    return { isFailed: failsAlike(result, failure), events: isHurried ? Infinity : result.events };
-  });
 }
 
 const RETRIES = "A client retried a request, and the run passes without retries. Deduplicate requests by `client` and `sequence`, or set `workload.retry: false`.";

@@ -72,7 +72,7 @@ export function failureLines(failure: HuntFailure, frequency: string, { paint, c
   const notes = [
     message,
     ...(failure.lostChanges ?? []).map((lost) => `${lostChangeText(lost)}.`),
-    ...(failure.faultFreeSeed === undefined ? [] : [faultFreeText(failure.faultFreeSeed)]),
+    ...(failure.faultFree === undefined ? [] : [faultFreeText(failure.faultFree)]),
     ...(also.length > 0 ? [`The original run also violated: ${also.join(", ")}.`] : []),
     ...(failure.beyondGuarantees === true ? [BEYOND_GUARANTEES] : []),
     ...(failure.options === undefined ? [] : [optionsNote(failure.options)]),

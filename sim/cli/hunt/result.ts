@@ -116,8 +116,8 @@ export interface HuntFailure {
   readonly details?: readonly string[] | undefined;
   /** The crashes of the shrunk run that lost changes which were not persisted. */
   readonly lostChanges?: WrittenFailure["lostChanges"];
-  /** A seed with which the hunted scenario fails the same way without any fault. */
-  readonly faultFreeSeed?: number | undefined;
+  /** Set if it also occurs without any fault. */
+  readonly faultFree?: WrittenFailure["faultFree"];
   /** False where the run did not fail in this way when it was done again by itself. */
   readonly reproduced: boolean;
   /** Set if shrinking stopped early, and why. `splitbrain shrink` continues from `scenario`. */
@@ -231,8 +231,8 @@ function reachedBy({ sometimes = [], protocol }: Scenario, report: HuntCampaign[
   return { reached, neverReached, ...(own.length > 0 && { sometimesNeverReached: own }) };
 }
 
-export function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, details, shrinkingStopped, lostChanges, faultFreeSeed }: WrittenFailure): HuntFailure {
-  const causes = { ...(lostChanges && { lostChanges }), ...(faultFreeSeed !== undefined && { faultFreeSeed }) };
+export function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, details, shrinkingStopped, lostChanges, faultFree }: WrittenFailure): HuntFailure {
+  const causes = { ...(lostChanges && { lostChanges }), ...(faultFree && { faultFree }) };
   return { seed: job.seed, name, message, ...causes, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), ...(details && { details }), reproduced: isReproduced, ...(shrinkingStopped && { shrinkingStopped }), ...(recordedOnly && { recordedOnly }) };
 }
 
