@@ -20,6 +20,8 @@ type Message =
   | { type: "Delete"; below: number };
 type Context = Ctx<Message, "plan" | "apply" | "tidy", { compareWhenWriting: boolean }, typeof rules>;
 
+const PLAN_INTERVAL = ms(200);
+
 export const rules = {
   /** A plan is deleted once so many newer ones have been put into force. */
   isOutdated: (plan: number, newest: number): boolean => plan < newest - 5,
@@ -36,7 +38,7 @@ export const rules = {
 };
 
 function onStart(_state: State, ctx: Context): void {
-  if (ctx.self === ctx.nodes[0]) return ctx.setTimer("plan", ms(200));
+  if (ctx.self === ctx.nodes[0]) return ctx.setTimer("plan", PLAN_INTERVAL);
   ctx.setTimer("apply", [ms(100), ms(300)]);
   ctx.setTimer("tidy", [ms(1500), ms(2500)]);
 }
@@ -111,9 +113,11 @@ export const dnsPlans = defineProtocol<
   },
   onTimer: {
     plan(state, ctx) {
-      state.plans = [...state.plans, Math.max(...state.plans) + 1];
+      const newest = Math.max(...state.plans);
+      if (state.inForce !== 0) ctx.emit("record.measured", { lag: (newest - state.inForce) * PLAN_INTERVAL });
+      state.plans = [...state.plans, newest + 1];
       ctx.persist();
-      ctx.setTimer("plan", ms(200));
+      ctx.setTimer("plan", PLAN_INTERVAL);
     },
     apply(_state, ctx) {
       ctx.send(ctx.nodes[0] as NodeId, { type: "Ask" });
@@ -129,6 +133,17 @@ export const dnsPlans = defineProtocol<
   events: {
     "plan.went-back": "An older plan overwrites a newer one. from: the newer plan; to: the older plan.",
     "record.emptied": "The active plan is deleted, which empties the record. plan: its number.",
+    "record.measured": "The planner compares the active plan with the newest. lag: how much older it is.",
+  },
+  metrics: {
+    "record.lag": {
+      event: "record.measured",
+      field: "lag",
+      gauge: "shared",
+      unit: "duration",
+      harm: "values",
+      summary: "How much older the active plan is than the newest.",
+    },
   },
   promises: { progress: { within: "3s" } },
   invariants,
