@@ -1,5 +1,6 @@
 /** `verify`: a scenario as one assertion in an ordinary test. It runs the command line, and so uses all cores. */
 import type { HuntResult } from "./cli/hunt/result.ts";
+import { uncheckedText } from "./explain/unchecked.ts";
 import { builtin } from "./guests/async/machine.ts";
 import type { RunResult } from "./scenario/outcome/result.ts";
 import { describeFailure, describeUndecided, type Described } from "./scenario/outcome/thrown.ts";
@@ -43,7 +44,7 @@ export async function verify(scenario: string | URL, options: VerifyOptions = {}
   const hunt = await command<HuntResult>(["hunt", file, ...settings, ...flags({ runs, time, workers, out })]);
   const [failure] = hunt.failures;
   if (failure === undefined && hunt.verdict !== "pass") throw new ScenarioError(describeUndecided(hunt));
-  if (failure === undefined) return passed(hunt.runs, hunt.warnings);
+  if (failure === undefined) return passed(hunt.runs, hunt.warnings, hunt.unchecked);
   const found = `Found with seed ${failure.seed}, and shrunk.`;
   await verifyRun([failure.scenario], flags({ out }), found);
   throw new ScenarioError(`${failure.name}: ${failure.message}\n\nIt failed with seed ${failure.seed}, but not again.`);
@@ -51,7 +52,7 @@ export async function verify(scenario: string | URL, options: VerifyOptions = {}
 
 async function verifyRun(target: readonly string[], others: readonly string[], origin?: string): Promise<Verified> {
   const result = await command<RunResult>(["run", ...target, ...others]);
-  if (result.verdict === "pass") return passed(1, result.warnings);
+  if (result.verdict === "pass") return passed(1, result.warnings, result.unchecked);
   const folder = builtin("path").resolve(target[0] as string, "..", result.services?.folder ?? ".");
   throw errorOf(describeFailure(result, `npx splitbrain run ${target.map(quoted).join(" ")}`, folder, origin));
 }
@@ -62,7 +63,8 @@ function errorOf({ message, frames }: Described): ScenarioError {
   return error;
 }
 
-function passed(runs: number, warnings: readonly string[] = []): Verified {
+function passed(runs: number, own: readonly string[] = [], unchecked?: RunResult["unchecked"]): Verified {
+  const warnings = unchecked === undefined ? own : [uncheckedText(unchecked), ...own];
   for (const warning of warnings) console.warn(`splitbrain: ${warning}`);
   return { runs, warnings };
 }

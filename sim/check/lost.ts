@@ -4,7 +4,8 @@
  *
  * - Of a register (a key that is written as a whole) only the last writes can be lost, and they count as one: where all that is left
  *   is older than an acknowledged write, that is, was written before that began. If the nodes' logs are known, each
- *   acknowledged write that is in none of them counts, even if its key was overwritten later.
+ *   acknowledged write that is in none of them counts, even if its key was overwritten later. So does a last write that
+ *   no node had after a loss of disks.
  * - Of sets, logs, queues and stacks each element counts that was added, and not removed or taken.
  * - Of a counter that only grows it is the least number of increments by which the sum falls short.
  */
@@ -20,7 +21,16 @@ export interface Logged {
   readonly value: unknown;
 }
 
+/** What the nodes held when all were running again after some had lost their disks. */
+export interface Wipe {
+  readonly atNs: number;
+  readonly held: readonly unknown[];
+  /** Whether all disks were lost at once. */
+  readonly isTotal: boolean;
+}
+
 export interface Ending {
+  readonly wipes?: readonly Wipe[] | undefined;
   /** What each running node holds of what must converge; undefined where the protocol does not say. */
   readonly held: readonly unknown[] | undefined;
   /** The log of each running node; undefined if some log is compacted, or the protocol does not say. */
@@ -55,11 +65,18 @@ export function writesLost(
   // While the replicas of a counter differ, each may hold increments that the others lack.
   const differ = ending.held?.some((one) => !equal(one, ending.held?.[0])) === true;
   const isUnmerged = ending.merges === true && model.countOf !== undefined && differ;
+  const wipes = (ending.wipes ?? []).map((wipe) => ({ ...wipe, heldOf: heldByKey(wipe.held, parts) }));
   let lost: number | null = null;
   for (const [key, part] of parts) {
-    const found = countKey(part, model, (known) =>
-      count(known, [...held(key), ...finalReads(known, model, ending.settledNs)]),
-    );
+    const found = countKey(part, model, (known) => {
+      const left = [...held(key), ...finalReads(known, model, ending.settledNs)];
+      const atEnd = count(known, left);
+      if (model.access === undefined || typeof atEnd !== "number") return atEnd;
+      const wiped = new Set(wipes.flatMap((wipe) => wipedWrite(known, model, wipe, [wipe.heldOf(key), left]) ?? []));
+      // The key's last write is in `atEnd` already.
+      if (atEnd > 0) wiped.delete(lastWrite(known, model, Infinity) as Operation);
+      return atEnd + wiped.size;
+    });
     if (found === "unknown" || (isUnmerged && found !== undefined && found > 0)) return null;
     if (found !== undefined) lost = (lost ?? 0) + Math.max(found, unlogged.get(key) ?? 0);
   }
@@ -153,6 +170,36 @@ function lostOfRegister(part: readonly Operation[], left: Left, model: Kind): nu
   return [...endedBy.values()].every((ended) => ended < newest) ? 1 : 0;
 }
 
+const lastWrite = (part: readonly Operation[], model: Kind, beforeNs: number): Operation | undefined =>
+  part.findLast(
+    (one) => one.outcome === "ok" && one.returnedAt < beforeNs && writtenBy(model.access?.(one)) !== undefined,
+  );
+
+/**
+ * A register's last acknowledged write before a wipe, if no node held it then and it never came back. A disk that survived
+ * may have it as a hint or an unapplied log entry, so unless all were lost, a later read must also have missed it.
+ */
+function wipedWrite(
+  part: readonly Operation[],
+  model: Kind,
+  { atNs, isTotal }: Wipe,
+  [held, left]: readonly [atWipe: Left, atEnd: Left],
+): Operation | undefined {
+  const write = lastWrite(part, model, atNs);
+  if (write === undefined || held.length === 0) return undefined;
+  const isDone = ({ returnedAt }: Operation): boolean => returnedAt < atNs;
+  const begun = part
+    .filter(({ invokedAt }) => invokedAt < atNs)
+    .map((one): Operation => (isDone(one) ? one : { ...one, outcome: "info", returned: Infinity }));
+  const reads = part
+    .filter((one) => one.invokedAt >= atNs && one.outcome === "ok" && model.access?.(one)?.type === "read")
+    .map(({ output }) => output);
+  const hasComeBack = lostOfRegister(part.filter(isDone), [...reads, ...left], model) === 0;
+  if (hasComeBack || lostOfRegister(begun, held, model) !== 1) return undefined;
+  const newer = new Set(part.filter((one) => !isDone(one)).map((one) => writtenBy(model.access?.(one))));
+  return isTotal || reads.some((read) => !textsIn(read).some((text) => newer.has(text))) ? write : undefined;
+}
+
 interface Container {
   readonly adds: string;
   /** Takes an element that it names, or returns the one that it took. */
@@ -203,6 +250,14 @@ function lostOfCounter(part: readonly Operation[], left: Left, model: Kind): num
 function plain(value: unknown): unknown {
   const { toJSON } = (value ?? {}) as { readonly toJSON?: unknown };
   return typeof toJSON === "function" ? toJSON.call(value) : value;
+}
+
+/** A copy of a node's replicated state, as plain data. */
+export function snapshotOf(held: unknown): unknown {
+  const value = plain(held);
+  if (Array.isArray(value)) return value.map(snapshotOf);
+  if (!isRecord(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, snapshotOf(one)]));
 }
 
 const isRecord = (value: unknown): value is Record<string, unknown> =>

@@ -79,7 +79,7 @@ function talliesOf({ operation }: MetricInfo, tallies: Observed["tallies"]): Tal
   return [...tallies].flatMap(([name, tally]) => (operation === undefined || operation === name ? [tally] : []));
 }
 
-const total = (tallies: Iterable<Tally>, field: keyof Tally): number =>
+const total = (tallies: Iterable<Tally>, field: Exclude<keyof Tally, "lastRefusals">): number =>
   [...tallies].reduce((sum, tally) => sum + tally[field], 0);
 
 /** Latency covers completed operations. A percentile is unknown if it falls among those that timed out. */

@@ -371,10 +371,7 @@ export class Metrics implements TraceSink {
       this.#operations.refuse(event);
       return this.#outages.fail(event, invocation?.timeNs ?? event.time);
     }
-    this.#operations.tally(event.name).completed += 1;
-    if (event.kind === "ok") this.#operations.ok += 1;
-    else if (event.reason === "mismatch") this.#operations.mismatch += 1;
-    else this.#operations.refused += 1;
+    this.#operations.answer(event);
     if (invocation !== undefined) {
       this.#latency.answer(event, event.time - invocation.timeNs);
       if (event.kind === "ok") this.#staleness.complete(event, invocation);

@@ -34,6 +34,10 @@ export interface Tally {
   completed: number;
   /** With an unknown outcome, other than those that the end of the run interrupted. */
   timedOut: number;
+  /** With a business error that the protocol declares. */
+  refused: number;
+  /** The refusals since the last success. */
+  lastRefusals?: { readonly count: number; readonly fromNs: number; readonly untilNs: number } | undefined;
 }
 
 export class Operations {
@@ -68,8 +72,18 @@ export class Operations {
 
   tally(f: string): Tally {
     let tally = this.tallies.get(f);
-    if (tally === undefined) this.tallies.set(f, (tally = { invoked: 0, completed: 0, timedOut: 0 }));
+    if (tally === undefined) this.tallies.set(f, (tally = { invoked: 0, completed: 0, timedOut: 0, refused: 0 }));
     return tally;
+  }
+
+  answer({ kind, name, reason, time }: TraceEvent): void {
+    const tally = this.tally(name);
+    const outcome = kind === "ok" ? kind : reason === "mismatch" ? reason : "refused";
+    const { count = 0, fromNs = time } = tally.lastRefusals ?? {};
+    this[outcome] += 1;
+    tally.completed += 1;
+    if (outcome === "refused") tally.refused += 1;
+    tally.lastRefusals = outcome === "refused" ? { count: count + 1, fromNs, untilNs: time } : undefined;
   }
 
   refuse(event: TraceEvent): void {

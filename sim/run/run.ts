@@ -1,6 +1,6 @@
 import { HistoryError, type HistoryEvent, type Operation } from "../check/history.ts";
 import { check } from "../check/index.ts";
-import { writesLost } from "../check/lost.ts";
+import { snapshotOf, writesLost } from "../check/lost.ts";
 import { ignoredFaults } from "./ignored.ts";
 import { logsOf } from "./node-logs.ts";
 import { Progress } from "../check/progress.ts";
@@ -44,6 +44,7 @@ import { SometimesWatch } from "../scenario/outcome/sometimes.ts";
 import { missingHandlers, ServicesJudge } from "./services.ts";
 import { StopWatch } from "./stop.ts";
 import { uncheckedHarm, type Aftermath } from "./unchecked.ts";
+import { WipeWatch } from "./wipes.ts";
 import { judgeWork, RunWork, workResult, type WorkDone } from "./work.ts";
 import { headerOf } from "./header.ts";
 
@@ -117,6 +118,7 @@ export class Run {
   readonly #services: ServicesJudge | undefined;
   readonly #levels: LevelVerdicts;
   readonly #work: RunWork;
+  readonly #wipes: WipeWatch | undefined;
   #isInterrupted = false;
   #givenUp: string | undefined;
   #isOver = false;
@@ -148,8 +150,12 @@ export class Run {
     this.#monitor = scenario.monitoring && new Monitor(scenario, scenario.monitoring);
     this.#services = scenario.deployment && new ServicesJudge(scenario, () => (this.world as World | undefined)?.supervisor.notes ?? []);
     this.#work = new RunWork(scenario);
+    const held = (): unknown[] | undefined => heldBy(this.world)?.map(snapshotOf);
+    const losesDisks = config.faults.some(({ params }) => Object(params).lose === "disk");
+    this.#wipes = isHistoryKept && losesDisks ? new WipeWatch(config.nodes.length, held) : undefined;
     const optional = (sink: TraceSink | undefined): TraceSink[] => (sink === undefined ? [] : [sink]);
     const sinks = [...optional(this.#stop), this.#encoder, this.#metrics, ...optional(this.#history), this.#faults, this.#lastWrite, this.#progress, ...this.#work.sinks, ...optional(this.#sometimes), ...optional(this.#services), ...(this.#monitor?.sinks ?? []), ...(options.sinks ?? [])];
+    sinks.push(...optional(this.#wipes));
     const { convergence, told } = convergenceOf(protocol, config.nodes.length, this.#drainedNs);
     this.#convergence = convergence;
     const isCompared = !isLean || options.findsHarm === true || asked.some(({ type }) => type === "converged");
@@ -316,13 +322,14 @@ export class Run {
     };
   }
 
-  /** A test of services has assertions in place of metrics, and a lean run has neither. */
+  /** A lean run has no metrics to show harm. */
   #unchecked(judged: Pick<Aftermath, "expectations" | "work" | "facts">): Pick<RunResult, "unchecked"> {
     const { scenario, world } = this;
     const isBlind = this.#encoder instanceof Checksum && this.#options.findsHarm !== true;
-    if (verdictOf(judged.expectations) !== "pass" || this.#services !== undefined || isBlind) return {};
+    if (verdictOf(judged.expectations) !== "pass" || isBlind) return {};
     const [observed, isEveryNodeDown] = [this.#metrics.observed(this.#runEnd), world.nodes.every(({ isUp }) => !isUp)];
-    const unchecked = uncheckedHarm({ ...judged, scenario, observed, ending: this.#ending, isEveryNodeDown });
+    const test = this.#services?.aftermath;
+    const unchecked = uncheckedHarm({ ...judged, scenario, observed, ending: this.#ending, isEveryNodeDown, test });
     return unchecked.length === 0 ? {} : { unchecked };
   }
 
@@ -355,7 +362,7 @@ export class Run {
     const { model } = this.scenario;
     try {
       const merges = this.scenario.protocol.promises?.["converged"] !== undefined;
-      const left = { held: heldBy(this.world), logs: logsOf(this.world), merges };
+      const left = { held: heldBy(this.world), logs: logsOf(this.world), merges, wipes: this.#wipes?.wipes };
       return writesLost(this.#seen, model, { ...left, settledNs: this.#faults.lastEndNs });
     } catch (error) {
       if (typeof model === "object") return null; // A custom model that throws is reported by the checks that use it.

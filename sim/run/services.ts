@@ -13,6 +13,7 @@ import type { TimedNote } from "../world/node/supervisor.ts";
 import { FinalReads } from "./final-reads.ts";
 import { defaultsThatMattered, judgeJobs } from "./programs.ts";
 import { Lifetimes } from "./lifetimes.ts";
+import type { TestAftermath } from "./unchecked.ts";
 import { commonErrors, TestCalls, withoutIds, type Call } from "./test-calls.ts";
 
 type NoteOf<Type extends TimedNote["type"]> = Extract<TimedNote, { readonly type: Type }>;
@@ -111,10 +112,10 @@ export class ServicesJudge implements TraceSink {
   finish(faults: readonly FaultResult[], delayNs: number): void {
     // An operation is over at its timeout, whatever the test's code does after that.
     const timeoutNs = this.finalReads === undefined ? Infinity : this.#scenario.world.workload.timeout;
-    const calls = this.#notes("call").map(({ startedNs: fromNs, atNs, outcome, error }): Call =>
+    const calls = this.#notes("call").map(({ startedNs: fromNs, atNs, outcome, error, ignoredStatus }): Call =>
       atNs - fromNs >= timeoutNs
         ? { fromNs, untilNs: fromNs + timeoutNs, outcome: "error", error: { message: "a timeout", stack: "" } }
-        : { fromNs, untilNs: atNs, outcome, error },
+        : { fromNs, untilNs: atNs, outcome, error, ignoredStatus },
     );
     this.#calls = new TestCalls(calls, faults, this.#lifetimes.downtimes);
     this.#delayNs = delayNs;
@@ -176,8 +177,24 @@ export class ServicesJudge implements TraceSink {
     return [
       ...this.#judgeStartup(),
       ...test,
+      ...this.#judgeAwaits(),
       ...own.filter(({ name, verdict }) => name !== "invariants" || verdict === "fail"),
     ];
+  }
+
+  #judgeAwaits(): ExpectationResult[] {
+    const places = this.#notes("overlooked")[0]?.unawaited ?? [];
+    if (places.length === 0) return [];
+    const gap = `A promise was asserted in place of its result, at ${listOf(places)}. Add \`await\`.`;
+    return [weighed("assertions", { count: places.length, noun: "assertion", gap }, "")];
+  }
+
+  get aftermath(): TestAftermath {
+    const { swallowed = [], hasSent = true } = this.#notes("overlooked")[0] ?? {};
+    const crashes = this.#notes("exit").filter(({ isCrash, atNs }) => isCrash && this.#calls.isCalmAt(atNs));
+    // The history has the results of `operations`, where a 404 can be a read of nothing.
+    const calls = this.finalReads === undefined ? this.#calls.faultFree : [];
+    return { swallowed, hasSent, calls, crashed: crashes.map(({ node }) => node) };
   }
 
   /** A process that crashed before any fault, and never stayed up. An expectation on crashes replaces this. */

@@ -12,6 +12,8 @@ export interface Span {
 export interface Call extends Span {
   readonly outcome: CallOutcome;
   readonly error?: UserError | undefined;
+  /** Set if it returned, although it got only HTTP errors and asserted nothing. */
+  readonly ignoredStatus?: number | undefined;
 }
 
 /** A fault also explains the failures in this time after it. */
@@ -40,6 +42,12 @@ export class TestCalls {
       ({ fromNs, untilNs }) => ({ fromNs, untilNs: untilNs + RECOVERY_NS }),
     );
     this.faultFree = all.filter((call) => !disturbances.some((one) => overlap(call, one)));
+  }
+
+  /** Whether the workload had begun at this time, and no fault was active or had just ended. */
+  isCalmAt(ns: number): boolean {
+    const isExplained = this.#faults.some(({ fromNs, untilNs }) => fromNs <= ns && ns <= untilNs + RECOVERY_NS);
+    return !isExplained && (this.all.length === 0 || this.all.some(({ fromNs }) => fromNs <= ns));
   }
 
   get faultFreeFailures(): Call[] {

@@ -1,7 +1,8 @@
 /** The harm in a run that no expectation covers. It qualifies a pass, and does not change the verdict. */
+import { listOf } from "../explain/index.ts";
 import { outageSymptom } from "../explain/outages.ts";
 import { formatInstant } from "../explain/times.ts";
-import { byCount, countOf, formatDuration, formatRatio } from "../explain/units.ts";
+import { byCount, countOf, formatCount, formatDuration, formatRatio } from "../explain/units.ts";
 import { completedText, endingText, openText } from "../explain/work.ts";
 import { hasEffect } from "../faults/kinds.ts";
 import { withoutClients, type Observed } from "../metrics/evidence.ts";
@@ -17,6 +18,7 @@ import { promisesUnder } from "../scenario/protocol/promises.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { parseDuration } from "../scenario/values/quantities.ts";
 import type { Ending } from "./calm.ts";
+import type { Call } from "./test-calls.ts";
 import type { WorkDone } from "./work.ts";
 
 export interface Aftermath {
@@ -27,6 +29,19 @@ export interface Aftermath {
   readonly work: WorkDone;
   readonly ending: Ending;
   readonly isEveryNodeDown: boolean;
+  /** Set for a run of services. */
+  readonly test?: TestAftermath | undefined;
+}
+
+export interface TestAftermath {
+  /** Where assertions failed without failing their call. */
+  readonly swallowed: readonly string[];
+  /** Whether the test sent any data during the workload. */
+  readonly hasSent: boolean;
+  /** The calls of `client` that no fault disturbed. */
+  readonly calls: readonly Call[];
+  /** The process of each crash that neither startup nor a fault explains. */
+  readonly crashed: readonly string[];
 }
 
 /** Faults cause outages and errors. Unless a scenario says otherwise, they are harm beyond this share. */
@@ -34,13 +49,18 @@ const TOLERATED = 0.25;
 const MOST = 0.5;
 /** More waiting items than this share of all are a backlog. */
 const BACKLOG = 0.05;
+/** Fewer refusals can be chance. */
+const MIN_REFUSALS = 5;
 
 /** The most serious first. */
 export function uncheckedHarm(run: Aftermath): UncheckedHarm[] {
+  if (run.test !== undefined) return [...lostWrites(run), ...oversights(run.test), ...crashes(run.test, run)];
   // A scenario that demands harm has shown already that the system stalls or misbehaves. Only damage is news there.
   const isDemonstration = run.expectations.some(({ harm }) => harm === true);
   const ofService =
-    isDemonstration || run.ending.isCutShort ? [] : [...backlogs(run), ...downtime(run), ...anomalies(run)];
+    isDemonstration || run.ending.isCutShort
+      ? []
+      : [...backlogs(run), ...downtime(run), ...refusals(run), ...anomalies(run)];
   return [
     ...lostWrites(run),
     ...run.work.balances.flatMap((one) => badEndings(one, run)),
@@ -59,6 +79,26 @@ function lostWrites(run: Aftermath): UncheckedHarm[] {
   const lost = run.facts.metrics["writes.lost"] ?? 0;
   const text = (): string => `${countOf(lost, "acknowledged write")} ${byCount(lost, "was", "were")} lost`;
   return harmIf(lost > 0 && !expects(run, "writes.lost"), "writes.lost", text);
+}
+
+/** A conflict or a rate limit can answer most calls of a sound test with a 4xx status, but not all of them. */
+function oversights({ swallowed, hasSent, calls }: TestAftermath): UncheckedHarm[] {
+  const statuses = calls.flatMap(({ ignoredStatus }) => ignoredStatus ?? []);
+  const isAll = statuses.length === calls.length;
+  const errors = isAll ? statuses : statuses.filter((status) => status >= 500);
+  const ignored = (): string =>
+    `${formatCount(errors.length)} of ${countOf(calls.length, "call")} ignored an HTTP error such as ${errors[0]}`;
+  return [
+    ...harmIf(swallowed.length > 0, "assertions", () => `the test ignored a failed assertion at ${listOf(swallowed)}`),
+    ...harmIf(calls.length > 0 && !hasSent, "client", () => "no call of `client` sent data to a service"),
+    ...harmIf(errors.length > MOST * calls.length, "client", ignored),
+  ];
+}
+
+function crashes({ crashed }: TestAftermath, run: Aftermath): UncheckedHarm[] {
+  const times = crashed.length === 1 ? "once" : `${formatCount(crashed.length)} times`;
+  const text = (): string => `${listOf([...new Set(crashed)])} crashed ${times} while no fault was active`;
+  return harmIf(crashed.length > 0 && !expects(run, "process.crashes"), "process.crashes", text);
 }
 
 /** Whether expectations limit all of a declared metric's events. One with a label covers only its own. */
@@ -122,6 +162,22 @@ function downtime(run: Aftermath): UncheckedHarm[] {
   const workloadNs = workloadEndNs - scenario.world.workload.from;
   const text = (): string => `outages took up ${formatDuration(downNs)} of a ${formatDuration(workloadNs)} workload`;
   return harmIf(downNs > Math.max(MIN_PARTIAL_NS, TOLERATED * workloadNs), "unavailable.total", text);
+}
+
+/** A refusal counts as a response, so availability hides a system that refuses everything. */
+function refusals(run: Aftermath): UncheckedHarm[] {
+  const name = "operations.refused";
+  if (expects(run, name, "operations.ok")) return [];
+  return [...run.observed.tallies].flatMap(([f, { invoked, refused, lastRefusals }]) => {
+    // Busy consumers decline to dequeue. The work's backlog shows whether that is harm.
+    if (f === "dequeue" && run.work.balances.length > 0) return [];
+    const all = countOf(invoked, `\`${f}\` operation`);
+    if (refused >= MIN_REFUSALS && refused > MOST * invoked)
+      return [{ name, text: `${formatCount(refused)} of ${all} were refused` }];
+    const { count = 0, fromNs = 0, untilNs = 0 } = lastRefusals ?? {};
+    const isStuck = count >= MIN_REFUSALS && untilNs - fromNs > longNs(run);
+    return harmIf(isStuck, name, () => `every \`${f}\` was refused after ${formatInstant(fromNs)}`);
+  });
 }
 
 /** A lag or a stale read this long shows that replication has stopped. */

@@ -96,6 +96,7 @@ export type ProcessNote = { readonly node: string } & (
       readonly operation?: number | undefined;
       readonly target?: string | undefined;
       readonly outcome: CallOutcome;
+      readonly ignoredStatus?: number | undefined;
       readonly error?: UserError | undefined;
     }
   /** At the end of the run: `leader` never named an instance. `error` is the last that it threw. */
@@ -104,6 +105,8 @@ export type ProcessNote = { readonly node: string } & (
   | ({ readonly type: "uncaught" } & UserError)
   /** At the end of the run: the assertions evaluated outside `setup` and `check`, and the failed ones that were caught. */
   | { readonly type: "asserted"; readonly count: number; readonly caught: readonly UserError[] }
+  /** At the end of the run. `hasSent`: whether the test sent any data between its first call and `check`. */
+  | ({ readonly type: "overlooked"; readonly hasSent: boolean } & Oversights)
   /** At the end of the run: calls that have not returned, and why a stage has not started. */
   | { readonly type: "unfinished"; readonly stage: TestStage; readonly count: number; readonly reason?: string }
   /** At the end of the run: promises that were created at one place and are still pending. */
@@ -113,3 +116,11 @@ export type ProcessNote = { readonly node: string } & (
   /** At the end of the run: how often `always` was evaluated. */
   | { readonly type: "evaluated"; readonly count: number }
 );
+
+/** Places in a test, as `file:line`. */
+export interface Oversights {
+  /** An assertion failed here, and its call returned all the same. */
+  readonly swallowed: readonly string[];
+  /** An assertion was given a promise in place of its result. */
+  readonly unawaited: readonly string[];
+}

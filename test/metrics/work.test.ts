@@ -159,6 +159,19 @@ describe("the verdict line", () => {
   });
 
   test.each([
+    ["quorum-store", "all", 3],
+    ["lww-register", "all", 3],
+    ["quorum-store", "n1", 0],
+  ])("counts overwritten writes that %s lost with the disks of %s", (protocol, nodes, lost) => {
+    const workload = "{ rate: 60/s, keys: { count: 3 } }";
+    const faults = `[{ at: 1s, for: 200ms, crash: ${nodes}, lose: disk }]`;
+    const { metrics } = bundled(
+      `protocol: ${protocol}, duration: 3s, workload: ${workload}, faults: ${faults}, expect: {}`,
+    );
+    expect(metrics["writes.lost"]).toBe(lost); // The last write of each key.
+  });
+
+  test.each([
     ["protocol: raft, faults: [{ at: 6s, crash: [n1, n2] }], expect: { linearizable: true }", "progress"],
     ["protocol: crdt-or-set, network: { loss: 100% }, expect: {}", "converged"],
     ["protocol: raft, faults: [{ at: 2s, for: 3s, crash: all }], expect: { linearizable: true }", "availability"],
@@ -171,6 +184,9 @@ describe("the verdict line", () => {
       "protocol: primary-backup, options: { replication: asynchronous }, faults: [{ at: 2s, for: 3s, isolate: role(primary) }], expect: {}",
       "writes.lost",
     ],
+    ["protocol: dns-plans, faults: [{ at: 1s, crash: [n2, n3] }], expect: {}", "record.lag.last"],
+    ["protocol: workflow, options: { workflowId: key, idReusePolicy: reject-duplicate }", "operations.refused"],
+    ["protocol: two-phase-commit, faults: [{ at: 5s, diskStall: n2 }], expect: {}", "operations.refused"],
   ])("qualifies a pass of %s", (keys, name) => {
     const { unchecked } = bundled(`duration: 8s, workload: { rate: 20/s }, ${keys}`);
     expect(unchecked?.[0]?.name).toBe(name);

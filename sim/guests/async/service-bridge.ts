@@ -1,6 +1,8 @@
 /** The part of a context's boundary that services, their test and `splitbrain/assert` use. */
 import type { Value } from "../../protocol.ts";
-import type { TestStage, UserError } from "../../runtime/process.ts";
+import type { Oversights, TestStage, UserError } from "../../runtime/process.ts";
+
+export type { Oversights };
 
 export interface ServiceBoot {
   /** The entry file's path on the simulated disk, followed by the arguments. */
@@ -23,6 +25,8 @@ export interface TestOutcome {
   readonly result?: Value;
   /** The reason that an operation gave to `fail`. */
   readonly refusal?: string;
+  /** Set if the call returned, although it got only HTTP errors and asserted nothing. */
+  readonly ignoredStatus?: number | undefined;
 }
 
 export type ServiceReport =
@@ -69,6 +73,8 @@ export interface ServiceEntries {
   assertions(): number;
   /** The failed assertions that the test caught: a list of `TestError`, as JSON. */
   caught(): string;
+  /** `Oversights`, as JSON. */
+  oversights(): string;
   /** A list of `Unsettled`, as JSON. */
   unsettled(): string;
   /** The user's `file:line` behind what is running. Exact only if the boot `isTraced`. */

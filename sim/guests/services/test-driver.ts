@@ -1,7 +1,7 @@
 /** Decides when the test's `setup`, `client` and `check` are called, and records how each call ends. */
 import { ms, NS_PER_MS, seconds } from "../../kernel/time.ts";
 import type { AnyMessage, Completion, Operation } from "../../protocol.ts";
-import type { CallOutcome, Orchestrator, TestStage, UserError } from "../../runtime/process.ts";
+import type { CallOutcome, Orchestrator, Oversights, TestStage, UserError } from "../../runtime/process.ts";
 import { TEST_MACHINE } from "../../scenario/services/config.ts";
 import { UnsupportedError } from "../async/guest.ts";
 import type { ServiceReport, TestError, TestOutcome } from "../async/service-bridge.ts";
@@ -61,6 +61,8 @@ export class TestDriver {
   #racing = 0;
   /** The assertions that were evaluated outside `setup` and `check`, and all up to the last start or end of those. */
   readonly #assertions = { ofClients: 0, seen: 0 };
+  /** How many messages the test had sent at the start of the workload, and at the first attempt of `check`. */
+  readonly #sent: { atStart?: number | undefined; atCheck?: number | undefined } = {};
   /** When `check` stops waiting for calls of `client`. */
   #deadlineNs: number | undefined;
 
@@ -170,7 +172,7 @@ export class TestDriver {
   #newAssertions(): number {
     const { seen } = this.#assertions;
     this.#assertions.seen = this.#process?.guest.entries.service.assertions() ?? 0;
-    return this.#assertions.seen - seen;
+    return Math.max(0, this.#assertions.seen - seen);
   }
 
   #afterSetup(): void {
@@ -205,15 +207,20 @@ export class TestDriver {
   #start(): void {
     const exports = this.#exports as Exports;
     this.#hasStarted = true;
+    this.#sent.atStart = this.#process?.sent;
     this.#orchestrator.start("client" in exports || "operations" in exports);
     const { now, delayNs } = this.#orchestrator;
     if ("check" in exports)
       this.#checkAfter(Math.max(POLL_NS.ready, this.#run.options.checkFromNs + delayNs - now + 1));
   }
 
-  #noteCall({ machine, startedNs, operation }: Call, outcome: CallOutcome, error?: UserError): void {
+  #noteCall(
+    { machine, startedNs, operation }: Call,
+    outcome: CallOutcome,
+    { error, ignoredStatus }: TestOutcome = {},
+  ): void {
     const chosen = { operation: operation?.operation, target: operation?.node };
-    this.#orchestrator.note({ type: "call", node: machine, startedNs, outcome, error, ...chosen });
+    this.#orchestrator.note({ type: "call", node: machine, startedNs, outcome, error, ignoredStatus, ...chosen });
   }
 
   #onClientSettled(call: Call, outcome: TestOutcome): void {
@@ -221,7 +228,7 @@ export class TestDriver {
     const isOperation = operation?.node !== undefined;
     const isFailure = error !== undefined && error.kind !== "other";
     if (isFailure) this.#fail("client", machine, error, isOperation ? `a ${operation.f}` : `iteration ${iteration}`);
-    this.#noteCall(call, error === undefined ? "ok" : isFailure ? "failed" : "error", error);
+    this.#noteCall(call, error === undefined ? "ok" : isFailure ? "failed" : "error", outcome);
     this.#process?.on(machine, (ctx) => ctx.complete(operation as Operation, completionOf(outcome, isOperation)));
     if (this.#attempts === 0 || !this.#mayRetry) return;
     this.#isCheckStale = true;
@@ -249,12 +256,13 @@ export class TestDriver {
     this.#racing = this.#pending("client").filter(({ startedNs }) => now < startedNs + timeoutNs).length;
     if (this.#racing > 0 && now < this.#deadlineNs) return this.#checkAfter(POLL_NS.check);
     this.#attempts += 1;
+    this.#sent.atCheck ??= this.#process?.sent;
     this.#isCheckStale = false;
     this.#assertions.ofClients += this.#newAssertions();
     this.#call({ stage: "check" });
   }
 
-  #noteEvidence({ guest }: TestProcess): void {
+  #noteEvidence({ guest, sent }: TestProcess): void {
     noteFindings(guest, TEST_MACHINE, this.#orchestrator);
     for (const call of this.#pending("client")) this.#noteCall(call, "pending");
     if (this.leadership !== undefined && this.#hasStarted && !this.#hasFoundLeader)
@@ -262,6 +270,9 @@ export class TestDriver {
     const count = this.#assertions.ofClients + (this.#pending("check").length > 0 ? 0 : this.#newAssertions());
     const caught = JSON.parse(guest.entries.service.caught()) as TestError[];
     this.#orchestrator.note({ type: "asserted", node: TEST_MACHINE, count, caught });
+    const oversights = JSON.parse(guest.entries.service.oversights()) as Oversights;
+    const hasSent = (this.#sent.atCheck ?? sent) > (this.#sent.atStart ?? 0);
+    this.#orchestrator.note({ type: "overlooked", node: TEST_MACHINE, hasSent, ...oversights });
   }
 
   #onRunEnd(): void {

@@ -16,10 +16,13 @@ type Action = (ctx: ClientCtx) => void;
 /** Runs what another machine's event has queued for this one. */
 const WAKE = "wake";
 const SYNCED = "synced";
+const WITHOUT_DATA = new Set(["SYN", "SYN-ACK", "ACK", "FIN", "RST"]);
 
 export class TestProcess {
   static readonly timers = [WAKE, SYNCED, ...timerKinds];
   readonly guest: Guest;
+  /** How many messages with data the test has sent. */
+  sent = 0;
   readonly #run: RunningServices;
   readonly #queued = new Map<string, Action[]>();
   /** The machine of each local port. */
@@ -67,6 +70,7 @@ export class TestProcess {
 
   #send(to: string, message: AnyMessage): void {
     const { fromPort } = message as AnyMessage & { readonly fromPort: number };
+    if (!WITHOUT_DATA.has(message.type)) this.sent += 1;
     const isNew = message.type === "SYN" || message.type === "UDP";
     if (isNew && !this.#owners.has(fromPort))
       this.#owners.set(fromPort, this.guest.entries.service.machine() ?? this.#ctx.self);

@@ -33,6 +33,21 @@ const tests = {
     export const client = async () => assert(await get());`,
   chai: `import { expect } from "chai"; export const client = async () => expect(await get()).to.equal("ok");`,
   vitest: `import { expect } from "vitest"; export const client = async () => expect(await get()).toHaveLength(2);`,
+  caught: `export const client = get; export function check() { assert(1); try { assert(0); } catch {} }`,
+  onlyCaught: `export const client = get; export function check() { try { assert(0); } catch {} }`,
+  logged: `export const client = get; export function check() { assert(1); console.assert(false); }`,
+  polled: `export const client = get;
+    export async function check() { for (let n = 0; ; n++) try { return assert(n > 2); } catch { await sleep(9); } }`,
+  unawaited: `export const client = get; export const check = () => assert.ok(get());`,
+  unawaitedExpect: `import { expect } from "vitest"; export const client = () => void expect(get()).toBeTruthy();`,
+  awaited: `import { expect } from "vitest"; export async function client() {
+    await assert.doesNotReject(get()); await expect(get()).resolves.toBe("ok"); }`,
+  offline: `export const client = () => fetch("http://api:81/").catch(() => {}); export const check = () => true;`,
+  errors: `export const client = ({ iteration }) => get(iteration < 7 ? "500" : ""); export const check = () => true;`,
+  notFound: `import http from "node:http"; export const check = () => true;
+    export const client = () => new Promise((done) => http.get("http://api/404", (got) => done(got.resume())));`,
+  conflicts: `export const client = ({ iteration }) => get(iteration ? "409" : ""); export const check = () => true;`,
+  denied: `export const client = async () => assert.equal((await fetch("http://api/401")).status, 401);`,
   misspelt: `export const client = get; export function checks() {}`,
   leak: `export async function client() { assert.equal(await (await fetch("http://gateway/")).text(), "ok"); }`,
 };
@@ -40,7 +55,11 @@ const tests = {
 const folder = folders()({
   ...Object.fromEntries(Object.entries(tests).map(([name, text]) => [`${name}.mjs`, HEAD + text])),
   "node_modules/library/index.js": `exports.invariant = (holds) => require("assert")(holds);`,
-  "api.cjs": `require("http").createServer(({ url }, response) => url === "/hang" || response.end("ok")).listen(80);`,
+  "api.cjs": `require("http").createServer(({ url }, response) => {
+    response.statusCode = Number(url.slice(1)) || 200;
+    if (url !== "/hang") response.end("ok");
+  }).listen(80);`,
+  "dies.cjs": `setTimeout(() => { throw new Error("out of order"); }, 2500);`,
   "broken.cjs": `throw new Error("DATABASE_URL is not set");`,
   "gateway.cjs": `require("http").createServer((_, response) =>
     fetch("http://api/", { signal: AbortSignal.timeout(300) }).then(
@@ -74,6 +93,9 @@ test.each([
   ["library", "unknown", /no assertion was evaluated/],
   ["swallowed", "unknown", /no assertion was evaluated/],
   ["mostly", "unknown", /8 of the 10 calls .* 8 calls threw Error: no order 2 \(mostly\.mjs:4\)/],
+  ["unawaited", "unknown", /promise was asserted .* at unawaited\.mjs:4/],
+  ["unawaitedExpect", "unknown", /promise was asserted .* at unawaitedExpect\.mjs:4/],
+  ["onlyCaught", "unknown", /evaluated no assertion/],
   ["racing", "unknown", /1 call still in flight/],
   ["untrue", "fail", /`check` returned false/],
   ["wrapped", "fail", /AssertionError: deep/],
@@ -83,6 +105,30 @@ test.each([
   const result = run(name);
   const details = result.expectations.map(({ detail }) => detail).join(" ");
   expect([result.verdict, details]).toEqual([verdict, expect.stringMatching(pattern)]);
+});
+
+test.each([
+  ["caught", "the test ignored a failed assertion at caught.mjs:4"],
+  ["logged", "the test ignored a failed assertion at logged.mjs:4"],
+  ["offline", "no call of `client` sent data to a service"],
+  ["errors", "7 of 10 calls ignored an HTTP error such as 500"],
+  ["notFound", "10 of 10 calls ignored an HTTP error such as 404"],
+  ["sound", undefined],
+  ["polled", undefined],
+  ["awaited", undefined],
+  ["conflicts", undefined],
+  ["denied", undefined],
+] as const)("the pass of the test %s is qualified by: %s", (name, text) => {
+  const { verdict, unchecked } = run(name);
+  expect([verdict, unchecked?.[0]?.text]).toEqual(["pass", text]);
+});
+
+test("crashes qualify a pass, unless a fault or an expectation accounts for them", () => {
+  const harmWith = (more: object) =>
+    run("sound", { services: { ...services, worker: { run: "dies.cjs" } }, ...more }).unchecked?.[0]?.text;
+  expect(harmWith({})).toBe("worker crashed 2 times while no fault was active");
+  expect(harmWith({ expect: { "process.crashes": "<= 2" } })).toBeUndefined();
+  expect(harmWith({ faults: [{ at: "2s", for: "2s", slow: { nodes: "worker", by: "1ms" } }] })).toBeUndefined();
 });
 
 test("an export that would never be called is an input error", () => {

@@ -8,6 +8,7 @@ import { OutgoingMessage } from "./outgoing.ts";
 import type { Socket } from "../network/net.ts";
 import { current } from "../scheduling/tasks.ts";
 import { nextTick } from "../scheduling/timers.ts";
+import { noteResponse } from "../service/oversights.ts";
 import { URL, urlToHttpOptions } from "../library/url.ts";
 
 type Callback = (...parameters: any[]) => void;
@@ -188,6 +189,7 @@ class Exchange implements MessageListener {
       request.emit("information", response);
       return true;
     }
+    noteResponse(response.statusCode as number);
     const hint = /^timeout=(\d+)/.exec(response.headers["keep-alive"] ?? "")?.[1];
     if (hint !== undefined) keepAliveHints.set(this.#socket, Number(hint) * 1000);
     this.#keepsAlive = keepsAlive && request.shouldKeepAlive;

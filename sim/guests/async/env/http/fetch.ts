@@ -4,6 +4,7 @@ import { Buffer } from "../library/buffer.ts";
 import type { AbortSignal } from "../library/event-target.ts";
 import { consumers } from "../library/stream.ts";
 import { URL } from "../library/url.ts";
+import { noteResponse } from "../service/oversights.ts";
 import { dispatch, type Head, type Reply } from "./dispatcher.ts";
 import { contentOfBody, Request, Response, type Headers } from "./fetch-types.ts";
 
@@ -74,6 +75,7 @@ function exchange(hop: Hop, signal: AbortSignal): Promise<Reply> {
 
 function responseOf(reply: Reply, { url, method }: Hop, redirected: boolean, signal: AbortSignal): Response {
   const { statusCode: status, statusMessage: statusText, headers: raw } = reply.head as Head;
+  noteResponse(status);
   const encoding = raw.find((_, at) => at % 2 === 1 && /^content-encoding$/i.test(raw[at - 1] as string)) ?? "";
   const isEmpty = method === "HEAD" || status === 204 || status === 304;
   const body = isEmpty ? null : reply.isComplete ? Buffer.concat(reply.chunks) : chunksOf(reply, signal);

@@ -4,6 +4,8 @@ import { format } from "./format.ts";
 import { framesOf } from "../host.ts";
 import { output, type Level } from "./output.ts";
 import { perBoot } from "../reset.ts";
+import { noteAssertion } from "../service/oversights.ts";
+import { isCalledByPackage } from "../service/places.ts";
 
 type Print = (level: Level, text: string) => void;
 
@@ -33,7 +35,10 @@ function consoleOver(print: Print, counts = new Map<string, number>(), starts = 
     profileEnd() {},
     timeStamp() {},
     trace: (...values: unknown[]) => error(`Trace: ${format(...values)}\n${framesOf(new Error())}`),
-    assert: (holds: unknown, ...values: unknown[]) => void (holds || error(`Assertion failed: ${format(...values)}`)),
+    assert: (holds: unknown, ...values: unknown[]) => {
+      if (!isCalledByPackage()) noteAssertion(Boolean(holds));
+      if (!holds) error(`Assertion failed: ${format(...values)}`);
+    },
     count: (label = "default") => log(`${label}: ${counts.set(label, (counts.get(label) ?? 0) + 1).get(label)}`),
     countReset: (label = "default") => void counts.delete(label),
     time: (label = "default") => void starts.set(label, performance.now()),

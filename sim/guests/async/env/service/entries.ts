@@ -3,6 +3,7 @@ import type { ServiceEntries } from "../../service-bridge.ts";
 import { counts } from "./assert.ts";
 import { terminate } from "./life-cycle.ts";
 import { currentMachine } from "./machine.ts";
+import { oversights } from "./oversights.ts";
 import { currentSite, unsettled } from "./places.ts";
 import { tally } from "./tally.ts";
 import { callTest, caughtAssertions } from "./test.ts";
@@ -18,6 +19,7 @@ export const serviceEntries: ServiceEntries = {
   evaluations: () => counts.evaluations,
   assertions: () => tally.assertions + counts.evaluations,
   caught: () => JSON.stringify(caughtAssertions()),
+  oversights: () => JSON.stringify(oversights()),
   unsettled: () => JSON.stringify(unsettled()),
   site: currentSite,
 };

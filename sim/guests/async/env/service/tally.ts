@@ -1,6 +1,7 @@
 /** Counts the assertions that a test evaluates, which are the evidence for its verdict. */
 import { boot } from "../host.ts";
 import { onReset, perBoot } from "../reset.ts";
+import { isInCheck, noteAssertion, noteUnawaited } from "./oversights.ts";
 import { isCalledByPackage } from "./places.ts";
 
 export const tally = { assertions: 0 };
@@ -9,34 +10,43 @@ onReset(() => (tally.assertions = 0));
 /** The errors of failed assertions that have not reached the host. */
 export const unreported = perBoot(new Set<unknown>());
 
+const TAKES_PROMISE = new Set(["rejects", "doesNotReject", "instanceOf", "typeOf"]);
+
 type Assertion = (this: unknown, ...parts: unknown[]) => unknown;
 
-function watched(assertion: Assertion, self: unknown, parts: unknown[]): unknown {
+/** A promise is truthy and differs from every value, so an assertion about it holds whatever its result. */
+function watched(assertion: Assertion, self: unknown, parts: unknown[], isOfPromise: boolean): unknown {
   try {
-    return assertion.apply(self, parts);
+    const result = assertion.apply(self, parts);
+    noteAssertion(true);
+    if (isOfPromise) noteUnawaited();
+    return result;
   } catch (error) {
+    noteAssertion(false);
+    if (isInCheck()) tally.assertions -= 1; // If `check` catches it, it is no evidence.
     unreported.add(error);
     throw error;
   }
 }
 
 /** Libraries assert their own invariants, which say nothing about the system under test. */
-function counted(assertion: Assertion): Assertion {
+function counted(assertion: Assertion, takesPromise: boolean): Assertion {
   return function (...parts) {
     if (boot.service?.isTest !== true || isCalledByPackage()) return assertion.apply(this, parts);
     tally.assertions += 1;
-    return watched(assertion, this, parts);
+    const isOfPromise = parts[0] instanceof Promise !== parts[1] instanceof Promise;
+    return watched(assertion, this, parts, isOfPromise && !takesPromise);
   };
 }
 
 /** `node:assert` with each of its functions counted. */
-export function countedAssert(assert: Assertion, wrappers = new Map<unknown, Assertion>()): Assertion {
+export function countedAssert(assert: Assertion, wrappers = new Map<unknown, Assertion>(), key = ""): Assertion {
   if (wrappers.has(assert)) return wrappers.get(assert) as Assertion;
-  const wrapper = Object.defineProperty(counted(assert), "name", { value: assert.name });
+  const wrapper = Object.defineProperty(counted(assert, TAKES_PROMISE.has(key)), "name", { value: assert.name });
   wrappers.set(assert, wrapper);
   for (const [name, member] of Object.entries(assert)) {
     const isAssertion = typeof member === "function" && /^[a-z]/.test(name);
-    Reflect.set(wrapper, name, isAssertion ? countedAssert(member, wrappers) : member);
+    Reflect.set(wrapper, name, isAssertion ? countedAssert(member, wrappers, name) : member);
   }
   return wrapper;
 }
@@ -50,6 +60,8 @@ export function watchChai({ Assertion: { prototype } }: ChaiAssertions, isCounte
   const { assert } = prototype;
   prototype.assert = function (...parts) {
     if (isCounted) tally.assertions += 1;
-    return watched(assert, this, parts);
+    const { object, promise } = (this as { readonly __flags?: { [flag: string]: unknown } }).__flags ?? {};
+    // Chai's plugins await promises in ways of their own. vitest sets a flag for `resolves` and `rejects`.
+    return watched(assert, this, parts, !isCounted && object instanceof Promise && promise === undefined);
   };
 }

@@ -5,6 +5,7 @@ import { extracted } from "../library/format.ts";
 import { loadModule } from "../modules.ts";
 import { queueIo, steadyNs } from "../scheduling/loop.ts";
 import { enterMachine } from "./machine.ts";
+import { ignoredStatusOf, watchCall } from "./oversights.ts";
 import { isFromPackage } from "./places.ts";
 import { tally, unreported } from "./tally.ts";
 import { onReset } from "../reset.ts";
@@ -51,9 +52,13 @@ export async function loadTest(load: () => unknown): Promise<void> {
 export function callTest(call: number, stage: TestFunction, machine: string, argumentJson: string): void {
   queueIo(() => {
     enterMachine(machine);
+    const watched = watchCall(stage);
     void outcomeOf(stage, JSON.parse(argumentJson))
-      .then((outcome) => report({ type: "settled", call, ...outcome }))
-      .catch((error: unknown) => report({ type: "settled", call, error: describe(error) }));
+      .then((outcome) => report({ type: "settled", call, ...outcome, ignoredStatus: ignoredStatusOf(watched) }))
+      .catch((error: unknown) => {
+        watched.hasThrown = true;
+        report({ type: "settled", call, error: describe(error) });
+      });
   });
 }
 
