@@ -6,38 +6,11 @@ const FEW = 32;
 /** A copy of a plain record, one level deep. */
 export function copyOfRecord(record: object): Plain {
   const keys = Object.keys(record);
-  if (keys.length <= FEW) return spreadOf(record, keys.length);
+  if (keys.length <= FEW) return { ...record };
   const copy: Plain = {};
   for (const key of keys) setField(copy, key, (record as Plain)[key]);
   return copy;
 }
-
-/**
- * `{ ...record }`. V8 copies in one step only where a spread has met at most four layouts, and otherwise key by key, several
- * times slower. So records of different sizes use different spreads.
- */
-export function spreadOf(record: object, size: number): Plain {
-  return (spreads[size % spreads.length] as (record: object) => Plain)(record);
-}
-
-const spreads: readonly ((record: object) => Plain)[] = [
-  (r) => ({ ...r }),
-  (r) => ({ ...r }),
-  (r) => ({ ...r }),
-  (r) => ({ ...r }),
-  (r) => ({ ...r }),
-  (r) => ({ ...r }),
-  (r) => ({ ...r }),
-  (r) => ({ ...r }),
-  (r) => ({ ...r }),
-  (r) => ({ ...r }),
-  (r) => ({ ...r }),
-  (r) => ({ ...r }),
-  (r) => ({ ...r }),
-  (r) => ({ ...r }),
-  (r) => ({ ...r }),
-  (r) => ({ ...r }),
-];
 
 /** Sets a field by any name: plain assignment to `__proto__` would change the record's prototype instead. */
 export function setField(record: Plain, key: string, value: unknown): void {

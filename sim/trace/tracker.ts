@@ -1,5 +1,4 @@
 /** Follows what nodes show from one handler to the next. */
-import { spreadOf } from "../data/copy.ts";
 import { Log } from "../data/log.ts";
 import { RecordVersion, versionOf, versionWith } from "../data/noted-record.ts";
 import { SortedMap } from "../data/sorted-map.ts";
@@ -118,7 +117,7 @@ export class ShownTracker {
 
   /** From `next`, not the last snapshot: a copy of a copy gets a shape of its own in the engine, and invariants that meet many shapes are slow. */
   #withCopies(next: Shown, copied: number): Shown {
-    const snapshot = spreadOf(next, this.#fields.length);
+    const snapshot = { ...next };
     for (let at = 0; at < copied; at += 1) {
       const index = this.#copied[at] as number;
       setField(snapshot, this.#fields[index] as string, this.#values[index]);
@@ -219,7 +218,7 @@ const FEW = 100;
 /** The quickest way to a record's next snapshot depends on its size. */
 function snapshotAfter(before: RecordVersion | Shown, record: Shown, seen: SeenRecord): unknown {
   if (seen.size > FEW) return versionWith(before, seen.lastSet());
-  return seen.isPlain ? spreadOf(record, seen.size) : snapshotValue(record);
+  return seen.isPlain ? { ...record } : snapshotValue(record);
 }
 
 /** The same, in which large records are made when somebody looks at them. */

@@ -1,5 +1,4 @@
 import { copyOfRecord } from "../../data/copy.ts";
-import { readField, writeField } from "../../data/field.ts";
 import { freeze } from "../../data/freeze.ts";
 import { Immutable } from "../../data/immutable.ts";
 import { Log } from "../../data/log.ts";
@@ -17,20 +16,19 @@ export function captureOf(fields: readonly string[], state: Capture, last: Captu
   if (fields.length === 0) return undefined;
   if (last !== undefined && isAsSaved(fields, state, last)) return undefined;
   const part: { [field: string]: unknown } = {};
-  for (let nth = 0; nth < fields.length; nth += 1) {
-    const field = fields[nth] as string;
-    const value = versionOf(readField(state, field, nth));
+  for (const field of fields) {
+    const value = versionOf(state[field]);
     const isFixed = typeof value !== "object" || value === null || value instanceof Immutable;
     if (isStrict && !isFixed) freezeWithin(value, last?.[field]);
-    writeField(part, field, nth, isFixed ? value : copyOf(value));
+    part[field] = isFixed ? value : copyOf(value);
   }
   return part;
 }
 
 function isAsSaved(fields: readonly string[], state: Capture, last: Capture): boolean {
   for (let nth = fields.length - 1; nth >= 0; nth -= 1) {
-    const now = readField(state, fields[nth] as string, nth);
-    const saved = readField(last, fields[nth] as string, nth);
+    const now = state[fields[nth] as string];
+    const saved = last[fields[nth] as string];
     if (now !== saved && (now instanceof Log || !isSame(saved, versionOf(now)))) return false;
   }
   return true;

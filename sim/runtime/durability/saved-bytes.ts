@@ -1,4 +1,3 @@
-import { readField } from "../../data/field.ts";
 import { Log } from "../../data/log.ts";
 import { diffShown } from "../../trace/change.ts";
 import { lengthSize, numberSize, sizeOf } from "../../trace/value.ts";
@@ -25,11 +24,10 @@ export class SavedBytes {
   /** Undefined where anything else may have changed. */
   #ofOneLog(before: Capture, after: Capture): number | undefined {
     let bytes: number | undefined;
-    let nth = 0;
     let defined = 0;
     for (const field in after) {
       const now = after[field];
-      const old = readField(before, field, nth++);
+      const old = before[field];
       if (now !== undefined) defined += 1;
       if (old === now) continue;
       if (bytes !== undefined || !(old instanceof Log && now instanceof Log) || now.length <= old.length)
