@@ -1,4 +1,4 @@
-/** What a report says about jobs, and about the settings of servers. */
+/** What a report says about jobs, the ports of real programs, and the settings of servers. */
 import { listOf } from "../explain/index.ts";
 import type { UserError } from "../runtime/process.ts";
 import type { ExpectationResult } from "../scenario/outcome/result.ts";
@@ -27,5 +27,17 @@ export function defaultsThatMattered(notes: readonly TimedNote[]): string[] {
   return [...new Map(kept.map((note) => [note.node, note.settings]))].map(([node, settings]) => {
     const list = (which: "ours" | "stock"): string => listOf(settings.map((one) => `\`${one.name}: ${one[which]}\``));
     return `${node} kept its writes through a restart because Splitbrain sets ${list("ours")}. A stock server has ${list("stock")}, and may lose them`;
+  });
+}
+
+export function adviceOnPorts(notes: readonly TimedNote[]): string[] {
+  return notes.flatMap((note) => {
+    if (note.type === "listenedLate")
+      return `${note.node} was slow to listen, so the test started without it. Wait for it in the test's \`setup\``;
+    if (note.type !== "refusedPort") return [];
+    const { node, port, ports } = note;
+    return ports.includes(port)
+      ? `${node} listens on port ${port} of the loopback interface only, so other machines are refused. Bind it to 0.0.0.0`
+      : `${node} refused connections to port ${port}. It listens on ${listOf(ports.map(String))}`;
   });
 }

@@ -11,7 +11,7 @@ import { SOMETIMES, type Annotation, type TraceEvent, type TraceSink } from "../
 import { outsiders } from "../world/endpoints.ts";
 import type { TimedNote } from "../world/node/supervisor.ts";
 import { FinalReads } from "./final-reads.ts";
-import { defaultsThatMattered, judgeJobs } from "./programs.ts";
+import { adviceOnPorts, defaultsThatMattered, judgeJobs } from "./programs.ts";
 import { Lifetimes } from "./lifetimes.ts";
 import type { TestAftermath } from "./unchecked.ts";
 import { commonErrors, TestCalls, withoutIds, type Call } from "./test-calls.ts";
@@ -388,6 +388,7 @@ export class ServicesJudge implements TraceSink {
         .map((one) => `${countOf(earlyCount, "call")} failed before any fault; most often, ${summaryOf(one)}`),
       ...(hung === 0 ? [] : [`${countOf(hung, "call")} of \`client\` never returned`]),
       ...unsettled.slice(0, MAX_WARNINGS),
+      ...adviceOnPorts(this.#allNotes()).slice(0, MAX_WARNINGS),
       ...defaultsThatMattered(this.#allNotes()),
     ];
   }

@@ -79,6 +79,6 @@ export function commonErrors(calls: readonly Call[]): (UserError & { readonly co
 /** Addresses, ports, exit codes and HTTP statuses identify an error, so they stay. */
 export const withoutIds = (message: string): string =>
   message.replace(
-    /(\d+(?:\.\d+){3}(?::\d+)?|(?<![\dT]\d):\d{2,5}\b|\bcode \d+|\b[45]\d\d\b)|\d+(?:\.\d+)?/g,
+    /(\d+(?:\.\d+){3}(?::\d+)?|(?<![\dT]\d):\d{2,5}\b|\bcode \d+|\b[45]\d\d\b|\b[a-z]{3,}\d\b)|\d+(?:\.\d+)?/g,
     (_, kept?: string) => kept ?? "N",
   );

@@ -64,6 +64,7 @@ class Lookups implements ContextHost {
         return host.steadyNow ?? host.clockNow;
       },
       lostUnsynced: host.lostUnsynced === true,
+      wasTorn: host.wasTorn === true,
       diskWipes: host.diskWipes ?? 0,
       orchestrator: host.orchestrator,
       takeDiskFaults: () => host.takeDiskFaults?.(),

@@ -35,6 +35,8 @@ export interface Machine {
   /** The monotonic clock on which timers run, in nanoseconds. */
   readonly steadyNow: number;
   readonly lostUnsynced: boolean;
+  /** Whether the last crash may have kept a part of those writes. */
+  readonly wasTorn?: boolean;
   /** How many crashes have lost the whole disk. */
   readonly diskWipes: number;
   /** A number in [0, 1). */
@@ -73,6 +75,7 @@ export interface Host extends Transport {
   readonly steadyNow?: number;
   /** Whether the node's last crash lost the writes that were not synced. */
   readonly lostUnsynced?: boolean;
+  readonly wasTorn?: boolean;
   readonly diskWipes?: number;
   readonly orchestrator?: Orchestrator;
   takeDiskFaults?(): DiskFaults;

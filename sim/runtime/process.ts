@@ -69,6 +69,10 @@ export type ProcessNote = { readonly node: string } & (
   | { readonly type: "unfinishedJob" }
   /** At the end of the run: how many a `command` has made since it started. */
   | { readonly type: "systemCalls"; readonly count: number }
+  /** At the end of the run: a real program has refused connections to `port`, and listens on `ports`. */
+  | { readonly type: "refusedPort"; readonly port: number; readonly ports: readonly number[] }
+  /** At the end of the run: it began to listen after the test had stopped waiting for that. */
+  | { readonly type: "listenedLate" }
   /** A server restarted with writes that its stock settings could have lost. */
   | {
       readonly type: "keptByDefault";

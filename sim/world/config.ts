@@ -11,6 +11,8 @@ import type { Pin } from "./timing.ts";
 export interface WorldConfig {
   /** Holds back the workload and the faults until `Orchestrator.start`. */
   readonly waitsForSetup?: boolean | undefined;
+  /** Services that run once, before any fault. Selectors pass over them. */
+  readonly jobs?: readonly string[];
   readonly seed: number;
   /** Virtual time at which the run ends. */
   readonly duration: Nanoseconds;

@@ -259,11 +259,15 @@ function unfinishedWarning({ partlyUnfinished: some, runs }: HuntCampaign["repor
 export function whyUntested({ operations, outages, unfinished, faults, outcomes, protocol }: Pick<HuntResult, "operations" | "outages" | "unfinished" | "faults" | "outcomes"> & { readonly protocol?: string }): string[] {
   const isUnanswered = operations !== undefined && operations.invoked > 0 && operations.answered === 0;
   const isFaultFree = outcomes.pass + outcomes.unknown > 0 && Object.keys(faults).every((kind) => kind === "heal");
+  const ifFaultFree =
+    protocol === SERVICES
+      ? "Faults start only after the services and the test's `setup`."
+      : "Check that `nodes` under `random` matches nodes of this protocol, or try more runs.";
   return [
     ...(isUnanswered ? [protocol === SERVICES ? "No call of `client` succeeded, so the runs do not show that the services work." : "No operation got a response, so the runs do not show that the protocol works."] : []),
     ...(unfinished === undefined ? [] : [`Every run left its work unfinished, so the runs do not show that the protocol works. In the first: ${unfinished}`]),
     ...(outages !== undefined && outages.caught + outages.missed + outages.unknown === 0 ? [NO_OUTAGE] : []),
-    ...(isFaultFree ? ["No fault affected any node. Check that `nodes` under `random` matches nodes of this protocol, or try more runs."] : []),
+    ...(isFaultFree && !(isUnanswered && protocol === SERVICES) ? [`No fault affected any node. ${ifFaultFree}`] : []),
   ];
 }
 

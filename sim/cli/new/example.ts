@@ -26,7 +26,9 @@ export function exampleSteps(paths: readonly string[]): string {
   if (ofCluster !== undefined) return [...written, ofCluster].join("\n");
   return [
     ...written,
-    ...["Install its packages, and hunt for its bug:", "", `  npm install --prefix ${shellQuoted(folder)}`, hunt, ""],
+    ...(paths.includes(join(folder, "package.json"))
+      ? ["Install its packages, and hunt for its bug:", "", `  npm install --prefix ${shellQuoted(folder)}`, hunt, ""]
+      : ["Hunt for its bug:", "", hunt, ""]),
     ...["With its fix, the hunt passes:", "", `${hunt} --set services.${service}.env.FIXED=1`],
   ].join("\n");
 }

@@ -2,6 +2,7 @@
 import type { AnyMessage } from "../../protocol.ts";
 import type { Segment } from "../tcp/connection.ts";
 import { Datagrams, type Datagram } from "./datagrams.ts";
+import { ProgramError } from "./errors.ts";
 import { EventLoop } from "./event-loop.ts";
 import { addressNumber, type Operation, type Report } from "./messages.ts";
 import { refusalOf } from "./refusals.ts";
@@ -24,9 +25,11 @@ export interface Launch {
   readonly isStaggered?: boolean;
 }
 
-export type Exit = { readonly code: number } | { readonly signal: number };
+/** `others` counts the processes that were still running. */
+export type Exit = { readonly code: number; readonly others: number } | { readonly signal: number };
 
 const MAX_OUTPUT_MEGABYTES = 32;
+const FLOOD = { lines: 100_000, windowNs: 1e8 };
 const MAX_LINE_LENGTH = 16_384;
 const TAIL_LINES = 20;
 const EIO = 5;
@@ -50,6 +53,7 @@ export class Boot {
   #operations: Operation[] = [];
   #line = "";
   #outputBytes = 0;
+  #burst = { lines: 0, untilNs: -1 };
 
   constructor(sandbox: Sandbox, launch: Launch, world: Surroundings) {
     this.#sandbox = sandbox;
@@ -130,7 +134,7 @@ export class Boot {
       throw refusalOf(report, this.#world.cpuLimitMs, this.streams.observer?.lastRequest ?? "");
     else if (kind === "exited") {
       if (this.#line !== "") this.#print(this.#line);
-      this.exit = (id & 127) === 0 ? { code: id >> 8 } : { signal: id & 127 };
+      this.exit = (id & 127) === 0 ? { code: id >> 8, others: report.values[0] } : { signal: id & 127 };
     } else if (!this.#datagrams.onReport(report)) this.streams.onReport(report);
   }
 
@@ -151,6 +155,12 @@ export class Boot {
   }
 
   #print(line: string): void {
+    const nowNs = this.#world.steadyNs();
+    if (nowNs > this.#burst.untilNs) this.#burst = { lines: 0, untilNs: nowNs + FLOOD.windowNs };
+    if ((this.#burst.lines += 1) > FLOOD.lines) {
+      const message = `it printed over 100,000 lines within 0.1s of virtual time, the last of them \`${line.slice(0, 80)}\``;
+      throw new ProgramError(message, "Look for a loop that never waits, or redirect the output to a file.");
+    }
     if (this.tail.push(line) > TAIL_LINES) this.tail.shift();
     this.#world.print(line);
   }

@@ -59,6 +59,8 @@ class Program {
     const { instances, args, spec } = this.#service;
     const command = ctx.machine.orchestrator?.deployedOn(ctx.self) ?? (spec as Command);
     const env = {
+      // Python buffers its output to a pipe, and a kill would lose it.
+      PYTHONUNBUFFERED: "1",
       HOSTNAME: ctx.self,
       SPLITBRAIN_INDEX: String(instances.indexOf(ctx.self) + 1),
       SPLITBRAIN_ADDRESS: addressFor(ctx.self, ctx.nodes),
@@ -82,14 +84,14 @@ class Program {
 
   #find(name: string): string {
     const found = name.includes("/") ? name : findIn([name], this.#folders);
-    if (found !== undefined) return this.#seen(found);
+    if (found !== undefined && (!/\s/.test(name) || isFile(this.#real(found)))) return this.#seen(found);
     const isOwn = isFile(this.#real(name));
     const hint = /\s/.test(name)
       ? "A list has one word in each item. For a shell command, give a string."
       : isOwn
         ? `For the file in the scenario's folder, write \`./${name}\`.`
         : "Install it, or add its folder to PATH.";
-    throw new ProgramError(`there is no program \`${name}\` on the PATH`, hint);
+    throw new ProgramError(`there is no program \`${name}\`${name.includes("/") ? "" : " on the PATH"}`, hint);
   }
 }
 

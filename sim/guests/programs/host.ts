@@ -41,21 +41,22 @@ export class Host {
   }
 
   /** Leaves on the disk what the end of the previous boot left there. */
-  recover({ steadyNow, lostUnsynced, diskWipes }: Machine): {
+  recover(machine: Machine): {
     isFirst: boolean;
     crashedAtNs: number | undefined;
     wasStopped: boolean;
   } {
+    const { steadyNow, lostUnsynced, wasTorn = false, diskWipes } = machine;
     const [endedAtNs, isWiped] = [this.#endedAtNs, diskWipes > this.#wipes];
     this.#wipes = diskWipes;
     if (endedAtNs === undefined) return { isFirst: true, crashedAtNs: undefined, wasStopped: false };
-    const lose = { kind: "lose", values: [(steadyNow - endedAtNs) / 1e6] } as const;
+    const lose = { kind: "lose", values: [(steadyNow - endedAtNs) / 1e6, false, wasTorn] } as const;
     if (isWiped) this.sandbox.reset();
     else
       this.sandbox.supervisor.request([{ kind: "kill" }, ...(lostUnsynced ? [lose] : [])], {
         steadyNs: steadyNow,
         clockNs: 0,
-        seed: 0,
+        seed: Math.floor(machine.random() * 2 ** 32),
       });
     this.sandbox.clearSharedMemory();
     return { isFirst: false, crashedAtNs: lostUnsynced ? endedAtNs : undefined, wasStopped: this.#hasExited };

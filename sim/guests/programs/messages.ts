@@ -8,7 +8,7 @@ const operations = [
 // oxfmt-ignore
 const records = [
   "done", "failed", "folder", "result", "listen", "bind", "connect", "keepAlive", "data", "end", "closed", "full", "sync",
-  "output", "input", "exited", "refused",
+  "output", "input", "exited", "refused", "busy",
 ] as const;
 export const refusals = [
   "call",

@@ -47,9 +47,7 @@ const SIGTERM = 15;
 
 function describe(warning: Warning): string {
   if (warning.type === "unknownHost") return `${warning.host} is not a node of this scenario, so it cannot be reached`;
-  if (warning.type === "outputDropped")
-    return `its output exceeded ${warning.megabytes} MB, and the rest is not logged`;
-  return `it listens on port ${warning.port} of the loopback interface only, so other machines are refused. Bind it to 0.0.0.0`;
+  return `its output exceeded ${warning.megabytes} MB, and the rest is not logged`;
 }
 
 export class ProgramProcess implements ServiceProcess {
@@ -70,6 +68,8 @@ export class ProgramProcess implements ServiceProcess {
   /** The client's operation for which each thread last started a sync. */
   readonly #syncedFor = new Map<number, Orchestrator["serving"]>();
   #lastWork = { served: { operation: -1, attempt: 0 }, atNs: -Infinity };
+  #wasTakenForWorker = false;
+  #isTerminating = false;
   #startedNs: number | undefined;
   /** A server is up when the run begins, so its first start takes no time and is not logged. */
   #isPrestarting = false;
@@ -103,6 +103,7 @@ export class ProgramProcess implements ServiceProcess {
       this.#startedNs + WORKER_AFTER_NS.start,
       streams.connectedSinceNs + WORKER_AFTER_NS.connection,
     );
+    this.#wasTakenForWorker ||= this.#ctx.machine.steadyNow >= sinceNs && !this.isListening;
     return this.#ctx.machine.steadyNow < sinceNs;
   }
 
@@ -153,6 +154,7 @@ export class ProgramProcess implements ServiceProcess {
   }
 
   terminate(): void {
+    this.#isTerminating = true;
     if (this.#startedNs === undefined)
       this.crash = { reason: "was ended by SIGTERM", message: "was ended by SIGTERM", stack: "" };
     else this.#handle(() => this.#boot.terminate());
@@ -165,8 +167,12 @@ export class ProgramProcess implements ServiceProcess {
   }
 
   onRunEnd(): void {
+    const [node, { systemCalls, streams }] = [this.#ctx.self, this.#boot];
     if (this.#behaviour.observe === undefined)
-      this.#orchestrator.note({ type: "systemCalls", node: this.#ctx.self, count: this.#boot.systemCalls });
+      this.#orchestrator.note({ type: "systemCalls", node, count: systemCalls });
+    const [port, { ports }] = [streams.refusedPorts[0], streams];
+    if (port !== undefined && ports.length > 0) this.#orchestrator.note({ type: "refusedPort", node, port, ports });
+    if (this.#wasTakenForWorker && this.isListening) this.#orchestrator.note({ type: "listenedLate", node });
   }
 
   #start(): void {
@@ -280,6 +286,10 @@ export class ProgramProcess implements ServiceProcess {
     const reason = signal === undefined ? `exited with code ${code}` : `was ended by ${signalName(signal)}`;
     const output = code === 0 || signal === SIGTERM ? [] : this.#boot.tail.filter((line) => line.trim() !== "");
     const message = output.length === 0 ? reason : `${reason}: ${output.slice(-CRASH_LINES).join("\n")}`;
-    this.crash = { reason, message, stack: "" };
+    const isDaemon = !isSignal && exit.code === 0 && exit.others > 0 && !this.#isTerminating;
+    const advice = isDaemon
+      ? ", which ended the processes that it had started. A server must stay in the foreground"
+      : "";
+    this.crash = { reason, message: message + advice, stack: "" };
   }
 }

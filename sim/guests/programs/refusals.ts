@@ -50,7 +50,9 @@ export function refusalOf({ id, values, bytes }: Report, cpuLimitMs: number, las
     case "executable":
       return new ProgramError(
         `${text} cannot be executed: ${errorText(number)}`,
-        "A script needs a `#!` line that names an installed program, and `chmod +x`.",
+        number === builtin("os").constants.errno.ENOENT
+          ? "If it is a script that exists, its `#!` line names a missing program, or ends with a carriage return (CRLF)."
+          : "A script needs a `#!` line, and `chmod +x`.",
       );
     case "limit":
       return new ProgramError(`${who} exceeded the limit of ${formatCount(number)} ${text} for one instance`);

@@ -41,6 +41,7 @@ export class Streams {
   /** Several share a port with SO_REUSEPORT, or on different addresses. */
   readonly #listeners = new Map<number, Listener[]>();
   readonly #streams = new Map<number, Stream>();
+  readonly #refusedPorts = new Set<number>();
   #lastId = -1;
   #ownConnections = 0;
 
@@ -73,6 +74,15 @@ export class Streams {
     );
   }
 
+  /** The ports on which it has refused other machines, and still would. */
+  get refusedPorts(): number[] {
+    return [...this.#refusedPorts].filter((port) => this.#acceptorFor(port, this.#world.address) === undefined);
+  }
+
+  get ports(): number[] {
+    return [...this.#listeners.keys()];
+  }
+
   get isIdle(): boolean {
     return this.#streams.size === 0;
   }
@@ -81,8 +91,7 @@ export class Streams {
   receive(segment: Segment, from: string): void {
     if (Connection.receive(this.#host, segment, from) || (segment.seq === undefined && segment.probe !== true)) return;
     const { type, port, fromPort, id } = segment;
-    if (type === "SYN" && this.#listeners.has(port) && !isLoopback(from))
-      this.#world.warn({ type: "loopbackOnly", port });
+    if (type === "SYN" && !isLoopback(from)) this.#refusedPorts.add(port);
     this.#host.send(from, { type: "RST", port: fromPort, fromPort: port, id } as Segment);
   }
 

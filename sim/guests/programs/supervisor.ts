@@ -45,6 +45,7 @@ export class Supervisor {
   readonly #replies: number;
   readonly #requests: number;
   readonly #chunk = Buffer.allocUnsafe(65_536);
+  readonly #interruptListeners: (() => void)[] = [];
   #state: "idle" | "busy" | "closed" = "idle";
 
   constructor() {
@@ -73,7 +74,11 @@ export class Supervisor {
       throw new ProgramError("its process was stopped, because too many runs were in progress at once");
     this.#state = "busy";
     this.#write(encodeRequest(operations, moment, limitMs));
-    return this.#readReply();
+    try {
+      return this.#readReply();
+    } finally {
+      for (const listener of this.#interruptListeners.splice(0)) process.on("SIGINT", listener);
+    }
   }
 
   /** The supervisor kills the processes, removes the folder and exits. So it does when this process ends in any way. */
@@ -88,6 +93,13 @@ export class Supervisor {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EPIPE") throw error; // The read reports why it has exited.
     }
+  }
+
+  /** No listener can run while this process waits, so Ctrl-C must end it. A hunt's worker is ended by its parent. */
+  #letInterruptKill(): void {
+    if (process.send !== undefined) return;
+    this.#interruptListeners.push(...(process.rawListeners("SIGINT") as (() => void)[]));
+    process.removeAllListeners("SIGINT");
   }
 
   #readReply(): Reply {
@@ -108,7 +120,8 @@ export class Supervisor {
           systemCalls: report.id,
         };
       }
-      reports.push(report);
+      if (report.kind === "busy") this.#letInterruptKill();
+      else reports.push(report);
     }
   }
 

@@ -27,7 +27,6 @@ export interface Surroundings {
 
 export type Warning =
   | { readonly type: "unknownHost"; readonly host: string }
-  | { readonly type: "loopbackOnly"; readonly port: number }
   | { readonly type: "outputDropped"; readonly megabytes: number };
 
 /** Watches the connections that other machines open. It sees the data after it has been passed on, and cannot change it. */

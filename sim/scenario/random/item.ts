@@ -8,7 +8,7 @@ import type { Selector } from "../../world/config.ts";
 import { isProgram } from "../../runtime/program.ts";
 import type { FaultItem } from "../reading/collections.ts";
 import type { ScenarioFile } from "../file.ts";
-import { ELECTED } from "../services/config.ts";
+import { ELECTED, jobsOf } from "../services/config.ts";
 import type { Scene } from "./victims.ts";
 
 /** What stands under `random`. */
@@ -35,13 +35,14 @@ export const paramsOf = (item: FaultItem): RandomParams => (item.params.value ??
 export function sceneOf(file: ScenarioFile, protocol: AnyProtocol, zones: readonly string[]): Scene {
   const schedules = randomItems(file);
   const optional = optionalEventsOf(protocol);
-  const nodes = (file.nodes ?? []).slice(0, -(file.newcomers ?? 0) || undefined);
+  const jobs = jobsOf(file.deployment);
+  const nodes = (file.nodes ?? []).slice(0, -(file.newcomers ?? 0) || undefined).filter((node) => !jobs.includes(node));
   const clients = Array.from({ length: (file.workload?.clients ?? 0) - (file.joiningClients ?? 0) }, (_, index) => file.clientNames?.[index] ?? `c${index + 1}`);
   const { deployment, codeFacts = { faultPoints: [], sometimes: [], usesDisk: false } } = file;
   const { hasLeader, hasPrimary } = deployment?.cluster ?? {};
   const events = hasLeader === true || hasPrimary === true ? [ELECTED] : Object.keys(protocol.events ?? {});
   return {
-    ...(deployment !== undefined && { services: { ...codeFacts, services: deployment.services, clients } }),
+    ...(deployment !== undefined && { services: { ...codeFacts, services: deployment.services.filter(({ isJob }) => !isJob), clients } }),
     nodes,
     zones: [...new Set(zones)],
     events: events.filter((event) => !optional.includes(event)),

@@ -63,6 +63,10 @@ export interface Deployment {
   readonly commandReleases?: readonly string[];
 }
 
+/** The instances that no fault targets. */
+export const jobsOf = (deployment: Deployment | undefined): string[] =>
+  deployment?.services.flatMap(({ isJob, instances }) => (isJob ? instances : [])) ?? [];
+
 /** The service that `workload.service` names, which the test's `operations` and `leader` are about. */
 export interface Cluster {
   readonly instances: readonly string[];

@@ -30,9 +30,9 @@ export function isUsualForServices(kind: string, { usesDisk }: ServicesScene): b
   return usualKinds.includes(kind) || kind === "slowCpu" || (usesDisk && diskKinds.includes(kind));
 }
 
-function omits({ kind, isReliable, isJob }: ServiceConfig, fault: string): boolean {
+function omits({ kind, isReliable }: ServiceConfig, fault: string): boolean {
   const losesData = hasEffect(fault, "shutdown", "diskFailure", "diskDamage", "clock");
-  return isJob || (isReliable && losesData) || serviceKinds[kind]?.omits?.includes(fault) === true;
+  return (isReliable && losesData) || serviceKinds[kind]?.omits?.includes(fault) === true;
 }
 
 /** The kinds that a hunt aims at a cluster. */

@@ -7,7 +7,15 @@ import { didYouMean } from "../reading/diagnostics.ts";
 import type { Reader } from "../reading/reader.ts";
 import { nameProblem } from "../values/node-name.ts";
 import { quote } from "../values/quantities.ts";
-import { ELECTED, interfaceOf, loaderOf, TEST_MACHINE, type Deployment, type DeploymentLoader } from "./config.ts";
+import {
+  jobsOf,
+  ELECTED,
+  interfaceOf,
+  loaderOf,
+  TEST_MACHINE,
+  type Deployment,
+  type DeploymentLoader,
+} from "./config.ts";
 import type { DeploymentOptions, ServiceConfig } from "./config.ts";
 import { checkDeploys, releasesOf } from "./deploys.ts";
 import { checkJobs, namedTargets } from "./jobs.ts";
@@ -222,5 +230,11 @@ export function withDeployment(world: WorldConfig, deployment: Deployment, reade
   const options = { deployment, checkFromNs, durationNs: duration, timeoutNs: timeout } satisfies DeploymentOptions;
   const hasTest = deployment.test !== undefined;
   const services = hasTest ? [TEST_MACHINE] : [];
-  return { ...world, options, waitsForSetup: hasTest, workload: { ...workload, timeout, services, servers } };
+  return {
+    ...world,
+    options,
+    waitsForSetup: hasTest,
+    jobs: jobsOf(deployment),
+    workload: { ...workload, timeout, services, servers },
+  };
 }

@@ -72,7 +72,10 @@ function withRole(world: SelectorWorld, role: string): Node[] {
 }
 
 /** The nodes that have joined and not left. */
-const there = (world: SelectorWorld): Node[] => world.present.map((index) => world.node(index));
+const there = (world: SelectorWorld): Node[] =>
+  world.present
+    .filter((index) => world.config.jobs?.includes(world.nameOf(index)) !== true)
+    .map((index) => world.node(index));
 
 /** The endpoints of a zone, or of a region and its zones. */
 function inZone({ config }: SelectorWorld, zone: string): number[] {

@@ -73,6 +73,19 @@ programTest(
   ["python3"],
 );
 
+programTest("a torn crash keeps what was synced, and a first part of the rest", () => {
+  const command =
+    "[ -f log ] && cat log && exit; printf synced > log; sync log; printf 0123 >> log; printf 4567 >> log; sleep 9";
+  const simulate = simulator(project());
+  const faults = [fault("1s", "crash", { lose: "torn" })];
+  const logs = Array.from(
+    { length: 12 },
+    (_, seed) => simulate({ services: { one: { command, restart: "no" } }, faults, seed }).lines[0]!,
+  );
+  expect(logs.filter((log) => !log.startsWith("synced") || !"synced01234567".startsWith(log))).toEqual([]);
+  expect(logs.some((log) => (log.length - "synced".length) % 4 !== 0)).toBe(true);
+});
+
 programTest("each run starts from the project's files, whatever the previous run did to its copy", () => {
   stubEnv({ SPLITBRAIN_NAMESPACES: "0" });
   const simulate = simulator(project({ "a/file": "1", "b/file": "2", gone: "3", changed: "4", swapped: "5" }));

@@ -23,7 +23,7 @@ programTest(
   "clocks, random bytes and addresses repeat with the seed, from any folder",
   () => {
     const script =
-      "import os, time; time.sleep(90); print(int(time.time()), os.urandom(8).hex(), id(object()), hash('a'), os.getpid())";
+      "import os, time; time.sleep(90); print(int(time.time()), os.urandom(8).hex(), id(object()), hash('a'), os.getpid(), os.pread(os.open('/dev/urandom', 0), 4, 0))";
     const output = (seed: number) =>
       runCommand(project(), [PYTHON, "-S", "-c", script], { seed, duration: "2m" }).output[0]!;
     expect(output(1)).toMatch(new RegExp(`^${Date.UTC(2025, 0, 1, 0, 1, 30) / 1000} `));
@@ -125,10 +125,27 @@ programTest(
       api: { command: [PYTHON, "-S", "-c", listen] },
       client: { command: "sleep 1; bash -c ': > /dev/tcp/api/80'", restart: "no" },
     };
-    expect(simulator(project())({ services }).lines[0]).toContain("Bind it to 0.0.0.0");
+    const warnings = (client: string) =>
+      simulator(project())({ services: { ...services, client: { ...services.client, command: client } } }).warnings;
+    expect(warnings(services.client.command)).toContainEqual(expect.stringContaining("Bind it to 0.0.0.0"));
+    expect(warnings(services.client.command.replace("80", "81"))).toContain(
+      "api refused connections to port 81. It listens on 80",
+    );
+    expect(runCommand(project(), "sleep 9 &").exit).toContain("must stay in the foreground");
+    expect(() => runCommand(project(), "yes")).toThrow("over 100,000 lines");
   },
   ["python3", "bash"],
 );
+
+programTest("random faults and selectors pass over jobs", () => {
+  const simulate = simulator(project());
+  const services = { api: { command: "sleep 99", count: 2 }, job: { command: "true", once: true } };
+  for (const seed of [1, 2, 3, 4, 5, 6]) {
+    const { faults } = simulate({ services, seed, faults: [{ at: "1s", for: "1s", crash: "all" }, { random: {} }] });
+    expect(faults.length).toBeGreaterThan(1);
+    expect(JSON.stringify(faults)).not.toContain('"job"');
+  }
+});
 
 test("mistakes in `once` and `after` are input errors", () => {
   const parse = (services: object, faults?: object[]) => () => simulator(project())({ services, faults });

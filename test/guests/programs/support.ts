@@ -31,7 +31,9 @@ export function stubEnv(variables: { [name: string]: string }): void {
 }
 
 export function compileC(source: string, folder: string, name: string, ...flags: string[]): void {
-  execFileSync("cc", ["-Wall", "-Werror", "-pthread", ...flags, source, "-o", join(folder, name)], { cwd: folder });
+  execFileSync("cc", ["-Wall", "-Werror", "-pthread", ...flags, source, "-lm", "-o", join(folder, name)], {
+    cwd: folder,
+  });
 }
 
 /** Runs one command to its end. `output` has only what it printed. */

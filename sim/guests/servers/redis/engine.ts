@@ -48,7 +48,8 @@ function checkClock(server: SetUp, program: Program, password: unknown): void {
 function noteDurability({ instance, crashedAtNs }: Observed, settings: Settings): void {
   const relevant = crashedAtNs === undefined ? ["appendonly"] : ["appendonly", "appendfsync"];
   const changed = relevant.filter((name) => settings[name] === undefined);
-  if (changed.length === 0) return;
+  // A scenario that sets `appendfsync` has chosen an append-only file, and how much a crash may lose.
+  if (changed.length === 0 || settings["appendfsync"] !== undefined) return;
   const values = changed.map((name) => ({ name, ours: String(defaults[name]), stock: String(stock[name]) }));
   instance.ctx.machine.orchestrator?.note({ type: "keptByDefault", node: instance.ctx.self, settings: values });
 }

@@ -1,4 +1,5 @@
 #include "check.h"
+#include <fenv.h>
 #include <semaphore.h>
 #include <sys/mman.h>
 
@@ -19,6 +20,7 @@ static void *add(void *result) {
   return result;
 }
 
+static void *rounding(void *unused) { return (void)unused, (void *)(long)fegetround(); }
 static void *raise_flag(void *unused) { return usleep(20000), flag = 1, unused; }
 static void *sleep_long(void *unused) { return sleep(1000), unused; }
 
@@ -29,6 +31,9 @@ int main(void) {
   for (long at = 0; at < 8; at++) CHECK(pthread_create(&threads[at], NULL, add, (void *)at) == 0);
   for (long at = 0; at < 8; at++) CHECK(pthread_join(threads[at], &result) == 0 && result == (void *)at);
   CHECK(total == 160);
+
+  fesetround(FE_UPWARD), pthread_create(threads, NULL, rounding, NULL);
+  CHECK(pthread_join(threads[0], &result) == 0 && result == (void *)FE_UPWARD);
 
   pthread_cond_t never = PTHREAD_COND_INITIALIZER;
   struct timespec until;

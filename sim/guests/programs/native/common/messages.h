@@ -24,7 +24,7 @@ enum operation {
   OP_MAP,    /* ; ; pairs of paths */
   OP_START,  /* address; number of arguments, may preempt, reports inputs; host name, arguments, environment */
   OP_KILL,
-  OP_LOSE,   /* ; milliseconds since the crash, whether all writes are kept */
+  OP_LOSE,   /* ; milliseconds since the crash, whether all writes are kept, whether they are torn */
   OP_SIGNAL, /* signal; whether a waiting shell is skipped */
   OP_ACCEPT, /* new socket; listener, peer address, peer port, local address */
   OP_CONNECTED,
@@ -51,8 +51,9 @@ enum record {
   RECORD_SYNC,    /* thread; process */
   RECORD_OUTPUT,  /* ; ; text */
   RECORD_INPUT,   /* ; ; the real path of a file that was read */
-  RECORD_EXITED,  /* status, as `wait` reports it */
+  RECORD_EXITED,  /* status, as `wait` reports it; other processes that were running */
   RECORD_REFUSED, /* enum refusal; a number; the process's name, a zero byte, and a text */
+  RECORD_BUSY,    /* A turn is taking long. It is sent at once, ahead of the rest of the reply. */
   /* From a program to the supervisor only. */
   NOTICE_IDLE,
   NOTICE_SOCKET, /* slot; with the far end */

@@ -181,6 +181,8 @@ struct shared {
   uint64_t boot_seed, cycles, last_order;
   /* At this instant. */
   int work, unlocks;
+  /* How often in a row a thread has been made to pause, and until when. */
+  int64_t pauses, pause_end;
   /* Since the boot. */
   uint32_t system_calls;
   /* The running thread is delayed when this many more calls have been made; never if 0. */

@@ -70,8 +70,10 @@ static long descriptor_call(struct call *call) {
   switch (call->number) {
   case SYS_read: return sys_readv(INT(0), ONE_PART, 1);
   case SYS_readv: return sys_readv(INT(0), POINTER(1), INT(2));
+  case SYS_pread64: return sys_preadv(INT(0), ONE_PART, 1, LONG(3));
+  case SYS_preadv: return sys_preadv(INT(0), POINTER(1), INT(2), LONG(3));
   case SYS_preadv2:
-    return LONG(3) == -1 ? sys_readv(INT(0), POINTER(1), INT(2)) : RAW(preadv, INT(0), LONG(1), INT(2), LONG(3));
+    return LONG(3) == -1 ? sys_readv(INT(0), POINTER(1), INT(2)) : sys_preadv(INT(0), POINTER(1), INT(2), LONG(3));
   case SYS_write: return sys_writev(INT(0), ONE_PART, 1, -1);
   case SYS_writev: return sys_writev(INT(0), POINTER(1), INT(2), -1);
   case SYS_pwrite64: return LONG(3) < 0 ? -EINVAL : sys_writev(INT(0), ONE_PART, 1, LONG(3));

@@ -7,23 +7,12 @@
 
 /* They do not wait, give the same result in every run, and change nothing outside the process. */
 static const short harmless[] = {
-    SYS_rt_sigreturn,  SYS_mprotect,
-    SYS_munmap,        SYS_brk,
-    SYS_mremap,        SYS_lseek,
-    SYS_pread64,       SYS_preadv,
-    SYS_epoll_ctl,     SYS_epoll_create1,
-    SYS_eventfd2,      SYS_pipe2,
-    SYS_socketpair,    SYS_dup,
-    SYS_shutdown,      SYS_sigaltstack,
-    SYS_umask,         SYS_fchdir,
-    SYS_exit_group,    SYS_membarrier,
-    SYS_mincore,       SYS_fadvise64,
-    SYS_readahead,     SYS_memfd_create,
-    SYS_inotify_init1, SYS_inotify_rm_watch,
+    SYS_rt_sigreturn, SYS_mprotect,      SYS_munmap,    SYS_brk,          SYS_mremap,        SYS_lseek,
+    SYS_epoll_ctl,    SYS_epoll_create1, SYS_eventfd2,  SYS_pipe2,        SYS_socketpair,    SYS_dup,
+    SYS_shutdown,     SYS_sigaltstack,   SYS_umask,     SYS_fchdir,       SYS_exit_group,    SYS_membarrier,
+    SYS_mincore,      SYS_fadvise64,     SYS_readahead, SYS_memfd_create, SYS_inotify_init1, SYS_inotify_rm_watch,
 #ifdef __x86_64__
-    SYS_arch_prctl,    SYS_pipe,
-    SYS_eventfd,       SYS_epoll_create,
-    SYS_inotify_init,
+    SYS_arch_prctl,   SYS_pipe,          SYS_eventfd,   SYS_epoll_create, SYS_inotify_init,
 #endif
 };
 

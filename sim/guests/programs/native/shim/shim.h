@@ -174,6 +174,7 @@ size_t total_length(const struct iovec *parts, size_t count);
 /* What remains of the part in which byte number `done` lies. */
 struct iovec rest_of(const struct iovec *parts, size_t count, size_t done);
 long sys_readv(int fd, struct iovec *parts, int count);
+long sys_preadv(int fd, struct iovec *parts, int count, int64_t offset);
 /* At the file's position if `offset` is -1. */
 long sys_writev(int fd, struct iovec *parts, int count, int64_t offset);
 long sys_sendfile(int to, int from, int64_t *offset, size_t count);

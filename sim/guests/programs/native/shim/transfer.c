@@ -46,6 +46,12 @@ long sys_readv(int fd, struct iovec *parts, int count) {
   return (long)total_length(parts, (size_t)count);
 }
 
+long sys_preadv(int fd, struct iovec *parts, int count, int64_t offset) {
+  struct stat status;
+  if (RAW(fstat, fd, &status) == 0 && is_random_device(&status)) return sys_readv(fd, parts, count);
+  return RAW(preadv, fd, parts, count, offset);
+}
+
 long sys_writev(int fd, struct iovec *parts, int count, int64_t offset) {
   struct stat status;
   long done = fd >= MAX_DESCRIPTORS ? -EBADF : count < 0 ? -EINVAL : RAW(fstat, fd, &status);
@@ -75,7 +81,8 @@ long sys_sendfile(int to, int from, int64_t *offset, size_t count) {
   if (is_error(buffer)) return buffer;
   long done = 0, result = 0;
   while ((size_t)done < count &&
-         (result = RAW(pread64, from, buffer, MIN(count - (size_t)done, BYTES), position + done)) > 0 &&
+         (result = sys_preadv(from, &(struct iovec){(void *)buffer, MIN(count - (size_t)done, BYTES)}, 1,
+                              position + done)) > 0 &&
          (result = sys_writev(to, &(struct iovec){(void *)buffer, (size_t)result}, 1, -1)) > 0)
     done += result;
   RAW(munmap, buffer, BYTES);

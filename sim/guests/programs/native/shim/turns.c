@@ -4,6 +4,8 @@
 
 #define POLL_WORK 100
 #define WORK_PAUSE MILLISECOND
+#define PAUSES_PER_STEP 8
+#define LONGEST_PAUSE_STEPS 100
 /* At one call in this many, another runnable thread goes first. */
 #define SWITCH_ODDS 16
 /* A delay lasts from 20 µs to 2.5 ms. Each power of two is equally likely. */
@@ -58,7 +60,10 @@ void count_poll(void) {
 void consider_preemption(void) {
   if (++shared->work > WORK_PER_INSTANT) {
     shared->work = 0;
-    sleep_until(shared->steady + WORK_PAUSE);
+    /* A loop that never waits gets ever longer pauses, or a virtual second would take minutes. */
+    shared->pauses = shared->steady - shared->pause_end < WORK_PAUSE ? shared->pauses + 1 : 0;
+    shared->pause_end = shared->steady + WORK_PAUSE * MIN(1 + shared->pauses / PAUSES_PER_STEP, LONGEST_PAUSE_STEPS);
+    sleep_until(shared->pause_end);
   }
   if (!shared->may_preempt || shared->task_count == 1) return;
   if (shared->calls_until_delay > 0 && --shared->calls_until_delay == 0) {

@@ -66,11 +66,15 @@ void modernize(struct call *call) {
 long clone_onto(const struct call *call, long flags, char *stack, stack_t signal_stack, long tls,
                 void (*start)(struct task *), struct task *task) {
   /* The copy returns through a signal frame of its own, which lies below the red zone of its stack. */
-  ucontext_t *frame = (ucontext_t *)(((uintptr_t)stack - 128 - sizeof *frame) & ~(uintptr_t)15);
+  enum { EXTENDED_STATE_MARK = 464 };
+  fpregset_t floats = (fpregset_t)(((uintptr_t)stack - 128 - sizeof *floats) & ~(uintptr_t)63);
+  ucontext_t *frame = (ucontext_t *)(((uintptr_t)floats - sizeof *frame) & ~(uintptr_t)15);
   memcpy(frame, call->context, offsetof(ucontext_t, uc_sigmask) + sizeof(uint64_t));
   frame->uc_mcontext.gregs[REG_RAX] = 0;
   frame->uc_mcontext.gregs[REG_RSP] = (greg_t)stack;
-  frame->uc_mcontext.fpregs = NULL;
+  /* It inherits the rounding mode. Without the mark of an extended state, the kernel reads only the first 512 bytes. */
+  frame->uc_mcontext.fpregs = memcpy(floats, call->context->uc_mcontext.fpregs, sizeof *floats);
+  memset((char *)floats + EXTENDED_STATE_MARK, 0, sizeof *floats - EXTENDED_STATE_MARK);
   frame->uc_stack = signal_stack;
   register long r8 __asm__("r8") = tls, r12 __asm__("r12") = (long)start, r13 __asm__("r13") = (long)task;
   long result;

@@ -26,26 +26,33 @@ void write_back(int64_t now) {
   EACH_FILE(file) forget_undos(file, 0, round - DIRTY_AGE);
 }
 
-static void undo_writes(const struct file *file) {
+/* A torn file keeps its oldest unsynced writes, and the first part of the next one. */
+static void undo_writes(const struct file *file, bool is_torn) {
+  int64_t left = 0;
+  for (int index = file->newest; index != 0; index = shared->undos[index].older) left++;
+  if (is_torn) left = 1 + random_below(left);
   char path[32];
   snprintf(path, sizeof path, "/proc/self/fd/%d", handles[file - shared->files] - 1);
   struct stat status;
   check(stat(path, &status), "a file with unsynced writes");
   check(chmod(path, status.st_mode | S_IWUSR), "chmod");
   int fd = (int)check(open(path, O_WRONLY | O_CLOEXEC), "a file with unsynced writes");
-  for (int index = file->newest; index != 0; index = shared->undos[index].older) {
+  for (int index = file->newest; left-- > 0; index = shared->undos[index].older) {
     const struct undo *undo = &shared->undos[index];
-    if (undo->length > 0) check(pwrite(fd, shared->undo_pages[index], (size_t)undo->length, undo->offset), "pwrite");
-    if (undo->length == 0) check(ftruncate(fd, undo->offset), "ftruncate");
+    int64_t bytes = undo->length == 0 ? check(lseek(fd, 0, SEEK_END), "lseek") - undo->offset : undo->length;
+    int64_t kept = is_torn && left == 0 && bytes > 0 ? random_below(bytes) : 0;
+    const char *rest = shared->undo_pages[index] + (undo->length > 0 ? kept : 0);
+    if (undo->length > 0) check(pwrite(fd, rest, (size_t)(bytes - kept), undo->offset + kept), "pwrite");
+    if (undo->length == 0) check(ftruncate(fd, undo->offset + kept), "ftruncate");
   }
   check(fchmod(fd, status.st_mode), "chmod");
   check(close(fd), "close");
 }
 
-void lose_writes(int64_t crash_time) {
+void lose_writes(int64_t crash_time, bool is_torn) {
   write_back(crash_time);
   EACH_FILE(file)
-    if (file->newest != 0 && handles[file - shared->files] != 0) undo_writes(file);
+    if (file->newest != 0 && handles[file - shared->files] != 0) undo_writes(file, is_torn);
 }
 
 void forget_files(void) {

@@ -99,7 +99,7 @@ static void apply(const struct message *operation, char *bytes) {
   case OP_START: start_program(operation, bytes); break;
   case OP_KILL: kill_processes(); break;
   case OP_LOSE:
-    if (!operation->values[1]) lose_writes(shared->steady - operation->values[0] * MILLISECOND);
+    if (!operation->values[1]) lose_writes(shared->steady - operation->values[0] * MILLISECOND, operation->values[2]);
     forget_files();
     break;
   case OP_SIGNAL: signal_program((int)operation->id, operation->values[0]); break;

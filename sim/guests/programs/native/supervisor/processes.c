@@ -67,6 +67,7 @@ static void reset_machine(const struct message *operation, const char *host_name
   shared->last_id = FIRST_PROCESS_ID - 1;
   shared->cycles = shared->system_calls = shared->last_socket_id = 0;
   shared->work = shared->unlocks = shared->calls_until_delay = shared->current = 0;
+  shared->pauses = 0, shared->pause_end = -SECOND;
   shared->has_filter = false;
 }
 
@@ -149,10 +150,12 @@ static void on_exit_of(struct process *process, int status) {
     end_process(process, status);
     return;
   }
+  uint32_t others = 0;
+  EACH_PROCESS(other) others += other->state == PROCESS_ALIVE && other != process;
   end_processes();
   while (collect_output()) continue;
   collect_sockets();
-  add_record((struct message){.kind = RECORD_EXITED, .id = (uint32_t)status}, NULL);
+  add_record((struct message){RECORD_EXITED, (uint32_t)status, 0, {others}}, NULL);
 }
 
 /* Returns whether a process has ended. Only the one that has the turn can, unless something else killed it. */

@@ -28,6 +28,11 @@ void send_reply(int64_t deadline) {
   length = 0;
 }
 
+void report_busy(void) {
+  const struct message record = {.kind = RECORD_BUSY};
+  if (write(STDOUT_FILENO, &record, sizeof record) != sizeof record) shut_down();
+}
+
 void fail(const char *what) {
   char text[MAX_PATH];
   snprintf(text, sizeof text, "%s: %s", what, strerror(errno));

@@ -22,6 +22,7 @@ _Noreturn void shut_down(void);
 /* replies.c */
 void add_record(struct message record, const void *bytes);
 void send_reply(int64_t deadline);
+void report_busy(void);
 /* Reports that a call failed, with `errno`, and shuts down. */
 _Noreturn void fail(const char *what);
 /* Returns the result of a call, unless it is negative. */
@@ -40,7 +41,7 @@ bool collect_output(void);
 
 /* watchdog.c */
 struct watchdog {
-  int idle_checks;
+  int checks, idle_checks;
   int64_t next_check, first_cpu, last_cpu;
 };
 #define WATCHDOG_INTERVAL_MS 250
@@ -59,7 +60,7 @@ void close_sockets(void);
 /* disk.c */
 void adopt_file(uint32_t slot, int fd);
 void write_back(int64_t now);
-void lose_writes(int64_t crash_time);
+void lose_writes(int64_t crash_time, bool is_torn);
 void forget_files(void);
 
 /* folders.c */

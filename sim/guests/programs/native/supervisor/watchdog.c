@@ -8,6 +8,7 @@
 
 /* A thread that has slept in the kernel for this many checks, with no CPU time used, waits for something real. */
 #define MAX_IDLE_CHECKS 12
+#define CHECKS_UNTIL_BUSY 4
 
 static int64_t read_real_clock(clockid_t clock) {
   struct timespec now;
@@ -62,6 +63,7 @@ bool finds_stall(struct watchdog *watchdog, uint32_t cpu_limit_ms) {
   watchdog->next_check = now + WATCHDOG_INTERVAL_MS * MILLISECOND;
   int64_t cpu = cpu_time();
   if (watchdog->first_cpu == 0) watchdog->first_cpu = cpu;
+  if (++watchdog->checks == CHECKS_UNTIL_BUSY) report_busy();
   watchdog->idle_checks = cpu == watchdog->last_cpu && is_asleep() ? watchdog->idle_checks + 1 : 0;
   watchdog->last_cpu = cpu;
   if (watchdog->idle_checks == MAX_IDLE_CHECKS) report_refusal(REFUSED_BLOCKED, blocking_call(), current_process());
