@@ -109,3 +109,12 @@ test.each([
 ])("%j with the faults %j is refused", (services, faults, message) => {
   expect(() => simulate({ services, faults })).toThrow(message);
 });
+
+slowTest("a server that crashes while it syncs its lock file starts again", () => {
+  const faults = [
+    { at: "500ms", for: "100ms", crash: "db-1" },
+    { at: "550ms", for: "200ms", diskStall: "db-1" },
+    { at: "700ms", for: "100ms", crash: "db-1" },
+  ];
+  expect(write(postgres({}), faults, [200, 1_500]).found).toMatchObject({ db: "primary with 2" });
+});

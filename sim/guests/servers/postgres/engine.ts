@@ -62,6 +62,13 @@ function createCluster(program: Program, sandbox: Sandbox): void {
   cpSync(entry, sandbox.data, { recursive: true });
 }
 
+/** A crash during start-up can leave it. The server then refuses to start until an operator removes it. */
+function removeEmptyLockFile({ data }: Sandbox): void {
+  const { rmSync, statSync } = builtin("fs");
+  const file = `${data}/postmaster.pid`;
+  if (statSync(file, { throwIfNoEntry: false })?.size === 0) rmSync(file);
+}
+
 export function postgresEngine(initial: Initial, settings: Settings, isReplicated: boolean): Engine {
   refuseSettings(settings, RESERVED);
   if (isReplicated)
@@ -82,6 +89,9 @@ export function postgresEngine(initial: Initial, settings: Settings, isReplicate
       initialize(server, initial, program);
       server.stop();
     },
-    observers: () => (observed) => new PostgresObserver(observed),
+    observers: (sandbox) => (observed) => {
+      removeEmptyLockFile(sandbox);
+      return new PostgresObserver(observed);
+    },
   };
 }
