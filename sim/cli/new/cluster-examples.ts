@@ -11,8 +11,10 @@ export interface ExampleStep {
 }
 
 interface ClusterExample {
-  /** The server that `command` starts, and its place in a Debian package. Without it, the example needs npm packages. */
+  /** The server that `command` starts, and its place in a Debian package. */
   readonly server?: { readonly path: string; readonly debian: string };
+  /** The Debian packages of a server that is a Java library, and starts no system service. */
+  readonly jars?: string;
   readonly steps: readonly ExampleStep[];
 }
 
@@ -63,6 +65,13 @@ export const clusterExamples: { readonly [name: string]: ClusterExample } = {
       },
     ],
   },
+  zookeeper: {
+    jars: "default-jre-headless libzookeeper-java",
+    steps: [
+      { text: "An isolated follower serves stale reads", file: "scenario.yaml", passes: false },
+      { text: "It passes if each read follows a `sync`", file: "scenario.yaml", set: ["test=sync.js"], passes: true },
+    ],
+  },
 };
 
 export const argumentsOf = (folder: string, { file, set = [] }: ExampleStep): string[] => [
@@ -73,7 +82,8 @@ export const argumentsOf = (folder: string, { file, set = [] }: ExampleStep): st
 const paragraph = (text: string, ...commands: string[]): string =>
   [`${text}:`, "", ...commands.map((command) => `  ${command}`)].join("\n");
 
-function installation(folder: string, { server }: ClusterExample): string[] {
+function installation(folder: string, { server, jars }: ClusterExample): string[] {
+  if (jars !== undefined) return [paragraph("On Debian or Ubuntu, install the server", `sudo apt-get install ${jars}`)];
   if (server === undefined) return [paragraph("Install its packages", `npm install --prefix ${shellQuoted(folder)}`)];
   const name = basename(server.path);
   if (findIn([name], pathFolders()) !== undefined) return [];

@@ -1,12 +1,18 @@
 /** The examples of real clusters, with the commands that `new example` prints. */
-import { expect } from "vitest";
+import { existsSync } from "node:fs";
+import { expect, test } from "vitest";
 import { argumentsOf, clusterExamples } from "../../../sim/cli/new/cluster-examples.ts";
-import { slow } from "../../cases.ts";
+import { isNightly, slow } from "../../cases.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { programTest } from "../../programs.ts";
 import { projects, serverTest } from "./support.ts";
 
 const project = projects();
+
+const JARS = process.env["SPLITBRAIN_TEST_JARS"] ?? "/usr/share/java";
+const lacksJars = !existsSync(`${JARS}/zookeeper.jar`) && process.env["SPLITBRAIN_REQUIRE_PROGRAMS"] !== "1";
+const javaTest = (name: string, options: object, body: () => Promise<void>): void =>
+  test(name, { ...options, skip: lacksJars || !isNightly }, async () => body());
 
 /** What the report of each step says. `npm test` runs the first step of etcd and Sentinel. */
 const reports: { readonly [name: string]: readonly RegExp[] } = {
@@ -14,19 +20,22 @@ const reports: { readonly [name: string]: readonly RegExp[] } = {
   nats: [/a replica has order/, /acknowledged messages: stream not found/, /✓ check/],
   "postgres-standby": [/the standby does not have it/, /✓ client/, /committed orders were lost/, /✓ check/],
   "redis-sentinel": [/acknowledged writes were lost/, /✓ check/],
+  zookeeper: [/✗ linearizable Read of/, /✓ linearizable/],
 };
 
-for (const [name, { server, steps }] of Object.entries(clusterExamples))
+for (const [name, { server, jars, steps }] of Object.entries(clusterExamples))
   for (const [at, step] of steps.entries()) {
     const options = at === 0 && ["etcd", "redis-sentinel"].includes(name) ? {} : slow;
     const body = async (): Promise<void> => {
       const cwd = project();
       expect((await splitbrain(["new", "example", name], { cwd })).stdout).toContain(step.text);
-      const { code, stdout } = await splitbrain([...argumentsOf(name, step), "--no-trace"], { cwd });
+      const located = jars === undefined ? [] : ["--set", `services.${name}.env.JARS_DIR=${JARS}`];
+      const { code, stdout } = await splitbrain([...argumentsOf(name, step), ...located, "--no-trace"], { cwd });
       expect(stdout.replace(/\s+/g, " ")).toMatch(reports[name]?.[at] as RegExp);
       expect(code).toBe(step.passes ? 0 : 1);
     };
-    if (server === undefined) serverTest(`${name}: ${step.text}`, body, options);
+    if (jars !== undefined) javaTest(`${name}: ${step.text}`, options, body);
+    else if (server === undefined) serverTest(`${name}: ${step.text}`, body, options);
     else programTest([server.path.split("/").at(-1) as string], `${name}: ${step.text}`, body, options);
   }
 
