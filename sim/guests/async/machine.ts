@@ -1,12 +1,27 @@
 /** Node.js's modules, loaded on demand. The library also runs in browsers, so it cannot import them. */
 import type * as Esbuild from "esbuild";
+import { withMachine } from "../../run/guard.ts";
 import { restarting } from "./restart-esbuild.ts";
 
 export const builtin: NodeJS.Process["getBuiltinModule"] = (name: string): any => {
   if (globalThis.process?.getBuiltinModule === undefined)
     throw new Error("an async node runs only in Node.js, because it needs node:vm");
-  return process.getBuiltinModule(name);
+  return name === "fs" ? (fileSystem ??= openFileSystem()) : process.getBuiltinModule(name);
 };
+
+let fileSystem: object | undefined;
+
+/** graceful-fs, which many packages load, makes `closeSync` read the clock, and a run forbids that. */
+const CLOSING = ["closeSync", "readFileSync", "writeFileSync", "appendFileSync", "truncateSync", "cpSync"] as const;
+
+function openFileSystem(): object {
+  const fs = process.getBuiltinModule("fs");
+  const closing = CLOSING.map((name) => [
+    name,
+    { value: (...args: unknown[]): unknown => withMachine(() => Reflect.apply(fs[name], fs, args)) },
+  ]);
+  return Object.create(fs, Object.fromEntries(closing));
+}
 
 export function esbuild(): typeof Esbuild {
   const library: typeof Esbuild = builtin("module").createRequire(import.meta.url)("esbuild");

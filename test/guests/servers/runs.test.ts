@@ -71,6 +71,17 @@ serverTest("a server that is killed at a commit keeps the write, and loses the r
   expect(write(faults)).toMatchObject({ acknowledgedRows: 5, rows: 6, acknowledgedKeys: 5, keys: 6 });
 });
 
+serverTest("a failover works although a package has made `closeSync` read the clock, as graceful-fs does", () => {
+  const fs = process.getBuiltinModule("fs");
+  const { closeSync } = fs;
+  fs.closeSync = (descriptor) => (Date.now(), closeSync(descriptor));
+  try {
+    expect(write([{ at: "1700ms", for: "50ms", crash: "cache" }], { replicaLag: "800ms" })).toMatchObject({ keys: 4 });
+  } finally {
+    fs.closeSync = closeSync;
+  }
+});
+
 serverTest("a failover loses the writes within the replica's lag, and a restart loses none", () => {
   const at = { at: "1700ms", for: "50ms" };
   expect(write([{ ...at, crash: "cache" }], { replicaLag: "800ms" })).toMatchObject({ acknowledgedKeys: 6, keys: 4 });
