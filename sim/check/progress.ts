@@ -202,13 +202,14 @@ export class Progress implements TraceSink {
     const end = answeredNs < 0 ? `the end of the run (${at(endNs)})` : at(answeredNs);
     const detail = `${clientOf(endpoint)} stalled: it completed no new operation between ${this.#sinceText(at)} and ${end}; the limit is ${format(withinNs)}. ${before}.${others}`;
     const isFirst = firstEvent >= 0;
-    return { detail, failure: { key: "", operations: [], event: isFirst ? firstEvent : this.#sinceEvent, time: isFirst ? firstNs : this.#sinceNs } };
+    const [event, time] = isFirst ? [firstEvent, firstNs] : [this.#sinceEvent, this.#sinceNs];
+    return { detail, failure: { key: "", symptom: "client", operations: [], event, time } };
   }
 
   #stall({ f, firstNs, firstEvent, completedNs, count: attempts }: Attempts, { withinNs, endNs, format }: Sentence): Pick<Verdict, "detail" | "failure"> {
     const end = completedNs < 0 ? `the end of the run (${format(endNs)}), in ${count(attempts, "attempt")}` : format(completedNs);
     const detail = `\`${f}\` operations stalled: none completed between ${this.#sinceText(format)} and ${end}; the limit is ${format(withinNs)}`;
-    return { detail, failure: { key: "", operations: [], event: firstEvent, time: firstNs } };
+    return { detail, failure: { key: "", symptom: f, operations: [], event: firstEvent, time: firstNs } };
   }
 
   #sinceText(format: TimeFormat): string {

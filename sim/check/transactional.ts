@@ -189,8 +189,8 @@ function decide(history: readonly HistoryEvent[], asked: Asked): Verdict {
 }
 
 /** Which version of a register came before which no read shows by itself: that is told better by who must stand before whom, and why. */
-function isUnexplained({ model, detail, failure }: Verdict): boolean {
-  return detail.startsWith("cyclic-versions") || (model === "rw-register" && failure?.cycle?.some(({ kind }) => kind === "ww") === true);
+function isUnexplained({ model, failure }: Verdict): boolean {
+  return failure?.anomaly === "cyclic-versions" || (model === "rw-register" && failure?.cycle?.some(({ kind }) => kind === "ww") === true);
 }
 
 /** Adya's circles without a read that missed a write, which every level forbids. */
@@ -211,11 +211,14 @@ function named(verdict: Verdict, history: readonly HistoryEvent[], options: Tran
  * and must not have the name of what even `readCommitted` forbids.
  */
 function namedFor(verdict: Verdict, history: readonly HistoryEvent[], { model, lines, versions, budget = CONFIGURATIONS }: TransactionalOptions): Verdict {
-  const { anomalies = [], detail } = verdict;
+  const { anomalies = [], detail, failure } = verdict;
   const left = anomalies.filter((name) => !FORBIDDEN_TO_ALL.test(name));
   if (model !== "rw-register" || verdict.basis !== undefined || (versions !== undefined && versions !== "ignore") || left.length === anomalies.length) return verdict;
   if (judgeIsolation(transactionsOf(history, lines, model), { model, consistency: "readCommitted", budget, lines }).verdict === "fail") return verdict;
-  return { ...verdict, detail: detail.replace(FORBIDDEN_TO_ALL, "dependency cycle"), anomalies: left.length === 0 ? undefined : left };
+  const unnamed = { ...verdict, anomalies: left.length === 0 ? undefined : left };
+  if (failure?.anomaly === undefined || !FORBIDDEN_TO_ALL.test(failure.anomaly)) return unnamed;
+  const { anomaly, ...rest } = failure;
+  return { ...unnamed, detail: `dependency cycle${detail.slice(anomaly.length)}`, failure: rest };
 }
 
 /** The same history, of which only some transactions did anything; what an aborted one wrote may have been read. */

@@ -73,6 +73,10 @@ export interface Verdict {
   /** Of a fail: where it shows. */
   readonly failure?: {
     readonly key: string;
+    /** How the check was violated: `diverged`, `late`, or the kind of operation that no order explains, such as `read`. */
+    readonly symptom?: string | undefined;
+    /** The one of `anomalies` that `detail` describes. */
+    readonly anomaly?: string | undefined;
     /** The operations that refute it, as positions in the list of operations, the one that cannot be explained last. */
     readonly operations: readonly number[];
     /**
@@ -94,7 +98,9 @@ export function failureAt(involved: readonly Operation[]): NonNullable<Verdict["
   const culprit = involved.at(-1)!;
   const others = involved.filter((operation) => operation !== culprit);
   const time = Number.isFinite(culprit.returnedAt) ? culprit.returnedAt : 0;
-  return { key: culprit.key, operations: [...new Set([...others, culprit])].map(({ index }) => index), event: culprit.returnEvent, time };
+  const operations = [...new Set([...others, culprit])].map(({ index }) => index);
+  const symptom = culprit.outcome === "mismatch" ? "mismatch" : culprit.f;
+  return { key: culprit.key, symptom, operations, event: culprit.returnEvent, time };
 }
 
 /** Fail beats unknown, unknown beats pass; nothing at all is a pass. */

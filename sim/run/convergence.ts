@@ -42,7 +42,8 @@ function ofAll(parts: readonly (Wiring & { readonly part: string })[]): Converge
     verdict(...asked) {
       const verdicts = parts.map(({ part, convergence }): Verdict => {
         const verdict = convergence.verdict(...asked);
-        return { ...verdict, detail: `in the part ${part}, ${verdict.detail}` };
+        const failure = verdict.failure && { ...verdict.failure, symptom: `${verdict.failure.symptom} in ${part}` };
+        return { ...verdict, detail: `in the part ${part}, ${verdict.detail}`, failure };
       });
       const failed = verdicts.find(({ verdict }) => verdict !== "pass");
       if (failed !== undefined || verdicts.length === 1) return failed ?? (verdicts[0] as Verdict);

@@ -70,7 +70,7 @@ export class FinalReads {
     const { event, time } = reads.reduce((last, one) => (one.event > last.event ? one : last));
     const keys = `${differing.length} of ${countOf(this.#keys.length, "key")}`;
     const detail = `the final reads at ${formatInstant(time)} differed for ${keys}. For ${key}, ${differences(reads)}`;
-    return { ...base, verdict: "fail", detail, failure: { key, operations: [], event, time } };
+    return { ...base, verdict: "fail", detail, failure: { key, symptom: "diverged", operations: [], event, time } };
   }
 
   #gap(): string | undefined {

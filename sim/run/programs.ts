@@ -15,7 +15,8 @@ export function judgeJobs(
   const failed = notes.find((note) => note.type === "failedJob");
   if (failed !== undefined) {
     const { node, event, atNs } = failed;
-    return [{ name, verdict: "fail", detail: `The job ${node} ${summaryOf(failed, FULL_LENGTH)}`, event, atNs }];
+    const detail = `The job ${node} ${summaryOf(failed, FULL_LENGTH)}`;
+    return [{ name, verdict: "fail", detail, symptom: node, event, atNs }];
   }
   const unfinished = notes.filter((note) => note.type === "unfinishedJob").map(({ node }) => node);
   const detail = `${listOf(unfinished)} did not exit before the run ended, so the test never started.`;

@@ -1,5 +1,6 @@
 /** The verdict on a run of services, from what its processes and its test reported. */
 import { weigh, type Evidence } from "../check/evidence.ts";
+import { gistOf } from "../explain/free-text.ts";
 import { byCount, countOf, formatCount, formatDuration, formatInstant, listOf } from "../explain/index.ts";
 import type { MetricValues } from "../metrics/index.ts";
 import type { TestStage, UserError } from "../runtime/process.ts";
@@ -244,7 +245,9 @@ export class ServicesJudge implements TraceSink {
 
   #failed(note: Failed, context: string): ExpectationResult {
     const { stage: name, event, atNs } = note;
-    return { name, verdict: "fail", detail: `${summaryOf(note)}, ${context}.`, event, atNs };
+    const place = placeIn(note.stack);
+    const where = place === undefined ? { symptom: gistOf(note.message) } : { place };
+    return { name, verdict: "fail", detail: `${summaryOf(note)}, ${context}.`, ...where, event, atNs };
   }
 
   #unfinished(stage: TestStage): NoteOf<"unfinished"> | undefined {

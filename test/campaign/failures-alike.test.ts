@@ -1,51 +1,35 @@
 /** What making a failure smaller must keep: which failures are the same, and how small a cluster may become. */
 import { describe, expect, it } from "vitest";
+import { failuresOf } from "../../sim/campaign/hunt/failures.ts";
+import type { Failure } from "../../sim/campaign/jobs/job.ts";
+import type { RunResult } from "../../sim/scenario/outcome/result.ts";
 import { leastNodes } from "../../sim/campaign/hunt/least-nodes.ts";
 import { isSameFailure } from "../../sim/campaign/shrink/shrink.ts";
 import { protocols } from "../../protocols/index.ts";
 import { defineProtocol, scenarios, type Protocol, type Request } from "../../sim/index.ts";
 import fc from "fast-check";
 
-const failure = (name: string, message: string) => ({ name, message, shape: `${name}: ${message}`, event: 0 });
-const isSame = (name: string, one: string, other: string): boolean =>
-  isSameFailure(failure(name, one), failure(name, other));
+const converged = (symptom: string, detail: string): Failure =>
+  failuresOf({ expectations: [{ name: "converged", verdict: "fail", symptom, detail }] } as unknown as RunResult)[0]!;
+const violated = (invariant: string, message: string): Failure =>
+  failuresOf({
+    expectations: [{ name: "invariants", verdict: "fail" }],
+    violations: [{ invariant, message }],
+  } as unknown as RunResult)[0]!;
 
 describe("the same failure", () => {
+  it("of an expectation has the same symptom, whatever its wording", () => {
+    expect(isSameFailure(converged("diverged", "One sentence."), converged("diverged", "Another."))).toBe(true);
+    expect(isSameFailure(converged("diverged", "One sentence."), converged("down", "One sentence."))).toBe(false);
+  });
+
   it.each([
-    [
-      "converged",
-      "The nodes still differed at the end (15s), and had since 3s: n1, n2 | n3.",
-      "The nodes still differed at the end (8s), and had since 0s: n1 | n2.",
-      true,
-    ],
-    [
-      "converged",
-      "The nodes still differed at the end (15s), and had since 3s: n1, n2 | n3.",
-      "No node was running at the end (8s).",
-      false,
-    ],
-    [
-      "progress",
-      "c1, and 2 more like it, got no answer to what it began after 5s, when the last fault had ended, to the end of the run at 9s.",
-      "c3 got no answer to what it began after the start, to the end of the run at 3.1s.",
-      true,
-    ],
-    [
-      "linearizable",
-      "Read of k3 by c2 returned 69 at 3.3s, after c4's write of 73 had completed at 3.3s.",
-      "Read of k1 by c1 returned 2 at 1s, and nobody wrote 2 since.",
-      true,
-    ],
-    [
-      "linearizable",
-      "Read of k3 by c2 returned 69 at 3.3s.",
-      "Cas of k3 from 2 to 3 by c2 succeeded at 3s, although another cas found 2 too.",
-      false,
-    ],
-    ["events-have-rows", "Event e7 was applied 2 times.", "Event e12 was applied 3 times.", true],
+    ["events-have-rows", "Event e7 was applied 2 times.", "Event e12 was applied 3 times, by n2.", true],
     ["events-have-rows", "Event e7 was applied 2 times.", "Row e7 has no event any more.", false],
-  ])("%s: %s / %s", (name, one, other, expected) => {
-    expect(isSame(name, one, other)).toBe(expected);
+    ["handlers return", "onTimer threw Error: no 3 (a.ts:4)", "onTimer threw Error: no 5 (b.ts:4)", true],
+    ["handlers return", "onTimer threw Error: no entry", "onTimer threw Error: no leader", false],
+  ])("of %s starts with the same words: %s / %s", (name, one, other, expected) => {
+    expect(isSameFailure(violated(name, one), violated(name, other))).toBe(expected);
   });
 });
 

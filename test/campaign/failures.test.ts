@@ -31,7 +31,12 @@ describe("the failures of a run", () => {
   });
 
   it("of transactions have a shape for each anomaly", () => {
-    const shapeOf = (detail: string): string | undefined => failuresOf(result([{ name: "serializable", verdict: "fail", detail }]))[0]?.shape;
-    expect([shapeOf("G-single: T7 read 3"), shapeOf("G-single: T9 read 5"), shapeOf("G1c: T1 read 2"), shapeOf("Read of k1 by c2: no")]).toEqual(["serializable: G-single", "serializable: G-single", "serializable: G1c", "serializable"]);
+    const shapeOf = (anomaly?: string): string | undefined =>
+      failuresOf(result([{ ...failing("serializable"), anomaly }]))[0]?.shape;
+    expect([shapeOf("G-single"), shapeOf("G1c"), shapeOf()]).toEqual([
+      "serializable: G-single",
+      "serializable: G1c",
+      "serializable",
+    ]);
   });
 });

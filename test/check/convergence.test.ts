@@ -33,7 +33,7 @@ test("what is to be reached within 2s passes at exactly 2s, and fails a nanoseco
 test("nodes that still differ are told by group, since when, and by which event", () => {
   const { verdict, detail, failure } = shown(...boots, [3, 0, "b"], [4, 1, "b"]).verdict(5 * S, 2 * S, 10 * S, names);
   expect([verdict, detail]).toEqual(["fail", "the replicas still differed at the end (10s), and had differed since 3s: n1, n2 | n3"]);
-  expect(failure).toEqual({ key: "", operations: [], event: 3, time: 3 * S });
+  expect(failure).toEqual({ key: "", symptom: "diverged", operations: [], event: 3, time: 3 * S });
 });
 
 test("late agreement is told by how late it was", () => {

@@ -162,7 +162,7 @@ describe("histories known to be wrong, each with its sentence and its operations
 
   test("a failure points to the event and the time of the culprit's completion", () => {
     const operations = operationsFrom([write("c1", 1, 0, 1), read("c2", null, 2, 3)]).map((operation) => ({ ...operation, invokeEvent: 100 + operation.invoked, returnEvent: 100 + operation.returned }));
-    expect(check(operations).failure).toEqual({ key: "x", operations: [0, 1], event: 103, time: 3_000_000 });
+    expect(check(operations).failure).toEqual({ key: "x", symptom: "read", operations: [0, 1], event: 103, time: 3_000_000 });
   });
 });
 

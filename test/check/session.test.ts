@@ -147,7 +147,7 @@ describe("monotonic reads", () => {
   });
   test("a failure points to the event and the operations", () => {
     const operations = operationsFrom([...writes, read("c2", 2, 4, 5), read("c2", 1, 6, 7)]).map((operation) => ({ ...operation, returnEvent: 100 + operation.returned }));
-    expect(check(operations, { consistency: "monotonicReads" }).failure).toEqual({ key: "x", operations: [2, 3], event: 107, time: 7_000_000 });
+    expect(check(operations, { consistency: "monotonicReads" }).failure).toEqual({ key: "x", symptom: "read", operations: [2, 3], event: 107, time: 7_000_000 });
   });
 });
 

@@ -113,6 +113,8 @@ export interface Failure {
   readonly message: string;
   /** What tells kinds of failures apart: the name, and what of the message does not depend on the run. */
   readonly shape: string;
+  /** What shrinking must preserve besides the name. Journals of earlier versions lack it. */
+  readonly symptom?: string | undefined;
   /** The event that it points to; -1 where there is none. */
   readonly event: number;
 }

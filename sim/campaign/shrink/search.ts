@@ -1,5 +1,4 @@
 import { MOST_VALUES } from "../../scenario/reading/document.ts";
-import { assertionIn, sortOf } from "../hunt/failures.ts";
 import type { Failure, Outcome } from "../jobs/job.ts";
 import { hash32 } from "../journal/hash.ts";
 import { pinsOf, scriptOf, without, type Fields, type ScenarioData } from "./data.ts";
@@ -19,13 +18,9 @@ export type Attempt = (candidate: string | ScenarioData, cutoff?: Cutoff) => Pro
 const MOST_SINGLE = 100;
 const MOST_PARTS = 24;
 
-/**
- * The same invariant or expectation, which says the same sort of thing: nodes that differ are no cluster in which nobody runs. Of a
- * handler that throws, the same error in the same place.
- */
+/** The same invariant or expectation with the same symptom: replicas that differ are not a cluster that is down. */
 export function isSameFailure(one: Failure, other: Failure): boolean {
-  if (one.name !== other.name) return false;
-  return one.name === "handlers return" || assertionIn(one.name, one.message).length > 0 ? one.shape === other.shape : sortOf(one.message) === sortOf(other.message);
+  return one.name === other.name && (one.symptom ?? other.symptom) === (other.symptom ?? one.symptom);
 }
 
 export interface SearchOptions {

@@ -32,7 +32,8 @@ export function judgeReadings(readings: Readings, model: TransactionModel, consi
   const [fault] = faults;
   if (fault !== undefined) {
     const anomalies = [...new Set(faults.map(({ name }) => name))];
-    return { ...base, verdict: "fail", algorithm: "scan of reads", explored: transactions.length, detail: `${fault.name}: ${fault.detail}`, anomalies, failure: failureOf(transactions, fault.transactions, fault.key) };
+    const failure = { ...failureOf(transactions, fault.transactions, fault.key), anomaly: fault.name };
+    return { ...base, verdict: "fail", algorithm: "scan of reads", explored: transactions.length, detail: `${fault.name}: ${fault.detail}`, anomalies, failure };
   }
   return { ...base, ...verdictOf(judge(readings, budget), readings) };
 }

@@ -38,8 +38,8 @@ export function minimalOfTransactions(verdict: Verdict, transactions: readonly T
 }
 
 /** Whether a fail is shown by reads as they are, as a value out of nowhere, and not by what follows from several of them. */
-export function tellsItself({ failure, anomalies, model, detail }: Verdict): boolean {
-  if (failure?.cycle === undefined) return anomalies !== undefined && !detail.startsWith("cyclic-versions");
+export function tellsItself({ failure, anomalies, model }: Verdict): boolean {
+  if (failure?.cycle === undefined) return anomalies !== undefined && failure?.anomaly !== "cyclic-versions";
   const plain = model === "list-append" ? PLAIN_OF_LISTS : PLAIN;
   return failure.cycle.every(({ kind }) => plain.includes(kind));
 }

@@ -143,6 +143,6 @@ function failure(
   cycle?: readonly Reason[],
 ): Outcome {
   const { event = -1, time = 0 } = transactions[involved.at(-1) ?? -1] ?? {};
-  const where = { key, operations: involved, event, time, ...(cycle !== undefined && { cycle }) };
+  const where = { key, anomaly, operations: involved, event, time, ...(cycle !== undefined && { cycle }) };
   return { verdict: "fail", detail: `${anomaly}: ${what}`, anomalies: [anomaly], failure: where };
 }

@@ -34,7 +34,7 @@ export function judgeMessages(told: readonly Operation[], lines?: readonly numbe
   const findings = [...byRules, ...unseen(missing, words), ...readCycles(partitions, operations, words), ...consumerFindings(byKey, operations, isPlain, words)];
   const [first] = findings;
   if (first === undefined) return { ...base, ...withoutAnomalies(partitions, [...plain].some(({ f }) => f === "send") ? "key" : "partition", hasIdleClients) };
-  const failure = { ...failureAt(first.operations), key: "" };
+  const failure = { ...failureAt(first.operations), key: "", anomaly: first.anomaly };
   return { ...base, verdict: "fail", detail: `${first.anomaly}: ${first.detail}`, anomalies: [...new Set(findings.map(({ anomaly }) => anomaly))], failure };
 }
 

@@ -26,7 +26,7 @@ export function judgeBank(operations: readonly Operation[], lines?: readonly num
   const isEarly = ({ invoked, output }: Operation): boolean => invoked < (init?.returned ?? -1) && Object.keys(output ?? {}).length === 0;
   const reads = operations.filter((one) => one.f === "read" && one.outcome === "ok" && !isEarly(one)).sort((a, b) => a.returned - b.returned);
   const words = new Words(operations);
-  const fail = (anomaly: string, read: Operation, what: string, others: readonly Operation[]): Verdict => ({ ...base, verdict: "fail", detail: `${anomaly}: read by ${who(read)} ${words.ended(read)} ${what}`, anomalies: [anomaly], failure: { ...failureAt([...others, read]), key: "" } });
+  const fail = (anomaly: string, read: Operation, what: string, others: readonly Operation[]): Verdict => ({ ...base, verdict: "fail", detail: `${anomaly}: read by ${who(read)} ${words.ended(read)} ${what}`, anomalies: [anomaly], failure: { ...failureAt([...others, read]), key: "", anomaly } });
   const withNil = reads.find((read) => nilIn(read) !== undefined);
   if (withNil !== undefined) return fail("nil-balance", withNil, `returned no balance for account ${nilIn(withNil)}`, []);
   const firstRead = reads.find(({ output }) => isBalances(output));

@@ -53,7 +53,7 @@ export function judgeByGraph(history: Iterable<HistoryEvent>, model: Transaction
     verdict: "fail",
     detail: `${worst.name}: ${worst.detail}`,
     anomalies: [...new Set(study.anomalies.map(({ name }) => name))],
-    failure: { key: worst.key, operations: worst.transactions, cycle: worst.cycle, event, time },
+    failure: { key: worst.key, anomaly: worst.name, operations: worst.transactions, cycle: worst.cycle, event, time },
   };
 }
 

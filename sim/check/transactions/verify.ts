@@ -36,7 +36,7 @@ export function verifyTransactions(given: Verdict, all: readonly Transaction[]):
   if (algorithm.endsWith("given")) return open("the version order was supplied separately and is not in the history");
   const facts = new Facts(failure.isMinimal === undefined ? transactions : partOf(transactions, new Set(failure.operations)), isList, verdict.consistency);
   if (failure.cycle !== undefined) return circle(facts, failure.cycle);
-  const name = /^([\w-]+): /.exec(verdict.detail)?.[1] ?? "";
+  const name = failure.anomaly ?? "";
   const check = contradictions[name];
   if (check === undefined) return tryOrders(facts);
   if (check(facts, failure.key, failure.operations)) return { outcome: "verified", why: `the history contains ${name}` };

@@ -30,8 +30,9 @@ export function shrinker({ plan, registry }: Pick<PlannedHunt, "plan" | "registr
     const cpuBefore = process.cpuUsage();
     const begun = performance.now();
     const { failures, digest } = await attemptsUnder()(source);
-    // A journal of an earlier version has the same run, but may word its failure differently.
-    const target = failures.some((one) => isSameFailure(one, failure)) ? failure : failures.find(({ name }) => name === failure.name && digest === failure.digest);
+    // A journal of an earlier version has the same run, but its failure has no symptom.
+    const same = failures.filter((one) => isSameFailure(one, failure));
+    const target = same.find(({ event }) => event === failure.event) ?? same[0] ?? failures.find(({ name }) => name === failure.name && digest === failure.digest);
     if (target === undefined) return { text: source }; // It depends on more than its seed: there is nothing to go by.
     const attempt = attemptsUnder(impatient(Math.max(LEAST_PATIENCE_MS, PATIENCE * (performance.now() - begun))));
     const isStopped = (): boolean => stop() !== undefined || (hasBudget && process.cpuUsage(cpuBefore).user / 1000 > MOST_CPU_MS);

@@ -84,7 +84,11 @@ const examinedOf = ({ count, noun }: Evidence): ExpectationResult["examined"] =>
 
 function expected(name: string, holds: boolean, verdict: Verdict): ExpectationResult {
   const { failure } = verdict;
-  const moment = failure === undefined ? {} : { ...(failure.event >= 0 && { event: failure.event }), atNs: failure.time };
+  const moment = failure && {
+    ...(failure.anomaly ? { anomaly: failure.anomaly } : failure.symptom && { symptom: failure.symptom }),
+    ...(failure.event >= 0 && { event: failure.event }),
+    atNs: failure.time,
+  };
   const detail = `${sentence(verdict.detail)}${verdict.basis === undefined ? "" : ` Based on ${sentence(verdict.basis)}`}`;
   if (holds || verdict.verdict === "unknown") return { name, verdict: verdict.verdict, detail: capital(detail), ...moment };
   if (verdict.verdict === "fail") return { name, verdict: "pass", detail: `Violated, as expected: ${detail}`, ...moment };

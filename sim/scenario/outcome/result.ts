@@ -85,6 +85,12 @@ export interface ExpectationResult {
   readonly warning?: string | undefined;
   /** The expectation demands harm, such as `linearizable: false`, and that harm occurred. It passed, but is not good news. */
   readonly harm?: true | undefined;
+  /** How the check was violated: `diverged`, `late`, or the kind of operation that no order explains, such as `read`. */
+  readonly symptom?: string | undefined;
+  /** The anomaly that `detail` describes, such as `G-single`. */
+  readonly anomaly?: string | undefined;
+  /** Where a test of services threw, as `file:line`. */
+  readonly place?: string | undefined;
   /** The trace event that a failure points to. */
   readonly event?: number | undefined;
   readonly atNs?: number | undefined;
