@@ -13,7 +13,7 @@ const MAX_STATEMENT = 200;
 const MAX_VALUE = 40;
 const MAX_ROWS = 3;
 
-const int16 = (bytes: string, at: number): number => (bytes.charCodeAt(at) << 8) | bytes.charCodeAt(at + 1);
+export const int16 = (bytes: string, at: number): number => (bytes.charCodeAt(at) << 8) | bytes.charCodeAt(at + 1);
 export const int32 = (bytes: string, at: number): number => (int16(bytes, at) << 16) | int16(bytes, at + 2);
 
 /** The complete messages at the start of `bytes`, and what follows them. */

@@ -1,0 +1,129 @@
+/** The records from which a service's failure is explained: what each request sent, and which data that touched. */
+
+export interface Moment {
+  readonly event: number;
+  readonly timeNs: number;
+}
+
+/** Rows of a table, a Redis key, a file, or a service that is reached by HTTP or another protocol. */
+export interface Access {
+  readonly store: "table" | "key" | "file" | "service";
+  readonly name: string;
+  /** `take` removes what it returns, as a queue's pop does. `change` depends on the stored value, as INCR does. */
+  readonly verb: "read" | "insert" | "set" | "change" | "delete" | "take";
+  /** The columns, hash field or path that select part of it. Empty if any part may be meant. */
+  readonly where: { readonly [column: string]: string };
+  /** What `set` assigns, by column. */
+  readonly values?: { readonly [column: string]: string };
+}
+
+export type Reply =
+  | {
+      readonly type: "rows";
+      readonly columns: readonly string[];
+      /** Only the first ones. */
+      readonly rows: readonly (readonly (string | null)[])[];
+      readonly count: number;
+    }
+  /** A statement that returns no rows. `count` is how many it changed. */
+  | { readonly type: "done"; readonly count?: number }
+  | { readonly type: "value"; readonly value: string | null }
+  | { readonly type: "status"; readonly status: number; readonly body: string }
+  | { readonly type: "error"; readonly message: string };
+
+/** The user's code behind an output, in a run that was traced. */
+export interface Origin {
+  /** `PORT#N` for the Nth request from a port, `c1#N` for a client's Nth call, and anything else for other work. */
+  readonly task: string;
+  /** `file:line`, the innermost first. */
+  readonly frames: readonly string[];
+  /** The code ran in a socket's callback, so this is only the origin of the socket's last write. */
+  readonly isBorrowed?: boolean;
+  /** The process's steady clock when the code was there. */
+  readonly atNs: number;
+}
+
+/** What a protocol's decoder knows about a statement, command or request. */
+export interface Operation {
+  readonly protocol: "sql" | "redis" | "http" | "tcp" | "file";
+  /** With its parameters in place. */
+  text: string;
+  /** The same for every execution of a line of code. */
+  readonly shape: string;
+  accesses: readonly Access[];
+  /** The data in it, without its syntax. */
+  values: readonly string[];
+  /** For a command that takes a lock: how long that lasts. */
+  readonly lockNs?: number;
+  reply?: Reply;
+  replied?: Moment;
+  /** When its writes became visible to others. Unset if it changed nothing, or if that is unknown. */
+  applied?: Moment;
+  isRolledBack?: boolean;
+  /** The statement that ended its transaction. */
+  commit?: Operation;
+}
+
+export interface Exchange extends Operation {
+  readonly client: number;
+  readonly server: number;
+  readonly connection: object;
+  readonly sent: Moment;
+  arrived?: Moment;
+  received?: Moment;
+  origin?: Origin | undefined;
+  replyOrigin?: Origin | undefined;
+  /** The work that sent it. */
+  work: Work;
+  /** For an HTTP request: the work that served it. */
+  handler?: Work;
+}
+
+export interface Wait {
+  readonly from: Moment;
+  readonly until: Moment;
+  readonly frames: readonly string[];
+}
+
+/** A call of the test, a request that a service handles, or one round of a background loop. */
+export interface Work {
+  readonly kind: "setup" | "call" | "check" | "request" | "job";
+  readonly node: number;
+  readonly start: Moment;
+  end?: Moment;
+  /** The crash or kill of its process, if that came first. */
+  interruption?: Moment;
+  /** For a call: its number in the history. */
+  readonly operation?: number;
+  /** For a request. */
+  readonly request?: Exchange;
+  readonly exchanges: Exchange[];
+  /** The timers that it awaited. Only a traced run has them. */
+  readonly waits: Wait[];
+}
+
+/** One end of a connection, as a decoder sees it. Bytes are strings with one character for each. */
+export interface Decoder {
+  /** Returns the operations that these bytes complete. */
+  onRequest(bytes: string): Operation[];
+  /** Fills in the operations that these bytes answer, and returns them. */
+  onReply(bytes: string, at: Moment): Operation[];
+}
+
+export const isWrite = ({ verb }: Access): boolean => verb !== "read";
+export const writesOf = ({ accesses }: Operation): Access[] => accesses.filter(isWrite);
+export const readsOf = ({ accesses }: Operation): Access[] => accesses.filter((one) => !isWrite(one));
+export const itemOf = ({ store, name }: Access): string => `${store} ${name}`;
+
+const lastSegment = (path: string): string => path.slice(path.lastIndexOf("/"));
+
+/** Whether two accesses may mean the same row, field or resource. */
+export function overlaps(a: Access, b: Access): boolean {
+  if (a.store !== b.store || a.name !== b.name) return false;
+  const [one, other] = [a.where["path"], b.where["path"]];
+  if (a.store === "service" && one !== undefined && other !== undefined)
+    return `${one}/`.startsWith(`${other}/`) || other.startsWith(`${one}/`) || lastSegment(one) === lastSegment(other);
+  return Object.entries(a.where).every(
+    ([column, value]) => !Object.hasOwn(b.where, column) || b.where[column] === value,
+  );
+}

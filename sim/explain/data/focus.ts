@@ -1,0 +1,134 @@
+/** What a failed assertion read, and the work that wrote it. */
+import { isWrite, itemOf, type Access, type Exchange, type Work } from "./exchange.ts";
+import { serviceOf, type Recording } from "./recorder.ts";
+
+/** As `ServicesResult.failures` has it. */
+export interface FailedAssertion {
+  /** `setup`, `client`, `check` or `always`. */
+  readonly name: string;
+  readonly node: string;
+  readonly atNs: number;
+  /** The user's own text, whose values say which rows are meant. */
+  readonly message: string;
+}
+
+/** The work and all that it requested from services. */
+export const treeOf = (work: Work): Work[] => [
+  work,
+  ...work.exchanges.flatMap(({ handler }) => (handler === undefined ? [] : treeOf(handler))),
+];
+
+/** The work and what requested it, up to a call of the test or a job. */
+export const ancestryOf = (work: Work): Work[] => [work, ...(work.request ? ancestryOf(work.request.work) : [])];
+
+export function replyValues({ reply }: Exchange): string[] {
+  if (reply?.type === "rows") return reply.rows.flat().map(String);
+  return reply?.type === "value" ? [reply.value ?? ""] : reply?.type === "status" ? [reply.body] : [];
+}
+
+const tokensIn = (texts: readonly string[]): string[] =>
+  texts.join(" ").match(/[\p{L}\d]+(?:[-_.@][\p{L}\d]+)*/gu) ?? [];
+export const tokensOf = (exchange: Exchange): string[] => tokensIn([...exchange.values, ...replyValues(exchange)]);
+
+function failedWork({ works, names }: Recording, { name, node, atNs }: FailedAssertion): Work | undefined {
+  const index = [...names.nodes, ...names.clients].indexOf(node);
+  const started = works.filter(({ start }) => start.timeNs <= atNs);
+  if (name === "check" || name === "setup")
+    return started.findLast(({ kind, end }) => kind === name && end?.timeNs === atNs);
+  const own = started.filter((work) => work.node === index);
+  const isActive = ({ start, end, exchanges, waits }: Work): boolean =>
+    [start, end, ...exchanges.map(({ received }) => received), waits.at(-1)?.until].some((one) => one?.timeNs === atNs);
+  return own.findLast(isActive) ?? own.at(-1);
+}
+
+export class Focus {
+  readonly recording: Recording;
+  readonly failure: FailedAssertion;
+  /** The work whose assertion failed. */
+  readonly failed: Work | undefined;
+  /** Its exchanges before the failure, and those of the requests that it made. */
+  readonly reads: readonly Exchange[];
+  /** The work that wrote or tried to write what those touched, in order of its start. */
+  readonly writers: readonly Work[];
+  /** All work before the failure, other than the test's `setup` and `check`. */
+  readonly works: readonly Work[];
+  readonly #items: ReadonlySet<string>;
+  /** The values in the assertion's message that tell work apart, each with a weight. */
+  readonly #clues = new Map<string, number>();
+  readonly #tokens = new Map<Work, ReadonlySet<string>>();
+
+  constructor(recording: Recording, failure: FailedAssertion) {
+    this.recording = recording;
+    this.failure = failure;
+    this.failed = failedWork(recording, failure);
+    const isEarlier = ({ sent }: Exchange): boolean => sent.timeNs <= failure.atNs;
+    this.reads = (this.failed ? treeOf(this.failed) : []).flatMap(({ exchanges }) => exchanges).filter(isEarlier);
+    const isOfTest = (work: Work): boolean => ancestryOf(work).some(({ kind }) => kind === "check" || kind === "setup");
+    this.works = recording.works.filter((work) => work.start.timeNs <= failure.atNs && !isOfTest(work));
+    this.#items = new Set(this.reads.flatMap((one) => this.#innermost(one)).map(itemOf));
+    const writers = this.works.filter((work) => this.#isWriter(work));
+    // A test may assert on its own variables, which any request can have influenced.
+    this.writers = writers.length > 0 ? writers : this.works.filter((work) => work.kind !== "call");
+    this.#weighClues();
+  }
+
+  /** A service that answers from a database is only the way to the data. */
+  #innermost({ accesses, handler }: Exchange): readonly Access[] {
+    const isRelayed = handler?.exchanges.some((one) => one.protocol !== "file" && one.accesses.length > 0) === true;
+    return isRelayed ? [] : accesses;
+  }
+
+  /** A request to a service that keeps its state itself may change that, whatever its method. */
+  #isWriter(work: Work): boolean {
+    const isOwnState = work.kind !== "call" && this.#items.has(`service ${serviceOf(work.node, this.recording.names)}`);
+    return isOwnState || work.exchanges.some((one) => this.writes(one));
+  }
+
+  /** Whether it accesses a table, key or service that the assertion read. */
+  touches({ accesses, client }: Exchange): boolean {
+    const owner = `service ${serviceOf(client, this.recording.names)}`;
+    return accesses.some((one) => this.#items.has(one.store === "file" ? owner : itemOf(one)));
+  }
+
+  writes(exchange: Exchange): boolean {
+    return exchange.accesses.some(isWrite) && this.touches(exchange);
+  }
+
+  #tokensOf(work: Work): ReadonlySet<string> {
+    const exchanges = [...work.exchanges, ...(work.request ? [work.request] : [])];
+    if (!this.#tokens.has(work)) this.#tokens.set(work, new Set(exchanges.flatMap(tokensOf)));
+    return this.#tokens.get(work) as ReadonlySet<string>;
+  }
+
+  /** A number may be a count that only happens to equal an id, and a word may be part of a path. */
+  #weighClues(): void {
+    const works = this.works.filter(({ kind }) => kind !== "call");
+    for (const [at, token] of [...new Set(tokensIn([this.failure.message.slice(0, 2_000)]))].entries()) {
+      const count = works.filter((work) => this.#tokensOf(work).has(token)).length;
+      const weight = /^\d{1,3}$/.test(token) ? 1 : /\d/.test(token) ? IDENTIFIER : 0.5;
+      if (count > 0) this.#clues.set(token, weight * (1 + 1 / count + 1 / (10 + at)));
+    }
+  }
+
+  /** How well its data matches the assertion's message. */
+  relevanceOf(...works: Work[]): number {
+    const has = (token: string): boolean => works.some((work) => this.#tokensOf(work).has(token));
+    return [...this.#clues].reduce((sum, [token, weight]) => sum + (has(token) ? weight : 0), 0);
+  }
+
+  isMentioned(exchange: Exchange): boolean {
+    return tokensOf(exchange).some((token) => (this.#clues.get(token) ?? 0) >= 1);
+  }
+
+  /** False if the message names an identifier, and none of this work has any of those that it names. */
+  mayConcern(...works: Work[]): boolean {
+    const identifiers = [...this.#clues].filter(([, weight]) => weight >= IDENTIFIER);
+    const family = works.flatMap(ancestryOf);
+    return (
+      identifiers.length === 0 || identifiers.some(([token]) => family.some((one) => this.#tokensOf(one).has(token)))
+    );
+  }
+}
+
+/** The weight of a clue such as `order-7`. */
+const IDENTIFIER = 4;

@@ -1,0 +1,152 @@
+/** Pairs the requests of an HTTP/1 connection with their responses. Any other protocol is read as plain messages. */
+import { abridge, utf8 } from "../wire/bytes.ts";
+import type { Access, Decoder, Moment, Operation } from "./exchange.ts";
+
+const MAX_BODY = 4_000;
+const printable = (bytes: string): string =>
+  utf8(bytes.slice(0, MAX_BODY)).replace(/[\0-\x08\x0e-\x1f\x7f\ufffd]+/g, "·");
+
+interface Message {
+  readonly head: string;
+  /** What has arrived of its body. */
+  readonly body: string;
+  readonly isNew: boolean;
+}
+
+/** One direction of a connection. */
+class Reader {
+  #rest = "";
+  #head: string | undefined;
+  #body = "";
+  /** The bytes that are left of the body, or of the chunk. */
+  #left = 0;
+  #isChunked = false;
+
+  /** `lengthOf` gives the length of a body that its headers do not decide. */
+  read(bytes: string, lengthOf: (head: string) => number | undefined): Message[] {
+    const messages: Message[] = [];
+    for (this.#rest += bytes; this.#rest !== "";) {
+      const isNew = this.#head === undefined;
+      if (isNew && !this.#readHead(lengthOf)) break;
+      const isComplete = this.#readBody();
+      messages.push({ head: this.#head as string, body: printable(this.#body), isNew });
+      if (!isComplete) break;
+      this.#head = undefined;
+    }
+    return messages;
+  }
+
+  #readHead(lengthOf: (head: string) => number | undefined): boolean {
+    const end = this.#rest.indexOf("\r\n\r\n");
+    if (end < 0) return false;
+    const head = (this.#head = this.#rest.slice(0, end).trimStart());
+    const stated = /^content-length: *(\d+)/im.exec(head)?.[1];
+    const known = lengthOf(head);
+    this.#isChunked = known === undefined && /^transfer-encoding: *chunked/im.test(head);
+    this.#left = known ?? Number(stated ?? (!this.#isChunked && head.startsWith("HTTP/") ? Infinity : 0));
+    [this.#rest, this.#body] = [this.#rest.slice(end + 4), ""];
+    return true;
+  }
+
+  #readBody(): boolean {
+    for (;;) {
+      const part = this.#rest.slice(0, this.#left);
+      if (this.#body.length < MAX_BODY) this.#body += part;
+      [this.#rest, this.#left] = [this.#rest.slice(part.length), this.#left - part.length];
+      if (this.#left > 0 || !this.#isChunked) return this.#left === 0;
+      const [line, size] = /^(?:\r\n)?(?:0\r\n\r\n|0*([1-9a-f][\da-f]*)[^\r]*\r\n)/i.exec(this.#rest) ?? [];
+      if (line === undefined) return false;
+      this.#rest = this.#rest.slice(line.length);
+      if (size === undefined) return true;
+      this.#left = parseInt(size, 16);
+    }
+  }
+}
+
+const VERBS: { readonly [method: string]: Access["verb"] } = {
+  GET: "read",
+  HEAD: "read",
+  OPTIONS: "read",
+  PUT: "set",
+  DELETE: "delete",
+};
+
+export const isHttp = (bytes: string): boolean => /^[A-Z-]+ \S+ HTTP\/1\.\d\r/.test(bytes);
+
+export class HttpDecoder implements Decoder {
+  readonly #service: string;
+  readonly #requests = new Reader();
+  readonly #responses = new Reader();
+  readonly #pending: Operation[] = [];
+  #sending: Operation | undefined;
+  #answering: Operation | undefined;
+
+  constructor(service: string) {
+    this.#service = service;
+  }
+
+  onRequest(bytes: string): Operation[] {
+    return this.#requests
+      .read(bytes, () => undefined)
+      .flatMap(({ head, body, isNew }) => {
+        const [method = "", target = ""] = head.split(" ", 2);
+        const path = target.replace(/\?.*/, "");
+        const verb = Object.hasOwn(VERBS, method) ? (VERBS[method] as Access["verb"]) : "change";
+        const access: Access = {
+          store: "service",
+          name: this.#service,
+          verb,
+          where: { path },
+          values: { value: body },
+        };
+        const key = /^(?:x-)?idempotency-key: *([^\r]*)/im.exec(head)?.[1];
+        const text = `${method} ${target} ${abridge(body, 200)}`.trim() + (key ? ` (Idempotency-Key: ${key})` : "");
+        const facts = { text, accesses: [access], values: [target, body] };
+        if (!isNew) return (Object.assign(this.#sending ?? {}, facts), []);
+        const route = /^\/(?:(?:api|v\d+)\/)*[a-z_-]*(?=\/|$)/i.exec(path)?.[0] ?? "";
+        this.#sending = { protocol: "http", shape: `${method} ${this.#service}${route}`, ...facts };
+        this.#pending.push(this.#sending);
+        return [this.#sending];
+      });
+  }
+
+  onReply(bytes: string, at: Moment): Operation[] {
+    const lengthOf = (head: string): number | undefined =>
+      /^\S+ (1..|204|304)/.test(head) || this.#pending[0]?.shape.startsWith("HEAD ") ? 0 : undefined;
+    return this.#responses.read(bytes, lengthOf).flatMap(({ head, body, isNew }) => {
+      const status = Number(head.split(" ", 2)[1]);
+      if (!(status >= 200)) return [];
+      if (isNew) this.#answering = this.#pending.shift();
+      const request = this.#answering;
+      if (request === undefined) return [];
+      request.reply = { type: "status", status, body };
+      if (!isNew) return [];
+      if (status < 400 && request.accesses[0]?.verb !== "read") request.applied = at;
+      return [Object.assign(request, { replied: at })];
+    });
+  }
+}
+
+/** Takes each segment from the client for a request, and the server's next one for its reply. */
+export class PlainDecoder implements Decoder {
+  readonly #service: string;
+  #last: Operation | undefined;
+
+  constructor(service: string) {
+    this.#service = service;
+  }
+
+  onRequest(bytes: string): Operation[] {
+    const text = abridge(printable(bytes), 200);
+    const access: Access = { store: "service", name: this.#service, verb: "change", where: {} };
+    const shape = `${this.#service} ${/[A-Za-z]+/.exec(text)?.[0] ?? ""}`;
+    return [(this.#last = { protocol: "tcp", text, shape, accesses: [access], values: [text] })];
+  }
+
+  onReply(bytes: string, at: Moment): Operation[] {
+    const request = this.#last;
+    this.#last = undefined;
+    const reply: Operation["reply"] = { type: "value", value: printable(bytes) };
+    return request === undefined ? [] : [Object.assign(request, { reply, replied: at })];
+  }
+}

@@ -1,0 +1,221 @@
+/** Follows a run of services, and records each statement, command, request and file operation with the work that sent it. */
+import type { TraceEvent, TraceSink } from "../../trace/event.ts";
+import { endpointName, type Names } from "../names.ts";
+import { FilePaths, journalEntryOf } from "../wire/files.ts";
+import { describePayload, isSegment, type Segment } from "../wire/http.ts";
+import { Connection } from "./connection.ts";
+import type { Exchange, Moment, Operation, Origin, Work } from "./exchange.ts";
+import { PostgresDecoder } from "./postgres.ts";
+import { roundsOf } from "./rounds.ts";
+import { momentOf, Works } from "./works.ts";
+
+export interface Fault {
+  /** Its position in the result's `faults`; -1 for a process that crashed by itself. */
+  readonly fault: number;
+  readonly name: string;
+  readonly nodes: readonly string[];
+  readonly from: Moment;
+  until?: Moment;
+  /** For a crash: whether the disk lost what was not synced. */
+  losesData?: boolean;
+}
+
+export interface Recording {
+  readonly names: Names;
+  readonly works: readonly Work[];
+  readonly faults: readonly Fault[];
+}
+
+/** `api` for `api-2`. */
+export const serviceOf = (node: number, names: Names): string => endpointName(node, names).replace(/-\d+$/, "");
+
+const FILE_VERBS = { write: "change", truncate: "set", create: "insert", rename: "set", remove: "delete" } as const;
+
+export class DataRecorder implements TraceSink {
+  readonly takesAnnotations = false;
+  readonly #names: Names;
+  readonly #works: Works;
+  readonly #faults: Fault[] = [];
+  readonly #connections = new Map<string, Connection>();
+  readonly #inFlight = new Map<number, { connection: Connection; segment: Segment; work: Work | undefined }>();
+  readonly #paths = new FilePaths();
+  readonly #origins = new WeakMap<object, Origin>();
+  readonly #counts = new Map<string, number>();
+  /** What servers send each other is replication and monitoring. */
+  readonly #servers = new Set<number>();
+  /** The last event that ran a process's code, and the replies that it brought. */
+  #input: { readonly event: TraceEvent; replies: readonly Exchange[] } | undefined;
+  #recording: Recording | undefined;
+
+  constructor(names: Names) {
+    this.#names = names;
+    this.#works = new Works(names.nodes.length);
+  }
+
+  /** `output` is the data of a coming event. */
+  onOutput(output: object, origin: Origin): void {
+    this.#origins.set(output, origin);
+  }
+
+  /** The event in progress resumes code that has waited at `origin` for `waitedNs`. */
+  onResume(origin: Origin, waitedNs: number): void {
+    if (this.#input === undefined) return;
+    const { event, replies } = this.#input;
+    const [only] = replies.length === 1 ? replies : [];
+    this.#input.replies = [];
+    if (only !== undefined && (only.origin?.isBorrowed === true || only.origin?.task !== origin.task))
+      this.#works.reassign(only, origin, event);
+    if (event.kind !== "timer" || waitedNs === 0 || origin.frames.length === 0) return;
+    const from = { event: event.id, timeNs: event.time - waitedNs };
+    this.#works.named(origin.task, event).waits.push({ from, until: momentOf(event), frames: origin.frames });
+  }
+
+  event(event: TraceEvent): void {
+    const { kind, name } = event;
+    if (kind === "deliver" || kind === "timer" || kind === "invoke" || kind === "synced" || kind === "boot")
+      this.#input = { event: { ...event }, replies: [] };
+    if (kind === "send") this.#onSend(event);
+    else if (kind === "deliver") this.#onDeliver(event);
+    else if (kind === "write") this.#onFile(event);
+    else if (kind === "emit") this.#onEmit(event);
+    else if (kind === "crash") this.#onCrash(event);
+    else if (kind === "fault" || kind === "faultEnd") this.#onFault(event);
+    else if (kind === "timer" && name === "wake") this.#works.continues(event.id, this.#works.causeOf(event));
+    else if (event.node >= this.#names.nodes.length) this.#onTest(event);
+    if (kind === "duplicate" && this.#inFlight.has(event.of))
+      this.#inFlight.set(event.message, this.#inFlight.get(event.of)!);
+  }
+
+  finish(): Recording {
+    return (this.#recording ??= { names: this.#names, works: this.#works.all.flatMap(roundsOf), faults: this.#faults });
+  }
+
+  #next(name: string): string {
+    this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
+    return `${name}#${this.#counts.get(name)}`;
+  }
+
+  #onTest(event: TraceEvent): void {
+    const { kind, name, operation, node } = event;
+    const open = [...this.#works.openOn(node)];
+    if (kind === "invoke")
+      this.#works.begin(this.#next(endpointName(node, this.#names)), event, { kind: "call", operation });
+    if (kind === "ok" || kind === "fail" || kind === "info")
+      for (const work of open) if (work.operation === operation) this.#works.end(work, momentOf(event));
+    const stage = kind !== "timer" ? undefined : name === "check" ? "check" : name === "ready" ? "setup" : undefined;
+    if (stage === undefined) return;
+    // The timer of `check` also fires while it has to wait.
+    for (const work of open)
+      if (work.kind === stage && work.exchanges.length === 0) this.#works.openOn(node).delete(work);
+    this.#works.begin(stage, event, { kind: stage });
+  }
+
+  #onEmit(event: TraceEvent): void {
+    const { name, node, data } = event;
+    if (name === "server.started") this.#servers.add(node);
+    if (name === "test.check" || name === "test.setup")
+      for (const work of this.#works.openOn(node))
+        if (`test.${work.kind}` === name) this.#works.end(work, momentOf(event));
+    if (name !== "postgres.commit") return;
+    for (const { server, decoder } of this.#connections.values())
+      if (server === node && decoder instanceof PostgresDecoder && decoder.process === Object(data).process)
+        decoder.onCommit(momentOf(event));
+  }
+
+  #onFault(event: TraceEvent): void {
+    const { nodes = [], did = true } = Object(event.data) as { nodes?: string[]; did?: boolean };
+    const begun = this.#faults.findLast(({ fault }) => fault === event.fault);
+    if (event.kind === "faultEnd" && begun !== undefined) begun.until = momentOf(event);
+    if (event.kind === "fault" && did)
+      this.#faults.push({ fault: event.fault, name: event.name, nodes, from: momentOf(event) });
+  }
+
+  #onCrash(event: TraceEvent): void {
+    const [node, from] = [endpointName(event.node, this.#names), momentOf(event)];
+    const hasWork = this.#works.openOn(event.node).size > 0;
+    this.#works.onCrash(event);
+    const fault = this.#faults.findLast((one) => one.fault === event.fault && event.fault >= 0);
+    if (fault !== undefined) fault.losesData = event.name !== "nothing";
+    else if (hasWork) this.#faults.push({ fault: -1, name: "exit", nodes: [node], from, until: from });
+  }
+
+  #onSend(event: TraceEvent): void {
+    const { node, peer, name, data: segment } = event;
+    if (!isSegment(segment) || name === "ACK" || (this.#servers.has(node) && this.#servers.has(peer))) return;
+    const { id, port, fromPort, seq = 0, text, base64 } = segment;
+    const key = `${id}:${Math.min(port, fromPort)}:${Math.max(port, fromPort)}`;
+    if (name === "SYN" && !this.#connections.has(key))
+      this.#connections.set(key, new Connection(node, peer, serviceOf(peer, this.#names), segment));
+    const connection = this.#connections.get(key);
+    if (connection === undefined) return;
+    const isRequest = node === connection.client;
+    const [out, back] = isRequest
+      ? [connection.requests, connection.replies]
+      : [connection.replies, connection.requests];
+    back.incarnation ??= event.incarnation;
+    if (isRequest && (name === "FIN" || name === "RST")) back.isAbandoned = true;
+    // The handshake continues the work that connects.
+    const work = isRequest ? this.#works.causeOf(event) : this.#inFlight.get(this.#input?.event.message ?? -1)?.work;
+    this.#inFlight.set(event.message, { connection, segment, work });
+    if (!out.isNew(seq)) return;
+    const bytes = text ?? atob(base64 ?? "");
+    const origin = this.#origins.get(segment);
+    const replied = (): Exchange[] =>
+      connection.decodeReply(bytes, momentOf(event)).map((one) => this.#onReply(one, origin));
+    const sent = (): Exchange[] =>
+      connection.decodeRequest(bytes).map((one) => this.#add(one, event, origin, connection));
+    out.onSent(seq, bytes === "" ? [] : isRequest ? sent() : replied());
+  }
+
+  #add(operation: Operation, event: TraceEvent, origin: Origin | undefined, connection?: Connection): Exchange {
+    const work = this.#works.ownerOf(event, origin, connection);
+    const ends = { client: event.node, server: connection?.server ?? event.node, connection: connection ?? this };
+    const exchange = Object.assign(operation, ends, { sent: momentOf(event), origin, work });
+    work.exchanges.push(exchange);
+    return exchange;
+  }
+
+  #onReply(exchange: Exchange, origin: Origin | undefined): Exchange {
+    exchange.replyOrigin = origin;
+    if (exchange.handler !== undefined) this.#works.end(exchange.handler, exchange.replied as Moment);
+    return exchange;
+  }
+
+  #onDeliver(event: TraceEvent): void {
+    const { connection, segment, work } = this.#inFlight.get(event.message) ?? {};
+    if (connection === undefined) return;
+    const isRequest = event.node === connection.server;
+    const stream = isRequest ? connection.requests : connection.replies;
+    if ((stream.incarnation ?? event.incarnation) !== event.incarnation) return;
+    const readable = stream.onDelivered(segment?.seq ?? 0);
+    for (const exchange of readable) {
+      exchange[isRequest ? "arrived" : "received"] = momentOf(event);
+      if (!isRequest || exchange.protocol !== "http") continue;
+      const task = `${connection.clientPort}#${(connection.served += 1)}`;
+      exchange.handler = this.#works.begin(task, event, { kind: "request", request: exchange });
+    }
+    if (isRequest) return;
+    this.#works.continues(event.id, readable.at(-1)?.work ?? work);
+    if (this.#input !== undefined) this.#input.replies = readable;
+  }
+
+  #onFile(event: TraceEvent): void {
+    this.#paths.event(event);
+    const entry = journalEntryOf(this.#paths.withPath(event));
+    if (entry?.path === undefined || !(entry.op in FILE_VERBS || entry.op === "fsync")) return;
+    const [path, to] = [entry.path, entry.to].map((one) => one?.replace(/^\/app\//, "")) as [string, string?];
+    const verb = FILE_VERBS[entry.op as keyof typeof FILE_VERBS] as (typeof FILE_VERBS)["write"] | undefined;
+    const content = entry.op === "write" ? describePayload(entry) : (to ?? "");
+    const at = momentOf(event);
+    const operation: Operation = {
+      protocol: "file",
+      text: `${entry.op} ${path} ${content}`.trim(),
+      shape: entry.op,
+      accesses: [{ store: "file", name: to ?? path, verb: verb ?? "read", where: {} }],
+      values: [path, content],
+      replied: at,
+      ...(verb !== undefined && { applied: at }),
+    };
+    Object.assign(this.#add(operation, event, this.#origins.get(event.data as object)), { arrived: at, received: at });
+  }
+}

@@ -1,0 +1,127 @@
+/** Pairs the commands of a Redis connection with their replies, and finds the keys that they read and write. */
+import { abridge, isBinary, utf8 } from "../wire/bytes.ts";
+import { readValues, type RedisValue } from "../wire/redis.ts";
+import type { Access, Decoder, Moment, Operation, Reply } from "./exchange.ts";
+
+/** Any other command with a key changes it. */
+const VERBS: readonly (readonly [Access["verb"], RegExp])[] = [
+  [
+    "read",
+    /^(M?GET|GETRANGE|GETBIT|STRLEN|EXISTS|TYPE|P?TTL|H(M?GET|GETALL|EXISTS|KEYS|VALS|LEN|SCAN)|L(LEN|RANGE|INDEX|POS)|S(MEMBERS|M?ISMEMBER|CARD|SCAN|RANDMEMBER|INTER|UNION|DIFF)|Z(M?SCORE|(REV)?(RANGE(BY\w+)?|RANK)|CARD|COUNT|SCAN)|X(LEN|(REV)?RANGE|READ|PENDING)|PFCOUNT|BITCOUNT|JSON\.GET|\w+_RO)$/,
+  ],
+  ["take", /^(B?[LR]POP|B?RPOPLPUSH|B?LMOVE|SPOP|B?ZPOP(MIN|MAX)|GETDEL|XREADGROUP|X(AUTO)?CLAIM)$/],
+  ["set", /^(M?SET|P?SETEX|GETSET|HM?SET|LSET|JSON\.SET)$/],
+  ["insert", /^([LR]PUSHX?|[SZX]ADD|H?SETNX|PUBLISH)$/],
+  ["delete", /^(DEL|UNLINK|[HX]DEL|[LSZ]REM|XACK)$/],
+];
+const WITHOUT_KEY =
+  /^(PING|INFO|HELLO|AUTH|SELECT|QUIT|CLIENT|CONFIG|COMMAND|SCRIPT|CLUSTER|SENTINEL|ROLE|READONLY|TIME|MULTI|EXEC|DISCARD|(UN)?WATCH|WAIT\w*|[PS]?(UN)?SUBSCRIBE|SCAN|KEYS|DBSIZE|FLUSH\w+|XGROUP|XINFO)$/;
+/** Their second argument selects a part of the key. */
+const WITH_MEMBER = /^(H(GET|EXISTS|SETNX|INCRBY\w*)|SISMEMBER|ZSCORE)$/;
+/** They return 0 if they changed nothing. */
+const COUNTING = /^(H?SETNX|SADD|DEL|UNLINK|[HX]DEL|[LSZ]REM|XACK|P?EXPIRE)$/;
+const SCRIPT = /^(EVAL|FCALL)/;
+
+function keysOf(name: string, words: readonly string[]): readonly string[] {
+  const streams = words.findIndex((word) => word.toUpperCase() === "STREAMS") + 1;
+  if (WITHOUT_KEY.test(name)) return [];
+  if (SCRIPT.test(name)) return words.slice(2, 2 + Number(words[1]));
+  if (name.startsWith("XREAD")) return words.slice(streams, (streams + words.length) / 2);
+  if (/^(MGET|DEL|UNLINK|EXISTS)$/.test(name)) return words;
+  if (/^B([LR]POP|ZPOP...)$/.test(name)) return words.slice(0, -1);
+  if (name === "MSET") return words.filter((_, at) => at % 2 === 0);
+  return words.slice(0, /MOVE$|POPLPUSH$|^RENAME/.test(name) ? 2 : 1);
+}
+
+/** `SET key token NX PX 500` */
+function lockNsOf(name: string, words: readonly string[]): number | undefined {
+  const options = words.slice(2).map((word) => word.toUpperCase());
+  const at = options.findIndex((option) => option === "PX" || option === "EX");
+  if (name !== "SET" || at < 0 || !options.includes("NX")) return undefined;
+  return Number(options[at + 1]) * (options[at] === "PX" ? 1e6 : 1e9);
+}
+
+function textOf({ content }: RedisValue): string {
+  if (content === null) return "nil";
+  if (typeof content !== "string") return `[${content.slice(0, 200).map(textOf).join(", ")}]`;
+  const text = utf8(content.slice(0, 2_000));
+  return isBinary(text) ? text.replace(/[^ -~]+/g, "·") : text;
+}
+
+function operationOf(command: RedisValue): Operation {
+  const [first = "", ...words] = Array.isArray(command.content)
+    ? command.content.map(textOf)
+    : textOf(command).split(" ");
+  const name = first.toUpperCase();
+  const isConditional = name === "SET" && words.slice(2).some((word) => word.toUpperCase() === "NX");
+  const verb = isConditional ? "insert" : (VERBS.find(([, names]) => names.test(name))?.[0] ?? "change");
+  const hasMember = WITH_MEMBER.test(name) || /^(HSET 3|(SADD|SREM|HDEL) 2)$/.test(`${name} ${words.length}`);
+  const where: Access["where"] = hasMember ? { member: words[1] ?? "" } : {};
+  const value = words[/^(P?SETEX|HM?SET|LSET)$/.test(name) ? 2 : 1] ?? "";
+  const keys = keysOf(name, words);
+  const values = SCRIPT.test(name) ? words.slice(2) : words;
+  // A library's script has many keys, of which the first few say enough.
+  const shown = SCRIPT.test(name) ? ["…", ...keys.slice(0, 2), ...values.slice(keys.length)] : words;
+  const lockNs = lockNsOf(name, words);
+  return {
+    protocol: "redis",
+    text: [name, ...shown.slice(0, 20).map((word) => abridge(word, 200) || '""')].join(" "),
+    shape: `${name.replace("EVALSHA", "EVAL")} ${keys[0]?.replace(/[\w-]*\d[\w-]*|(?<=:)[^:]+$/g, "?") ?? ""}`,
+    accesses: keys.map((key) => ({
+      store: "key",
+      name: key,
+      verb,
+      where,
+      ...(verb === "set" && { values: { value } }),
+    })),
+    values,
+    ...(lockNs !== undefined && { lockNs }),
+  };
+}
+
+const nameOf = ({ shape }: Operation): string => shape.slice(0, shape.indexOf(" "));
+
+function complete(command: Operation, value: RedisValue, at: Moment): Operation {
+  const isNil = value.content === null || (typeof value.content !== "string" && value.content.length === 0);
+  const reply: Reply = "-!".includes(value.type)
+    ? { type: "error", message: textOf(value) }
+    : { type: "value", value: value.content === null ? null : textOf(value) };
+  const name = nameOf(command);
+  const isIdle = (isNil && !SCRIPT.test(name) && name !== "GETSET") || (value.content === "0" && COUNTING.test(name));
+  if (reply.type === "value" && !isIdle && command.accesses.some(({ verb }) => verb !== "read")) command.applied = at;
+  return Object.assign(command, { reply, replied: at });
+}
+
+export class RedisDecoder implements Decoder {
+  #input = "";
+  #output = "";
+  readonly #pending: Operation[] = [];
+  /** Between MULTI and EXEC. */
+  #queued: Operation[] = [];
+
+  onRequest(bytes: string): Operation[] {
+    const { values, rest } = readValues(this.#input + bytes);
+    this.#input = rest;
+    const commands = values.map(operationOf);
+    this.#pending.push(...commands);
+    return commands;
+  }
+
+  onReply(bytes: string, at: Moment): Operation[] {
+    const { values, rest } = readValues(this.#output + bytes);
+    this.#output = rest;
+    return values.flatMap((value) => {
+      const command = value.type === ">" ? undefined : this.#pending.shift();
+      if (command === undefined) return [];
+      if (value.type === "+" && value.content === "QUEUED") return (this.#queued.push(command), []);
+      const queued = /^(EXEC|DISCARD)$/.test(nameOf(command)) ? this.#queued.splice(0) : [];
+      const results = Array.isArray(value.content) ? (value.content as readonly RedisValue[]) : [];
+      for (const [index, one] of queued.entries()) {
+        const result = results[index];
+        if (result === undefined) Object.assign(one, { isRolledBack: true, replied: at });
+        else complete(one, result, at);
+      }
+      return [...queued, complete(command, value, at)];
+    });
+  }
+}

@@ -1,0 +1,145 @@
+/** The tables and rows that a SQL statement reads and writes. It reads tokens, and skips syntax that it does not know. */
+import type { Access, Operation } from "./exchange.ts";
+
+interface Token {
+  readonly type: "word" | "value" | "symbol";
+  /** A word in lower case, or a value without its quotes. */
+  readonly text: string;
+}
+
+const TOKEN =
+  /--[^\n]*|\/\*[^]*?\*\/|\$(\w*)\$[^]*?\$\1\$|'(?:[^']|'')*'|"[^"]*"|`[^`]*`|\$\d+|\d+(?:\.\d+)?|[\p{L}_][\p{L}\w$]*|::|[<>!]=|<>|\S/gu;
+const isComment = (text: string): boolean => text.startsWith("--") || text.startsWith("/*");
+
+function literalOf(value: string | null): string {
+  return value === null ? "NULL" : /^-?\d+(\.\d+)?$/.test(value) ? value : `'${value.replaceAll("'", "''")}'`;
+}
+
+/** The statements of a query, without comments. */
+export function splitStatements(sql: string): string[] {
+  const marked = sql.replace(TOKEN, (text) => (isComment(text) ? " " : text === ";" ? "\0" : text));
+  return marked.split("\0").filter((one) => one.trim() !== "");
+}
+
+function tokensOf(sql: string): Token[] {
+  const tokens: Token[] = [];
+  for (const [text] of sql.matchAll(TOKEN)) {
+    const last = tokens.at(-1);
+    const isQualified = last?.type === "symbol" && last.text === "." && /^[\p{L}_"`]/u.test(text);
+    // Neither a cast nor the qualifier in `public.accounts` changes which row is meant.
+    if (last?.type === "symbol" && last.text === "::") tokens.pop();
+    else if (isQualified) tokens.splice(-2, 2, tokenOf(text));
+    else if (last?.text === "-" && /^\d/.test(text) && /^[=(,]$/.test(tokens.at(-2)?.text ?? ""))
+      tokens.splice(-1, 1, { type: "value", text: `-${text}` });
+    else tokens.push(tokenOf(text));
+  }
+  return tokens;
+}
+
+function tokenOf(text: string): Token {
+  if (text.length > 1 && text.startsWith("'")) return { type: "value", text: text.slice(1, -1).replaceAll("''", "'") };
+  if (/^(\d|true$|false$)/i.test(text)) return { type: "value", text: text.toLowerCase() };
+  if (/^["`]./.test(text)) return { type: "word", text: text.slice(1, -1) };
+  return /^[\p{L}_]/u.test(text) ? { type: "word", text: text.toLowerCase() } : { type: "symbol", text };
+}
+
+const is = (token: Token | undefined, ...texts: string[]): boolean =>
+  token !== undefined && token.type !== "value" && texts.includes(token.text);
+
+/** The tokens from `start` to the first of `ends` outside parentheses, or to the parenthesis that closes around them. */
+function clause(tokens: readonly Token[], start: number, ...ends: string[]): Token[] {
+  let [at, depth] = [start, 0];
+  for (; at < tokens.length; at += 1) {
+    if (depth === 0 && is(tokens[at], ")", ...ends)) break;
+    depth += is(tokens[at], "(") ? 1 : is(tokens[at], ")") ? -1 : 0;
+  }
+  return tokens.slice(start, at);
+}
+
+function split(tokens: readonly Token[], separator: string): Token[][] {
+  const parts: Token[][] = [];
+  for (let at = 0; at < tokens.length; at += (parts.at(-1) as Token[]).length + 1)
+    parts.push(clause(tokens, at, separator));
+  return parts;
+}
+
+/** The clause that `keyword` starts, in the query that continues at `start`. */
+function after(tokens: readonly Token[], start: number, keyword: string, ...ends: string[]): Token[] {
+  const at = start + clause(tokens, start, keyword).length;
+  return is(tokens[at], keyword) ? clause(tokens, at + 1, ...ends) : [];
+}
+
+/** The conjuncts of the form `column = value`. */
+function equalities(condition: readonly Token[]): Access["where"] {
+  if (clause(condition, 0, "or").length < condition.length) return {};
+  const pairs = split(condition, "and").flatMap((part): [string, string][] => {
+    if (is(part[0], "(") && is(part.at(-1), ")")) return Object.entries(equalities(clause(part, 1)));
+    const [column, sign, value] = part;
+    const isEquality = part.length === 3 && column?.type === "word" && is(sign, "=") && value?.type === "value";
+    return isEquality ? [[column.text, value.text]] : [];
+  });
+  return Object.fromEntries(pairs);
+}
+
+const CLAUSES = ["group", "order", "limit", "for", "returning", "union", "having"];
+const whereOf = (tokens: readonly Token[], start: number): Access["where"] =>
+  equalities(after(tokens, start, "where", ...CLAUSES));
+
+function assignmentsOf(tokens: readonly Token[], start: number): Pick<Access, "verb" | "values"> {
+  const parts = split(after(tokens, start, "set", "where", "from", "returning"), ",");
+  const isRelative = ([column, ...rest]: Token[]): boolean =>
+    rest.some((one, at) => is(one, column?.text ?? "") && !is(rest[at - 1], "excluded"));
+  const constants = parts.filter((part) => part.length === 3 && part[2]?.type === "value");
+  const values = Object.fromEntries(constants.map(([column, , value]) => [column?.text, value?.text]));
+  return { verb: constants.length === 0 && parts.some(isRelative) ? "change" : "set", values };
+}
+
+function insertOf(tokens: readonly Token[], start: number, name: string): Access {
+  const columns = is(tokens[start], "(") ? split(clause(tokens, start + 1), ",") : [];
+  const rows = split(after(tokens, start, "values", "on", "returning"), ",");
+  const cells = rows.length === 1 ? split(clause(rows[0] as Token[], 1), ",") : [];
+  const pairs = columns.flatMap(([column], at) => {
+    const [value, more] = cells[at] ?? [];
+    return column !== undefined && value?.type === "value" && more === undefined ? [[column.text, value.text]] : [];
+  });
+  const row = Object.fromEntries(pairs) as Access["where"];
+  const conflict = after(tokens, start, "conflict", "returning");
+  if (!conflict.some((one) => is(one, "update"))) return { store: "table", name, verb: "insert", where: row };
+  const keys = clause(conflict, 1).map(({ text }) => text);
+  const part = (isKey: boolean): Access["where"] =>
+    Object.fromEntries(Object.entries(row).filter(([column]) => keys.includes(column) === isKey));
+  const isRelative = conflict.some((one) => is(one, "+", "-", "|"));
+  return { store: "table", name, verb: isRelative ? "change" : "set", where: part(true), values: part(false) };
+}
+
+function accessesOf(tokens: readonly Token[]): Access[] {
+  return tokens.flatMap((token, at): Access[] => {
+    const [before, next] = [tokens[at - 1], tokens[at + 1]];
+    if (next?.type !== "word") return [];
+    const table = { store: "table", name: next.text } as const;
+    if (is(token, "into") && is(before, "insert", "ignore", "replace", "merge"))
+      return [insertOf(tokens, at + 2, next.text)];
+    if (is(token, "update") && !is(before, "for", "do", "key", "on"))
+      return [{ ...table, ...assignmentsOf(tokens, at), where: whereOf(tokens, at) }];
+    if (!is(token, "from", "join") || is(before, "distinct") || is(tokens[at + 2], "(")) return [];
+    return [{ ...table, verb: is(before, "delete") ? "delete" : "read", where: whereOf(tokens, at) }];
+  });
+}
+
+/** Longer statements are bulk loads, whose start names their table. */
+const MAX_LENGTH = 4_000;
+
+export function sqlOperation(sql: string, parameters: readonly (string | null)[] = []): Operation {
+  const filled = sql.slice(0, MAX_LENGTH).replace(TOKEN, (text) => {
+    const value = /^\$\d+$/.test(text) ? parameters[Number(text.slice(1)) - 1] : undefined;
+    return isComment(text) ? " " : value === undefined ? text : literalOf(value);
+  });
+  const tokens = tokensOf(filled);
+  return {
+    protocol: "sql",
+    text: filled.replace(/\s+/g, " ").trim(),
+    shape: tokens.map(({ type, text }) => (type === "value" ? "?" : text)).join(" "),
+    accesses: accessesOf(tokens),
+    values: tokens.filter(({ type }) => type === "value").map(({ text }) => text),
+  };
+}

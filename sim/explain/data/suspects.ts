@@ -1,0 +1,94 @@
+/** The few requests and jobs that a failure is about, and the faults that affected them. */
+import { endpointName } from "../names.ts";
+import { overlaps, writesOf, type Exchange, type Work } from "./exchange.ts";
+import { ancestryOf, replyValues, treeOf, type Focus } from "./focus.ts";
+import { bestMatch, type Match } from "./patterns.ts";
+import type { Fault } from "./recorder.ts";
+
+export interface Suspects {
+  readonly match: Match | undefined;
+  readonly works: readonly Work[];
+  readonly faults: readonly Fault[];
+}
+
+const MAX_WORKS = 3;
+
+export function spanOf({ start, end, exchanges, interruption }: Work): readonly [number, number] {
+  const moments = exchanges.flatMap(({ sent, replied, received }) => [sent, replied, received]);
+  const lastNs = moments.reduce((last, one) => Math.max(last, one?.timeNs ?? 0), (end ?? interruption ?? start).timeNs);
+  return [start.timeNs, lastNs];
+}
+
+function areConcurrent(a: Work, b: Work): boolean {
+  const [[fromA, untilA], [fromB, untilB]] = [spanOf(a), spanOf(b)];
+  return fromA <= untilB && fromB <= untilA;
+}
+
+const hasGoneWrong = ({ reply, received, protocol }: Exchange): boolean =>
+  (received === undefined && protocol !== "tcp") ||
+  reply?.type === "error" ||
+  (reply?.type === "status" && reply.status >= 500);
+
+/** Without a pattern: the request whose response failed the assertion, and the writers that fit it best. */
+function likeliest(focus: Focus): Work[] {
+  const { failed, reads, failure } = focus;
+  const own = failed === undefined || failure.name === "check" ? [] : treeOf(failed);
+  const served = own.filter(({ kind }) => kind !== "call");
+  const reader = served.findLast((work) => work.request?.work === failed) ?? served[0] ?? own[0];
+  const answer = reader?.request && replyValues(reader.request).join();
+  const read = reads.flatMap(({ accesses }) => accesses);
+  const scoreOf = (work: Work, chosen: readonly Work[]): number =>
+    focus.relevanceOf(work) +
+    (own.includes(work) ? 3 : 0) +
+    (answer && work.request && replyValues(work.request).join() === answer ? 3 : 0) +
+    (work.exchanges.some((one) => writesOf(one).some((write) => read.some((two) => overlaps(write, two)))) ? 1 : 0) +
+    (work.exchanges.some(hasGoneWrong) || (work.request && hasGoneWrong(work.request)) ? 1.5 : 0) +
+    (work.interruption === undefined ? 0 : 0.5) +
+    (work.exchanges.length + work.waits.length > 0 ? 0.5 : 0) +
+    (chosen.some((one) => areConcurrent(one, work)) ? 1 : 0) +
+    work.start.timeNs / (failure.atNs + 1) / 10;
+  const chosen = reader === undefined ? [] : [reader];
+  const fitting = [...new Set([...focus.writers, ...focus.works.filter((work) => focus.relevanceOf(work) >= 4)])];
+  const inServices = fitting.filter(({ kind }) => kind !== "call");
+  const candidates = (inServices.length > 0 ? inServices : fitting).filter((work) => focus.mayConcern(work));
+  // A request that does nothing but respond is shown as its caller's step.
+  const shown = candidates.map((work) =>
+    work.exchanges.length + work.waits.length === 0 && work.request && work.request.work.kind !== "call"
+      ? work.request.work
+      : work,
+  );
+  const recent = [...new Set(shown)].slice(-300);
+  const overlapping = new Set(
+    chosen.length > 0 ? [] : recent.filter((a) => recent.some((b) => a !== b && areConcurrent(a, b))),
+  );
+  while (chosen.length < MAX_WORKS) {
+    const scored = recent
+      .filter((work) => !chosen.includes(work))
+      .map((work) => ({ work, score: scoreOf(work, chosen) + (overlapping.has(work) ? 1 : 0) }));
+    const [best] = scored.sort((a, b) => b.score - a.score);
+    if (best === undefined) break;
+    chosen.push(best.work);
+  }
+  return chosen;
+}
+
+const ENDS_PROCESS = new Set(["crash", "kill", "stop", "deploy", "exit"]);
+
+/** Those that were active on their machines while they ran, and later ones that may have erased what they wrote. */
+export function faultsOn(works: readonly Work[], { recording: { faults, names }, failure }: Focus): Fault[] {
+  return faults.filter(({ name, nodes, from, until }) =>
+    works.some((work) => {
+      const [fromNs, untilNs] = spanOf(work);
+      const involved = [...ancestryOf(work).map(({ node }) => node), ...work.exchanges.map(({ server }) => server)];
+      const isTarget = nodes.length === 0 || involved.some((node) => nodes.includes(endpointName(node, names)));
+      const lastNs = ENDS_PROCESS.has(name) ? failure.atNs : untilNs;
+      return isTarget && from.timeNs <= lastNs && (until?.timeNs ?? Infinity) >= fromNs;
+    }),
+  );
+}
+
+export function suspectsOf(focus: Focus): Suspects {
+  const match = bestMatch(focus);
+  const works = match?.works ?? likeliest(focus);
+  return { match, works, faults: faultsOn(works, focus) };
+}
