@@ -11,7 +11,7 @@ import { ELECTED } from "../../scenario/services/config.ts";
 import { clusterKinds, namesOf, stopsClock } from "../../scenario/services/random.ts";
 import { omit, scaleTimes, type Fields } from "../swarm/data.ts";
 import { PATTERNS } from "../swarm/faults/faults.ts";
-import type { Stage } from "../swarm/faults/patterns.ts";
+import { anyTarget, fault, type Pattern, type Stage } from "../swarm/faults/patterns.ts";
 import { DEFAULT_TIMESCALE_MS } from "../swarm/options.ts";
 
 export interface ClusterPlan {
@@ -30,6 +30,8 @@ export interface ClusterPlan {
 const probabilities = {
   /** That a run keeps the `random` item, which also targets the other services and their fault points. */
   randomItem: 0.2,
+  /** That a run's main pattern is `oneFailover`. A hunt of a real cluster has dozens of runs, not thousands. */
+  oneFailover: 0.3,
   secondPattern: 0.4,
   /** That a run kills processes where a pattern crashes their machines. */
   kills: 0.25,
@@ -69,18 +71,25 @@ export function clusterFaults(plan: ClusterPlan | undefined, seed: number): Over
   const stage = stageOf(plan, scale, dice);
   const isKilling = dice.chance(probabilities.kills);
   const patterns = PATTERNS.map(([item, weight]) => ({ item, weight }));
-  const generate = (): Fields[] =>
-    dice
-      .weigh(patterns)(stage)
-      .flatMap((item) => adapted(item, plan, isKilling, stage));
+  const generate = (pattern = dice.weigh(patterns)): Fields[] =>
+    pattern(stage).flatMap((item) => adapted(item, plan, isKilling, stage));
   const items = dice.chance(probabilities.secondPattern) ? generate() : [];
   const before = items.length;
+  if (dice.chance(probabilities.oneFailover)) items.push(...generate(oneFailover));
   for (let attempt = 0; attempt < MAX_ATTEMPTS && items.length === before; attempt += 1) items.push(...generate());
   return scaleTimes(items, scale).map((item, at) => ({
     path: `faults.${plan.position + at}`,
     value: JSON.stringify(item),
   }));
 }
+
+/** The leader is away for most of the window, so it is replaced even if the run's timescale is much too short. */
+const oneFailover: Pattern = (stage) => {
+  const { leaders, dice, from, until } = stage;
+  const start = from + (until - from) * dice.between(0, 0.25);
+  const kind = dice.pick(["isolate", "isolate", "isolate", "pause", "crash"]);
+  return fault(stage, start, (until - start) * dice.between(0.5, 1), { [kind]: leaders[0] ?? anyTarget(stage) });
+};
 
 function stageOf(plan: ClusterPlan, scale: number, dice: Dice): Stage {
   const { instances: nodes, hasLeader } = plan;
