@@ -144,6 +144,31 @@ programTest("a call that is not simulated, and a loop that never waits, end the 
   expect(() => runCommand(folder, "./spin")).toThrow("`spin` computed for more than 0.2s of CPU time");
 });
 
+const busyWait = `#include <pthread.h>
+  #include <stdio.h>
+  #include <time.h>
+  #include <unistd.h>
+  static volatile long done, counted;
+  static long ms(void) { struct timespec t; clock_gettime(CLOCK_MONOTONIC, &t); return t.tv_sec * 1000 + t.tv_nsec / 1000000; }
+  static void *finish(void *unused) { usleep(50000); done = 1; return unused; }
+  int main(void) {
+    pthread_t thread;
+    pthread_create(&thread, NULL, finish, NULL);
+    while (!done) {}
+    long before = ms();
+    __asm__ volatile("1: incq %0; cmpq $200000000, %0; jne 1b" : "+m"(counted));
+    printf("counting took %ld ms\\n", ms() - before);
+  }`;
+
+if (process.arch === "x64")
+  programTest("a thread that waits in a loop without a call lets others run, and one that counts does not", () => {
+    const folder = project({ "wait.c": busyWait });
+    compileC("wait.c", folder, "wait");
+    const [first, second] = [runCommand(folder, "./wait"), runCommand(folder, "./wait")];
+    expect(first.output).toEqual(["counting took 0 ms"]);
+    expect(second.digest).toBe(first.digest);
+  });
+
 programTest("a trace's commands run only with --allow-commands", async () => {
   const scenario = { version: 1, name: "t", duration: "1s", services: { one: { command: "sleep 9" } } };
   const cwd = project({ "s.yaml": JSON.stringify(scenario) });

@@ -112,6 +112,8 @@ struct task {
   bool is_futex_private;
   uint64_t futex_order;
   int sync_error;
+  /* How often it was paused in a loop since its last system call. */
+  int spins;
   int *id_to_clear;
 };
 

@@ -10,11 +10,21 @@ static void adopt_sigpipe(void) {
     sys_tkill(current_task()->id, SIGPIPE);
 }
 
+/* The supervisor has found the thread in a loop that only another thread or a signal can end. */
+static void on_spin(ucontext_t *context) {
+  struct task *task = current_task();
+  task->blocked = *mask_in(context);
+  sleep_until(shared->steady + (MILLISECOND << task->spins++));
+  raise_signals();
+}
+
 /* Signals are blocked in here. Those that it raises arrive when it returns, as after a real system call. */
 static void on_system_call(int signal, siginfo_t *info, void *context) {
   (void)signal;
+  if (info->si_code == SI_USER) return on_spin(context);
   const struct call original = call_in(info, context);
   struct task *task = current_task();
+  task->spins = 0;
   task->blocked = *mask_in(context);
   shared->system_calls++;
   consider_preemption();

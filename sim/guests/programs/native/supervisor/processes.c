@@ -179,7 +179,7 @@ static void await_turn(struct watchdog *watchdog, uint32_t cpu_limit_ms) {
   for (;;) {
     /* Without any event, `poll` still reports that the simulator has closed standard input. */
     struct pollfd sources[] = {{STDIN_FILENO, 0, 0}, {control, POLLIN, 0}, {exits, POLLIN, 0}};
-    check(poll(sources, COUNT(sources), WATCHDOG_INTERVAL_MS), "poll");
+    if (check(poll(sources, COUNT(sources), watchdog_interval_ms()), "poll") == 0) look_for_spin(watchdog);
     if (sources[0].revents != 0) shut_down();
     if (sources[1].revents != 0 && read_notices()) return;
     if (sources[2].revents != 0 && reap()) return;

@@ -43,11 +43,18 @@ bool collect_output(void);
 struct watchdog {
   int checks, idle_checks;
   int64_t next_check, first_cpu, last_cpu;
+  uint32_t system_calls;
 };
-#define WATCHDOG_INTERVAL_MS 250
+int watchdog_interval_ms(void);
+/* Called when an interval has passed without any event. */
+void look_for_spin(struct watchdog *watchdog);
 /* Reports a thread that computes for too long or waits in the kernel, and returns whether it did. */
 bool finds_stall(struct watchdog *watchdog, uint32_t cpu_limit_ms);
 void report_refusal(enum refusal refusal, long number, const struct process *process);
+
+/* spin.c */
+/* Sends SIGSYS to a thread if it is in a loop that changes nothing, and returns whether it is. */
+bool interrupt_spin(pid_t id);
 
 /* connections.c */
 void prepare_connections(void);

@@ -9,6 +9,14 @@
 /* A thread that has slept in the kernel for this many checks, with no CPU time used, waits for something real. */
 #define MAX_IDLE_CHECKS 12
 #define CHECKS_UNTIL_BUSY 4
+#define WATCHDOG_INTERVAL_MS 250
+/* A thread that was found spinning usually spins again, so the next looks come sooner. */
+#define QUICK_INTERVAL_MS 2
+#define QUICK_LOOKS 50
+/* A thread that still spins after this many pauses, which add up to a second, waits for nothing. */
+#define MAX_SPINS 10
+
+static int quick_looks_left;
 
 static int64_t read_real_clock(clockid_t clock) {
   struct timespec now;
@@ -54,6 +62,16 @@ void report_refusal(enum refusal refusal, long number, const struct process *pro
   char name[sizeof process->name + 1] = {0};
   memcpy(name, process->name, sizeof process->name);
   add_record((struct message){RECORD_REFUSED, refusal, (uint32_t)strlen(name) + 1, {(uint32_t)number}}, name);
+}
+
+int watchdog_interval_ms(void) { return quick_looks_left > 0 ? QUICK_INTERVAL_MS : WATCHDOG_INTERVAL_MS; }
+
+void look_for_spin(struct watchdog *watchdog) {
+  bool has_called = watchdog->system_calls != shared->system_calls;
+  watchdog->system_calls = shared->system_calls;
+  if (quick_looks_left > 0) quick_looks_left--;
+  if (has_called || current_task()->spins >= MAX_SPINS || is_asleep()) return;
+  if (interrupt_spin(current_task()->real_id)) quick_looks_left = QUICK_LOOKS;
 }
 
 bool finds_stall(struct watchdog *watchdog, uint32_t cpu_limit_ms) {
