@@ -15,6 +15,8 @@ interface ClusterExample {
   readonly server?: { readonly path: string; readonly debian: string };
   /** The Debian packages of a server that is a Java library, and starts no system service. */
   readonly jars?: string;
+  /** A server that Debian does not have, and its package on conda-forge. */
+  readonly conda?: { readonly program: string; readonly package: string };
   readonly steps: readonly ExampleStep[];
 }
 
@@ -26,6 +28,13 @@ export const clusterExamples: { readonly [name: string]: ClusterExample } = {
     steps: [
       { text: "etcd stays linearizable while its leader is isolated", file: "scenario.yaml", passes: true },
       { text: "Serializable reads are stale", file: "scenario.yaml", set: ["test=serializable.js"], passes: false },
+    ],
+  },
+  mongodb: {
+    conda: { program: "mongod", package: "mongodb" },
+    steps: [
+      { text: "With `w: 1`, a failover rolls back acknowledged writes", file: "scenario.yaml", passes: false },
+      { text: "With `w: majority`, it loses none", file: "scenario.yaml", set: ["test=majority.js"], passes: true },
     ],
   },
   nats: {
@@ -82,6 +91,18 @@ export const argumentsOf = (folder: string, { file, set = [] }: ExampleStep): st
 const paragraph = (text: string, ...commands: string[]): string =>
   [`${text}:`, "", ...commands.map((command) => `  ${command}`)].join("\n");
 
+function fromConda({ conda }: ClusterExample): string[] {
+  if (conda === undefined || findIn([conda.program], pathFolders()) !== undefined) return [];
+  const prefix = resolve(`${conda.package}-server`);
+  return [
+    paragraph(
+      `\`${conda.program}\` is not on the PATH. Install it from conda-forge, with micromamba or conda`,
+      `micromamba create --yes --prefix ${shellQuoted(prefix)} --channel conda-forge ${conda.package}`,
+      `export PATH="$PATH":${shellQuoted(join(prefix, "bin"))}`,
+    ),
+  ];
+}
+
 function installation(folder: string, { server, jars }: ClusterExample): string[] {
   if (jars !== undefined) return [paragraph("On Debian or Ubuntu, install the server", `sudo apt-get install ${jars}`)];
   if (server === undefined) return [paragraph("Install its packages", `npm install --prefix ${shellQuoted(folder)}`)];
@@ -104,6 +125,7 @@ export function clusterSteps(folder: string): string | undefined {
   const command = (words: readonly string[]): string => [programName(), ...words.map(shellQuoted)].join(" ");
   const hunt = ["hunt", join(folder, "scenario.yaml"), "--set", "faults=[]"];
   return [
+    ...fromConda(example),
     ...installation(folder, example),
     ...example.steps.map((step) => paragraph(step.text, command(argumentsOf(folder, step)))),
     paragraph("Try random faults instead", command(hunt)),

@@ -1,11 +1,12 @@
 /** The examples of real clusters, with the commands that `new example` prints. */
 import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { argumentsOf, clusterExamples } from "../../../sim/cli/new/cluster-examples.ts";
 import { isNightly, slow } from "../../cases.ts";
 import { splitbrain } from "../../cli/cli.ts";
-import { programTest } from "../../programs.ts";
-import { projects, serverTest } from "./support.ts";
+import { findProgram, programTest } from "../../programs.ts";
+import { installPackages, projects, serverTest } from "./support.ts";
 
 const project = projects();
 
@@ -17,24 +18,32 @@ const javaTest = (name: string, options: object, body: () => Promise<void>): voi
 /** What the report of each step says. `npm test` runs the first step of etcd and Sentinel. */
 const reports: { readonly [name: string]: readonly RegExp[] } = {
   etcd: [/✓ linearizable/, /✗ linearizable/],
+  mongodb: [/acknowledged writes were lost/, /✓ check/],
   nats: [/a replica has order/, /acknowledged messages: stream not found/, /✓ check/],
   "postgres-standby": [/the standby does not have it/, /✓ client/, /committed orders were lost/, /✓ check/],
   "redis-sentinel": [/acknowledged writes were lost/, /✓ check/],
   zookeeper: [/✗ linearizable Read of/, /✓ linearizable/],
 };
 
-for (const [name, { server, jars, steps }] of Object.entries(clusterExamples))
+for (const [name, { server, jars, conda, steps }] of Object.entries(clusterExamples))
   for (const [at, step] of steps.entries()) {
     const options = at === 0 && ["etcd", "redis-sentinel"].includes(name) ? {} : slow;
     const body = async (): Promise<void> => {
       const cwd = project();
       expect((await splitbrain(["new", "example", name], { cwd })).stdout).toContain(step.text);
+      if (conda !== undefined) installPackages(join(cwd, name));
       const located = jars === undefined ? [] : ["--set", `services.${name}.env.JARS_DIR=${JARS}`];
       const { code, stdout } = await splitbrain([...argumentsOf(name, step), ...located, "--no-trace"], { cwd });
       expect(stdout.replace(/\s+/g, " ")).toMatch(reports[name]?.[at] as RegExp);
       expect(code).toBe(step.passes ? 0 : 1);
     };
     if (jars !== undefined) javaTest(`${name}: ${step.text}`, options, body);
+    else if (conda !== undefined)
+      test(
+        `${name}: ${step.text}`,
+        { ...options, ...(findProgram(conda.program) === undefined && { skip: true }) },
+        body,
+      );
     else if (server === undefined) serverTest(`${name}: ${step.text}`, body, options);
     else programTest([server.path.split("/").at(-1) as string], `${name}: ${step.text}`, body, options);
   }

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "vitest";
@@ -35,6 +36,11 @@ export function projects(): (files?: { [name: string]: string }) => string {
     symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"));
     return folder;
   };
+}
+
+/** For an example whose client library is not among our packages. */
+export function installPackages(folder: string): void {
+  execFileSync("npm", ["install", "--ignore-scripts", "--no-audit", "--no-fund"], { cwd: folder });
 }
 
 /** Returns a function that runs a scenario in a folder. `events` has one line for each message and emitted event. */
