@@ -8,6 +8,7 @@ import { describeHttp, describePayload, isSegment, type Segment } from "../../si
 import { describeServerTraffic } from "../../sim/explain/wire/index.ts";
 import { Statements } from "../../sim/explain/wire/statements.ts";
 import { SOMETIMES, VERSION, type Annotation, type TraceEvent, type TraceSink } from "../../sim/trace/event.ts";
+import { BackgroundTraffic } from "./background.ts";
 import type { ListRow } from "./data.ts";
 import { joined } from "./statements.ts";
 
@@ -36,6 +37,7 @@ export class Requests implements TraceSink {
   readonly #names: Names;
   readonly #rows: Row[] = [];
   readonly #statements: Statements;
+  readonly #background: BackgroundTraffic;
   readonly #paths = new FilePaths();
   /** By sender, connection and sequence number: what the segment's arrival does. A retransmission finds it here. */
   readonly #segments = new Map<string, (() => void) | undefined>();
@@ -51,10 +53,12 @@ export class Requests implements TraceSink {
   constructor(names: Names) {
     this.#names = names;
     this.#statements = new Statements(names);
+    this.#background = new BackgroundTraffic(names);
   }
 
   event(event: TraceEvent): void {
     this.#statements.event(event);
+    this.#background.event(event);
     this.#paths.event(event);
     const { kind, message } = event;
     if (kind === "boot" && event.incarnation > 1) this.#restarted.add(event.node);
@@ -80,7 +84,9 @@ export class Requests implements TraceSink {
       const isFailed = /^(ERR|FATAL)|\(reply lost\)|\(no reply/.test(outcome);
       return { event, kind: "request", who: between, text, result: outcome, isFailed };
     });
-    return [...this.#rows, ...statements].sort((a, b) => a.event - b.event);
+    return [...this.#rows, ...statements]
+      .filter(({ kind, event }) => kind !== "request" || !this.#background.has(event))
+      .sort((a, b) => a.event - b.event);
   }
 
   #add({ id, node, peer }: TraceEvent, kind: Row["kind"], text: string, result = "", isFailed = false): Row {

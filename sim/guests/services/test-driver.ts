@@ -2,7 +2,7 @@
 import { ms, NS_PER_MS, seconds } from "../../kernel/time.ts";
 import type { AnyMessage, Completion, Operation } from "../../protocol.ts";
 import type { CallOutcome, Orchestrator, Oversights, TestStage, UserError } from "../../runtime/process.ts";
-import { TEST_MACHINE } from "../../scenario/services/config.ts";
+import { LEADER_TIMER, TEST_MACHINE } from "../../scenario/services/config.ts";
 import { UnsupportedError } from "../async/guest.ts";
 import type { ServiceReport, TestError, TestOutcome } from "../async/service-bridge.ts";
 import { problemWithExports, type Exports } from "./exports.ts";
@@ -14,7 +14,6 @@ import { TestProcess, type ClientCtx } from "./test-process.ts";
 const STAGES = ["setup", "client", "check"] as const;
 const READY = "ready";
 const CHECK = "check";
-const LEADER = "leader";
 /** The longest that the workload waits for a first leader. */
 const FIRST_LEADER_NS = seconds(30);
 const POLL_NS = { ready: ms(10), check: ms(100) };
@@ -39,7 +38,7 @@ function completionOf({ error, result, refusal }: TestOutcome, isOperation: bool
 }
 
 export class TestDriver {
-  static readonly timers = [READY, CHECK, LEADER, ...TestProcess.timers];
+  static readonly timers = [READY, CHECK, LEADER_TIMER, ...TestProcess.timers];
   /** Undefined unless the test exports `leader`. */
   readonly leadership: LeaderWatch | undefined;
   readonly #run: RunningServices;
@@ -81,7 +80,7 @@ export class TestDriver {
 
   onTimer(ctx: ClientCtx, name: string): void {
     if (name === READY) return this.#onReady(ctx);
-    if (name === LEADER) return this.#enter(ctx, () => this.#askLeader());
+    if (name === LEADER_TIMER) return this.#enter(ctx, () => this.#askLeader());
     this.#enter(ctx, (process) => (name === CHECK ? this.#tryCheck() : process.onTimer(name)));
   }
 
@@ -178,14 +177,14 @@ export class TestDriver {
   #afterSetup(): void {
     this.#setupEndNs = this.#orchestrator.now;
     if (this.leadership === undefined) this.#start();
-    else this.#orchestrator.setTimer(TEST_MACHINE, LEADER, 0);
+    else this.#orchestrator.setTimer(TEST_MACHINE, LEADER_TIMER, 0);
   }
 
   /** Calls may overlap, because one that asks a paused instance never returns. */
   #askLeader(): void {
     const patienceNs = Math.min(FIRST_LEADER_NS, this.#run.options.durationNs / 3);
     if (!this.#hasStarted && this.#orchestrator.now - this.#setupEndNs >= patienceNs) this.#start();
-    this.#orchestrator.setTimer(TEST_MACHINE, LEADER, (this.leadership as LeaderWatch).nextPollNs());
+    this.#orchestrator.setTimer(TEST_MACHINE, LEADER_TIMER, (this.leadership as LeaderWatch).nextPollNs());
     this.#call({ stage: "leader" }, { nodes: this.#run.options.deployment.cluster?.instances });
   }
 

@@ -5,6 +5,8 @@ import type { AnyProtocol } from "../../protocol.ts";
 export const SERVICES = "services";
 /** The machine that runs the test's `setup` and `check`. */
 export const TEST_MACHINE = "test";
+/** The timer on that machine that calls the test's `leader`. */
+export const LEADER_TIMER = "leader";
 /** The workload's one operation: a call of the test's `client`. */
 export const CALL = "call";
 

@@ -4,6 +4,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { clusterFaults, clusterPlan, type ClusterPlan } from "../../../sim/campaign/hunt/cluster.ts";
 import { run } from "../../../sim/run/run.ts";
+import { outsiders } from "../../../sim/world/endpoints.ts";
+import { Requests } from "../../../viz/overviews/requests.ts";
 import { slow } from "../../cases.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folders } from "../async/support.ts";
@@ -38,6 +40,7 @@ const folder = folders()({
   "kv.mjs": TEST,
   "local.mjs": TEST.replace('"read/"', '"local/"'),
   "connects.mjs": `await fetch("http://kv-1/ping");\n${TEST}`,
+  "checks.mjs": `${TEST}\nexport const check = async () => (await get("kv-3", "local/k1")) !== undefined;`,
   "refuses.mjs": TEST.replace(/write: .*/, `write: ({ fail }) => fail("read-only"),`),
   "stranger.mjs": TEST.replace(/export const leader.*/, `export const leader = () => "n1";`),
   "model.mjs": `${TEST}\nexport const model = "sett";`,
@@ -125,6 +128,17 @@ test.each([
   [{ test: "model.mjs" }, "did you mean `set`"],
 ])("%j is refused", (change, message) => {
   expect(mistakes({ ...base, ...change })).toEqual([expect.stringContaining(message)]);
+});
+
+test("the replay lists clients' requests and those of `check`, but neither polls of `leader` nor peer traffic", () => {
+  const scenario = parse({ ...base, test: "checks.mjs", faults: split });
+  const requests = new Requests({ nodes: scenario.world.nodes, clients: outsiders(scenario.world) });
+  run(scenario, { sinks: [requests] });
+  const paths = requests.rows().flatMap(({ who, text }) => {
+    const path = /^GET \/(\w+)/.exec(text)?.[1];
+    return path === undefined ? [] : [`${who.replace(/[-\d]/g, "")} ${path}`];
+  });
+  expect([...new Set(paths)].sort()).toEqual(["c→kv read", "c→kv write", "finalkv→kv read", "test→kv local"]);
 });
 
 test("a hunt's faults are valid, stay in the cluster and in the window, and outlast an election", () => {
