@@ -23,3 +23,11 @@ export function programTest(
     skip(message);
   });
 }
+
+/** For a program that Debian does not have. `.ci/run` may be unable to install it, so without it the test is skipped. */
+export function condaTest(program: string, name: string, body: () => Promise<void> | void, options = {}): void {
+  test(name, options, async ({ skip }) => {
+    if (findProgram(program) === undefined) skip(`not found on the PATH: ${program}`);
+    await body();
+  });
+}

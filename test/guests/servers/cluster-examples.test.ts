@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { argumentsOf, clusterExamples } from "../../../sim/cli/new/cluster-examples.ts";
 import { isNightly, slow } from "../../cases.ts";
 import { splitbrain } from "../../cli/cli.ts";
-import { findProgram, programTest } from "../../programs.ts";
+import { condaTest, programTest } from "../../programs.ts";
 import { installPackages, projects, serverTest } from "./support.ts";
 
 const project = projects();
@@ -38,12 +38,7 @@ for (const [name, { server, jars, conda, steps }] of Object.entries(clusterExamp
       expect(code).toBe(step.passes ? 0 : 1);
     };
     if (jars !== undefined) javaTest(`${name}: ${step.text}`, options, body);
-    else if (conda !== undefined)
-      test(
-        `${name}: ${step.text}`,
-        { ...options, ...(findProgram(conda.program) === undefined && { skip: true }) },
-        body,
-      );
+    else if (conda !== undefined) condaTest(conda.program, `${name}: ${step.text}`, body, options);
     else if (server === undefined) serverTest(`${name}: ${step.text}`, body, options);
     else programTest([server.path.split("/").at(-1) as string], `${name}: ${step.text}`, body, options);
   }
