@@ -6,6 +6,7 @@
  *   is older than an acknowledged write, that is, was written before that began. If the nodes' logs are known, each
  *   acknowledged write that is in none of them counts, even if its key was overwritten later. So does a last write that
  *   no node had after a loss of disks.
+ * - Of a multi-value register each value counts that no later write replaced.
  * - Of sets, logs, queues and stacks each element counts that was added, and not removed or taken.
  * - Of a counter that only grows it is the least number of increments by which the sum falls short.
  */
@@ -136,6 +137,7 @@ type Count = (part: readonly Operation[], left: Left) => number | "unknown" | un
 
 function counterFor(model: Kind): Count | undefined {
   if (model.access !== undefined) return (part, left) => lostOfRegister(part, left, model);
+  if (model.name === "mv-register") return lostOfSiblings;
   if (model.countOf !== undefined) return (part, left) => lostOfCounter(part, left, model);
   const container = Object.hasOwn(containers, model.name) ? containers[model.name] : undefined;
   return container && ((part, left) => lostOfContainer(part, left, container));
@@ -198,6 +200,19 @@ function wipedWrite(
   if (hasComeBack || lostOfRegister(begun, held, model) !== 1) return undefined;
   const newer = new Set(part.filter((one) => !isDone(one)).map((one) => writtenBy(model.access?.(one))));
   return isTotal || reads.some((read) => !textsIn(read).some((text) => newer.has(text))) ? write : undefined;
+}
+
+/** `replace` has the input `[seen, new]`, and `write` replaces everything. */
+function lostOfSiblings(part: readonly Operation[], left: Left): number | "unknown" | undefined {
+  const written = part.filter(({ f, outcome }) => f !== "read" && outcome === "ok");
+  if (written.length === 0) return undefined;
+  const seen = part.flatMap(({ f, input }) => (f === "replace" ? textsIn((input as readonly unknown[])[0]) : []));
+  const accounted = new Set([...seen, ...left.flatMap(textsIn)]);
+  const writes = part.filter(({ f }) => f === "write");
+  const missing = written
+    .filter((one) => !accounted.has(valueText(one.f === "write" ? one.input : (one.input as readonly unknown[])[1])))
+    .filter((one) => !writes.some((write) => write !== one && write.returned > one.invoked));
+  return missing.length > 0 && left.length === 0 ? "unknown" : missing.length;
 }
 
 interface Container {

@@ -22,6 +22,15 @@ function historyOf(...lines: readonly string[]): HistoryEvent[] {
 const held = (...nodes: readonly unknown[]): Ending => ({ held: nodes, settledNs: 0 });
 const nobodySays: Ending = { held: undefined, settledNs: 0 };
 
+test("a sibling is lost if it is gone and no write replaced it", () => {
+  const writes = historyOf("c1 replace k [[],1]", "c2 replace k [[],2]", "c1 replace k [[1],3]");
+  expect(writesLost(writes, "mv-register", held({ k: [2, 3] }))).toBe(0);
+  expect(writesLost(writes, "mv-register", held({ k: [3] }))).toBe(1);
+  expect(writesLost(writes, "mv-register", held({}))).toBe(2);
+  expect(writesLost(writes, "mv-register", nobodySays)).toBeNull();
+  expect(writesLost(historyOf("c1 replace k [[],1]", "c2 write k 2"), "mv-register", held({ k: [2] }))).toBe(0);
+});
+
 test("of a register the last writes can be lost, and count as one", () => {
   const writes = historyOf("c1 write k 1", "c1 write k 2", "c2 write k 3");
   expect(writesLost(writes, "kv", held({ k: 3 }, { k: 1 }))).toBe(0);
