@@ -14,7 +14,7 @@ import type { TimedNote } from "../world/node/supervisor.ts";
 import { FinalReads } from "./final-reads.ts";
 import { adviceOnPorts, defaultsThatMattered, judgeJobs } from "./programs.ts";
 import { Lifetimes } from "./lifetimes.ts";
-import type { TestAftermath } from "./unchecked.ts";
+import type { TestAftermath } from "./oversights.ts";
 import { commonErrors, TestCalls, withoutIds, type Call } from "./test-calls.ts";
 
 type NoteOf<Type extends TimedNote["type"]> = Extract<TimedNote, { readonly type: Type }>;
@@ -113,10 +113,11 @@ export class ServicesJudge implements TraceSink {
   finish(faults: readonly FaultResult[], delayNs: number): void {
     // An operation is over at its timeout, whatever the test's code does after that.
     const timeoutNs = this.finalReads === undefined ? Infinity : this.#scenario.world.workload.timeout;
-    const calls = this.#notes("call").map(({ startedNs: fromNs, atNs, outcome, error, ignoredStatus }): Call =>
-      atNs - fromNs >= timeoutNs
-        ? { fromNs, untilNs: fromNs + timeoutNs, outcome: "error", error: { message: "a timeout", stack: "" } }
-        : { fromNs, untilNs: atNs, outcome, error, ignoredStatus },
+    const calls = this.#notes("call").map(
+      ({ startedNs: fromNs, atNs, outcome, error, ignoredStatus, hasReturnedFalse }): Call =>
+        atNs - fromNs >= timeoutNs
+          ? { fromNs, untilNs: fromNs + timeoutNs, outcome: "error", error: { message: "a timeout", stack: "" } }
+          : { fromNs, untilNs: atNs, outcome, error, ignoredStatus, hasReturnedFalse },
     );
     this.#calls = new TestCalls(calls, faults, this.#lifetimes.downtimes);
     this.#delayNs = delayNs;
@@ -191,11 +192,19 @@ export class ServicesJudge implements TraceSink {
   }
 
   get aftermath(): TestAftermath {
-    const { swallowed = [], hasSent = true } = this.#notes("overlooked")[0] ?? {};
+    const { hasSent = true, ...overlooked } = this.#notes("overlooked")[0] ?? {};
     const crashes = this.#notes("exit").filter(({ isCrash, atNs }) => isCrash && this.#calls.isCalmAt(atNs));
     // The history has the results of `operations`, where a 404 can be a read of nothing.
     const calls = this.finalReads === undefined ? this.#calls.faultFree : [];
-    return { swallowed, hasSent, calls, crashed: crashes.map(({ node }) => node) };
+    const failures = this.finalReads === undefined ? this.#calls.unexplained : { count: 0, isBeforeFaults: false };
+    return {
+      ...overlooked,
+      hasSent,
+      calls,
+      failures,
+      stall: this.#calls.stall,
+      crashed: crashes.map(({ node }) => node),
+    };
   }
 
   /** A process that crashed before any fault, and never stayed up. An expectation on crashes replaces this. */

@@ -14,6 +14,15 @@ export interface Call extends Span {
   readonly error?: UserError | undefined;
   /** Set if it returned, although it got only HTTP errors and asserted nothing. */
   readonly ignoredStatus?: number | undefined;
+  readonly hasReturnedFalse?: boolean | undefined;
+}
+
+/** The calls after the last one that succeeded. */
+export interface Stall {
+  readonly count: number;
+  readonly fromNs: number;
+  /** Whether several of them ran neither during a fault nor just after one. */
+  readonly outlastsRecovery: boolean;
 }
 
 /** A fault also explains the failures in this time after it. */
@@ -21,8 +30,14 @@ const RECOVERY_NS = seconds(2);
 /** Fewer failures between two faults can all belong to one slow recovery. */
 const MIN_FAILURES = 3;
 
+/** Fewer failures at the end, or those of a shorter time, do not show that the system has stopped. */
+const STALL = { calls: 5, ns: seconds(1) };
+
 const overlap = (a: Span, b: Span): boolean => a.fromNs <= b.untilNs && b.fromNs <= a.untilNs;
 const hasFailed = ({ outcome }: Call): boolean => outcome === "error" || outcome === "pending";
+/** A call that started just before the end of the run is pending through no fault of the system. */
+const isTooYoung = ({ outcome, fromNs, untilNs }: Call): boolean =>
+  outcome === "pending" && untilNs - fromNs < RECOVERY_NS;
 
 export class TestCalls {
   readonly all: readonly Call[];
@@ -57,6 +72,22 @@ export class TestCalls {
   get failMostlyWithoutFault(): boolean {
     const { length } = this.faultFreeFailures;
     return length > this.faultFree.length / 2 && (length >= MIN_FAILURES || this.#faults.length === 0);
+  }
+
+  /** The failures that no fault explains. */
+  get unexplained(): { readonly count: number; readonly isBeforeFaults: boolean } {
+    const failures = this.faultFreeFailures.filter((call) => !isTooYoung(call));
+    const isBeforeFaults = failures.some(({ untilNs }) => untilNs < this.firstFaultNs);
+    return { count: isBeforeFaults || failures.length >= MIN_FAILURES ? failures.length : 0, isBeforeFaults };
+  }
+
+  get stall(): Stall | undefined {
+    const calls = this.all.filter((call) => !isTooYoung(call)).sort((a, b) => a.fromNs - b.fromNs);
+    const failed = calls.slice(calls.findLastIndex((call) => !hasFailed(call)) + 1);
+    const [fromNs = 0, lastNs = 0] = [failed[0]?.fromNs, failed.at(-1)?.fromNs];
+    if (failed.length < STALL.calls || lastNs - fromNs < STALL.ns) return undefined;
+    const unexplained = this.faultFreeFailures.filter((call) => call.fromNs >= fromNs);
+    return { count: failed.length, fromNs, outlastsRecovery: unexplained.length >= MIN_FAILURES };
   }
 
   get faultsDuringCalls(): number {

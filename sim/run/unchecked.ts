@@ -1,4 +1,5 @@
 /** The harm in a run that no expectation covers. It qualifies a pass, and does not change the verdict. */
+import type { Wipe } from "../check/lost.ts";
 import { listOf } from "../explain/index.ts";
 import { outageSymptom } from "../explain/outages.ts";
 import { formatInstant } from "../explain/times.ts";
@@ -18,7 +19,7 @@ import { promisesUnder } from "../scenario/protocol/promises.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { parseDuration } from "../scenario/values/quantities.ts";
 import type { Ending } from "./calm.ts";
-import type { Call } from "./test-calls.ts";
+import { failedCalls, oversights, type TestAftermath } from "./oversights.ts";
 import type { WorkDone } from "./work.ts";
 
 export interface Aftermath {
@@ -29,19 +30,10 @@ export interface Aftermath {
   readonly work: WorkDone;
   readonly ending: Ending;
   readonly isEveryNodeDown: boolean;
+  readonly wipes: readonly Wipe[];
+  readonly hasMissedFaults: boolean;
   /** Set for a run of services. */
   readonly test?: TestAftermath | undefined;
-}
-
-export interface TestAftermath {
-  /** Where assertions failed without failing their call. */
-  readonly swallowed: readonly string[];
-  /** Whether the test sent any data during the workload. */
-  readonly hasSent: boolean;
-  /** The calls of `client` that no fault disturbed. */
-  readonly calls: readonly Call[];
-  /** The process of each crash that neither startup nor a fault explains. */
-  readonly crashed: readonly string[];
 }
 
 /** Faults cause outages and errors. Unless a scenario says otherwise, they are harm beyond this share. */
@@ -54,7 +46,7 @@ const MIN_REFUSALS = 5;
 
 /** The most serious first. */
 export function uncheckedHarm(run: Aftermath): UncheckedHarm[] {
-  if (run.test !== undefined) return [...lostWrites(run), ...oversights(run.test), ...crashes(run.test, run)];
+  if (run.test !== undefined) return [...lostWrites(run), ...harmToServices(run.test, run), ...untested(run)];
   // A scenario that demands harm has shown already that the system stalls or misbehaves. Only damage is news there.
   const isDemonstration = run.expectations.some(({ harm }) => harm === true);
   const ofService =
@@ -63,9 +55,11 @@ export function uncheckedHarm(run: Aftermath): UncheckedHarm[] {
       : [...backlogs(run), ...downtime(run), ...refusals(run), ...anomalies(run)];
   return [
     ...lostWrites(run),
+    ...(isDemonstration ? [] : lostDisks(run)),
     ...run.work.balances.flatMap((one) => badEndings(one, run)),
     ...ofService,
     ...badEvents(run),
+    ...untested(run),
   ];
 }
 
@@ -81,18 +75,20 @@ function lostWrites(run: Aftermath): UncheckedHarm[] {
   return harmIf(lost > 0 && !expects(run, "writes.lost"), "writes.lost", text);
 }
 
-/** A conflict or a rate limit can answer most calls of a sound test with a 4xx status, but not all of them. */
-function oversights({ swallowed, hasSent, calls }: TestAftermath): UncheckedHarm[] {
-  const statuses = calls.flatMap(({ ignoredStatus }) => ignoredStatus ?? []);
-  const isAll = statuses.length === calls.length;
-  const errors = isAll ? statuses : statuses.filter((status) => status >= 500);
-  const ignored = (): string =>
-    `${formatCount(errors.length)} of ${countOf(calls.length, "call")} ignored an HTTP error such as ${errors[0]}`;
-  return [
-    ...harmIf(swallowed.length > 0, "assertions", () => `the test ignored a failed assertion at ${listOf(swallowed)}`),
-    ...harmIf(calls.length > 0 && !hasSent, "client", () => "no call of `client` sent data to a service"),
-    ...harmIf(errors.length > MOST * calls.length, "client", ignored),
-  ];
+/** For the data types whose lost writes cannot be counted. */
+function lostDisks({ wipes, facts, work }: Aftermath): UncheckedHarm[] {
+  const isUncounted = (facts.metrics["writes.lost"] ?? null) === null && work.balances.length === 0;
+  const isWiped = wipes.some(({ isTotal }) => isTotal);
+  return harmIf(isUncounted && isWiped, "writes.lost", () => "all nodes lost their disks at once");
+}
+
+const untested = ({ hasMissedFaults }: Aftermath): UncheckedHarm[] =>
+  harmIf(hasMissedFaults, "faults", () => "no fault affected any node");
+
+function harmToServices(test: TestAftermath, run: Aftermath): UncheckedHarm[] {
+  const isCovered = expects(run, "availability", "operations.fail", "unavailable.total");
+  const failed = failedCalls(test).filter(({ name }) => !isCovered && !expects(run, name));
+  return [...oversights(test), ...crashes(test, run), ...failed];
 }
 
 function crashes({ crashed }: TestAftermath, run: Aftermath): UncheckedHarm[] {

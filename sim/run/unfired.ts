@@ -42,6 +42,15 @@ function hintOf({ config, seen }: UnstartedFault, protocol: AnyProtocol): string
   return isUnchecked ? didYouMean(config.start.event, [ACKNOWLEDGEMENT, UNPERSISTED]) : "";
 }
 
+/** Whether the scenario lists faults, and none took effect. One that waits for a missed `persist()` is meant not to. */
+export function hasMissedAllFaults(faults: readonly FaultResult[], { world, protocol, random }: Scenario): boolean {
+  const isListed = world.faults.some(
+    (config, index) =>
+      random?.isGenerated[index] !== true && config.kind !== "heal" && !waitsForUnpersisted(config, protocol),
+  );
+  return isListed && !faults.some(({ did }) => did);
+}
+
 /** For faults that started and found no node to affect. */
 export function missedFaults(faults: readonly FaultResult[], { protocol, random }: Scenario): string[] {
   const part = Object.keys(protocol.events ?? {})

@@ -101,6 +101,7 @@ export type ProcessNote = { readonly node: string } & (
       readonly target?: string | undefined;
       readonly outcome: CallOutcome;
       readonly ignoredStatus?: number | undefined;
+      readonly hasReturnedFalse?: boolean | undefined;
       readonly error?: UserError | undefined;
     }
   /** At the end of the run: `leader` never named an instance. `error` is the last that it threw. */
@@ -127,4 +128,11 @@ export interface Oversights {
   readonly swallowed: readonly string[];
   /** An assertion was given a promise in place of its result. */
   readonly unawaited: readonly string[];
+  /** An assertion here tested nothing each time that it ran. */
+  readonly vacuous: readonly {
+    readonly place: string;
+    readonly reason: "matcher" | "function" | "message" | "undefined";
+  }[];
+  /** The names of exported functions that neither the simulator nor the test calls. */
+  readonly uncalled?: readonly string[];
 }

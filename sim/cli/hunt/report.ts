@@ -51,7 +51,8 @@ function conclusion(result: HuntResult, { paint, columns }: ReportStyle): string
 function verdictSentence({ verdict, ended, runs: count, failures: found, outcomes, unchecked }: HuntResult): string {
   const cut = ended === "interrupted" ? "INTERRUPTED: " : ended === "incomplete" ? "INCOMPLETE: " : "";
   const all = countOf(count, "run");
-  const harms = unchecked?.map(({ text, seed, runs: times }) => ({
+  const harms = unchecked?.map(({ name, text, seed, runs: times }) => ({
+    name,
     text: `${text} (seed ${seed}${times > 1 ? `, the first of ${formatCount(times)} such runs` : ""})`,
   }));
   const but = harms === undefined ? "" : `, but ${uncheckedText(harms)}`;

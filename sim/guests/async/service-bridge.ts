@@ -27,6 +27,7 @@ export interface TestOutcome {
   readonly refusal?: string;
   /** Set if the call returned, although it got only HTTP errors and asserted nothing. */
   readonly ignoredStatus?: number | undefined;
+  readonly hasReturnedFalse?: boolean | undefined;
 }
 
 export type ServiceReport =

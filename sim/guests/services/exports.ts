@@ -1,5 +1,5 @@
 /** Checks what a test module exports. A misspelt name would be a check that never runs. */
-import { didYouMean } from "../../scenario/reading/diagnostics.ts";
+import { closest, didYouMean } from "../../scenario/reading/diagnostics.ts";
 import type { Cluster } from "../../scenario/services/config.ts";
 
 /** The `typeof` of each export. */
@@ -12,8 +12,12 @@ const KNOWN: Exports = {
   operations: "object",
   leader: "function",
 };
-const NAMES = Object.keys(KNOWN);
+/** `leader` is left out, because `loader`, `reader` and `header` are likelier helpers than misspellings. */
+const STAGES = ["setup", "client", "check"];
 const LIST = "A test exports `setup`, `client` or `operations`, `check` and `leader`.";
+
+export const helpersIn = (exports: Exports): string[] =>
+  Object.keys(exports).filter((name) => exports[name] === "function" && !Object.hasOwn(KNOWN, name));
 
 type Problem = readonly [message: string, hint: string];
 
@@ -31,15 +35,16 @@ function problemWithOperations(exports: Exports, cluster: Cluster | undefined): 
 
 export function problemWithExports(exports: Exports, cluster: Cluster | undefined): Problem | undefined {
   if (exports["leader"] === "function" && cluster?.hasLeader !== true) return notFound("leader");
-  for (const [name, type] of Object.entries(exports)) {
+  for (const [name, type] of Object.entries(exports))
     if (Object.hasOwn(KNOWN, name) && type !== KNOWN[name])
       return [`the test's export \`${name}\` has the type ${type}, not ${KNOWN[name]}`, LIST];
-    if (!Object.hasOwn(KNOWN, name) && type === "function")
-      return [
-        `the test exports \`${name}\`, which would never be called${didYouMean(name, NAMES)}`,
-        `${LIST} Remove \`export\` from a helper, or move it to another file.`,
-      ];
-  }
+  const missing = STAGES.filter((stage) => !(stage in exports) && !(stage === "client" && "operations" in exports));
+  const misspelt = helpersIn(exports).find((name) => closest(name, missing) !== undefined);
+  if (misspelt !== undefined)
+    return [
+      `the test exports \`${misspelt}\`, which would never be called${didYouMean(misspelt, missing)}`,
+      `${LIST} If this is a helper, rename it or remove \`export\`.`,
+    ];
   if ("operations" in exports) return problemWithOperations(exports, cluster);
   if ("client" in exports || "check" in exports) return undefined;
   return [

@@ -9,6 +9,7 @@ import { problemWithExports, type Exports } from "./exports.ts";
 import { noteFindings } from "./findings.ts";
 import { LeaderWatch } from "./leader.ts";
 import type { RunningServices } from "./run.ts";
+import { checkedAgainstSource } from "./source-oversights.ts";
 import { TestProcess, type ClientCtx } from "./test-process.ts";
 
 const STAGES = ["setup", "client", "check"] as const;
@@ -216,9 +217,9 @@ export class TestDriver {
   #noteCall(
     { machine, startedNs, operation }: Call,
     outcome: CallOutcome,
-    { error, ignoredStatus }: TestOutcome = {},
+    { error, ignoredStatus, hasReturnedFalse }: TestOutcome = {},
   ): void {
-    const chosen = { operation: operation?.operation, target: operation?.node };
+    const chosen = { operation: operation?.operation, target: operation?.node, hasReturnedFalse };
     this.#orchestrator.note({ type: "call", node: machine, startedNs, outcome, error, ignoredStatus, ...chosen });
   }
 
@@ -269,7 +270,9 @@ export class TestDriver {
     const count = this.#assertions.ofClients + (this.#pending("check").length > 0 ? 0 : this.#newAssertions());
     const caught = JSON.parse(guest.entries.service.caught()) as TestError[];
     this.#orchestrator.note({ type: "asserted", node: TEST_MACHINE, count, caught });
-    const oversights = JSON.parse(guest.entries.service.oversights()) as Oversights;
+    const { own } = this.#run.workspace.testProgram(this.#run.options.deployment.test as string).sources;
+    const found = JSON.parse(guest.entries.service.oversights()) as Oversights;
+    const oversights = checkedAgainstSource(found, this.#exports ?? {}, own);
     const hasSent = (this.#sent.atCheck ?? sent) > (this.#sent.atStart ?? 0);
     this.#orchestrator.note({ type: "overlooked", node: TEST_MACHINE, hasSent, ...oversights });
   }

@@ -48,6 +48,24 @@ const tests = {
     export const client = () => new Promise((done) => http.get("http://api/404", (got) => done(got.resume())));`,
   conflicts: `export const client = ({ iteration }) => get(iteration ? "409" : ""); export const check = () => true;`,
   denied: `export const client = async () => assert.equal((await fetch("http://api/401")).status, 401);`,
+  noMatcher: `import { expect } from "vitest"; export function check() { expect(1).toBe(1); expect(false); }`,
+  uncalledMatcher: `import { expect } from "vitest"; export function check() { expect(null).not.toBeNull; }`,
+  matchers: `import { expect } from "vitest"; expect.extend({ toBeOdd: (n) => ({ pass: n % 2 === 1 }) });
+    export function check() { expect(1).toBeOdd(); expect({ a: 1 }).toMatchObject({}); expect(true).to.be.true;
+      expect([1]).to.include(1).and.have.length.above(0); expect(() => null.a).toThrow(); }`,
+  forEqual: `export const check = () => assert([1].length, [1, 2].length);`,
+  ofFunction: `export const check = () => assert.ok(() => false);`,
+  wrongField: `export const check = () => assert.equal([1].size, [].size);`,
+  absent: `export function check() { assert(true, 200); for (const one of [{}, { a: 1 }]) assert.equal(one.a, one.a);
+    assert.equal({}.a,
+      undefined); }`,
+  returnsFalse: `export const client = async ({ iteration }) => (await get(), iteration > 2); export const check = () => true;`,
+  someFail: `export async function client({ iteration }) { assert(await get()); if (iteration === 4) [].contains(1); }`,
+  wedged: `export const client = async ({ iteration }) => assert(await get(iteration > 5 ? "hang" : ""));`,
+  helper: `export const loader = () => get(); export const checks = async () => assert(await loader());
+    export const check = () => checks();`,
+  forgotten: `export const check = () => true; export function checkBalances() {}`,
+  onlyHelper: `export function verify() {}`,
   misspelt: `export const client = get; export function checks() {}`,
   leak: `export async function client() { assert.equal(await (await fetch("http://gateway/")).text(), "ok"); }`,
 };
@@ -113,6 +131,18 @@ test.each([
   ["offline", "no call of `client` sent data to a service"],
   ["errors", "7 of 10 calls ignored an HTTP error such as 500"],
   ["notFound", "10 of 10 calls ignored an HTTP error such as 404"],
+  ["noMatcher", "the assertion at noMatcher.mjs:4 calls no matcher"],
+  ["uncalledMatcher", "the assertion at uncalledMatcher.mjs:4 calls no matcher"],
+  ["forEqual", "the assertion at forEqual.mjs:4 takes its second value as a message"],
+  ["ofFunction", "the assertion at ofFunction.mjs:4 tests a function without calling it"],
+  ["wrongField", "the assertion at wrongField.mjs:4 compared only undefined with undefined"],
+  ["returnsFalse", "3 calls of `client` returned false and counted as successful"],
+  ["someFail", "1 of 10 calls failed while no fault was active"],
+  ["wedged", "4 of 10 calls failed while no fault was active"],
+  ["forgotten", "nothing calls the test's `checkBalances`"],
+  ["matchers", undefined],
+  ["absent", undefined],
+  ["helper", undefined],
   ["sound", undefined],
   ["polled", undefined],
   ["awaited", undefined],
@@ -131,7 +161,20 @@ test("crashes qualify a pass, unless a fault or an expectation accounts for them
   expect(harmWith({ faults: [{ at: "2s", for: "2s", slow: { nodes: "worker", by: "1ms" } }] })).toBeUndefined();
 });
 
-test("an export that would never be called is an input error", () => {
+test("an expectation on availability accounts for failed calls", () => {
+  const { verdict, unchecked } = run("someFail", { expect: { availability: ">= 90%" } });
+  expect([verdict, unchecked]).toEqual(["pass", undefined]);
+});
+
+test("a pass is qualified if the calls never succeed again after a fault, or if no fault takes effect", () => {
+  const harmWith = (fault: object) => run("sound", { faults: [fault] }).unchecked?.[0]?.text;
+  expect(harmWith({ at: "2200ms", for: "2s", kill: "api" })).toMatch(/^none of the last 5 calls succeeded, from 2\.4/);
+  expect(harmWith({ at: "2200ms", for: "1s", kill: "api" })).toBeUndefined();
+  expect(harmWith({ when: "acknowledgement", nth: 99, kill: "api" })).toBe("no fault affected any node");
+});
+
+test("a misspelt hook, or a test without any, is an input error", () => {
+  expect(() => run("onlyHelper")).toThrow(/exports neither/);
   expect(() => run("misspelt")).toThrow(/exports `checks`.*did you mean `check`/);
 });
 

@@ -3,6 +3,7 @@ import type { Oversights, TestFunction } from "../../service-bridge.ts";
 import { perBoot } from "../reset.ts";
 import { current } from "../scheduling/tasks.ts";
 import { currentSite } from "./places.ts";
+import { vacuousAssertions } from "./vacuous.ts";
 
 export interface WatchedCall {
   readonly stage: TestFunction;
@@ -54,5 +55,5 @@ export const ignoredStatusOf = ({ bestStatus = 0, hasAsserted }: WatchedCall): n
 
 export function oversights(): Oversights {
   const swallowed = [...withFailures].flatMap(({ failed, hasThrown }) => (hasThrown ? [] : [...failed]));
-  return { swallowed: [...new Set(swallowed)], unawaited: [...unawaited] };
+  return { swallowed: [...new Set(swallowed)], unawaited: [...unawaited], vacuous: vacuousAssertions() };
 }

@@ -6,7 +6,7 @@ import { alarmCount, steadyNs } from "../scheduling/loop.ts";
 import { isPending, type SimulatedPromise } from "../scheduling/promise.ts";
 import { current, watchers } from "../scheduling/tasks.ts";
 
-const FRAME = /^ +at (?:.*? \()?(.+?:\d+):\d+\)?$/gm;
+const FRAME = /^ +at (?:.*? \()?(.+?:\d+):(\d+)\)?$/gm;
 
 const placesIn = (error: unknown): string[] => [...framesOf(error).matchAll(FRAME)].map((match) => match[1] as string);
 const isOwn = (place: string): boolean => !place.includes("node_modules/");
@@ -16,13 +16,17 @@ export const isFromPackage = (error: unknown): boolean => !isOwn(placesIn(error)
 /** Enough to get past the environment's own frames. */
 const CALLER_DEPTH = 6;
 
-export function isCalledByPackage(): boolean {
+/** The `file:line:column` that called into the environment, or "" if it is unknown. */
+export function callerPlace(): string {
   const limit = Error.stackTraceLimit;
   Error.stackTraceLimit = CALLER_DEPTH;
   const origin = new Error();
   Error.stackTraceLimit = limit;
-  return isFromPackage(origin);
+  const [frame] = framesOf(origin).matchAll(FRAME);
+  return frame === undefined ? "" : `${frame[1]}:${frame[2]}`;
 }
+
+export const isCalledByPackage = (place = callerPlace()): boolean => !isOwn(place);
 
 const SITE = {};
 

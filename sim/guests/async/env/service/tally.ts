@@ -2,10 +2,12 @@
 import { boot } from "../host.ts";
 import { onReset, perBoot } from "../reset.ts";
 import { isInCheck, noteAssertion, noteUnawaited } from "./oversights.ts";
-import { isCalledByPackage } from "./places.ts";
+import { callerPlace, isCalledByPackage } from "./places.ts";
+import { flawOfAssert, noteEvaluation } from "./vacuous.ts";
 
-export const tally = { assertions: 0 };
-onReset(() => (tally.assertions = 0));
+/** `ofChai` also rises for assertions that are not counted. */
+export const tally = { assertions: 0, ofChai: 0 };
+onReset(() => (tally.assertions = tally.ofChai = 0));
 
 /** The errors of failed assertions that have not reached the host. */
 export const unreported = perBoot(new Set<unknown>());
@@ -30,19 +32,22 @@ function watched(assertion: Assertion, self: unknown, parts: unknown[], isOfProm
 }
 
 /** Libraries assert their own invariants, which say nothing about the system under test. */
-function counted(assertion: Assertion, takesPromise: boolean): Assertion {
+function counted(assertion: Assertion, method: string): Assertion {
   return function (...parts) {
-    if (boot.service?.isTest !== true || isCalledByPackage()) return assertion.apply(this, parts);
+    if (boot.service?.isTest !== true) return assertion.apply(this, parts);
+    const place = callerPlace();
+    if (isCalledByPackage(place)) return assertion.apply(this, parts);
+    noteEvaluation(place, flawOfAssert(method, parts));
     tally.assertions += 1;
     const isOfPromise = parts[0] instanceof Promise !== parts[1] instanceof Promise;
-    return watched(assertion, this, parts, isOfPromise && !takesPromise);
+    return watched(assertion, this, parts, isOfPromise && !TAKES_PROMISE.has(method));
   };
 }
 
 /** `node:assert` with each of its functions counted. */
 export function countedAssert(assert: Assertion, wrappers = new Map<unknown, Assertion>(), key = ""): Assertion {
   if (wrappers.has(assert)) return wrappers.get(assert) as Assertion;
-  const wrapper = Object.defineProperty(counted(assert, TAKES_PROMISE.has(key)), "name", { value: assert.name });
+  const wrapper = Object.defineProperty(counted(assert, key), "name", { value: assert.name });
   wrappers.set(assert, wrapper);
   for (const [name, member] of Object.entries(assert)) {
     const isAssertion = typeof member === "function" && /^[a-z]/.test(name);
@@ -59,6 +64,7 @@ export interface ChaiAssertions {
 export function watchChai({ Assertion: { prototype } }: ChaiAssertions, isCounted: boolean): void {
   const { assert } = prototype;
   prototype.assert = function (...parts) {
+    tally.ofChai += 1;
     if (isCounted) tally.assertions += 1;
     const { object, promise } = (this as { readonly __flags?: { [flag: string]: unknown } }).__flags ?? {};
     // Chai's plugins await promises in ways of their own. vitest sets a flag for `resolves` and `rejects`.

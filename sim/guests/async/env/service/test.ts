@@ -65,7 +65,8 @@ export function callTest(call: number, stage: TestFunction, machine: string, arg
 async function outcomeOf(stage: TestFunction, argument: any): Promise<TestOutcome> {
   if (stage === "operation") return outcomeOfOperation(argument);
   const result = await functions[stage]?.(argument);
-  return stage === "check" ? outcomeOfCheck(result) : stage === "leader" ? { result: result as never } : {};
+  if (stage === "check") return outcomeOfCheck(result);
+  return stage === "leader" ? { result: result as never } : { hasReturnedFalse: result === false };
 }
 
 /** What `fail` returns. An operation returns or throws it. */

@@ -1,6 +1,8 @@
 /** The module `vitest` for a scenario's test: its assertions, without its runner. */
 import { withRefused } from "../host.ts";
+import { callerPlace } from "./places.ts";
 import { countedAssert, tally, watchChai, type ChaiAssertions } from "./tally.ts";
+import { watchMatchers } from "./vacuous.ts";
 
 interface Chai extends ChaiAssertions {
   use(plugin: unknown): void;
@@ -33,11 +35,11 @@ export function createVitest(): object {
     watchChai(chai, false);
     const expect = (value: unknown, message?: string): unknown => {
       tally.assertions += 1;
-      return chai.expect(value, message);
+      return watchMatchers(chai.expect(value, message) as object, value, callerPlace(), () => tally.ofChai);
     };
     const { extend } = chai.expect as unknown as { extend(expect: object, added: object): void };
     Object.assign(expect, chai.expect, Reflect.get(globalThis, matchers.ASYMMETRIC_MATCHERS_OBJECT), {
-      extend: (added: object) => extend(expect, added),
+      extend: (added: object) => void extend.call(chai.expect, expect, added),
       getState: () => matchers.getState(expect),
       soft: expect,
       unreachable: (message = "expected not to be reached") =>

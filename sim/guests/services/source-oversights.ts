@@ -1,0 +1,26 @@
+/** The oversights that only a test's source text can show or rule out. */
+import type { Oversights } from "../../runtime/process.ts";
+import { helpersIn, type Exports } from "./exports.ts";
+
+type Files = readonly { readonly name: string; readonly text: string }[];
+
+const MAX_STATEMENT_LINES = 6;
+
+/** The text from this line to the next semicolon that ends a line. */
+function statementAt(place: string, files: Files): string | undefined {
+  const [, path, line] = /^(.*):(\d+)$/.exec(place) ?? [];
+  const file = files.find(({ name }) => `/${name}`.endsWith(`/${path}`) || `/${path}`.endsWith(`/${name}`));
+  const lines = file?.text.split("\n").slice(Number(line) - 1);
+  return lines?.slice(0, MAX_STATEMENT_LINES).join("\n").split(/;\s*$/m)[0];
+}
+
+export function checkedAgainstSource(found: Oversights, exports: Exports, files: Files): Oversights {
+  // `assert.equal(found, undefined)` means what it says.
+  const vacuous = found.vacuous.filter(
+    ({ place, reason }) => reason !== "undefined" || !/\b(undefined|void)\b/.test(statementAt(place, files) ?? "void"),
+  );
+  const helpers = helpersIn(exports);
+  const words = helpers.length === 0 ? [] : files.flatMap(({ text }) => text.match(/[\p{ID_Continue}$]+/gu) ?? []);
+  const uncalled = helpers.filter((name) => words.indexOf(name) === words.lastIndexOf(name));
+  return { ...found, vacuous, uncalled };
+}
