@@ -19,7 +19,7 @@ import { World, type WorldOptions } from "../world/world.ts";
 import { judgeAnswers, skippedSteps } from "./answers.ts";
 import { lostChangeText } from "../explain/lost-changes.ts";
 import { lostChanges } from "./lost-changes.ts";
-import { hasMissedAllFaults, missedFaults, unfiredFaults } from "./unfired.ts";
+import { missedFaults, unfiredFaults } from "./unfired.ts";
 import { checkShown, neverDrawn } from "../scenario/protocol/drawn.ts";
 import { judgeGivenUp } from "./given-up.ts";
 import { judge, verdictOf, type Facts } from "../scenario/outcome/expectations.ts";
@@ -290,7 +290,7 @@ export class Run {
       wallTimeMs: 0,
       ...(this.#givenUp !== undefined ? { givenUp: this.#givenUp } : interrupted && { interrupted }),
       ...(this.#isStopped && { stopped: (scenario.stop as Stop).event }),
-      expectations, ...this.#unchecked({ expectations, work, facts }, faults), ...workResult(work),
+      expectations, ...this.#unchecked({ expectations, work, facts, faults }), ...workResult(work),
       ...(notAsked.length + notAskedAtEnd.length > 0 && { notAsked: [...notAsked, ...notAskedAtEnd] }),
       ...(warnings.length > 0 && { warnings }),
       ...(lost.length > 0 && { lostChanges: lost }),
@@ -323,17 +323,13 @@ export class Run {
   }
 
   /** A lean run has no metrics to show harm. */
-  #unchecked(judged: Pick<Aftermath, "expectations" | "work" | "facts">, faults: RunResult["faults"]): Pick<RunResult, "unchecked"> {
+  #unchecked(judged: Pick<Aftermath, "expectations" | "work" | "facts" | "faults">): Pick<RunResult, "unchecked"> {
     const { scenario, world } = this;
     const isBlind = this.#encoder instanceof Checksum && this.#options.findsHarm !== true;
     if (verdictOf(judged.expectations) !== "pass" || isBlind) return {};
     const [observed, isEveryNodeDown] = [this.#metrics.observed(this.#runEnd), world.nodes.every(({ isUp }) => !isUp)];
-    const test = this.#services?.aftermath;
-    // A hunt judges its faults over all runs.
-    const isJudged = this.#options.findsHarm !== true && !this.#ending.isCutShort;
-    const ofFaults = { hasMissedFaults: isJudged && hasMissedAllFaults(faults, scenario), wipes: this.#wipes?.wipes ?? [] };
-    const ending = this.#ending;
-    const unchecked = uncheckedHarm({ ...judged, ...ofFaults, scenario, observed, ending, isEveryNodeDown, test });
+    const [test, wipes, ending] = [this.#services?.aftermath, this.#wipes?.wipes ?? [], this.#ending];
+    const unchecked = uncheckedHarm({ ...judged, scenario, observed, ending, isEveryNodeDown, test, wipes });
     return unchecked.length === 0 ? {} : { unchecked };
   }
 

@@ -14,12 +14,13 @@ import { lengthOf, MIN_PARTIAL_NS } from "../metrics/outages/outage.ts";
 import { endedAs, workMetric, type WorkBalance, type WorkFigure } from "../metrics/work/balance.ts";
 import { CONVERGED_WITHIN, isLevel } from "../scenario/format/index.ts";
 import type { Facts } from "../scenario/outcome/expectations.ts";
-import type { ExpectationResult, UncheckedHarm } from "../scenario/outcome/result.ts";
+import type { ExpectationResult, FaultResult, UncheckedHarm } from "../scenario/outcome/result.ts";
 import { promisesUnder } from "../scenario/protocol/promises.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { parseDuration } from "../scenario/values/quantities.ts";
 import type { Ending } from "./calm.ts";
 import { failedCalls, oversights, type TestAftermath } from "./oversights.ts";
+import { hasMissedAllFaults } from "./unfired.ts";
 import type { WorkDone } from "./work.ts";
 
 export interface Aftermath {
@@ -31,7 +32,7 @@ export interface Aftermath {
   readonly ending: Ending;
   readonly isEveryNodeDown: boolean;
   readonly wipes: readonly Wipe[];
-  readonly hasMissedFaults: boolean;
+  readonly faults: readonly FaultResult[];
   /** Set for a run of services. */
   readonly test?: TestAftermath | undefined;
 }
@@ -82,8 +83,8 @@ function lostDisks({ wipes, facts, work }: Aftermath): UncheckedHarm[] {
   return harmIf(isUncounted && isWiped, "writes.lost", () => "all nodes lost their disks at once");
 }
 
-const untested = ({ hasMissedFaults }: Aftermath): UncheckedHarm[] =>
-  harmIf(hasMissedFaults, "faults", () => "no fault affected any node");
+const untested = ({ faults, scenario, ending }: Aftermath): UncheckedHarm[] =>
+  harmIf(!ending.isCutShort && hasMissedAllFaults(faults, scenario), "faults", () => "no fault affected any node");
 
 function harmToServices(test: TestAftermath, run: Aftermath): UncheckedHarm[] {
   const isCovered = expects(run, "availability", "operations.fail", "unavailable.total");

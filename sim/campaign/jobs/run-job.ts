@@ -48,8 +48,11 @@ const SLICE_MS = 50;
 /** One seed in so many runs with every guard and metric, even if its job is lean. */
 const FULL_EVERY = 32;
 const FULL: RunOptions = {};
-/** Random faults may take up most of a run, so a hunt reports only downtime that never ends. */
-const OF_DOWNTIME = ["availability", "unavailable.total"];
+/**
+ * Random faults may take up most of a run, so a hunt reports only downtime that never ends. It judges missed faults
+ * over all its runs.
+ */
+const LEFT_OUT_OF_HUNTS = ["availability", "unavailable.total", "faults"];
 
 const unguarded: Guard = (part) => part();
 
@@ -111,7 +114,8 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
   const failures = failuresOf(result).filter(({ name }) => !isEndless || result.violations.some(({ invariant }) => invariant === name));
   const [verdict, outages] = [verdictInCampaign(result), gradedOutages(result)];
   const unfinished = plan.swarm !== undefined && statedIn(plan).expect === undefined ? result.unfinished : undefined;
-  const unchecked = options.findsHarm === true ? (result.unchecked ?? []).filter(({ name }) => !OF_DOWNTIME.includes(name)) : [];
+  const unchecked =
+    options.findsHarm === true ? (result.unchecked ?? []).filter(({ name }) => !LEFT_OUT_OF_HUNTS.includes(name)) : [];
   const counted = Object.entries(result.metrics).filter(([name]) => plan.measure?.includes(name) === true);
   return {
     kind: failures.length > 0 ? "fail" : isEndless ? "endless" : verdict,
