@@ -5,8 +5,10 @@ import { InputError } from "../sim/scenario/reading/diagnostics.ts";
 import { withLuck } from "../sim/scenario/cluster/luck.ts";
 import type { Override } from "../sim/scenario/reading/overrides.ts";
 import type { Scenario } from "../sim/scenario/scenario.ts";
+import { SERVICES } from "../sim/scenario/services/config.ts";
 import type { TraceHeader } from "../sim/trace/event.ts";
 import type { Change, Changed } from "./model/wire.ts";
+import { changedServices } from "./workerChangedServices.ts";
 import { optionsShown } from "./workerOptions.ts";
 import { isKnown, scenarioFrom } from "./workerRun.ts";
 
@@ -22,6 +24,7 @@ export function changedScenario(
   // What came by an address has its name in the first line.
   const source = header.source.replace(`# ${name}\n`, "");
   if (source.trim() === "") return { problem: "This trace does not include its scenario, so it cannot be rerun." };
+  if (protocol === SERVICES) return changedServices({ scenario: name, seed, source }, change);
   if (!isKnown(protocol))
     return { problem: `This page cannot rerun the scenario, because it does not include the protocol ${protocol}.` };
   try {
@@ -59,6 +62,7 @@ function overridesOf(change: Change, before: Scenario): Override[] {
     case "option":
       return [{ path: `options.${change.path}`, value: change.value }];
     case "fix":
+    case "faultless":
     case "unmutated":
       return [];
   }

@@ -85,6 +85,9 @@ export interface RunOptions {
   readonly host?: RunHost | undefined;
   /** Told every sample that a scenario's `timing` can pin. */
   readonly onSample?: WorldOptions["onSample"];
+  readonly tracer?: WorldOptions["tracer"];
+  /** True: a failure of services gets a `story`. Tracing their code makes the run slower. */
+  readonly explains?: boolean | undefined;
 }
 
 export interface RunOutcome {
@@ -148,7 +151,7 @@ export class Run {
     this.#stop = stop && new StopWatch(stop, () => (this.world as World | undefined)?.interrupt());
     this.#sometimes = scenario.sometimes && new SometimesWatch();
     this.#monitor = scenario.monitoring && new Monitor(scenario, scenario.monitoring);
-    this.#services = scenario.deployment && new ServicesJudge(scenario, () => (this.world as World | undefined)?.supervisor.notes ?? []);
+    this.#services = scenario.deployment && new ServicesJudge(scenario, () => (this.world as World | undefined)?.supervisor.notes ?? [], options.explains);
     this.#work = new RunWork(scenario);
     const held = (): unknown[] | undefined => heldBy(this.world)?.map(snapshotOf);
     const losesDisks = config.faults.some(({ params }) => Object(params).lose === "disk");
@@ -161,7 +164,7 @@ export class Run {
     const isCompared = !isLean || options.findsHarm === true || asked.some(({ type }) => type === "converged");
     const watched = { ...told, replicatedFromNs: isCompared ? comparedFromNs(config, options.measuresConvergence === true || expectsConvergence(scenario)) : Infinity };
     const onMeasure = (world: World): number => (isLean ? Infinity : this.#replication.sample(world.now, shownByName(world)));
-    this.world = withoutMachine(() => new World(config, protocol, { sinks, ...watched, onSample: options.onSample, onMeasure, strict: options.strict !== false, createNode: options.host?.createNode, invariants: scenario.invariants === "on" }));
+    this.world = withoutMachine(() => new World(config, protocol, { sinks, ...watched, onSample: options.onSample, tracer: options.tracer ?? this.#services?.data, onMeasure, strict: options.strict !== false, createNode: options.host?.createNode, invariants: scenario.invariants === "on" }));
     checkShown(scenario, () => shownBy(this.world));
   }
 

@@ -1,6 +1,8 @@
 /** The verdict on a run of services, from what its processes and its test reported. */
 import { weigh, type Evidence } from "../check/evidence.ts";
 import { gistOf } from "../explain/free-text.ts";
+import { DataRecorder } from "../explain/data/recorder.ts";
+import { storyOf } from "../explain/data/story.ts";
 import { byCount, countOf, formatCount, formatDuration, formatInstant, listOf } from "../explain/index.ts";
 import type { MetricValues } from "../metrics/index.ts";
 import type { TestStage, UserError } from "../runtime/process.ts";
@@ -79,6 +81,8 @@ export class ServicesJudge implements TraceSink {
   readonly takesAnnotations = "lines";
   /** Set if the test exports `operations`. */
   readonly finalReads: FinalReads | undefined;
+  /** Set if a failure is to be explained. */
+  readonly data: DataRecorder | undefined;
   readonly #scenario: Scenario;
   readonly #names: readonly string[];
   readonly #allNotes: () => readonly TimedNote[];
@@ -94,10 +98,11 @@ export class ServicesJudge implements TraceSink {
   #calls = new TestCalls([], [], []);
   #delayNs = 0;
 
-  constructor(scenario: Scenario, notes: () => readonly TimedNote[]) {
+  constructor(scenario: Scenario, notes: () => readonly TimedNote[], explains = false) {
     this.#scenario = scenario;
     this.#names = [...scenario.world.nodes, ...outsiders(scenario.world)];
     this.#allNotes = notes;
+    if (explains) this.data = new DataRecorder({ nodes: scenario.world.nodes, clients: outsiders(scenario.world) });
     this.finalReads = scenario.world.workload.servers && new FinalReads(scenario);
     this.#lifetimes = new Lifetimes(scenario.world.nodes.length);
   }
@@ -107,6 +112,7 @@ export class ServicesJudge implements TraceSink {
     this.#nowNs = event.time;
     this.#lifetimes.event(event);
     this.finalReads?.event(event);
+    this.data?.event(event);
   }
 
   /** Called before anything is judged. */
@@ -418,7 +424,8 @@ export class ServicesJudge implements TraceSink {
     const failed = (["setup", "client", "check", "always"] as const).flatMap((stage) => this.#failure(stage) ?? []);
     const failureOf = (note: Failed): TestFailure => {
       const { stage: name, node, atNs, message, stack } = note;
-      return { name, node, atNs, message, stack, logs: this.#linesBefore.get(note) ?? [] };
+      const story = this.data && storyOf(this.data.finish(), { name, node, atNs, message: plainText(message) });
+      return { name, node, atNs, message, stack, logs: this.#linesBefore.get(note) ?? [], ...(story && { story }) };
     };
     return {
       folder: this.#scenario.deployment?.folder ?? ".",

@@ -1,4 +1,5 @@
 /** What a finished run is about, and the steps that show it. `explain` and the replay both take them from here. */
+import { stepsOfStory, storyIn } from "../explain/data/steps.ts";
 import { countOf, formatCount, formatDuration, formatRatio, listOf } from "../explain/index.ts";
 import {
   stepsOf,
@@ -48,6 +49,12 @@ export function summaryOf(trace: Searchable, result: RunResult, options: Summary
     const timeNs = result.violations[0]?.atNs ?? expectation?.atNs ?? 0;
     const steps = event === undefined ? [] : [{ event, timeNs, kind: "harm", text } as const];
     return { ...heading, steps, focus: steps.length - 1, course: undefined };
+  }
+  const failure = result.services?.failures.find(({ name }) => name === subject.name);
+  const story = storyIn(trace, failure);
+  if (story !== undefined && failure !== undefined) {
+    const [event, text] = [subject.event ?? 0, endingOf(subject, result)];
+    return { ...heading, ...stepsOfStory(story, { event, timeNs: failure.atNs, kind: "harm", text }) };
   }
   const facts: RunFacts = {
     subject:

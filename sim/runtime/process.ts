@@ -38,6 +38,7 @@ export interface Orchestrator {
    * commit after its sync, sets it, and its messages then belong to that operation.
    */
   serving: Pick<Origin, "operation" | "attempt">;
+  readonly tracer?: CodeTracer | undefined;
   isUp(endpoint: string): boolean;
   /** The entry file that a deploy has installed on a node. */
   deployedOn(node: string): string | undefined;
@@ -50,6 +51,24 @@ export interface Orchestrator {
   /** Records a finding for the run's report. It is not part of the digest. */
   note(note: ProcessNote): void;
   onEnd(listener: () => void): void;
+}
+
+/** The work that a guest's code serves, and the user's `file:line`s behind it, the innermost first. */
+export interface CodeOrigin {
+  readonly task: string;
+  readonly frames: readonly string[];
+  readonly isBorrowed?: boolean;
+  readonly atNs: number;
+}
+
+/** Watches the code of async nodes and services. It costs a stack trace for each callback, so most runs go without. */
+export interface CodeTracer {
+  /** `output` is a message or an entry of the file system's journal. */
+  onOutput(output: object, origin: CodeOrigin): void;
+  /** An async function continues after it has waited at `origin`. */
+  onResume?(origin: CodeOrigin, waitedNs: number): void;
+  /** A boot has found this many entries in its journal. */
+  onMount?(node: string, length: number): void;
 }
 
 /** An error in the user's code. `stack` has one source-mapped frame per line. */

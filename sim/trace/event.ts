@@ -172,6 +172,9 @@ export interface Violation {
 /** The reason of a crash that is none: the node leaves for good. */
 export const LEAVES = "leaves";
 
+/** The reason of a crash that is a process's successful exit. */
+export const CLEAN_EXIT = "exited with code 0";
+
 /** The level of the lines by which a protocol marks something good or rare (`ctx.sometimes`); their text is its name. */
 export const SOMETIMES = "sometimes";
 

@@ -48,6 +48,8 @@ export type Change =
   | { readonly type: "option"; readonly name: string; readonly path: string; readonly value: string }
   /** The fix of an outage, or the change of a question. */
   | { readonly type: "fix"; readonly name: string }
+  /** Services without the scenario's faults. */
+  | { readonly type: "faultless"; readonly name: string }
   /** The protocol without its mutant. */
   | { readonly type: "unmutated"; readonly name: string };
 
@@ -68,7 +70,7 @@ export interface ScenarioText {
 }
 
 /** The scenario, or why there is none; of one that was not changed, also what could be set otherwise. */
-export type Changed = (ScenarioText & { readonly mutant?: string | undefined; readonly options?: readonly OptionShown[]; readonly hasSchedule?: boolean }) | { readonly problem: string };
+export type Changed = (ScenarioText & { readonly mutant?: string | undefined; readonly options?: readonly OptionShown[]; readonly hasSchedule?: boolean; readonly isForCommandLine?: boolean }) | { readonly problem: string };
 
 export type Top = number | "tail" | "parting";
 

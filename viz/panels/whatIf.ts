@@ -7,18 +7,22 @@ import {
   otherLuck,
   otherOption,
   troublesOfNode,
+  WITHOUT_FAULTS,
   withoutMutant,
   type Choice,
 } from "../model/navigation/whatIf.ts";
 import type { Change, Changed, OptionShown, ScenarioText } from "../model/wire.ts";
 import type { Panel, View } from "../view.ts";
 import { menu } from "./menu.ts";
+import { filesToRun } from "./whatIfFiles.ts";
 
 export interface WhatIfActions {
   /** Runs a scenario that was made of this run's, and shows both side by side, where they part. */
   branch(scenario: ScenarioText): void;
   saveText(scenario: ScenarioText): void;
 }
+
+type Runnable = Exclude<Changed, { readonly problem: string }>;
 
 /** A schedule leaves no room for faults or another seed. */
 const HAS_SCHEDULE = "This run follows an explicit schedule. To add a crash or a loss, edit its steps.";
@@ -33,7 +37,7 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
   element.classList.add("what-if");
   let shown = "";
 
-  const ask = async (change: Change | undefined, use: (scenario: ScenarioText) => void): Promise<void> => {
+  const ask = async (change: Change | undefined, use: (scenario: Runnable) => void): Promise<void> => {
     const changed = await link.changed(change);
     if (!("problem" in changed)) return use(changed);
     setText(problem, changed.problem);
@@ -42,6 +46,8 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
   const branch = (change: Change): void => {
     void ask(change, (scenario) => {
       if (change.type === "luck") nextLuck();
+      if (scenario.isForCommandLine === true)
+        return void ask(undefined, (asIs) => problem.replaceChildren(...filesToRun(scenario, asIs, actions.saveText)));
       element.open = false;
       actions.branch(scenario);
     });
@@ -87,11 +93,12 @@ function choicesNow({ run, session }: View, offer: (choice: Choice) => HTMLEleme
 
 /** The changes that rerun the scenario from the start. */
 function choicesAtStart(
-  { mutant, options = [] }: Exclude<Changed, { readonly problem: string }>,
+  { mutant, options = [], isForCommandLine }: Runnable,
   offer: (choice: Choice) => HTMLElement,
   branch: (change: Change) => void,
 ): HTMLElement[] {
   return [
+    ...(isForCommandLine === true ? [offer(WITHOUT_FAULTS)] : []),
     ...(mutant === undefined ? [] : [offer(withoutMutant(mutant))]),
     ...(options.length === 0 ? [] : [optionForm(options, branch)]),
   ];

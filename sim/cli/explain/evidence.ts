@@ -34,7 +34,7 @@ export async function evidenceOf(args: Args, terminal: Terminal): Promise<Eviden
   const path = join(folder, `${fileName(loaded)}.trace`);
   const file = new TraceFile(path);
   try {
-    const { result } = await runOnce(loaded, args, terminal, { write: file.write });
+    const { result } = await runOnce(loaded, args, terminal, { write: file.write, explains: true });
     if (result.interrupted === true) return (file.abort(), removeFolder(), "interrupted");
     requireWithinBudget(result);
     file.finish();

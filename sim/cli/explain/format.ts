@@ -1,4 +1,7 @@
 /** A post-mortem as text for the terminal, as Markdown and as a page. */
+import { fixOf, headlineOf } from "../../explain/data/headline.ts";
+import { actionOf, gutterOf, legendOf } from "../../explain/data/report.ts";
+import type { DataStory } from "../../explain/data/story.ts";
 import { countOf, formatTimeColumn } from "../../explain/index.ts";
 import { lostChangeText } from "../../explain/lost-changes.ts";
 import { formatStepTimes } from "../../explain/times.ts";
@@ -47,8 +50,15 @@ function timed<Item>(
 }
 
 /** A lost change follows the failure that it may have caused. */
-const summaryOf = ({ summary, lostChanges = [] }: PostMortem): string =>
-  summary.toSpliced(1, 0, ...lostChanges.map((lost) => `${lostChangeText(lost)}.`)).join(" ");
+const summaryOf = ({ summary, lostChanges = [], story }: PostMortem): string =>
+  summary
+    .toSpliced(
+      1,
+      0,
+      ...lostChanges.map((lost) => `${lostChangeText(lost)}.`),
+      ...(story?.pattern ? [headlineOf(story)] : []),
+    )
+    .join(" ");
 
 const factsOf = ({ protocol, mutant, seed, digest }: PostMortem): string =>
   [`${protocol}${mutant === null ? "" : ` with the mutant ${mutant}`}`, `seed ${seed}`, `digest ${digest}`].join(" · ");
@@ -104,13 +114,40 @@ function statementSection({ rows, total }: PostMortem["statements"] = { rows: []
   };
 }
 
+function pathSection(path: PostMortem["path"]): Section {
+  const rows = timed(
+    path,
+    ({ timeNs }) => timeNs,
+    ({ event, text }) => [`#${event}`, text],
+  );
+  return { heading: "Causal path", columns: ["Time", "Event", "Description"], sources: path.map(sourceOf), rows };
+}
+
 function stepSection(steps: PostMortem["steps"]): Section {
   const times = formatStepTimes(steps.map(({ timeNs }) => timeNs));
   const rows = steps.map(({ text }, at) => [`${at + 1}.`, times[at] as string, text]);
   return { heading: "What happened", columns: ["Step", "Time", "Description"], rows };
 }
 
+/** A column for each request. It takes the place of the steps and the causal path. */
+function storySection(story: DataStory): Section {
+  const rows = timed(
+    story.steps,
+    ({ timeNs }) => timeNs,
+    (step) => [gutterOf(step, story), actionOf(step, story).join(" ").trim()],
+  );
+  const fix = fixOf(story);
+  return {
+    heading: "What happened",
+    columns: ["Time", "Request", "Description"],
+    rows,
+    sources: story.steps.map(({ frames }) => frames.join(" ← ")),
+    note: `${legendOf(story).join("; ")}.${fix === undefined ? "" : ` Usual fix: ${fix}`}`,
+  };
+}
+
 function sectionsOf({
+  story,
   steps,
   impact,
   timeline,
@@ -124,21 +161,12 @@ function sectionsOf({
   trouble,
 }: PostMortem): Section[] {
   return [
-    stepSection(steps),
+    story === undefined ? stepSection(steps) : storySection(story),
     { heading: "Impact", columns: ["Measure", "Value"], rows: impact.map(({ what, value }) => [what, value]) },
     timelineSection(timeline),
     alertSection(alerts),
     statementSection(statements),
-    {
-      heading: "Causal path",
-      columns: ["Time", "Event", "Description"],
-      sources: path.map(sourceOf),
-      rows: timed(
-        path,
-        ({ timeNs }) => timeNs,
-        ({ event, text }) => [`#${event}`, text],
-      ),
-    },
+    pathSection(story === undefined || story.pattern === "unsynced-write" ? path : []),
     {
       heading: "When the failure became inevitable",
       columns: ["Reseeded from", "Result"],

@@ -26,7 +26,7 @@ export async function guestPath(
 ): Promise<GuestStep[]> {
   const { header, events, scenario: loaded } = evidence;
   const probe = new GuestProbe(header.nodes);
-  await probe.during(() => rerun.probed([probe], atNs));
+  await rerun.traced(probe, atNs);
   const { deployment } = loaded.scenario;
   const folder = deployment ? resolve(loaded.folder, deployment.folder) : dirname(loaded.module?.bundled.path ?? ".");
   const located = (step: Told, site: string | undefined): GuestStep => {

@@ -1,8 +1,6 @@
 /** Watches async nodes and services during a rerun, for the user's line behind each message and each file operation. */
-import { guestTracing, type GuestTracer } from "../../guests/async/tracing.ts";
-import type { AnyProtocol } from "../../protocol.ts";
-import type { TraceEvent } from "../../trace/event.ts";
-import type { Probe } from "./rerun.ts";
+import type { CodeOrigin, CodeTracer } from "../../runtime/process.ts";
+import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 
 /** An entry of a simulated file system's journal. */
 interface Entry {
@@ -67,7 +65,7 @@ class Journal {
 
 const short = (path: string): string => path.replace(/^\/app\//, "");
 
-export class GuestProbe implements Probe, GuestTracer {
+export class GuestProbe implements TraceSink, CodeTracer {
   /** By the event of a send. */
   readonly sites = new Map<number, string>();
   readonly undone: Undone[] = [];
@@ -79,18 +77,8 @@ export class GuestProbe implements Probe, GuestTracer {
     this.#names = nodes;
   }
 
-  instrument(protocol: AnyProtocol): AnyProtocol {
-    return protocol;
-  }
-
-  /** Guests that boot during `run` report to this probe. */
-  async during(run: () => Promise<void>): Promise<void> {
-    guestTracing.tracer = this;
-    await run().finally(() => (guestTracing.tracer = undefined));
-  }
-
-  onOutput(output: object, site: string): void {
-    this.#pending.set(output, site);
+  onOutput(output: object, { frames: [site] }: CodeOrigin): void {
+    if (site !== undefined) this.#pending.set(output, site);
   }
 
   onMount(name: string, length: number): void {

@@ -2,9 +2,10 @@
 import { faultFreeText } from "../../campaign/hunt/fault-free.ts";
 import type { Trouble } from "../../campaign/hunt/trouble.ts";
 import { decidedIn, type Chance } from "../../explain/chances.ts";
+import type { DataStory } from "../../explain/data/story.ts";
 import { countOf, formatCount, formatInstant, listOf } from "../../explain/index.ts";
 import { turnsBefore } from "../../explain/reading.ts";
-import type { Step } from "../../explain/steps/index.ts";
+import type { Step, Summary } from "../../explain/steps/index.ts";
 import type { Told } from "../../explain/way.ts";
 import { summaryOf } from "../../run/summary.ts";
 import type { FaultResult, RunResult } from "../../scenario/outcome/result.ts";
@@ -35,6 +36,8 @@ export interface PostMortem {
   readonly lostChanges?: RunResult["lostChanges"];
   /** The few events that show what happened. The replay lists the same ones. */
   readonly steps: readonly Step[];
+  /** For a failed test of services: the requests that wrote what its assertion read. */
+  readonly story?: DataStory | undefined;
   readonly impact: readonly { readonly what: string; readonly value: string }[];
   readonly timeline: readonly Phase[];
   /** For a scenario with `alerts`: how they did. */
@@ -65,6 +68,7 @@ export async function postMortemOf(
   const { header, result, path: trace } = evidence;
   const symptom = trouble && (await firstCrossing(trouble, evidence, rerun));
   const traced = symptom === undefined ? [] : await pathTo(symptom, evidence, rerun);
+  const { steps: numbered, story } = summaryFor(evidence);
   const suspect = faultOf(traced, evidence) ?? faultAt(trouble?.atNs, result);
   const blame = trouble && suspect && (await blameFor(trouble, suspect, result, rerun));
   const struck = blame === undefined ? suspect : blame.fault;
@@ -80,11 +84,12 @@ export async function postMortemOf(
     trouble: trouble ?? null,
     summary: [
       whatHappened(trouble, result),
-      scheduleSentence(evidence) ?? howItCame(trouble, struck, blame),
+      scheduleSentence(evidence) ?? howItCame(trouble, struck, blame, result),
       whatHelps(trouble, tried, note),
     ],
     lostChanges: result.lostChanges,
-    steps: numberedSteps(evidence),
+    steps: numbered,
+    story,
     impact: impactOf(result),
     timeline: await phasesOf(evidence, symptom, struck, rerun),
     alerts: result.alerts && { summary: alertSummary(result.alerts), rows: mostImportant(alertRows(result)) },
@@ -98,12 +103,12 @@ export async function postMortemOf(
   };
 }
 
-function numberedSteps(evidence: Evidence): readonly Step[] {
+function summaryFor(evidence: Evidence): Summary {
   const { events, result, scenario } = evidence;
   return summaryOf(events.trace, result, {
     protocol: typeof scenario === "string" ? undefined : scenario.scenario.protocol,
     counterexample: (name) => counterexampleOf({ kind: "level", name }, evidence).map(({ id }) => id),
-  }).steps;
+  });
 }
 
 /** A violation's path keeps its other steps. Any other path is a chain that starts at the fault, so only its end is left. */
@@ -172,16 +177,19 @@ function scheduleSentence({ scenario: loaded }: Evidence): string | undefined {
   return `The run follows a schedule of ${countOf(steps.filter(({ type }) => type !== "finish").length, "step")}, with ${faults.length === 0 ? "no faults" : listOf(faults)}.`;
 }
 
-function howItCame(trouble: Trouble | undefined, fault: FaultResult | undefined, blame: Blame | undefined): string {
-  if (blame?.type === "none")
-    return "It also happens without any injected fault, so the cause lies in the protocol or the scenario's settings.";
+function howItCame(
+  trouble: Trouble | undefined,
+  fault: FaultResult | undefined,
+  blame: Blame | undefined,
+  { services }: RunResult,
+): string {
+  const cause = `the cause lies in ${services === undefined ? "the protocol" : "the services' code"} or the scenario's settings`;
+  if (blame?.type === "none") return `It also happens without any injected fault, so ${cause}.`;
   if (blame?.type === "likelier") return faultFreeText(blame.faultFree);
   if (blame?.type === "several")
     return "It does not happen without faults, but no single fault that was removed prevented it.";
   if (fault === undefined)
-    return trouble === undefined
-      ? "No fault affected any node."
-      : "No injected fault preceded it, so the cause lies in the protocol or the scenario's settings.";
+    return trouble === undefined ? "No fault affected any node." : `No injected fault preceded it, so ${cause}.`;
   const targets = fault.nodes.length === 0 ? "" : `on ${listOf(fault.nodes)} `;
   const phrase = `${fault.name === fault.fault ? `the ${fault.fault} fault` : `the fault “${fault.name}”`} ${targets}at ${formatInstant(fault.fromNs)}`;
   if (trouble === undefined) return `The run included ${phrase}.`;

@@ -4,6 +4,7 @@ import { failsAlike } from "../../campaign/hunt/fault-free.ts";
 import { askingFor, cameAgain, remainsIn, type Remains, type Trouble } from "../../campaign/hunt/trouble.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import type { RunOptions, RunOutcome } from "../../run/run.ts";
+import type { CodeTracer } from "../../runtime/process.ts";
 import type { ExpectationResult, RunResult } from "../../scenario/outcome/result.ts";
 import type { Expectation, Scenario } from "../../scenario/scenario.ts";
 import type { TraceSink } from "../../trace/event.ts";
@@ -36,6 +37,10 @@ export class Rerun {
   probed(probes: readonly Probe[], untilNs: number): Promise<void> {
     const protocol = probes.reduce((code, probe) => probe.instrument(code), this.scenario.protocol);
     return this.watched({ ...this.scenario, protocol }, probes, untilNs);
+  }
+
+  async traced(tracer: CodeTracer & TraceSink, untilNs: number): Promise<void> {
+    await this.#run(endingAt(this.scenario, untilNs, []), { sinks: [tracer], tracer, history: false });
   }
 
   /** Runs just past `untilNs`, and checks no expectation. */

@@ -78,7 +78,7 @@ export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedH
   const { scenario } = await loadSource({ text, file: path, folder, slug: name }, { seed: undefined, mutant: undefined, overrides: [] });
   const files = new RunFiles(folder, name);
   try {
-    const { result, events } = await runTo(scenario, settings.mostEvents, files.write);
+    const { result, events } = await runTo(scenario, settings.mostEvents, files.write, true);
     files.finish(events);
     const all = failuresOf(result);
     const again = all.find((one) => isSameFailure(one, failure)) ?? all.find((one) => one.name === failure.name);
@@ -118,8 +118,8 @@ async function needsRetries(scenario: Scenario, { metrics }: RunResult, { name }
 /** In the middle of a run others get their turn, and a run that does not end is cut off. */
 const SLICE = 20_000;
 
-async function runTo(scenario: Scenario, mostSteps: number, write: RunFiles["write"]): Promise<RunOutcome> {
-  const run = new Run(scenario, { write });
+async function runTo(scenario: Scenario, mostSteps: number, write: RunFiles["write"], explains = false): Promise<RunOutcome> {
+  const run = new Run(scenario, { write, explains });
   for (let left = mostSteps; left > 0 && run.advance(Math.min(left, SLICE)); left -= SLICE) await new Promise((resolve) => setImmediate(resolve));
   return run.finish();
 }

@@ -75,10 +75,12 @@ const outage = object({
 const listOf = (items: object) => ({ type: "array", items }) as const;
 const userError = { node: text, atNs: nanoseconds("When it happened."), message: text, stack: text } as const;
 
+const story = { type: "object", description: "The requests that wrote what the assertion read, their steps with source lines, and the `pattern` if one fits." };
+
 const services = object({
   folder: { ...text, description: "Where the paths in stacks start, relative to the scenario's folder." },
   exits: listOf(object({ ...userError, isCrash: { type: "boolean" } })),
-  failures: listOf(object({ name: text, ...userError, logs: listOf(object({ node: text, atNs: count, text })) })),
+  failures: listOf(object({ name: text, ...userError, logs: listOf(object({ node: text, atNs: count, text })), story }, ["story"])),
   unsettled: { ...listOf(text), description: "Where promises were created that never settled." },
   errors: listOf(object({ message: text, count })),
   delayNs: nanoseconds("By how much a late `setup` postponed the workload, the faults and the end."),

@@ -26,6 +26,7 @@ import { DEFAULT_FOLDER, prepareFolder, RunFiles, type Texts } from "../output/o
 import { Progress } from "../output/progress.ts";
 import { slugOf } from "../load/scenario-source.ts";
 import { budgetOf, Spending, type Budget } from "./budget.ts";
+import { withStory } from "./story.ts";
 import { expectShortRun } from "./engine.ts";
 import { outsiders } from "../../world/endpoints.ts";
 import type { Terminal } from "../output/terminal.ts";
@@ -86,9 +87,9 @@ async function withSecondRuns(outcome: ScenarioRun, runOther: (scenario: Scenari
 
 export type Execute = (options: Pick<RunOptions, "write" | "sinks">) => Promise<RunOutcome>;
 
-async function simulate(scenario: Scenario, { write, sinks = [] }: RunOptions, budget: Budget, progressOn: Terminal | undefined): Promise<RunOutcome> {
+async function simulate(scenario: Scenario, { write, sinks = [], explains }: RunOptions, budget: Budget, progressOn: Terminal | undefined): Promise<RunOutcome> {
   const whereabouts = Whereabouts.of(scenario);
-  const run = new Run(scenario, { write, sinks: [...sinks, whereabouts] });
+  const run = new Run(scenario, { write, sinks: [...sinks, whereabouts], explains });
   await advance(run, new Progress(run, progressOn), whereabouts, budget);
   return run.finish();
 }
@@ -103,7 +104,10 @@ async function runToFiles(loaded: LoadedScenario, folder: string, budget: Budget
     : (options) => simulate(loaded.scenario, options, budget, progressOn);
   try {
     // A real run cannot be repeated, so no scenario is left in place of its trace.
-    return await runWith(files, loaded, textsOf(loaded, folder, hasTrace || isReal), execute, args, terminal);
+    const outcome = await runWith(files, loaded, textsOf(loaded, folder, hasTrace || isReal), execute, args, terminal);
+    const trace = (write: RunOptions["write"]): Promise<RunOutcome> =>
+      simulate(loaded.scenario, { write, explains: true }, budget, progressOn);
+    return { ...outcome, result: await withStory(outcome.result, trace) };
   } catch (error) {
     files.abort();
     throw error;

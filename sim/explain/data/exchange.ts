@@ -55,6 +55,7 @@ export interface Operation {
   values: readonly string[];
   /** For a command that takes a lock: how long that lasts. */
   readonly lockNs?: number;
+  readonly idempotencyKey?: string;
   reply?: Reply;
   replied?: Moment;
   /** When its writes became visible to others. Unset if it changed nothing, or if that is unknown. */
@@ -113,7 +114,7 @@ export interface Decoder {
 export const isWrite = ({ verb }: Access): boolean => verb !== "read";
 export const writesOf = ({ accesses }: Operation): Access[] => accesses.filter(isWrite);
 export const readsOf = ({ accesses }: Operation): Access[] => accesses.filter((one) => !isWrite(one));
-export const itemOf = ({ store, name }: Access): string => `${store} ${name}`;
+export const itemOf = ({ store, name }: Pick<Access, "store" | "name">): string => `${store} ${name}`;
 
 const lastSegment = (path: string): string => path.slice(path.lastIndexOf("/"));
 

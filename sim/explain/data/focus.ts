@@ -26,7 +26,7 @@ export function replyValues({ reply }: Exchange): string[] {
   return reply?.type === "value" ? [reply.value ?? ""] : reply?.type === "status" ? [reply.body] : [];
 }
 
-const tokensIn = (texts: readonly string[]): string[] =>
+export const tokensIn = (texts: readonly string[]): string[] =>
   texts.join(" ").match(/[\p{L}\d]+(?:[-_.@][\p{L}\d]+)*/gu) ?? [];
 export const tokensOf = (exchange: Exchange): string[] => tokensIn([...exchange.values, ...replyValues(exchange)]);
 
@@ -52,6 +52,8 @@ export class Focus {
   readonly writers: readonly Work[];
   /** All work before the failure, other than the test's `setup` and `check`. */
   readonly works: readonly Work[];
+  /** The tables, keys and services that the assertion read. */
+  readonly items: readonly Pick<Access, "store" | "name">[];
   readonly #items: ReadonlySet<string>;
   /** The values in the assertion's message that tell work apart, each with a weight. */
   readonly #clues = new Map<string, number>();
@@ -65,7 +67,9 @@ export class Focus {
     this.reads = (this.failed ? treeOf(this.failed) : []).flatMap(({ exchanges }) => exchanges).filter(isEarlier);
     const isOfTest = (work: Work): boolean => ancestryOf(work).some(({ kind }) => kind === "check" || kind === "setup");
     this.works = recording.works.filter((work) => work.start.timeNs <= failure.atNs && !isOfTest(work));
-    this.#items = new Set(this.reads.flatMap((one) => this.#innermost(one)).map(itemOf));
+    const accesses = this.reads.flatMap((one) => this.#innermost(one));
+    this.items = [...new Map(accesses.map(({ store, name }) => [itemOf({ store, name }), { store, name }])).values()];
+    this.#items = new Set(this.items.map(itemOf));
     const writers = this.works.filter((work) => this.#isWriter(work));
     // A test may assert on its own variables, which any request can have influenced.
     this.writers = writers.length > 0 ? writers : this.works.filter((work) => work.kind !== "call");
@@ -74,7 +78,8 @@ export class Focus {
 
   /** A service that answers from a database is only the way to the data. */
   #innermost({ accesses, handler }: Exchange): readonly Access[] {
-    const isRelayed = handler?.exchanges.some((one) => one.protocol !== "file" && one.accesses.length > 0) === true;
+    const isRelayed =
+      handler?.exchanges.some((one) => /^(sql|redis)$/.test(one.protocol) && one.accesses.length > 0) === true;
     return isRelayed ? [] : accesses;
   }
 
@@ -117,7 +122,11 @@ export class Focus {
   }
 
   isMentioned(exchange: Exchange): boolean {
-    return tokensOf(exchange).some((token) => (this.#clues.get(token) ?? 0) >= 1);
+    return this.mentions(tokensOf(exchange));
+  }
+
+  mentions(values: readonly string[]): boolean {
+    return tokensIn(values).some((token) => (this.#clues.get(token) ?? 0) >= 1);
   }
 
   /** False if the message names an identifier, and none of this work has any of those that it names. */

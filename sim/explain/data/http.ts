@@ -100,11 +100,16 @@ export class HttpDecoder implements Decoder {
           values: { value: body },
         };
         const key = /^(?:x-)?idempotency-key: *([^\r]*)/im.exec(head)?.[1];
-        const text = `${method} ${target} ${abridge(body, 200)}`.trim() + (key ? ` (Idempotency-Key: ${key})` : "");
+        const text = `${method} ${target} ${abridge(body, 200)}`.trim();
         const facts = { text, accesses: [access], values: [target, body] };
         if (!isNew) return (Object.assign(this.#sending ?? {}, facts), []);
         const route = /^\/(?:(?:api|v\d+)\/)*[a-z_-]*(?=\/|$)/i.exec(path)?.[0] ?? "";
-        this.#sending = { protocol: "http", shape: `${method} ${this.#service}${route}`, ...facts };
+        this.#sending = {
+          protocol: "http",
+          shape: `${method} ${this.#service}${route}`,
+          ...facts,
+          ...(key && { idempotencyKey: key }),
+        };
         this.#pending.push(this.#sending);
         return [this.#sending];
       });

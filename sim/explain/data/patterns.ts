@@ -1,6 +1,7 @@
 /** Known kinds of bugs. Each is claimed only if the trace has all its conditions. */
+import { endpointName } from "../names.ts";
 import { overlaps, readsOf, writesOf, type Access, type Exchange, type Work } from "./exchange.ts";
-import { ancestryOf, treeOf, type Focus } from "./focus.ts";
+import { ancestryOf, replyValues, tokensIn, treeOf, type Focus } from "./focus.ts";
 
 export type PatternName =
   | "expired-lock"
@@ -12,7 +13,10 @@ export type PatternName =
   | "stale-cache"
   | "duplicate"
   | "partial-write"
-  | "unsynced-write";
+  | "unsynced-write"
+  | "memory-only"
+  | "lost-write"
+  | "replica-lag";
 
 export interface Match {
   readonly name: PatternName;
@@ -24,7 +28,7 @@ export interface Match {
 }
 
 /** `read` and `write` are those of the work that is at fault. */
-export type Role = "read" | "write" | "otherRead" | "otherWrite" | "lock" | "otherLock" | "failed";
+export type Role = "read" | "write" | "otherRead" | "otherWrite" | "lock" | "otherLock" | "invalidation" | "failed";
 
 const applied = (work: Work): Exchange[] => work.exchanges.filter((one) => one.applied !== undefined);
 const appliedAt = (one: Exchange): number => one.applied?.event ?? Infinity;
@@ -100,7 +104,7 @@ function* races(late: Work, early: Work): Generator<Match> {
         yield {
           name: "stale-cache",
           works: [late, early],
-          roles: { read, write, otherWrite, otherLock: invalidation },
+          roles: { read, write, otherWrite, invalidation },
         };
     }
 }
@@ -248,6 +252,62 @@ function* unsyncedWrites(work: Work, focus: Focus): Generator<Match> {
     yield { name: "unsynced-write", works: [work], roles: { write } };
 }
 
+/** It confirmed a change that had reached no disk or server when its process died. Only traced code shows all its writes. */
+function* memoryOnly(work: Work, focus: Focus): Generator<Match> {
+  const { request, interruption } = work;
+  if (request?.applied === undefined || request.replyOrigin === undefined || interruption === undefined) return;
+  if (interruption.timeNs > focus.failure.atNs || applied(work).length > 0 || !focus.touches(request)) return;
+  const isStored = (one: Exchange): boolean =>
+    one.client === work.node && appliedAt(one) > appliedAt(request) && appliedAt(one) < interruption.event;
+  const isFlushed = focus.works.some((other) => other.kind === "job" && other.exchanges.some(isStored));
+  if (!isFlushed) yield { name: "memory-only", works: [work], roles: {} };
+}
+
+/** Whether a read's result shows none of the write's distinctive values. */
+function misses(read: Exchange, write: Exchange): boolean {
+  const seen = new Set(tokensIn(replyValues(read)));
+  const asked = new Set(tokensIn([...read.values, ...write.accesses.map(({ name }) => name)]));
+  const written = tokensIn(write.values).filter((token) => !asked.has(token));
+  const isListing =
+    read.reply?.type === "rows"
+      ? read.reply.count === read.reply.rows.length && !/\b(count|sum) \(/.test(read.shape)
+      : true;
+  const isAddition = writesOf(write).every(({ verb }) => verb === "insert" || verb === "set");
+  return (
+    isAddition && (isEmpty(read) || (isListing && written.length > 0 && !written.some((token) => seen.has(token))))
+  );
+}
+
+/** The assertion's read came after a confirmed write and lacks it, because of a crash or because it asked a replica. */
+function* missedWrites(work: Work, focus: Focus): Generator<Match> {
+  const { faults, names } = focus.recording;
+  for (const write of applied(work).filter((one) => one.received !== undefined && /^(sql|redis)$/.test(one.protocol))) {
+    const read = focus.reads.findLast(
+      (one) => one.sent.event > appliedAt(write) && meet(readsOf(one), writesOf(write)),
+    );
+    if (read?.reply === undefined || read.reply.type === "error" || !misses(read, write)) continue;
+    const isRemoved = focus.writers.flatMap(applied).some(
+      (one) =>
+        appliedAt(one) > appliedAt(write) &&
+        meet(
+          writesOf(one).filter(({ verb }) => verb !== "insert"),
+          writesOf(write),
+        ),
+    );
+    const hasCrashed = faults.some(
+      ({ nodes, from, losesData }) =>
+        losesData !== undefined &&
+        nodes.includes(endpointName(write.server, names)) &&
+        from.event > appliedAt(write) &&
+        from.event < readAt(read),
+    );
+    if (isRemoved) continue;
+    if (hasCrashed) yield { name: "lost-write", works: [work], roles: { write } };
+    else if (read.server !== write.server)
+      yield { name: "replica-lag", works: [...new Set([read.work, work])], roles: { read, otherWrite: write } };
+  }
+}
+
 /** Of two matches that fit the assertion equally well, the one that explains the other comes first. */
 const PRECEDENCE: readonly PatternName[] = [
   "expired-lock",
@@ -259,7 +319,10 @@ const PRECEDENCE: readonly PatternName[] = [
   "check-then-act",
   "duplicate",
   "unsynced-write",
+  "lost-write",
+  "replica-lag",
   "partial-write",
+  "memory-only",
 ];
 /** Pairs are compared, so a long run is searched only in the work that fits the assertion best. */
 const MAX_WORKS = 600;
@@ -282,9 +345,10 @@ export function bestMatch(focus: Focus): Match | undefined {
     ),
     ...ranked(family).flatMap((work) => [...retries(work, focus)]),
     ...duplicates(writers, focus),
+    ...writers.flatMap((work) => [...missedWrites(work, focus)]),
     ...ranked(
       focus.works.filter(({ kind, exchanges, request }) => kind !== "call" && (exchanges.length > 0 || request)),
-    ).flatMap((work) => [...partialWrites(work, focus), ...unsyncedWrites(work, focus)]),
+    ).flatMap((work) => [...partialWrites(work, focus), ...unsyncedWrites(work, focus), ...memoryOnly(work, focus)]),
   ].filter(({ works }) => focus.mayConcern(...works));
   const scoreOf = ({ name, works, roles }: Match): number =>
     focus.relevanceOf(...works) +

@@ -1,6 +1,6 @@
 /** Pairs the statements of a PostgreSQL connection with their results, and follows its transactions. */
 import { isBinary, utf8 } from "../wire/bytes.ts";
-import { fieldsOf, int16, int32, readFrames, stringsOf, type Frame } from "../wire/postgres.ts";
+import { columnsOf, fieldsOf, int16, int32, readFrames, stringsOf, type Frame } from "../wire/postgres.ts";
 import type { Decoder, Moment, Operation, Reply } from "./exchange.ts";
 import { splitStatements, sqlOperation } from "./sql.ts";
 import { MAX_ROWS, Transaction } from "./transaction.ts";
@@ -22,13 +22,6 @@ function valuesAt(body: string, at: number): (string | null)[] {
     next += 4 + Math.max(0, length);
   }
   return values;
-}
-
-/** Each name in a RowDescription is followed by 18 bytes about its type. */
-function columnsOf(body: string): string[] {
-  const names: string[] = [];
-  for (let at = 2, end; (end = body.indexOf("\0", at)) >= 0; at = end + 19) names.push(utf8(body.slice(at, end)));
-  return names;
 }
 
 const SYNC = "sync";

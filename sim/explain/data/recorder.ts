@@ -43,8 +43,10 @@ export class DataRecorder implements TraceSink {
   readonly #counts = new Map<string, number>();
   /** What servers send each other is replication and monitoring. */
   readonly #servers = new Set<number>();
-  /** The last event that ran a process's code, and the replies that it brought. */
-  #input: { readonly event: TraceEvent; replies: readonly Exchange[] } | undefined;
+  /** The last event that ran a process's code, the replies that it brought, and the tasks that it resumed. */
+  #input:
+    | { readonly event: TraceEvent; replies: readonly Exchange[]; readonly resumed: Map<string, Origin> }
+    | undefined;
   #recording: Recording | undefined;
 
   constructor(names: Names) {
@@ -57,23 +59,46 @@ export class DataRecorder implements TraceSink {
     this.#origins.set(output, origin);
   }
 
-  /** The event in progress resumes code that has waited at `origin` for `waitedNs`. */
+  /** The event in progress resumes code that has waited at `origin`. Callers follow their callees, and add nothing. */
   onResume(origin: Origin, waitedNs: number): void {
-    if (this.#input === undefined) return;
-    const { event, replies } = this.#input;
-    const [only] = replies.length === 1 ? replies : [];
-    this.#input.replies = [];
-    if (only !== undefined && (only.origin?.isBorrowed === true || only.origin?.task !== origin.task))
-      this.#works.reassign(only, origin, event);
-    if (event.kind !== "timer" || waitedNs === 0 || origin.frames.length === 0) return;
+    const { event, resumed } = this.#input ?? {};
+    if (event === undefined || resumed === undefined || waitedNs === 0 || resumed.has(origin.task)) return;
+    resumed.set(origin.task, origin);
+    if (origin.frames.length === 0 || event.kind === "invoke") return;
     const from = { event: event.id, timeNs: event.time - waitedNs };
-    this.#works.named(origin.task, event).waits.push({ from, until: momentOf(event), frames: origin.frames });
+    if (event.kind === "timer")
+      this.#works.named(origin.task, event).waits.push({ from, until: momentOf(event), frames: origin.frames });
+  }
+
+  /** A pool or an offline queue sends a statement from another's callback, but the reply resumes the code that asked. */
+  #attributeReplies(): void {
+    if (this.#input === undefined) return;
+    const { event, replies, resumed } = this.#input;
+    const waiters = [...resumed.values()];
+    for (const [at, exchange] of replies.entries()) {
+      const { origin, protocol } = exchange;
+      const own = resumed.get(origin?.task ?? "");
+      // One segment has one origin, but a client may batch the commands of several requests.
+      const isBatch = replies.length > 1 && replies.length === waiters.length;
+      const waiter = isBatch ? waiters[at] : (own ?? (replies.length === 1 ? waiters[0] : undefined));
+      const isDoubtful = isBatch || origin?.isBorrowed === true || (protocol === "sql" && own === undefined);
+      if (waiter !== undefined && isDoubtful) this.#works.reassign(exchange, waiter, event);
+    }
   }
 
   event(event: TraceEvent): void {
     const { kind, name } = event;
-    if (kind === "deliver" || kind === "timer" || kind === "invoke" || kind === "synced" || kind === "boot")
-      this.#input = { event: { ...event }, replies: [] };
+    if (
+      kind === "deliver" ||
+      kind === "timer" ||
+      kind === "invoke" ||
+      kind === "synced" ||
+      kind === "boot" ||
+      kind === "crash"
+    ) {
+      this.#attributeReplies();
+      this.#input = { event: { ...event }, replies: [], resumed: new Map() };
+    }
     if (kind === "send") this.#onSend(event);
     else if (kind === "deliver") this.#onDeliver(event);
     else if (kind === "write") this.#onFile(event);

@@ -12,6 +12,7 @@ export interface Suspects {
 }
 
 const MAX_WORKS = 3;
+const MAX_CANDIDATES = 200;
 
 export function spanOf({ start, end, exchanges, interruption }: Work): readonly [number, number] {
   const moments = exchanges.flatMap(({ sent, replied, received }) => [sent, replied, received]);
@@ -24,17 +25,22 @@ function areConcurrent(a: Work, b: Work): boolean {
   return fromA <= untilB && fromB <= untilA;
 }
 
-const hasGoneWrong = ({ reply, received, protocol }: Exchange): boolean =>
+export const hasGoneWrong = ({ reply, received, protocol }: Exchange): boolean =>
   (received === undefined && protocol !== "tcp") ||
   reply?.type === "error" ||
   (reply?.type === "status" && reply.status >= 500);
+
+/** If an assertion failed in a call: its last request, or the call itself if that made none. */
+function readerOf({ failed, failure }: Focus): Work | undefined {
+  if (failure.name !== "client") return failure.name === "always" ? failed : undefined;
+  return failed?.exchanges.findLast(({ handler }) => handler !== undefined)?.handler ?? failed;
+}
 
 /** Without a pattern: the request whose response failed the assertion, and the writers that fit it best. */
 function likeliest(focus: Focus): Work[] {
   const { failed, reads, failure } = focus;
   const own = failed === undefined || failure.name === "check" ? [] : treeOf(failed);
-  const served = own.filter(({ kind }) => kind !== "call");
-  const reader = served.findLast((work) => work.request?.work === failed) ?? served[0] ?? own[0];
+  const reader = readerOf(focus);
   const answer = reader?.request && replyValues(reader.request).join();
   const read = reads.flatMap(({ accesses }) => accesses);
   const scoreOf = (work: Work, chosen: readonly Work[]): number =>
@@ -50,24 +56,27 @@ function likeliest(focus: Focus): Work[] {
   const chosen = reader === undefined ? [] : [reader];
   const fitting = [...new Set([...focus.writers, ...focus.works.filter((work) => focus.relevanceOf(work) >= 4)])];
   const inServices = fitting.filter(({ kind }) => kind !== "call");
-  const candidates = (inServices.length > 0 ? inServices : fitting).filter((work) => focus.mayConcern(work));
+  const candidates = inServices.length > 0 ? inServices : fitting;
   // A request that does nothing but respond is shown as its caller's step.
   const shown = candidates.map((work) =>
     work.exchanges.length + work.waits.length === 0 && work.request && work.request.work.kind !== "call"
       ? work.request.work
       : work,
   );
-  const recent = [...new Set(shown)].slice(-300);
+  const named = shown.filter((work) => focus.mayConcern(work)).slice(-MAX_CANDIDATES);
+  const near = shown.filter((work) => named.some((one) => areConcurrent(one, work))).slice(-MAX_CANDIDATES);
+  const recent = [...new Set([...named, ...near])];
   const overlapping = new Set(
     chosen.length > 0 ? [] : recent.filter((a) => recent.some((b) => a !== b && areConcurrent(a, b))),
   );
-  while (chosen.length < MAX_WORKS) {
-    const scored = recent
-      .filter((work) => !chosen.includes(work))
-      .map((work) => ({ work, score: scoreOf(work, chosen) + (overlapping.has(work) ? 1 : 0) }));
+  // A third one must fit nearly as well as the second.
+  for (let least = -Infinity; chosen.length < MAX_WORKS;) {
+    const isRelated = (work: Work): boolean => focus.mayConcern(work) || chosen.some((one) => areConcurrent(one, work));
+    const rest = recent.filter((work) => !chosen.includes(work) && isRelated(work));
+    const scored = rest.map((work) => ({ work, score: scoreOf(work, chosen) + (overlapping.has(work) ? 1 : 0) }));
     const [best] = scored.sort((a, b) => b.score - a.score);
-    if (best === undefined) break;
-    chosen.push(best.work);
+    if (best === undefined || best.score < least) break;
+    if (chosen.push(best.work) > 1) least = best.score - 0.5;
   }
   return chosen;
 }
@@ -89,6 +98,8 @@ export function faultsOn(works: readonly Work[], { recording: { faults, names },
 
 export function suspectsOf(focus: Focus): Suspects {
   const match = bestMatch(focus);
-  const works = match?.works ?? likeliest(focus);
+  const reader = readerOf(focus);
+  const isShown = reader === undefined || match?.works.some((work) => ancestryOf(work).includes(reader)) === true;
+  const works = match === undefined ? likeliest(focus) : isShown ? match.works : [...match.works, reader];
   return { match, works, faults: faultsOn(works, focus) };
 }

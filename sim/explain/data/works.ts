@@ -54,7 +54,6 @@ export class Works {
     this.openOn(work.node).delete(work);
   }
 
-  /** Returns the work that the process had. */
   onCrash(event: TraceEvent): void {
     for (const work of this.#tasksOn(event.node).values()) work.interruption ??= momentOf(event);
     this.#tasksOn(event.node).clear();

@@ -1,4 +1,5 @@
 /** PostgreSQL's frontend/backend protocol, version 3: its framing, and its messages in words. */
+import { countOf } from "../units.ts";
 import { abridge, isBinary, utf8 } from "./bytes.ts";
 
 export interface Frame {
@@ -49,6 +50,13 @@ export function valuesOf(body: string, at = 0): (string | null)[] {
 export const fieldsOf = (body: string): { readonly [code: string]: string | undefined } =>
   Object.fromEntries(stringsOf(body).map((field) => [field.charAt(0), field.slice(1)]));
 
+/** Each name in a RowDescription is followed by 18 bytes about its type. */
+export function columnsOf(body: string): string[] {
+  const names: string[] = [];
+  for (let at = 2, end; (end = body.indexOf("\0", at)) >= 0; at = end + 19) names.push(utf8(body.slice(at, end)));
+  return names;
+}
+
 export function startupParameters(body: string): Map<string, string> {
   const strings = stringsOf(body.slice(4));
   return new Map(strings.flatMap((name, at) => (at % 2 === 0 ? [[name, strings[at + 1] ?? ""] as const] : [])));
@@ -93,16 +101,29 @@ export function describePostgresRequest(bytes: string): string | undefined {
   return frames.length === 0 ? undefined : abridge(parts.join("; "), 2 * MAX_STATEMENT) || "sync";
 }
 
-/** What the server sent, such as `SELECT 1: (100)` or `ERROR 40P01 deadlock detected`. */
+function describeRow(body: string, columns: readonly string[]): string {
+  const label = (at: number): string => (/^[^?]/.test(columns[at] ?? "") ? `${columns[at]} = ` : "");
+  const cells = valuesOf(body).map((value, at) => label(at) + describeValues([value]));
+  return `(${abridge(cells.join(", "), 3 * MAX_VALUE)})`;
+}
+
+function describeResult(tag: string, rows: readonly string[]): string {
+  const count = /^SELECT (\d+)$/.exec(tag)?.[1];
+  if (rows.length === 0) return count === "0" ? "no rows" : tag;
+  return `${count === undefined ? tag : countOf(Number(count), "row")}: ${rows.join(" ")}`;
+}
+
+/** What the server sent, such as `1 row: (balance = 100)` or `ERROR 40P01 deadlock detected`. */
 export function describePostgresReply(bytes: string): string | undefined {
   if (bytes === "N") return "no SSL";
   const parts: string[] = [];
   const { frames } = readFrames(bytes);
   let rows: string[] = [];
+  let columns: string[] = [];
   for (const { type, body } of frames) {
-    if (type === "D" && rows.length <= MAX_ROWS)
-      rows.push(rows.length < MAX_ROWS ? `(${describeValues(valuesOf(body))})` : "…");
-    if (type === "C") parts.push([stringsOf(body, 1)[0], ...(rows.length > 0 ? [rows.join(" ")] : [])].join(": "));
+    if (type === "T") columns = columnsOf(body);
+    if (type === "D" && rows.length <= MAX_ROWS) rows.push(rows.length < MAX_ROWS ? describeRow(body, columns) : "…");
+    if (type === "C") parts.push(describeResult(stringsOf(body, 1)[0] ?? "", rows));
     if (type === "C") rows = [];
     if (type === "K") parts.push(`connected, process ${int32(body, 0)}`);
     if (type === "A") parts.push(`notification ${stringsOf(body.slice(4), 2).join(" ").trim()}`);

@@ -1,7 +1,15 @@
 /** The merged log of a run: what protocols log and emit, and what happens to nodes and operations. */
 import { describeEvent, endpointName } from "../../explain/index.ts";
 import type { Trace } from "../../trace/decode.ts";
-import { LEAVES, SOMETIMES, VERSION, type Annotation, type TraceEvent, type TraceHeader } from "../../trace/event.ts";
+import {
+  CLEAN_EXIT,
+  LEAVES,
+  SOMETIMES,
+  VERSION,
+  type Annotation,
+  type TraceEvent,
+  type TraceHeader,
+} from "../../trace/event.ts";
 import { SpanBuilder, type Context } from "../spans/builder.ts";
 import { Ids } from "../spans/span.ts";
 import { fieldsOf, Lines, streamLines, wallClock, type Chunks, type ExportOptions, type Fields } from "../stream.ts";
@@ -80,7 +88,7 @@ export class LogReader {
 function levelOf({ kind, reason }: TraceEvent, hasSpan: boolean): Level | undefined {
   switch (kind) {
     case "crash":
-      return reason === LEAVES ? "info" : "error";
+      return reason === LEAVES || reason === CLEAN_EXIT ? "info" : "error";
     case "diskError":
     case "recover":
       return "error";

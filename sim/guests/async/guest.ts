@@ -1,5 +1,6 @@
 /** One boot of an async node: a clean context, and the bridge between it and the runtime's `Ctx`. */
 import type { AnyMessage, Ctx, Reply, Request, Value } from "../../protocol.ts";
+import type { CodeOrigin, CodeTracer } from "../../runtime/process.ts";
 import { ForbiddenError } from "../../runtime/forbidden.ts";
 import type { DiskFaults, Machine } from "../../runtime/host.ts";
 import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
@@ -13,7 +14,6 @@ import { builtin, withTimeLimit } from "./machine.ts";
 import type { ServiceReport } from "./service-bridge.ts";
 import { SocketTable } from "./sockets.ts";
 import { Sources } from "./sources.ts";
-import { guestTracing } from "./tracing.ts";
 import { copyOut } from "./values.ts";
 
 export type GuestCtx = Omit<Ctx, "peers" | "rules" | "pick"> & { readonly machine: Machine };
@@ -84,7 +84,7 @@ export class Guest {
   readonly #ctx: GuestCtx;
   readonly #state: GuestState;
   readonly #context: Context;
-  readonly #tracer = guestTracing.tracer;
+  readonly #tracer: CodeTracer | undefined;
   readonly #requests = new Map<number, Request>();
   readonly #diskFaults: DiskFaults | undefined;
   #requestCount = 0;
@@ -103,6 +103,7 @@ export class Guest {
     this.#program = program;
     this.#ctx = ctx;
     this.#state = state;
+    this.#tracer = ctx.machine.orchestrator?.tracer;
     this.#diskFaults = (boot.diskErrors ?? boot.service !== undefined) ? ctx.machine.takeDiskFaults?.() : undefined;
     const file = builtin("path").basename(program.bundle.path);
     const info: BootInfo = {
@@ -196,6 +197,7 @@ export class Guest {
       resolveService: () => "",
       report: (json) => this.#onReport(JSON.parse(json) as ServiceReport),
       faultPoint: (name) => this.#onFaultPoint(name),
+      resumed: (origin, waitedNs) => this.#tracer?.onResume?.(JSON.parse(origin) as CodeOrigin, waitedNs),
       reply: (number, reply) => this.#reply(number, reply),
       show: (fields) => this.#show(fields),
       emit: (event, fields) => ctx.emit(event, copyOut(fields, false) as Fields | undefined),
@@ -227,14 +229,14 @@ export class Guest {
   }
 
   #traced<Output extends object>(output: Output): Output {
-    const site = this.#tracer && this.entries.service.site();
-    if (site !== undefined) this.#tracer?.onOutput(output, site);
+    const connection = "fromPort" in output && "id" in output ? (output.id as number) : undefined;
+    this.#tracer?.onOutput(output, JSON.parse(this.entries.service.origin(connection)) as CodeOrigin);
     return output;
   }
 
   #readJournal(): string {
     const entries = this.#ctx.disk.read(JOURNAL);
-    this.#tracer?.onMount(this.#ctx.self, entries.length);
+    this.#tracer?.onMount?.(this.#ctx.self, entries.length);
     return JSON.stringify(entries);
   }
 

@@ -51,6 +51,8 @@ export interface ServiceBridge {
   report(json: string): void;
   /** Emits the fault point's event, and says whether a fault ends the process right there. */
   faultPoint(name: string): boolean;
+  /** In a boot that `isTraced`: an async function continues. `origin` is a `CodeOrigin` as JSON. */
+  resumed(origin: string, waitedNs: number): void;
 }
 
 /** A promise that is still pending. */
@@ -78,6 +80,6 @@ export interface ServiceEntries {
   oversights(): string;
   /** A list of `Unsettled`, as JSON. */
   unsettled(): string;
-  /** The user's `file:line` behind what is running. Exact only if the boot `isTraced`. */
-  site(): string | undefined;
+  /** The `CodeOrigin` of a TCP connection's data, or else of what is running, as JSON. Only for a boot that `isTraced`. */
+  origin(connection?: number): string;
 }

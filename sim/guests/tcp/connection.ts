@@ -54,6 +54,8 @@ export interface TcpHost<Alarm = unknown> {
   /** Calls `act` once, when the process has nothing else to do at this instant. */
   whenIdle(act: () => void): void;
   send(address: string, segment: Segment): void;
+  /** Called before the data of a write to the connection with this id is queued. */
+  onWrite?(id: number): void;
   isLocal(address: string): boolean;
   /** Whether data on the ports of PostgreSQL and Redis has their message types. */
   hasServers(): boolean;
@@ -151,6 +153,7 @@ export class Connection {
   /** Writes of one turn of the event loop share a segment. */
   write(bytes: Buffer, done: () => void): void {
     if (this.#error !== undefined) return this.endpoint?.onError(this.#error);
+    this.#host.onWrite?.(this.#id);
     this.#written.push(this.#host.Buffer.from(bytes));
     this.#bufferedBytes += bytes.length;
     this.#host.whenIdle(this.#flush);

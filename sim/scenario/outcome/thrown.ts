@@ -1,4 +1,5 @@
 /** A verdict other than pass as the message of an exception, for a test runner to show. */
+import { storyLines } from "../../explain/data/report.ts";
 import { countOf, formatDuration, formatInstant } from "../../explain/index.ts";
 import { exitLines, frameLines, logLines } from "../services/describe.ts";
 import type { FaultResult, RunResult } from "./result.ts";
@@ -28,10 +29,11 @@ export function detailLines({ services, faults }: RunResult, name: string): stri
   const failure = services?.failures.find((one) => one.name === name);
   const sections = [
     ...section("Faults", faultLines(faults)),
-    ...section("Last log lines", failure ? logLines(failure) : []),
+    ...section("Last log lines", failure && failure.story?.pattern === undefined ? logLines(failure) : []),
   ];
   return [
     ...frameLines(failure?.stack ?? "").map((frame) => frame.slice(2)),
+    ...(failure?.story === undefined ? [] : storyLines(failure.story)),
     ...sections.flatMap((text) => text.split("\n")),
   ];
 }
@@ -47,6 +49,7 @@ export function describeFailure(result: RunResult, command: string, folder: stri
   const parts = [
     failure?.message.trimEnd() ?? headline,
     [where, origin, faults.length === 0 ? "No fault was injected." : undefined].filter(Boolean).join(" "),
+    ...(failure?.story === undefined ? [] : [storyLines(failure.story).join("\n")]),
     ...section("Faults", faults),
     ...section("Last log lines", failure === undefined ? [] : logLines(failure)),
     ...section("Process exits", services === undefined ? [] : exitLines(services)),

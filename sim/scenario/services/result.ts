@@ -1,4 +1,5 @@
 /** What a run of services adds to its result. Times are in nanoseconds. */
+import type { DataStory } from "../../explain/data/story.ts";
 
 export interface ServicesResult {
   /** Where the paths in stacks start, relative to the scenario's folder. */
@@ -42,6 +43,8 @@ export interface TestFailure {
   readonly stack: string;
   /** The last lines that any process logged before it. */
   readonly logs: readonly LogLine[];
+  /** The requests that wrote what the assertion read. Only a run that `explains` has it. */
+  readonly story?: DataStory;
 }
 
 export interface LogLine {

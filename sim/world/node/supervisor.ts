@@ -1,6 +1,6 @@
 /** Restarts, stops and deploys processes, and holds back the workload and the faults until a test's setup has run. */
 import { ms } from "../../kernel/time.ts";
-import type { Orchestrator, ProcessNote } from "../../runtime/process.ts";
+import type { CodeTracer, Orchestrator, ProcessNote } from "../../runtime/process.ts";
 import type { WorldEvent } from "../event.ts";
 import type { Postponement } from "./postponement.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
@@ -44,6 +44,7 @@ export class Supervisor implements Orchestrator {
   /** The event whose handler is running. */
   cause = -1;
   serving: Orchestrator["serving"] = { operation: -1, attempt: 0 };
+  readonly tracer: CodeTracer | undefined;
   readonly #world: SupervisorWorld;
   readonly #entries = new Map<number, string>();
   readonly #endListeners: (() => void)[] = [];
@@ -52,7 +53,8 @@ export class Supervisor implements Orchestrator {
   #rollouts = 0;
   #hasWorkload = true;
 
-  constructor(world: SupervisorWorld) {
+  constructor(world: SupervisorWorld, tracer?: CodeTracer) {
+    this.tracer = tracer;
     this.#world = world;
   }
 

@@ -20,10 +20,9 @@ serverTest("explain lists a lost update's statements and lock wait, from a trace
   const env = { SPLITBRAIN_POSTGRES: join(cwd, "postgres") };
   const explained = await splitbrain(["explain", JSON.parse(stdout).files.trace, "--format", "markdown"], { cwd, env });
   const text = explained.stdout.replaceAll("\\", "");
-  // Both reads of the old balance are among the numbered steps, and again in the details.
-  const reads = (part: string) =>
-    part.match(/SELECT balance FROM accounts WHERE id = \$1 \[1\] ⇒ SELECT 1: \(0\)/g)?.length;
-  expect(text.split("## Impact").map(reads)).toEqual([2, 2]);
+  expect(text).toContain("A and B both read balance = 0 at api.js:15, then both wrote balance = 10 at api.js:16.");
+  expect(text.match(/WHERE id = 1 → balance = 0 \| api.js:15 ← api.js:28/g)).toHaveLength(2);
+  expect(text.match(/WHERE id = \$1 \[1\] ⇒ 1 row: \(balance = 0\)/g)).toHaveLength(2);
   expect(text).toMatch(/waits for a row of accounts in db, behind api-\d/);
   expect(text).toContain("cannot be rerun here");
 });

@@ -86,6 +86,11 @@ export interface SequenceRow {
   readonly change: string;
 }
 
+export interface Lifeline {
+  readonly name: string;
+  readonly detail: string;
+}
+
 /** The rest of what the page knows of a run. */
 export interface Story {
   readonly header: TraceHeader;
@@ -99,6 +104,8 @@ export interface Story {
   readonly summary?: RunSummary | undefined;
   /** Added by the worker if the run is a small counterexample. */
   readonly sequence?: readonly SequenceRow[] | undefined;
+  /** Set if the sequence's `from` and `to` are positions in this list, and not endpoints. */
+  readonly lifelines?: readonly Lifeline[] | undefined;
   /** By node, in order of time. */
   readonly spans: readonly (readonly Span[])[];
   readonly faults: readonly FaultSpan[];

@@ -35,7 +35,7 @@ export function troublesOfNode(run: Run, { event, selectedNode, timeNs }: Sessio
   const node = run.nodes[selectedNode ?? run.nodeOf(event)];
   if (node === undefined) return [];
   const lastsNs = tickStep(0, run.story.header.durationNs, 10);
-  const times = `at: ${formatTime(after(timeNs))}, for: ${formatTime(lastsNs)}`;
+  const times = `at: ${faultTime(run, after(timeNs))}, for: ${formatTime(lastsNs)}`;
   const [now, lasts] = [formatDuration(timeNs), formatDuration(lastsNs)];
   return [
     {
@@ -62,7 +62,7 @@ export function lossOfMessage(run: Run, { event }: Session): Choice | undefined 
   if (lost || end === NEVER || from === to) return undefined;
   const [sender, receiver] = [run.endpoints[from], run.endpoints[to]];
   // A cut of the link for the one nanosecond in which it arrives.
-  const fault = `{ at: ${formatTime(run.timeOf(end))}, for: 1ns, block: { from: ${sender}, to: ${receiver} } }`;
+  const fault = `{ at: ${faultTime(run, run.timeOf(end))}, for: 1ns, block: { from: ${sender}, to: ${receiver} } }`;
   return {
     title: "Drop this message",
     below: `${type} from ${sender} to ${receiver}`,
@@ -76,7 +76,7 @@ const HEALED_ALONE = 3;
 /** The end of the faults that are under way; of several, also of each by itself. */
 export function healings(run: Run, { event, timeNs }: Session): Choice[] {
   const faults = run.faultsAt(event).filter(({ did }) => did);
-  const [at, now] = [formatTime(after(timeNs)), formatDuration(timeNs)];
+  const [at, now] = [faultTime(run, after(timeNs)), formatDuration(timeNs)];
   const [first] = faults;
   if (first === undefined) return [];
   const all: Choice = {
@@ -106,6 +106,16 @@ export function withoutMutant(mutant: string): Choice {
 export function otherOption(path: string, value: string): Change {
   return { type: "option", name: `${path}: ${value}`, path, value };
 }
+
+export const WITHOUT_FAULTS: Choice = {
+  title: "Without faults",
+  below: "Run the same calls from the start, and inject nothing",
+  change: { type: "faultless", name: "without faults" },
+};
+
+/** A late `setup` of services postpones every fault. */
+const faultTime = ({ story }: Run, timeNs: number): string =>
+  formatTime(Math.max(0, timeNs - (story.result?.services?.delayNs ?? 0)));
 
 /** What is shown has happened: the change comes right after it. */
 const after = (timeNs: number): number => Math.floor(timeNs) + 1;

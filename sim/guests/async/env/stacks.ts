@@ -8,9 +8,7 @@ type Formatter = (error: Error, frames: NodeJS.CallSite[]) => unknown;
 /** Only the user's frames, by their own files. A stack can reach a message, so it must not depend on the machine. */
 function sourceMappedStack(error: Error, frames: NodeJS.CallSite[]): string {
   const lines = frames.flatMap((frame) => {
-    const script = frame.getScriptNameOrSourceURL();
-    if (!script?.startsWith(BUNDLE_FILE)) return [];
-    const position = host.sourcePosition(frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1, script);
+    const position = positionOf(frame);
     const name = frame.getFunctionName();
     if (position === "") return [];
     return /^(?!__|body$)[\w$#.]+$/.test(name ?? "") && !position.startsWith(`${name}:`)
@@ -47,6 +45,33 @@ function setFormatter(given: unknown): void {
   const wrapped: Formatter = (error, frames) => given(error, frames.map(withFileName));
   ours.add(wrapped);
   formatter = wrapped;
+}
+
+const TRACED_DEPTH = 40;
+
+function positionOf(frame: NodeJS.CallSite): string {
+  const script = frame.getScriptNameOrSourceURL();
+  if (!script?.startsWith(BUNDLE_FILE)) return "";
+  return host.sourcePosition(frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1, script);
+}
+
+/** Decoding a package's source map would take longer than the rest of a short run. */
+function ownPositionOf(frame: NodeJS.CallSite): string {
+  const script = frame.getScriptNameOrSourceURL();
+  if (!script?.startsWith(BUNDLE_FILE)) return "";
+  return host.sourcePath(frame.getLineNumber() ?? 1, script).includes("node_modules/") ? "" : positionOf(frame);
+}
+
+const positionsOf: Formatter = (_, frames) => frames.map(ownPositionOf);
+
+/** `file:line:column` of each frame below the innermost call of `callee`. Only the user's are not empty. */
+export function positionsBelow(callee: (...parameters: never[]) => unknown): string[] {
+  const [saved, limit, holder] = [formatter, Error.stackTraceLimit, {} as { stack?: unknown }];
+  [formatter, Error.stackTraceLimit] = [positionsOf, TRACED_DEPTH];
+  Error.captureStackTrace(holder, callee);
+  const { stack } = holder;
+  [formatter, Error.stackTraceLimit] = [saved, limit];
+  return Array.isArray(stack) ? stack : [];
 }
 
 export function installStacks(): void {

@@ -1,5 +1,6 @@
 /** `http.Server` and `http.ServerResponse`. */
 import type { Buffer } from "../library/buffer.ts";
+import { beginTask } from "../service/origins.ts";
 import { codedError, outOfRange } from "../errors.ts";
 import {
   connectionReset,
@@ -92,6 +93,7 @@ class Session implements MessageListener {
   readonly #reader: MessageReader;
   readonly #responses: ServerResponse[] = [];
   #requestCount = 0;
+  #heads = 0;
   /** When the request that is being read began. The first one begins with the connection. */
   #startedNs: number | undefined = steadyNs();
   #deadline: Timeout | undefined;
@@ -141,6 +143,7 @@ class Session implements MessageListener {
   }
 
   onHead(request: IncomingMessage, keepsAlive: boolean): boolean {
+    beginTask(`${this.#socket.remotePort}#${(this.#heads += 1)}`, this.#socket);
     const response = new (this.#server.options.ServerResponse ?? ServerResponse)(request);
     response.shouldKeepAlive = keepsAlive;
     response._keepAliveTimeout = this.#server.keepAliveTimeout;

@@ -10,6 +10,7 @@ import { MS, queueIo, Reference } from "../scheduling/loop.ts";
 import { bindAddress, ephemeralPort, familyOf, localAddressFor, requirePort } from "./packets.ts";
 import { stream } from "../library/stream.ts";
 import { current } from "../scheduling/tasks.ts";
+import { enterSocket, noteWrite } from "../service/origins.ts";
 import { keepAliveAfter, listeners, openConnection, type Connection } from "./tcp.ts";
 import { nextTick, setTimeout, type Timeout } from "../scheduling/timers.ts";
 
@@ -106,6 +107,7 @@ export class Socket extends adoptable(stream.Duplex) {
       <Value, Result>(act: (value: Value) => Result) =>
       (value?: Value): Result => {
         current.scope = scope;
+        enterSocket(this);
         return act(value as Value);
       };
     this.#connection = connection;
@@ -197,6 +199,7 @@ export class Socket extends adoptable(stream.Duplex) {
     if (this.#connection === undefined) return done(codedError("ERR_SOCKET_CLOSED", "Socket is closed"));
     this.bytesWritten += bytes.length;
     this.#idleTimer?.refresh();
+    if (this.server === undefined) noteWrite(this);
     this.#connection.write(bytes, done);
   }
 

@@ -7,6 +7,7 @@ import { boot, host } from "../host.ts";
 import { cancelAlarm, MS, queueIo, setAlarm, steadyNs, whenIdle, type Alarm } from "../scheduling/loop.ts";
 import { accepts, ephemeralPort, refuseSegment, sendPacket, transports } from "./packets.ts";
 import { perBoot } from "../reset.ts";
+import { noteData } from "../service/origins.ts";
 import { taskOf } from "../scheduling/tasks.ts";
 
 export type { Connection, Endpoint } from "../../../tcp/connection.ts";
@@ -27,6 +28,7 @@ const tcpHost: TcpHost<Alarm> = {
   queueIo,
   whenIdle,
   send: sendPacket,
+  onWrite: noteData,
   isLocal: (address) => nodeAt(address) === boot.id,
   // Only services can reach real servers.
   hasServers: () => boot.service !== undefined,

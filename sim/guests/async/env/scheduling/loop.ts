@@ -2,7 +2,7 @@
 import TinyQueue from "tinyqueue";
 import type { TimerKind } from "../../bridge.ts";
 import { beforeEnd, host, status } from "../host.ts";
-import { hasPendingTasks, runCallback, settle, taskOf, watchers, type Task } from "./tasks.ts";
+import { hasPendingTasks, runCallback, settle, taskOf, type Task } from "./tasks.ts";
 import { onReset, perBoot } from "../reset.ts";
 
 export const MS = 1_000_000;
@@ -52,13 +52,7 @@ export function cancelAlarm(alarm: Alarm | undefined): void {
 export const queueIo = (run: () => void): void => void io.push(taskOf(run));
 export const queueImmediate = (task: Task): void => void immediates.push(task);
 
-/** For `explain`: the scope of each flush, which tells the user's line that wrote. */
-const flushTasks = new WeakMap<() => void, Task>();
-
-export function whenIdle(flush: () => void): void {
-  if (watchers.onCallback !== undefined && !beforeWaiting.has(flush)) flushTasks.set(flush, taskOf(flush));
-  beforeWaiting.add(flush);
-}
+export const whenIdle = (flush: () => void): void => void beforeWaiting.add(flush);
 
 export function onTimerFired(): void {
   lastNs = Math.max(lastNs, armed?.dueNs ?? 0);
@@ -120,7 +114,7 @@ function turn(): void {
   if (beforeWaiting.size === 0) return;
   const flushes = [...beforeWaiting];
   beforeWaiting.clear();
-  for (const flush of flushes) runCallback(flushTasks.get(flush) ?? taskOf(flush));
+  for (const flush of flushes) runCallback(taskOf(flush));
 }
 
 function nextAlarm(): Alarm | undefined {

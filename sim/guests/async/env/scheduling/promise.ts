@@ -244,6 +244,7 @@ const { next: resume, throw: raise } = sharedPrototype;
 /** One call of an async function. */
 class Coroutine implements Task, Waiter {
   scope: Scope = undefined;
+  callers: Task["callers"] = undefined;
   readonly result = new SimulatedPromise(INTERNAL);
   readonly #generator: Generator;
   #state: State = "fulfilled";
@@ -273,7 +274,6 @@ class Coroutine implements Task, Waiter {
 
 /** Replaces esbuild's helper `__async`, and is several times as fast. */
 export function runAsync(self: unknown, parameters: unknown[] | null, body: () => Generator): SimulatedPromise {
-  watchers.onCallback?.();
   body.prototype = sharedPrototype;
   let generator: Generator;
   try {
@@ -282,6 +282,7 @@ export function runAsync(self: unknown, parameters: unknown[] | null, body: () =
     return SimulatedPromise.reject(error);
   }
   const coroutine = new Coroutine(generator);
+  coroutine.callers = watchers.onCall?.(coroutine.result);
   coroutine.run();
   return coroutine.result;
 }

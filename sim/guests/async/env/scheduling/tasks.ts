@@ -5,17 +5,22 @@ import { onReset } from "../reset.ts";
 
 /** The values of every `AsyncLocalStorage`. Each callback runs with the scope in which it was registered. */
 export type Scope = ReadonlyMap<object, unknown> | undefined;
-export const current: { scope: Scope } = { scope: undefined };
+/** `callers` are those of the async function that has been resumed, in a traced run. */
+export const current: { scope: Scope; callers: Task["callers"] } = { scope: undefined, callers: undefined };
 
 export interface Task {
   readonly scope: Scope;
+  readonly callers?: readonly string[] | undefined;
   run(): void;
 }
 
-/** Set by `service/places.ts`. */
+/** Set by `service/places.ts` and `service/origins.ts`. */
 export const watchers = {
   /** Called before a callback captures the current scope. */
   onCallback: undefined as (() => void) | undefined,
+  /** Called with the promise of an async function before it starts. Returns its callers. */
+  onCall: undefined as ((result: any) => readonly string[]) | undefined,
+  onResume: undefined as (() => void) | undefined,
   onExecutor: undefined as ((promise: object, runExecutor: () => void) => void) | undefined,
 };
 
@@ -93,7 +98,7 @@ let lastOrigin: Error | undefined;
 
 onReset(() => {
   ticks.length = microtasks.length = rejections.length = 0;
-  current.scope = lastOrigin = undefined;
+  current.scope = current.callers = lastOrigin = undefined;
   beginEvent();
 });
 
@@ -112,6 +117,7 @@ function endStarvation(): void {
 function runTask(task: Task): void {
   if (status.hasEnded) return;
   current.scope = task.scope;
+  if (watchers.onResume !== undefined && (current.callers = task.callers) !== undefined) watchers.onResume();
   try {
     task.run();
   } catch (error) {

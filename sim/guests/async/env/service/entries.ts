@@ -4,7 +4,8 @@ import { counts } from "./assert.ts";
 import { terminate } from "./life-cycle.ts";
 import { currentMachine } from "./machine.ts";
 import { oversights } from "./oversights.ts";
-import { currentSite, unsettled } from "./places.ts";
+import { outputOrigin } from "./origins.ts";
+import { unsettled } from "./places.ts";
 import { tally } from "./tally.ts";
 import { callTest, caughtAssertions } from "./test.ts";
 import { transports } from "../network/packets.ts";
@@ -21,5 +22,5 @@ export const serviceEntries: ServiceEntries = {
   caught: () => JSON.stringify(caughtAssertions()),
   oversights: () => JSON.stringify(oversights()),
   unsettled: () => JSON.stringify(unsettled()),
-  site: currentSite,
+  origin: (connection) => JSON.stringify(outputOrigin(connection)),
 };

@@ -1,10 +1,11 @@
-/** Where in the user's own files something happened: for promises that never settle, and for `explain`. */
+/** Where in the user's own files something happened, such as the creation of a promise that never settles. */
 import type { Unsettled } from "../../service-bridge.ts";
 import { boot, framesOf } from "../host.ts";
 import { onReset } from "../reset.ts";
 import { alarmCount, steadyNs } from "../scheduling/loop.ts";
 import { isPending, type SimulatedPromise } from "../scheduling/promise.ts";
-import { current, watchers } from "../scheduling/tasks.ts";
+import { watchers } from "../scheduling/tasks.ts";
+import { traceOrigins } from "./origins.ts";
 
 const FRAME = /^ +at (?:.*? \()?(.+?:\d+):(\d+)\)?$/gm;
 
@@ -28,17 +29,8 @@ export function callerPlace(): string {
 
 export const isCalledByPackage = (place = callerPlace()): boolean => !isOwn(place);
 
-const SITE = {};
-
-/** The user's line that is running, or else the one that started the asynchronous work in progress. */
-export const currentSite = (): string | undefined =>
-  placesIn(new Error()).find(isOwn) ?? (current.scope?.get(SITE) as string | undefined);
-
-/** Makes the callbacks that are registered from here on remember the user's line. */
-function markSite(): void {
-  const site = currentSite();
-  if (site !== current.scope?.get(SITE)) current.scope = new Map(current.scope).set(SITE, site);
-}
+/** The user's line that is running. */
+export const currentSite = (): string | undefined => placesIn(new Error()).find(isOwn);
 
 /** Settled promises are forgotten whenever the list has doubled. */
 const MIN_SWEEP_LENGTH = 256;
@@ -50,11 +42,11 @@ let sweepAt = MIN_SWEEP_LENGTH;
 
 onReset(() => {
   [created, sweepAt] = [[], MIN_SWEEP_LENGTH];
-  watchers.onCallback = watchers.onExecutor = undefined;
+  watchers.onExecutor = undefined;
 });
 
 export function watchCode(): void {
-  if (boot.isTraced === true) watchers.onCallback = markSite;
+  if (boot.isTraced === true) traceOrigins();
   if (boot.service !== undefined) watchers.onExecutor = remember;
 }
 

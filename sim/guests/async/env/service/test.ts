@@ -5,10 +5,11 @@ import { extracted } from "../library/format.ts";
 import { loadModule } from "../modules.ts";
 import { queueIo, steadyNs } from "../scheduling/loop.ts";
 import { enterMachine } from "./machine.ts";
+import { beginTask } from "./origins.ts";
 import { ignoredStatusOf, watchCall } from "./oversights.ts";
 import { isFromPackage } from "./places.ts";
 import { tally, unreported } from "./tally.ts";
-import { onReset } from "../reset.ts";
+import { onReset, perBoot } from "../reset.ts";
 
 type Callable = (argument: unknown) => unknown;
 type TestModule = { readonly [Name in TestFunction]?: Callable } & {
@@ -18,6 +19,7 @@ type TestModule = { readonly [Name in TestFunction]?: Callable } & {
 };
 
 const NAMES = ["setup", "client", "check", "leader", "operations"] as const;
+const callCounts = perBoot(new Map<string, number>());
 let functions: TestModule = {};
 onReset(() => (functions = {}));
 
@@ -52,6 +54,9 @@ export async function loadTest(load: () => unknown): Promise<void> {
 export function callTest(call: number, stage: TestFunction, machine: string, argumentJson: string): void {
   queueIo(() => {
     enterMachine(machine);
+    const isCall = stage === "client" || stage === "operation";
+    if (isCall) callCounts.set(machine, (callCounts.get(machine) ?? 0) + 1);
+    beginTask(isCall ? `${machine}#${callCounts.get(machine)}` : stage);
     const watched = watchCall(stage);
     void outcomeOf(stage, JSON.parse(argumentJson))
       .then((outcome) => report({ type: "settled", call, ...outcome, ignoredStatus: ignoredStatusOf(watched) }))

@@ -1,0 +1,153 @@
+/** A pattern in one sentence, and its usual fix in another. */
+import { shorten } from "../shorten.ts";
+import { listOf } from "../value.ts";
+import type { PatternName, Role } from "./patterns.ts";
+import type { DataStep, DataStory, ExchangeStep } from "./story.ts";
+import { laneLetter, replyText, roughly, siteOf } from "./words.ts";
+
+/** A pattern's sentence uses only the roles that it always has, or tests for them. */
+type Roles = { readonly [role in Role | "missing" | "response"]: ExchangeStep };
+
+const who = ({ lane }: DataStep): string => (lane === undefined ? "the test" : laneLetter(lane));
+const both = (a: DataStep, b: DataStep): string => [who(a), who(b)].sort().join(" and ");
+const itemOf = ({ access, protocol, text }: ExchangeStep): string =>
+  protocol === "http" ? (text.split(" ")[1] ?? "") : shorten(access?.name ?? "", 40);
+
+/** Where it was sent. A program's lines are not known, so the statement stands for them. */
+function at(...steps: ExchangeStep[]): string {
+  const sites = [...new Set(steps.flatMap((step) => siteOf(step) ?? []))];
+  return sites.length > 0 ? `at ${listOf(sites)}` : `in “${shorten(steps[0]?.text ?? "", 44)}”`;
+}
+
+function readText(step: ExchangeStep): string {
+  const { reply } = step;
+  if (reply === undefined) return itemOf(step);
+  const value = shorten(reply.type === "status" ? reply.body : replyText(reply), 40);
+  return reply.type === "rows" ? value : `${itemOf(step)} = ${value}`;
+}
+
+function writtenText(step: ExchangeStep): string {
+  const name = (column: string): string => (step.protocol === "sql" ? column : itemOf(step));
+  const values = Object.entries(step.access?.values ?? {}).map(([column, value]) => `${name(column)} = ${value}`);
+  return shorten(values.join(", "), 40) || itemOf(step);
+}
+
+/** `both read x at f:1`, or what each did if that differs. */
+function pair(verb: string, textOf: (step: ExchangeStep) => string, a: ExchangeStep, b: ExchangeStep): string {
+  return textOf(a) === textOf(b)
+    ? `both ${verb} ${textOf(a)} ${at(a, b)}`
+    : `${verb} ${textOf(a)} and ${textOf(b)} ${at(a, b)}`;
+}
+
+const raceText = ({ read, write, otherRead, otherWrite }: Roles, verb: string, textOf = itemOf): string =>
+  `${who(otherWrite)} and ${who(write)} ${pair("read", readText, otherRead, read)}, then ${pair(verb, textOf, otherWrite, write)}.`;
+
+function partialText({ write, failed, missing }: Partial<Roles>): string {
+  const second = (failed ?? missing) as ExchangeStep;
+  const first = write === undefined ? "responded with success" : `wrote ${itemOf(write)} ${at(write)}`;
+  const title = write === undefined ? "Acknowledged before the write" : "One of two writes";
+  return `${title}: ${who(second)} ${first}, but its ${write ? "next " : ""}write ${at(second)} ${failed ? "did not take effect" : "never ran"}.`;
+}
+
+const SENTENCES: { readonly [name in PatternName]: (roles: Roles) => string } = {
+  "lost-update": (roles) => {
+    const { read, write, otherRead, otherWrite } = roles;
+    if (otherRead !== undefined) return `Lost update: ${raceText(roles, "wrote", writtenText)}`;
+    return `Lost update: ${who(read)} read ${readText(read)} ${at(read)}, ${who(otherWrite)} changed it ${at(otherWrite)}, and ${who(write)} then wrote ${writtenText(write)} ${at(write)}.`;
+  },
+  "check-then-insert": ({ read, write, otherRead, otherWrite }) =>
+    `Check-then-insert: ${both(write, otherWrite)} both found nothing in ${itemOf(read)} ${at(otherRead, read)}, then both added to it ${at(otherWrite, write)}.`,
+  "check-then-act": (roles) => `Check-then-act race: ${raceText(roles, "changed")}`,
+  "write-skew": (roles) => `Write skew: ${raceText(roles, "wrote to")} Neither saw the other's row.`,
+  "stale-cache": ({ read, write, otherWrite, invalidation }) =>
+    `Stale cache fill: ${who(read)} read ${readText(read)} ${at(read)}. ${who(otherWrite)} changed it ${at(otherWrite)} and the cache ${at(invalidation)}, and then ${who(write)} cached its old value ${at(write)}.`,
+  "expired-lock": ({ lock, otherLock, write }) =>
+    `Write after a lock expired: ${who(lock)} took ${itemOf(lock)} for ${roughly(lock.lockNs ?? 0)} ${at(lock)}, but wrote ${itemOf(write)} ${at(write)} ${roughly(write.timeNs - lock.timeNs)} later, after ${who(otherLock)} had taken the lock.`,
+  retry: ({ write, otherWrite }) =>
+    `Retry after a lost reply: ${who(write)} got no confirmation of its write ${at(otherWrite)} and sent it again${write.idempotencyKey === otherWrite.idempotencyKey ? "" : " with a new Idempotency-Key"}, but both attempts took effect.`,
+  duplicate: ({ write, otherWrite, missing }) =>
+    `Duplicate work: ${both(write, otherWrite)} both made the same write ${at(otherWrite, write)}.${missing ? ` ${who(missing)} never got to its next step ${at(missing)}.` : ""}`,
+  "partial-write": partialText,
+  "unsynced-write": ({ write }) =>
+    `Missing fsync: ${who(write)} changed ${itemOf(write)} ${at(write)}, and nothing synced that before ${write.client} crashed.`,
+  "memory-only": ({ response }) =>
+    `Acknowledged from memory: ${who(response)} responded with success ${at(response)} before it had written to any file or server, and its process then died.`,
+  "lost-write": ({ write }) =>
+    `Acknowledged write lost: ${write.server} confirmed ${who(write)}'s write ${at(write)}, then crashed, and the assertion did not find it.`,
+  "replica-lag": ({ read, otherWrite }) =>
+    `Stale replica: ${who(otherWrite)} wrote ${itemOf(otherWrite)} on ${otherWrite.server} ${at(otherWrite)}, and ${who(read)} then read from ${read.server} ${at(read)}, which did not have it yet.`,
+};
+
+const IDEMPOTENT = "make the write idempotent, with a unique key that is the same for every attempt";
+const ATOMIC = "decide and write in one atomic step";
+
+/** By the protocol of the faulty write. */
+const FIXES: { readonly [name in PatternName]: { readonly [protocol: string]: string; readonly any: string } } = {
+  "lost-update": {
+    sql: "lock the row with SELECT … FOR UPDATE in one transaction, or compute the new value in the UPDATE",
+    redis: "use one atomic command such as INCRBY, a Lua script, or WATCH and MULTI",
+    any: "make the write conditional on the version that was read, or let the data's owner apply the change",
+  },
+  "check-then-insert": {
+    sql: "add a unique constraint, and insert with ON CONFLICT",
+    redis: "act on the result of one atomic command, such as SET NX or SADD",
+    any: ATOMIC,
+  },
+  "check-then-act": {
+    sql: "put the condition in the UPDATE and check its row count, or lock the row with SELECT … FOR UPDATE",
+    redis: `${ATOMIC}, such as a Lua script, or act on the write's own result`,
+    any: ATOMIC,
+  },
+  "write-skew": {
+    sql: "use SERIALIZABLE and retry, or first lock a row that both transactions need",
+    any: ATOMIC,
+  },
+  "stale-cache": { any: "fill the cache only if its version is unchanged, or let entries expire soon" },
+  "expired-lock": { any: "let the store check the lock's token, or a fencing token, in the same step as the write" },
+  retry: { any: IDEMPOTENT },
+  duplicate: { any: `a job can run twice, so ${IDEMPOTENT}` },
+  "partial-write": {
+    any: "commit both in one transaction or through an outbox, and acknowledge or dequeue only after that",
+  },
+  "unsynced-write": {
+    any: "call fsync on the file, and on its folder after a rename, before you acknowledge the write",
+  },
+  "memory-only": { any: "store the change durably before you respond, and load it again on startup" },
+  "lost-write": { any: "make the server sync or replicate each write before it replies" },
+  "replica-lag": { any: "read from the primary, or wait until the replica has applied the write" },
+};
+
+const STORES = { table: "the table", key: "the key", file: "the file", service: "the state of" } as const;
+
+/** Two lanes in one process that were suspended at the same time, so each may have acted on memory that had changed. */
+function overlapText({ steps, lanes }: DataStory): string | undefined {
+  const pauses = steps.flatMap((step): { step: DataStep; fromNs: number; untilNs: number }[] => {
+    if (step.type === "wait") return [{ step, fromNs: step.timeNs, untilNs: step.untilNs }];
+    return step.type === "exchange" ? [{ step, fromNs: step.sentNs, untilNs: step.receivedNs ?? step.timeNs }] : [];
+  });
+  const nodeOf = ({ lane = -1 }: DataStep): string | undefined => lanes[lane]?.node;
+  for (const [at, { step, fromNs, untilNs }] of pauses.entries()) {
+    const isTwin = (other: DataStep): boolean =>
+      other.lane !== step.lane && nodeOf(other) === nodeOf(step) && siteOf(other) === siteOf(step);
+    const twin = pauses.slice(at + 1).find((one) => isTwin(one.step) && one.fromNs < untilNs && fromNs < one.untilNs);
+    if (twin !== undefined && siteOf(step) !== undefined && nodeOf(step) !== undefined)
+      return `${both(step, twin.step)} were both waiting at ${siteOf(step)} at the same time.`;
+  }
+  return undefined;
+}
+
+export function headlineOf(story: DataStory): string {
+  const { pattern, steps, items } = story;
+  const roles = steps.toReversed().map((step) => [step.type === "exchange" ? step.role : step.type, step] as const);
+  if (pattern !== undefined) return SENTENCES[pattern](Object.fromEntries(roles) as Roles);
+  const read = listOf(items.map(({ store, name }) => `${STORES[store]} ${shorten(name, 40)}`));
+  return items.length === 0
+    ? "These steps led up to the failure."
+    : `The assertion read ${read}. ${overlapText(story) ?? "These steps came before that."}`;
+}
+
+/** Undefined without a pattern. */
+export function fixOf({ pattern, steps }: DataStory): string | undefined {
+  const write = steps.find((step): step is ExchangeStep => step.type === "exchange" && step.role === "write");
+  return pattern && `${FIXES[pattern][write?.protocol ?? "any"] ?? FIXES[pattern].any}.`;
+}

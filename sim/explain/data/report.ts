@@ -1,0 +1,64 @@
+/** A service's failure as lines of text: a sentence, the interleaving with a column for each request, and the fix. */
+import { leadingWords, shorten } from "../shorten.ts";
+import { formatInstant } from "../times.ts";
+import { fixOf, headlineOf } from "./headline.ts";
+import { heaviest, type DataStep, type DataStory } from "./story.ts";
+import { framesText, laneLetter, laneText, stepParts } from "./words.ts";
+
+/** Like stack frames and commands, these lines do not follow the terminal's width: a statement needs the room. */
+const WIDTH = 116;
+const MIN_ACTION = 60;
+export const BRIEF_LINES = 10;
+
+function wrapped(text: string): string[] {
+  const line = leadingWords(text, WIDTH);
+  return line.length >= text.length ? [text] : [line, ...wrapped(text.slice(line.length).trimStart())];
+}
+
+export const legendOf = ({ lanes }: DataStory, width = Infinity): string[] =>
+  lanes.map(
+    (lane, at) =>
+      `${laneLetter(at)}: ${laneText({ ...lane, ...(lane.request && { request: shorten(lane.request, width) }) })}`,
+  );
+
+/** Whether statements of one kind go to several servers, so that each must name its own. */
+export function hasReplicas({ steps }: DataStory): boolean {
+  const exchanges = steps.filter((step) => step.type === "exchange");
+  return exchanges.some((a) => exchanges.some((b) => a.protocol === b.protocol && a.server !== b.server));
+}
+
+/** `A ·` or `· B`. */
+export function gutterOf(step: DataStep, { lanes }: DataStory): string {
+  const width = 2 * lanes.length - 1;
+  if (step.lane === undefined) return (step.type === "fault" ? "!" : "?").padEnd(width);
+  return lanes.map((_, at) => (at === step.lane ? laneLetter(at) : "·")).join(" ");
+}
+
+export function actionOf(step: DataStep, story: DataStory): readonly [action: string, outcome: string] {
+  const [action, outcome] = stepParts(step, hasReplicas(story));
+  return [step.type === "exchange" && step.lane === undefined ? `the test reads ${action}` : action, outcome];
+}
+
+function rowsOf(story: DataStory, steps: readonly DataStep[]): string[] {
+  const times = steps.map(({ timeNs }) => formatInstant(timeNs));
+  const timeWidth = Math.max(...times.map(({ length }) => length));
+  return steps.map((step, at) => {
+    const start = `  ${times[at]?.padStart(timeWidth)}  ${gutterOf(step, story)}  `;
+    const [action, outcome] = actionOf(step, story);
+    const frames = framesText(step, true);
+    const end = `${outcome && ` ${outcome}`}${frames && `  [${frames}]`}`;
+    return start + shorten(action, Math.max(MIN_ACTION, WIDTH - start.length - end.length)) + end;
+  });
+}
+
+/** At most `mostLines`, which leave out the least important steps. */
+export function storyLines(story: DataStory, mostLines = BRIEF_LINES): string[] {
+  const fix = fixOf(story);
+  const head = [
+    ...wrapped(headlineOf(story)),
+    `  ${legendOf(story, Math.floor(WIDTH / story.lanes.length) - 18).join("   ")}`,
+  ];
+  const tail = fix === undefined ? [] : [`Usual fix: ${fix}`];
+  const steps = heaviest(story.steps, mostLines - head.length - tail.length);
+  return [...head, ...rowsOf(story, steps), ...tail].map((line) => line.replace(/\p{Cc}/gu, " "));
+}

@@ -1,0 +1,50 @@
+/** A service's failure as the numbered steps of `explain` and the replay. */
+import type { Searchable } from "../../trace/lookup.ts";
+import { shorten } from "../shorten.ts";
+import type { Step, Steps, Summary } from "../steps/index.ts";
+import type { FailedAssertion } from "./focus.ts";
+import { fixOf, headlineOf } from "./headline.ts";
+import { DataRecorder } from "./recorder.ts";
+import { actionOf } from "./report.ts";
+import { heaviest, storyOf, type DataStep, type DataStory } from "./story.ts";
+import { laneLetter, siteOf } from "./words.ts";
+
+const MAX_STEPS = 6;
+
+/** The story that the run stored. Without one, it is found in the events, which lack the lines of the code. */
+export function storyIn(
+  trace: Pick<Searchable, "header" | "forEach">,
+  failure: (FailedAssertion & { readonly story?: DataStory }) | undefined,
+): DataStory | undefined {
+  if (failure === undefined || failure.story !== undefined) return failure?.story;
+  const recorder = new DataRecorder(trace.header);
+  trace.forEach(recorder);
+  return storyOf(recorder.finish(), failure);
+}
+
+function stepOf(step: DataStep, story: DataStory): Step {
+  const [action, outcome] = actionOf(step, story);
+  const [lane, site] = [step.lane === undefined ? "" : `${laneLetter(step.lane)}:`, siteOf(step)];
+  const text = [lane, shorten(action, 90), outcome, site && `at ${site}`].filter(Boolean).join(" ");
+  return { event: step.event, timeNs: step.timeNs, kind: step.type === "fault" ? "fault" : "event", text };
+}
+
+/** They end with `failure`, but their focus is the step that did the harm. */
+export function stepsOfStory(story: DataStory, failure: Step): Steps & Pick<Summary, "definitions" | "story"> {
+  const shown = heaviest(story.steps, MAX_STEPS);
+  const blamed = shown.findLastIndex((step) => step.type === "missing" || ("role" in step && step.role !== undefined));
+  const fix = fixOf(story);
+  return {
+    steps: [...shown.map((step) => stepOf(step, story)), failure],
+    focus:
+      blamed >= 0
+        ? blamed
+        : Math.max(
+            0,
+            shown.findLastIndex(({ lane }) => lane !== undefined),
+          ),
+    course: undefined,
+    story,
+    definitions: [{ term: "Cause", text: headlineOf(story) }, ...(fix ? [{ term: "Usual fix", text: fix }] : [])],
+  };
+}

@@ -1,0 +1,299 @@
+/** A service's failure as plain data: a lane for each request, and their steps in order. A result and a trace store it. */
+import { endpointName } from "../names.ts";
+import { abridge } from "../wire/bytes.ts";
+import {
+  writesOf,
+  type Access,
+  type Exchange,
+  type Moment,
+  type Operation,
+  type Reply,
+  type Work,
+} from "./exchange.ts";
+import { Focus, treeOf, type FailedAssertion } from "./focus.ts";
+import type { PatternName, Role } from "./patterns.ts";
+import type { Fault, Recording } from "./recorder.ts";
+import { hasGoneWrong, suspectsOf, type Suspects } from "./suspects.ts";
+
+export interface Lane {
+  readonly kind: Work["kind"];
+  readonly node: string;
+  /** For a request: its method and path. */
+  readonly request?: string;
+}
+
+interface StepBase extends Moment {
+  /** Unset for a fault, and for what the test read. */
+  readonly lane?: number;
+  /** The user's `file:line`s, the innermost first. Empty for a program that `command` starts. */
+  readonly frames: readonly string[];
+  /** How many of them are in helpers that send other things too. */
+  readonly helpers?: number;
+  /** A short report shows the heaviest steps. */
+  readonly weight: number;
+}
+
+/** Its time is when the server executed it. */
+export interface ExchangeStep extends StepBase {
+  readonly type: "exchange";
+  readonly role?: Role;
+  readonly protocol: Operation["protocol"];
+  readonly text: string;
+  readonly client: string;
+  readonly server: string;
+  readonly access?: Access;
+  readonly reply?: Reply;
+  readonly sentNs: number;
+  readonly receivedNs?: number;
+  readonly fate?: "undelivered" | "unanswered" | "unconfirmed" | "replyLost" | "rolledBack" | "uncommitted";
+  readonly lockNs?: number;
+  readonly idempotencyKey?: string;
+  /** The line that responded, in the service that it reached. */
+  readonly servedAt?: string;
+}
+
+export type DataStep =
+  | ExchangeStep
+  | (StepBase & { readonly type: "response"; readonly reply: Reply; readonly isLost: boolean })
+  | (StepBase & { readonly type: "wait"; readonly untilNs: number })
+  /** A step that the lane never took. The text is from other work that did. */
+  | (StepBase & { readonly type: "missing"; readonly text: string; readonly server: string })
+  | (StepBase & { readonly type: "fault"; readonly untilNs?: number } & Pick<Fault, "name" | "nodes" | "losesData">);
+
+export interface DataStory {
+  readonly pattern?: PatternName;
+  /** The tables, keys and services that the assertion read. */
+  readonly items: readonly Pick<Access, "store" | "name">[];
+  readonly lanes: readonly Lane[];
+  readonly steps: readonly DataStep[];
+}
+
+const MAX_STEPS = 24;
+const MAX_TEXT = 300;
+const WEIGHT = { role: 100, death: 80, key: 70, related: 55, fault: 50, context: 35, routine: 10 } as const;
+
+function shortReply(reply: Reply, focus: Focus): Reply {
+  if (reply.type === "value") return { ...reply, value: reply.value && abridge(reply.value, MAX_TEXT) };
+  if (reply.type === "status") return { ...reply, body: abridge(reply.body, MAX_TEXT) };
+  if (reply.type !== "rows") return reply;
+  const named = reply.rows.filter((row) => focus.mentions(row.map(String)));
+  const rows = (named.length > 0 ? named : reply.rows).slice(0, 3);
+  return { ...reply, rows: rows.map((row) => row.slice(0, 12).map((cell) => cell && abridge(cell, 60))) };
+}
+
+function fateOf(exchange: Exchange): ExchangeStep["fate"] {
+  const { arrived, replied, received, applied, isRolledBack, reply, protocol } = exchange;
+  if (arrived === undefined) return "undelivered";
+  if (isRolledBack === true) return "rolledBack";
+  if (replied === undefined && applied !== undefined) return "unconfirmed";
+  if (replied === undefined) return protocol === "tcp" ? undefined : "unanswered";
+  const hasChanged = writesOf(exchange).length > 0 && reply !== undefined && "count" in reply && reply.count !== 0;
+  if (hasChanged && applied === undefined) return "uncommitted";
+  return received === undefined ? "replyLost" : undefined;
+}
+
+/** The lines that send different things for different callers. */
+function helpersIn({ works }: Recording): Set<string> {
+  const uses = new Map<string, { shapes: Set<string>; callers: Set<string> }>();
+  for (const { shape, origin } of works.flatMap(({ exchanges }) => exchanges))
+    for (const [at, frame] of (origin?.frames ?? []).entries()) {
+      const use = uses.get(frame) ?? { shapes: new Set(), callers: new Set() };
+      uses.set(frame, use);
+      use.shapes.add(shape);
+      use.callers.add(origin?.frames[at + 1] ?? "");
+    }
+  return new Set(
+    [...uses].flatMap(([frame, { shapes, callers }]) => (shapes.size > 1 && callers.size > 1 ? [frame] : [])),
+  );
+}
+
+class Teller {
+  readonly #focus: Focus;
+  readonly #suspects: Suspects;
+  readonly #helpers: Set<string>;
+  readonly #roles: Map<Exchange, Role>;
+  readonly works: readonly Work[];
+
+  constructor(focus: Focus) {
+    this.#focus = focus;
+    this.#suspects = suspectsOf(focus);
+    this.#helpers = helpersIn(focus.recording);
+    this.#roles = new Map(Object.entries(this.#suspects.match?.roles ?? {}).map(([role, one]) => [one, role as Role]));
+    const firstOf = (work: Work): number =>
+      (work.exchanges.find((one) => this.#roles.has(one))?.replied ?? work.start).event;
+    this.works = [...this.#suspects.works].sort((a, b) => firstOf(a) - firstOf(b));
+  }
+
+  get pattern(): PatternName | undefined {
+    return this.#suspects.match?.name;
+  }
+
+  name(node: number): string {
+    return endpointName(node, this.#focus.recording.names);
+  }
+
+  #place({ origin }: Exchange): Pick<StepBase, "frames" | "helpers"> {
+    const frames = origin?.frames ?? [];
+    return {
+      frames,
+      helpers: Math.max(
+        0,
+        frames.findIndex((frame) => !this.#helpers.has(frame)),
+      ),
+    };
+  }
+
+  #weightOf(exchange: Exchange): number {
+    const { accesses, protocol, work } = exchange;
+    const isMentioned = this.#focus.isMentioned(exchange);
+    if (this.#roles.has(exchange)) return WEIGHT.role;
+    const ended = [...this.#roles.keys()].some(({ commit }) => commit === exchange);
+    if (accesses.length === 0)
+      return ended && hasGoneWrong(exchange)
+        ? WEIGHT.key
+        : protocol === "sql" && work.exchanges.length > 1
+          ? WEIGHT.context - 5
+          : 0;
+    const isNotable = hasGoneWrong(exchange) || this.#focus.writes(exchange);
+    if (isNotable) return (this.pattern === undefined ? WEIGHT.key : WEIGHT.related) + (isMentioned ? 2 : 0);
+    return this.#focus.touches(exchange) || isMentioned ? WEIGHT.related + (isMentioned ? 1 : -1) : WEIGHT.context + 5;
+  }
+
+  #exchangeStep(exchange: Exchange, lane: number | undefined, weight: number): ExchangeStep {
+    const { protocol, text, accesses, reply, sent, arrived, replied, received, lockNs, idempotencyKey, replyOrigin } =
+      exchange;
+    const [role, fate, access] = [this.#roles.get(exchange), fateOf(exchange), writesOf(exchange)[0] ?? accesses[0]];
+    const servedAt = replyOrigin?.frames[0];
+    return {
+      type: "exchange",
+      ...((protocol === "http" || protocol === "tcp" ? arrived : (replied ?? arrived)) ?? sent),
+      ...(lane !== undefined && { lane }),
+      ...this.#place(exchange),
+      weight,
+      protocol,
+      text: abridge(text, MAX_TEXT),
+      client: this.name(exchange.client),
+      server: this.name(exchange.server),
+      sentNs: sent.timeNs,
+      ...(role && { role }),
+      ...(access && { access }),
+      ...(reply && { reply: shortReply(reply, this.#focus) }),
+      ...(received && { receivedNs: received.timeNs }),
+      ...(fate && { fate }),
+      ...(lockNs !== undefined && { lockNs }),
+      ...(idempotencyKey && { idempotencyKey: abridge(idempotencyKey, 60) }),
+      ...(servedAt !== undefined && { servedAt }),
+    };
+  }
+
+  laneSteps(work: Work, lane: number): DataStep[] {
+    const { exchanges, waits, request } = work;
+    const steps: DataStep[] = exchanges.map((one) => this.#exchangeStep(one, lane, this.#weightOf(one)));
+    const hasData = exchanges.some(({ protocol }) => protocol !== "file");
+    // A timeout ends the wait for a reply, which the exchange shows already.
+    const sleeps = waits.filter(
+      ({ frames }) => !exchanges.some(({ origin }) => origin?.frames.join() === frames.join()),
+    );
+    for (const { from, until, frames } of sleeps) {
+      const weight = hasData || work.kind === "job" ? WEIGHT.context : WEIGHT.key;
+      steps.push({
+        type: "wait",
+        event: until.event,
+        timeNs: from.timeNs,
+        untilNs: until.timeNs,
+        lane,
+        frames,
+        weight,
+      });
+    }
+    if (request?.replied === undefined || request.reply === undefined || this.works.includes(request.work))
+      return steps;
+    const isTelling = this.pattern === undefined || /-(write|only)$/.test(this.pattern) || hasGoneWrong(request);
+    const isBlamed = this.pattern === "memory-only" && work === this.#suspects.works[0];
+    const weight = isBlamed
+      ? WEIGHT.role
+      : isTelling
+        ? WEIGHT.key - (hasData && !this.#focus.isMentioned(request) ? 17 : 0)
+        : WEIGHT.context + 1;
+    const [reply, frames] = [shortReply(request.reply, this.#focus), request.replyOrigin?.frames ?? []];
+    return [...steps, { type: "response", ...request.replied, lane, frames, weight, reply, isLost: !request.received }];
+  }
+
+  /** It follows all that its lane did, and the crash that kept it from happening. */
+  missingSteps(steps: readonly DataStep[]): DataStep[] {
+    const { missing, works: [work] = [] } = this.#suspects.match ?? {};
+    if (missing === undefined || work === undefined) return [];
+    const lane = this.works.indexOf(work);
+    const last = steps
+      .filter((step) => step.lane === lane)
+      .reduce((a: Moment, b) => (b.timeNs > a.timeNs ? b : a), work.start);
+    const { event, timeNs } =
+      work.interruption !== undefined && (work.kind === "job" || !work.end || work.exchanges.length === 0)
+        ? work.interruption
+        : last;
+    const [text, server] = [abridge(missing.text, MAX_TEXT), this.name(missing.server)];
+    return [{ type: "missing", event, timeNs, lane, ...this.#place(missing), weight: WEIGHT.role, text, server }];
+  }
+
+  faultSteps(): DataStep[] {
+    const isRace = /^(lost-update|check-then|write-skew|stale-cache)/.test(this.pattern ?? "");
+    return this.#suspects.faults.slice(-4).map(({ name, nodes, from, until, losesData }, at, { length }) => {
+      const weight = isRace ? WEIGHT.context : losesData === undefined && name !== "exit" ? WEIGHT.fault : WEIGHT.death;
+      const optional = { ...(until && { untilNs: until.timeNs }), ...(losesData !== undefined && { losesData }) };
+      return {
+        type: "fault",
+        ...from,
+        frames: [],
+        weight: at < length - 2 ? WEIGHT.routine : weight,
+        name,
+        nodes,
+        ...optional,
+      };
+    });
+  }
+
+  /** What the assertion saw, unless a lane shows that. */
+  readSteps(): DataStep[] {
+    const { failed, reads } = this.#focus;
+    if (failed === undefined || treeOf(failed).some((work) => this.works.includes(work))) return [];
+    const answered = reads.filter(
+      (one) => one.reply !== undefined && one.accesses.length > 0 && this.#focus.touches(one),
+    );
+    const weight =
+      this.pattern === undefined || /^(lost-write|memory-only)$/.test(this.pattern)
+        ? WEIGHT.related
+        : WEIGHT.context - 1;
+    const named = answered.filter((one) => this.#focus.isMentioned(one));
+    return (named.length > 0 ? named : answered).slice(-2).map((one) => this.#exchangeStep(one, undefined, weight));
+  }
+}
+
+/** The heaviest steps, in their order. Of equal ones, the later are closer to the failure. */
+export function heaviest(steps: readonly DataStep[], count: number): DataStep[] {
+  const kept = new Set(
+    steps
+      .toReversed()
+      .sort((a, b) => b.weight - a.weight)
+      .slice(0, count),
+  );
+  return steps.filter((step) => kept.has(step));
+}
+
+/** Undefined if no request or job touched anything that the assertion read. */
+export function storyOf(recording: Recording, failure: FailedAssertion): DataStory | undefined {
+  const focus = new Focus(recording, failure);
+  const teller = new Teller(focus);
+  const { works, pattern } = teller;
+  const own = works
+    .flatMap((work, lane) => teller.laneSteps(work, lane))
+    .filter(({ weight, timeNs }) => weight > 0 && timeNs <= failure.atNs);
+  if (own.length === 0) return undefined;
+  const steps = [...own, ...teller.faultSteps(), ...teller.missingSteps(own), ...teller.readSteps()];
+  steps.sort((a, b) => a.timeNs - b.timeNs || a.event - b.event);
+  const lanes = works.map(({ kind, node, request }) => ({
+    kind,
+    node: teller.name(node),
+    ...(request && { request: abridge(request.text, 80) }),
+  }));
+  return { ...(pattern && { pattern }), items: focus.items.slice(0, 4), lanes, steps: heaviest(steps, MAX_STEPS) };
+}

@@ -1,0 +1,91 @@
+/** The steps and lanes of a service's failure in words. */
+import { shorten } from "../shorten.ts";
+import { countOf, formatDuration } from "../units.ts";
+import type { Reply } from "./exchange.ts";
+import type { DataStep, ExchangeStep, Lane } from "./story.ts";
+
+export const laneLetter = (lane: number): string => String.fromCharCode(65 + lane);
+
+export function laneText({ kind, node, request }: Lane): string {
+  if (request !== undefined) return `${request} on ${node}`;
+  return kind === "call" ? `a call of the test on ${node}` : `background work on ${node}`;
+}
+
+/** A result as rows: `balance = 0`, `no rows`, `1 row`. */
+export function replyText(reply: Reply): string {
+  if (reply.type === "error") return `error: ${reply.message}`;
+  if (reply.type === "value") return reply.value === "" ? '""' : (reply.value ?? "nil");
+  if (reply.type === "status") return `${reply.status} ${reply.body}`.trim();
+  if (reply.type === "done") return reply.count === undefined ? "" : countOf(reply.count, "row");
+  const { columns, rows, count } = reply;
+  if (count === 0) return "no rows";
+  const cell = (value: string | null, at: number): string =>
+    `${columns[at] === undefined || columns[at] === "?column?" ? "" : `${columns[at]} = `}${value ?? "NULL"}`;
+  const shown = rows.map((row) => row.map(cell).join(", ")).join("; ");
+  return count === 1 ? shown : `${countOf(count, "row")}: ${shown}${count > rows.length ? "; …" : ""}`;
+}
+
+const FATES = {
+  undelivered: "never arrived",
+  unanswered: "no reply",
+  unconfirmed: "committed, but no reply was sent",
+  replyLost: "reply never received",
+  rolledBack: "rolled back",
+  uncommitted: "never committed",
+} as const;
+
+/** A faster reply is not worth a remark. */
+const SLOW_NS = 100_000_000;
+
+/** What became of an exchange, apart from its result. */
+export function fateText({ fate, sentNs, timeNs, receivedNs = timeNs }: ExchangeStep): string {
+  const isDelayed = timeNs - sentNs > SLOW_NS;
+  const delay = isDelayed ? `sent ${roughly(timeNs - sentNs)} earlier` : "";
+  const late = receivedNs - timeNs > SLOW_NS ? `reply took ${roughly(receivedNs - timeNs)}` : "";
+  return [delay, fate === undefined ? late : FATES[fate]].filter(Boolean).join(", ");
+}
+
+export const roughly = (ns: number): string => formatDuration(Number(ns.toPrecision(2)));
+
+const FAULTS: { readonly [name: string]: string } = {
+  crash: "crashes",
+  kill: "is killed",
+  stop: "is stopped",
+  deploy: "is redeployed",
+  exit: "exits",
+  pause: "is paused",
+  isolate: "is isolated",
+};
+
+function faultText({ name, nodes, timeNs, untilNs = timeNs, losesData }: DataStep & { type: "fault" }): string {
+  const length = untilNs > timeNs && losesData === undefined ? ` for ${roughly(untilNs - timeNs)}` : "";
+  const loss = losesData === true ? ", and loses its memory and all that it has not synced" : "";
+  if (Object.hasOwn(FAULTS, name) && nodes.length === 1) return `${nodes[0]} ${FAULTS[name]}${length}${loss}`;
+  return `fault: ${name} ${nodes.join(", ")}`.trim() + length + loss;
+}
+
+/** What was done, and what came of it. `withServer` names the receiver of a statement or command too. */
+export function stepParts(step: DataStep, withServer = false): readonly [action: string, outcome: string] {
+  if (step.type === "fault") return [faultText(step), ""];
+  if (step.type === "wait") return [`waits ${roughly(step.untilNs - step.timeNs)}`, ""];
+  if (step.type === "missing") return [`never sends ${step.text}`, "(as other work did)"];
+  if (step.type === "response") return [`responds ${replyText(step.reply)}`, step.isLost ? "(never received)" : ""];
+  const { protocol, server, text, reply, servedAt } = step;
+  const isNamed = protocol === "http" || protocol === "tcp" || (withServer && protocol !== "file");
+  const remarks = [fateText(step), servedAt === undefined ? "" : `from ${servedAt}`].filter(Boolean).join(", ");
+  const result = reply === undefined ? "" : shorten(replyText(reply), 70);
+  const outcome = `${result && `→ ${result}`} ${remarks && `(${remarks})`}`.trim();
+  return [isNamed ? `${server}: ${text}` : text, outcome];
+}
+
+/** The first line that is not in a shared helper. */
+export const siteOf = ({ frames, helpers = 0 }: DataStep): string | undefined => frames[helpers];
+
+/** `db.js:4 ← api.js:15 ← api.js:28`: each line is called from the next. A folder is not repeated. */
+export function framesText({ frames, helpers = 0 }: DataStep, isBrief = false): string {
+  const shown = isBrief ? frames.slice(Math.max(0, helpers - 1), Math.max(2, helpers + 1)) : frames;
+  const folder = shown[0]?.replace(/[^/]*$/, "") ?? "";
+  return shown
+    .map((frame, at) => (at > 0 && frame.startsWith(folder) ? frame.slice(folder.length) : frame))
+    .join(" ← ");
+}
