@@ -50,12 +50,8 @@ export function summaryOf(trace: Searchable, result: RunResult, options: Summary
     const steps = event === undefined ? [] : [{ event, timeNs, kind: "harm", text } as const];
     return { ...heading, steps, focus: steps.length - 1, course: undefined };
   }
-  const failure = result.services?.failures.find(({ name }) => name === subject.name);
-  const story = storyIn(trace, failure);
-  if (story !== undefined && failure !== undefined) {
-    const [event, text] = [subject.event ?? 0, endingOf(subject, result)];
-    return { ...heading, ...stepsOfStory(story, { event, timeNs: failure.atNs, kind: "harm", text }) };
-  }
+  const told = servicesSteps(trace, result, subject);
+  if (told !== undefined) return { ...heading, ...told };
   const facts: RunFacts = {
     subject:
       subject.kind === "level"
@@ -84,6 +80,14 @@ export function summaryOf(trace: Searchable, result: RunResult, options: Summary
           },
   };
   return { ...heading, ...stepsOf(trace, facts, result.virtualTimeNs) };
+}
+
+function servicesSteps(trace: Searchable, result: RunResult, subject: Subject) {
+  const failure = result.services?.failures.find(({ name }) => name === subject.name);
+  const story = storyIn(trace, failure);
+  if (story === undefined || failure === undefined) return undefined;
+  const [event, text] = [subject.event ?? 0, endingOf(subject, result)];
+  return stepsOfStory(story, { event, timeNs: failure.atNs, kind: "harm", text });
 }
 
 function toneOf({ kind, isExpected }: Subject, { verdict, unchecked }: RunResult): Summary["verdict"] {

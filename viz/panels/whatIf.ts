@@ -43,7 +43,7 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
     setText(problem, changed.problem);
     element.open = true;
   };
-  const branch = (change: Change): void => {
+  const branch = (change: Change): void =>
     void ask(change, (scenario) => {
       if (change.type === "luck") nextLuck();
       if (scenario.isForCommandLine === true)
@@ -51,7 +51,6 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
       element.open = false;
       actions.branch(scenario);
     });
-  };
   /** What cannot be run again says so before anything is chosen. */
   const fill = async (): Promise<void> => {
     const asItIs = await link.changed(undefined);

@@ -2,6 +2,7 @@
 import type * as NodeEvents from "node:events";
 import { abortError } from "../errors.ts";
 import { onReset } from "../reset.ts";
+import { watchers } from "../scheduling/tasks.ts";
 import { nextTick } from "../scheduling/timers.ts";
 
 const Base = require("events/") as typeof NodeEvents.EventEmitter;
@@ -11,6 +12,8 @@ const { emit } = Base.prototype;
 
 /** The package's constructor ignores its options. */
 export const EventEmitter = function EventEmitter(this: any, options?: { captureRejections?: boolean }) {
+  // A query builder such as Knex's runs only once it is awaited, when its line is no longer on the stack.
+  watchers.onCallback?.();
   Reflect.apply(Base, this, []);
   if (options?.captureRejections === true || Reflect.get(EventEmitter, "captureRejections") === true)
     this[capturing] = true;
