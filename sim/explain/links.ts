@@ -44,12 +44,14 @@ function where({ nodes = [], groups, link }: FaultData): string {
 }
 
 function clogPhrase(data: FaultData): string {
-  const { groups: [from = [], to = []] = [], oneWay, message, count } = data;
+  const { groups: [from = [], to = []] = [], oneWay, message, count, copy } = data;
   const path = oneWay === true ? direction(from, to) : where(data);
   const noun = message === undefined ? "message" : `${String(message)} message`;
-  if (count === undefined) return `${noun}s ${path} are held back`;
+  const held = copy === true ? "duplicated, with the copy held back" : "held back";
+  if (count === undefined) return `${noun}s ${path} are ${held}`;
   const each = oneWay === true && from.length * to.length === 1 ? "" : " on each link";
-  return count === 1 ? `the next ${noun} ${path} is held back${each}` : `the next ${String(count)} ${noun}s ${path} are held back${each}`;
+  const subject = count === 1 ? `${noun} ${path} is` : `${String(count)} ${noun}s ${path} are`;
+  return `the next ${subject} ${held}${each}`;
 }
 
 const share = (data: FaultData, name: string): string => (data[name] === undefined ? "a share" : formatShare(data[name]));

@@ -40,6 +40,7 @@ export function featuresOfFault(item: Fields): string[] {
   const kinds = Object.keys(item).filter((key) => !NOT_KINDS.includes(key));
   return [
     ...kinds,
+    ...(isFields(item["clog"]) && item["clog"]["copy"] === true ? ["duplicate"] : []),
     ...(item["lose"] === "disk" ? ["diskLoss"] : []),
     ...(item["crash"] === "all" ? ["powerLoss"] : []),
     ...(kinds.some((kind) => kind !== "upgrade" && /"c\d+"/.test(JSON.stringify(item[kind]))) ? ["clientFaults"] : []),

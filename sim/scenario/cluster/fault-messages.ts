@@ -17,7 +17,8 @@ export function messageNamesOf(protocol: AnyProtocol): string[] | undefined {
 }
 
 /** With a misspelt type the fault would do nothing, and the run would pass without it. */
-export function checkFaultMessages({ faults = [] }: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {
+export function checkFaultMessages(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {
+  const { faults = [], network } = file;
   let known: readonly string[] | undefined;
   const check = (message: string | undefined, path: string): void => {
     if (message === undefined) return;
@@ -33,7 +34,13 @@ export function checkFaultMessages({ faults = [] }: ScenarioFile, protocol: AnyP
     const when = item?.common["when"];
     if (typeof when === "string" && !Object.hasOwn(protocol.events ?? {}, when))
       check(MESSAGE_TRIGGER.exec(when)?.[2], `faults.${position}.when`);
-    if (item?.kind === "clog" && item.isCommand !== true)
-      check((item.params.value as { message?: string } | undefined)?.message, `faults.${position}.clog.message`);
+    if (item?.kind !== "clog" || item.isCommand === true) continue;
+    const { message, copy } = (item.params.value ?? {}) as { message?: string; copy?: boolean };
+    check(message, `faults.${position}.clog.message`);
+    if (copy === true && network?.fifo === true)
+      reader.report(
+        reader.spotOf(`faults.${position}.clog.copy`),
+        "`copy` and `fifo: true` cannot be used together: an ordered connection never duplicates a message",
+      );
   }
 }

@@ -24,6 +24,10 @@ export const clog: FaultDefinition = {
         to: { type: "selector", summary: "Their receivers." },
         message: { type: "text", summary: "Holds only this message type, client operation or `reply`. Others overtake it, except with `fifo`." },
         count: { type: "integer", min: 1, summary: "Holds only the first N such messages in each direction of a link." },
+        copy: {
+          type: "boolean",
+          summary: "The messages arrive as usual, and a second copy of each is held. Ordered links never do that.",
+        },
       },
       oneOf: [["link", "from"], ["link", "to"]],
     },
@@ -32,9 +36,10 @@ export const clog: FaultDefinition = {
   choose(world, fault) {
     const value = fault.params.value as Selector | ClogFields;
     if ("type" in value) return chooseLinks(world, { ...fault, params: { value: { nodes: value } } });
-    const { link, message, count } = value;
+    const { link, message, count, copy } = value;
     const struck = link === undefined ? block.choose(world, fault) : chooseLinks(world, fault);
-    return { ...struck, data: { ...(link === undefined && { oneWay: true }), ...(message !== undefined && { message }), ...(count !== undefined && { count }) } };
+    const filter = { ...(message !== undefined && { message }), ...(count !== undefined && { count }) };
+    return { ...struck, data: { ...(link === undefined && { oneWay: true }), ...filter, ...(copy && { copy }) } };
   },
   begin(world, fault, struck) {
     if (struck.data?.["oneWay"] !== true) return eachDirection(struck, (from, to) => clogDirection(world, fault, from, to));
@@ -50,15 +55,19 @@ interface ClogFields {
   readonly link?: readonly [Selector, Selector];
   readonly message?: string;
   readonly count?: number;
+  readonly copy?: boolean;
 }
 
 function clogDirection(world: FaultWorld, fault: ActiveFault, from: number, to: number): void {
   const value = fault.params.value as Selector | ClogFields;
-  const { message, count }: ClogFields = "type" in value ? {} : value;
+  const { message, count, copy = false }: ClogFields = "type" in value ? {} : value;
   const holder = holderOf(fault);
-  if (message === undefined && count === undefined) return world.clogs.clog(holder, from, to);
+  if (message === undefined && count === undefined && !copy) return world.clogs.clog(holder, from, to);
   if (world.isClient(from) && world.isClient(to)) return;
-  world.clogs.addFilter({ holder, from, to, message, left: count ?? Infinity, isOrdered: world.network.link(from, to).config.fifo });
+  const isOrdered = world.network.link(from, to).config.fifo;
+  if (copy && isOrdered) return;
+  const copiedBy = copy ? fault.id : undefined;
+  world.clogs.addFilter({ holder, from, to, message, left: count ?? Infinity, isOrdered, copiedBy });
 }
 
 const holderOf = (fault: ActiveFault): string => `clog ${fault.id}`;

@@ -11,6 +11,12 @@ export interface MessageFilter {
   readonly left: number;
   /** On an ordered link, everything waits behind the first held message. */
   readonly isOrdered: boolean;
+  /** Set if the message arrives as usual, and a duplicate is held. It is the fault that makes the duplicate. */
+  readonly copiedBy?: number | undefined;
+}
+
+interface Duplicator {
+  duplicate(flight: Flight, fault: number): Flight;
 }
 
 /**
@@ -62,14 +68,14 @@ export class Clogs {
   }
 
   /** Keeps a message that is due now, and says whether it has: where its direction is clogged, or others wait in it to go on first. */
-  hold(flight: Flight): boolean {
+  hold(flight: Flight, post: Duplicator): boolean {
     if (this.#holders.size === 0 && this.#held.length === 0 && this.#filters.length === 0) return false;
-    if (!this.#isClogged(flight) && !this.#isWaitedIn(flight)) return this.#holdIfFiltered(flight);
+    if (!this.#isClogged(flight) && !this.#isWaitedIn(flight)) return this.#holdIfFiltered(flight, post);
     this.#held.push(flight);
     return true;
   }
 
-  #holdIfFiltered(flight: Flight): boolean {
+  #holdIfFiltered(flight: Flight, post: Duplicator): boolean {
     const filter = this.#filters.find(({ from, to, message = flight.name, left }) => from === flight.from && to === flight.to && message === flight.name && left > 0);
     if (filter === undefined) return false;
     if (filter.isOrdered) {
@@ -77,9 +83,10 @@ export class Clogs {
       this.#held.push(flight);
     } else {
       this.#filters = this.#filters.map((one) => (one === filter ? { ...one, left: one.left - 1 } : one));
-      this.#filtered = [...this.#filtered, { holder: filter.holder, flight }];
+      const held = filter.copiedBy === undefined ? flight : post.duplicate(flight, filter.copiedBy);
+      this.#filtered = [...this.#filtered, { holder: filter.holder, flight: held }];
     }
-    return true;
+    return filter.copiedBy === undefined;
   }
 
   /** Takes out what may go on, oldest first. */

@@ -147,7 +147,7 @@ export class Post {
 
   /** A message has arrived. */
   deliver(flight: Flight): void {
-    if (this.#world.clogs.hold(flight)) return;
+    if (this.#world.clogs.hold(flight, this)) return;
     const cutBy = this.#network.cutBy(flight.from, flight.to);
     if (cutBy >= 0) return this.drop(flight, "cut", cutBy);
     const receiver = this.#world.processOf(flight.to);

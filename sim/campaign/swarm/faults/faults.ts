@@ -3,6 +3,7 @@ import { Stream } from "../../../kernel/stream.ts";
 import { ms } from "../../../kernel/time.ts";
 import type { AnyProtocol } from "../../../protocol.ts";
 import { hasHandler, recoveryOf, saysRecovery } from "../../../protocol/parts.ts";
+import { acceptsAnyMessage } from "../../../runtime/any-message.ts";
 import { isProgram } from "../../../runtime/program.ts";
 import type { Dice } from "../../../scenario/random/dice.ts";
 import { commandsOf, nodesByPart } from "../../../scenario/random/item.ts";
@@ -19,11 +20,13 @@ import { factor, weighted, type Factor } from "../design.ts";
 import { hasEpisodes } from "../episodes.ts";
 import { featuresOfFault } from "../features.ts";
 import { DEFAULT_TIMESCALE_MS } from "../options.ts";
+import { lateCopies } from "./late-copies.ts";
 import { outlast } from "./outlasting.ts";
 import * as patterns from "./patterns.ts";
 import type { Pattern, Stage } from "./patterns.ts";
 import { episodeFaults } from "./phases.ts";
 import { backlogOnFullDisk, badNetwork, cascades, crashesAfterMissedPersist, interruptions } from "./reactions.ts";
+import { routesOf } from "./traffic.ts";
 import type { RunKind } from "../run-kinds.ts";
 
 /** The schedule that a scenario's `random` fault generates, with its own patterns for elections. */
@@ -103,6 +106,8 @@ const EARLY_SHARE = 0.6;
 const NAMED_ACTION_SHARE = 0.8;
 const MISSED_PERSIST_SHARE = 0.7;
 const BACKLOG_SHARE = 0.5;
+/** The share of the usual and churn runs that have late copies of messages in place of their patterns. */
+const LATE_COPY_SHARE = 0.15;
 const MAX_PATTERN_ATTEMPTS = 8;
 
 /** `data`: the scenario so far. Every fault has ended by the end of the window. */
@@ -134,7 +139,9 @@ export function generateFaults(context: RunContext, data: SwarmData, window: Fau
   const backlog = scaleTimes(backlogItems(protocol, data, stage), scale);
   const finale = scaleTimes(finalPowerLoss(context, stage, (window.restMs ?? 0) / scale), scale);
   const reactions = scaleTimes(missedPersistItems(context, stage), scale);
-  return withHeal([...faults, ...backlog, ...reactions, ...finale], maxFaults - kept.length, window).concat(kept);
+  const copies = scaleTimes(lateCopyItems(context, data, stage), scale);
+  const all = [...(copies.length > 0 ? copies : faults), ...backlog, ...reactions, ...finale];
+  return withHeal(all, maxFaults - kept.length, window).concat(kept);
 }
 
 const firstHalf = (stage: Stage): Stage => ({ ...stage, until: Math.ceil((stage.from + stage.until) / 2) });
@@ -162,6 +169,17 @@ function missedPersistItems(context: RunContext, stage: Stage): Fields[] {
   const { protocol, maxFaults } = context;
   if (!hasDurableFields(protocol) || maxFaults !== undefined || !stage.dice.chance(MISSED_PERSIST_SHARE)) return [];
   return crashesAfterMissedPersist(stage).filter((item) => isAllowed(item, context, stage));
+}
+
+/** None unless the run allows all of them. */
+function lateCopyItems(context: RunContext, { network }: SwarmData, stage: Stage): Fields[] {
+  const { protocol, profile, kind, maxFaults } = context;
+  const mayCopy = network?.["fifo"] !== true && stage.scene.nodes.length > 1 && maxFaults === undefined;
+  if (!mayCopy || (kind !== "usual" && kind !== "churn") || !stage.dice.chance(LATE_COPY_SHARE)) return [];
+  const types = routesOf(protocol, profile.routes).rare.map(({ message }) => message);
+  if (types.length === 0 && !acceptsAnyMessage(protocol)) return [];
+  const items = lateCopies(stage, types.length > 0 ? types : undefined);
+  return items.every((item) => isAllowed(item, context, stage)) ? items : [];
 }
 
 /** Only if a sync can complete between a failed write and its error, and the protocol has a handler for either. */
