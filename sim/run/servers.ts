@@ -1,4 +1,5 @@
 /** A real program is not our code, so a failure that involves one is repeated before it is reported. */
+import { commandOf } from "../runtime/process.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { realKinds } from "../scenario/services/kinds.ts";
 import { SERVER_STARTED } from "../scenario/services/servers.ts";
@@ -14,7 +15,8 @@ export interface Rerun {
 
 /** Undefined if the scenario has no server and no command. */
 export function rerunWithServers(scenario: Scenario, digest: string): Rerun | undefined {
-  if (scenario.deployment?.services.some(({ kind }) => realKinds.includes(kind)) !== true) return undefined;
+  const hasRealService = scenario.deployment?.services.some(({ kind }) => realKinds.includes(kind)) === true;
+  if (!hasRealService && commandOf(scenario.protocol) === undefined) return undefined;
   const versions = new Set<string>();
   const event = ({ kind, name, data }: TraceEvent): void => {
     if (kind === "emit" && name === SERVER_STARTED) versions.add((data as { version: string }).version);

@@ -20,6 +20,11 @@ export const SOCKETS = Symbol.for("splitbrain.sockets");
 
 export const socketsOf = (protocol: AnyProtocol): SocketLayer | undefined => Reflect.get(protocol, SOCKETS);
 
+/** The key of the words that start each node, if a protocol's nodes are real programs. */
+export const COMMAND = Symbol.for("splitbrain.command");
+
+export const commandOf = (protocol: AnyProtocol): readonly string[] | undefined => Reflect.get(protocol, COMMAND);
+
 /** The signal arrives as the timer of this name. */
 export const SIGTERM = "(SIGTERM)";
 /** So does the fault `promote`. */

@@ -35,7 +35,7 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
   {
     floor: "sim/guests/programs",
     is: /^sim\/guests\/programs\//,
-    may: ["sim/guests/tcp", "sim/guests/async", "types:sim/guests/services", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain", "sim/scenario"],
+    may: ["sim/guests/tcp", "sim/guests/maelstrom", "sim/guests/async", "types:sim/guests/services", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain", "sim/scenario"],
   },
   { floor: "sim/guests/servers", is: /^sim\/guests\/servers\//, may: ["sim/guests/programs", "sim/guests/tcp", "sim/guests/async", "types:sim/guests/services", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain", "sim/scenario", "sim/input"] },
   { floor: "sim/assert.ts", is: /^sim\/assert\.ts$/, may: [] },

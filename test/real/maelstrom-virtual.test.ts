@@ -1,5 +1,5 @@
-/** JavaScript Maelstrom nodes on virtual time, through the command line. Every workload passes and fails here. */
-import { readFileSync, writeFileSync } from "node:fs";
+/** Maelstrom nodes on virtual time, through the command line. Every workload passes and fails here. */
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { emptyFolder, root, splitbrain } from "../cli/cli.ts";
@@ -79,4 +79,28 @@ test("a hunt shrinks a failure to a scenario that fails again", async () => {
   expect([code, stdout]).toEqual([1, expect.stringContaining("2 operations")]);
   const shrunk = /run (\S+failure\.yaml)/.exec(stdout)![1]!;
   expect((await splitbrain(["run", shrunk], { cwd })).code).toBe(1);
+});
+
+const PYTHON = { bin: "/usr/bin/python3" };
+const SCRIPT = join(root, "test/maelstrom/nodes/node.py");
+const hasPython = process.platform === "linux" && existsSync(PYTHON.bin);
+
+test.runIf(hasPython)("a Python node has one digest for a seed, and its trace runs it only with a flag", async () => {
+  const { cwd, code, result } = await virtual(`-w unique-ids --nemesis partition,pause ${SCRIPT}`, PYTHON);
+  const again = await splitbrain(["run", result.maelstrom.scenario, "--json"], { cwd });
+  expect([code, JSON.parse(again.stdout).digest]).toEqual([0, result.digest]);
+  const refused = await splitbrain(["explain", result.files.trace], { cwd });
+  expect(refused.stdout).toMatch(/needs\s+--allow-commands/);
+  expect((await virtual(`-w unique-ids ${SCRIPT} duplicates`, PYTHON)).failed).toEqual(["linearizable"]);
+});
+
+test.runIf(hasPython).each([
+  ["raises", "exited with code 1", "ValueError: cannot echo"],
+  ["prints", "not JSON (logs belong on stderr): got a request", "pid 7"],
+  ["silent", "did not answer `init` within 10s", "pid 7"],
+  ["endless-line", "flooded stdout", "pid 7"],
+])("a Python node in the mode %s fails, with its stderr", async (mode, message, lastLine) => {
+  const { code, result } = await virtual(`-w echo ${SCRIPT} ${mode}`, PYTHON);
+  const [failure] = result.maelstrom.failures;
+  expect([code, failure.message, failure.stderr.at(-1)]).toEqual([1, expect.stringContaining(message), lastLine]);
 });

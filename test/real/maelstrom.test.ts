@@ -121,7 +121,7 @@ describe("refusals", () => {
     ["test --bin x --time-limit soon", "a number of seconds"],
     ["test --bin x --nodes a,lin-kv", "reserved"],
     ["test --bin x --consistency-models repeatable-read", "read-committed"],
-    ["hunt --bin raft.py", "only a JavaScript or TypeScript file"],
+    ["hunt --bin raft.py", "cannot run raft.py: there is no such file"],
     ["node raft --rate 5", "--rate does not apply"],
     ["node work-queue", "fits none of Maelstrom's workloads"],
     ["serve", "no action 'serve'"],

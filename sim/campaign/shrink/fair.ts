@@ -3,6 +3,7 @@
  * its majority, and none keeps what its options do not promise: such a failure has the name of the one that was found, and another cause.
  */
 import type { AnyProtocol } from "../../protocol.ts";
+import { acceptsAnyMessage } from "../../runtime/any-message.ts";
 import { guaranteesOf } from "../swarm/guarantees.ts";
 import type { SwarmData } from "../swarm/data.ts";
 import type { Failure } from "../jobs/job.ts";
@@ -39,6 +40,17 @@ export function keepsGuarantee(
     return () => true;
   const applies = (data: ScenarioData): boolean => Object.hasOwn(guaranteesOf(protocol, data as SwarmData), name);
   return applies(original) ? applies : () => true;
+}
+
+/** A guest's timers are unknown, so only the scenario's own wait before its final reads is known to be long enough. */
+export function keepsFinalReads(
+  { name }: Failure,
+  original: ScenarioData,
+  protocol: AnyProtocol | undefined,
+): (candidate: ScenarioData) => boolean {
+  const finalOf = ({ workload }: ScenarioData): string | undefined => JSON.stringify(workload?.["final"]);
+  const applies = protocol !== undefined && acceptsAnyMessage(protocol) && AFTER_TROUBLE.includes(name);
+  return (candidate) => !applies || finalOf(original) === undefined || finalOf(candidate) === finalOf(original);
 }
 
 /** Whether it still takes the mutant to fail, if that was so in the original. */

@@ -18,7 +18,7 @@ import { foldedHeals, narrowerClogs } from "./clogs.ts";
 import { asScript, earlierEnd, fewerClients, fewerFaults, fewerNodes, fewerSteps, lastOperations, lighterLoad, onlyWhatFails, plainerOperations, plainerRoles } from "./cut.ts";
 import { faultsOf, pinsOf, readData, scriptOf, without, withPins, writeData, type Fields, type ScenarioData } from "./data.ts";
 import { described } from "./describe.ts";
-import { fairness, keepsGuarantee, needsMutant } from "./fair.ts";
+import { fairness, keepsFinalReads, keepsGuarantee, needsMutant } from "./fair.ts";
 import { explicitFaults, fewerVictims, plainerKinds, plainerLists, plainerWaits, singleStrikes } from "./kinds.ts";
 import { fewerDisturbed } from "./gentle.ts";
 import { shorterPeriods, smallerValues } from "./limits.ts";
@@ -96,6 +96,7 @@ export async function shrink(text: string, { attempt, protocols, target, mostAtt
     return observed.get(data);
   };
   const checks = [keepsGuarantee(target, original, protocols[String(original["protocol"])]), fairness(target, original, found, look), needsMutant(original, look)];
+  if (!isServices) checks.push(keepsFinalReads(target, original, protocols[String(original["protocol"])]));
   if (isServices && ["check", "converged", "writes.lost"].includes(target.name)) checks.push(leavesTimeForCheck(original));
   const search: Search = new Search(original, {
     attempt,

@@ -61,7 +61,7 @@ const sharedOptions = {
 } as const;
 
 const testOptions = {
-  virtual: { ...flag, describe: "Run a JavaScript node on virtual time, so that the seed reproduces the test" },
+  virtual: { ...flag, describe: "Run the nodes on virtual time, so that the seed reproduces the test" },
   "test-count": { ...text, describe: "Repeat the test this many times, or until it fails", defaultDescription: "1" },
   "log-stderr": { ...flag, describe: "Print the nodes' stderr" },
   "log-net-send": { ...flag, describe: "Print each message when it is sent" },
@@ -111,7 +111,7 @@ export const maelstromCommand: Command = {
       "$0 maelstrom test -w lin-kv --bin ./raft.py --node-count 3 --time-limit 20 --rate 10 --nemesis partition",
       "Check that a key-value store stays linearizable under partitions",
     ],
-    ["$0 maelstrom hunt -w broadcast --bin ./gossip.js --time-limit 10", "Search for a failure of a JavaScript node"],
+    ["$0 maelstrom hunt -w broadcast --bin ./gossip.py --time-limit 10", "Search for a failure, and shrink it"],
     ["$0 maelstrom node raft", "Run the bundled Raft as a Maelstrom node"],
   ],
 

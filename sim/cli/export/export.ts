@@ -1,6 +1,6 @@
 /** Writes a run down so that others can open it. The scenario is run here first: what cannot be run would be of no use there. */
 import { join } from "node:path";
-import { isNodeBundle } from "../../guests/async/bundle.ts";
+import { isAsyncNode } from "../../guests/async/protocol.ts";
 import type { CarriedRun } from "../../../viz/model/navigation/carried.ts";
 import type { Args } from "../command.ts";
 import type { LoadedScenario } from "../load/load-scenario.ts";
@@ -55,11 +55,7 @@ export async function exportRun(args: Args, terminal: Terminal): Promise<Exporte
   try {
     const loaded = isRecordedOnly(args.text("what") as string) ? undefined : await subjectOf(args);
     // A browser cannot run real processes, async nodes or services, so it gets the trace instead of the scenario.
-    if (
-      loaded === undefined ||
-      loaded.scenario.deployment !== undefined ||
-      (loaded.module !== undefined && isNodeBundle(loaded.module.bundled))
-    ) {
+    if (loaded === undefined || isAsyncNode(loaded.scenario.protocol)) {
       const use = async (one: Recording) => write(to, join(folder, one.name), recorded(one, moment, args), one.path);
       return await withRecording(args, terminal, use, loaded);
     }

@@ -4,12 +4,15 @@ import { attempter, isSameFailure, shrink, type Attempt, type ShrinkProgress } f
 import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { countOf } from "../../explain/index.ts";
 import { restoreMachine } from "../../run/guard.ts";
+import { commandOf } from "../../runtime/process.ts";
 import type { Shrink } from "./failures.ts";
 import type { PlannedHunt } from "./plan.ts";
 import type { Terminal } from "../output/terminal.ts";
 
 /** Runs that shrinking may take; the limit on their events comes first where runs are long. */
 const MOST_ATTEMPTS = 3000;
+/** Every attempt boots real programs, whose CPU time is not that of this process. */
+const MOST_ATTEMPTS_OF_PROGRAMS = 120;
 /** Only a protocol with very slow handlers gets this far. Below it, the result is the same on every machine. */
 const MOST_CPU_MS = 55_000;
 
@@ -25,7 +28,7 @@ export function shrinker({ plan, registry }: Pick<PlannedHunt, "plan" | "registr
       return run(candidate, cutoff);
     };
   };
-  return async ({ source }, failure) => {
+  return async ({ source, protocol }, failure) => {
     if (stop() !== undefined) return { text: source, stopped: stop() };
     const cpuBefore = process.cpuUsage();
     const begun = performance.now();
@@ -37,7 +40,8 @@ export function shrinker({ plan, registry }: Pick<PlannedHunt, "plan" | "registr
     const attempt = attemptsUnder(impatient(Math.max(LEAST_PATIENCE_MS, PATIENCE * (performance.now() - begun))));
     const isStopped = (): boolean => stop() !== undefined || (hasBudget && process.cpuUsage(cpuBefore).user / 1000 > MOST_CPU_MS);
     const onProgress = (progress: ShrinkProgress): void => terminal?.progress(`  shrinking: ${progressText(progress)}`);
-    const budget = hasBudget ? { mostAttempts: MOST_ATTEMPTS } : { mostAttempts: Infinity, mostEvents: Infinity };
+    const mostAttempts = commandOf(protocol) === undefined ? MOST_ATTEMPTS : MOST_ATTEMPTS_OF_PROGRAMS;
+    const budget = hasBudget ? { mostAttempts } : { mostAttempts: Infinity, mostEvents: Infinity };
     const { text, stoppedBy } = await shrink(source, { attempt, protocols: registry, target, ...budget, isStopped, onProgress });
     return { text, stopped: stoppedBy && (stop() ?? "budget") };
   };

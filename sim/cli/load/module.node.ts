@@ -57,6 +57,9 @@ export async function openProtocolModule(bundled: PlannedModule): Promise<Protoc
   if (isDeployment(bundled)) return openServices(loaderFrom(bundled));
   if (isNodeBundle(bundled)) return openNodeModule(bundled);
   const { bundle, exports: loaded } = await loadBundle(bundled, "protocol");
+  const declared: object = Object(loaded["default"]);
+  if ("command" in declared && !looksLikeProtocol(declared))
+    return (await import("./maelstrom-program.ts")).openMaelstromProgram(declared, bundled);
   const library: unknown = await import("../../library.ts");
   const renew = (): AnyProtocol => protocolOf(evaluate(bundle, library, "protocol"), bundle);
   return { protocol: protocolOf(loaded, bundle), bundled, files: ownFiles(bundle), renew, locate: (error) => new InputError([forbidden(error, bundle)]) };

@@ -1,9 +1,15 @@
 /** A trace or a journal may come from anyone, so opening one never runs the commands in its scenario. */
+import { commandOf } from "../../runtime/process.ts";
 import { inputError } from "../../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 
-export function refuseStoredCommands({ deployment }: Scenario, file: string, isAllowed: boolean): void {
+export function refuseStoredCommands(
+  { deployment, protocol, protocolName }: Scenario,
+  file: string,
+  isAllowed: boolean,
+): void {
   const names = deployment?.services.filter(({ kind }) => kind === "command").map(({ name }) => name) ?? [];
+  if (commandOf(protocol) !== undefined) names.push(protocolName);
   if (names.length === 0 || isAllowed) return;
   throw inputError(
     file,

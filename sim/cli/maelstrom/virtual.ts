@@ -1,4 +1,4 @@
-/** A JavaScript node on virtual time. The test becomes an ordinary scenario and module, which every command accepts. */
+/** A node on virtual time. The test becomes an ordinary scenario and module, which every command accepts. */
 import { existsSync } from "node:fs";
 import { basename, join, parse, relative, resolve } from "node:path";
 import type { NodeFailure } from "../../real/maelstrom/driver.ts";
@@ -16,7 +16,7 @@ import { DEFAULT_FOLDER, prepareFolder, RunFiles, writeWhole } from "../output/o
 import type { Terminal } from "../output/terminal.ts";
 import { fileName, runWith, type Execute } from "../run/scenario.ts";
 import { messagePrinters } from "./message-printer.ts";
-import { binOf } from "./program.ts";
+import { binOf, programOf } from "./program.ts";
 import type { TestRun } from "./report.ts";
 import { nemesisFaults, randomFaults, scenarioText } from "./scenario.ts";
 import { settingsOf, type Settings } from "./settings.ts";
@@ -24,33 +24,45 @@ import { Statistics } from "./statistics.ts";
 
 const TAIL_LINES = 20;
 
-function scriptOf(args: Args): string {
-  const bin = binOf(args);
-  if (!/\.[cm]?[jt]s$/i.test(bin))
-    throw new UsageError(
-      `only a JavaScript or TypeScript file can run on virtual time, and ${bin} is neither`,
-      "Other programs run in real time. To try several seeds: maelstrom test --test-count 10",
-    );
-  if (!existsSync(bin)) throw new UsageError(`cannot run ${bin}: there is no such file`);
+function checkFlags(args: Args): void {
   const unused = ["init-timeout", "flood-limit"].find((name) => args.isGiven(name));
   if (unused !== undefined) throw new UsageError(`--${unused} does not apply on virtual time`);
-  return bin;
 }
+
+/** A path as a module in `folder` names it. */
+const pathFrom = (folder: string, path: string): string => `./${relative(folder, resolve(path))}`.replaceAll("\\", "/");
+
+/** The simulated Node.js is faster than the real one, and works on every platform. */
+function scriptModule(workload: string, args: Args, folder: string): string[] {
+  const [script, words] = [binOf(args), args.texts("arguments")];
+  if (!existsSync(script)) throw new UsageError(`cannot run ${script}: there is no such file`);
+  return [
+    `import { defineNode } from "splitbrain";`,
+    "",
+    ...(words.length === 0 ? [] : [`process.argv.push(...${JSON.stringify(words)});`]),
+    `export default defineNode(() => import(${JSON.stringify(pathFrom(folder, script))}), { maelstrom: "${workload}" });`,
+  ];
+}
+
+function programModule(workload: string, args: Args, folder: string): string[] {
+  const { file, args: words } = programOf(args);
+  const isOwn = !relative(".", file).startsWith("..");
+  const program = isOwn ? pathFrom(".", file) : existsSync(binOf(args)) ? file : binOf(args);
+  const [command, project] = [[program, ...words], pathFrom(folder, ".")].map((one) => JSON.stringify(one));
+  return [`export default { maelstrom: "${workload}", command: ${command}, folder: ${project} };`];
+}
+
+const moduleLines = (workload: string, args: Args, folder: string): string[] =>
+  (/\.[cm]?[jt]s$/i.test(binOf(args)) ? scriptModule : programModule)(workload, args, folder);
 
 /** Returns the scenario's path. */
 function writeScenario(given: Settings, args: Args, seed: number, faults: readonly object[]): string {
-  const [script, folder] = [scriptOf(args), args.text("out") ?? DEFAULT_FOLDER];
+  const [script, folder] = [binOf(args), args.text("out") ?? DEFAULT_FOLDER];
   // Without latency, virtual time would stand still while nodes exchange messages, and no messages would race.
   const settings =
     given.latencyMs === undefined ? { ...given, latencyMs: 1, latencyDistribution: "exponential" } : given;
   const name = `maelstrom-${settings.name}-${slugOf(parse(script).name)}`;
-  const words = args.texts("arguments");
-  const module = [
-    `import { defineNode } from "splitbrain";`,
-    "",
-    ...(words.length === 0 ? [] : [`process.argv.push(...${JSON.stringify(words)});`]),
-    `export default defineNode(() => import(${JSON.stringify(`./${relative(folder, resolve(script))}`.replaceAll("\\", "/"))}), { maelstrom: "${settings.name}" });`,
-  ];
+  const module = moduleLines(settings.name, args, folder);
   // Long enough to report a node that never answers init.
   const minDurationMs = (INIT_SECONDS + 1) * 1000;
   const text = scenarioText(settings, {
@@ -92,6 +104,7 @@ export async function testVirtually(
   args: Args,
   terminal: Terminal,
 ): Promise<TestRun> {
+  checkFlags(args);
   const path = writeScenario(settings, args, seed, nemesisFaults(settings, seed));
   const loaded = await loadScenario(path, { seed, mutant: undefined, overrides: [] });
   const [statistics, tails] = [new Statistics(loaded.scenario), new StderrTails()];
@@ -112,7 +125,8 @@ export async function testVirtually(
 
 export function huntVirtually(args: Args, terminal: Terminal): Promise<number> {
   const settings = settingsOf(args);
-  scriptOf(args);
+  moduleLines(settings.name, args, "."); // Checks --bin before a folder is created.
+  checkFlags(args);
   prepareFolder(args.text("out") ?? DEFAULT_FOLDER);
   const path = writeScenario(settings, args, args.whole("seed", 0, 2 ** 52) ?? 1, randomFaults(settings));
   const texts = Object.fromEntries(["runs", "time", "workers", "out"].map((name) => [name, args.text(name)]));

@@ -4,7 +4,7 @@ import { dirname, extname, relative, resolve, sep } from "node:path";
 import type { Loader, Plugin } from "esbuild";
 import type { PlannedModule } from "../../campaign/jobs/job.ts";
 import type { SourceFile } from "../../campaign/mutation/mutation.ts";
-import { isNodeBundle } from "../../guests/async/bundle.ts";
+import { isAsyncNode } from "../../guests/async/protocol.ts";
 import { moduleExtensions } from "../../input/module-name.ts";
 import { UsageError } from "../exit.ts";
 import type { PlannedHunt } from "../hunt/plan.ts";
@@ -79,8 +79,10 @@ export async function sourceOf({ plan, scenario }: PlannedHunt): Promise<Protoco
   const own = plan.module?.name === name ? plan.module : undefined;
   if (scenario.deployment !== undefined)
     throw new UsageError("mutate supports only protocols from defineProtocol, not `services`");
-  if (own !== undefined && isNodeBundle(own))
-    throw new UsageError(`${name} is an async node, and mutate supports only protocols from defineProtocol`);
+  if (isAsyncNode(scenario.protocol))
+    throw new UsageError(
+      `${name} is an async node or a program, and mutate supports only protocols from defineProtocol`,
+    );
   const path = own?.path ?? resolve(folderOf(name), ENTRY);
   const folder = dirname(path);
   const plugins = own === undefined ? [asModule(folder, name)] : [];

@@ -53,7 +53,8 @@ export function protocolOfNode(bundle: NodeBundle, name?: string): { protocol: A
   const protocol = markAsync(parts as AnyProtocol);
   const { maelstrom } = declaration as NodeDeclaration;
   if (maelstrom === undefined) return { protocol, program };
-  if (Object.hasOwn(workloads, maelstrom)) return { protocol: asMaelstromGuest(protocol, maelstrom), program };
+  if (Object.hasOwn(workloads, maelstrom))
+    return { protocol: asMaelstromGuest(protocol, maelstrom, "it must start when it is imported"), program };
   const hint = `The workloads are ${Object.keys(workloads).join(", ")}.`;
   throw new InputError([program.sources.diagnostic("", `Maelstrom has no workload \`${maelstrom}\``, hint)]);
 }

@@ -1,4 +1,4 @@
-/** A JavaScript Maelstrom node on virtual time: an async node whose stdin and stdout are connected to a link. */
+/** A Maelstrom node on virtual time: an async node or a real program whose stdin and stdout are connected to a link. */
 import { seconds, type AnyProtocol, type Ctx } from "../../protocol.ts";
 import { forEveryType } from "./client.ts";
 import { NodeLink } from "./link.ts";
@@ -15,6 +15,8 @@ const INIT_TIMER = "init";
 export const INIT_SECONDS = 10;
 /** In one event. */
 const MAX_OUTPUT_CHARS = 16 * 1024 * 1024;
+/** In one second of virtual time. It is the burst that a node may send in real time. */
+const MAX_LINES = 50_000;
 
 /** The messages of the async node's environment are its streams: it receives stdin, and sends stdout. */
 class Pipes {
@@ -23,10 +25,11 @@ class Pipes {
   readonly inner: Context;
   readonly stdin: string[] = [];
   #stdout = "";
+  #second = { untilNs: 0, lines: 0 };
 
   constructor(ctx: Context, name: WorkloadName) {
-    const onStdout = (_: string, { text }: { readonly text: string }): void => {
-      if (this.#stdout.length <= MAX_OUTPUT_CHARS) this.#stdout += text;
+    const onStdout = (_: string, { type, text }: { readonly type: string; readonly text: string }): void => {
+      if (type === "stdout" && this.#stdout.length <= MAX_OUTPUT_CHARS) this.#stdout += text;
     };
     this.inner = new Proxy(ctx, {
       get(target, field) {
@@ -49,6 +52,9 @@ class Pipes {
     if (this.#stdout.length > MAX_OUTPUT_CHARS) throw new ProtocolError("flooded stdout with more than 16 MiB at once");
     const lines = this.#stdout.split("\n");
     this.#stdout = lines.pop() as string;
+    if (this.inner.now >= this.#second.untilNs) this.#second = { untilNs: this.inner.now + seconds(1), lines: 0 };
+    if ((this.#second.lines += lines.length) > MAX_LINES)
+      throw new ProtocolError("flooded stdout with more than 50,000 messages in one second");
     for (const line of lines) this.link.receive(line);
   }
 }
@@ -65,8 +71,8 @@ function trySend(ctx: Context, to: string, message: Body): boolean {
 
 const pipesOf = new WeakMap<State, Pipes>();
 
-/** `node` is the protocol of the async node. */
-export function asMaelstromGuest(node: AnyProtocol, name: WorkloadName): AnyProtocol {
+/** `node` is the protocol of the process. `advice` is for one that does not answer `init`. */
+export function asMaelstromGuest(node: AnyProtocol, name: WorkloadName, advice: string): AnyProtocol {
   /** Runs one event, and then moves data through the pipes until both are empty. */
   function step(state: State, act: (pipes: Pipes) => void): void {
     const pipes = pipesOf.get(state) as Pipes;
@@ -97,12 +103,15 @@ export function asMaelstromGuest(node: AnyProtocol, name: WorkloadName): AnyProt
     onMessage: forEveryType((state: State, body: Body, from: string) =>
       step(state, ({ link }) => link.deliver(from, body)),
     ),
-    onTimer: { ...Object.fromEntries(timers), [INIT_TIMER]: (state: State) => step(state, requireReady) },
+    onTimer: {
+      ...Object.fromEntries(timers),
+      [INIT_TIMER]: (state: State) => step(state, (pipes) => requireReady(pipes, advice)),
+    },
     onSynced: (state: State, token) => step(state, ({ inner }) => node.onSynced?.(state, token, inner)),
   };
 }
 
-function requireReady({ link: { awaited } }: Pipes): void {
+function requireReady({ link: { awaited } }: Pipes, advice: string): void {
   if (awaited === undefined) return;
-  throw new ProtocolError(`did not answer \`${awaited}\` within ${INIT_SECONDS}s (it must start when it is imported)`);
+  throw new ProtocolError(`did not answer \`${awaited}\` within ${INIT_SECONDS}s (${advice})`);
 }

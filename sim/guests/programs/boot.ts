@@ -49,6 +49,7 @@ export class Boot {
   readonly #launch: Launch;
   readonly #datagrams: Datagrams;
   readonly #decoder = new TextDecoder();
+  readonly #stdoutDecoder = new TextDecoder();
   readonly #world: Surroundings;
   #operations: Operation[] = [];
   #line = "";
@@ -67,13 +68,13 @@ export class Boot {
 
   start(): void {
     const { path, argv, env, mayPreempt = false } = this.#launch;
-    const { name, address, onInput } = this.#world;
+    const { name, address, onInput, onStdout } = this.#world;
     this.#sandbox.setIdentity(name, address);
     const data = [name, path, ...argv, ...Object.entries(env).map((entry) => entry.join("="))];
     this.#operations.push({
       kind: "start",
       id: addressNumber(address),
-      values: [1 + argv.length, mayPreempt, onInput !== undefined],
+      values: [1 + argv.length, mayPreempt, onInput !== undefined, onStdout !== undefined],
       data,
     });
     this.settle();
@@ -82,6 +83,11 @@ export class Boot {
   receive(packet: AnyMessage, from: string): void {
     if (packet.type === "UDP") this.#datagrams.receive(packet as Datagram, from);
     else this.streams.receive(packet as Segment, from);
+    this.settle();
+  }
+
+  write(text: string): void {
+    this.#operations.push({ kind: "stdin", data: Buffer.from(text) });
     this.settle();
   }
 
@@ -128,6 +134,7 @@ export class Boot {
   #onReport(report: Report): void {
     const { kind, id, bytes } = report;
     if (kind === "output") this.#onOutput(bytes);
+    else if (kind === "stdout") this.#world.onStdout?.(this.#stdoutDecoder.decode(bytes, { stream: true }));
     else if (kind === "input") this.#world.onInput?.(String(bytes));
     else if (kind === "sync") this.#onSync(id, report.values[0]);
     else if (kind === "refused")

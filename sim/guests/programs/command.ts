@@ -10,7 +10,7 @@ import { buildFolder, requirePlatform } from "./build.ts";
 import { ProgramError } from "./errors.ts";
 import { hostOf, locate, requirePermission } from "./host.ts";
 import { HOME } from "./machine-files.ts";
-import { ProgramProcess } from "./process.ts";
+import { ProgramProcess, type Behaviour } from "./process.ts";
 import type { Image } from "./sandbox.ts";
 import { findIn, isBelow, isFile, pathFolders, statusOf } from "./search-path.ts";
 import { APP } from "./view.ts";
@@ -56,7 +56,8 @@ class Program {
   }
 
   launch({ ctx }: Instance): Launch {
-    const { instances, args, spec } = this.#service;
+    const { args, spec } = this.#service;
+    const instances = this.#service.instances.length > 0 ? this.#service.instances : ctx.nodes;
     const command = ctx.machine.orchestrator?.deployedOn(ctx.self) ?? (spec as Command);
     const env = {
       // Python buffers its output to a pipe, and a kill would lose it.
@@ -96,21 +97,31 @@ class Program {
 }
 
 /** Nothing starts before the first boot, so a trace opens without its programs. */
+export function programStarter(
+  service: ServiceConfig,
+  folder: string,
+  env: Variables,
+): (instance: Instance, onStdout?: Behaviour["onStdout"]) => ProgramProcess {
+  let program: Program | undefined;
+  programLimits.isInUse = true;
+  return (instance, onStdout) => {
+    try {
+      requirePermission();
+      program ??= withMachine(() => new Program(service, folder, env, instance.run.releases));
+      const launch = program.launch(instance);
+      return new ProgramProcess(instance, hostOf(instance, program.image), { launch, onStdout });
+    } catch (error) {
+      throw locate(service, error);
+    }
+  };
+}
+
 export const command: ServiceKind = {
   open(service, workspace) {
     const env = { ...workspace.readEnv(service.envFile), ...service.env };
-    let program: Program | undefined;
-    programLimits.isInUse = true;
-    const start = (instance: Instance): ProgramProcess => {
-      try {
-        requirePermission();
-        program ??= withMachine(() => new Program(service, workspace.folder, env, instance.run.releases));
-        const launch = program.launch(instance);
-        return new ProgramProcess(instance, hostOf(instance, program.image), { launch });
-      } catch (error) {
-        throw locate(service, error);
-      }
+    return {
+      start: programStarter(service, workspace.folder, env),
+      fingerprint: () => JSON.stringify([env, pathFolders(), buildFolder()]),
     };
-    return { start, fingerprint: () => JSON.stringify([env, pathFolders(), buildFolder()]) };
   },
 };

@@ -29,9 +29,11 @@ export interface Behaviour {
   readonly launch: Launch;
   /** Set for a server. It is up when the run begins, and its output is logged at the level `debug`. */
   readonly observe?: (observed: Observed) => Observer;
+  /** Set for a program that talks through its standard streams. Its stderr is logged at the level `debug`. */
+  readonly onStdout?: Surroundings["onStdout"];
 }
 
-const timers = { start: "execve", program: "nanosleep", tcp: "tcp" };
+export const timers = { start: "execve", program: "nanosleep", tcp: "tcp" };
 /** The runtime takes shorter timers for a confusion of units. */
 const MIN_WAIT_NS = 10_000;
 /** Members of a cluster that started at the same instant would split their votes. */
@@ -68,6 +70,8 @@ export class ProgramProcess implements ServiceProcess {
   /** The client's operation for which each thread last started a sync. */
   readonly #syncedFor = new Map<number, Orchestrator["serving"]>();
   #lastWork = { served: { operation: -1, attempt: 0 }, atNs: -Infinity };
+  /** What was written to its stdin before it started. */
+  #earlyInput = "";
   #wasTakenForWorker = false;
   #isTerminating = false;
   #startedNs: number | undefined;
@@ -147,6 +151,11 @@ export class ProgramProcess implements ServiceProcess {
     this.#handle(() => (name === timers.start ? this.#start() : this.#boot.settle()));
   }
 
+  write(text: string): void {
+    if (this.#startedNs === undefined) this.#earlyInput += text;
+    else this.#handle(() => this.#boot.write(text));
+  }
+
   onSynced(thread: Value): void {
     this.#orchestrator.serving = this.#syncedFor.get(thread as number) ?? this.#orchestrator.serving;
     this.#noteWork();
@@ -178,6 +187,7 @@ export class ProgramProcess implements ServiceProcess {
   #start(): void {
     this.#startedNs = this.#ctx.machine.steadyNow;
     this.#boot.start();
+    if (this.#earlyInput !== "") this.#boot.write(this.#earlyInput);
   }
 
   #noteWork(): void {
@@ -203,12 +213,14 @@ export class ProgramProcess implements ServiceProcess {
     const ctx = this.#ctx;
     const { machine } = ctx;
     const onInput = this.#instance.run.inputsOf(ctx.self);
-    const level = this.#behaviour.observe === undefined ? "info" : "debug";
+    const { observe, onStdout } = this.#behaviour;
+    const level = observe === undefined && onStdout === undefined ? "info" : "debug";
     return {
       name: ctx.self,
       address: this.#addressOf(ctx.self),
       cpuLimitMs: cpuLimitMs(),
       onInput: onInput && ((path) => this.#host.sandbox.sourceOf(path).forEach(onInput)),
+      onStdout,
       steadyNs: () => machine.steadyNow,
       moment: () => ({
         steadyNs: machine.steadyNow,

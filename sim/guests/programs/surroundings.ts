@@ -21,6 +21,8 @@ export interface Surroundings {
   warn(warning: Warning): void;
   /** A thread waits for the disk. False if the sync takes no time; otherwise `Boot.onSynced` ends it. */
   startSync(thread: number): boolean;
+  /** Set if the program gets a pipe as its input. Its standard output then comes here, and `print` gets only stderr. */
+  readonly onStdout?: ((text: string) => void) | undefined;
   /** Set if the files that the program reads are to be reported, by their real paths. */
   readonly onInput?: ((path: string) => void) | undefined;
 }

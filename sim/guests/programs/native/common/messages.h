@@ -22,7 +22,7 @@ enum operation {
   OP_UNMOUNT,
   OP_MIRROR, /* ; ; source and target */
   OP_MAP,    /* ; ; pairs of paths */
-  OP_START,  /* address; number of arguments, may preempt, reports inputs; host name, arguments, environment */
+  OP_START,  /* address; number of arguments, may preempt, reports inputs, has pipes; name, arguments, environment */
   OP_KILL,
   OP_LOSE,   /* ; milliseconds since the crash, whether all writes are kept, whether they are torn */
   OP_SIGNAL, /* signal; whether a waiting shell is skipped */
@@ -33,6 +33,7 @@ enum operation {
   OP_END,
   OP_PAUSE,  /* socket; whether its output is held back */
   OP_SYNCED, /* thread; error number */
+  OP_STDIN,  /* ; ; data */
 };
 
 enum record {
@@ -50,6 +51,7 @@ enum record {
   RECORD_FULL,    /* socket; whether its input waits for room */
   RECORD_SYNC,    /* thread; process */
   RECORD_OUTPUT,  /* ; ; text */
+  RECORD_STDOUT,  /* ; ; text, if it was started with pipes */
   RECORD_INPUT,   /* ; ; the real path of a file that was read */
   RECORD_EXITED,  /* status, as `wait` reports it; other processes that were running */
   RECORD_REFUSED, /* enum refusal; a number; the process's name, a zero byte, and a text */

@@ -104,6 +104,7 @@ static void apply(const struct message *operation, char *bytes) {
     break;
   case OP_SIGNAL: signal_program((int)operation->id, operation->values[0]); break;
   case OP_SYNCED: finish_sync((int)operation->id, (int)operation->values[0]); break;
+  case OP_STDIN: add_stdin(bytes, operation->length); break;
   default: apply_to_socket(operation, bytes);
   }
 }

@@ -7,7 +7,7 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
-static int control = -1, exits = -1, output = -1;
+static int control = -1, exits = -1;
 /* The real process group of the running program, or 0. */
 static pid_t group;
 
@@ -27,11 +27,6 @@ void prepare_processes(void) {
   exits = (int)check(signalfd(-1, &child, SFD_CLOEXEC | SFD_NONBLOCK), "signalfd");
 }
 
-static void close_if_open(int *fd) {
-  if (*fd >= 0) check(close(*fd), "close");
-  *fd = -1;
-}
-
 static void end_processes(void) {
   if (group != 0 && kill(-group, SIGKILL) < 0 && errno != ESRCH) fail("kill");
   group = 0;
@@ -42,14 +37,14 @@ static void end_processes(void) {
 void kill_processes(void) {
   end_processes();
   close_sockets();
-  close_if_open(&control);
-  close_if_open(&output);
+  close_streams();
+  if (control >= 0) check(close(control), "close");
+  control = -1;
 }
 
 /* Runs in the child, which must not report errors to the simulator. The shim takes the path as its first argument. */
-static _Noreturn void execute_shim(int writer, char **arguments, char **environment) {
-  int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
-  if (setpgid(0, 0) < 0 || nothing < 0 || dup2(nothing, 0) < 0 || dup2(writer, 1) < 0 || dup2(writer, 2) < 0) _exit(70);
+static _Noreturn void execute_shim(const int streams[3], char **arguments, char **environment) {
+  if (setpgid(0, 0) < 0 || dup2(streams[0], 0) < 0 || dup2(streams[1], 1) < 0 || dup2(streams[2], 2) < 0) _exit(70);
   for (int signal = 1; signal <= SIGNALS; signal++) RAW(rt_sigaction, signal, &(struct action){0}, NULL, 8);
   umask(022);
   drop_privileges();
@@ -81,21 +76,20 @@ void start_program(const struct message *operation, char *texts) {
     if (end == list + operation->values[0]) *end++ = NULL;
   }
   *end = NULL;
-  int pair[2], pipe_ends[2];
+  int pair[2], streams[3];
   check(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair), "socketpair");
   control = pair[0];
   move_to(pair[1], CONTROL_FD, "socketpair");
-  check(pipe2(pipe_ends, O_CLOEXEC), "pipe");
-  check(fcntl(output = pipe_ends[0], F_SETFL, O_NONBLOCK), "fcntl");
+  open_streams(operation->values[3], streams);
   struct process *process = new_process();
   process->parent = 1, process->group = process->session = process->id;
   struct task *task = new_task(process, process->id);
   pid_t child = (pid_t)check(fork(), "fork");
-  if (child == 0) execute_shim(pipe_ends[1], list, list + operation->values[0] + 1);
+  if (child == 0) execute_shim(streams, list, list + operation->values[0] + 1);
   /* Both set the group, because either may come first. Once the child has executed the shim, this call is refused. */
   if (setpgid(child, child) < 0 && errno != EACCES) fail("setpgid");
   group = process->real_id = task->real_id = child;
-  check(close(pipe_ends[1]), "close");
+  for (int stream = 0; stream < 3; stream++) check(close(streams[stream]), "close");
   free(list);
 }
 
@@ -110,14 +104,6 @@ void signal_program(int signal, bool skips_shell) {
     is_sent = true;
   }
   if (!is_sent) signal_process(first, signal, (struct origin){.code = SI_USER});
-}
-
-bool collect_output(void) {
-  static char text[65536];
-  ssize_t length = output < 0 ? 0 : read(output, text, sizeof text);
-  if (length < 0 && errno != EAGAIN) fail("reading a program's output");
-  if (length > 0) add_record((struct message){.kind = RECORD_OUTPUT, .length = (uint32_t)length}, text);
-  return length > 0;
 }
 
 /* Returns whether the turn is back with the supervisor. */

@@ -36,7 +36,13 @@ void kill_processes(void);
 void signal_program(int signal, bool skips_shell);
 /* Gives threads turns until all of them wait, or the program has ended. */
 void run_until_idle(uint32_t cpu_limit_ms);
-/* Returns whether there was any. */
+
+/* streams.c */
+/* `theirs` gets the program's descriptors 0, 1 and 2. */
+void open_streams(bool are_separate, int theirs[3]);
+void close_streams(void);
+void add_stdin(const char *bytes, size_t length);
+/* Returns whether there was any. It also passes on input for which there is room now. */
 bool collect_output(void);
 
 /* watchdog.c */
