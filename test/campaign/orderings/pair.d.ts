@@ -1,0 +1,3 @@
+import type { AnyProtocol } from "../../../sim/protocol.ts";
+
+export function pair(isBuggy: boolean): AnyProtocol;
