@@ -2,6 +2,7 @@
 #include <setjmp.h>
 #include <stdint.h>
 #include <sys/signalfd.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
 
@@ -80,5 +81,12 @@ int main(void) {
   FAILS(write(ends[1], "x", 1), EPIPE);
   CHECK(sigtimedwait(&broken, NULL, &(struct timespec){0}) == SIGPIPE);
   CHECK(sigprocmask(SIG_UNBLOCK, &broken, NULL) == 0 && count == 5);
+#ifdef SYS_select
+  struct timeval timeout = {100, 0};
+  ends[1] = open("/dev/null", O_WRONLY);
+  alarm_in(30);
+  FAILS(syscall(SYS_select, 0, NULL, NULL, NULL, &timeout), EINTR);
+  CHECK(timeout.tv_sec > 0 && timeout.tv_sec < 100);
+#endif
   return passed();
 }

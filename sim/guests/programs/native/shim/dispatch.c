@@ -57,9 +57,14 @@ static long waiting_call(struct call *call) {
 #ifdef __x86_64__
   case SYS_poll: return sys_poll(POINTER(0), UNSIGNED(1), after_milliseconds(INT(2)), NULL);
   case SYS_select: {
-    const struct timeval *timeout = POINTER(4);
+    struct timeval *timeout = POINTER(4);
     deadline = timeout == NULL ? NEVER : deadline_after(&(struct timespec){timeout->tv_sec, 0});
-    return select_with(call, deadline == NEVER ? NEVER : deadline + timeout->tv_usec * MICROSECOND, NULL);
+    if (deadline == NEVER) return select_with(call, NEVER, NULL);
+    deadline += timeout->tv_usec * MICROSECOND;
+    struct timespec left;
+    long result = with_time_left(&left, deadline, select_with(call, deadline, NULL));
+    *timeout = (struct timeval){left.tv_sec, left.tv_nsec / MICROSECOND};
+    return result;
   }
 #endif
   default: return UNKNOWN;
