@@ -2,6 +2,7 @@
  * The one interface between a protocol and the world. A protocol is plain data and handlers; the world owns the state,
  * calls one handler at a time, and applies the effects that the handler asked for, in order, when it has returned.
  */
+import type { TimelineEntry } from "./protocol/timeline.ts";
 import type { Log } from "./data/log.ts";
 import type { SortedMap } from "./data/sorted-map.ts";
 import type { Nanoseconds } from "./kernel/time.ts";
@@ -25,6 +26,7 @@ export { Log } from "./data/log.ts";
 export { SortedMap, type MapChange } from "./data/sorted-map.ts";
 export { ms, seconds, us } from "./kernel/time.ts";
 export * from "./protocol/client.ts";
+export type { TimelineEntry, TimelineWording } from "./protocol/timeline.ts";
 export { copyState } from "./protocol/copy-state.ts";
 export type { Drawn, DrawnLog, DrawnPartitions, DrawnQueue, DrawnReplicas } from "./protocol/drawn.ts";
 export { defineClientKinds, type ClientKindDefinition } from "./protocol/client-kinds.ts";
@@ -451,6 +453,8 @@ export interface Protocol<
   readonly drawn?: Drawn;
   /** How its messages read in words: `AppendEntries term 1 prev 1/2`. */
   readonly words?: { readonly [Type in Message["type"]]?: (message: Extract<Message, { readonly type: Type }>) => string };
+  /** The `events` that a report's timeline shows, each with its sentence: see {@link TimelineEntry}. */
+  readonly timeline?: { readonly [event: string]: TimelineEntry };
   /** @deprecated Accepted, and never called. */
   signature?(state: State): Value;
   readonly mutants?: { readonly [name: string]: any };

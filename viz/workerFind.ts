@@ -1,4 +1,5 @@
 /** Finds events in the open run, and the way from a fault to what broke. Only the worker imports this. */
+import { protocolOf } from "./workerRun.ts";
 import { troubleOf } from "../sim/campaign/hunt/trouble.ts";
 import type { Words } from "../sim/explain/event.ts";
 import { Influence } from "../sim/explain/influence.ts";
@@ -96,7 +97,7 @@ export class Finds {
     if (trouble === undefined) return { share, to: undefined, steps: [] };
     const { header } = this.#trace;
     const run = { header, words: this.#words, influence: this.#influence, waits: this.#waits, events: this.#events };
-    const told = pathTo(trouble, run, this.#trace);
+    const told = pathTo(trouble, { ...run, timeline: protocolOf(header.protocol)?.timeline }, this.#trace);
     const steps = told.map((step) => {
       const { node = -1, peer = -1 } = this.#events.at(step.event) ?? {};
       return { ...step, node, peer };

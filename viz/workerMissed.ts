@@ -3,6 +3,7 @@
  * at is a read that missed a write because a cut stood between them: found here, where there is one. Only the worker imports this.
  */
 import { operationsOf } from "../sim/check/index.ts";
+import { briefText } from "../sim/explain/refutation.ts";
 import { missedWrite } from "../sim/run/missed-write.ts";
 import type { Trace } from "../sim/trace/decode.ts";
 import type { Desk } from "./model/indexing/desk.ts";
@@ -18,9 +19,10 @@ export function troublesUnderCuts(trace: Trace, desk: Desk, story: Story): reado
   if (known === undefined || cuts.length === 0 || story.faults.some(({ begin }) => begin <= known.event))
     return story.troubles;
   const missed = missedWrite(operationsOf(eventsOf(trace)), cuts, (event) => answeredBy(desk, event));
-  return missed === undefined
-    ? story.troubles
-    : [...story.troubles, { ...known, event: missed.event, message: missed.message }].sort((a, b) => a.event - b.event);
+  if (missed === undefined) return story.troubles;
+  const { event, message, brief, key } = missed;
+  const trouble = { ...known, event, message, caption: briefText(brief), mentions: { names: [key], values: [] } };
+  return [...story.troubles, trouble].sort((a, b) => a.event - b.event);
 }
 
 /** The node whose reply ended an operation; -1 where none did. */

@@ -42,6 +42,8 @@ export function outcomeOf({ expect, question, incident }: Stated, result: RunRes
       name: one.name,
       status: statusOf(one, harmful.includes(one.name)),
       detail: one.detail,
+      finding: one.finding ?? one.detail,
+      comparison: one.limit?.comparison,
       event: one.event,
     })),
     metrics: Object.fromEntries(Object.entries(result.metrics ?? {}).map(([key, value]) => measured(key, value))),

@@ -1,5 +1,6 @@
 /** A small run as the rows of a sequence diagram. Only the worker imports this. */
-import { describeEvent, lossText, type Words } from "../sim/explain/event.ts";
+import { describeServiceTimer } from "../sim/explain/wire/files.ts";
+import { describeEvent, describeSent, faultPhrase, lossText, type Words } from "../sim/explain/event.ts";
 import { endpointName, fieldLabel } from "../sim/explain/names.ts";
 import type { Summary } from "../sim/explain/steps/index.ts";
 import { withReadableTimes } from "../sim/explain/time-fields.ts";
@@ -93,7 +94,7 @@ function rowOf(event: TraceEvent, { events, header, words, steps, changes }: Con
       (one) => one.message === event.message && (one.kind === "send" || one.kind === "duplicate"),
     );
     if (sent === undefined || PLUMBING.test(name)) return undefined;
-    const text = describeEvent(sent, header, words).replace(/^\S+ (requests |replies )?/, "");
+    const text = sent.kind === "send" ? describeSent(sent, header, words)[1] : `${name} duplicated`;
     const label = kind === "drop" ? `${text} (${lossText(event.reason)})` : text;
     const type = kind === "drop" ? "lost" : "message";
     return { type, event: id, sent: sent.id, timeNs, from: event.peer, to: node, label, change };
@@ -104,7 +105,7 @@ function rowOf(event: TraceEvent, { events, header, words, steps, changes }: Con
   if (kind === "fault" || kind === "faultEnd") {
     // A crash or a pause has its row on the node's lifeline.
     const isOnLifeline = events.some((one) => one.cause === id && /^(crash|boot|pause|resume)$/.test(one.kind));
-    return isOnLifeline ? undefined : { ...note, type: "fault", label: text.replace(/^fault[^:]*: /, "") };
+    return isOnLifeline ? undefined : { ...note, type: "fault", label: faultPhrase(event, header) };
   }
   if (NOTED.has(kind))
     return { ...note, type: "fault", label: own, ...(event.cause >= 0 && event.fault >= 0 && { sent: event.cause }) };
@@ -115,7 +116,8 @@ function rowOf(event: TraceEvent, { events, header, words, steps, changes }: Con
   if (kind === "timer" && PLUMBING.test(name)) return change === "" ? undefined : { ...note, type: "note", label: "" };
   const isStep = steps.has(id) && node >= 0 && kind === "emit";
   const hasEffect = kind === "timer" && (change !== "" || events.some((one) => one.cause === id));
-  return isStep || hasEffect ? { ...note, type: "note", label: own.replace(/^timer (.*)/, "$1 timer") } : undefined;
+  const label = hasEffect ? (describeServiceTimer(event) ?? `${`${name} ${event.key}`.trim()} timer`) : own;
+  return isStep || hasEffect ? { ...note, type: "note", label } : undefined;
 }
 
 /** `role = leader, term = 2`. Plain values come first, because they are short. */

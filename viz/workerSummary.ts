@@ -1,4 +1,5 @@
 /** The steps that `explain` prints, with what the scenario says about itself. Only the worker imports this. */
+import { isGeneratedDescription } from "../sim/explain/free-text.ts";
 import { lostChangeText } from "../sim/explain/lost-changes.ts";
 import { shorten } from "../sim/explain/shorten.ts";
 import { summaryOf } from "../sim/run/summary.ts";
@@ -64,7 +65,7 @@ function scenarioNotes(source: string, kind: RunSummary["kind"]): RunSummary["no
   const { description, options, workload, network } = mappingOf(plainData(source));
   const { mutant: _, ...others } = mappingOf(options);
   // A hunt's description only repeats the failure.
-  if (typeof description === "string" && !description.startsWith("A shrunk scenario in which "))
+  if (typeof description === "string" && !isGeneratedDescription(description))
     return [...settingNotes({ Options: others }), { term: "Scenario", text: description }];
   return settingNotes({ Options: others, ...(kind === "metric" && { Workload: workload, Network: network }) });
 }

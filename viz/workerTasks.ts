@@ -143,7 +143,7 @@ function searchTexts(registry: typeof protocols): Done["protocols"] {
 function failedRun(scenario: Scenario): Failed | string {
   const chunks: Uint8Array[] = [];
   const { result } = runToEnd(scenario, { write: (bytes) => void chunks.push(bytes) });
-  const reading = readThrough(readTrace(joined(chunks)), scenario.protocol.words ?? {}, scenario.protocol.refusals);
+  const reading = readThrough(readTrace(joined(chunks)), scenario.protocol);
   const trouble = troubleOf(result, reading.waits);
   return trouble === undefined
     ? "This run has no violation and no long outage."

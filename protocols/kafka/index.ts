@@ -29,6 +29,7 @@ import { aliases, properties } from "./properties.ts";
 import { rules, type Rules } from "./rules.ts";
 import { boot, inspect, type Shown, type State, type Timer } from "./state.ts";
 import { swarm } from "./swarm.ts";
+import { timeline } from "./timeline.ts";
 import { allPartitions, OFFSETS } from "./topics.ts";
 import { validate } from "./validate.ts";
 import { work } from "./work.ts";
@@ -164,6 +165,7 @@ export const kafka = defineSystem<State, Message, Timer, Options, Rules, Shown>(
   work,
   sometimes,
   words,
+  timeline,
   invariants,
   mutants,
 });

@@ -4,6 +4,7 @@
  */
 import { defineSystem } from "../../sim/protocol.ts";
 import { raft } from "../raft/index.ts";
+import { timeline } from "./timeline.ts";
 import { onAppend } from "./backup.ts";
 import { onConfig, onHeartbeat, onStart } from "./database.ts";
 import { valuesOf } from "./log.ts";
@@ -71,6 +72,7 @@ const definition: Parameters<typeof define>[0] = {
   model: "set",
   client: { target: "sticky", onReply: mergeToken },
   promises: { "writes.lost": "== 0", converged: { within: "3s" }, progress: { within: "5s" } },
+  timeline,
   events: {
     "primary.lost": "A controller declares the primary dead. epoch: the new epoch, which has no primary.",
     "primary.promoted": "A database is promoted to primary. epoch: its epoch; primary: its name.",

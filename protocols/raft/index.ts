@@ -28,6 +28,7 @@ import { keepsLiveQuorum } from "./membership/live-quorum.ts";
 import { membershipMutants } from "./membership/mutants.ts";
 import { mayCampaign, mustProveIdentity, mustResign, onRejoin, onRemoved } from "./membership/removal.ts";
 import { words } from "./messages.ts";
+import { timeline } from "./timeline.ts";
 import type { Message } from "./messages.ts";
 import { mutants } from "./mutants.ts";
 import { confirmedRound, onReadIndex, readIndex, roundFor } from "./reads.ts";
@@ -190,6 +191,7 @@ const core = {
   sometimes,
   explore,
   words,
+  timeline,
   mutants: { ...mutants, ...snapshotMutants, ...membershipMutants },
 } satisfies Partial<Raft>;
 

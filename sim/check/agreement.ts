@@ -18,6 +18,8 @@ export interface Agreement<Shown> {
   set(node: number, shown: Shown | null): boolean;
   /** Who agrees, for a message. */
   whoAgrees(): string;
+  /** The first key that differs, if keys are compared one by one. */
+  readonly differingKey?: string | undefined;
   /** Who differs from whom: `n1, n2 | n3`. */
   groups(names: readonly string[]): string;
 }
@@ -127,11 +129,14 @@ export class KeyAgreement implements Agreement<Copies> {
     return `the replicas of ${this.#keys.size === 1 ? "1 key" : `each of ${this.#keys.size} keys`}`;
   }
 
+  get differingKey(): string | undefined {
+    return [...this.#keys].flatMap(([name, { differs }]) => (differs ? [name] : [])).sort()[0];
+  }
+
   /** Of the first key that differs. */
   groups(names: readonly string[]): string {
-    const [[name, { texts, isHolder }]] = [...this.#keys]
-      .filter(([, { differs }]) => differs)
-      .sort(([a], [b]) => (a < b ? -1 : 1)) as [[string, Key]];
+    const name = this.differingKey!;
+    const { texts, isHolder } = this.#keys.get(name)!;
     const shown = texts.map((text, node) => (isHolder[node] === true ? (text ?? "") : null));
     const lacking = names.filter((_, node) => shown[node] === "");
     const others = this.#differing === 1 ? "" : `, and ${this.#differing - 1} more`;

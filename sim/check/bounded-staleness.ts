@@ -13,11 +13,11 @@ import { Words } from "./words.ts";
 /** `boundNs`: nanoseconds of the history's time. */
 export function boundedStaleness(name: string, boundNs: number, operations: readonly Operation[], model: Model, budget: number): Verdict {
   const isRead = (operation: Operation): boolean => model.access?.(operation)?.type === "read" || model.access?.(operation)?.type === "mismatch";
-  const verdict = { ...relaxed(linearizable(begunEarlier(operations, isRead, boundNs), model, budget)), consistency: name };
+  const verdict = { ...relaxed(begunEarlier(operations, isRead, boundNs), model, budget), consistency: name };
   const words = new Words(operations);
   if (verdict.verdict === "fail") {
     const culprit = operations.find(({ index }) => index === verdict.failure!.operations.at(-1))!;
-    const isOld = isRead(culprit) && verdict.detail.includes(", after ");
+    const isOld = isRead(culprit) && verdict.failure!.operations.length > 1;
     return isOld ? { ...verdict, detail: `${verdict.detail}; the read began ${words.began(culprit)}, and the staleness bound is ${name.replace(/^.*\(|\)$/g, "")}` } : verdict;
   }
   if (verdict.verdict === "unknown" || words.timed) return verdict;

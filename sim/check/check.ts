@@ -1,4 +1,5 @@
 /** The verdict on any history: which model it is held against, and who judges that. */
+import { briefOf } from "./brief.ts";
 import { allFailed } from "./all-failed.ts";
 import { isAnswered, unanswered } from "./answered.ts";
 import { type HistoryEvent, HistoryError, isOperations, type Operation, operationsOf, problemAt } from "./history.ts";
@@ -90,10 +91,13 @@ function checkByModel(history: readonly HistoryEvent[] | readonly Operation[], o
     return checkAndPlace(history, { ...options, model });
   const operations = isOperations(history) ? history : operationsOf(history, options.lines);
   if (said === undefined) mustHaveModel(operations, options.lines);
-  return checkObjects(operations, typeof model === "object" ? model : modelOf(model), {
+  const verdict = checkObjects(operations, typeof model === "object" ? model : modelOf(model), {
     ...options,
     isBlackBox: options.versions === "ignore",
   });
+  if (verdict.failure === undefined) return verdict;
+  const involved = verdict.failure.operations.flatMap((position) => operations[position] ?? []);
+  return { ...verdict, brief: briefOf(verdict.detail, involved) };
 }
 
 function checkAndPlace(

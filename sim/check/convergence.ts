@@ -62,8 +62,9 @@ export class Convergence<Shown extends string | Copies = string> {
     const took = this.timeToConverge(settledNs) ?? 0;
     const at = (ns: number): string => format(ns, [this.#since, settledNs, endNs]);
     const base = { consistency: "converged", model: "replicas", algorithm: "equality of states", operations: this.#shows, explored: this.#shows };
+    const key = this.#nodes.differingKey ?? "";
     const symptom = this.#running.size === 0 ? "down" : isAgreed ? "late" : "diverged";
-    const failure = { key: "", symptom, operations: [], event: this.#sinceEvent, time: this.#since };
+    const failure = { key, symptom, operations: [], event: this.#sinceEvent, time: this.#since };
     if (this.#running.size === 0) {
       return { ...base, verdict: "fail", detail: `no replica was running at the end (${at(endNs)})`, failure };
     }

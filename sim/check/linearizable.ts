@@ -14,6 +14,15 @@ const VERSIONS = "replay in the version order reported by the protocol";
 
 /** The verdict on a history. `budget`: in configurations, all parts together. */
 export function linearizable(operations: readonly Operation[], model: Model, budget = CONFIGURATIONS): Verdict {
+  return ordered(operations, model, budget, "a linearization of");
+}
+
+/** For levels that check a relaxed history or model: the order found is not a linearization of the real one. */
+export function relaxed(operations: readonly Operation[], model: Model, budget: number): Verdict {
+  return ordered(operations, model, budget, "a valid order for");
+}
+
+function ordered(operations: readonly Operation[], model: Model, budget: number, found: string): Verdict {
   const parts = partsOf(operations, model);
   const decision = decide(parts, model, budget);
   const { explored, failed, undecided } = decision;
@@ -21,8 +30,9 @@ export function linearizable(operations: readonly Operation[], model: Model, bud
 
   const name = failed[0];
   if (name !== undefined) {
-    const { detail, operations: involved } = culpritOf(parts.get(name)!, model, budget, new Words(operations));
-    return { ...base, verdict: "fail", detail, failure: failureAt(involved) };
+    const words = new Words(operations);
+    const { detail, operations: involved, isUnexplained } = culpritOf(parts.get(name)!, model, budget, words);
+    return { ...base, verdict: "fail", detail, failure: { ...failureAt(involved), ...(isUnexplained && { isUnexplained }) } };
   }
   if (undecided.length > 0) {
     const keys = undecided.length > 3 ? `${undecided.slice(0, 3).join(", ")}, …` : undecided.join(", ");
@@ -30,12 +40,7 @@ export function linearizable(operations: readonly Operation[], model: Model, bud
     const which = keys === "" ? "" : `, with ${count(undecided.length, "key")} undecided: ${keys}`;
     return { ...base, verdict: "unknown", detail: `the search budget ran out after ${count(explored, "configuration")}${which}` };
   }
-  return { ...base, verdict: "pass", detail: `found a linearization of ${count(operations.length, "operation")} on ${count(parts.size, "key")}`, witness: witnessOf(decision) };
-}
-
-/** For levels that check a relaxed history or model: the order found is not a linearization of the real one. */
-export function relaxed(verdict: Verdict): Verdict {
-  return { ...verdict, detail: verdict.detail.replace(/^found a linearization of/, "found a valid order for") };
+  return { ...base, verdict: "pass", detail: `found ${found} ${count(operations.length, "operation")} on ${count(parts.size, "key")}`, witness: witnessOf(decision) };
 }
 
 function witnessOf({ orders }: Decision): LegalOrder[] {

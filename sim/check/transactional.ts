@@ -218,7 +218,8 @@ function namedFor(verdict: Verdict, history: readonly HistoryEvent[], { model, l
   const unnamed = { ...verdict, anomalies: left.length === 0 ? undefined : left };
   if (failure?.anomaly === undefined || !FORBIDDEN_TO_ALL.test(failure.anomaly)) return unnamed;
   const { anomaly, ...rest } = failure;
-  return { ...unnamed, detail: `dependency cycle${detail.slice(anomaly.length)}`, failure: rest };
+  const title = "dependency cycle";
+  return { ...unnamed, detail: title + detail.slice(anomaly.length), failure: { ...rest, title } };
 }
 
 /** The same history, of which only some transactions did anything; what an aborted one wrote may have been read. */

@@ -32,6 +32,12 @@ export interface Began {
   readonly value?: unknown;
 }
 
+/** A failure's sentence without the times of its operations. It is `read`, if it starts with a read, and then `rest`. */
+export interface Brief {
+  readonly read?: string | undefined;
+  readonly rest: string;
+}
+
 /** What a checker decided, and why. */
 export interface Verdict {
   readonly verdict: VerdictKind;
@@ -57,6 +63,8 @@ export interface Verdict {
   readonly evidence?: Evidence | undefined;
   /** One sentence. */
   readonly detail: string;
+  /** Of a fail on single operations: `detail` for a list of steps. */
+  readonly brief?: Brief | undefined;
   /** Of a fail on transactions: the names of the anomalies found. */
   readonly anomalies?: readonly string[] | undefined;
   /** Of a pass, where the algorithm finds them: legal orders that together show it. */
@@ -77,6 +85,10 @@ export interface Verdict {
     readonly symptom?: string | undefined;
     /** The one of `anomalies` that `detail` describes. */
     readonly anomaly?: string | undefined;
+    /** If `detail` lists a cycle that is no named anomaly: its heading. */
+    readonly title?: string | undefined;
+    /** No rule says why the last operation is wrong; the search only found no order. */
+    readonly isUnexplained?: true | undefined;
     /** The operations that refute it, as positions in the list of operations, the one that cannot be explained last. */
     readonly operations: readonly number[];
     /**

@@ -39,7 +39,12 @@ export class Words {
   }
 
   began(operation: Operation): string {
-    return this.timed ? `at ${secondsText(operation.invokedAt)}` : `(event ${operation.invoked + 1})`;
+    return this.timed ? `at ${this.start(operation)}` : this.start(operation);
+  }
+
+  /** `7.301s` */
+  start(operation: Operation): string {
+    return this.timed ? secondsText(operation.invokedAt) : `(event ${operation.invoked + 1})`;
   }
 }
 

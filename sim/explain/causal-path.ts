@@ -26,17 +26,19 @@ const MOST_CAUSES = 24;
 /** Of an operation's attempts, the first and the last are the telling ones. */
 const MOST_ATTEMPTS = 3;
 
-/** Precedes the name of the invariant in the last step. */
-export const VIOLATED = ", which violates ";
-
-/** The steps in order of time. */
-export function describePath({ kind, name }: Broken, subject: Subject, run: Reading): Told[] {
+/** The steps in order of time. The last one's text ends with its `consequence`. */
+export function describePath(
+  { kind, name }: Broken,
+  subject: Subject,
+  run: Reading,
+): (Told & { readonly consequence?: string })[] {
   return causalPath(subject, run).map((id) => {
     const step = describeStep(at(id, run), run);
     // The last step of a schedule's `finish` did not cause the stuck state.
     if (id === subject.end && name === "not stuck")
       return { ...step, text: `${step.text}; the cluster is still stuck` };
-    return id === subject.end && kind === "violation" ? { ...step, text: `${step.text}${VIOLATED}${name}` } : step;
+    const consequence = `, which violates ${name}`;
+    return id === subject.end && kind === "violation" ? { ...step, text: step.text + consequence, consequence } : step;
   });
 }
 
@@ -141,7 +143,7 @@ class Survey implements TraceSink {
   constructor(operations: readonly number[], last: number, run: Reading) {
     this.#run = run;
     this.#wanted = new Set(operations);
-    const story = new Story({ names: run.header, atMost: 100_000 });
+    const story = new Story({ names: run.header, timeline: run.timeline, atMost: 100_000 });
     const { trace } = run.events;
     const sink: TraceSink = {
       event: (event) => void (event.id <= last && (this.event(event), story.event(event))),

@@ -1,8 +1,7 @@
 /** Any event of a run as one short line, for transcripts, the terminal and the viewer's inspector. */
-import { LEAVES, type TraceEvent } from "../trace/event.ts";
+import type { TraceEvent } from "../trace/event.ts";
 import { describeDisk } from "./disks.ts";
-import { crashTiming, describeFault, describeFaultEnd, lossPhrase } from "./fault.ts";
-import { isProcessEnd } from "./process-end.ts";
+import { crashPhrase, describeFault, describeFaultEnd } from "./fault.ts";
 import { endpointName, fieldLabel, isClient, type Names } from "./names.ts";
 import { stepsText } from "./operation.ts";
 import { withReadableTimes } from "./time-fields.ts";
@@ -26,13 +25,13 @@ export function describeEvent(event: TraceEvent, names: Names, words: Words = {}
     case "boot":
       return event.incarnation > 1 ? `${who} boots for the ${ordinal(event.incarnation)} time` : `${who} boots`;
     case "crash":
-      return describeCrash(event, who);
+      return `${who} ${crashPhrase(event.reason, event.name)}`;
     case "pause":
       return `${who} pauses`;
     case "resume":
       return `${who} resumes`;
     case "send":
-      return `${arrow(event.node, event.peer, names)} ${describeSent(event, names, words)}`;
+      return `${arrow(event.node, event.peer, names)} ${spaced(...describeSent(event, names, words))}`;
     case "duplicate":
       return `${arrow(event.node, event.peer, names)} ${event.name} duplicated`;
     case "deliver":
@@ -52,7 +51,7 @@ export function describeEvent(event: TraceEvent, names: Names, words: Words = {}
     case "fault":
       return describeFaultLine(event, names);
     case "faultEnd":
-      return `fault: ${describeFaultEnd(event.name, event.data)}`;
+      return `fault: ${faultPhrase(event, names)}`;
     case "end":
       return `the run ends: ${endReasons[event.reason] ?? event.reason}`;
     case "corrupt":
@@ -93,15 +92,6 @@ const dropReasons: { readonly [reason: string]: string } = {
 /** Why a message did not arrive: `dropped: partition`. */
 export function lossText(reason: string): string {
   return `dropped: ${dropReasons[reason] ?? reason}`;
-}
-
-/** By itself, with the error; by a fault, with what was lost; and by one that lay in wait, with where it struck. */
-function describeCrash({ name, reason }: TraceEvent, who: string): string {
-  const lost = lossPhrase(name);
-  if (reason === LEAVES) return `${who} leaves the cluster`;
-  if (isProcessEnd(reason)) return `${who} ${reason}`;
-  if (reason === "") return `${who} crashes${lost}`;
-  return reason.startsWith("amid ") ? `${who} crashes ${crashTiming(reason)}${lost}` : `${who} crashes: ${reason}`;
 }
 
 function describeLink(event: TraceEvent, who: string, names: Names): string {
@@ -155,12 +145,17 @@ function describeOperation(event: TraceEvent, who: string): string {
 
 const failureText = (reason: string | undefined): string => (reason === "mismatch" ? "compare-and-set failed" : (reason ?? "no reason given"));
 
-function describeSent(event: TraceEvent, names: Names, words: Words): string {
+/** A verb, which is empty between nodes, and the contents. */
+export function describeSent(event: TraceEvent, names: Names, words: Words): readonly [string, string] {
   // A client that is a program sends and gets messages, as nodes do.
   const { type } = (event.data ?? {}) as { readonly type?: unknown };
   const isMessage = type === event.name || event.name.endsWith(`/${type}`); // Of a part: config/AppendEntries.
-  if (!isMessage && isClient(event.node, names)) return describeRequest(event);
-  if (!isMessage && isClient(event.peer, names)) return describeReply(event);
+  if (!isMessage && isClient(event.node, names)) return ["requests", describeRequest(event)];
+  if (!isMessage && isClient(event.peer, names)) return [type === "redirect" ? "" : "replies", describeReply(event)];
+  return ["", describeMessage(event, words)];
+}
+
+function describeMessage(event: TraceEvent, words: Words): string {
   const traffic = describeServerTraffic(event.name, event.data);
   if (traffic !== undefined) return traffic;
   const inWords = words[event.name];
@@ -172,23 +167,27 @@ function describeSent(event: TraceEvent, names: Names, words: Words): string {
 function describeRequest(event: TraceEvent): string {
   const request = (event.data ?? {}) as { readonly key?: string; readonly value?: unknown; readonly hedge?: boolean };
   const call = describeCall(event.name, request.key ?? event.key, request.value);
-  if (event.attempt <= 1) return `requests ${call}`;
-  return `requests ${call} (attempt ${event.attempt}${request.hedge === true ? ", hedged" : ""})`;
+  if (event.attempt <= 1) return call;
+  return `${call} (attempt ${event.attempt}${request.hedge === true ? ", hedged" : ""})`;
 }
 
 function describeReply(event: TraceEvent): string {
   const reply = (event.data ?? {}) as { readonly type?: string; readonly value?: unknown; readonly error?: string; readonly to?: string };
   if (reply.type === "redirect") return reply.to === undefined ? "redirects to another node" : `redirects to ${reply.to}`;
-  if (reply.type === "fail") return `replies with an error: ${failureText(reply.error)}`;
-  return reply.value === undefined ? "replies ok" : `replies ok: ${formatValue(reply.value)}`;
+  if (reply.type === "fail") return `with an error: ${failureText(reply.error)}`;
+  return reply.value === undefined ? "ok" : `ok: ${formatValue(reply.value)}`;
 }
 
 /** `fault partition: n3, n2 | n1, n4, n5`; other faults with their phrase. */
 function describeFaultLine(event: TraceEvent, names: Names): string {
   const { name } = (event.data ?? {}) as { readonly name?: string };
   const called = name === undefined ? `fault ${event.name}` : `fault ${event.name} “${name}”`;
-  return `${called}: ${describeFault(event.name, event.data, names.nodes)}`;
+  return `${called}: ${faultPhrase(event, names)}`;
 }
+
+/** Of a `fault` or a `faultEnd` event. */
+export const faultPhrase = ({ kind, name, data }: TraceEvent, { nodes }: Names): string =>
+  kind === "fault" ? describeFault(name, data, nodes) : describeFaultEnd(name, data);
 
 function arrow(from: number, to: number, names: Names): string {
   return `${endpointName(from, names)}→${endpointName(to, names)}`;

@@ -1,4 +1,6 @@
 /** Faults as phrases: whom they struck, and what that means. */
+import { LEAVES } from "../trace/event.ts";
+import { crashReasonOf } from "./free-text.ts";
 import { faultRecord, hasEffect } from "../faults/kinds.ts";
 import { diskPhrase } from "./disks.ts";
 import { linkPhrase } from "./links.ts";
@@ -22,7 +24,7 @@ export interface FaultData {
 const told = ["name", "nodes", "did", "groups", "away", "text"];
 
 const phrases: { readonly [kind: string]: (struck: string, data: FaultData, isOne: boolean) => string } = {
-  crash: (struck, data, isOne) => crashPhrase(struck, data, isOne),
+  crash: (struck, data, isOne) => crashFaultPhrase(struck, data, isOne),
   skew: (struck, data, isOne) => skewPhrase(isOne ? `the clock of ${struck}` : `the clocks of ${struck}`, data, isOne),
   heal: (_, { only }) => (only === undefined ? "all faults are healed: links recover, and nodes restart or resume" : `“${String(only)}” is healed early`),
 };
@@ -81,7 +83,7 @@ function answerPhrase(command: string, answer: Answer | null): string {
   return `${answer.by} reports that “${command}” succeeded${answer.value === undefined ? "" : `: ${formatValue(answer.value)}`}`;
 }
 
-function crashPhrase(struck: string, data: FaultData, isOne: boolean): string {
+function crashFaultPhrase(struck: string, data: FaultData, isOne: boolean): string {
   const { amid, nodes = [] } = data;
   const lose = nodes.every((name) => /^c\d+$/.test(name)) ? undefined : data["lose"]; // Clients have no disk.
   if (amid === undefined) return `${struck} ${isOne ? "crashes" : "crash"}${lossPhrase(lose)}`;
@@ -89,14 +91,18 @@ function crashPhrase(struck: string, data: FaultData, isOne: boolean): string {
   return `${struck} will crash during ${isOne ? "its" : "their"} ${what}${lossPhrase(lose)}`;
 }
 
-/** A crash event's reason, `amid a sync` or `amid effects, 1 of 6 applied`, as a phrase. */
-export function crashTiming(reason: string): string {
-  if (reason === "amid a sync") return "during a disk sync";
-  return reason.replace(/^amid effects, (\d+ of \d+) applied$/, "during a handler, after $1 effects");
+/** A crash event after its node's name: by itself, with the error; by a fault, with its timing and what was lost. */
+export function crashPhrase(reason: string, lose?: string): string {
+  const why = crashReasonOf(reason);
+  if (reason === LEAVES) return "leaves the cluster";
+  if (why.type === "exit") return reason;
+  if (why.type === "error") return `crashes: ${reason}`;
+  if (why.type === "effects") return `crashes during a handler, after ${why.applied} of ${why.of} effects${lossPhrase(lose)}`;
+  return `crashes${why.type === "sync" ? " during a disk sync" : ""}${lossPhrase(lose)}`;
 }
 
 /** What a crash loses from the disk, to append to its phrase. */
-export function lossPhrase(lose: unknown): string {
+function lossPhrase(lose: unknown): string {
   switch (lose) {
     case "nothing":
       return " (no data on disk is lost)";

@@ -1,9 +1,16 @@
-/** The only module that interprets sentences: those that users wrote, and those that earlier versions stored. */
+/**
+ * The only module that interprets sentences: those that users wrote (messages, titles, and the descriptions of a
+ * protocol's events and metrics), and those that traces store in place of fields. All other code reads typed facts.
+ */
+import type { Counted } from "../metrics/metric.ts";
+import { fieldText } from "./value.ts";
+
+// Messages of invariants, assertions and exceptions
 
 /** Where an error was thrown, `(my-protocol.ts:12)`. A shrunk scenario's module has another name. */
 const PLACE = / \([^()\s]+:\d+\)$/;
 
-/** An invariant's or an exception's message without names and numbers, and without how many of them there are. */
+/** A message without names and numbers, and without how many of them there are. */
 export function templateOf(message: string): string {
   return message
     .replace(PLACE, "")
@@ -15,4 +22,158 @@ export function templateOf(message: string): string {
 export function gistOf(message: string): string {
   const [clause = ""] = templateOf(message).split(/[,;:(]|\.(?: |$)/);
   return clause.trim().toLowerCase();
+}
+
+export const withoutTimes = (message: string): string => message.replace(/ at \d[\d.]*[mµun]?s\b/g, "");
+
+/** Words and identifiers such as `k1/0000048`. */
+export const tokensOf = (text: string): string[] => text.match(/[\p{L}\p{N}]+(?:[-_/.:][\p{L}\p{N}]+)*/gu) ?? [];
+
+/** What a failure or a step is about, so that other steps and the replay's panels can show the same data. */
+export interface Mentions {
+  /** Keys and other identifiers, the most important first. From a message, all of its words. */
+  readonly names: readonly string[];
+  readonly values: readonly string[];
+  /** A position in a log, from 1. */
+  readonly index?: number | undefined;
+}
+
+export function mentionsIn(message: string): Mentions {
+  const index = /\b(?:index|slot|entry) (\d+)\b/.exec(message)?.[1];
+  const values = [...message.matchAll(/(?:returned|returns|write of|=) ([\w-]+)/g)].map(([, value]) => value!);
+  return { names: tokensOf(message), values, ...(index !== undefined && { index: Number(index) }) };
+}
+
+// Titles of scenarios
+
+/** The first letters of each longer word, so that `snapshots` matches `snapshot.installed`. */
+export function stemsOf(text: string): Set<string> {
+  const words = text.split(/[^\p{L}]+|(?=\p{Lu})/u).filter(({ length }) => length >= 4);
+  const stems = words.map((word) => word.toLowerCase().slice(0, word.length > 5 ? 5 : 4));
+  return new Set(stems.map((stem) => stem.replace(/[se]$/, "")));
+}
+
+/** Most titles and most sentences have these. */
+const COMMON = stemsOf(
+  "leader,follower,node,nodes,with,from,write,writes,commits,primary,that,which,when,than,after,before,replica,another",
+);
+
+/** How many words of the topic a text has. */
+export const overlapOf = (text: string, topic: ReadonlySet<string>): number =>
+  [...stemsOf(text)].filter((stem) => topic.has(stem) && !COMMON.has(stem)).length;
+
+// A protocol's descriptions of its events and metrics
+
+export const firstSentence = (text: string): string => text.replace(/(?<=\.) \p{Lu}.*/su, "");
+
+/** What "Jobs that took effect twice." counts. Undefined if the description is no short noun phrase. */
+export function countedIn(summary: string): Counted | undefined {
+  const nounPhrase =
+    /^(?:The number of |The )?((?!The |An? |How |number )[^,:;(`]{1,80}?)(?:[,:]|\.(?: |$)| \(| although )/;
+  const phrase = nounPhrase.exec(summary)?.[1]?.replace(/^\p{Lu}(?=\p{Ll})/u, (letter) => letter.toLowerCase());
+  const [, things, that] = /^((?:\S+ ){0,2}\S+s) that ((?:are|were|have|took|\w+ed) .+)$/.exec(phrase ?? "") ?? [];
+  return phrase === undefined ? undefined : { things: things ?? phrase, that };
+}
+
+type Field = readonly [name: string, text: string];
+
+/** A sentence that starts with one of these is about the node that emitted the event. */
+const ACTORS = new Set(["node", "member", "worker", "leader", "primary", "follower", "candidate", "coordinator"]);
+
+/**
+ * With the meaning "A node declares `member` dead.", n3's event reads `n3 declares n1 dead`. `unused`: the fields that
+ * the phrase lacks; if the meaning names some, only those.
+ */
+export function phraseOfMeaning(
+  name: string,
+  meaning: string | undefined,
+  who: string,
+  fields: readonly Field[],
+  isNode: (name: string) => boolean,
+): { readonly text: string; readonly unused: readonly Field[] } {
+  if (meaning === undefined) return { text: `${who}: ${name.replace(/[./]/g, " ")}`, unused: fields };
+  const [, first = "", notes = ""] = /^(.*?)(?:\.(\s.*)?)?$/s.exec(meaning) ?? [];
+  const used = new Set<string>();
+  const filled = first.replace(/`(\w+)`/g, (_, field: string) => {
+    used.add(field);
+    return fields.find(([one]) => one === field)?.[1] ?? field;
+  });
+  // "A job" is the one that the event names.
+  const sentence = filled.replace(/\ban? (\w+ed )?(\w+)/gi, (words, adjective = "", noun: string) => {
+    const isOwn = (field: string): boolean => field === noun || (field === "name" && name.startsWith(`${noun}.`));
+    const [field, text] =
+      fields.find(([one, value]) => isOwn(one) && value !== who && /^[^\s[{]*\d$/.test(value)) ?? [];
+    if (field === undefined || text === undefined || used.has(field) || ACTORS.has(noun)) return words;
+    used.add(field);
+    return adjective + fieldText(noun, text);
+  });
+  const rest = fields.filter(([field, text]) => !used.has(field) && text !== who && text !== "null");
+  const isNoted = ([field]: Field): boolean => notes.split(/\W+/).includes(field);
+  const named = rest.filter(isNoted);
+  const identifiers = rest.filter((field) => !named.includes(field) && /^[a-z]\S*\d/i.test(field[1]));
+  const unused = fields.some(isNoted) ? [...identifiers.slice(0, 1), ...named] : rest;
+  const [, noun = "", predicate = ""] = /^(?:An?|The) ([\p{L}-]+)((?:'s)? .*)$/su.exec(sentence) ?? [];
+  // "A node leads" has no object. If a field names another node, that one is meant, and not the emitter.
+  const other = /\b(another|an?|the|its|one)\b|`/.test(first.slice(2))
+    ? undefined
+    : rest.find(([, text]) => isNode(text));
+  if (noun === "node" && other !== undefined)
+    return { text: `${who} reports that ${other[1]}${predicate}`, unused: unused.filter((field) => field !== other) };
+  // Nodes are often named after their role: database-2.
+  const isActor =
+    noun === "node" || (ACTORS.has(noun) && !rest.some(([field, text]) => field === noun && isNode(text)));
+  if (isActor || (noun !== "" && who.startsWith(noun))) return { text: who + predicate, unused };
+  return { text: `${who}: ${sentence.replace(/^\p{Lu}(?!\p{Lu})/u, (letter) => letter.toLowerCase())}`, unused };
+}
+
+/** An event's phrase with the event that an observer derived from it: `…, so a write is rolled back`. */
+export function withConsequence(phrase: string, name: string): string {
+  if (phrase.includes(name.split(".").at(-1)!)) return phrase;
+  const [, noun, state] = /^(?:.*\/)?([a-z]+)\.((?:[a-z]+-)?[a-z]+ed(?:-back)?|late|lost|kept)$/.exec(name) ?? [];
+  if (noun === undefined || state === undefined) return `${phrase}, so ${name.replace(/[./]/g, " ")}`;
+  const subject = /[^s]s$/.test(noun) ? `${noun} are` : `${/^[aeio]/.test(noun) ? "an" : "a"} ${noun} is`;
+  return `${phrase}, so ${subject} ${state.replace(/-(?=back)/, " ")}`;
+}
+
+// Text in stored files. The events' text is part of a run's digest, so it cannot become fields.
+
+type CrashReason =
+  | { readonly type: "plain" | "exit" | "sync" | "error" }
+  | { readonly type: "effects"; readonly applied: number; readonly of: number };
+
+/** The `reason` of a crash event. That of an `exit` can follow the node's name as it is. */
+export function crashReasonOf(reason: string): CrashReason {
+  const [, applied, of] = /^amid effects, (\d+) of (\d+) applied$/.exec(reason) ?? [];
+  if (applied !== undefined) return { type: "effects", applied: Number(applied), of: Number(of) };
+  if (/^(exited with code|was ended by|was killed after)/.test(reason)) return { type: "exit" };
+  return { type: reason === "" ? "plain" : /^amid a sync$/.test(reason) ? "sync" : "error" };
+}
+
+/** The `blockedBy` of a `postgres.lock.wait` event. */
+export const lockHoldersIn = (blockedBy: string): { client: string; process: number }[] =>
+  [...blockedBy.matchAll(/(?:^|, )(.+?) \(process (\d+)\)/g)].map(([, client, id]) => ({
+    client: client!,
+    process: +id!,
+  }));
+
+/** Whether a hunt wrote a scenario's description. */
+export const isGeneratedDescription = (text: string): boolean => text.startsWith("A shrunk scenario in which ");
+
+/** The facts that results before revision 2 have only in an expectation's `detail`. The limit is still text. */
+export function factsInDetail(name: string, detail: string) {
+  const finding = detail
+    .replace(/^(?:Violated, as expected|As expected, it does not hold): /, "")
+    .replace(/^Measured /, `${name} is `);
+  const [, text, comparison, quantity] = /^Measured .*?expected (([<>=!]=?) ?(.+?))(?:\)|\.(?: |$))/.exec(detail) ?? [];
+  const [read] = /^read of \S+ by \S+ returned (\[.*?\]|\S+?)(?=, )/i.exec(withoutTimes(finding)) ?? [];
+  const rest = withoutTimes(finding).replace(/\.$/, "");
+  return {
+    finding,
+    brief: { read, rest: rest.slice(read?.length) },
+    limit: text === undefined ? undefined : { text, comparison: comparison!, quantity: quantity! },
+    symptom: detail.startsWith("A violation was expected") ? "absent" : undefined,
+    anomaly: /^(G[\w-]+): /.exec(finding)?.[1],
+    key: /^\w+ (?:of \S+ to|of) (\S+) (?:by|from) /.exec(finding)?.[1],
+    transactions: finding.match(/\bT\d+\b/g)?.map((label) => Number(label.slice(1))),
+  };
 }

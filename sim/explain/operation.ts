@@ -45,7 +45,7 @@ export function stepsText(steps: unknown, isDone: boolean, mattering?: ReadonlyS
 /** Of a list that is longer, so many elements tell which one was read: the last. */
 const MOST_ELEMENTS = 8;
 
-function foundText(found: unknown): string {
+export function foundText(found: unknown): string {
   const isLong = Array.isArray(found) && found.length > MOST_ELEMENTS;
   return isLong ? formatValue(found.slice(-MOST_ELEMENTS)).replace("[", "[… ") : formatValue(found);
 }

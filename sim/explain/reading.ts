@@ -4,21 +4,23 @@ import type { TraceHeader, TraceSink } from "../trace/event.ts";
 import { EventLookup } from "../trace/lookup.ts";
 import { describeEvent, type Words } from "./event.ts";
 import { Influence } from "./influence.ts";
-import { Story, type Moment } from "./story.ts";
+import { Story, type Moment, type StoryOptions } from "./story.ts";
 import { recordedOutages, Waits } from "./wait.ts";
 import { type Broken, type ReadRun, type Told, wayTo } from "./way.ts";
-import type { WorkloadOptions } from "./workload.ts";
 
 export interface Reading extends ReadRun {
   readonly header: TraceHeader;
   readonly events: EventLookup;
   readonly waits: Waits;
+  readonly timeline: StoryOptions["timeline"];
   readonly moments: readonly Moment[];
 }
 
-export function readThrough(trace: Trace, words: Words, refusals?: WorkloadOptions["refusals"]): Reading {
+type Declared = Pick<StoryOptions, "refusals" | "timeline"> & { readonly words?: object | undefined };
+
+export function readThrough(trace: Trace, { words = {}, refusals, timeline }: Declared): Reading {
   const { header } = trace;
-  const workload = { names: header, refusals, outages: recordedOutages(trace) };
+  const workload = { names: header, refusals, timeline, outages: recordedOutages(trace) };
   const [influence, waits, story] = [new Influence(header), new Waits(workload), new Story(workload)];
   const all: readonly TraceSink[] = [influence, waits, story];
   trace.forEach({
@@ -27,7 +29,15 @@ export function readThrough(trace: Trace, words: Words, refusals?: WorkloadOptio
     },
     annotation: (annotation) => story.annotation(annotation),
   });
-  return { header, words, influence, waits, events: new EventLookup(trace), moments: story.tell().moments };
+  return {
+    header,
+    words: words as Words,
+    timeline,
+    influence,
+    waits,
+    events: new EventLookup(trace),
+    moments: story.tell().moments,
+  };
 }
 
 /** So far back are causes followed: before that, everything is the cause of everything. */

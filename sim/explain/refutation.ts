@@ -1,5 +1,8 @@
 /** What refutes a history, as people are told it. */
 import type { Operation } from "../check/index.ts";
+import type { Brief } from "../check/verdict.ts";
+
+export const briefText = ({ read = "", rest }: Brief): string => read + rest;
 
 /** In the order in which they began. Where no circle tells it, the one that cannot be explained stays last. */
 export function inTime(refuting: readonly Operation[], isCircle: boolean): Operation[] {
@@ -31,9 +34,9 @@ const KNOWN_FOR: { readonly [name: string]: string } = {
 };
 const BY: { readonly [variant: string]: string } = { "-process": "session order", "-realtime": "real-time order" };
 
-/** What a verdict calls a circle, `G2-item (write skew)`; undefined where it tells of none. */
-export function circleName(detail: string): string | undefined {
-  const [, name, variant, other] = /^(?:(G0|G1c|G-single|G-nonadjacent|G2-item)(-process|-realtime)?|(dependency cycle[^:]*)): /.exec(detail) ?? [];
-  if (name === undefined) return other;
-  return variant === undefined ? `${name} (${KNOWN_FOR[name]})` : `${name}${variant} (a cycle that includes ${BY[variant]})`;
+/** `G2-item (write skew)`, or the checker's own heading. Undefined unless the failure's sentence lists a cycle. */
+export function circleName({ anomaly = "", title }: { anomaly?: string | undefined; title?: string | undefined } = {}): string | undefined {
+  const [, name = "", variant] = /^(.*?)(-process|-realtime)?$/.exec(anomaly) ?? [];
+  if (!Object.hasOwn(KNOWN_FOR, name)) return title;
+  return `${anomaly} (${variant === undefined ? KNOWN_FOR[name] : `a cycle that includes ${BY[variant]}`})`;
 }

@@ -3,13 +3,12 @@ import { hasEffect } from "../faults/kinds.ts";
 import type { Outage } from "../metrics/outages/outage.ts";
 import { LEAVES, type Annotation, type TraceEvent, type TraceSink } from "../trace/event.ts";
 import { describeRecovery } from "./disks.ts";
-import { failoverPhrase } from "./failover.ts";
-import { crashTiming, describeFault, describeFaultEnd } from "./fault.ts";
-import { isProcessEnd } from "./process-end.ts";
+import { crashPhrase, describeFault, describeFaultEnd } from "./fault.ts";
+import { timelineText, type Timeline } from "./meaning.ts";
 import { endpointName, termName, type Names } from "./names.ts";
 import { outageText } from "./outages.ts";
-import { PartitionLines, type PartitionLine } from "./partitions.ts";
 import { countOf } from "./units.ts";
+import { listOf } from "./value.ts";
 import { Waits } from "./wait.ts";
 import type { WorkloadOptions } from "./workload.ts";
 import { describeServerEvent } from "./wire/events.ts";
@@ -19,6 +18,8 @@ const isToldByItsNodes = (kind: string): boolean => hasEffect(kind, "shutdown", 
 
 const WON_IN_PART = "/election.won";
 const PROMOTED = "primary.promoted";
+const ELECTION = { effect: "election" } as const;
+const MOST_GROUPED = 3;
 
 /** In order of importance. */
 export const momentKinds = ["violation", "fault", "outage", "leader", "node"] as const;
@@ -33,11 +34,17 @@ export interface Moment {
   /** One sentence, without a full stop. */
   readonly text: string;
   /** Of an election in a part of the protocol: that part. */
-  readonly part?: string;
+  readonly part?: string | undefined;
+  readonly effect?: "election" | "decision" | "loss" | "crash" | "restart" | undefined;
+  /** What to compare with a scenario's title: the protocol's own sentence, or else the event's name. */
+  readonly topic?: string;
 }
+
+type Facts = Pick<Moment, "part" | "effect" | "topic">;
 
 export interface StoryOptions extends WorkloadOptions {
   readonly names: Names;
+  readonly timeline?: Timeline | undefined;
   /** At most so many moments are told. */
   readonly atMost?: number;
 }
@@ -49,7 +56,9 @@ export class Story implements TraceSink {
   readonly #moments: Record<MomentKind, Moment[]> = { violation: [], fault: [], outage: [], leader: [], node: [] };
   readonly #leftOut: Record<MomentKind, number> = { violation: 0, fault: 0, outage: 0, leader: 0, node: 0 };
   readonly #waits: Waits;
-  readonly #partitions = new PartitionLines();
+  readonly #timeline: Timeline;
+  /** By their sentence without the values of `groupBy`: the last moment that such events share. */
+  readonly #groups = new Map<string, { readonly moment: Moment | undefined; readonly values: string[] }>();
   #nowNs = 0;
   /** Whether the protocol says who is elected. Of any other, the roles that its nodes show tell who leads. */
   #hasElections = false;
@@ -58,11 +67,13 @@ export class Story implements TraceSink {
 
   constructor(options: StoryOptions) {
     this.#names = options.names;
+    this.#timeline = options.timeline ?? {};
     this.#waits = new Waits(options);
     this.#atMost = options.atMost ?? 40;
   }
 
   event(event: TraceEvent): void {
+    if (event.time !== this.#nowNs && this.#groups.size > 0) this.#groups.clear();
     this.#nowNs = event.time;
     this.#waits.event(event);
     switch (event.kind) {
@@ -73,7 +84,7 @@ export class Story implements TraceSink {
       case "boot":
         return this.#boot(event);
       case "recover":
-        return this.#tell("node", event.time, event.id, `${endpointName(event.node, this.#names)} ${describeRecovery(event.name)}`);
+        return this.#tell("node", event.time, event.id, `${endpointName(event.node, this.#names)} ${describeRecovery(event.name)}`, { topic: `disk.${event.name}` });
       case "fault":
         return this.#fault(event);
       case "faultEnd":
@@ -110,27 +121,34 @@ export class Story implements TraceSink {
   }
 
   #emit(event: TraceEvent): void {
+    if (Object.hasOwn(this.#timeline, event.name)) return this.#declared(event);
     if (event.name === PROMOTED || event.name.endsWith(`/${PROMOTED}`)) return this.#promote(event);
     const failover = event.name === "redis.failover" ? describeServerEvent(endpointName(event.node, this.#names), event.name, event.data) : undefined;
-    if (failover !== undefined) return this.#tell("node", event.time, event.id, failover);
-    const phrase = failoverPhrase(event);
-    if (phrase !== undefined) return this.#tell("node", event.time, event.id, `${endpointName(event.node, this.#names)} ${phrase}`);
-    const line = this.#partitions.lineFor(event, () => endpointName(event.node, this.#names));
-    if (line !== undefined) return this.#tellOfPartitions(line, event);
+    if (failover !== undefined) return this.#tell("node", event.time, event.id, failover, { topic: event.name });
     if (event.name.endsWith(WON_IN_PART)) return this.#electInPart(event, event.name.slice(0, -WON_IN_PART.length));
     if (event.name !== "election.won") return;
     if (!this.#hasElections) this.#moments.leader = this.#moments.leader.filter((moment) => !this.#byRole.has(moment));
     this.#hasElections = true;
     const { term } = (event.data ?? {}) as { readonly term?: number };
     const inTerm = term === undefined ? "" : ` in ${termName(this.#names)} ${term}`;
-    this.#tell("leader", event.time, event.id, `${endpointName(event.node, this.#names)} is elected leader${inTerm}`);
+    this.#tell("leader", event.time, event.id, `${endpointName(event.node, this.#names)} is elected leader${inTerm}`, ELECTION);
   }
 
-  #tellOfPartitions({ kind, text, replaces }: PartitionLine, { time, id }: TraceEvent): void {
-    if (replaces === undefined) return this.#tell(kind, time, id, text);
-    const told = this.#moments[kind];
-    const at = told.findLastIndex((moment) => moment.timeNs === time && moment.text === replaces);
-    if (at >= 0) told[at] = { ...told[at]!, text };
+  #declared({ name, data, node, id, time }: TraceEvent): void {
+    const { kind: effect, groupBy = "" } = this.#timeline[name]!;
+    const textWith = (list: string): string | undefined =>
+      timelineText(this.#timeline, name, { ...Object(data), [groupBy]: list }, endpointName(node, this.#names));
+    const key = textWith("");
+    if (key === undefined) return;
+    const group = this.#groups.get(key);
+    const values = [...(group?.values ?? []), String(Object(data)[groupBy])];
+    const others = countOf(values.length - 1, `other ${groupBy}`);
+    const text = textWith(listOf(values.length > MOST_GROUPED ? [values[0]!, others] : values)) ?? key;
+    const kind = effect === "election" || effect === "decision" ? "leader" : "node";
+    const position = this.#moments[kind].length;
+    if (group === undefined) this.#tell(kind, time, id, text, { effect, topic: text });
+    else Object.assign(group.moment ?? {}, { text });
+    this.#groups.set(key, { moment: group?.moment ?? this.#moments[kind][position], values });
   }
 
   /** In traces of earlier versions the controller emits the event, and names the promoted node in `primary`. */
@@ -138,34 +156,33 @@ export class Story implements TraceSink {
     const { primary } = (data ?? {}) as { readonly primary?: unknown };
     const promoted = typeof primary === "string" ? primary : endpointName(node, this.#names);
     const part = name === PROMOTED ? undefined : name.slice(0, -PROMOTED.length - 1);
-    this.#tell("leader", time, id, `${promoted} is promoted to primary${part === undefined ? "" : ` of ${part}`}`, part);
+    this.#tell("leader", time, id, `${promoted} is promoted to primary${part === undefined ? "" : ` of ${part}`}`, { ...ELECTION, part });
   }
 
   #electInPart({ data, id, node, time }: TraceEvent, part: string): void {
     const { term } = (data ?? {}) as { readonly term?: number };
     const inTerm = term === undefined ? "" : ` in ${termName(this.#names)} ${term}`;
-    this.#tell("leader", time, id, `${endpointName(node, this.#names)} is elected leader of the ${part} group${inTerm}`, part);
+    this.#tell("leader", time, id, `${endpointName(node, this.#names)} is elected leader of the ${part} group${inTerm}`, { ...ELECTION, part });
   }
 
   #change({ change: { role }, node, event }: Extract<Annotation, { readonly type: "change" }>): void {
     if (this.#hasElections || role?.type !== "set" || role.value !== "leader") return;
-    this.#tell("leader", this.#nowNs, event, `${endpointName(node, this.#names)} becomes leader`);
-    const told = this.#moments.leader.at(-1);
-    if (told?.event === event && told.text.endsWith("becomes leader")) this.#byRole.add(told);
+    const known = this.#moments.leader.length;
+    this.#tell("leader", this.#nowNs, event, `${endpointName(node, this.#names)} becomes leader`, ELECTION);
+    if (this.#moments.leader.length > known) this.#byRole.add(this.#moments.leader[known]!);
   }
 
   /** A crash by a fault is told by the fault, unless that lay in wait. */
   #crash(event: TraceEvent): void {
     // A fault reports its own crashes. Those of an explicit schedule have no fault.
     if ((event.reason === "" && event.fault >= 0) || event.reason === LEAVES) return;
-    if (isProcessEnd(event.reason)) return this.#tell("node", event.time, event.id, `${endpointName(event.node, this.#names)} ${event.reason}`);
-    const how = event.reason === "" ? "" : event.reason.startsWith("amid ") ? ` ${crashTiming(event.reason)}` : `: ${event.reason}`;
-    this.#tell("node", event.time, event.id, `${endpointName(event.node, this.#names)} crashes${how}`);
+    const text = `${endpointName(event.node, this.#names)} ${crashPhrase(event.reason)}`;
+    this.#tell("node", event.time, event.id, text, { effect: "crash" });
   }
 
   #boot(event: TraceEvent): void {
     if (event.incarnation <= 1) return;
-    this.#tell("node", event.time, event.id, `${endpointName(event.node, this.#names)} is back up`);
+    this.#tell("node", event.time, event.id, `${endpointName(event.node, this.#names)} is back up`, { effect: "restart" });
   }
 
   #fault(event: TraceEvent): void {
@@ -174,9 +191,9 @@ export class Story implements TraceSink {
     this.#tell("fault", event.time, event.id, name === undefined ? phrase : `${name}: ${phrase}`);
   }
 
-  #tell(kind: MomentKind, timeNs: number, event: number, text: string, part?: string): void {
+  #tell(kind: MomentKind, timeNs: number, event: number, text: string, facts?: Facts): void {
     const told = this.#moments[kind];
-    if (told.length < this.#atMost) told.push({ timeNs, event, kind, text, ...(part !== undefined && { part }) });
+    if (told.length < this.#atMost) told.push({ timeNs, event, kind, text, ...facts });
     else this.#leftOut[kind] += 1;
   }
 }

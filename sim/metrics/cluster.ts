@@ -4,7 +4,11 @@ import type { MetricInfo, MetricValues } from "./metric.ts";
 
 export const clusterMetrics = {
   "faults.begun": { unit: "count", summary: "Faults that started and affected at least one node or client." },
-  "nodes.crashes": { unit: "count", summary: "Node crashes, caused by a fault or by an error in the node. Crashes of client programs are not counted." },
+  "nodes.crashes": {
+    unit: "count",
+    counted: { things: "node crashes" },
+    summary: "Node crashes, caused by a fault or by an error in the node. Crashes of client programs are not counted.",
+  },
   "process.crashes": { unit: "count", summary: "Times that a service's process exited or threw by itself. A clean exit after SIGTERM, or with `restart: no`, is not counted." },
 } as const satisfies Record<string, MetricInfo>;
 

@@ -86,6 +86,7 @@ export function declaredInfos(declared: DeclaredMetrics = {}): Record<string, Me
       infos[`${name}.falseAlarms`] = {
         unit: "count",
         isHarmful: true,
+        counted: { things: "false positives" },
         summary: `False positives: ${event} events about a node that was running and not affected by a fault.`,
       };
     if (!isMeasured(metric)) continue;

@@ -15,8 +15,16 @@ import type { MetricInfo, MetricMoment, MetricValues } from "./metric.ts";
 const time = (which: string): MetricInfo => ({ unit: "duration", summary: `The time from the start of the run, or from the loss of a leader, until a leader is elected: ${which}.` });
 
 export const electionMetrics: Readonly<Record<string, MetricInfo>> = {
-  "elections.started": { unit: "count", summary: "Elections started, including those in parts of the protocol. Counts the event election.started." },
-  "leader.changes": { unit: "count", summary: "Elections won, including the first one and those in parts of the protocol. Counts the event election.won." },
+  "elections.started": {
+    unit: "count",
+    counted: { things: "elections started" },
+    summary: "Elections started, including those in parts of the protocol. Counts the event election.started.",
+  },
+  "leader.changes": {
+    unit: "count",
+    counted: { things: "elections won" },
+    summary: "Elections won, including the first one and those in parts of the protocol. Counts the event election.won.",
+  },
   "election.time": time("the most recent election"),
   "election.time.p50": time("the median"),
   "election.time.p99": time("the 99th percentile"),

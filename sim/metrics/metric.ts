@@ -9,6 +9,12 @@ export type MetricUnit = "count" | "ratio" | "duration" | "bytes" | "money" | "n
  */
 export type FigureKind = "operations" | "availability" | "outage" | "latency" | "staleness" | "durability" | "events" | "level" | "endings";
 
+/** `{ things: "jobs", that: "were lost" }` reads `58 jobs were lost`. */
+export interface Counted {
+  readonly things: string;
+  readonly that?: string | undefined;
+}
+
 /**
  * Durations are nanoseconds; ratios go from 0 to 1; money is in the scenario's currency; a `number` is anything else, such
  * as messages per operation.
@@ -27,6 +33,8 @@ export interface MetricInfo {
   /** For `.count` of a gauge, which counts samples: the gauge's name. */
   readonly samplesOf?: string;
   readonly summary: string;
+  /** For a count that a headline can name in words. */
+  readonly counted?: Counted;
   /** Whether more of it is better, so that its least value is the one to look into. */
   readonly isWelcome?: true;
   /** Whether more of it hurts users, so that an expectation with a lower bound demands harm. */

@@ -4,11 +4,23 @@ import type { Invocation, MetricInfo, MetricMoment, MetricValues } from "./metri
 
 export const operationMetrics = {
   "operations.invoked": { unit: "count", summary: "Operations that clients invoked." },
-  "operations.ok": { unit: "count", isWelcome: true, summary: "Operations that succeeded." },
+  "operations.ok": {
+    unit: "count", isWelcome: true,
+    counted: { things: "operations", that: "succeeded" },
+    summary: "Operations that succeeded.",
+  },
   "operations.mismatch": { unit: "count", summary: "Compare-and-set operations that failed because the value differed. They count as completed." },
-  "operations.fail": { unit: "count", isHarmful: true, summary: "Operations that failed with an error and had no effect. Excludes operations.mismatch and operations.refused." },
+  "operations.fail": {
+    unit: "count", isHarmful: true,
+    counted: { things: "operations", that: "failed with an error and had no effect" },
+    summary: "Operations that failed with an error and had no effect. Excludes operations.mismatch and operations.refused.",
+  },
   "operations.refused": { unit: "count", summary: "Operations rejected with a business error that the protocol declares, such as payment-refused. They count as completed." },
-  "operations.info": { unit: "count", isHarmful: true, summary: "Operations with an unknown outcome: they timed out, or were still pending at the end of the run." },
+  "operations.info": {
+    unit: "count", isHarmful: true,
+    counted: { things: "operations with an unknown outcome" },
+    summary: "Operations with an unknown outcome: they timed out, or were still pending at the end of the run.",
+  },
   "operations.requests": { unit: "count", summary: "Requests that clients sent, including retries, redirects and hedged requests. For client programs, every message they sent." },
   "operations.retries": { unit: "count", summary: "Requests that clients retried after no response, or after a redirect without a target. Not measured for client programs." },
   "operations.redirects": { unit: "count", summary: "Requests that clients sent to follow a redirect. Not measured for client programs." },

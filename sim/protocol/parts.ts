@@ -2,6 +2,7 @@
  * Protocols that are made of others. A part runs beside its protocol at the same nodes, with a state, messages and timers of its
  * own. From outside its names carry the part's and a slash, `config/AppendEntries`; inside they carry none.
  */
+import type { TimelineEntry } from "./timeline.ts";
 import { setField } from "../data/copy.ts";
 import { Layouts } from "../data/layouts.ts";
 import { interned } from "../data/interned.ts";
@@ -164,6 +165,11 @@ function tableOf<Item>(
   return { ...of(protocol), ...Object.fromEntries(others) };
 }
 
+const entryOfPart = (entry: TimelineEntry, part: string): TimelineEntry => ({
+  ...entry,
+  text: (fields, wording) => entry.text(fields, wording)?.concat(` (in ${part})`),
+});
+
 /** A part's metrics are called `config.lag`, as others are. */
 function metricsOf({ metrics, parts = {} }: AnyProtocol): NonNullable<AnyProtocol["metrics"]> {
   const others = Object.entries(parts).flatMap(([part, one]) =>
@@ -211,6 +217,7 @@ export function withPartsOutside(declared: AnyProtocol): AnyProtocol {
     refusals: Object.assign({}, ...Object.values(parts).map((one) => one.refusals), protocol.refusals) as Table<string>,
     sometimes: tableOf(protocol, (one) => one.sometimes),
     words: tableOf(protocol, (one) => one.words as Table<(message: any) => string>),
+    timeline: tableOf(protocol, (one) => one.timeline, entryOfPart),
     commands: tableOf(protocol, (one) => one.commands),
     onCommand: tableOf(protocol, (one) => one.onCommand),
     mutants: tableOf(
@@ -263,6 +270,7 @@ export function withInstances(protocol: AnyProtocol, options: Table<any> | undef
     events: own(protocol.events),
     sometimes: own(protocol.sometimes),
     words: own(protocol.words),
+    timeline: own(protocol.timeline),
     commands: own(protocol.commands),
     onCommand: own(protocol.onCommand),
     metrics: Object.fromEntries(metrics),

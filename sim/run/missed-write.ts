@@ -3,6 +3,8 @@
  * one that shows what a partition does is a read that missed a write on the other side.
  */
 import { operationsOf, type Operation } from "../check/index.ts";
+import { briefOf } from "../check/brief.ts";
+import type { Brief } from "../check/verdict.ts";
 import { withRoundedTimes } from "../check/rounded-times.ts";
 import { Words } from "../check/words.ts";
 import { EventLookup, type Searchable } from "../trace/lookup.ts";
@@ -18,6 +20,8 @@ interface Cut {
 export interface MissedWrite {
   readonly event: number;
   readonly message: string;
+  readonly brief: Brief;
+  readonly key: string;
   /** Of the write that was read, the write that was missed, and the read. */
   readonly invocations: readonly number[];
 }
@@ -75,14 +79,15 @@ export function missedWrite(
             seen.returned < write.invoked &&
             isCut(nodeOf(write.returnEvent), node),
         );
-      if (missed !== undefined)
-        return {
-          event: read.returnEvent,
-          invocations: [seen!, missed, read].map(({ invokeEvent }) => invokeEvent),
-          message: withRoundedTimes(
-            `${capital(words.did(read))}, after ${words.hadDone(missed)} on the other side of the partition.`,
-          ),
-        };
+      if (missed === undefined) continue;
+      const detail = `${words.did(read)}, after ${words.hadDone(missed)} on the other side of the partition`;
+      return {
+        event: read.returnEvent,
+        invocations: [seen!, missed, read].map(({ invokeEvent }) => invokeEvent),
+        message: withRoundedTimes(`${capital(detail)}.`),
+        brief: briefOf(detail, [missed, read]),
+        key: read.key,
+      };
     }
   }
   return undefined;

@@ -39,6 +39,7 @@ import { judgePromises } from "../scenario/protocol/promises.ts";
 import { nodesByPart } from "../scenario/random/item.ts";
 import { caveatsOf } from "../scenario/outcome/caveats.ts";
 import type { ExpectationResult, NotAsked, RunResult, ViolationResult } from "../scenario/outcome/result.ts";
+import { RESULT_REVISION } from "../scenario/outcome/result.ts";
 import type { Scenario, Stop } from "../scenario/scenario.ts";
 import { SometimesWatch } from "../scenario/outcome/sometimes.ts";
 import { missingHandlers, ServicesJudge } from "./services.ts";
@@ -280,6 +281,7 @@ export class Run {
     const warnings = [...expectations.flatMap(({ warning }) => warning ?? []), ...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...(this.#services?.warnings() ?? missingHandlers(world.supervisor.notes)), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...lost.map(lostChangeText), ...(interrupted ? [] : [...ignoredFaults(world, scenario), ...unfiredFaults(world.schedules.unstarted, scenario, endNs)]), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
     return {
       version: 1,
+      revision: RESULT_REVISION,
       scenario: scenario.name,
       protocol: scenario.protocolName,
       mutant: scenario.mutant,

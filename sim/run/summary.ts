@@ -1,26 +1,21 @@
 /** What a finished run is about, and the steps that show it. `explain` and the replay both take them from here. */
 import { stepsOfStory, storyIn } from "../explain/data/steps.ts";
+import { countedIn, firstSentence, mentionsIn } from "../explain/free-text.ts";
 import { countOf, formatCount, formatDuration, formatRatio, listOf } from "../explain/index.ts";
-import {
-  stepsOf,
-  type Limit,
-  type MetricSubject,
-  type RunFacts,
-  type Subject,
-  type Summary,
-} from "../explain/steps/index.ts";
+import { stepsOf, type MetricSubject, type RunFacts, type Subject, type Summary } from "../explain/steps/index.ts";
 import { uncheckedText } from "../explain/unchecked.ts";
 import { outagesOf } from "../explain/wait.ts";
 import { balanceText } from "../explain/work.ts";
-import { formatMeasured, metricInfo, type MetricUnit } from "../metrics/index.ts";
+import { formatMeasured, metricInfo } from "../metrics/index.ts";
 import { isMeasured } from "../metrics/kinds/kind.ts";
 import { seriesName } from "../metrics/labels.ts";
+import type { Counted } from "../metrics/metric.ts";
 import { lengthOf } from "../metrics/outages/outage.ts";
 import type { AnyProtocol } from "../protocol.ts";
 import { isProgram, ownOperationsOf } from "../runtime/program.ts";
 import { isLevel } from "../scenario/format/index.ts";
+import { formatCompared } from "../scenario/outcome/expectations.ts";
 import type { ExpectationResult, RunResult } from "../scenario/outcome/result.ts";
-import { parseDuration, parseNumber, parseRatio, parseSize } from "../scenario/values/quantities.ts";
 import type { Searchable } from "../trace/lookup.ts";
 import { missedWriteIn, type MissedWrite } from "./missed-write.ts";
 
@@ -40,6 +35,7 @@ export function summaryOf(trace: Searchable, result: RunResult, options: Summary
   const metric = about && metricFor(about, result, protocol);
   const heading = {
     headline: headlineOf(subject, metric, result),
+    ...(subject.kind === "metric" && metric !== undefined && { measured: measuredText(metric) }),
     verdict: toneOf(subject, result),
     kind: subject.kind,
     definitions: [...definitionsOf(subject, result, protocol), ...workNotes(subject, result)],
@@ -69,6 +65,7 @@ export function summaryOf(trace: Searchable, result: RunResult, options: Summary
     alerts: result.alerts,
     words: protocol?.words ?? {},
     meanings: protocol?.events ?? {},
+    timeline: protocol?.timeline ?? {},
     metrics:
       protocol === undefined
         ? {}
@@ -115,18 +112,29 @@ function subjectOf(result: RunResult): { readonly subject: Subject; readonly exp
   const [violation] = violations;
   if (violation !== undefined && (invariants?.verdict === "fail" || failed.length === 0)) {
     const { invariant: name, message, event, nodes } = violation;
-    return { subject: { kind: "violation", name, message, event, nodes, isExpected: invariants?.verdict !== "fail" } };
+    const [isExpected, mentions] = [invariants?.verdict !== "fail", mentionsIn(message)];
+    return { subject: { kind: "violation", name, message, mentions, event, nodes, isExpected } };
   }
   const shown = expectations.filter(({ verdict, harm, event }) => verdict === "pass" && (harm || event !== undefined));
   const candidates = failed.length > 0 ? failed : shown;
   const expectation = candidates.find(({ event }) => event !== undefined) ?? candidates[0];
   if (expectation === undefined) return { subject: { kind: "none", name: "", message: "", isExpected: false } };
-  const { name, detail, event, verdict } = expectation;
+  const {
+    name,
+    detail,
+    finding: message = detail,
+    event,
+    verdict,
+    brief,
+    key,
+    anomaly,
+    symptom,
+    transactions,
+  } = expectation;
   const kind = metricOf(name, result) ? "metric" : isLevel(name) && event !== undefined ? "level" : "check";
-  const message = detail
-    .replace(/^(?:Violated, as expected|As expected, it does not hold): /, "")
-    .replace(/^Measured /, `${name} is `);
-  return { subject: { kind, name, message, event, isExpected: verdict === "pass" }, expectation };
+  const thrown = result.services?.failures.find((one) => one.name === name);
+  const facts = { brief, key, anomaly, symptom, transactions, mentions: thrown && mentionsIn(thrown.message) };
+  return { subject: { kind, name, message, event, isExpected: verdict === "pass", ...facts }, expectation };
 }
 
 function metricFor(
@@ -134,39 +142,38 @@ function metricFor(
   result: RunResult,
   protocol: AnyProtocol | undefined,
 ): MetricSubject | undefined {
-  const { name, detail } = expectation;
-  const measured = metricOf(name, result, detail);
+  const { name, limit } = expectation;
+  const measured = metricOf(name, result);
   if (measured === undefined) return undefined;
-  const value = /^Measured (.+?)(?:, but| \()/.exec(detail)?.[1] ?? formatMeasured(name, measured.value);
-  const counted = countSentence(countedBy(name, protocol), measured.value);
-  return { ...measured, isHarmHigh: isHarmHigh(measured, expectation), sentence: counted ?? `${name} is ${value}` };
+  const meaning = declaredMeaning(name, protocol);
+  const counted = meaning === undefined ? metricInfo(name)?.counted : countedIn(meaning);
+  const sentence = counted === undefined ? valueText(measured, expectation) : countText(counted, measured.value);
+  return { ...measured, limit, isHarmHigh: isHarmHigh(expectation), isCounted: counted !== undefined, sentence };
 }
 
-/** "Jobs that took effect twice." reads `58 jobs took effect twice`. Undefined if the meaning is no short noun phrase. */
-function countSentence(meaning: string | undefined, count: number): string | undefined {
-  const [, phrase] =
-    /^(?:The number of |The )?((?!The |An? |How |number )[^,:;(`]{1,80}?)(?:[,:]|\.(?: |$)| \(| although )/.exec(
-      meaning ?? "",
-    ) ?? [];
-  if (phrase === undefined) return undefined;
-  const lower = phrase.replace(/^\p{Lu}(?=\p{Ll})/u, (letter) => letter.toLowerCase());
-  const [, things, predicate] = /^((?:\S+ ){0,2}\S+s) that ((?:are|were|have|took|\w+ed) .+)$/.exec(lower) ?? [];
-  if (things === undefined || count === 1) return `${lower}: ${formatCount(count)}`;
-  return `${formatCount(count)} ${things} ${predicate}`;
+const valueText = ({ name, value }: Measured, { limit }: ExpectationResult): string =>
+  `${name} is ${formatCompared(name, value, limit?.value ?? value)}`;
+
+function countText({ things, that }: Counted, count: number): string {
+  if (that !== undefined && count !== 1) return `${formatCount(count)} ${things} ${that}`;
+  return `${that === undefined ? things : `${things} that ${that}`}: ${formatCount(count)}`;
 }
 
-/** The meaning of a metric that counts things. A statistic of a measured value, such as its mean, has none. */
-function countedBy(name: string, protocol: AnyProtocol | undefined): string | undefined {
+const measuredText = ({ sentence, isCounted }: MetricSubject): string =>
+  isCounted ? sentence.charAt(0).toUpperCase() + sentence.slice(1) : sentence;
+
+/** The protocol's description of a metric that counts things. A statistic of a value, such as its mean, has none. */
+function declaredMeaning(name: string, protocol: AnyProtocol | undefined): string | undefined {
   const [, family = "", statistic] = /^(.*)\.(\w+)$/.exec(name) ?? [];
   const declared = protocol?.metrics?.[family];
-  if (declared === undefined) return metricInfo(name)?.unit === "count" ? metricInfo(name)?.summary : undefined;
+  if (declared === undefined) return undefined;
   const isLastCount = declared.kind === "gauge" && declared.unit === "count" && statistic === "last";
   return isLastCount || (statistic === "count" && !isMeasured(declared)) ? declared.summary : undefined;
 }
 
-type Measured = Omit<MetricSubject, "sentence">;
+type Measured = Omit<MetricSubject, "sentence" | "isCounted">;
 
-function metricOf(name: string, { metrics, courses = {}, series = [] }: RunResult, detail = ""): Measured | undefined {
+function metricOf(name: string, { metrics, courses = {}, series = [] }: RunResult): Measured | undefined {
   const key = [name, `${name}Ns`].find((one) => Object.hasOwn(metrics, one));
   const value = key === undefined ? null : (metrics[key] ?? null);
   if (value === null) return undefined;
@@ -175,11 +182,11 @@ function metricOf(name: string, { metrics, courses = {}, series = [] }: RunResul
     ? courses[family]
     : series.find(({ metric, labels }) => seriesName(metric, Object.values(labels)) === family);
   const unit = metricInfo(name)?.unit ?? (key === name ? "number" : "duration");
-  return { name, value, unit, course, limit: limitIn(detail, unit) };
+  return { name, value, unit, course };
 }
 
 /** An expectation that demands harm names the bad side, and any other the good side. */
-function isHarmHigh({ name, limit }: Measured, { harm, verdict }: ExpectationResult): boolean | undefined {
+function isHarmHigh({ name, limit, harm, verdict }: ExpectationResult): boolean | undefined {
   const { isHarmful, isWelcome } = metricInfo(name) ?? {};
   if (harm === true) return isWelcome !== true;
   if (limit?.comparison.startsWith("<")) return true;
@@ -191,32 +198,19 @@ function isHarmHigh({ name, limit }: Measured, { harm, verdict }: ExpectationRes
 function endingOf({ kind, message }: Subject, result: RunResult): string {
   const { expectations, metrics } = result;
   const phrase = (text: string): string =>
-    text.replace(/^\p{Lu}(?=\p{Ll}+ )/u, (letter) => letter.toLowerCase()).replace(/( \(expected .*|\.)$/, "");
+    text.replace(/^\p{Lu}(?=\p{Ll}+ )/u, (letter) => letter.toLowerCase()).replace(/\.$/, "");
   if (kind === "check") return phrase(message);
   const held = expectations.filter(({ verdict, event }) => verdict === "pass" && event === undefined);
   const last =
     held.find(({ name }) => /^(converged|eventual|check)$/.test(name)) ??
     held.find(({ name }) => name !== "availability" && metricOf(name, result));
   const [availability, invoked] = [metrics["availability"] ?? null, metrics["operations.invoked"] ?? 0];
+  const measured = last && metricOf(last.name, result);
   if (kind === "level" && !/^(converged|eventual)$/.test(last?.name ?? "")) return "";
   return [
     ...(availability === null ? [] : [`${formatRatio(availability)} of ${countOf(invoked, "operation")} completed`]),
-    ...(last === undefined ? [] : [phrase(last.detail.replace(/^Measured /, `${last.name} is `))]),
+    ...(last === undefined ? [] : [measured ? valueText(measured, last) : phrase(last.detail)]),
   ].join("; ");
-}
-
-const PARSERS = { duration: parseDuration, ratio: parseRatio, bytes: parseSize } as const;
-
-/** The result has the limit only in its sentence, and a trace's scenario cannot always be parsed. */
-function limitIn(detail: string, unit: MetricUnit): Limit | undefined {
-  const [, text, comparison, quantity] = /expected (([<>=!]=?) ?(.+?))(?:\)|\.(?: |$))/.exec(detail) ?? [];
-  if (text === undefined || comparison === undefined || quantity === undefined) return undefined;
-  const parse = unit in PARSERS ? PARSERS[unit as keyof typeof PARSERS] : parseNumber;
-  try {
-    return { comparison, text, value: Number(quantity) === 0 ? 0 : parse(quantity) };
-  } catch {
-    return undefined;
-  }
 }
 
 const CHECKS = new Map([
@@ -226,7 +220,7 @@ const CHECKS = new Map([
 ]);
 
 function headlineOf(
-  { kind, name, message, isExpected }: Subject,
+  { kind, name, symptom, isExpected }: Subject,
   metric: MetricSubject | undefined,
   result: RunResult,
 ): string {
@@ -234,14 +228,12 @@ function headlineOf(
   if (kind === "violation") return `The invariant “${name}” is violated${asExpected}`;
   if (kind === "level") return `The consistency level ${name} is violated${asExpected}`;
   if (kind === "check")
-    return message.startsWith("A violation was expected")
+    return symptom === "absent"
       ? `The expected violation of ${name} did not occur`
       : `${CHECKS.get(name) ?? `The expectation “${name}” fails`}${asExpected}`;
   if (kind === "metric" && metric !== undefined) {
-    const { sentence, limit } = metric;
-    const [measured, which] = sentence.startsWith(`${name} is `)
-      ? [sentence, ""]
-      : [sentence.charAt(0).toUpperCase() + sentence.slice(1), `${name} `];
+    const { isCounted, limit } = metric;
+    const [measured, which] = [measuredText(metric), isCounted ? `${name} ` : ""];
     if (limit === undefined) return measured;
     return `${measured}, ${isExpected ? `as the scenario expects (${which}${limit.text})` : `but ${which}must be ${limit.text}`}`;
   }
@@ -274,11 +266,11 @@ function definitionsOf(
 ): Summary["definitions"] {
   const meaning =
     kind === "metric"
-      ? (countedBy(name, protocol) ?? metricInfo(name)?.summary)
+      ? (declaredMeaning(name, protocol) ?? metricInfo(name)?.summary)
       : protocol?.invariants?.find((one) => one.name === name)?.summary;
   const bug = mutant === undefined ? undefined : protocol?.mutants?.[mutant]?.summary;
   return [
-    ...(meaning ? [{ term: name, text: meaning.replace(/(?<=\.) \p{Lu}.*/su, "") }] : []),
+    ...(meaning ? [{ term: name, text: firstSentence(meaning) }] : []),
     ...(bug ? [{ term: `Injected bug ${mutant}`, text: bug }] : []),
   ];
 }

@@ -26,9 +26,9 @@ describe("what refutes a history", () => {
   });
 
   test("has the names that Adya gave to circles, and what they are known for", () => {
-    expect(circleName("G2-item: T1 read 50")).toBe("G2-item (write skew)");
-    expect(circleName("G1c-process: T1 read 50")).toBe("G1c-process (a cycle that includes session order)");
-    expect(circleName("dependency cycle in the order that c1 observed: c1 wrote")).toBe("dependency cycle in the order that c1 observed");
-    expect(circleName("lost-update: T1 and T2")).toBeUndefined();
+    expect(circleName({ anomaly: "G2-item" })).toBe("G2-item (write skew)");
+    expect(circleName({ anomaly: "G1c-process" })).toBe("G1c-process (a cycle that includes session order)");
+    expect(circleName({ title: "dependency cycle in the order that c1 observed" })).toBe("dependency cycle in the order that c1 observed");
+    expect(circleName({ anomaly: "lost-update" })).toBeUndefined();
   });
 });

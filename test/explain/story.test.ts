@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { timeline } from "../../protocols/primary-backup/timeline.ts";
 import { describeLeftOut, Story, type StoryOptions } from "../../sim/explain/index.ts";
 import { TraceEvent } from "../../sim/trace/event.ts";
 
@@ -121,13 +122,28 @@ test("a promotion names the promoted node, whichever node reports it", () => {
     { kind: "emit", name: "primary.promoted", node: 0, data: { epoch: 3, primary: "n3" }, time: 3 * S },
     { kind: "emit", name: "writes.cut-off", node: 1, data: { count: 1 }, time: 4 * S },
     { kind: "emit", name: "election.won", node: 0, time: 5 * S },
-  ]);
+  ], { timeline });
   expect(texts(told)).toEqual([
     "1 node: n1 declares the primary dead",
     "2 leader: n2 is promoted to primary",
     "3 leader: n3 is promoted to primary",
     "4 node: n2 rolls back 1 write",
     "5 leader: n1 is elected leader",
+  ]);
+});
+
+test("a protocol's own events have its wording, share a line if it says so, and cannot throw", () => {
+  const timeline: StoryOptions["timeline"] = {
+    moved: { groupBy: "shard", text: ({ shard, to }, { source }) => `${source} moves ${shard} to ${to}` },
+    broken: { text: () => JSON.parse("null").shard },
+  };
+  const moved = (shard: string, to: string, time = S) => ({ kind: "emit", name: "moved", node: 0, data: { shard, to }, time }) as const;
+  const events = [moved("a", "n2"), moved("b", "n3"), moved("c", "n2"), moved("d", "n2", 2 * S)];
+  expect(texts(story([...events, { kind: "emit", name: "broken", node: 1, time: 3 * S }], { timeline }))).toEqual([
+    "1 node: n1 moves a and c to n2",
+    "1 node: n1 moves b to n3",
+    "2 node: n1 moves d to n2",
+    expect.stringMatching(/^3 node: n2 emits broken, whose `timeline` entry throws TypeError/),
   ]);
 });
 

@@ -38,7 +38,7 @@ describe("a property that is expected", () => {
   test("a failure without an event in a trace has its time alone", () => {
     const failed = verdict("fail");
     const elsewhere = { ...failed, failure: { ...failed.failure!, event: -1 } };
-    expect(judgeOne({ type: "converged", within: 1, holds: true }, { convergence: () => elsewhere })).toEqual({ examined: { count: 10, noun: "operation" }, name: "converged", verdict: "fail", detail: "It was a fail.", atNs: 7_000_000_000 });
+    expect(judgeOne({ type: "converged", within: 1, holds: true }, { convergence: () => elsewhere })).toEqual({ examined: { count: 10, noun: "operation" }, name: "converged", verdict: "fail", detail: "It was a fail.", key: "k1", atNs: 7_000_000_000 });
   });
 
   test("the level and the time allowed are those of the scenario", () => {
@@ -80,7 +80,7 @@ describe("a metric", () => {
   const latency = { type: "metric", metric: "latency.p99", comparison: "<", value: 100_000_000, text: "< 100ms" } as const;
 
   test("is compared, and both figures are named", () => {
-    expect(judgeOne(availability, { metrics: { availability: 0.987 } })).toEqual({ examined: { count: 1, noun: "operation" }, name: "availability", verdict: "pass", detail: "Measured 98.7% (expected >= 95%)." });
+    expect(judgeOne(availability, { metrics: { availability: 0.987 } })).toEqual({ examined: { count: 1, noun: "operation" }, name: "availability", limit: { comparison: ">=", value: 0.95, text: ">= 95%" }, verdict: "pass", detail: "Measured 98.7% (expected >= 95%)." });
     expect(judgeOne(availability, { metrics: { availability: 0.9 } })).toMatchObject({ name: "availability", verdict: "fail", detail: "Measured 90%, but expected >= 95%." });
   });
 

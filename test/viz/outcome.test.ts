@@ -54,7 +54,7 @@ test("a trace whose scenario is missing or unreadable still has its verdicts", (
 });
 
 function outcome(linearizable: Status, lost: number, availability: number): RunOutcome {
-  const check: Check = { name: "linearizable", status: linearizable, detail: "", event: undefined };
+  const check: Check = { name: "linearizable", status: linearizable, detail: "", finding: "", event: undefined };
   return {
     checks: [check],
     metrics: {

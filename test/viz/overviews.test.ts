@@ -10,12 +10,12 @@ import { outageLines, ruleLines } from "../../viz/overviews/alerts.ts";
 import type { ListRow } from "../../viz/overviews/data.ts";
 import { filtered, folded } from "../../viz/overviews/list.ts";
 import { Requests } from "../../viz/overviews/requests.ts";
-import { joined } from "../../viz/overviews/statements.ts";
 import { initialsOf } from "../../viz/model/layout/initials.ts";
 import { byKey, contentsOf } from "../../viz/panels/eventContents.ts";
 import { outcomeOfTrace } from "../../viz/workerOutcome.ts";
 import { overviewsOf } from "../../viz/workerOverviews.ts";
 import { traceOf } from "../../viz/workerRun.ts";
+import { lockWait } from "./lock-wait.ts";
 import { openTrace } from "./open.ts";
 
 async function open(source: string): Promise<Run> {
@@ -129,17 +129,9 @@ it("folds polls but not the statements of a race, and filters by whole keys", ()
 });
 
 it("joins a statement with its BEGIN, its lock wait and its late reply", () => {
-  const wait = "api (process 2) waits for an uncommitted row in db, behind api (process 1): UPDATE t";
-  const rows = [
-    ["api (2)→db", "BEGIN", "BEGIN"],
-    ["api (2)→db", "UPDATE t", ""],
-    ["db", wait, ""],
-    ["api (1)→db", "COMMIT", "COMMIT"],
-    ["db→api (2)", "", "UPDATE 1"],
-  ].map(([between, text, outcome], event) => ({ event, between: between!, text: text!, outcome: outcome! }));
-  expect(joined(rows).map(({ text, outcome }) => [text, outcome])).toEqual([
-    ["BEGIN; UPDATE t", "waited for an uncommitted row behind api (1), then UPDATE 1"],
-    ["COMMIT", "COMMIT"],
+  expect(requestsOf(...lockWait())).toEqual([
+    "api (2)→db BEGIN; UPDATE t => waited for an uncommitted row behind api (1), then UPDATE 1",
+    "api (1)→db COMMIT => COMMIT (reply lost)",
   ]);
 });
 
@@ -169,5 +161,5 @@ it("does not make the emitter the subject of an event about another node", () =>
     )[0]?.text;
   expect(caption("A node leads.", "n3")).toBe("n1 reports that n3 leads");
   expect(caption("A node leads.", "n1")).toBe("n1 leads");
-  expect(caption("A node votes for another.", "n3")).toBe("n1 votes for another (n3)");
+  expect(caption("A node votes for another.", "n3")).toBe("n1 votes for another (leader n3)");
 });

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { mentionsIn } from "../../sim/explain/free-text.ts";
 import { expect, test } from "vitest";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
@@ -160,11 +161,16 @@ test("a weak store's steps show a read across its partition, and not a violation
 });
 
 test("a sentence names keys, a log index, or the writes of a key", () => {
-  expect(keysNamed("n3 applied version 1 of k19 after k2", ["1", "k1", "k2", "k19"])).toEqual(["k19", "k2"]);
+  expect(keysNamed(mentionsIn("n3 applied version 1 of k19 after k2"), ["1", "k1", "k2", "k19"])).toEqual([
+    "k19",
+    "k2",
+  ]);
   const log = [5, 6, 7].flatMap((value) => ["a", "b"].map((key) => ({ term: 1, command: { f: "write", key, value } })));
-  expect(rowsNamed("n1 accepted a write for slot 4 in ballot 6", [log])).toEqual([3]);
-  expect(rowsNamed("read of b by c2 returned 5, after c1's write of 7", [log.slice(0, 2), log])).toEqual([1, 5]);
-  expect(rowsNamed("n1 lacks entry 70", [log])).toEqual([]);
+  expect(rowsNamed(mentionsIn("n1 accepted a write for slot 4 in ballot 6"), [log])).toEqual([3]);
+  expect(rowsNamed(mentionsIn("read of b by c2 returned 5, after c1's write of 7"), [log.slice(0, 2), log])).toEqual([
+    1, 5,
+  ]);
+  expect(rowsNamed(mentionsIn("n1 lacks entry 70"), [log])).toEqual([]);
 });
 
 test("a rollback shows the logs as they were before it", async () => {

@@ -132,10 +132,10 @@ test("a queue without a fault opens on its only dead letter, and play begins whe
   const [died, ...others] = said("job.died");
   expect(others).toEqual([]);
   const { name } = died!.data as { name: string };
-  expect([session.event, session.caption]).toEqual([died!.id, `a job moves to the dead-letter queue (${name})`]);
+  expect([session.event, session.caption]).toEqual([died!.id, `n1: job ${name} moves to the dead-letter queue`]);
   expect(play(session).captions).toEqual([
-    `a job is redelivered (${name})`,
-    `a job moves to the dead-letter queue (${name})`,
+    `n1: job ${name} is redelivered`,
+    `n1: job ${name} moves to the dead-letter queue`,
   ]);
 });
 
@@ -195,9 +195,9 @@ test("of what happens often the first time is told, in words of its own where th
     });
   const told = (meanings: Record<string, string>): string[] =>
     news.tell(time, run.story.header, meanings, eventAt).map(({ event, text }) => `${event} ${text}`);
-  expect(told({})).toEqual(["510 n2 emits “cache went cold” (eu); first of 49 occurrences"]);
+  expect(told({})).toEqual(["510 n2: cache went-cold (shard eu, took 5s); first of 49 occurrences"]);
   expect(told({ "cache.went-cold": "A node has lost its cache. shard: which." })).toEqual([
-    "510 n2 has lost its cache (eu); first of 49 occurrences",
+    "510 n2 has lost its cache (shard eu); first of 49 occurrences",
   ]);
 });
 

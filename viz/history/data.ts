@@ -8,6 +8,8 @@ export interface HistoryData {
   readonly facts: readonly string[];
   /** One sentence. */
   readonly detail: string;
+  /** The name of its cycle, such as `G2-item (write skew)`. */
+  readonly anomaly?: string | undefined;
   /** In the order of their rows. */
   readonly clients: readonly string[];
   /** In the order in which they began. */

@@ -1,7 +1,7 @@
 /** From a verdict and the operations that it speaks of to what the picture is drawn from. */
 import type { Operation, Shows, Verdict } from "../../sim/check/index.ts";
 import { operationText } from "../../sim/explain/operation.ts";
-import { inTime, keysBetween } from "../../sim/explain/refutation.ts";
+import { circleName, inTime, keysBetween } from "../../sim/explain/refutation.ts";
 import { countOf, formatCount } from "../../sim/explain/units.ts";
 import type { HistoryData, OperationData } from "./data.ts";
 
@@ -32,6 +32,7 @@ export function historyData(title: string, operations: readonly Operation[], ver
     verdict: verdict.verdict,
     facts: [verdict.consistency, verdict.model, countOf(verdict.operations, isTransactional(operations) ? "transaction" : "operation"), ...(verdict.algorithm === "none" ? [] : [`algorithm: ${verdict.algorithm}`]), ...(verdict.basis === undefined ? [] : [`based on ${verdict.basis}`])],
     detail: sentence(verdict.detail),
+    anomaly: circleName({ anomaly: failure?.anomaly }),
     clients,
     operations: sorted.map((operation) => operationData(operation, clients.indexOf(operation.client), hasKeys)),
     isTimed: sorted.some(({ invokedAt }) => invokedAt !== 0),

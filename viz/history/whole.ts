@@ -1,5 +1,4 @@
 /** All that there is to see of a judged history: the verdict in words, the picture, and what refutes or shows it. */
-import { circleName } from "../../sim/explain/refutation.ts";
 import { h } from "../dom.ts";
 import { themeButton } from "../themeButton.ts";
 import type { HistoryData } from "./data.ts";
@@ -38,15 +37,14 @@ function header(data: HistoryData, hasTheme: boolean): HTMLElement {
       hasTheme && themeButton(),
     ),
     h("p", { class: "facts" }, ...data.facts.map((fact) => h("span", {}, fact))),
-    h("p", { class: `detail is-${data.verdict}` }, data.cycle.length > 0 ? titleOf(data.detail) : data.detail),
+    h("p", { class: `detail is-${data.verdict}` }, data.cycle.length > 0 ? titleOf(data.anomaly) : data.detail),
     data.leftOut !== undefined && h("p", { class: "facts" }, data.leftOut),
   );
 }
 
 /** Of a circle, how it is called, if it has a name: its steps stand below. */
-function titleOf(detail: string): string {
-  const name = circleName(detail);
-  return name === undefined || name.startsWith("dependency cycle")
+function titleOf(name: string | undefined): string {
+  return name === undefined
     ? "The dependencies form a cycle, so no valid order exists."
     : `${name}: the dependencies form a cycle, so no valid order exists.`;
 }

@@ -1,4 +1,5 @@
 /** What the page and its worker say to each other. Everything here survives a structured clone. */
+import type { Mentions } from "../../sim/explain/free-text.ts";
 import type { PartitionOverview } from "../drawing/partitions.ts";
 import type { WorkflowOverview } from "../drawing/workflows.ts";
 import type { EventKind, TraceEvent } from "../../sim/trace/event.ts";
@@ -87,7 +88,7 @@ export interface Want {
   /** Where replicas are drawn: the key whose copies are; undefined: one of which nodes have different ones. */
   readonly key?: string | undefined;
   /** The sentence of the violation or step at this event. A log opens on the entries that it names. */
-  readonly evidence?: string | undefined;
+  readonly evidence?: Mentions | undefined;
 }
 
 /** A value that is too large to be sent along with every moment: its size instead. */

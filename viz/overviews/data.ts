@@ -12,6 +12,8 @@ export interface ListRow {
   readonly kind: "operation" | "request" | "file" | "log" | "startup" | "fault";
   /** Such as `api-1→db`. */
   readonly who: string;
+  /** In place of `who`, for recognizing repeated rows. */
+  readonly sender?: string;
   readonly text: string;
   /** Empty if the row has none. */
   readonly result: string;

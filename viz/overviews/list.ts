@@ -20,8 +20,7 @@ export function filtered(rows: readonly ListRow[], word: string): readonly ListR
   );
 }
 
-/** The test's `check` connects again for each attempt. Other sessions stay apart, because their order shows a race. */
-const senderOf = ({ who }: ListRow): string => who.replace(/^test \(\d+\)/, "test");
+const senderOf = ({ who, sender = who }: ListRow): string => sender;
 
 const isRepeat = (a: ListRow, b: ListRow): boolean =>
   senderOf(a) === senderOf(b) && a.text === b.text && a.result === b.result;

@@ -1,5 +1,6 @@
 /** Lists what a service did: client operations, HTTP requests, statements, file changes and log lines. */
-import { describeCall, describeEvent } from "../../sim/explain/event.ts";
+import { describeCall, faultPhrase } from "../../sim/explain/event.ts";
+import { crashPhrase } from "../../sim/explain/fault.ts";
 import { endpointName, type Names } from "../../sim/explain/names.ts";
 import { formatValue } from "../../sim/explain/value.ts";
 import { abridge } from "../../sim/explain/wire/bytes.ts";
@@ -25,9 +26,7 @@ export function faultRow(event: TraceEvent, names: Names): ListRow | undefined {
   const isFault = (kind === "fault" || kind === "faultEnd") && name !== "crash" && name !== "kill";
   if (!isFault && kind !== "crash" && !(kind === "boot" && incarnation > 1)) return undefined;
   const who = isFault ? "fault" : endpointName(event.node, names);
-  const sentence = describeEvent(event, names);
-  const text =
-    kind === "boot" ? "restarts" : isFault ? sentence.replace(/^fault[^:]*: /, "") : sentence.slice(who.length + 1);
+  const text = kind === "boot" ? "restarts" : isFault ? faultPhrase(event, names) : crashPhrase(event.reason, name);
   return { event: id, kind: "fault", who, text, result: "", isFailed: false };
 }
 
@@ -80,11 +79,7 @@ export class Requests implements TraceSink {
   }
 
   rows(): ListRow[] {
-    const statements = joined(this.#statements.all()).map(({ event, between, text, outcome }): ListRow => {
-      const isFailed = /^(ERR|FATAL)|\(reply lost\)|\(no reply/.test(outcome);
-      return { event, kind: "request", who: between, text, result: outcome, isFailed };
-    });
-    return [...this.#rows, ...statements]
+    return [...this.#rows, ...joined(this.#statements.all())]
       .filter(({ kind, event }) => kind !== "request" || !this.#background.has(event))
       .sort((a, b) => a.event - b.event);
   }
@@ -141,7 +136,7 @@ export class Requests implements TraceSink {
     const row = this.#add(event, "request", describeHttp(segment), "never arrived", true);
     this.#waiting.set(segment.id, [...(this.#waiting.get(segment.id) ?? []), row]);
     this.#continuations.set(direction, (text) => (row.text = abridge(`${row.text} ${text}`, MAX_LOG_LINE)));
-    return () => void (row.result = row.result === "never arrived" ? "no response" : row.result);
+    return () => void (this.#waiting.get(segment.id)?.includes(row) && (row.result = "no response"));
   }
 
   #onResponse(segment: Segment, direction: string): (() => void) | undefined {

@@ -1,39 +1,50 @@
 /** Joins the rows that belong to one statement, so that a race between sessions fits on the screen. */
+import type { StatementRow } from "../../sim/explain/wire/statements.ts";
+import type { ListRow } from "./data.ts";
 
-export interface Statement {
-  readonly event: number;
-  /** `api (105)→db` for a request, `db→api (105)` for a later reply, and `db` for an event of the server. */
-  readonly between: string;
-  readonly text: string;
-  readonly outcome: string;
+interface Joined {
+  readonly request: StatementRow;
+  readonly begin?: StatementRow | undefined;
+  wait?: StatementRow["wait"];
+  lateReply?: StatementRow;
 }
 
-const LOCK_WAIT = /^.+? \(process (\d+)\) (waits for .+?) in \S+, behind (.+?): /;
-
 /** A lock wait and the reply after it go into their statement's row, and a `BEGIN` into the next row of its session. */
-export function joined(rows: readonly Statement[]): Statement[] {
-  const kept: (Statement | undefined)[] = [];
-  /** By server and process: the position of its last statement. */
-  const last = new Map<string, number>();
+export function joined(rows: readonly StatementRow[]): ListRow[] {
+  const kept = new Set<Joined>();
+  /** By server and process: its last statement. */
+  const last = new Map<string, Joined>();
   for (const row of rows) {
-    const [, waiter, waits, holder = ""] = LOCK_WAIT.exec(row.text) ?? [];
-    const [, process, server] = /\((\d+)\)→(.+)$/.exec(row.between) ?? [];
-    const [, replier, receiver] = /^(.+)→.+ \((\d+)\)$/.exec(row.between) ?? [];
-    const session = `${server ?? replier ?? row.between} ${process ?? receiver ?? waiter}`;
-    const at = last.get(session) ?? -1;
-    const previous = kept[at];
-    const isWaiting = previous?.outcome.startsWith("waits ") === true;
-    if (previous !== undefined && (previous.outcome === "" || isWaiting) && waiter !== undefined) {
-      kept[at] = { ...previous, outcome: `${waits} behind ${holder.replaceAll("process ", "")}` };
-    } else if (isWaiting && receiver !== undefined) {
-      kept[at] = { ...previous, outcome: `${previous.outcome.replace("waits", "waited")}, then ${row.outcome}` };
-    } else if (process === undefined) {
-      kept.push(row);
-    } else {
-      const isAfterBegin = previous?.outcome === "BEGIN";
-      if (isAfterBegin) kept[at] = undefined;
-      last.set(session, kept.push(isAfterBegin ? { ...row, text: `${previous.text}; ${row.text}` } : row) - 1);
+    const session = `${row.server} ${row.process}`;
+    const previous = last.get(session);
+    const isOpen = previous?.request.outcome === "" && previous.lateReply === undefined;
+    if (isOpen && row.wait !== undefined) previous.wait = row.wait;
+    else if (isOpen && row.type === "reply" && previous.wait !== undefined) previous.lateReply = row;
+    else if (row.type !== "request" || row.process === undefined) kept.add({ request: row });
+    else {
+      const isAfterBegin = previous?.request.reply === "BEGIN" && previous.request.trouble === undefined;
+      if (isAfterBegin) kept.delete(previous);
+      const one = { request: row, begin: isAfterBegin ? previous.request : undefined };
+      kept.add(one);
+      last.set(session, one);
     }
   }
-  return kept.filter((row) => row !== undefined);
+  return [...kept].map(rowOf);
+}
+
+function rowOf({ request, begin, wait, lateReply }: Joined): ListRow {
+  const { event, between: who, client, server, text, outcome } = request;
+  const { trouble } = lateReply ?? request;
+  const lock = `${wait?.lock} behind ${wait?.holders.map((one) => `${one.client} (${one.process})`).join(", ")}`;
+  const waited = lateReply === undefined ? `waits for ${lock}` : `waited for ${lock}, then ${lateReply.outcome}`;
+  return {
+    event,
+    kind: "request",
+    who,
+    // The test's `check` connects again for each attempt. Other sessions stay apart, because their order shows a race.
+    ...(client === "test" && request.type === "request" && { sender: `${client}→${server}` }),
+    text: begin === undefined ? text : `${begin.text}; ${text}`,
+    result: wait === undefined ? outcome : waited,
+    isFailed: trouble !== undefined && trouble !== "late",
+  };
 }

@@ -90,7 +90,7 @@ export function anomalyOf(
   }));
   return {
     level: consistency,
-    name: circleName(detail) ?? detail,
+    name: circleName(failure) ?? detail,
     keys: keys.map(String),
     transactions,
     cycle: cycle.map(({ from, to, why }) => ({ from: `T${from}`, to: `T${to}`, why })),

@@ -7,7 +7,6 @@ import { formatValue } from "../../sim/explain/value.ts";
 import { h, icon } from "../dom.ts";
 import { momentText } from "../model/layout/clocktext.ts";
 import { entryText, termOf } from "../model/layout/entries.ts";
-import { withoutExpectedPrefix } from "../model/narrative/outcome.ts";
 import { termToken } from "../model/layout/palette.ts";
 import type { Details, FieldDifference, FieldShown, Mention } from "../model/wire.ts";
 import type { Panel, View } from "../view.ts";
@@ -57,10 +56,10 @@ function eventParts(view: View, details: Details): HTMLElement[] {
   const { run } = view;
   const parts: HTMLElement[] = [];
   for (const trouble of run.troublesAt(event.id)) {
-    parts.push(h("div", { class: `callout ${trouble.expected ? "is-warn" : "is-bad"}` }, h("strong", {}, trouble.expected ? `${trouble.title}: ${BROKEN_AS_EXPECTED}` : `${trouble.type === "violation" ? "Violated" : "Failed"}: ${trouble.title}`), h("p", {}, withoutExpectedPrefix(trouble.message))));
+    parts.push(h("div", { class: `callout ${trouble.expected ? "is-warn" : "is-bad"}` }, h("strong", {}, trouble.expected ? `${trouble.title}: ${BROKEN_AS_EXPECTED}` : `${trouble.type === "violation" ? "Violated" : "Failed"}: ${trouble.title}`), h("p", {}, trouble.message)));
   }
-  for (const { name, status, detail } of event.id === run.count - 1 ? run.checksAtEnd() : []) {
-    parts.push(h("div", { class: `callout ${status === "harm" ? "is-warn" : "is-bad"}` }, h("strong", {}, status === "harm" ? `${name}: ${BROKEN_AS_EXPECTED}` : `Failed: ${name}`), h("p", {}, withoutExpectedPrefix(detail))));
+  for (const { name, status, finding } of event.id === run.count - 1 ? run.checksAtEnd() : []) {
+    parts.push(h("div", { class: `callout ${status === "harm" ? "is-warn" : "is-bad"}` }, h("strong", {}, status === "harm" ? `${name}: ${BROKEN_AS_EXPECTED}` : `Failed: ${name}`), h("p", {}, finding)));
   }
   parts.push(h("p", { class: "event-sentence" }, sentence), h("p", { class: "event-means" }, withValues(firstSentence(details.means), event.data)));
   parts.push(factList(view, details));

@@ -14,6 +14,8 @@ export interface Trouble {
   readonly name: string;
   /** One sentence, with its full stop. */
   readonly message: string;
+  /** The same for an expectation, with its metric's name, and without saying that the scenario expects it. */
+  readonly finding?: string | undefined;
   readonly event?: number | undefined;
   readonly atNs?: number | undefined;
   /** The scenario says that it comes. */
@@ -39,11 +41,12 @@ export function troubleOf(result: RunResult, { first: wait, outages }: Waits): T
   );
   const worst = failed.find(({ event }) => event !== undefined) ?? failed[0] ?? shown[0];
   if (worst !== undefined) {
-    const { name, detail, event, atNs } = worst;
+    const { name, detail, finding = detail, event, atNs } = worst;
     return {
       kind: isLevel(name) ? "level" : "expectation",
       name,
-      message: sentence(detail.replace(/^As expected, it does not hold: /, "")),
+      message: sentence(detail),
+      finding,
       event,
       atNs,
       isExpected: worst.verdict === "pass",

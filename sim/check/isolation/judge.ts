@@ -54,9 +54,10 @@ function verdictOf({ outcome, algorithm, explored, order = [], cycle, stuck = []
   }
   const reasons = reasonsOf(cycle, readings);
   const told = reasons.slice(0, MOST_TOLD).map(({ from, to, why }) => `T${from} before T${to} (${why})`);
+  const title = "dependency cycle";
   const more = reasons.length > MOST_TOLD ? `, and ${reasons.length - MOST_TOLD} more` : "";
   const failure = { ...failureOf(transactions, involvedIn(cycle, transactions), reasons.find(({ key }) => key !== "")?.key ?? ""), cycle: reasons };
-  return { ...how, verdict: "fail", detail: `dependency cycle: ${told.join(", ")}${more}`, failure };
+  return { ...how, verdict: "fail", detail: `${title}: ${told.join(", ")}${more}`, failure: { ...failure, title } };
 }
 
 const MOST_TOLD = 6;

@@ -109,6 +109,8 @@ export interface Ties {
 export interface Refutation {
   readonly detail: string;
   readonly operations: readonly Operation[];
+  /** The sentence only says that there is no order. */
+  readonly isUnexplained?: true;
 }
 
 /**

@@ -11,6 +11,7 @@ import { type Sources, sourcesOf } from "./sources.ts";
 /** Why it fails: one sentence, and the operations that it speaks of, the one that cannot be explained last. */
 export interface Explained {
   readonly detail: string;
+  readonly title?: string;
   readonly involved: readonly Operation[];
 }
 
@@ -33,7 +34,8 @@ interface Asked {
 export function orderVerdict({ consistency, algorithm, operations, model, budget, needsPast = true }: Asked, judge: (sources: Sources) => Judgement): Verdict {
   const base = { consistency, model: model.name, algorithm, operations: operations.length };
   const sources = sourcesOf(operations, model);
-  const failed = ({ detail, involved }: Explained, explored: number): Verdict => ({ ...base, verdict: "fail", explored, detail, failure: failureAt(involved) });
+  const failed = ({ detail, title, involved }: Explained, explored: number): Verdict =>
+    ({ ...base, verdict: "fail", explored, detail, failure: { ...failureAt(involved), ...(title && { title }) } });
   if ("unwritten" in sources) return failed({ detail: `${new Words(operations).did(sources.unwritten)}, but the value it observed was never written`, involved: [sources.unwritten] }, 0);
   if (needsPast && !Past.fits(sources.order)) return { ...base, verdict: "unknown", explored: 0, detail: `the causal order is too large for memory: ${count(sources.order.size, "operation")} in ${count(sources.order.chains, "chain")} (one per session and one per incomplete operation)` };
   const known = judge(sources);
@@ -61,7 +63,8 @@ export const explain = {
     const words = new Words(order.operations);
     const list = involved.slice(0, MOST_TOLD).map((operation) => told(operation, words));
     const more = involved.length > MOST_TOLD ? `, and ${involved.length - MOST_TOLD} more` : "";
-    return { detail: `dependency cycle in which ${relation}: ${list.join("; ")}${more}; then back to the first`, involved };
+    const title = `dependency cycle in which ${relation}`;
+    return { detail: `${title}: ${list.join("; ")}${more}; then back to the first`, title, involved };
   },
 
   contradiction(sources: Sources, contradiction: Contradiction, session: string): Explained {

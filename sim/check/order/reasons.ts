@@ -11,6 +11,7 @@ import { INITIAL, NOTHING, type Sources, sourcesOf } from "./sources.ts";
 
 export interface Circle {
   readonly detail: string;
+  readonly title: string;
   readonly cycle: readonly Reason[];
 }
 
@@ -165,7 +166,7 @@ function toldOf({ order, source }: Sources, circle: NonNullable<ReturnType<Web["
   });
   const steps = circle.map(({ from, to }, at) => `${told(operations[from]!)} before ${told(operations[to]!)} (${cycle[at]!.why})`);
   const whose = session === "" ? "dependency cycle" : `dependency cycle in the order that ${nameOf(session)} observed`;
-  return { detail: `${whose}: ${steps.join(", ")}`, cycle };
+  return { detail: `${whose}: ${steps.join(", ")}`, title: whose, cycle };
 }
 
 const ofKey = ({ key }: Operation): string => (key === "" ? "" : ` of ${key}`);

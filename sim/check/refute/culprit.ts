@@ -63,5 +63,6 @@ export function beginning(part: readonly Operation[], last: Operation, foreseen 
 
 function plain(until: readonly Operation[], culprit: Operation, words: Words): Refutation {
   const on = culprit.key === "" ? "" : ` on ${culprit.key}`;
-  return { detail: `${words.did(culprit)}, and no order of the ${count(until.length, "operation")}${on} up to that point explains the results`, operations: [culprit] };
+  const none = `no order of the ${count(until.length, "operation")}${on} up to that point explains the results`;
+  return { detail: `${words.did(culprit)}, and ${none}`, operations: [culprit], isUnexplained: true };
 }

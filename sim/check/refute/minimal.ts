@@ -56,8 +56,10 @@ export function minimal(verdict: Verdict, operations: readonly Operation[], mode
   const involved = [...few].sort((a, b) => Number(named.has(a.index)) - Number(named.has(b.index)));
   const circle = circleOf(few, model, verdict.consistency);
   const isOrdered = verdict.consistency === "sequential" || (circle?.cycle.some(({ kind }) => kind === "ww") ?? false);
-  const detail = isOrdered ? (circle?.detail ?? noOrder(few, model, isMinimal)) : `${ofFew(again.detail, few)}${since === undefined ? "" : `, all after ${new Words(operations).hadDone(since)}`}`;
-  return { ...verdict, detail, failure: { ...failureAt([...involved, culprit]), isMinimal, ...(circle !== undefined && { cycle: circle.cycle }) } };
+  const detail = isOrdered ? (circle?.detail ?? noOrder(few, model, isMinimal)) : `${ofFew(again, few)}${since === undefined ? "" : `, all after ${new Words(operations).hadDone(since)}`}`;
+  const title = isOrdered ? circle?.title : again.failure.title;
+  const cycle = circle && { cycle: circle.cycle, ...(title !== undefined && { title }) };
+  return { ...verdict, detail, failure: { ...failureAt([...involved, culprit]), isMinimal, ...cycle } };
 }
 
 function hasNoOrder(operations: readonly Operation[], model: Model, budget: number): Attempt {
@@ -65,12 +67,12 @@ function hasNoOrder(operations: readonly Operation[], model: Model, budget: numb
   return { fails: failed.length > 0, explored };
 }
 
-/** What is said where no sentence says what is wrong. */
-const NO_ORDER = / and no order of the .* explains the results$/;
-
 /** There may have been more operations than those that remain. */
-function ofFew(detail: string, few: readonly Operation[]): string {
-  return detail.replace(NO_ORDER, few.length === 1 ? " and no earlier operation explains it" : ` and no order of these ${few.length} operations explains the results`);
+function ofFew({ detail, failure }: Verdict, few: readonly Operation[]): string {
+  if (failure?.isUnexplained !== true) return detail;
+  const did = new Words(few).did(few.find(({ index }) => index === failure.operations.at(-1))!);
+  if (few.length === 1) return `${did}, and no earlier operation explains it`;
+  return `${did}, and no order of these ${few.length} operations explains the results`;
 }
 
 /** Where it is an end alone: the write with which that begins. */
@@ -78,7 +80,7 @@ type Since = Minimised & { readonly since?: Operation };
 
 /** An end that fails by itself is looked for where no sentence says what is wrong with all that came before, or where much is left. */
 function smallest(verdict: Verdict, start: readonly Operation[], model: Model, attempt: (some: readonly Operation[]) => Attempt): Since {
-  const small = NO_ORDER.test(verdict.detail) ? undefined : minimise(start, model, attempt);
+  const small = verdict.failure?.isUnexplained ? undefined : minimise(start, model, attempt);
   if (verdict.consistency !== "linearizable" || (small !== undefined && small.operations.length <= FEW)) return small ?? minimise(start, model, attempt);
   const end = ofFailingEnd(small?.operations ?? start, model, attempt);
   if (end !== undefined && end.operations.length < (small?.operations.length ?? Infinity)) return end;
@@ -108,8 +110,8 @@ function ofFailingEnd(start: readonly Operation[], model: Model, attempt: (some:
 /** Of one session, whose order is that of time, in the words that there are for it. */
 function noOrder(few: readonly Operation[], model: Model, isMinimal: boolean): string {
   if (new Set(few.map(({ client }) => client)).size === 1) {
-    const { verdict, detail } = linearizable(few, model, LEAST);
-    if (verdict === "fail") return ofFew(detail, few);
+    const verdict = linearizable(few, model, LEAST);
+    if (verdict.verdict === "fail") return ofFew(verdict, few);
   }
   const end = isMinimal && few.length > 1 ? "; this counterexample is minimal" : "";
   return `no order of ${few.length === 1 ? "this operation" : `these ${few.length} operations`} both preserves session order and explains the results${end}`;

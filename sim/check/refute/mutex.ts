@@ -18,7 +18,7 @@ export function refuteMutex(until: readonly Operation[], culprit: Operation, wor
     const done = isAcquired ? "released" : "acquired";
     if (between === 0) return { detail: `${words.did(culprit)}, although ${words.hadDone(involved[0]!)} and the lock was not ${done} in between`, operations };
     const times = between === 1 ? "once" : `${between} times`;
-    return { detail: `${words.did(culprit)}, after ${others} other ${culprit.f} operations since ${words.began(first).replace(/^at /, "")}, although the lock was ${done} only ${times} in between`, operations };
+    return { detail: `${words.did(culprit)}, after ${others} other ${culprit.f} operations since ${words.start(first)}, although the lock was ${done} only ${times} in between`, operations };
   }
   return undefined;
 }

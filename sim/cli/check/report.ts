@@ -100,7 +100,7 @@ const MOST_REASONS = 12;
 /** One sentence; of a circle, what it is called and a line for each of its steps. */
 function formatDetail({ verdict: { detail, failure }, operations }: JudgedHistory, columns: number): string[] {
   const cycle = failure?.cycle ?? [];
-  const name = circleName(detail);
+  const name = circleName(failure);
   if (cycle.length === 0 || name === undefined) return [`  ${wrap(detail, columns - 2, "  ")}`];
   const nameOf = (position: number): string => {
     const operation = operations[position] as Operation;

@@ -74,7 +74,7 @@ function withSeed(remedy: Remedy, seed: number, { outcome, detail }: Remains, fa
   return {
     ...counted,
     outcome: outcome === "less" ? "less" : "remains",
-    detail: `${clause(remedy.detail)} with this run's seed, but with seed ${seed}, ${detail.replace(/^Measured/, "measured")}`,
+    detail: `${clause(remedy.detail)} with this run's seed, but with seed ${seed}, ${detail.replace(/^\p{Lu}(?=\p{Ll}+ )/u, (letter) => letter.toLowerCase())}`,
   };
 }
 

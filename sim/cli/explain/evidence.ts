@@ -1,5 +1,6 @@
 /** The run that is explained: of a trace what it holds; a scenario is run first, into a trace. */
 import { join } from "node:path";
+import { upgradedResult } from "../../run/stored-result.ts";
 import { readThrough, type Reading } from "../../explain/reading.ts";
 import { Statements } from "../../explain/wire/statements.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
@@ -62,7 +63,7 @@ export const cannotRerun = (error: InputError): string =>
 function read(path: string, scenario: LoadedScenario | string): Evidence {
   const { trace, close } = openTraceFile(path);
   const { footer } = trace;
-  const result = footer.result as RunResult | null;
+  const result = upgradedResult(footer.result as RunResult | null);
   if (result === null || !footer.complete) {
     close();
     if (result !== null) requireWithinBudget(result, `the run in ${path}`);
@@ -75,7 +76,7 @@ function read(path: string, scenario: LoadedScenario | string): Evidence {
   const statements = new Statements(trace.header);
   if (trace.header.protocol === SERVICES) trace.forEach(statements);
   return {
-    ...readThrough(trace, protocol?.words ?? {}, protocol?.refusals),
+    ...readThrough(trace, protocol ?? {}),
     path,
     result,
     statements,

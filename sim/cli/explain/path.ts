@@ -1,6 +1,6 @@
 /** The causal path of a post-mortem, with the handler and source line of each step. */
 import type { Trouble } from "../../campaign/hunt/trouble.ts";
-import { describePath, VIOLATED } from "../../explain/causal-path.ts";
+import { describePath } from "../../explain/causal-path.ts";
 import { endpointName, formatValue } from "../../explain/index.ts";
 import { wayTo, type Told } from "../../explain/way.ts";
 import { isAsyncNode } from "../../guests/async/protocol.ts";
@@ -56,7 +56,7 @@ export async function pathTo(trouble: Trouble, evidence: Evidence, rerun: Rerun 
       );
     const event = events.at(step.event) as TraceEvent;
     const sites = probe.sites.get(inputOf(step.event, evidence)) ?? [];
-    const text = isOutput(event) ? step.text : withAssignments(step.text, sites, fields);
+    const text = isOutput(event) ? step.text : withAssignments(step, sites, fields);
     return [located({ ...step, text }, siteOf(event, sites, fields, evidence), lines)];
   });
 }
@@ -147,7 +147,11 @@ function siteOf(
 }
 
 /** Adds the fields that the handler assigned, those that the invariant watches first. */
-function withAssignments(text: string, sites: readonly Site[], fields: readonly string[] = []): string {
+function withAssignments(
+  { text, consequence = "" }: ReturnType<typeof describePath>[number],
+  sites: readonly Site[],
+  fields: readonly string[] = [],
+): string {
   const assigned = new Map(
     sites.filter(({ action }) => action === "set").map(({ args }) => [args[0] as string, args[1]]),
   );
@@ -160,8 +164,7 @@ function withAssignments(text: string, sites: readonly Site[], fields: readonly 
       isScalar(value) || Array.isArray(value) ? `${field} = ${formatValue(value, 30)}` : field,
     );
   if (shown.length === 0) return text;
-  const [what, ...violated] = text.split(VIOLATED);
-  return [`${what}; sets ${shown.join(", ")}`, ...violated].join(VIOLATED);
+  return `${text.slice(0, text.length - consequence.length)}; sets ${shown.join(", ")}${consequence}`;
 }
 
 function describeApplication(

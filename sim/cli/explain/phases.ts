@@ -106,6 +106,5 @@ function at(events: EventLookup, timeNs: number, is: (event: TraceEvent) => bool
 }
 
 /** What went wrong. Whether the scenario expected it does not matter in a post-mortem. */
-export function symptomOf({ message }: { readonly message: string }): string {
-  return message.replace(/^Violated, as expected: /, "");
-}
+export const symptomOf = ({ kind, message, finding = message }: Trouble): string =>
+  kind === "level" ? finding : message;

@@ -141,7 +141,8 @@ function whatHappened(trouble: Trouble | undefined, result: RunResult): string {
   if (trouble === undefined) return withoutFailure(result);
   if (trouble.kind === "violation")
     return `The invariant “${trouble.name}” was violated at ${formatInstant(trouble.atNs ?? 0)}: ${lowerFirst(trouble.message)}`;
-  if (trouble.message.startsWith("Measured ")) return `${trouble.name}: ${lowerFirst(trouble.message)}`;
+  if (result.expectations.some(({ name, limit }) => name === trouble.name && limit && trouble.kind === "expectation"))
+    return `${trouble.name}: ${lowerFirst(trouble.message)}`;
   return trouble.kind === "level"
     ? `The run violates the consistency level ${trouble.name}: ${lowerFirst(symptomOf(trouble))}`
     : trouble.message;

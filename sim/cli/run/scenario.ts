@@ -116,7 +116,7 @@ async function runToFiles(loaded: LoadedScenario, folder: string, budget: Budget
 
 export async function runWith(files: RunFiles, { scenario }: Pick<LoadedScenario, "scenario">, texts: Texts, execute: Execute, args: Args, terminal: Terminal): Promise<ScenarioRun> {
   const names = { nodes: scenario.world.nodes, clients: outsiders(scenario.world), drawn: scenario.protocol.drawn };
-  const story = new Story({ names, outages: [], atMost: MOST_MOMENTS });
+  const story = new Story({ names, timeline: scenario.protocol.timeline, outages: [], atMost: MOST_MOMENTS });
   const logs = new LogPrinter(args.text("log-level"), [...names.nodes, ...names.clients], terminal);
   const begun = performance.now();
   const { result, events } = await execute({ write: files.write, sinks: [story, logs] });

@@ -1,7 +1,8 @@
 /** A client's operation as part of a sentence. */
 import type { TraceEvent } from "../../trace/event.ts";
 import { describeCall } from "../event.ts";
-import { stepsText } from "../operation.ts";
+import { tokensOf, type Mentions } from "../free-text.ts";
+import { foundText } from "../operation.ts";
 import { formatValue, listOf } from "../value.ts";
 
 const PREPOSITIONS = new Map([
@@ -22,17 +23,26 @@ export function callText(invocation: TraceEvent): string {
   return preposition ? `${name} of ${formatValue(data)} ${preposition} ${key}` : describeCall(name, key, data);
 }
 
+/** The keys, values and log position in the fields of events. */
+export function mentionsOf(...events: readonly { readonly key?: string; readonly data: unknown }[]): Mentions {
+  const fields = events.flatMap(({ key, data }) => [key, ...(Object(data) === data ? Object.values(data!) : [])]);
+  // A transaction's step is [f, key, value].
+  const texts = fields.map((one) => (Array.isArray(one) ? one[1] : one)).filter((one) => typeof one === "string");
+  const values = events.flatMap(({ key, data }) => (key && data !== null && Object(data) !== data ? String(data) : []));
+  const { slot, index = slot } = Object(events[0]?.data);
+  const names = [...new Set(texts.flatMap(tokensOf))];
+  return { names, values: [...new Set(values)], ...(Number.isInteger(index) && { index }) };
+}
+
 /** `read k1 = 1 and k2 = 2, then wrote k2 = 3` */
 export function transactionText(steps: unknown): string {
   if (!Array.isArray(steps) || !steps.every(Array.isArray)) return formatValue(steps);
   const runs: { readonly verb: string; readonly objects: string[] }[] = [];
   for (const step of steps) {
     const [f, key, value] = step;
-    // The list that a read returned is shortened from its start.
-    const found = (): string => stepsText([step], true).slice(2).replace(" → ", " = ");
     const [verb, object] =
       f === "r"
-        ? ["read", found()]
+        ? ["read", `${formatValue(key)} = ${foundText(value)}`]
         : f === "append"
           ? ["appended", `${formatValue(value)} to ${formatValue(key)}`]
           : [f === "w" ? "wrote" : String(f), `${formatValue(key)} = ${formatValue(value)}`];

@@ -1,13 +1,13 @@
 /** The steps for what clients and operators saw: outages, alerts, and changes of leader. */
 import { lengthOf } from "../../metrics/outages/outage.ts";
 import { alertMoments } from "../alerts.ts";
+import { overlapOf, stemsOf } from "../free-text.ts";
 import { outageText } from "../outages.ts";
 import type { Moment } from "../story.ts";
 import { listOf } from "../value.ts";
 import { phasesOf } from "./script.ts";
 import { WEIGHT, type Candidate, type RunFacts } from "./step.ts";
 import type { FaultOccurrence, Survey } from "./survey.ts";
-import { isOnTopic, stemsOf } from "./topic.ts";
 
 const IN_FLIGHT_NS = 1_000_000_000;
 
@@ -46,17 +46,13 @@ export function alertSteps({ alerts }: RunFacts, survey: Survey): Candidate[] {
 export function clusterSteps(survey: Survey, upTo: number, anchor: number, isViolation: boolean): Candidate[] {
   const firstFault = [...survey.faults.values()][0]?.start.id ?? Infinity;
   const { moments } = survey.story.tell([]);
-  const topic = stemsOf(survey.header.scenario);
+  const title = stemsOf(survey.header.scenario);
   // A node reports what it found on its disk just after the boot that violates an invariant.
   const isEarlier = ({ event, timeNs }: Moment): boolean => event <= upTo || timeNs === survey.times[upTo];
   const near = (kind: string) =>
     moments
-      .filter(
-        (one) =>
-          one.kind === kind &&
-          (kind === "node" ? isEarlier(one) : one.event <= upTo) &&
-          !one.text.endsWith("is back up"),
-      )
+      .filter((one) => one.kind === kind && one.effect !== "restart")
+      .filter((one) => (kind === "node" ? isEarlier(one) : one.event <= upTo))
       .sort((a, b) => Math.abs(a.event - anchor) - Math.abs(b.event - anchor));
   const leaders = near("leader");
   const changes = leaders.filter(({ event, part }) => event > firstFault && part === leaders[0]!.part).length;
@@ -66,20 +62,20 @@ export function clusterSteps(survey: Survey, upTo: number, anchor: number, isVio
   const shown = isSeries ? [...new Set([leaders[0]!, last!, ...leaders])] : leaders;
   // The elections of a script are what its faults are for.
   const isScript = phasesOf([...survey.faults.values()]) !== undefined;
-  const elections = shown.slice(0, isScript ? 5 : 3).map(({ event, timeNs, text, part }, rank): Candidate => {
+  const elections = shown.slice(0, isScript ? 5 : 3).map(({ event, timeNs, text, part, effect }, rank): Candidate => {
     const matters = event > firstFault || (isViolation && leaders.filter((one) => one.part === part).length > 1);
     const base = !matters ? WEIGHT.filler : part === undefined ? WEIGHT.topic + 2 : WEIGHT.context + 8;
-    const isLast = isSeries && event === last!.event && / (leader|primary)/.test(text);
+    const isLast = isSeries && event === last!.event && effect === "election";
     const more = isLast ? ` (the last of ${changes} leader changes)` : "";
     const weight = base - rank * (isScript ? 1 : isViolation ? 8 : 16);
     return { event, timeNs, kind: "event", text: text + quorumText(event, survey) + more, weight };
   });
-  const others = near("node").map(({ event, timeNs, text }, rank): Candidate => {
-    const isCrash = /^\S+ (crashes|exited|was )/.test(text);
-    if (/^\S+ rolls back/.test(text)) return { event, timeNs, kind: "harm", text, weight: WEIGHT.cause - 10 * rank };
+  const others = near("node").map(({ event, timeNs, text, effect, topic = "" }, rank): Candidate => {
+    const isCrash = effect === "crash";
+    if (effect === "loss") return { event, timeNs, kind: "harm", text, weight: WEIGHT.cause - 10 * rank };
     const base = isCrash ? WEIGHT.fault : event > firstFault ? WEIGHT.effect + 4 : WEIGHT.filler;
     const weight =
-      !isCrash && (event > firstFault || firstFault === Infinity) && isOnTopic(text, topic)
+      !isCrash && (event > firstFault || firstFault === Infinity) && overlapOf(topic, title) > 0
         ? WEIGHT.topic + 6 - 3 * rank
         : base - 10 * rank;
     return { event: Math.min(event, upTo - 1), timeNs, kind: isCrash ? "fault" : "event", text, weight };

@@ -101,7 +101,7 @@ export function restartSteps(
   named: readonly string[] = [],
 ): Candidate[] {
   const crashes = restarts.crashes.filter(({ restart }) => restart !== undefined && restart.event <= upTo);
-  const lossy = isViolation ? crashes.filter(({ restart }) => restart!.losses.length > 0) : [];
+  const lossy = isViolation ? crashes.filter(({ restart }) => restart!.losses.size > 0) : [];
   const isNamed = ({ node }: Crash): number => Number(named.includes(endpointName(node, header)));
   lossy.sort((a, b) => isNamed(a) - isNamed(b));
   return (lossy.length > 0 ? lossy.slice(-2).reverse() : crashes.slice(0, 1)).map((crash, rank) => ({

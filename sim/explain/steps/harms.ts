@@ -6,16 +6,18 @@ import type { Candidate } from "./step.ts";
 /** A maximum appears at the event that set it, and any other metric at the end of the run. */
 export function otherHarmSteps({ facts, survey, reports }: Sources, weight: number): Candidate[] {
   const { emitted, times } = survey;
-  return facts.otherHarms.slice(0, 2).flatMap(({ name, value, unit, limit, sentence }, rank): Candidate[] => {
-    const { event = "", field = "", kind } = facts.metrics.declared?.[name.replace(/\.max$/, "")] ?? {};
-    const samples = name.endsWith(".max") && kind !== "gauge" ? (emitted.get(event) ?? []) : [];
-    const worst = samples.find(({ data }) => Object(data)[field] === value);
-    const text = sentence.startsWith(name) ? `for the whole run, ${sentence}` : sentence;
-    const end = { event: times.length - 1, timeNs: times.at(-1) ?? 0, kind: "harm", text } as const;
-    // An outage has its own step.
-    if (worst === undefined) return name.startsWith("unavailable.") ? [] : [{ ...end, weight: weight - 10 - rank }];
-    const beyond = samples.filter(({ data }) => Object(data)[field] > (limit?.value ?? Infinity)).length;
-    const rest = beyond > 1 ? `; the worst of ${formatCount(beyond)} above ${formatMetric(limit!.value, unit)}` : "";
-    return [reports.stepOf(worst, weight - rank, rest, "harm")];
-  });
+  return facts.otherHarms
+    .slice(0, 2)
+    .flatMap(({ name, value, unit, limit, sentence, isCounted }, rank): Candidate[] => {
+      const { event = "", field = "", kind } = facts.metrics.declared?.[name.replace(/\.max$/, "")] ?? {};
+      const samples = name.endsWith(".max") && kind !== "gauge" ? (emitted.get(event) ?? []) : [];
+      const worst = samples.find(({ data }) => Object(data)[field] === value);
+      const text = isCounted ? sentence : `for the whole run, ${sentence}`;
+      const end = { event: times.length - 1, timeNs: times.at(-1) ?? 0, kind: "harm", text } as const;
+      // An outage has its own step.
+      if (worst === undefined) return name.startsWith("unavailable.") ? [] : [{ ...end, weight: weight - 10 - rank }];
+      const beyond = samples.filter(({ data }) => Object(data)[field] > (limit?.value ?? Infinity)).length;
+      const rest = beyond > 1 ? `; the worst of ${formatCount(beyond)} above ${formatMetric(limit!.value, unit)}` : "";
+      return [reports.stepOf(worst, weight - rank, rest, "harm")];
+    });
 }

@@ -23,6 +23,8 @@ export interface Steps {
 export interface Summary extends Steps {
   /** The outcome in one sentence, without a full stop. */
   readonly headline: string;
+  /** For a metric: the start of the headline, with its value. */
+  readonly measured?: string;
   readonly verdict: "fail" | "harm" | "unknown" | "pass";
   readonly kind: RunFacts["subject"]["kind"];
   /** For a failed test of services. The steps are its most important ones. */
@@ -51,6 +53,6 @@ export function stepsOf(trace: Searchable, facts: RunFacts, endNs: number): Step
   // A fault is where a story starts, so the replay opens on it only if nothing came of it.
   const rank = (step: Candidate): number => step.weight - { harm: 0, event: 0, fault: 60, recovery: 50 }[step.kind];
   const ranks = chosen.map(rank);
-  const steps = chosen.map(({ event, timeNs, kind, text }) => ({ event, timeNs, kind, text }));
+  const steps = chosen.map(({ weight: _, isScripted: __, ...step }) => step);
   return { steps, focus: ranks.indexOf(Math.max(...ranks)), course };
 }

@@ -74,7 +74,7 @@ function metricSteps(course: MetricCourse | undefined, sources: Sources, isSubje
     ];
   // A failed expectation knows the exact event, where the course has only its interval.
   const worst = isSubject ? events.at(subject.event ?? -1) : undefined;
-  if (course?.type === "total" && ofCourse[0] !== undefined && !metric.sentence.startsWith(metric.name))
+  if (course?.type === "total" && ofCourse[0] !== undefined && metric.isCounted)
     ofCourse[0] = { ...ofCourse[0], text: `by now, ${metric.sentence}` };
   const [peak, ...others] = ofCourse;
   if (worst === undefined) return ofCourse;

@@ -1,5 +1,5 @@
 /** The possible steps of a run that violates an invariant, a consistency level or a check. */
-import { circleName } from "../refutation.ts";
+import { briefText, circleName } from "../refutation.ts";
 import { isDelta } from "./calls.ts";
 import { clusterSteps, outageSteps } from "./clients.ts";
 import { diskSteps, faultSteps, healSteps, restartSteps } from "./faults.ts";
@@ -13,7 +13,8 @@ import { retrySteps, writesSeenBy } from "./writes.ts";
 export function ofViolation(reported: number, sources: Sources): Candidate[] {
   const { facts, survey, reports, events } = sources;
   const { subject } = facts;
-  const { message, kind, isExpected, invocations = [] } = subject;
+  const { kind, isExpected, invocations = [] } = subject;
+  const names = subject.mentions?.names ?? (subject.key === undefined ? [] : [subject.key]);
   const calls = invocations.flatMap((id) => events.at(id) ?? []);
   const retries = retrySteps(calls, reported, sources);
   // A retry explains a wrong sum better than a few of the increments do.
@@ -24,7 +25,7 @@ export function ofViolation(reported: number, sources: Sources): Candidate[] {
     subject.name === "converged"
       ? survey.times.length - 1
       : Math.max(reported, ...operations.map((step) => step.event));
-  const mentions = kind === "level" ? [] : reports.mentioning(message, event);
+  const mentions = kind === "level" ? [] : reports.mentioning(names, event);
   // A weak store violates a strong level all the time. Its scenario is then about the faults that follow.
   const isBeforeFaults = isExpected && [...survey.faults.values()].every(({ start }) => start.id > event);
   const causes = operations.length > 0 ? [] : causeSteps(subject, survey, events, facts.words);
@@ -42,13 +43,13 @@ export function ofViolation(reported: number, sources: Sources): Candidate[] {
     ...withFailure(operations, event, sources),
     ...retries,
     ...operationSteps(writesSeenBy(calls, sources), WEIGHT.fault - 5, survey, events, event),
-    ...fewOperations(event, survey, events, kind === "level" && subject.name !== "linearizable" ? "" : message).filter(
+    ...fewOperations(event, survey, events, kind === "level" && subject.name !== "linearizable" ? [] : names).filter(
       (step) => step.event < event,
     ),
     ...mentions,
     ...assignmentSteps(subject, survey, events),
     ...lighter(causes, mentions.length > 1 || kind === "check" ? 45 : 0),
-    ...(kind === "level" ? [] : lighter(reports.lastOutput(message, event), mentions.length > 1 ? 20 : 0)),
+    ...(kind === "level" ? [] : lighter(reports.lastOutput(names, event), mentions.length > 1 ? 20 : 0)),
     ...notable,
     ...(isBeforeFaults ? faultSteps(survey, Infinity, undefined) : faultSteps(survey, event, event)),
     ...restartSteps(survey, event, true, subject.nodes).map(before),
@@ -69,33 +70,27 @@ function isRareChange({ name, event, data }: Report, { survey }: Sources): boole
 
 /** A checker numbers transactions in the order of their invocations, and its message refers to them as `T1`. */
 function counterexampleSteps(invocations: readonly number[], { facts, survey, events }: Sources): Candidate[] {
-  const labels = invocations.map((id) => `T${survey.invocations.indexOf(id)}`);
-  const named: readonly string[] = facts.subject.message.match(/\bT\d+\b/g) ?? [];
-  const isLabelled = named.length > 0 && named.every((label) => labels.includes(label));
-  return invocations.flatMap((id, at) =>
-    operationSteps([id], WEIGHT.cause - (invocations.length - 1 - at) / 2, survey, events).map((step) =>
-      isLabelled ? { ...step, text: step.text.replace("a transaction that", `${labels[at]}, which`) } : step,
-    ),
-  );
+  const numbers = invocations.map((id) => survey.invocations.indexOf(id));
+  const isLabelled = facts.subject.transactions?.every((one) => numbers.includes(one)) === true;
+  return invocations.flatMap((id, at) => {
+    const weight = WEIGHT.cause - (invocations.length - 1 - at) / 2;
+    return operationSteps([id], weight, survey, events, Infinity, isLabelled ? `T${numbers[at]}` : undefined);
+  });
 }
 
-/** The checker's sentence starts with the read that cannot be explained, so both make one step. */
+/** If the checker's sentence starts with the read that cannot be explained, both make one step. */
 function withFailure(operations: readonly Candidate[], event: number, { facts, survey, events }: Sources): Candidate[] {
-  const message = facts.subject.message.replace(operations.length > 0 ? / at \d[\d.]*[mµun]?s\b|\.$/g : /\.$/, "");
+  const { message, brief, anomaly = "", key, mentions: named } = facts.subject;
   const last = operations.find((step) => step.event === event);
-  const [read] = /^read of \S+ by \S+ returned (\[.*?\]|\S+?)(?=, )/i.exec(message) ?? [];
-  const cycle = circleName(message);
-  const named = cycle === undefined ? message : cycle + message.slice(message.indexOf(": "));
-  const text = last && read ? last.text + message.slice(read.length) : named;
-  const failure: Candidate = {
-    event,
-    timeNs: survey.times[event] ?? 0,
-    kind: "harm",
-    text,
-    weight: WEIGHT.subject + 9,
-  };
+  const whole = operations.length > 0 && brief ? briefText(brief) : message.replace(/\.$/, "");
+  const cycle = circleName({ anomaly });
+  const text = last && brief?.read ? last.text + brief.rest : cycle ? cycle + whole.slice(anomaly.length) : whole;
+  const all = operations.flatMap((step) => step.mentions ?? []);
+  const names = [...new Set([...(key === undefined ? [] : [key]), ...all.flatMap((one) => one.names)])];
+  const mentions = named ?? { names, values: [...new Set(all.flatMap((one) => one.values))] };
   const earlier = operations.filter((step) => step !== last);
   // Any other last operation keeps its step, at the arrival of its reply.
-  if (last && !read) earlier.push({ ...last, event: Math.max(0, events.at(event)?.cause ?? 0) });
-  return [failure, ...earlier];
+  if (last && !brief?.read) earlier.push({ ...last, event: Math.max(0, events.at(event)?.cause ?? 0) });
+  const timeNs = survey.times[event] ?? 0;
+  return [{ event, timeNs, kind: "harm", text, mentions, weight: WEIGHT.subject + 9 }, ...earlier];
 }

@@ -2,6 +2,7 @@
 import type { Annotation, TraceEvent, TraceHeader, TraceSink } from "../../trace/event.ts";
 import { endpointName, isClient } from "../names.ts";
 import { formatValue, isSameValue } from "../value.ts";
+import { mentionsOf } from "./calls.ts";
 import { WEIGHT, type Candidate } from "./step.ts";
 
 const WRITES = new Set(["write", "add", "append"]);
@@ -69,7 +70,7 @@ export class Overwrites implements TraceSink {
     const change = `${write.key} = ${formatValue(before, 40)} with ${formatValue(after, 40)}`;
     const lost = `${client}'s ${write.name} of ${formatValue(write.data, 40)}`;
     const text = `${replica} overwrites ${change} from ${source}, which discards ${lost}`;
-    return [{ event, timeNs, kind: "event", text, weight: WEIGHT.cause + 2 }];
+    return [{ event, timeNs, kind: "event", text, mentions: mentionsOf(write), weight: WEIGHT.cause + 2 }];
   }
 
   #store(event: number, node: number, field: string, key: string, entry: unknown): void {

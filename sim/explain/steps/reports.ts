@@ -1,22 +1,18 @@
 /** The steps that come from what nodes reported: protocol events, log lines, and the statements that servers executed. */
-import { failoverPhrase } from "../failover.ts";
-import { phraseOfMeaning, phraseOfName } from "../meaning.ts";
-import { endpointName, fieldLabel } from "../names.ts";
+import { mentionsIn, overlapOf, stemsOf, tokensOf, withConsequence } from "../free-text.ts";
+import { describeEmitted } from "../meaning.ts";
+import { endpointName } from "../names.ts";
 import { shortenMiddle } from "../shorten.ts";
-import { withReadableTimes } from "../time-fields.ts";
-import { formatCount, formatDuration } from "../units.ts";
-import { fieldText, formatValue } from "../value.ts";
-import { describeServerEvent } from "../wire/events.ts";
+import { formatCount } from "../units.ts";
 import type { StatementRow } from "../wire/statements.ts";
+import { mentionsOf } from "./calls.ts";
 import { WEIGHT, type Candidate, type RunFacts } from "./step.ts";
 import type { Report, Survey } from "./survey.ts";
-import { isOnTopic, overlapOf, stemsOf, tokensOf } from "./topic.ts";
 
 /** The story has a better sentence for these, or they only sample a number. */
 const NOT_NEWS = /(^|\/)(election\.won|primary\.promoted|test\.\w+)$|\/entry\.committed$|\.(measured|sampled)$/;
 /** An identifier that occurs more often is a key or a partition, and has no story to follow. */
 const MOST_MENTIONS = 60;
-const MOST_FIELDS = 4;
 
 export class Reports {
   readonly #survey: Survey;
@@ -30,7 +26,9 @@ export class Reports {
   }
 
   stepOf(report: Report, weight: number, rest = "", kind: Candidate["kind"] = "event"): Candidate {
-    return { event: report.event, timeNs: report.timeNs, kind, text: this.#describe(report) + rest, weight };
+    const { event, timeNs, name, data } = report;
+    const mentions = name === "" ? mentionsIn(data as string) : mentionsOf(report);
+    return { event, timeNs, kind, text: this.#describe(report) + rest, mentions, weight };
   }
 
   /** `; first of 12`, if there are more of its name. */
@@ -60,7 +58,7 @@ export class Reports {
       const report = (isRare || !isRoutine ? afterFault : undefined) ?? reports[0]!;
       // One common word in a whole sentence may be a coincidence.
       const inMeaning = overlapOf(String(meanings[name] ?? "").split(". ")[0]!, failure);
-      const inName = name.split(/[./]/).filter((word) => isOnTopic(word, topic)).length;
+      const inName = name.split(/[./]/).filter((word) => overlapOf(word, topic) > 0).length;
       const matches = Math.max(inName, inMeaning > 1 ? inMeaning : 0);
       const isReaction = report === afterFault && (isRare || reports[0] === afterFault);
       // In a run with faults, what precedes them is its start.
@@ -105,14 +103,14 @@ export class Reports {
   titledLines(): Candidate[] {
     const { reports, header } = this.#survey;
     const topic = stemsOf(header.scenario);
-    const line = reports.find(({ name, data, isRequest }) => !name && !isRequest && overlapOf(`${data}`, topic) > 2);
+    const line = reports.find((one) => isLogLine(one) && overlapOf(`${one.data}`, topic) > 2);
     return line === undefined ? [] : [this.stepOf(line, WEIGHT.topic)];
   }
 
-  /** Earlier reports that mention an identifier from a failure's message, such as `order 1-0`. */
-  mentioning(message: string, upTo: number): Candidate[] {
+  /** Earlier reports that mention an identifier of a failure, such as `order 1-0`. */
+  mentioning(names: readonly string[], upTo: number): Candidate[] {
     const earlier = this.#survey.reports.filter(({ event, name }) => event <= upTo && !NOT_NEWS.test(name));
-    const histories = this.#identifiersIn(message).map((identifier) =>
+    const histories = this.#identifiersIn(names).map((identifier) =>
       earlier.filter(({ name, data }) =>
         name === ""
           ? (data as string).includes(identifier) &&
@@ -125,12 +123,14 @@ export class Reports {
   }
 
   /** The last log lines and statements before a failure. */
-  lastOutput(message: string, upTo: number): Candidate[] {
+  lastOutput(names: readonly string[], upTo: number): Candidate[] {
     const { reports, statements, times } = this.#survey;
-    const lines = reports.filter(({ name, event, isRequest }) => name === "" && !isRequest && event <= upTo).slice(-2);
-    const identifiers = this.#identifiersIn(message);
-    const rows = statements.before(times[upTo] ?? Infinity, 200).rows.filter(({ text }) => !BOILERPLATE.test(text));
-    const named = rows.filter(({ text }) => tokensOf(text).some((token) => identifiers.includes(token)));
+    const lines = reports.filter((one) => isLogLine(one) && one.event <= upTo).slice(-2);
+    const identifiers = this.#identifiersIn(names);
+    const rows = statements.before(times[upTo] ?? Infinity, 200).rows.filter((row) => !isBoilerplate(row));
+    const named = rows.filter((row) =>
+      tokensOf(`${row.statement} ${row.reply}`).some((one) => identifiers.includes(one)),
+    );
     return [
       ...lines.map((line) => this.stepOf(line, this.#survey.header.protocol === "services" ? WEIGHT.context : 0)),
       ...withTablesRead(named.length > 1 ? named : rows)
@@ -157,8 +157,7 @@ export class Reports {
       return one.name === "" || one === alike[0] || one === alike.at(-1);
     });
     // Among lines of text, the same one from two nodes or at two times is what a duplicate looks like.
-    const lineOf = ({ data, isRequest }: Report): unknown => (isRequest ? (data as string).replace(/^\S+/, "") : data);
-    const isRepeated = (one: Report): boolean => news.some((other) => other !== one && lineOf(other) === lineOf(one));
+    const isRepeated = (one: Report): boolean => news.some((other) => other !== one && other.data === one.data);
     const rank = (one: Report): number => (one.name !== "" ? count(one) : isRepeated(one) ? -2 : -1);
     return ends.sort((a, b) => rank(a) - rank(b) || b.event - a.event).slice(0, 5);
   }
@@ -169,55 +168,37 @@ export class Reports {
   }
 
   /** Words with a digit that are no number, time, source line or node. */
-  #identifiersIn(message: string): string[] {
+  #identifiersIn(names: readonly string[]): string[] {
     const isPlain = (token: string): boolean => /^[\d.,]+([mµun]?s|%)?$|\.[cm]?[jt]s:/.test(token);
-    return tokensOf(message).filter((token) => !isPlain(token) && this.#isIdentifier("", token));
+    return names.filter((token) => !isPlain(token) && this.#isIdentifier("", token));
   }
 
-  #describe({ name, node, data, isRequest, origin, outcome }: Report): string {
-    if (isRequest) return shortened(data as string);
-    const who = endpointName(node, this.#survey.header);
+  #describe(report: Report): string {
+    const { name, node, data, receiver, origin, outcome } = report;
+    const [{ header }, { meanings, timeline, metrics }] = [this.#survey, this.#facts];
+    const who = endpointName(node, header);
+    if (receiver !== undefined) return shortened(`${who}→${endpointName(receiver, header)} HTTP ${data as string}`);
     if (name === "") return `${who} logs “${shortened(data as string)}”`;
-    const phrase = failoverPhrase({ name, data });
-    const known = phrase === undefined ? describeServerEvent(who, name, data) : `${who} ${phrase}`;
-    if (known !== undefined) return known;
-    const { meanings, metrics } = this.#facts;
-    const meaning = Object.hasOwn(meanings, name) ? meanings[name] : undefined;
-    if (meaning === undefined && origin !== undefined) {
-      const text = this.#describe(origin);
-      return text.includes(name.split(".").at(-1)!) ? text : `${text}, so ${phraseOfName(name)}`;
-    }
+    if (origin !== undefined && !Object.hasOwn(meanings, name)) return withConsequence(this.#describe(origin), name);
     const timed = Object.values(metrics.declared ?? {}).filter((one) => one.event === name && one.unit === "duration");
-    const fields = Object.entries(Object(withReadableTimes(data))).map(([field, value]) => {
-      const isTime = typeof value === "number" && timed.some((metric) => metric.field === field);
-      return [field, isTime ? formatDuration(value) : valueText(value)] as const;
-    });
-    const { text, unused } = phraseOfMeaning(name, meaning, who, fields, (one) => this.#endpoints.has(one));
-    const details = unused
-      .slice(0, MOST_FIELDS)
-      .map(([field, value]) => fieldText(fieldLabel(field, this.#survey.header), value));
-    if (outcome !== undefined && !("outcome" in Object(data))) details.push(`outcome ${outcome}`);
-    return details.length === 0 ? text : `${text} (${details.join(", ")})`;
+    const more = outcome === undefined || "outcome" in Object(data) ? [] : [`outcome ${outcome}`];
+    return describeEmitted(report, header, { meanings, timeline, durations: timed.map(({ field }) => field), more });
   }
 }
 
-/** A long list of consecutive numbers is a range. */
-function valueText(value: unknown): string {
-  const isRange = Array.isArray(value) && value.length > 2 && value.every((one, at) => one === value[0] + at);
-  return isRange
-    ? `${value[0]} to ${value.at(-1)}`
-    : formatValue(value, typeof value === "string" ? 100 : 40).replace(/^"(.*?)"?$/, "$1");
-}
+const isLogLine = ({ name, receiver }: Report): boolean => name === "" && receiver === undefined;
 
-const tableOf = ({ text }: StatementRow): string | undefined => /\b(?:from|update|into) (\S+)/i.exec(text)?.[1];
+const tableOf = (row: StatementRow): string | undefined => /\b(?:from|update|into) (\S+)/i.exec(row.statement)?.[1];
+const isSelect = ({ type, statement }: StatementRow): boolean => type === "request" && /^select/i.test(statement);
 
 /** A race needs a read, so tables that are only written come last. */
 function withTablesRead(rows: readonly StatementRow[]): readonly StatementRow[] {
-  const read = new Set(rows.filter(({ text }) => /^select/i.test(text)).map(tableOf));
+  const read = new Set(rows.filter(isSelect).map(tableOf));
   const kept = rows.filter((row) => read.has(tableOf(row)));
-  return kept.some(({ text }) => !/^select/i.test(text)) ? kept : rows;
+  return kept.every(isSelect) ? rows : kept;
 }
 
-const BOILERPLATE = /^(begin|commit)\b[^(]*$/i;
+const isBoilerplate = ({ type, statement, trouble }: StatementRow): boolean =>
+  type === "request" && trouble === undefined && /^(begin|commit)\b[^(]*$/i.test(statement);
 
 const shortened = (text: string): string => shortenMiddle(text, 80, 45);

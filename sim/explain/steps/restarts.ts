@@ -11,7 +11,8 @@ export interface Crash {
   readonly fault: number;
   /** The files whose unsynced writes it lost. */
   readonly files: readonly string[];
-  restart?: { readonly event: number; readonly timeNs: number; readonly losses: string[] };
+  /** `losses`: a phrase for each lost thing. Records are often parallel, and lose the same keys, which count once. */
+  restart?: { readonly event: number; readonly timeNs: number; readonly losses: Map<string, string> };
 }
 
 /** A log is remembered by its length. */
@@ -42,7 +43,7 @@ export class Restarts {
       this.crashes.push((state.crash = { event: id, timeNs: time, node, fault, files }));
     } else if (kind === "boot") {
       const { crash } = this.#stateOf(node);
-      if (crash !== undefined) crash.restart ??= { event: id, timeNs: time, losses: [] };
+      if (crash !== undefined) crash.restart ??= { event: id, timeNs: time, losses: new Map() };
     }
   }
 
@@ -58,8 +59,7 @@ export class Restarts {
       }
       const after = shownBy(one);
       fields.set(field, after);
-      const loss = losses && describeLoss(field, before!, after);
-      if (loss !== undefined) losses!.push(loss);
+      if (losses !== undefined) noteLoss(field, before!, after, losses);
     }
   }
 
@@ -89,43 +89,37 @@ function changeKeys(
   field: string,
   keys: Map<string, unknown>,
   { set, gone }: Extract<FieldChange, { readonly type: "record" }>,
-  losses: string[] | undefined,
+  losses: Map<string, string> | undefined,
 ): void {
-  if (gone.length > 0) losses?.push(describeGone(field, gone));
+  if (losses !== undefined) noteGone(field, gone, losses);
   for (const key of gone) keys.delete(key);
   for (const [key, value] of Object.entries(set)) {
-    const loss = losses && describeLoss(`${field}[${key}]`, { value: keys.get(key) }, { value });
-    if (loss !== undefined) losses!.push(loss);
+    if (losses !== undefined) noteLoss(`${field}[${key}]`, { value: keys.get(key) }, { value }, losses);
     keys.set(key, value);
   }
 }
 
-const describeGone = (field: string, gone: readonly string[]): string =>
-  `${gone.length > 2 ? countOf(gone.length, "key") : listOf(gone)} missing from its ${field}`;
+function noteGone(field: string, gone: readonly string[], losses: Map<string, string>): void {
+  const which = gone.length > 2 ? countOf(gone.length, "key") : listOf(gone);
+  if (gone.length > 0 && !losses.has(which)) losses.set(which, `${which} missing from its ${field}`);
+}
 
-function describeLoss(field: string, before: Shown, after: Shown): string | undefined {
-  if ("entries" in before && "entries" in after)
-    return after.entries < before.entries
-      ? `${countOf(after.entries, "entry")} in its ${field} (had ${before.entries})`
-      : undefined;
+function noteLoss(field: string, before: Shown, after: Shown, losses: Map<string, string>): void {
+  if ("entries" in before && "entries" in after && after.entries < before.entries)
+    losses.set(field, `${countOf(after.entries, "entry")} in its ${field} (had ${before.entries})`);
   if ("keys" in before && "keys" in after) {
     const gone = [...before.keys.keys()].filter((key) => !after.keys.has(key));
-    return gone.length === 0 ? undefined : describeGone(field, gone);
+    noteGone(field, gone, losses);
   }
-  if (!("value" in before) || !("value" in after) || after.value === undefined) return undefined;
+  if (!("value" in before) || !("value" in after) || after.value === undefined) return;
   const [was, is] = [before.value, after.value];
-  if (was === undefined || typeof was === "object" || was === is) return undefined;
-  return `${field} = ${formatValue(is, 20)} (was ${formatValue(was, 20)})`;
+  if (was !== undefined && typeof was !== "object" && was !== is)
+    losses.set(field, `${field} = ${formatValue(is, 20)} (was ${formatValue(was, 20)})`);
 }
 
 /** `restarts with votedFor = null (was n1)` */
 export function describeRestart({ restart }: Crash): string {
-  // Records are often parallel, and then lose the same keys.
-  const subjectOf = (loss: string): string => loss.split(" missing from ")[0]!;
-  const all = restart?.losses.slice(0, 20) ?? [];
-  const losses = all
-    .filter((loss, at) => all.findIndex((one) => subjectOf(one) === subjectOf(loss)) === at)
-    .slice(0, 3);
+  const losses = [...(restart?.losses.values() ?? [])].slice(0, 3);
   return losses.length === 0 ? "restarts" : `restarts with ${listOf(losses)}`;
 }
 

@@ -1,8 +1,11 @@
 /** A run in a few numbered steps, as `explain` prints them and the replay lists them. */
+import type { Brief } from "../../check/verdict.ts";
 import type { AlertGrades } from "../../metrics/alerts/grade.ts";
 import type { Course, MetricsConfig, MetricUnit } from "../../metrics/index.ts";
 import type { Outage } from "../../metrics/outages/outage.ts";
 import type { Words } from "../event.ts";
+import type { Mentions } from "../free-text.ts";
+import type { Meanings, Timeline } from "../meaning.ts";
 
 export interface Step {
   readonly event: number;
@@ -10,6 +13,7 @@ export interface Step {
   readonly kind: "fault" | "event" | "harm" | "recovery";
   /** One sentence, without a full stop. */
   readonly text: string;
+  readonly mentions?: Mentions | undefined;
 }
 
 /** A possible step. Those of the highest weights are shown. */
@@ -40,6 +44,8 @@ export interface MetricSubject {
   readonly course?: Course | undefined;
   /** `78 records were processed twice`, or else `latency.max is 2s`. */
   readonly sentence: string;
+  /** Whether the sentence says what the metric counts, in place of its name. */
+  readonly isCounted: boolean;
 }
 
 /** What the steps lead to. `check`: an expectation that is no metric, such as `converged` or a test's assertion. */
@@ -47,6 +53,14 @@ export interface Subject {
   readonly kind: "violation" | "level" | "check" | "metric" | "none";
   readonly name: string;
   readonly message: string;
+  /** What a user's message mentions: that of an invariant or an assertion. */
+  readonly mentions?: Mentions | undefined;
+  /** These are the expectation's. */
+  readonly brief?: Brief | undefined;
+  readonly key?: string | undefined;
+  readonly anomaly?: string | undefined;
+  readonly symptom?: string | undefined;
+  readonly transactions?: readonly number[] | undefined;
   readonly event?: number | undefined;
   readonly isExpected: boolean;
   /** The nodes that a violated invariant names. */
@@ -67,8 +81,8 @@ export interface RunFacts {
   readonly outages: readonly Outage[];
   readonly alerts: AlertGrades | undefined;
   readonly words: Words;
-  /** What the protocol's events mean, by name. */
-  readonly meanings: { readonly [event: string]: string };
+  readonly meanings: Meanings;
+  readonly timeline: Timeline;
   readonly metrics: Pick<MetricsConfig, "declared" | "refusals" | "hasPrograms" | "ownOperations">;
 }
 

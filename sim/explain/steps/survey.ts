@@ -1,9 +1,9 @@
 /** One pass over a run, which collects what its steps are chosen from. */
 import { TraceEvent, VERSION, type Annotation, type TraceHeader, type TraceSink } from "../../trace/event.ts";
-import { describeEvent } from "../event.ts";
 import { Influence } from "../influence.ts";
 import { Story } from "../story.ts";
 import { formatValue } from "../value.ts";
+import { describeHttp, isSegment } from "../wire/http.ts";
 import { Statements } from "../wire/statements.ts";
 import { Replies } from "./replies.ts";
 import { Restarts } from "./restarts.ts";
@@ -17,8 +17,8 @@ export interface Report {
   /** Empty for a log line, whose text is `data`. */
   readonly name: string;
   readonly data: unknown;
-  /** The text is an HTTP request that the node sent. */
-  readonly isRequest?: true;
+  /** Set if the text is an HTTP request that the node sent. */
+  readonly receiver?: number;
   /** No node emitted it: an observer derived it from this report. */
   readonly origin?: Report | undefined;
   /** The `outcome` of the message that its node sent next in the same handler. */
@@ -61,10 +61,10 @@ export class Survey implements TraceSink {
   readonly #violation: number;
   readonly #observers: readonly ((event: TraceEvent) => void)[];
 
-  constructor(header: TraceHeader, { metrics, subject }: RunFacts) {
+  constructor(header: TraceHeader, { metrics, subject, timeline }: RunFacts) {
     this.#violation = subject.kind === "violation" ? (subject.event ?? -1) : -1;
     this.header = header;
-    this.story = new Story({ names: header, atMost: MOST_MOMENTS, outages: [] });
+    this.story = new Story({ names: header, timeline, atMost: MOST_MOMENTS, outages: [] });
     this.influence = new Influence(header);
     this.replies = new Replies(header);
     this.statements = new Statements(header);
@@ -90,7 +90,8 @@ export class Survey implements TraceSink {
     this.restarts.event(event);
     this.replies.event(event);
     if (this.header.protocol === "services") this.statements.event(event);
-    if (kind === "send" && name === "HTTP") this.#request(event);
+    if (kind === "send" && name === "HTTP" && isSegment(data))
+      this.reports.push({ event: id, timeNs: time, node, name: "", data: describeHttp(data), receiver: event.peer });
     if (kind === "send" && this.#emission?.cause === cause && typeof Object(data).outcome === "string")
       this.#emission.report.outcome ??= Object(data).outcome;
     if (kind === "emit") {
@@ -145,18 +146,6 @@ export class Survey implements TraceSink {
     const votes = this.#votes.get(node);
     if (Array.isArray(votes) && votes.length > 0 && votes.every((voter) => this.header.nodes.includes(voter)))
       this.voters.set(event, votes.toSorted());
-  }
-
-  #request(event: TraceEvent): void {
-    const { id, time, node } = event;
-    this.reports.push({
-      event: id,
-      timeNs: time,
-      node,
-      name: "",
-      data: describeEvent(event, this.header),
-      isRequest: true,
-    });
   }
 
   #observe(event: TraceEvent): void {

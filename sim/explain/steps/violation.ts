@@ -1,14 +1,14 @@
 /** The steps of a violation itself: the operations of its counterexample, or the last messages before it. */
 import type { TraceEvent } from "../../trace/event.ts";
 import type { EventLookup } from "../../trace/lookup.ts";
-import { describeCall, describeEvent, type Words } from "../event.ts";
+import { describeEvent, type Words } from "../event.ts";
 import { endpointName, isClient, type Names } from "../names.ts";
 import { formatDuration } from "../units.ts";
+import { formatValue, isSameValue } from "../value.ts";
 import { describeStep } from "../way.ts";
-import { callText, transactionText } from "./calls.ts";
+import { callText, mentionsOf, transactionText } from "./calls.ts";
 import { WEIGHT, type Candidate, type Subject } from "./step.ts";
 import type { Survey } from "./survey.ts";
-import { tokensOf } from "./topic.ts";
 
 /** How far back the causes of an event are followed. */
 const MOST_CAUSES = 12;
@@ -33,6 +33,7 @@ export function operationSteps(
   survey: Survey,
   events: EventLookup,
   upTo = Infinity,
+  label?: string,
 ): Candidate[] {
   return invocations.toReversed().flatMap((id, rank): Candidate[] => {
     const invocation = events.at(id);
@@ -40,23 +41,30 @@ export function operationSteps(
     const end = events.at(survey.completions.get(invocation.operation) ?? -1);
     const last = end === undefined || end.id > upTo || end.reason === "end of run" ? invocation : end;
     const reply = causesOf(last.id, events).find(({ kind, peer }) => kind === "send" && peer === last.node);
-    const text = describeOperation(invocation, last, reply?.node, survey.header);
-    return [{ event: last.id, timeNs: last.time, kind: "event", text, weight: weight - rank / 2 }];
+    const text = describeOperation(invocation, last, reply?.node, survey.header, label);
+    const mentions = mentionsOf(invocation, last);
+    return [{ event: last.id, timeNs: last.time, kind: "event", text, mentions, weight: weight - rank / 2 }];
   });
 }
 
-function describeOperation(invocation: TraceEvent, last: TraceEvent, by: number | undefined, names: Names): string {
+function describeOperation(
+  invocation: TraceEvent,
+  last: TraceEvent,
+  by: number | undefined,
+  names: Names,
+  label?: string,
+): string {
   const client = endpointName(last.node, names);
   const call = callText(invocation);
   if (last.kind === "invoke") return `${client} starts its ${call}, which stays in progress`;
   if (last.kind === "info") return `${client}'s ${call} has an unknown outcome (${last.reason})`;
   if (last.kind !== "ok") return describeEvent(last, names);
   const node = by === undefined || isClient(by, names) ? undefined : endpointName(by, names);
-  const done = describeCall(last.name, last.key, last.data, true);
-  if (last.name === "txn") return `${client} commits a transaction that ${transactionText(last.data)}`;
-  if (done === describeCall(invocation.name, invocation.key, invocation.data) && last.name !== "read")
+  if (last.name === "txn")
+    return `${client} commits ${label ? `${label}, which` : "a transaction that"} ${transactionText(last.data)}`;
+  if (isSameValue(last.data, invocation.data) && last.name !== "read")
     return node === undefined ? `${client}'s ${call} succeeds` : `${node} acknowledges ${client}'s ${call}`;
-  const result = last.data === null ? "null" : done.slice(done.indexOf(" = ") + 3);
+  const result = formatValue(last.data);
   return `${client}'s ${call} returns ${last.name === "send" ? "offset " : ""}${result}${node === undefined ? "" : ` from ${node}`}`;
 }
 
@@ -78,13 +86,18 @@ export function assignmentSteps({ event = -1, nodes = [] }: Subject, survey: Sur
   });
 }
 
-/** In a run of few operations, each one is part of the story. Changes weigh more than reads. If `message` names keys,
+/** In a run of few operations, each one is part of the story. Changes weigh more than reads. If `keys` has any of theirs,
  * operations on other keys are left out. */
-export function fewOperations(upTo: number, survey: Survey, events: EventLookup, message = ""): Candidate[] {
+export function fewOperations(
+  upTo: number,
+  survey: Survey,
+  events: EventLookup,
+  keys: readonly string[] = [],
+): Candidate[] {
   const all = survey.invocations.filter((id) => id <= upTo);
   const isCall = survey.header.protocol === "services" && all.every((id) => events.at(id)?.name === "call");
   if (all.length > FEW_OPERATIONS || isCall) return [];
-  const named = all.filter((id) => tokensOf(message).includes(events.at(id)!.key));
+  const named = all.filter((id) => keys.includes(events.at(id)!.key));
   const earlier = named.length > 0 ? named : all;
   const isRead = (id: number): boolean => events.at(id)?.name === "read";
   const [reads, changes] = [earlier.filter(isRead), earlier.filter((id) => !isRead(id))];
@@ -98,7 +111,7 @@ export function fewOperations(upTo: number, survey: Survey, events: EventLookup,
 
 /** The last messages between nodes that led to a violation, and an earlier one about the same thing. */
 export function causeSteps(
-  { event = -1, message }: Subject,
+  { event = -1, mentions }: Subject,
   survey: Survey,
   events: EventLookup,
   words: Words,
@@ -112,10 +125,10 @@ export function causeSteps(
     const step = describeStep(cause, { events, header, words });
     const delayNs = (causes.find((one) => one.kind === "deliver" && one.cause === cause.id)?.time ?? 0) - cause.time;
     const text = delayNs > LATE_NS ? `${step.text}, which arrives only ${formatDuration(delayNs)} later` : step.text;
-    return { ...step, text, kind: "event", weight };
+    return { ...step, text, mentions: mentionsOf(cause), kind: "event", weight };
   };
   const shown = causes.filter(isShown).slice(0, 3);
-  const rival = shown[0] && rivalOf(shown[0], tokensOf(message), event, events);
+  const rival = shown[0] && rivalOf(shown[0], mentions?.names ?? [], event, events);
   return [
     ...shown.map((cause, rank) => stepOf(cause, [WEIGHT.topic, WEIGHT.context, WEIGHT.filler][rank]!)),
     ...(rival === undefined ? [] : [stepOf(rival, WEIGHT.effect + 3)]),

@@ -3,7 +3,7 @@ import type { TraceEvent } from "../../trace/event.ts";
 import { endpointName } from "../names.ts";
 import { countOf, formatCount, formatDuration } from "../units.ts";
 import { formatValue } from "../value.ts";
-import { callText, isDelta } from "./calls.ts";
+import { callText, isDelta, mentionsOf } from "./calls.ts";
 import type { Sources } from "./sources.ts";
 import { WEIGHT, type Candidate } from "./step.ts";
 
@@ -39,13 +39,14 @@ export function retrySteps(invocations: readonly TraceEvent[], upTo: number, { s
   if (retried[0] === undefined) return [];
   const { call, first, second } = retried[0];
   const nameOf = ({ node }: { readonly node: number }): string => endpointName(node, survey.header);
+  const mentions = mentionsOf(call);
   const fate = first.isLost ? "is lost" : "does not arrive in time";
   const total = retried.reduce((sum, { repeats }) => sum + repeats, 0);
   const more = total > 1 ? `; first of ${formatCount(total)} repeated acknowledgements` : "";
   return [
     { ...first, text: `${nameOf(first)} executes ${nameOf(call)}'s ${callText(call)}, but the response ${fate}` },
     { ...second, text: `${nameOf(call)} retries it, and ${nameOf(second)} acknowledges it a second time${more}` },
-  ].map(({ event, timeNs, text }) => ({ event, timeNs, text, kind: "event", weight: WEIGHT.cause + 1 }));
+  ].map(({ event, timeNs, text }) => ({ event, timeNs, text, mentions, kind: "event", weight: WEIGHT.cause + 1 }));
 }
 
 /** The partitioned node that acknowledged the most writes. */

@@ -9,7 +9,11 @@ export interface Frame {
 }
 
 export const PROTOCOL_3 = 0x30000;
-const requestCodes: { readonly [code: number]: string } = { 80877102: "cancel request", 80877103: "SSL request" };
+const CANCEL_REQUEST = 80877102;
+const requestCodes: { readonly [code: number]: string } = {
+  [CANCEL_REQUEST]: "cancel request",
+  80877103: "SSL request",
+};
 const MAX_STATEMENT = 200;
 const MAX_VALUE = 40;
 const MAX_ROWS = 3;
@@ -132,4 +136,11 @@ export function describePostgresReply(bytes: string): string | undefined {
     parts.push(`${severity} ${code} ${message}`);
   }
   return frames.length === 0 ? undefined : abridge([...parts, ...rows].join("; "), MAX_STATEMENT) || "ready";
+}
+
+export function postgresFacts(bytes: string) {
+  const { frames } = readFrames(bytes);
+  const [first, key] = [frames[0], frames.find(({ type }) => type === "K")];
+  const isSetup = first?.type === "X" || (first?.type === "" && int32(first.body, 0) !== CANCEL_REQUEST);
+  return { isSetup, isError: frames.some(({ type }) => type === "E"), process: key && int32(key.body, 0) };
 }

@@ -66,3 +66,9 @@ function describeAll(bytes: string, describe: (value: RedisValue) => string): st
 /** What a client sent, such as `SET lock a1 NX PX 1000`. Undefined if it is part of a longer command. */
 export const describeRedisRequest = (bytes: string): string | undefined => describeAll(bytes, describeCommand);
 export const describeRedisReply = (bytes: string): string | undefined => describeAll(bytes, describeValue);
+
+export function redisFacts(bytes: string) {
+  const first = readValue(bytes);
+  const isSetup = first !== undefined && /^(INFO|HELLO|CLIENT SETINFO)\b/.test(describeCommand(first));
+  return { isSetup, isError: first?.type === "-", process: undefined };
+}

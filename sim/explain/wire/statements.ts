@@ -1,24 +1,43 @@
 /** The statements and commands that servers received, in the order in which they executed them, each with its reply. */
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
+import { lockHoldersIn } from "../free-text.ts";
 import { endpointName, type Names } from "../names.ts";
 import { formatDuration } from "../units.ts";
 import { describeServerEvent } from "./events.ts";
-import { describeServerTraffic, isServerPort } from "./index.ts";
+import { isServerPort, trafficOf } from "./index.ts";
 
-export interface StatementRow {
+interface Statement {
   readonly timeNs: number;
   readonly event: number;
-  /** Such as `api-1 (105)→db`, with the id of the PostgreSQL process that serves the connection. */
+  /** `reply`: one that came too late to share its request's row. `event`: one of the server's own. */
+  readonly type: "request" | "reply" | "event";
+  readonly server: string;
+  readonly client: string | undefined;
+  /** The PostgreSQL process that serves the connection. */
+  readonly process: number | undefined;
+  /** The SQL or the command, with its parameters. Empty if the row has none. */
+  readonly statement: string;
+  readonly wait?: { readonly lock: string; readonly holders: ReturnType<typeof lockHoldersIn> };
+  /** Such as `api-1 (105)→db`. */
   readonly between: string;
   readonly text: string;
+  reply?: string;
 }
 
-interface Entry extends StatementRow {
+export interface StatementRow extends Statement {
+  /** What went wrong with the reply. `unsent`: the server committed, and sent none. */
+  readonly trouble: "lost" | "unsent" | "error" | "late" | undefined;
+  /** The reply and its trouble in words. */
+  readonly outcome: string;
+}
+
+interface Entry {
+  readonly row: Statement;
   /** Whether a client's operation caused it, and not a poll or the test's `check`. */
   readonly isOfOperation: boolean;
   hasCommitted?: boolean;
   hasWaited?: boolean;
-  reply?: string;
+  isError?: boolean;
   delayNs?: number;
 }
 
@@ -33,16 +52,22 @@ const LATE_NS = 100_000_000;
 /** A reply within this time has at most waited for a healthy disk. */
 const SYNC_NS = 20_000_000;
 const SHOWN_EVENTS = /^(postgres\.(lock\.wait|commit|execute)|redis\.failover)$/;
-const HANDSHAKE = /^(connect as|connected,|disconnect$|SSL request|no SSL|(INFO|HELLO|CLIENT SETINFO)\b)/;
 
-const isImmediate = ({ timeNs, hasWaited }: Entry, { time }: TraceEvent): boolean =>
+const isImmediate = ({ row: { timeNs }, hasWaited }: Entry, { time }: TraceEvent): boolean =>
   time === timeNs || (hasWaited !== true && time - timeNs <= SYNC_NS);
 
-function outcomeOf({ reply, delayNs, hasCommitted }: Entry): string {
-  if (reply === undefined) return hasCommitted === true ? "committed (no reply was sent)" : "";
-  if (delayNs === undefined) return `${reply} (reply lost)`;
-  return delayNs > LATE_NS ? `${reply} (reply takes ${formatDuration(delayNs)})` : reply;
+function rowOf({ row, delayNs, hasCommitted, isError }: Entry): StatementRow {
+  const { reply } = row;
+  if (reply === undefined && hasCommitted)
+    return { ...row, trouble: "unsent", outcome: "committed (no reply was sent)" };
+  if (reply === undefined) return { ...row, trouble: undefined, outcome: "" };
+  if (delayNs === undefined) return { ...row, trouble: "lost", outcome: `${reply} (reply lost)` };
+  const outcome = delayNs > LATE_NS ? `${reply} (reply takes ${formatDuration(delayNs)})` : reply;
+  return { ...row, trouble: isError ? "error" : delayNs > LATE_NS ? "late" : undefined, outcome };
 }
+
+const withOutcome = (row: StatementRow): StatementRow =>
+  row.outcome === "" ? row : { ...row, text: `${row.text} ⇒ ${row.outcome}`.trim() };
 
 export class Statements implements TraceSink {
   readonly #names: Names;
@@ -52,7 +77,7 @@ export class Statements implements TraceSink {
   /** By direction, connection and sequence number, so that a retransmission is recognized. */
   readonly #segments = new Map<string, Entry | undefined>();
   readonly #lastRequests = new Map<number, Entry | undefined>();
-  readonly #processes = new Map<number, string>();
+  readonly #processes = new Map<number, number>();
   /** By server and PostgreSQL process. */
   readonly #connections = new Map<string, number>();
   /** What they send each other is replication and monitoring. */
@@ -68,7 +93,7 @@ export class Statements implements TraceSink {
     if (event.kind === "deliver") this.#inFlight.get(event.message)?.(event);
     if (event.kind === "deliver" || event.kind === "drop") this.#inFlight.delete(event.message);
     if (event.kind !== "emit" || !SHOWN_EVENTS.test(event.name)) return;
-    const { statement, process } = Object(event.data);
+    const { statement = "", client, process, lock, blockedBy } = Object(event.data);
     const request = this.#lastRequests.get(this.#connections.get(`${event.node}:${process}`) ?? -1);
     if (event.name === "postgres.lock.wait" && request !== undefined) request.hasWaited = true;
     // The statement's own row shows it.
@@ -76,70 +101,59 @@ export class Statements implements TraceSink {
       return void (request.hasCommitted = true);
     const server = endpointName(event.node, this.#names);
     const text = describeServerEvent(server, event.name, event.data);
-    if (text !== undefined) this.#add(event, server, text);
+    const wait = typeof blockedBy === "string" && { wait: { lock, holders: lockHoldersIn(blockedBy) } };
+    if (text) this.#add(event, { type: "event", server, client, process, statement, ...wait, between: server, text });
   }
 
-  /** The last `count` before a time. Polling is left out if there is anything else. */
+  /** The last `count` before a time, with their outcomes in `text`. Polling is left out if there is anything else. */
   before(timeNs: number, count: number): { readonly rows: StatementRow[]; readonly total: number } {
-    const earlier = this.#entries.filter((entry) => entry.timeNs <= timeNs);
+    const earlier = this.#entries.filter(({ row }) => row.timeNs <= timeNs);
     const caused = earlier.filter(({ isOfOperation }) => isOfOperation);
-    const shown = (caused.length > 0 ? caused : earlier).slice(-count);
-    const rows = shown.map((entry) => {
-      const [{ timeNs, event, between, text }, outcome] = [entry, outcomeOf(entry)];
-      return { timeNs, event, between, text: outcome === "" ? text : `${text} ⇒ ${outcome}`.trim() };
-    });
-    return { rows, total: earlier.length };
+    const rows = (caused.length > 0 ? caused : earlier).slice(-count).map(rowOf);
+    return { rows: rows.map(withOutcome), total: earlier.length };
   }
 
-  /** Every row, polling included, with its outcome apart from its text. */
-  all(): (StatementRow & { readonly outcome: string })[] {
-    return this.#entries.map((entry) => ({ ...entry, outcome: outcomeOf(entry) }));
+  /** Every row, polling included. */
+  all(): StatementRow[] {
+    return this.#entries.map(rowOf);
   }
 
-  #add({ time, id, operation, name }: TraceEvent, between: string, text: string): Entry {
-    const entry = {
-      timeNs: time,
-      event: id,
-      between,
-      text,
-      isOfOperation: operation >= 0 || name === "redis.failover",
-    };
+  #add({ time, id, operation, name }: TraceEvent, row: Omit<Statement, "timeNs" | "event">): Entry {
+    const isOfOperation = operation >= 0 || name === "redis.failover";
+    const entry = { row: { timeNs: time, event: id, ...row }, isOfOperation };
     this.#entries.push(entry);
     return entry;
   }
 
   #onSend(sent: TraceEvent): void {
-    const text = describeServerTraffic(sent.name, sent.data);
-    if (text === undefined) return;
-    const { port, id, seq } = sent.data as Segment;
-    const key = `${sent.node}:${id}:${seq}`;
-    const process = /^connected, process (\d+)/.exec(text)?.[1];
-    if (process !== undefined) {
-      this.#processes.set(id, ` (${process})`);
-      this.#connections.set(`${sent.node}:${process}`, id);
+    const traffic = trafficOf(sent.name, sent.data);
+    if (traffic === undefined) return;
+    const [{ port, id, seq }, { text, isSetup, isError }] = [sent.data as Segment, traffic];
+    const [key, isRequest] = [`${sent.node}:${id}:${seq}`, isServerPort(port)];
+    if (!isRequest && traffic.process !== undefined) {
+      this.#processes.set(id, traffic.process);
+      this.#connections.set(`${sent.node}:${traffic.process}`, id);
     }
-    const [from, to] = [sent.node, sent.peer].map((one) => endpointName(one, this.#names));
-    const session = this.#processes.get(id) ?? "";
-    const between = isServerPort(port) ? `${from}${session}→${to}` : `${from}→${to}${session}`;
-    if (isServerPort(port)) {
+    const ends = [sent.node, sent.peer].map((one) => endpointName(one, this.#names));
+    const [client, server] = (isRequest ? ends : ends.reverse()) as [string, string];
+    const process = this.#processes.get(id);
+    const session = process === undefined ? client : `${client} (${process})`;
+    const row = { server, client, process, between: isRequest ? `${session}→${server}` : `${server}→${session}` };
+    if (isRequest) {
       return void this.#inFlight.set(sent.message, (delivery) => {
         if (this.#segments.has(key)) return;
         this.#segments.set(key, undefined);
-        this.#lastRequests.set(id, HANDSHAKE.test(text) ? undefined : this.#add(delivery, between, text));
+        const entry = isSetup ? undefined : this.#add(delivery, { type: "request", ...row, statement: text, text });
+        this.#lastRequests.set(id, entry);
       });
     }
-    if (!this.#segments.has(key)) this.#segments.set(key, this.#onReply(sent, id, between, text));
-    const entry = this.#segments.get(key);
-    if (entry !== undefined) this.#inFlight.set(sent.message, ({ time }) => (entry.delayNs ??= time - entry.timeNs));
-  }
-
-  /** An immediate reply shares the row of its request. */
-  #onReply(sent: TraceEvent, connection: number, between: string, reply: string): Entry | undefined {
-    const request = this.#lastRequests.get(connection);
-    if (request === undefined) return undefined;
-    return Object.assign(
-      isImmediate(request, sent) && request.reply === undefined ? request : this.#add(sent, between, ""),
-      { reply },
-    );
+    const request = this.#segments.has(key) ? undefined : this.#lastRequests.get(id);
+    // An immediate reply shares the row of its request.
+    const isShared = request !== undefined && isImmediate(request, sent) && request.row.reply === undefined;
+    const own = isShared ? request : request && this.#add(sent, { type: "reply", ...row, statement: "", text: "" });
+    if (own !== undefined) [own.row.reply, own.isError] = [text, isError];
+    const entry = this.#segments.get(key) ?? own;
+    this.#segments.set(key, entry);
+    if (entry) this.#inFlight.set(sent.message, ({ time }) => (entry.delayNs ??= time - entry.row.timeNs));
   }
 }

@@ -9,15 +9,25 @@ const sloHarm = (unit: MetricInfo["unit"], summary: string): MetricInfo => ({
 });
 
 export const alertMetrics: Readonly<Record<string, MetricInfo>> = {
-  "alerts.fired": { unit: "count", summary: "Alerts that fired. Each set of labels counts, each time it fires." },
+  "alerts.fired": {
+    unit: "count",
+    counted: { things: "alerts", that: "fired" },
+    summary: "Alerts that fired. Each set of labels counts, each time it fires.",
+  },
   "alerts.outages": harm("count", "User-visible outages that lasted at least monitoring.minOutage."),
-  "alerts.missed": harm("count", "User-visible outages that no alert caught."),
+  "alerts.missed": {
+    ...harm("count", "User-visible outages that no alert caught."),
+    counted: { things: "user-visible outages that no alert caught" },
+  },
   "alerts.ungraded": harm(
     "count",
     "Outages that only a rule that cannot fire, or is still pending, might have caught.",
   ),
   "alerts.missedTime": harm("duration", "The total length of the outages that no alert caught."),
-  "alerts.falseAlarms": harm("count", "Alerts that fired without a user-visible outage."),
+  "alerts.falseAlarms": {
+    ...harm("count", "Alerts that fired without a user-visible outage."),
+    counted: { things: "alerts", that: "fired without a user-visible outage" },
+  },
   "alerts.undetectedFaults": harm("count", "Faults for which no alert fired, whether or not they affected users."),
   "alerts.detection.mean": {
     unit: "duration",

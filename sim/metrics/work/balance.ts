@@ -34,13 +34,13 @@ export interface WorkBalance {
 }
 
 const FIGURES = {
-  accepted: { summary: "that were accepted" },
-  completed: { isWelcome: true, summary: "that completed" },
-  failed: { kind: "endings", isHarmful: true, summary: "that failed, and were not retried afterwards" },
-  canceled: { summary: "that a user or a policy ended" },
-  lost: { kind: "endings", isHarmful: true, summary: "that were dropped silently" },
-  open: { isHarmful: true, summary: "that were still open at the end" },
-  overdue: { isHarmful: true, summary: "that were open and overdue at the end" },
+  accepted: { that: "were accepted" },
+  completed: { isWelcome: true, that: "completed" },
+  failed: { kind: "endings", isHarmful: true, that: "failed, and were not retried afterwards" },
+  canceled: { that: "a user or a policy ended" },
+  lost: { kind: "endings", isHarmful: true, that: "were dropped silently" },
+  open: { isHarmful: true, that: "were still open at the end" },
+  overdue: { isHarmful: true, that: "were open and overdue at the end" },
 } as const;
 
 export type WorkFigure = keyof typeof FIGURES;
@@ -56,8 +56,8 @@ const WORK_NAME = new RegExp(WORK_METRIC);
 export function workInfo(metric: string): MetricInfo | undefined {
   const [, name, figure] = WORK_NAME.exec(metric) ?? [];
   if (name === undefined) return undefined;
-  const { summary, ...traits } = FIGURES[figure as WorkFigure];
-  return { unit: "count", ...traits, summary: `The number of ${name} ${summary}.` };
+  const { that, ...traits } = FIGURES[figure as WorkFigure];
+  return { unit: "count", ...traits, counted: { things: name, that }, summary: `The number of ${name} that ${that}.` };
 }
 
 export function workInfos(work: DeclaredWork = {}): Record<string, MetricInfo> {

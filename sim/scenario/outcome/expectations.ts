@@ -64,7 +64,7 @@ function judgeInvariants(holds: boolean, { violations, invariants }: Facts): Exp
   const [first] = violations;
   if (first === undefined) {
     if (holds) return { name, verdict: "pass", detail: invariants > 0 ? "No invariant was violated." : "The protocol declares no invariants; no handler threw an exception." };
-    return { name, verdict: "fail", detail: "A violation was expected, but every invariant held." };
+    return { name, verdict: "fail", detail: "A violation was expected, but every invariant held.", symptom: "absent" };
   }
   const more = violations.length === 1 ? "" : ` (the first of ${violations.length} violations)`;
   const what = `“${first.invariant}” was violated at ${formatInstant(first.time)}${more}: ${sentence(first.message)}`;
@@ -83,16 +83,26 @@ function judgeVerdict(name: string, holds: boolean, found: Verdict): Expectation
 const examinedOf = ({ count, noun }: Evidence): ExpectationResult["examined"] => ({ count, noun });
 
 function expected(name: string, holds: boolean, verdict: Verdict): ExpectationResult {
-  const { failure } = verdict;
-  const moment = failure && {
-    ...(failure.anomaly ? { anomaly: failure.anomaly } : failure.symptom && { symptom: failure.symptom }),
-    ...(failure.event >= 0 && { event: failure.event }),
-    atNs: failure.time,
-  };
+  const facts = factsOf(verdict);
   const detail = `${sentence(verdict.detail)}${verdict.basis === undefined ? "" : ` Based on ${sentence(verdict.basis)}`}`;
-  if (holds || verdict.verdict === "unknown") return { name, verdict: verdict.verdict, detail: capital(detail), ...moment };
-  if (verdict.verdict === "fail") return { name, verdict: "pass", detail: `Violated, as expected: ${detail}`, ...moment };
-  return { name, verdict: "fail", detail: `A violation was expected, but none occurred: ${detail}` };
+  if (holds || verdict.verdict === "unknown") return { name, verdict: verdict.verdict, detail: capital(detail), ...facts };
+  if (verdict.verdict === "fail")
+    return { name, verdict: "pass", detail: `Violated, as expected: ${detail}`, finding: detail, ...facts };
+  return { name, verdict: "fail", detail: `A violation was expected, but none occurred: ${detail}`, symptom: "absent" };
+}
+
+function factsOf({ failure, brief, model }: Verdict): Partial<ExpectationResult> {
+  if (failure === undefined) return {};
+  const { anomaly, symptom, key, cycle, operations, event, time } = failure;
+  const isLabelled = model === "list-append" || model === "rw-register";
+  return {
+    ...(brief && { brief }),
+    ...(anomaly ? { anomaly } : symptom && { symptom }),
+    ...(key !== "" && { key }),
+    ...(isLabelled && { transactions: cycle?.map(({ from }) => from) ?? operations }),
+    ...(event >= 0 && { event }),
+    atNs: time,
+  };
 }
 
 function judgeMetric(expectation: MetricExpectation, facts: Facts): ExpectationResult {
@@ -103,13 +113,17 @@ function judgeMetric(expectation: MetricExpectation, facts: Facts): ExpectationR
   const { text: wanted, comparison, value: limit } = expectation;
   const evidence = facts.evidenceOf({ metric: name, limit, isUpperBound: comparison !== "!=" && !comparison.startsWith(">") && !demandsHarm(expectation) });
   const { verdict, reason } = weigh(!compare(value, comparison, limit), evidence);
-  const was = `Measured ${formatCompared(name, value, limit)}`;
-  const judged = { name, verdict, examined: examinedOf(evidence) };
-  const remark = (text: string | undefined): string => (text === undefined ? "" : ` ${capital(text)}.`);
+  const shown = formatCompared(name, value, limit);
+  const was = `Measured ${shown}`;
+  const judged = { name, verdict, limit: { comparison, value: limit, text: wanted }, examined: examinedOf(evidence) };
+  const startsWithName = (text: string): boolean => name.startsWith(`${text.split(" ")[0]}.`);
+  const remark = (text?: string): string => (text === undefined ? "" : ` ${startsWithName(text) ? text : capital(text)}.`);
   if (verdict === "pass") return { ...judged, detail: `${was} (expected ${wanted}).${remark(evidence.note)}`, ...(evidence.warning !== undefined && { warning: evidence.warning }) };
   if (verdict === "unknown") return { ...judged, detail: `${was} (expected ${wanted}), but ${reason}.` };
   const [moment, isOfSamples] = [facts.momentOf?.(name), metricInfo(name)?.samplesOf !== undefined];
-  const result: ExpectationResult = { ...judged, detail: `${was}, but expected ${wanted}.${remark(evidence.gap)}${isOfSamples ? ` ${evidence.warning}.` : ""}${moment?.note === undefined ? "" : ` ${moment.note}`}` };
+  const notes = `${isOfSamples ? ` ${evidence.warning}.` : ""}${moment?.note === undefined ? "" : ` ${moment.note}`}`;
+  const rest = `, but expected ${wanted}.${remark(evidence.gap)}${notes}`;
+  const result: ExpectationResult = { ...judged, detail: was + rest, finding: `${name} is ${shown}${rest}` };
   return moment === undefined ? result : { ...result, event: moment.event, atNs: moment.timeNs };
 }
 
@@ -131,7 +145,7 @@ export function compare(value: number, comparison: MetricExpectation["comparison
 }
 
 /** Rounded for people, unless that would make it look like the limit that it is not. */
-function formatCompared(name: string, value: number, limit: number): string {
+export function formatCompared(name: string, value: number, limit: number): string {
   const unit = metricInfo(name)?.unit ?? "number";
   const text = formatMeasured(name, value);
   if (value === limit || text !== formatMeasured(name, limit)) return text;
@@ -145,5 +159,5 @@ function sentence(text: string): string {
 
 /** A node's or client's name at the beginning of a sentence stays as it is. */
 function capital(text: string): string {
-  return /^[a-z]+(\d|-\d|\.[a-z]|\(| was not measured)/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
+  return /^[a-z]+(\d|-\d|\.[a-z]|\()/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }

@@ -1,6 +1,7 @@
 /** What a run leaves, as `run --json` prints it (version 1; fields are only ever added). */
 import type { LostChange } from "../../explain/lost-changes.ts";
-import type { VerdictKind } from "../../check/verdict.ts";
+import type { Limit } from "../../explain/steps/step.ts";
+import type { Brief, VerdictKind } from "../../check/verdict.ts";
 import type { AlertGrades } from "../../metrics/alerts/grade.ts";
 import type { SloResult } from "../../metrics/alerts/metrics.ts";
 import type { Cost, Course, Series } from "../../metrics/index.ts";
@@ -8,8 +9,12 @@ import type { Outage } from "../../metrics/outages/outage.ts";
 import type { WorkBalance } from "../../metrics/work/balance.ts";
 import type { ServicesResult } from "../services/result.ts";
 
+export const RESULT_REVISION = 2;
+
 export interface RunResult {
   readonly version: 1;
+  /** Earlier results lack it, and have an expectation's facts only in its `detail`. */
+  readonly revision?: typeof RESULT_REVISION | undefined;
   readonly scenario: string;
   readonly protocol: string;
   readonly mutant?: string | undefined;
@@ -85,7 +90,19 @@ export interface ExpectationResult {
   readonly warning?: string | undefined;
   /** The expectation demands harm, such as `linearizable: false`, and that harm occurred. It passed, but is not good news. */
   readonly harm?: true | undefined;
-  /** How the check was violated: `diverged`, `late`, or the kind of operation that no order explains, such as `read`. */
+  /** A violation's sentence by itself, if `detail` also says that it was expected, or lacks the metric's name. */
+  readonly finding?: string | undefined;
+  readonly brief?: Brief | undefined;
+  /** Of a metric that was measured. */
+  readonly limit?: Limit | undefined;
+  /** The key that a violation is about. */
+  readonly key?: string | undefined;
+  /** The transactions that `detail` names: 7 for `T7`. */
+  readonly transactions?: readonly number[] | undefined;
+  /**
+   * How it failed: `diverged`, `late`, the kind of operation that no order explains, such as `read`, or `absent` if an
+   * expected violation did not occur.
+   */
   readonly symptom?: string | undefined;
   /** The anomaly that `detail` describes, such as `G-single`. */
   readonly anomaly?: string | undefined;

@@ -161,6 +161,10 @@ const parts: { readonly [Name in keyof Required<AnyProtocol>]: Part } = {
   events: { check: isRecord, must: "an object of descriptions by event name" },
   optionalEvents: { check: isTextList, must: "a list of event names" },
   words: { check: isTable, must: "an object of formatting functions by message type" },
+  timeline: {
+    check: (value) => isRecord(value) && Object.values(value as object).every((one) => typeof one?.text === "function"),
+    must: 'an object of entries by event name: timeline: { "lease.lost": { text: (fields, { source }) => "…" } }',
+  },
   drawn: {
     check: isRecord,
     must: 'an object that tells the viewer which fields to render: drawn: { replicas: { field: "items", version: "stamp" } }',

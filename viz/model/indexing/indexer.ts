@@ -18,7 +18,8 @@ import { Words } from "./columns.ts";
 import { Causes } from "./effects.ts";
 import { FieldHistory, type NodeChange } from "./fields.ts";
 import { NEVER } from "./intervals.ts";
-import { type Meanings, News } from "../narrative/news.ts";
+import type { Meanings, Timeline } from "../../../sim/explain/meaning.ts";
+import { News } from "../narrative/news.ts";
 import { Pairs } from "./pairs.ts";
 import { PartitionLeaders, type LeaderSpan } from "./partitionLeaders.ts";
 import type { Overviews } from "../../overviews/data.ts";
@@ -84,6 +85,7 @@ export class Indexer implements ChangeVisitor {
   readonly #clients: ClientLanes;
   readonly #leaders: PartitionLeaders;
   readonly #meanings: Meanings;
+  readonly #timeline: Timeline | undefined;
   readonly #activity: Activity;
   readonly #time: Float64Array;
   /** The block that is read, and how many of its notes have been taken. */
@@ -99,10 +101,11 @@ export class Indexer implements ChangeVisitor {
   readonly #isBetweenNodes: boolean[] = [];
 
   /** `meanings`: what the events of its protocol mean, for captions. */
-  constructor(trace: Trace, meanings: Meanings = {}) {
+  constructor(trace: Trace, meanings: Meanings = {}, timeline?: Timeline) {
     const { nodes } = trace.header;
     this.#trace = trace;
     this.#meanings = meanings;
+    this.#timeline = timeline;
     this.count = trace.footer.events;
     this.causes = new Causes(this.count);
     this.#time = new Float64Array(this.count);
@@ -203,7 +206,7 @@ export class Indexer implements ChangeVisitor {
   #newsOf({ beats, elections, header, troubles }: Omit<Story, "news">, operations: OperationColumns): Beat[] {
     if (elections.length > 0) return [];
     const events = new EventLookup(this.#trace);
-    const news = this.#news.tell(this.#time, header, this.#meanings, (event) => events.at(event));
+    const news = this.#news.tell(this.#time, header, this.#meanings, (event) => events.at(event), this.#timeline);
     if (news.length > 0 || beats.length + troubles.length > LITTLE) return news;
     return clientsSaw(operations, outagesOf(this.#trace), header, (event) => events.at(event));
   }

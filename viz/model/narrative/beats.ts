@@ -2,11 +2,10 @@
  * What a run comes to, told as it goes: faults, elections with what led to them, nodes that come and go, logs that give way. A beat
  * is an event that play slows down for, with the caption that stands under it.
  */
-import { describeFault, describeFaultEnd, type FaultData } from "../../../sim/explain/fault.ts";
+import { crashPhrase, describeFault, describeFaultEnd, type FaultData } from "../../../sim/explain/fault.ts";
 import { endpointName, termName } from "../../../sim/explain/names.ts";
 import { countOf, formatDuration } from "../../../sim/explain/units.ts";
 import { listOf } from "../../../sim/explain/value.ts";
-import { isProcessEnd } from "../../../sim/explain/process-end.ts";
 import { hasEffect } from "../../../sim/faults/kinds.ts";
 import { LEAVES, type Change, type TraceEvent, type TraceHeader } from "../../../sim/trace/event.ts";
 import type { SkimmedLog } from "../../../sim/trace/skim-changes.ts";
@@ -138,13 +137,7 @@ export class Beats {
   #crash({ id, node, reason }: TraceEvent): void {
     const player = this.#players[node];
     if (player !== undefined) player.isUp = false;
-    if (reason !== "" && reason !== LEAVES)
-      this.#tell(
-        id,
-        isProcessEnd(reason)
-          ? `${this.#name(node)} ${reason}`
-          : `${this.#name(node)} crashes${reason.startsWith("amid ") ? ` ${reason}` : `: ${reason}`}`,
-      );
+    if (reason !== "" && reason !== LEAVES) this.#tell(id, `${this.#name(node)} ${crashPhrase(reason)}`);
   }
 
   #fault({ data, fault, id, name }: TraceEvent): void {

@@ -1,5 +1,5 @@
-/** The keys and log entries that a violation or a step names, so that the panels can show them. */
-import { tokensOf } from "../../../sim/explain/steps/topic.ts";
+/** The keys and log entries that a violation or a step is about, so that the panels can show them. */
+import type { Mentions } from "../../../sim/explain/free-text.ts";
 import type { LogAt } from "../indexing/logTrack.ts";
 import { entryText } from "../layout/entries.ts";
 import type { Run } from "../run.ts";
@@ -7,22 +7,23 @@ import type { Run } from "../run.ts";
 /** Each look further back takes another block of the trace. */
 const ENTRIES_SEARCHED = 300;
 
-/** The message of the first violation at an event, or else the text of its step. */
-export function evidenceAt(run: Run, event: number): string | undefined {
-  return run.troublesAt(event)[0]?.message ?? run.story.summary?.steps.findLast((step) => step.event === event)?.text;
+export function evidenceAt(run: Run, event: number): Mentions | undefined {
+  const step = run.story.summary?.steps.findLast((one) => one.event === event);
+  return step?.mentions ?? run.troublesAt(event)[0]?.mentions ?? (step && { names: [], values: [] });
 }
 
-/** In the order of the text. A bare number is more likely a value or a term than a key. */
-export function keysNamed(text: string | undefined, keys: readonly string[]): string[] {
-  return tokensOf(text ?? "").filter((token) => !/^\d+$/.test(token) && keys.includes(token));
+/** A bare number is more likely a value or a term than a key. */
+export function keysNamed(mentions: Mentions | undefined, keys: readonly string[]): string[] {
+  return mentions?.names.filter((name) => !/^\d+$/.test(name) && keys.includes(name)) ?? [];
 }
 
-/** Rows from 0, ascending: the index that the text names, or else the writes of the key and the values that it names. */
-export function rowsNamed(text: string, logs: readonly (Pick<LogAt, "at" | "length"> & { base?: number })[]): number[] {
-  const index = Number(/\b(?:index|slot|entry) (\d+)\b/.exec(text)?.[1]);
+/** Rows from 0, ascending: the mentioned index, or else the writes of the mentioned values to the mentioned keys. */
+export function rowsNamed(
+  { names, values, index = 0 }: Mentions,
+  logs: readonly (Pick<LogAt, "at" | "length"> & { base?: number })[],
+): number[] {
   if (logs.some(({ length }) => index >= 1 && index <= length)) return [index - 1];
-  const values = [...text.matchAll(/(?:returned|returns|write of|=) ([\w-]+)/g)].map(([, value]) => value);
-  const writes = new Set(tokensOf(text).flatMap((key) => values.map((value) => `${key} = ${value}`)));
+  const writes = new Set(names.flatMap((key) => values.map((value) => `${key} = ${value}`)));
   const rows = new Set<number>();
   for (const log of writes.size === 0 ? [] : logs) {
     for (let row = Math.max(log.base ?? 0, log.length - ENTRIES_SEARCHED); row < log.length; row += 1)

@@ -2,15 +2,10 @@
  * What a protocol says of itself that is news in its run: a job that dies, a backup that is promoted, a node that is taken for dead.
  * What it says from the beginning on, or all the time, is its everyday work: that is news only where it ends long before the run does.
  */
-import { withValues } from "../../../sim/explain/meaning.ts";
-import { endpointName } from "../../../sim/explain/names.ts";
+import { describeEmitted, type Meanings, type Timeline } from "../../../sim/explain/meaning.ts";
 import { formatCount } from "../../../sim/explain/units.ts";
-import { listOf } from "../../../sim/explain/value.ts";
 import type { TraceEvent, TraceHeader } from "../../../sim/trace/event.ts";
 import type { Beat } from "./beats.ts";
-
-/** What the events of a protocol mean, by name: its `events`. */
-export type Meanings = { readonly [event: string]: string };
 
 /** What happens at most so often is told each time; of anything else the first time. */
 const FEW = 5;
@@ -22,8 +17,6 @@ const MOST_TOLD = 8;
 const BEGINNING = 0.01;
 /** What is repeated within this share of the run is told once. */
 const SOON = 0.05;
-/** Longer numbers are times in nanoseconds, which say little in a caption. */
-const LONG = 100_000;
 
 interface Said {
   count: number;
@@ -58,10 +51,13 @@ export class News {
     header: TraceHeader,
     meanings: Meanings,
     eventAt: (event: number) => TraceEvent | undefined,
+    timeline?: Timeline,
   ): Beat[] {
     return this.#choose(time).flatMap(({ event, rest }): Beat[] => {
       const full = eventAt(event);
-      return full === undefined ? [] : [{ event, timeNs: full.time, text: captionOf(full, header, meanings) + rest }];
+      return full === undefined
+        ? []
+        : [{ event, timeNs: full.time, text: describeEmitted(full, header, { meanings, timeline }) + rest }];
     });
   }
 
@@ -98,41 +94,4 @@ function apart(events: readonly number[], time: Float64Array, leastNs: number): 
     if (last === undefined || (time[event] as number) - (time[last] as number) > leastNs) told.push(event);
   }
   return told;
-}
-
-/** `A node takes another for dead. member: whom.` is told as `n3 takes another for dead (n1)`. */
-function captionOf({ data, name, node }: TraceEvent, header: TraceHeader, meanings: Meanings): string {
-  const who = endpointName(node, header);
-  const meaning = Object.hasOwn(meanings, name) ? (meanings[name] as string) : undefined;
-  if (meaning === undefined)
-    return `${who} emits “${name.replace(/[^\p{L}\p{N}]+/gu, " ").trim()}”${inBrackets(detailsOf(data))}`;
-  const sentence = withValues(meaning.replace(/\.(\s.*)?$/s, ""), data);
-  const [, noun = "", rest = ""] = /^(?:An?|The) ([\p{L}-]+)( .*)$/su.exec(sentence) ?? [];
-  // Nodes are often called after their role: database-2.
-  if (noun === "node" || (noun !== "" && who.startsWith(noun))) {
-    const others = detailsOf(data).filter((detail) => detail !== who);
-    // "A node leads" mentions one node. If a field names another than the emitter, it is that one.
-    const subject = /\b(another|an?|the|its|one)\b/.test(rest)
-      ? undefined
-      : others.find((one) => header.nodes.includes(one));
-    if (subject === undefined) return who + rest + inBrackets(others);
-    return `${who} reports that ${subject}${rest}${inBrackets(others.filter((one) => one !== subject))}`;
-  }
-  const details = detailsOf(data);
-  return sentence.charAt(0).toLowerCase() + sentence.slice(1) + inBrackets(details.length > 0 ? details : [who]);
-}
-
-function inBrackets(details: readonly string[]): string {
-  return details.length === 0 ? "" : ` (${details.join(", ")})`;
-}
-
-/** Whom and what it is about: names as they are, and small numbers with what they count. */
-function detailsOf(data: unknown): string[] {
-  if (typeof data !== "object" || data === null) return [];
-  return Object.entries(data).flatMap(([field, value]: [string, unknown]) => {
-    if (typeof value === "string") return /^\S{1,40}$/.test(value) ? [value] : [];
-    if (Array.isArray(value) && value.length > 0 && value.every((one) => typeof one === "string"))
-      return [listOf(value)];
-    return Number.isInteger(value) && Math.abs(value as number) < LONG ? [`${field} ${value as number}`] : [];
-  });
 }

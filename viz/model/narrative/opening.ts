@@ -79,7 +79,7 @@ export function openingSpanOf(run: Run): readonly [first: number, last: number] 
 export function stepCaption({ story: { summary } }: Run, event: number): string | undefined {
   const at = summary?.steps.findLastIndex((step) => step.event === event) ?? -1;
   const text = summary?.steps[at]?.text;
-  if (summary === undefined || text === undefined || summary.kind !== "metric" || at !== summary.focus) return text;
-  const [measured = ""] = summary.headline.split(", ");
+  const measured = summary?.measured;
+  if (text === undefined || measured === undefined || at !== summary?.focus) return text;
   return text.startsWith(measured) ? text : `${measured}: ${text}`;
 }

@@ -14,6 +14,10 @@ export interface Check {
   readonly name: string;
   readonly status: Status;
   readonly detail: string;
+  /** The same without saying that it was expected. */
+  readonly finding: string;
+  /** With a metric's limit, such as `<=`. */
+  readonly comparison?: string | undefined;
   /** The event that shows the violation. */
   readonly event: number | undefined;
 }
@@ -71,19 +75,9 @@ export function metricText(outcome: RunOutcome, name: string): string {
 }
 
 /** A metric that only has the value that the scenario describes, such as `alerts.fired: "== 0"`. That is no good news. */
-export function isNeutral(outcome: RunOutcome, { name, status, detail }: Check): boolean {
+export function isNeutral(outcome: RunOutcome, { name, status, comparison = "<" }: Check): boolean {
   const measurement = measurementOf(outcome, name);
-  return (
-    status === "pass" &&
-    measurement !== undefined &&
-    measurement.better === undefined &&
-    /\(expected [>=!]/.test(detail)
-  );
-}
-
-/** Removes the opening of an expected violation's detail, in its current wording and in that of older traces. */
-export function withoutExpectedPrefix(detail: string): string {
-  return detail.replace(/^(?:Violated, as expected|As expected, it does not hold): /, "");
+  return status === "pass" && measurement !== undefined && measurement.better === undefined && comparison[0] !== "<";
 }
 
 /** Undefined if nothing was checked. */

@@ -2,6 +2,7 @@
  * What a run comes to, beside its events: who played which role when, which faults were under way, what was broken. Small,
  * so it is kept as plain objects.
  */
+import type { Mentions } from "../../../sim/explain/free-text.ts";
 import type { Summary } from "../../../sim/explain/steps/index.ts";
 import type { Beat } from "./beats.ts";
 import type { RunOutcome } from "./outcome.ts";
@@ -60,6 +61,9 @@ export interface Trouble {
   readonly event: number;
   readonly title: string;
   readonly message: string;
+  /** The message without times. */
+  readonly caption: string;
+  readonly mentions: Mentions;
   readonly nodes: readonly string[];
   /** The scenario asked for it: a weakness that was to show. */
   readonly expected: boolean;

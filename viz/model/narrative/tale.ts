@@ -4,7 +4,6 @@
  */
 import type { Beat } from "./beats.ts";
 import { firstAbove } from "../indexing/columns.ts";
-import { withoutExpectedPrefix } from "./outcome.ts";
 import type { Story } from "./story.ts";
 
 /** To see the first leader elected is no story yet: such a run is played evenly. */
@@ -78,18 +77,13 @@ export function taleOf(
 ): Tale {
   const broken = troubles
     .slice(0, 12)
-    .map(({ event, message }): Beat => ({ event, timeNs: timeOf(event), text: captionOf(message) }));
+    .map(({ event, caption }): Beat => ({ event, timeNs: timeOf(event), text: caption.replace(/\.$/, "") }));
   const told = new Set([...beats, ...broken].map(({ timeNs }) => timeNs));
   const all = [...beats, ...broken, ...news.filter(({ timeNs }) => !told.has(timeNs))].sort(
     (a, b) => a.timeNs - b.timeNs || a.event - b.event,
   );
   const apart = all.filter((beat, at) => at === 0 || beat.timeNs > (all[at - 1] as Beat).timeNs);
   return new Tale(apart, typicalFlightNs, elections.length > 0 ? LEAST_WITH_LEADERS : 1);
-}
-
-/** A verdict's sentence without what stands beside it anyway: its moments, and that it was asked for. */
-function captionOf(message: string): string {
-  return withoutExpectedPrefix(message).replace(/ at \d[\d.]*[mµun]?s\b|\.$/g, "");
 }
 
 function readingMs(text: string): number {

@@ -1,5 +1,7 @@
 /** Folds a run into its story: roles and terms, faults, troubles. */
+import { mentionsIn, withoutTimes } from "../../../sim/explain/free-text.ts";
 import { termName } from "../../../sim/explain/names.ts";
+import { briefText } from "../../../sim/explain/refutation.ts";
 import type { RunResult } from "../../../sim/scenario/outcome/result.ts";
 import type { Change, TraceEvent, TraceHeader, Violation } from "../../../sim/trace/event.ts";
 import { isTurn, type SkimmedChange } from "../../../sim/trace/skim-changes.ts";
@@ -199,12 +201,18 @@ function troublesOf(violations: readonly Violation[], result: RunResult | undefi
   const expectations = result?.expectations ?? [];
   // `invariants: false` passes when one breaks.
   const asked = expectations.some((expectation) => expectation.name === "invariants" && expectation.verdict === "pass");
-  const broken = violations.map(({ event, invariant, message, nodes }): Trouble => ({ type: "violation", event, title: invariant, message, nodes, expected: asked }));
+  const broken = violations.map(({ event, invariant: title, message, nodes }): Trouble => {
+    const [caption, mentions] = [withoutTimes(message), mentionsIn(message)];
+    return { type: "violation", event, title, message, caption, mentions, nodes, expected: asked };
+  });
   const refuted = expectations
     .filter((expectation) => expectation.event !== undefined && expectation.event >= 0)
     // Where an invariant's violation is marked already, the expectation that asks for it adds no second mark.
     .filter((expectation) => !broken.some((trouble) => trouble.event === expectation.event))
-    .map(({ event, name, detail, verdict }): Trouble => ({ type: "expectation", event: event as number, title: name, message: detail.replace(/^Measured /, `${name} is `), nodes: [], expected: verdict === "pass" }));
+    .map(({ event = -1, name: title, detail, finding: message = detail, brief, key, verdict }): Trouble => {
+      const [caption, mentions] = [brief ? briefText(brief) : message, { names: key ? [key] : [], values: [] }];
+      return { type: "expectation", event, title, message, caption, mentions, nodes: [], expected: verdict === "pass" };
+    });
   return [...broken, ...refuted].filter((trouble) => trouble.event < events).sort((a, b) => a.event - b.event);
 }
 

@@ -1,0 +1,20 @@
+/** How one of a protocol's events reads in a report's timeline and steps. */
+export interface TimelineEntry {
+  /** One sentence without a full stop; undefined leaves this occurrence out. */
+  text(fields: any, wording: TimelineWording): string | undefined;
+  /**
+   * `election`: a node becomes leader. `decision`: another change of who is in charge, such as an eviction. `loss`: data
+   * is discarded. Steps prefer these to other events.
+   */
+  readonly kind?: "election" | "decision" | "loss";
+  /** Simultaneous events that differ only in this field share a sentence, in which the field is a list of their values. */
+  readonly groupBy?: string;
+}
+
+export interface TimelineWording {
+  /** The node or client that emitted the event. */
+  readonly source: string;
+  /** `count(2, "write")` is `2 writes`. */
+  count(count: number, noun: string): string;
+  duration(ns: number): string;
+}

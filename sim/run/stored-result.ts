@@ -1,0 +1,33 @@
+/** A trace's result with the fields that this version gives it. */
+import { factsInDetail } from "../explain/free-text.ts";
+import { metricInfo } from "../metrics/index.ts";
+import { RESULT_REVISION, type ExpectationResult, type RunResult } from "../scenario/outcome/result.ts";
+import { parseDuration, parseNumber, parseRatio, parseSize } from "../scenario/values/quantities.ts";
+
+const PARSERS = new Map<string, (text: string) => number>([
+  ["duration", parseDuration],
+  ["ratio", parseRatio],
+  ["bytes", parseSize],
+]);
+
+/** Anything that is no run's result is returned as it is. */
+export function upgradedResult<Stored>(stored: Stored): Stored {
+  const { revision, expectations, metrics = {} } = Object(stored) as Partial<RunResult>;
+  if (revision !== undefined || !Array.isArray(expectations)) return stored;
+  return { ...stored, revision: RESULT_REVISION, expectations: expectations.map((one) => upgraded(one, metrics)) };
+}
+
+function upgraded(expectation: ExpectationResult, metrics: RunResult["metrics"]): ExpectationResult {
+  const { name, detail = "" } = expectation;
+  const { limit, ...facts } = factsInDetail(name, detail);
+  const known = { ...facts, ...expectation };
+  if (limit === undefined) return known;
+  const { comparison, text, quantity } = limit;
+  const unit = metricInfo(name)?.unit ?? (Object.hasOwn(metrics, `${name}Ns`) ? "duration" : "number");
+  try {
+    const value = Number(quantity) === 0 ? 0 : (PARSERS.get(unit) ?? parseNumber)(quantity);
+    return { ...known, limit: { comparison, value, text } };
+  } catch {
+    return known; // The metric's unit is unknown without its protocol.
+  }
+}
