@@ -25,6 +25,7 @@ const FLAWS = {
   function: "tests a function without calling it",
   message: "takes its second value as a message",
   undefined: "compared only undefined with undefined",
+  array: "tests an array, which is truthy even when empty",
 } as const;
 
 /** A conflict or a rate limit can answer most calls of a sound test with a 4xx status, but not all of them. */

@@ -155,7 +155,7 @@ export interface Oversights {
   /** An assertion here tested nothing each time that it ran. */
   readonly vacuous: readonly {
     readonly place: string;
-    readonly reason: "matcher" | "function" | "message" | "undefined";
+    readonly reason: "matcher" | "function" | "message" | "undefined" | "array";
   }[];
   /** The names of exported functions that neither the simulator nor the test calls. */
   readonly uncalled?: readonly string[];

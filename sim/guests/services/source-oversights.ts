@@ -14,11 +14,14 @@ function statementAt(place: string, files: Files): string | undefined {
   return lines?.slice(0, MAX_STATEMENT_LINES).join("\n").split(/;\s*$/m)[0];
 }
 
+/** `assert.equal(found, undefined)` means what it says, and `assert.ok(body.items)` tests that the field exists. */
+function isIntended(reason: Oversights["vacuous"][number]["reason"], statement: string | undefined): boolean {
+  if (reason === "undefined") return statement === undefined || /\b(undefined|void)\b/.test(statement);
+  return reason === "array" && !/\.(filter|map)\(/.test(statement ?? "");
+}
+
 export function checkedAgainstSource(found: Oversights, exports: Exports, files: Files): Oversights {
-  // `assert.equal(found, undefined)` means what it says.
-  const vacuous = found.vacuous.filter(
-    ({ place, reason }) => reason !== "undefined" || !/\b(undefined|void)\b/.test(statementAt(place, files) ?? "void"),
-  );
+  const vacuous = found.vacuous.filter(({ place, reason }) => !isIntended(reason, statementAt(place, files)));
   const helpers = helpersIn(exports);
   const words = helpers.length === 0 ? [] : files.flatMap(({ text }) => text.match(/[\p{ID_Continue}$]+/gu) ?? []);
   const uncalled = helpers.filter((name) => words.indexOf(name) === words.lastIndexOf(name));

@@ -55,8 +55,9 @@ const tests = {
       expect([1]).to.include(1).and.have.length.above(0); expect(() => null.a).toThrow(); }`,
   forEqual: `export const check = () => assert([1].length, [1, 2].length);`,
   ofFunction: `export const check = () => assert.ok(() => false);`,
+  filtered: `export const check = () => assert.ok([1].filter((n) => n === 2));`,
   wrongField: `export const check = () => assert.equal([1].size, [].size);`,
-  absent: `export function check() { assert(true, 200); for (const one of [{}, { a: 1 }]) assert.equal(one.a, one.a);
+  absent: `export function check() { assert(true, 200); assert.ok({ a: [] }.a); for (const one of [{}, { a: 1 }]) assert.equal(one.a, one.a);
     assert.equal({}.a,
       undefined); }`,
   returnsFalse: `export const client = async ({ iteration }) => (await get(), iteration > 2); export const check = () => true;`,
@@ -135,6 +136,7 @@ test.each([
   ["uncalledMatcher", "the assertion at uncalledMatcher.mjs:4 calls no matcher"],
   ["forEqual", "the assertion at forEqual.mjs:4 takes its second value as a message"],
   ["ofFunction", "the assertion at ofFunction.mjs:4 tests a function without calling it"],
+  ["filtered", "the assertion at filtered.mjs:4 tests an array, which is truthy even when empty"],
   ["wrongField", "the assertion at wrongField.mjs:4 compared only undefined with undefined"],
   ["returnsFalse", "3 calls of `client` returned false and counted as successful"],
   ["someFail", "1 of 10 calls failed while no fault was active"],

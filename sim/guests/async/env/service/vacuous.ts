@@ -27,7 +27,8 @@ export function flawOfAssert(method: string, [actual, second]: readonly unknown[
   if (typeof actual === "function") return "function";
   // `assert(response.ok, response.status)` is sound, so only two values of one kind look like a comparison.
   const pair = [actual, second];
-  return pair.every((one) => typeof one === "number") || pair.every(Array.isArray) ? "message" : undefined;
+  if (pair.every((one) => typeof one === "number") || pair.every(Array.isArray)) return "message";
+  return Array.isArray(actual) ? "array" : undefined;
 }
 
 function flawOfMatcher(matcher: PropertyKey, actual: unknown, parts: readonly unknown[]): Reason | undefined {
