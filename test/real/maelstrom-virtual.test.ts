@@ -104,3 +104,29 @@ test.runIf(hasPython).each([
   const [failure] = result.maelstrom.failures;
   expect([code, failure.message, failure.stderr.at(-1)]).toEqual([1, expect.stringContaining(message), lastLine]);
 });
+
+test("a shrunk failure of a node that never retries passes once it does", async () => {
+  const cwd = emptyFolder();
+  const node = (retries: boolean): string => `
+    import { createInterface } from "node:readline";
+    const seen = new Set();
+    let self, nodes;
+    const send = (dest, body) => console.log(JSON.stringify({ src: self, dest, body }));
+    const gossip = () => nodes.forEach((peer) => peer !== self && send(peer, { type: "seen", all: [...seen] }));
+    createInterface({ input: process.stdin }).on("line", (line) => {
+      const { src, body } = JSON.parse(line);
+      const reply = (fields) => send(src, { type: body.type + "_ok", in_reply_to: body.msg_id, ...fields });
+      if (body.type === "init") [self, nodes] = [body.node_id, body.node_ids];
+      if (body.type === "init" && ${retries}) setInterval(gossip, 1500);
+      if (body.type === "add") seen.add(body.element), gossip();
+      if (body.type === "seen") body.all.forEach((element) => seen.add(element));
+      else reply(body.type === "read" ? { value: [...seen] } : {});
+    });`;
+  writeFileSync(join(cwd, "node.mjs"), node(false));
+  const flags = "-w g-set --node-count 2 --time-limit 2 --recovery-time 2 --workers 1 --bin node.mjs".split(" ");
+  const { stdout } = await splitbrain(["maelstrom", "hunt", ...flags], { cwd });
+  const shrunk = /run (\S+failure\.yaml)/.exec(stdout)![1]!;
+  expect(readFileSync(join(cwd, shrunk), "utf8")).not.toContain("crash");
+  writeFileSync(join(cwd, "node.mjs"), node(true));
+  expect((await splitbrain(["run", shrunk], { cwd })).code).toBe(0);
+});

@@ -1,4 +1,5 @@
 /** Faults that say plainly whom they strike, when, and how. */
+import { acceptsAnyMessage } from "../../runtime/any-message.ts";
 import { kindsRankedBy } from "../../faults/kinds.ts";
 import { faults as definitions } from "../../world/faults/index.ts";
 import { faultsOf, timeOf, timeText, without, withFaults, type Fields, type ScenarioData } from "./data.ts";
@@ -98,9 +99,12 @@ export const plainerWaits: Pass = async ({ search }) => {
 const plainness = kindsRankedBy("shrinkRank");
 
 /** Another kind that says less, with what stood beside it left out. */
-export const plainerKinds: Pass = async ({ search, seeds }) => {
+export const plainerKinds: Pass = async ({ search, seeds, protocol }) => {
+  // A guest may keep nothing on disk, as most Maelstrom nodes do. A crash then fails it for another reason.
+  const mayCrash = protocol === undefined || !acceptsAnyMessage(protocol) || "services" in search.data;
   for (let position = 0; position < faultsOf(search.data).length; position += 1) {
     for (const candidate of plainer(faultsOf(search.data)[position] as Fields)) {
+      if (!mayCrash && "crash" in candidate && !("crash" in (faultsOf(search.data)[position] as Fields))) continue;
       if (await search.accepts(replaced(search.data, position, candidate), Math.min(seeds, 1))) break;
     }
   }
