@@ -7,7 +7,9 @@ const MOST_ROWS = 14;
 
 /** A file is on its writer's machine, so it has no lifeline of its own. */
 const serverOf = (step: DataStep): string | undefined =>
-  step.type === "missing" || (step.type === "exchange" && step.protocol !== "file") ? step.server : undefined;
+  step.type === "missing" || step.type === "refused" || (step.type === "exchange" && step.protocol !== "file")
+    ? step.server
+    : undefined;
 
 export function dataSequenceOf(story: DataStory): { sequence: SequenceRow[]; lifelines: Lifeline[] } {
   const steps = heaviest(story.steps, MOST_ROWS);
@@ -23,7 +25,8 @@ export function dataSequenceOf(story: DataStory): { sequence: SequenceRow[]; lif
     const { event, timeNs, lane } = step;
     const target = server === undefined ? undefined : 1 + servers.indexOf(server);
     const from = lane === undefined ? (target ?? -1) : columnOf(lane);
-    const isLost = step.type === "missing" || (step.type === "exchange" && step.fate === "undelivered");
+    const isLost =
+      step.type === "missing" || step.type === "refused" || (step.type === "exchange" && step.fate === "undelivered");
     const type = step.type === "fault" ? "fault" : isLost ? "lost" : lane === undefined || !target ? "note" : "message";
     const text = step.type === "exchange" ? step.text : action;
     const label = lane === undefined && step.type === "exchange" ? `the test reads ${text}` : text;

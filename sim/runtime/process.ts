@@ -72,6 +72,8 @@ export interface CodeTracer {
   onOutput(output: object, origin: CodeOrigin): void;
   /** An async function continues after it has waited at `origin`. */
   onResume?(origin: CodeOrigin, waitedNs: number): void;
+  /** The user's code starts something asynchronous. */
+  onReach?(origin: CodeOrigin): void;
   /** A boot has found this many entries in its journal. */
   onMount?(node: string, length: number): void;
 }

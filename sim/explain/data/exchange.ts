@@ -84,6 +84,8 @@ export interface Wait {
   readonly from: Moment;
   readonly until: Moment;
   readonly frames: readonly string[];
+  /** The node that ended the wait by refusing or resetting a connection. */
+  readonly refusedBy?: number;
 }
 
 /** A call of the test, a request that a service handles, or one round of a background loop. */
@@ -99,8 +101,10 @@ export interface Work {
   /** For a request. */
   readonly request?: Exchange;
   readonly exchanges: Exchange[];
-  /** The timers that it awaited. Only a traced run has them. */
+  /** The timers and failed connections that it awaited. Only a traced run has them. */
   readonly waits: Wait[];
+  /** The last place at which its code started something asynchronous, if that has not resumed it. */
+  suspended?: { readonly at: Moment; readonly frames: readonly string[] } | undefined;
 }
 
 /** One end of a connection, as a decoder sees it. Bytes are strings with one character for each. */

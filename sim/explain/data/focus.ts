@@ -105,6 +105,13 @@ export class Focus {
     return this.#tokens.get(work) as ReadonlySet<string>;
   }
 
+  /** Its values that have a digit, except small numbers that the assertion does not name. */
+  identifiersOf(work: Work): string[] {
+    return [...this.#tokensOf(work)].filter((token) =>
+      /^\d{1,3}$/.test(token) ? this.#clues.has(token) : /\d/.test(token),
+    );
+  }
+
   /** A number may be a count that only happens to equal an id, and a word may be part of a path. */
   #weighClues(): void {
     const works = this.works.filter(({ kind }) => kind !== "call");

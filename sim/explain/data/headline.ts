@@ -40,7 +40,7 @@ function pair(verb: string, textOf: (step: ExchangeStep) => string, a: ExchangeS
 }
 
 const raceText = ({ read, write, otherRead, otherWrite }: Roles, verb: string, textOf = itemOf): string =>
-  `${who(otherWrite)} and ${who(write)} ${pair("read", readText, otherRead, read)}, then ${pair(verb, textOf, otherWrite, write)}.`;
+  `${readText(read) === readText(otherRead) ? both(write, otherWrite) : `${who(otherWrite)} and ${who(write)}`} ${pair("read", readText, otherRead, read)}, then ${pair(verb, textOf, otherWrite, write)}.`;
 
 function partialText({ write, failed, missing }: Partial<Roles>): string {
   const second = (failed ?? missing) as ExchangeStep;
@@ -63,8 +63,10 @@ const SENTENCES: { readonly [name in PatternName]: (roles: Roles) => string } = 
     `Stale cache fill: ${who(read)} read ${readText(read)} ${at(read)}. ${who(otherWrite)} changed it ${at(otherWrite)} and the cache ${at(invalidation)}, and then ${who(write)} cached its old value ${at(write)}.`,
   "expired-lock": ({ lock, otherLock, write }) =>
     `Write after a lock expired: ${who(lock)} took ${itemOf(lock)} for ${roughly(lock.lockNs ?? 0)} ${at(lock)}, but wrote ${itemOf(write)} ${at(write)} ${roughly(write.timeNs - lock.timeNs)} later, after ${who(otherLock)} had taken the lock.`,
+  "shared-transaction": ({ write, end }) =>
+    `Shared transaction: ${who(write)}'s write ${at(write)} ran on a connection whose transaction ${who(end)} ${write.fate === "rolledBack" ? "rolled back" : "committed"} ${at(end)}.`,
   retry: ({ write, otherWrite }) =>
-    `Retry after a lost reply: ${who(write)} got no confirmation of its write ${at(otherWrite)} and sent it again${write.idempotencyKey === otherWrite.idempotencyKey ? "" : " with a new Idempotency-Key"}, but both attempts took effect.`,
+    `Retry after a lost reply: ${who(write)} got no confirmation of its write ${at(otherWrite)} and sent it again${write.idempotencyKey === otherWrite.idempotencyKey ? "" : " with a new Idempotency-Key"}, ${otherWrite.fate === "unanswered" && otherWrite.protocol !== "http" ? "although the first attempt had reached the server" : "but both attempts took effect"}.`,
   duplicate: ({ write, otherWrite, missing }) =>
     `Duplicate work: ${both(write, otherWrite)} both made the same write ${at(otherWrite, write)}.${missing ? ` ${who(missing)} never got to its next step ${at(missing)}.` : ""}`,
   "partial-write": partialText,
@@ -72,6 +74,8 @@ const SENTENCES: { readonly [name in PatternName]: (roles: Roles) => string } = 
     `Missing fsync: ${who(write)} changed ${itemOf(write)} ${at(write)}, and nothing synced that before ${write.client} crashed.`,
   "memory-only": ({ response }) =>
     `Acknowledged from memory: ${who(response)} responded with success ${at(response)} before it had written to any file or server, and its process then died.`,
+  "unsynced-response": ({ response }) =>
+    `Acknowledged without an fsync: ${who(response)} responded with success, but its machine synced nothing between that request and its crash.`,
   "lost-write": ({ write }) =>
     `Acknowledged write lost: ${write.server} confirmed ${who(write)}'s write ${at(write)}, then crashed, and the assertion did not find it.`,
   "replica-lag": ({ read, otherWrite }) =>
@@ -81,7 +85,7 @@ const SENTENCES: { readonly [name in PatternName]: (roles: Roles) => string } = 
 const IDEMPOTENT = "make the write idempotent, with a unique key that is the same for every attempt";
 const ATOMIC = "decide and write in one atomic step";
 
-/** By the protocol of the faulty write. */
+/** By the protocol of the faulty write, or `none` if there is none. */
 const FIXES: { readonly [name in PatternName]: { readonly [protocol: string]: string; readonly any: string } } = {
   "lost-update": {
     sql: "lock the row with SELECT … FOR UPDATE in one transaction, or compute the new value in the UPDATE",
@@ -104,15 +108,18 @@ const FIXES: { readonly [name in PatternName]: { readonly [protocol: string]: st
   },
   "stale-cache": { any: "fill the cache only if its version is unchanged, or let entries expire soon" },
   "expired-lock": { any: "let the store check the lock's token, or a fencing token, in the same step as the write" },
+  "shared-transaction": { any: "take one connection from the pool for the whole transaction, from BEGIN to COMMIT" },
   retry: { any: IDEMPOTENT },
-  duplicate: { any: `a job can run twice, so ${IDEMPOTENT}` },
+  duplicate: { any: `work can be repeated, so ${IDEMPOTENT}` },
   "partial-write": {
+    none: "await the write and check its result before you respond",
     any: "commit both in one transaction or through an outbox, and acknowledge or dequeue only after that",
   },
   "unsynced-write": {
     any: "call fsync on the file, and on its folder after a rename, before you acknowledge the write",
   },
   "memory-only": { any: "store the change durably before you respond, and load it again on startup" },
+  "unsynced-response": { any: "write the change to a file, and call fsync on it, before you respond" },
   "lost-write": { any: "make the server sync or replicate each write before it replies" },
   "replica-lag": { any: "read from the primary, or wait until the replica has applied the write" },
 };
@@ -120,8 +127,11 @@ const FIXES: { readonly [name in PatternName]: { readonly [protocol: string]: st
 const STORES = { table: "the table", key: "the key", file: "the file", service: "the state of" } as const;
 
 /** Two lanes in one process that were suspended at the same time, so each may have acted on memory that had changed. */
-function overlapText({ steps, lanes }: DataStory): string | undefined {
-  const pauses = steps.flatMap((step): { step: DataStep; fromNs: number; untilNs: number }[] => {
+function overlapText({ steps, lanes, items }: DataStory): string | undefined {
+  if (items.some(({ store }) => store !== "service")) return undefined;
+  const isEarly = (step: DataStep, at: number): boolean =>
+    !steps.slice(0, at).some(({ type, lane }) => type === "response" && lane === step.lane);
+  const pauses = steps.filter(isEarly).flatMap((step): { step: DataStep; fromNs: number; untilNs: number }[] => {
     if (step.type === "wait") return [{ step, fromNs: step.timeNs, untilNs: step.untilNs }];
     return step.type === "exchange" ? [{ step, fromNs: step.sentNs, untilNs: step.receivedNs ?? step.timeNs }] : [];
   });
@@ -149,5 +159,5 @@ export function headlineOf(story: DataStory): string {
 /** Undefined without a pattern. */
 export function fixOf({ pattern, steps }: DataStory): string | undefined {
   const write = steps.find((step): step is ExchangeStep => step.type === "exchange" && step.role === "write");
-  return pattern && `${FIXES[pattern][write?.protocol ?? "any"] ?? FIXES[pattern].any}.`;
+  return pattern && `${FIXES[pattern][write?.protocol ?? "none"] ?? FIXES[pattern].any}.`;
 }

@@ -5,6 +5,7 @@ import { ancestryOf, replyValues, tokensIn, treeOf, type Focus } from "./focus.t
 
 export type PatternName =
   | "expired-lock"
+  | "shared-transaction"
   | "retry"
   | "lost-update"
   | "check-then-insert"
@@ -15,6 +16,7 @@ export type PatternName =
   | "partial-write"
   | "unsynced-write"
   | "memory-only"
+  | "unsynced-response"
   | "lost-write"
   | "replica-lag";
 
@@ -28,7 +30,16 @@ export interface Match {
 }
 
 /** `read` and `write` are those of the work that is at fault. */
-export type Role = "read" | "write" | "otherRead" | "otherWrite" | "lock" | "otherLock" | "invalidation" | "failed";
+export type Role =
+  | "read"
+  | "write"
+  | "otherRead"
+  | "otherWrite"
+  | "lock"
+  | "otherLock"
+  | "invalidation"
+  | "failed"
+  | "end";
 
 const applied = (work: Work): Exchange[] => work.exchanges.filter((one) => one.applied !== undefined);
 const appliedAt = (one: Exchange): number => one.applied?.event ?? Infinity;
@@ -132,10 +143,23 @@ function* expiredLocks(late: Work, early: Work, focus: Focus): Generator<Match> 
   }
 }
 
+/** Its statement ran in a transaction that other work ended. Without origins, that may only be a wrong guess of the work. */
+function* sharedTransactions(work: Work, focus: Focus): Generator<Match> {
+  for (const write of work.exchanges.filter((one) => one.origin !== undefined && focus.writes(one))) {
+    const end = write.commit as Exchange | undefined;
+    if (end !== undefined && end.work !== work && end.work.kind === "request" && /^(commit|rollback)/.test(end.shape))
+      yield { name: "shared-transaction", works: [work, end.work], roles: { write, end } };
+  }
+}
+
+/** A server that dies before it replies may have made the write. */
+const mayHaveApplied = ({ applied, arrived, replied, protocol, commit }: Exchange): boolean =>
+  applied !== undefined || (/^(sql|redis)$/.test(protocol) && arrived !== undefined && !replied && !commit);
+
 /** What took effect because of it, among the data that the assertion read. */
 function effectsOf(exchange: Exchange, focus: Focus): Exchange[] {
   const inner = exchange.handler === undefined ? [] : treeOf(exchange.handler).flatMap(applied);
-  return [exchange, ...inner].filter((one) => one.applied !== undefined && focus.writes(one));
+  return [exchange, ...inner].filter((one) => mayHaveApplied(one) && focus.writes(one));
 }
 
 /** Repeating a `set` or a `delete` changes nothing. */
@@ -159,24 +183,28 @@ function* retries(work: Work, focus: Focus): Generator<Match> {
   }
 }
 
-/** The same write from two jobs or requests, with a value that the assertion names. */
+/** The same write from two jobs or requests that share an identifier which few others have. */
 function* duplicates(works: readonly Work[], focus: Focus): Generator<Match> {
   const writes = works.flatMap(applied).filter((one) => focus.writes(one) && accumulates(one));
-  const groups = new Map<string, Exchange[]>();
-  for (const one of writes) groups.set(contentOf(one), [...(groups.get(contentOf(one)) ?? []), one]);
-  for (const group of groups.values()) {
-    const [first, write] = group.sort((a, b) => appliedAt(a) - appliedAt(b));
-    if (first === undefined || write === undefined || first.work === write.work || !focus.isMentioned(write)) continue;
-    // Separate calls of the test may well ask for the same thing.
-    if ([first, write].some(({ work }) => ancestryOf(work).at(-1)?.kind !== "job")) continue;
-    const missing = missingStep(first.work, first, focus);
-    yield {
-      name: "duplicate",
-      works: [first.work, write.work],
-      roles: { otherWrite: first, write },
-      ...(missing && { missing }),
-    };
-  }
+  writes.sort((a, b) => appliedAt(a) - appliedAt(b));
+  const counts = new Map<string, number>();
+  for (const work of new Set(writes.map((one) => one.work)))
+    for (const token of focus.identifiersOf(work)) counts.set(token, (counts.get(token) ?? 0) + 1);
+  const firsts = new Map<string, Exchange>();
+  for (const write of writes)
+    for (const token of focus.identifiersOf(write.work)) {
+      const key = `${token} ${contentOf(write)}`;
+      const first = firsts.get(key) ?? write;
+      firsts.set(key, first);
+      const isRare = (counts.get(token) as number) <= Math.max(2, writes.length / 4) || focus.mentions([token]);
+      // Separate calls of the test may well ask for the same thing, unless the assertion says otherwise.
+      const [one, other] = [first, write].map(({ work }) => ancestryOf(work).at(-1));
+      const isRepeat = one === other || one?.kind === "job" || (focus.isMentioned(write) && /\D/.test(token));
+      if (first.work === write.work || !isRare || !isRepeat) continue;
+      const missing = first.work.kind === "job" ? missingStep(first.work, first, focus) : undefined;
+      const roles = { otherWrite: first, write };
+      yield { name: "duplicate", works: [first.work, write.work], roles, ...(missing && { missing }) };
+    }
 }
 
 /** The write that follows `done` in other work, and that this work never completed. */
@@ -205,7 +233,7 @@ const hasFailed = (one: Exchange): boolean =>
 
 /** It made one write, or responded with success, and then died or failed before its next write. */
 function* partialWrites(work: Work, focus: Focus): Generator<Match> {
-  const { request, interruption } = work;
+  const { request } = work;
   const status = request?.reply?.type === "status" ? request.reply.status : undefined;
   const write = applied(work).findLast(({ lockNs }) => lockNs === undefined);
   if (write === undefined && !(status !== undefined && status < 300)) return;
@@ -215,18 +243,31 @@ function* partialWrites(work: Work, focus: Focus): Generator<Match> {
     (one) => hasFailed(one) && !isRepaired(one) && one.sent.event >= (write?.sent.event ?? 0),
   );
   const isUnconfirmed = write !== undefined && ((write.commit ?? write) as Exchange).received === undefined;
-  const wasActive =
-    (work.end ?? work.start).timeNs > (interruption?.timeNs ?? Infinity) - RECENT_NS || work.end === undefined;
-  const isCutShort = (interruption !== undefined && wasActive) || isUnconfirmed || (status ?? 0) >= 500;
-  const missing = failed === undefined && isCutShort ? missingStep(work, write, focus) : undefined;
+  const missing = failed === undefined ? missingStep(work, write, focus) : undefined;
+  const isCutShort = isUnconfirmed || (status ?? 0) >= 500 || (missing !== undefined && wasKept(work, missing, focus));
+  if (failed === undefined && !isCutShort) return;
   const second = failed ?? missing;
   if (second === undefined || ![write, second].some((one) => one !== undefined && isAbout(one, focus))) return;
   const roles = { ...(write && { write }), ...(failed && { failed }) };
   yield { name: "partial-write", works: [work], roles, ...(missing && { missing }) };
 }
 
-/** Work that has responded may still have had a write to make this much later. */
-const RECENT_NS = 2e9;
+/** Whether a fault kept the work from a step that other work took: its process died first, or the server was down. */
+function wasKept(work: Work, step: Exchange, { recording: { faults, names } }: Focus): boolean {
+  const { start, end, interruption } = work;
+  const dueNs = start.timeNs + step.sent.timeNs - step.work.start.timeNs;
+  const isAfterResponse = step.sent.event > (step.work.request?.replied?.event ?? Infinity);
+  if (interruption !== undefined && (end === undefined || (isAfterResponse && interruption.timeNs < dueNs + SLACK_NS)))
+    return true;
+  const server = endpointName(step.server, names);
+  return faults.some(
+    ({ nodes, from, until, losesData }) =>
+      losesData !== undefined && nodes.includes(server) && from.timeNs <= dueNs && dueNs <= (until?.timeNs ?? Infinity),
+  );
+}
+
+/** How much longer than in other work a step may take to come up. */
+const SLACK_NS = 1e8;
 
 /** Also true for a queue from which the writers of the assertion's data take their work. */
 function isAbout(write: Exchange, focus: Focus): boolean {
@@ -252,11 +293,21 @@ function* unsyncedWrites(work: Work, focus: Focus): Generator<Match> {
     yield { name: "unsynced-write", works: [work], roles: { write } };
 }
 
-/** It confirmed a change that had reached no disk or server when its process died. Only traced code shows all its writes. */
+/** It confirmed a change that had reached no disk or server when its process died. */
 function* memoryOnly(work: Work, focus: Focus): Generator<Match> {
   const { request, interruption } = work;
-  if (request?.applied === undefined || request.replyOrigin === undefined || interruption === undefined) return;
+  if (request?.applied === undefined || interruption === undefined) return;
   if (interruption.timeNs > focus.failure.atNs || applied(work).length > 0 || !focus.touches(request)) return;
+  // A real program's file writes are not in the trace, but its syncs are.
+  if (request.replyOrigin === undefined) {
+    const { faults, syncs } = focus.recording;
+    const isSynced = syncs.some(
+      ({ node, event }) => node === work.node && event > work.start.event && event < interruption.event,
+    );
+    const crash = faults.findLast(({ from }) => from.event <= interruption.event);
+    if (!isSynced && crash?.losesData === true) yield { name: "unsynced-response", works: [work], roles: {} };
+    return;
+  }
   const isStored = (one: Exchange): boolean =>
     one.client === work.node && appliedAt(one) > appliedAt(request) && appliedAt(one) < interruption.event;
   const isFlushed = focus.works.some((other) => other.kind === "job" && other.exchanges.some(isStored));
@@ -311,6 +362,7 @@ function* missedWrites(work: Work, focus: Focus): Generator<Match> {
 /** Of two matches that fit the assertion equally well, the one that explains the other comes first. */
 const PRECEDENCE: readonly PatternName[] = [
   "expired-lock",
+  "shared-transaction",
   "retry",
   "stale-cache",
   "check-then-insert",
@@ -323,6 +375,7 @@ const PRECEDENCE: readonly PatternName[] = [
   "replica-lag",
   "partial-write",
   "memory-only",
+  "unsynced-response",
 ];
 /** Pairs are compared, so a long run is searched only in the work that fits the assertion best. */
 const MAX_WORKS = 600;
@@ -344,6 +397,7 @@ export function bestMatch(focus: Focus): Match | undefined {
       rivals(late).flatMap((early) => [...expiredLocks(late, early, focus), ...races(late, early)]),
     ),
     ...ranked(family).flatMap((work) => [...retries(work, focus)]),
+    ...ranked(family).flatMap((work) => [...sharedTransactions(work, focus)]),
     ...duplicates(writers, focus),
     ...writers.flatMap((work) => [...missedWrites(work, focus)]),
     ...ranked(

@@ -24,6 +24,8 @@ export interface Recording {
   readonly names: Names;
   readonly works: readonly Work[];
   readonly faults: readonly Fault[];
+  /** Each completed sync of a disk. */
+  readonly syncs: readonly { readonly node: number; readonly event: number }[];
 }
 
 /** `api` for `api-2`. */
@@ -36,6 +38,7 @@ export class DataRecorder implements TraceSink {
   readonly #names: Names;
   readonly #works: Works;
   readonly #faults: Fault[] = [];
+  readonly #syncs: { node: number; event: number }[] = [];
   readonly #connections = new Map<string, Connection>();
   readonly #inFlight = new Map<number, { connection: Connection; segment: Segment; work: Work | undefined }>();
   readonly #paths = new FilePaths();
@@ -59,15 +62,28 @@ export class DataRecorder implements TraceSink {
     this.#origins.set(output, origin);
   }
 
+  /** Code that uses callbacks resumes nothing, so its next step shows that its timer has fired. */
+  onReach({ task, frames }: Origin): void {
+    const { event } = this.#input ?? {};
+    const work = event && this.#works.known(task, event.node);
+    if (event === undefined || work === undefined) return;
+    const { suspended } = work;
+    if (suspended !== undefined && event.kind === "timer" && suspended.at.timeNs < event.time && !work.end)
+      work.waits.push({ from: suspended.at, until: momentOf(event), frames: suspended.frames });
+    work.suspended = { at: momentOf(event), frames };
+  }
+
   /** The event in progress resumes code that has waited at `origin`. Callers follow their callees, and add nothing. */
   onResume(origin: Origin, waitedNs: number): void {
     const { event, resumed } = this.#input ?? {};
     if (event === undefined || resumed === undefined || waitedNs === 0 || resumed.has(origin.task)) return;
     resumed.set(origin.task, origin);
-    if (origin.frames.length === 0 || event.kind === "invoke") return;
+    Object.assign(this.#works.known(origin.task, event.node) ?? {}, { suspended: undefined });
+    const isRefusal = event.kind === "deliver" && event.name === "RST";
+    if (origin.frames.length === 0 || !(event.kind === "timer" || isRefusal)) return;
     const from = { event: event.id, timeNs: event.time - waitedNs };
-    if (event.kind === "timer")
-      this.#works.named(origin.task, event).waits.push({ from, until: momentOf(event), frames: origin.frames });
+    const wait = { from, until: momentOf(event), frames: origin.frames, ...(isRefusal && { refusedBy: event.peer }) };
+    this.#works.named(origin.task, event).waits.push(wait);
   }
 
   /** A pool or an offline queue sends a statement from another's callback, but the reply resumes the code that asked. */
@@ -101,6 +117,7 @@ export class DataRecorder implements TraceSink {
     }
     if (kind === "send") this.#onSend(event);
     else if (kind === "deliver") this.#onDeliver(event);
+    else if (kind === "synced") this.#syncs.push({ node: event.node, event: event.id });
     else if (kind === "write") this.#onFile(event);
     else if (kind === "emit") this.#onEmit(event);
     else if (kind === "crash") this.#onCrash(event);
@@ -112,7 +129,12 @@ export class DataRecorder implements TraceSink {
   }
 
   finish(): Recording {
-    return (this.#recording ??= { names: this.#names, works: this.#works.all.flatMap(roundsOf), faults: this.#faults });
+    return (this.#recording ??= {
+      names: this.#names,
+      works: this.#works.all.flatMap(roundsOf),
+      faults: this.#faults,
+      syncs: this.#syncs,
+    });
   }
 
   #next(name: string): string {

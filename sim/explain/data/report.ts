@@ -2,7 +2,7 @@
 import { leadingWords, shorten } from "../shorten.ts";
 import { formatInstant } from "../times.ts";
 import { fixOf, headlineOf } from "./headline.ts";
-import { heaviest, type DataStep, type DataStory } from "./story.ts";
+import { heaviest, ROUTINE, type DataStep, type DataStory } from "./story.ts";
 import { framesText, laneLetter, laneText, stepParts } from "./words.ts";
 
 /** Like stack frames and commands, these lines do not follow the terminal's width: a statement needs the room. */
@@ -59,6 +59,6 @@ export function storyLines(story: DataStory, mostLines = BRIEF_LINES): string[] 
     `  ${legendOf(story, Math.floor(WIDTH / story.lanes.length) - 18).join("   ")}`,
   ];
   const tail = fix === undefined ? [] : [`Usual fix: ${fix}`];
-  const steps = heaviest(story.steps, mostLines - head.length - tail.length);
+  const steps = heaviest(story.steps, mostLines - head.length - tail.length).filter(({ weight }) => weight > ROUTINE);
   return [...head, ...rowsOf(story, steps), ...tail].map((line) => line.replace(/\p{Cc}/gu, " "));
 }

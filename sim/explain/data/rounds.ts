@@ -30,5 +30,6 @@ export function roundsOf(work: Work): Work[] {
     rounds[at]?.waits.push(wait);
   }
   if (work.interruption !== undefined) (rounds.at(-1) as Work).interruption = work.interruption;
+  (rounds.at(-1) as Work).suspended = work.suspended;
   return rounds;
 }

@@ -45,6 +45,8 @@ export interface ExchangeStep extends StepBase {
   readonly reply?: Reply;
   readonly sentNs: number;
   readonly receivedNs?: number;
+  /** When its transaction committed, if that was later. */
+  readonly committedNs?: number;
   readonly fate?: "undelivered" | "unanswered" | "unconfirmed" | "replyLost" | "rolledBack" | "uncommitted";
   readonly lockNs?: number;
   readonly idempotencyKey?: string;
@@ -56,6 +58,9 @@ export type DataStep =
   | ExchangeStep
   | (StepBase & { readonly type: "response"; readonly reply: Reply; readonly isLost: boolean })
   | (StepBase & { readonly type: "wait"; readonly untilNs: number })
+  | (StepBase & { readonly type: "refused"; readonly server: string })
+  /** Where the lane was when its process died, or when the assertion failed. */
+  | (StepBase & { readonly type: "suspended" })
   /** A step that the lane never took. The text is from other work that did. */
   | (StepBase & { readonly type: "missing"; readonly text: string; readonly server: string })
   | (StepBase & { readonly type: "fault"; readonly untilNs?: number } & Pick<Fault, "name" | "nodes" | "losesData">);
@@ -70,11 +75,14 @@ export interface DataStory {
 
 const MAX_STEPS = 24;
 const MAX_TEXT = 300;
-const WEIGHT = { role: 100, death: 80, key: 70, related: 55, fault: 50, context: 35, routine: 10 } as const;
+/** The weight of a step that only `explain` shows. */
+export const ROUTINE = 10;
+const WEIGHT = { role: 100, death: 80, key: 70, related: 55, fault: 50, context: 35, routine: ROUTINE } as const;
 
+/** A framework's error page says nothing in its first line. */
 function shortReply(reply: Reply, focus: Focus): Reply {
   if (reply.type === "value") return { ...reply, value: reply.value && abridge(reply.value, MAX_TEXT) };
-  if (reply.type === "status") return { ...reply, body: abridge(reply.body, MAX_TEXT) };
+  if (reply.type === "status") return { ...reply, body: /^\s*</.test(reply.body) ? "" : abridge(reply.body, MAX_TEXT) };
   if (reply.type !== "rows") return reply;
   const named = reply.rows.filter((row) => focus.mentions(row.map(String)));
   const rows = (named.length > 0 ? named : reply.rows).slice(0, 3);
@@ -154,6 +162,9 @@ class Teller {
         : protocol === "sql" && work.exchanges.length > 1
           ? WEIGHT.context - 5
           : 0;
+    const isPoll = exchange.reply?.type === "value" && /^(\[\])?$/.test(exchange.reply.value ?? "");
+    if (isPoll && accesses.some(({ verb }) => verb === "take" || verb === "change") && !isMentioned)
+      return WEIGHT.routine;
     const isNotable = hasGoneWrong(exchange) || this.#focus.writes(exchange);
     if (isNotable) return (this.pattern === undefined ? WEIGHT.key : WEIGHT.related) + (isMentioned ? 2 : 0);
     return this.#focus.touches(exchange) || isMentioned ? WEIGHT.related + (isMentioned ? 1 : -1) : WEIGHT.context + 5;
@@ -179,6 +190,7 @@ class Teller {
       ...(access && { access }),
       ...(reply && { reply: shortReply(reply, this.#focus) }),
       ...(received && { receivedNs: received.timeNs }),
+      ...(exchange.commit && exchange.applied && { committedNs: exchange.applied.timeNs }),
       ...(fate && { fate }),
       ...(lockNs !== undefined && { lockNs }),
       ...(idempotencyKey && { idempotencyKey: abridge(idempotencyKey, 60) }),
@@ -194,7 +206,10 @@ class Teller {
     const sleeps = waits.filter(
       ({ frames }) => !exchanges.some(({ origin }) => origin?.frames.join() === frames.join()),
     );
-    for (const { from, until, frames } of sleeps) {
+    for (const { until, frames, refusedBy } of sleeps)
+      if (refusedBy !== undefined)
+        steps.push({ type: "refused", ...until, lane, frames, weight: WEIGHT.death, server: this.name(refusedBy) });
+    for (const { from, until, frames } of sleeps.filter(({ refusedBy }) => refusedBy === undefined)) {
       const weight = hasData || work.kind === "job" ? WEIGHT.context : WEIGHT.key;
       steps.push({
         type: "wait",
@@ -206,10 +221,15 @@ class Teller {
         weight,
       });
     }
+    const { suspended } = work;
+    const isAtExchange = exchanges.at(-1)?.origin?.frames[0] === suspended?.frames[0];
+    if (suspended !== undefined && work.end === undefined && !isAtExchange)
+      steps.push({ type: "suspended", ...suspended.at, lane, frames: suspended.frames, weight: WEIGHT.key });
     if (request?.replied === undefined || request.reply === undefined || this.works.includes(request.work))
       return steps;
-    const isTelling = this.pattern === undefined || /-(write|only)$/.test(this.pattern) || hasGoneWrong(request);
-    const isBlamed = this.pattern === "memory-only" && work === this.#suspects.works[0];
+    const isTelling =
+      this.pattern === undefined || /-(write|only|response)$/.test(this.pattern) || hasGoneWrong(request);
+    const isBlamed = /^(memory-only|unsynced-response)$/.test(this.pattern ?? "") && work === this.#suspects.works[0];
     const weight = isBlamed
       ? WEIGHT.role
       : isTelling

@@ -43,12 +43,23 @@ function likeliest(focus: Focus): Work[] {
   const reader = readerOf(focus);
   const answer = reader?.request && replyValues(reader.request).join();
   const read = reads.flatMap(({ accesses }) => accesses);
+  const isOverwrite = (one: Exchange): boolean =>
+    one.applied !== undefined &&
+    writesOf(one).some((write) => write.verb === "set" && read.some((two) => overlaps(write, two)));
+  // The last write decided what the assertion saw, and the one before it may have been lost.
+  const overwriters = focus.writers
+    .flatMap(({ exchanges }) => exchanges.filter(isOverwrite))
+    .filter(({ work, sent }) => focus.mayConcern(work) && sent.timeNs <= failure.atNs)
+    .sort((a, b) => (a.applied?.event ?? 0) - (b.applied?.event ?? 0))
+    .slice(-2)
+    .map(({ work }) => work);
   const scoreOf = (work: Work, chosen: readonly Work[]): number =>
     focus.relevanceOf(work) +
     (own.includes(work) ? 3 : 0) +
     (answer && work.request && replyValues(work.request).join() === answer ? 3 : 0) +
     (work.exchanges.some((one) => writesOf(one).some((write) => read.some((two) => overlaps(write, two)))) ? 1 : 0) +
     (work.exchanges.some(hasGoneWrong) || (work.request && hasGoneWrong(work.request)) ? 1.5 : 0) +
+    (overwriters.includes(work) ? 1.5 : 0) +
     (work.interruption === undefined ? 0 : 0.5) +
     (work.exchanges.length + work.waits.length > 0 ? 0.5 : 0) +
     (chosen.some((one) => areConcurrent(one, work)) ? 1 : 0) +
@@ -71,7 +82,8 @@ function likeliest(focus: Focus): Work[] {
   );
   // A third one must fit nearly as well as the second.
   for (let least = -Infinity; chosen.length < MAX_WORKS;) {
-    const isRelated = (work: Work): boolean => focus.mayConcern(work) || chosen.some((one) => areConcurrent(one, work));
+    const isRelated = (work: Work): boolean =>
+      focus.mayConcern(work) || (chosen.length < 2 && chosen.some((one) => areConcurrent(one, work)));
     const rest = recent.filter((work) => !chosen.includes(work) && isRelated(work));
     const scored = rest.map((work) => ({ work, score: scoreOf(work, chosen) + (overlapping.has(work) ? 1 : 0) }));
     const [best] = scored.sort((a, b) => b.score - a.score);
@@ -84,11 +96,13 @@ function likeliest(focus: Focus): Work[] {
 const ENDS_PROCESS = new Set(["crash", "kill", "stop", "deploy", "exit"]);
 
 /** Those that were active on their machines while they ran, and later ones that may have erased what they wrote. */
-export function faultsOn(works: readonly Work[], { recording: { faults, names }, failure }: Focus): Fault[] {
+export function faultsOn(works: readonly Work[], { recording: { faults, names }, failure, reads }: Focus): Fault[] {
   return faults.filter(({ name, nodes, from, until }) =>
     works.some((work) => {
       const [fromNs, untilNs] = spanOf(work);
-      const involved = [...ancestryOf(work).map(({ node }) => node), ...work.exchanges.map(({ server }) => server)];
+      const servers = [...work.exchanges, ...reads].map(({ server }) => server);
+      const refusers = work.waits.flatMap(({ refusedBy }) => refusedBy ?? []);
+      const involved = [...ancestryOf(work).map(({ node }) => node), ...servers, ...refusers];
       const isTarget = nodes.length === 0 || involved.some((node) => nodes.includes(endpointName(node, names)));
       const lastNs = ENDS_PROCESS.has(name) ? failure.atNs : untilNs;
       return isTarget && from.timeNs <= lastNs && (until?.timeNs ?? Infinity) >= fromNs;

@@ -38,11 +38,12 @@ const FATES = {
 const SLOW_NS = 100_000_000;
 
 /** What became of an exchange, apart from its result. */
-export function fateText({ fate, sentNs, timeNs, receivedNs = timeNs }: ExchangeStep): string {
+export function fateText({ fate, sentNs, timeNs, receivedNs = timeNs, committedNs = timeNs }: ExchangeStep): string {
   const isDelayed = timeNs - sentNs > SLOW_NS;
   const delay = isDelayed ? `sent ${roughly(timeNs - sentNs)} earlier` : "";
   const late = receivedNs - timeNs > SLOW_NS ? `reply took ${roughly(receivedNs - timeNs)}` : "";
-  return [delay, fate === undefined ? late : FATES[fate]].filter(Boolean).join(", ");
+  const commit = committedNs - timeNs > SLOW_NS ? `committed ${roughly(committedNs - timeNs)} later` : "";
+  return [delay, fate === undefined ? late : FATES[fate], commit].filter(Boolean).join(", ");
 }
 
 export const roughly = (ns: number): string => formatDuration(Number(ns.toPrecision(2)));
@@ -68,7 +69,9 @@ function faultText({ name, nodes, timeNs, untilNs = timeNs, losesData }: DataSte
 export function stepParts(step: DataStep, withServer = false): readonly [action: string, outcome: string] {
   if (step.type === "fault") return [faultText(step), ""];
   if (step.type === "wait") return [`waits ${roughly(step.untilNs - step.timeNs)}`, ""];
-  if (step.type === "missing") return [`never sends ${step.text}`, "(as other work did)"];
+  if (step.type === "refused") return [`gets an error, because ${step.server} refuses the connection`, ""];
+  if (step.type === "suspended") return ["starts to wait, and gets no further", ""];
+  if (step.type === "missing") return [`never takes its next step, such as ${step.text}`, ""];
   if (step.type === "response") return [`responds ${replyText(step.reply)}`, step.isLost ? "(never received)" : ""];
   const { protocol, server, text, reply, servedAt } = step;
   const isNamed = protocol === "http" || protocol === "tcp" || (withServer && protocol !== "file");

@@ -77,8 +77,12 @@ export class Works {
     return work;
   }
 
+  known(task: string, node: number): Work | undefined {
+    return this.#tasksOn(node).get(task);
+  }
+
   named(task: string, event: TraceEvent): Work {
-    return this.#tasksOn(event.node).get(task) ?? this.begin(task, event, { kind: "job" });
+    return this.known(task, event.node) ?? this.begin(task, event, { kind: "job" });
   }
 
   /** After a sleep, the work that used this connection goes on, or else the one that has been idle for longest. */

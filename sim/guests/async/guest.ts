@@ -198,6 +198,7 @@ export class Guest {
       report: (json) => this.#onReport(JSON.parse(json) as ServiceReport),
       faultPoint: (name) => this.#onFaultPoint(name),
       resumed: (origin, waitedNs) => this.#tracer?.onResume?.(JSON.parse(origin) as CodeOrigin, waitedNs),
+      reached: (origin) => this.#tracer?.onReach?.(JSON.parse(origin) as CodeOrigin),
       reply: (number, reply) => this.#reply(number, reply),
       show: (fields) => this.#show(fields),
       emit: (event, fields) => ctx.emit(event, copyOut(fields, false) as Fields | undefined),

@@ -53,6 +53,8 @@ export interface ServiceBridge {
   faultPoint(name: string): boolean;
   /** In a boot that `isTraced`: an async function continues. `origin` is a `CodeOrigin` as JSON. */
   resumed(origin: string, waitedNs: number): void;
+  /** The same when the user's code starts something asynchronous. */
+  reached(origin: string): void;
 }
 
 /** A promise that is still pending. */

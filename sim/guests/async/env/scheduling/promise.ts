@@ -283,6 +283,8 @@ export function runAsync(self: unknown, parameters: unknown[] | null, body: () =
   }
   const coroutine = new Coroutine(generator);
   coroutine.callers = watchers.onCall?.(coroutine.result);
+  const { scope } = current;
   coroutine.run();
+  watchers.onReturn?.(scope);
   return coroutine.result;
 }

@@ -20,6 +20,8 @@ export const watchers = {
   onCallback: undefined as (() => void) | undefined,
   /** Called with the promise of an async function before it starts. Returns its callers. */
   onCall: undefined as ((result: any) => readonly string[]) | undefined,
+  /** Called when it first returns to its caller, with the scope in which it started. */
+  onReturn: undefined as ((scope: Scope) => void) | undefined,
   onResume: undefined as (() => void) | undefined,
   onExecutor: undefined as ((promise: object, runExecutor: () => void) => void) | undefined,
 };

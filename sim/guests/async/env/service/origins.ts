@@ -4,7 +4,7 @@ import { host } from "../host.ts";
 import { onReset, perBoot } from "../reset.ts";
 import { steadyNs } from "../scheduling/loop.ts";
 import { isPending, runAsync, type SimulatedPromise } from "../scheduling/promise.ts";
-import { current, watchers } from "../scheduling/tasks.ts";
+import { current, watchers, type Scope } from "../scheduling/tasks.ts";
 import { positionsBelow } from "../stacks.ts";
 
 const KEY = {};
@@ -23,7 +23,7 @@ let isTraced = false;
 
 onReset(() => {
   [jobs, isTraced] = [0, false];
-  watchers.onCallback = watchers.onCall = watchers.onResume = undefined;
+  watchers.onCallback = watchers.onCall = watchers.onReturn = watchers.onResume = undefined;
 });
 
 const inherited = (): Origin => (current.scope?.get(KEY) as Origin | undefined) ?? NONE;
@@ -44,7 +44,9 @@ function currentOrigin(): Origin {
 
 function mark(): void {
   const origin = currentOrigin();
-  if (origin !== inherited()) enter(origin);
+  if (origin === inherited()) return;
+  enter(origin);
+  host.reached(JSON.stringify(origin));
 }
 
 /** Background code that calls a function while its last call is pending, as a worker with concurrency does, starts a job. */
@@ -64,6 +66,12 @@ function onCall(result: SimulatedPromise): readonly string[] {
   return own.length > 0 ? own : (current.callers ?? []);
 }
 
+/** The caller goes on from its own line. */
+function onReturn(scope: Scope): void {
+  const origin = scope?.get(KEY) as Origin | undefined;
+  if (origin !== undefined && origin !== inherited()) enter(origin);
+}
+
 function onResume(): void {
   const origin = inherited();
   if (origin.isBorrowed !== true) host.resumed(JSON.stringify(origin), steadyNs() - origin.atNs);
@@ -71,7 +79,7 @@ function onResume(): void {
 
 export function traceOrigins(): void {
   isTraced = true;
-  Object.assign(watchers, { onCallback: mark, onCall, onResume });
+  Object.assign(watchers, { onCallback: mark, onCall, onReturn, onResume });
 }
 
 /** What follows belongs to a new request or call. */
