@@ -68,7 +68,8 @@ export interface Operation {
 export interface Exchange extends Operation {
   readonly client: number;
   readonly server: number;
-  readonly connection: object;
+  /** Its position among all exchanges, in the order in which they were sent. */
+  readonly order: number;
   readonly sent: Moment;
   arrived?: Moment;
   received?: Moment;

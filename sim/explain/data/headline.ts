@@ -16,7 +16,7 @@ const itemOf = ({ access, protocol, text }: ExchangeStep): string =>
 /** Where it was sent. A program's lines are not known, so the statement stands for them. */
 function at(...steps: ExchangeStep[]): string {
   const sites = [...new Set(steps.flatMap((step) => siteOf(step) ?? []))];
-  return sites.length > 0 ? `at ${listOf(sites)}` : `in “${shorten(steps[0]?.text ?? "", 44)}”`;
+  return sites.length > 0 ? `at ${listOf(sites)}` : `in “${shorten(steps[0]?.text ?? "", 56)}”`;
 }
 
 function readText(step: ExchangeStep): string {
@@ -44,7 +44,10 @@ const raceText = ({ read, write, otherRead, otherWrite }: Roles, verb: string, t
 
 function partialText({ write, failed, missing }: Partial<Roles>): string {
   const second = (failed ?? missing) as ExchangeStep;
-  const first = write === undefined ? "responded with success" : `wrote ${itemOf(write)} ${at(write)}`;
+  const first =
+    write === undefined
+      ? "responded with success"
+      : `${write.access?.verb === "take" ? "took an item from" : "wrote"} ${itemOf(write)} ${at(write)}`;
   const title = write === undefined ? "Acknowledged before the write" : "One of two writes";
   return `${title}: ${who(second)} ${first}, but its ${write ? "next " : ""}write ${at(second)} ${failed ? "did not take effect" : "never ran"}.`;
 }

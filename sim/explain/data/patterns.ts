@@ -43,6 +43,8 @@ export type Role =
 
 const applied = (work: Work): Exchange[] => work.exchanges.filter((one) => one.applied !== undefined);
 const appliedAt = (one: Exchange): number => one.applied?.event ?? Infinity;
+/** One segment can carry the replies to several requests. */
+const isBefore = (a: Exchange, b: Exchange): boolean => (appliedAt(a) - appliedAt(b) || a.order - b.order) < 0;
 const readAt = (one: Exchange): number => one.replied?.event ?? Infinity;
 const meet = (a: readonly Access[], b: readonly Access[]): boolean =>
   a.some((one) => b.some((two) => overlaps(one, two)));
@@ -100,7 +102,7 @@ const isFlag = (write: Exchange): boolean =>
 /** `late` wrote after `early`, on the strength of a read from before that. */
 function* races(late: Work, early: Work): Generator<Match> {
   for (const write of applied(late))
-    for (const otherWrite of applied(early).filter((one) => appliedAt(one) < appliedAt(write))) {
+    for (const otherWrite of applied(early).filter((one) => isBefore(one, write))) {
       const read = staleRead(write, otherWrite);
       if (read === undefined) continue;
       const otherRead = staleRead(otherWrite, write);
@@ -186,7 +188,7 @@ function* retries(work: Work, focus: Focus): Generator<Match> {
 /** The same write from two jobs or requests that share an identifier which few others have. */
 function* duplicates(works: readonly Work[], focus: Focus): Generator<Match> {
   const writes = works.flatMap(applied).filter((one) => focus.writes(one) && accumulates(one));
-  writes.sort((a, b) => appliedAt(a) - appliedAt(b));
+  writes.sort((a, b) => (isBefore(a, b) ? -1 : 1));
   const counts = new Map<string, number>();
   for (const work of new Set(writes.map((one) => one.work)))
     for (const token of focus.identifiersOf(work)) counts.set(token, (counts.get(token) ?? 0) + 1);

@@ -50,6 +50,7 @@ export class DataRecorder implements TraceSink {
   #input:
     | { readonly event: TraceEvent; replies: readonly Exchange[]; readonly resumed: Map<string, Origin> }
     | undefined;
+  #exchanges = 0;
   #recording: Recording | undefined;
 
   constructor(names: Names) {
@@ -216,7 +217,7 @@ export class DataRecorder implements TraceSink {
 
   #add(operation: Operation, event: TraceEvent, origin: Origin | undefined, connection?: Connection): Exchange {
     const work = this.#works.ownerOf(event, origin, connection);
-    const ends = { client: event.node, server: connection?.server ?? event.node, connection: connection ?? this };
+    const ends = { client: event.node, server: connection?.server ?? event.node, order: (this.#exchanges += 1) };
     const exchange = Object.assign(operation, ends, { sent: momentOf(event), origin, work });
     work.exchanges.push(exchange);
     return exchange;

@@ -43,6 +43,7 @@ export interface ExchangeStep extends StepBase {
   readonly server: string;
   readonly access?: Access;
   readonly reply?: Reply;
+  readonly order: number;
   readonly sentNs: number;
   readonly receivedNs?: number;
   /** When its transaction committed, if that was later. */
@@ -185,6 +186,7 @@ class Teller {
       text: abridge(text, MAX_TEXT),
       client: this.name(exchange.client),
       server: this.name(exchange.server),
+      order: exchange.order,
       sentNs: sent.timeNs,
       ...(role && { role }),
       ...(access && { access }),
@@ -309,7 +311,8 @@ export function storyOf(recording: Recording, failure: FailedAssertion): DataSto
     .filter(({ weight, timeNs }) => weight > 0 && timeNs <= failure.atNs);
   if (own.length === 0) return undefined;
   const steps = [...own, ...teller.faultSteps(), ...teller.missingSteps(own), ...teller.readSteps()];
-  steps.sort((a, b) => a.timeNs - b.timeNs || a.event - b.event);
+  const orderOf = (step: DataStep): number => (step.type === "exchange" ? step.order : Number.MAX_SAFE_INTEGER);
+  steps.sort((a, b) => a.timeNs - b.timeNs || a.event - b.event || orderOf(a) - orderOf(b));
   const lanes = works.map(({ kind, node, request }) => ({
     kind,
     node: teller.name(node),

@@ -30,6 +30,21 @@ export const hasGoneWrong = ({ reply, received, protocol }: Exchange): boolean =
   reply?.type === "error" ||
   (reply?.type === "status" && reply.status >= 500);
 
+/** Whether it found rows of a table while a write to that was still uncommitted. */
+const hasMissed = (reader: Work, writer: Work): boolean =>
+  reader.exchanges.some(
+    ({ accesses, reply, replied: read }) =>
+      read !== undefined &&
+      reply?.type === "rows" &&
+      reply.count > 0 &&
+      writer.exchanges.some(
+        (write) =>
+          (write.replied?.event ?? Infinity) < read.event &&
+          read.event < (write.applied?.event ?? -1) &&
+          writesOf(write).some((one) => accesses.some((two) => overlaps(one, two))),
+      ),
+  );
+
 /** If an assertion failed in a call: its last request, or the call itself if that made none. */
 function readerOf({ failed, failure }: Focus): Work | undefined {
   if (failure.name !== "client") return failure.name === "always" ? failed : undefined;
@@ -63,6 +78,7 @@ function likeliest(focus: Focus): Work[] {
     (work.interruption === undefined ? 0 : 0.5) +
     (work.exchanges.length + work.waits.length > 0 ? 0.5 : 0) +
     (chosen.some((one) => areConcurrent(one, work)) ? 1 : 0) +
+    (chosen.some((one) => hasMissed(work, one)) ? 2 : 0) +
     work.start.timeNs / (failure.atNs + 1) / 10;
   const chosen = reader === undefined ? [] : [reader];
   const fitting = [...new Set([...focus.writers, ...focus.works.filter((work) => focus.relevanceOf(work) >= 4)])];
