@@ -40,5 +40,5 @@ export function withPolicy(page: string, needs: Needs = {}): string {
 }
 
 /** Of the text as a browser has it, in which lines end by one character. */
-const hashOf = (text: string): string =>
+export const hashOf = (text: string): string =>
   `'sha256-${createHash("sha256").update(text.replace(/\r\n?/g, "\n")).digest("base64")}'`;

@@ -53,7 +53,8 @@ export async function exportRun(args: Args, terminal: Terminal): Promise<Exporte
   const folder = args.text("out") ?? DEFAULT_FOLDER;
   const removeEmptyFolder = prepareFolder(folder);
   try {
-    const loaded = isRecordedOnly(args.text("what") as string) ? undefined : await subjectOf(args);
+    // A trace whose nodes are programs is embedded as it is, so its commands do not run.
+    const loaded = isRecordedOnly(args.text("what") as string) ? undefined : await subjectOf(args, true);
     // A browser cannot run real processes, async nodes or services, so it gets the trace instead of the scenario.
     if (loaded === undefined || isAsyncNode(loaded.scenario.protocol)) {
       const use = async (one: Recording) => write(to, join(folder, one.name), recorded(one, moment, args), one.path);

@@ -7,12 +7,22 @@ import { formatBytes, formatCount } from "../../explain/index.ts";
 import { UsageError } from "../exit.ts";
 import type { LoadedScenario } from "../load/load-scenario.ts";
 import { viewerFolder } from "../package.ts";
-import { withPolicy } from "../../../viz/policy.node.ts";
+import { hashOf, withPolicy } from "../../../viz/policy.node.ts";
 
 /** What a mail takes along, and a chat shows. */
 const MOST_BYTES = 2_000_000;
 /** A trace of this size compresses to about what a mail still accepts. */
 const MOST_TRACE_BYTES = 50_000_000;
+
+const SCRIPT = /<script type="module"[^>]* src="\.\/([^"]+)"><\/script>/;
+const CODE_ID = "splitbrain-code";
+/** The viewer's code is a third of its size when compressed. The page's policy names it by its hash. */
+const UNPACK = `
+const packed = document.getElementById("${CODE_ID}").textContent.replaceAll("-", "+").replaceAll("_", "/");
+const bytes = new Blob([Uint8Array.from(atob(packed), (letter) => letter.charCodeAt(0))]);
+const text = await new Response(bytes.stream().pipeThrough(new DecompressionStream("deflate-raw"))).text();
+document.body.append(Object.assign(document.createElement("script"), { type: "module", text }));
+`;
 
 export function carriedRun({ scenario, module, model }: LoadedScenario, moment: string): CarriedRun {
   const modules: CarriedModule[] = [];
@@ -26,15 +36,13 @@ export function pageOf(run: CarriedRun): string {
   const folder = viewerFolder();
   const read = (name: string): string => readFileSync(join(folder, name), "utf8");
   const worker = readdirSync(join(folder, "assets")).find((name) => /^worker-.*\.js$/.test(name)) as string;
+  const code = read(SCRIPT.exec(read("index.html"))?.[1] as string);
+  const packed = [carry(carriedIds.worker, read(join("assets", worker))), carry(CODE_ID, code)];
   const whole = withRun(read("index.html"), run)
     .replace(/<link rel="stylesheet"[^>]* href="\.\/([^"]+)">/, (_, name: string) => `<style>${read(name)}</style>`)
-    // A script in a page ends at the first end tag, wherever that stands.
-    .replace(
-      /<script type="module"[^>]* src="\.\/([^"]+)"><\/script>/,
-      (_, name: string) => `<script type="module">${read(name).replaceAll("</script", "<\\/script")}</script>`,
-    )
-    .replace("</body>", () => `${carry(carriedIds.worker, read(join("assets", worker)))}</body>`);
-  const page = withPolicy(whole, { "worker-src": ["blob:"] });
+    .replace(SCRIPT, "")
+    .replace("</body>", () => `${packed.join("")}<script type="module">${UNPACK}</script>\n</body>`);
+  const page = withPolicy(whole, { "script-src": [hashOf(code)], "worker-src": ["blob:"] });
   const bytes = Buffer.byteLength(page);
   if (bytes < MOST_BYTES) return page;
   throw new UsageError(

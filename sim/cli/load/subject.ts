@@ -23,13 +23,13 @@ import { refuseStoredCommands } from "./stored-commands.ts";
 import { checkTrace, isTraceFile } from "./trace-file.ts";
 
 /** Finds and checks it. Throws an error for the user where there is none, or where it is wrong. */
-export async function subjectOf(args: Args): Promise<LoadedScenario> {
+export async function subjectOf(args: Args, mayHaveCommands = args.flag("allow-commands")): Promise<LoadedScenario> {
   const what = args.text("what") as string;
-  if (isTraceFile(what)) return scenarioIn(what, args);
+  if (isTraceFile(what)) return scenarioIn(what, args, mayHaveCommands);
   return loadScenario(what, loadOptionsOf(args));
 }
 
-async function scenarioIn(path: string, args: Args): Promise<LoadedScenario> {
+async function scenarioIn(path: string, args: Args, mayHaveCommands: boolean): Promise<LoadedScenario> {
   const given = ["seed", "mutant", "set"].find((option) => args.isGiven(option));
   if (given !== undefined)
     throw new UsageError(
@@ -54,7 +54,7 @@ async function scenarioIn(path: string, args: Args): Promise<LoadedScenario> {
     },
     { seed, mutant: undefined, overrides: [], ...notesOption(args) },
   );
-  refuseStoredCommands(loaded.scenario, path, args.flag("allow-commands"));
+  refuseStoredCommands(loaded.scenario, path, mayHaveCommands);
   return { ...loaded, scenario: { ...loaded.scenario, name } };
 }
 
