@@ -29,6 +29,8 @@ export interface Crash {
   readonly reason: string;
   readonly message: string;
   readonly stack: string;
+  /** It exited because its event loop was empty. */
+  readonly isIdle?: boolean | undefined;
 }
 
 /** The node used something that is not simulated. It ends the run as an input error. */
@@ -214,7 +216,7 @@ export class Guest {
         this.#state.syncs += 1;
         ctx.persist();
       },
-      crash: (reason, message, stack) => void (this.crash ??= { reason, message, stack }),
+      crash: (reason, message, stack, isIdle) => void (this.crash ??= { reason, message, stack, isIdle }),
       refuse: (what, hint, stack) => {
         const subject = service === undefined ? "an async node" : "a service";
         const advice = service === undefined || service.isTest ? hint : `${hint} ${COMMAND_HINT}`;

@@ -98,7 +98,7 @@ class ProgramProcess implements ServiceProcess {
 
   close(): readonly Packet[] {
     // A process whose event loop ran empty may have waited for a promise.
-    const isStuck = this.crash?.message.endsWith("was empty") === true && !this.#guest.isTerminating;
+    const isStuck = this.crash?.isIdle === true && !this.#guest.isTerminating;
     noteFindings(this.#guest, this.#node, this.#orchestrator, isStuck ? 0 : Infinity);
     return this.#guest.sockets.close();
   }

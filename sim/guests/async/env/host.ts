@@ -61,9 +61,9 @@ export function framesOf(error: unknown): string {
   return typeof stack === "string" ? (stack.match(/^ +at .*$/gm) ?? []).join("\n") : "";
 }
 
-export function endProcess(reason: string, message: string, origin: unknown = new Error()): void {
+export function endProcess(reason: string, message: string, origin: unknown = new Error(), isIdle = false): void {
   if (!status.hasEnded) beforeEnd.flush();
-  if (!status.hasEnded) host.crash(reason, message, framesOf(origin));
+  if (!status.hasEnded) host.crash(reason, message, framesOf(origin), isIdle);
   status.hasEnded = true;
 }
 

@@ -54,7 +54,12 @@ export function exitIfDone(): boolean {
   const exit = (): void => {
     process.emit("exit", code());
     if (code() !== 0) reportFailedAddon();
-    endProcess(`exited with code ${code()}`, `exited with code ${code()}, because its event loop was empty`, null);
+    endProcess(
+      `exited with code ${code()}`,
+      `exited with code ${code()}, because its event loop was empty`,
+      null,
+      true,
+    );
   };
   queueIo(hasEmittedBeforeExit ? exit : () => process.emit("beforeExit", code()));
   return (hasEmittedBeforeExit = true);
