@@ -38,3 +38,9 @@ export function readsMetrics(scenario: Scenario): boolean {
   if (sometimes.some(({ type }) => type === "metrics")) return true;
   return expectationsOf(scenario).some((one) => one.type === "metric" && one.metric !== "writes.lost");
 }
+
+/** Whether nothing that happens after the test's `check` has passed can change the verdict or the coverage. */
+export function checksOnlyTest({ deployment, expect, sometimes = [], stop, monitoring, world }: Scenario): boolean {
+  const hasOthers = sometimes.length > 0 || (stop ?? monitoring ?? world.workload.final) !== undefined;
+  return deployment !== undefined && !hasOthers && expect.every(({ type }) => type === "invariants");
+}

@@ -28,11 +28,12 @@ import { convergenceOf, type ConvergenceCheck } from "./convergence.ts";
 import { FaultLog, HistoryLog } from "./logs.ts";
 import { alertEvidence } from "./alert-evidence.ts";
 import { alertMoment, Monitor, type Rerun } from "./monitor.ts";
+import { heldBy, shownBy, shownByName } from "./node-views.ts";
 import { withNotes } from "./notes.ts";
 import { withoutMachine } from "./guard.ts";
 import { LevelVerdicts } from "./implied.ts";
 import { comparedFromNs, LastWrite } from "./last-write.ts";
-import { Checksum, expectationsOf, readsMetrics } from "./lean.ts";
+import { Checksum, checksOnlyTest, expectationsOf, readsMetrics } from "./lean.ts";
 import type { Luck } from "../scenario/cluster/luck.ts";
 import "./places.ts";
 import { judgePromises } from "../scenario/protocol/promises.ts";
@@ -79,6 +80,8 @@ export interface RunOptions {
   readonly measuresConvergence?: boolean | undefined;
   /** Unless the verdict reads metrics: counts only operations, writes no trace, and has a checksum for a digest. */
   readonly lean?: boolean | undefined;
+  /** With `services`, unless more than the test is checked: ends when `check` has passed, and retries it less often. */
+  readonly isSearching?: boolean | undefined;
   /** True: the harm that no expectation covers is found even in a run that is lean, or returns no history. */
   readonly findsHarm?: boolean | undefined;
   /** False: messages and state are not frozen, so a handler that modifies them in place is not detected. */
@@ -166,6 +169,7 @@ export class Run {
     const watched = { ...told, replicatedFromNs: isCompared ? comparedFromNs(config, options.measuresConvergence === true || expectsConvergence(scenario)) : Infinity };
     const onMeasure = (world: World): number => (isLean ? Infinity : this.#replication.sample(world.now, shownByName(world)));
     this.world = withoutMachine(() => new World(config, protocol, { sinks, ...watched, onSample: options.onSample, tracer: options.tracer ?? this.#services?.data, onMeasure, strict: options.strict !== false, createNode: options.host?.createNode, invariants: scenario.invariants === "on" }));
+    this.world.supervisor.isSearching = options.isSearching === true && checksOnlyTest(scenario);
     checkShown(scenario, () => shownBy(this.world));
   }
 
@@ -200,7 +204,7 @@ export class Run {
     // A late setup has postponed the end.
     if (arrived && targetNs < this.#endNs) return this.advance(maxSteps, untilNs);
     // The event at which the run ends interrupts it, and may leave some time.
-    this.#isOver = arrived || this.world.now === this.#stop?.endNs;
+    this.#isOver = arrived || this.world.now === this.#stop?.endNs || this.world.supervisor.hasConcluded;
     if (!this.#isOver && !this.#isInterrupted && this.#isJustKnown()) return this.advance(maxSteps, untilNs);
     return !this.#isOver && !this.#isInterrupted;
   }
@@ -464,34 +468,6 @@ function expectsConvergence({ expect, sometimes = [] }: Scenario): boolean {
 }
 
 const nameOf = (model: Scenario["model"]): string => (typeof model === "object" ? model.name : (model ?? ""));
-
-/** What each running node holds of what must converge; undefined where the protocol does not say, or cannot. */
-function heldBy({ nodes, protocol }: World): unknown[] | undefined {
-  if (protocol.replicated === undefined) return undefined;
-  try {
-    return withoutMachine(() => nodes.map((node): unknown => node.acting?.replicated())).filter((held) => held !== undefined);
-  } catch {
-    return undefined; // That it throws is a violation, which has been reported.
-  }
-}
-
-/** What each running node shows; nothing where the protocol cannot say, which has been reported. */
-function shownBy({ nodes }: World): object[] {
-  try {
-    return withoutMachine(() => nodes.flatMap(({ acting }) => (acting === undefined ? [] : [acting.show()])));
-  } catch {
-    return [];
-  }
-}
-
-/** The same by name, during the run. */
-function shownByName({ nodes }: World): Map<string, { readonly [field: string]: unknown }> {
-  try {
-    return new Map(nodes.flatMap(({ id, acting }) => (acting === undefined ? [] : [[id, acting.show()] as const])));
-  } catch {
-    return new Map();
-  }
-}
 
 /** One run from its beginning to its end. */
 export function run(scenario: Scenario, options: RunOptions = {}): RunOutcome {

@@ -17,6 +17,7 @@ import { FinalReads } from "./final-reads.ts";
 import { adviceOnPorts, defaultsThatMattered, judgeJobs } from "./programs.ts";
 import { Lifetimes } from "./lifetimes.ts";
 import type { TestAftermath } from "./oversights.ts";
+import { statementsOf } from "./statements.ts";
 import { commonErrors, TestCalls, withoutIds, type Call } from "./test-calls.ts";
 
 type NoteOf<Type extends TimedNote["type"]> = Extract<TimedNote, { readonly type: Type }>;
@@ -444,6 +445,7 @@ export class ServicesJudge implements TraceSink {
       caught: [...new Set(this.#caught.map(({ stack }) => placeIn(stack) ?? "an unknown place"))],
       faultFreeCalls: this.#calls.faultFree.length - this.#calls.faultFreeFailures.length,
       faultsDuringCalls: this.#calls.faultsDuringCalls,
+      statements: statementsOf(this.#notes("requests")[0]?.requests ?? [], this.#scenario.deployment?.services ?? []),
     };
   }
 }

@@ -53,6 +53,21 @@ export interface Orchestrator {
   start(hasWorkload: boolean): void;
   /** Whether a fault ends this node's process as soon as the event has occurred `count` more times. */
   isKilledAt(node: string, event: string, count: number): boolean;
+  /** Whether the workload and the faults have started. */
+  readonly hasStarted: boolean;
+  /** The events that faults wait for. */
+  readonly awaitedEvents: readonly string[];
+  /** An event that is not recorded. A fault counts each `key` once. Returns the faults that it starts. */
+  trigger(event: string, node: string, key?: string): readonly TriggeredFault[];
+  /** What the workload's script fixes of a client's nth call, counted from 0. */
+  pinsOf(
+    client: string,
+    nth: number,
+  ): { readonly iteration?: number | undefined; readonly random?: readonly number[] | undefined } | undefined;
+  /** Set in a run that only has to show whether the test fails. */
+  readonly isSearching: boolean;
+  /** The test has passed. A run that is only searching ends here. */
+  conclude(): void;
   /** Records a finding for the run's report. It is not part of the digest. */
   note(note: ProcessNote): void;
   onEnd(listener: () => void): void;
@@ -76,6 +91,37 @@ export interface CodeTracer {
   onReach?(origin: CodeOrigin): void;
   /** A boot has found this many entries in its journal. */
   onMount?(node: string, length: number): void;
+}
+
+export interface TriggeredFault {
+  /** Its position in the scenario. */
+  readonly fault: number;
+  /** Whether it ends the process that emitted the event, at once. */
+  readonly isKill: boolean;
+}
+
+/** A process that is killed at `sending` never sends the request. */
+export type RequestStep = "sending" | "sent" | "received";
+
+/** One segment with statements, commands or an HTTP request. */
+export interface RequestRecord {
+  readonly type: string;
+  /** With `?` for each value. */
+  readonly statements: readonly string[];
+  readonly from: string;
+  readonly to: string;
+  /** The call that caused it, or -1. */
+  readonly operation: number;
+  readonly sentNs: number;
+  /** Set for the first few distinct writes after a restart or a reconnect. It counts from 1. */
+  readonly recoveryRank?: number;
+  /** The faults that it started. */
+  readonly faults?: readonly { readonly fault: number; readonly step: RequestStep; readonly statement: string }[];
+  /** Set if it was lost or delayed before it could take effect, or if its reply was. */
+  readonly isBefore?: true;
+  readonly isAfter?: true;
+  /** The longer of these two delays. For a lost message, it lasts until the end of the run. */
+  readonly delayNs?: number;
 }
 
 /** An error in the user's code. `stack` has one source-mapped frame per line. */
@@ -125,6 +171,9 @@ export type ProcessNote = { readonly node: string } & (
       /** Of `operations`: its number, and the instance that it went to. */
       readonly operation?: number | undefined;
       readonly target?: string | undefined;
+      /** Set if the test's code mentions them: the call's `iteration`, and its first random numbers. */
+      readonly iteration?: number | undefined;
+      readonly random?: readonly number[] | undefined;
       readonly outcome: CallOutcome;
       readonly ignoredStatus?: number | undefined;
       readonly hasReturnedFalse?: boolean | undefined;
@@ -144,6 +193,8 @@ export type ProcessNote = { readonly node: string } & (
   | { readonly type: "unsettled"; readonly place: string; readonly count: number; readonly sinceNs: number }
   /** At the end of the run: a node of `defineNode` has received requests for which it has no handler. */
   | { readonly type: "unserved"; readonly operation: string }
+  /** At the end of the run: all requests since the workload started. */
+  | { readonly type: "requests"; readonly requests: readonly RequestRecord[] }
   /** At the end of the run: how often `always` was evaluated. */
   | { readonly type: "evaluated"; readonly count: number }
 );

@@ -197,6 +197,14 @@ export interface ScriptedOperation {
   readonly steps?: readonly (readonly [f: string, key: string])[] | undefined;
   /** The node that is asked first, from 0; undefined: as the workload's policy says. */
   readonly to?: number | undefined;
+  /** For a call of a test's `client`. */
+  readonly pins?: CallPins | undefined;
+}
+
+export interface CallPins {
+  readonly iteration?: number | undefined;
+  /** The first random numbers that it gets. */
+  readonly random?: readonly number[] | undefined;
 }
 
 /** Whom a fault strikes; resolved when it begins. */

@@ -24,6 +24,7 @@ import type { TransactionModel } from "../../sim/check/transactions/transaction.
 import { printPbs } from "./pbs.ts";
 import { printPrograms } from "./programs.ts";
 import { printServers } from "./servers.ts";
+import { printServiceBugs } from "./service-bugs.ts";
 import { printShrink } from "./shrink.ts";
 import { longScenario, modes, modeWords, runOnce, steadyRaft, steadyScenario, type Mode } from "./steady.ts";
 import { wholeRows } from "./whole.ts";
@@ -173,6 +174,7 @@ else if (process.argv[2] === "steady") printSteady();
 else if (process.argv[2] === "commits") await printCommits(process.argv.slice(3));
 else if (process.argv[2] === "async") await printAsync(fileURLToPath(new URL("../..", import.meta.url)));
 else if (process.argv[2] === "programs") await printPrograms(fileURLToPath(new URL("../..", import.meta.url)));
+else if (process.argv[2] === "service-bugs") printServiceBugs(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
 else if (process.argv[2] === "servers") printServers(fileURLToPath(new URL("../..", import.meta.url)));
 else if (process.argv[2] === "hunts") await printHunts(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
 else if (process.argv[2] === "explore") printExplore();

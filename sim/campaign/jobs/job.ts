@@ -5,6 +5,7 @@ import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { SwarmSettings } from "../swarm/plan.ts";
 import type { ClusterPlan } from "../hunt/cluster.ts";
+import type { Trial } from "../shrink/trial.ts";
 import type { Variation } from "../hunt/variation.ts";
 
 /** What all runs of a campaign share. */
@@ -54,6 +55,8 @@ export interface Job {
   readonly overrides?: readonly Override[] | undefined;
   /** Only the verdict is wanted: unless the run fails, its digest may be a checksum. */
   readonly lean?: boolean | undefined;
+  /** Set if this is an attempt to shrink a failure of services. It replaces the plan's scenario. */
+  readonly trial?: Trial | undefined;
 }
 
 /**

@@ -13,6 +13,7 @@ import { Coverage } from "../guidance/coverage.ts";
 import { watchMutant } from "../audit/deeds.ts";
 import { clusterFaults } from "../hunt/cluster.ts";
 import { failuresOf } from "../hunt/failures.ts";
+import { statementsCovered } from "../hunt/statements.ts";
 import { hadOnlyFixedFaults } from "../fixed-faults.ts";
 import type { CampaignPlan, Job, Operations, Outcome } from "./job.ts";
 import { Pace } from "./pace.ts";
@@ -91,7 +92,7 @@ export function runJob(plan: CampaignPlan, job: Job, means: Means): Outcome {
 function search(plan: CampaignPlan, job: Job, means: Means): Omit<Outcome, "index" | "seed"> {
   const isLean = job.lean === true && plan.measure === undefined && job.seed % FULL_EVERY !== 1;
   // A user's module is always frozen: it may modify a sent message on a path that only one run reaches.
-  const lean = { lean: true, strict: plan.module !== undefined };
+  const lean = { lean: true, strict: plan.module !== undefined, isSearching: true };
   const findsHarm = job.lean === true && plan.swarm === undefined && plan.measure === undefined;
   const options = { ...(isLean ? lean : FULL), findsHarm };
   const quick = quickScenario(plan, job, means.protocols);
@@ -140,7 +141,7 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
 /** A test's exports, and with them what is checked, are known only once it has run. */
 function servicesCovered({ expectations }: RunResult, services: NonNullable<RunResult["services"]>): string[] {
   const checked = expectations.filter(({ verdict }) => verdict !== "unknown").map(({ name }) => `checked ${name}`);
-  return [...checked, ...findingsOf(services).map((finding) => `finding ${finding}`)];
+  return [...checked, ...statementsCovered(services.statements ?? []), ...findingsOf(services).map((finding) => `finding ${finding}`)];
 }
 
 /** Levels among the metrics: 1 where it held, 0 where it did not, null where nobody can say. */

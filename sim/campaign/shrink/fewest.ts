@@ -5,6 +5,10 @@
 
 /** A list with no more parts than this for each probe is tried in full. */
 const PARTS_PER_PROBE = 3;
+const MOST_AHEAD = 16;
+
+/** `later` gives the lists that are tried next if this one does not pass. */
+type Test<Item> = (rest: readonly Item[], later?: () => (readonly Item[])[]) => Promise<boolean>;
 
 /** The last parts, where a surplus usually is, and others at even distances. */
 const probed = (count: number, probes: number): number[] => [count - 1, count - 2, count - 3, ...Array.from({ length: probes - 3 }, (_, at) => Math.floor((at * count) / (probes - 3)))];
@@ -14,7 +18,7 @@ const probed = (count: number, probes: number): number[] => [count - 1, count - 
  * answered. `parts`: the whole is not cut into more of them, where single items are too many to be tried one by one.
  * `probes`: of many parts, so many are tried first, and the others only if one of those can be taken out.
  */
-export async function fewest<Item>(all: readonly Item[], passes: (rest: readonly Item[]) => Promise<boolean>, parts = Infinity, probes = Infinity): Promise<readonly Item[]> {
+export async function fewest<Item>(all: readonly Item[], passes: Test<Item>, parts = Infinity, probes = Infinity): Promise<readonly Item[]> {
   if (all.length === 0) return all;
   if (await passes([])) return [];
   let items = all;
@@ -28,7 +32,11 @@ export async function fewest<Item>(all: readonly Item[], passes: (rest: readonly
     }
     for (let from = 0; from < items.length && (!isProbed || items.length < before); ) {
       const rest = [...items.slice(0, from), ...items.slice(from + size)];
-      if (rest.length > 0 && (await passes(rest))) items = rest;
+      const later = (): Item[][] =>
+        Array.from({ length: Math.min(MOST_AHEAD, Math.ceil((items.length - from) / size) - 1) }, (_, at) =>
+          items.toSpliced(from + (at + 1) * size, size),
+        );
+      if (rest.length > 0 && (await passes(rest, later))) items = rest;
       else from += size;
     }
     const isFinest = size === 1 || Math.ceil(size / 2) < items.length / parts;

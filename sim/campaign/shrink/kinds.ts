@@ -45,7 +45,7 @@ export const explicitFaults: Pass = async ({ search, observe }) => {
   for (let position = explicit.length - 1; position >= 0; position -= 1) await search.accepts(replaced(search.data, position, ...(explicit[position] as Fields[])));
 };
 
-function asItStruck(fault: Fields, { fromNs, untilNs, nodes, groups, command }: ObservedFault, all: readonly string[]): Fields {
+export function asItStruck(fault: Fields, { fromNs, untilNs, nodes, groups, command }: ObservedFault, all: readonly string[]): Fields {
   const kind = kindOf(fault);
   const isTimed = timeOf(fault["at"]) !== undefined;
   const lasts = fault["for"] === undefined || timeOf(fault["for"]) !== undefined || untilNs === undefined ? {} : { for: timeText(untilNs - fromNs) };

@@ -2,7 +2,8 @@
 import type { AlertGrades } from "../../metrics/alerts/grade.ts";
 import { promisesUnder } from "../../scenario/protocol/promises.ts";
 import type { ServicesResult } from "../../scenario/services/result.ts";
-import { Run } from "../../run/run.ts";
+import type { RunResult } from "../../scenario/outcome/result.ts";
+import { Run, type RunOptions } from "../../run/run.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { outsiders } from "../../world/endpoints.ts";
 import { stays } from "../../world/faults/index.ts";
@@ -12,6 +13,7 @@ import type { Failure } from "../jobs/job.ts";
 import type { Registry } from "../jobs/run-job.ts";
 import { scenarioFrom } from "./candidate.ts";
 import { faultsOf, readData, type ScenarioData } from "./data.ts";
+import { EvidenceRecorder, type Evidence } from "./evidence.ts";
 import { Recording } from "./record.ts";
 import { isSameFailure } from "./search.ts";
 import { failuresOf } from "../hunt/failures.ts";
@@ -33,6 +35,7 @@ export interface Observation {
   readonly events?: number;
   readonly alerts?: AlertGrades | undefined;
   readonly services?: ServicesResult | undefined;
+  readonly evidence?: Evidence | undefined;
 }
 
 export interface ObservedOperation {
@@ -47,6 +50,8 @@ export interface ObservedOperation {
 }
 
 export interface ObservedFault {
+  /** The `fault` of its events. */
+  readonly id: number;
   readonly fromNs: number;
   /** Undefined where it lasted to the end. */
   untilNs: number | undefined;
@@ -92,7 +97,7 @@ class Observer implements TraceSink {
       if (operation?.to === "" && operation.client === name(event.node)) this.operations.set(event.operation, { ...operation, to: name(event.peer) });
     } else if (event.kind === "fault") {
       const { name: position, nodes, groups, command } = event.data as { name: string; nodes: string[]; groups?: string[][]; command?: unknown };
-      const fault: ObservedFault = { fromNs: event.time, untilNs: undefined, nodes, groups, command };
+      const fault: ObservedFault = { id: event.fault, fromNs: event.time, untilNs: undefined, nodes, groups, command };
       this.faults[Number(position)]?.push(fault);
       this.#underway.set(event.fault, fault);
     } else if (event.kind === "faultEnd") {
@@ -121,17 +126,35 @@ const MOST_STEPS = 5_000_000;
 
 /** Undefined where the run does not fail in this way. */
 export function observe(text: string | ScenarioData, target: Failure, protocols: Registry, onRun?: (events: number) => void): Observation | undefined {
-  const data = readData(text);
+  const observed = observedRun(readData(text), protocols);
+  observed.run.advance(MOST_STEPS);
+  const { result } = observed.run.finish();
+  onRun?.(result.events);
+  return observationOf(observed, result, target);
+}
+
+export interface ObservedRun {
+  readonly run: Run;
+  readonly observer: Observer;
+  readonly evidence: EvidenceRecorder | undefined;
+}
+
+export function observedRun(data: ScenarioData, protocols: Registry, options: RunOptions = {}): ObservedRun {
   // Names change nothing of what happens, and tell whose each fault of the trace is.
   const read = scenarioFrom(data, protocols);
   const isNamedByHeal = ({ name }: { readonly name?: string | undefined }): boolean => name !== undefined && read.world.faults.some(({ kind, text }) => kind === "heal" && text.includes(JSON.stringify(name)));
   const scenario = { ...read, world: { ...read.world, faults: read.world.faults.map((fault, position) => (isNamedByHeal(fault) ? fault : { ...fault, name: String(position) })) } };
-  const { nodes, workload, options } = scenario.world;
+  const { nodes, workload } = scenario.world;
   const observer = new Observer([...nodes, ...outsiders(scenario.world)], nodes.length + workload.clients, faultsOf(data).length);
-  const run = new Run(scenario, { sinks: [observer], history: false, lean: true });
-  run.advance(MOST_STEPS);
-  const { result } = run.finish();
-  onRun?.(result.events);
+  const hasCalls = scenario.deployment?.test !== undefined && workload.servers === undefined;
+  const evidence = hasCalls ? new EvidenceRecorder(scenario) : undefined;
+  const sinks = [observer, ...(evidence?.sinks ?? [])];
+  return { run: new Run(scenario, { ...options, sinks, history: false, lean: true }), observer, evidence };
+}
+
+export function observationOf({ run, observer, evidence }: ObservedRun, result: RunResult, target: Failure): Observation | undefined {
+  const { scenario } = run;
+  const { nodes, options } = scenario.world;
   const failure = failuresOf(result).find((one) => isSameFailure(one, target));
   if (failure === undefined) return undefined;
   const violation = result.violations.find(({ invariant }) => invariant === failure.name);
@@ -141,7 +164,7 @@ export function observe(text: string | ScenarioData, target: Failure, protocols:
   const operations = [...observer.operations].filter(([, { f }]) => ownOperationsOf(scenario.protocol)?.includes(f) !== true).map(([id, operation]) => (isProgram(scenario.protocol.client) ? { ...operation, to: targets.get(id) ?? "" } : operation)); // A program decides whom it asks.
   const forGood = result.faults.filter(({ did, fault, nodes, untilNs }) => (did || nodes.length > 0) && (fault === "leave" || (untilNs === null && stays(fault))));
   const isPromised = options[target.name] === true || Object.hasOwn(promisesUnder(scenario.protocol, options), target.name);
-  return { failedNs, message: failure.message, nodes, operations, faults: observer.faults, disturbed: observer.disturbed, forGood, isPromised, events: result.events, alerts: result.alerts, services: result.services };
+  return { failedNs, message: failure.message, nodes, operations, faults: observer.faults, disturbed: observer.disturbed, forGood, isPromised, events: result.events, alerts: result.alerts, services: result.services, evidence: evidence?.finish(run, result, failure.name) };
 }
 
 /** Runs a candidate to record its samples, and checks nothing. */

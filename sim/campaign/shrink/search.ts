@@ -25,6 +25,10 @@ export function isSameFailure(one: Failure, other: Failure): boolean {
 
 export interface SearchOptions {
   readonly attempt: Attempt;
+  /** How many attempts can run at a time. It changes only how long the search takes. */
+  readonly width?: number | undefined;
+  /** Called with each outcome that the search uses. */
+  readonly onOutcome?: ((candidate: ScenarioData, outcome: Outcome) => void) | undefined;
   readonly target: Failure;
   readonly mostAttempts: number;
   /** Of all attempts together. */
@@ -81,6 +85,8 @@ export class Search {
   readonly #options: SearchOptions;
   /** Candidates that do not fail the same way. */
   readonly #refuted = new Set<string>();
+  /** Attempts that were started before the search needed them. */
+  readonly #started = new Map<string, Promise<Outcome>>();
 
   constructor(data: ScenarioData, options: SearchOptions) {
     this.data = data;
@@ -127,14 +133,33 @@ export class Search {
 
   /** The first of them that fails the same way. */
   async acceptsOne(candidates: Iterable<ScenarioData>, seeds = 0): Promise<boolean> {
-    for (const candidate of candidates) if (await this.accepts(candidate, seeds)) return true;
+    const all = [...candidates];
+    for (const [at, candidate] of all.entries()) {
+      this.prefetch(() => all.slice(at));
+      if (await this.accepts(candidate, seeds)) return true;
+    }
     return false;
+  }
+
+  /** Starts the attempts that probably come next, as far as there are cores. One that is never needed does not count. */
+  prefetch(candidates: () => readonly ScenarioData[]): void {
+    const { width = 1, attempt, target } = this.#options;
+    if (width === 1 || this.isOver) return;
+    const keyed = new Map(candidates().map((one) => [keyOf(one), one]));
+    const unknown = [...keyed].filter(([key]) => key !== this.#key && !this.#refuted.has(key));
+    for (const [key, candidate] of unknown.slice(0, width)) {
+      if (this.#started.has(key)) continue;
+      const outcome = Promise.resolve(attempt(candidate, { invariant: target.name }));
+      outcome.catch(() => undefined);
+      this.#started.set(key, outcome);
+    }
   }
 
   /** Takes items out of a list in the data, as many as possible. `seeds`: other seeds that are tried where a large part is taken out. */
   async reduce<Item>(listOf: (data: ScenarioData) => readonly Item[], withList: (data: ScenarioData, rest: readonly Item[]) => ScenarioData, seeds = 0, { parts, probes }: { readonly parts?: number; readonly probes?: number } = {}): Promise<void> {
     const { length } = listOf(this.data);
-    const passes = async (rest: readonly Item[]): Promise<boolean> => {
+    const passes = async (rest: readonly Item[], next?: () => (readonly Item[])[]): Promise<boolean> => {
+      this.prefetch(() => [rest, ...(next?.() ?? [])].map((one) => withList(this.data, one)));
       const isLarge = listOf(this.data).length - rest.length > length / 6;
       return this.accepts(withList(this.data, rest), isLarge ? seeds : 0, Math.ceil(this.#failedNs * LATER.factor + LATER.plusNs));
     };
@@ -147,7 +172,9 @@ export class Search {
     if (key === this.#key) return "no run"; // Nothing changed.
     if (this.#refuted.has(key)) return "otherwise";
     this.attempts += 1;
-    const outcome = await this.#options.attempt(candidate, { invariant: this.#options.target.name, untilNs });
+    const outcome = await (this.#started.get(key) ?? this.#options.attempt(candidate, { invariant: this.#options.target.name, untilNs }));
+    this.#started.delete(key);
+    this.#options.onOutcome?.(candidate, outcome);
     this.#events += outcome.events;
     const isSame = outcome.kind === "fail" && outcome.failures.some((failure) => isSameFailure(failure, this.#options.target)) && this.#options.isFair?.(candidate) !== false;
     this.#options.onAttempt?.(this.attempts, isSame);

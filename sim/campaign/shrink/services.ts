@@ -9,43 +9,37 @@ import { fewerClients, scripted } from "./cut.ts";
 import { faultsOf, scriptOf, timeOf, timeText, without, withFaults, withScript } from "./data.ts";
 import type { Fields, ScenarioData } from "./data.ts";
 import type { Registry } from "../jobs/run-job.ts";
-import { explicitFaults, fewerVictims, kindOf, plainerLists, plainerWaits, singleStrikes } from "./kinds.ts";
+import { Focus, hasPins } from "./focus.ts";
+import { explicitFaults, fewerVictims, plainerLists, plainerWaits, singleStrikes } from "./kinds.ts";
 import type { Observation } from "./observe.ts";
 import type { Bench, Pass } from "./pass.ts";
+import { asKill, polish } from "./polish.ts";
 import type { Limit } from "./search.ts";
+import {
+  durationOf,
+  endOf,
+  latestOf,
+  MS,
+  roundUp,
+  settledNs,
+  startOf,
+  STEP_NS,
+  untilOf,
+  windowOf,
+} from "./service-times.ts";
 import { inOrder, rounderTimes, shorterPauses } from "./times.ts";
 
-const MS = 1_000_000;
-const STEP_NS = 100 * MS;
 /** The events of all attempts together. One run of a real cluster has tens of thousands. */
 export const maxServicesEvents = ({ operations }: Observation): number =>
   operations.some(({ to }) => to !== "") ? 1_000_000 : 500_000;
 /** With this few calls, other seeds are cheap enough to try. */
 const FEW_CALLS = 12;
 
+/** A script that is longer was not found by evidence, and needs all the passes. */
+const MAX_FOCUSED = 48;
+
 /** A call that is added for evidence comes this long after the last fault, or before everything else. */
 const [RECOVERY_NS, LEAD_NS] = [3_000 * MS, 1_000 * MS];
-
-const roundUp = (timeNs: number): number => (Math.floor(timeNs / STEP_NS) + 1) * STEP_NS;
-const durationOf = (data: ScenarioData): number => timeOf(data["duration"]) ?? 0;
-const untilOf = (data: ScenarioData): number => timeOf(data.workload?.["until"]) ?? durationOf(data);
-const windowOf = (fault: Fields): readonly unknown[] => (fault["between"] ?? []) as readonly unknown[];
-const startOf = (fault: Fields): number => timeOf(fault["at"]) ?? timeOf(windowOf(fault)[0]) ?? 0;
-
-/** The last bound of `2s` or `1s..2s`. */
-const latestOf = (value: unknown): number => timeOf(String(value).split("..").at(-1)) ?? 0;
-
-function endOf(fault: Fields): number {
-  if (fault["at"] !== undefined) return latestOf(fault["at"]) + latestOf(fault["for"]);
-  return timeOf(windowOf(fault)[1]) ?? 0;
-}
-
-/** When `check` can start. A fault that waits for an event without a window may begin with the last call. */
-function settledNs(data: ScenarioData): number {
-  const unbounded = faultsOf(data).filter(({ when, between }) => when !== undefined && between === undefined);
-  const tails = unbounded.map((fault) => untilOf(data) + latestOf(fault["after"]) + latestOf(fault["for"]));
-  return Math.max(untilOf(data), ...faultsOf(data).map(endOf), ...tails);
-}
 
 /** The same scenario with its duration and the workload's end written out, which later cuts must not change by default. */
 export function withExplicitTimes(data: ScenarioData, protocols: Registry): ScenarioData {
@@ -82,14 +76,18 @@ class Cuts {
     return this.fitted({ ...cut, workload: { ...data.workload, until, ...(script && { script }) } });
   }
 
-  /** Bisects for the earliest end. */
-  async truncate(): Promise<void> {
+  /** Bisects for the earliest end, until only `slack` calls are in doubt. */
+  async truncate(slack = -1): Promise<void> {
     const { search, observe } = this.#bench;
-    const failedNs = observe(search.data)?.failedNs ?? Infinity;
+    const { failedNs = Infinity, evidence } = observe(search.data) ?? {};
+    const middleOf = (from: number, until: number): number => roundUp((from + until) / 2 - STEP_NS);
+    const inDoubt = (): number => evidence?.calls.filter(({ fromNs }) => fromNs >= low && fromNs < high).length ?? 0;
     let [low, high] = [0, roundUp(Math.min(failedNs, settledNs(search.data)))];
-    if (!(await search.accepts(this.#before(search.data, high)))) high = roundUp(settledNs(search.data));
-    while (high - low > STEP_NS && !search.isOver) {
-      const middle = roundUp((low + high) / 2 - STEP_NS);
+    const isUseful = slack < 0 || high < settledNs(search.data);
+    if (isUseful && !(await search.accepts(this.#before(search.data, high)))) high = roundUp(settledNs(search.data));
+    while (high - low > STEP_NS && inDoubt() > slack && !search.isOver) {
+      const middle = middleOf(low, high);
+      search.prefetch(() => [middle, middleOf(middle, high)].map((endNs) => this.#before(search.data, endNs)));
       if (await search.accepts(this.#before(search.data, middle))) high = middle;
       else low = middle;
     }
@@ -144,19 +142,21 @@ function withWindowUntil(fault: Fields, endNs: number): Fields {
   return (timeOf(until) ?? 0) > lastNs ? { ...fault, between: [from, timeText(lastNs)] } : fault;
 }
 
-const asCalls: Pass = async ({ search, observe }) => {
+async function asCalls({ search, observe }: Bench, focus: Focus): Promise<void> {
   const seen = observe(search.data);
   if (seen === undefined || scriptOf(search.data) !== undefined || search.data["test"] === undefined) return;
   const calls = (delayNs: number): ScenarioData => {
     const data = scripted(search.data, seen, delayNs);
     if (seen.operations.some(({ to }) => to !== "")) return data;
-    return withScript(
-      data,
-      (scriptOf(data) ?? []).map(({ at, client }) => ({ at, client })),
-    );
+    const script = (scriptOf(data) ?? []).map(({ at, client }, nth) => ({
+      at,
+      client,
+      ...focus.pinsOf(seen.evidence?.calls[nth]),
+    }));
+    return withScript(data, script);
   };
   await search.acceptsOne([calls(0), calls(1)]);
-};
+}
 
 /** With one latency for all messages, removing a call does not change how long the others take. */
 const steadyNetwork: Pass = async ({ search }) => {
@@ -175,15 +175,10 @@ const fewerCalls: Pass = async ({ search, seeds }) => {
   await search.reduce(callsOf, withScript, callsOf(search.data).length <= FEW_CALLS ? seeds : 0);
 };
 
-/** A killed process is easier to reason about than a lost machine or a graceful stop. */
 const plainerShutdowns: Pass = async ({ search }) => {
   for (let at = 0; at < faultsOf(search.data).length; at += 1) {
     const faults = faultsOf(search.data);
-    const fault = faults[at] as Fields;
-    const kind = kindOf(fault);
-    if (kind !== "crash" && kind !== "stop") continue;
-    const kill = { ...without(fault, kind, "lose", "amid", "applied", "grace"), kill: fault[kind] };
-    await search.accepts(withFaults(search.data, faults.with(at, kill)));
+    await search.accepts(withFaults(search.data, faults.with(at, asKill(faults[at] as Fields))));
   }
 };
 
@@ -196,7 +191,8 @@ export function leavesTimeForCheck(original: ScenarioData): (candidate: Scenario
 }
 
 /** With the scenario's own times, which a late `setup` has postponed. */
-function withoutDelay(seen: Observation): Observation {
+function withoutDelay(seen: Observation | undefined): Observation | undefined {
+  if (seen === undefined) return undefined;
   const delayNs = seen.services?.delayNs ?? 0;
   const faults = seen.faults.map((all) =>
     all.map((one) => ({ ...one, fromNs: one.fromNs - delayNs, untilNs: one.untilNs && one.untilNs - delayNs })),
@@ -217,9 +213,11 @@ async function keepEvidence({ search, observe }: Bench, cuts: Cuts, call: Fields
     const atNs = roundUp(settledNs(search.data)) + RECOVERY_NS;
     const clients = Math.max(1, Number(search.data.workload?.["clients"] ?? 1));
     const workload = { ...search.data.workload, clients, until: timeText(atNs + STEP_NS) };
-    const later = withScript({ ...search.data, workload }, [...script, { at: timeText(atNs), ...call }]);
+    const last = Math.max(...script.map(({ iteration = -1 }) => Number(iteration)));
+    const added = { ...call, ...(last >= 0 && { iteration: last + 1 }) };
+    const later = withScript({ ...search.data, workload }, [...script, { at: timeText(atNs), ...added }]);
     // If a later call hides the failure, an earlier one may not.
-    await search.acceptsOne([cuts.fitted(later), cuts.fitted(withEarlierCall(search.data, clients, call))]);
+    await search.acceptsOne([cuts.fitted(later), cuts.fitted(withEarlierCall(search.data, clients, added))]);
   }
   const fitted = cuts.fitted(search.data);
   if (durationOf(fitted) > durationOf(search.data)) await search.accepts(fitted);
@@ -267,11 +265,31 @@ export async function shrinkServices(bench: Bench, failed: string): Promise<Limi
   };
   const [truncate, fewerFaults] = [() => cuts.truncate(), () => cuts.fewerFaults()];
   const call = harmlessCall(bench.observe(search.data)?.operations ?? []);
+  const focus = new Focus({ ...bench, observe: (data) => withoutDelay(bench.observe(data)) }, (data) =>
+    cuts.fitted(data),
+  );
+  const script: Pass = (one) => asCalls(one, focus);
+  const clients: Pass = async (one) => (hasPins(search.data) ? undefined : fewerClients(one));
   await search.accepts(without(search.data, "sometimes", "question", "incident", "cost", "experiment"));
-  await run(fewerFaults, () => cuts.firstOccurrences(), truncate, singleStrikes, explicitFaults, fewerFaults, asCalls);
-  await run(steadyNetwork, fewerCalls, fewerFaults, plainerShutdowns, fewerVictims, plainerWaits);
-  await run(() => cuts.shorterFaults(), fewerCalls, fewerClients, shorterPauses, truncate);
-  await run(defaultNetwork, rounderTimes, () => cuts.rounderEnd(), inOrder, plainerLists);
+  const hasCalls = (bench.observe(search.data)?.evidence?.calls.length ?? 0) > 0;
+  if (hasCalls && !(await focus.onSuspects()))
+    await run(
+      () => cuts.truncate(2),
+      () => focus.onLastCalls(),
+      script,
+    );
+  if (hasCalls && (scriptOf(search.data)?.length ?? Infinity) <= MAX_FOCUSED) {
+    await run(
+      () => focus.reduce(),
+      fewerVictims,
+      (one) => polish(one, (data) => cuts.fitted(data)),
+    );
+  } else {
+    await run(fewerFaults, () => cuts.firstOccurrences(), truncate, singleStrikes, explicitFaults, fewerFaults, script);
+    await run(steadyNetwork, fewerCalls, fewerFaults, plainerShutdowns, fewerVictims, plainerWaits);
+    await run(() => cuts.shorterFaults(), fewerCalls, clients, shorterPauses, truncate);
+    await run(defaultNetwork, rounderTimes, () => cuts.rounderEnd(), inOrder, plainerLists);
+  }
   const { limit } = search;
   search.share = Infinity;
   if (call !== undefined && failed !== "setup") await keepEvidence(bench, new Cuts(bench, quietNs), call);

@@ -30,12 +30,15 @@ import { fewerPinnedFaults, fewerPins, likelyOperations, neededPins, pinAll, rou
 import { fitsInFile, isSameFailure, Search, type Attempt, type Limit } from "./search.ts";
 import { leavesTimeForCheck, maxServicesEvents, shrinkServices, withExplicitTimes } from "./services.ts";
 import { inOrder, lessIdleTime, oneEarlyFault, rounderTimes, shorterFaults, shorterPauses } from "./times.ts";
+import { attemptsOf, localTrials, observationIn, type Trials } from "./trial.ts";
 
 export { attempter } from "./candidate.ts";
 export { isSameFailure, type Attempt } from "./search.ts";
 
 export interface ShrinkOptions {
   readonly attempt: Attempt;
+  /** For services: runs attempts that also observe, several at a time. Default: one after another, in this thread. */
+  readonly trials?: Trials | undefined;
   /** The protocols that the scenario may name: what its runs did is looked at here, beside the attempts. */
   readonly protocols: Registry;
   readonly target: Failure;
@@ -70,6 +73,8 @@ export interface Shrunk {
   readonly stoppedBy: Limit | undefined;
 }
 
+export class NotReproducedError extends Error {}
+
 const USUAL_EVENTS = 6_000_000;
 
 /** Cuts that shift what is drawn: they may try other seeds. */
@@ -84,11 +89,14 @@ const then: readonly Pass[] = [
 const last: readonly Pass[] = [fewerDisturbed, rounderTimes, plainerLists, rounderPins];
 
 /** Throws an Error where the text does not fail in this way to begin with. */
-export async function shrink(text: string, { attempt, protocols, target, mostAttempts, mostEvents, isStopped, onProgress }: ShrinkOptions): Promise<Shrunk> {
+export async function shrink(text: string, options: ShrinkOptions): Promise<Shrunk> {
+  const { protocols, target, mostAttempts, mostEvents, isStopped, onProgress } = options;
   const isServices = "services" in readData(text);
   const original = isServices ? withExplicitTimes(readData(text), protocols) : readData(text);
-  const found = observe(original, target, protocols);
-  if (found === undefined) throw new Error(`cannot shrink: this scenario does not violate “${target.name}”`);
+  const trials = isServices ? (options.trials ?? localTrials({ protocols })) : undefined;
+  const attempt = trials === undefined ? options.attempt : attemptsOf(trials, target);
+  const found = trials === undefined ? observe(original, target, protocols) : observationIn(await attempt(original, { invariant: target.name }));
+  if (found === undefined) throw new NotReproducedError(`cannot shrink: this scenario does not violate “${target.name}”`);
   let spent = 0;
   const observed = new WeakMap<ScenarioData, Observation | undefined>([[original, found]]);
   const look = (data: ScenarioData): Observation | undefined => {
@@ -100,6 +108,8 @@ export async function shrink(text: string, { attempt, protocols, target, mostAtt
   if (isServices && ["check", "converged", "writes.lost"].includes(target.name)) checks.push(leavesTimeForCheck(original));
   const search: Search = new Search(original, {
     attempt,
+    width: trials?.width,
+    onOutcome: trials && ((candidate, outcome) => observed.set(candidate, observationIn(outcome))),
     target,
     mostAttempts,
     mostEvents: mostEvents ?? (isServices ? maxServicesEvents(found) : isRetryStorm(found) ? MAX_STORM_EVENTS : USUAL_EVENTS),

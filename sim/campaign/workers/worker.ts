@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { programLimits, wallLimitMs } from "../../run/program-limits.ts";
 import type { CampaignPlan, Job, Outcome } from "../jobs/job.ts";
 import { runJob, type Means } from "../jobs/run-job.ts";
+import { runTrial } from "../shrink/trial.ts";
 import { watchdog } from "./watchdog.ts";
 
 /** What a worker is given with each job. */
@@ -54,7 +55,7 @@ export function makeWorker(builtIn: Means, openModules: OpenModules): (task: Tas
     programLimits.cpuMs = stallMs;
     process.send?.({ begun: job.index } satisfies Begun);
     const means = plan.module === undefined && plan.model === undefined ? builtIn : await open(plan);
-    return runJob(plan, job, { ...means, patienceMs: wallLimitMs(SLOWER * stallMs), guard: watchdog(stallMs, (whereabouts) => giveUp(stallMs, whereabouts)) });
+    return (job.trial === undefined ? runJob : runTrial)(plan, job, { ...means, patienceMs: wallLimitMs(SLOWER * stallMs), guard: watchdog(stallMs, (whereabouts) => giveUp(stallMs, whereabouts)) });
   };
 }
 

@@ -103,6 +103,13 @@ function unreached({ protocol, neverReached, sometimesNeverReached = [] }: HuntR
   return [...listed("unreached condition", named), ...counted("rare condition", others, "that no run reached")];
 }
 
+function uninterrupted({ statements = [] }: HuntResult): string[] {
+  return statements.flatMap(({ service, statement, before, after }) => {
+    if (before > 0 && after > 0) return [];
+    return [`${service}: \`${statement}\`${before > 0 ? " after its effect" : after > 0 ? " before its effect" : ""}`];
+  });
+}
+
 function gapsOf(result: HuntResult): Gap[] {
   const { untested = [], notAsked = [], leftOut, rulesNeverReached } = result;
   const itemsOf = (wanted: Untested["dimension"]): readonly string[] =>
@@ -112,6 +119,7 @@ function gapsOf(result: HuntResult): Gap[] {
     ...listed("skipped check", skipped),
     ...listed("undeclared guarantee", undeclared(result, skipped)),
     ...unreached(result),
+    ...listed("uninterrupted statement", uninterrupted(result)),
     ...listed("fault", itemsOf("faults")),
     ...listed("operation", itemsOf("operations")),
     ...listed("fixed option", itemsOf("options")),

@@ -20,7 +20,7 @@ import { HuntProgress } from "./progress.ts";
 import { isChecksum } from "../../run/lean.ts";
 import { onInterrupt } from "../interrupt.ts";
 import { programState } from "../program-state.ts";
-import { checkQueue, openExecutor } from "./executor.ts";
+import { checkQueue, openExecutor, type ShrinkWorkers } from "./executor.ts";
 import type { Terminal } from "../output/terminal.ts";
 
 export interface HuntCampaign {
@@ -39,24 +39,22 @@ export interface HuntCampaign {
 const SEARCH_SHARE = 0.75;
 
 /** Throws a JournalError where its journal cannot be written, or is not the one to carry on. */
-export async function runCampaign(planned: PlannedHunt, settings: HuntSettings, terminal: Terminal): Promise<HuntCampaign> {
+export async function runCampaign(planned: PlannedHunt, settings: HuntSettings, terminal: Terminal, heir?: ShrinkWorkers): Promise<HuntCampaign> {
   await checkQueue(settings, terminal);
   const shard = settings.shard ?? WHOLE;
   const { path, journal, found: inJournal } = openJournal(journalPath(planned, settings), headerOf(planned, settings), settings, terminal);
   // The journal knows a run by its place in the whole campaign, and the hunt by its place in what is done here.
   const found = inJournal === undefined ? undefined : { ...inJournal, outcomes: inShard(shard, inJournal.outcomes) };
-  const steering = shardSteering(shard, planned.firstSeed);
   const runs = runsOf(shard, settings.runs);
   const clock = new Clock(found?.elapsedMs ?? 0, settings.timeMs);
   let hasFailed = [...(found?.outcomes.values() ?? [])].some(({ kind }) => kind === "fail");
   const isOutOfTime = (): boolean => clock.isOver || (hasFailed && settings.isTimeGiven === true && clock.elapsedMs >= SEARCH_SHARE * settings.timeMs);
-  const name = `${planned.slug}-seed${planned.firstSeed}`;
-  const executor = await openExecutor({ plan: planned.plan, name, runs, isOver: () => clock.isOver }, settings, terminal).catch((error: unknown) => {
+  const executor = await openExecutor({ plan: planned.plan, name: `${planned.slug}-seed${planned.firstSeed}`, runs, isOver: () => clock.isOver }, settings, terminal).catch((error: unknown) => {
     journal.close();
     throw error;
   });
   const progress = new HuntProgress({ runs, timeMs: settings.timeMs, elapsedMs: clock.elapsedMs }, found?.outcomes.values() ?? [], settings.quiet ? undefined : terminal);
-  let isInterrupted = false;
+  let [isInterrupted, isHandedOver] = [false, false];
   const release = onInterrupt(() => {
     if (isInterrupted) process.exit(exitCodes.interrupted);
     isInterrupted = true;
@@ -70,9 +68,10 @@ export async function runCampaign(planned: PlannedHunt, settings: HuntSettings, 
       runs,
       keepGoing: settings.keepGoing,
       isOver: () => isInterrupted || (settings.keepGoing ? isOutOfTime() : clock.isOver),
-      steering,
+      steering: shardSteering(shard, planned.firstSeed),
       done: found?.outcomes,
       onOutcome(outcome) {
+        if (isHandedOver) return;
         journal.write({ outcome: inWhole(shard, outcome), atMs: Math.round(clock.elapsedMs) });
         progress.add(outcome);
         hasFailed ||= outcome.kind === "fail";
@@ -80,12 +79,13 @@ export async function runCampaign(planned: PlannedHunt, settings: HuntSettings, 
     });
     const ended = isInterrupted ? "interrupted" : endOf(report, runs, settings);
     if (!isInterrupted) journal.write({ end: true, by: ended });
+    isHandedOver = heir !== undefined && hasFailed && !isInterrupted && !clock.isOver && settings.queue === undefined;
     return { report, ended, elapsedMs: clock.elapsedMs, journal: path, hasForeignRuns: found !== undefined && found.header.program !== VERSION };
   } finally {
     clearInterval(watchdog);
     progress.clear();
     release();
-    await executor.close();
+    await (isHandedOver ? heir?.adopt(executor) : executor.close());
     journal.close();
   }
 }

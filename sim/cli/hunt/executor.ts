@@ -31,10 +31,33 @@ export async function checkQueue({ queue, quiet }: HuntSettings, terminal: Termi
   checked = queue;
 }
 
+const localPool = (plan: CampaignPlan, { workers, memoryMiB, stallMs }: HuntSettings): Executor =>
+  poolExecutor(plan, { worker: packagePath(".dist/worker.js"), workers, memoryMiB, stallMs });
+
+/** The workers that shrink a failure of services. A hunt hands over its own, whose code and servers are warm. */
+export class ShrinkWorkers {
+  readonly #open: () => Executor;
+  #executor: Executor | undefined;
+
+  constructor(plan: CampaignPlan, settings: HuntSettings) {
+    this.#open = () => localPool(plan, settings);
+  }
+
+  adopt(executor: Executor): void {
+    this.#executor = executor;
+  }
+
+  readonly get = (): Executor => (this.#executor ??= this.#open());
+
+  async close(): Promise<void> {
+    await this.#executor?.close();
+  }
+}
+
 export async function openExecutor({ plan, name, runs, isOver }: CampaignRuns, settings: HuntSettings, terminal: Terminal): Promise<Executor> {
   const { memoryMiB, stallMs, queue, workers, quiet } = settings;
   if (queue === undefined && startsServers(plan, ["command"])) checkNamespaces();
-  if (queue === undefined) return poolExecutor(plan, { worker: packagePath(".dist/worker.js"), workers: Math.min(workers, runs), memoryMiB, stallMs });
+  if (queue === undefined) return localPool(plan, { ...settings, workers: Math.min(workers, runs) });
   const { queueExecutor } = await import("../../campaign/workers/queue.ts");
   const say = (text: string): void => (quiet ? undefined : terminal.say(text));
   if (startsServers(plan)) say("this scenario starts real programs, so only workers started with --allow-servers run it");

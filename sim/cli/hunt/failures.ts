@@ -41,13 +41,14 @@ export interface WrittenFailure extends FoundFailure {
   readonly faultFree?: FaultFree | undefined;
   /** False where the run, done again by itself, did not fail in this way: then it depends on more than its seed. */
   readonly isReproduced: boolean;
+  readonly shrinkingAttempts?: number | undefined;
   readonly shrinkingStopped?: ShrinkStop | undefined;
   /** Set if only a journal has this failure, and no files were written. */
   readonly recordedOnly?: true | undefined;
 }
 
 /** A failing scenario with its faults written out, made smaller as far as it fails the same way. */
-export type Shrink = (scenario: Scenario, failure: FoundFailure) => Promise<{ readonly text: string; readonly stopped?: ShrinkStop | undefined }>;
+export type Shrink = (scenario: Scenario, failure: FoundFailure) => Promise<{ readonly text: string; readonly attempts?: number; readonly stopped?: ShrinkStop | undefined }>;
 
 /** Of a hunt's settings, what its failures are written by. */
 export type FailureSettings = Pick<HuntSettings, "folder" | "mostEvents" | "quiet"> & {
@@ -59,9 +60,10 @@ export type FailureSettings = Pick<HuntSettings, "folder" | "mostEvents" | "quie
 export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedHunt, "plan" | "registry" | "loaded" | "slug">, settings: FailureSettings, shrink: Shrink, file?: { readonly name: string; readonly origin: string }): Promise<WrittenFailure> {
   const { folder } = settings;
   const found = scenarioOf(planned.plan, failure.job, planned.registry);
-  const rerun = rerunWithServers(found, failure.digest);
+  // Workers start shrinking while this thread repeats the run.
+  const rerunning = new Promise(setImmediate).then(() => rerunWithServers(found, failure.digest));
+  const [rerun, { text: shrunk, stopped, attempts }] = await Promise.all([rerunning, shrink(found, failure)]);
   const servers = rerun === undefined || rerun.versions.length === 0 ? "" : `# Servers: ${rerun.versions.join(", ")}. Another version may give a different run.\n`;
-  const { text: shrunk, stopped } = await shrink(found, failure);
   // A generated scenario is a single line of JSON.
   const small = planned.plan.swarm === undefined || shrunk !== found.source ? shrunk : writeData(readData(shrunk));
   const origin = file?.origin ?? `Found by \`splitbrain hunt\` with seed ${failure.job.seed}`;
@@ -96,7 +98,7 @@ export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedH
       const other = (await runTo(one, settings.mostEvents, () => undefined)).result;
       return { isFailed: failsAlike(other, again ?? failure), events: other.events };
     });
-    const causes = { lostChanges: result.lostChanges, faultFree };
+    const causes = { lostChanges: result.lostChanges, faultFree, shrinkingAttempts: attempts };
     return { ...failure, ...causes, message, scenario: path, trace: files.trace, history: files.history, faults: scenario.world.faults.length, operations, isReproduced, ...(stopped && { shrinkingStopped: stopped }), ...(result.services && { details: detailLines(result, failure.name) }), ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };
   } catch (error) {
     files.abort();

@@ -18,7 +18,7 @@ export function formatHunt(result: HuntResult, style: ReportStyle, isVerbose = f
     const brief = briefReport(result, conclusion(result, style), summaryLine(result), style);
     return result.audit === undefined ? brief : `${auditSection(result, style)}\n\n${brief}`;
   }
-  const sections = [header, conclusion, failures, withoutVerdict, missing, auditSection, runs, ...(isVerbose ? [faults, events, conditions, unreached] : []), untested];
+  const sections = [header, conclusion, failures, withoutVerdict, missing, auditSection, runs, ...(isVerbose ? [faults, statements, events, conditions, unreached] : []), untested];
   return [...sections.map((one) => one(result, style)).filter((text) => text !== ""), summaryLine(result)].join("\n\n");
 }
 
@@ -202,6 +202,14 @@ function coverageLines(counts: { readonly [name: string]: number }, never: reado
     ...(never.length > 0 ? [[`  ${paint.yellow("in no run")}`, never.join(", ")]] : []),
   ];
   return all === 0 ? [] : fitRows(rows, columns);
+}
+
+function statements({ statements: all = [] }: HuntResult, style: ReportStyle): string {
+  const rows = all.map(({ service, statement, runs: sent, before, after }) => {
+    const counts = `sent in ${countOf(sent, "run")}; interrupted before its effect in ${before}, and after in ${after}`;
+    return `${paragraph(`${service}: ${statement}`, style.columns, "  ")}\n${paragraph(counts, style.columns, "    ")}`;
+  });
+  return rows.length === 0 ? "" : section("Statements", rows, style);
 }
 
 /** What the hunt says nothing about. */

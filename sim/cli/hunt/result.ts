@@ -4,6 +4,7 @@ import type { VerdictKind } from "../../check/verdict.ts";
 import { CONFIDENCE, failureRateBound } from "../../campaign/hunt/evidence.ts";
 import { expectationName, type AuditedMutant } from "../../campaign/audit/audit.ts";
 import type { Operations, OutcomeKind } from "../../campaign/jobs/job.ts";
+import { statementCoverage, type StatementCoverage } from "../../campaign/hunt/statements.ts";
 import type { Acted } from "../../campaign/hunt/tally.ts";
 import { rulesOf } from "../../campaign/audit/rules.ts";
 import { untestedBy, type Untested } from "../../campaign/swarm/untested.ts";
@@ -61,6 +62,8 @@ export interface HuntResult {
   readonly sometimesNeverReached?: readonly string[] | undefined;
   /** Rules and handlers of the protocol that no run called: of what is wrong in them, the campaign says nothing. */
   readonly rulesNeverReached: readonly string[];
+  /** With `services`: the statements that they sent, and in how many runs each was interrupted. */
+  readonly statements?: readonly StatementCoverage[] | undefined;
   /** Kinds of faults in the protocol's phases, `crash @ election.won`, and in how many runs each was met. */
   readonly phases: { readonly [fault: string]: number };
   /** With a mutant: in how many runs its mistake acted, and how often. */
@@ -120,6 +123,8 @@ export interface HuntFailure {
   readonly faultFree?: WrittenFailure["faultFree"];
   /** False where the run did not fail in this way when it was done again by itself. */
   readonly reproduced: boolean;
+  /** With `services`: how many smaller scenarios were tried. */
+  readonly shrinkingAttempts?: number | undefined;
   /** Set if shrinking stopped early, and why. `splitbrain shrink` continues from `scenario`. */
   readonly shrinkingStopped?: ShrinkStop | undefined;
   /** Set if a journal recorded it and this build cannot repeat it. Then the paths are empty and the counts are 0. */
@@ -194,6 +199,7 @@ export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenera
     neverReached: [],
     rulesNeverReached: [],
     phases: coveredBy(report, "fault"),
+    ...(protocol === SERVICES && { statements: statementCoverage(report.covered) }),
     ...(report.acted !== undefined && { acted: report.acted }),
     ...(isGenerated && generatedChecks(report)),
     leftOut: [],
@@ -231,8 +237,8 @@ function reachedBy({ sometimes = [], protocol }: Scenario, report: HuntCampaign[
   return { reached, neverReached, ...(own.length > 0 && { sometimesNeverReached: own }) };
 }
 
-export function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, details, shrinkingStopped, lostChanges, faultFree }: WrittenFailure): HuntFailure {
-  const causes = { ...(lostChanges && { lostChanges }), ...(faultFree && { faultFree }) };
+export function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, details, shrinkingStopped, lostChanges, faultFree, shrinkingAttempts }: WrittenFailure): HuntFailure {
+  const causes = { ...(lostChanges && { lostChanges }), ...(faultFree && { faultFree }), ...(shrinkingAttempts && { shrinkingAttempts }) };
   return { seed: job.seed, name, message, ...causes, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), ...(details && { details }), reproduced: isReproduced, ...(shrinkingStopped && { shrinkingStopped }), ...(recordedOnly && { recordedOnly }) };
 }
 

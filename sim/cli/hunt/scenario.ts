@@ -1,10 +1,11 @@
 /** A hunt from the command line's words to its report and exit code. */
-import { ExecutorError } from "../../campaign/jobs/executor.ts";
+import { ExecutorError, type Executor } from "../../campaign/jobs/executor.ts";
 import { JournalError } from "../../campaign/journal/journal.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { asItBegan, runCampaign, type HuntCampaign } from "./campaign.ts";
+import { ShrinkWorkers } from "./executor.ts";
 import { writeFailure, type FailureSettings, type WrittenFailure } from "./failures.ts";
 import type { HuntSettings } from "./options.ts";
 import { auditMutants } from "./mutants.ts";
@@ -24,10 +25,11 @@ export async function huntScenario(name: string, args: Args, settings: HuntSetti
   const planned = asItBegan(await planHunt(name, targetOf(args, settings)), settings);
   const removeFolder = prepareFolder(settings.folder);
   const release = deferInterrupts();
+  const workers = planned.scenario.deployment && new ShrinkWorkers(planned.plan, settings);
   try {
-    const campaign = await runCampaign(planned, settings, terminal);
+    const campaign = await runCampaign(planned, settings, terminal, workers);
     refuseWrongInput(campaign);
-    const { failures, isInterrupted } = await writeFailures(campaign, planned, settings, terminal, shrinkDeadline(startMs, settings));
+    const { failures, isInterrupted } = await writeFailures(campaign, planned, settings, terminal, shrinkDeadline(startMs, settings), workers?.get);
     const own = huntResult(planned, isInterrupted ? { ...campaign, ended: "interrupted" } : campaign, failures, settings.shard);
     const result = settings.audit ? await withAudit(own, planned, settings, terminal) : own;
     report(result, settings, terminal);
@@ -37,6 +39,7 @@ export async function huntScenario(name: string, args: Args, settings: HuntSetti
     if (error instanceof JournalError || error instanceof ExecutorError) throw new UsageError(error.message, error.hint);
     throw error;
   } finally {
+    await workers?.close();
     release();
   }
 }
@@ -70,14 +73,14 @@ export function refuseWrongInput({ report: { failures, withoutVerdict } }: HuntC
 }
 
 /** Ctrl-C ends the search for a smaller scenario, and what there is then is written; a second one does not wait for that. */
-export async function writeFailures({ report: { failures }, ended, hasForeignRuns }: HuntCampaign, planned: PlannedHunt, settings: FailureSettings, terminal: Terminal, deadlineMs = Infinity): Promise<{ readonly failures: WrittenFailure[]; readonly isInterrupted: boolean }> {
+export async function writeFailures({ report: { failures }, ended, hasForeignRuns }: HuntCampaign, planned: PlannedHunt, settings: FailureSettings, terminal: Terminal, deadlineMs = Infinity, workers?: () => Executor): Promise<{ readonly failures: WrittenFailure[]; readonly isInterrupted: boolean }> {
   let isInterrupted = ended === "interrupted";
   const release = onInterrupt(() => {
     if (isInterrupted) process.exit(exitCodes.interrupted);
     isInterrupted = true;
   });
   let ownDeadlineMs = deadlineMs;
-  const shrink = shrinker(planned, settings.quiet ? undefined : terminal, () => (isInterrupted ? "interrupted" : performance.now() >= ownDeadlineMs ? "time" : undefined));
+  const shrink = shrinker(planned, settings.quiet ? undefined : terminal, () => (isInterrupted ? "interrupted" : performance.now() >= ownDeadlineMs ? "time" : undefined), true, workers);
   const writing = { ...settings, say: settings.quiet ? undefined : (text: string) => terminal.say(text) };
   const written: WrittenFailure[] = [];
   try {

@@ -14,6 +14,7 @@ import { DEFAULT_FOLDER, prepareFolder } from "../output/output.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { programName } from "../program.ts";
 import { expectManyRuns } from "../run/engine.ts";
+import { ShrinkWorkers } from "./executor.ts";
 import { writeFailure } from "./failures.ts";
 import { huntSettings, type HuntSettings } from "./options.ts";
 import { failureLines } from "./report.ts";
@@ -47,10 +48,14 @@ export async function shrinkScenario(args: Args, terminal: Terminal): Promise<nu
   });
   const stop = (): ShrinkStop | undefined =>
     isInterrupted ? "interrupted" : performance.now() >= deadlineMs ? "time" : undefined;
+  const workers = new ShrinkWorkers(
+    { ...plan, module: loaded.module?.bundled, model: loaded.model?.bundled },
+    settings,
+  );
   try {
     expectManyRuns();
     const planned = { plan, registry: loaded.registry, loaded, slug };
-    const shrink = shrinker(planned, settings.quiet ? undefined : terminal, stop, false);
+    const shrink = shrinker(planned, settings.quiet ? undefined : terminal, stop, false, workers.get);
     const file = { name, origin: "Written by `splitbrain shrink`" };
     print(
       failureJson(await writeFailure(failure, planned, { ...settings, folder }, shrink, file)),
@@ -61,6 +66,7 @@ export async function shrinkScenario(args: Args, terminal: Terminal): Promise<nu
     return isInterrupted ? exitCodes.interrupted : exitCodes.fail;
   } finally {
     terminal.progress("");
+    await workers.close();
     release();
   }
 }

@@ -1,6 +1,8 @@
 /** Makes what a hunt found small enough to read, as a whole scenario's text. */
-import type { Guard } from "../../campaign/jobs/run-job.ts";
-import { attempter, isSameFailure, shrink, type Attempt, type ShrinkProgress } from "../../campaign/shrink/shrink.ts";
+import type { Executor } from "../../campaign/jobs/executor.ts";
+import { withoutResult, type Guard } from "../../campaign/jobs/run-job.ts";
+import { attempter, isSameFailure, NotReproducedError, shrink, type Attempt, type ShrinkOptions, type ShrinkProgress } from "../../campaign/shrink/shrink.ts";
+import { localTrials, type Trials } from "../../campaign/shrink/trial.ts";
 import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { countOf } from "../../explain/index.ts";
 import { restoreMachine } from "../../run/guard.ts";
@@ -19,31 +21,57 @@ const MOST_CPU_MS = 55_000;
 /** Why shrinking stopped early. `budget`: the attempts, events or CPU time that a hunt allows it. */
 export type ShrinkStop = "time" | "budget" | "interrupted";
 
-/** Runs in this thread. Once `stop` gives a reason, what it has is the result. Without a budget, nothing else ends it early. */
-export function shrinker({ plan, registry }: Pick<PlannedHunt, "plan" | "registry">, terminal: Terminal | undefined, stop: () => ShrinkStop | undefined, hasBudget = true): Shrink {
+/** Runs in this thread, or for services in `workers`. Once `stop` gives a reason, what it has is the result. Without a budget, nothing else ends it early. */
+export function shrinker({ plan, registry }: Pick<PlannedHunt, "plan" | "registry">, terminal: Terminal | undefined, stop: () => ShrinkStop | undefined, hasBudget = true, workers?: () => Executor): Shrink {
   const attemptsUnder = (guard?: Guard): Attempt => {
     const run = attempter(plan, { protocols: registry, guard });
     return async (candidate, cutoff) => {
-      await new Promise((resolve) => setImmediate(resolve)); // Ctrl-C is heard between two runs.
+      await nextTurn();
       return run(candidate, cutoff);
     };
   };
-  return async ({ source, protocol }, failure) => {
+  return async ({ source, deployment, protocol }, failure) => {
     if (stop() !== undefined) return { text: source, stopped: stop() };
     const cpuBefore = process.cpuUsage();
     const begun = performance.now();
+    const isStopped = (): boolean => stop() !== undefined || (hasBudget && process.cpuUsage(cpuBefore).user / 1000 > MOST_CPU_MS);
+    const onProgress = (progress: ShrinkProgress): void => terminal?.progress(`  shrinking: ${progressText(progress)}`);
+    const mostAttempts = commandOf(protocol) === undefined ? MOST_ATTEMPTS : MOST_ATTEMPTS_OF_PROGRAMS;
+    const budget = hasBudget ? { mostAttempts } : { mostAttempts: Infinity, mostEvents: Infinity };
+    const shrunk = async (options: Pick<ShrinkOptions, "attempt" | "trials" | "target">): ReturnType<Shrink> => {
+      const { text, stoppedBy, attempts } = await shrink(source, { ...options, protocols: registry, ...budget, isStopped, onProgress });
+      return { text, ...(deployment && { attempts }), stopped: stoppedBy && (stop() ?? "budget") };
+    };
+    // A run of services is too slow to repeat only to identify its failure.
+    if (deployment !== undefined && workers !== undefined && failure.symptom !== undefined)
+      return shrunk({ attempt: attemptsUnder(), trials: trialsIn(workers()), target: failure }).catch((error) => {
+        if (error instanceof NotReproducedError) return { text: source };
+        throw error;
+      });
     const { failures, digest } = await attemptsUnder()(source);
     // A journal of an earlier version has the same run, but its failure has no symptom.
     const same = failures.filter((one) => isSameFailure(one, failure));
     const target = same.find(({ event }) => event === failure.event) ?? same[0] ?? failures.find(({ name }) => name === failure.name && digest === failure.digest);
     if (target === undefined) return { text: source }; // It depends on more than its seed: there is nothing to go by.
-    const attempt = attemptsUnder(impatient(Math.max(LEAST_PATIENCE_MS, PATIENCE * (performance.now() - begun))));
-    const isStopped = (): boolean => stop() !== undefined || (hasBudget && process.cpuUsage(cpuBefore).user / 1000 > MOST_CPU_MS);
-    const onProgress = (progress: ShrinkProgress): void => terminal?.progress(`  shrinking: ${progressText(progress)}`);
-    const mostAttempts = commandOf(protocol) === undefined ? MOST_ATTEMPTS : MOST_ATTEMPTS_OF_PROGRAMS;
-    const budget = hasBudget ? { mostAttempts } : { mostAttempts: Infinity, mostEvents: Infinity };
-    const { text, stoppedBy } = await shrink(source, { attempt, protocols: registry, target, ...budget, isStopped, onProgress });
-    return { text, stopped: stoppedBy && (stop() ?? "budget") };
+    const guard = impatient(Math.max(LEAST_PATIENCE_MS, PATIENCE * (performance.now() - begun)));
+    const { width, run } = localTrials({ protocols: registry, guard }, plan);
+    return shrunk({ attempt: attemptsUnder(guard), trials: { width, run: (trial) => nextTurn().then(() => run(trial)) }, target });
+  };
+}
+
+/** Ctrl-C is heard between two runs. */
+const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+
+/** The indexes are negative, because the workers may still be finishing the hunt's own runs. */
+let lastIndex = 0;
+
+function trialsIn(executor: Executor): Trials {
+  return {
+    width: executor.width,
+    async run(trial) {
+      const job = { index: (lastIndex -= 1), seed: 0, trial };
+      return (await executor.run(job)) ?? withoutResult(job, { kind: "died", message: "the workers were closed" });
+    },
   };
 }
 

@@ -80,6 +80,8 @@ export class Guest {
   crash: Crash | undefined;
   /** Set once it has been sent SIGTERM. */
   isTerminating = false;
+  /** Returns false if a fault has ended the process before this message. */
+  maySend: ((to: string, message: AnyMessage) => boolean) | undefined;
   readonly entries: Entries;
   readonly sockets = new SocketTable();
   readonly #program: Program;
@@ -227,6 +229,7 @@ export class Guest {
   }
 
   #send(to: string, message: AnyMessage): void {
+    if (this.maySend?.(to, message) === false) return;
     this.sockets.onSent(to, message);
     this.#ctx.send(to, CONTROL_SEGMENTS.has(message.type) ? message : this.#traced(message));
   }

@@ -30,6 +30,7 @@ const runs = new WeakMap<Orchestrator, ServicesRun>();
 function runOf({ machine }: GuestCtx): ServicesRun {
   const orchestrator = machine.orchestrator as Orchestrator;
   const run = runs.get(orchestrator) ?? {
+    requests: { onSend: () => true },
     resolve: () => [],
     pointHost: () => undefined,
     showsLeader: () => false,

@@ -254,6 +254,7 @@ export class ProgramProcess implements ServiceProcess {
     if (this.#isKilled) return;
     // A retransmission changes its segment, and the runtime freezes messages.
     const message = Object.fromEntries(Object.entries(packet).filter(([, value]) => value !== undefined)) as AnyMessage;
+    if (!this.#instance.run.requests.onSend(this.#ctx.self, to, message)) return;
     this.#table.onSent(to, message);
     this.#ctx.send(to, message);
   }

@@ -5,6 +5,10 @@ import type { Program } from "../async/guest.ts";
 export interface ProgramFacts extends CodeFacts {
   /** It starts a server, with `net`, `http` or one of the common frameworks. */
   readonly listens: boolean;
+  readonly callsAlways: boolean;
+  /** For a test: what its calls may depend on. */
+  readonly usesIteration: boolean;
+  readonly usesRandom: boolean;
 }
 
 const LISTENS = /\.listen\(|\bserve\(|\bcreateServer\(|\bnew (WebSocket\.?)?Server\(/;
@@ -26,6 +30,9 @@ export function factsOf(program: Program): ProgramFacts {
       faultPoints: literals(FAULT_POINT),
       sometimes: literals(SOMETIMES),
       listens: texts.some((text) => LISTENS.test(text)),
+      callsAlways: marked.some((text) => /\balways\b/.test(text)),
+      usesIteration: texts.some((text) => /\biteration\b/.test(text)),
+      usesRandom: texts.some((text) => /random|faker/i.test(text)),
       usesDisk: texts.some((text) => USES_DISK.test(text)),
     });
   }

@@ -16,6 +16,8 @@ export interface Instance {
 }
 
 export interface ServicesRun {
+  /** A process reports each segment before it sends it, and discards the segment if this returns false. */
+  readonly requests: { onSend(from: string, to: string, segment: AnyMessage): boolean };
   /** The instances that a host name resolves to; none if the name is unknown. */
   resolve(host: string): readonly string[];
   /** From now on the host name resolves to these instances. */

@@ -62,6 +62,7 @@ class ProgramProcess implements ServiceProcess {
       report: (json: string) => this.#onReport(JSON.parse(json) as ServiceReport),
     };
     this.#guest = new Guest(code, ctx, state, { name: undefined, isProbe: false, service }, hooks);
+    this.#guest.maySend = (to, segment) => run.requests.onSend(this.#node, to, segment);
   }
 
   get crash(): Crash | undefined {

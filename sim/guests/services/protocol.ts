@@ -78,6 +78,7 @@ function start(loader: Loader, state: GuestState, ctx: GuestCtx, jobSetUp?: JobS
   const run = runOf(loader, ctx, jobSetUp);
   const member = run.members.get(ctx.self) as Member;
   members.set(state, member);
+  run.requests.onBoot(ctx.self);
   member.process = processOf(loader, run, state, ctx);
   member.bootedNs = member.activeNs = run.orchestrator.now;
   member.isTerminating = member.hasExitedForGood = false;
@@ -85,7 +86,9 @@ function start(loader: Loader, state: GuestState, ctx: GuestCtx, jobSetUp?: JobS
 }
 
 function onMessage(state: GuestState, message: AnyMessage, from: string, ctx: GuestCtx): void {
-  (members.get(state) as Member).activeNs = (ctx.machine.orchestrator as Orchestrator).now;
+  const orchestrator = ctx.machine.orchestrator as Orchestrator;
+  (members.get(state) as Member).activeNs = orchestrator.now;
+  runs.get(orchestrator)?.requests.onReceive(ctx.self, from, message);
   enter(state, ctx, (process) => process.onMessage(message, from));
 }
 

@@ -5,8 +5,10 @@ import { TEST_MACHINE, type DeploymentOptions, type ServiceConfig } from "../../
 import { isServer } from "../../scenario/services/kinds.ts";
 import { hasPrimary } from "../../scenario/services/replication.ts";
 import type { JobResult } from "../programs/job-cache.ts";
+import { factsOf } from "./code-facts.ts";
 import type { JobSetUp } from "./jobs.ts";
 import type { ServiceProcess, ServicesRun } from "./kind.ts";
+import { RequestWatch } from "./requests.ts";
 import type { Workspace } from "./workspace.ts";
 
 /** As Docker's: the delay doubles with each exit, and is reset once a process has run for a while. */
@@ -59,6 +61,7 @@ export class RunningServices implements ServicesRun {
   readonly options: DeploymentOptions;
   readonly orchestrator: Orchestrator;
   readonly workspace: Workspace;
+  readonly requests: RequestWatch;
   readonly members = new Map<string, Member>();
   readonly #hosts = new Map<string, readonly string[]>();
   /** The test's machines, as they boot. */
@@ -73,6 +76,7 @@ export class RunningServices implements ServicesRun {
     this.options = options;
     this.orchestrator = orchestrator;
     this.workspace = workspace;
+    this.requests = new RequestWatch(orchestrator, options.deployment.services);
     for (const service of options.deployment.services) {
       for (const name of service.instances) this.members.set(name, new Member(service));
       for (const host of [service.name, ...service.hosts]) this.#hosts.set(host.toLowerCase(), service.instances);
@@ -83,6 +87,15 @@ export class RunningServices implements ServicesRun {
 
   get releases(): readonly string[] {
     return this.options.deployment.commandReleases ?? [];
+  }
+
+  /** Whether a service's own code can fail the run at any time. */
+  get callsAlways(): boolean {
+    const { services, releases } = this.options.deployment;
+    return services.some(
+      ({ kind, spec, files }) =>
+        kind === "run" && (releases.length > 0 || factsOf(this.workspace.program(spec as string, files)).callsAlways),
+    );
   }
 
   dataAfterJobs(instance: string): string | undefined {

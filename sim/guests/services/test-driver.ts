@@ -5,6 +5,7 @@ import type { CallOutcome, Orchestrator, Oversights, TestStage, UserError } from
 import { LEADER_TIMER, TEST_MACHINE } from "../../scenario/services/config.ts";
 import { UnsupportedError } from "../async/guest.ts";
 import type { ServiceReport, TestError, TestOutcome } from "../async/service-bridge.ts";
+import { factsOf } from "./code-facts.ts";
 import { problemWithExports, type Exports } from "./exports.ts";
 import { noteFindings } from "./findings.ts";
 import { LeaderWatch } from "./leader.ts";
@@ -19,6 +20,7 @@ const CHECK = "check";
 const FIRST_LEADER_NS = seconds(30);
 const POLL_NS = { ready: ms(10), check: ms(100) };
 const RETRY_NS = { first: ms(100), max: seconds(1) };
+const STABLE_REPEATS = 2;
 
 interface Call {
   readonly stage: TestStage | "leader";
@@ -27,6 +29,7 @@ interface Call {
   /** `node` is set if the test exports `operations`. */
   readonly operation?: Operation & { readonly node?: string };
   readonly iteration?: number;
+  readonly random?: number[];
 }
 
 /** An operation that throws may have taken effect. A call of `client` has no effect that a checker looks at. */
@@ -45,7 +48,8 @@ export class TestDriver {
   readonly #run: RunningServices;
   readonly #orchestrator: Orchestrator;
   readonly #calls = new Map<number, Call>();
-  readonly #iterations = new Map<string, number>();
+  /** By client: how many calls it has made, and the next `iteration`. */
+  readonly #progress = new Map<string, { readonly calls: number; readonly next: number }>();
   #process: TestProcess | undefined;
   #exports: Exports | undefined;
   #lastCall = 0;
@@ -55,6 +59,7 @@ export class TestDriver {
   #hasFoundLeader = false;
   #leaderError: UserError | undefined;
   #mayRetry = true;
+  #lastFailure: { readonly message?: string | undefined; readonly repeats: number } = { repeats: 0 };
   /** Set if a call of `client` has ended since the last attempt of `check` started. */
   #isCheckStale = false;
   /** How many calls of `client` were in flight when that attempt started. */
@@ -86,18 +91,21 @@ export class TestDriver {
   }
 
   onMessage(ctx: ClientCtx, message: AnyMessage, from: string): void {
+    this.#run.requests.onReceive(ctx.self, from, message);
     this.#enter(ctx, ({ guest }) => guest.onMessage(message, from));
   }
 
   onOperation(ctx: ClientCtx, operation: NonNullable<Call["operation"]>): void {
-    const iteration = this.#iterations.get(ctx.self) ?? 0;
-    this.#iterations.set(ctx.self, iteration + 1);
+    const { calls = 0, next = 0 } = this.#progress.get(ctx.self) ?? {};
+    const { iteration = next, random = [] } = this.#orchestrator.pinsOf(ctx.self, calls) ?? {};
+    this.#progress.set(ctx.self, { calls: calls + 1, next: iteration + 1 });
     const timeoutMs = this.#run.options.timeoutNs / NS_PER_MS;
     const argument =
       operation.node === undefined
         ? { id: Number(ctx.self.slice(1)), iteration }
         : { ...operation, client: ctx.self, attempt: 1, timeoutMs };
-    this.#enter(ctx, () => this.#call({ stage: "client", machine: ctx.self, operation, iteration }, argument));
+    const call = { stage: "client", machine: ctx.self, operation, iteration } as const;
+    this.#enter(ctx, () => this.#call({ ...call, random: [...random] }, argument));
   }
 
   /** The module is loaded this late because its top level may connect to a service. */
@@ -131,7 +139,8 @@ export class TestDriver {
 
   #call(call: Pick<Call, "stage"> & Partial<Call>, argument = {}): void {
     this.#calls.set((this.#lastCall += 1), { machine: TEST_MACHINE, ...call, startedNs: this.#orchestrator.now });
-    this.#process?.call(this.#lastCall, call.operation?.node === undefined ? call.stage : "operation", argument);
+    const stage = call.operation?.node === undefined ? call.stage : "operation";
+    this.#process?.call(this.#lastCall, stage, argument, call.random);
   }
 
   #onReport(report: ServiceReport): void {
@@ -164,8 +173,18 @@ export class TestDriver {
     if (stage === "setup") return error === undefined ? this.#afterSetup() : undefined;
     // A retry could only hide an error in the test's own code.
     if (error?.kind === "bug") return void (this.#mayRetry = false);
-    const delayNs = Math.min(RETRY_NS.max, RETRY_NS.first * 2 ** (this.#attempts - 1));
-    if (error !== undefined || this.#isCheckStale) this.#checkAfter(delayNs);
+    if (error !== undefined || this.#isCheckStale) this.#checkAfter(this.#retryDelayNs(error));
+    else if (this.#pending("client").length === 0 && !this.#run.callsAlways) this.#orchestrator.conclude();
+  }
+
+  /** A search skips to the last attempt once a failure has stopped changing, because only that one decides. */
+  #retryDelayNs(error: UserError | undefined): number {
+    const { isSearching, now, delayNs } = this.#orchestrator;
+    const isSame = error !== undefined && error.message === this.#lastFailure.message && this.#racing === 0;
+    this.#lastFailure = { message: error?.message, repeats: isSame ? this.#lastFailure.repeats + 1 : 0 };
+    const usualNs = Math.min(RETRY_NS.max, RETRY_NS.first * 2 ** (this.#attempts - 1));
+    if (!isSearching || this.#lastFailure.repeats < STABLE_REPEATS) return usualNs;
+    return Math.max(RETRY_NS.max, this.#run.options.durationNs + delayNs - RETRY_NS.max - now);
   }
 
   /** How many assertions the test has evaluated since this was last called. */
@@ -215,11 +234,14 @@ export class TestDriver {
   }
 
   #noteCall(
-    { machine, startedNs, operation }: Call,
+    { machine, startedNs, operation, iteration, random = [] }: Call,
     outcome: CallOutcome,
     { error, ignoredStatus, hasReturnedFalse }: TestOutcome = {},
   ): void {
-    const chosen = { operation: operation?.operation, target: operation?.node, hasReturnedFalse };
+    const { workspace, options } = this.#run;
+    const { usesIteration, usesRandom } = factsOf(workspace.testProgram(options.deployment.test as string));
+    const inputs = { ...(usesIteration && { iteration }), ...(usesRandom && random.length > 0 && { random }) };
+    const chosen = { operation: operation?.operation, target: operation?.node, hasReturnedFalse, ...inputs };
     this.#orchestrator.note({ type: "call", node: machine, startedNs, outcome, error, ignoredStatus, ...chosen });
   }
 

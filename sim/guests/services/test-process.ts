@@ -16,6 +16,7 @@ type Action = (ctx: ClientCtx) => void;
 /** Runs what another machine's event has queued for this one. */
 const WAKE = "wake";
 const SYNCED = "synced";
+const MAX_SAMPLES = 12;
 const WITHOUT_DATA = new Set(["SYN", "SYN-ACK", "ACK", "FIN", "RST"]);
 
 export class TestProcess {
@@ -30,6 +31,7 @@ export class TestProcess {
   readonly #syncs: number[] = [];
   /** The context of the event in progress. */
   #ctx: ClientCtx;
+  #samples: { readonly values: number[]; used: number } | undefined;
 
   constructor(run: RunningServices, ctx: ClientCtx, onReport: (report: ServiceReport) => void) {
     const { workspace, options } = run;
@@ -59,8 +61,17 @@ export class TestProcess {
     if (queue.push(action) === 1) this.#run.orchestrator.setTimer(machine, WAKE, 0);
   }
 
-  call(call: number, stage: TestFunction, argument: object): void {
+  /** The call's first random numbers are `random`, which also receives any further ones until the call waits. */
+  call(call: number, stage: TestFunction, argument: object, random?: number[]): void {
+    this.#samples = random && { values: random, used: 0 };
     this.guest.enter(({ service }) => service.call(call, stage, this.#ctx.self, JSON.stringify(argument)));
+    this.#samples = undefined;
+  }
+
+  #sample(fresh: number): number {
+    const samples = this.#samples;
+    if (samples === undefined || samples.used === MAX_SAMPLES) return fresh;
+    return (samples.values[samples.used++] ??= fresh);
   }
 
   onTimer(name: string): void {
@@ -74,7 +85,9 @@ export class TestProcess {
     const isNew = message.type === "SYN" || message.type === "UDP";
     if (isNew && !this.#owners.has(fromPort))
       this.#owners.set(fromPort, this.guest.entries.service.machine() ?? this.#ctx.self);
-    this.on(this.#owners.get(fromPort) ?? this.#ctx.self, (ctx) => ctx.send(to, message));
+    this.on(this.#owners.get(fromPort) ?? this.#ctx.self, (ctx) => {
+      if (this.#run.requests.onSend(ctx.self, to, message)) ctx.send(to, message);
+    });
   }
 
   /** The test has one exact clock, and a disk that no fault affects. */
@@ -95,6 +108,7 @@ export class TestProcess {
       },
       machine: Object.create(machine, {
         steadyNow: { get: () => orchestrator.now },
+        random: { value: () => this.#sample(machine.random()) },
         takeDiskFaults: { value: undefined },
       }) as GuestCtx["machine"],
       disk: { append: ignore, truncate: ignore, sync, read: () => Log.of() },

@@ -5,6 +5,16 @@ import type { FieldsShape, FileShape } from "../reading/shape.ts";
 /** Beyond this a script is no longer one that a person writes; a rate is meant. */
 export const MOST_SCRIPTED = 100_000;
 
+/** They keep a call of a test's `client` the same when the calls before it are removed. */
+const callFields: FieldsShape["fields"] = {
+  iteration: { type: "integer", min: 0, summary: "The call's `iteration`. Default: one more than the client's last." },
+  random: {
+    type: "list",
+    of: { type: "number", min: 0, max: 0.9999 },
+    summary: "The first results of `Math.random()` in the call, before it waits for anything.",
+  },
+};
+
 /** `served`: the protocol's operations, where they are known, and none for the calls of a test; `hasTransactions`: whether `txn` among them is one of transactions. */
 export function script(served: readonly string[] | undefined, hasTransactions: boolean): FileShape {
   const key: FileShape = { type: "text", summary: "Runs this operation on the given key." };
@@ -19,6 +29,7 @@ export function script(served: readonly string[] | undefined, hasTransactions: b
       at: { type: "duration", summary: "When the operation is invoked." },
       client: { type: "text", summary: "The client that invokes it: c1, c2, …" },
       to: { type: "text", summary: "The node that the client contacts first. Default: chosen by `target`." },
+      ...(served?.length === 0 && callFields),
       ...Object.fromEntries((served ?? (hasTransactions ? [TXN] : [])).map((f) => [f, of(f)])),
     },
     ...(served === undefined ? { others: { pattern: "^(?!(at|client|to|txn)$)[A-Za-z][A-Za-z0-9_-]*$", shape: key, shapeOf: () => key } } : served.length > 0 && { oneOf: [served] }),

@@ -1,12 +1,14 @@
-/** What differs in a random schedule for services: its kinds, its targets, the test's links, and fault points. */
+/** What differs in a random schedule for services: its kinds, its targets, the test's links, and its triggers. */
 import { hasEffect } from "../../faults/kinds.ts";
 import { ms, NS_PER_MS } from "../../kernel/time.ts";
+import type { RequestStep } from "../../runtime/process.ts";
 import type { Dice } from "../random/dice.ts";
 import type { DrawnFault, RandomSettings } from "../random/schedule.ts";
 import type { Scene } from "../random/victims.ts";
 import { formatDuration } from "../values/quantities.ts";
 import type { CodeFacts, ServiceConfig } from "./config.ts";
 import { serviceKinds } from "./kinds.ts";
+import { DISTINCT, RECOVERY, triggerText } from "./triggers.ts";
 
 export interface ServicesScene extends CodeFacts {
   readonly services: readonly ServiceConfig[];
@@ -18,7 +20,26 @@ const probabilities = {
   clientLink: 0.35,
   /** That a schedule kills processes at fault points, if the code has any. */
   faultPoints: 0.6,
+  /** That a schedule interrupts statements, and that it interrupts recoveries. */
+  statements: 0.8,
+  recoveries: 0.7,
 };
+/** A schedule has one fault for a statement in each such stretch, in milliseconds, up to a limit. */
+const STATEMENT_FAULTS = { everyMs: 700, max: 24 };
+/** How many distinct statements the services have is not known, so each schedule assumes one of these. */
+const STATEMENT_COUNTS = [2, 4, 4, 8, 8, 16, 32];
+/** In milliseconds: shorter than most timeouts and leases, about as long, and longer. */
+const DELAYS_MS = [250, 250, 700, 1_300, 2_500];
+const DOWNTIMES_MS = [20, 20, 300];
+
+/** The ways to interrupt a request. The first two act before it takes effect, and the others after. */
+const interruptions: readonly { readonly step: RequestStep; readonly kind: string }[] = [
+  { step: "sending", kind: "kill" },
+  { step: "sent", kind: "block" },
+  { step: "sent", kind: "kill" },
+  { step: "sent", kind: "pause" },
+  { step: "received", kind: "block" },
+];
 const MAX_FAULT_POINTS = 3;
 const MIN_LENGTH_MS = 20;
 
@@ -95,6 +116,30 @@ function faultPointFaults([from, until]: Window, kinds: readonly string[], scene
   });
 }
 
+/** Faults at the nth distinct statement from some time on, so that a rare statement is as likely as a frequent one. */
+function requestFaults([from, until]: Window, kinds: readonly string[], scene: Scene, dice: Dice): DrawnFault[] {
+  const usable = interruptions.filter(({ kind }) => kinds.includes(kind));
+  const count = Math.min(STATEMENT_FAULTS.max, Math.floor((until - from) / STATEMENT_FAULTS.everyMs));
+  if (usable.length === 0 || scene.reach !== undefined) return [];
+  const { clients } = scene.services as ServicesScene;
+  const faultAt = (start: number, type: string, nth: number, ways: typeof usable): DrawnFault => {
+    const { step, kind } = dice.pick(ways);
+    const lasts = Math.min(Math.floor((until - start) / 2), dice.pick(kind === "kill" ? DOWNTIMES_MS : DELAYS_MS));
+    const target = kind === "block" ? { from: "emitter", to: ["all", ...clients] } : "emitter";
+    const between = [time(start), time(until)] as const;
+    return { when: triggerText({ step, type }), ...(nth > 1 && { nth }), between, for: time(lasts), [kind]: target };
+  };
+  const starts = Array.from({ length: count }, (_, at) => from + Math.floor((at * (until - from)) / count));
+  const statements = dice.pick(STATEMENT_COUNTS);
+  const aimed = dice.chance(probabilities.statements) ? starts : [];
+  const kills = usable.filter(({ kind }) => kind === "kill");
+  const recovering = kills.length > 0 && dice.chance(probabilities.recoveries) ? starts : [];
+  return [
+    ...aimed.map((start) => faultAt(start, DISTINCT, dice.whole(1, statements), usable)),
+    ...recovering.filter((_, at) => at % 2 === 0).map((start) => faultAt(start, RECOVERY, dice.whole(1, 3), kills)),
+  ];
+}
+
 /** In milliseconds. */
 type Window = readonly [from: number, until: number];
 
@@ -110,9 +155,7 @@ export function forServices(faults: DrawnFault[], settings: RandomSettings, scen
     ...clientLinkFaults(window, kinds, scene, dice),
     ...(settings.moments ? faultPointFaults(window, kinds, scene, dice) : []),
   ];
-  const named = added.map((fault) => (settings.name === undefined ? fault : { name: settings.name, ...fault }));
-  return [
-    ...faults.filter((fault) => !stopsClock(fault)).flatMap((one) => withoutOmitted(one, services, dice)),
-    ...named,
-  ];
+  const kept = faults.filter((fault) => !stopsClock(fault)).flatMap((one) => withoutOmitted(one, services, dice));
+  if (settings.moments) added.push(...requestFaults(window, kinds, scene, dice));
+  return [...kept, ...added.map((fault) => (settings.name === undefined ? fault : { name: settings.name, ...fault }))];
 }

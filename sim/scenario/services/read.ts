@@ -22,6 +22,7 @@ import { checkJobs, namedTargets } from "./jobs.ts";
 import { serviceKinds } from "./kinds.ts";
 import { checkPromotions, hasPrimary, hostNamesOf, withReplicas } from "./replication.ts";
 import type { PostgresSpec } from "./servers.ts";
+import { parseTrigger, problemWithTrigger } from "./triggers.ts";
 
 export interface ServiceFile {
   readonly count?: number;
@@ -207,8 +208,12 @@ function checkEvents({ faults = [] }: ScenarioFile, faultPoints: readonly string
     const event = item?.common["when"];
     if (typeof event !== "string" || known.includes(event)) continue;
     const place = reader.spotOf(`faults.${at}.when`);
+    const trigger = parseTrigger(event);
+    const problem = trigger && problemWithTrigger(trigger);
+    if (problem !== undefined) reader.report(place, ...problem);
+    if (trigger !== undefined) continue;
     const message = `no service calls faultPoint(${JSON.stringify(event)})${didYouMean(event, known)}`;
-    reader.report(place, message, `events: ${known.join(", ")}`);
+    reader.report(place, message, `events: ${known.join(", ")}, sent(TYPE), received(TYPE)`);
   }
 }
 

@@ -22,6 +22,17 @@ export interface ServicesResult {
   readonly faultFreeCalls?: number;
   /** The faults that were active while a call was in flight. */
   readonly faultsDuringCalls?: number;
+  /** The distinct statements, commands and HTTP requests that services sent. */
+  readonly statements?: readonly StatementResult[];
+}
+
+export interface StatementResult {
+  readonly service: string;
+  /** With `?` for each value. */
+  readonly statement: string;
+  /** Whether it was ever lost or delayed before it could take effect, and whether its reply was. */
+  readonly interruptedBefore: boolean;
+  readonly interruptedAfter: boolean;
 }
 
 export interface ProcessExitResult {

@@ -1,6 +1,7 @@
 /** A scripted workload: what the file says of each operation, checked, and in ready units. */
 import type { AnyProtocol } from "../../protocol.ts";
-import type { ScriptedOperation } from "../../world/config.ts";
+import type { CallPins, ScriptedOperation } from "../../world/config.ts";
+import { CALL } from "../services/config.ts";
 import { didYouMean } from "../reading/diagnostics.ts";
 import type { ScenarioFile, ScriptedFile } from "../file.ts";
 import { MOST_SCRIPTED } from "../format/script.ts";
@@ -67,7 +68,9 @@ export function scriptConfig(file: ScenarioFile, protocol: AnyProtocol): Scripte
       const f = Object.keys(keys).find((name) => served.includes(name)) ?? (served[0] as string);
       const node = to === undefined ? undefined : (file.nodes as readonly string[]).indexOf(to);
       const about = Array.isArray(keys[f]) ? { key: "", steps: stepsOf(keys) } : { key: String(keys[f]) };
-      return { at, client: clientIndex(client, file.clientNames), f, ...about, ...(node !== undefined && { to: node }) };
+      const { iteration, random } = (f === CALL ? keys : {}) as CallPins;
+      const pins = (iteration ?? random) !== undefined && { pins: { iteration, random } };
+      return { at, client: clientIndex(client, file.clientNames), f, ...about, ...(node !== undefined && { to: node }), ...pins };
     })
     .sort((a, b) => a.at - b.at);
 }

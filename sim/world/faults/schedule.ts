@@ -32,6 +32,8 @@ export interface UnstartedFault {
   readonly seen: number;
 }
 
+const NONE: readonly number[] = [];
+
 /** When the faults of a scenario begin and end. */
 export class Schedules {
   /** By position in the scenario: the endpoints that each fault has affected. */
@@ -44,6 +46,8 @@ export class Schedules {
   #nextId = 0;
   /** By position: how many occurrences there have been of the event that it waits for, within its window. */
   #seen: number[];
+  /** The keys of those occurrences, each after its fault's position. */
+  #seenKeys = new Set<string>();
   /** The positions of the faults that have started. */
   #started = new Set<number>();
   /** While a fault with `when` selects its targets: the endpoint that emitted the event. */
@@ -74,14 +78,21 @@ export class Schedules {
     });
   }
 
-  /** An event of the protocol: some fault may wait for it. */
-  onEmit(event: string, cause: number, emitter: number): void {
-    if (!this.#awaited.has(event)) return;
-    this.#world.config.faults.forEach((fault, index) => {
-      if (fault.start.type !== "when" || fault.start.event !== event || !this.#counts(fault.start.between)) return;
+  get awaitedEvents(): readonly string[] {
+    return [...this.#awaited];
+  }
+
+  /** An event of the protocol. A fault counts each `key` once. Returns the positions of the faults that it starts. */
+  onEmit(event: string, cause: number, emitter: number, key?: string): readonly number[] {
+    if (!this.#awaited.has(event)) return NONE;
+    return this.#world.config.faults.flatMap((fault, index) => {
+      if (fault.start.type !== "when" || fault.start.event !== event || !this.#counts(fault.start.between)) return [];
+      if (key !== undefined && this.#seenKeys.has(`${index} ${key}`)) return [];
+      if (key !== undefined) this.#seenKeys.add(`${index} ${key}`);
       this.#seen[index] = (this.#seen[index] as number) + 1;
-      if (this.#seen[index] !== fault.start.nth) return;
+      if (this.#seen[index] !== fault.start.nth) return [];
       this.#world.scheduleAt(this.#world.now + this.#draw(index, fault.start.after), { type: "fault", index, occurrence: 0, cause, emitter });
+      return [index];
     });
   }
 
@@ -92,14 +103,20 @@ export class Schedules {
 
   /** Whether a fault ends the process of a node as soon as that node has emitted the event `count` more times. */
   killsAt(node: string, event: string, count: number): boolean {
-    const role = this.#world.topology.roleOf(this.#world.endpoint(node));
-    return this.#world.config.faults.some((config, index) => {
-      const { start, kind, params, lasts } = config;
-      if (start.type !== "when" || start.event !== event || start.after[1] > 0 || !this.#counts(start.between)) return false;
-      const isKill = (kind === "kill" || kind === "crash") && params.amid === undefined && this.#fits(config, lasts?.[1] ?? 0);
-      const isTarget = params.value?.type === "role" ? params.value.role === role : [EMITTER, node].includes(params.value?.node);
-      return isKill && isTarget && (this.#seen[index] as number) + count === start.nth;
+    return this.#world.config.faults.some(({ start }, index) => {
+      if (start.type !== "when" || start.event !== event || !this.#counts(start.between)) return false;
+      return (this.#seen[index] as number) + count === start.nth && this.endsProcess(index, node);
     });
+  }
+
+  /** Whether a fault that this node's event starts now ends that node's process at once. */
+  endsProcess(index: number, node: string): boolean {
+    const config = this.#world.config.faults[index] as FaultConfig;
+    const { start, kind, params, lasts } = config;
+    if (start.type !== "when" || start.after[1] > 0) return false;
+    const role = this.#world.topology.roleOf(this.#world.endpoint(node));
+    const isKill = (kind === "kill" || kind === "crash") && params.amid === undefined && this.#fits(config, lasts?.[1] ?? 0);
+    return isKill && (params.value?.type === "role" ? params.value.role === role : [EMITTER, node].includes(params.value?.node));
   }
 
   onDue(index: number, occurrence: number, cause: number, emitter?: number): void {
@@ -257,6 +274,7 @@ export class Schedules {
     copy.#nextId = this.#nextId;
     copy.#started = new Set(this.#started);
     copy.#seen = this.#seen.slice();
+    copy.#seenKeys = new Set(this.#seenKeys);
     copy.targets = new Map(this.targets);
     copy.unpersisted = this.unpersisted && new UnpersistedChanges(this.unpersisted);
     copy.#underway = new Map(

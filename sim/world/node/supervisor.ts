@@ -1,18 +1,26 @@
 /** Restarts, stops and deploys processes, and holds back the workload and the faults until a test's setup has run. */
 import { ms } from "../../kernel/time.ts";
-import type { CodeTracer, Orchestrator, ProcessNote } from "../../runtime/process.ts";
+import type { CodeTracer, Orchestrator, ProcessNote, TriggeredFault } from "../../runtime/process.ts";
+import type { CallPins, WorkloadConfig } from "../config.ts";
 import type { WorldEvent } from "../event.ts";
+import type { UnstartedFault } from "../faults/schedule.ts";
 import type { Postponement } from "./postponement.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
 
 interface SupervisorWorld {
   readonly now: number;
   readonly events: number;
+  readonly config: { readonly nodes: readonly string[]; readonly workload: WorkloadConfig };
   readonly postponement: Postponement;
   readonly schedules: {
     readonly isAnyEnding: boolean;
+    readonly unstarted: readonly UnstartedFault[];
     killsAt(node: string, event: string, count: number): boolean;
+    readonly awaitedEvents: readonly string[];
+    onEmit(event: string, cause: number, emitter: number, key?: string): readonly number[];
+    endsProcess(index: number, node: string): boolean;
   };
+  interrupt(): void;
   endpoint(name: string): number;
   simulated(index: number): SimulatedNode;
   schedule(after: number, event: WorldEvent): number;
@@ -45,6 +53,9 @@ export class Supervisor implements Orchestrator {
   cause = -1;
   serving: Orchestrator["serving"] = { operation: -1, attempt: 0 };
   readonly tracer: CodeTracer | undefined;
+  isSearching = false;
+  /** Set once a run that is only searching has nothing left to find. */
+  hasConcluded = false;
   readonly #world: SupervisorWorld;
   readonly #entries = new Map<number, string>();
   readonly #endListeners: (() => void)[] = [];
@@ -100,6 +111,33 @@ export class Supervisor implements Orchestrator {
 
   isKilledAt(node: string, event: string, count: number): boolean {
     return !this.#world.postponement.isWaiting && this.#world.schedules.killsAt(node, event, count);
+  }
+
+  get hasStarted(): boolean {
+    return !this.#world.postponement.isWaiting;
+  }
+
+  get awaitedEvents(): readonly string[] {
+    return this.#world.schedules.awaitedEvents;
+  }
+
+  trigger(event: string, node: string, key?: string): readonly TriggeredFault[] {
+    const { schedules } = this.#world;
+    const faults = schedules.onEmit(event, this.cause, this.#world.endpoint(node), key);
+    return faults.map((fault) => ({ fault, isKill: schedules.endsProcess(fault, node) }));
+  }
+
+  pinsOf(client: string, nth: number): CallPins | undefined {
+    const { nodes, workload } = this.#world.config;
+    const index = this.#world.endpoint(client) - nodes.length;
+    return workload.script?.filter((one) => one.client === index)[nth]?.pins;
+  }
+
+  conclude(): void {
+    const mayStillStart = ({ config: { start } }: UnstartedFault): boolean =>
+      start.type === "when" && start.between === undefined;
+    this.hasConcluded = this.isSearching && !this.#world.schedules.unstarted.some(mayStillStart);
+    if (this.hasConcluded) this.#world.interrupt();
   }
 
   note(note: ProcessNote): void {

@@ -1,0 +1,27 @@
+/** The distinct statements that a run's services sent, and whether a fault interrupted them. */
+import type { RequestRecord } from "../runtime/process.ts";
+import type { ServiceConfig } from "../scenario/services/config.ts";
+import type { StatementResult } from "../scenario/services/result.ts";
+
+/** Keys that are built from names, such as `user:alice`, can make any number of statements. */
+const MAX_STATEMENTS = 100;
+
+export function statementsOf(
+  requests: readonly RequestRecord[],
+  services: readonly ServiceConfig[],
+): StatementResult[] {
+  const senders = new Map(services.flatMap(({ name, instances }) => instances.map((node) => [node, name] as const)));
+  const found = new Map<string, StatementResult>();
+  for (const { from, statements, isBefore, isAfter } of requests) {
+    const service = senders.get(from);
+    if (service === undefined) continue;
+    for (const statement of statements) {
+      const key = `${service} ${statement}`;
+      const known = found.get(key);
+      const interruptedBefore = isBefore ?? known?.interruptedBefore ?? false;
+      const interruptedAfter = isAfter ?? known?.interruptedAfter ?? false;
+      found.set(key, { service, statement, interruptedBefore, interruptedAfter });
+    }
+  }
+  return [...found.values()].slice(0, MAX_STATEMENTS);
+}

@@ -1,0 +1,44 @@
+/** The events of services' requests, such as `sent(SQLQuery UPDATE accounts)`. */
+import { serverMessageTypes } from "../../explain/wire/types.ts";
+import type { RequestStep } from "../../runtime/process.ts";
+import { didYouMean } from "../reading/diagnostics.ts";
+
+/** In place of a type: each statement's first execution within a fault's window. */
+export const DISTINCT = "distinct";
+/** In place of a type: a process's first few distinct writes after a restart or a reconnect. */
+export const RECOVERY = "recovery";
+
+export interface RequestTrigger {
+  readonly step: RequestStep;
+  readonly type: string;
+  /** The first words of a statement, with `?` for each value. */
+  readonly statement?: string | undefined;
+}
+
+const REQUEST_TYPES = ["SQLQuery", "RedisCommand", "HTTP", "TCP"];
+const OTHER_TYPES = [...serverMessageTypes, "HTTPResponse", "UDP", "SYN", "SYN-ACK", "ACK", "FIN", "RST"];
+
+/** Undefined for any other event. */
+export function parseTrigger(event: string): RequestTrigger | undefined {
+  const [, step, type, statement] = /^(sending|sent|received)\((\S+?)(?: (.+))?\)$/.exec(event) ?? [];
+  return type === undefined ? undefined : { step: step as RequestStep, type, statement };
+}
+
+export const triggerText = ({ step, type, statement }: RequestTrigger): string =>
+  `${step}(${type}${statement === undefined ? "" : ` ${statement}`})`;
+
+export function matches(trigger: RequestTrigger, type: string, statement: string): boolean {
+  const start = trigger.statement?.toLowerCase();
+  return trigger.type === type && (start === undefined || `${statement.toLowerCase()} `.startsWith(`${start} `));
+}
+
+/** An error and its hint, if no message can ever match. */
+export function problemWithTrigger({ step, type, statement }: RequestTrigger): readonly [string, string] | undefined {
+  const ofRequests = statement === undefined ? [...REQUEST_TYPES, DISTINCT, RECOVERY] : REQUEST_TYPES;
+  const all = [...new Set([...REQUEST_TYPES, DISTINCT, RECOVERY, ...OTHER_TYPES])];
+  if (!all.includes(type))
+    return [`services send no message of type \`${type}\`${didYouMean(type, all)}`, `types: ${all.join(", ")}`];
+  if (ofRequests.includes(type) || (statement === undefined && step !== "sending")) return undefined;
+  const what = statement === undefined ? "`sending`" : "a statement";
+  return [`${what} needs a type of request, and \`${type}\` is not one`, `requests: ${REQUEST_TYPES.join(", ")}`];
+}
