@@ -19,5 +19,5 @@ export function changedServices(
   if (change?.type === "fault") append("faults", change.fault);
   if (change?.type === "luck") append("luck", `{ from: ${formatTime(change.fromNs)}, seed: ${change.seed} }`);
   if (change?.type === "faultless") document.delete("faults");
-  return { name, source: document.toString({ lineWidth: 0 }), isForCommandLine: true };
+  return { name: change?.name ?? name, source: document.toString({ lineWidth: 0 }), isForCommandLine: true };
 }

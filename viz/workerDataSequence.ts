@@ -19,12 +19,15 @@ export function dataSequenceOf(story: DataStory): { sequence: SequenceRow[]; lif
   }));
   const servers = [...new Set(steps.flatMap((step) => serverOf(step) ?? []))];
   const columnOf = (lane: number): number => (lane === 0 ? 0 : lane + servers.length);
+  const nodes = story.lanes.map(({ node }) => node).toSpliced(1, 0, ...servers);
+  const targetOf = (step: DataStep): number =>
+    nodes.findIndex((node) => step.type === "fault" && step.nodes.includes(node));
   const rows = steps.map((step): SequenceRow => {
     const [action, outcome] = stepParts(step);
     const [server, frames] = [serverOf(step), framesText(step, true)];
     const { event, timeNs, lane } = step;
     const target = server === undefined ? undefined : 1 + servers.indexOf(server);
-    const from = lane === undefined ? (target ?? -1) : columnOf(lane);
+    const from = lane === undefined ? (target ?? targetOf(step)) : columnOf(lane);
     const isLost =
       step.type === "missing" || step.type === "refused" || (step.type === "exchange" && step.fate === "undelivered");
     const type = step.type === "fault" ? "fault" : isLost ? "lost" : lane === undefined || !target ? "note" : "message";

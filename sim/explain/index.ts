@@ -14,4 +14,3 @@ export { formatInstant, formatTimeColumn } from "./times.ts";
 export { operationText } from "./operation.ts";
 export { circleName, inTime, keysBetween } from "./refutation.ts";
 export { formatFields, formatValue, listOf } from "./value.ts";
-export { involvedIn } from "./data/involved.ts";

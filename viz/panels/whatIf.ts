@@ -14,7 +14,7 @@ import {
 import type { Change, Changed, OptionShown, ScenarioText } from "../model/wire.ts";
 import type { Panel, View } from "../view.ts";
 import { menu } from "./menu.ts";
-import { filesToRun } from "./whatIfFiles.ts";
+import { showFiles } from "./whatIfFiles.ts";
 
 export interface WhatIfActions {
   /** Runs a scenario that was made of this run's, and shows both side by side, where they part. */
@@ -46,10 +46,9 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
   const branch = (change: Change): void =>
     void ask(change, (scenario) => {
       if (change.type === "luck") nextLuck();
-      if (scenario.isForCommandLine === true)
-        return void ask(undefined, (asIs) => problem.replaceChildren(...filesToRun(scenario, asIs, actions.saveText)));
-      element.open = false;
-      actions.branch(scenario);
+      element.open = scenario.isForCommandLine === true;
+      if (!element.open) return actions.branch(scenario);
+      void ask(undefined, (asIs) => showFiles(problem, scenario, asIs, actions.saveText));
     });
   /** What cannot be run again says so before anything is chosen. */
   const fill = async (): Promise<void> => {

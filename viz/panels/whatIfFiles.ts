@@ -2,17 +2,24 @@
 import { h } from "../dom.ts";
 import type { ScenarioText } from "../model/wire.ts";
 
-export function filesToRun(
+export function showFiles(
+  place: HTMLElement,
   changed: ScenarioText,
   original: ScenarioText,
   save: (scenario: ScenarioText) => void,
-): HTMLElement[] {
+): void {
   const button = (name: string, { source }: ScenarioText): HTMLElement =>
     h("button", { type: "button", class: "story-button", click: () => save({ name, source }) }, `${name}.yaml`);
-  return [
-    h("span", {}, "Services do not run in a browser. Save both files next to the scenario of this run:"),
+  place.replaceChildren(
+    h(
+      "span",
+      {},
+      h("strong", {}, changed.name),
+      ". Services need the command line. Save both files beside this run's scenario:",
+    ),
     h("span", { class: "what-if-files" }, button("what-if", changed), button("as-is", original)),
     h("code", {}, "npx splitbrain run what-if.yaml"),
     h("code", {}, "npx splitbrain diff as-is.yaml what-if.yaml"),
-  ];
+  );
+  place.scrollIntoView({ block: "nearest" });
 }

@@ -108,7 +108,7 @@ function statementSection({ rows, total }: PostMortem["statements"] = { rows: []
     rows: timed(
       rows,
       ({ timeNs }) => timeNs,
-      ({ between, text }) => [between, text],
+      ({ type, between, text }) => [type === "event" ? "" : between, text],
     ),
     note: total > rows.length ? `${rows.length} of ${total} are shown. The replay has the others.` : undefined,
   };

@@ -1,7 +1,7 @@
 /** A pattern in one sentence, and its usual fix in another. */
 import { shorten } from "../shorten.ts";
 import { listOf } from "../value.ts";
-import type { PatternName, Role } from "./patterns.ts";
+import type { PatternName, Role } from "./patterns/match.ts";
 import type { DataStep, DataStory, ExchangeStep } from "./story.ts";
 import { laneLetter, replyText, roughly, siteOf } from "./words.ts";
 
@@ -151,7 +151,9 @@ function overlapText({ steps, lanes, items }: DataStory): string | undefined {
 
 export function headlineOf(story: DataStory): string {
   const { pattern, steps, items } = story;
-  const roles = steps.toReversed().map((step) => [step.type === "exchange" ? step.role : step.type, step] as const);
+  const roles = steps
+    .toSorted((a, b) => a.weight - b.weight)
+    .map((step) => [step.type === "exchange" ? step.role : step.type, step] as const);
   if (pattern !== undefined) return SENTENCES[pattern](Object.fromEntries(roles) as Roles);
   const read = listOf(items.map(({ store, name }) => `${STORES[store]} ${shorten(name, 40)}`));
   return items.length === 0

@@ -1,6 +1,6 @@
 /** The calls of the test and the faults that a failed assertion is about, so that shrinking can try those first. */
 import { endpointName } from "../names.ts";
-import { overlaps, writesOf, type Work } from "./exchange.ts";
+import { itemOf, writesOf, type Work } from "./exchange.ts";
 import { ancestryOf, Focus, treeOf, type FailedAssertion } from "./focus.ts";
 import type { Recording } from "./recorder.ts";
 import { faultsOn, suspectsOf } from "./suspects.ts";
@@ -23,11 +23,8 @@ export interface Involved {
 function callsBehind(works: readonly Work[], focus: Focus): Work[] {
   const roots = new Set(works.map((work) => ancestryOf(work).at(-1) as Work));
   const jobs = [...roots].filter(({ kind }) => kind === "job");
-  const inputs = jobs.flatMap(({ exchanges }) => exchanges.flatMap(({ accesses }) => accesses));
-  const feeds = (work: Work): boolean =>
-    work.exchanges.some((one) =>
-      writesOf(one).some(({ store, name }) => inputs.some((two) => overlaps({ ...two, store, name }, two))),
-    );
+  const inputs = new Set(jobs.flatMap(({ exchanges }) => exchanges.flatMap(({ accesses }) => accesses.map(itemOf))));
+  const feeds = (work: Work): boolean => work.exchanges.flatMap(writesOf).some((one) => inputs.has(itemOf(one)));
   const lastNs = jobs.reduce((last, { start, end }) => Math.max(last, (end ?? start).timeNs), -1);
   const earlier = focus.works.filter(({ kind, start }) => kind === "call" && start.timeNs <= lastNs);
   const feeding = earlier.filter((call) => treeOf(call).some(feeds) && focus.mayConcern(...treeOf(call)));

@@ -17,7 +17,9 @@ function literalOf(value: string | null): string {
 
 /** The statements of a query, without comments. */
 export function splitStatements(sql: string): string[] {
-  const marked = sql.replace(TOKEN, (text) => (isComment(text) ? " " : text === ";" ? "\0" : text));
+  const marked = sql
+    .slice(0, 25 * MAX_LENGTH)
+    .replace(TOKEN, (text) => (isComment(text) ? " " : text === ";" ? "\0" : text));
   return marked.split("\0").filter((one) => one.trim() !== "");
 }
 

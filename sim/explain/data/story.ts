@@ -11,7 +11,7 @@ import {
   type Work,
 } from "./exchange.ts";
 import { Focus, treeOf, type FailedAssertion } from "./focus.ts";
-import type { PatternName, Role } from "./patterns.ts";
+import type { PatternName, Role } from "./patterns/match.ts";
 import type { Fault, Recording } from "./recorder.ts";
 import { hasGoneWrong, suspectsOf, type Suspects } from "./suspects.ts";
 
@@ -227,11 +227,12 @@ class Teller {
     const isAtExchange = exchanges.at(-1)?.origin?.frames[0] === suspended?.frames[0];
     if (suspended !== undefined && work.end === undefined && !isAtExchange)
       steps.push({ type: "suspended", ...suspended.at, lane, frames: suspended.frames, weight: WEIGHT.key });
-    if (request?.replied === undefined || request.reply === undefined || this.works.includes(request.work))
-      return steps;
+    if (request?.replied === undefined || request.reply === undefined) return steps;
     const isTelling =
       this.pattern === undefined || /-(write|only|response)$/.test(this.pattern) || hasGoneWrong(request);
     const isBlamed = /^(memory-only|unsynced-response)$/.test(this.pattern ?? "") && work === this.#suspects.works[0];
+    // Its caller's step shows the response.
+    if (this.works.includes(request.work) && !isBlamed) return steps;
     const weight = isBlamed
       ? WEIGHT.role
       : isTelling

@@ -2,7 +2,8 @@
 import { endpointName } from "../names.ts";
 import { overlaps, writesOf, type Exchange, type Work } from "./exchange.ts";
 import { ancestryOf, replyValues, treeOf, type Focus } from "./focus.ts";
-import { bestMatch, type Match } from "./patterns.ts";
+import { bestMatch } from "./patterns/index.ts";
+import type { Match } from "./patterns/match.ts";
 import type { Fault } from "./recorder.ts";
 
 export interface Suspects {
@@ -14,10 +15,18 @@ export interface Suspects {
 const MAX_WORKS = 3;
 const MAX_CANDIDATES = 200;
 
-export function spanOf({ start, end, exchanges, interruption }: Work): readonly [number, number] {
-  const moments = exchanges.flatMap(({ sent, replied, received }) => [sent, replied, received]);
-  const lastNs = moments.reduce((last, one) => Math.max(last, one?.timeNs ?? 0), (end ?? interruption ?? start).timeNs);
-  return [start.timeNs, lastNs];
+const spans = new WeakMap<Work, readonly [number, number]>();
+
+function spanOf(work: Work): readonly [number, number] {
+  const { start, end, exchanges, interruption } = work;
+  if (!spans.has(work)) {
+    const moments = [
+      end ?? interruption,
+      ...exchanges.flatMap(({ sent, replied, received }) => [sent, replied, received]),
+    ];
+    spans.set(work, [start.timeNs, moments.reduce((last, one) => Math.max(last, one?.timeNs ?? 0), start.timeNs)]);
+  }
+  return spans.get(work) as readonly [number, number];
 }
 
 function areConcurrent(a: Work, b: Work): boolean {

@@ -135,8 +135,9 @@ export class Reports {
       ...lines.map((line) => this.stepOf(line, this.#survey.header.protocol === "services" ? WEIGHT.context : 0)),
       ...withTablesRead(named.length > 1 ? named : rows)
         .slice(-5)
-        .map(({ event, timeNs, between, text }): Candidate => {
-          return { event, timeNs, kind: "event", text: `${between}: ${shortened(text)}`, weight: WEIGHT.effect + 5 };
+        .map(({ event, timeNs, type, between, text }): Candidate => {
+          const who = type === "event" ? "" : `${between}: `;
+          return { event, timeNs, kind: "event", text: who + shortened(text), weight: WEIGHT.effect + 5 };
         }),
     ].filter(({ weight }) => weight > 0);
   }

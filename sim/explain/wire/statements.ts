@@ -82,12 +82,18 @@ export class Statements implements TraceSink {
   readonly #connections = new Map<string, number>();
   /** What they send each other is replication and monitoring. */
   readonly #servers = new Set<number>();
+  /** After a sleep, the events of a real program no longer say which operation they serve. */
+  readonly #programs = new Set<string>();
+  #openCalls = 0;
 
   constructor(names: Names) {
     this.#names = names;
   }
 
   event(event: TraceEvent): void {
+    if (event.kind === "timer" && event.name === "execve") this.#programs.add(endpointName(event.node, this.#names));
+    if (event.kind === "invoke") this.#openCalls += 1;
+    if (event.kind === "ok" || event.kind === "fail" || event.kind === "info") this.#openCalls -= 1;
     if (event.kind === "emit" && event.name === "server.started") this.#servers.add(event.node);
     if (event.kind === "send" && !(this.#servers.has(event.node) && this.#servers.has(event.peer))) this.#onSend(event);
     if (event.kind === "deliver") this.#inFlight.get(event.message)?.(event);
@@ -119,7 +125,8 @@ export class Statements implements TraceSink {
   }
 
   #add({ time, id, operation, name }: TraceEvent, row: Omit<Statement, "timeNs" | "event">): Entry {
-    const isOfOperation = operation >= 0 || name === "redis.failover";
+    const mayBeOfCall = this.#openCalls > 0 && this.#programs.has(row.client ?? "");
+    const isOfOperation = operation >= 0 || mayBeOfCall || name === "redis.failover";
     const entry = { row: { timeNs: time, event: id, ...row }, isOfOperation };
     this.#entries.push(entry);
     return entry;

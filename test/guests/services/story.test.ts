@@ -1,9 +1,12 @@
 /** The cause of a failed test, on services whose bugs are on known lines. */
 import { expect, test } from "vitest";
+import { parse as parseYaml } from "yaml";
 import { involvedIn } from "../../../sim/explain/data/involved.ts";
 import { DataRecorder } from "../../../sim/explain/data/recorder.ts";
 import { storyLines } from "../../../sim/explain/data/report.ts";
 import { run } from "../../../sim/run/run.ts";
+import { changedServices } from "../../../viz/workerChangedServices.ts";
+import { dataSequenceOf } from "../../../viz/workerDataSequence.ts";
 import { folders } from "../async/support.ts";
 import { project } from "./support.ts";
 
@@ -63,7 +66,7 @@ function scenarioOf(api: string, times: readonly string[], faults: readonly obje
 function explained(...settings: Parameters<typeof scenarioOf>) {
   const { result } = run(scenarioOf(...settings), { explains: true });
   const { story } = result.services!.failures[0]!;
-  return { digest: result.digest, pattern: story!.pattern, lines: storyLines(story!) };
+  return { digest: result.digest, story: story!, pattern: story!.pattern, lines: storyLines(story!) };
 }
 
 const RACE = ["10ms", "10ms", "500ms", "900ms"];
@@ -83,6 +86,29 @@ test("the racing calls are found among the others without tracing", () => {
   const { suspects, touching } = involvedIn(recorder.finish(), result.services!.failures[0]!);
   expect(suspects.calls.map(({ operation }) => operation)).toEqual([0, 1]);
   expect(touching.calls).toHaveLength(4);
+});
+
+test("the replay puts the data between the two requests", () => {
+  const { lifelines, sequence } = dataSequenceOf(explained("racy.js", RACE).story);
+  expect(lifelines.map(({ name }) => name)).toEqual(["A on api", "store", "B on api"]);
+  const arrows = sequence.filter(({ type }) => type === "message").map(({ from, to, label }) => [from, to, label]);
+  expect(arrows).toEqual([
+    [0, 1, "GET /n"],
+    [2, 1, "GET /n"],
+    [0, 1, "PUT /n 1"],
+    [2, 1, "PUT /n 1"],
+  ]);
+});
+
+test("What if gives a scenario that has the fault, or none", () => {
+  const verdictOf = (source: string, change: Parameters<typeof changedServices>[1]) => {
+    const changed = changedServices({ scenario: "s", seed: 1, source }, change) as { source: string };
+    return { ...changed, verdict: run(parse(parseYaml(changed.source))).result.verdict };
+  };
+  const fault = "{ at: 600ms, for: 10ms, crash: api }";
+  const crashed = verdictOf(scenarioOf("file.js", ["10ms", "2s"]).source, { type: "fault", name: "crash", fault });
+  expect(crashed.verdict).toBe("fail");
+  expect(verdictOf(crashed.source, { type: "faultless", name: "calm" }).verdict).toBe("pass");
 });
 
 const lostReply = { at: "500ms", for: "150ms", block: { from: "store", to: "api" } };

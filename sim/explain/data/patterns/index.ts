@@ -1,0 +1,65 @@
+/** Known kinds of bugs. Each is claimed only if the trace has all its conditions. */
+import type { Exchange, Work } from "../exchange.ts";
+import { ancestryOf, type Focus } from "../focus.ts";
+import { memoryOnly, missedWrites, unsyncedWrites } from "./losses.ts";
+import { applied, appliedAt, type Match, type PatternName } from "./match.ts";
+import { partialWrites } from "./partial.ts";
+import { expiredLocks, races, sharedTransactions } from "./races.ts";
+import { duplicates, retries } from "./repeats.ts";
+
+const endOf = (work: Work): number => Math.max(work.start.event, ...applied(work).map(appliedAt));
+
+/** Of two matches that fit the assertion equally well, the one that explains the other comes first. */
+const PRECEDENCE: readonly PatternName[] = [
+  "expired-lock",
+  "shared-transaction",
+  "retry",
+  "stale-cache",
+  "check-then-insert",
+  "lost-update",
+  "write-skew",
+  "check-then-act",
+  "duplicate",
+  "unsynced-write",
+  "lost-write",
+  "replica-lag",
+  "partial-write",
+  "memory-only",
+  "unsynced-response",
+];
+/** Pairs are compared, so a long run is searched only in the work that fits the assertion best. */
+const MAX_WORKS = 600;
+
+export function bestMatch(focus: Focus): Match | undefined {
+  const ranked = (works: readonly Work[]): Work[] =>
+    works
+      .map((work) => ({ work, relevance: focus.relevanceOf(work) }))
+      .sort((a, b) => b.relevance - a.relevance)
+      .slice(0, MAX_WORKS)
+      .map(({ work }) => work);
+  const family = [...new Set(focus.writers.flatMap(ancestryOf))].filter(({ exchanges }) => exchanges.length > 0);
+  const writers = ranked(family.filter((work) => applied(work).length > 0));
+  const ends = new Map(writers.map((work) => [work, endOf(work)]));
+  const rivals = (late: Work): Work[] =>
+    writers.filter((one) => one !== late && one.start.event < ends.get(late)! && late.start.event < ends.get(one)!);
+  const isInTime = ({ sent, arrived, replied }: Exchange): boolean =>
+    (replied ?? arrived ?? sent).timeNs <= focus.failure.atNs;
+  const matches = [
+    ...writers.flatMap((late) =>
+      rivals(late).flatMap((early) => [...expiredLocks(late, early, focus), ...races(late, early)]),
+    ),
+    ...ranked(family).flatMap((work) => [...retries(work, focus)]),
+    ...ranked(family).flatMap((work) => [...sharedTransactions(work, focus)]),
+    ...duplicates(writers, focus),
+    ...writers.flatMap((work) => [...missedWrites(work, focus)]),
+    ...ranked(
+      focus.works.filter(({ kind, exchanges, request }) => kind !== "call" && (exchanges.length > 0 || request)),
+    ).flatMap((work) => [...partialWrites(work, focus), ...unsyncedWrites(work, focus), ...memoryOnly(work, focus)]),
+  ].filter(({ works, roles }) => focus.mayConcern(...works) && Object.values(roles).every(isInTime));
+  const scoreOf = ({ name, works, roles }: Match): number =>
+    focus.relevanceOf(...works) +
+    (works.some((work) => focus.failed !== undefined && ancestryOf(work).includes(focus.failed)) ? 2 : 0) +
+    (roles.write !== undefined && focus.touches(roles.write) ? 0.05 : 0) -
+    PRECEDENCE.indexOf(name) / 4;
+  return matches.map((match) => ({ match, score: scoreOf(match) })).sort((a, b) => b.score - a.score)[0]?.match;
+}
