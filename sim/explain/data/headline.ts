@@ -116,7 +116,7 @@ const FIXES: { readonly [name in PatternName]: { readonly [protocol: string]: st
   duplicate: { any: `work can be repeated, so ${IDEMPOTENT}` },
   "partial-write": {
     none: "await the write and check its result before you respond",
-    any: "commit both in one transaction or through an outbox, and acknowledge or dequeue only after that",
+    any: "commit both together, in a transaction or through an outbox, or keep the job and make it safe to repeat",
   },
   "unsynced-write": {
     any: "call fsync on the file, and on its folder after a rename, before you acknowledge the write",
@@ -157,7 +157,7 @@ export function headlineOf(story: DataStory): string {
   if (pattern !== undefined) return SENTENCES[pattern](Object.fromEntries(roles) as Roles);
   const read = listOf(items.map(({ store, name }) => `${STORES[store]} ${shorten(name, 40)}`));
   return items.length === 0
-    ? "These steps led up to the failure."
+    ? (overlapText(story) ?? "These steps led up to the failure.")
     : `The assertion read ${read}. ${overlapText(story) ?? "These steps came before that."}`;
 }
 

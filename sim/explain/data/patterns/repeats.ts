@@ -40,15 +40,17 @@ export function* duplicates(works: readonly Work[], focus: Focus): Generator<Mat
   const writes = works.flatMap(applied).filter((one) => focus.writes(one) && accumulates(one));
   writes.sort((a, b) => (isBefore(a, b) ? -1 : 1));
   const counts = new Map<string, number>();
-  for (const work of new Set(writes.map((one) => one.work)))
-    for (const token of focus.identifiersOf(work)) counts.set(token, (counts.get(token) ?? 0) + 1);
+  for (const { work, shape } of writes)
+    for (const key of focus.identifiersOf(work).map((token) => `${token} ${shape}`))
+      counts.set(key, (counts.get(key) ?? 0) + 1);
   const firsts = new Map<string, Exchange>();
   for (const write of writes)
     for (const token of focus.identifiersOf(write.work)) {
       const key = `${token} ${contentOf(write)}`;
       const first = firsts.get(key) ?? write;
       firsts.set(key, first);
-      const isRare = (counts.get(token) as number) <= Math.max(2, writes.length / 4) || focus.mentions([token]);
+      const isRare =
+        (counts.get(`${token} ${write.shape}`) as number) <= Math.max(2, writes.length / 4) || focus.mentions([token]);
       // Separate calls of the test may well ask for the same thing, unless the assertion says otherwise.
       const [one, other] = [first, write].map(({ work }) => ancestryOf(work).at(-1));
       const isRepeat = one === other || one?.kind === "job" || (focus.isMentioned(write) && /\D/.test(token));
