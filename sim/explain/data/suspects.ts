@@ -60,8 +60,8 @@ function readerOf({ failed, failure }: Focus): Work | undefined {
   return failed?.exchanges.findLast(({ handler }) => handler !== undefined)?.handler ?? failed;
 }
 
-/** Without a pattern: the request whose response failed the assertion, and the writers that fit it best. */
-function likeliest(focus: Focus): Work[] {
+/** How well some work fits the assertion, and the work that has been chosen so far. */
+function scorerOf(focus: Focus): (work: Work, chosen: readonly Work[]) => number {
   const { failed, reads, failure } = focus;
   const own = failed === undefined || failure.name === "check" ? [] : treeOf(failed);
   const reader = readerOf(focus);
@@ -77,7 +77,7 @@ function likeliest(focus: Focus): Work[] {
     .sort((a, b) => (a.applied?.event ?? 0) - (b.applied?.event ?? 0))
     .slice(-2)
     .map(({ work }) => work);
-  const scoreOf = (work: Work, chosen: readonly Work[]): number =>
+  return (work, chosen) =>
     focus.relevanceOf(work) +
     (own.includes(work) ? 3 : 0) +
     (answer && work.request && replyValues(work.request).join() === answer ? 3 : 0) +
@@ -89,6 +89,11 @@ function likeliest(focus: Focus): Work[] {
     (chosen.some((one) => areConcurrent(one, work)) ? 1 : 0) +
     (chosen.some((one) => hasMissed(work, one)) ? 2 : 0) +
     work.start.timeNs / (failure.atNs + 1) / 10;
+}
+
+/** Without a pattern: the request whose response failed the assertion, and the writers that fit it best. */
+function likeliest(focus: Focus): Work[] {
+  const [reader, scoreOf] = [readerOf(focus), scorerOf(focus)];
   const chosen = reader === undefined ? [] : [reader];
   const fitting = [...new Set([...focus.writers, ...focus.works.filter((work) => focus.relevanceOf(work) >= 4)])];
   const inServices = fitting.filter(({ kind }) => kind !== "call");
