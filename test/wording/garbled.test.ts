@@ -59,11 +59,13 @@ test.each(Object.entries(scenarios))("%s has the same verdicts, steps and panels
 
 test("statements and lock waits make the same rows", () => expectSame((program) => program.lockWaitRows()));
 
+// Three replicas differ at first and two in the end, so the failure's sentence changes while it shrinks.
 test("a failure shrinks to the same scenario, in as many attempts", () => {
   const source = scenario(`protocol: lww-register
-duration: 2s
-workload: { clients: 3, rate: 30/s, keys: { count: 1 }, until: 1s }
-faults: [{ at: 200ms, for: 500ms, isolate: n1 }, { at: 300ms, for: 100ms, pause: n2 }]
-expect: { linearizable: true }`);
-  return expectSame((program) => program.shrunkOf(source, 60));
+nodes: 3
+duration: 3s
+workload: { clients: 3, rate: 20/s, keys: { count: 1 }, until: 1s }
+faults: [{ at: 200ms, isolate: n1 }, { at: 300ms, isolate: n2 }]
+expect: { converged: { within: 1s } }`);
+  return expectSame((program) => program.shrunkOf(source, 40));
 });
