@@ -29,15 +29,8 @@ export function readThrough(trace: Trace, { words = {}, refusals, timeline }: De
     },
     annotation: (annotation) => story.annotation(annotation),
   });
-  return {
-    header,
-    words: words as Words,
-    timeline,
-    influence,
-    waits,
-    events: new EventLookup(trace),
-    moments: story.tell().moments,
-  };
+  const [events, { moments }] = [new EventLookup(trace), story.tell()];
+  return { header, words: words as Words, timeline, influence, waits, events, moments };
 }
 
 /** So far back are causes followed: before that, everything is the cause of everything. */

@@ -16,9 +16,6 @@ import { describeServerEvent } from "./wire/events.ts";
 /** Faults whose end says nothing: what changed shows at the nodes, or stays. */
 const isToldByItsNodes = (kind: string): boolean => hasEffect(kind, "shutdown", "membership", "diskDamage");
 
-const WON_IN_PART = "/election.won";
-const PROMOTED = "primary.promoted";
-const ELECTION = { effect: "election" } as const;
 const MOST_GROUPED = 3;
 
 /** In order of importance. */
@@ -122,16 +119,10 @@ export class Story implements TraceSink {
 
   #emit(event: TraceEvent): void {
     if (Object.hasOwn(this.#timeline, event.name)) return this.#declared(event);
-    if (event.name === PROMOTED || event.name.endsWith(`/${PROMOTED}`)) return this.#promote(event);
-    const failover = event.name === "redis.failover" ? describeServerEvent(endpointName(event.node, this.#names), event.name, event.data) : undefined;
-    if (failover !== undefined) return this.#tell("node", event.time, event.id, failover, { topic: event.name });
-    if (event.name.endsWith(WON_IN_PART)) return this.#electInPart(event, event.name.slice(0, -WON_IN_PART.length));
-    if (event.name !== "election.won") return;
-    if (!this.#hasElections) this.#moments.leader = this.#moments.leader.filter((moment) => !this.#byRole.has(moment));
-    this.#hasElections = true;
-    const { term } = (event.data ?? {}) as { readonly term?: number };
-    const inTerm = term === undefined ? "" : ` in ${termName(this.#names)} ${term}`;
-    this.#tell("leader", event.time, event.id, `${endpointName(event.node, this.#names)} is elected leader${inTerm}`, ELECTION);
+    const { name, data, node, time, id } = event;
+    if (name.endsWith("election.won") || name.endsWith("primary.promoted")) return this.#elect(event);
+    const failover = name === "redis.failover" && describeServerEvent(endpointName(node, this.#names), name, data);
+    if (failover) this.#tell("node", time, id, failover, { topic: name });
   }
 
   #declared({ name, data, node, id, time }: TraceEvent): void {
@@ -151,24 +142,24 @@ export class Story implements TraceSink {
     this.#groups.set(key, { moment: group?.moment ?? this.#moments[kind][position], values });
   }
 
-  /** In traces of earlier versions the controller emits the event, and names the promoted node in `primary`. */
-  #promote({ data, id, name, node, time }: TraceEvent): void {
-    const { primary } = (data ?? {}) as { readonly primary?: unknown };
-    const promoted = typeof primary === "string" ? primary : endpointName(node, this.#names);
-    const part = name === PROMOTED ? undefined : name.slice(0, -PROMOTED.length - 1);
-    this.#tell("leader", time, id, `${promoted} is promoted to primary${part === undefined ? "" : ` of ${part}`}`, { ...ELECTION, part });
-  }
-
-  #electInPart({ data, id, node, time }: TraceEvent, part: string): void {
-    const { term } = (data ?? {}) as { readonly term?: number };
-    const inTerm = term === undefined ? "" : ` in ${termName(this.#names)} ${term}`;
-    this.#tell("leader", time, id, `${endpointName(node, this.#names)} is elected leader of the ${part} group${inTerm}`, { ...ELECTION, part });
+  /** In traces of earlier versions the controller emits a promotion, and names the promoted node in `primary`. */
+  #elect({ data, id, name, node, time }: TraceEvent): void {
+    const [, part, what] = /^(?:(.+)\/)?(election\.won|primary\.promoted)$/.exec(name) ?? [];
+    const who = endpointName(node, this.#names);
+    const { term, primary } = Object(data);
+    const tell = (text: string): void => this.#tell("leader", time, id, text, { effect: "election", part });
+    if (name === "election.won" && !this.#hasElections) {
+      this.#moments.leader = this.#moments.leader.filter((moment) => !this.#byRole.has(moment));
+      this.#hasElections = true;
+    }
+    if (what === "election.won") tell(electionText(who, term, this.#names, part));
+    else if (what) tell(`${typeof primary === "string" ? primary : who} is promoted to primary${part ? ` of ${part}` : ""}`);
   }
 
   #change({ change: { role }, node, event }: Extract<Annotation, { readonly type: "change" }>): void {
     if (this.#hasElections || role?.type !== "set" || role.value !== "leader") return;
     const known = this.#moments.leader.length;
-    this.#tell("leader", this.#nowNs, event, `${endpointName(node, this.#names)} becomes leader`, ELECTION);
+    this.#tell("leader", this.#nowNs, event, `${endpointName(node, this.#names)} becomes leader`, { effect: "election" });
     if (this.#moments.leader.length > known) this.#byRole.add(this.#moments.leader[known]!);
   }
 
@@ -197,6 +188,9 @@ export class Story implements TraceSink {
     else this.#leftOut[kind] += 1;
   }
 }
+
+export const electionText = (who: string, term: number | undefined, names: Names, part?: string): string =>
+  `${who} is elected leader${part ? ` of the ${part} group` : ""}${term === undefined ? "" : ` in ${termName(names)} ${term}`}`;
 
 /** `not shown: 3 leader changes`, or nothing where everything is. */
 export function describeLeftOut(leftOut: Readonly<Record<MomentKind, number>>): string {

@@ -1,6 +1,7 @@
 /** What a user gets from a scenario or a trace, as plain data. garbled.test.ts bundles this with other wording. */
 import { readTrace } from "../../sim/trace/decode.ts";
 import { TraceEvent } from "../../sim/trace/event.ts";
+import { readData } from "../../sim/campaign/shrink/data.ts";
 import { Run as Simulation } from "../../sim/run/run.ts";
 import { upgradedResult } from "../../sim/run/stored-result.ts";
 import { Desk } from "../../viz/model/indexing/desk.ts";
@@ -72,5 +73,5 @@ export function lockWaitRows() {
 export async function shrunkOf(source: string, mostAttempts: number) {
   const found = failing(source, 1);
   const { text, attempts } = await shrunk(found.source, found.target, mostAttempts);
-  return { shape: found.target.shape, text, attempts };
+  return { shape: found.target.shape, scenario: readData(text), attempts };
 }

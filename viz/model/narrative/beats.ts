@@ -4,10 +4,11 @@
  */
 import { crashPhrase, describeFault, describeFaultEnd, type FaultData } from "../../../sim/explain/fault.ts";
 import { endpointName, termName } from "../../../sim/explain/names.ts";
+import { electionText } from "../../../sim/explain/story.ts";
 import { countOf, formatDuration } from "../../../sim/explain/units.ts";
 import { listOf } from "../../../sim/explain/value.ts";
 import { hasEffect } from "../../../sim/faults/kinds.ts";
-import { LEAVES, type Change, type TraceEvent, type TraceHeader } from "../../../sim/trace/event.ts";
+import { LEAVES, type TraceEvent, type TraceHeader } from "../../../sim/trace/event.ts";
 import type { SkimmedLog } from "../../../sim/trace/skim-changes.ts";
 
 export interface Beat {
@@ -79,14 +80,12 @@ export class Beats {
   }
 
   /** To be called for changes of a role or a term. */
-  change(event: number, node: number, change: Change, timeNs: number): void {
+  change(event: number, node: number, { role, term }: { role?: string; term?: number }, timeNs: number): void {
     this.#nowNs = timeNs;
     const player = this.#players[node];
     if (player === undefined) return;
-    const { role, term = change["currentTerm"] } = change;
-    if (term?.type === "set" && typeof term.value === "number") player.term = term.value;
-    if (role?.type === "set" && typeof role.value === "string" && role.value !== player.role)
-      this.#turn(player, node, event, role.value);
+    if (term !== undefined && term >= 0) player.term = term;
+    if (role && role !== player.role) this.#turn(player, node, event, role);
   }
 
   #tell(event: number, text: string, timeNs = this.#nowNs): void {
@@ -124,7 +123,7 @@ export class Beats {
     );
     const word = termName(this.#header);
     const still = rival < 0 ? "" : `, while ${this.#name(rival)} still leads ${word} ${this.#players[rival]?.term}`;
-    this.#tell(event, `${this.#name(node)} is elected leader${term < 0 ? "" : ` in ${word} ${term}`}${still}`);
+    this.#tell(event, electionText(this.#name(node), term < 0 ? undefined : term, this.#header) + still);
   }
 
   #boot({ id, incarnation, node }: TraceEvent): void {

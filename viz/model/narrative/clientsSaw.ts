@@ -15,32 +15,17 @@ export function clientsSaw(
   header: TraceHeader,
   eventAt: (event: number) => TraceEvent | undefined,
 ): Beat[] {
-  const endsOf = (...wanted: readonly (typeof outcomes)[number][]): Int32Array =>
-    end
-      .filter(
-        (event, at) => event !== NEVER && wanted.includes(outcomes[outcome[at] as number] as (typeof outcomes)[number]),
-      )
-      .sort();
-  const failures = endsOf("fail", "info");
-  const failure = failures.length === 0 ? undefined : eventAt(failures[0] as number);
+  const isFailure = (at: number): boolean => ["fail", "info"].includes(outcomes[outcome[at]!]!);
+  const first = end.reduce((least, event, at) => (isFailure(at) ? Math.min(least, event) : least), NEVER);
+  const failure = first === NEVER ? undefined : eventAt(first);
   if (failure === undefined) return [];
-  const who = endpointName(failure.node, header);
-  const call = describeCall(failure.name, failure.key, failure.data);
-  const beats: Beat[] = [
-    {
-      event: failure.id,
-      timeNs: failure.time,
-      text:
-        failure.kind === "info" ? `${who} gets no response to ${call}` : `${who}'s ${call} fails: ${failure.reason}`,
-    },
-  ];
-
-  const outage = outages.find(({ endEvent, isOpen }) => !isOpen && endEvent > failure.id);
-  if (outage !== undefined)
-    beats.push({
-      event: outage.endEvent,
-      timeNs: eventAt(outage.endEvent)?.time ?? outage.untilNs,
-      text: `operations succeed again after ${formatDuration(outage.untilNs - outage.fromNs)}`,
-    });
-  return beats;
+  const { id, time, kind, node, name, key, data, reason } = failure;
+  const [who, call] = [endpointName(node, header), describeCall(name, key, data)];
+  const text = kind === "info" ? `${who} gets no response to ${call}` : `${who}'s ${call} fails: ${reason}`;
+  const ends = outages.filter(({ endEvent, isOpen }) => !isOpen && endEvent > id).slice(0, 1);
+  const recoveries = ends.map(({ endEvent: event, fromNs, untilNs }) => {
+    const again = `operations succeed again after ${formatDuration(untilNs - fromNs)}`;
+    return { event, timeNs: eventAt(event)?.time ?? untilNs, text: again };
+  });
+  return [{ event: id, timeNs: time, text }, ...recoveries];
 }

@@ -79,12 +79,12 @@ export class StoryTeller {
   }
 
   #turn(event: number, node: number, change: Change, timeNs: number): void {
-    this.#beats.change(event, node, change, timeNs);
     const role = change["role"];
     const term = change["term"] ?? change["currentTerm"];
     const become: Partial<Now> = {};
     if (role?.type === "set") become.role = typeof role.value === "string" ? role.value : "";
     if (term?.type === "set") become.term = typeof term.value === "number" ? term.value : -1;
+    this.#beats.change(event, node, become, timeNs);
     if (role !== undefined || term !== undefined) this.#become(node, event, become);
   }
 
