@@ -37,9 +37,9 @@ export class Postponement {
     return this.#queue.now - this.delayNs;
   }
 
-  /** Schedules an event at one of the scenario's times. */
+  /** Schedules an event at one of the scenario's times, which a tolerated wait may have made overdue. */
   plan(atNs: number, event: WorldEvent): void {
-    const handle = this.#queue.scheduleAt(atNs + this.delayNs, event);
+    const handle = this.#queue.scheduleAt(Math.max(this.#queue.now, atNs + this.delayNs), event);
     this.#planned?.set(event, { atNs, handle });
   }
 

@@ -31,6 +31,8 @@ const tests = {
     export const check = () => assert.fail("half done");`,
   slow: `export const setup = () => sleep(20_000);
     export const client = async () => assert(await get());`,
+  brief: `export const setup = () => sleep(200);
+    export const client = async () => assert(await get());`,
   chai: `import { expect } from "chai"; export const client = async () => expect(await get()).to.equal("ok");`,
   vitest: `import { expect } from "vitest"; export const client = async () => expect(await get()).toHaveLength(2);`,
   caught: `export const client = get; export function check() { assert(1); try { assert(0); } catch {} }`,
@@ -208,6 +210,11 @@ test("a slow setup postpones the calls, the faults and the end alike", () => {
   expect([longSetup.verdict, longSetup.metrics["operations.ok"]]).toEqual(["pass", 10]);
   expect(longSetup.faults.map(({ fromNs }) => fromNs - delayNs)).toEqual([1e9, 2e9]);
   expect(longSetup.virtualTimeNs).toBe(21e9 + delayNs);
+});
+
+test("regular calls that a brief setup has made overdue start at once", () => {
+  const { verdict, metrics } = run("brief", { workload: { ...workload, rate: "20/s", until: "3010ms" } });
+  expect([verdict, metrics["operations.ok"]]).toEqual(["pass", 60]);
 });
 
 test("errors are grouped without their ids, but with their addresses and statuses", () => {
