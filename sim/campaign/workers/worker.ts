@@ -49,12 +49,13 @@ export function makeWorker(builtIn: Means, openModules: OpenModules): (task: Tas
 
   // Each task brings a copy of the plan, and what is derived from a plan is cached by its identity.
   let plan: CampaignPlan;
+  let meansOfPlan: ReturnType<OpenModules> | undefined;
 
   return async ({ plan: copy, job, stallMs }) => {
-    if (!isDeepStrictEqual(plan, copy)) plan = copy;
+    if (!isDeepStrictEqual(plan, copy)) [plan, meansOfPlan] = [copy, undefined];
     programLimits.cpuMs = stallMs;
     process.send?.({ begun: job.index } satisfies Begun);
-    const means = plan.module === undefined && plan.model === undefined ? builtIn : await open(plan);
+    const means = plan.module === undefined && plan.model === undefined ? builtIn : await (meansOfPlan ??= open(plan));
     return (job.trial === undefined ? runJob : runTrial)(plan, job, { ...means, patienceMs: wallLimitMs(SLOWER * stallMs), guard: watchdog(stallMs, (whereabouts) => giveUp(stallMs, whereabouts)) });
   };
 }

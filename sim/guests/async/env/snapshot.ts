@@ -62,6 +62,8 @@ function isIntact({ object, prototype, wasExtensible, keys, descriptors }: Saved
   for (let at = 0; at < keys.length; at += 1) {
     const key = keys[at] as PropertyKey;
     if (present[at] !== key) return false;
+    // Such a property cannot change, and reading a sloppy function's `caller` walks the stack.
+    if (descriptors[at]?.configurable === false && descriptors[at]?.writable !== true) continue;
     // Most objects are functions with only these two properties, and a descriptor is slow to get.
     if (isFunction && (key === "length" || key === "name")) {
       if (!is((object as () => void)[key], descriptors[at]?.value) && descriptors[at]?.get === undefined) return false;
