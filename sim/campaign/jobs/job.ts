@@ -103,6 +103,8 @@ export interface Outcome {
   readonly outages?: GradedOutages | undefined;
   /** Of a run with a mutant: how often its mistake acted, see `deeds.ts`. */
   readonly acted?: number | undefined;
+  /** Of an attempt to shrink that ran in a worker: that process's CPU time. */
+  readonly cpuMs?: number | undefined;
   /** Of `endless`, `died` and `error`: what is known. */
   readonly message?: string | undefined;
   /** Of an `error` that is the user's, such as a protocol that reads the machine's clock: where, and what to do. */

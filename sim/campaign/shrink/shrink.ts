@@ -46,8 +46,8 @@ export interface ShrinkOptions {
   readonly mostAttempts: number;
   /** Events of all runs together, which is about as good as time, and the same on every machine. Default: 6 million. */
   readonly mostEvents?: number | undefined;
-  /** Polled before every attempt. Once it is true, the smallest scenario so far is the result. */
-  readonly isStopped?: (() => boolean) | undefined;
+  /** Polled before every attempt. Once it is true, the smallest scenario so far is the result. Unused attempts cost no time. */
+  readonly isStopped?: ((workersCpuMs: number) => boolean) | undefined;
   readonly onProgress?: ((progress: ShrinkProgress) => void) | undefined;
 }
 
@@ -97,7 +97,7 @@ export async function shrink(text: string, options: ShrinkOptions): Promise<Shru
   const attempt = trials === undefined ? options.attempt : attemptsOf(trials, target);
   const found = trials === undefined ? observe(original, target, protocols) : observationIn(await attempt(original, { invariant: target.name }));
   if (found === undefined) throw new NotReproducedError(`cannot shrink: this scenario does not violate “${target.name}”`);
-  let spent = 0;
+  let [spent, workersCpuMs] = [0, 0];
   const observed = new WeakMap<ScenarioData, Observation | undefined>([[original, found]]);
   const look = (data: ScenarioData): Observation | undefined => {
     if (!observed.has(data)) observed.set(data, observe(data, target, protocols, (events) => (spent += events)));
@@ -109,11 +109,14 @@ export async function shrink(text: string, options: ShrinkOptions): Promise<Shru
   const search: Search = new Search(original, {
     attempt,
     width: trials?.width,
-    onOutcome: trials && ((candidate, outcome) => observed.set(candidate, observationIn(outcome))),
+    onOutcome(candidate, outcome) {
+      workersCpuMs += outcome.cpuMs ?? 0;
+      if (trials !== undefined) observed.set(candidate, observationIn(outcome));
+    },
     target,
     mostAttempts,
     mostEvents: mostEvents ?? (isServices ? maxServicesEvents(found) : isRetryStorm(found) ? MAX_STORM_EVENTS : USUAL_EVENTS),
-    isStopped,
+    isStopped: isStopped && (() => isStopped(workersCpuMs)),
     otherEvents: () => spent,
     isFair: (candidate) => checks.every((check) => check(candidate)),
     onAttempt: (attempts) => onProgress?.({ attempts, mostAttempts, faults: faultsOf(search.data).length, operations: scriptOf(search.data)?.length }),

@@ -56,7 +56,9 @@ export function makeWorker(builtIn: Means, openModules: OpenModules): (task: Tas
     programLimits.cpuMs = stallMs;
     process.send?.({ begun: job.index } satisfies Begun);
     const means = plan.module === undefined && plan.model === undefined ? builtIn : await (meansOfPlan ??= open(plan));
-    return (job.trial === undefined ? runJob : runTrial)(plan, job, { ...means, patienceMs: wallLimitMs(SLOWER * stallMs), guard: watchdog(stallMs, (whereabouts) => giveUp(stallMs, whereabouts)) });
+    const before = process.cpuUsage();
+    const outcome = (job.trial === undefined ? runJob : runTrial)(plan, job, { ...means, patienceMs: wallLimitMs(SLOWER * stallMs), guard: watchdog(stallMs, (whereabouts) => giveUp(stallMs, whereabouts)) });
+    return job.trial === undefined ? outcome : { ...outcome, cpuMs: process.cpuUsage(before).user / 1000 };
   };
 }
 

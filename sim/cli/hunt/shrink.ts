@@ -34,7 +34,8 @@ export function shrinker({ plan, registry }: Pick<PlannedHunt, "plan" | "registr
     if (stop() !== undefined) return { text: source, stopped: stop() };
     const cpuBefore = process.cpuUsage();
     const begun = performance.now();
-    const isStopped = (): boolean => stop() !== undefined || (hasBudget && process.cpuUsage(cpuBefore).user / 1000 > MOST_CPU_MS);
+    const isStopped = (workersCpuMs: number): boolean =>
+      stop() !== undefined || (hasBudget && workersCpuMs + process.cpuUsage(cpuBefore).user / 1000 > MOST_CPU_MS);
     const onProgress = (progress: ShrinkProgress): void => terminal?.progress(`  shrinking: ${progressText(progress)}`);
     const mostAttempts = commandOf(protocol) === undefined ? MOST_ATTEMPTS : MOST_ATTEMPTS_OF_PROGRAMS;
     const budget = hasBudget ? { mostAttempts } : { mostAttempts: Infinity, mostEvents: Infinity };
