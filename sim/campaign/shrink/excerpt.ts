@@ -63,7 +63,7 @@ export class Excerpts {
 
   /** Its `duration` is left to the caller. */
   of({ calls, faults, reachNs = 0 }: Choice, pinsOf: (call: Call) => Fields): ScenarioData {
-    const met = faults === "none" ? [] : this.#strikesOn(calls, reachNs);
+    const met = faults === "none" ? [] : this.#strikesOn(calls, reachNs, faults === "timed");
     const planned = faults === "tied" ? this.#tied(met, calls) : met.map((one) => this.#asItWas(one, calls));
     const firstNs = Math.min(...calls.map(({ fromNs }) => fromNs), ...planned.map(({ atNs }) => atNs));
     const shiftNs = Math.max(0, firstNs - LEAD_NS);
@@ -84,12 +84,13 @@ export class Excerpts {
     return withFaults({ ...this.#data, workload }, items);
   }
 
-  #strikesOn(calls: readonly Call[], reachNs: number): Strike[] {
+  /** `isWide`: with all that may have erased what the suspects wrote, however much later. */
+  #strikesOn(calls: readonly Call[], reachNs: number, isWide: boolean): Strike[] {
     const { suspects, faults } = this.#evidence;
     const hasSuspect = calls.some(({ operation }) => suspects.includes(operation));
     return this.#strikes.filter(
       ({ id, fromNs, endNs }) =>
-        (hasSuspect && reachNs > 0 && faults.includes(id)) ||
+        (hasSuspect && isWide && faults.includes(id)) ||
         calls.some((call) => fromNs <= call.untilNs + reachNs && endNs >= call.fromNs),
     );
   }

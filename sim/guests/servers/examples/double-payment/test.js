@@ -11,5 +11,5 @@ export async function check() {
   await db.connect();
   const { rows } = await db.query("SELECT order_id, count(*) FROM payments GROUP BY 1 HAVING count(*) > 1 ORDER BY 1");
   await db.end();
-  for (const { order_id, count } of rows) assert.fail(`order ${order_id} was paid ${count} times`);
+  assert.equal(rows.length, 0, `order ${rows[0]?.order_id} was paid ${rows[0]?.count} times`);
 }
