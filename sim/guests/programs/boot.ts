@@ -5,6 +5,7 @@ import { Datagrams, type Datagram } from "./datagrams.ts";
 import { ProgramError } from "./errors.ts";
 import { EventLoop } from "./event-loop.ts";
 import { addressNumber, type Operation, type Report } from "./messages.ts";
+import { OutputTail } from "./output-tail.ts";
 import { refusalOf } from "./refusals.ts";
 import type { Sandbox } from "./sandbox.ts";
 import { Streams } from "./streams.ts";
@@ -31,13 +32,11 @@ export type Exit = { readonly code: number; readonly others: number } | { readon
 const MAX_OUTPUT_MEGABYTES = 32;
 const FLOOD = { lines: 100_000, windowNs: 1e8 };
 const MAX_LINE_LENGTH = 16_384;
-const TAIL_LINES = 20;
 const EIO = 5;
 
 export class Boot {
   exit: Exit | undefined;
-  /** The last lines of its output. */
-  readonly tail: string[] = [];
+  readonly tail = new OutputTail();
   readonly streams: Streams;
   /** When a thread next wakes, on the steady clock. */
   deadlineNs = Infinity;
@@ -168,7 +167,7 @@ export class Boot {
       const message = `it printed over 100,000 lines within 0.1s of virtual time, the last of them \`${line.slice(0, 80)}\``;
       throw new ProgramError(message, "Look for a loop that never waits, or redirect the output to a file.");
     }
-    if (this.tail.push(line) > TAIL_LINES) this.tail.shift();
+    this.tail.add(line);
     this.#world.print(line);
   }
 }

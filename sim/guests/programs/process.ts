@@ -297,7 +297,7 @@ export class ProgramProcess implements ServiceProcess {
     const signal = isSignal ? exit.signal : exit.code === 128 + SIGTERM ? SIGTERM : undefined;
     const code = isSignal ? undefined : exit.code;
     const reason = signal === undefined ? `exited with code ${code}` : `was ended by ${signalName(signal)}`;
-    const output = code === 0 || signal === SIGTERM ? [] : this.#boot.tail.filter((line) => line.trim() !== "");
+    const output = code === 0 || signal === SIGTERM ? [] : this.#boot.tail.lines;
     const message = output.length === 0 ? reason : `${reason}: ${output.slice(-CRASH_LINES).join("\n")}`;
     const isDaemon = !isSignal && exit.code === 0 && exit.others > 0 && !this.#isTerminating;
     const advice = isDaemon

@@ -81,7 +81,7 @@ export class SetUp {
   #waitUntil(isDone: () => boolean, what: string): void {
     const untilNs = this.nowNs + MAX_WAIT_NS;
     for (this.#boot.settle(); !isDone(); this.#boot.settle()) {
-      const log = this.#boot.tail.slice(-LOG_LINES).join("\n");
+      const log = this.#boot.tail.lines.slice(-LOG_LINES).join("\n");
       if (this.#boot.exit !== undefined) throw new ProgramError(`${this.#title} failed: ${log}`);
       this.nowNs = Math.min(this.#boot.deadlineNs, this.#boot.loop.deadlineNs);
       if (this.nowNs > untilNs) throw new ProgramError(`${this.#title} did not ${what} during its set-up`, log);

@@ -1,0 +1,26 @@
+/** The end of a program's output, which shows why it failed. A stack trace is reduced to its first frame. */
+
+const MAX_LINES = 20;
+/** The first line of a stack trace in Go, and a frame in Node.js, Java and Ruby. */
+const TRACE_START = /^(goroutine \d+ .*|runtime stack):$|^\s+at \S.*[:(]|^\s+from \S+:\d+:in /;
+/** Indented lines, Go's functions and registers, and what Node.js prints after an uncaught error. */
+const TRACE_PART = /^\s|^created by |^[\w./*()[\]-]+\(.*\)$|^\w+ +0x[\da-f]+$|^}$|^Node\.js v\d/;
+const SOURCE_LINE = /^\s.*:\d+/;
+
+export class OutputTail {
+  /** Without empty lines. */
+  readonly lines: string[] = [];
+  #trace: { hasFrame: boolean } | undefined;
+
+  add(line: string): void {
+    if (line.trim() === "") return;
+    if (TRACE_START.test(line)) this.#trace ??= { hasFrame: false };
+    else if (this.#trace !== undefined && !TRACE_PART.test(line)) this.#trace = undefined;
+
+    if (this.#trace !== undefined) {
+      if (this.#trace.hasFrame || !SOURCE_LINE.test(line)) return;
+      this.#trace.hasFrame = true;
+    }
+    if (this.lines.push(line) > MAX_LINES) this.lines.shift();
+  }
+}
