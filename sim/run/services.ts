@@ -300,7 +300,9 @@ export class ServicesJudge implements TraceSink {
     const count = this.#clientAssertions;
     const none = "Nothing checks their history. Add an expectation, such as `expect: { linearizable: true }`.";
     const completed = this.#calls.all.filter(({ outcome }) => outcome === "ok").length;
-    const gap = this.#gapInCalls(invoked, completed) ?? (count === 0 && !isCheckedElsewhere ? none : undefined);
+    // Unlike `invoked`, the calls include the final reads.
+    const calls = invoked === 0 ? 0 : Math.max(invoked, this.#calls.all.length);
+    const gap = this.#gapInCalls(calls, completed) ?? (count === 0 && !isCheckedElsewhere ? none : undefined);
     if (gap === undefined && count === 0) return [];
     return [weighed("operations", { count, noun: "assertion", gap }, `${countOf(count, "assertion")} held.`)];
   }

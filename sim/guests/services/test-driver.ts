@@ -216,7 +216,7 @@ export class TestDriver {
       this.#fail("client", TEST_MACHINE, { message, stack: "" });
     }
     if (error !== undefined && error.kind !== "other") this.#fail("client", TEST_MACHINE, error);
-    this.#leaderError = error ?? this.#leaderError;
+    this.#leaderError = error;
     this.#hasFoundLeader ||= leader !== undefined;
     // An error says only that the test could not ask.
     if (error === undefined) this.leadership?.onResult(leader, startedNs);

@@ -43,6 +43,10 @@ const folder = folders()({
   "checks.mjs": `${TEST}\nexport const check = async () => (await get("kv-3", "local/k1")) !== undefined;`,
   "refuses.mjs": TEST.replace(/write: .*/, `write: ({ fail }) => fail("read-only"),`),
   "stranger.mjs": TEST.replace(/export const leader.*/, `export const leader = () => "n1";`),
+  "leaderless.mjs": `let polls = 0;
+    export const leader = () => { if (polls++ === 0) throw new Error("starting"); };
+    const refuse = () => { throw new Error("no leader"); };
+    export const operations = { read: refuse, write: refuse };`,
   "model.mjs": `${TEST}\nexport const model = "sett";`,
   "outcomes.mjs": `export const operations = {
     async write({ key, fail }) {
@@ -105,6 +109,14 @@ test("only fail and a false cas are certain failures, and the final reads go to 
   ]);
   const finals = ends.slice(6).filter(({ key }) => key === "fine");
   expect(finals.map(({ value }) => value)).toEqual(["kv-1", "kv-2", "kv-3"]);
+});
+
+test("without a leader, the report blames no earlier error, and counts the final reads among the calls", () => {
+  const workload = { script: [{ at: "0s", client: "c1", write: "k1" }] };
+  const { expectations, warnings } = simulate({ ...base, test: "leaderless.mjs", duration: "6s", workload });
+  expect(warnings).toContain("`leader` never returned an instance");
+  // One write, and a final read on each of the three instances.
+  expect(expectations[0]?.detail).toMatch(/^0 of 4 calls succeeded\. 4 calls threw Error: no leader/);
 });
 
 test.each([
