@@ -33,6 +33,8 @@ export interface MetricInfo {
   /** For `.count` of a gauge, which counts samples: the gauge's name. */
   readonly samplesOf?: string;
   readonly summary: string;
+  /** Advice for a run that could not measure it, as a sentence. */
+  readonly ifUnmeasured?: string;
   /** For a count that a headline can name in words. */
   readonly counted?: Counted;
   /** Whether more of it is better, so that its least value is the one to look into. */

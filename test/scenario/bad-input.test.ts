@@ -190,6 +190,10 @@ table("a duration that is too short for convergence", [
   ["more than the whole run", "expect: { converged: { within: 11s } }", "3:22 `converged` needs 11s after the last write or fault, but the whole run lasts only 10s"],
 ]);
 
+it("says which version to write", () => {
+  expect(mistakesIn("protocol: kv").map(({ hint }) => hint)).toEqual(["add `version: 1` as the first line"]);
+});
+
 describe("files that are no scenario", () => {
   const rows: readonly Row[] = [
     ["an empty one", "", "1:1 this file is empty"],

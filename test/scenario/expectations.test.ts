@@ -104,6 +104,12 @@ describe("a metric", () => {
     expect(judgeOne(latency, { metrics: { "latency.p99": null } })?.verdict).toBe("unknown");
   });
 
+  test("`writes.lost` that was not measured points to final reads", () => {
+    const lost = { type: "metric", metric: "writes.lost", comparison: "==", value: 0, text: "== 0" } as const;
+    expect(judgeOne(lost)?.detail).toContain("set `workload.final`");
+    expect(judgeOne(latency)?.detail).not.toContain("workload.final");
+  });
+
   test("each comparison is exact at its limit", () => {
     const at = (comparison: (typeof latency | typeof availability)["comparison"] | "<=" | ">" | "==" | "!=", measured: number) =>
       judgeOne({ type: "metric", metric: "syncs", comparison, value: 3, text: `${comparison} 3` }, { metrics: { syncs: measured } })?.verdict;

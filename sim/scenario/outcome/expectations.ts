@@ -108,7 +108,11 @@ function factsOf({ failure, brief, model }: Verdict): Partial<ExpectationResult>
 function judgeMetric(expectation: MetricExpectation, facts: Facts): ExpectationResult {
   const name = expectation.metric;
   const value = facts.metrics[name] ?? null;
-  if (value === null) return { name, verdict: "unknown", detail: `Not measured: this run produced no data for ${name}.` };
+  if (value === null) {
+    const advice = metricInfo(name)?.ifUnmeasured;
+    const detail = `Not measured: this run produced no data for ${name}.${advice === undefined ? "" : ` ${advice}`}`;
+    return { name, verdict: "unknown", detail };
+  }
 
   const { text: wanted, comparison, value: limit } = expectation;
   const evidence = facts.evidenceOf({ metric: name, limit, isUpperBound: comparison !== "!=" && !comparison.startsWith(">") && !demandsHarm(expectation) });

@@ -149,7 +149,8 @@ function unknownKey(
 
 function checkCompany(shape: FieldsShape, spot: Spot, reader: Reader, present: ReadonlySet<string>): void {
   for (const name of shape.required ?? []) {
-    if (!present.has(name)) reader.report(spot, `the key \`${name}\` is missing`);
+    const hint = shape.fields[name]?.type === "version" ? "add `version: 1` as the first line" : undefined;
+    if (!present.has(name)) reader.report(spot, `the key \`${name}\` is missing`, hint);
   }
   for (const group of shape.oneOf ?? []) {
     const [first, second] = group.filter((name) => present.has(name));
