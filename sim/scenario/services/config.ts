@@ -1,17 +1,12 @@
 /** A scenario's `services` and `test`, checked and with defaults filled in. */
 import type { AnyProtocol } from "../../protocol.ts";
 
+export { ELECTED, LEADER_TIMER, TEST_MACHINE } from "../../trace/service-names.ts";
+
 /** The name of the protocol that runs services. */
 export const SERVICES = "services";
-/** The machine that runs the test's `setup` and `check`. */
-export const TEST_MACHINE = "test";
-/** The timer on that machine that calls the test's `leader`. */
-export const LEADER_TIMER = "leader";
 /** The workload's one operation: a call of the test's `client`. */
 export const CALL = "call";
-
-/** The event of an instance that the test's `leader` has newly named. Protocols that elect a leader emit the same. */
-export const ELECTED = "election.won";
 
 /** A string is run by `sh -c`, and a list is executed directly. */
 export type Command = string | readonly string[];

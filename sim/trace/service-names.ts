@@ -1,0 +1,8 @@
+/** Names that the traces of services contain, and that the replay looks for. */
+
+/** The machine that runs the test's `setup` and `check`. */
+export const TEST_MACHINE = "test";
+/** The timer on that machine that calls the test's `leader`. */
+export const LEADER_TIMER = "leader";
+/** The event of an instance that the test's `leader` has newly named. Protocols that elect a leader emit the same. */
+export const ELECTED = "election.won";
