@@ -1,0 +1,41 @@
+/** Virtual seconds per CPU second of a real cluster at 20 operations a second, counting the simulator and all servers. */
+import { copyFileSync, readFileSync } from "node:fs";
+import { Loader } from "../../sim/guests/services/loader.ts";
+import { servicesProtocol } from "../../sim/guests/services/protocol.ts";
+import { run } from "../../sim/run/run.ts";
+import { parseScenario } from "../../sim/scenario/parse.ts";
+import { median } from "./median.ts";
+import { cpuMs } from "./servers.ts";
+
+const [WARM_UP, RUNS] = [2, 5];
+const goals = { etcd: 8, "redis-sentinel": 20 };
+
+/** The examples keep their partition of the leader. */
+const overrides = [
+  { path: "duration", value: "20s" },
+  { path: "workload.rate", value: "20/s" },
+  { path: "workload.until", value: "19s" },
+];
+
+export function printClusters(root: string): void {
+  copyFileSync(`${root}.dist/node-environment.js`, `${root}.dist/bench/node-environment.js`);
+  for (const [name, goal] of Object.entries(goals)) {
+    const folder = `${root}sim/guests/servers/examples/${name}`;
+    const [text, protocol] = [readFileSync(`${folder}/scenario.yaml`, "utf8"), servicesProtocol(new Loader(folder))];
+    const measure = (seed: number): { rate: number; share: number } => {
+      const before = cpuMs();
+      const context = { file: "-", protocols: () => protocol, protocolNames: [], seed, overrides };
+      const { result } = run(parseScenario(text, context));
+      if ((result.metrics["operations.ok"] ?? 0) < 200) throw new Error(`most operations of ${name} failed`);
+      const [simulator = 0, servers = 0] = cpuMs().map((ms, at) => ms - (before[at] as number));
+      return { rate: result.virtualTimeNs / 1e6 / (simulator + servers), share: servers / (simulator + servers) };
+    };
+    const runs = Array.from({ length: WARM_UP + RUNS }, (_, at) => measure(at + 1)).slice(WARM_UP);
+    const rates = runs.map(({ rate }) => rate);
+    const [middle, low, high] = [median(rates), Math.min(...rates), Math.max(...rates)].map((one) => one.toFixed(1));
+    const percent = (100 * median(runs.map(({ share }) => share))).toFixed(0);
+    console.log(
+      `${name}: ${middle} virtual s per CPU s (${low} to ${high}; goal: ${goal}), ${percent}% in the servers`,
+    );
+  }
+}
