@@ -40,6 +40,9 @@ export interface Evidence {
   readonly faults: readonly number[];
 }
 
+/** A job stands for all calls that filled its queue, which may be many more. */
+const MAX_SUSPECTS = 3;
+
 export class EvidenceRecorder {
   readonly sinks: readonly TraceSink[];
   readonly #data: DataRecorder;
@@ -59,7 +62,8 @@ export class EvidenceRecorder {
     const failure = services?.failures.find(({ name }) => name === failed);
     const recording = this.#data.finish();
     const { suspects, touching } = failure === undefined ? NOBODY : involvedIn(recording, failure);
-    const named = suspects.calls.length > 0 ? suspects.calls : callsNamedIn(failure?.message ?? "", recording);
+    const named = callsNamedIn(failure?.message ?? "", recording);
+    const isVague = suspects.calls.length === 0 || suspects.calls.length > Math.max(MAX_SUSPECTS, named.length);
     const calls = notes.flatMap((note): Call[] => {
       if (note.type !== "call") return [];
       const { operation = -1, node: client, startedNs, atNs, iteration, random } = note;
@@ -72,7 +76,7 @@ export class EvidenceRecorder {
       requests: requests.map((one) => ({ ...one, sentNs: one.sentNs - delayNs })),
       emissions: this.#emissions.map((one) => ({ ...one, atNs: one.atNs - delayNs })),
       services: Object.fromEntries(all.flatMap(({ name, instances }) => instances.map((one) => [one, name]))),
-      suspects: named.map(({ operation = -1 }) => operation),
+      suspects: (isVague && named.length > 0 ? named : suspects.calls).map(({ operation = -1 }) => operation),
       touching: touching.calls.map(({ operation }) => operation),
       faults: suspects.faults,
     };
