@@ -13,7 +13,16 @@ const OTHER_RUNS = 2;
 export function printServiceBugs(root: string, chosen: readonly string[]): void {
   const rows = (chosen.length > 0 ? chosen : [...EXAMPLES, ...OTHERS]).flatMap((name) => {
     const folder = EXAMPLES.includes(name) ? "sim/guests/servers/examples" : "test/bench/service-bugs";
-    const hunt = ["hunt", `${root}${folder}/${name}/scenario.yaml`, ...SETTINGS, ...(EXTRA[name] ?? []), "--runs", "100", "--time", "30m"];
+    const hunt = [
+      "hunt",
+      `${root}${folder}/${name}/scenario.yaml`,
+      ...SETTINGS,
+      ...(EXTRA[name] ?? []),
+      "--runs",
+      "100",
+      "--time",
+      "30m",
+    ];
     const args = [`${root}.dist/cli.js`, ...hunt, "--json", "--quiet", "--out", `${root}.dist/bench/${name}`];
     const { runs, failures } = JSON.parse(String(spawnSync(process.execPath, args).stdout));
     if (failures.length === 0) return (console.log(`${name}: not found in ${runs} runs`), []);
