@@ -13,6 +13,8 @@ export interface Access {
   readonly verb: "read" | "insert" | "set" | "change" | "delete" | "take";
   /** The columns, hash field or path that select part of it. Empty if any part may be meant. */
   readonly where: { readonly [column: string]: string };
+  /** For a read: its comparisons of a column with a number, such as `id > 7`. */
+  readonly bounds?: readonly (readonly [column: string, sign: string, limit: number])[];
   /** What `set` assigns, by column. */
   readonly values?: { readonly [column: string]: string };
 }
@@ -63,6 +65,8 @@ export interface Operation {
   isRolledBack?: boolean;
   /** The statement that ended its transaction. */
   commit?: Operation;
+  /** The BEGIN of its transaction. */
+  begin?: Operation;
 }
 
 export interface Exchange extends Operation {
@@ -123,9 +127,16 @@ export const itemOf = ({ store, name }: Pick<Access, "store" | "name">): string 
 
 const lastSegment = (path: string): string => path.slice(path.lastIndexOf("/"));
 
+/** Whether a row is outside the range that a read selects. */
+const excludes = ({ bounds = [] }: Access, { where }: Access): boolean =>
+  bounds.some(([column, sign, limit]) => {
+    const excess = (Number(where[column]) - limit) * (sign.startsWith("<") ? 1 : -1);
+    return excess > 0 || (excess === 0 && !sign.endsWith("="));
+  });
+
 /** Whether two accesses may mean the same row, field or resource. */
 export function overlaps(a: Access, b: Access): boolean {
-  if (a.store !== b.store || a.name !== b.name) return false;
+  if (a.store !== b.store || a.name !== b.name || excludes(a, b) || excludes(b, a)) return false;
   const [one, other] = [a.where["path"], b.where["path"]];
   if (a.store === "service" && one !== undefined && other !== undefined)
     return `${one}/`.startsWith(`${other}/`) || other.startsWith(`${one}/`) || lastSegment(one) === lastSegment(other);

@@ -41,6 +41,16 @@ function failedWork({ works, names }: Recording, { name, node, atNs }: FailedAss
   return own.findLast(isActive) ?? own.at(-1);
 }
 
+const labelOf = (word: string): string => word.toLowerCase().replace(/(_?id|s)$/, "");
+
+/** How an access names its rows: `sku = 8`, `accounts.id = 3`, `lot:3` or `/lots/3`. */
+function labelsOf({ store, name, where }: Access): (readonly [label: string, value: string])[] {
+  if (store === "table")
+    return Object.entries(where).map(([column, value]) => [labelOf(column) || labelOf(name), value]);
+  const parts = (where["path"] ?? name).split(/[:/]/);
+  return parts.slice(1).map((value, at) => [labelOf(parts[at] as string), value]);
+}
+
 export class Focus {
   readonly recording: Recording;
   readonly failure: FailedAssertion;
@@ -58,10 +68,16 @@ export class Focus {
   /** The values in the assertion's message that tell work apart, each with a weight. */
   readonly #clues = new Map<string, number>();
   readonly #tokens = new Map<Work, ReadonlySet<string>>();
+  /** The assertion's message. */
+  readonly #words: readonly string[];
+  /** The words with which the message selects rows, such as `sku` in "SKU 8". */
+  readonly #labels = new Set<string>();
+  #authors: Map<string, Work | undefined> | undefined;
 
   constructor(recording: Recording, failure: FailedAssertion) {
     this.recording = recording;
     this.failure = failure;
+    this.#words = tokensIn([failure.message.slice(0, 2_000)]);
     this.failed = failedWork(recording, failure);
     const isEarlier = ({ sent }: Exchange): boolean => sent.timeNs <= failure.atNs;
     this.reads = (this.failed ? treeOf(this.failed) : []).flatMap(({ exchanges }) => exchanges).filter(isEarlier);
@@ -74,6 +90,39 @@ export class Focus {
     // A test may assert on its own variables, which any request can have influenced.
     this.writers = writers.length > 0 ? writers : this.works.filter((work) => work.kind !== "call");
     this.#weighClues();
+    this.#findLabels();
+  }
+
+  #findLabels(): void {
+    const words = this.#words;
+    const named = new Set(words.slice(1).map((value, at) => `${labelOf(words[at] as string)} ${value}`));
+    const selections = [...this.works.flatMap(({ exchanges }) => exchanges), ...this.reads]
+      .flatMap(({ accesses }) => accesses)
+      .filter(({ verb, store }) => verb !== "insert" || store !== "table");
+    for (const [label, value] of selections.flatMap(labelsOf))
+      if (/\d/.test(value) && named.has(`${label} ${value}`)) this.#labels.add(label);
+  }
+
+  /** True if the message names a row, as in "account 3", and these exchanges name only other rows of that kind. */
+  areOtherRows(exchanges: readonly Exchange[]): boolean {
+    const labels = exchanges.flatMap(({ accesses }) => accesses.flatMap(labelsOf));
+    const values = labels.flatMap(([label, value]) => (this.#labels.has(label) ? [value] : []));
+    return values.length > 0 && !tokensIn(values).some((token) => this.#words.includes(token));
+  }
+
+  /** The work that sent a value before any other had it. Undefined if a server's reply had it first. */
+  authorOf(token: string): Work | undefined {
+    if (this.#authors === undefined) {
+      const uses = this.recording.works
+        .flatMap(({ exchanges }) => exchanges)
+        .flatMap((one) => [
+          { event: one.sent.event, texts: one.values, work: one.work },
+          { event: one.replied?.event ?? Infinity, texts: replyValues(one), work: undefined },
+        ])
+        .sort((a, b) => b.event - a.event);
+      this.#authors = new Map(uses.flatMap(({ texts, work }) => tokensIn(texts).map((one) => [one, work] as const)));
+    }
+    return this.#authors.get(token);
   }
 
   /** A service that answers from a database is only the way to the data. */
@@ -115,7 +164,7 @@ export class Focus {
   /** A number may be a count that only happens to equal an id, and a word may be part of a path. */
   #weighClues(): void {
     const works = this.works.filter(({ kind }) => kind !== "call");
-    for (const [at, token] of [...new Set(tokensIn([this.failure.message.slice(0, 2_000)]))].entries()) {
+    for (const [at, token] of [...new Set(this.#words)].entries()) {
       const count = works.filter((work) => this.#tokensOf(work).has(token)).length;
       const weight = /^\d{1,3}$/.test(token) ? 1 : /\d/.test(token) ? IDENTIFIER : 0.5;
       if (count > 0) this.#clues.set(token, weight * (1 + 1 / count + 1 / (10 + at)));

@@ -3,7 +3,7 @@ import { shorten } from "../shorten.ts";
 import { listOf } from "../value.ts";
 import type { PatternName, Role } from "./patterns/match.ts";
 import type { DataStep, DataStory, ExchangeStep } from "./story.ts";
-import { laneLetter, replyText, roughly, siteOf } from "./words.ts";
+import { framesText, laneLetter, replyText, roughly, siteOf } from "./words.ts";
 
 /** A pattern's sentence uses only the roles that it always has, or tests for them. */
 type Roles = { readonly [role in Role | "missing" | "response"]: ExchangeStep };
@@ -16,13 +16,14 @@ const itemOf = ({ access, protocol, text }: ExchangeStep): string =>
 /** Where it was sent. A program's lines are not known, so the statement stands for them. */
 function at(...steps: ExchangeStep[]): string {
   const sites = [...new Set(steps.flatMap((step) => siteOf(step) ?? []))];
-  return sites.length > 0 ? `at ${listOf(sites)}` : `in “${shorten(steps[0]?.text ?? "", 56)}”`;
+  return sites.length > 0 ? `at ${listOf(sites)}` : `in “${shorten(steps.at(-1)?.text ?? "", 56)}”`;
 }
 
 function readText(step: ExchangeStep): string {
   const { reply } = step;
   if (reply === undefined) return itemOf(step);
   const value = shorten(reply.type === "status" ? reply.body : replyText(reply), 40);
+  if (reply.type === "rows" && reply.count === 0) return `no rows of ${itemOf(step)}`;
   return reply.type === "rows" ? value : `${itemOf(step)} = ${value}`;
 }
 
@@ -48,8 +49,35 @@ function partialText({ write, failed, missing }: Partial<Roles>): string {
     write === undefined
       ? "responded with success"
       : `${write.access?.verb === "take" ? "took an item from" : "wrote"} ${itemOf(write)} ${at(write)}`;
+  const isUnknown = failed?.fate === "unanswered" && failed.protocol !== "sql";
+  const outcome = isUnknown ? "got no reply" : failed ? "did not take effect" : "never ran";
   const title = write === undefined ? "Acknowledged before the write" : "One of two writes";
-  return `${title}: ${who(second)} ${first}, but its ${write ? "next " : ""}write ${at(second)} ${failed ? "did not take effect" : "never ran"}.`;
+  return `${title}: ${who(second)} ${first}, but its ${write ? "next " : ""}write ${at(second)} ${outcome}.`;
+}
+
+/** The two writes of a retry or a duplicate differ only in values that their senders made up. */
+function noveltyText({ write, otherWrite }: Roles): string {
+  if (write.idempotencyKey !== otherWrite.idempotencyKey) return " with a new Idempotency-Key";
+  return write.isVariant === true ? " with a newly generated value" : "";
+}
+
+function retryText(roles: Roles): string {
+  const { write, otherWrite } = roles;
+  // A script or a service may have recognized the repeat, which its reply does not show.
+  const isOpaque = write.protocol === "http" || /^(EVAL|FCALL)/.test(write.text);
+  const effect = [write, otherWrite].some(({ fate }) => fate === "unanswered")
+    ? "although the first attempt had reached the server"
+    : `but ${isOpaque ? "the server ran both attempts" : "both attempts took effect"}`;
+  return `Retry after a lost reply: ${who(write)} got no confirmation of its write ${at(otherWrite)} and sent it again${noveltyText(roles)}, ${effect}.`;
+}
+
+function duplicateText(roles: Roles): string {
+  const { write, otherWrite, missing, guard } = roles;
+  const reason = guard
+    ? ` ${who(guard)} went on although its write ${at(guard)} had changed no row.`
+    : missing && ` ${who(missing)} never completed its next step ${at(missing)}.`;
+  const novelty = noveltyText(roles) && `, ${who(write)}${noveltyText(roles)}`;
+  return `Duplicate work: ${both(write, otherWrite)} both made the same write ${at(otherWrite, write)}${novelty}.${reason ?? ""}`;
 }
 
 const SENTENCES: { readonly [name in PatternName]: (roles: Roles) => string } = {
@@ -68,10 +96,12 @@ const SENTENCES: { readonly [name in PatternName]: (roles: Roles) => string } = 
     `Write after a lock expired: ${who(lock)} took ${itemOf(lock)} for ${roughly(lock.lockNs ?? 0)} ${at(lock)}, but wrote ${itemOf(write)} ${at(write)} ${roughly(write.timeNs - lock.timeNs)} later, after ${who(otherLock)} had taken the lock.`,
   "shared-transaction": ({ write, end }) =>
     `Shared transaction: ${who(write)}'s write ${at(write)} ran on a connection whose transaction ${who(end)} ${write.fate === "rolledBack" ? "rolled back" : "committed"} ${at(end)}.`,
-  retry: ({ write, otherWrite }) =>
-    `Retry after a lost reply: ${who(write)} got no confirmation of its write ${at(otherWrite)} and sent it again${write.idempotencyKey === otherWrite.idempotencyKey ? "" : " with a new Idempotency-Key"}, ${otherWrite.fate === "unanswered" && otherWrite.protocol !== "http" ? "although the first attempt had reached the server" : "but both attempts took effect"}.`,
-  duplicate: ({ write, otherWrite, missing }) =>
-    `Duplicate work: ${both(write, otherWrite)} both made the same write ${at(otherWrite, write)}.${missing ? ` ${who(missing)} never got to its next step ${at(missing)}.` : ""}`,
+  "outside-transaction": ({ write, failed }) =>
+    `Write outside its transaction: ${who(write)} wrote ${itemOf(write)} at ${framesText(write, true)} on another connection, so that stayed when its transaction, which wrote ${itemOf(failed)} ${at(failed)}, ${failed.fate === "rolledBack" ? "was rolled back" : "did not commit"}.`,
+  "skipped-row": ({ read, otherWrite }) =>
+    `Cursor skipped a row: ${who(read)} read ${itemOf(read)} ${at(read)} before the row that ${who(otherWrite)} had inserted ${at(otherWrite)} was committed. Later reads began further on, and never returned it.`,
+  retry: retryText,
+  duplicate: duplicateText,
   "partial-write": partialText,
   "unsynced-write": ({ write }) =>
     `Missing fsync: ${who(write)} changed ${itemOf(write)} ${at(write)}, and nothing synced that before ${write.client} crashed.`,
@@ -81,6 +111,8 @@ const SENTENCES: { readonly [name in PatternName]: (roles: Roles) => string } = 
     `Acknowledged without an fsync: ${who(response)} responded with success, but its machine synced nothing between that request and its crash.`,
   "lost-write": ({ write }) =>
     `Acknowledged write lost: ${write.server} confirmed ${who(write)}'s write ${at(write)}, then crashed, and the assertion did not find it.`,
+  "failover-loss": ({ read, otherWrite }) =>
+    `Write lost in a failover: ${otherWrite.server} confirmed ${who(otherWrite)}'s write ${at(otherWrite)}, but its replica ${read.server} then began to take writes, and did not have it ${at(read)}.`,
   "replica-lag": ({ read, otherWrite }) =>
     `Stale replica: ${who(otherWrite)} wrote ${itemOf(otherWrite)} on ${otherWrite.server} ${at(otherWrite)}, and ${who(read)} then read from ${read.server} ${at(read)}, which did not have it yet.`,
 };
@@ -106,12 +138,16 @@ const FIXES: { readonly [name in PatternName]: { readonly [protocol: string]: st
     any: ATOMIC,
   },
   "write-skew": {
-    sql: "use SERIALIZABLE and retry, or first lock a row that both transactions need",
+    sql: "use SERIALIZABLE and retry, or first lock a row that both transactions read, with FOR UPDATE",
     any: ATOMIC,
   },
   "stale-cache": { any: "fill the cache only if its version is unchanged, or let entries expire soon" },
   "expired-lock": { any: "let the store check the lock's token, or a fencing token, in the same step as the write" },
   "shared-transaction": { any: "take one connection from the pool for the whole transaction, from BEGIN to COMMIT" },
+  "outside-transaction": { any: "send the statement on the transaction's connection, and not through the pool" },
+  "skipped-row": {
+    any: "ids and timestamps do not follow commit order, so serialize the writers, or mark each row as handled",
+  },
   retry: { any: IDEMPOTENT },
   duplicate: { any: `work can be repeated, so ${IDEMPOTENT}` },
   "partial-write": {
@@ -124,6 +160,7 @@ const FIXES: { readonly [name in PatternName]: { readonly [protocol: string]: st
   "memory-only": { any: "store the change durably before you respond, and load it again on startup" },
   "unsynced-response": { any: "write the change to a file, and call fsync on it, before you respond" },
   "lost-write": { any: "make the server sync or replicate each write before it replies" },
+  "failover-loss": { any: "replicate each write synchronously, and promote only a replica that has all of them" },
   "replica-lag": { any: "read from the primary, or wait until the replica has applied the write" },
 };
 
@@ -164,5 +201,9 @@ export function headlineOf(story: DataStory): string {
 /** Undefined without a pattern. */
 export function fixOf({ pattern, steps }: DataStory): string | undefined {
   const write = steps.find((step): step is ExchangeStep => step.type === "exchange" && step.role === "write");
+  const has = (role: Role): boolean => steps.some((step) => step.type === "exchange" && step.role === role);
+  if (has("watch"))
+    return "read the key after WATCH, and again in every attempt, because WATCH covers no earlier read.";
+  if (has("guard")) return "check how many rows the statement changed, and stop if it changed none.";
   return pattern && `${FIXES[pattern][write?.protocol ?? "none"] ?? FIXES[pattern].any}.`;
 }

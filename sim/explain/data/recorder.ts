@@ -26,6 +26,8 @@ export interface Recording {
   readonly faults: readonly Fault[];
   /** Each completed sync of a disk. */
   readonly syncs: readonly { readonly node: number; readonly event: number }[];
+  /** `A B` for each two servers of which the first sent something to the second. */
+  readonly links: ReadonlySet<string>;
 }
 
 /** `api` for `api-2`. */
@@ -46,6 +48,7 @@ export class DataRecorder implements TraceSink {
   readonly #counts = new Map<string, number>();
   /** What servers send each other is replication and monitoring. */
   readonly #servers = new Set<number>();
+  readonly #links = new Set<string>();
   /** The last event that ran a process's code, the replies that it brought, and the tasks that it resumed. */
   #input:
     | { readonly event: TraceEvent; replies: readonly Exchange[]; readonly resumed: Map<string, Origin> }
@@ -135,6 +138,7 @@ export class DataRecorder implements TraceSink {
       works: this.#works.all.flatMap(roundsOf),
       faults: this.#faults,
       syncs: this.#syncs,
+      links: this.#links,
     });
   }
 
@@ -189,7 +193,8 @@ export class DataRecorder implements TraceSink {
 
   #onSend(event: TraceEvent): void {
     const { node, peer, name, data: segment } = event;
-    if (!isSegment(segment) || name === "ACK" || (this.#servers.has(node) && this.#servers.has(peer))) return;
+    if (!isSegment(segment) || name === "ACK") return;
+    if (this.#servers.has(node) && this.#servers.has(peer)) return void this.#links.add(`${node} ${peer}`);
     const { id, port, fromPort, seq = 0, text, base64 } = segment;
     const key = `${id}:${Math.min(port, fromPort)}:${Math.max(port, fromPort)}`;
     if (name === "SYN" && !this.#connections.has(key))

@@ -7,7 +7,7 @@ import { framesText, laneLetter, laneText, stepParts } from "./words.ts";
 
 /** Like stack frames and commands, these lines do not follow the terminal's width: a statement needs the room. */
 const WIDTH = 116;
-const MIN_ACTION = 60;
+const MIN_ACTION = 72;
 export const BRIEF_LINES = 10;
 
 function wrapped(text: string): string[] {
@@ -30,7 +30,7 @@ export function hasReplicas({ steps }: DataStory): boolean {
 /** `A ·` or `· B`. */
 export function gutterOf(step: DataStep, { lanes }: DataStory): string {
   const width = 2 * lanes.length - 1;
-  if (step.lane === undefined) return (step.type === "fault" ? "!" : "?").padEnd(width);
+  if (step.type === "fault") return "!".padEnd(width);
   return lanes.map((_, at) => (at === step.lane ? laneLetter(at) : "·")).join(" ");
 }
 

@@ -87,6 +87,18 @@ const CLAUSES = ["group", "order", "limit", "for", "returning", "union", "having
 const whereOf = (tokens: readonly Token[], start: number): Access["where"] =>
   equalities(after(tokens, start, "where", ...CLAUSES));
 
+/** The conjuncts of the form `column > number`. */
+function boundsOf(tokens: readonly Token[], start: number): Pick<Access, "bounds"> {
+  const condition = after(tokens, start, "where", ...CLAUSES);
+  if (clause(condition, 0, "or").length < condition.length) return {};
+  const bounds = split(condition, "and").flatMap(([column, sign, value, more]) =>
+    column?.type === "word" && is(sign, "<", "<=", ">", ">=") && /^\d+(\.\d+)?$/.test(value?.text ?? "") && !more
+      ? [[column.text, (sign as Token).text, Number(value?.text)] as const]
+      : [],
+  );
+  return bounds.length === 0 ? {} : { bounds };
+}
+
 function assignmentsOf(tokens: readonly Token[], start: number): Pick<Access, "verb" | "values"> {
   const parts = split(after(tokens, start, "set", "where", "from", "returning"), ",");
   const isRelative = ([column, ...rest]: Token[]): boolean =>
@@ -124,7 +136,8 @@ function accessesOf(tokens: readonly Token[]): Access[] {
     if (is(token, "update") && !is(before, "for", "do", "key", "on"))
       return [{ ...table, ...assignmentsOf(tokens, at), where: whereOf(tokens, at) }];
     if (!is(token, "from", "join") || is(before, "distinct") || is(tokens[at + 2], "(")) return [];
-    return [{ ...table, verb: is(before, "delete") ? "delete" : "read", where: whereOf(tokens, at) }];
+    if (is(before, "delete")) return [{ ...table, verb: "delete", where: whereOf(tokens, at) }];
+    return [{ ...table, verb: "read", where: whereOf(tokens, at), ...boundsOf(tokens, at) }];
   });
 }
 

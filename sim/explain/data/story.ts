@@ -13,7 +13,7 @@ import {
 import { Focus, treeOf, type FailedAssertion } from "./focus.ts";
 import type { PatternName, Role } from "./patterns/match.ts";
 import type { Fault, Recording } from "./recorder.ts";
-import { hasGoneWrong, suspectsOf, type Suspects } from "./suspects.ts";
+import { hasGoneWrong, hasMissed, suspectsOf, type Suspects } from "./suspects.ts";
 
 export interface Lane {
   readonly kind: Work["kind"];
@@ -51,6 +51,10 @@ export interface ExchangeStep extends StepBase {
   readonly fate?: "undelivered" | "unanswered" | "unconfirmed" | "replyLost" | "rolledBack" | "uncommitted";
   readonly lockNs?: number;
   readonly idempotencyKey?: string;
+  /** For a repeated write: its values are not all those of the first. */
+  readonly isVariant?: boolean;
+  /** For a query: a lane whose write to that table was not committed yet. */
+  readonly unseenLane?: number;
   /** The line that responded, in the service that it reached. */
   readonly servedAt?: string;
 }
@@ -101,6 +105,8 @@ function fateOf(exchange: Exchange): ExchangeStep["fate"] {
   return received === undefined ? "replyLost" : undefined;
 }
 
+const fileOf = (frame: string): string => frame.replace(/:\d+$/, "");
+
 /** The lines that send different things for different callers. */
 function helpersIn({ works }: Recording): Set<string> {
   const uses = new Map<string, { shapes: Set<string>; callers: Set<string> }>();
@@ -111,9 +117,17 @@ function helpersIn({ works }: Recording): Set<string> {
       use.shapes.add(shape);
       use.callers.add(origin?.frames[at + 1] ?? "");
     }
-  return new Set(
+  const helpers = new Set(
     [...uses].flatMap(([frame, { shapes, callers }]) => (shapes.size > 1 && callers.size > 1 ? [frame] : [])),
   );
+  // In a short run, a helper that wraps another in its file may have only one caller.
+  for (const inner of helpers)
+    for (const frame of uses.get(inner)?.callers ?? []) {
+      const isSite = (caller: string): boolean =>
+        fileOf(caller) !== fileOf(frame) && uses.get(caller)?.shapes.size === 1;
+      if (fileOf(frame) === fileOf(inner) && [...(uses.get(frame)?.callers ?? [""])].every(isSite)) helpers.add(frame);
+    }
+  return helpers;
 }
 
 class Teller {
@@ -130,7 +144,8 @@ class Teller {
     this.#roles = new Map(Object.entries(this.#suspects.match?.roles ?? {}).map(([role, one]) => [one, role as Role]));
     const firstOf = (work: Work): number =>
       (work.exchanges.find((one) => this.#roles.has(one))?.replied ?? work.start).event;
-    this.works = [...this.#suspects.works].sort((a, b) => firstOf(a) - firstOf(b));
+    const { works, landmark } = this.#suspects;
+    this.works = [...new Set([...works, ...(landmark ? [landmark.work] : [])])].sort((a, b) => firstOf(a) - firstOf(b));
   }
 
   get pattern(): PatternName | undefined {
@@ -152,10 +167,27 @@ class Teller {
     };
   }
 
+  #unseenLane(exchange: Exchange): number {
+    return this.works.findIndex((work) => work !== exchange.work && hasMissed(exchange, work));
+  }
+
+  /** A query that missed a write, or a row that both sides of a write skew read, and so could have locked. */
+  #isTelling(exchange: Exchange): boolean {
+    const { work, order, reply, text, protocol } = exchange;
+    if (protocol !== "sql" || reply?.type !== "rows") return false;
+    const isEarly = work.exchanges.some((one) => one.order > order && this.#roles.has(one));
+    const isShared = this.works.some((other) => other !== work && other.exchanges.some((one) => one.text === text));
+    return (
+      this.#unseenLane(exchange) >= 0 || (this.pattern === "write-skew" && isEarly && isShared && reply.count === 1)
+    );
+  }
+
   #weightOf(exchange: Exchange): number {
     const { accesses, protocol, work } = exchange;
     const isMentioned = this.#focus.isMentioned(exchange);
     if (this.#roles.has(exchange)) return WEIGHT.role;
+    if (exchange === this.#suspects.landmark) return WEIGHT.death + 1;
+    if (this.#isTelling(exchange)) return WEIGHT.key + 3;
     const ended = [...this.#roles.keys()].some(({ commit }) => commit === exchange);
     if (accesses.length === 0)
       return ended && hasGoneWrong(exchange)
@@ -175,7 +207,9 @@ class Teller {
     const { protocol, text, accesses, reply, sent, arrived, replied, received, lockNs, idempotencyKey, replyOrigin } =
       exchange;
     const [role, fate, access] = [this.#roles.get(exchange), fateOf(exchange), writesOf(exchange)[0] ?? accesses[0]];
-    const servedAt = replyOrigin?.frames[0];
+    const [servedAt, unseenLane] = [replyOrigin?.frames[0], this.#unseenLane(exchange)];
+    const isRepeat = role === "write" && (this.pattern === "retry" || this.pattern === "duplicate");
+    const isVariant = isRepeat && exchange.values.join() !== this.#suspects.match?.roles.otherWrite?.values.join();
     return {
       type: "exchange",
       ...((protocol === "http" || protocol === "tcp" ? arrived : (replied ?? arrived)) ?? sent),
@@ -196,12 +230,16 @@ class Teller {
       ...(fate && { fate }),
       ...(lockNs !== undefined && { lockNs }),
       ...(idempotencyKey && { idempotencyKey: abridge(idempotencyKey, 60) }),
+      ...(isVariant && { isVariant }),
+      ...(unseenLane >= 0 && { unseenLane }),
       ...(servedAt !== undefined && { servedAt }),
     };
   }
 
   laneSteps(work: Work, lane: number): DataStep[] {
     const { exchanges, waits, request } = work;
+    const { works, landmark } = this.#suspects;
+    if (landmark && !works.includes(work)) return [this.#exchangeStep(landmark, lane, this.#weightOf(landmark))];
     const steps: DataStep[] = exchanges.map((one) => this.#exchangeStep(one, lane, this.#weightOf(one)));
     const hasData = exchanges.some(({ protocol }) => protocol !== "file");
     // A timeout ends the wait for a reply, which the exchange shows already.
@@ -287,7 +325,12 @@ class Teller {
         ? WEIGHT.related
         : WEIGHT.context - 1;
     const named = answered.filter((one) => this.#focus.isMentioned(one));
-    return (named.length > 0 ? named : answered).slice(-2).map((one) => this.#exchangeStep(one, undefined, weight));
+    const shown = named.length > 0 ? named : answered;
+    const isRelay = ({ handler }: Exchange): boolean => handler?.exchanges.some((one) => shown.includes(one)) === true;
+    return shown
+      .filter((one) => !isRelay(one))
+      .slice(-2)
+      .map((one) => this.#exchangeStep(one, undefined, weight));
   }
 }
 

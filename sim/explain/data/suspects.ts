@@ -1,6 +1,6 @@
 /** The few requests and jobs that a failure is about, and the faults that affected them. */
 import { endpointName } from "../names.ts";
-import { overlaps, writesOf, type Exchange, type Work } from "./exchange.ts";
+import { isWrite, itemOf, overlaps, writesOf, type Exchange, type Work } from "./exchange.ts";
 import { ancestryOf, replyValues, treeOf, type Focus } from "./focus.ts";
 import { bestMatch } from "./patterns/index.ts";
 import type { Match } from "./patterns/match.ts";
@@ -9,6 +9,8 @@ import type { Fault } from "./recorder.ts";
 export interface Suspects {
   readonly match: Match | undefined;
   readonly works: readonly Work[];
+  /** A step of other work that shows what a restart changed. It has a lane to itself. */
+  readonly landmark: Exchange | undefined;
   readonly faults: readonly Fault[];
 }
 
@@ -40,18 +42,14 @@ export const hasGoneWrong = ({ reply, received, protocol }: Exchange): boolean =
   (reply?.type === "status" && reply.status >= 500);
 
 /** Whether it found rows of a table while a write to that was still uncommitted. */
-const hasMissed = (reader: Work, writer: Work): boolean =>
-  reader.exchanges.some(
-    ({ accesses, reply, replied: read }) =>
-      read !== undefined &&
-      reply?.type === "rows" &&
-      reply.count > 0 &&
-      writer.exchanges.some(
-        (write) =>
-          (write.replied?.event ?? Infinity) < read.event &&
-          read.event < (write.applied?.event ?? -1) &&
-          writesOf(write).some((one) => accesses.some((two) => overlaps(one, two))),
-      ),
+export const hasMissed = ({ accesses, reply, arrived, replied }: Exchange, writer: Work): boolean =>
+  reply?.type === "rows" &&
+  reply.count > 0 &&
+  writer.exchanges.some(
+    (write) =>
+      (write.replied?.event ?? Infinity) < (arrived?.event ?? -1) &&
+      (replied?.event ?? Infinity) < (write.applied?.event ?? -1) &&
+      writesOf(write).some((one) => accesses.some((two) => !isWrite(two) && overlaps(one, two))),
   );
 
 /** If an assertion failed in a call: its last request, or the call itself if that made none. */
@@ -87,7 +85,7 @@ function scorerOf(focus: Focus): (work: Work, chosen: readonly Work[]) => number
     (work.interruption === undefined ? 0 : 0.5) +
     (work.exchanges.length + work.waits.length > 0 ? 0.5 : 0) +
     (chosen.some((one) => areConcurrent(one, work)) ? 1 : 0) +
-    (chosen.some((one) => hasMissed(work, one)) ? 2 : 0) +
+    (chosen.some((one) => work.exchanges.some((read) => hasMissed(read, one))) ? 2 : 0) +
     work.start.timeNs / (failure.atNs + 1) / 10;
 }
 
@@ -104,7 +102,9 @@ function likeliest(focus: Focus): Work[] {
       ? work.request.work
       : work,
   );
-  const named = shown.filter((work) => focus.mayConcern(work)).slice(-MAX_CANDIDATES);
+  const named = shown
+    .filter((work) => focus.mayConcern(work) && !focus.areOtherRows(work.exchanges))
+    .slice(-MAX_CANDIDATES);
   const near = shown.filter((work) => named.some((one) => areConcurrent(one, work))).slice(-MAX_CANDIDATES);
   const recent = [...new Set([...named, ...near])];
   const overlapping = new Set(
@@ -140,10 +140,35 @@ export function faultsOn(works: readonly Work[], { recording: { faults, names },
   );
 }
 
+/** The first step with which a restarted process came back to the data of a job that it had not finished. */
+function recoveryOf({ kind, node, interruption, exchanges }: Work, focus: Focus): Exchange | undefined {
+  if (kind !== "job" || interruption === undefined) return undefined;
+  const items = new Set(exchanges.flatMap(writesOf).map(itemOf));
+  const step = focus.works
+    .filter((work) => work.kind === "job" && work.node === node && work.start.event > interruption.event)
+    .flatMap((work) => work.exchanges)
+    .find(({ accesses, reply }) => reply !== undefined && accesses.some((one) => items.has(itemOf(one))));
+  // The usual poll says nothing about the restart.
+  return exchanges.some(({ text }) => text === step?.text) ? undefined : step;
+}
+
+/** For work that writes files: the last write of its node before the restart that began its process. */
+function lastWriteBefore({ node, start, exchanges }: Work, focus: Focus): Exchange | undefined {
+  const isFileWrite = ({ protocol, shape }: Exchange): boolean => protocol === "file" && shape === "write";
+  if (!exchanges.some(isFileWrite)) return undefined;
+  return focus.works
+    .filter((work) => work.node === node && (work.interruption?.event ?? Infinity) < start.event)
+    .flatMap((work) => work.exchanges.filter(isFileWrite))
+    .sort((a, b) => a.order - b.order)
+    .at(-1);
+}
+
 export function suspectsOf(focus: Focus): Suspects {
   const match = bestMatch(focus);
   const reader = readerOf(focus);
   const isShown = reader === undefined || match?.works.some((work) => ancestryOf(work).includes(reader)) === true;
   const works = match === undefined ? likeliest(focus) : isShown ? match.works : [...match.works, reader];
-  return { match, works, faults: faultsOn(works, focus) };
+  const landmarks = works.map((work) => recoveryOf(work, focus) ?? (match ? undefined : lastWriteBefore(work, focus)));
+  const landmark = landmarks.find((one) => one !== undefined && (works.length < MAX_WORKS || works.includes(one.work)));
+  return { match, works, landmark, faults: faultsOn(landmark ? [...works, landmark.work] : works, focus) };
 }

@@ -71,11 +71,12 @@ export function stepParts(step: DataStep, withServer = false): readonly [action:
   if (step.type === "wait") return [`waits ${roughly(step.untilNs - step.timeNs)}`, ""];
   if (step.type === "refused") return [`gets an error, because ${step.server} refuses the connection`, ""];
   if (step.type === "suspended") return ["starts to wait, and gets no further", ""];
-  if (step.type === "missing") return [`never takes its next step, such as ${step.text}`, ""];
+  if (step.type === "missing") return [`never completes its next step, such as ${step.text}`, ""];
   if (step.type === "response") return [`responds ${replyText(step.reply)}`, step.isLost ? "(never received)" : ""];
   const { protocol, server, text, reply, servedAt } = step;
   const isNamed = protocol === "http" || protocol === "tcp" || (withServer && protocol !== "file");
-  const remarks = [fateText(step), servedAt === undefined ? "" : `from ${servedAt}`].filter(Boolean).join(", ");
+  const unseen = step.unseenLane === undefined ? "" : `before ${laneLetter(step.unseenLane)} committed`;
+  const remarks = [fateText(step), unseen, servedAt === undefined ? "" : `from ${servedAt}`].filter(Boolean).join(", ");
   const result = reply === undefined ? "" : shorten(replyText(reply), 70);
   const outcome = `${result && `→ ${result}`} ${remarks && `(${remarks})`}`.trim();
   return [isNamed ? `${server}: ${text}` : text, outcome];

@@ -4,8 +4,9 @@ import { ancestryOf, type Focus } from "../focus.ts";
 import { memoryOnly, missedWrites, unsyncedWrites } from "./losses.ts";
 import { applied, appliedAt, type Match, type PatternName } from "./match.ts";
 import { partialWrites } from "./partial.ts";
-import { expiredLocks, races, sharedTransactions } from "./races.ts";
+import { expiredLocks, races, staleFills } from "./races.ts";
 import { duplicates, retries } from "./repeats.ts";
+import { outsideTransactions, sharedTransactions, skippedRows } from "./transactions.ts";
 
 const endOf = (work: Work): number => Math.max(work.start.event, ...applied(work).map(appliedAt));
 
@@ -13,6 +14,8 @@ const endOf = (work: Work): number => Math.max(work.start.event, ...applied(work
 const PRECEDENCE: readonly PatternName[] = [
   "expired-lock",
   "shared-transaction",
+  "outside-transaction",
+  "skipped-row",
   "retry",
   "stale-cache",
   "check-then-insert",
@@ -22,6 +25,7 @@ const PRECEDENCE: readonly PatternName[] = [
   "duplicate",
   "unsynced-write",
   "lost-write",
+  "failover-loss",
   "replica-lag",
   "partial-write",
   "memory-only",
@@ -46,16 +50,24 @@ export function bestMatch(focus: Focus): Match | undefined {
     (replied ?? arrived ?? sent).timeNs <= focus.failure.atNs;
   const matches = [
     ...writers.flatMap((late) =>
-      rivals(late).flatMap((early) => [...expiredLocks(late, early, focus), ...races(late, early)]),
+      rivals(late).flatMap((early) => [
+        ...expiredLocks(late, early, focus),
+        ...races(late, early, focus),
+        ...staleFills(late, early),
+      ]),
     ),
     ...ranked(family).flatMap((work) => [...retries(work, focus)]),
-    ...ranked(family).flatMap((work) => [...sharedTransactions(work, focus)]),
+    ...ranked(family).flatMap((work) => [...sharedTransactions(work, focus), ...outsideTransactions(work, focus)]),
+    ...skippedRows(focus),
     ...duplicates(writers, focus),
     ...writers.flatMap((work) => [...missedWrites(work, focus)]),
     ...ranked(
       focus.works.filter(({ kind, exchanges, request }) => kind !== "call" && (exchanges.length > 0 || request)),
     ).flatMap((work) => [...partialWrites(work, focus), ...unsyncedWrites(work, focus), ...memoryOnly(work, focus)]),
-  ].filter(({ works, roles }) => focus.mayConcern(...works) && Object.values(roles).every(isInTime));
+  ].filter(({ works, roles }) => {
+    const exchanges = Object.values(roles);
+    return focus.mayConcern(...works) && exchanges.every(isInTime) && !focus.areOtherRows(exchanges);
+  });
   const scoreOf = ({ name, works, roles }: Match): number =>
     focus.relevanceOf(...works) +
     (works.some((work) => focus.failed !== undefined && ancestryOf(work).includes(focus.failed)) ? 2 : 0) +

@@ -1,8 +1,8 @@
 /** Patterns in which a confirmed write is missing afterwards. */
 import { endpointName } from "../../names.ts";
-import { readsOf, writesOf, type Exchange, type Work } from "../exchange.ts";
+import { writesOf, type Exchange, type Work } from "../exchange.ts";
 import { replyValues, tokensIn, type Focus } from "../focus.ts";
-import { applied, appliedAt, isEmpty, meet, readAt, type Match } from "./match.ts";
+import { applied, appliedAt, isEmpty, isRange, meet, readAt, selects, type Match } from "./match.ts";
 
 /** A file was written and never synced before a crash that lost such writes. */
 export function* unsyncedWrites(work: Work, focus: Focus): Generator<Match> {
@@ -27,6 +27,9 @@ export function* memoryOnly(work: Work, focus: Focus): Generator<Match> {
   const { request, interruption } = work;
   if (request?.applied === undefined || interruption === undefined) return;
   if (interruption.timeNs > focus.failure.atNs || applied(work).length > 0 || !focus.touches(request)) return;
+  // It may have stored the change by a protocol whose effects are not known, or have found it stored already.
+  const isAnswered = (one: Exchange): boolean => (one.received?.event ?? Infinity) < appliedAt(request);
+  if (work.exchanges.some((one) => writesOf(one).length > 0 && isAnswered(one))) return;
   // A real program's file writes are not in the trace, but its syncs are.
   if (request.replyOrigin === undefined) {
     const { faults, syncs } = focus.recording;
@@ -39,8 +42,19 @@ export function* memoryOnly(work: Work, focus: Focus): Generator<Match> {
   }
   const isStored = (one: Exchange): boolean =>
     one.client === work.node && appliedAt(one) > appliedAt(request) && appliedAt(one) < interruption.event;
-  const isFlushed = focus.works.some((other) => other.kind === "job" && other.exchanges.some(isStored));
+  const isFlushed = focus.works.some(({ kind, exchanges }) =>
+    exchanges.some((one) => isStored(one) && (kind === "job" || one.protocol === "file")),
+  );
   if (!isFlushed) yield { name: "memory-only", works: [work], roles: {} };
+}
+
+/** Whether the result would have the written values, and not just a count, a page or other columns. */
+function wouldList(read: Exchange, write: Exchange): boolean {
+  const { reply, shape } = read;
+  if (reply?.type !== "rows") return !/^\w*(LEN|CARD|COUNT|EXISTS|MEMBER|TTL|TYPE|SCORE|RANK) /.test(shape);
+  const columns = writesOf(write).flatMap(({ where, values }) => Object.keys({ ...where, ...values }));
+  const hasColumn = columns.length === 0 || columns.some((column) => reply.columns.includes(column));
+  return hasColumn && reply.count === reply.rows.length && !/\b(count|sum) \(| limit /.test(shape);
 }
 
 /** Whether a read's result shows none of the write's distinctive values. */
@@ -48,24 +62,19 @@ function misses(read: Exchange, write: Exchange): boolean {
   const seen = new Set(tokensIn(replyValues(read)));
   const asked = new Set(tokensIn([...read.values, ...write.accesses.map(({ name }) => name)]));
   const written = tokensIn(write.values).filter((token) => !asked.has(token));
-  const isListing =
-    read.reply?.type === "rows"
-      ? read.reply.count === read.reply.rows.length && !/\b(count|sum) \(/.test(read.shape)
-      : true;
   const isAddition = writesOf(write).every(({ verb }) => verb === "insert" || verb === "set");
   return (
-    isAddition && (isEmpty(read) || (isListing && written.length > 0 && !written.some((token) => seen.has(token))))
+    isAddition &&
+    (isEmpty(read) || (wouldList(read, write) && written.length > 0 && !written.some((token) => seen.has(token))))
   );
 }
 
 /** The assertion's read came after a confirmed write and lacks it, because of a crash or because it asked a replica. */
 export function* missedWrites(work: Work, focus: Focus): Generator<Match> {
-  const { faults, names } = focus.recording;
+  const { faults, names, links } = focus.recording;
   for (const write of applied(work).filter((one) => one.received !== undefined && /^(sql|redis)$/.test(one.protocol))) {
-    const read = focus.reads.findLast(
-      (one) => one.sent.event > appliedAt(write) && meet(readsOf(one), writesOf(write)),
-    );
-    if (read?.reply === undefined || read.reply.type === "error" || !misses(read, write)) continue;
+    const read = focus.reads.findLast((one) => one.sent.event > appliedAt(write) && selects(one, write));
+    if (read?.reply === undefined || isRange(read) || read.reply.type === "error" || !misses(read, write)) continue;
     const isRemoved = focus.writers.flatMap(applied).some(
       (one) =>
         appliedAt(one) > appliedAt(write) &&
@@ -83,7 +92,12 @@ export function* missedWrites(work: Work, focus: Focus): Generator<Match> {
     );
     if (isRemoved) continue;
     if (hasCrashed) yield { name: "lost-write", works: [work], roles: { write } };
-    else if (read.server !== write.server)
-      yield { name: "replica-lag", works: [...new Set([read.work, work])], roles: { read, otherWrite: write } };
+    if (hasCrashed || !links.has(`${write.server} ${read.server}`)) continue;
+    // A server that takes writes is no replica any more.
+    const isPromoted = focus.writers
+      .flatMap(applied)
+      .some((one) => one.server === read.server && appliedAt(one) > appliedAt(write) && appliedAt(one) < readAt(read));
+    const works = [...new Set([read.work, work])];
+    yield { name: isPromoted ? "failover-loss" : "replica-lag", works, roles: { read, otherWrite: write } };
   }
 }

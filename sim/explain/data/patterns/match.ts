@@ -1,9 +1,12 @@
 /** What a match of a pattern is, and the terms in which patterns state their conditions. */
-import { overlaps, type Access, type Exchange, type Work } from "../exchange.ts";
+import { overlaps, readsOf, writesOf, type Access, type Exchange, type Work } from "../exchange.ts";
+import { replyValues } from "../focus.ts";
 
 export type PatternName =
   | "expired-lock"
   | "shared-transaction"
+  | "outside-transaction"
+  | "skipped-row"
   | "retry"
   | "lost-update"
   | "check-then-insert"
@@ -16,6 +19,7 @@ export type PatternName =
   | "memory-only"
   | "unsynced-response"
   | "lost-write"
+  | "failover-loss"
   | "replica-lag";
 
 export interface Match {
@@ -37,6 +41,9 @@ export type Role =
   | "otherLock"
   | "invalidation"
   | "failed"
+  | "cursor"
+  | "watch"
+  | "guard"
   | "end";
 
 export const applied = (work: Work): Exchange[] => work.exchanges.filter((one) => one.applied !== undefined);
@@ -46,6 +53,20 @@ export const isBefore = (a: Exchange, b: Exchange): boolean => (appliedAt(a) - a
 export const readAt = (one: Exchange): number => one.replied?.event ?? Infinity;
 export const meet = (a: readonly Access[], b: readonly Access[]): boolean =>
   a.some((one) => b.some((two) => overlaps(one, two)));
+
+/** Whether the read asks for what the write changes. An INSERT that names no columns must have or return the values. */
+export const selects = (read: Exchange, write: Exchange): boolean =>
+  writesOf(write).some((written) => {
+    const isBare = written.store === "table" && written.verb === "insert" && Object.keys(written.where).length === 0;
+    const hasValues = ({ where }: Access): boolean =>
+      Object.values(where).every((one) => [...write.values, ...replyValues(write)].includes(one));
+    return readsOf(read).some((asked) => overlaps(asked, written) && (!isBare || hasValues(asked)));
+  });
+
+/** Whether a query selects by more than equality, so that no unique constraint can stand in for it. */
+export const isRange = ({ protocol, shape }: Exchange): boolean =>
+  protocol === "sql" && / where .* (<=?|(?<![->] )>=?|between|overlaps|& &|like) /.test(shape);
+
 export function isEmpty({ reply, shape }: Exchange): boolean {
   const isCount = /^select (count|exists) /.test(shape);
   if (reply?.type === "rows") return reply.count === 0 || (isCount && /^[0f]$/.test(reply.rows.join()));

@@ -1,7 +1,7 @@
 /** Patterns in which a request or job takes only some of its steps. */
 import { endpointName } from "../../names.ts";
 import { writesOf, type Exchange, type Work } from "../exchange.ts";
-import type { Focus } from "../focus.ts";
+import { treeOf, type Focus } from "../focus.ts";
 import { applied, meet, type Match } from "./match.ts";
 
 /** The write that follows `done` in other work, and that this work never completed. */
@@ -26,7 +26,11 @@ const isLost = (one: Exchange): boolean =>
   (one.reply?.type === "status" ? one.reply.status >= 500 : one.reply?.type === "done" && (one.reply.count ?? 0) > 0);
 
 const hasFailed = (one: Exchange): boolean =>
-  writesOf(one).length > 0 && one.applied === undefined && (!one.replied || one.reply?.type === "error" || isLost(one));
+  writesOf(one).length > 0 &&
+  one.applied === undefined &&
+  (!one.replied || one.reply?.type === "error" || isLost(one)) &&
+  // A request may take effect although its response is an error, or never comes.
+  (one.handler === undefined || treeOf(one.handler).flatMap(applied).length === 0);
 
 /** It made one write, or responded with success, and then died or failed before its next write. */
 export function* partialWrites(work: Work, focus: Focus): Generator<Match> {
