@@ -7,7 +7,7 @@ services:
     command: >-
       exec nats-server --name $HOSTNAME --jetstream --store_dir /data --cluster_name test
       --cluster nats://$SPLITBRAIN_ADDRESS:6222 --routes nats://nats-1:6222,nats://nats-2:6222,nats://nats-3:6222
-seed: 2 # The replicas do not diverge with every seed.
+seed: 3 # The replicas do not diverge with every seed.
 test: ./test.js
 duration: 30s
 workload: { clients: 1, rate: 2/s, until: 20s }
