@@ -7,7 +7,7 @@ const byPartition = (entry: TimelineEntry): TimelineEntry => ({ ...entry, groupB
 const isrChange = (verb: string): TimelineEntry =>
   byPartition({
     text: ({ partition, isr }) =>
-      `the ISR of ${partition} ${isr.length > 0 ? `${verb} to ${isr.toSorted((a, b) => (a < b ? -1 : 1)).join(", ")}` : "becomes empty"}`,
+      `the ISR of ${partition} ${isr.length > 0 ? `${verb} to ${isr.toSorted((a: string, b: string) => (a < b ? -1 : 1)).join(", ")}` : "becomes empty"}`,
   });
 
 export const timeline: { readonly [event: string]: TimelineEntry } = {
