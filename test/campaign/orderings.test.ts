@@ -7,7 +7,7 @@ import type { AnyProtocol } from "../../sim/protocol.ts";
 import { isNightly, sampled } from "../cases.ts";
 import { lateReply } from "./orderings/late-reply.ts";
 import { lease } from "./orderings/lease.ts";
-import { pair } from "./orderings/pair.js";
+import { pair } from "./orderings/pair.mjs";
 import { paxos } from "./orderings/paxos.ts";
 
 /** What the first failing run violates. A run that ends in an error counts too. */

@@ -16,7 +16,8 @@ const sources = readdirSync(ROOT, { withFileTypes: true })
   .filter((file) => /\.[cm]?[jt]sx?$/.test(file));
 
 /** Applications that run inside the simulation. They import packages that the project does not install. */
-const GUESTS = /^(sim\/guests\/servers\/examples|test\/guests\/servers\/programs|test\/libraries)\/.*\.js$/;
+const GUESTS =
+  /^(sim\/guests\/servers\/examples|test\/(guests\/servers\/programs|libraries|bench\/service-bugs|outside\/namesakes))\/.*\.js$/;
 
 const included = (config: string): string[] => (JSON.parse(read(config)) as { include: string[] }).include;
 

@@ -71,6 +71,15 @@ const VERBS: { readonly [method: string]: Access["verb"] } = {
   DELETE: "delete",
 };
 
+/** RPC-style services send reads by POST, too: `/get`, `/v1/getUser`, `/orders/search`. */
+const READING_PATH =
+  /\/_?([Gg]et|[Rr]ead|[Ff]ind|[Ll]ist|[Ss]earch|[Qq]uery|[Ll]ookup|[Ss]how)(?![a-z]|.*(Or|And)[A-Z])[^/]*$/;
+
+function verbOf(method: string, path: string): Access["verb"] {
+  if (Object.hasOwn(VERBS, method)) return VERBS[method] as Access["verb"];
+  return method === "POST" && READING_PATH.test(path) ? "read" : "change";
+}
+
 export const isHttp = (bytes: string): boolean => /^[A-Z-]+ \S+ HTTP\/1\.\d\r/.test(bytes);
 
 export class HttpDecoder implements Decoder {
@@ -91,7 +100,7 @@ export class HttpDecoder implements Decoder {
       .flatMap(({ head, body, isNew }) => {
         const [method = "", target = ""] = head.split(" ", 2);
         const path = target.replace(/\?.*/, "");
-        const verb = Object.hasOwn(VERBS, method) ? (VERBS[method] as Access["verb"]) : "change";
+        const verb = verbOf(method, path);
         const access: Access = {
           store: "service",
           name: this.#service,

@@ -85,9 +85,17 @@ export function stepParts(step: DataStep, withServer = false): readonly [action:
 /** The first line that is not in a shared helper. */
 export const siteOf = ({ frames, helpers = 0 }: DataStep): string | undefined => frames[helpers];
 
+const fileOf = (frame: string | undefined): string | undefined => frame?.replace(/:\d+$/, "");
+
+/** The site and a neighbour. Behind a shared helper, the site is often a small wrapper, so its caller in that file follows. */
+function briefFrames(frames: readonly string[], helpers: number): readonly string[] {
+  const hasCaller = helpers > 0 && fileOf(frames[helpers + 1]) === fileOf(frames[helpers]);
+  return frames.slice(Math.max(0, helpers - 1), Math.max(2, helpers + (hasCaller ? 2 : 1)));
+}
+
 /** `db.js:4 ← api.js:15 ← api.js:28`: each line is called from the next. A folder is not repeated. */
 export function framesText({ frames, helpers = 0 }: DataStep, isBrief = false): string {
-  const shown = isBrief ? frames.slice(Math.max(0, helpers - 1), Math.max(2, helpers + 1)) : frames;
+  const shown = isBrief ? briefFrames(frames, helpers) : frames;
   const folder = shown[0]?.replace(/[^/]*$/, "") ?? "";
   return shown
     .map((frame, at) => (at > 0 && frame.startsWith(folder) ? frame.slice(folder.length) : frame))

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { HttpDecoder, PlainDecoder } from "../../../sim/explain/data/http.ts";
 import { PostgresDecoder } from "../../../sim/explain/data/postgres.ts";
 import { RedisDecoder } from "../../../sim/explain/data/redis.ts";
+import { framesText } from "../../../sim/explain/data/words.ts";
 
 const AT = { event: 1, timeNs: 1 };
 const frame = (type: string, body: string): string => `${type}\0\0\0${String.fromCharCode(body.length + 4)}${body}`;
@@ -42,6 +43,19 @@ test("HTTP messages are the same when they arrive a byte at a time", () => {
     ["POST /a hi", { type: "status", status: 201, body: "ok" }],
     ["GET /b", { type: "status", status: 404, body: "gone" }],
   ]);
+});
+
+test("a POST is a read only if its path names one", () => {
+  const verbOf = (path: string): unknown =>
+    new HttpDecoder("api").onRequest(`POST ${path} HTTP/1.1\r\n\r\n`)[0]?.accesses[0]?.verb;
+  expect(["/get", "/v1/getUser?id=1", "/orders/_search"].map(verbOf)).toEqual(["read", "read", "read"]);
+  expect(["/put", "/listings", "/list/add", "/getOrCreate"].map(verbOf)).toEqual(Array(4).fill("change"));
+});
+
+test("the short form of a stack keeps the caller of a wrapper around a shared helper", () => {
+  const brief = (frames: string): string => framesText({ frames: frames.split(" "), helpers: 1 } as never, true);
+  expect(brief("db.js:6 api.js:5 api.js:16 db.js:15")).toBe("db.js:6 ← api.js:5 ← api.js:16");
+  expect(brief("db.js:6 api.js:19 http.js:9")).toBe("db.js:6 ← api.js:19");
 });
 
 test("no bytes make a decoder throw", () => {

@@ -64,61 +64,63 @@ function onRequest(state, request, ctx) {
 const isBackupIn = (state, number, ctx) => state.view.number === number && state.view.backup === ctx.self;
 
 export const pair = (isBuggy) =>
-  defineProtocol({
-    name: "pair",
-    model: "kv",
-    promises: { linearizable: true },
-    swarm: { nodes: [3] },
-    boot: () => ({
-      view: { number: 1, primary: "n2", backup: "n3" },
-      isBackupReady: true,
-      silent: {},
-      values: {},
-      version: [1, 0],
-      queue: [],
-      pending: null,
-    }),
-    onStart: (_, ctx) => ctx.setTimer("tick", TICK),
-    durable: ["view", "isBackupReady", "values", "version"],
-    onTimer: { tick },
-    onRequest: { read: onRequest, write: onRequest },
-    inspect: ({ view }) => ({ view }),
-    onMessage: {
-      Ping(state, { synced }, from) {
-        state.silent[from] = 0;
-        if (from === state.view.backup && synced === state.view.number) state.isBackupReady = true;
-      },
-      View(state, { view }, _, ctx) {
-        if (view.number <= state.view.number) return;
-        state.view = view;
-        state.pending = null;
-        if (view.primary === ctx.self) state.version = [view.number, state.version[1]];
-        ctx.persist();
-      },
-      Prepare(state, { version, change }, from, ctx) {
-        if (!isBackupIn(state, version[0], ctx)) return;
-        if (state.version[0] !== version[0] || version[1] > state.version[1] + 1)
-          return ctx.send(from, { type: "GetState", number: version[0] });
-        if (version[1] > state.version[1]) {
-          Object.assign(state.values, change);
+  defineProtocol(
+    /** @type {any} */ ({
+      name: "pair",
+      model: "kv",
+      promises: { linearizable: true },
+      swarm: { nodes: [3] },
+      boot: () => ({
+        view: { number: 1, primary: "n2", backup: "n3" },
+        isBackupReady: true,
+        silent: {},
+        values: {},
+        version: [1, 0],
+        queue: [],
+        pending: null,
+      }),
+      onStart: (_, ctx) => ctx.setTimer("tick", TICK),
+      durable: ["view", "isBackupReady", "values", "version"],
+      onTimer: { tick },
+      onRequest: { read: onRequest, write: onRequest },
+      inspect: ({ view }) => ({ view }),
+      onMessage: {
+        Ping(state, { synced }, from) {
+          state.silent[from] = 0;
+          if (from === state.view.backup && synced === state.view.number) state.isBackupReady = true;
+        },
+        View(state, { view }, _, ctx) {
+          if (view.number <= state.view.number) return;
+          state.view = view;
+          state.pending = null;
+          if (view.primary === ctx.self) state.version = [view.number, state.version[1]];
+          ctx.persist();
+        },
+        Prepare(state, { version, change }, from, ctx) {
+          if (!isBackupIn(state, version[0], ctx)) return;
+          if (state.version[0] !== version[0] || version[1] > state.version[1] + 1)
+            return ctx.send(from, { type: "GetState", number: version[0] });
+          if (version[1] > state.version[1]) {
+            Object.assign(state.values, change);
+            state.version = version;
+            ctx.persist();
+          }
+          ctx.send(from, { type: "Prepared", version });
+        },
+        Prepared(state, { version }, _, ctx) {
+          if (state.pending !== null && String(version) === String(state.version)) complete(state, ctx);
+        },
+        GetState(state, { number }, from, ctx) {
+          if (number === state.view.number)
+            ctx.send(from, { type: "State", version: state.version, values: { ...state.values } });
+        },
+        State(state, { version, values }, _, ctx) {
+          if (!isBackupIn(state, version[0], ctx)) return;
+          if (!isBuggy && version[0] === state.version[0] && version[1] <= state.version[1]) return;
+          state.values = { ...values };
           state.version = version;
           ctx.persist();
-        }
-        ctx.send(from, { type: "Prepared", version });
+        },
       },
-      Prepared(state, { version }, _, ctx) {
-        if (state.pending !== null && String(version) === String(state.version)) complete(state, ctx);
-      },
-      GetState(state, { number }, from, ctx) {
-        if (number === state.view.number)
-          ctx.send(from, { type: "State", version: state.version, values: { ...state.values } });
-      },
-      State(state, { version, values }, _, ctx) {
-        if (!isBackupIn(state, version[0], ctx)) return;
-        if (!isBuggy && version[0] === state.version[0] && version[1] <= state.version[1]) return;
-        state.values = { ...values };
-        state.version = version;
-        ctx.persist();
-      },
-    },
-  });
+    }),
+  );
