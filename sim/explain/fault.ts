@@ -42,7 +42,7 @@ export function describeFault(kind: string, data: unknown, nodes: readonly strin
   if (whole !== undefined) return whole;
 
   const brief = faultRecord(kind)?.phrase;
-  if (typeof brief === "function") return brief({ nodes: listOf(struck), isOne: struck.length === 1, parameter: (name) => parameter(fault, name, "?") });
+  if (typeof brief === "function") return brief({ nodes: listOf(struck), isOne: struck.length === 1, parameter: (name, otherwise = "?") => parameter(fault, name, otherwise) });
   const phrase = phrases[kind];
   // Clients have no disk, whatever their names are.
   const areClients = nodes.length > 0 && !struck.some((name) => nodes.includes(name));

@@ -291,7 +291,7 @@ const records = {
   },
   deploy: {
     noun: "deploy",
-    phrase: ({ nodes, parameter }) => `a rolling deploy of ${parameter("to")} starts on ${nodes}`,
+    phrase: ({ nodes, parameter }) => `a rolling deploy of ${parameter("to", "the same program")} starts on ${nodes}`,
     effect: "shutdown",
     random: "never",
     onRealHost: false,

@@ -5,7 +5,7 @@ export interface FaultWords {
   /** The affected nodes: `n1 and n2`. */
   readonly nodes: string;
   readonly isOne: boolean;
-  readonly parameter: (name: string) => string;
+  readonly parameter: (name: string, otherwise?: string) => string;
 }
 
 /** `clock`: the time of day, which timers do not use. `signal`: a handler for SIGTERM. */

@@ -6,12 +6,14 @@ import { grace } from "./stop.ts";
 
 export const deploy: FaultDefinition = {
   kind: "deploy",
-  summary:
-    "A rolling deploy of a service: stops its instances one at a time, and starts each from another entry file or command.",
+  summary: "A rolling deploy of a service: stops its instances one at a time, and starts each again.",
   source: "Zhang et al., “Understanding and detecting software upgrade failures in distributed systems”, SOSP 2021.",
   params: { type: "selector" },
   beside: {
-    to: { type: "text", summary: "The new entry file, or the new shell command." },
+    to: {
+      type: "text",
+      summary: "The new entry file, or the new shell command. Without it, the same program restarts.",
+    },
     interval: {
       type: "duration",
       default: seconds(1),
@@ -19,7 +21,6 @@ export const deploy: FaultDefinition = {
     },
     grace,
   },
-  required: ["to"],
   instant: true,
   choose(world, fault) {
     const nodes = selectNodes(world, fault.params.value as Selector, fault.stream);

@@ -31,7 +31,8 @@ interface SupervisorWorld {
 export interface Rollout {
   readonly nodes: readonly number[];
   readonly previous?: number | undefined;
-  readonly entry: string;
+  /** Undefined for a rolling restart. */
+  readonly entry: string | undefined;
   readonly graceNs: number;
   readonly intervalNs: number;
 }
@@ -187,7 +188,7 @@ export class Supervisor implements Orchestrator {
     }
     const [next, ...rest] = nodes;
     if (next === undefined) return void (this.#rollouts -= 1);
-    this.#entries.set(next, entry);
+    if (entry !== undefined) this.#entries.set(next, entry);
     this.stop(next, graceNs, fault, cause);
     later(POLL_NS, { ...rollout, nodes: rest, previous: next });
   }
