@@ -9,6 +9,8 @@ import type { Call, Stall } from "./test-calls.ts";
 export interface TestAftermath extends Partial<Oversights> {
   /** Whether the test sent any data during the workload. */
   readonly hasSent: boolean;
+  /** `check` passed without an assertion that can be counted. */
+  readonly isCheckUncounted: boolean;
   /** The calls of `client` that no fault disturbed. */
   readonly calls: readonly Call[];
   /** Those of them that failed, and whether one did so before the first fault. */
@@ -46,6 +48,7 @@ export function oversights({
   vacuous = [],
   uncalled = [],
   hasSent,
+  isCheckUncounted,
   calls,
 }: TestAftermath): UncheckedHarm[] {
   const untrue = calls.filter(({ hasReturnedFalse }) => hasReturnedFalse).length;
@@ -56,6 +59,7 @@ export function oversights({
       ...vacuous.map(({ place, reason }) => `the assertion at ${place} ${FLAWS[reason]}`),
       uncalled.length > 0 && `nothing calls the test's ${listOf(uncalled.map((name) => `\`${name}\``))}`,
     ),
+    ...named("check", isCheckUncounted && "`check` evaluated no assertion, so it is not known what it compared"),
     ...named(
       "client",
       calls.length > 0 && !hasSent && "no call of `client` sent data to a service",

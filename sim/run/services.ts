@@ -208,6 +208,7 @@ export class ServicesJudge implements TraceSink {
     return {
       ...overlooked,
       hasSent,
+      isCheckUncounted: this.#isCheckUncounted,
       calls,
       failures,
       stall: this.#calls.stall,
@@ -349,14 +350,25 @@ export class ServicesJudge implements TraceSink {
     return { name, verdict: "unknown", detail };
   }
 
-  #judgePassedCheck({ atNs, assertions }: NoteOf<"passed">): ExpectationResult {
+  #assertionsOf({ assertions }: NoteOf<"passed">): number {
     // Without calls and faults, nothing happens after `setup`, so it may do the asserting.
     const isIdle = this.#calls.all.length === 0 && this.#calls.firstFaultNs === Infinity;
-    const count = assertions || (isIdle ? (this.#notes("passed")[0]?.assertions ?? 0) : 0);
-    const checks = this.#checks;
+    return assertions || (isIdle ? (this.#notes("passed")[0]?.assertions ?? 0) : 0);
+  }
+
+  /** `check` returned without an assertion, but the test has a `throw` that may stand for one. */
+  get #isCheckUncounted(): boolean {
+    const last = this.#checks.at(-1);
+    return last?.type === "passed" && this.#assertionsOf(last) === 0 && this.#notes("asserted")[0]?.canThrow === true;
+  }
+
+  #judgePassedCheck(note: NoteOf<"passed">): ExpectationResult {
+    const [{ atNs }, count, checks] = [note, this.#assertionsOf(note), this.#checks];
     const when = `at ${formatInstant(atNs)}${checks.length === 1 ? "" : `, in attempt ${formatCount(checks.length)}`}`;
     const first = checks.findIndex(({ type }) => type === "failed");
     const earlier = first < 0 ? "" : ` Attempt ${first + 1} failed with ${summaryOf(checks[first] as Failed)}.`;
+    if (this.#isCheckUncounted)
+      return weighed("check", { count: 1, noun: "attempt" }, `It returned ${when} without throwing.${earlier}`);
     const none = `It returned ${when}, but evaluated no assertion. ${HOW_TO_ASSERT}, or return a boolean.${earlier}`;
     const passed = `${countOf(count, "assertion")} held ${when}.${earlier}`;
     return weighed("check", { count, noun: "assertion", gap: count === 0 ? none : undefined }, passed);

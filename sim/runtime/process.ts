@@ -186,7 +186,13 @@ export type ProcessNote = { readonly node: string } & (
   /** An error that the test did not catch. It does not fail the run. */
   | ({ readonly type: "uncaught" } & UserError)
   /** At the end of the run: the assertions evaluated outside `setup` and `check`, and the failed ones that were caught. */
-  | { readonly type: "asserted"; readonly count: number; readonly caught: readonly UserError[] }
+  | {
+      readonly type: "asserted";
+      readonly count: number;
+      readonly caught: readonly UserError[];
+      /** The test may fail in a way that is not counted, such as `throw`. */
+      readonly canThrow?: boolean;
+    }
   /** At the end of the run. `hasSent`: whether the test sent any data between its first call and `check`. */
   | ({ readonly type: "overlooked"; readonly hasSent: boolean } & Oversights)
   /** At the end of the run: calls that have not returned, and why a stage has not started. */

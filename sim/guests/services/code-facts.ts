@@ -9,6 +9,8 @@ export interface ProgramFacts extends CodeFacts {
   /** For a test: what its calls may depend on. */
   readonly usesIteration: boolean;
   readonly usesRandom: boolean;
+  /** For a test: its `check` may be able to fail without an assertion. */
+  readonly canThrow: boolean;
 }
 
 const LISTENS = /\.listen\(|\bserve\(|\bcreateServer\(|\bnew (WebSocket\.?)?Server\(/;
@@ -16,6 +18,7 @@ const USES_DISK = /["'](node:)?fs(\/promises|-extra)?["']|\b(lowdb|nedb|node-per
 /** Compilers turn the call of an import into `(0, assert_1.faultPoint)(…)`. */
 const FAULT_POINT = /\bfaultPoint\)?\(\s*(["'`])([^"'`$\\\n]+)\1/g;
 const SOMETIMES = /\bsometimes\)?\((?:[^;\n]*?,)?\s*(["'`])((?:(?!\1)[^$\\\n])+)\1\s*\)/g;
+const THROWS = /\bthrow\b|\breject\(/;
 const COMMENT = /^\s*(\/\/|\/?\*).*$/gm;
 
 const known = new WeakMap<Program, ProgramFacts>();
@@ -33,6 +36,7 @@ export function factsOf(program: Program): ProgramFacts {
       callsAlways: marked.some((text) => /\balways\b/.test(text)),
       usesIteration: texts.some((text) => /\biteration\b/.test(text)),
       usesRandom: texts.some((text) => /random|faker/i.test(text)),
+      canThrow: texts.some((text) => THROWS.test(text)),
       usesDisk: texts.some((text) => USES_DISK.test(text)),
     });
   }

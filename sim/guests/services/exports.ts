@@ -19,6 +19,14 @@ const LIST = "A test exports `setup`, `client` or `operations`, `check` and `lea
 export const helpersIn = (exports: Exports): string[] =>
   Object.keys(exports).filter((name) => exports[name] === "function" && !Object.hasOwn(KNOWN, name));
 
+/** Beside `client` or `check`, an `operations` or a `leader` that the scenario does not use is the test's own affair. */
+export function withoutUnrelated(exports: Exports, cluster: Cluster | undefined): Exports {
+  if (cluster?.hasOperations === true || !("client" in exports || "check" in exports)) return exports;
+  const isUnrelated = (name: string): boolean =>
+    name === "operations" || (name === "leader" && (cluster?.hasLeader !== true || exports[name] !== "function"));
+  return Object.fromEntries(Object.entries(exports).filter(([name]) => !isUnrelated(name)));
+}
+
 type Problem = readonly [message: string, hint: string];
 
 const notFound = (name: string): Problem => [
@@ -27,7 +35,6 @@ const notFound = (name: string): Problem => [
 ];
 
 function problemWithOperations(exports: Exports, cluster: Cluster | undefined): Problem | undefined {
-  if ("client" in exports) return ["the test exports both `client` and `operations`", "Keep one of them."];
   if ((exports["model"] ?? "string") !== "string")
     return ["the test's `model` is not a name", "For a model of your own, put its path in the scenario's `model`."];
   return cluster?.hasOperations === true ? undefined : notFound("operations");

@@ -32,9 +32,10 @@ export class Loader implements DeploymentLoader {
     return this.workspace(folder).problemWith(path, mayBeFolder);
   }
 
-  interfaceOf(folder: string, test: string): TestInterface | undefined {
+  interfaceOf(folder: string, test: string, isAsked: boolean): TestInterface | undefined {
     const workspace = this.workspace(folder);
-    return workspace.problemWith(test, false) === undefined ? testInterfaceOf(workspace.testProgram(test)) : undefined;
+    if (workspace.problemWith(test, false) !== undefined) return undefined;
+    return testInterfaceOf(workspace.testProgram(test), isAsked);
   }
 
   open(service: ServiceConfig, workspace: Workspace): OpenService {

@@ -6,7 +6,7 @@ import { LEADER_TIMER, TEST_MACHINE } from "../../scenario/services/config.ts";
 import { UnsupportedError } from "../async/guest.ts";
 import type { ServiceReport, TestError, TestOutcome } from "../async/service-bridge.ts";
 import { factsOf } from "./code-facts.ts";
-import { problemWithExports, type Exports } from "./exports.ts";
+import { problemWithExports, withoutUnrelated, type Exports } from "./exports.ts";
 import { noteFindings } from "./findings.ts";
 import { LeaderWatch } from "./leader.ts";
 import type { RunningServices } from "./run.ts";
@@ -151,7 +151,7 @@ export class TestDriver {
     if (report.type === "uncaught" && report.error.kind !== "other") return this.#fail("client", node, report.error);
     if (report.type === "uncaught") return this.#orchestrator.note({ ...report.error, type: "uncaught", node });
     this.#calls.delete(0);
-    this.#exports = report.exports;
+    this.#exports = withoutUnrelated(report.exports, this.#run.options.deployment.cluster);
     this.#orchestrator.note({ type: "loaded", stages: STAGES.filter((stage) => stage in report.exports), node });
     this.#orchestrator.setTimer(node, READY, 0);
   }
@@ -209,8 +209,10 @@ export class TestDriver {
   }
 
   #onLeader({ startedNs }: Call, { error, result }: TestOutcome): void {
-    const instances = this.#run.options.deployment.cluster?.instances ?? [];
+    const { instances = [], isGuessed = false } = this.#run.options.deployment.cluster ?? {};
     const leader = instances.find((name) => name === result);
+    const isMisused = (leader === undefined && Boolean(result)) || (error !== undefined && error.kind !== "other");
+    if (isGuessed && isMisused && !this.#hasFoundLeader) return this.#stopAskingLeader();
     if (leader === undefined && Boolean(result)) {
       const message = `\`leader\` returned ${JSON.stringify(result)}, but must return one of ${instances.join(", ")}, or nothing`;
       this.#fail("client", TEST_MACHINE, { message, stack: "" });
@@ -221,6 +223,12 @@ export class TestDriver {
     // An error says only that the test could not ask.
     if (error === undefined) this.leadership?.onResult(leader, startedNs);
     if (!this.#hasStarted && leader !== undefined) this.#start();
+  }
+
+  /** The export has turned out to be an unrelated helper. */
+  #stopAskingLeader(): void {
+    this.#orchestrator.cancelTimer(TEST_MACHINE, LEADER_TIMER);
+    if (!this.#hasStarted) this.#start();
   }
 
   #start(): void {
@@ -291,10 +299,11 @@ export class TestDriver {
       this.#orchestrator.note({ type: "leaderless", node: TEST_MACHINE, error: this.#leaderError });
     const count = this.#assertions.ofClients + (this.#pending("check").length > 0 ? 0 : this.#newAssertions());
     const caught = JSON.parse(guest.entries.service.caught()) as TestError[];
-    this.#orchestrator.note({ type: "asserted", node: TEST_MACHINE, count, caught });
-    const { own } = this.#run.workspace.testProgram(this.#run.options.deployment.test as string).sources;
+    const program = this.#run.workspace.testProgram(this.#run.options.deployment.test as string);
+    const { canThrow } = factsOf(program);
+    this.#orchestrator.note({ type: "asserted", node: TEST_MACHINE, count, caught, canThrow });
     const found = JSON.parse(guest.entries.service.oversights()) as Oversights;
-    const oversights = checkedAgainstSource(found, this.#exports ?? {}, own);
+    const oversights = checkedAgainstSource(found, this.#exports ?? {}, program.sources.own);
     const hasSent = (this.#sent.atCheck ?? sent) > (this.#sent.atStart ?? 0);
     this.#orchestrator.note({ type: "overlooked", node: TEST_MACHINE, hasSent, ...oversights });
   }

@@ -1,6 +1,7 @@
 /** Finds out, before any run, which operations and which model a test exports, and whether it exports `leader`. */
 import type { TestInterface } from "../../scenario/services/config.ts";
 import { operationsOfModel } from "../../scenario/services/operations.ts";
+import { TXN } from "../../world/clients/steps.ts";
 import { UnsupportedError, type Program } from "../async/guest.ts";
 import { runAlone } from "../async/probe.ts";
 import type { ServiceReport } from "../async/service-bridge.ts";
@@ -9,20 +10,38 @@ type Loaded = Extract<ServiceReport, { readonly type: "loaded" }>;
 
 export const TEST_BOOT = { argv: ["/app/test-runner"], env: {}, isTest: true };
 
-const known = new WeakMap<Program, TestInterface | undefined>();
+interface Exported extends TestInterface {
+  readonly hasClient: boolean;
+  readonly hasCheck: boolean;
+}
 
-/** Undefined if it exports neither `operations` nor `leader`. */
-export function testInterfaceOf(program: Program): TestInterface | undefined {
+/** Without and with a scenario that asks for a cluster. */
+const known = new WeakMap<Program, readonly (TestInterface | undefined)[]>();
+
+/** Undefined if it exports neither `operations` nor `leader`, or only unrelated things of those names. */
+export function testInterfaceOf(program: Program, isAsked: boolean): TestInterface | undefined {
   if (!known.has(program)) {
     const text = program.sources.own.map((one) => one.text).join("\n");
     const found = /\b(operations|leader)\b/.test(text) ? (byLoading(program) ?? byReading(text)) : undefined;
-    known.set(program, found?.operations !== undefined || found?.hasLeader === true ? found : undefined);
+    known.set(program, found === undefined ? [] : [meantOf(found, text, false), meantOf(found, text, true)]);
   }
-  return known.get(program);
+  return known.get(program)?.[Number(isAsked)];
+}
+
+/** A test with `client` or `check` may use both names for its own purposes. */
+function meantOf(found: Exported, text: string, isAsked: boolean): TestInterface | undefined {
+  const { operations, model, hasLeader, hasClient, hasCheck } = found;
+  const isOfModel = model !== undefined || operations?.some((f) => [TXN, ...operationsOfModel("kv")].includes(f));
+  if (operations !== undefined && !hasClient && (isAsked || !hasCheck || isOfModel))
+    return { operations, model, hasLeader };
+  const isHelper = !isAsked && /(?<!function\s+|[.\w$])leader\s*\((?![^)]*\)\s*\{)/.test(text);
+  return hasLeader && !isHelper
+    ? { operations: undefined, model: undefined, hasLeader, isGuessed: !isAsked }
+    : undefined;
 }
 
 /** Undefined if the module's top level fails or waits, because it needs a service. */
-function byLoading(program: Program): TestInterface | undefined {
+function byLoading(program: Program): Exported | undefined {
   let loaded: Loaded | undefined;
   const report = (json: string): void => {
     const one = JSON.parse(json) as ServiceReport;
@@ -37,11 +56,14 @@ function byLoading(program: Program): TestInterface | undefined {
     if (!(error instanceof UnsupportedError)) throw error;
   }
   const { operations, model, exports } = (loaded ?? {}) as Partial<Loaded>;
-  return exports && { operations: operations?.length ? operations : undefined, model, hasLeader: "leader" in exports };
+  if (exports === undefined) return undefined;
+  const has = (name: string): boolean => exports[name] === "function";
+  const stages = { hasLeader: has("leader"), hasClient: has("client"), hasCheck: has("check") };
+  return { operations: operations?.length ? operations : undefined, model, ...stages };
 }
 
 /** Finds only the operations that the model defines. The run checks the result against the real exports. */
-function byReading(text: string): TestInterface {
+function byReading(text: string): Exported {
   const exported = (name: string): RegExp =>
     new RegExp(`(?:\\bexport\\s+(?:async\\s+)?(?:const|let|function)\\s+|\\bexports\\.)${name}\\b([^]*)`);
   const model = /^[^=]*=\s*["'`]([\w-]+)/.exec(exported("model").exec(text)?.[1] ?? "")?.[1];
@@ -52,5 +74,7 @@ function byReading(text: string): TestInterface {
     operations: operations.length > 0 ? operations : undefined,
     model,
     hasLeader: exported("leader").test(text),
+    hasClient: exported("client").test(text),
+    hasCheck: exported("check").test(text),
   };
 }

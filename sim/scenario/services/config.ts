@@ -71,6 +71,8 @@ export interface Cluster {
   readonly hasOperations: boolean;
   /** It is a replicated server, whose primary is the leader unless the test exports `leader`. */
   readonly hasPrimary?: boolean;
+  /** As in `TestInterface`. */
+  readonly isGuessed?: boolean;
 }
 
 /** What a test exports that changes how its scenario is read. */
@@ -78,6 +80,8 @@ export interface TestInterface {
   readonly operations: readonly string[] | undefined;
   readonly model: string | undefined;
   readonly hasLeader: boolean;
+  /** Nothing but the name of its `leader` suggests a cluster, so that may be an unrelated helper. */
+  readonly isGuessed?: boolean;
 }
 
 export const TEST_INTERFACE = Symbol.for("splitbrain.testInterface");
@@ -106,8 +110,11 @@ export interface CodeFacts {
 export interface DeploymentLoader {
   /** Why a path cannot be used; undefined if it can. */
   problemWith(folder: string, path: string, mayBeFolder: boolean): string | undefined;
-  /** Undefined if the test is missing, or exports neither `operations` nor `leader`. Throws an InputError. */
-  interfaceOf(folder: string, test: string): TestInterface | undefined;
+  /**
+   * Undefined if the test is missing, or exports neither `operations` nor `leader`. Throws an InputError.
+   * `isAsked`: the scenario uses a key or a selector that needs one of them.
+   */
+  interfaceOf(folder: string, test: string, isAsked: boolean): TestInterface | undefined;
   /** Bundles the programs. Throws an InputError. */
   load(deployment: Deployment): CodeFacts;
 }

@@ -14,6 +14,7 @@ import { quote } from "../values/quantities.ts";
 import { canBeLookedAt, finalDrains } from "../workload/final.ts";
 import { clientsOf, convergedWithin, READING } from "../workload/workload.ts";
 import { CALL, interfaceOf, loaderOf, TEST_INTERFACE, type Cluster, type TestInterface } from "./config.ts";
+import type { ServiceConfig } from "./config.ts";
 import { hasPrimary, isSentinel } from "./replication.ts";
 
 /** Each run of a hunt is parsed, so the adapted protocols are shared. */
@@ -24,11 +25,23 @@ function textAt(document: ScenarioDocument, key: string): string | undefined {
   return isScalar(node) && typeof node.value === "string" ? node.value : undefined;
 }
 
+/** Whether the scenario says anything that only a test's `operations` or `leader` can serve. */
+function asksForCluster(document: ScenarioDocument): boolean {
+  const { root } = document;
+  if (!isMap(root)) return false;
+  const textOf = (key: string): string => String(document.resolve(root.get(key, true)) ?? "");
+  const usesRoles = ["faults", "expect", "workload"].some((key) =>
+    /\b(leader|followers?|elections?)\b/.test(textOf(key)),
+  );
+  return usesRoles || root.has("model") || /"(service|operations|keys)":/.test(textOf("workload"));
+}
+
 /** The protocol of services, serving the operations that this scenario's test exports. */
 export function withTestInterface(protocol: AnyProtocol, document: ScenarioDocument): AnyProtocol {
   const test = textAt(document, "test");
+  const folder = textAt(document, "folder") ?? ".";
   const found =
-    test === undefined ? undefined : loaderOf(protocol)?.interfaceOf(textAt(document, "folder") ?? ".", test);
+    test === undefined ? undefined : loaderOf(protocol)?.interfaceOf(folder, test, asksForCluster(document));
   if (found === undefined) return protocol;
   const known = adapted.get(protocol) ?? new Map<TestInterface, AnyProtocol>();
   adapted.set(protocol, known);
@@ -61,7 +74,8 @@ export function withOperations(file: ScenarioFile, protocol: AnyProtocol | undef
   const key = reader.keyAt("workload.service");
   if (reader.keyAt("services") === undefined && key !== undefined) reader.report(key, "`service` requires `services`");
   if (deployment === undefined || protocol === undefined) return file;
-  const { operations, model, hasLeader = false } = interfaceOf(protocol) ?? {};
+  const { operations, model, isGuessed = false, ...found } = interfaceOf(protocol) ?? {};
+  const hasLeader = "hasLeader" in found && found.hasLeader && !(isGuessed && meantBy(file).length !== 1);
   if (model !== undefined && !isModel(model)) {
     const message = `the test's \`model\` is ${quote(model)}, which is not a model${didYouMean(model, modelNames())}`;
     reader.report(reader.spotOf("test"), message, `models: ${modelNames().join(", ")}`);
@@ -74,20 +88,25 @@ export function withOperations(file: ScenarioFile, protocol: AnyProtocol | undef
     instances,
     hasLeader,
     hasOperations: operations !== undefined,
+    ...(hasLeader && isGuessed && { isGuessed }),
     ...(servers.some((one) => one.instances === instances) && { hasPrimary: true }),
   };
   const clustered = { ...file, deployment: { ...deployment, cluster } };
   return cluster.hasOperations ? withFinalReads(clustered, protocol, reader) : clustered;
 }
 
-/** Those of `workload.service`. It may be left out if only one service can be meant. */
-function instancesOf({ deployment, workload }: ScenarioFile, reader: Reader): readonly string[] {
+/** `workload.service` may be left out if only one service can be meant. */
+function meantBy({ deployment, workload }: ScenarioFile): readonly ServiceConfig[] {
   const all = deployment?.services ?? [];
   const name = workload?.service;
   const replicated = all.filter((one) => one.instances.length > 1 && !isSentinel(one));
-  const meant = name !== undefined ? all.filter((one) => one.name === name) : all.length === 1 ? all : replicated;
+  return name !== undefined ? all.filter((one) => one.name === name) : all.length === 1 ? all : replicated;
+}
+
+function instancesOf(file: ScenarioFile, reader: Reader): readonly string[] {
+  const [meant, name] = [meantBy(file), file.workload?.service];
   if (meant.length === 1) return meant[0]?.instances ?? [];
-  const names = all.map((one) => one.name);
+  const names = file.deployment?.services.map((one) => one.name) ?? [];
   const message =
     name === undefined
       ? "set `workload.service` to the service that the test's `operations` or `leader` are about"

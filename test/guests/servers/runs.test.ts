@@ -50,7 +50,8 @@ function write(faults: object[], redis = {}) {
     workload: { clients: 1, script },
     faults,
   });
-  expect(problems).toEqual([]);
+  // Its `check` only prints the counts.
+  expect(problems).toEqual([expect.stringContaining("evaluated no assertion")]);
   const printed = lines.filter((line) => line.startsWith("{")).map((line) => JSON.parse(line) as object);
   return Object.assign({ events }, ...printed);
 }

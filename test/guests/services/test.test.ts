@@ -15,14 +15,14 @@ const folder = folders()({
     const calls: string[] = [];
     export const setup = async () => assert.equal(await get(), 1);
     export async function client({ id, iteration }) { await get(); calls.push(id + ":" + iteration); }
-    export async function check() { console.log(calls.join(), await get()); assert(calls.length > 0); }`,
-  "late.ts": `let attempts = 0; export function check() { if ((attempts += 1) < 3) throw new Error("not yet"); return true; }`,
+    export async function check() { console.log(calls.join(), await get()); }`,
+  "late.ts": `let attempts = 0; export function check() { if ((attempts += 1) < 3) throw new Error("not yet"); }`,
   "never.ts": `export function check() { throw new Error("wrong"); }`,
   "stuck.ts": `export const check = () => new Promise(() => {});`,
-  "throws.ts": `export function client() { throw new Error("down"); }\nexport const check = () => true;`,
+  "throws.ts": `export function client() { throw new Error("down"); }\nexport function check() {}`,
   "down.ts": `export const client = () => fetch("http://nowhere");\nexport const check = client;`,
   "hangs.ts": `export const client = ({ iteration }) => fetch(iteration === 1 ? "http://api/hang" : "http://api");
-    export const check = () => true;`,
+    export function check() {}`,
   "setup.ts": `export const setup = () => fetch("http://nowhere");\nexport function client() {}`,
   "vitest.ts": `import { expect } from "vitest";
     export function client({ iteration }) { console.log("\\x1b[33mcall\\x1b[39m", iteration); expect({ iteration }).toEqual({ iteration: 0 }); }`,
@@ -34,7 +34,7 @@ const script = ["c2", "c1", "c2"].map((client, at) => ({ at: `${at}s`, client })
 test("setup waits for the server, the calls and faults wait for setup, and check sees the calls' variables", () => {
   const faults = [{ at: "100ms", for: "10ms", pause: "api" }];
   const result = simulate({ services, test: "counts.ts", workload: { script }, faults });
-  expect([result.verdicts, result.lines]).toEqual([{ client: "pass", check: "pass" }, ["2:0,1:0,2:1 5"]]);
+  expect([result.verdicts, result.lines]).toEqual([{ client: "pass", check: "unknown" }, ["2:0,1:0,2:1 5"]]);
   expect(result.faults[0]?.fromNs).toBeGreaterThan(700e6);
 });
 
@@ -55,8 +55,8 @@ test.each([
 });
 
 test("a promise that never settles is reported with its line, and does not fail the run", () => {
-  const { verdict, warnings } = simulate({ services, test: "hangs.ts", workload: { script } });
-  expect([verdict, ...(warnings ?? [])]).toEqual([
+  const { verdicts, warnings } = simulate({ services, test: "hangs.ts", workload: { script } });
+  expect([verdicts["client"], ...(warnings ?? [])]).toEqual([
     "pass",
     "1 call of `client` never returned",
     expect.stringContaining("1 promise created at api.mjs:5 never settled"),

@@ -24,5 +24,4 @@ export async function client() {
 export async function check() {
   const rows = Number(await one(await connect(), "SELECT count(*) FROM entries"));
   console.log(JSON.stringify({ rows, keys: Number(await redis().get("writes")) }));
-  return rows > 0;
 }

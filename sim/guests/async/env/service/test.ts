@@ -18,7 +18,8 @@ type TestModule = { readonly [Name in TestFunction]?: Callable } & {
   readonly model?: unknown;
 };
 
-const NAMES = ["setup", "client", "check", "leader", "operations"] as const;
+const STAGES = ["setup", "client", "check"] as const;
+const NAMES = [...STAGES, "leader", "operations"] as const;
 const callCounts = perBoot(new Map<string, number>());
 let functions: TestModule = {};
 onReset(() => (functions = {}));
@@ -26,6 +27,11 @@ onReset(() => (functions = {}));
 const report = (what: ServiceReport): void => host.report(JSON.stringify(what));
 
 const namesIn = (module: TestModule | undefined): string[] => NAMES.filter((name) => module?.[name] !== undefined);
+const hasStage = (module: TestModule | undefined): boolean =>
+  STAGES.some((name) => typeof module?.[name] === "function");
+
+const functionsIn = (table: TestModule["operations"]): string[] =>
+  Array.isArray(table) ? [] : Object.keys(table ?? {}).filter((f) => typeof table?.[f] === "function");
 
 export async function loadTest(load: () => unknown): Promise<void> {
   // A library that emits an error on an idle connection must not end the other clients' calls.
@@ -34,7 +40,7 @@ export async function loadTest(load: () => unknown): Promise<void> {
   try {
     const exports = (await load()) as TestModule | undefined;
     const candidates = [exports, exports?.default, exports?.default?.default];
-    functions = candidates.find((one) => namesIn(one).length > 0) ?? exports ?? {};
+    functions = candidates.find(hasStage) ?? candidates.find((one) => namesIn(one).length > 0) ?? exports ?? {};
     const { operations, model } = functions;
     const types = [...Object.keys(functions), ...namesIn(functions)].map((name) => [
       name,
@@ -43,7 +49,7 @@ export async function loadTest(load: () => unknown): Promise<void> {
     report({
       type: "loaded",
       exports: Object.fromEntries(types.filter(([, type]) => type !== "undefined")),
-      operations: Object.keys(operations ?? {}).filter((f) => typeof operations?.[f] === "function"),
+      operations: functionsIn(operations),
       ...(operations !== undefined && typeof model === "string" && { model }),
     });
   } catch (error) {
