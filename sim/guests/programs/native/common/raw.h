@@ -1,6 +1,6 @@
 /* System calls without a C library. They return a negated error number on failure. */
 #pragma once
-#include <sys/syscall.h>
+#include "call-numbers.h"
 
 #if defined(__x86_64__)
 static inline long raw_call(long number, long a, long b, long c, long d, long e, long f) {

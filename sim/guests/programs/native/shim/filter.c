@@ -1,19 +1,13 @@
-/* The seccomp filter. Every system call goes to the shim, except those listed here and the shim's own. */
+/* The seccomp filter. Every system call goes to the shim, except the KERNEL rows of `calls.def` and the shim's own. */
 #include "shim.h"
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 
-/* They do not wait, give the same result in every run, and change nothing outside the process. */
 static const short harmless[] = {
-    SYS_rt_sigreturn, SYS_mprotect,      SYS_munmap,    SYS_brk,          SYS_mremap,        SYS_lseek,
-    SYS_epoll_ctl,    SYS_epoll_create1, SYS_eventfd2,  SYS_pipe2,        SYS_socketpair,    SYS_dup,
-    SYS_shutdown,     SYS_sigaltstack,   SYS_umask,     SYS_fchdir,       SYS_exit_group,    SYS_membarrier,
-    SYS_mincore,      SYS_fadvise64,     SYS_readahead, SYS_memfd_create, SYS_inotify_init1, SYS_inotify_rm_watch,
-#ifdef __x86_64__
-    SYS_arch_prctl,   SYS_pipe,          SYS_eventfd,   SYS_epoll_create, SYS_inotify_init,
-#endif
+#define KERNEL(name) SYS_##name,
+#include "rows.h"
 };
 
 #define LOAD(field, word) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field) + 4 * (word))
@@ -48,10 +42,9 @@ void install_filter(void) {
   };
   const struct sock_filter tail[] = {
       /* MADV_FREE depends on the real machine's free memory. Where it works, Redis on arm64 needs /proc/self/smaps. */
-      TEST(BPF_JEQ, SYS_madvise, 0, 3),
+      TEST(BPF_JEQ, SYS_madvise, 0, 2),
       LOAD(args[2], 0),
-      TEST(BPF_JEQ, MADV_FREE, 0, 8),
-      RETURN(SECCOMP_RET_ERRNO | EINVAL),
+      TEST(BPF_JEQ, MADV_FREE, 3, 7),
       /* Only a shared mapping can write to a file. */
       TEST(BPF_JEQ, SYS_mmap, 0, 2),
       LOAD(args[3], 0),

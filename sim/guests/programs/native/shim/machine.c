@@ -19,6 +19,19 @@ void fill_random(void *bytes, size_t count) {
   }
 }
 
+long sys_getrandom(void *bytes, size_t count, unsigned flags) {
+  enum { KNOWN_FLAGS = 7 };
+  if (flags & ~(unsigned)KNOWN_FLAGS) return -EINVAL;
+  fill_random(bytes, count);
+  return (long)count;
+}
+
+long sys_getcpu(unsigned *processor, unsigned *node) {
+  if (processor != NULL) *processor = 0;
+  if (node != NULL) *node = 0;
+  return 0;
+}
+
 long sys_uname(void *names) {
   struct utsname own = {.sysname = "Linux", .release = "5.15.0", .version = "#1 SMP", .domainname = "(none)"};
   append(own.nodename, sizeof own.nodename, shared->host_name);

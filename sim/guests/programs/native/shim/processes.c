@@ -9,7 +9,7 @@
 
 /* The shim does these itself, with simulated ids and without waiting for real. */
 #define EMULATED (CLONE_PARENT_SETTID | CLONE_CHILD_SETTID | CLONE_CHILD_CLEARTID | CLONE_VFORK | CSIGNAL)
-#define SUPPORTED \
+#define ALLOWED \
   (EMULATED | CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD | CLONE_SYSVSEM | CLONE_SETTLS | \
    CLONE_DETACHED)
 
@@ -50,7 +50,7 @@ static stack_t signal_stack_for(long flags) {
 
 long sys_clone(const struct call *call, long flags, char *stack, int *parent_id, int *child_id, long tls) {
   /* Go probes for CLONE_PIDFD. */
-  if (flags & ~SUPPORTED) return flags & CLONE_PIDFD ? -EINVAL : -EPERM;
+  if (flags & ~ALLOWED) return flags & CLONE_PIDFD ? -EINVAL : -EPERM;
   /* On the parent's stack, the child of `vfork` would overwrite this handler's frame. */
   if (stack == NULL) flags &= ~(long)CLONE_VM;
   bool is_thread = flags & CLONE_THREAD;
@@ -81,7 +81,7 @@ long sys_clone(const struct call *call, long flags, char *stack, int *parent_id,
   return id;
 }
 
-void sys_exit(int status) {
+long sys_exit(int status) {
   struct task *self = current_task(), *sibling = NULL;
   EACH_TASK(task)
     if (belongs_to(task, current_process()) && task != self) sibling = task;
@@ -154,4 +154,19 @@ long sys_setpgid(int id, int group) {
 long sys_setsid(void) {
   struct process *process = current_process();
   return process->session = process->group = process->id;
+}
+
+long sys_getpgid(int id) {
+  const struct process *process = id == 0 ? current_process() : find_process(id);
+  return process == NULL ? -ESRCH : process->group;
+}
+
+long sys_getsid(int id) {
+  const struct process *process = id == 0 ? current_process() : find_process(id);
+  return process == NULL ? -ESRCH : process->session;
+}
+
+long sys_set_tid_address(int *address) {
+  current_task()->id_to_clear = address;
+  return current_task()->id;
 }

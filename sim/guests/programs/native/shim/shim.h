@@ -85,6 +85,7 @@ void yield_turn(void);
 /* The caller looked for something that was not there. */
 void count_poll(void);
 void consider_preemption(void);
+long sys_sched_yield(void);
 
 /* trap.c, filter.c, dispatch.c */
 void install_handlers(void);
@@ -119,6 +120,11 @@ void update_timer_fds(void);
 void forget_timer_fds(unsigned first, unsigned last);
 long sys_clock_nanosleep(int clock, int flags, const struct timespec *time, struct timespec *left);
 long sys_setitimer(int which, const struct itimerval *value, struct itimerval *before);
+long sys_clock_gettime(int clock, struct timespec *time);
+long sys_clock_getres(int clock, struct timespec *resolution);
+long sys_gettimeofday(struct timeval *time, struct timezone *zone);
+long sys_time(long *result);
+long sys_times(void *times);
 long sys_alarm(unsigned seconds);
 long sys_timer_create(int clock, const struct sigevent *event, int *name);
 long sys_timer_delete(int name);
@@ -133,7 +139,10 @@ long sys_futex(uint32_t *address, int operation, uint32_t value, const void *tim
 /* processes.c */
 void die_with_supervisor(void);
 long sys_clone(const struct call *call, long flags, char *stack, int *parent_id, int *child_id, long tls);
-_Noreturn void sys_exit(int status);
+_Noreturn long sys_exit(int status);
+long sys_set_tid_address(int *address);
+long sys_getpgid(int id);
+long sys_getsid(int id);
 long sys_wait4(int id, int *status, int options, void *usage);
 long sys_waitid(int type, int id, siginfo_t *info, int options);
 long sys_setpgid(int id, int group);
@@ -259,6 +268,8 @@ long sync_files(bool only_mapped);
 
 /* machine.c */
 void fill_random(void *bytes, size_t count);
+long sys_getrandom(void *bytes, size_t count, unsigned flags);
+long sys_getcpu(unsigned *processor, unsigned *node);
 long sys_uname(void *names);
 long sys_sysinfo(void *information);
 long sys_prlimit(int resource, void *before);

@@ -1,5 +1,6 @@
 /* Sleeps and timers on virtual time. */
 #include "shim.h"
+#include <sys/times.h>
 
 /* Later times count as never, so that no sum overflows. */
 #define MAX_SECONDS 4000000000LL
@@ -16,6 +17,34 @@ int64_t deadline_after(const struct timespec *timeout) {
 int64_t deadline_at(int clock, const struct timespec *time) {
   int64_t ns = time == NULL ? NEVER : nanoseconds_of(time);
   return ns == NEVER ? NEVER : shared->steady + (ns - read_clock(clock));
+}
+
+long sys_clock_gettime(int clock, struct timespec *time) {
+  if (time == NULL) return -EFAULT;
+  *time = timespec_of(read_clock(clock));
+  return 0;
+}
+
+long sys_clock_getres(int clock, struct timespec *resolution) {
+  (void)clock;
+  if (resolution != NULL) *resolution = timespec_of(1);
+  return 0;
+}
+
+long sys_gettimeofday(struct timeval *time, struct timezone *zone) {
+  if (time != NULL) *time = (struct timeval){shared->wall / SECOND, shared->wall % SECOND / MICROSECOND};
+  if (zone != NULL) *zone = (struct timezone){0};
+  return 0;
+}
+
+long sys_time(long *result) {
+  if (result != NULL) *result = shared->wall / SECOND;
+  return shared->wall / SECOND;
+}
+
+long sys_times(void *times) {
+  if (times != NULL) memset(times, 0, sizeof(struct tms));
+  return read_clock(CLOCK_MONOTONIC) / (10 * MILLISECOND);
 }
 
 long sys_clock_nanosleep(int clock, int flags, const struct timespec *time, struct timespec *left) {

@@ -74,3 +74,8 @@ void consider_preemption(void) {
     sleep_until(shared->steady + shortest + random_below(shortest));
   } else if (random_below(SWITCH_ODDS) == 0) yield_turn();
 }
+
+long sys_sched_yield(void) {
+  count_poll();
+  return 0;
+}

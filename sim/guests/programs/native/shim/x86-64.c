@@ -33,36 +33,6 @@ void set_result(const struct call *call, long result) { call->context->uc_mconte
 
 void restart_call(const struct call *call) { call->context->uc_mcontext.gregs[REG_RIP] -= 2; }
 
-void modernize(struct call *call) {
-  const long a = call->arguments[0], b = call->arguments[1], c = call->arguments[2], here = AT_FDCWD;
-#define REWRITE(from, to, ...) \
-  case SYS_##from: *call = (struct call){SYS_##to, {__VA_ARGS__}, call->context}; break
-  switch (call->number) {
-    REWRITE(open, openat, here, a, b, c);
-    REWRITE(creat, openat, here, a, O_CREAT | O_WRONLY | O_TRUNC, b);
-    REWRITE(stat, newfstatat, here, a, b, 0);
-    REWRITE(lstat, newfstatat, here, a, b, AT_SYMLINK_NOFOLLOW);
-    REWRITE(access, faccessat, here, a, b);
-    REWRITE(readlink, readlinkat, here, a, b, c);
-    REWRITE(mkdir, mkdirat, here, a, b);
-    REWRITE(mknod, mknodat, here, a, b, c);
-    REWRITE(rmdir, unlinkat, here, a, AT_REMOVEDIR);
-    REWRITE(unlink, unlinkat, here, a, 0);
-    REWRITE(rename, renameat, here, a, here, b);
-    REWRITE(link, linkat, here, a, here, b, 0);
-    REWRITE(symlink, symlinkat, a, here, b);
-    REWRITE(chmod, fchmodat, here, a, b);
-    REWRITE(chown, fchownat, here, a, b, c, 0);
-    REWRITE(lchown, fchownat, here, a, b, c, AT_SYMLINK_NOFOLLOW);
-    REWRITE(fork, clone, SIGCHLD);
-    REWRITE(vfork, clone, CLONE_VM | CLONE_VFORK | SIGCHLD);
-    REWRITE(getpgrp, getpgid, 0);
-    REWRITE(pause, ppoll, 0);
-    REWRITE(signalfd, signalfd4, a, b, c, 0);
-    REWRITE(epoll_wait, epoll_pwait, a, b, c, call->arguments[3], 0);
-  }
-}
-
 long clone_onto(const struct call *call, long flags, char *stack, stack_t signal_stack, long tls,
                 void (*start)(struct task *), struct task *task) {
   /* The copy returns through a signal frame of its own, which lies below the red zone of its stack. */
