@@ -9,5 +9,5 @@ export function startsServers({ text, file, overrides, module }: CampaignPlan, k
   const document = new ScenarioDocument(text, file);
   applyOverrides(document, overrides);
   const services: object[] = Object.values(document.yaml.toJS()?.services ?? {});
-  return services.some((service) => kinds.some((kind) => kind in Object(service)));
+  return services.some((service) => [...kinds, "image", "build"].some((key) => key in Object(service)));
 }

@@ -1,6 +1,7 @@
 /** `services`, `test` and `folder`: a deployment of unchanged programs, in place of a protocol. */
 import type { FieldsShape, FileShape } from "../reading/shape.ts";
 import { serviceKinds } from "../services/kinds.ts";
+import { containerFields, healthcheck, imageFields } from "./container.ts";
 
 /** Each instance has its own JavaScript context. */
 const MAX_INSTANCES = 100;
@@ -11,9 +12,8 @@ const service: FieldsShape = {
   type: "fields",
   noun: "key of a service",
   oneOf: [Object.keys(serviceKinds)],
+  inPlaceOfOneOf: Object.keys(imageFields),
   elsewhere: {
-    image: "write `postgres: {}` or `redis: {}` for those servers, and `command` or `run` for any other program",
-    build: "give its `command`, or convert the file with `splitbrain new services --from compose.yaml`",
     ports: "leave it out: services and the test reach every port by the service's name",
     deploy: "write `count` for `deploy.replicas`",
   },
@@ -22,10 +22,12 @@ const service: FieldsShape = {
     environment: "env",
     env_file: "envFile",
     replicas: "count",
-    volumes: "files",
+    stop_signal: "stopSignal",
+    working_dir: "workdir",
   },
   fields: {
     ...Object.fromEntries(Object.entries(serviceKinds).map(([key, { shape }]) => [key, shape])),
+    ...imageFields,
     count: {
       type: "integer",
       min: 1,
@@ -47,17 +49,23 @@ const service: FieldsShape = {
       summary:
         "Makes it a job, such as a migration. It must exit with 0 before the test starts, and no fault targets it.",
     },
-    after: texts("Services that must listen before this one starts, or have finished if they are jobs."),
+    after: {
+      type: "either",
+      scalar: texts("Services that must be ready before this one starts, or have finished if they are jobs."),
+      map: { type: "map", values: { type: "choice", of: ["started", "healthy", "completed"] } },
+    },
     reliable: {
       type: "boolean",
       summary: "Random faults only delay, pause or partition it. Use it for a fake that keeps its state in memory.",
     },
     restart: {
       type: "switch",
-      words: ["no", "always"],
+      words: ["no", "always", "on-failure"],
       default: true,
       summary: "Whether a process that exits is restarted. The delay starts at 100ms, and doubles up to 5s.",
     },
+    healthcheck,
+    ...containerFields,
   },
 };
 

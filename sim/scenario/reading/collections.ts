@@ -152,9 +152,11 @@ function checkCompany(shape: FieldsShape, spot: Spot, reader: Reader, present: R
     const hint = shape.fields[name]?.type === "version" ? "add `version: 1` as the first line" : undefined;
     if (!present.has(name)) reader.report(spot, `the key \`${name}\` is missing`, hint);
   }
+  const { inPlaceOfOneOf = [] } = shape;
+  if (inPlaceOfOneOf.some((name) => present.has(name))) return;
   for (const group of shape.oneOf ?? []) {
     const [first, second] = group.filter((name) => present.has(name));
-    if (first === undefined) reader.report(spot, `one of the keys ${oneOf(group.map(quote))} is missing`);
+    if (first === undefined) reader.report(spot, `one of the keys ${oneOf([...group, ...inPlaceOfOneOf].map(quote))} is missing`);
     if (second !== undefined) {
       const key = reader.keyAt(spot.path === "" ? second : `${spot.path}.${second}`) ?? spot;
       reader.report(key, `\`${first}\` and \`${second}\` cannot be used together`);

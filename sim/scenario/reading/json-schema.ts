@@ -182,8 +182,13 @@ function fields(shape: FieldsShape): Schema {
     ...(shape.others === undefined ? {} : { patternProperties: patternsOf(shape.others) }),
     additionalProperties: false,
     ...(shape.required === undefined ? {} : { required: shape.required }),
-    ...(shape.oneOf === undefined ? {} : { allOf: shape.oneOf.map((group) => ({ oneOf: group.map((key) => ({ required: [key] })) })) }),
+    ...(shape.oneOf === undefined ? {} : { allOf: shape.oneOf.map((group) => exactlyOne(group, shape.inPlaceOfOneOf)) }),
   };
+}
+
+function exactlyOne(group: readonly string[], inPlace: readonly string[] | undefined): Schema {
+  const one = { oneOf: group.map((key) => ({ required: [key] })) };
+  return inPlace === undefined ? one : { anyOf: [one, ...inPlace.map((key) => ({ required: [key] }))] };
 }
 
 function patternsOf({ pattern, shape, more = {} }: NonNullable<FieldsShape["others"]>): Schema {

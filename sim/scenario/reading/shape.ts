@@ -25,6 +25,8 @@ export interface FieldsShape {
   readonly optional?: boolean;
   readonly required?: readonly string[];
   readonly oneOf?: readonly (readonly string[])[];
+  /** With any of these keys, `oneOf` does not apply. */
+  readonly inPlaceOfOneOf?: readonly string[];
   readonly summary?: string;
   /** What a key is called in messages; `key` unless said otherwise. */
   readonly noun?: string;

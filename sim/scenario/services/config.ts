@@ -11,6 +11,48 @@ export const CALL = "call";
 /** A string is run by `sh -c`, and a list is executed directly. */
 export type Command = string | readonly string[];
 
+/** A file or folder of the project in an image. */
+export interface Mount {
+  readonly from: string;
+  readonly to: string;
+  readonly readOnly: boolean;
+}
+
+export interface Build {
+  readonly context: string;
+  /** It starts at `context`. */
+  readonly dockerfile: string;
+  readonly args: { readonly [name: string]: string };
+  readonly target?: string | undefined;
+}
+
+/** What runs in an image. Where a setting is undefined, the image's own applies. */
+export interface Container {
+  /** A name or a path. Only with `build` can it be missing. */
+  readonly image?: string | undefined;
+  readonly build?: Build | undefined;
+  readonly command?: readonly string[] | undefined;
+  readonly entrypoint?: readonly string[] | undefined;
+  readonly user?: string | undefined;
+  readonly workdir?: string | undefined;
+  readonly stopSignal?: number | undefined;
+  readonly mounts: readonly Mount[];
+  readonly volumes: readonly string[];
+}
+
+/** Times are in nanoseconds. Where a setting is undefined or 0, the image's applies, and then Docker's default. */
+export interface HealthCheck {
+  readonly test?: Command | undefined;
+  readonly interval?: number | undefined;
+  readonly timeout?: number | undefined;
+  readonly retries?: number | undefined;
+  readonly startPeriod?: number | undefined;
+  readonly startInterval?: number | undefined;
+}
+
+/** What a service in `after` must have reached. */
+export type Condition = "started" | "healthy" | "completed";
+
 export interface ServiceConfig {
   readonly name: string;
   /** The key that selects its kind, such as `run`. */
@@ -25,10 +67,17 @@ export interface ServiceConfig {
   readonly files: readonly string[];
   readonly args: readonly string[];
   readonly restart: boolean;
+  /** `restart: on-failure`: an exit with 0 is final. */
+  readonly mayFinish?: boolean;
+  /** Set for a service with `image` or `build`. Its kind is `command`. */
+  readonly container?: Container;
+  readonly healthcheck?: HealthCheck | false;
   /** `once`: it must exit with 0 before the test starts. */
   readonly isJob: boolean;
   /** The services that must listen, or have finished, before it starts. */
   readonly after: readonly string[];
+  /** Set if `after` is a map. */
+  readonly conditions?: { readonly [service: string]: Condition };
   /** Where the scenario names its kind, for errors that arise in a run. */
   readonly place?: { readonly file: string; readonly line: number; readonly column: number; readonly excerpt?: string };
   /** Random schedules do not make it lose its memory or its data. */
@@ -58,6 +107,8 @@ export interface Deployment {
   readonly cluster?: Cluster | undefined;
   /** The commands that they install. */
   readonly commandReleases?: readonly string[];
+  /** The images that they install. */
+  readonly imageReleases?: readonly string[];
 }
 
 /** The instances that no fault targets. */

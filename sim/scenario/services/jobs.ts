@@ -2,12 +2,29 @@
 import type { ScenarioFile } from "../file.ts";
 import { didYouMean } from "../reading/diagnostics.ts";
 import type { Reader } from "../reading/reader.ts";
-import type { ServiceConfig } from "./config.ts";
+import type { Condition, ServiceConfig } from "./config.ts";
 import { isServer } from "./kinds.ts";
 
 /** The services and instances that a fault's parameters name. */
 export const namedTargets = (params: object): Set<string | undefined> =>
   new Set([...JSON.stringify(params).matchAll(/"(?:node|role)":"([^"]+)"/g)].map(([, name]) => name));
+
+export type After = readonly string[] | { readonly [service: string]: Condition };
+
+export function afterOf(after: After = []): Pick<ServiceConfig, "after" | "conditions"> {
+  if (Array.isArray(after)) return { after };
+  return { after: Object.keys(after), conditions: after as Exclude<After, readonly string[]> };
+}
+
+function checkConditions(services: readonly ServiceConfig[], reader: Reader): void {
+  for (const { name, conditions = {} } of services)
+    for (const other of services.filter((one) => conditions[one.name] === "completed" && !one.isJob))
+      reader.report(
+        reader.spotOf(`services.${name}.after.${other.name}`, `services.${name}`),
+        `${other.name} is not a job, so it never completes`,
+        `give ${other.name} \`once: true\``,
+      );
+}
 
 /** The names along a cycle of `after` that starts and ends with the first of `path`. */
 function cycleFrom(path: readonly string[], services: readonly ServiceConfig[]): readonly string[] | undefined {
@@ -40,8 +57,9 @@ function checkAfter(services: readonly ServiceConfig[], reader: Reader): void {
 
 export function checkJobs({ faults = [] }: ScenarioFile, services: readonly ServiceConfig[], reader: Reader): void {
   checkAfter(services, reader);
-  for (const { name, kind, spec } of services)
-    if (kind === "command" && spec !== undefined && String(spec).trim() === "")
+  checkConditions(services, reader);
+  for (const { name, kind, spec, container } of services)
+    if (kind === "command" && container === undefined && spec !== undefined && String(spec).trim() === "")
       reader.report(reader.spotOf(`services.${name}.command`), "`command` is empty");
   for (const service of services.filter(({ isJob }) => isJob)) {
     const { name, instances } = service;

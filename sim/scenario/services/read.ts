@@ -17,14 +17,16 @@ import {
   type DeploymentLoader,
 } from "./config.ts";
 import type { DeploymentOptions, ServiceConfig } from "./config.ts";
+import { containerOf, healthCheckOf, type ContainerFile } from "./container.ts";
 import { checkDeploys, releasesOf } from "./deploys.ts";
-import { checkJobs, namedTargets } from "./jobs.ts";
+import { isImagePath } from "./image-names.ts";
+import { afterOf, checkJobs, namedTargets, type After } from "./jobs.ts";
 import { serviceKinds } from "./kinds.ts";
 import { checkPromotions, hasPrimary, hostNamesOf, withReplicas } from "./replication.ts";
 import type { PostgresSpec } from "./servers.ts";
 import { parseTrigger, problemWithTrigger } from "./triggers.ts";
 
-export interface ServiceFile {
+export interface ServiceFile extends ContainerFile {
   readonly count?: number;
   readonly args?: readonly string[];
   readonly env?: { readonly [name: string]: string };
@@ -33,7 +35,7 @@ export interface ServiceFile {
   readonly hosts?: readonly string[];
   readonly reliable?: boolean;
   readonly once?: boolean;
-  readonly after?: readonly string[];
+  readonly after?: After;
   readonly restart?: boolean | string;
   readonly [kind: string]: unknown;
 }
@@ -72,7 +74,15 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
     withReplicas(serviceOf(name, one, reader), reader),
   );
   const [releases, commandReleases] = [releasesOf(file, services, "run"), releasesOf(file, services, "command")];
-  const deployment = { folder: file.folder ?? ".", services, test: file.test, releases, commandReleases };
+  const imageReleases = releasesOf(file, services, "image");
+  const deployment = {
+    folder: file.folder ?? ".",
+    services,
+    test: file.test,
+    releases,
+    commandReleases,
+    imageReleases,
+  };
   checkJobs(file, services, reader);
   checkNames(services, reader);
   checkPaths(file, deployment, loader, reader);
@@ -119,10 +129,12 @@ function serviceOf(name: string, file: ServiceFile, reader: Reader): ServiceConf
   const { count = 1, hosts = [], env = {}, envFile = [], files = [], args = [], restart } = file;
   const kinds = Object.keys(serviceKinds);
   // A kind whose keys all have defaults is filled in although the file does not name it.
-  const kind = (Object.keys(file).find((key) => kinds.includes(key)) ?? kinds[0]) as string;
+  const container = containerOf(name, file, reader);
+  const healthcheck = healthCheckOf(name, file, reader);
+  const kind = container ? "command" : ((Object.keys(file).find((key) => kinds.includes(key)) ?? kinds[0]) as string);
   const instances = count === 1 ? [name] : Array.from({ length: count }, (_, at) => `${name}-${at + 1}`);
   const restarts = restart !== false && restart !== "no" && file.once !== true;
-  const place = placeOf(reader, `services.${name}.${kind}`);
+  const place = placeOf(reader, `services.${name}.${container ? ("build" in file ? "build" : "image") : kind}`);
   return {
     name,
     kind,
@@ -135,7 +147,10 @@ function serviceOf(name: string, file: ServiceFile, reader: Reader): ServiceConf
     args,
     restart: restarts,
     isJob: file.once === true,
-    after: file.after ?? [],
+    ...afterOf(file.after),
+    ...(restarts && restart === "on-failure" && { mayFinish: true }),
+    ...(container && { container }),
+    ...(healthcheck !== undefined && { healthcheck }),
     ...(place && { place }),
     isReliable: file.reliable === true,
   };
@@ -172,17 +187,21 @@ function checkPaths(file: ScenarioFile, deployment: Deployment, loader: Deployme
     if (problem !== undefined) reader.report(reader.spotOf(...where), problem);
   };
   check(deployment.test, false, "test");
-  for (const { name, kind, spec, envFile, files } of deployment.services) {
+  for (const { name, kind, spec, envFile, files, container } of deployment.services) {
     const path = `services.${name}`;
     if (kind === "run") check(spec, false, `${path}.run`);
     if (kind === "postgres" || kind === "mariadb")
       (spec as PostgresSpec | undefined)?.init?.forEach((one) => check(one, true, `${path}.${kind}.init`));
     envFile.forEach((one, at) => check(one, false, `${path}.envFile.${at}`, `${path}.envFile`));
     files.forEach((one, at) => check(one, true, `${path}.files.${at}`, `${path}.files`));
+    container?.mounts.forEach(({ from }, at) => check(from, true, `${path}.mounts.${at}.from`, path));
+    if (isImagePath(container?.image ?? "")) check(container?.image, true, `${path}.image`);
   }
-  for (const [at, item] of (file.faults ?? []).entries())
-    if (item?.kind === "deploy" && deployment.releases.includes(item.params["to"] as string))
-      check(item.params["to"], false, `faults.${at}.to`);
+  for (const [at, item] of (file.faults ?? []).entries()) {
+    const to = item?.kind === "deploy" ? (item.params["to"] as string) : "";
+    if (deployment.releases.includes(to)) check(to, false, `faults.${at}.to`);
+    if (deployment.imageReleases?.includes(to) === true && isImagePath(to)) check(to, true, `faults.${at}.to`);
+  }
 }
 
 /** A fault that names a server and cannot affect it would give a pass that means nothing. */
