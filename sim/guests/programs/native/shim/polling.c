@@ -2,24 +2,35 @@
 #include "shim.h"
 #include <sys/epoll.h>
 
+/* Processes start at this many different numbers, so that their first try is usually free. */
+#define WATCH_SPREAD 64
+
 /* A thread's watched descriptors form a list. 0 ends it. */
 static short next_watch[DESCRIPTOR_LIMIT];
 
-/* Adds a copy of the descriptor, because several threads may wait for the same one, and another may close it. */
+/*
+ * Adds a copy of the descriptor, because several threads may wait for the same one, and another may close it. An entry
+ * of READY_FD is named by its file and the copy's number, so processes that share a file need different numbers.
+ */
 static int watch(int list, int fd, short events) {
-  long copy = RAW(fcntl, fd, F_DUPFD_CLOEXEC, FIRST_WATCH_FD);
-  if (copy == -EBADF) return list;
-  if (copy < 0 || copy >= DESCRIPTOR_LIMIT)
-    refuse(REFUSED_LIMIT, DESCRIPTOR_LIMIT - FIRST_WATCH_FD, "awaited descriptors");
   uint64_t owner = (uint64_t)current_task()->id << 32 | (uint32_t)shared->current;
   struct epoll_event event = {(uint16_t)events | EPOLLONESHOT, {.u64 = owner}};
-  long result = RAW(epoll_ctl, READY_FD, EPOLL_CTL_ADD, copy, &event);
-  /* A process that was killed while it waited leaves its entry behind. */
-  if (result == -EEXIST) result = RAW(epoll_ctl, READY_FD, EPOLL_CTL_MOD, copy, &event);
-  /* The state of a regular file never changes. */
-  if (result != -EPERM) require(result, "watching a descriptor");
-  next_watch[copy] = (short)list;
-  return (int)copy;
+  for (long lowest = FIRST_WATCH_FD + current_process()->id % WATCH_SPREAD;;) {
+    long copy = RAW(fcntl, fd, F_DUPFD_CLOEXEC, lowest);
+    if (copy == -EBADF) return list;
+    if (copy < 0 || copy >= DESCRIPTOR_LIMIT)
+      refuse(REFUSED_LIMIT, DESCRIPTOR_LIMIT - FIRST_WATCH_FD - WATCH_SPREAD, "awaited descriptors");
+    long result = RAW(epoll_ctl, READY_FD, EPOLL_CTL_ADD, copy, &event);
+    if (result == -EEXIST) {
+      RAW(close, copy);
+      lowest = copy + 1;
+      continue;
+    }
+    /* The state of a regular file never changes. */
+    if (result != -EPERM) require(result, "watching a descriptor");
+    next_watch[copy] = (short)list;
+    return (int)copy;
+  }
 }
 
 static long park_watching(int list, int64_t deadline) {

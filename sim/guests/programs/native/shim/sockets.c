@@ -77,7 +77,7 @@ static bool is_loopback(uint32_t address) { return address >> 24 == 127; }
 static long bind_to(struct socket *socket, struct endpoint local) {
   if (local.address != 0 && local.address != shared->address && !is_loopback(local.address)) return -EADDRNOTAVAIL;
   /* The supervisor learns that a socket was closed only when it has the turn. */
-  if (local.port != 0 && is_taken(socket, local)) sleep_until(shared->steady + 1);
+  if (local.port != 0 && is_taken(socket, local)) sleep_until(shared->horizon + 1);
   if (local.port != 0 && is_taken(socket, local)) return -EADDRINUSE;
   socket->local = (struct endpoint){local.address, local.port == 0 ? ephemeral_port() : local.port};
   if (socket->kind == SOCKET_DATAGRAM)
