@@ -1,0 +1,9 @@
+/** The differences from Linux that remain. A sequence is compared up to the first of them. */
+import type { Difference } from "./compare.ts";
+import { describeDifference } from "./compare.ts";
+
+/** `pattern` is matched against `describeDifference`. `call` is the row of the table of calls whose note explains it. */
+export const KNOWN: { call: string; note: string; pattern: RegExp }[] = [];
+
+export const isKnown = (difference: Difference): boolean =>
+  KNOWN.some(({ pattern }) => pattern.test(describeDifference(difference)));
