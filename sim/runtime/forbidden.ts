@@ -22,6 +22,16 @@ export class ForbiddenError extends Error {
   }
 }
 
+/** A bug of ours in code that a handler called. It ends the run in the same way, and is not blamed on the handler. */
+export class InternalError extends ForbiddenError {
+  constructor(message: string) {
+    super(message, "");
+    this.name = "InternalError";
+    this.message = message;
+    this.handler = "";
+  }
+}
+
 export function isForbidden(error: unknown): error is ForbiddenError {
   return error instanceof ForbiddenError;
 }

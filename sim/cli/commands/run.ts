@@ -19,6 +19,7 @@ export const runCommand: Command = {
     json: options.json,
     quiet: options.quiet,
     "log-level": options.logLevel,
+    "trace-calls": { type: "string", describe: "Print the system calls of this instance of a real program to standard error" },
   },
   common: ["seed", "set", "json"],
   examples: [

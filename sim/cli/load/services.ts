@@ -3,6 +3,7 @@ import { UnsupportedError } from "../../guests/async/guest.ts";
 import type { Loader } from "../../guests/services/loader.ts";
 import { moduleOf } from "../../guests/services/module.ts";
 import { servicesProtocol } from "../../guests/services/protocol.ts";
+import { InternalError } from "../../runtime/forbidden.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { ProtocolModule } from "./module.node.ts";
 
@@ -16,11 +17,13 @@ export function openServices(loader: Loader): ProtocolModule {
     },
     files: [],
     renew: () => protocol,
-    locate: (error) =>
-      new InputError([
+    locate: (error) => {
+      if (error instanceof InternalError) throw error;
+      return new InputError([
         error instanceof UnsupportedError
           ? error.diagnostic
           : { file: "services", line: 1, column: 1, message: error.message },
-      ]),
+      ]);
+    },
   };
 }

@@ -10,6 +10,7 @@ import { ofKind, sentence, type Entry, type FaultEntry, type ProtocolEntry, type
 import { contextBlock, definitionBlock, propertyTestBlock } from "./interface-blocks.ts";
 import { code, codeList, prose, table } from "./markdown.ts";
 import { metricFamilies, withoutRepeatedKeys, withoutRepeatedTitles } from "./repeated-rows.ts";
+import { systemCallsBlock } from "./system-calls.ts";
 
 export interface BlockContext {
   readonly entries: readonly Entry[];
@@ -45,6 +46,7 @@ export const blocks: { readonly [kind: string]: (context: BlockContext) => strin
   "property-test": ({ names }) => propertyTestBlock(names.join("-")),
   commands: commandsBlock,
   "exit-codes": exitCodesBlock,
+  "system-calls": systemCallsBlock,
 };
 
 /** The protocols that a block names; `crdt-*` stands for a family. Throws on a name that matches none. */

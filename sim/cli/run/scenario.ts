@@ -26,6 +26,7 @@ import { DEFAULT_FOLDER, prepareFolder, RunFiles, type Texts } from "../output/o
 import { Progress } from "../output/progress.ts";
 import { slugOf } from "../load/scenario-source.ts";
 import { budgetOf, Spending, type Budget } from "./budget.ts";
+import { withCallTrace } from "./calls.ts";
 import { withStory } from "./story.ts";
 import { expectShortRun } from "./engine.ts";
 import { outsiders } from "../../world/endpoints.ts";
@@ -104,7 +105,8 @@ async function runToFiles(loaded: LoadedScenario, folder: string, budget: Budget
     : (options) => simulate(loaded.scenario, options, budget, progressOn);
   try {
     // A real run cannot be repeated, so no scenario is left in place of its trace.
-    const outcome = await runWith(files, loaded, textsOf(loaded, folder, hasTrace || isReal), execute, args, terminal);
+    const texts = textsOf(loaded, folder, hasTrace || isReal);
+    const outcome = await withCallTrace(args.text("trace-calls"), loaded.scenario, terminal, () => runWith(files, loaded, texts, execute, args, terminal));
     const trace = (write: RunOptions["write"]): Promise<RunOutcome> =>
       simulate(loaded.scenario, { write, explains: true }, budget, progressOn);
     return { ...outcome, result: await withStory(outcome.result, trace) };

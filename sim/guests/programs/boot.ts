@@ -1,5 +1,6 @@
 /** One boot of a real program. After each input it lets the program and its sockets run until both wait. */
 import type { AnyMessage } from "../../protocol.ts";
+import { callListenerOf, type CallListener } from "../../run/call-trace.ts";
 import type { Segment } from "../tcp/connection.ts";
 import { Datagrams, type Datagram } from "./datagrams.ts";
 import { ProgramError } from "./errors.ts";
@@ -10,6 +11,7 @@ import { refusalOf } from "./refusals.ts";
 import type { Sandbox } from "./sandbox.ts";
 import { Streams } from "./streams.ts";
 import type { Surroundings } from "./surroundings.ts";
+import { decodeCall } from "./traced-calls.ts";
 
 export interface Launch {
   /** The executable, as the program sees its path. */
@@ -42,6 +44,9 @@ export class Boot {
   deadlineNs = Infinity;
   systemCalls = 0;
   missingCalls = 0;
+  /** When `missingCalls` last changed, on the steady clock. */
+  missedAtNs = 0;
+  hasListened = false;
   /** The threads that wait for the disk. A main thread has the id of its process. */
   readonly syncingThreads = new Set<number>();
   readonly loop: EventLoop;
@@ -52,6 +57,7 @@ export class Boot {
   readonly #stdoutDecoder = new TextDecoder();
   readonly #world: Surroundings;
   #operations: Operation[] = [];
+  #onCall: CallListener | undefined;
   #line = "";
   #outputBytes = 0;
   #burst = { lines: 0, untilNs: -1 };
@@ -77,6 +83,8 @@ export class Boot {
       values: [1 + argv.length, mayPreempt, onInput !== undefined, onStdout !== undefined],
       data,
     });
+    this.#onCall = callListenerOf(name);
+    if (this.#onCall !== undefined) this.#operations.push({ kind: "trace" });
     this.settle();
   }
 
@@ -128,8 +136,17 @@ export class Boot {
     );
     this.deadlineNs = deadlineNs;
     this.systemCalls = systemCalls;
+    if (missingCalls !== this.missingCalls) this.missedAtNs = this.#world.steadyNs();
     this.missingCalls = missingCalls;
-    for (const report of reports) this.#onReport(report);
+    let refusal: Report | undefined;
+    for (const report of reports)
+      if (report.kind === "refused") refusal ??= report;
+      else this.#onReport(report);
+    this.hasListened ||= this.streams.isListening;
+    if (refusal === undefined) return;
+    // What it printed last shows where it was.
+    if (this.#line !== "") this.#print(this.#line);
+    throw refusalOf(refusal, this.#world.cpuLimitMs, this.streams.observer?.lastRequest ?? "");
   }
 
   #onReport(report: Report): void {
@@ -138,8 +155,7 @@ export class Boot {
     else if (kind === "stdout") this.#world.onStdout?.(this.#stdoutDecoder.decode(bytes, { stream: true }));
     else if (kind === "input") this.#world.onInput?.(String(bytes));
     else if (kind === "sync") this.#onSync(id, report.values[0]);
-    else if (kind === "refused")
-      throw refusalOf(report, this.#world.cpuLimitMs, this.streams.observer?.lastRequest ?? "");
+    else if (kind === "call") this.#onCall?.(decodeCall(report));
     else if (kind === "exited") {
       if (this.#line !== "") this.#print(this.#line);
       this.exit = (id & 127) === 0 ? { code: id >> 8, others: report.values[0] } : { signal: id & 127 };

@@ -3,12 +3,12 @@
 // oxfmt-ignore
 const operations = [
   "describe", "isolate", "mount", "unmount", "mirror", "map", "start", "kill", "lose", "signal", "accept", "connected",
-  "fail", "data", "end", "pause", "synced", "stdin",
+  "fail", "data", "end", "pause", "synced", "stdin", "trace",
 ] as const;
 // oxfmt-ignore
 const records = [
   "done", "failed", "folder", "result", "listen", "bind", "connect", "keepAlive", "data", "end", "closed", "full", "sync",
-  "output", "stdout", "input", "exited", "refused", "busy",
+  "output", "stdout", "input", "exited", "refused", "call", "busy",
 ] as const;
 export const refusals = [
   "call",
@@ -19,6 +19,7 @@ export const refusals = [
   "blocked",
   "killed",
   "internal",
+  "assertion",
 ] as const;
 
 export interface Operation {

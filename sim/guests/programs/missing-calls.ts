@@ -8,8 +8,13 @@ const CALLS = [
   { name: "`pidfd_open`", complaint: /pidfd|not implemented|ENOSYS/i },
 ];
 
+/** A server that has run for this long since the call has found another way. */
+const FALLBACK_NS = 1e9;
+
 /** The missing call that may explain why a program failed. */
-export function suspectCall({ missingCalls, tail }: Pick<Boot, "missingCalls" | "tail">): string | undefined {
+export function suspectCall(boot: Boot, nowNs: number): string | undefined {
+  const { missingCalls, missedAtNs, hasListened, tail } = boot;
+  if (hasListened && nowNs - missedAtNs >= FALLBACK_NS) return undefined;
   const output = tail.lines.join("\n");
   return CALLS.find(({ complaint }, bit) => ((missingCalls >> bit) & 1) === 1 && complaint?.test(output) !== false)
     ?.name;

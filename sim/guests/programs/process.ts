@@ -189,7 +189,8 @@ export class ProgramProcess implements ServiceProcess {
     const [port, { ports }] = [streams.refusedPorts[0], streams];
     if (port !== undefined && ports.length > 0) this.#orchestrator.note({ type: "refusedPort", node, port, ports });
     if (this.#wasTakenForWorker && this.isListening) this.#orchestrator.note({ type: "listenedLate", node });
-    const call = this.isListening || this.crash !== undefined ? undefined : suspectCall(this.#boot);
+    const call =
+      this.isListening || this.crash !== undefined ? undefined : suspectCall(this.#boot, this.#ctx.machine.steadyNow);
     if (call !== undefined) this.#orchestrator.note({ type: "missingCall", node, call });
   }
 
@@ -307,7 +308,7 @@ export class ProgramProcess implements ServiceProcess {
     const code = isSignal ? undefined : exit.code;
     const reason = signal === undefined ? `exited with code ${code}` : `was ended by ${signalName(signal)}`;
     const output = code === 0 || signal === SIGTERM ? [] : this.#boot.tail.lines;
-    const call = code === 0 || signal === SIGTERM ? undefined : suspectCall(this.#boot);
+    const call = code === 0 || signal === SIGTERM ? undefined : suspectCall(this.#boot, this.#ctx.machine.steadyNow);
     const ending = call === undefined ? reason : `${reason} after its call of ${call} failed, as that is not simulated`;
     const message = output.length === 0 ? ending : `${ending}: ${output.slice(-CRASH_LINES).join("\n")}`;
     const isDaemon = !isSignal && exit.code === 0 && exit.others > 0 && !this.#isTerminating;

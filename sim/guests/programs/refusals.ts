@@ -1,29 +1,22 @@
 /** Words the reasons for which a supervisor ends a run. */
 import { formatCount } from "../../explain/index.ts";
+import { InternalError } from "../../runtime/forbidden.ts";
 import { builtin } from "../async/machine.ts";
 import { ProgramError } from "./errors.ts";
 import { refusals, type Report } from "./messages.ts";
 
-/** The system calls that are refused or may wait in the kernel, by `process.arch` and number. */
-// oxfmt-ignore
-const callNames: { readonly [arch: string]: { readonly [number: number]: string } } = {
-  x64: {
-    0: "read", 1: "write", 17: "pread", 19: "readv", 20: "writev", 64: "semget", 65: "semop", 66: "semctl",
-    68: "msgget", 69: "msgsnd", 70: "msgrcv", 71: "msgctl", 78: "getdents", 132: "utime", 220: "semtimedop",
-    235: "utimes", 240: "mq_open", 241: "mq_unlink", 257: "openat", 261: "futimesat", 300: "fanotify_init",
-  },
-  arm64: {
-    56: "openat", 63: "read", 64: "write", 65: "readv", 66: "writev", 67: "pread", 180: "mq_open", 181: "mq_unlink",
-    186: "msgget", 187: "msgctl", 188: "msgrcv", 189: "msgsnd", 190: "semget", 191: "semctl", 192: "semtimedop",
-    193: "semop", 262: "fanotify_init",
-  },
+/** The system calls that may wait in the kernel, by `process.arch` and number. */
+const waitingCalls: { readonly [arch: string]: { readonly [number: number]: string } } = {
+  x64: { 0: "read", 1: "write", 17: "pread", 19: "readv", 20: "writev", 257: "openat" },
+  arm64: { 56: "openat", 63: "read", 64: "write", 65: "readv", 66: "writev", 67: "pread" },
 };
 
 const OUT_OF_REACH = "sim/guests/programs/README.md lists what is out of reach.";
+const CALL_LIST =
+  "sim/guests/programs/system-calls.md lists what each call does. --trace-calls shows the calls before it.";
 
-function callName(number: number): string {
-  const name = callNames[process.arch]?.[number];
-  return name === undefined ? `system call ${number}` : `the system call \`${name}\``;
+function callName(number: number, name = waitingCalls[process.arch]?.[number] ?? ""): string {
+  return name === "" ? `system call ${number}` : `the system call \`${name}\``;
 }
 
 export function signalName(number: number): string {
@@ -39,12 +32,12 @@ function errorText(number: number): string {
 }
 
 /** `lastRequest` is the last statement or command that a server received, or empty. */
-export function refusalOf({ id, values, bytes }: Report, cpuLimitMs: number, lastRequest: string): ProgramError {
+export function refusalOf({ id, values, bytes }: Report, cpuLimitMs: number, lastRequest: string): Error {
   const [name = "", text = ""] = String(bytes).split("\0");
   const [who, number] = [name === "" ? "the program" : `\`${name}\``, values[0] | 0];
   switch (refusals[id]) {
     case "call":
-      return new ProgramError(`${who} used ${callName(number)}, which is not simulated`, OUT_OF_REACH);
+      return new ProgramError(`${who} used ${callName(number, text)}, which is not simulated`, CALL_LIST);
     case "feature":
       return new ProgramError(`${who} used ${text}, which is not simulated`, OUT_OF_REACH);
     case "executable":
@@ -71,6 +64,8 @@ export function refusalOf({ id, values, bytes }: Report, cpuLimitMs: number, las
         `${who} was ended from outside the simulation, by ${signalName(number)}`,
         "The machine may be out of memory.",
       );
+    case "assertion":
+      return new InternalError(`an assertion about the state of ${who} failed at ${text}`);
     default:
       return new ProgramError(`${who} cannot go on: ${text} failed: ${errorText(number)}`);
   }

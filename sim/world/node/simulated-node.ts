@@ -390,7 +390,7 @@ export class SimulatedNode extends Node implements Host {
     const { supervisor } = this.#world;
     supervisor.cause = given.event;
     supervisor.serving = given;
-    const effects = this.#runtime.step(input);
+    const effects = this.#step(input, given);
     const origin = supervisor.serving === given ? given : { ...supervisor.serving, event: given.event };
     if (effects instanceof HandlerFailure) return this.#onFailure(effects, origin.event);
     this.#world.onChanged(this, origin.event);
@@ -403,6 +403,16 @@ export class SimulatedNode extends Node implements Host {
     if (schedules.unpersisted === undefined || !this.isUp) return;
     if (schedules.unpersisted.observe(this.index, this.#runtime.actor.unsaved(), input, effects))
       schedules.onEmit(UNPERSISTED, origin.event, this.index);
+  }
+
+  /** What a handler logged before it ended the run shows where it was. */
+  #step(input: Input, origin: Origin): ReturnType<Runtime["step"]> {
+    try {
+      return this.#runtime.step(input);
+    } catch (error) {
+      for (const effect of [this.#runtime.actor.take()].flat()) if (effect?.type === "log") this.report(effect, origin);
+      throw error;
+    }
   }
 
   apply(effect: HostEffect, origin: Origin): void {

@@ -4,7 +4,18 @@
 #include "raw.h"
 #include "shared.h"
 
-/* schedule.c */
+/* A failure is our bug. It ends the run as an internal error. */
+#define ASSERT(condition) ((condition) ? (void)0 : fail_assertion(__FILE__ ":" AS_TEXT(__LINE__) ": " #condition))
+#define AS_TEXT(macro) QUOTED(macro)
+#define QUOTED(text) #text
+/* The shim and the supervisor each have their own. */
+_Noreturn void fail_assertion(const char *text);
+
+/* invariants.c */
+
+void check_invariants(void);
+
+/* schedule.c; `scheduling.h` has an overview. */
 
 struct task *new_task(struct process *process, int id);
 struct process *new_process(void);

@@ -34,6 +34,7 @@ enum operation {
   OP_PAUSE,  /* socket; whether its output is held back */
   OP_SYNCED, /* thread; error number */
   OP_STDIN,  /* ; ; data */
+  OP_TRACE,  /* The program that was just started reports its calls. */
 };
 
 enum record {
@@ -55,6 +56,7 @@ enum record {
   RECORD_INPUT,   /* ; ; the real path of a file that was read */
   RECORD_EXITED,  /* status, as `wait` reports it; other processes that were running */
   RECORD_REFUSED, /* enum refusal; a number; the process's name, a zero byte, and a text */
+  RECORD_CALL,    /* thread; process, enum call_phase; struct traced_call, a name, a zero byte, the arguments */
   RECORD_BUSY,    /* A turn is taking long. It is sent at once, ahead of the rest of the reply. */
   /* From a program to the supervisor only. */
   NOTICE_IDLE,
@@ -68,9 +70,17 @@ enum refusal {
   REFUSED_EXECUTABLE, /* error number, path */
   REFUSED_LIMIT,      /* the limit, and what it counts */
   REFUSED_SPINNING,
-  REFUSED_BLOCKED,  /* the number of a system call, or -1 */
-  REFUSED_KILLED,   /* signal */
-  REFUSED_INTERNAL, /* error number, what failed */
+  REFUSED_BLOCKED,   /* the number of a system call, or -1 */
+  REFUSED_KILLED,    /* signal */
+  REFUSED_INTERNAL,  /* error number, what failed */
+  REFUSED_ASSERTION, /* the place and the condition */
+};
+
+enum call_phase { CALL_RETURNED, CALL_UNFINISHED, CALL_SIGNALED, CALL_EXITED };
+
+struct traced_call {
+  /* `result` may also be a signal, or a status as `wait` reports it. */
+  int64_t steady, result;
 };
 
 #define MAX_NOTICE_BYTES 8192

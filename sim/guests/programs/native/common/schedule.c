@@ -1,14 +1,9 @@
 /* Decides which thread runs next. */
 #include "common.h"
+#include "scheduling.h"
 #include <linux/futex.h>
 #include <signal.h>
 #include <sys/epoll.h>
-
-#define DELAY_ODDS 4
-/* A planned delay comes within 2^this calls. */
-#define DELAY_REACH_BITS 7
-#define PROMPT_POLLS 2
-#define IDLE_POLL_SLACK MILLISECOND
 
 struct task *new_task(struct process *process, int id) {
   struct task *task = shared->tasks;
@@ -78,6 +73,7 @@ void confine_thread(int real_id, int processor) {
 }
 
 void give_turn(struct task *task) {
+  ASSERT(task->id != 0 && task->turn == 0);
   if (task->processor != shared->processor) confine_thread(task->real_id, task->processor = shared->processor);
   shared->current = (int)(task - shared->tasks);
   __atomic_store_n(&task->turn, 1, __ATOMIC_RELEASE);

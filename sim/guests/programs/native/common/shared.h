@@ -128,6 +128,8 @@ struct task {
    */
   bool is_polling;
   int *id_to_clear;
+  /* The call that it is in, until the trace has shown it. */
+  const void *traced_call;
 };
 
 enum timer_kind { TIMER_FREE, TIMER_ALARM, TIMER_POSIX, TIMER_DESCRIPTOR };
@@ -212,6 +214,7 @@ struct shared {
   /* The running thread is delayed when this many more calls have been made; never if 0. */
   int calls_until_delay;
   bool may_preempt, is_disk_full, reports_inputs, has_filter, has_moved_folder;
+  bool traces_calls;
   int supervisor_id, real_user, last_id;
   /* The kernel's page size, which on arm64 may be a multiple of PAGE. */
   uintptr_t page_bytes;

@@ -3,12 +3,10 @@
  * no system call, so without this no other thread could ever run between two critical sections.
  */
 #include "../common/raw.h"
-#include "../common/shared.h"
+#include "../common/scheduling.h"
 #include <dlfcn.h>
 #include <pthread.h>
 
-/* One unlock in this many is a chance to switch threads, even if no delay is planned. */
-#define SWITCH_ODDS 16
 /* After this many unlocks at one instant, the program computes and serves no request. */
 #define MAX_UNLOCKS 256
 

@@ -82,7 +82,7 @@ long dispatch(struct call *call) {
   default:
     if (call->number >= FIRST_COMMON_CALL) return -ENOSYS;
   }
-  refuse(REFUSED_CALL, call->number, "");
+  refuse(REFUSED_CALL, call->number, name_of_call(call->number));
 }
 
 #ifdef __x86_64__

@@ -92,6 +92,14 @@ void install_handlers(void);
 void install_filter(void);
 long dispatch(struct call *call);
 
+/* trace.c; all but the first only if `shared->traces_calls` */
+/* Empty if the table has no row for it. */
+const char *name_of_call(long number);
+long dispatch_traced(const struct call *call);
+/* The thread is about to wait, or may not return. */
+void trace_unfinished(void);
+void trace_signal(int signal);
+
 /* signals.c */
 bool has_signal(void);
 bool restarts_calls(void);

@@ -39,6 +39,7 @@ static void raise_signal(int signal) {
   bool is_default = action->handler == (uintptr_t)SIG_DFL;
   if (is_default && signal >= SIGSTOP && signal <= SIGTTOU) refuse(REFUSED_FEATURE, 0, "SIGSTOP");
   siginfo_t info = take_signal(signal);
+  if (shared->traces_calls) trace_signal(signal);
   if (signal == SIGSYS) info.si_signo = signal = SIGKILL;
   if (action->flags & SA_RESETHAND && signal != SIGSEGV) action->handler = (uintptr_t)SIG_DFL;
   require(RAW(rt_tgsigqueueinfo, current_process()->real_id, current_task()->real_id, signal, &info),

@@ -1,6 +1,8 @@
 /* The two signal handlers through which a program enters the shim. */
 #include "shim.h"
 
+#define CALLS_PER_TURN_CHECK 64
+
 static uint64_t *mask_in(ucontext_t *context) { return (uint64_t *)(void *)&context->uc_sigmask; }
 
 /* The kernel sends this one itself. A program that blocks it, and takes it with `sigwait`, must find it pending. */
@@ -24,6 +26,9 @@ static void on_system_call(int signal, siginfo_t *info, void *context) {
   if (info->si_code == SI_USER) return on_spin(context);
   const struct call original = call_in(info, context);
   struct task *task = current_task();
+  ASSERT(task->id != 0 && task->turn == 0);
+  /* A thread that ran out of turn would go on doing so, so it is enough to look now and then. */
+  ASSERT(shared->system_calls % CALLS_PER_TURN_CHECK != 0 || task->real_id == RAW(gettid));
   task->spins = 0;
   task->blocked = *mask_in(context);
   shared->system_calls++;
@@ -31,7 +36,7 @@ static void on_system_call(int signal, siginfo_t *info, void *context) {
   struct call call = original;
   modernize(&call);
   if (call.number != SYS_nanosleep && call.number != SYS_clock_nanosleep) shared->idle_polls = 0;
-  long result = dispatch(&call);
+  long result = shared->traces_calls ? dispatch_traced(&call) : dispatch(&call);
   if (result == -EPIPE) adopt_sigpipe();
   if (result == -ERESTARTSYS && restarts_calls()) restart_call(&original);
   else set_result(&original, result == -ERESTARTSYS ? -EINTR : result);

@@ -1,23 +1,16 @@
 /* Passes the turn between threads. The supervisor gets it when none of them can run. */
+#include "../common/scheduling.h"
 #include "shim.h"
 #include <linux/futex.h>
 
-#define POLL_WORK 100
-#define WORK_PAUSE MILLISECOND
-#define PAUSES_PER_STEP 8
-#define LONGEST_PAUSE_STEPS 100
-/* At one call in this many, another runnable thread goes first. */
-#define SWITCH_ODDS 16
-/* A delay lasts from 20 µs to 2.5 ms. Each power of two is equally likely. */
-#define SHORTEST_DELAY (20 * MICROSECOND)
-#define DELAY_DOUBLINGS 7
-
 void await_turn(struct task *task) {
   while (__atomic_exchange_n(&task->turn, 0, __ATOMIC_ACQUIRE) == 0) RAW(futex, &task->turn, FUTEX_WAIT, 0, NULL);
+  ASSERT(task == current_task());
 }
 
 static void switch_to(struct task *next) {
   struct task *self = current_task();
+  if (next != self && shared->traces_calls) trace_unfinished();
   if (next == NULL) notify((struct message){.kind = NOTICE_IDLE}, NULL, -1);
   else if (next != self) give_turn(next);
   if (next != self) await_turn(self);
@@ -62,7 +55,6 @@ void count_poll(void) {
 void consider_preemption(void) {
   if (++shared->work > WORK_PER_INSTANT) {
     shared->work = 0;
-    /* A loop that never waits gets ever longer pauses, or a virtual second would take minutes. */
     shared->pauses = shared->steady - shared->pause_end < WORK_PAUSE ? shared->pauses + 1 : 0;
     shared->pause_end = shared->steady + WORK_PAUSE * MIN(1 + shared->pauses / PAUSES_PER_STEP, LONGEST_PAUSE_STEPS);
     sleep_until(shared->pause_end);

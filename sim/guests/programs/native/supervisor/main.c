@@ -99,6 +99,7 @@ static void apply(const struct message *operation, char *bytes) {
     break;
   case OP_SIGNAL: signal_program((int)operation->id, operation->values[0]); break;
   case OP_SYNCED: finish_sync((int)operation->id, (int)operation->values[0]); break;
+  case OP_TRACE: shared->traces_calls = true; break;
   case OP_STDIN: add_stdin(bytes, operation->length); break;
   default: apply_to_socket(operation, bytes);
   }
@@ -127,6 +128,7 @@ static void serve(const struct request *request) {
   expire_deadlines();
   for (;;) {
     run_until_idle(request->cpu_limit_ms);
+    check_invariants();
     collect_output();
     collect_sockets();
     /* A writer may have room again. After much output, the simulator first gets a chance to hold back the rest. */

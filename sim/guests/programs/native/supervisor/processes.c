@@ -64,7 +64,7 @@ static void reset_machine(const struct message *operation, const char *host_name
   shared->idle_polls = 0;
   shared->work = shared->unlocks = shared->calls_until_delay = shared->current = 0;
   shared->pauses = 0, shared->pause_end = -SECOND;
-  shared->has_filter = false;
+  shared->has_filter = shared->traces_calls = false;
 }
 
 void start_program(const struct message *operation, char *texts) {
@@ -131,8 +131,15 @@ static bool read_notices(void) {
   }
 }
 
+static void trace_exit(const struct process *process, int status) {
+  struct traced_call exit = {shared->steady, status};
+  uint32_t id = (uint32_t)process->id;
+  add_record((struct message){RECORD_CALL, id, sizeof exit, {id, CALL_EXITED}}, &exit);
+}
+
 /* As in a container, the end of the first process is the end of all. */
 static void on_exit_of(struct process *process, int status) {
+  if (shared->traces_calls) trace_exit(process, status);
   if (process->id != FIRST_PROCESS_ID) {
     end_process(process, status);
     return;

@@ -2,7 +2,7 @@
 #include "supervisor.h"
 
 static char *reply;
-static size_t length, capacity;
+static size_t length, capacity, traced_bytes;
 
 void *resize(void *memory, size_t size) {
   void *resized = realloc(memory, size);
@@ -15,10 +15,12 @@ void add_record(struct message record, const void *bytes) {
   if (end > capacity) reply = resize(reply, capacity = 2 * end);
   memcpy(reply + length, &record, sizeof record);
   if (record.length > 0) memcpy(reply + length + sizeof record, bytes, record.length);
+  if (record.kind == RECORD_CALL) traced_bytes += end - length;
   length = end;
 }
 
-size_t reply_bytes(void) { return length; }
+/* The size of a reply can end a request early, so a trace must not count. */
+size_t reply_bytes(void) { return length - traced_bytes; }
 
 void send_reply(int64_t deadline) {
   uint32_t calls = shared == NULL ? 0 : shared->system_calls, missing = shared == NULL ? 0 : shared->missing_calls;
@@ -28,7 +30,7 @@ void send_reply(int64_t deadline) {
     if (count < 0) shut_down();
     sent += (size_t)count;
   }
-  length = 0;
+  length = traced_bytes = 0;
 }
 
 void report_busy(void) {
@@ -40,6 +42,14 @@ void fail(const char *what) {
   char text[MAX_PATH];
   snprintf(text, sizeof text, "%s: %s", what, strerror(errno));
   add_record((struct message){.kind = RECORD_FAILED, .length = (uint32_t)strlen(text)}, text);
+  send_reply(NEVER);
+  shut_down();
+}
+
+void fail_assertion(const char *text) {
+  char bytes[MAX_PATH] = "";
+  snprintf(bytes + 1, sizeof bytes - 1, "%s", text);
+  add_record((struct message){RECORD_REFUSED, REFUSED_ASSERTION, 1 + (uint32_t)strlen(bytes + 1)}, bytes);
   send_reply(NEVER);
   shut_down();
 }

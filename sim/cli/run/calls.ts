@@ -1,0 +1,33 @@
+/** `run --trace-calls`: prints the system calls of one instance. */
+import { formatCall } from "../../guests/programs/traced-calls.ts";
+import { traceCalls, type TracedCall } from "../../run/call-trace.ts";
+import { didYouMean } from "../../scenario/reading/diagnostics.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { UsageError } from "../exit.ts";
+import type { Terminal } from "../output/terminal.ts";
+
+const lineOf = (call: TracedCall): string =>
+  `${(call.timeNs / 1e9).toFixed(6)} ${call.process}/${call.thread} ${formatCall(call)}`;
+
+export async function withCallTrace<Result>(
+  instance: string | undefined,
+  { world: { nodes } }: Scenario,
+  terminal: Terminal,
+  run: () => Promise<Result>,
+): Promise<Result> {
+  if (instance === undefined) return run();
+  if (!nodes.includes(instance)) {
+    const message = `--trace-calls: there is no instance ${instance}${didYouMean(instance, nodes)}`;
+    throw new UsageError(message, `The instances are ${nodes.join(", ")}.`);
+  }
+  let hasCalled = false;
+  const print = (call: TracedCall): void => {
+    hasCalled = true;
+    terminal.say(lineOf(call));
+  };
+  const stop = traceCalls((name) => (name === instance ? print : undefined));
+  const result = await run().finally(stop);
+  if (!hasCalled)
+    terminal.say(`note: ${instance} made no system calls: it is not a real program, never started, or is a cached job`);
+  return result;
+}
