@@ -29,6 +29,7 @@ import { FaultLog, HistoryLog } from "./logs.ts";
 import { alertEvidence } from "./alert-evidence.ts";
 import { alertMoment, Monitor, type Rerun } from "./monitor.ts";
 import { heldBy, shownBy, shownByName } from "./node-views.ts";
+import { hasRealPrograms, OutputDigest } from "./output-digest.ts";
 import { withNotes } from "./notes.ts";
 import { withoutMachine } from "./guard.ts";
 import { LevelVerdicts } from "./implied.ts";
@@ -128,6 +129,7 @@ export class Run {
   readonly #levels: LevelVerdicts;
   readonly #work: RunWork;
   readonly #wipes: WipeWatch | undefined;
+  readonly #output: OutputDigest | undefined;
   #isInterrupted = false;
   #givenUp: string | undefined;
   #isOver = false;
@@ -164,7 +166,8 @@ export class Run {
     this.#wipes = isHistoryKept && losesDisks ? new WipeWatch(config.nodes.length, held) : undefined;
     const optional = (sink: TraceSink | undefined): TraceSink[] => (sink === undefined ? [] : [sink]);
     const sinks = [...optional(this.#stop), this.#encoder, this.#metrics, ...optional(this.#history), this.#faults, this.#lastWrite, this.#progress, ...this.#work.sinks, ...optional(this.#sometimes), ...optional(this.#services), ...(this.#monitor?.sinks ?? []), ...(options.sinks ?? [])];
-    sinks.push(...optional(this.#wipes));
+    this.#output = !isLean && options.host === undefined && hasRealPrograms(scenario) ? new OutputDigest() : undefined;
+    sinks.push(...optional(this.#wipes), ...optional(this.#output));
     const { convergence, told } = convergenceOf(protocol, config.nodes.length, this.#drainedNs);
     this.#convergence = convergence;
     const isCompared = !isLean || options.findsHarm === true || asked.some(({ type }) => type === "converged");
@@ -295,6 +298,7 @@ export class Run {
       ...(this.#options.host && { host: "real" }),
       verdict: verdictOf(expectations),
       digest: this.#encoder.digest(),
+      ...(this.#output && { outputDigest: this.#output.hex() }),
       events: world.events,
       virtualTime: formatTime(endNs),
       virtualTimeNs: endNs,

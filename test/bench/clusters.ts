@@ -1,12 +1,12 @@
 /** Virtual seconds per CPU second of a real cluster at 20 operations a second, counting the simulator and all servers. */
 import { copyFileSync, readFileSync } from "node:fs";
 import { expectManyRuns } from "../../sim/cli/run/engine.ts";
+import { cpuMs } from "../../sim/cli/cpu-time.ts";
 import { Loader } from "../../sim/guests/services/loader.ts";
 import { servicesProtocol } from "../../sim/guests/services/protocol.ts";
 import { run } from "../../sim/run/run.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { median } from "./median.ts";
-import { cpuMs } from "./servers.ts";
 
 const [WARM_UP, RUNS] = [2, 5];
 const goals = { etcd: 8, "redis-sentinel": 20 };

@@ -5,11 +5,11 @@ import { copyFileSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "n
 import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { setTimeout } from "node:timers/promises";
+import { cpuMs } from "../../sim/cli/cpu-time.ts";
 import { Loader } from "../../sim/guests/services/loader.ts";
 import { servicesProtocol } from "../../sim/guests/services/protocol.ts";
 import { run } from "../../sim/run/run.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { cpuMs } from "./servers.ts";
 
 const [REQUESTS, WARM_UP, PAIRS] = [100, 2, 5];
 

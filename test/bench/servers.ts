@@ -1,12 +1,12 @@
 /** Runs per CPU minute of a two-second scenario with PostgreSQL, counting the simulator and all server processes. */
 import { copyFileSync, readFileSync } from "node:fs";
+import { cpuMs } from "../../sim/cli/cpu-time.ts";
 import { Loader } from "../../sim/guests/services/loader.ts";
 import { servicesProtocol } from "../../sim/guests/services/protocol.ts";
 import { run } from "../../sim/run/run.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 
 const [WARM_UP, RUNS, BATCHES] = [5, 25, 3];
-const TICK_MS = 10;
 
 /** 20 transactions of five statements. */
 const overrides = [
@@ -14,15 +14,6 @@ const overrides = [
   { path: "workload", value: "{ clients: 2, rate: 13/s, until: 1500ms }" },
   { path: "services.api.env.FIXED", value: "1" },
 ];
-
-/** A supervisor is our child, and the kernel adds to it the time of the server processes that it has reaped. */
-export function cpuMs(): readonly [simulator: number, servers: number] {
-  const { user, system } = process.cpuUsage();
-  const children = readFileSync(`/proc/self/task/${process.pid}/children`, "utf8").match(/\d+/g) ?? [];
-  const fieldsOf = (id: string): string[] => readFileSync(`/proc/${id}/stat`, "utf8").split(" ");
-  const ticks = [...fieldsOf("self").slice(15, 17), ...children.flatMap((id) => fieldsOf(id).slice(13, 17))];
-  return [(user + system) / 1000, TICK_MS * ticks.reduce((sum, one) => sum + Number(one), 0)];
-}
 
 function printBatch(first: number, transactionsIn: (seed: number) => number): void {
   const before = cpuMs();

@@ -7,6 +7,7 @@ export interface FoundFailure extends Failure {
   readonly job: Job;
   /** Of that run. */
   readonly digest: string;
+  readonly outputDigest?: string | undefined;
   readonly runs: number;
   /** What else broke in that run, by name. */
   readonly also: readonly string[];
@@ -135,11 +136,11 @@ export class Tally {
     }
   }
 
-  #fail({ failures: [first, ...others], digest }: Outcome, job: Job): void {
+  #fail({ failures: [first, ...others], digest, outputDigest }: Outcome, job: Job): void {
     if (first === undefined) return;
     const known = this.#failures.get(first.shape);
     const also = [...new Set(others.map(({ name }) => name))].filter((name) => name !== first.name);
-    this.#failures.set(first.shape, known === undefined ? { ...first, job, digest, runs: 1, also } : { ...known, runs: known.runs + 1 });
+    this.#failures.set(first.shape, known === undefined ? { ...first, job, digest, ...(outputDigest !== undefined && { outputDigest }), runs: 1, also } : { ...known, runs: known.runs + 1 });
   }
 
   #miss({ kind, seed, message = "", diagnostics }: Outcome): void {

@@ -84,6 +84,8 @@ export interface Outcome {
   readonly seed: number;
   readonly kind: OutcomeKind;
   readonly digest: string;
+  /** Of a failed run with real programs. */
+  readonly outputDigest?: string | undefined;
   readonly events: number;
   readonly virtualNs: number;
   /** Why it failed, the first that showed first; empty unless it did. */

@@ -122,6 +122,7 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
   return {
     kind: failures.length > 0 ? "fail" : isEndless ? "endless" : verdict,
     digest: result.digest,
+    ...(failures.length > 0 && result.outputDigest !== undefined && { outputDigest: result.outputDigest }),
     events: result.events,
     virtualNs: result.virtualTimeNs,
     failures,

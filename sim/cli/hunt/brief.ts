@@ -7,6 +7,7 @@ import { paragraph } from "../output/terminal.ts";
 import type { ReportStyle } from "../run/report.ts";
 import { actedText } from "./mutants-report.ts";
 import { ONLY_EXCEPTIONS, type HuntResult } from "./result.ts";
+import { cpuText } from "../cpu-time.ts";
 
 const MAX_LINES = 10;
 /** Warnings are never cut, and do not take the last lines of "Not tested". */
@@ -26,12 +27,12 @@ export function briefReport(result: HuntResult, conclusion: string, summary: str
 
 const lineCount = (text: string): number => text.split("\n").length;
 
-function workload({ protocol, operations, faults, wallTimeMs }: HuntResult): string {
+function workload({ protocol, operations, faults, wallTimeMs, cpuTimeMs }: HuntResult): string {
   const injected = Object.entries(faults).reduce((sum, [kind, { times }]) => sum + (kind === "heal" ? 0 : times), 0);
   const { invoked = 0, answered = 0 } = operations ?? {};
   const share = `${formatRatio(answered / Math.max(1, invoked))} ${protocol === SERVICES ? "succeeded" : "got a response"}`;
   const invocations = invoked === 0 ? "no operations" : `${countOf(invoked, "operation")} (${share})`;
-  const simulated = `Simulated ${invocations} and ${countOf(injected, "fault")} in ${(wallTimeMs / 1000).toFixed(1)} s.`;
+  const simulated = `Simulated ${invocations} and ${countOf(injected, "fault")} in ${(wallTimeMs / 1000).toFixed(1)} s${cpuText(cpuTimeMs)}.`;
   return [simulated, ...testEvidence(operations)].join(" ");
 }
 

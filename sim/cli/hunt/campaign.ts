@@ -22,12 +22,16 @@ import { onInterrupt } from "../interrupt.ts";
 import { programState } from "../program-state.ts";
 import { checkQueue, openExecutor, type ShrinkWorkers } from "./executor.ts";
 import type { Terminal } from "../output/terminal.ts";
+import { hasRealPrograms } from "../../run/output-digest.ts";
+import { startCpuClock } from "../cpu-time.ts";
 
 export interface HuntCampaign {
   readonly report: HuntReport;
   readonly ended: "runs" | "time" | "failure" | "interrupted" | "incomplete";
   /** Wall time, of earlier parts of the same campaign as well. */
   readonly elapsedMs: number;
+  /** Set if real programs ran, and all of them in this part and on this machine. */
+  readonly cpuTimeMs?: number | undefined;
   readonly journal: string;
   /** Of a campaign in shards: what is not there. */
   readonly missing?: readonly MissingPart[] | undefined;
@@ -47,6 +51,7 @@ export async function runCampaign(planned: PlannedHunt, settings: HuntSettings, 
   const found = inJournal === undefined ? undefined : { ...inJournal, outcomes: inShard(shard, inJournal.outcomes) };
   const runs = runsOf(shard, settings.runs);
   const clock = new Clock(found?.elapsedMs ?? 0, settings.timeMs);
+  const cpuClock = hasRealPrograms(planned.scenario) && found === undefined && settings.queue === undefined ? startCpuClock() : undefined;
   let hasFailed = [...(found?.outcomes.values() ?? [])].some(({ kind }) => kind === "fail");
   const isOutOfTime = (): boolean => clock.isOver || (hasFailed && settings.isTimeGiven === true && clock.elapsedMs >= SEARCH_SHARE * settings.timeMs);
   const executor = await openExecutor({ plan: planned.plan, name: `${planned.slug}-seed${planned.firstSeed}`, runs, isOver: () => clock.isOver }, settings, terminal).catch((error: unknown) => {
@@ -80,7 +85,7 @@ export async function runCampaign(planned: PlannedHunt, settings: HuntSettings, 
     const ended = isInterrupted ? "interrupted" : endOf(report, runs, settings);
     if (!isInterrupted) journal.write({ end: true, by: ended });
     isHandedOver = heir !== undefined && hasFailed && !isInterrupted && !clock.isOver && settings.queue === undefined;
-    return { report, ended, elapsedMs: clock.elapsedMs, journal: path, hasForeignRuns: found !== undefined && found.header.program !== VERSION };
+    return { report, ended, elapsedMs: clock.elapsedMs, cpuTimeMs: cpuClock?.(), journal: path, hasForeignRuns: found !== undefined && found.header.program !== VERSION };
   } finally {
     clearInterval(watchdog);
     progress.clear();

@@ -21,6 +21,7 @@ import type { ShrinkStop } from "./shrink.ts";
 import { loadSource } from "../load/load-scenario.ts";
 import { RunFiles, writeWhole } from "../output/output.ts";
 import { explicitText } from "../run/scenario.ts";
+import { mismatchText } from "../run/mismatch.ts";
 
 /** A failure with what was written of it. */
 export interface WrittenFailure extends FoundFailure {
@@ -61,7 +62,7 @@ export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedH
   const { folder } = settings;
   const found = scenarioOf(planned.plan, failure.job, planned.registry);
   // Workers start shrinking while this thread repeats the run.
-  const rerunning = new Promise(setImmediate).then(() => rerunWithServers(found, failure.digest));
+  const rerunning = new Promise(setImmediate).then(() => rerunWithServers(found, failure));
   const [rerun, { text: shrunk, stopped, attempts }] = await Promise.all([rerunning, shrink(found, failure)]);
   const servers = rerun === undefined || rerun.versions.length === 0 ? "" : `# Servers: ${rerun.versions.join(", ")}. Another version may give a different run.\n`;
   // A generated scenario is a single line of JSON.
@@ -89,7 +90,7 @@ export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedH
     const options = undeclaredOptions(planned.plan, scenario);
     const isBeyond = planned.plan.swarm !== undefined && exceedsGuarantees(found.protocol, readData(found.source), failure.name);
     const hint = (await needsRetries(scenario, result, failure, settings.mostEvents)) ? ` ${RETRIES}` : "";
-    const message = `${again?.message ?? failure.message}${hint}${rerun?.warning === undefined ? "" : ` Warning: ${rerun.warning}`}`;
+    const message = `${again?.message ?? failure.message}${hint}${rerun?.mismatch === undefined ? "" : ` Warning: ${mismatchText(rerun.mismatch)}`}`;
     const hasFaults = isReproduced && scenario.world.faults.length > 0 && stopped !== "interrupted";
     // The whole workload has more chances to race than the few operations that are left of it.
     const shrunkRuns = [...simultaneousRuns(scenario), ...reseededRuns(scenario).slice(0, 1)];

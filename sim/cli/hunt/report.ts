@@ -11,6 +11,7 @@ import { missingSentence } from "./missing.ts";
 import { whyUntested, type HuntFailure, type HuntResult } from "./result.ts";
 import { actedText, holes, mutantTable, needsText } from "./mutants-report.ts";
 import { fitRows, paragraph } from "../output/terminal.ts";
+import { cpuText } from "../cpu-time.ts";
 
 /** `isVerbose`: with the coverage, which uses the protocol's internal names. */
 export function formatHunt(result: HuntResult, style: ReportStyle, isVerbose = false): string {
@@ -158,7 +159,7 @@ function runs(result: HuntResult, style: ReportStyle): string {
   rows.push(["  simulated", `${countOf(result.events, "event")} in ${formatDuration(virtualTimeNs)} of virtual time`]);
   const rate = formatCount(Math.round(result.events / Math.max(seconds, 0.001)));
   const hasShrunk = result.failures.some(({ shrinkingAttempts = 0 }) => shrinkingAttempts > 0);
-  rows.push(["  took", `${seconds.toFixed(1)} s (${rate} events/s)${hasShrunk ? ", not counting shrinking" : ""}`]);
+  rows.push(["  took", `${seconds.toFixed(1)} s (${rate} events/s)${cpuText(result.cpuTimeMs)}${hasShrunk ? ", not counting shrinking" : ""}`]);
   return section("Runs", fitRows(rows, style.columns), style);
 }
 

@@ -95,6 +95,8 @@ export interface HuntResult {
   readonly missing?: readonly MissingPart[] | undefined;
   /** All that depends on the machine. */
   readonly wallTimeMs: number;
+  /** With real programs: the CPU time of all processes, without shrinking. */
+  readonly cpuTimeMs?: number | undefined;
   readonly files: { readonly journal: string };
 }
 
@@ -179,7 +181,7 @@ function findingWarnings(report: HuntCampaign["report"]): string[] {
 export type HuntSubject = Pick<HuntResult, "scenario" | "protocol" | "mutant" | "firstSeed"> & { readonly isGenerated: boolean };
 
 /** The part of the result that a journal holds, and that needs neither the scenario nor the protocol. */
-export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenerated }: HuntSubject, { report, ended, elapsedMs, journal, missing }: HuntCampaign, failures: readonly WrittenFailure[]): HuntResult {
+export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenerated }: HuntSubject, { report, ended, elapsedMs, cpuTimeMs, journal, missing }: HuntCampaign, failures: readonly WrittenFailure[]): HuntResult {
   const verdict = ended === "incomplete" && report.failures.length === 0 ? "unknown" : verdictOf(report, isGenerated || protocol === SERVICES);
   const warnings = [...(report.onlyFixedFaults === true ? [ONLY_FIXED_FAULTS] : []), ...unfinishedWarning(report)];
   return {
@@ -217,6 +219,7 @@ export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenera
     ...(ended === "interrupted" && { interrupted: true }),
     ...(missing !== undefined && missing.length > 0 && { missing }),
     wallTimeMs: Math.round(elapsedMs * 10) / 10,
+    ...(cpuTimeMs !== undefined && { cpuTimeMs }),
     files: { journal },
   };
 }

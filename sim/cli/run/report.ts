@@ -13,6 +13,7 @@ import { protocolMetricLines } from "./protocol-metrics.ts";
 import { abortedText, expectationLines, marksOf, paintVerdict, verdictSentence } from "./verdict.ts";
 import { shellQuoted } from "../program.ts";
 import { alignRows, fitRows, paragraph, type Paint } from "../output/terminal.ts";
+import { cpuText } from "../cpu-time.ts";
 
 export interface ReportInput {
   readonly scenario: Scenario;
@@ -136,7 +137,7 @@ function scenarioLines({ scenario, result }: ReportInput, { paint, columns, prog
   const { description, random, experiment } = scenario;
   const stop = result.stopped === undefined ? "" : `, stopping at ${result.stopped}`;
   const facts = [
-    ...(result.host === "real" ? realHostFacts(scenario, result) : [`Simulated ${formatDuration(result.virtualTimeNs)} (${countOf(result.events, "event")}) in ${formatDuration(Math.round(result.wallTimeMs) * 1_000_000)}${stop}.`]),
+    ...(result.host === "real" ? realHostFacts(scenario, result) : [`Simulated ${formatDuration(result.virtualTimeNs)} (${countOf(result.events, "event")}) in ${formatDuration(Math.round(result.wallTimeMs) * 1_000_000)}${cpuText(result.cpuTimeMs)}${stop}.`]),
     ...(random === undefined ? [] : [randomText(random)]),
     ...(experiment === undefined ? [] : [experimentText(experiment, program)]),
   ];

@@ -13,6 +13,7 @@ import type { RunResult } from "../../scenario/outcome/result.ts";
 import { withCure } from "../../scenario/outcome/incident.ts";
 import { withAnswer } from "../../scenario/outcome/question.ts";
 import { Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
+import { hasRealPrograms } from "../../run/output-digest.ts";
 import { rerunWithServers } from "../../run/servers.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { isForbidden } from "../../runtime/forbidden.ts";
@@ -31,6 +32,8 @@ import { withStory } from "./story.ts";
 import { expectShortRun } from "./engine.ts";
 import { outsiders } from "../../world/endpoints.ts";
 import type { Terminal } from "../output/terminal.ts";
+import { startCpuClock } from "../cpu-time.ts";
+import { mismatchText } from "./mismatch.ts";
 
 /** About a screenful. The replay has the rest. */
 const MOST_MOMENTS = 24;
@@ -68,8 +71,8 @@ const isComplete = ({ interrupted, givenUp }: RunResult): boolean => interrupted
 
 function withRerun(outcome: ScenarioRun): ScenarioRun {
   const { scenario, result } = outcome;
-  const warning = result.verdict === "fail" ? rerunWithServers(scenario, result.digest)?.warning : undefined;
-  return warning === undefined ? outcome : { ...outcome, result: { ...result, warnings: [...(result.warnings ?? []), warning] } };
+  const mismatch = result.verdict === "fail" ? rerunWithServers(scenario, result)?.mismatch : undefined;
+  return mismatch === undefined ? outcome : { ...outcome, result: { ...result, warnings: [...(result.warnings ?? []), mismatchText(mismatch)] } };
 }
 
 /** Adds an outage's run with its fix, and a question's answers. An answer never quotes a run that ended early. */
@@ -120,12 +123,13 @@ export async function runWith(files: RunFiles, { scenario }: Pick<LoadedScenario
   const names = { nodes: scenario.world.nodes, clients: outsiders(scenario.world), drawn: scenario.protocol.drawn };
   const story = new Story({ names, timeline: scenario.protocol.timeline, outages: [], atMost: MOST_MOMENTS });
   const logs = new LogPrinter(args.text("log-level"), [...names.nodes, ...names.clients], terminal);
+  const cpuClock = hasRealPrograms(scenario) ? startCpuClock() : undefined;
   const begun = performance.now();
   const { result, events } = await execute({ write: files.write, sinks: [story, logs] });
   const written = files.finish(events, texts);
   const wallTimeMs = Math.round((performance.now() - begun) * 10) / 10;
   const { moments, leftOut } = story.tell(result.outages);
-  return { scenario, result: { ...result, wallTimeMs, files: written }, moments, leftOut };
+  return { scenario, result: { ...result, wallTimeMs, ...(cpuClock && { cpuTimeMs: cpuClock() }), files: written }, moments, leftOut };
 }
 
 function endStalled(stallMs: number, idleMs: number, whereabouts: string): never {

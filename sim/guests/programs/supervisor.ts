@@ -1,4 +1,5 @@
 /** Synchronous requests to `native/supervisor`, which owns one instance's processes and its private folder. */
+import type { ChildProcess } from "node:child_process";
 import { programLimits } from "../../run/program-limits.ts";
 import { builtin } from "../async/machine.ts";
 import { buildFolder } from "./build.ts";
@@ -31,6 +32,22 @@ function openPipes(): { ours: [number, number]; theirs: [number, number] } {
   }
 }
 
+/** The supervisors that have not been reaped, each with a function that waits for that. */
+const unreaped = new Map<Supervisor, () => Promise<void>>();
+
+/** The kernel adds the CPU time of the programs to ours only when we reap their supervisors. `time` shows that sum. */
+export async function endSupervisors(): Promise<void> {
+  for (const supervisor of unreaped.keys()) supervisor.close();
+  await Promise.all([...unreaped.values()].map((reaped) => reaped()));
+}
+
+function endAtExit(supervisor: Supervisor, child: ChildProcess): void {
+  if (child.pid === undefined) return;
+  if (!process.listeners("beforeExit").includes(endSupervisors)) process.on("beforeExit", endSupervisors);
+  unreaped.set(supervisor, () => new Promise((resolve) => child.once("exit", () => resolve()).ref()));
+  child.once("exit", () => unreaped.delete(supervisor)).unref();
+}
+
 export class Supervisor {
   /** Its private folder, which is removed when it ends. */
   readonly folder: string;
@@ -49,10 +66,10 @@ export class Supervisor {
     [this.#replies, this.#requests] = ours;
     const options = { cwd: "/", env: {}, detached: true, argv0: "splitbrain-supervisor" };
     const temporary = builtin("path").resolve(builtin("os").tmpdir());
-    builtin("child_process")
+    const child = builtin("child_process")
       .spawn(`${this.#build}/supervisor`, [temporary], { ...options, stdio: [...theirs, "ignore", build] })
-      .on("error", () => undefined) // The first request reports it.
-      .unref();
+      .on("error", () => undefined); // The first request reports it.
+    endAtExit(this, child);
     for (const fd of [...theirs, build]) closeSync(fd);
     this.folder = String(this.request([{ kind: "describe" }]).reports[0]?.bytes);
   }

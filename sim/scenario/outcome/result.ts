@@ -24,10 +24,14 @@ export interface RunResult {
   readonly verdict: VerdictKind;
   /** 64 bits as 16 hexadecimal digits. */
   readonly digest: string;
+  /** With real programs: the same for the lines that the nodes logged. */
+  readonly outputDigest?: string | undefined;
   readonly events: number;
   readonly virtualTime: string;
   readonly virtualTimeNs: number;
   readonly wallTimeMs: number;
+  /** With real programs: the CPU time of the simulator and of every process that it started. */
+  readonly cpuTimeMs?: number | undefined;
   readonly interrupted?: boolean | undefined;
   /** Why it was ended before its time: it took more events or memory than it may. */
   readonly givenUp?: string | undefined;

@@ -6,7 +6,7 @@ import { folders } from "../async/support.ts";
 import { buildInterpreter, compare, describeDifference, runOnLinux, runSimulated } from "./kernel/compare.ts";
 import { FAMILIES, type Family, sequencesOf } from "./kernel/families.ts";
 import { isKnown } from "./kernel/known.ts";
-import { programTest } from "./support.ts";
+import { programTest, stubEnv } from "./support.ts";
 
 const create = folders();
 let built: string | undefined;
@@ -18,6 +18,8 @@ function interpreter(): string {
 
 for (const family of Object.keys(FAMILIES) as Family[]) {
   programTest(`random calls on ${family} give the results of Linux`, () => {
+    // A call that spins in the shim then costs seconds to find, not minutes.
+    stubEnv({ SPLITBRAIN_SERVER_TIMEOUT: "2" });
     const sequences = sequencesOf(family, sampled(30, 1500));
     const { count, kinds, examples } = compare(interpreter(), sequences, isKnown);
     const summary = `${count} of ${sequences.length} sequences differ, in ${kinds} ways`;

@@ -54,22 +54,36 @@ export function runOnLinux(folder: string, sequences: readonly Sequence[]): Resu
   }
 }
 
-/** All in one boot. If that fails, halves are run until the sequence that ends the run is alone. */
-export function runSimulated(folder: string, sequences: readonly Sequence[]): Results[] {
+/** All in one boot. Returns the reason if the run ended early. */
+function simulate(folder: string, sequences: readonly Sequence[]): Results[] | string {
   writeSequences(folder, sequences);
-  let failure: string;
   try {
     const duration = `${10 + sequences.flat().length}s`;
     const { output, exit } = runCommand(folder, ["./interpreter", "sequences", "/tmp"], { duration });
     const results = resultsIn(output);
-    if (results.length === sequences.length) return results;
-    failure = `${output.at(-1)} ${exit}`;
+    return results.length === sequences.length ? results : `${output.at(-1)} ${exit}`;
   } catch (error) {
-    failure = (error as Error).message;
+    return (error as Error).message;
   }
-  if (sequences.length === 1) return [[`the run ended: ${failure}`]];
-  const half = sequences.length >> 1;
-  return [sequences.slice(0, half), sequences.slice(half)].flatMap((part) => runSimulated(folder, part));
+}
+
+/** The shortest prefix that fails, by bisection. */
+function failingPrefix<T>(items: readonly T[], fails: (prefix: T[]) => boolean): T[] {
+  let [passing, failing] = [0, items.length];
+  while (failing - passing > 1) {
+    const middle = (passing + failing) >> 1;
+    if (fails(items.slice(0, middle))) failing = middle;
+    else passing = middle;
+  }
+  return items.slice(0, failing);
+}
+
+export function runSimulated(folder: string, sequences: readonly Sequence[]): Results[] {
+  const results = simulate(folder, sequences);
+  if (typeof results !== "string") return results;
+  const ends = (some: readonly Sequence[]): boolean => typeof simulate(folder, some) === "string";
+  const steps = failingPrefix(failingPrefix(sequences, ends).at(-1)!, (prefix) => ends([prefix]));
+  throw new Error(`the last of these steps ended the run: ${results}\n\n${steps.join("\n")}`);
 }
 
 function differences(folder: string, sequences: readonly Sequence[]): (Difference | undefined)[] {
@@ -77,7 +91,6 @@ function differences(folder: string, sequences: readonly Sequence[]): (Differenc
   const [linux, simulated] = [runOnLinux(folder, sequences), runSimulated(folder, sequences)];
   return sequences.map((steps, index) => {
     const [expected, actual] = [linux[index]!, simulated[index]!];
-    if (actual[0]!.startsWith("the run ended")) return { steps, linux: expected, simulated: actual[0]! };
     const end = expected.findIndex((line, at) => line !== actual[at]) + 1;
     if (end === 0) return undefined;
     return { steps: steps.slice(0, end), linux: expected.slice(0, end), simulated: actual[end - 1]! };
@@ -96,12 +109,12 @@ function withStableResults(folder: string, found: readonly Difference[]): Differ
   );
 }
 
-export const callOf = ({ steps }: Difference): string => steps.at(-1)!.split(" ")[1]!;
-
-function kindOf(difference: Difference): string {
-  if (difference.simulated.startsWith("the run ended")) return "the run ended";
-  const results = `${difference.linux.at(-1)} ${difference.simulated}`;
-  return `${callOf(difference)} ${results.replaceAll(/#\w+|\b[a-z]:|\d+/g, "")}`;
+/** The last call, and the words that only one of its two results has. */
+function kindOf({ steps, linux, simulated }: Difference): string {
+  const words = (result: string): string[] => result.replaceAll(/#\w+|\b[a-z]:|\d+/g, "").split(" ");
+  const [expected, actual] = [words(linux.at(-1)!), words(simulated)];
+  const onlyIn = (some: string[], others: string[]) => [...new Set(some)].filter((word) => !others.includes(word));
+  return JSON.stringify([steps.at(-1)!.split(" ")[1], onlyIn(expected, actual), onlyIn(actual, expected)]);
 }
 
 /** Without a run of steps, the longest runs first, and with all steps in one process. */
