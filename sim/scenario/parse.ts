@@ -43,6 +43,7 @@ import { Reader } from "./reading/reader.ts";
 import { readers } from "./reading/readers.ts";
 import { misspeltRoles, withRoles } from "./cluster/roles.ts";
 import type { Scenario } from "./scenario.ts";
+import { hasServices, withCompose } from "./services/compose.ts";
 import { SERVICES } from "./services/config.ts";
 import { withOperations, withTestInterface } from "./services/operations.ts";
 import { withDeployment, withServices } from "./services/read.ts";
@@ -133,9 +134,20 @@ function readCell(document: ScenarioDocument, paths: readonly VariedPath[], cell
   const declared = protocolName === undefined ? undefined : context.protocols(protocolName);
   reader.diagnostics.push(...embedProperties(document, declared, context.files));
   const protocol = declared && withTestInterface(withScenarioInstances(declared, document), document);
+  return withCompose(protocol, reader, () => readWhole(protocolName, protocol, reader, context));
+}
+
+function readWhole(
+  protocolName: string | undefined,
+  protocol: AnyProtocol | undefined,
+  reader: Reader,
+  context: ParseContext,
+): Omit<ReadText, "paths"> {
+  const root = reader.root();
   declareMetrics(protocol?.metrics);
   const names = protocol === undefined ? context.protocolNames : [...context.protocolNames, protocolName as string];
-  const read = reader.read(scenarioShape(protocol, names, root.node.has(SERVICES)), root) as ScenarioFile;
+  const shape = scenarioShape(protocol, names, isMap(root.node) && hasServices(root.node));
+  const read = reader.read(shape, root) as ScenarioFile;
   const deployed = withOperations(withServices(read, protocol, reader), protocol, reader);
   const file = withFinal(withNewcomers(withClientKinds(withRoles(deployed, protocol, reader), protocol, reader), reader), protocol, reader);
   checkWhole(file, protocol, reader, context);
@@ -196,7 +208,7 @@ function notAScenario(root: Spot): Diagnostic {
 /** Also under a misspelt key, so that one slip does not hide the options' mistakes. */
 function protocolNameOf(root: Node | null): string | undefined {
   if (!isMap(root)) return undefined;
-  if (root.has(SERVICES)) return SERVICES;
+  if (hasServices(root)) return SERVICES;
   const named = (name: string): unknown => root.items.find(({ key }) => isScalar(key) && key.value === name)?.value;
   const misspelt = root.items.find(({ key }) => isScalar(key) && closest(String(key.value), ["protocol"]) !== undefined)?.value;
   const value = named("protocol") ?? misspelt;

@@ -1,27 +1,18 @@
 /** `new services --from`, against the rules of the Compose specification and the Dockerfile reference. */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { importCompose } from "../../sim/cli/new/compose/index.ts";
-import { interpolated, wordsOf } from "../../sim/cli/new/compose/values.ts";
+import { interpolated } from "../../sim/guests/compose/interpolate.ts";
+import { wordsOf } from "../../sim/guests/compose/values.ts";
+import { folderWith, type Files } from "../guests/compose/support.ts";
 import { programTest } from "../programs.ts";
-import { emptyFolder, splitbrain } from "./cli.ts";
+import { splitbrain } from "./cli.ts";
 
-type Files = { readonly [path: string]: string };
-
-function folderWith(files: Files): string {
-  const folder = emptyFolder();
-  for (const [path, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), text);
-  }
-  return folder;
-}
-
-function imported(files: Files, path = "compose.yaml") {
+function imported(files: Files, path = "compose.yaml", hasImages = false) {
   const file = join(folderWith(files), path);
-  const [test, scenario] = importCompose(file, "services", dirname(file)).files.map(({ text }) => text);
+  const [test, scenario] = importCompose(file, "services", dirname(file), hasImages).files.map(({ text }) => text);
   return { test, text: scenario, scenario: parse(scenario ?? "") as { services: { [name: string]: object } } };
 }
 
@@ -101,6 +92,55 @@ test("package.json gives the command, and a context above the file becomes the f
     services: { web: { command: "npm start" }, copy: { command: "npm start", count: 3 } },
     test: "./ops/services.sim.ts",
   });
+});
+
+test("MariaDB is mapped, volumes are writable, and everything that is missing is listed", () => {
+  const folder = folderWith({
+    "web/Dockerfile": "FROM python",
+    "web.env": "PASSWORD=a#b\nPLAIN=x",
+    "compose.yaml": `
+services:
+  web:
+    build: web
+    command: sh -c "no-such-waiter db:3306 && A=1 exec no-such-server 'a; b' 2>&1 | cat"
+    env_file: web.env
+    volumes: [uploads:/var/lib/uploads]
+  db: { image: "mariadb:11", environment: { MYSQL_DATABASE: shop }, command: --max-connections=20 }`,
+  });
+  const { files, missing } = importCompose(join(folder, "compose.yaml"), "services", folder);
+  expect(parse(files[1]?.text ?? "").services).toMatchObject({
+    web: { volumes: ["/var/lib/uploads"], env: { PASSWORD: "a#b" } },
+    db: { mariadb: { database: "shop", settings: { max_connections: "20" } } },
+  });
+  expect(missing.filter((note) => note.startsWith("web"))).toEqual([
+    "web: `no-such-waiter` is not on the PATH.",
+    "web: `no-such-server` is not on the PATH.",
+  ]);
+});
+
+test("with --images the scenario refers to the project's files, and the test calls only what listens", () => {
+  const files = {
+    Dockerfile: "FROM python\nEXPOSE 8000\nCMD serve",
+    "tests/e2e/test_orders.py": "",
+    "tests/unit/test_sums.py": "",
+    "compose.override.yaml": "services: { db: { image: postgres } }",
+    "compose.yaml": `
+services:
+  web: { build: ., volumes: [media:/media] }
+  worker: { build: ., command: "wait-for web:8000 -- work", volumes: [media:/media] }
+  proxy: { image: traefik, ports: ["80:80"], volumes: [/var/run/docker.sock:/var/run/docker.sock] }
+volumes: { media: }`,
+  };
+  const { scenario, text, test } = imported(files, "compose.yaml", true);
+  expect(scenario).toMatchObject({
+    compose: { files: ["./compose.yaml", "./compose.override.yaml"], without: ["proxy"], unshared: ["media"] },
+  });
+  expect(scenario.services).toBeUndefined();
+  for (const words of ["proxy mounts the Docker socket", "volume `media`", "pytest tests/e2e"])
+    expect(text).toMatch(new RegExp(`^# .*${words}`, "m"));
+  expect(text).not.toContain("tests/unit");
+  expect(test).toContain('= ["http://web:8000/"];');
+  expect(test).toContain('= [["db", 5432]];');
 });
 
 test.each([

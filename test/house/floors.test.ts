@@ -31,7 +31,12 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
   },
   { floor: "sim/guests/tcp", is: /^sim\/guests\/tcp\//, may: ["sim/explain"] },
   { floor: "sim/guests/async", is: /^sim\/guests\/async\//, may: ["sim/guests/tcp", "sim/guests/maelstrom", "sim/kernel", "sim/data", "sim/protocol.ts", "sim/runtime", "types:sim/check", "sim/explain", "sim/scenario", "sim/run"] },
-  { floor: "sim/guests/services", is: /^sim\/guests\/services\//, may: ["sim/guests/async", "sim/guests/programs", "sim/guests/servers", "sim/run", "types:sim/trace", "sim/kernel", "sim/protocol.ts", "sim/runtime", "sim/scenario", "sim/input"] },
+  {
+    floor: "sim/guests/compose",
+    is: /^sim\/guests\/compose\//,
+    may: ["sim/guests/async", "sim/guests/programs", "sim/scenario", "sim/input"],
+  },
+  { floor: "sim/guests/services", is: /^sim\/guests\/services\//, may: ["sim/guests/compose", "sim/guests/async", "sim/guests/programs", "sim/guests/servers", "sim/run", "types:sim/trace", "sim/kernel", "sim/protocol.ts", "sim/runtime", "sim/scenario", "sim/input"] },
   {
     floor: "sim/guests/programs",
     is: /^sim\/guests\/programs\//,

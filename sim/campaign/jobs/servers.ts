@@ -1,3 +1,4 @@
+import { COMPOSE } from "../../scenario/services/compose.ts";
 import { realKinds } from "../../scenario/services/kinds.ts";
 import { applyOverrides } from "../../scenario/reading/overrides.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
@@ -8,6 +9,7 @@ export function startsServers({ text, file, overrides, module }: CampaignPlan, k
   if (module === undefined) return false;
   const document = new ScenarioDocument(text, file);
   applyOverrides(document, overrides);
+  if (document.yaml.has(COMPOSE)) return true;
   const services: object[] = Object.values(document.yaml.toJS()?.services ?? {});
   return services.some((service) => [...kinds, "image", "build"].some((key) => key in Object(service)));
 }

@@ -16,7 +16,7 @@ import { scenarioFrom } from "./candidate.ts";
 import { calmWorld, fewerSettings } from "./calm.ts";
 import { foldedHeals, narrowerClogs } from "./clogs.ts";
 import { asScript, earlierEnd, fewerClients, fewerFaults, fewerNodes, fewerSteps, lastOperations, lighterLoad, onlyWhatFails, plainerOperations, plainerRoles } from "./cut.ts";
-import { faultsOf, pinsOf, readData, scriptOf, without, withPins, writeData, type Fields, type ScenarioData } from "./data.ts";
+import { isDeployment, faultsOf, pinsOf, readData, scriptOf, without, withPins, writeData, type Fields, type ScenarioData } from "./data.ts";
 import { described } from "./describe.ts";
 import { fairness, keepsFinalReads, keepsGuarantee, needsMutant } from "./fair.ts";
 import { explicitFaults, fewerVictims, plainerKinds, plainerLists, plainerWaits, singleStrikes } from "./kinds.ts";
@@ -91,7 +91,7 @@ const last: readonly Pass[] = [fewerDisturbed, rounderTimes, plainerLists, round
 /** Throws an Error where the text does not fail in this way to begin with. */
 export async function shrink(text: string, options: ShrinkOptions): Promise<Shrunk> {
   const { protocols, target, mostAttempts, mostEvents, isStopped, onProgress } = options;
-  const isServices = "services" in readData(text);
+  const isServices = isDeployment(readData(text));
   const original = isServices ? withExplicitTimes(readData(text), protocols) : readData(text);
   const trials = isServices ? (options.trials ?? localTrials({ protocols })) : undefined;
   const attempt = trials === undefined ? options.attempt : attemptsOf(trials, target);

@@ -25,17 +25,19 @@ export const newCommand: Command = {
   },
   options: {
     from: { type: "string", requiresArg: true, describe: "With services: map this Docker Compose file to a scenario" },
+    images: { type: "boolean", describe: "With --from: run the project's images, and not installed programs" },
     out: { ...options.out, describe: "Folder for the new files", defaultDescription: "the current folder" },
     json: options.json,
     quiet: options.quiet,
   },
   examples: [["$0 new services shop", "Create an API, a worker and a test, with one bug to find"],
-    ["$0 new services --from compose.yaml", "Write a scenario and a first test for your own services"],
+    ["$0 new services --from compose.yaml --images", "Write a scenario and a first test for your own services"],
     ["$0 new example lost-update", "Copy a service that uses a real PostgreSQL server, with one bug to find"], ["$0 new node kv", "Create an HTTP key-value service, a scenario and a test"], ["$0 new protocol ring-election", "Create a TypeScript protocol, a scenario and a property test"], ["$0 new system shop", "Create a protocol with node roles and a client program"], ["$0 new ci", "Create a GitHub Actions workflow for a nightly hunt"]],
 
   async run(args, terminal) {
     const kind = args.text("kind") as Kind;
     if (args.isGiven("from")) return fromCompose(kind, args, terminal);
+    if (args.flag("images")) throw new UsageError("--images needs --from", "Add `--from compose.yaml`.");
     const name = checkedName(args.text("name") ?? usualNames[kind]);
     const folder = args.text("out") ?? ".";
     const files = await filesOf(kind, name);
@@ -51,10 +53,11 @@ async function fromCompose(kind: Kind, args: Args, terminal: Terminal): Promise<
   if (kind !== "services") throw new UsageError(`new ${kind} has no option --from`, "Use `new services --from FILE`.");
   const { importCompose, importSteps } = await import("../new/compose/index.ts");
   const [name, folder] = [checkedName(args.text("name") ?? "services"), args.text("out") ?? "."];
-  const { files, notes } = importCompose(args.text("from") as string, name, folder);
+  const imported = importCompose(args.text("from") as string, name, folder, args.flag("images"));
+  const { files, notes } = imported;
   const paths = await writeNewFiles(folder, files);
   if (args.flag("json")) terminal.print(JSON.stringify({ version: 1, files: paths, notes }, null, 2));
-  else if (!args.flag("quiet")) terminal.print(importSteps(paths, notes, terminal.columns));
+  else if (!args.flag("quiet")) terminal.print(importSteps(paths, imported, terminal.columns));
   return exitCodes.pass;
 }
 

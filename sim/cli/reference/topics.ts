@@ -12,8 +12,8 @@ export const topics: readonly Topic[] = [
   {
     words: ["docker compose", "compose", "docker", "container", "microservices", "integration test"],
     summary:
-      "A scenario's `services` are like those of a Compose file, but run without containers. " +
-      "`splitbrain new services --from compose.yaml` converts yours.",
+      "A scenario's `services` are like those of a Compose file, and `compose` runs yours without an engine. " +
+      "`splitbrain new services --from compose.yaml --images` writes that scenario.",
     page: "scenarios/guides/own-service.md",
   },
   {

@@ -7,6 +7,7 @@ import { worst } from "../../check/verdict.ts";
 import type { Moment, MomentKind } from "../../explain/index.ts";
 import { Story } from "../../explain/index.ts";
 import { restoreMachine } from "../../run/guard.ts";
+import { hasServices } from "../../scenario/services/compose.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
@@ -150,7 +151,7 @@ function textsOf({ scenario, folder: from }: LoadedScenario, folder: string, has
 export function explicitText({ source, file }: Pick<Scenario, "source" | "file">, from: string, folder: string): string {
   const document = new ScenarioDocument(source, file);
   const modules = ["protocol", "model"].map((key) => [key, document.yaml.get(key)] as const).filter((entry): entry is [string, string] => typeof entry[1] === "string" && isModuleName(entry[1]));
-  if (document.yaml.has("services")) modules.push(["folder", String(document.yaml.get("folder") ?? ".")]);
+  if (hasServices(document.yaml)) modules.push(["folder", String(document.yaml.get("folder") ?? ".")]);
   if (modules.length === 0) return source;
   for (const [key, name] of modules) document.yaml.set(key, relativeModule(resolve(from, name), folder));
   return document.yaml.toString({ lineWidth: 0 });

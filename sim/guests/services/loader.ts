@@ -1,7 +1,9 @@
 /** Finds, bundles and opens what a scenario's services name. Its caches last as long as the scenario's protocol. */
 import type { CodeFacts, Deployment, DeploymentLoader, ServiceConfig } from "../../scenario/services/config.ts";
 import type { TestInterface } from "../../scenario/services/config.ts";
+import type { Composed, ComposeRequest } from "../../scenario/services/composed.ts";
 import { builtin } from "../async/machine.ts";
+import { composed } from "../compose/services.ts";
 import type { JobResult } from "../programs/job-cache.ts";
 import { factsOf } from "./code-facts.ts";
 import type { OpenService, ServiceKind } from "./kind.ts";
@@ -15,6 +17,7 @@ export class Loader implements DeploymentLoader {
   readonly cache: Cache;
   readonly jobResults = new Map<string, JobResult | undefined>();
   readonly #workspaces = new Map<string, Workspace>();
+  readonly #composed = new Map<string, Composed>();
   readonly #opened = new Map<string, OpenService>();
 
   constructor(base: string, cache: Cache = { bundles: new Map(), envFiles: new Map(), files: new Set() }) {
@@ -36,6 +39,12 @@ export class Loader implements DeploymentLoader {
     const workspace = this.workspace(folder);
     if (workspace.problemWith(test, false) !== undefined) return undefined;
     return testInterfaceOf(workspace.testProgram(test), isAsked);
+  }
+
+  compose(folder: string, request: ComposeRequest): Composed {
+    const key = JSON.stringify([folder, request]);
+    if (!this.#composed.has(key)) this.#composed.set(key, composed(request, this.workspace(folder).folder));
+    return this.#composed.get(key) as Composed;
   }
 
   open(service: ServiceConfig, workspace: Workspace): OpenService {

@@ -1,6 +1,7 @@
 /** `services`, `test` and `folder`: a deployment of unchanged programs, in place of a protocol. */
 import type { FieldsShape, FileShape } from "../reading/shape.ts";
 import { serviceKinds } from "../services/kinds.ts";
+import { composeShape } from "./compose.ts";
 import { containerFields, healthcheck, imageFields } from "./container.ts";
 
 /** Each instance has its own JavaScript context. */
@@ -70,6 +71,7 @@ const service: FieldsShape = {
 };
 
 export const servicesFields: { readonly [key: string]: FileShape } = {
+  compose: composeShape,
   services: { type: "map", values: service, summary: "Programs and servers by name, used instead of `protocol`." },
   test: {
     type: "text",

@@ -26,7 +26,7 @@ export function scenarioJsonSchema(protocols: readonly AnyProtocol[]): Schema {
     title: "Splitbrain scenario",
     description: "A protocol, a cluster, a workload, the faults to inject, and the conditions for the run to pass.",
     ...whole,
-    oneOf: [{ required: ["protocol"] }, { required: ["services"] }],
+    oneOf: [{ required: ["protocol"] }, { anyOf: [{ required: ["services"] }, { required: ["compose"] }] }],
     definitions: worldFaults,
     allOf: protocols.map((protocol) => ({
       if: { required: ["protocol"], properties: { protocol: { const: protocol.name } } },

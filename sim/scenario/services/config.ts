@@ -1,10 +1,14 @@
 /** A scenario's `services` and `test`, checked and with defaults filled in. */
 import type { AnyProtocol } from "../../protocol.ts";
+import { TEST_MACHINE } from "../../trace/service-names.ts";
+import type { Composed, ComposeRequest } from "./composed.ts";
 
 export { ELECTED, LEADER_TIMER, TEST_MACHINE } from "../../trace/service-names.ts";
 
 /** The name of the protocol that runs services. */
 export const SERVICES = "services";
+/** No service may have one of these names. */
+export const RESERVED_NAMES: readonly string[] = [TEST_MACHINE, "localhost", "operator", "emitter"];
 /** The workload's one operation: a call of the test's `client`. */
 export const CALL = "call";
 
@@ -166,6 +170,8 @@ export interface DeploymentLoader {
    * `isAsked`: the scenario uses a key or a selector that needs one of them.
    */
   interfaceOf(folder: string, test: string, isAsked: boolean): TestInterface | undefined;
+  /** Reads a Compose project. Throws an InputError. */
+  compose(folder: string, request: ComposeRequest): Composed;
   /** Bundles the programs. Throws an InputError. */
   load(deployment: Deployment): CodeFacts;
 }

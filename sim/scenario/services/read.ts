@@ -12,6 +12,7 @@ import {
   ELECTED,
   interfaceOf,
   loaderOf,
+  RESERVED_NAMES,
   TEST_MACHINE,
   type Deployment,
   type DeploymentLoader,
@@ -166,7 +167,7 @@ function checkNames(services: readonly ServiceConfig[], reader: Reader): void {
     const path = `services.${replication?.name ?? name}`;
     const problem = nameProblem(name, [])?.replace("node name", "service name");
     if (problem !== undefined) refuseKey(reader, path, problem);
-    else if ([TEST_MACHINE, "localhost", "operator", "emitter"].includes(name.toLowerCase()))
+    else if (RESERVED_NAMES.includes(name.toLowerCase()))
       refuseKey(reader, path, `${quote(name)} is not a valid service name: it is reserved`);
     for (const host of hosts.filter((one) => one !== undefined && !HOST_NAME.test(one)))
       reader.report(

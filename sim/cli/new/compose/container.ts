@@ -1,73 +1,59 @@
 /** One Compose service together with its image: what Docker would start. */
-import { readFileSync } from "node:fs";
 import { join, posix, resolve } from "node:path";
+import { builderOf } from "../../../guests/compose/container.ts";
+import { isFile, isFolder, readSource } from "../../../guests/compose/files.ts";
+import { envFilesOf, resolved, type Project, type Service } from "../../../guests/compose/project.ts";
+import { volumesOf } from "../../../guests/compose/storage.ts";
+import { commandOf, fieldsOf, textOf, type Variables } from "../../../guests/compose/values.ts";
 import { imageOf, publicImage, type Image, type Mount } from "./dockerfile.ts";
-import { environmentOf, isFile, isFolder, type Project } from "./project.ts";
-import { commandOf, fieldsOf, listOf, textOf, type Fields, type Variables } from "./values.ts";
 
 export interface Container {
-  readonly service: Fields;
+  readonly service: Service;
   readonly image: Image;
   /** The build context, if the project builds the image. */
   readonly context: string | undefined;
   readonly workdir: string;
   readonly entrypoint: readonly string[];
   readonly command: readonly string[];
+  /** Those of `environment`. */
   readonly env: Variables;
   readonly envFiles: readonly string[];
   /** Later ones hide earlier ones. */
   readonly mounts: readonly Mount[];
+  /** Where it has a volume, or a folder that Docker would create. */
+  readonly volumes: readonly string[];
 }
 
-export function containerOf(service: Fields, project: Project): Container {
+export function containerOf(service: Service, project: Project): Container {
+  const { fields } = service;
   const { context, image } = built(service, project);
-  const entrypoint = commandOf(service["entrypoint"]);
+  const entrypoint = commandOf(fields["entrypoint"]);
+  const all = volumesOf(service, project);
+  const bound = all.filter(({ type, source = "" }) => type === "bind" && (isFile(source) || isFolder(source)));
   return {
     service,
     image,
     context,
-    workdir: textOf(service["working_dir"]) ?? image.workdir,
+    workdir: textOf(fields["working_dir"]) ?? image.workdir,
     entrypoint: entrypoint ?? image.entrypoint ?? [],
     // An `entrypoint` in the Compose file also discards the image's CMD.
-    command: commandOf(service["command"]) ?? (entrypoint === undefined ? image.command : undefined) ?? [],
-    env: variablesOf(service, project),
-    envFiles: listOf(service["env_file"]).map((one) =>
-      resolve(project.folder, textOf(one) ?? String(fieldsOf(one)["path"])),
-    ),
-    mounts: [...image.mounts, ...listOf(service["volumes"]).flatMap((volume) => bindMount(volume, project))],
+    command: commandOf(fields["command"]) ?? (entrypoint === undefined ? image.command : undefined) ?? [],
+    env: resolved(fields["environment"], service),
+    envFiles: envFilesOf(service).flatMap(({ path, required }) => (required || isFile(path) ? path : [])),
+    mounts: [...image.mounts, ...bound.map(({ source = "", target }) => ({ source, target }))],
+    volumes: all.filter((one) => !bound.includes(one) && !one.read_only).map(({ target }) => target),
   };
 }
 
-function variablesOf(service: Fields, { variables }: Project): Variables {
-  return Object.fromEntries(
-    Object.entries(environmentOf(service)).flatMap(([name, written]) => {
-      const value = textOf(written) ?? variables[name];
-      return value === undefined ? [] : [[name, value]];
-    }),
-  );
-}
-
-/** Several services often share an image that only one of them builds. */
-function built(service: Fields, project: Project): Pick<Container, "context" | "image"> {
-  const name = textOf(service["image"]);
-  const builder = [...project.services.values()].find(({ image, build }) => image === name && build !== undefined);
-  const written = service["build"] ?? (name === undefined ? undefined : builder?.["build"]);
-  if (written === undefined) return { context: undefined, image: publicImage(name ?? "") };
-  const build = fieldsOf(written);
-  const context = resolve(project.folder, textOf(written) ?? textOf(build["context"]) ?? ".");
+function built(service: Service, project: Project): Pick<Container, "context" | "image"> {
+  const builder = builderOf(service, project);
+  if (builder === undefined) return { context: undefined, image: publicImage(textOf(service.fields["image"]) ?? "") };
+  const build = fieldsOf(builder.fields["build"]);
+  const context = resolve(project.folder, textOf(build["context"]) ?? ".");
   const path = resolve(context, textOf(build["dockerfile"]) ?? "Dockerfile");
-  const dockerfile = textOf(build["dockerfile_inline"]) ?? (isFile(path) ? readFileSync(path, "utf8") : "");
-  const args = variablesOf({ environment: build["args"] }, project);
+  const dockerfile = textOf(build["dockerfile_inline"]) ?? (isFile(path) ? readSource(path).text : "");
+  const args = resolved(build["args"], builder);
   return { context, image: imageOf(dockerfile, { context, target: textOf(build["target"]), args }) };
-}
-
-/** Nothing for a named volume: an instance's files survive its restarts anyway. */
-function bindMount(volume: unknown, { folder }: Project): Mount[] {
-  const { source: longSource, target: longTarget } = fieldsOf(volume);
-  const [source, target] = textOf(volume)?.split(":") ?? [textOf(longSource), textOf(longTarget)];
-  if (source === undefined || target === undefined) return [];
-  if (!source.startsWith(".") && !source.startsWith(folder)) return [];
-  return [{ source: resolve(folder, source), target: posix.resolve("/", target) }];
 }
 
 /** The existing file or folder of the project that the container has at `path`. */

@@ -1,75 +1,83 @@
 /** `splitbrain new services --from compose.yaml`: a scenario and a first test for an existing project. */
-import { basename, dirname, join, relative, resolve, sep } from "node:path";
-import { Document, isScalar, visit, type YAMLMap } from "yaml";
+import { basename, dirname, resolve } from "node:path";
+import { Document, isMap, isScalar, visit } from "yaml";
+import { kindAt } from "../../../guests/compose/files.ts";
+import { filesIn, readProject, USUAL_FILES } from "../../../guests/compose/project.ts";
+import { isJob, validName } from "../../../guests/compose/relations.ts";
 import { UsageError } from "../../exit.ts";
 import { paragraph, wrap } from "../../output/terminal.ts";
 import { programName, shellQuoted } from "../../program.ts";
-import { containerOf } from "./container.ts";
-import type { Mapped, Paths } from "./mapped.ts";
-import { isFolder, readProject } from "./project.ts";
-import { servicesOf } from "./services.ts";
+import { endpointOf, type Endpoint } from "./endpoints.ts";
+import { firstTest } from "./first-test.ts";
+import { imagesPlan } from "./images.ts";
+import { installedPlan } from "./installed.ts";
+import { pathsFrom, type Mapped, type Plan } from "./mapped.ts";
+import { suitesIn } from "./suites.ts";
 
 export interface Imported {
   /** The scenario comes last. */
   readonly files: readonly { readonly name: string; readonly text: string }[];
   /** What could not be mapped, and what remains to be done. */
   readonly notes: readonly string[];
+  /** Those of the notes that name something without which the scenario cannot run. */
+  readonly missing: readonly string[];
+  /** What the first run needs. */
+  readonly flags: readonly string[];
 }
 
 const COMMENT_COLUMNS = 110;
 
-export function importCompose(path: string, name: string, out: string): Imported {
-  const project = readProject(path);
-  const containers = new Map([...project.services].map(([key, service]) => [key, containerOf(service, project)]));
-  const contexts = [...containers.values()].flatMap(({ context }) => context ?? []).filter(isFolder);
-  const root = commonFolder(project.folder, contexts);
-  const paths = pathsFrom(root);
-  const { mapped, notes: omitted } = servicesOf(containers, paths);
-  if (mapped.size === 0)
-    throw new UsageError(`no service of ${path} can be mapped`, [...project.notes, ...omitted].join("\n"));
+/** With `hasImages`, the file that `docker compose` reads by default brings its override file. */
+function filesOf(path: string, hasImages: boolean): string[] {
+  const [absolute, kind] = [resolve(path), kindAt(path)];
+  if (kind === undefined) throw new UsageError(`there is no file ${path}`, "--from takes a file such as compose.yaml.");
+  const usual = hasImages && USUAL_FILES.includes(basename(path)) ? filesIn(dirname(absolute)) : [];
+  return usual[0] === absolute ? usual : [absolute];
+}
 
-  const urls = [...mapped].flatMap(([service, { endpoint }]) =>
-    endpoint === undefined ? [] : [`http://${service}:${endpoint}`],
-  );
+export function importCompose(path: string, name: string, out: string, hasImages = false): Imported {
+  const project = readProject({ paths: filesOf(path, hasImages) });
+  const plan = hasImages ? imagesPlan(project) : installedPlan(project, path);
+  const endpoints = endpointsOf(plan);
   const notes = [
-    ...project.notes,
-    ...omitted,
-    ...(Object.keys(project.variables).length > 0
-      ? ["Values from .env may be copied here. Remove any secrets before you commit this file."]
-      : []),
-    ...(urls.length === 0 ? [`No program has a port, so ${name}.sim.ts checks nothing until you add to it.`] : []),
+    ...plan.notes,
+    ...(endpoints.size === 0 ? [`No service has a port, so ${name}.sim.ts checks nothing until you add to it.`] : []),
+    ...suitesIn(plan.root).map(
+      (command) => `To run the project's own tests, write \`test: { client: ${JSON.stringify(command)} }\`.`,
+    ),
   ];
-  const folder = pathsFrom(resolve(out)).written(root);
+  const folder = pathsFrom(resolve(out)).written(plan.root);
   const scenario = {
     version: 1,
-    name: `The services of ${basename(path)}`,
+    name: `The services of ${basename(project.files[0] ?? path)}`,
     ...(folder !== "." && { folder }),
-    services: Object.fromEntries([...mapped].map(([service, { keys }]) => [service, keys])),
-    test: paths.written(resolve(out, `${name}.sim.ts`)),
+    ...plan.keys,
+    test: pathsFrom(plan.root).written(resolve(out, `${name}.sim.ts`)),
     duration: "20s",
     workload: { clients: 2, rate: "2/s" },
   };
+  const named = (pick: (one: Mapped) => readonly string[] | undefined): string[] =>
+    [...plan.services].flatMap(([service, one]) => pick(one)?.map((note) => `${service}: ${note}`) ?? []);
+  const missing = named((one) => one.missing);
   return {
     files: [
-      { name: `${name}.sim.ts`, text: testText(urls) },
-      { name: `${name}.yaml`, text: scenarioText(scenario, notes, mapped) },
+      { name: `${name}.sim.ts`, text: firstTest(endpoints) },
+      { name: `${name}.yaml`, text: scenarioText(scenario, notes, plan.services) },
     ],
-    notes: [...notes, ...[...mapped].flatMap(([service, one]) => one.notes.map((note) => `${service}: ${note}`))],
+    notes: [...notes, ...named((one) => one.notes), ...missing],
+    missing,
+    flags: plan.flags ?? [],
   };
 }
 
-/** Programs see only one folder, so it must contain every build context. */
-function commonFolder(folder: string, others: readonly string[]): string {
-  const hasAll = others.every((other) => relative(folder, other).split(sep)[0] !== "..");
-  return hasAll ? folder : commonFolder(dirname(folder), others);
-}
-
-function pathsFrom(root: string): Paths {
-  const below = (path: string): string => relative(root, path).replaceAll(sep, "/");
-  return {
-    written: (path) => (below(path) === "" ? "." : below(path).replace(/^(?!\.\.(\/|$))/, "./")),
-    seen: (path) => join("/app", below(path)).replaceAll(sep, "/"),
-  };
+function endpointsOf({ called }: Plan): Map<string, Endpoint> {
+  const services = called.map(({ service }) => service);
+  return new Map(
+    called.flatMap((container) => {
+      const endpoint = isJob(container.service, services) ? undefined : endpointOf(container, called);
+      return endpoint === undefined ? [] : [[validName(container.service.name), endpoint]];
+    }),
+  );
 }
 
 function scenarioText(scenario: object, notes: readonly string[], mapped: ReadonlyMap<string, Mapped>): string {
@@ -77,48 +85,25 @@ function scenarioText(scenario: object, notes: readonly string[], mapped: Readon
   const comment = (lines: readonly string[]): string | null =>
     lines.map((line) => ` ${wrap(line, COMMENT_COLUMNS, "   ")}`).join("\n") || null;
   document.commentBefore = comment(notes);
-  for (const { key } of (document.get("services") as YAMLMap).items)
-    if (isScalar(key)) key.commentBefore = comment(mapped.get(String(key.value))?.notes ?? []);
+  const services = document.get("services");
+  for (const key of isMap(services) ? services.items.map((pair) => pair.key).filter(isScalar) : []) {
+    const one = mapped.get(String(key.value));
+    key.commentBefore = comment([...(one?.missing ?? []), ...(one?.notes ?? [])]);
+  }
   visit(document, { Seq: (_, list) => void (list.flow = true) });
   return document.toString({ lineWidth: 0, flowCollectionPadding: false });
 }
 
-const testText = (urls: readonly string[]): string => `// A first test: every service responds again after the faults.
-// Replace it with your own requests, and with assertions on what they must leave behind.
-import assert from "node:assert/strict";
-
-const urls: string[] = [${urls.map((url) => JSON.stringify(url)).join(", ")}];
-
-async function statusOf(url: string): Promise<number> {
-  const response = await fetch(url, { redirect: "manual", signal: AbortSignal.timeout(2000) });
-  await response.arrayBuffer();
-  return response.status;
-}
-
-/** One operation. An error other than a failed assertion only counts as a failed operation. */
-export async function client() {
-  for (const url of urls) {
-    const status = await statusOf(url);
-    if (status >= 500) throw new Error(\`\${url} returned \${status}\`);
-  }
-}
-
-/** Runs after the workload and the faults, and is retried until it passes. */
-export async function check() {
-  for (const url of urls) {
-    const status = await statusOf(url);
-    assert.ok(status < 500, \`\${url} returned \${status}\`);
-  }
-}
-`;
-
-export function importSteps(paths: readonly string[], notes: readonly string[], columns: number): string {
+export function importSteps(paths: readonly string[], { notes, missing, flags }: Imported, columns: number): string {
   const scenario = shellQuoted(paths.at(-1) as string);
-  const items = notes.map((note) => `- ${wrap(note, columns - 2, "  ")}`);
+  const list = (title: string, items: readonly string[]): string[] =>
+    items.length === 0 ? [] : [title, items.map((note) => `- ${wrap(note, columns - 2, "  ")}`).join("\n")];
+  const others = notes.filter((note) => !missing.includes(note));
   return [
     paragraph(`Wrote ${paths.join(" and ")}.`, columns),
-    ...(items.length > 0 ? [`The scenario has these notes as comments:\n\n${items.join("\n")}`] : []),
+    ...list("The scenario has these notes as comments:", others),
+    ...list("It cannot run until this machine has the following:", missing),
     "Run it without faults, and then with random ones:",
-    `  ${programName()} run ${scenario}\n  ${programName()} hunt ${scenario}`,
+    `  ${[programName(), "run", scenario, ...flags].join(" ")}\n  ${programName()} hunt ${scenario}`,
   ].join("\n\n");
 }

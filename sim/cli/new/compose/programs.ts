@@ -1,20 +1,20 @@
 /** Maps a container that runs the project's own code to a `command`. */
-import { readFileSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
-import { findIn, pathFolders } from "../../../guests/programs/search-path.ts";
+import { isFile, isFolder } from "../../../guests/compose/files.ts";
+import { envFileVariables } from "../../../guests/compose/project.ts";
+import { fieldsOf, type Variables } from "../../../guests/compose/values.ts";
 import { readEnvFile } from "../../../guests/services/env-file.ts";
 import { shellQuoted } from "../../program.ts";
 import { imageName, sourceOf, type Container } from "./container.ts";
 import type { Mapped, Paths } from "./mapped.ts";
-import { isFile, isFolder } from "./project.ts";
-import { fieldsOf, listOf, textOf, type Fields, type Variables } from "./values.ts";
+import { missingPrograms } from "./missing.ts";
+import { manifestIn } from "./suites.ts";
 
 /** Images that have only a language or a shell, so that the Compose file gives the whole command. */
 const RUNTIME = /^(node|bun|deno|python|ruby|golang|php|rust|openjdk|eclipse-temurin|alpine|busybox|debian|ubuntu)$/;
 /** These describe the image's file system, which the program does not get. */
 const IMAGE_VARIABLE = /^(PATH|HOME|USER|VIRTUAL_ENV|PYTHONUSERBASE|GEM_HOME|BUNDLE_PATH|UV_.*)$/;
 const INIT_PROCESS = /(^|\/)(tini|dumb-init|docker-entrypoint\.sh)$/;
-const DEBUGGER_PORTS = ["9229", "9230", "5678", "5005", "5858"];
 const ABSOLUTE_PATH = /(?<=^|[\s="'])\/[\w./-]+/g;
 
 /** A string says why it cannot be mapped. */
@@ -33,28 +33,36 @@ export function programOf(container: Container, paths: Paths): Mapped | string {
       return source === undefined ? path : paths.seen(source);
     });
   const envFiles = container.envFiles.filter(isFile);
-  const fromFiles: Variables = Object.assign({}, ...envFiles.map(readEnvFile));
+  const fromFiles = envFileVariables(container.service);
   const fromImage = Object.entries(image.env).filter(([name]) => !IMAGE_VARIABLE.test(name) && !(name in fromFiles));
   const env = Object.fromEntries([
     ...fromImage.map(([name, value]) => [name, seen(value)]),
-    ...Object.entries(container.env),
+    ...Object.entries({ ...correctionsOf(container), ...container.env }),
   ]);
   const missing = container.envFiles.filter((path) => !isFile(path));
+  const started = withoutWatcher(words).map(seen);
+  // A volume inside the project, such as node_modules, is writable already.
+  const volumes = container.volumes.filter(
+    (path) => sourceOf(posix.dirname(path), container) === undefined || posix.dirname(path) === "/",
+  );
   return {
     keys: {
-      command: commandLine(withoutWatcher(words).map(seen), paths.written(folder)),
+      command: commandLine(started, paths.written(folder)),
+      ...(volumes.length > 0 && { volumes }),
       ...(Object.keys(env).length > 0 && { env }),
       ...(envFiles.length > 0 && { envFile: envFiles.map(paths.written) }),
     },
     notes: [
-      ...installNotes(container, folder, paths),
-      ...programNotes(withoutWatcher(words).map(seen), words[0]),
-      ...missing.map((path) => `${paths.written(path)} does not exist. Create it, and add it to \`envFile\`.`),
-      ...(Object.values(fromFiles).some((value) => value.includes("${"))
-        ? ["Variables in `envFile` are not expanded."]
+      ...(image.hasBuildSteps
+        ? ["Its Dockerfile's RUN steps are not run, so install and build it on this machine."]
         : []),
+      ...(words[0] === "nodemon" && started[0] === "node" ? ["It runs without nodemon."] : []),
     ],
-    endpoint: endpointOf(container),
+    missing: [
+      ...missingPrograms(started),
+      ...missingPackages(folder, paths),
+      ...missing.map((path) => `${paths.written(path)} does not exist. Create it, and add it to \`envFile\`.`),
+    ],
   };
 }
 
@@ -84,20 +92,12 @@ function withoutWatcher(words: readonly string[]): readonly string[] {
   return words[0] === "nodemon" && at > 0 ? ["node", ...words.slice(at)] : words;
 }
 
-function programNotes([program = ""]: readonly string[], original: string | undefined): string[] {
-  if (program.startsWith("/") && !program.startsWith("/app/") && !isFile(program))
-    return [`Only the image has ${program}. Build it, and put its path in \`command\`.`];
-  const isMissing = !program.includes("/") && findIn([program], pathFolders()) === undefined;
-  if (isMissing) return [`\`${program}\` is not on the PATH.`];
-  return original === "nodemon" && program === "node" ? ["It runs without nodemon."] : [];
-}
-
-function manifestIn(folder: string): Fields {
-  try {
-    return fieldsOf(JSON.parse(readFileSync(join(folder, "package.json"), "utf8")));
-  } catch {
-    return {};
-  }
+/** `envFile` reads a file as Node.js does. These are the variables that Compose reads differently. */
+function correctionsOf({ service, envFiles }: Container): Variables {
+  const asNode: Variables = Object.assign({}, ...envFiles.filter(isFile).map(readEnvFile));
+  return Object.fromEntries(
+    Object.entries(envFileVariables(service)).filter(([name, value]) => asNode[name] !== value),
+  );
 }
 
 function commandLine(words: readonly string[], folder: string): string {
@@ -106,28 +106,14 @@ function commandLine(words: readonly string[], folder: string): string {
   return folder === "." ? line : `cd ${shellQuoted(folder)} && ${isScript ? "" : "exec "}${line}`;
 }
 
-function installNotes({ image }: Container, folder: string, paths: Paths): string[] {
+function missingPackages(folder: string, paths: Paths): string[] {
   const { dependencies } = manifestIn(folder);
   const requirements = join(folder, "requirements.txt");
   if (dependencies !== undefined && !isFolder(join(folder, "node_modules")))
     return [
       `Install its packages, and build it if it needs that: npm install --prefix ${shellQuoted(paths.written(folder))}`,
     ];
-  if (isFile(requirements))
-    return [`It needs its packages: pip install -r ${shellQuoted(paths.written(requirements))}`];
-  return image.hasBuildSteps
-    ? ["Its Dockerfile's RUN steps are not run, so install and build it on this machine."]
+  return isFile(requirements)
+    ? [`It needs its packages: pip install -r ${shellQuoted(paths.written(requirements))}`]
     : [];
-}
-
-/** The URL of its health check, or else its first port. */
-function endpointOf({ service, image }: Container): string | undefined {
-  const check = listOf(fieldsOf(service["healthcheck"])["test"]).join(" ");
-  const [isLocal, port = "80", path = "/"] =
-    /\b(?:localhost|127\.0\.0\.1)(?::(\d+)|(?=\/))(\/[\w./-]*)?/.exec(check) ?? [];
-  if (isLocal !== undefined && /\b(curl|wget|http)\b/.test(check)) return port + path;
-  const first = [...listOf(service["ports"]), ...listOf(service["expose"]), ...image.ports]
-    .flatMap((one) => /(?:^|:)(\d+)(?:\/tcp)?$/.exec(textOf(one) ?? String(fieldsOf(one)["target"]))?.[1] ?? [])
-    .find((one) => !DEBUGGER_PORTS.includes(one));
-  return first === undefined ? undefined : `${first}/`;
 }

@@ -1,19 +1,24 @@
-/** Maps the images of PostgreSQL and Redis to the installed servers. */
+/** Maps the images of PostgreSQL, Redis and MariaDB to the installed servers. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { readEnvFile } from "../../../guests/services/env-file.ts";
+import { isFile, isFolder } from "../../../guests/compose/files.ts";
+import { environmentOf } from "../../../guests/compose/project.ts";
+import { wordsOf, type Variables } from "../../../guests/compose/values.ts";
+import { ProgramError } from "../../../guests/programs/errors.ts";
+import { findProgram, type Product } from "../../../guests/servers/programs.ts";
 import { imageName, type Container } from "./container.ts";
 import type { Mapped, Paths } from "./mapped.ts";
-import { isFile, isFolder } from "./project.ts";
-import { wordsOf, type Variables } from "./values.ts";
 
 const INIT_FOLDER = "/docker-entrypoint-initdb.d";
-const PLAIN = /^(postgres|postgresql|redis|valkey)$/;
-const POSTGRES = /^(postgres|postgresql|postgis|pgvector|timescaledb(-ha)?)$/;
-const REDIS = /^(redis|valkey|redismod|redis-stack(-server)?)$/;
+const PLAIN = /^(postgres|postgresql|redis|valkey|mariadb)$/;
+const IMAGES: readonly (readonly [Product, RegExp])[] = [
+  ["postgres", /^(postgres|postgresql|postgis|pgvector|timescaledb(-ha)?)$/],
+  ["redis", /^(redis|valkey|redismod|redis-stack(-server)?)$/],
+  ["mariadb", /^mariadb$/],
+];
 /** Splitbrain chooses these itself. */
 const OWN_SETTINGS =
-  /^(port|bind|dir|logfile|daemonize|protected-mode|listen_addresses|config_file|hba_file|data_directory|ssl.*)$/;
+  /^(port|bind|dir|logfile|daemonize|protected-mode|listen_addresses|config_file|hba_file|data_directory|bind_address|datadir|socket|ssl.*)$/;
 
 /** Undefined for any other image, and for one that runs a client such as `psql`. */
 export function serverOf(container: Container, paths: Paths): Mapped | undefined {
@@ -22,18 +27,34 @@ export function serverOf(container: Container, paths: Paths): Mapped | undefined
     all[at - 1] === "-c" && all[at - 2]?.endsWith("sh") === true ? wordsOf(word) : [word],
   );
   const isServer =
-    words.length === 0 || words[0]?.startsWith("-") || words.some((word) => /^postgres$|-server$/.test(word));
-  if (!isServer || words.includes("psql") || !(POSTGRES.test(name) || REDIS.test(name))) return undefined;
-  const { keys, notes } = POSTGRES.test(name) ? postgres(container, words, paths) : redis(words);
+    words.length === 0 ||
+    words[0]?.startsWith("-") ||
+    words.some((word) => /^(postgres|mysqld|mariadbd)$|-server$/.test(word));
+  const product = IMAGES.find(([, pattern]) => pattern.test(name))?.[0];
+  if (!isServer || words.includes("psql") || product === undefined) return undefined;
+  const { keys, notes } = product === "redis" ? redis(words) : sqlServer(product, container, words, paths);
   const extensions = PLAIN.test(name) ? [] : [`The installed server needs the extensions of ${container.image.base}.`];
-  return { keys, notes: [...extensions, ...notes] };
+  return { keys, notes: [...extensions, ...notes], missing: missingServer(product) };
 }
 
-function postgres(container: Container, words: readonly string[], paths: Paths): Mapped {
-  const fromFiles = container.envFiles.filter(isFile).map(readEnvFile);
-  const env: Variables = Object.assign({}, container.image.env, ...fromFiles, container.env);
-  const user = env["POSTGRES_USER"] || env["POSTGRESQL_USERNAME"];
-  const database = env["POSTGRES_DB"] || env["POSTGRESQL_DATABASE"];
+function missingServer(product: Product): string[] {
+  try {
+    findProgram(product);
+    return [];
+  } catch (error) {
+    if (!(error instanceof ProgramError)) throw error;
+    return [`${error.message}. ${error.hint ?? ""}`.trim()];
+  }
+}
+
+function sqlServer(product: Product, container: Container, words: readonly string[], paths: Paths): Mapped {
+  const env: Variables = { ...container.image.env, ...environmentOf(container.service) };
+  // The installed MariaDB accepts any user.
+  const user = product === "postgres" ? env["POSTGRES_USER"] || env["POSTGRESQL_USERNAME"] : undefined;
+  const database =
+    product === "postgres"
+      ? env["POSTGRES_DB"] || env["POSTGRESQL_DATABASE"]
+      : env["MARIADB_DATABASE"] || env["MYSQL_DATABASE"];
   const scripts = container.mounts
     .filter(({ target }) => target.startsWith(INIT_FOLDER))
     .toSorted((one, other) => (one.target < other.target ? -1 : 1))
@@ -48,7 +69,7 @@ function postgres(container: Container, words: readonly string[], paths: Paths):
   const { keys, notes } = settingsOf(pairs);
   const spec = { ...(user && { user }), ...(database && { database }), ...keys };
   return {
-    keys: { postgres: { ...spec, ...(init.length > 0 && { init: init.map(paths.written) }) } },
+    keys: { [product]: { ...spec, ...(init.length > 0 && { init: init.map(paths.written) }) } },
     notes: [
       ...notes,
       ...(skipped.length > 0

@@ -1,0 +1,40 @@
+/** Each instance has its own disk, so none sees what another writes to a named volume. */
+import type { Project, Service } from "./project.ts";
+import { volumesOf } from "./storage.ts";
+import { refusal, warning, type Finding } from "./support.ts";
+
+export interface Running {
+  readonly service: Service;
+  readonly count: number;
+  readonly isJob: boolean;
+}
+
+type User = Running & { readonly writes: boolean };
+
+/** The user accepts that the volumes in `unshared` are not shared. */
+export function findingsOfSharing(all: readonly Running[], project: Project, unshared: readonly string[]): Finding[] {
+  const users = new Map<string, User[]>();
+  for (const one of all) {
+    const volumes = volumesOf(one.service, project).filter(({ type }) => type === "volume");
+    for (const name of new Set(volumes.flatMap(({ source }) => source ?? []))) {
+      const writes = volumes.some(({ source, read_only }) => source === name && !read_only);
+      users.set(name, [...(users.get(name) ?? []), { ...one, writes }]);
+    }
+  }
+  return [...users].flatMap(([name, those]) =>
+    unshared.includes(name) ? [] : findingsOf(name, those).map((one) => ({ ...one, volume: name })),
+  );
+}
+
+function findingsOf(name: string, users: readonly User[]): Finding[] {
+  const [first, second] = users.filter(({ writes, isJob }) => writes && !isJob);
+  const refuse = ({ service }: User, subject: string): Finding[] => {
+    const hint = `if they need not see each other's files, write \`compose.unshared: [${name}]\``;
+    return [refusal(service, "volumes", `${subject} write to the volume \`${name}\`, which cannot be simulated`, hint)];
+  };
+  if (first !== undefined && second !== undefined) return refuse(second, `and ${first.service.name} both`);
+  if (first !== undefined && first.count > 1) return refuse(first, `has ${first.count} instances that`);
+  const writer = users.find(({ writes, isJob }) => writes && isJob) ?? first;
+  const text = `does not see what ${writer?.service.name} writes to the volume \`${name}\``;
+  return users.flatMap((one) => (writer === undefined || one === writer ? [] : warning(one.service, "volumes", text)));
+}
