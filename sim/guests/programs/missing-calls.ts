@@ -1,11 +1,10 @@
 /** The system calls that fail with ENOSYS in a simulation, and without which some programs cannot start. */
 import type { Boot } from "./boot.ts";
 
-/** In the order of the bits of `missing_calls`. Runtimes probe the last two on every start, and have another way. */
+/** In the order of the bits of `missing_calls`. Runtimes probe the second on every start, and have another way. */
 const CALLS = [
   { name: "`io_setup` (Linux AIO)", complaint: undefined },
   { name: "`io_uring_setup`", complaint: /(?<![a-z])(io.?|lib)?uring|not implemented|ENOSYS/i },
-  { name: "`pidfd_open`", complaint: /pidfd|not implemented|ENOSYS/i },
 ];
 
 /** A server that has run for this long since the call has found another way. */

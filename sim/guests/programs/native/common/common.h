@@ -27,6 +27,8 @@ struct task *pick_task(const struct task *excluded);
 void confine_thread(int real_id, int processor);
 /* After this the caller must not touch shared memory. */
 void give_turn(struct task *task);
+/* It has expired this many times. */
+void fire_timer(struct timer *timer, int64_t periods);
 /* Makes the tasks runnable whose deadlines have passed, and fires timers. */
 void expire_deadlines(void);
 int64_t next_deadline(void);
@@ -38,11 +40,24 @@ void plan_delay(void);
 
 /* pending.c */
 
-bool is_ignored(const struct process *process, int signal);
+enum disposition { SIGNAL_IGNORED, SIGNAL_HANDLED, SIGNAL_STOPS, SIGNAL_KILLS };
+enum disposition disposition_of(const struct process *process, int signal);
+/* Removes a signal that is pending for the thread or its process. */
+struct origin take_pending(struct task *task, int signal);
+void discard_signals(struct process *process, uint64_t signals);
 void signal_task(struct task *task, int signal, struct origin origin);
 void signal_process(struct process *process, int signal, struct origin origin);
 /* Makes one of its threads bring its eventfds up to date. */
 void announce_events(struct process *process);
+
+/* family.c */
+
+/* `status` is as `wait` reports it. */
+struct origin origin_of_status(const struct process *child, int status);
+void stop_process(struct process *process, int signal);
+void continue_process(struct process *process);
+/* Frees a thread. `heir` takes over its children, and is NULL if the whole process ends. */
+void end_task(struct task *task, const struct task *heir);
 /* Frees its threads, except `survivor`, and lets a parent go on that waits in `vfork`. */
 void end_threads(struct process *process, const struct task *survivor);
 void end_process(struct process *process, int status);

@@ -60,6 +60,7 @@ enum record {
   RECORD_BUSY,    /* A turn is taking long. It is sent at once, ahead of the rest of the reply. */
   /* From a program to the supervisor only. */
   NOTICE_IDLE,
+  NOTICE_PIDFD,  /* slot; with the far end */
   NOTICE_SOCKET, /* slot; with the far end */
   NOTICE_FILE,   /* slot; with a descriptor */
 };

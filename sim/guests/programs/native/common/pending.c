@@ -1,12 +1,26 @@
 /* Marks signals as pending. No real signal is sent: a thread raises its own when it next has the turn. */
 #include "common.h"
 #include <signal.h>
-#include <sys/wait.h>
 
-bool is_ignored(const struct process *process, int signal) {
+#define FIRST_REAL_TIME_SIGNAL 32
+#define STOP_SIGNALS (SIGNAL_BIT(SIGSTOP) | SIGNAL_BIT(SIGTSTP) | SIGNAL_BIT(SIGTTIN) | SIGNAL_BIT(SIGTTOU))
+
+/* No member has a parent in another group of its session, so no shell could continue it. */
+static bool is_orphaned(int group) {
+  EACH_PROCESS(member) {
+    if (member->state != PROCESS_ALIVE || member->group != group) continue;
+    const struct process *parent = find_process(member->parent);
+    if (parent != NULL && parent->group != group && parent->session == member->session) return false;
+  }
+  return true;
+}
+
+enum disposition disposition_of(const struct process *process, int signal) {
   uintptr_t handler = process->actions[signal - 1].handler;
-  if (handler != (uintptr_t)SIG_DFL) return handler == (uintptr_t)SIG_IGN;
-  return signal == SIGCHLD || signal == SIGURG || signal == SIGWINCH || signal == SIGCONT;
+  if (handler != (uintptr_t)SIG_DFL) return handler == (uintptr_t)SIG_IGN ? SIGNAL_IGNORED : SIGNAL_HANDLED;
+  if (signal == SIGCHLD || signal == SIGURG || signal == SIGWINCH || signal == SIGCONT) return SIGNAL_IGNORED;
+  if ((STOP_SIGNALS & SIGNAL_BIT(signal)) == 0) return SIGNAL_KILLS;
+  return signal != SIGSTOP && is_orphaned(process->group) ? SIGNAL_IGNORED : SIGNAL_STOPS;
 }
 
 static bool accepts(const struct task *task, int signal) {
@@ -22,11 +36,65 @@ void announce_events(struct process *process) {
   }
 }
 
+static void dequeue(int index) {
+  shared->queued_count--;
+  for (int at = index; at < shared->queued_count; at++) shared->queued[at] = shared->queued[at + 1];
+}
+
+void discard_signals(struct process *process, uint64_t signals) {
+  process->pending &= ~signals;
+  EACH_TASK(task)
+    if (belongs_to(task, process)) task->pending &= ~signals;
+  for (int at = shared->queued_count - 1; at >= 0; at--)
+    if (shared->queued[at].process == process->id && signals & SIGNAL_BIT(shared->queued[at].signal)) dequeue(at);
+}
+
+/* `task` is NULL if any thread may take it. A real-time signal waits behind others of its number; any other is lost. */
+static void add_pending(struct process *process, struct task *task, int signal, struct origin origin) {
+  uint64_t *pending = task == NULL ? &process->pending : &task->pending;
+  if ((*pending & SIGNAL_BIT(signal)) == 0) {
+    *pending |= SIGNAL_BIT(signal);
+    process->origins[signal - 1] = origin;
+  } else if (origin.code == SI_TIMER) {
+    int *overruns = &process->origins[signal - 1].status;
+    *overruns = (int)MIN(INT32_MAX, 1LL + *overruns + origin.status);
+  } else if (signal >= FIRST_REAL_TIME_SIGNAL && shared->queued_count < MAX_QUEUED_SIGNALS)
+    shared->queued[shared->queued_count++] = (struct queued){process->id, task == NULL ? 0 : task->id, signal, origin};
+}
+
+struct origin take_pending(struct task *task, int signal) {
+  struct process *process = process_of(task);
+  struct origin origin = process->origins[signal - 1];
+  bool is_own = task->pending & SIGNAL_BIT(signal);
+  *(is_own ? &task->pending : &process->pending) &= ~SIGNAL_BIT(signal);
+  for (int at = 0; at < shared->queued_count; at++) {
+    struct queued next = shared->queued[at];
+    if (next.process != process->id || next.task != (is_own ? task->id : 0) || next.signal != signal) continue;
+    dequeue(at);
+    add_pending(process, is_own ? task : NULL, signal, next.origin);
+    break;
+  }
+  return origin;
+}
+
+/* These take effect when the signal is sent, even if it is blocked or ignored. */
+static void apply_job_control(struct process *process, int signal) {
+  if (signal == SIGKILL) process->is_stopped = false;
+  if (STOP_SIGNALS & SIGNAL_BIT(signal)) discard_signals(process, SIGNAL_BIT(SIGCONT));
+  if (signal != SIGCONT) return;
+  discard_signals(process, STOP_SIGNALS);
+  continue_process(process);
+}
+
 void signal_task(struct task *task, int signal, struct origin origin) {
   struct process *process = process_of(task);
-  if (((task->blocked | task->awaited) & SIGNAL_BIT(signal)) == 0 && is_ignored(process, signal)) return;
-  task->pending |= SIGNAL_BIT(signal);
-  process->origins[signal - 1] = origin;
+  apply_job_control(process, signal);
+  if (((task->blocked | task->awaited) & SIGNAL_BIT(signal)) == 0) {
+    enum disposition disposition = disposition_of(process, signal);
+    if (disposition == SIGNAL_STOPS) stop_process(process, signal);
+    if (disposition == SIGNAL_STOPS || disposition == SIGNAL_IGNORED) return;
+  }
+  add_pending(process, task, signal, origin);
   if (accepts(task, signal)) task->is_runnable = true;
   else if (process->signal_fd_mask & SIGNAL_BIT(signal)) announce_events(process);
 }
@@ -43,39 +111,7 @@ void signal_process(struct process *process, int signal, struct origin origin) {
     signal_task(target, signal, origin);
     return;
   }
-  process->pending |= SIGNAL_BIT(signal);
-  process->origins[signal - 1] = origin;
+  apply_job_control(process, signal);
+  add_pending(process, NULL, signal, origin);
   if (process->signal_fd_mask & SIGNAL_BIT(signal)) announce_events(process);
-}
-
-void end_threads(struct process *process, const struct task *survivor) {
-  EACH_TASK(task)
-    if (belongs_to(task, process) && task != survivor) task->id = 0;
-  EACH_TIMER(timer) {
-    bool survives = survivor != NULL && timer->kind == TIMER_ALARM;
-    if (&shared->processes[timer->process] == process && !survives) timer->kind = TIMER_FREE;
-  }
-  struct task *parent = find_task(process->vfork_parent);
-  if (parent != NULL) parent->is_runnable = true;
-  process->vfork_parent = 0;
-}
-
-void end_process(struct process *process, int status) {
-  end_threads(process, NULL);
-  EACH_PROCESS(child) {
-    if (child->state == PROCESS_FREE || child->parent != process->id) continue;
-    child->parent = 1;
-    if (child->state == PROCESS_ZOMBIE) child->state = PROCESS_FREE;
-  }
-  process->state = PROCESS_FREE;
-  struct process *parent = find_process(process->parent);
-  if (parent == NULL) return;
-  const struct action *action = &parent->actions[SIGCHLD - 1];
-  if (action->handler != (uintptr_t)SIG_IGN && (action->flags & SA_NOCLDWAIT) == 0) process->state = PROCESS_ZOMBIE;
-  process->status = status;
-  EACH_TASK(task)
-    if (belongs_to(task, parent) && task->wait == WAIT_CHILD) task->is_runnable = true;
-  struct origin origin = {.code = CLD_EXITED, .sender = process->id, .status = WEXITSTATUS(status)};
-  if (WIFSIGNALED(status)) origin.code = CLD_KILLED, origin.status = WTERMSIG(status);
-  signal_process(parent, SIGCHLD, origin);
 }

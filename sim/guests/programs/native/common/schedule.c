@@ -60,7 +60,7 @@ struct task *pick_task(const struct task *excluded) {
   struct task *chosen = NULL;
   int candidates = 0;
   EACH_TASK(task) {
-    if (task->id == 0 || !task->is_runnable || task == excluded) continue;
+    if (task->id == 0 || !task->is_runnable || task == excluded || process_of(task)->is_stopped) continue;
     if (++candidates == 1 || random_below(candidates) == 0) chosen = task;
   }
   return chosen;
@@ -80,16 +80,16 @@ void give_turn(struct task *task) {
   RAW(futex, &task->turn, FUTEX_WAKE, 1);
 }
 
-static void fire(struct timer *timer) {
+void fire_timer(struct timer *timer, int64_t periods) {
   struct process *process = &shared->processes[timer->process];
-  int64_t periods = timer->interval == 0 ? 1 : 1 + (shared->steady - timer->deadline) / timer->interval;
-  timer->deadline = timer->interval == 0 ? NEVER : timer->deadline + periods * timer->interval;
   if (timer->kind == TIMER_DESCRIPTOR) {
     timer->expirations += (uint64_t)periods;
     announce_events(process);
     return;
   }
-  struct origin origin = {.code = timer->kind == TIMER_POSIX ? SI_TIMER : SI_KERNEL, .value = timer->value};
+  struct origin origin = {.code = SI_KERNEL};
+  if (timer->kind == TIMER_POSIX)
+    origin = (struct origin){SI_TIMER, timer->name, (int)MIN(periods - 1, INT32_MAX), timer->value};
   struct task *task = find_task(timer->task);
   if (timer->signal == 0) return;
   if (task != NULL) signal_task(task, timer->signal, origin);
@@ -97,8 +97,12 @@ static void fire(struct timer *timer) {
 }
 
 void expire_deadlines(void) {
-  EACH_TIMER(timer)
-    if (timer->kind != TIMER_FREE && timer->deadline <= shared->steady) fire(timer);
+  EACH_TIMER(timer) {
+    if (timer->kind == TIMER_FREE || timer->deadline > shared->steady) continue;
+    int64_t periods = timer->interval == 0 ? 1 : 1 + (shared->steady - timer->deadline) / timer->interval;
+    timer->deadline = timer->interval == 0 ? NEVER : timer->deadline + periods * timer->interval;
+    fire_timer(timer, periods);
+  }
   EACH_TASK(task)
     if (task->id != 0 && task->deadline <= shared->steady) task->is_runnable = true;
 }
@@ -108,6 +112,7 @@ void expire_deadlines(void) {
  * Go's monitor thread would otherwise wake 50 times in each millisecond of a sync.
  */
 static int64_t latest_wake_up(const struct task *task) {
+  if (process_of(task)->is_stopped) return NEVER;
   if (task->is_runnable) return shared->steady;
   return task->is_polling && shared->idle_polls > PROMPT_POLLS ? task->deadline + IDLE_POLL_SLACK : task->deadline;
 }

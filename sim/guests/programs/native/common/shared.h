@@ -3,6 +3,7 @@
  * threads has the turn, and only that thread touches this memory, so nothing here needs a lock.
  */
 #pragma once
+#include "attributes.h"
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -19,6 +20,8 @@
 #define MAX_TASKS 4096
 #define MAX_PROCESSES 1024
 #define MAX_TIMERS 2048
+#define MAX_QUEUED_SIGNALS 1024
+#define MAX_PIDFDS 1024
 #define MAX_SOCKETS 4096
 #define MAX_FILES 2048
 #define MAX_UNDOS 65536
@@ -69,10 +72,22 @@ struct action {
   uint64_t mask;
 };
 
-/* The fields of `siginfo_t` that describe a pending signal. */
+/* The fields of `siginfo_t` that describe a pending signal. For a timer they are its name and its overruns. */
 struct origin {
   int code, sender, status;
   uint64_t value;
+};
+
+/* A real-time signal that waits behind another of its number. `task` is 0 if it is for the whole process. */
+struct queued {
+  int process, task, signal;
+  struct origin origin;
+};
+
+/* The pipe that stands for it, and the id of the process, which is 0 if the slot is free. */
+struct pidfd {
+  uint64_t device, inode;
+  int process;
 };
 
 enum process_state { PROCESS_FREE, PROCESS_ALIVE, PROCESS_ZOMBIE };
@@ -81,8 +96,14 @@ struct process {
   enum process_state state;
   /* Simulated ids, except `real_id`. Every process is really a child of the supervisor. */
   int id, parent, group, session, real_id;
-  /* As `wait` reports it. */
+  /* As `wait` reports it. While the process lives, a stop or a continuation that it has not reported yet, or 0. */
   int status;
+  bool is_stopped, is_subreaper;
+  /* The thread whose end sends it `death_signal`, unless that is 0. */
+  int parent_task, death_signal;
+  /* In virtual time; see `shim/clocks.c`. */
+  int64_t cpu_time, children_cpu_time;
+  struct process_attributes attributes;
   int executions;
   /* The id of the thread that waits until this process executes a program or ends, or 0. */
   int vfork_parent;
@@ -128,6 +149,9 @@ struct task {
    */
   bool is_polling;
   int *id_to_clear;
+  void *robust_list;
+  int64_t cpu_time;
+  struct task_attributes attributes;
   /* The call that it is in, until the trace has shown it. */
   const void *traced_call;
 };
@@ -140,6 +164,9 @@ struct timer {
   int process, name, clock, signal, task;
   uint64_t value, expirations;
   int64_t deadline, interval;
+  /* A timer of CPU time has no deadline. It has this much left, or 0, of the time of `cpu_task` or else its process. */
+  int64_t cpu_left;
+  int cpu_task, overruns;
 };
 
 /* In host byte order. */
@@ -207,7 +234,7 @@ struct shared {
   int64_t pauses, pause_end;
   /* Since the boot. */
   uint32_t system_calls;
-  /* A bit for each of `io_setup`, `io_uring_setup` and `pidfd_open`, if it was called and is missing. */
+  /* A bit for each of `io_setup` and `io_uring_setup`, if it was called and is missing. */
   uint32_t missing_calls;
   /* How many of the latest system calls in a row were sleeps of polling threads. */
   uint32_t idle_polls;
@@ -231,6 +258,7 @@ struct shared {
   int current;
   /* In each table, no slot from its count on is in use. */
   int task_count, process_count, timer_count, socket_count, file_count, undo_count, mapping_count;
+  int queued_count, pidfd_count;
   int free_undo, cpuid_count;
   struct cpuid {
     uint32_t leaf, subleaf, registers[4];
@@ -244,6 +272,8 @@ struct shared {
   struct mapping mappings[MAX_MAPPINGS];
   struct task tasks[MAX_TASKS];
   struct timer timers[MAX_TIMERS];
+  struct queued queued[MAX_QUEUED_SIGNALS];
+  struct pidfd pidfds[MAX_PIDFDS];
   struct socket sockets[MAX_SOCKETS];
   struct file files[MAX_FILES];
   struct undo undos[MAX_UNDOS];
@@ -260,6 +290,7 @@ extern struct shared *shared;
 #define EACH(type, one, table, count) for (struct type *one = shared->table; one < shared->table + shared->count; one++)
 #define EACH_TASK(one) EACH(task, one, tasks, task_count)
 #define EACH_PROCESS(one) EACH(process, one, processes, process_count)
+#define EACH_PIDFD(one) EACH(pidfd, one, pidfds, pidfd_count)
 #define EACH_TIMER(one) EACH(timer, one, timers, timer_count)
 #define EACH_SOCKET(one) EACH(socket, one, sockets, socket_count)
 #define EACH_FILE(one) EACH(file, one, files, file_count)

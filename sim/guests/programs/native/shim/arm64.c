@@ -48,7 +48,8 @@ void restart_call(const struct call *call) { call->context->uc_mcontext.pc -= IN
 void modernize(struct call *call) {
   if (call->number != SYS_clone) return;
   long tls = call->arguments[3];
-  call->arguments[3] = call->arguments[4], call->arguments[4] = tls;
+  call->arguments[3] = call->arguments[4];
+  call->arguments[4] = tls;
   /* glibc's `vfork` names the caller's own stack, which means the same as none. */
   if ((uint64_t)call->arguments[1] == call->context->uc_mcontext.sp) call->arguments[1] = 0;
 }

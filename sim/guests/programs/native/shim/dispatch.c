@@ -3,7 +3,6 @@
 #include <sched.h>
 #include <sys/ipc.h>
 #include <sys/mman.h>
-#include <sys/resource.h>
 
 #define LONG(n) (call->arguments[n])
 #define INT(n) ((int)call->arguments[n])
@@ -64,7 +63,6 @@ static inline long select_with_timeval(const struct call *call) {
 /* `../../missing-calls.ts` may name one of these as the reason why a program failed. */
 static long fail(long number, int error) {
   shared->missing_calls |= (number == SYS_io_setup) | (number == SYS_io_uring_setup) << 1;
-  shared->missing_calls |= (number == SYS_pidfd_open) << 2;
   return -error;
 }
 

@@ -4,8 +4,6 @@
 #include <netinet/in.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
-#include <sys/resource.h>
 #include <sys/shm.h>
 #include <sys/sysinfo.h>
 #include <sys/utsname.h>
@@ -45,40 +43,6 @@ long sys_sysinfo(void *information) {
   own.uptime = read_clock(CLOCK_BOOTTIME) / SECOND;
   memcpy(information, &own, sizeof own);
   return 0;
-}
-
-/* A new limit is accepted and has no effect. */
-long sys_prlimit(int resource, void *before) {
-  rlim_t limit = resource == RLIMIT_NOFILE ? MAX_DESCRIPTORS : resource == RLIMIT_STACK ? STACK_BYTES : RLIM_INFINITY;
-  if (resource == RLIMIT_CORE) limit = 0;
-  if (before != NULL) *(struct rlimit *)before = (struct rlimit){limit, limit};
-  return 0;
-}
-
-/* With one processor, no runtime spins while it waits for another thread. */
-long sys_sched_getaffinity(size_t size, void *mask) {
-  if (size < sizeof(uint64_t)) return -EINVAL;
-  memcpy(mask, &(uint64_t){1}, sizeof(uint64_t));
-  return sizeof(uint64_t);
-}
-
-long sys_prctl(const struct call *call) {
-  switch (call->arguments[0]) {
-  case PR_SET_NAME:
-  case PR_GET_NAME:
-  case PR_GET_DUMPABLE:
-  case PR_GET_NO_NEW_PRIVS:
-  case PR_SET_THP_DISABLE:
-  case PR_GET_THP_DISABLE: return pass_through(call);
-  case PR_SET_PDEATHSIG:
-  case PR_SET_DUMPABLE:
-  case PR_SET_NO_NEW_PRIVS:
-  case PR_SET_KEEPCAPS:
-  case PR_SET_TIMERSLACK:
-  case PR_SET_CHILD_SUBREAPER:
-  case PR_CAPBSET_READ: return 0;
-  default: return -EINVAL;
-  }
 }
 
 static const char *const interfaces[] = {"lo", "eth0"};

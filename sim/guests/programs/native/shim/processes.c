@@ -4,11 +4,9 @@
 #include <sched.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
-#include <sys/resource.h>
-#include <sys/wait.h>
 
 /* The shim does these itself, with simulated ids and without waiting for real. */
-#define EMULATED (CLONE_PARENT_SETTID | CLONE_CHILD_SETTID | CLONE_CHILD_CLEARTID | CLONE_VFORK | CSIGNAL)
+#define EMULATED (CLONE_PARENT_SETTID | CLONE_CHILD_SETTID | CLONE_CHILD_CLEARTID | CLONE_VFORK | CLONE_PIDFD | CSIGNAL)
 #define ALLOWED \
   (EMULATED | CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD | CLONE_SYSVSEM | CLONE_SETTLS | \
    CLONE_DETACHED)
@@ -29,7 +27,11 @@ static struct process *copy_process(void) {
   const struct process *parent = current_process();
   struct process *child = new_process();
   if (child == NULL) refuse(REFUSED_LIMIT, MAX_PROCESSES, "processes");
-  child->parent = parent->id, child->group = parent->group, child->session = parent->session;
+  child->parent = parent->id;
+  child->parent_task = current_task()->id;
+  child->group = parent->group;
+  child->session = parent->session;
+  child->attributes = parent->attributes;
   memcpy(child->actions, parent->actions, sizeof child->actions);
   append(child->executable, sizeof child->executable, parent->executable);
   append(child->name, sizeof child->name, parent->name);
@@ -49,8 +51,9 @@ static stack_t signal_stack_for(long flags) {
 }
 
 long sys_clone(const struct call *call, long flags, char *stack, int *parent_id, int *child_id, long tls) {
-  /* Go probes for CLONE_PIDFD. */
-  if (flags & ~ALLOWED) return flags & CLONE_PIDFD ? -EINVAL : -EPERM;
+  if (flags & ~ALLOWED) return -EPERM;
+  if (flags & CLONE_PIDFD && flags & (CLONE_THREAD | CLONE_PARENT_SETTID | CLONE_DETACHED)) return -EINVAL;
+  if (flags & CLONE_THREAD && (stack == NULL || (~flags & (CLONE_VM | CLONE_SIGHAND)) != 0)) return -EINVAL;
   /* On the parent's stack, the child of `vfork` would overwrite this handler's frame. */
   if (stack == NULL) flags &= ~(long)CLONE_VM;
   bool is_thread = flags & CLONE_THREAD;
@@ -59,6 +62,8 @@ long sys_clone(const struct call *call, long flags, char *stack, int *parent_id,
   struct task *task = new_task(process, id);
   if (task == NULL) refuse(REFUSED_LIMIT, MAX_TASKS, "threads");
   task->blocked = current_task()->blocked;
+  task->attributes = current_task()->attributes;
+  task->attributes.resets_on_fork = false;
   if (flags & CLONE_CHILD_CLEARTID) task->id_to_clear = child_id;
   if (flags & CLONE_PARENT_SETTID) *parent_id = id;
   if (flags & CLONE_CHILD_SETTID && flags & CLONE_VM) *child_id = id;
@@ -76,94 +81,54 @@ long sys_clone(const struct call *call, long flags, char *stack, int *parent_id,
   task->real_id = (int)real_id;
   if (!is_thread) process->real_id = (int)real_id;
   plan_delay();
-  if (flags & CLONE_VFORK) process->vfork_parent = current_task()->id, await_execution(id);
+  if (flags & CLONE_VFORK) process->vfork_parent = current_task()->id;
+  if (flags & CLONE_PIDFD) *parent_id = (int)sys_pidfd_open(id, 0);
+  if (flags & CLONE_PIDFD && *parent_id < 0) refuse(REFUSED_LIMIT, descriptor_limit(), "descriptors");
+  if (flags & CLONE_VFORK) await_execution(id);
   if (signal_stack.ss_size != 0) RAW(munmap, signal_stack.ss_sp, signal_stack.ss_size);
   return id;
+}
+
+/*
+ * A detached thread of musl unmaps its own stack and then exits, but the signal for that call needs the stack. So it
+ * stays mapped until the next thread does the same.
+ */
+long sys_munmap(uintptr_t address, size_t size) {
+  static struct {
+    uintptr_t address;
+    size_t size;
+    int owner;
+  } stack;
+  if ((uintptr_t)__builtin_frame_address(0) - address >= size) return RAW(munmap, address, size);
+  while (find_task(stack.owner) != NULL) count_poll();
+  if (stack.size != 0) RAW(munmap, stack.address, stack.size);
+  stack.address = address;
+  stack.size = size;
+  stack.owner = current_task()->id;
+  return 0;
+}
+
+long sys_exit_group(int status) {
+  release_all_robust_mutexes();
+  return RAW(exit_group, status);
 }
 
 long sys_exit(int status) {
   struct task *self = current_task(), *sibling = NULL;
   EACH_TASK(task)
     if (belongs_to(task, current_process()) && task != self) sibling = task;
-  if (sibling == NULL) RAW(exit_group, status);
+  if (sibling == NULL) sys_exit_group(status);
+  release_robust_mutexes(self);
   if (self->id_to_clear != NULL) {
     *self->id_to_clear = 0;
     wake_futex((uintptr_t)self->id_to_clear, true, 1, FUTEX_BITSET_MATCH_ANY);
   }
+  end_task(self, sibling);
   /* If no thread is runnable, a sibling wakes spuriously and reports that. */
   struct task *next = pick_task(self);
   if (next == NULL) next = sibling;
   next->is_runnable = true;
-  self->id = 0;
   exit_to(next);
-}
-
-/* `id` is as for `waitpid`. Returns the child's slot + 1, or 0 if none has ended and the caller does not wait. */
-static long await_child(int id, int options) {
-  const struct process *self = current_process();
-  for (;;) {
-    bool has_child = false;
-    EACH_PROCESS(child) {
-      bool is_named = id > 0 ? child->id == id : id == -1 || child->group == (id ? -id : self->group);
-      if (child->state == PROCESS_FREE || child->parent != self->id || !is_named) continue;
-      if (child->state == PROCESS_ZOMBIE) return child - shared->processes + 1;
-      has_child = true;
-    }
-    if (!has_child) return -ECHILD;
-    if (options & WNOHANG) return count_poll(), 0;
-    current_task()->wait = WAIT_CHILD;
-    long error = park(NEVER);
-    current_task()->wait = WAIT_OTHER;
-    if (error < 0) return error;
-  }
-}
-
-long sys_wait4(int id, int *status, int options, void *usage) {
-  long found = await_child(id, options);
-  if (found <= 0) return found;
-  struct process *child = &shared->processes[found - 1];
-  if (status != NULL) *status = child->status;
-  if (usage != NULL) memset(usage, 0, sizeof(struct rusage));
-  child->state = PROCESS_FREE;
-  return child->id;
-}
-
-long sys_waitid(int type, int id, siginfo_t *info, int options) {
-  if (type != P_ALL && type != P_PID && type != P_PGID) return -EINVAL;
-  long found = await_child(type == P_ALL ? -1 : type == P_PID ? id : -id, options);
-  if (found >= 0 && info != NULL) memset(info, 0, sizeof *info);
-  if (found <= 0) return found;
-  struct process *child = &shared->processes[found - 1];
-  if (info != NULL) {
-    info->si_signo = SIGCHLD, info->si_pid = child->id, info->si_uid = USER_ID;
-    info->si_code = WIFSIGNALED(child->status) ? CLD_KILLED : CLD_EXITED;
-    info->si_status = WIFSIGNALED(child->status) ? WTERMSIG(child->status) : WEXITSTATUS(child->status);
-  }
-  if ((options & WNOWAIT) == 0) child->state = PROCESS_FREE;
-  return 0;
-}
-
-/* Really all processes stay in one group, which the supervisor kills at once. */
-long sys_setpgid(int id, int group) {
-  struct process *process = id == 0 ? current_process() : find_process(id);
-  if (process == NULL) return -ESRCH;
-  process->group = group == 0 ? process->id : group;
-  return 0;
-}
-
-long sys_setsid(void) {
-  struct process *process = current_process();
-  return process->session = process->group = process->id;
-}
-
-long sys_getpgid(int id) {
-  const struct process *process = id == 0 ? current_process() : find_process(id);
-  return process == NULL ? -ESRCH : process->group;
-}
-
-long sys_getsid(int id) {
-  const struct process *process = id == 0 ? current_process() : find_process(id);
-  return process == NULL ? -ESRCH : process->session;
 }
 
 long sys_set_tid_address(int *address) {

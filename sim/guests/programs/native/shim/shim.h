@@ -81,6 +81,8 @@ void suspend(int64_t deadline);
 /* The same, but returns -ERESTARTSYS if a signal is pending, -ETIMEDOUT if the deadline has passed, and otherwise 0. */
 long park(int64_t deadline);
 void sleep_until(int64_t deadline);
+/* The same as a sleep, but it counts as CPU time. */
+void pause_computing(int64_t duration);
 void yield_turn(void);
 /* The caller looked for something that was not there. */
 void count_poll(void);
@@ -105,6 +107,9 @@ bool has_signal(void);
 bool restarts_calls(void);
 /* The kernel runs their handlers as soon as the real mask allows it. */
 void raise_signals(void);
+/* The same, but they run before this returns. */
+void run_handlers(void);
+siginfo_t info_of(int signal, struct origin origin);
 /* Returns the mask to pass to `end_wait`, which also turns a result of -ERESTARTSYS into -EINTR. */
 uint64_t begin_wait(const uint64_t *mask);
 long end_wait(uint64_t mask, long result);
@@ -118,8 +123,32 @@ long sys_sigtimedwait(const uint64_t *set, siginfo_t *info, const struct timespe
 long sys_signalfd(int fd, const uint64_t *mask, int flags);
 long sys_kill(int id, int signal);
 long sys_tkill(int id, int signal);
+long sys_tgkill(int process, int id, int signal);
+/* For the whole process if `thread` is 0. */
+long sys_sigqueueinfo(int id, int thread, int signal, const siginfo_t *info);
+
+/* clocks.c */
+bool is_cpu_clock(int clock);
+/* The id of the thread whose CPU time a clock shows, or 0. */
+int thread_of_clock(int clock);
+struct process *process_of_clock(int clock);
+/* -EINVAL if there is no such clock. */
+int64_t clock_value(int clock);
+void use_cpu(int64_t duration);
+void write_usage(void *usage, int64_t cpu_time);
+long sys_clock_gettime(int clock, struct timespec *time);
+long sys_clock_getres(int clock, struct timespec *resolution);
+long sys_gettimeofday(struct timeval *time, struct timezone *zone);
+long sys_time(long *result);
+long sys_times(void *times);
+long sys_getrusage(int who, void *usage);
 
 /* time.c */
+bool is_valid_time(const struct timespec *time);
+void advance_cpu_timers(int64_t duration);
+/* A timer's signal is being delivered. */
+void note_overruns(int name, int overruns);
+long sys_timer_getoverrun(int name);
 int64_t nanoseconds_of(const struct timespec *time);
 /* NEVER if there is no timeout. */
 int64_t deadline_after(const struct timespec *timeout);
@@ -128,11 +157,6 @@ void update_timer_fds(void);
 void forget_timer_fds(unsigned first, unsigned last);
 long sys_clock_nanosleep(int clock, int flags, const struct timespec *time, struct timespec *left);
 long sys_setitimer(int which, const struct itimerval *value, struct itimerval *before);
-long sys_clock_gettime(int clock, struct timespec *time);
-long sys_clock_getres(int clock, struct timespec *resolution);
-long sys_gettimeofday(struct timeval *time, struct timezone *zone);
-long sys_time(long *result);
-long sys_times(void *times);
 long sys_alarm(unsigned seconds);
 long sys_timer_create(int clock, const struct sigevent *event, int *name);
 long sys_timer_delete(int name);
@@ -149,12 +173,50 @@ void die_with_supervisor(void);
 long sys_clone(const struct call *call, long flags, char *stack, int *parent_id, int *child_id, long tls);
 _Noreturn long sys_exit(int status);
 long sys_set_tid_address(int *address);
+long sys_exit_group(int status);
+long sys_munmap(uintptr_t address, size_t size);
+
+/* robust.c */
+void release_robust_mutexes(struct task *task);
+/* Those of every thread of this process, which is about to end. */
+void release_all_robust_mutexes(void);
+long sys_set_robust_list(void *head, size_t size);
+long sys_get_robust_list(int id, void **head, size_t *size);
+
+/* children.c */
+/* 0 names the caller's. */
+struct process *named_process(int id);
+long sys_wait4(int id, int *status, int options, void *usage);
+long sys_waitid(int type, int id, siginfo_t *info, int options, void *usage);
 long sys_getpgid(int id);
 long sys_getsid(int id);
-long sys_wait4(int id, int *status, int options, void *usage);
-long sys_waitid(int type, int id, siginfo_t *info, int options);
 long sys_setpgid(int id, int group);
 long sys_setsid(void);
+
+/* pidfds.c */
+/* -EBADF if it is not a pidfd. */
+int process_id_of(int fd);
+long sys_pidfd_open(int id, unsigned flags);
+long sys_pidfd_send_signal(int fd, int signal, const siginfo_t *info, unsigned flags);
+
+/* attributes.c */
+/* The soft limit, at most MAX_DESCRIPTORS. */
+int descriptor_limit(void);
+long sys_prlimit(int id, unsigned resource, const struct limit *wanted, struct limit *before);
+long sys_getpriority(int which, int id);
+long sys_setpriority(int which, int id, int nice);
+long sys_ioprio_get(int which, int id);
+long sys_ioprio_set(int which, int id, unsigned priority);
+long priority_bound(int policy, bool is_highest);
+long sys_sched_getscheduler(int id);
+long sys_sched_setscheduler(int id, int flags, const int *priority);
+long sys_sched_getparam(int id, int *priority);
+long sys_sched_setparam(int id, const int *priority);
+long sys_sched_rr_get_interval(int id, struct timespec *slice);
+long sys_sched_getaffinity(int id, size_t size, void *mask);
+long sys_sched_setaffinity(int id, size_t size, const unsigned char *mask);
+long sys_personality(unsigned personality);
+long sys_prctl(const struct call *call);
 
 /* execute.c, load.c */
 long sys_execve(int folder, const char *path, char *const *arguments, char *const *environment);
@@ -280,9 +342,6 @@ long sys_getrandom(void *bytes, size_t count, unsigned flags);
 long sys_getcpu(unsigned *processor, unsigned *node);
 long sys_uname(void *names);
 long sys_sysinfo(void *information);
-long sys_prlimit(int resource, void *before);
-long sys_sched_getaffinity(size_t size, void *mask);
-long sys_prctl(const struct call *call);
 long interface_ioctl(unsigned long request, void *argument);
 long sys_shmget(size_t size, int flags);
 long sys_shmat(void);

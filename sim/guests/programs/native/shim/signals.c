@@ -9,22 +9,34 @@ static int first_of(uint64_t signals) { return signals == 0 ? 0 : __builtin_ctzl
 
 static uint64_t all_pending(void) { return current_task()->pending | current_process()->pending; }
 
-static siginfo_t take_signal(int signal) {
-  struct task *task = current_task();
-  *(task->pending & SIGNAL_BIT(signal) ? &task->pending : &current_process()->pending) &= ~SIGNAL_BIT(signal);
-  const struct origin *origin = &current_process()->origins[signal - 1];
-  siginfo_t info = {.si_signo = signal, .si_code = origin->code};
-  if (origin->code == SI_TIMER) info.si_ptr = (void *)origin->value;
-  else info.si_pid = origin->sender, info.si_uid = USER_ID, info.si_status = origin->status;
+siginfo_t info_of(int signal, struct origin origin) {
+  siginfo_t info = {.si_signo = signal, .si_code = origin.code};
+  if (origin.code == SI_KERNEL) return info;
+  /* A timer's name and overruns are in the place of these two. */
+  info.si_pid = origin.sender;
+  info.si_uid = origin.code == SI_TIMER ? (uid_t)origin.status : USER_ID;
+  if (signal == SIGCHLD && origin.code > 0) info.si_status = origin.status;
+  else info.si_ptr = (void *)origin.value;
   return info;
+}
+
+static siginfo_t take_signal(int signal) {
+  struct origin origin = take_pending(current_task(), signal);
+  if (origin.code == SI_TIMER) note_overruns(origin.sender, origin.status);
+  return info_of(signal, origin);
 }
 
 /* The next signal that a handler would get, or that would end the process; 0 if there is none. */
 static int next_signal(void) {
-  int signal;
-  while ((signal = first_of(all_pending() & ~current_task()->blocked)) != 0 && is_ignored(current_process(), signal))
+  uint64_t deliverable;
+  while ((deliverable = all_pending() & ~current_task()->blocked) != 0) {
+    int signal = deliverable & SIGNAL_BIT(SIGKILL) ? SIGKILL : first_of(deliverable);
+    enum disposition disposition = disposition_of(current_process(), signal);
+    if (disposition == SIGNAL_HANDLED || disposition == SIGNAL_KILLS) return signal;
     take_signal(signal);
-  return signal;
+    if (disposition == SIGNAL_STOPS) stop_process(current_process(), signal);
+  }
+  return 0;
 }
 
 bool has_signal(void) { return next_signal() != 0; }
@@ -36,8 +48,7 @@ bool restarts_calls(void) {
 
 static void raise_signal(int signal) {
   struct action *action = &current_process()->actions[signal - 1];
-  bool is_default = action->handler == (uintptr_t)SIG_DFL;
-  if (is_default && signal >= SIGSTOP && signal <= SIGTTOU) refuse(REFUSED_FEATURE, 0, "SIGSTOP");
+  if (action->handler == (uintptr_t)SIG_DFL || signal == SIGSYS) release_all_robust_mutexes();
   siginfo_t info = take_signal(signal);
   if (shared->traces_calls) trace_signal(signal);
   if (signal == SIGSYS) info.si_signo = signal = SIGKILL;
@@ -47,7 +58,12 @@ static void raise_signal(int signal) {
 }
 
 void raise_signals(void) {
-  for (int signal; (signal = next_signal()) != 0;) raise_signal(signal);
+  for (;;) {
+    int signal = next_signal();
+    if (current_process()->is_stopped) suspend(NEVER);
+    else if (signal != 0) raise_signal(signal);
+    else return;
+  }
 }
 
 uint64_t begin_wait(const uint64_t *mask) {
@@ -56,14 +72,17 @@ uint64_t begin_wait(const uint64_t *mask) {
   return before;
 }
 
+void run_handlers(void) {
+  uint64_t mask = current_task()->blocked, all;
+  raise_signals();
+  RAW(rt_sigprocmask, SIG_SETMASK, &mask, &all, sizeof all);
+  RAW(rt_sigprocmask, SIG_SETMASK, &all, NULL, sizeof all);
+  current_task()->blocked = mask;
+}
+
 long end_wait(uint64_t mask, long result) {
-  uint64_t temporary = current_task()->blocked, all;
   /* The handlers must run under the temporary mask, so they cannot wait for the end of the call. */
-  if (result == -ERESTARTSYS && temporary != mask) {
-    raise_signals();
-    RAW(rt_sigprocmask, SIG_SETMASK, &temporary, &all, sizeof all);
-    RAW(rt_sigprocmask, SIG_SETMASK, &all, NULL, sizeof all);
-  }
+  if (result == -ERESTARTSYS && current_task()->blocked != mask) run_handlers();
   current_task()->blocked = mask;
   return result == -ERESTARTSYS ? -EINTR : result;
 }
@@ -79,6 +98,9 @@ long sys_sigaction(int signal, const struct action *action, struct action *befor
     long result = signal == SIGSYS || signal == SIGSEGV ? 0 : RAW(rt_sigaction, signal, &real, NULL, sizeof real.mask);
     if (result < 0) return result;
     *stored = *action;
+    stored->mask &= ~(SIGNAL_BIT(SIGKILL) | SIGNAL_BIT(SIGSTOP));
+    if (disposition_of(current_process(), signal) == SIGNAL_IGNORED)
+      discard_signals(current_process(), SIGNAL_BIT(signal));
   }
   if (before != NULL) *before = previous;
   return 0;
@@ -109,9 +131,10 @@ long sys_sigsuspend(const uint64_t *mask) {
 
 long sys_sigtimedwait(const uint64_t *set, siginfo_t *info, const struct timespec *timeout) {
   struct task *task = current_task();
+  if (timeout != NULL && !is_valid_time(timeout)) return -EINVAL;
   int64_t deadline = deadline_after(timeout);
   long error = 0;
-  task->awaited = *set & ~SIGNAL_BIT(SIGKILL);
+  task->awaited = *set & ~(SIGNAL_BIT(SIGKILL) | SIGNAL_BIT(SIGSTOP));
   while ((all_pending() & task->awaited) == 0 && (error = park(deadline)) == 0) continue;
   int signal = first_of(all_pending() & task->awaited);
   task->awaited = 0;
@@ -143,6 +166,18 @@ void update_signal_fd(void) {
   else if (is_readable(process->signal_fd)) require(RAW(read, process->signal_fd, &count, sizeof count), "signalfd");
 }
 
+static struct signalfd_siginfo record_of(siginfo_t info) {
+  struct signalfd_siginfo record = {.ssi_signo = (uint32_t)info.si_signo, .ssi_code = info.si_code};
+  *(info.si_code == SI_TIMER ? &record.ssi_tid : &record.ssi_pid) = (uint32_t)info.si_pid;
+  *(info.si_code == SI_TIMER ? &record.ssi_overrun : &record.ssi_uid) = info.si_uid;
+  if (info.si_code > 0) record.ssi_status = info.si_status;
+  else {
+    record.ssi_int = info.si_int;
+    record.ssi_ptr = (uint64_t)info.si_ptr;
+  }
+  return record;
+}
+
 long read_signal_fd(void *buffer, size_t size) {
   const struct process *process = current_process();
   if (size < sizeof(struct signalfd_siginfo)) return -EINVAL;
@@ -153,12 +188,15 @@ long read_signal_fd(void *buffer, size_t size) {
     long error = await_descriptor(process->signal_fd, POLLIN, NEVER);
     if (error < 0) return error;
   }
-  siginfo_t info = take_signal(signal);
-  struct signalfd_siginfo taken = {.ssi_signo = (uint32_t)signal, .ssi_code = info.si_code, .ssi_uid = USER_ID};
-  taken.ssi_pid = (uint32_t)info.si_pid, taken.ssi_status = info.si_status;
-  memcpy(buffer, &taken, sizeof taken);
+  size_t done = 0;
+  do {
+    struct signalfd_siginfo taken = record_of(take_signal(signal));
+    memcpy((char *)buffer + done, &taken, sizeof taken);
+    done += sizeof taken;
+  } while (size - done >= sizeof(struct signalfd_siginfo) &&
+           (signal = first_of(all_pending() & process->signal_fd_mask)));
   update_signal_fd();
-  return sizeof taken;
+  return (long)done;
 }
 
 /* Ids are simulated, so no process of the real machine can be named. */
@@ -167,6 +205,7 @@ long sys_kill(int id, int signal) {
   const struct process *self = current_process();
   const struct task *thread = id > 0 ? find_task(id) : NULL;
   if (thread != NULL) id = process_of(thread)->id;
+  if (id == INT32_MIN) return -ESRCH;
   long result = -ESRCH;
   EACH_PROCESS(process) {
     bool is_named = id > 0     ? process->id == id
@@ -181,8 +220,29 @@ long sys_kill(int id, int signal) {
 
 long sys_tkill(int id, int signal) {
   struct task *task = find_task(id);
-  if (signal != 0 && !is_signal(signal)) return -EINVAL;
+  if (id <= 0 || (signal != 0 && !is_signal(signal))) return -EINVAL;
   if (task == NULL) return -ESRCH;
   if (signal != 0) signal_task(task, signal, (struct origin){.code = SI_TKILL, .sender = current_process()->id});
+  return 0;
+}
+
+long sys_tgkill(int process, int id, int signal) {
+  const struct task *task = find_task(id);
+  if (process <= 0) return -EINVAL;
+  return task != NULL && process_of(task)->id != process ? -ESRCH : sys_tkill(id, signal);
+}
+
+long sys_sigqueueinfo(int id, int thread, int signal, const siginfo_t *info) {
+  struct process *process = find_process(id);
+  struct task *task = find_task(thread);
+  if (info == NULL) return -EFAULT;
+  /* A program must not pose as the kernel, or as `kill`, to another. */
+  if ((info->si_code >= 0 || info->si_code == SI_TKILL) && (thread ?: id) != current_task()->id) return -EPERM;
+  if (process == NULL || (thread != 0 && (task == NULL || process_of(task) != process))) return -ESRCH;
+  if (!is_signal(signal)) return signal == 0 ? 0 : -EINVAL;
+  if (shared->queued_count == MAX_QUEUED_SIGNALS) return -EAGAIN;
+  struct origin origin = {.code = info->si_code, .sender = info->si_pid, .value = (uint64_t)info->si_ptr};
+  if (task != NULL) signal_task(task, signal, origin);
+  else signal_process(process, signal, origin);
   return 0;
 }

@@ -27,9 +27,13 @@ static void reset_process(void) {
   struct process *process = current_process();
   struct task *task = current_task();
   end_threads(process, task);
-  task->id = process->id, task->real_id = process->real_id, task->id_to_clear = NULL;
+  task->id = process->id;
+  task->real_id = process->real_id;
+  task->id_to_clear = task->robust_list = NULL;
+  process->attributes.is_undumpable = false;
   process->executions++;
-  process->signal_fd = -1, process->signal_fd_mask = 0;
+  process->signal_fd = -1;
+  process->signal_fd_mask = 0;
   for (struct action *action = process->actions; action < process->actions + SIGNALS; action++)
     *action = (struct action){.handler = action->handler == (uintptr_t)SIG_IGN};
   const char *name = process->executable;
@@ -50,7 +54,10 @@ static struct image load(const char *path, uintptr_t address) {
 
 static char *top = (char *)STACK_TOP;
 
-static char *push_text(const char *text) { return top -= strlen(text) + 1, memcpy(top, text, strlen(text) + 1); }
+static char *push_text(const char *text) {
+  top -= strlen(text) + 1;
+  return memcpy(top, text, strlen(text) + 1);
+}
 
 static uint64_t auxiliary_value(const Elf64_auxv_t *entry, const struct image *program, const struct image *loader) {
   switch (entry->a_type) {
@@ -59,7 +66,7 @@ static uint64_t auxiliary_value(const Elf64_auxv_t *entry, const struct image *p
   case AT_ENTRY: return program->entry;
   case AT_BASE: return loader == program ? 0 : loader->base;
   case AT_SYSINFO_EHDR: return VDSO_ADDRESS;
-  case AT_RANDOM: return fill_random(top -= 16, 16), (uint64_t)top;
+  case AT_RANDOM: fill_random(top -= 16, 16); return (uint64_t)top;
   case AT_PLATFORM: return (uint64_t)push_text(MACHINE_NAME);
   case AT_UID:
   case AT_EUID:

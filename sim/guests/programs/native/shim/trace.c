@@ -165,7 +165,8 @@ void trace_unfinished(void) {
 long dispatch_traced(const struct call *call) {
   current_task()->traced_call = call;
   /* If these succeed, they do not return. */
-  if (call->number == SYS_execve || call->number == SYS_execveat || call->number == SYS_exit) trace_unfinished();
+  if (call->number == SYS_execve || call->number == SYS_execveat) trace_unfinished();
+  if (call->number == SYS_exit || call->number == SYS_exit_group) trace_unfinished();
   /* A handler may replace arguments, such as a path by the real one. */
   struct call copy = *call;
   long result = dispatch(&copy);

@@ -16,7 +16,7 @@ static void adopt_sigpipe(void) {
 static void on_spin(ucontext_t *context) {
   struct task *task = current_task();
   task->blocked = *mask_in(context);
-  sleep_until(shared->steady + (MILLISECOND << task->spins++));
+  pause_computing(MILLISECOND << task->spins++);
   raise_signals();
 }
 
@@ -56,6 +56,7 @@ static void on_fault(int signal, siginfo_t *info, void *context) {
   if (emulate_instruction(info, context)) return;
   struct action *stored = &current_process()->actions[signal - 1], action = *stored;
   if (action.handler == (uintptr_t)SIG_DFL || action.handler == (uintptr_t)SIG_IGN) {
+    release_all_robust_mutexes();
     handle(signal, (uintptr_t)SIG_DFL, 0);
     RAW(tkill, current_task()->real_id, signal);
     return;

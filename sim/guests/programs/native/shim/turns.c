@@ -41,6 +41,11 @@ void sleep_until(int64_t deadline) {
   while (shared->steady < deadline) suspend(deadline);
 }
 
+void pause_computing(int64_t duration) {
+  sleep_until(shared->steady + duration);
+  use_cpu(duration);
+}
+
 void yield_turn(void) {
   struct task *next = pick_task(current_task());
   switch_to(next == NULL ? current_task() : next);
@@ -57,7 +62,7 @@ void consider_preemption(void) {
     shared->work = 0;
     shared->pauses = shared->steady - shared->pause_end < WORK_PAUSE ? shared->pauses + 1 : 0;
     shared->pause_end = shared->steady + WORK_PAUSE * MIN(1 + shared->pauses / PAUSES_PER_STEP, LONGEST_PAUSE_STEPS);
-    sleep_until(shared->pause_end);
+    pause_computing(shared->pause_end - shared->steady);
   }
   if (!shared->may_preempt || shared->task_count == 1) return;
   if (shared->calls_until_delay > 0 && --shared->calls_until_delay == 0) {

@@ -91,7 +91,10 @@ void trap_instructions(void) {
 }
 
 /* Programs ask `cpuid` instead. */
-uint64_t visible_features(uint64_t type, uint64_t features) { return (void)type, features; }
+uint64_t visible_features(uint64_t type, uint64_t features) {
+  (void)type;
+  return features;
+}
 
 /* Hides the hardware's random numbers, and the number of the core that the process happens to run on. */
 static struct cpuid real_cpuid(uint32_t leaf, uint32_t subleaf) {
@@ -100,8 +103,13 @@ static struct cpuid real_cpuid(uint32_t leaf, uint32_t subleaf) {
   require(RAW(arch_prctl, ARCH_SET_CPUID, 1), "ARCH_SET_CPUID");
   __cpuid_count(leaf, subleaf, r[0], r[1], r[2], r[3]);
   require(RAW(arch_prctl, ARCH_SET_CPUID, 0), "ARCH_SET_CPUID");
-  if (leaf == 1) r[1] &= 0x00ffffff, r[2] &= ~(uint32_t)bit_RDRND;
-  if (leaf == 7 && subleaf == 0) r[1] &= ~(uint32_t)bit_RDSEED, r[2] &= ~(uint32_t)bit_RDPID;
+  if (leaf == 1) {
+    r[1] &= 0x00ffffff;
+    r[2] &= ~(uint32_t)bit_RDRND;
+  } else if (leaf == 7 && subleaf == 0) {
+    r[1] &= ~(uint32_t)bit_RDSEED;
+    r[2] &= ~(uint32_t)bit_RDPID;
+  }
   if (leaf == 0xb || leaf == 0x1f) r[3] = 0;
   return answer;
 }
@@ -123,7 +131,10 @@ bool emulate_instruction(const siginfo_t *info, ucontext_t *context) {
   if (code[1] == 0xa2) {
     struct cpuid answer = simulated_cpuid((uint32_t)r[REG_RAX], (uint32_t)r[REG_RCX]);
     const uint32_t *out = answer.registers;
-    r[REG_RAX] = out[0], r[REG_RBX] = out[1], r[REG_RCX] = out[2], r[REG_RDX] = out[3];
+    r[REG_RAX] = out[0];
+    r[REG_RBX] = out[1];
+    r[REG_RCX] = out[2];
+    r[REG_RDX] = out[3];
     r[REG_RIP] += 2;
     return true;
   }
@@ -131,7 +142,8 @@ bool emulate_instruction(const siginfo_t *info, ucontext_t *context) {
   if (code[1] != 0x31 && !is_rdtscp) return false;
   /* A counter of 1 GHz that never reads the same twice. */
   shared->cycles = MAX(shared->cycles + 1, (uint64_t)read_clock(CLOCK_MONOTONIC));
-  r[REG_RAX] = (uint32_t)shared->cycles, r[REG_RDX] = (greg_t)(shared->cycles >> 32);
+  r[REG_RAX] = (uint32_t)shared->cycles;
+  r[REG_RDX] = (greg_t)(shared->cycles >> 32);
   if (is_rdtscp) r[REG_RCX] = 0;
   r[REG_RIP] += is_rdtscp ? 3 : 2;
   return true;

@@ -130,6 +130,7 @@ static void serve(const struct request *request) {
     run_until_idle(request->cpu_limit_ms);
     check_invariants();
     collect_output();
+    collect_pidfds();
     collect_sockets();
     /* A writer may have room again. After much output, the simulator first gets a chance to hold back the rest. */
     if (pick_task(NULL) != NULL ? reply_bytes() >= SOCKET_BUFFER_BYTES : !skip_to_deadline()) break;

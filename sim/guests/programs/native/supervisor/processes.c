@@ -3,6 +3,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <sys/epoll.h>
+#include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -31,7 +32,8 @@ static void end_processes(void) {
   if (group != 0 && kill(-group, SIGKILL) < 0 && errno != ESRCH) fail("kill");
   group = 0;
   while (waitpid(-1, NULL, __WALL) > 0) continue;
-  shared->task_count = shared->process_count = shared->timer_count = 0;
+  shared->task_count = shared->process_count = shared->timer_count = shared->queued_count = 0;
+  close_pidfds();
 }
 
 void kill_processes(void) {
@@ -67,6 +69,15 @@ static void reset_machine(const struct message *operation, const char *host_name
   shared->has_filter = shared->traces_calls = false;
 }
 
+static void set_limits(struct limit limits[RESOURCES]) {
+  for (int resource = 0; resource < RESOURCES; resource++) limits[resource] = (struct limit){UINT64_MAX, UINT64_MAX};
+  limits[RLIMIT_NOFILE] = (struct limit){MAX_DESCRIPTORS, MAX_DESCRIPTORS};
+  limits[RLIMIT_SIGPENDING] = (struct limit){MAX_QUEUED_SIGNALS, MAX_QUEUED_SIGNALS};
+  limits[RLIMIT_NICE] = limits[RLIMIT_RTPRIO] = (struct limit){0, 0};
+  limits[RLIMIT_STACK].soft = STACK_BYTES;
+  limits[RLIMIT_CORE].soft = 0;
+}
+
 void start_program(const struct message *operation, char *texts) {
   kill_processes();
   reset_machine(operation, texts);
@@ -83,7 +94,9 @@ void start_program(const struct message *operation, char *texts) {
   move_to(pair[1], CONTROL_FD, "socketpair");
   open_streams(operation->values[3], streams);
   struct process *process = new_process();
-  process->parent = 1, process->group = process->session = process->id;
+  process->parent = 1;
+  process->group = process->session = process->id;
+  set_limits(process->attributes.limits);
   struct task *task = new_task(process, process->id);
   pid_t child = (pid_t)check(fork(), "fork");
   if (child == 0) execute_shim(streams, list, list + operation->values[0] + 1);
@@ -125,6 +138,7 @@ static bool read_notices(void) {
     if (CMSG_FIRSTHDR(&envelope) != NULL) memcpy(&fd, CMSG_DATA(CMSG_FIRSTHDR(&envelope)), sizeof fd);
     if (notice.header.kind == NOTICE_IDLE) return true;
     if (notice.header.kind == NOTICE_SOCKET) adopt_socket(notice.header.id, fd);
+    else if (notice.header.kind == NOTICE_PIDFD) adopt_pidfd(notice.header.id, fd);
     else if (notice.header.kind == NOTICE_FILE) adopt_file(notice.header.id, fd);
     else add_record(notice.header, notice.bytes);
     if (notice.header.kind == RECORD_REFUSED) return end_processes(), true;
@@ -141,6 +155,7 @@ static void trace_exit(const struct process *process, int status) {
 static void on_exit_of(struct process *process, int status) {
   if (shared->traces_calls) trace_exit(process, status);
   if (process->id != FIRST_PROCESS_ID) {
+    signal_pidfds(process->id);
     end_process(process, status);
     return;
   }

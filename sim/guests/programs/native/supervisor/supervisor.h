@@ -38,6 +38,14 @@ void signal_program(int signal, bool skips_shell);
 /* Gives threads turns until all of them wait, or the program has ended. */
 void run_until_idle(uint32_t cpu_limit_ms);
 
+/* pidfds.c */
+void adopt_pidfd(uint32_t slot, int fd);
+/* The process with this id has ended. */
+void signal_pidfds(int process);
+/* Frees the slots of those that were closed. */
+void collect_pidfds(void);
+void close_pidfds(void);
+
 /* streams.c */
 /* `theirs` gets the program's descriptors 0, 1 and 2. */
 void open_streams(bool are_separate, int theirs[3]);

@@ -14,6 +14,7 @@ static int64_t now(int clock) {
 }
 
 long __vdso_clock_gettime(int clock, struct timespec *time) {
+  if (!is_machine_clock(clock)) return RAW(clock_gettime, clock, time);
   *time = timespec_of(now(clock));
   return 0;
 }

@@ -1,0 +1,22 @@
+/* What a new process or thread inherits from its creator. */
+#pragma once
+#include <stdbool.h>
+#include <stdint.h>
+
+#define RESOURCES 16
+
+struct process_attributes {
+  struct limit {
+    uint64_t soft, hard;
+  } limits[RESOURCES];
+  unsigned personality;
+  bool is_undumpable, has_no_new_privileges;
+};
+
+/* They are kept and reported, and do not affect the choice of a thread. */
+struct task_attributes {
+  int nice, policy, io_priority;
+  bool resets_on_fork;
+  /* 0 for the default. */
+  long timer_slack;
+};
