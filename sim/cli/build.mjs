@@ -107,7 +107,7 @@ async function makeCode() {
   const common = { bundle: true, format: "esm", platform: "node", target: "node20.19", absWorkingDir: root, logLevel: "error", plugins: [scenarioTexts, smallPackages, vendorImports] };
   const { metafile } = await esbuild.build({
     ...common,
-    entryPoints: { cli: "sim/cli/main.node.ts", index: "sim/index.ts", assert: "sim/assert.ts", worker: "sim/cli/campaign-worker.node.ts", "mutation-worker": "sim/cli/mutation-worker.node.ts", "real-node": "sim/cli/real-node.node.ts" },
+    entryPoints: { cli: "sim/cli/main.node.ts", index: "sim/index.ts", assert: "sim/assert.ts", worker: "sim/cli/campaign-worker.node.ts", "mutation-worker": "sim/cli/mutation-worker.node.ts", "real-node": "sim/cli/real-node.node.ts", "unpack-image": "sim/cli/unpack-image.node.ts" },
     outdir: work,
     splitting: true,
     chunkNames: "chunks/[name]-[hash]",

@@ -88,6 +88,12 @@ export const budgetOptions = {
   "run-timeout": options.runTimeout,
 } as const;
 
+/** For every command that runs a scenario file. `load/image-options.ts` reads them. */
+export const imageOptions = {
+  pull: { type: "boolean", describe: "Pull missing images with Docker, Podman, Buildah or Skopeo" },
+  build: { type: "boolean", describe: "Build the images of services that have `build`" },
+} as const;
+
 /** If --run-memory needs a larger heap, repeats the command in a process that has one and returns its exit code. */
 export async function ranWithLargerHeap(args: Args): Promise<number | undefined> {
   return args.isGiven("run-memory") ? (await import("./run/budget.ts")).ranWithMemory(args) : undefined;

@@ -36,12 +36,13 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
     is: /^sim\/guests\/compose\//,
     may: ["sim/guests/async", "sim/guests/programs", "sim/scenario", "sim/input"],
   },
-  { floor: "sim/guests/services", is: /^sim\/guests\/services\//, may: ["sim/guests/compose", "sim/guests/async", "sim/guests/programs", "sim/guests/servers", "sim/run", "types:sim/trace", "sim/kernel", "sim/protocol.ts", "sim/runtime", "sim/scenario", "sim/input"] },
+  { floor: "sim/guests/services", is: /^sim\/guests\/services\//, may: ["sim/guests/images", "sim/guests/compose", "sim/guests/async", "sim/guests/programs", "sim/guests/servers", "sim/run", "types:sim/trace", "sim/kernel", "sim/protocol.ts", "sim/runtime", "sim/scenario", "sim/input"] },
   {
     floor: "sim/guests/programs",
     is: /^sim\/guests\/programs\//,
     may: ["sim/guests/tcp", "sim/guests/maelstrom", "sim/guests/async", "types:sim/guests/services", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain", "sim/scenario"],
   },
+  { floor: "sim/guests/images", is: /^sim\/guests\/images\//, may: ["sim/guests/programs", "sim/guests/async", "types:sim/guests/services", "sim/run", "sim/scenario"] },
   { floor: "sim/guests/servers", is: /^sim\/guests\/servers\//, may: ["sim/guests/programs", "sim/guests/tcp", "sim/guests/async", "types:sim/guests/services", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain", "sim/scenario", "sim/input"] },
   { floor: "sim/assert.ts", is: /^sim\/assert\.ts$/, may: [] },
   { floor: "sim/export", is: /^sim\/export\//, may: ["sim/data", "sim/trace", "sim/runtime", "sim/metrics", "sim/explain", "sim/run", "types:sim/scenario"] },
@@ -116,7 +117,7 @@ test("only the command line, the real host and the files named *.node.ts import 
 });
 
 test("no source file is dead: something imports it, or it is an entry", () => {
-  const entries = new Set(["sim/index.ts", "sim/assert.ts", "sim/cli/main.node.ts", "sim/cli/campaign-worker.node.ts", "sim/cli/mutation-worker.node.ts", "sim/cli/real-node.node.ts", "sim/cli/reference/docs.mjs", "sim/cli/reference/pages.ts", "sim/cli/build.mjs", "sim/guests/async/env/main.ts", "sim/cli/schemas.ts", "viz/vite.config.ts", "viz/main.ts", "viz/worker.ts", "viz/sweep/main.ts", "viz/history/main.ts", "viz/site/build.mjs", "viz/site/config.ts"]);
+  const entries = new Set(["sim/index.ts", "sim/assert.ts", "sim/cli/main.node.ts", "sim/cli/campaign-worker.node.ts", "sim/cli/mutation-worker.node.ts", "sim/cli/real-node.node.ts", "sim/cli/unpack-image.node.ts", "sim/cli/reference/docs.mjs", "sim/cli/reference/pages.ts", "sim/cli/build.mjs", "sim/guests/async/env/main.ts", "sim/cli/schemas.ts", "viz/vite.config.ts", "viz/main.ts", "viz/worker.ts", "viz/sweep/main.ts", "viz/history/main.ts", "viz/site/build.mjs", "viz/site/config.ts"]);
   const used = new Set([...files, ...sourceFiles("test")].flatMap(importsOf).map(({ to }) => to));
   const usedBySource = new Set(files.flatMap(importsOf).map(({ to }) => to));
   const dead = files.filter((file) => !entries.has(file) && !usedBySource.has(file));

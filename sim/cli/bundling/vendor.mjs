@@ -1,10 +1,18 @@
 /**
- * Large libraries that only `--queue`, `worker` and `mutate` need. They are bundled into `.dist/vendor`, so that an
+ * Large libraries that only `--queue`, `worker`, `mutate` and images need. They are bundled into `.dist/vendor`, so that an
  * install fetches none of their hundred packages. Only the chunks of those commands import them, as `#vendor/NAME`.
  */
 import { readFileSync } from "node:fs";
 
-const LIBRARIES = ["bullmq", "ioredis", "@babel/parser", "@babel/types", "@stryker-mutator/instrumenter"];
+const LIBRARIES = [
+  "bullmq",
+  "ioredis",
+  "@babel/parser",
+  "@babel/types",
+  "@stryker-mutator/instrumenter",
+  "tar-stream",
+  "fzstd",
+];
 
 /** Loaded on demand for features that we do not use, or optional and loaded inside a `try`. */
 const UNUSED = `pg redis @valkey/valkey-glide bullmq-otel msgpackr-extract supports-color svelte/compiler

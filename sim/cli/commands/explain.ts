@@ -1,6 +1,6 @@
 /** `splitbrain explain`: a post-mortem of a run. */
 import type { Command } from "../command.ts";
-import { budgetOptions, options, ranWithLargerHeap } from "../command.ts";
+import { budgetOptions, imageOptions, options, ranWithLargerHeap } from "../command.ts";
 import { exitCodeOf, exitCodes } from "../exit.ts";
 
 export const explainCommand: Command = {
@@ -38,6 +38,7 @@ export const explainCommand: Command = {
     seed: options.seed,
     mutant: options.mutant,
     set: options.set,
+    ...imageOptions,
     out: { ...options.out, describe: "Folder for the trace, if a scenario is run" },
     ...budgetOptions,
     "allow-commands": options.allowCommands,

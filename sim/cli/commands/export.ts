@@ -1,6 +1,6 @@
 /** `splitbrain export`: a run to give away. */
 import type { Args, Command } from "../command.ts";
-import { budgetOptions, options, ranWithLargerHeap } from "../command.ts";
+import { budgetOptions, imageOptions, options, ranWithLargerHeap } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { formats } from "../export/formats.ts";
 
@@ -49,6 +49,7 @@ export const exportCommand: Command = {
     seed: options.seed,
     mutant: options.mutant,
     set: options.set,
+    ...imageOptions,
     out: options.out,
     ...budgetOptions,
     "allow-commands": options.allowCommands,

@@ -1,6 +1,6 @@
 /** `splitbrain hunt`: many runs under random faults, until one fails. */
 import type { Command } from "../command.ts";
-import { options } from "../command.ts";
+import { imageOptions, options } from "../command.ts";
 import { UsageError } from "../exit.ts";
 import { isMutantSelection, reporters, searches } from "../hunt/choices.ts";
 import { withPipedProgress } from "../hunt/piped-progress.ts";
@@ -30,6 +30,7 @@ export const huntCommand: Command = {
     mutant: { ...text, describe: "Hunt with this mutant (an injected bug). With a comma-separated list, `all`, or `own` (those that a module did not inherit from a bundled protocol), hunt each mutant until it is caught, and exit 1 if any is missed; --runs and --time then apply per mutant" },
     audit: { type: "boolean", describe: "After a hunt without failures, repeat its runs with each mutant to show which bugs it would have found. Does not affect the exit code" },
     set: options.set,
+    ...imageOptions,
     shard: { ...text, describe: "Run only one shard of the hunt, such as 3/64. Combine the shards with `splitbrain merge`" },
     queue: { ...text, describe: "Distribute the runs to `splitbrain worker` processes through this Redis server: redis://host:6379" },
     budget: { ...text, describe: "Maximum number of states that a consistency check may explore before its verdict is unknown" },

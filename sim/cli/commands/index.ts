@@ -8,6 +8,7 @@ import { explainCommand } from "./explain.ts";
 import { exploreCommand } from "./explore.ts";
 import { exportCommand } from "./export.ts";
 import { huntCommand } from "./hunt.ts";
+import { imagesCommand } from "./images.ts";
 import { listCommand } from "./list.ts";
 import { logsCommand } from "./logs.ts";
 import { maelstromCommand } from "./maelstrom.ts";
@@ -22,7 +23,7 @@ import { workerCommand } from "./worker.ts";
 
 export const tasks: readonly Task[] = [
   { title: "Get started", commands: [newCommand, listCommand, describeCommand] },
-  { title: "Run and compare", commands: [runCommand, sweepCommand] },
+  { title: "Run and compare", commands: [runCommand, sweepCommand, imagesCommand] },
   { title: "Find bugs", commands: [huntCommand, exploreCommand, mutateCommand] },
   {
     title: "Understand a run",

@@ -1,6 +1,6 @@
 /** `splitbrain logs`: the merged log of all nodes and clients. */
 import type { Command } from "../command.ts";
-import { budgetOptions, options, ranWithLargerHeap } from "../command.ts";
+import { budgetOptions, imageOptions, options, ranWithLargerHeap } from "../command.ts";
 
 const text = { type: "string", requiresArg: true } as const;
 
@@ -29,6 +29,7 @@ export const logsCommand: Command = {
     seed: options.seed,
     mutant: options.mutant,
     set: options.set,
+    ...imageOptions,
     ...budgetOptions,
     json: { ...options.json, describe: "Print JSON Lines, as `export --to logs` writes them" },
   },

@@ -1,6 +1,6 @@
 /** `splitbrain run`: one run, with its report, verdict and trace. */
 import type { Command } from "../command.ts";
-import { budgetOptions, options, ranWithLargerHeap } from "../command.ts";
+import { budgetOptions, imageOptions, options, ranWithLargerHeap } from "../command.ts";
 import { exitCodeOf, exitCodes } from "../exit.ts";
 
 export const runCommand: Command = {
@@ -12,6 +12,7 @@ export const runCommand: Command = {
     seed: options.seed,
     mutant: options.mutant,
     set: options.set,
+    ...imageOptions,
     host: { type: "string", choices: ["simulated", "real"], defaultDescription: "simulated", describe: "Where nodes run: in the simulator, or as one process each, with TCP on loopback, files and wall clocks" },
     out: options.out,
     "no-trace": { type: "boolean", describe: "Skip the trace to save time and disk space (`view` then reruns the scenario)" },

@@ -1,5 +1,5 @@
 /** `splitbrain shrink`: continues from a hunt's failure file, or shrinks any other failing scenario. */
-import { options, type Command } from "../command.ts";
+import { imageOptions, options, type Command } from "../command.ts";
 import { withPipedProgress } from "../hunt/piped-progress.ts";
 
 export const shrinkCommand: Command = {
@@ -19,6 +19,7 @@ export const shrinkCommand: Command = {
     seed: options.seed,
     mutant: options.mutant,
     set: options.set,
+    ...imageOptions,
     out: { ...options.out, defaultDescription: "the failure file's folder, or .splitbrain" },
     json: options.json,
     quiet: { ...options.quiet, describe: "Print no progress" },

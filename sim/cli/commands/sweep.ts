@@ -1,6 +1,6 @@
 /** `splitbrain sweep`: an experiment, a matrix of settings under many seeds each, with tables and plots. */
 import type { Command } from "../command.ts";
-import { options } from "../command.ts";
+import { imageOptions, options } from "../command.ts";
 import { withPipedProgress } from "../hunt/piped-progress.ts";
 
 const text = { type: "string", requiresArg: true } as const;
@@ -18,6 +18,7 @@ export const sweepCommand: Command = {
     seed: { ...options.seed, describe: "The first seed, instead of the scenario's; later runs count up from it" },
     mutant: options.mutant,
     set: options.set,
+    ...imageOptions,
     budget: { ...text, describe: "The maximum number of states that a consistency check explores before it reports unknown" },
     "run-events": options.runEvents,
     "run-timeout": options.runTimeout,

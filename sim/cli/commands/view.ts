@@ -1,6 +1,6 @@
 /** `splitbrain view`: the replay in the browser. */
 import type { Command } from "../command.ts";
-import { budgetOptions, options, ranWithLargerHeap } from "../command.ts";
+import { budgetOptions, imageOptions, options, ranWithLargerHeap } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import type { Args } from "../command.ts";
 import type { Terminal } from "../output/terminal.ts";
@@ -21,6 +21,7 @@ export const viewCommand: Command = {
     seed: options.seed,
     mutant: options.mutant,
     set: options.set,
+    ...imageOptions,
     out: options.out,
     ...budgetOptions,
     json: { ...options.json, describe: "Print the URL as a JSON document" },

@@ -22,6 +22,7 @@ import { loadSource } from "../load/load-scenario.ts";
 import { RunFiles, writeWhole } from "../output/output.ts";
 import { explicitText } from "../run/scenario.ts";
 import { mismatchText } from "../run/mismatch.ts";
+import { withDigests } from "../images/digests.ts";
 
 /** A failure with what was written of it. */
 export interface WrittenFailure extends FoundFailure {
@@ -74,7 +75,7 @@ export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedH
   if (file === undefined && name !== usual)
     settings.say?.(`note: ${usual}.yaml is from another scenario file, so it is not overwritten`);
   const path = join(folder, `${name}.yaml`);
-  const text = `# ${origin}. Run this file with \`splitbrain run\` to reproduce the failure.\n${sourceLine}${servers}${explicitText({ ...found, source: small }, planned.loaded.folder, folder)}`;
+  const text = `# ${origin}. Run this file with \`splitbrain run\` to reproduce the failure.\n${sourceLine}${servers}${explicitText({ ...found, source: withDigests(small, found.file, planned.loaded.digests) }, planned.loaded.folder, folder)}`;
   writeWhole(path, text, "the failure's scenario");
 
   // From here on it is what `run` does with that file, so that what is shown is what others will see.

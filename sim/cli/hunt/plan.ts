@@ -14,7 +14,7 @@ import type { NotAsked } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { embedTables } from "../../scenario/values/tables.ts";
 import { UsageError } from "../exit.ts";
-import { loadSource, type LoadedScenario } from "../load/load-scenario.ts";
+import { loadSource, type LoadedScenario, type LoadOptions } from "../load/load-scenario.ts";
 import { readBeside, readScenario, slugOf } from "../load/scenario-source.ts";
 import { expectManyRuns } from "../run/engine.ts";
 import { overridesForRounds, roundsOf } from "./rounds.ts";
@@ -37,7 +37,7 @@ export interface PlannedHunt {
   readonly slug: string;
 }
 
-export interface HuntTarget {
+export interface HuntTarget extends Pick<LoadOptions, "images"> {
   readonly seed: number | undefined;
   readonly mutant: string | undefined;
   readonly overrides: readonly Override[];

@@ -18,6 +18,7 @@ import { deferInterrupts, onInterrupt } from "../interrupt.ts";
 import { prepareFolder } from "../output/output.ts";
 import { parseOverride } from "../run/scenario.ts";
 import type { Terminal } from "../output/terminal.ts";
+import { imageOptionsOf } from "../load/image-options.ts";
 
 /** Throws before anything is written where the input is wrong. */
 export async function huntScenario(name: string, args: Args, settings: HuntSettings, terminal: Terminal): Promise<number> {
@@ -55,6 +56,7 @@ function shrinkDeadline(startMs: number, { isTimeGiven, timeMs }: HuntSettings):
 export function targetOf(args: Args, { budget, mostEvents, quiet }: HuntSettings): HuntTarget {
   return { seed: args.whole("seed", 0, Number.MAX_SAFE_INTEGER), mutant: args.text("mutant"), overrides: args.texts("set").map((text) => parseOverride(text)), budget, mostEvents,
     rounds: args.whole("rounds", 1, 1_000),
+    images: imageOptionsOf(args),
     vary: args.flag("vary"), defaultOptions: args.flag("default-options"), ...(quiet && { say: () => undefined }) };
 }
 

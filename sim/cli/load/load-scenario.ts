@@ -2,6 +2,7 @@
 import { isMap, visit, type Node } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
 import type { Registry } from "../../campaign/jobs/run-job.ts";
+import type { ImageOptions } from "../../guests/images/find.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { InputError, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
@@ -12,6 +13,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import type { ModelModule } from "../check/model-module.node.ts";
 import { UsageError } from "../exit.ts";
+import type { Digests } from "../images/digests.ts";
 import type { ModuleReference, ProtocolModule } from "./module.node.ts";
 import { notAScenario } from "../../input/kinds.ts";
 import { isModuleName } from "../../input/module-name.ts";
@@ -23,6 +25,8 @@ export interface LoadOptions {
   readonly overrides: readonly Override[];
   /** Receives progress notes while a protocol module is checked. */
   readonly say?: ((text: string) => void) | undefined;
+  /** Without it, an image is looked for only when it first boots, so a stored scenario loads without its images. */
+  readonly images?: ImageOptions | undefined;
 }
 
 export interface LoadedScenario {
@@ -37,6 +41,8 @@ export interface LoadedScenario {
   readonly slug: string | undefined;
   /** Where what the scenario names is looked for. */
   readonly folder: string;
+  /** Set if it has images, and `images` was given. */
+  readonly digests?: Digests | undefined;
 }
 
 /** Throws an InputError with every mistake, the module's among them, or a UsageError where there is no such scenario. */
@@ -53,7 +59,7 @@ export async function loadSource(source: ScenarioSource, options: LoadOptions): 
   }
 }
 
-async function load(source: ScenarioSource, { seed, mutant, overrides, say }: LoadOptions): Promise<LoadedScenario> {
+async function load(source: ScenarioSource, { seed, mutant, overrides, say, images }: LoadOptions): Promise<LoadedScenario> {
   const context: ParseContext = { file: source.file, protocols: lookup(protocols), protocolNames: Object.keys(protocols), bundled: Object.values(protocols), overrides, seed, mutant, files: (name) => readBeside(source, name) };
   const named = protocolsOf(source.text, overrides);
   const [protocolName, modelName] = [named.find(isModuleName), modelIn(source, overrides)];
@@ -64,6 +70,7 @@ async function load(source: ScenarioSource, { seed, mutant, overrides, say }: Lo
   const scenario = parseScenario(source.text, { ...context, protocols: lookup(registry) });
   const renew = module && (() => parseScenario(source.text, { ...context, protocols: lookup(registryOf({ module: { ...module, protocol: module.renew() }, model })) }));
   const loaded = { module, model, registry, renew, slug: source.slug, folder: source.folder };
+  if (scenario.deployment !== undefined && images !== undefined) return { ...loaded, ...(await import("../images/provide.ts")).provideImages(scenario, images) };
   if (module === undefined || scenario.protocolName !== protocolName) return { ...loaded, scenario };
   const warning = await (await import("./outside-state.ts")).outsideState(scenario, module.files, module.renew, say);
   return { ...loaded, scenario: warning === undefined ? scenario : { ...scenario, warnings: [...(scenario.warnings ?? []), warning] } };

@@ -35,6 +35,7 @@ import { outsiders } from "../../world/endpoints.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { startCpuClock } from "../cpu-time.ts";
 import { mismatchText } from "./mismatch.ts";
+import { imageOptionsOf } from "../load/image-options.ts";
 
 /** About a screenful. The replay has the rest. */
 const MOST_MOMENTS = 24;
@@ -211,6 +212,7 @@ export function loadOptionsOf(args: Args): LoadOptions {
     seed: args.whole("seed", 0, Number.MAX_SAFE_INTEGER),
     mutant: args.text("mutant"),
     overrides: args.texts("set").map((text) => parseOverride(text)),
+    images: imageOptionsOf(args),
     ...notesOption(args),
   };
 }

@@ -13,12 +13,12 @@ import { didYouMean } from "../../scenario/reading/diagnostics.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Experiment, Scenario } from "../../scenario/scenario.ts";
 import { UsageError } from "../exit.ts";
-import { loadSource, type LoadedScenario } from "../load/load-scenario.ts";
+import { loadSource, type LoadedScenario, type LoadOptions } from "../load/load-scenario.ts";
 import { packagePath } from "../package.ts";
 import { displayPath, readScenario, slugOf } from "../load/scenario-source.ts";
 import { readText } from "../load/text-file.ts";
 
-export interface SweepTarget {
+export interface SweepTarget extends Pick<LoadOptions, "images"> {
   readonly runs: number | undefined;
   readonly seed: number | undefined;
   readonly mutant: string | undefined;

@@ -18,11 +18,13 @@ import { pageOf } from "./page.ts";
 import { planSweep, type PlannedSweep } from "./plan.ts";
 import { formatSweep, type SweepSubject } from "./report.ts";
 import type { Terminal } from "../output/terminal.ts";
+import { imageOptionsOf } from "../load/image-options.ts";
 
 /** Throws before anything is written where the input is wrong. */
 export async function sweepScenario(name: string, args: Args, terminal: Terminal): Promise<SweepJson> {
   const settings = huntSettings(args);
   const planned = await planSweep(name, {
+    images: imageOptionsOf(args),
     runs: args.whole("runs", 1, 10_000_000),
     seed: args.whole("seed", 0, Number.MAX_SAFE_INTEGER),
     mutant: args.text("mutant"),

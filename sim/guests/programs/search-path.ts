@@ -4,6 +4,7 @@ import { builtin } from "../async/machine.ts";
 interface Status {
   readonly size: number;
   readonly mtimeMs: number;
+  readonly ctimeMs: number;
   isFile(): boolean;
   isDirectory(): boolean;
 }

@@ -20,7 +20,10 @@ export class Loader implements DeploymentLoader {
   readonly #composed = new Map<string, Composed>();
   readonly #opened = new Map<string, OpenService>();
 
-  constructor(base: string, cache: Cache = { bundles: new Map(), envFiles: new Map(), files: new Set() }) {
+  constructor(
+    base: string,
+    cache: Cache = { bundles: new Map(), envFiles: new Map(), files: new Set(), images: new Map() },
+  ) {
     this.base = base;
     this.cache = cache;
   }

@@ -10,6 +10,7 @@ interface Packed {
   readonly bundles: readonly (readonly [string, NodeBundle])[];
   readonly envFiles: readonly string[];
   readonly files: readonly string[];
+  readonly images?: readonly (readonly [string, string])[];
   readonly variables?: readonly (readonly [string, Variables])[];
 }
 
@@ -20,17 +21,27 @@ export const isDeployment = ({ text }: { readonly text: string }): boolean => te
 /** It holds code only. The contents of `envFile` and `files` may be secret, and journals store this. */
 export function moduleOf({
   base,
-  cache: { bundles, envFiles, files },
+  cache: { bundles, envFiles, files, images },
 }: Loader): NodeBundle & { readonly name: string } {
-  const packed: Packed = { bundles: [...bundles], envFiles: [...envFiles.keys()], files: [...files] };
+  const packed: Packed = {
+    bundles: [...bundles],
+    envFiles: [...envFiles.keys()],
+    files: [...files],
+    ...(images.size > 0 && { images: [...images] }),
+  };
   return { name: SERVICES, path: base, file: SERVICES, text: MARK + JSON.stringify(packed), map: "{}" };
 }
 
 const unpack = (text: string): Packed => JSON.parse(text.slice(MARK.length)) as Packed;
 
 export function loaderFrom({ path, text }: Pick<NodeBundle, "path" | "text">): Loader {
-  const { bundles, variables = [] } = unpack(text);
-  return new Loader(path, { bundles: new Map(bundles), envFiles: new Map(variables), files: new Set() });
+  const { bundles, variables = [], images } = unpack(text);
+  return new Loader(path, {
+    bundles: new Map(bundles),
+    envFiles: new Map(variables),
+    files: new Set(),
+    images: new Map(images),
+  });
 }
 
 /** The module for workers on other machines, with the variables of its `envFile`s, and what the user must know first. */

@@ -1,9 +1,11 @@
 /** The folder where a scenario's paths start. Programs see it as /app. */
 import { didYouMean } from "../../scenario/reading/diagnostics.ts";
+import { isImagePath } from "../../scenario/services/image-names.ts";
 import { bundleNode, type NodeBundle } from "../async/bundle.ts";
 import { Program } from "../async/guest.ts";
 import { builtin } from "../async/machine.ts";
 import { Sources } from "../async/sources.ts";
+import { findImage, nameOf, ONLY_LOCAL, type ImageSource } from "../images/find.ts";
 import { readEnvFile, type Variables } from "./env-file.ts";
 import { glueFor } from "./vitest.ts";
 
@@ -12,6 +14,8 @@ export interface Cache {
   readonly bundles: Map<string, NodeBundle>;
   readonly envFiles: Map<string, Variables>;
   readonly files: Set<string>;
+  /** The digests of images, by name or absolute path. */
+  readonly images: Map<string, string>;
 }
 
 export class Workspace {
@@ -50,6 +54,15 @@ export class Workspace {
     const absolute = paths.map((path) => this.resolve(path));
     for (const path of absolute) if (!envFiles.has(path)) envFiles.set(path, readEnvFile(path));
     return Object.fromEntries(absolute.flatMap((path) => Object.entries(envFiles.get(path) ?? {})));
+  }
+
+  /** An image is resolved once, so that all runs of a hunt use the same one. Throws a ProgramError. */
+  digestOf(source: ImageSource, options = ONLY_LOCAL): string {
+    const { images } = this.#cache;
+    const name = nameOf(source, this.folder);
+    const key = isImagePath(name) ? this.resolve(name) : name;
+    if (!images.has(key)) images.set(key, findImage(source, this.folder, options));
+    return images.get(key) as string;
   }
 
   /** `files` are on the disk of each of its processes. */

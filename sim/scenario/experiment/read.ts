@@ -16,7 +16,7 @@ export function readOneOrMany(shape: ShapeOf<"oneOrMany">, spot: Spot, reader: R
     const one = reader.read(shape.of, spot);
     return one === undefined ? undefined : [one];
   }
-  if (spot.node.items.length === 0) return reader.report(spot, "this list is empty");
+  if (spot.node.items.length === 0 && shape.mayBeEmpty !== true) return reader.report(spot, "this list is empty");
   return spot.node.items.map((item, position) => reader.read(shape.of, reader.below(spot, item, position))).filter((one) => one !== undefined);
 }
 

@@ -1,7 +1,13 @@
 /** The keys of a service that runs from an image. */
 import type { FileShape } from "../reading/shape.ts";
 
-const words = (summary: string): FileShape => ({ type: "oneOrMany", of: { type: "scalar" }, keepsOne: true, summary });
+const words = (summary: string): FileShape => ({
+  type: "oneOrMany",
+  of: { type: "scalar" },
+  keepsOne: true,
+  mayBeEmpty: true,
+  summary,
+});
 
 const build: FileShape = {
   type: "either",
@@ -55,9 +61,10 @@ export const imageFields: { readonly [key: string]: FileShape } = {
 
 /** They require `image` or `build`. */
 export const containerFields: { readonly [key: string]: FileShape } = {
-  entrypoint: words('Replaces the image\'s ENTRYPOINT, and drops its CMD. `""` leaves none.'),
+  entrypoint: words("Replaces the image's ENTRYPOINT, and drops its CMD. `[]` leaves none."),
   user: { type: "scalar", summary: "Replaces the image's USER: a name or a number, and optionally `:GROUP`." },
   workdir: { type: "text", summary: "Replaces the image's WORKDIR." },
+  hostname: { type: "scalar", summary: "Replaces the instance's name as the name of its machine." },
   stopSignal: { type: "scalar", summary: "Replaces the image's STOPSIGNAL, such as `SIGINT`." },
   mounts: { type: "list", of: mount, summary: "Files and folders of the project that the image sees." },
   volumes: {

@@ -77,6 +77,11 @@ export const servicesFields: { readonly [key: string]: FileShape } = {
     type: "text",
     summary: "With `services`, the module that exports `setup`, `client` or `operations`, `check` and `leader`.",
   },
+  imageDigests: {
+    type: "map",
+    values: { type: "text" },
+    summary: "In a failure file, the digest that each image had. A run warns if one differs.",
+  },
   folder: {
     type: "text",
     summary: "With `services`, the folder where paths start, which programs see as /app. Default: the scenario's.",

@@ -119,7 +119,7 @@ const converters: Converters = {
   either: ({ scalar, map }) => ({ anyOf: [schemaOf(scalar), schemaOf(map)] }),
   map: ({ values }) => ({ type: "object", minProperties: 1, additionalProperties: schemaOf(values) }),
   list: ({ of }) => ({ type: "array", items: schemaOf(of) }),
-  oneOrMany: ({ of }) => ({ anyOf: [schemaOf(of), { type: "array", items: schemaOf(of), minItems: 1 }] }),
+  oneOrMany: ({ of, mayBeEmpty }) => ({ anyOf: [schemaOf(of), { type: "array", items: schemaOf(of), minItems: mayBeEmpty === true ? 0 : 1 }] }),
   metric: ({ orLevel }) => ({ anyOf: [{ enum: [...Object.keys(metrics), ...(orLevel === true ? Object.keys(levels) : [])] }, { type: "string", pattern: OPERATION_METRIC }, { type: "string", pattern: DECLARED_METRIC }, { type: "string", pattern: PART_METRIC }, ...(orLevel === true ? [{ type: "string", pattern: LEVEL_WITH_ARGUMENT }] : [])] }),
   vary: () => ({ type: "object", minProperties: 1, additionalProperties: { anyOf: [{ type: "array", minItems: 1 }, { type: "object", minProperties: 1 }] } }),
   cells: () => ({ type: "object", minProperties: 1, additionalProperties: { type: "object" } }),

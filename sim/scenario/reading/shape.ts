@@ -105,7 +105,7 @@ type OwnShape = { readonly summary?: string } & (
   | { readonly type: "map"; readonly values: FileShape; readonly default?: { readonly [key: string]: unknown } }
   | { readonly type: "list"; readonly of: FileShape }
   /** One, or a list of them; held as the list, unless `keepsOne` is set. */
-  | { readonly type: "oneOrMany"; readonly of: FileShape; readonly keepsOne?: boolean }
+  | { readonly type: "oneOrMany"; readonly of: FileShape; readonly keepsOne?: boolean; readonly mayBeEmpty?: boolean }
   /** A metric's name; of an operation's latency only where the protocol serves it, as far as that is known. */
   | { readonly type: "metric"; readonly served?: readonly string[]; readonly orLevel?: boolean }
   /** What an experiment varies: values by the path of a setting. */

@@ -39,6 +39,7 @@ export interface Container {
   readonly entrypoint?: readonly string[] | undefined;
   readonly user?: string | undefined;
   readonly workdir?: string | undefined;
+  readonly hostname?: string | undefined;
   readonly stopSignal?: number | undefined;
   readonly mounts: readonly Mount[];
   readonly volumes: readonly string[];
@@ -113,6 +114,8 @@ export interface Deployment {
   readonly commandReleases?: readonly string[];
   /** The images that they install. */
   readonly imageReleases?: readonly string[];
+  /** What a failure file has recorded, by the image's name. */
+  readonly imageDigests?: { readonly [image: string]: string } | undefined;
 }
 
 /** The instances that no fault targets. */

@@ -14,6 +14,7 @@ export interface ContainerFile {
   readonly entrypoint?: Command;
   readonly user?: string;
   readonly workdir?: string;
+  readonly hostname?: string;
   readonly stopSignal?: string;
   readonly mounts?: readonly (Partial<Mount> | undefined)[];
   readonly volumes?: readonly string[];
@@ -73,11 +74,13 @@ function checkKeys(name: string, file: ContainerFile, reader: Reader, refuse: Re
     const hint = key === "files" ? "write `mounts: [{ from: …, to: … }]`" : undefined;
     if (spot !== undefined) reader.report(spot, `\`${key}\` cannot be used with an image`, hint);
   }
-  const { image, build, stopSignal } = file;
+  const { image, build, hostname, stopSignal } = file;
   const problem = image === undefined || isImagePath(image) ? undefined : imageNameProblem(image);
   if (problem !== undefined) refuse("image", ...problem);
   if (image !== undefined && build !== undefined && isImagePath(image))
     refuse("image", "with `build`, `image` is the name that the image gets, and cannot be a path");
+  if (hostname !== undefined && !/^[\w.-]{1,64}$/.test(hostname))
+    refuse("hostname", `${quote(hostname)} is not a host name`);
   if (stopSignal !== undefined && signalNumber(stopSignal) === undefined)
     refuse("stopSignal", `${quote(stopSignal)} is not a signal`, "for example SIGTERM, SIGINT or SIGQUIT");
 }
@@ -95,13 +98,14 @@ export function containerOf(name: string, file: ContainerFile, reader: Reader): 
     return undefined;
   }
   checkKeys(name, file, reader, refuse);
-  const { image, user, workdir, stopSignal, mounts = [], volumes = [] } = file;
+  const { image, user, workdir, hostname, stopSignal, mounts = [], volumes = [] } = file;
   return {
     image,
     build: buildOf(file.build),
     command: wordsOf("command", file, refuse),
     entrypoint: wordsOf("entrypoint", file, refuse),
     user,
+    hostname,
     workdir: workdir === undefined ? undefined : pathInImage(workdir, "workdir", refuse),
     stopSignal: stopSignal === undefined ? undefined : signalNumber(stopSignal),
     mounts: mounts.map(({ from = ".", to, readOnly = false } = {}, at) => ({
@@ -111,6 +115,17 @@ export function containerOf(name: string, file: ContainerFile, reader: Reader): 
     })),
     volumes: volumes.map((path, at) => mountPoint(path, `volumes.${at}`, refuse)),
   };
+}
+
+/** As in Docker's DNS, other machines also find it by its `hostname`. */
+export function withHostname(
+  hosts: readonly string[],
+  container: Container | undefined,
+  names: readonly string[],
+): readonly string[] {
+  const hostname = container?.hostname?.toLowerCase();
+  const isKnown = ["localhost", ...names, ...hosts].some((one) => String(one).toLowerCase() === hostname);
+  return hostname === undefined || isKnown ? hosts : [...hosts, hostname];
 }
 
 /** A test in Docker's form, such as `["CMD-SHELL", "pg_isready"]`, as a command. False for `NONE`. */

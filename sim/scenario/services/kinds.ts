@@ -22,7 +22,9 @@ export const serviceKinds: { readonly [key: string]: ServiceKindFormat } = {
       type: "oneOrMany",
       of: { type: "scalar" },
       keepsOne: true,
-      summary: "Any Linux program, which runs for real. A string is run by `sh -c`, and a list is executed directly.",
+      mayBeEmpty: true,
+      summary:
+        "Any Linux program, which runs for real. A string is run by `sh -c`, and a list is executed directly. With an image, it replaces CMD.",
     },
   },
   ...serverKinds,

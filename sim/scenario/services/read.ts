@@ -18,7 +18,7 @@ import {
   type DeploymentLoader,
 } from "./config.ts";
 import type { DeploymentOptions, ServiceConfig } from "./config.ts";
-import { containerOf, healthCheckOf, type ContainerFile } from "./container.ts";
+import { containerOf, healthCheckOf, withHostname, type ContainerFile } from "./container.ts";
 import { checkDeploys, releasesOf } from "./deploys.ts";
 import { isImagePath } from "./image-names.ts";
 import { afterOf, checkJobs, namedTargets, type After } from "./jobs.ts";
@@ -83,6 +83,7 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
     releases,
     commandReleases,
     imageReleases,
+    ...(file.imageDigests && { imageDigests: file.imageDigests }),
   };
   checkJobs(file, services, reader);
   checkNames(services, reader);
@@ -105,7 +106,7 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
 }
 
 function refuseWithoutServices(file: ScenarioFile, reader: Reader): void {
-  for (const key of ["test", "folder"]) refuseKey(reader, key, `\`${key}\` requires \`services\``);
+  for (const key of ["test", "folder", "imageDigests"]) refuseKey(reader, key, `\`${key}\` requires \`services\``);
   for (const [at, item] of (file.faults ?? []).entries())
     if (item?.kind === "deploy" && item.isCommand !== true)
       refuseKey(reader, `faults.${at}.deploy`, "`deploy` requires `services`", "a protocol has `upgrade` instead");
@@ -141,7 +142,7 @@ function serviceOf(name: string, file: ServiceFile, reader: Reader): ServiceConf
     kind,
     spec: file[kind],
     instances,
-    hosts,
+    hosts: withHostname(hosts, container, [name, ...instances]),
     env,
     envFile,
     files,

@@ -1,0 +1,19 @@
+/**
+ * `node unpack-image.js ARCHIVE CACHE [LABEL]` unpacks an image and prints an `Unpacked`. It is a process of its own
+ * because the tar parser is asynchronous, and a run is not. With a label it shows its progress.
+ */
+import type { Unpacked } from "../guests/images/description.ts";
+import { Refusal } from "../guests/images/unpack/refusal.ts";
+import { unpackImage } from "../guests/images/unpack/unpack.node.ts";
+
+const [archive = "", cache = "", label] = process.argv.slice(2);
+
+function showProgress(number: number, count: number): void {
+  if (label !== undefined) console.error(`Unpacking ${label}: layer ${number} of ${count}`);
+}
+
+const outcome: Unpacked = await unpackImage(archive, cache, showProgress).then(
+  (digest) => ({ digest }),
+  (error: NodeJS.ErrnoException) => ({ problem: error.message, isRefused: error instanceof Refusal }),
+);
+console.log(JSON.stringify(outcome));

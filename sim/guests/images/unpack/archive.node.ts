@@ -1,0 +1,132 @@
+/** Finds an image's configuration and layers in a docker-archive or an OCI layout. Each may be a tar file or a folder. */
+import { createHash } from "node:crypto";
+import { createWriteStream, realpathSync, statSync } from "node:fs";
+import { posix } from "node:path";
+import { pipeline } from "node:stream/promises";
+import { Refusal, shown } from "./refusal.ts";
+import { bytesOf, collect, compressionOf, decompressed, readTar, type Extent } from "./streams.node.ts";
+
+/** Undefined if the archive has no such file. */
+type Members = (name: string) => Extent | undefined;
+type Json = { readonly [key: string]: unknown };
+
+export interface Archive {
+  /** Of the configuration, which is what Docker calls the image's id. */
+  readonly digest: string;
+  readonly configuration: Json;
+  /** Each with the digest of its uncompressed bytes. */
+  readonly layers: readonly { readonly extent: Extent; readonly digest: string }[];
+}
+
+interface Manifest {
+  readonly configuration: string;
+  readonly layers: readonly string[];
+}
+
+const MAX_JSON_BYTES = 16 << 20;
+const MAX_NESTING = 8;
+const DIGEST = /^sha256:[\da-f]{64}$/;
+/** By `process.arch`. */
+const ARCHITECTURE = process.arch === "x64" ? "amd64" : process.arch;
+
+const fieldsOf = (value: unknown): Json => Object(value) as Json;
+const listOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
+const wholeFile = (path: string): Extent => ({ path, start: 0, size: statSync(path).size });
+
+function folderMembers(path: string): Members {
+  const folder = realpathSync(path);
+  return (name) => {
+    const file = posix.join(folder, name);
+    if (name.includes("\0") || statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return undefined;
+    if (!realpathSync(file).startsWith(`${folder}/`)) throw new Refusal(`${shown(name)} leads outside its folder`);
+    return wholeFile(file);
+  };
+}
+
+async function tarMembers(path: string, scratch: string): Promise<Members> {
+  let whole = wholeFile(path);
+  if ((await compressionOf(whole)) !== undefined) {
+    await pipeline(decompressed(whole), createWriteStream(`${scratch}/archive`));
+    whole = wholeFile(`${scratch}/archive`);
+  }
+  const files = new Map<string, Extent>();
+  // `docker save` writes a repeated layer as a link.
+  const links = new Map<string, string>();
+  await readTar(bytesOf(whole), ({ name, type, linkname, size, byteOffset }) => {
+    const key = posix.normalize(name);
+    if (type === "file") files.set(key, { path: whole.path, start: byteOffset, size });
+    else if (linkname) links.set(key, posix.join(type === "symlink" ? posix.dirname(key) : ".", linkname));
+  });
+  return (name) => files.get(links.get(posix.normalize(name)) ?? posix.normalize(name));
+}
+
+function memberOf(members: Members, name: string): Extent {
+  const extent = members(name);
+  if (extent === undefined) throw new Refusal(`${shown(name)} is missing from it`);
+  return extent;
+}
+
+/** A file that is named after a digest must have it. */
+async function readJson(members: Members, name: string): Promise<{ value: unknown; digest: string }> {
+  const extent = memberOf(members, name);
+  if (extent.size > MAX_JSON_BYTES) throw new Refusal(`its ${shown(name)} has over 16 MiB`);
+  const bytes = await collect(bytesOf(extent));
+  const hash = createHash("sha256").update(bytes).digest("hex");
+  const named = /([\da-f]{64})(\.json)?$/.exec(name)?.[1] ?? hash;
+  if (named !== hash) throw new Refusal(`its ${shown(name)} is damaged: the content has the digest sha256:${hash}`);
+  try {
+    return { value: JSON.parse(String(bytes)), digest: `sha256:${hash}` };
+  } catch {
+    throw new Refusal(`its ${shown(name)} is not JSON`);
+  }
+}
+
+function blobOf(descriptor: unknown): string {
+  const digest = String(fieldsOf(descriptor)["digest"]);
+  if (!DIGEST.test(digest)) throw new Refusal(`${shown(digest)} is not a SHA-256 digest`);
+  return `blobs/${digest.replace(":", "/")}`;
+}
+
+/** The manifests for this machine, through nested indexes. Attestations have the platform `unknown`. */
+async function ociManifests(members: Members, name: string, seen = new Set<string>(), depth = 0): Promise<Manifest[]> {
+  if (seen.has(name) || depth > MAX_NESTING) return [];
+  seen.add(name);
+  const { manifests, config, layers } = fieldsOf((await readJson(members, name)).value);
+  if (manifests === undefined) return [{ configuration: blobOf(config), layers: listOf(layers).map(blobOf) }];
+  const found: Manifest[] = [];
+  for (const descriptor of listOf(manifests)) {
+    const { os = "linux", architecture = ARCHITECTURE } = fieldsOf(fieldsOf(descriptor)["platform"]);
+    if (os === "linux" && architecture === ARCHITECTURE)
+      found.push(...(await ociManifests(members, blobOf(descriptor), seen, depth + 1)));
+  }
+  return found;
+}
+
+async function manifestsOf(members: Members): Promise<Manifest[]> {
+  if (members("manifest.json") !== undefined)
+    return listOf((await readJson(members, "manifest.json")).value)
+      .map(fieldsOf)
+      .map((one) => ({ configuration: String(one["Config"]), layers: listOf(one["Layers"]).map(String) }));
+  if (members("index.json") !== undefined) return ociManifests(members, "index.json");
+  throw new Refusal("it has neither the manifest.json of `docker save` nor the index.json of an OCI layout");
+}
+
+/** A compressed archive is written to `scratch` first. */
+export async function openArchive(path: string, scratch: string): Promise<Archive> {
+  const members = statSync(path).isDirectory() ? folderMembers(path) : await tarMembers(path, scratch);
+  const manifests = await manifestsOf(members);
+  const [manifest] = manifests;
+  const count = new Set(manifests.map(({ configuration }) => configuration)).size;
+  if (manifest === undefined) throw new Refusal(`it has no image for linux/${ARCHITECTURE}`);
+  if (count > 1) throw new Refusal(`it has ${count} images, and must have one`);
+  const { value, digest } = await readJson(members, manifest.configuration);
+  const configuration = fieldsOf(value);
+  const platform = `${String(configuration["os"] || "linux")}/${String(configuration["architecture"] || ARCHITECTURE)}`;
+  if (platform !== `linux/${ARCHITECTURE}`)
+    throw new Refusal(`it is built for ${shown(platform)}, and this machine is linux/${ARCHITECTURE}`);
+  const digests = listOf(fieldsOf(configuration["rootfs"])["diff_ids"]);
+  if (digests.length !== manifest.layers.length)
+    throw new Refusal("its manifest and its configuration differ in the number of layers");
+  const layers = manifest.layers.map((name, at) => ({ extent: memberOf(members, name), digest: String(digests[at]) }));
+  return { digest, configuration, layers };
+}

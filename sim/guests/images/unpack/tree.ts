@@ -1,0 +1,149 @@
+/**
+ * An image's files in memory, as its layers leave them (OCI image specification, "Applying changesets"). Paths and links
+ * are resolved here, so that no write to the real disk passes through a link.
+ */
+import { Refusal, shown } from "./refusal.ts";
+
+export interface Attributes {
+  readonly uid: number;
+  readonly gid: number;
+  readonly mode: number;
+  readonly mtimeSeconds: number;
+}
+
+export type Content =
+  /** `blob` names the staged file. Hard links share it. */
+  | { readonly type: "file"; readonly blob: string }
+  | { readonly type: "link"; readonly target: string }
+  | { readonly type: "folder"; readonly children: Map<string, TreeNode> };
+
+/** `layer` is the last one that named it, or something in it. */
+export type TreeNode = Content & { attributes: Attributes; layer: number };
+export type Folder = Extract<TreeNode, { type: "folder" }>;
+
+const WHITEOUT = ".wh.";
+const OPAQUE = ".wh..wh..opq";
+/** Linux's limits. */
+const MAX_LINKS = 40;
+const MAX_NAME_BYTES = 255;
+const MAX_DEPTH = 256;
+const IMPLIED: Attributes = { uid: 0, gid: 0, mode: 0o755, mtimeSeconds: 0 };
+
+const partsOf = (path: string): string[] => path.split("/").filter((name) => name !== "" && name !== ".");
+
+/** The names from the root on. Undefined if `..` leads above it. */
+function normalized(path: string, from: readonly string[] = []): string[] | undefined {
+  const names = [...from];
+  for (const name of partsOf(path))
+    if (name !== "..") names.push(name);
+    else if (names.pop() === undefined) return undefined;
+  return names;
+}
+
+function namesOf(path: string): string[] {
+  const names = normalized(path);
+  if (names === undefined) throw new Refusal(`the path ${shown(path)} leads outside the image's root`);
+  return names;
+}
+
+/** Removes what earlier layers put into a folder. */
+function removeLower(folder: Folder, layer: number, only?: string): void {
+  for (const name of only === undefined ? folder.children.keys() : [only]) {
+    const child = folder.children.get(name);
+    if (child?.layer !== layer) folder.children.delete(name);
+    else if (child.type === "folder") removeLower(child, layer);
+  }
+}
+
+export class Tree {
+  readonly root: Folder = { type: "folder", children: new Map(), attributes: IMPLIED, layer: 0 };
+  #layer = 0;
+
+  startLayer(): void {
+    this.#layer += 1;
+  }
+
+  /** Applies the entry if it is a whiteout, which hides files of earlier layers. */
+  applyWhiteout(path: string): boolean {
+    const names = namesOf(path);
+    const at = names.findIndex((name) => name.startsWith(WHITEOUT));
+    const name = names[at];
+    if (name === undefined) return false;
+    // Anything below such a name is the bookkeeping of AUFS.
+    const folder = at === names.length - 1 ? this.#walk(names.slice(0, at), path, false)?.at(-1) : undefined;
+    if (folder !== undefined)
+      removeLower(folder, this.#layer, name === OPAQUE ? undefined : name.slice(WHITEOUT.length));
+    return true;
+  }
+
+  add(path: string, content: Content, attributes: Attributes): void {
+    const names = namesOf(path);
+    const name = names.pop();
+    if (name === undefined) {
+      if (content.type !== "folder") throw new Refusal("its root is not a folder");
+      return void (this.root.attributes = attributes);
+    }
+    const folders = this.#walk(names, path, true) as Folder[];
+    if (content.type === "link") checkLink(path, content.target, folders.length - 1);
+    const { children } = folders.at(-1) as Folder;
+    const old = children.get(checked(name, path));
+    const kept = old?.type === "folder" && content.type === "folder" ? old : content;
+    children.set(name, { ...kept, attributes, layer: this.#layer });
+  }
+
+  addHardLink(path: string, target: string): void {
+    const names = normalized(target);
+    const link = `the hard link ${shown(path)} to ${shown(target)}`;
+    if (names === undefined) throw new Refusal(`${link} leads outside the image's root`);
+    const name = names.pop() ?? "";
+    const node = this.#walk(names, path, false)?.at(-1)?.children.get(name);
+    if (node === undefined || node.type === "folder") throw new Refusal(`${link} leads to no file of the image`);
+    this.add(path, node, node.attributes);
+  }
+
+  /** For a device or a FIFO, which replaces a file and is itself left out. */
+  remove(path: string): void {
+    const names = namesOf(path);
+    const name = names.pop() ?? "";
+    this.#walk(names, path, false)?.at(-1)?.children.delete(name);
+  }
+
+  /** The folders from the root to the last of `names`. Undefined if one is missing, and is not to be created. */
+  #walk(names: readonly string[], path: string, creates: boolean): Folder[] | undefined {
+    const folders = [this.root];
+    const rest = names.toReversed();
+    for (let links = 0, name = rest.pop(); name !== undefined; name = rest.pop()) {
+      const { children } = folders.at(-1) as Folder;
+      if (name === "..") {
+        if (folders.length === 1) throw new Refusal(`the path ${shown(path)} leads outside the image's root`);
+        folders.pop();
+        continue;
+      }
+      if (creates && !children.has(name))
+        children.set(checked(name, path), { type: "folder", children: new Map(), attributes: IMPLIED, layer: 0 });
+      const node = children.get(name);
+      if (node?.type === "folder") folders.push(node);
+      else if (node?.type === "link") {
+        if ((links += 1) > MAX_LINKS) throw new Refusal(`the path ${shown(path)} has a loop of links`);
+        if (node.target.startsWith("/")) folders.length = 1;
+        rest.push(...partsOf(node.target).toReversed());
+      } else if (creates) throw new Refusal(`the path ${shown(path)} passes through a file`);
+      else return undefined;
+      if (folders.length > MAX_DEPTH) throw new Refusal(`the path ${shown(path)} is over ${MAX_DEPTH} folders deep`);
+    }
+    if (creates) for (const folder of folders) folder.layer = this.#layer;
+    return folders;
+  }
+}
+
+function checked(name: string, path: string): string {
+  if (Buffer.byteLength(name) <= MAX_NAME_BYTES) return name;
+  throw new Refusal(`the path ${shown(path)} has a name of over ${MAX_NAME_BYTES} bytes`);
+}
+
+/** An absolute target starts at the image's root. */
+function checkLink(path: string, target: string, depth: number): void {
+  if (target === "") throw new Refusal(`the link ${shown(path)} has no target`);
+  if (normalized(target, target.startsWith("/") ? [] : Array.from({ length: depth }, () => "")) === undefined)
+    throw new Refusal(`the link ${shown(path)} to ${shown(target)} leads outside the image's root`);
+}
