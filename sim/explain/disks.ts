@@ -1,5 +1,6 @@
 /** Faults of disks, and what nodes meet on them, in words. */
 import type { TraceEvent } from "../trace/event.ts";
+import { lostFileOf, type LostFile } from "../trace/lost-files.ts";
 import type { FaultData } from "./fault.ts";
 import { formatDistribution, formatShare } from "./quantity.ts";
 import { formatValue, listOf } from "./value.ts";
@@ -31,7 +32,7 @@ export function diskPhrase(kind: string, data: FaultData): string | undefined {
 
 const some = (data: FaultData, what: string): string => (data["rate"] === undefined || data["rate"] === 1 ? what : `${formatShare(data["rate"])} of ${what}`);
 
-const noticed = ({ detected }: FaultData): string => (detected === undefined ? "" : detected === true ? " (a checksum detects it at the next boot)" : " (no checksum detects it)");
+const noticed = ({ detected }: FaultData): string => (detected === undefined || detected === null ? "" : detected === true ? " (a checksum detects it at the next boot)" : " (no checksum detects it)");
 
 /** An event of a disk: `n1 gets a disk error: a sync failed`. */
 export function describeDisk(event: TraceEvent, who: string): string {
@@ -45,7 +46,22 @@ export function describeDisk(event: TraceEvent, who: string): string {
   }
 }
 
-function describeDamage({ name, reason, data }: TraceEvent, who: string): string {
+const MAX_NAMED_FILES = 3;
+
+/** `its unsynced writes to /data/log and the creation of /data/index` */
+export function describeLostFiles(files: readonly LostFile[]): string {
+  const named = files.slice(0, MAX_NAMED_FILES);
+  const phrases = [...new Set(named.map(({ lost }) => lost))].map((kind) => {
+    const paths = listOf(named.filter(({ lost }) => lost === kind).map(({ path }) => path));
+    return kind === "writes" ? `its unsynced writes to ${paths}` : `the ${kind} of ${paths}`;
+  });
+  return listOf(files.length > named.length ? [...phrases, "changes to other files"] : phrases);
+}
+
+function describeDamage(event: TraceEvent, who: string): string {
+  const { name, reason, data } = event;
+  const lostFile = lostFileOf(event);
+  if (lostFile !== undefined) return `${who} loses ${describeLostFiles([lostFile])} in the crash`;
   const { at, to, was, is } = (data ?? {}) as { readonly [part: string]: unknown };
   const file = name === "" ? "the saved state" : name;
   const place = at === undefined ? file : `${file} at ${String(at)}`;

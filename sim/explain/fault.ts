@@ -110,6 +110,8 @@ function lossPhrase(lose: unknown): string {
       return " (all data on disk is lost)";
     case "torn":
       return " (unsynced writes are torn)";
+    case "reordered":
+      return " (unsynced writes are reordered, and some are lost)";
     case "unsynced":
       return " (unsynced writes are lost)";
     default:

@@ -6,6 +6,7 @@ import { formatMetric, type SummedUnit } from "../explain/units.ts";
 import { PassingMap } from "../data/passing-map.ts";
 import type { AnyProtocol } from "../protocol.ts";
 import { LEAVES, type TraceEvent, type TraceSink } from "../trace/event.ts";
+import { BY_CRASH } from "../trace/lost-files.ts";
 import { longPollOf } from "../trace/outage.ts";
 import { alertMetrics } from "./alerts/metrics.ts";
 import { Cluster, clusterMetrics } from "./cluster.ts";
@@ -415,7 +416,7 @@ export class Metrics implements TraceSink {
       case "resume":
         return this.#elections.follow("resume", event);
       case "damage":
-        this.#disks.damaged += 1;
+        if (event.reason !== BY_CRASH) this.#disks.damaged += 1;
         return;
       case "diskError":
         this.#disks.errors += 1;

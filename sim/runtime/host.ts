@@ -1,5 +1,6 @@
 /** The interface between the runtime and a host: the inputs that a host supplies, and the services that it provides. */
 import type { AnyMessage, Answer, DiskError, NodeId, Operation, Reply, Request, Value } from "../protocol.ts";
+import type { LostFile } from "../trace/lost-files.ts";
 import type { Effect, Origin } from "./context.ts";
 import type { Orchestrator } from "./process.ts";
 import type { Transport } from "./requests/requester.ts";
@@ -35,8 +36,6 @@ export interface Machine {
   /** The monotonic clock on which timers run, in nanoseconds. */
   readonly steadyNow: number;
   readonly lostUnsynced: boolean;
-  /** Whether the last crash may have kept a part of those writes. */
-  readonly wasTorn?: boolean;
   /** How many crashes have lost the whole disk. */
   readonly diskWipes: number;
   /** A number in [0, 1). */
@@ -52,6 +51,28 @@ export interface DiskFaults {
   isFull(): boolean;
   /** Decides whether a sync fails, and returns what then happens to its pages. */
   failSync(): "clean" | "dirty" | undefined;
+  /** From now on, crashes and bit rot also reach these files. */
+  attach(files: GuestFiles): void;
+}
+
+/** The ways in which a crash loses unsynced changes, and nothing else. */
+export type PartialLoss = "unsynced" | "torn" | "reordered";
+
+/** `at` is an offset in the file, and `was` and `is` are the values of that byte. */
+export interface FlippedBit {
+  readonly path: string;
+  readonly at: number;
+  readonly was: number;
+  readonly is: number;
+}
+
+/** The files of a guest that keeps them outside the simulated disk, as a real program does. */
+export interface GuestFiles {
+  crash(lose: PartialLoss, steadyNs: number, seed: number): readonly LostFile[];
+  /** Undefined if no file has synced data. */
+  flipBit(seed: number): FlippedBit | undefined;
+  /** Makes every change so far durable. */
+  flush(): void;
 }
 
 /** The effects that the runtime passes to its host unchanged. */
@@ -75,7 +96,6 @@ export interface Host extends Transport {
   readonly steadyNow?: number;
   /** Whether the node's last crash lost the writes that were not synced. */
   readonly lostUnsynced?: boolean;
-  readonly wasTorn?: boolean;
   readonly diskWipes?: number;
   readonly orchestrator?: Orchestrator;
   takeDiskFaults?(): DiskFaults;

@@ -5,7 +5,6 @@ import type { Topology } from "./topology.ts";
 /** A guest's view of its host, for one boot. */
 export class HostMachine implements Machine {
   readonly lostUnsynced: boolean;
-  readonly wasTorn: boolean;
   readonly diskWipes: number;
   readonly orchestrator: Machine["orchestrator"];
   readonly #host: Host;
@@ -14,7 +13,6 @@ export class HostMachine implements Machine {
 
   constructor(host: Host, topology: Topology, place: Place) {
     this.lostUnsynced = host.lostUnsynced === true;
-    this.wasTorn = host.wasTorn === true;
     this.diskWipes = host.diskWipes ?? 0;
     this.orchestrator = host.orchestrator;
     this.#host = host;

@@ -94,7 +94,7 @@ export const eventSchema: { readonly [Kind in EventKind]: { readonly means: stri
   connect: { means: "A node re-establishes a broken connection to a peer.", fields: ["node", "incarnation", "nodeTime", "peer"] },
   disconnect: { means: "A node detects that its connection to a peer broke. data: { lost }, the ids of the lost messages.", fields: ["node", "incarnation", "nodeTime", "peer", "fault", "data"] },
   diskError: { means: "A disk operation returns an error. name: write or sync. reason: full or failed.", fields: ["node", "incarnation", "nodeTime", "fault", "name", "reason"] },
-  damage: { means: "Data on disk is corrupted. name: the file, or empty for the saved state. reason: bitrot, lost or misdirected.", fields: ["node", "fault", "name", "reason", "data"] },
+  damage: { means: "Data on disk is corrupted. name: the file, or empty for the saved state. reason: bitrot, lost, misdirected, or crash for an unsynced change to a real program's file. data.lost is then writes, creation, removal or replacement.", fields: ["node", "fault", "name", "reason", "data"] },
   recover: { means: "A node detects disk corruption at boot. name: its response, which is halt, discard or truncate.", fields: ["node", "incarnation", "nodeTime", "name", "reason", "data"] },
   wait: { means: "A message waits for a busy link. data: the wait in nanoseconds.", fields: ["node", "operation", "attempt", "message", "peer", "name", "data", "queue"] },
 };

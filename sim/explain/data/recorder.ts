@@ -1,5 +1,6 @@
 /** Follows a run of services, and records each statement, command, request and file operation with the work that sent it. */
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
+import { lostFileOf, type LostFile } from "../../trace/lost-files.ts";
 import { ELECTED } from "../../trace/service-names.ts";
 import type { FaultData } from "../fault.ts";
 import { endpointName, type Names } from "../names.ts";
@@ -21,6 +22,8 @@ export interface Fault {
   until?: Moment;
   /** For a crash: whether the disk lost what was not synced. */
   losesData?: boolean;
+  /** The files of a real program that it changed. */
+  lostFiles?: LostFile[];
 }
 
 export interface Recording {
@@ -131,6 +134,7 @@ export class DataRecorder implements TraceSink {
     else if (kind === "write") this.#onFile(event);
     else if (kind === "emit") this.#onEmit(event);
     else if (kind === "crash") this.#onCrash(event);
+    else if (kind === "damage") this.#onDamage(event);
     else if (kind === "fault" || kind === "faultEnd") this.#onFault(event);
     else if (kind === "timer" && name === "wake") this.#works.continues(event.id, this.#works.causeOf(event));
     else if (event.node >= this.#names.nodes.length) this.#onTest(event);
@@ -203,6 +207,13 @@ export class DataRecorder implements TraceSink {
     const fault = this.#faults.findLast((one) => one.fault === event.fault && event.fault >= 0);
     if (fault !== undefined) fault.losesData = event.name !== "nothing";
     else if (hasWork) this.#faults.push({ fault: -1, name: "exit", nodes: [node], from, until: from });
+  }
+
+  #onDamage(event: TraceEvent): void {
+    const file = lostFileOf(event);
+    const fault = this.#faults.findLast((one) => one.fault === event.fault);
+    if (file === undefined || fault === undefined) return;
+    if (!(fault.lostFiles ??= []).some(({ path }) => path === file.path)) fault.lostFiles.push(file);
   }
 
   #onSend(event: TraceEvent): void {

@@ -72,7 +72,7 @@ export type DataStep =
   | (StepBase & { readonly type: "leader"; readonly node: string })
   | (StepBase & { readonly type: "fault"; readonly untilNs?: number } & Pick<
         Fault,
-        "name" | "nodes" | "data" | "losesData"
+        "name" | "nodes" | "data" | "losesData" | "lostFiles"
       >);
 
 export interface DataStory {
@@ -326,9 +326,13 @@ class Teller {
     const faults = recording.faults.filter(
       (one) => this.#suspects.faults.includes(one) || (earlier.includes(one) && isOfFailover(one)),
     );
-    return faults.slice(-4).map(({ name, nodes, data, from, until, losesData }, at, { length }) => {
+    return faults.slice(-4).map(({ name, nodes, data, from, until, losesData, lostFiles }, at, { length }) => {
       const weight = isRace ? WEIGHT.context : losesData === undefined && name !== "exit" ? WEIGHT.fault : WEIGHT.death;
-      const optional = { ...(until && { untilNs: until.timeNs }), ...(losesData !== undefined && { losesData }) };
+      const optional = {
+        ...(until && { untilNs: until.timeNs }),
+        ...(losesData !== undefined && { losesData }),
+        ...(lostFiles && { lostFiles }),
+      };
       return {
         type: "fault",
         ...from,

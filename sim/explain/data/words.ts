@@ -1,4 +1,5 @@
 /** The steps and lanes of a service's failure in words. */
+import { describeLostFiles } from "../disks.ts";
 import { describeFault } from "../fault.ts";
 import { shorten } from "../shorten.ts";
 import { countOf, formatDuration } from "../units.ts";
@@ -60,9 +61,11 @@ const FAULTS: { readonly [name: string]: string } = {
   isolate: "is isolated",
 };
 
-function faultText({ name, nodes, data, timeNs, untilNs = timeNs, losesData }: DataStep & { type: "fault" }): string {
+function faultText(step: DataStep & { type: "fault" }): string {
+  const { name, nodes, data, timeNs, untilNs = timeNs, losesData, lostFiles } = step;
   const length = untilNs > timeNs && losesData === undefined ? ` for ${roughly(untilNs - timeNs)}` : "";
-  const loss = losesData === true ? ", and loses its memory and all that it has not synced" : "";
+  const lost = lostFiles === undefined ? "all that it has not synced" : describeLostFiles(lostFiles);
+  const loss = losesData === true ? `, and loses its memory and ${lost}` : "";
   if (Object.hasOwn(FAULTS, name) && nodes.length === 1) return `${nodes[0]} ${FAULTS[name]}${length}${loss}`;
   if (data !== undefined && !Object.hasOwn(FAULTS, name)) return describeFault(name, data) + (length && `,${length}`);
   return `fault: ${name} ${nodes.join(", ")}`.trim() + length + loss;

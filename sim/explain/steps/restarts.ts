@@ -1,5 +1,7 @@
 /** What each crash cost its node: the writes that were not synced, and the state that was missing after the restart. */
 import type { Annotation, FieldChange, TraceEvent } from "../../trace/event.ts";
+import { lostFileOf, type LostFile } from "../../trace/lost-files.ts";
+import { describeLostFiles } from "../disks.ts";
 import { countOf } from "../units.ts";
 import { formatValue, listOf } from "../value.ts";
 import { FilePaths, journalEntryOf } from "../wire/files.ts";
@@ -9,8 +11,8 @@ export interface Crash {
   readonly timeNs: number;
   readonly node: number;
   readonly fault: number;
-  /** The files whose unsynced writes it lost. */
-  readonly files: readonly string[];
+  /** The files whose unsynced changes it lost. */
+  readonly files: LostFile[];
   /** `losses`: a phrase for each lost thing. Records are often parallel, and lose the same keys, which count once. */
   restart?: { readonly event: number; readonly timeNs: number; readonly losses: Map<string, string> };
 }
@@ -34,11 +36,14 @@ export class Restarts {
 
   event(event: TraceEvent): void {
     const { kind, id, time, node, name, fault } = event;
+    const lostFile = lostFileOf(event);
     if (kind === "write") this.#write(event);
+    else if (lostFile !== undefined) this.#stateOf(node).crash?.files.push(lostFile);
     else if (kind === "synced") this.#stateOf(node).unsynced.clear();
     else if (kind === "crash") {
       const state = this.#stateOf(node);
-      const files = name === "unsynced" || name === "torn" ? [...state.unsynced] : [];
+      const paths = name === "unsynced" || name === "torn" || name === "reordered" ? [...state.unsynced] : [];
+      const files = paths.map((path): LostFile => ({ path, lost: "writes" }));
       state.unsynced.clear();
       this.crashes.push((state.crash = { event: id, timeNs: time, node, fault, files }));
     } else if (kind === "boot") {
@@ -125,5 +130,5 @@ export function describeRestart({ restart }: Crash): string {
 
 /** `loses its unsynced writes to /app/kv.log`; undefined if all was synced. */
 export function describeUnsynced({ files }: Crash): string | undefined {
-  return files.length === 0 ? undefined : `loses its unsynced writes to ${listOf(files.slice(0, 3))}`;
+  return files.length === 0 ? undefined : `loses ${describeLostFiles(files)}`;
 }

@@ -1,5 +1,6 @@
 /** One pass over a run, which collects what its steps are chosen from. */
 import { TraceEvent, VERSION, type Annotation, type TraceHeader, type TraceSink } from "../../trace/event.ts";
+import { BY_CRASH } from "../../trace/lost-files.ts";
 import { Influence } from "../influence.ts";
 import { Story } from "../story.ts";
 import { formatValue } from "../value.ts";
@@ -102,7 +103,7 @@ export class Survey implements TraceSink {
     if (kind === "emit" || kind === "crash") this.#observe(event);
     else if (kind === "invoke") this.invocations.push(id);
     else if (kind === "ok" || kind === "fail" || kind === "info") this.completions.set(event.operation, id);
-    else if (kind === "damage" || kind === "diskError") this.diskEvents.push(id);
+    else if ((kind === "damage" && event.reason !== BY_CRASH) || kind === "diskError") this.diskEvents.push(id);
     else if (kind === "fault" && Object(data).did !== false) this.faults.set(event.fault, { start: copyOf(event) });
     else if (kind === "faultEnd" && this.faults.has(event.fault)) this.faults.get(event.fault)!.end = copyOf(event);
   }

@@ -99,9 +99,13 @@ export class Boot {
     this.settle();
   }
 
-  onSynced(thread: number, hasFailed: boolean): void {
+  onSynced(thread: number, failedPages: "clean" | "dirty" | undefined): void {
     this.syncingThreads.delete(thread);
-    this.#operations.push({ kind: "synced", id: thread, values: [hasFailed ? EIO : 0] });
+    this.#operations.push({
+      kind: "synced",
+      id: thread,
+      values: [failedPages === undefined ? 0 : EIO, failedPages === "clean"],
+    });
     this.settle();
   }
 

@@ -5,6 +5,7 @@ import type { ServiceConfig } from "../../scenario/services/config.ts";
 import { REFUSE_SERVERS } from "../../scenario/services/servers.ts";
 import { UnsupportedError } from "../async/guest.ts";
 import type { Instance, ServicesRun } from "../services/kind.ts";
+import { ProgramFiles } from "./disk.ts";
 import { ProgramError } from "./errors.ts";
 import { lease } from "./pool.ts";
 import type { Image, Sandbox } from "./sandbox.ts";
@@ -40,24 +41,19 @@ export class Host {
     this.#endedAtNs = steadyNs;
   }
 
-  /** Leaves on the disk what the end of the previous boot left there. */
+  /** Ends what is left of the previous boot. A crash has already changed the files. */
   recover(machine: Machine): {
     isFirst: boolean;
     crashedAtNs: number | undefined;
     wasStopped: boolean;
   } {
-    const { steadyNow, lostUnsynced, wasTorn = false, diskWipes } = machine;
+    const { lostUnsynced, diskWipes } = machine;
     const [endedAtNs, isWiped] = [this.#endedAtNs, diskWipes > this.#wipes];
     this.#wipes = diskWipes;
+    machine.takeDiskFaults?.()?.attach(new ProgramFiles(this.sandbox));
     if (endedAtNs === undefined) return { isFirst: true, crashedAtNs: undefined, wasStopped: false };
-    const lose = { kind: "lose", values: [(steadyNow - endedAtNs) / 1e6, false, wasTorn] } as const;
     if (isWiped) this.sandbox.reset();
-    else
-      this.sandbox.supervisor.request([{ kind: "kill" }, ...(lostUnsynced ? [lose] : [])], {
-        steadyNs: steadyNow,
-        clockNs: 0,
-        seed: Math.floor(machine.random() * 2 ** 32),
-      });
+    else this.sandbox.supervisor.request([{ kind: "kill" }], { steadyNs: endedAtNs, clockNs: 0, seed: 0 });
     this.sandbox.clearSharedMemory();
     return { isFirst: false, crashedAtNs: lostUnsynced ? endedAtNs : undefined, wasStopped: this.#hasExited };
   }

@@ -3,12 +3,12 @@
 // oxfmt-ignore
 const operations = [
   "describe", "isolate", "mount", "unmount", "mirror", "map", "start", "kill", "lose", "signal", "accept", "connected",
-  "fail", "data", "end", "pause", "synced", "stdin", "trace",
+  "fail", "data", "end", "pause", "synced", "stdin", "flip", "flush", "trace",
 ] as const;
 // oxfmt-ignore
 const records = [
   "done", "failed", "folder", "result", "listen", "bind", "connect", "keepAlive", "data", "end", "closed", "full", "sync",
-  "output", "stdout", "input", "exited", "refused", "call", "busy",
+  "output", "stdout", "input", "exited", "refused", "lost", "flipped", "call", "busy",
 ] as const;
 export const refusals = [
   "call",

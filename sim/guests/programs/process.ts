@@ -166,7 +166,7 @@ export class ProgramProcess implements ServiceProcess {
   onSynced(thread: Value): void {
     this.#orchestrator.serving = this.#syncedFor.get(thread as number) ?? this.#orchestrator.serving;
     this.#noteWork();
-    this.#handle(() => this.#boot.onSynced(thread as number, this.#diskFaults?.failSync() !== undefined));
+    this.#handle(() => this.#boot.onSynced(thread as number, this.#diskFaults?.failSync()));
   }
 
   terminate(): void {

@@ -33,8 +33,8 @@ export const REFUSE_SERVERS = "SPLITBRAIN_REFUSE_SERVERS";
 
 const settings = (summary: string): FileShape => ({ type: "map", values: { type: "scalar" }, summary });
 
-/** A real program's disk can be slow, full or failing, but its files are never damaged. */
-export const UNSIMULATED_DAMAGE = ["bitrot", "lostWrite", "misdirected"];
+/** A real program's disk can be slow, full, failing or rotting, but a write that it has synced is where it belongs. */
+export const UNSIMULATED_DAMAGE = ["lostWrite", "misdirected"];
 const omits = [...UNSIMULATED_DAMAGE, "deploy"];
 
 export const serverKinds: { readonly [key: string]: ServiceKindFormat } = {

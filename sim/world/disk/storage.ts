@@ -2,11 +2,13 @@ import type { Stream } from "../../kernel/stream.ts";
 import type { DiskError, Recovery } from "../../protocol.ts";
 import type { Capture } from "../../runtime/durability/capture.ts";
 import type { Device, Durability, FileWrite } from "../../runtime/durability/durability.ts";
-import type { DiskFaults } from "../../runtime/host.ts";
+import type { DiskFaults, GuestFiles } from "../../runtime/host.ts";
+import { BY_CRASH } from "../../trace/lost-files.ts";
 import type { Diary } from "../node/diary.ts";
+import type { Crash } from "../node/node.ts";
 import { DiskTroubles, FAILURE_NS, type DiskTrouble } from "./disk.ts";
 import { SAVED, type Damage, type Flaw } from "./medium.ts";
-import { Store, type Loss } from "./store.ts";
+import { isTorn, Store, type Loss } from "./store.ts";
 import type { World } from "../world.ts";
 
 export type StorageWorld = Pick<World, "cancel" | "cause" | "nameOf" | "now" | "recorder" | "savedBytes" | "schedule" | "streams" | "syncLatency">;
@@ -28,6 +30,13 @@ export interface StorageHost {
   onDiskError(event: number, error: DiskError, fault: number): void;
 }
 
+const SEEDS = 2 ** 31;
+
+function flipBit(files: GuestFiles, stream: Stream): Damage | undefined {
+  const flipped = files.flipBit(stream.below(SEEDS));
+  return flipped && { file: flipped.path, reason: "bitrot", data: { at: flipped.at, was: flipped.was, is: flipped.is } };
+}
+
 /** A node's simulated disk: how long syncs take, and how faults affect them. */
 export class Storage implements Device {
   readonly #world: StorageWorld;
@@ -44,6 +53,7 @@ export class Storage implements Device {
   #refusals: DiskNews[] = [];
   #refusalHandle = 0;
   #isDelegated = false;
+  #guestFiles: GuestFiles | undefined;
 
   constructor(world: StorageWorld, host: StorageHost, diary: Diary) {
     this.#diary = diary;
@@ -66,7 +76,12 @@ export class Storage implements Device {
     return {
       isFull: () => this.#troubles.fullBy !== undefined,
       failSync: () => (this.#troubles.isEmpty ? undefined : this.#troubles.failing(this.#world.streams)?.pages),
+      attach: (files) => void (this.#guestFiles = files),
     };
+  }
+
+  get guestFiles(): GuestFiles | undefined {
+    return this.#guestFiles;
   }
 
   get isUp(): boolean {
@@ -75,7 +90,7 @@ export class Storage implements Device {
 
   /** True where nothing is durable, so that nothing can be damaged. */
   get isEmpty(): boolean {
-    return this.#store.isEmpty;
+    return this.#store.isEmpty && this.#guestFiles === undefined;
   }
 
   /** True from a sync's beginning to its end. */
@@ -192,11 +207,19 @@ export class Storage implements Device {
 
   /** Something of what is durable changes. Memory does not: it shows when the node starts. */
   rot(fault: number, stream: Stream, detected: boolean): void {
-    const damage = this.#store.rot(stream, detected);
+    const damage = this.#guestFiles === undefined ? this.#store.rot(stream, detected) : flipBit(this.#guestFiles, stream);
     if (damage !== undefined) this.#recordDamage(damage, fault, this.#world.cause);
   }
 
-  #recordDamage({ file, reason, data }: Damage, fault: number, cause: number): void {
+  /** What a crash does to a real program's files. Each file that it changes gets an event. */
+  crashGuestFiles({ lose, fault, stream = "" }: Pick<Crash, "lose" | "fault" | "stream">, steadyNs: number, cause: number): void {
+    if (this.#guestFiles === undefined || lose === "nothing" || lose === "disk") return;
+    const seed = isTorn(lose) ? this.#world.streams.get(`${stream}/files/${this.#world.nameOf(this.#host.index)}`).below(SEEDS) : 0;
+    for (const { path, lost } of this.#guestFiles.crash(lose, steadyNs, seed))
+      this.#recordDamage({ file: path, reason: BY_CRASH, data: { lost } }, fault, cause);
+  }
+
+  #recordDamage({ file, reason, data }: Omit<Damage, "reason"> & { readonly reason: string }, fault: number, cause: number): void {
     const recorder = this.#world.recorder;
     if (!recorder.isWatched) return void recorder.skip();
     const record = recorder.begin("damage", this.#world.now, cause);
@@ -220,7 +243,7 @@ export class Storage implements Device {
     this.#syncHandle = 0;
     this.#refusalHandle = 0;
     this.#refusals = [];
-    this.#store.crash(lose, lose === "torn" ? this.#world.streams.get(`${root}/torn/${this.#world.nameOf(this.#host.index)}`) : undefined);
+    this.#store.crash(lose, isTorn(lose) ? this.#world.streams.get(`${root}/torn/${this.#world.nameOf(this.#host.index)}`) : undefined);
   }
 
   /** The damage that checksums tell a node that starts; none where all is well, or nobody notices. */

@@ -6,9 +6,13 @@ import { Medium, type Damage, type Flaw } from "./medium.ts";
 /**
  * What a crash takes from a disk: nothing; what was not synced; part of that; everything. `torn` keeps a prefix of the
  * writes that were not synced, in the order in which they were made, and what `persist()` saved at once whole or not.
+ * `reordered` may also keep later blocks of a real program's file without earlier ones. Elsewhere it is `torn`.
  */
-export type Loss = "nothing" | "unsynced" | "torn" | "disk";
-export const losses: readonly Loss[] = ["nothing", "unsynced", "torn", "disk"];
+export type Loss = "nothing" | "unsynced" | "torn" | "reordered" | "disk";
+export const losses: readonly Loss[] = ["nothing", "unsynced", "torn", "reordered", "disk"];
+
+/** Whether some of the unsynced writes may survive. */
+export const isTorn = (lose: Loss): boolean => lose === "torn" || lose === "reordered";
 
 /** What becomes of the pages of a sync that failed: they stay to be written, or count as written, and are lost. */
 export type Pages = "dirty" | "clean";
@@ -70,7 +74,7 @@ export class Store extends WriteBuffer {
 
   #survivors(lose: Loss, stream: Stream | undefined): number {
     if (lose === "nothing") return this.pending.length;
-    return lose === "torn" && stream !== undefined ? stream.below(this.pending.length + 1) : 0;
+    return isTorn(lose) && stream !== undefined ? stream.below(this.pending.length + 1) : 0;
   }
 
   /** Changes something of what is durable; undefined where nothing is. */

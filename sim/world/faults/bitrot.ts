@@ -13,7 +13,7 @@ import type { FaultDefinition } from "./fault.ts";
  */
 export const bitrot: FaultDefinition = {
   kind: "bitrot",
-  summary: "Corrupts data on disk. The damage shows at the node's next start: a checksum detects it, or the node loads the corrupted value.",
+  summary: "Corrupts data on disk. The damage shows at the node's next start: a checksum detects it, or the node loads the corrupted value. In a real program's files it flips bits at once, and only the program's own checksums can detect that.",
   source: "Bairavasundaram et al., “An analysis of data corruption in the storage stack”, FAST 2008; Alagappan et al., “Protocol-aware recovery for consensus-based storage”, FAST 2018.",
   params: { type: "selector" },
   endsAtOnce: true,
@@ -23,7 +23,9 @@ export const bitrot: FaultDefinition = {
   },
   choose(world, fault) {
     const nodes = selectNodes(world, fault.params.value as Selector, fault.stream);
-    return { nodes: nodes.map((node) => node.index), did: nodes.some((node) => !world.simulated(node.index).storage.isEmpty) };
+    const disks = nodes.map((node) => world.simulated(node.index).storage);
+    const areReal = disks.length > 0 && disks.every(({ guestFiles }) => guestFiles !== undefined);
+    return { nodes: nodes.map((node) => node.index), did: disks.some(({ isEmpty }) => !isEmpty), ...(areReal && { data: { detected: null } }) };
   },
   begin(world, fault, struck) {
     const { bytes = 1, detected = true } = fault.params as { readonly bytes?: number; readonly detected?: boolean };

@@ -20,7 +20,7 @@ export const crash: FaultDefinition = {
   strikesPrograms: true,
   liesInWait: ({ amid }) => amid !== undefined,
   beside: {
-    lose: { type: "choice", of: losses, default: "unsynced", summary: "What the disk loses: nothing, all unsynced writes, all but a random prefix of the unsynced writes (torn), or everything." },
+    lose: { type: "choice", of: losses, default: "unsynced", summary: "What the disk loses: nothing, all unsynced writes, all but a random prefix of the unsynced writes (torn), a random choice of their blocks (reordered; it differs from torn only for real programs), or everything." },
     amid: { type: "choice", of: ["effects", "sync"], summary: "Delays the crash until the node is partway through a handler with two or more effects (sends, replies, writes), or partway through a sync." },
     applied: { type: "integer", min: 1, summary: "With `amid: effects`, how many effects are applied before the crash. Default: random." },
   },

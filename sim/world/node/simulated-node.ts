@@ -50,7 +50,6 @@ export type SimulatedNodeWorld = NodeWorld &
 export class SimulatedNode extends Node implements Host {
   readonly isStrict: boolean;
   lostUnsynced = false;
-  wasTorn = false;
   diskWipes = 0;
   /** The first crash that lost a change to durable fields which no `persist()` had captured. */
   lostChange: { readonly timeNs: number; readonly fields: readonly string[] } | undefined;
@@ -139,9 +138,9 @@ export class SimulatedNode extends Node implements Host {
     const event = this.onCrashed(crash);
     this.#timers.clear();
     this.lostUnsynced = crash.lose !== "nothing";
-    this.wasTorn = crash.lose === "torn";
     if (crash.lose === "disk") this.diskWipes += 1;
     this.storage.crash(crash.lose, crash.stream ?? "");
+    this.storage.crashGuestFiles(crash, this.steadyNow, event);
     this.cpu.crash(crash.fault);
     this.ambushes.onCrash();
     this.#runtime.stop();
@@ -156,9 +155,10 @@ export class SimulatedNode extends Node implements Host {
   /** A machine can be lost while its process is down. */
   override holdDown(fault: number, lose: Loss, stream: string): boolean {
     if (!this.isUp && this.#isMachineUp && lose !== "nothing" && socketsOf(this.#world.protocol) !== undefined) {
-      [this.#isMachineUp, this.lostUnsynced, this.wasTorn] = [false, true, lose === "torn"];
+      [this.#isMachineUp, this.lostUnsynced] = [false, true];
       if (lose === "disk") this.diskWipes += 1;
       this.storage.crash(lose, stream);
+      this.storage.crashGuestFiles({ lose, fault, stream }, this.steadyNow, this.#world.cause);
     }
     return super.holdDown(fault, lose, stream);
   }

@@ -64,11 +64,9 @@ programTest(
   "a sync that a stalled disk has not finished protects nothing",
   () => {
     const write = `time.sleep(0.5); put("log", b"entry", sync=True); put("acknowledged", b"")`;
-    expect(filesAfter(write, [{ at: "200ms", for: "3s", diskStall: "one" }, fault("2s", "crash")])).toEqual({
-      log: "",
-    });
+    expect(filesAfter(write, [{ at: "200ms", for: "3s", diskStall: "one" }, fault("2s", "crash")])).toEqual({});
     const brief = { at: "200ms", for: "1s", diskStall: "one" };
-    expect(filesAfter(write, [brief, fault("2s", "crash")])).toEqual({ log: "entry", acknowledged: "" });
+    expect(filesAfter(write, [brief, fault("2s", "crash")])).toEqual({ log: "entry" });
   },
   ["python3"],
 );

@@ -48,8 +48,8 @@ test("a missing server or compiler is reported with the command that installs it
   expect(() => findProgram("postgres")).toThrow("is not a PostgreSQL server");
 });
 
-test("damage to the files of a server is refused", () => {
-  const faults = [{ at: "1s", bitrot: "db" }];
+test("a lost write to the files of a server is refused", () => {
+  const faults = [{ at: "1s", lostWrite: "db" }];
   expect(() => simulator(project())({ services: { db }, faults })).toThrow("files is not simulated");
 });
 

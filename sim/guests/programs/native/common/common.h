@@ -64,8 +64,27 @@ void end_process(struct process *process, int status);
 
 /* undo.c */
 
+struct file *find_file(uint64_t device, uint64_t inode);
+/* Its length ends at the end of `range` or of the page. The caller fills `saved_bytes`. */
+struct undo *add_undo(struct file *file, struct range range, int64_t time);
+char *saved_bytes(const struct undo *undo);
+long save_data(struct file *file, int reader, struct range range);
+/* Whether a sync of this range would write its page. */
+bool is_dirty_in(const struct undo *undo, struct range range);
+/* Whether the write may have needed a new block or size. */
+bool allocates(const struct undo *undo);
 /* Writes up to this order, or up to this time, can no longer be lost. */
-void forget_undos(struct file *file, uint64_t order, int64_t time);
+void forget_undos(struct file *file, struct range range, uint64_t order, int64_t time);
+/* A sync of the writes up to this order has failed, and no later sync repeats them. */
+void drop_pages(struct file *file, struct range range, uint64_t order);
+/* Linux also writes everything back when too many pages are dirty. */
+void write_back_all(void);
+/* Returns the order of the new change. */
+uint64_t add_to_journal(void);
+bool has_uncommitted_changes(void);
+void commit_journal(uint64_t order);
+/* Its writes so far become durable with the journal's next commit. */
+void flush_with_commit(struct file *file);
 
 /* sockets.c */
 

@@ -24,7 +24,7 @@ enum operation {
   OP_MAP,    /* ; ; pairs of paths */
   OP_START,  /* address; number of arguments, may preempt, reports inputs, has pipes; name, arguments, environment */
   OP_KILL,
-  OP_LOSE,   /* ; milliseconds since the crash, whether all writes are kept, whether they are torn */
+  OP_LOSE,   /* enum crash; unused, whether all changes are kept */
   OP_SIGNAL, /* signal; whether a waiting shell is skipped */
   OP_ACCEPT, /* new socket; listener, peer address, peer port, local address */
   OP_CONNECTED,
@@ -32,8 +32,10 @@ enum operation {
   OP_DATA, /* socket; ; data, after a `struct endpoint` for a datagram */
   OP_END,
   OP_PAUSE,  /* socket; whether its output is held back */
-  OP_SYNCED, /* thread; error number */
+  OP_SYNCED, /* thread; error number, whether the pages are dropped */
   OP_STDIN,  /* ; ; data */
+  OP_FLIP,   /* seed. Corrupts one bit of a file. */
+  OP_FLUSH,  /* Makes all changes to files durable. */
   OP_TRACE,  /* The program that was just started reports its calls. */
 };
 
@@ -56,13 +58,15 @@ enum record {
   RECORD_INPUT,   /* ; ; the real path of a file that was read */
   RECORD_EXITED,  /* status, as `wait` reports it; other processes that were running */
   RECORD_REFUSED, /* enum refusal; a number; the process's name, a zero byte, and a text */
+  RECORD_LOST,    /* enum loss; ; path */
+  RECORD_FLIPPED, /* ; old byte, new byte, the offset's low and high bits; path */
   RECORD_CALL,    /* thread; process, enum call_phase; struct traced_call, a name, a zero byte, the arguments */
   RECORD_BUSY,    /* A turn is taking long. It is sent at once, ahead of the rest of the reply. */
   /* From a program to the supervisor only. */
   NOTICE_IDLE,
   NOTICE_PIDFD,  /* slot; with the far end */
   NOTICE_SOCKET, /* slot; with the far end */
-  NOTICE_FILE,   /* slot; with a descriptor */
+  NOTICE_FILE,   /* slot; enum file_notice */
 };
 
 enum refusal {

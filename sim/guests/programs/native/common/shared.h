@@ -23,8 +23,6 @@
 #define MAX_QUEUED_SIGNALS 1024
 #define MAX_PIDFDS 1024
 #define MAX_SOCKETS 4096
-#define MAX_FILES 2048
-#define MAX_UNDOS 65536
 #define MAX_MAPPINGS 128
 #define MAX_PATH 4096
 #define SIGNALS 64
@@ -199,21 +197,7 @@ struct socket {
 #define SOCKET_BUFFER_BYTES 106496
 #define OUTBOX_BYTES 32768
 
-/* A file with writes that a crash would lose. */
-struct file {
-  uint64_t device, inode;
-  bool is_used, is_mapped;
-  /* Its newest undo record, or 0. */
-  int newest;
-};
-
-/* What one write replaced: up to a page of data. If `length` is 0, `offset` is the file's size; if it is -1, nothing.
- */
-struct undo {
-  int older, length;
-  int64_t offset, time;
-  uint64_t order;
-};
+#include "disk.h"
 
 /* A path that starts with `from` means one that starts with `to`. The first match wins. */
 struct mapping {
@@ -257,9 +241,9 @@ struct shared {
   /* The task that has the turn. */
   int current;
   /* In each table, no slot from its count on is in use. */
-  int task_count, process_count, timer_count, socket_count, file_count, undo_count, mapping_count;
+  int task_count, process_count, timer_count, socket_count, mapping_count;
   int queued_count, pidfd_count;
-  int free_undo, cpuid_count;
+  int cpuid_count;
   struct cpuid {
     uint32_t leaf, subleaf, registers[4];
   } cpuids[128];
@@ -275,10 +259,8 @@ struct shared {
   struct queued queued[MAX_QUEUED_SIGNALS];
   struct pidfd pidfds[MAX_PIDFDS];
   struct socket sockets[MAX_SOCKETS];
-  struct file files[MAX_FILES];
-  struct undo undos[MAX_UNDOS];
   struct process processes[MAX_PROCESSES];
-  char undo_pages[MAX_UNDOS][PAGE];
+  struct disk disk;
 };
 
 #ifdef IN_SUPERVISOR
@@ -293,7 +275,6 @@ extern struct shared *shared;
 #define EACH_PIDFD(one) EACH(pidfd, one, pidfds, pidfd_count)
 #define EACH_TIMER(one) EACH(timer, one, timers, timer_count)
 #define EACH_SOCKET(one) EACH(socket, one, sockets, socket_count)
-#define EACH_FILE(one) EACH(file, one, files, file_count)
 
 static inline struct task *current_task(void) { return &shared->tasks[shared->current]; }
 static inline struct process *process_of(const struct task *task) { return &shared->processes[task->process]; }

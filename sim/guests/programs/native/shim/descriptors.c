@@ -1,24 +1,30 @@
-/* Closing, copying and locking descriptors. The shim's own are out of the program's reach. */
+/* Closing and copying descriptors. The shim's own are out of the program's reach. */
 #include "shim.h"
-#include <sys/file.h>
 #include <sys/ioctl.h>
 
-#define LOCK_RETRY MILLISECOND
 #define CLOSE_RANGE_ON_EXEC 4
 
 static bool is_ours(long fd) { return fd >= MAX_DESCRIPTORS; }
 
-long within_limit(long fd) { return is_ours(fd) ? (RAW(close, fd), -EMFILE) : fd; }
+long within_limit(long fd) {
+  if (!is_ours(fd)) return fd;
+  RAW(close, fd);
+  return -EMFILE;
+}
 
 static void forget(unsigned first, unsigned last) {
   struct process *process = current_process();
-  if ((unsigned)process->signal_fd >= first && (unsigned)process->signal_fd <= last)
-    process->signal_fd = -1, process->signal_fd_mask = 0;
+  if ((unsigned)process->signal_fd >= first && (unsigned)process->signal_fd <= last) {
+    process->signal_fd = -1;
+    process->signal_fd_mask = 0;
+  }
+  wake_lock_waiters();
   forget_timer_fds(first, last);
 }
 
 long sys_close(int fd) {
   if (fd < 0 || is_ours(fd)) return -EBADF;
+  flush_if_emptied(fd);
   forget((unsigned)fd, (unsigned)fd);
   return RAW(close, fd);
 }
@@ -32,32 +38,9 @@ long sys_close_range(unsigned first, unsigned last, unsigned flags) {
 
 long sys_dup3(int from, int to, int flags) {
   if (is_ours(from) || is_ours(to)) return -EBADF;
+  flush_if_emptied(to);
   long result = RAW(dup3, from, to, flags);
   if (result >= 0) forget((unsigned)to, (unsigned)to);
-  return result;
-}
-
-/* Nothing reports that a lock was released, so the caller tries again from time to time. */
-static long retry_lock(long number, int fd, long operation, long argument) {
-  for (;;) {
-    long result = raw_call(number, fd, operation, argument, 0, 0, 0);
-    if (result != -EAGAIN && result != -EACCES) return result;
-    if ((result = park(shared->steady + LOCK_RETRY)) < 0) return result;
-  }
-}
-
-long sys_flock(int fd, int operation) {
-  return operation & LOCK_NB ? RAW(flock, fd, operation) : retry_lock(SYS_flock, fd, operation | LOCK_NB, 0);
-}
-
-static long get_lock(const struct call *call) {
-  long result = pass_through(call);
-  struct flock *lock = (struct flock *)call->arguments[2];
-  if (result < 0 || lock->l_type == F_UNLCK || lock->l_pid <= 0) return result;
-  int real_id = lock->l_pid;
-  lock->l_pid = 1;
-  EACH_PROCESS(process)
-    if (process->state == PROCESS_ALIVE && process->real_id == real_id) lock->l_pid = process->id;
   return result;
 }
 
@@ -68,13 +51,17 @@ long sys_fcntl(const struct call *call) {
   switch ((int)call->arguments[1]) {
   case F_DUPFD:
   case F_DUPFD_CLOEXEC: return within_limit(pass_through(call));
-  case F_SETLKW: return retry_lock(SYS_fcntl, fd, F_SETLK, argument);
-  case F_OFD_SETLKW: return retry_lock(SYS_fcntl, fd, F_OFD_SETLK, argument);
-  case F_GETLK: return get_lock(call);
+  case F_GETLK:
+  case F_SETLK:
+  case F_SETLKW:
+  case F_OFD_GETLK:
+  case F_OFD_SETLK:
+  case F_OFD_SETLKW: return lock_records(fd, (int)call->arguments[1], (struct flock *)argument);
   case F_SETFL: return RAW(fcntl, fd, F_SETFL, argument & ~(O_ASYNC | O_DIRECT));
   /* These would make the kernel send real signals. nginx sets an owner, but also polls the descriptor. */
   case F_SETOWN:
   case F_SETOWN_EX:
+  case F_GETSIG:
   case F_SETSIG: return 0;
   case F_SETLEASE:
   case F_NOTIFY: return -EINVAL;

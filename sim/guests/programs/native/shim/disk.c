@@ -1,149 +1,222 @@
-/*
- * Writes and syncs. A write goes to the real file at once, after what it replaces has been saved in an undo record.
- * A sync frees the records, and a crash applies them. Creating, renaming, removing and truncating are durable at once.
- */
+/* Changes to the contents of files. See `../common/disk.h`. */
 #include "shim.h"
 #include <sys/mman.h>
+#include <unistd.h>
 
-/* Stores to a mapped file cannot be seen, so all of it is saved after each sync. A larger one loses nothing. */
-#define MAX_MAPPED_BYTES (4 << 20)
-
-static struct file *find_file(const struct stat *status) {
-  EACH_FILE(file)
-    if (file->is_used && file->inode == status->st_ino && file->device == status->st_dev) return file;
-  return NULL;
+bool is_in_memory(const char *real) {
+  if (!is_below(real, shared->writable_folder)) return true;
+  const char *path = real + strlen(shared->writable_folder);
+  return starts_with(path, "/shm/") || starts_with(path, "/dev/shm/");
 }
 
-/* Linux also writes pages back when too many are dirty. */
-static void write_back_all(void) {
-  EACH_FILE(file) forget_undos(file, UINT64_MAX, NEVER);
+/* Python never syncs its cache and cannot start with a torn one, but an image usually has it already. */
+bool is_always_durable(const char *real) {
+  if (is_in_memory(real)) return true;
+  const char *path = real + strlen(shared->writable_folder);
+  size_t length = strlen(path);
+  return contains(path, "/__pycache__/") || (length >= 12 && strcmp(path + length - 12, "/__pycache__") == 0);
+}
+
+struct file *file_with(const struct stat *status) {
+  return find_file(status->st_dev, status->st_ino);
 }
 
 static struct file *unused_file(void) {
-  if (shared->file_count < MAX_FILES) return &shared->files[shared->file_count++];
-  EACH_FILE(file)
-    if (file->newest == 0 && !file->is_mapped) return file;
+  struct disk *disk = &shared->disk;
+  if (disk->file_count < MAX_FILES) return &disk->files[disk->file_count++];
+  for (int attempt = 0; attempt < 2; attempt++) {
+    EACH_FILE(file)
+      if (file->newest == 0 && file->grown_order == 0 && !file->is_mapped) return file;
+    write_back_all();
+  }
+  /* This one loses nothing until it is written or mapped again. */
+  EACH_UNDO(undo, disk->files) undo->is_dropped = false;
   write_back_all();
-  return shared->files;
+  return disk->files;
 }
 
-/* Closing an O_PATH descriptor does not release the program's locks on the file. */
+/* NULL for a file that loses nothing. Closing an O_PATH descriptor does not release the program's locks on the file. */
 static struct file *track_file(int fd, const struct stat *status) {
-  struct file *file = find_file(status);
-  if (file != NULL) return file;
+  struct file *file = file_with(status);
+  if (file != NULL || is_always_durable(path_of(fd))) return file;
   file = unused_file();
-  *file = (struct file){.device = status->st_dev, .inode = status->st_ino, .is_used = true};
+  *file = (struct file){.device = status->st_dev, .inode = status->st_ino, .disk_size = status->st_size};
   long handle = require(RAW(openat, AT_FDCWD, link_to(fd), O_PATH | O_CLOEXEC), "tracking a file");
-  notify((struct message){.kind = NOTICE_FILE, .id = (uint32_t)(file - shared->files)}, NULL, (int)handle);
+  notify((struct message){NOTICE_FILE, (uint32_t)(file - shared->disk.files), 0, {FILE_TRACKED}}, NULL, (int)handle);
   RAW(close, handle);
   return file;
 }
 
-/* Record 0 is never used, because 0 ends a list. */
-static int add_undo(struct file *file, int64_t offset, int length) {
-  if (shared->free_undo == 0 && shared->undo_count == MAX_UNDOS - 1) write_back_all();
-  int index = shared->free_undo != 0 ? shared->free_undo : ++shared->undo_count;
-  if (index == shared->free_undo) shared->free_undo = shared->undos[index].older;
-  shared->undos[index] = (struct undo){file->newest, length, offset, shared->steady, ++shared->last_order};
-  return file->newest = index;
+void ask_supervisor(enum file_notice notice, const struct file *file, struct range range) {
+  struct task *self = current_task();
+  uint32_t slot = file == NULL ? 0 : (uint32_t)(file - shared->disk.files);
+  notify((struct message){NOTICE_FILE, slot, sizeof range, {notice}}, &range, -1);
+  await_turn(self);
 }
 
-static void save_data(struct file *file, int fd, int64_t start, int64_t end) {
-  if (start >= end) return;
-  bool is_readable = (RAW(fcntl, fd, F_GETFL) & O_ACCMODE) != O_WRONLY;
-  long reader = is_readable ? fd : RAW(openat, AT_FDCWD, link_to(fd), O_RDONLY | O_CLOEXEC);
-  /* A file that its owner may not read keeps its overwritten data in a crash. */
-  if (reader < 0) return;
-  for (; start < end; start += PAGE) {
-    int length = (int)MIN(PAGE, end - start);
-    require(RAW(pread64, reader, shared->undo_pages[add_undo(file, start, length)], length, start), "saving a page");
+void scan_mappings(const struct file *file, struct range range) {
+  if (file != NULL && file->is_mapped) ask_supervisor(FILE_SCAN, file, range);
+}
+
+static void update_mappings(const struct file *file, struct range range) {
+  if (file != NULL && file->is_mapped) ask_supervisor(FILE_CHANGED, file, range);
+}
+
+static void save_overwritten(struct file *file, int fd, long flags, struct range range) {
+  if (range.start >= range.end) return;
+  if ((flags & O_ACCMODE) != O_WRONLY) {
+    require(save_data(file, fd, range), "saving a page");
+    return;
   }
-  if (!is_readable) RAW(close, reader);
+  /* Closing a second descriptor would release the process's record locks. */
+  long reader = may_hold_record_locks() ? -1 : RAW(openat, AT_FDCWD, link_to(fd), O_RDONLY | O_CLOEXEC);
+  if (reader < 0) return ask_supervisor(FILE_SAVE, file, range);
+  require(save_data(file, (int)reader, range), "saving a page");
+  RAW(close, reader);
 }
 
-/* Waits for the simulated disk. Returns the order of the last write that the sync covers, or an error. */
-static long await_disk(void) {
-  struct task *task = current_task();
-  long order = (long)shared->last_order;
-  task->wait = WAIT_SYNC;
-  notify((struct message){RECORD_SYNC, (uint32_t)task->id, 0, {(uint32_t)current_process()->id}}, NULL, -1);
-  while (task->wait == WAIT_SYNC) suspend(NEVER);
-  return task->sync_error != 0 ? -task->sync_error : order;
+static void save_undos(struct file *file, int fd, long flags, struct range range, int64_t size) {
+  scan_mappings(file, range);
+  save_overwritten(file, fd, flags, (struct range){range.start, MIN(range.end, size)});
+  file->may_have_holes |= range.start > size;
+  for (range.start = MAX(range.start, size); range.start < range.end;) {
+    struct undo *undo = add_undo(file, range, shared->steady);
+    undo->is_append = true;
+    range.start += undo->length;
+  }
 }
 
-long sys_fsync(int fd) {
-  struct stat status;
-  long result = RAW(fstat, fd, &status);
-  if (result < 0) return result;
-  if (!S_ISREG(status.st_mode) && !S_ISDIR(status.st_mode)) return -EINVAL;
-  struct file *file = find_file(&status);
-  if (S_ISREG(status.st_mode) && (file == NULL || (file->newest == 0 && !file->is_mapped))) return 0;
-  if ((result = await_disk()) < 0) return result;
-  if ((file = find_file(&status)) == NULL) return 0;
-  forget_undos(file, (uint64_t)result, -1);
-  if (file->is_mapped && file->newest == 0 && RAW(fstat, fd, &status) == 0 && status.st_size <= MAX_MAPPED_BYTES)
-    save_data(file, fd, 0, status.st_size);
-  return 0;
+static bool lacks_space(int fd, const struct stat *status, struct range range) {
+  if (!shared->is_disk_full || is_in_memory(path_of(fd))) return false;
+  if (range.end > status->st_size) return true;
+  const struct file *file = file_with(status);
+  if (file == NULL || !file->may_have_holes) return false;
+  long position = RAW(lseek, fd, 0, SEEK_CUR), hole = RAW(lseek, fd, range.start, SEEK_HOLE);
+  RAW(lseek, fd, position, SEEK_SET);
+  return hole >= 0 && hole < range.end;
 }
 
-/* There is no descriptor with which to save a mapped file again, so it loses nothing more until its next `fsync`. */
-long sync_files(bool only_mapped) {
-  long order = await_disk();
-  if (order < 0) return order;
-  EACH_FILE(file)
-    if (file->is_mapped || !only_mapped) forget_undos(file, (uint64_t)order, -1);
-  return 0;
+/* No record may bring back bytes from `size` on, or make the file longer. */
+static void truncate_undos(struct file *file, int64_t size) {
+  EACH_UNDO(undo, file) undo->length = (int)MAX(0, MIN(undo->length, size - undo->offset));
+  file->disk_size = MIN(file->disk_size, size);
 }
 
-long write_file(int fd, const struct stat *status, struct iovec *parts, int count, int64_t offset) {
+long write_file(int fd, const struct stat *status, struct iovec *parts, int count, int64_t offset, int more_flags) {
   long flags = RAW(fcntl, fd, F_GETFL);
   if (flags < 0 || (flags & O_ACCMODE) == O_RDONLY) return -EBADF;
-  int64_t start = flags & O_APPEND ? status->st_size : offset != -1 ? offset : RAW(lseek, fd, 0, SEEK_CUR);
-  if (start < 0) return -EINVAL;
-  int64_t end = start + (int64_t)total_length(parts, (size_t)count);
-  if (status->st_nlink > 0 && end > start) {
-    if (end > status->st_size && shared->is_disk_full) return -ENOSPC;
-    struct file *file = track_file(fd, status);
-    save_data(file, fd, start, MIN(end, status->st_size));
-    if (end > status->st_size) add_undo(file, status->st_size, 0);
-  }
-  long written = offset == -1 ? RAW(writev, fd, parts, count) : RAW(pwritev, fd, parts, count, offset);
+  flags |= more_flags;
+  struct range range = {.start = flags & O_APPEND ? status->st_size
+                                 : offset != -1   ? offset
+                                                  : RAW(lseek, fd, 0, SEEK_CUR)};
+  size_t length = MIN(total_length(parts, (size_t)count), INT32_MAX);
+  if (range.start < 0 || __builtin_add_overflow(range.start, length, &range.end)) return -EINVAL;
+  if (length > 0 && lacks_space(fd, status, range)) return -ENOSPC;
+  struct file *file = length > 0 ? track_file(fd, status) : NULL;
+  if (file != NULL) save_undos(file, fd, flags, range, status->st_size);
+  long written = RAW(pwritev2, fd, parts, count, offset, 0, more_flags & O_APPEND ? RWF_APPEND : 0);
+  if (file != NULL && written < (long)length)
+    truncate_undos(file, written > 0 ? MAX(status->st_size, range.start + written) : status->st_size);
+  update_mappings(file, range);
   if (written <= 0) return written;
   stamp(fd, NULL);
-  long error = flags & O_DSYNC ? sys_fsync(fd) : 0;
+  long error = flags & O_DSYNC ? sync_range(fd, range, (flags & O_SYNC) != O_SYNC) : 0;
   return error < 0 ? error : written;
 }
 
-/* No record may bring back what was cut off. */
-static void truncate_undos(struct file *file, int64_t size) {
-  for (int index = file->newest; index != 0; index = shared->undos[index].older) {
-    struct undo *undo = &shared->undos[index];
-    if (undo->length == 0) undo->offset = MIN(undo->offset, size);
-    else if (undo->offset >= size) undo->length = -1;
-    else if (undo->length > 0) undo->length = (int)MIN(undo->length, size - undo->offset);
-  }
+static long grow(int fd, const struct stat *status, int64_t size, bool has_holes) {
+  long error = RAW(ftruncate, fd, size);
+  if (error < 0) return error;
+  struct file *file = track_file(fd, status);
+  if (file == NULL) return 0;
+  uint64_t order = add_to_journal();
+  /* A commit between two growths makes both durable. */
+  if (file->grown_order == 0) file->grown_order = order;
+  file->grown_size = size;
+  file->may_have_holes |= has_holes;
+  return 0;
+}
+
+/* The journal is committed at once. That is the worst moment for a program that replaces a file in place. */
+static long shrink(int fd, const struct stat *status, int64_t size) {
+  scan_mappings(file_with(status), WHOLE_FILE);
+  long error = RAW(ftruncate, fd, size);
+  if (error < 0) return error;
+  struct file *file = track_file(fd, status);
+  if (file == NULL) return 0;
+  commit_journal(shared->last_order);
+  truncate_undos(file, size);
+  update_mappings(file, WHOLE_FILE);
+  if (size > 0) return 0;
+  file->emptied_by = current_process()->id;
+  shared->disk.has_emptied_files = true;
+  return 0;
 }
 
 long sys_ftruncate(int fd, int64_t size) {
   struct stat status;
   long error = RAW(fstat, fd, &status);
-  if (error < 0 || (error = RAW(ftruncate, fd, size)) < 0) return error;
-  struct file *file = find_file(&status);
-  if (file != NULL) truncate_undos(file, size);
+  if (error < 0) return error;
+  if (size > status.st_size) error = grow(fd, &status, size, true);
+  else if (size < status.st_size) error = shrink(fd, &status, size);
+  else error = RAW(ftruncate, fd, size);
+  if (error == 0) stamp(fd, NULL);
+  return error;
+}
+
+/* ext4's `auto_da_alloc` writes a file that was emptied and is closed before it commits the journal again. */
+void flush_if_emptied(int fd) {
+  struct stat status;
+  if (!shared->disk.has_emptied_files || RAW(fstat, fd, &status) < 0 || !S_ISREG(status.st_mode)) return;
+  struct file *file = file_with(&status);
+  /* A shell closes one copy of the descriptor before anything is written. */
+  if (file != NULL && file->emptied_by != 0 && status.st_size > 0) flush_with_commit(file);
+}
+
+/* Durable at once, like a truncation. */
+static long erase(int fd, const struct stat *status, struct range range, bool leaves_hole) {
+  struct file *file = track_file(fd, status);
+  scan_mappings(file, range);
+  long error = RAW(fallocate, fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, range.start, range.end - range.start);
+  if (error < 0) return error;
   stamp(fd, NULL);
+  if (file == NULL) return 0;
+  commit_journal(shared->last_order);
+  EACH_UNDO(undo, file) {
+    int64_t start = MAX(range.start, undo->offset), end = MIN(range.end, undo->offset + undo->length);
+    if (!undo->is_append && start < end) memset(saved_bytes(undo) + (start - undo->offset), 0, (size_t)(end - start));
+  }
+  update_mappings(file, range);
+  file->may_have_holes = leaves_hole;
   return 0;
 }
 
 /* Space is only promised: etcd allocates 64 MB for each log file. */
-long sys_fallocate(const struct call *call) {
-  int fd = (int)call->arguments[0], mode = (int)call->arguments[1];
-  int64_t end = call->arguments[2] + call->arguments[3];
+static long allocate(int fd, const struct stat *status, struct range range, int mode) {
+  if (lacks_space(fd, status, range)) return -ENOSPC;
+  long error = mode & FALLOC_FL_ZERO_RANGE ? erase(fd, status, range, false) : 0;
+  if (error < 0) return error;
+  /* The real file has holes where space was promised, and a full disk must not refuse writes there. */
+  struct file *file = file_with(status);
+  if (file != NULL) file->may_have_holes = false;
+  if (range.end <= status->st_size || mode & FALLOC_FL_KEEP_SIZE) return 0;
+  error = grow(fd, status, range.end, false);
+  if (error == 0) stamp(fd, NULL);
+  return error;
+}
+
+long sys_fallocate(int fd, int mode, int64_t offset, int64_t length) {
   struct stat status;
   long error = RAW(fstat, fd, &status);
   if (error < 0) return error;
-  if (mode & ~FALLOC_FL_KEEP_SIZE) return -EOPNOTSUPP;
-  if (end <= status.st_size) return 0;
-  return shared->is_disk_full && status.st_nlink > 0 ? -ENOSPC : mode != 0 ? 0 : sys_ftruncate(fd, end);
+  if (offset < 0 || length <= 0) return -EINVAL;
+  bool punches = mode == (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE);
+  if (!punches && mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_ZERO_RANGE)) return -EOPNOTSUPP;
+  if ((RAW(fcntl, fd, F_GETFL) & O_ACCMODE) == O_RDONLY) return -EBADF;
+  if (!S_ISREG(status.st_mode)) return S_ISFIFO(status.st_mode) ? -ESPIPE : -ENODEV;
+  struct range range = {.start = offset};
+  if (__builtin_add_overflow(offset, length, &range.end)) return -EFBIG;
+  return punches ? erase(fd, &status, range, true) : allocate(fd, &status, range, mode);
 }
 
 long sys_mmap(const struct call *call) {
@@ -151,11 +224,11 @@ long sys_mmap(const struct call *call) {
   int fd = (int)call->arguments[4];
   struct stat status;
   if (is_error(address) || (call->arguments[2] & PROT_WRITE) == 0 || call->arguments[3] & MAP_ANONYMOUS) return address;
-  if (RAW(fstat, fd, &status) < 0 || !S_ISREG(status.st_mode) || status.st_nlink == 0) return address;
-  /* Shared memory is gone after any restart. */
-  if (starts_with(path_of(fd) + strlen(shared->writable_folder), "/shm/")) return address;
+  if (RAW(fstat, fd, &status) < 0 || !S_ISREG(status.st_mode)) return address;
   struct file *file = track_file(fd, &status);
-  if (!file->is_mapped && status.st_size <= MAX_MAPPED_BYTES) save_data(file, fd, 0, status.st_size);
+  if (file == NULL || file->is_mapped) return address;
   file->is_mapped = true;
+  file->error_mark_of_mappings = file->error_mark;
+  update_mappings(file, WHOLE_FILE);
   return address;
 }

@@ -21,10 +21,6 @@ static inline long store_user_ids(const struct call *call) {
   return 0;
 }
 
-static inline long read_at(int fd, struct iovec *parts, int count, int64_t offset) {
-  return offset == -1 ? sys_readv(fd, parts, count) : sys_preadv(fd, parts, count, offset);
-}
-
 static inline int64_t after_milliseconds(int ms) { return ms < 0 ? NEVER : shared->steady + ms * MILLISECOND; }
 
 static inline long select_with(const struct call *call, int64_t deadline, const uint64_t *mask) {

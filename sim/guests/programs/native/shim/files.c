@@ -10,20 +10,7 @@ static long guard_open(int folder, const char *real, int flags) {
   if (error != -ENOENT || (flags & O_CREAT) == 0) return error == -EPERM ? 0 : error;
   /* The kernel would create the target of a dangling link, wherever that is. */
   if (RAW(newfstatat, folder, real, &(struct stat){0}, AT_SYMLINK_NOFOLLOW) == 0) return -EROFS;
-  return shared->is_disk_full ? -ENOSPC : guard_entry(folder, real);
-}
-
-/* Opening one end of a named pipe waits for the other. The kernel is only asked in a way that does not wait. */
-static long open_named_pipe(int folder, const char *path, int flags) {
-  long fd, error = 0;
-  while ((fd = RAW(openat, folder, real_path(folder, path, 0), flags | O_NONBLOCK)) == -ENXIO)
-    if ((error = park(shared->steady + MILLISECOND)) < 0) return error;
-  if (fd < 0) return fd;
-  struct pollfd reader = {.fd = (int)fd, .events = POLLIN};
-  /* A reader cannot see a silent writer, so it waits for the writer's first data or its end. */
-  if ((flags & O_ACCMODE) == O_RDONLY) error = sys_poll(&reader, 1, NEVER, NULL);
-  if (error >= 0) error = RAW(fcntl, fd, F_SETFL, flags);
-  return error < 0 ? (RAW(close, fd), error) : fd;
+  return (error = guard_entry(folder, real)) < 0 ? error : require_space(folder, real);
 }
 
 long sys_openat(int folder, const char *path, int flags, int mode) {
@@ -34,11 +21,13 @@ long sys_openat(int folder, const char *path, int flags, int mode) {
   if (real != NULL && strcmp(real, "/proc/self/maps") == 0) return within_limit(open_memory_map(flags));
   struct stat status = {0};
   bool exists = RAW(newfstatat, folder, real, &status, 0) == 0;
-  if (S_ISFIFO(status.st_mode) && (flags & (O_NONBLOCK | O_EXCL)) == 0 && (flags & O_ACCMODE) != O_RDWR)
-    return within_limit(open_named_pipe(folder, path, flags));
+  if (S_ISFIFO(status.st_mode)) return within_limit(open_named_pipe(folder, real, flags));
+  int emulated = O_DIRECT | ((flags & O_ACCMODE) == O_RDONLY ? 0 : O_TRUNC);
   /* Direct writes are not durable either, and not every file system allows them. */
-  long fd = within_limit(RAW(openat, folder, real, flags & ~O_DIRECT, mode));
+  long fd = within_limit(RAW(openat, folder, real, flags & ~emulated, mode));
   if (fd < 0) return fd;
+  skip_earlier_errors((int)fd);
+  if (!exists) journal_creation(folder, real);
   if (!exists) stamp((int)fd, NULL), stamp_parent(folder, real);
   else if (flags & O_TRUNC && S_ISREG(status.st_mode)) sys_ftruncate((int)fd, 0);
   return fd;
@@ -72,7 +61,8 @@ long sys_renameat(const struct call *call) {
   const char *from = real_path((int)a[0], (const char *)a[1], 0), *to = real_path((int)a[2], (const char *)a[3], 1);
   long error = guard_existing((int)a[0], from);
   if (error == 0) error = guard_existing((int)a[2], to);
-  if (error == 0) error = raw_call(call->number, a[0], (long)from, a[2], (long)to, a[4], 0);
+  if (error == 0)
+    error = journaled_rename((int)a[0], from, (int)a[2], to, call->number == SYS_renameat2 ? (unsigned)a[4] : 0);
   if (error < 0) return error;
   stamp_parent((int)a[0], from), stamp_parent((int)a[2], to);
   struct stat moved;
@@ -88,7 +78,9 @@ long sys_linkat(int from_folder, const char *from, int to_folder, const char *to
   long error =
       from[0] == '\0' ? guard_descriptor(from_folder) : guard_file(from_folder, from, flags & AT_SYMLINK_FOLLOW);
   if (error < 0) return error == -EROFS ? -EXDEV : error;
-  if ((error = guard_entry(to_folder, to)) == 0) error = RAW(linkat, from_folder, from, to_folder, to, flags);
+  if ((error = guard_entry(to_folder, to)) == 0) error = require_space(to_folder, to);
+  if (error == 0) error = RAW(linkat, from_folder, from, to_folder, to, flags);
+  if (error == 0) journal_creation(to_folder, to);
   if (error == 0) stamp_parent(to_folder, to);
   return error;
 }
@@ -97,7 +89,9 @@ long sys_linkat(int from_folder, const char *from, int to_folder, const char *to
 long sys_symlinkat(const char *target, int folder, const char *path) {
   target = real_path(folder, target, 0), path = real_path(folder, path, 1);
   long error = guard_entry(folder, path);
+  if (error == 0) error = require_space(folder, path);
   if (error == 0) error = RAW(symlinkat, target, folder, path);
+  if (error == 0) journal_creation(folder, path);
   if (error == 0) stamp_parent(folder, path);
   return error;
 }
@@ -110,7 +104,10 @@ long pass_with_path(struct call *call, enum effect effect) {
                 : effect == CHANGES_FILE ? guard_file(folder, real, true)
                                          : guard_entry(folder, real);
   if (result == -EEXIST && call->number == SYS_unlinkat) return -EROFS;
-  if (result == 0) result = pass_through(call);
+  bool removes = call->number == SYS_unlinkat, creates = effect == CHANGES_ENTRY && !removes;
+  if (result == 0 && creates) result = require_space(folder, real);
+  if (result == 0) result = removes ? journaled_unlink(folder, real, (int)call->arguments[2]) : pass_through(call);
+  if (result == 0 && creates) journal_creation(folder, real);
   if (result == 0 && effect == CHANGES_ENTRY) stamp_parent(folder, real);
   return result;
 }

@@ -245,7 +245,6 @@ long sys_close(int fd);
 long sys_close_range(unsigned first, unsigned last, unsigned flags);
 long sys_dup3(int from, int to, int flags);
 long sys_fcntl(const struct call *call);
-long sys_flock(int fd, int operation);
 long sys_ioctl(const struct call *call);
 
 /* transfer.c */
@@ -256,7 +255,6 @@ long sys_readv(int fd, struct iovec *parts, int count);
 long sys_preadv(int fd, struct iovec *parts, int count, int64_t offset);
 /* At the file's position if `offset` is -1. */
 long sys_writev(int fd, struct iovec *parts, int count, int64_t offset);
-long sys_sendfile(int to, int from, int64_t *offset, size_t count);
 
 /* sockets.c, socket-options.c, socket-io.c, unix-sockets.c, addresses.c */
 #define LOOPBACK 0x7f000001
@@ -328,13 +326,7 @@ long sys_statx(int folder, const char *path, int flags, struct statx *status);
 long sys_statfs(const struct call *call, bool has_path);
 long sys_getdents(int fd, char *buffer, size_t size);
 
-/* disk.c */
-long write_file(int fd, const struct stat *status, struct iovec *parts, int count, int64_t offset);
-long sys_ftruncate(int fd, int64_t size);
-long sys_fallocate(const struct call *call);
-long sys_mmap(const struct call *call);
-long sys_fsync(int fd);
-long sync_files(bool only_mapped);
+#include "disk.h"
 
 /* machine.c */
 void fill_random(void *bytes, size_t count);

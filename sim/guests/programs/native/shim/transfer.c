@@ -1,6 +1,5 @@
 /* `read` and `write`, for every kind of descriptor. */
 #include "shim.h"
-#include <sys/mman.h>
 
 size_t total_length(const struct iovec *parts, size_t count) {
   size_t total = 0;
@@ -16,6 +15,11 @@ struct iovec rest_of(const struct iovec *parts, size_t count, size_t done) {
 static bool is_random_device(const struct stat *status) {
   /* /dev/random and /dev/urandom are the devices 1:8 and 1:9. */
   return S_ISCHR(status->st_mode) && (status->st_rdev == 0x108 || status->st_rdev == 0x109);
+}
+
+static long read_random(const struct iovec *parts, int count) {
+  for (int at = 0; at < count; at++) fill_random(parts[at].iov_base, parts[at].iov_len);
+  return (long)total_length(parts, (size_t)count);
 }
 
 /* For a pipe or an eventfd. No other thread can see that the descriptor is non-blocking for a moment. */
@@ -41,9 +45,10 @@ long sys_readv(int fd, struct iovec *parts, int count) {
     return sys_recvmsg(fd, socket_with(status.st_ino), &(struct msghdr){.msg_iov = parts, .msg_iovlen = (size_t)count},
                        0);
   if (fd == current_process()->signal_fd) return read_signal_fd(parts->iov_base, parts->iov_len);
-  if (!is_random_device(&status)) return transfer(SYS_readv, fd, parts, count);
-  for (int at = 0; at < count; at++) fill_random(parts[at].iov_base, parts[at].iov_len);
-  return (long)total_length(parts, (size_t)count);
+  if (is_random_device(&status)) return read_random(parts, count);
+  long result = transfer(SYS_readv, fd, parts, count);
+  if (result > 0 && !S_ISFIFO(status.st_mode)) renumber_cookies(fd, parts, count, (size_t)result);
+  return result;
 }
 
 long sys_preadv(int fd, struct iovec *parts, int count, int64_t offset) {
@@ -56,7 +61,7 @@ long sys_writev(int fd, struct iovec *parts, int count, int64_t offset) {
   struct stat status;
   long done = fd >= MAX_DESCRIPTORS ? -EBADF : count < 0 ? -EINVAL : RAW(fstat, fd, &status);
   if (done < 0) return done;
-  if (S_ISREG(status.st_mode)) return write_file(fd, &status, parts, count, offset);
+  if (S_ISREG(status.st_mode)) return write_file(fd, &status, parts, count, offset, 0);
   if (offset != -1) return RAW(pwritev, fd, parts, count, offset);
   if (S_ISSOCK(status.st_mode))
     return sys_sendmsg(fd, socket_with(status.st_ino), &(struct msghdr){.msg_iov = parts, .msg_iovlen = (size_t)count},
@@ -72,21 +77,23 @@ long sys_writev(int fd, struct iovec *parts, int count, int64_t offset) {
   return done;
 }
 
-long sys_sendfile(int to, int from, int64_t *offset, size_t count) {
-  /* A write may wait, so each thread that is in here needs its own buffer. */
-  enum { BYTES = 65536 };
-  long position = offset != NULL ? *offset : RAW(lseek, from, 0, SEEK_CUR);
-  if (position < 0) return -EINVAL;
-  long buffer = RAW(mmap, 0, BYTES, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-  if (is_error(buffer)) return buffer;
-  long done = 0, result = 0;
-  while ((size_t)done < count &&
-         (result = sys_preadv(from, &(struct iovec){(void *)buffer, MIN(count - (size_t)done, BYTES)}, 1,
-                              position + done)) > 0 &&
-         (result = sys_writev(to, &(struct iovec){(void *)buffer, (size_t)result}, 1, -1)) > 0)
-    done += result;
-  RAW(munmap, buffer, BYTES);
-  if (offset != NULL) *offset = position + done;
-  else RAW(lseek, from, position + done, SEEK_SET);
-  return done > 0 ? done : result;
+#define READ_WRITE_FLAGS (RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_NOWAIT | RWF_APPEND)
+
+/* Nothing in a file has to be fetched from the disk, so RWF_NOWAIT only matters for other descriptors. */
+long sys_preadv2(int fd, struct iovec *parts, int count, int64_t offset, int flags) {
+  if (flags & ~READ_WRITE_FLAGS) return -EOPNOTSUPP;
+  if (offset != -1) return sys_preadv(fd, parts, count, offset);
+  struct pollfd wanted = {.fd = fd, .events = POLLIN};
+  return flags & RWF_NOWAIT && sys_poll(&wanted, 1, 0, NULL) == 0 ? -EAGAIN : sys_readv(fd, parts, count);
+}
+
+/* ext4 refuses RWF_NOWAIT for a write through the page cache. */
+long sys_pwritev2(int fd, struct iovec *parts, int count, int64_t offset, int flags) {
+  struct stat status;
+  long error = offset < -1 || count < 0 ? -EINVAL : fd >= MAX_DESCRIPTORS ? -EBADF : RAW(fstat, fd, &status);
+  if (error < 0) return error;
+  if (flags & ~READ_WRITE_FLAGS || flags & RWF_NOWAIT) return -EOPNOTSUPP;
+  if (!S_ISREG(status.st_mode) || flags == 0) return sys_writev(fd, parts, count, offset);
+  int more = (flags & RWF_DSYNC ? O_DSYNC : 0) | (flags & RWF_SYNC ? O_SYNC : 0) | (flags & RWF_APPEND ? O_APPEND : 0);
+  return write_file(fd, &status, parts, count, offset, more);
 }

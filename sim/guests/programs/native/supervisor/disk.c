@@ -1,64 +1,120 @@
-/* What happens to writes that were not synced: they are written back in time, or lost in a crash. */
+/* Holds the files that programs have written, and writes them back in time. See `../common/disk.h`. */
 #include "supervisor.h"
 
 /* Linux's `dirty_expire_centisecs` and `dirty_writeback_centisecs`. */
 #define DIRTY_AGE (30 * SECOND)
 #define WRITE_BACK_INTERVAL (5 * SECOND)
-#define SECTOR 512
 
-/* For each slot of `shared->files`, a descriptor + 1. It follows renames, and keeps the inode from being reused. */
+/* For each slot of `files`, a descriptor + 1. It follows renames, and keeps the inode from being reused. */
 static int handles[MAX_FILES];
+/* When a program may last have run. */
+static int64_t last_request;
 
-static void release(uint32_t slot) {
-  if (handles[slot] != 0) check(close(handles[slot] - 1), "close");
-  handles[slot] = 0;
+static void release(const struct file *file) {
+  int *handle = &handles[file - shared->disk.files];
+  if (*handle != 0) check(close(*handle - 1), "close");
+  *handle = 0;
+  release_shadow(file);
 }
 
-void adopt_file(uint32_t slot, int fd) {
-  release(slot);
-  handles[slot] = fd + 1;
+int handle_of(const struct file *file) { return handles[file - shared->disk.files] - 1; }
+
+const char *link_of(int fd) {
+  static char link[32];
+  snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
+  return link;
 }
 
+int reopen(int handle, int flags) {
+  int fd = open(link_of(handle), flags | O_CLOEXEC);
+  if (fd >= 0 || errno != EACCES) return (int)check(fd, "opening a program's file");
+  struct stat status;
+  check(fstat(handle, &status), "fstat");
+  check(chmod(link_of(handle), status.st_mode | S_IRUSR | S_IWUSR), "chmod");
+  fd = (int)check(open(link_of(handle), flags | O_CLOEXEC), "opening a program's file");
+  check(fchmod(fd, status.st_mode), "chmod");
+  return fd;
+}
+
+static void save_for_writer(struct file *file, struct range range) {
+  int reader = reopen(handle_of(file), O_RDONLY);
+  errno = (int)-save_data(file, reader, range);
+  if (errno != 0) fail("saving a page");
+  check(close(reader), "close");
+}
+
+void on_file_notice(const struct message *notice, const char *bytes, int fd) {
+  struct file *file = &shared->disk.files[notice->id];
+  enum file_notice kind = notice->values[0];
+  if (kind == FILE_TRACKED) {
+    release(file);
+    handles[notice->id] = fd + 1;
+    return;
+  }
+  if (kind <= NAMES_EXCHANGED) return add_name_change(kind, bytes, notice->length, fd);
+  struct range range;
+  memcpy(&range, bytes, sizeof range);
+  if (kind == FILE_SAVE) save_for_writer(file, range);
+  else if (kind == FILE_SCAN) scan_file(file, range, shared->steady);
+  else if (kind == FILE_CHANGED) refresh_shadow(file, range);
+  else shared->disk.located = locate_mapping(current_task()->real_id, range);
+  give_turn(current_task());
+}
+
+void finish_sync(int id, int error, bool drops_pages) {
+  struct task *task = find_task(id);
+  if (task == NULL || task->wait != WAIT_SYNC) return;
+  task->wait = WAIT_OTHER;
+  task->sync_error = error;
+  task->is_runnable = true;
+  shared->disk.waits[task - shared->tasks].sync_drops_pages = drops_pages;
+}
+
+/* The end of a process closes its files. */
+void flush_emptied_files(void) {
+  if (!shared->disk.has_emptied_files) return;
+  shared->disk.has_emptied_files = false;
+  EACH_FILE(file) {
+    if (file->emptied_by == 0) continue;
+    const struct process *process = find_process(file->emptied_by);
+    if (process != NULL && process->state == PROCESS_ALIVE) shared->disk.has_emptied_files = true;
+    else flush_with_commit(file);
+  }
+}
+
+void scan_all_files(void) {
+  EACH_FILE(file) {
+    if (!file->is_mapped) continue;
+    scan_file(file, WHOLE_FILE, last_request);
+    /* Nothing can bring it back. */
+    struct stat status;
+    if (has_uncommitted_changes() || fstat(handle_of(file), &status) < 0 || status.st_nlink > 0) continue;
+    file->is_mapped = false;
+    release_shadow(file);
+  }
+}
+
+/* Stores are looked for in each round, so the time of the last request is in the same round as theirs. */
 void write_back(int64_t now) {
   static int64_t last_round;
+  if (now >= shared->disk.commit_deadline) commit_journal(shared->last_order);
+  forget_name_changes(shared->disk.committed_order);
   int64_t round = now - now % WRITE_BACK_INTERVAL;
-  if (round == last_round) return;
-  last_round = round;
-  EACH_FILE(file) forget_undos(file, 0, round - DIRTY_AGE);
-}
-
-/* A torn file keeps its oldest unsynced writes, and the first part of the next one. */
-static void undo_writes(const struct file *file, bool is_torn) {
-  int64_t left = 0;
-  for (int index = file->newest; index != 0; index = shared->undos[index].older) left++;
-  if (is_torn) left = 1 + random_below(left);
-  char path[32];
-  snprintf(path, sizeof path, "/proc/self/fd/%d", handles[file - shared->files] - 1);
-  struct stat status;
-  check(stat(path, &status), "a file with unsynced writes");
-  check(chmod(path, status.st_mode | S_IWUSR), "chmod");
-  int fd = (int)check(open(path, O_WRONLY | O_CLOEXEC), "a file with unsynced writes");
-  for (int index = file->newest; left-- > 0; index = shared->undos[index].older) {
-    const struct undo *undo = &shared->undos[index];
-    int64_t bytes = undo->length == 0 ? check(lseek(fd, 0, SEEK_END), "lseek") - undo->offset : undo->length;
-    int64_t kept = is_torn && left == 0 && bytes > 0 ? random_below(bytes) : 0;
-    /* A disk overwrites a sector entirely or not at all. etcd's log relies on that. */
-    if (undo->length > 0) kept = MAX(0, kept - (undo->offset + kept) % SECTOR);
-    const char *rest = shared->undo_pages[index] + (undo->length > 0 ? kept : 0);
-    if (undo->length > 0) check(pwrite(fd, rest, (size_t)(bytes - kept), undo->offset + kept), "pwrite");
-    if (undo->length == 0) check(ftruncate(fd, undo->offset + kept), "ftruncate");
+  if (round != last_round) {
+    scan_all_files();
+    EACH_FILE(file) forget_undos(file, WHOLE_FILE, 0, round - DIRTY_AGE);
   }
-  check(fchmod(fd, status.st_mode), "chmod");
-  check(close(fd), "close");
+  last_round = round;
+  last_request = now;
 }
 
-void lose_writes(int64_t crash_time, bool is_torn) {
-  write_back(crash_time);
-  EACH_FILE(file)
-    if (file->newest != 0 && handles[file - shared->files] != 0) undo_writes(file, is_torn);
+void flush_disk(void) {
+  scan_all_files();
+  write_back_all();
 }
 
 void forget_files(void) {
-  EACH_FILE(file) release((uint32_t)(file - shared->files));
-  shared->file_count = shared->undo_count = shared->free_undo = 0;
+  EACH_FILE(file) release(file);
+  forget_name_changes(UINT64_MAX);
+  memset(&shared->disk, 0, offsetof(struct disk, cookies));
 }

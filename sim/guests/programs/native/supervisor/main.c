@@ -72,12 +72,6 @@ static void set_mappings(char *texts, const char *end) {
   }
 }
 
-static void finish_sync(int id, int error) {
-  struct task *task = find_task(id);
-  if (task == NULL || task->wait != WAIT_SYNC) return;
-  task->wait = WAIT_OTHER, task->sync_error = error, task->is_runnable = true;
-}
-
 static void add_result(int error) { add_record((struct message){.kind = RECORD_RESULT, .id = (uint32_t)error}, NULL); }
 
 static void apply(const struct message *operation, char *bytes) {
@@ -94,11 +88,11 @@ static void apply(const struct message *operation, char *bytes) {
   case OP_START: start_program(operation, bytes); break;
   case OP_KILL: kill_processes(); break;
   case OP_LOSE:
-    if (!operation->values[1]) lose_writes(shared->steady - operation->values[0] * MILLISECOND, operation->values[2]);
+    if (!operation->values[1]) lose_changes(operation->id);
     forget_files();
     break;
   case OP_SIGNAL: signal_program((int)operation->id, operation->values[0]); break;
-  case OP_SYNCED: finish_sync((int)operation->id, (int)operation->values[0]); break;
+  case OP_SYNCED: finish_sync((int)operation->id, (int)operation->values[0], operation->values[1]); break;
   case OP_TRACE: shared->traces_calls = true; break;
   case OP_STDIN: add_stdin(bytes, operation->length); break;
   default: apply_to_socket(operation, bytes);
@@ -112,7 +106,18 @@ static void set_clocks(const struct request *request) {
   shared->horizon = request->steady + TIMER_SLACK;
 }
 
+/* These are alone in their requests. They change no clock, and no thread gets a turn. */
+static bool serves_disk_only(const struct request *request) {
+  const struct message *first = (const struct message *)(request + 1);
+  if (request->length == 0 || (first->kind != OP_FLIP && first->kind != OP_FLUSH)) return false;
+  if (first->kind == OP_FLIP) flip_bit(first->id);
+  else flush_disk();
+  send_reply(NEVER);
+  return true;
+}
+
 static void serve(const struct request *request) {
+  if (serves_disk_only(request)) return;
   char *operations = (char *)(request + 1);
   stay_on_processor();
   set_clocks(request);
@@ -135,6 +140,7 @@ static void serve(const struct request *request) {
     /* A writer may have room again. After much output, the simulator first gets a chance to hold back the rest. */
     if (pick_task(NULL) != NULL ? reply_bytes() >= SOCKET_BUFFER_BYTES : !skip_to_deadline()) break;
   }
+  flush_emptied_files();
   send_reply(next_deadline());
   leave_processor();
 }

@@ -139,7 +139,7 @@ static bool read_notices(void) {
     if (notice.header.kind == NOTICE_IDLE) return true;
     if (notice.header.kind == NOTICE_SOCKET) adopt_socket(notice.header.id, fd);
     else if (notice.header.kind == NOTICE_PIDFD) adopt_pidfd(notice.header.id, fd);
-    else if (notice.header.kind == NOTICE_FILE) adopt_file(notice.header.id, fd);
+    else if (notice.header.kind == NOTICE_FILE) on_file_notice(&notice.header, notice.bytes, fd);
     else add_record(notice.header, notice.bytes);
     if (notice.header.kind == RECORD_REFUSED) return end_processes(), true;
   }

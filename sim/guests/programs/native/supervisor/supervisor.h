@@ -86,10 +86,40 @@ void collect_sockets(void);
 void close_sockets(void);
 
 /* disk.c */
-void adopt_file(uint32_t slot, int fd);
+void on_file_notice(const struct message *notice, const char *bytes, int fd);
+/* An O_PATH descriptor. */
+int handle_of(const struct file *file);
+/* "/proc/self/fd/N", in a static buffer. */
+const char *link_of(int fd);
+/* Opens it whatever its mode is. */
+int reopen(int handle, int flags);
+void finish_sync(int id, int error, bool drops_pages);
+void flush_emptied_files(void);
+void scan_all_files(void);
+/* Called before programs run. */
 void write_back(int64_t now);
-void lose_writes(int64_t crash_time, bool is_torn);
+void flush_disk(void);
 void forget_files(void);
+
+/* mappings.c */
+void scan_file(struct file *file, struct range range, int64_t time);
+void refresh_shadow(const struct file *file, struct range range);
+void release_shadow(const struct file *file);
+struct location locate_mapping(int real_id, struct range memory);
+
+/* names.c */
+void add_name_change(enum file_notice kind, const char *bytes, size_t length, int removed);
+void forget_name_changes(uint64_t order);
+/* An order up to which the journal may have been committed. */
+uint64_t random_commit(void);
+void undo_name_changes(void);
+
+/* crash.c, bitrot.c */
+enum crash { CRASH_UNSYNCED, CRASH_TORN, CRASH_REORDERED };
+enum loss { LOST_WRITES, LOST_CREATION, LOST_REMOVAL, LOST_REPLACEMENT };
+void report_loss(enum loss loss, const char *real);
+void lose_changes(enum crash crash);
+void flip_bit(uint32_t seed);
 
 /* folders.c */
 /* Never follows a symbolic link. */

@@ -1,0 +1,159 @@
+/** A crash loses what ext4 may lose with its default options, and nothing else. */
+import { expect } from "vitest";
+import { projects, simulator } from "../servers/support.ts";
+import { programTest, PYTHON, stubEnv } from "./support.ts";
+
+const project = projects();
+
+const PRELUDE = `
+import errno, mmap, os, time
+def put(name, text, at=0, sync=None, flags=0):
+    fd = os.open(name, os.O_CREAT | os.O_RDWR | flags)
+    os.pwrite(fd, text, at)
+    if sync: sync(fd)
+    os.close(fd)
+def sync(name): os.fsync(os.open(name, os.O_RDONLY))
+def error(act):
+    try: act()
+    except OSError as error: return errno.errorcode[error.errno]
+def show(folder):
+    for name in os.listdir(folder):
+        path = os.path.join(folder, name)
+        if os.path.islink(path): print(path[2:], "->", os.readlink(path))
+        elif os.path.isdir(path): print(path[2:] + "/"); show(path)
+        elif name != "node_modules": print(path[2:], "=", runs(open(path, "rb").read()))
+def runs(data):
+    text = ""
+    while len(data) > 16:
+        rest = data.lstrip(data[:1])
+        text += "%s*%d " % (data[:1].decode(), len(data) - len(rest))
+        data = rest
+    return (text + data.decode()).replace("\\0", "0").strip()
+`;
+
+interface Options {
+  readonly faults?: object[];
+  readonly crashAt?: number;
+  readonly lose?: string;
+  readonly seed?: number;
+  readonly folder?: string;
+  readonly files?: { [name: string]: string };
+}
+
+/** Runs `script` at the first boot. Returns what that printed, and then the files after a crash. */
+function afterCrash(script: string, { faults = [], crashAt = 3, lose = "unsynced", ...more }: Options = {}): string[] {
+  const program = `${PRELUDE}
+os.chdir("${more.folder ?? "/data"}")
+if time.time() > 1735689601: show(".")
+else:
+${script.trim().replace(/^ */gm, "    ")}
+time.sleep(1000)`;
+  return simulator(project(more.files))({
+    services: { one: { command: [PYTHON, "-S", "-c", program] } },
+    faults: [...faults, { at: `${crashAt}s`, for: "100ms", crash: "one", lose }],
+    duration: `${crashAt + 1}s`,
+    seed: more.seed ?? 1,
+  }).lines.filter((line) => !line.startsWith("node_modules"));
+}
+
+const diskTest = (name: string, body: () => void): void => programTest(name, body, ["python3"]);
+
+const SYNCED = `put("old", b"1"); put("gone", b"2"); put("x", b"3"); os.mkdir("dir"); put("dir/in", b"4"); os.sync()`;
+const NAMES = `${SYNCED}
+  put("new", b"5", sync=os.fsync); os.rename("new", "old")
+  os.link("gone", "twin"); os.remove("gone"); os.remove("twin")
+  os.rename("dir", "moved"); os.remove("moved/in"); os.rmdir("moved")
+  os.symlink("x", "link"); os.makedirs("a/b")`;
+const BEFORE = ["dir/", "dir/in = 4", "gone = 2", "new = 5", "old = 1", "x = 3"];
+const AFTER = ["a/", "a/b/", "link -> x", "old = 5", "x = 3"];
+
+diskTest("changes to names are lost until the journal is committed, by any sync or after five seconds", () => {
+  expect(afterCrash(NAMES, { crashAt: 4.9 })).toEqual(BEFORE);
+  expect(afterCrash(NAMES, { crashAt: 5.2 })).toEqual(AFTER);
+  expect(afterCrash(`${NAMES}; sync(".")`)).toEqual(AFTER);
+  expect(afterCrash(`${NAMES}; put("x", b"3", at=1, sync=os.fdatasync)`).at(-1)).toBe("x = 33");
+  // An overwrite changes no metadata that `fdatasync` needs.
+  expect(afterCrash(`${NAMES}; put("x", b"3", sync=os.fdatasync)`)).toEqual(BEFORE);
+});
+
+diskTest("the project's own files come back too, with and without namespaces", () => {
+  const script = `os.remove("a"); os.rename("b", "c"); os.remove("d/e"); os.rmdir("d"); os.mkdir("d"); put("d/f", b"")`;
+  const options = { folder: "/app", files: { a: "1", b: "2", c: "3", "d/e": "4" } };
+  const expected = ["a = 1", "b = 2", "c = 3", "d/", "d/e = 4"];
+  expect(afterCrash(script, options)).toEqual(expected);
+  stubEnv({ SPLITBRAIN_NAMESPACES: "0" });
+  expect(afterCrash(script, options)).toEqual(expected);
+});
+
+diskTest("a commit writes the data of a file that replaced another, but not that of a new file", () => {
+  const script = `put("renamed", b"old"); put("emptied", b"old"); put("open", b"old"); os.sync()
+    put("emptied", b"new", flags=os.O_TRUNC); os.write(os.open("open", os.O_WRONLY | os.O_TRUNC), b"new")
+    put("tmp", b"new"); os.rename("tmp", "renamed"); put("fresh", b"new")`;
+  expect(afterCrash(script, { crashAt: 6 })).toEqual(["emptied = new", "fresh = ", "open = ", "renamed = new"]);
+});
+
+diskTest("a torn crash keeps the first changes to names, and all that precede a surviving append", () => {
+  const script = `put("log", b"-", sync=os.fsync)
+    for name in "abc": put(name, b""); put("log", name.encode(), flags=os.O_APPEND)`;
+  const outcomes = [1, 2, 3, 4, 5, 6].map((seed) => {
+    const lines = afterCrash(script, { lose: "torn", seed });
+    return { logged: lines.pop()!.slice("log = -".length), names: lines.map((line) => line[0]).join("") };
+  });
+  expect(outcomes.filter(({ logged, names }) => !"abc".startsWith(names) || !names.startsWith(logged))).toEqual([]);
+  expect(new Set(outcomes.map(({ names }) => names)).size).toBeGreaterThan(1);
+});
+
+diskTest("`lose: reordered` keeps whole blocks in any order", () => {
+  const script = `put("file", b"o" * 65536, sync=os.fsync); put("file", b"n" * 131072)`;
+  const runs = afterCrash(script, { lose: "reordered" })[0]!.split(" ").slice(2);
+  const blocks = runs.map((run) => run[0]!.repeat(Number(run.slice(2)) / 4096)).join("");
+  expect(runs.filter((run) => Number(run.slice(2)) % 4096 !== 0)).toEqual([]);
+  expect(blocks).toMatch(/^[on]{16}[0n]*n$/);
+  expect([blocks.includes("on"), blocks.includes("0n")]).toEqual([true, true]);
+});
+
+diskTest("stores to a large mapping are lost, except in the pages that `msync` covered or that are old", () => {
+  const script = `fd = os.open("file", os.O_CREAT | os.O_RDWR); os.ftruncate(fd, 8 << 20); os.fsync(fd)
+    memory = mmap.mmap(fd, 0); memory[0] = 97; time.sleep(40)
+    memory[4096] = memory[8192] = memory[-1] = 98; memory.flush(8192, 4096); memory[8193] = 99`;
+  expect(afterCrash(script, { crashAt: 42 })).toEqual([`file = a*1 0*8191 b*1 0*${(8 << 20) - 8193}`]);
+});
+
+diskTest("an O_DSYNC write syncs only its own pages", () => {
+  const script = `put("file", b"o" * 8192, sync=os.fsync); put("file", b"n"); put("file", b"n", 8191, flags=os.O_DSYNC)`;
+  expect(afterCrash(script)).toEqual(["file = o*8191 n"]);
+});
+
+diskTest("a failed sync drops its pages until they are written again, and each open file reports it once", () => {
+  const script = `put("file", b"o" * 8192, sync=os.fsync); time.sleep(1)
+    one, other = os.open("file", os.O_RDWR), os.open("file", os.O_RDWR)
+    os.pwrite(one, b"a", 0); os.pwrite(one, b"b", 8190); print(error(lambda: os.fsync(one))); time.sleep(1)
+    later = os.open("file", os.O_RDWR)
+    print(*[error(lambda: os.fsync(fd)) for fd in (one, other, other, later)])
+    put("file", b"c", 8191, os.fsync)`;
+  const faults = (pages: string) => [{ at: "500ms", for: "1s", diskError: "one", pages }];
+  expect(afterCrash(script, { faults: faults("clean") })).toEqual(["EIO", "None EIO None None", "file = o*8190 bc"]);
+  expect(afterCrash(script, { faults: faults("dirty") }).at(-1)).toBe("file = a*1 o*8189 bc");
+});
+
+diskTest("a full disk refuses new names and writes into holes, but not into allocated space", () => {
+  const script = `sparse, allocated = (os.open(name, os.O_CREAT | os.O_RDWR) for name in "sa")
+    os.ftruncate(sparse, 8192); os.write(sparse, b"x"); os.posix_fallocate(allocated, 0, 8192); time.sleep(1)
+    print(*[error(lambda: os.pwrite(fd, b"x", at)) for fd, at in ((sparse, 1), (sparse, 4096), (allocated, 4096))])
+    print(*[error(lambda: os.mkdir(name)) for name in ("new", "s", "/dev/shm/new")], error(lambda: os.remove("s")))`;
+  const lines = afterCrash(script, { faults: [{ at: "500ms", for: "1s", diskFull: "one" }] });
+  expect(lines.slice(0, 2)).toEqual(["None ENOSPC None", "ENOSPC EEXIST None None"]);
+});
+
+diskTest("Python's bytecode cache counts as synced", () => {
+  const script = `os.mkdir("__pycache__"); put("__pycache__/a.pyc.1", b"code"); put("a.py", b"source")
+    os.rename("__pycache__/a.pyc.1", "__pycache__/a.pyc")`;
+  expect(afterCrash(script)).toEqual(["__pycache__/", "__pycache__/a.pyc = code"]);
+});
+
+diskTest("`bitrot` flips one bit of synced data", () => {
+  const script = `put("synced", b"@" * 9, sync=os.fsync); put("dirty", b"@" * 99999); time.sleep(2)
+    print(*[sum(bin(byte ^ 64).count("1") for byte in open(name, "rb").read()) for name in ("synced", "dirty")])
+    os.remove("synced"); os.sync()`;
+  expect(afterCrash(script, { faults: [{ at: "1s", bitrot: "one" }] })[0]).toBe("1 0");
+});
