@@ -9,6 +9,7 @@ import { commandsBlock, exitCodesBlock } from "./command-blocks.ts";
 import { ofKind, sentence, type Entry, type FaultEntry, type ProtocolEntry, type Setting } from "./entry.ts";
 import { contextBlock, definitionBlock, propertyTestBlock } from "./interface-blocks.ts";
 import { code, codeList, prose, table } from "./markdown.ts";
+import { containerFields, imageFields } from "../../scenario/format/container.ts";
 import { metricFamilies, withoutRepeatedKeys, withoutRepeatedTitles } from "./repeated-rows.ts";
 import { systemCallsBlock } from "./system-calls.ts";
 
@@ -212,6 +213,14 @@ function protocolsBlock(context: BlockContext): string {
   return table(["Protocol", "Resembles", "Summary"], rows);
 }
 
+const IMAGE_KEYS = ["healthcheck", ...Object.keys({ ...imageFields, ...containerFields })];
+
+/** A service's keys for images have their own block, `images`. */
+function isInBlock(path: string, block: string): boolean {
+  const [top, , key = ""] = path.split(".");
+  return top === "services" && IMAGE_KEYS.includes(key) ? block === "images" : path.startsWith(`${block}.`);
+}
+
 /** Without names, the top-level keys. Keys that repeat the settings of `network` or `stop` are listed only there. */
 function keysBlock({ entries, names }: BlockContext): string {
   const all = ofKind(entries, "key");
@@ -223,7 +232,7 @@ function keysBlock({ entries, names }: BlockContext): string {
   const isRepeated = (path: string): boolean =>
     /^(experiment\.stop|workload\.network)\./.test(path) ||
     (path.startsWith("network.links.") && all.some(({ name }) => name === path.replace(".links", "")));
-  const below = all.filter(({ name }) => names.some((top) => name.startsWith(`${top}.`)) && !isRepeated(name));
+  const below = all.filter(({ name }) => names.some((top) => isInBlock(name, top)) && !isRepeated(name));
   if (below.length === 0) throw new RangeError(`there are no scenario keys below ${names.join(", ")}`);
   return settingTable("Key", below);
 }
