@@ -1,10 +1,91 @@
-/** `splitbrain/assert`, as production loads it: nothing happens. A simulated process gets working versions instead. */
+/**
+ * `splitbrain/assert`, as a real Node.js loads it. In production nothing happens. Under `command`, each call appends a
+ * line to the file that SPLITBRAIN_ASSERTIONS names. A `run` service gets the simulator's own versions instead.
+ */
+
+interface Files {
+  openSync(path: string, flags: string): number;
+  writeSync(descriptor: number, text: string): number;
+}
+
+const path = globalThis.process?.env?.["SPLITBRAIN_ASSERTIONS"];
+/** Not a literal, so that a bundler for browsers does not look for it. */
+const FILES = ["node", "fs"].join(":");
+const MAX_DETAILS_LENGTH = 100_000;
+
+let files = path ? (process.getBuiltinModule?.(FILES) as Files | undefined) : undefined;
+let descriptor: number | undefined;
+let unwritten = "";
+/** Where each name was first used. */
+const places = new Map<string, string | undefined>();
+
+function flush(): void {
+  if (files === undefined || unwritten === "") return;
+  descriptor ??= files.openSync(path as string, "a");
+  files.writeSync(descriptor, unwritten);
+  unwritten = "";
+}
+
+// Before 20.16, Node.js cannot load a module here without waiting.
+if (path && files === undefined)
+  void import(/* webpackIgnore: true */ /* @vite-ignore */ FILES).then((loaded: Files) => {
+    files = loaded;
+    flush();
+  });
+
+function write(record: object): void {
+  unwritten += `${JSON.stringify(record)}\n`;
+  flush();
+}
+
+/** The `file:line:column` that called `callee`. */
+function callerOf(callee: (...parts: never[]) => void): string | undefined {
+  const holder = { stack: "" };
+  Error.captureStackTrace?.(holder, callee);
+  return /(?:file:\/\/)?(?:\/app\/)?([^\s(]+:\d+:\d+)\)?$/m.exec(String(holder.stack))?.[1];
+}
+
+/** As in a `run` service, the condition and the name may come in either order, and a name alone means true. */
+function read(first: unknown, second: unknown, count: number): { holds: boolean; name: string | undefined } {
+  const isNameFirst = typeof first === "string" && typeof second !== "string";
+  const condition = isNameFirst ? count === 1 || second : first;
+  const name = isNameFirst ? first : second;
+  const holds = Boolean(typeof condition === "function" ? condition() : condition);
+  return { holds, name: typeof name === "string" && name !== "" ? name : undefined };
+}
+
+/** JSON has no cycles and no big integers, and shows nothing of errors, maps and sets. */
+function asJson(details: unknown): unknown {
+  const plain = (_: string, value: unknown): unknown => {
+    if (typeof value === "bigint" || value instanceof Error) return String(value);
+    return value instanceof Map || value instanceof Set ? [...value] : value;
+  };
+  try {
+    const json = JSON.stringify(details, plain) ?? "{}";
+    return json.length > MAX_DETAILS_LENGTH ? json.slice(0, MAX_DETAILS_LENGTH) : JSON.parse(json);
+  } catch {
+    return "(the details are not JSON)";
+  }
+}
 
 /** Fails the run if the condition is false. The process continues. `details` are shown with the failure. */
-export function always(_condition: unknown, _name?: string, _details?: unknown): void {}
+export function always(condition: unknown, name?: string, details?: unknown): void {
+  if (!path) return;
+  const { holds, name: given } = read(condition, arguments.length === 1 ? "" : name, 2);
+  const at = (holds && given !== undefined && places.get(given)) || callerOf(always);
+  if (given !== undefined) places.set(given, at);
+  write({ always: given ?? `the condition at ${at}`, holds, at, ...(!holds && { details: asJson(details) }) });
+}
 
 /** Marks a state that a hunt should reach in at least one run. */
-export function sometimes(_condition: unknown, _name: string): void {}
+export function sometimes(condition: unknown, name: string): void {
+  if (!path) return;
+  const { holds, name: given = "" } = read(condition, name, arguments.length);
+  if (!places.has(given)) places.set(given, callerOf(sometimes));
+  write({ sometimes: given, holds, at: places.get(given) });
+}
 
 /** Names a place where a fault can strike, as in `{ when: NAME, kill: emitter }`. Hunts kill processes there. */
-export function faultPoint(_name: string): void {}
+export function faultPoint(name: string): void {
+  if (path) write({ faultPoint: name ?? null });
+}

@@ -4,6 +4,7 @@ import type { FaultCost } from "../metrics/index.ts";
 import { type Annotation, type TraceEvent, type TraceSink, VERSION } from "../trace/event.ts";
 import { stays } from "../world/faults/index.ts";
 import { sessionName } from "../runtime/program.ts";
+import { COMMAND_CALL, TEST_MACHINE } from "../trace/service-names.ts";
 import { HistoryColumns } from "./history-columns.ts";
 import type { FaultResult } from "../scenario/outcome/result.ts";
 
@@ -42,6 +43,7 @@ export class HistoryLog implements TraceSink, Iterable<HistoryEvent> {
     if (type === "boot" && event.node >= this.#nodes) return this.#beginSession(event);
     if (type !== "invoke" && type !== "ok" && type !== "fail" && type !== "info") return;
     const { process, name: f, key, data: value, time, reason, id } = event;
+    if (f === COMMAND_CALL.f && key === COMMAND_CALL.key && this.#clients.includes(TEST_MACHINE)) return;
     const client = this.#sessions[event.node - this.#nodes] ?? "";
     if (reason === "") this.#columns.add({ process, client, type, f, key, value, time, event: id });
     else this.#columns.add({ process, client, type, f, key, value, time, error: reason, event: id });

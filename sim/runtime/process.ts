@@ -1,5 +1,6 @@
 /** What a host provides when its nodes are operating-system processes, as async nodes and services are. */
 import type { AnyMessage, AnyProtocol } from "../protocol.ts";
+import type { AssertionNote } from "./assertions.ts";
 import type { Origin } from "./context.ts";
 
 export interface Packet {
@@ -136,6 +137,7 @@ export type TestStage = "setup" | "client" | "check";
 export type CallOutcome = "ok" | "error" | "failed" | "pending";
 
 export type ProcessNote = { readonly node: string } & (
+  | AssertionNote
   | ({ readonly type: "exit"; readonly isCrash: boolean; readonly gist?: string | undefined } & UserError)
   | ({ readonly type: "failedJob" } & UserError)
   | { readonly type: "unfinishedJob" }

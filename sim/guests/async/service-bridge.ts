@@ -74,6 +74,8 @@ export interface ServiceEntries {
   machine(): string | undefined;
   /** How often `always` has been evaluated. */
   evaluations(): number;
+  /** How often each named `always` and `sometimes` held and failed, as JSON. */
+  named(): string;
   /** How many assertions the test has evaluated, including `always`. */
   assertions(): number;
   /** The failed assertions that the test caught: a list of `TestError`, as JSON. */

@@ -59,10 +59,10 @@ class Program {
     this.image = { project: this.#project, installed, links: this.#links };
   }
 
-  launch({ ctx }: Instance): Launch {
+  launch({ ctx, call }: Instance): Launch {
     const { args, spec } = this.#service;
     const instances = this.#service.instances.length > 0 ? this.#service.instances : ctx.nodes;
-    const command = ctx.machine.orchestrator?.deployedOn(ctx.self) ?? (spec as Command);
+    const command = call?.command ?? ctx.machine.orchestrator?.deployedOn(ctx.self) ?? (spec as Command);
     const env = {
       // Python buffers its output to a pipe, and a kill would lose it.
       PYTHONUNBUFFERED: "1",

@@ -61,13 +61,14 @@ export class Host {
 
 const hosts = new WeakMap<ServicesRun, Map<string, Host>>();
 
-export function hostOf({ run, ctx }: Instance, image: Image): Host {
+export function hostOf({ run, ctx, call }: Instance, image: Image): Host {
+  const name = call?.slot ?? ctx.self;
   const byName = hosts.get(run) ?? new Map<string, Host>();
   hosts.set(run, byName);
-  if (!byName.has(ctx.self)) {
+  if (!byName.has(name)) {
     const { sandbox, release } = withMachine(() => lease(image));
     run.onEnd(release);
-    byName.set(ctx.self, new Host(sandbox));
+    byName.set(name, new Host(sandbox));
   }
-  return byName.get(ctx.self) as Host;
+  return byName.get(name) as Host;
 }

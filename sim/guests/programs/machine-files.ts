@@ -78,6 +78,9 @@ export const commonFiles: { readonly [path: string]: string } = {
     "Limit                     Soft Limit           Hard Limit           Units",
     "Max open files            2048                 2048                 files",
   ),
+  // Opening these for writing opens the channel for assertions.
+  "proc/splitbrain/assertions": "",
+  "proc/splitbrain/sdk.jsonl": "",
   "proc/sys/kernel/random/boot_id": lines("5b11b7a1-5b11-47a1-8b11-b7a15b11b7a1"),
   "proc/sys/net/core/somaxconn": lines("4096"),
   "proc/sys/vm/overcommit_memory": lines("1"),

@@ -8,7 +8,7 @@ const operations = [
 // oxfmt-ignore
 const records = [
   "done", "failed", "folder", "result", "listen", "bind", "connect", "keepAlive", "data", "end", "closed", "full", "sync",
-  "output", "stdout", "input", "exited", "refused", "lost", "flipped", "call", "busy",
+  "output", "stdout", "input", "exited", "refused", "lost", "flipped", "call", "assertion", "xml", "busy",
 ] as const;
 export const refusals = [
   "call",

@@ -6,9 +6,11 @@ import { refuseSegment, SocketTable } from "../async/sockets.ts";
 import type { Instance, ServiceProcess } from "../services/kind.ts";
 import { addressFor } from "../tcp/addresses.ts";
 import { Boot, type Exit, type Launch } from "./boot.ts";
+import { Channel, channelVariables } from "./channel.ts";
 import { locate, type Host } from "./host.ts";
 import { suspectCall } from "./missing-calls.ts";
 import { signalName } from "./refusals.ts";
+import type { Sandbox } from "./sandbox.ts";
 import { cpuLimitMs } from "./supervisor.ts";
 import type { Observer, Surroundings, Warning } from "./surroundings.ts";
 
@@ -34,7 +36,7 @@ export interface Behaviour {
   readonly onStdout?: Surroundings["onStdout"];
 }
 
-export const timers = { start: "execve", program: "nanosleep", tcp: "tcp" };
+export const timers = { start: "execve", program: "nanosleep", tcp: "tcp", faultPoint: "faultPoint" };
 /** The runtime takes shorter timers for a confusion of units. */
 const MIN_WAIT_NS = 10_000;
 /** Members of a cluster that started at the same instant would split their votes. */
@@ -66,6 +68,7 @@ export class ProgramProcess implements ServiceProcess {
   readonly #host: Host;
   readonly #behaviour: Behaviour;
   readonly #boot: Boot;
+  readonly #channel: Channel | undefined;
   readonly #diskFaults;
   readonly #table = new SocketTable();
   readonly #names = new Map<string, string>();
@@ -95,7 +98,19 @@ export class ProgramProcess implements ServiceProcess {
     this.#behaviour = behaviour;
     this.#diskFaults = instance.ctx.machine.takeDiskFaults?.();
     for (const node of instance.ctx.nodes) this.#addressOf(node);
-    this.#boot = new Boot(host.sandbox, behaviour.launch, this.#surroundings());
+    const { launch, observe } = behaviour;
+    const { run, call } = instance;
+    this.#channel = observe === undefined && run.assertions ? new Channel(instance, run.assertions) : undefined;
+    const env = { ...launch.env, ...call?.env, ...(this.#channel && channelVariables) };
+    this.#boot = new Boot(host.sandbox, { ...launch, env }, this.#surroundings());
+  }
+
+  get sandbox(): Sandbox {
+    return this.#host.sandbox;
+  }
+
+  get systemCalls(): number {
+    return this.#boot.systemCalls;
   }
 
   get dataFolder(): string {
@@ -153,8 +168,9 @@ export class ProgramProcess implements ServiceProcess {
     // A timer on a drifting clock can fire a nanosecond early, and is then set again.
     this.#armed.delete(name);
     const { served, atNs } = this.#lastWork;
-    if (name === timers.program && this.#ctx.machine.steadyNow - atNs <= CONTINUATION_NS)
-      this.#orchestrator.serving = served;
+    const isWaking = name === timers.program || name === timers.faultPoint;
+    if (isWaking && this.#ctx.machine.steadyNow - atNs <= CONTINUATION_NS) this.#orchestrator.serving = served;
+    if (name === timers.faultPoint) return this.#handle(() => this.#channel?.release(this.#boot));
     this.#handle(() => (name === timers.start ? this.#start() : this.#boot.settle()));
   }
 
@@ -178,11 +194,13 @@ export class ProgramProcess implements ServiceProcess {
 
   /** The threads stay parked until the next boot, or the end of the run, kills them. */
   close(): readonly Packet[] {
+    this.#channel?.close(this.crash === undefined);
     this.#host.onEnded(this.#ctx.machine.steadyNow, this.crash !== undefined);
     return this.#table.close();
   }
 
   onRunEnd(): void {
+    this.#channel?.close(this.crash === undefined);
     const [node, { systemCalls, streams }] = [this.#ctx.self, this.#boot];
     if (this.#behaviour.observe === undefined)
       this.#orchestrator.note({ type: "systemCalls", node, count: systemCalls });
@@ -231,6 +249,7 @@ export class ProgramProcess implements ServiceProcess {
       cpuLimitMs: cpuLimitMs(),
       onInput: onInput && ((path) => this.#host.sandbox.sourceOf(path).forEach(onInput)),
       onStdout,
+      onChannel: (report) => this.#channel?.onReport(report),
       steadyNs: () => machine.steadyNow,
       moment: () => ({
         steadyNs: machine.steadyNow,
@@ -289,6 +308,9 @@ export class ProgramProcess implements ServiceProcess {
     } catch (error) {
       throw locate(this.#instance.service, error);
     }
+    // Only now has all left the machine that was sent before them.
+    for (const name of this.#channel?.faultPoints.splice(0) ?? []) this.#emit(name, {});
+    if (this.#channel?.hasWaitingThreads === true) this.#ctx.setTimer(timers.faultPoint, MIN_WAIT_NS);
     if (this.#boot.exit !== undefined) return this.#onExit(this.#boot.exit);
     this.#arm(timers.program, this.#boot.deadlineNs);
     this.#arm(timers.tcp, this.#boot.loop.deadlineNs);

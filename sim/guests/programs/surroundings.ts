@@ -1,6 +1,6 @@
 /** What one boot of a real program needs from the simulator, or from a server's set-up. */
 import type { AnyMessage } from "../../protocol.ts";
-import type { Moment } from "./messages.ts";
+import type { Moment, Report } from "./messages.ts";
 
 export interface Surroundings {
   readonly name: string;
@@ -23,6 +23,8 @@ export interface Surroundings {
   startSync(thread: number): boolean;
   /** Set if the program gets a pipe as its input. Its standard output then comes here, and `print` gets only stderr. */
   readonly onStdout?: ((text: string) => void) | undefined;
+  /** Gets what the program writes to the channel for assertions. */
+  readonly onChannel?: ((report: Report) => void) | undefined;
   /** Set if the files that the program reads are to be reported, by their real paths. */
   readonly onInput?: ((path: string) => void) | undefined;
 }

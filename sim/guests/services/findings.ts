@@ -1,5 +1,6 @@
 /** What a process adds to the report when it ends, or when the run does. */
 import { seconds } from "../../kernel/time.ts";
+import type { AssertionCount } from "../../runtime/assertions.ts";
 import type { Orchestrator } from "../../runtime/process.ts";
 import type { Guest } from "../async/guest.ts";
 import type { Unsettled } from "../async/service-bridge.ts";
@@ -14,6 +15,8 @@ export function noteFindings(
   minAgeNs = Math.min(MIN_AGE_NS, orchestrator.now / 4),
 ): void {
   orchestrator.note({ type: "evaluated", node, count: service.evaluations() });
+  const counts = JSON.parse(service.named()) as AssertionCount[];
+  if (counts.length > 0) orchestrator.note({ type: "assertions", node, counts });
   const places = new Map<string, { count: number; sinceNs: number }>();
   const all = minAgeNs === Infinity ? [] : (JSON.parse(service.unsettled()) as Unsettled[]);
   for (const { place, ageNs } of all.filter((one) => one.ageNs >= minAgeNs)) {

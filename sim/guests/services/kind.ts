@@ -1,8 +1,10 @@
 /** What a kind of service provides. A scenario selects the kind by a key: `run`, `command` or a server's. */
 import type { AnyMessage, Value } from "../../protocol.ts";
 import type { Packet } from "../../runtime/process.ts";
-import type { ServiceConfig } from "../../scenario/services/config.ts";
+import type { Command, ServiceConfig } from "../../scenario/services/config.ts";
 import type { Crash, GuestCtx, GuestState } from "../async/guest.ts";
+import type { OperationRecord } from "../programs/records.ts";
+import type { AssertionLog } from "./assertion-log.ts";
 import type { Workspace } from "./workspace.ts";
 
 /** One boot of one instance. */
@@ -13,9 +15,25 @@ export interface Instance {
   readonly state: GuestState;
   /** Shared by all boots of all instances in one run. */
   readonly run: ServicesRun;
+  /** Set for a command of the test. `ctx.self` is then the machine of a client. */
+  readonly call?: TestCall;
+}
+
+export interface TestCall {
+  /** The commands of one slot run one after another, in one sandbox. */
+  readonly slot: string;
+  /** It replaces the service's. */
+  readonly command: Command;
+  readonly env: { readonly [name: string]: string };
+  /** Returns why the record is wrong, if it is. */
+  onOperation(record: OperationRecord): string | undefined;
+  /** The command has opened the file at this real path for writing. */
+  onXmlFile(path: string): void;
 }
 
 export interface ServicesRun {
+  /** Without it, programs get no channel for assertions. */
+  readonly assertions?: AssertionLog;
   /** A process reports each segment before it sends it, and discards the segment if this returns false. */
   readonly requests: { onSend(from: string, to: string, segment: AnyMessage): boolean };
   /** The instances that a host name resolves to; none if the name is unknown. */

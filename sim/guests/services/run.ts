@@ -5,7 +5,9 @@ import { TEST_MACHINE, type DeploymentOptions, type ServiceConfig } from "../../
 import { isServer } from "../../scenario/services/kinds.ts";
 import { hasPrimary } from "../../scenario/services/replication.ts";
 import type { JobResult } from "../programs/job-cache.ts";
-import { factsOf } from "./code-facts.ts";
+import { AssertionLog } from "./assertion-log.ts";
+import { factsOf, type Marks } from "./code-facts.ts";
+import { declaredIn, runsCommands } from "./declared.ts";
 import type { JobSetUp } from "./jobs.ts";
 import type { ServiceProcess, ServicesRun } from "./kind.ts";
 import { RequestWatch } from "./requests.ts";
@@ -62,6 +64,7 @@ export class RunningServices implements ServicesRun {
   readonly orchestrator: Orchestrator;
   readonly workspace: Workspace;
   readonly requests: RequestWatch;
+  readonly assertions: AssertionLog;
   readonly members = new Map<string, Member>();
   readonly #hosts = new Map<string, readonly string[]>();
   /** The test's machines, as they boot. */
@@ -77,12 +80,14 @@ export class RunningServices implements ServicesRun {
     this.orchestrator = orchestrator;
     this.workspace = workspace;
     this.requests = new RequestWatch(orchestrator, options.deployment.services);
+    this.assertions = new AssertionLog(orchestrator);
     for (const service of options.deployment.services) {
       for (const name of service.instances) this.members.set(name, new Member(service));
       for (const host of [service.name, ...service.hosts]) this.#hosts.set(host.toLowerCase(), service.instances);
     }
     orchestrator.onEnd(() => this.members.forEach(({ process }) => process?.onRunEnd?.()));
     orchestrator.onEnd(() => this.#noteUnfinishedJobs());
+    orchestrator.onEnd(() => this.assertions.finish(this.#declared));
   }
 
   get releases(): readonly string[] {
@@ -92,10 +97,22 @@ export class RunningServices implements ServicesRun {
   /** Whether a service's own code can fail the run at any time. */
   get callsAlways(): boolean {
     const { services, releases } = this.options.deployment;
+    if (this.assertions.isInUse || (runsCommands(this.options.deployment) && declaredIn(this.workspace).usesChannel))
+      return true;
     return services.some(
       ({ kind, spec, files }) =>
         kind === "run" && (releases.length > 0 || factsOf(this.workspace.program(spec as string, files)).callsAlways),
     );
+  }
+
+  get #declared(): Marks[] {
+    const { workspace, options } = this;
+    const { services, test } = options.deployment;
+    const programs = [
+      ...services.flatMap(({ kind, spec, files }) => (kind === "run" ? workspace.program(spec as string, files) : [])),
+      ...(typeof test === "string" ? [workspace.testProgram(test)] : []),
+    ];
+    return [...programs.map(factsOf), ...(runsCommands(options.deployment) ? [declaredIn(workspace)] : [])];
   }
 
   dataAfterJobs(instance: string): string | undefined {

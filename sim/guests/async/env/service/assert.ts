@@ -5,7 +5,21 @@ import { extracted } from "../library/format.ts";
 import { onReset } from "../reset.ts";
 
 export const counts = { evaluations: 0 };
-onReset(() => (counts.evaluations = 0));
+export const named = new Map<string, { kind: "always" | "sometimes"; name: string; held: number; failed: number }>();
+onReset(() => {
+  counts.evaluations = 0;
+  named.clear();
+});
+
+/** Names that contain values would fill the report. */
+const MAX_NAMES = 1_000;
+
+function count(kind: "always" | "sometimes", name: string, holds: boolean): void {
+  const key = `${kind} ${name}`;
+  if (!named.has(key) && named.size < MAX_NAMES) named.set(key, { kind, name, held: 0, failed: 0 });
+  const known = named.get(key);
+  if (known !== undefined) known[holds ? "held" : "failed"] += 1;
+}
 
 /** The condition and the name may come in either order, and a name alone means that the condition is true. */
 function read(parts: readonly unknown[]): { readonly holds: boolean; readonly name: string | undefined } {
@@ -20,7 +34,8 @@ function read(parts: readonly unknown[]): { readonly holds: boolean; readonly na
 function always(...parts: unknown[]): void {
   counts.evaluations += 1;
   // With one argument, a string is the condition.
-  const { holds, name = "the condition is false" } = read(parts.length === 1 ? [parts[0], ""] : parts);
+  const { holds, name } = read(parts.length === 1 ? [parts[0], ""] : parts);
+  if (name) count("always", name, holds);
   if (holds) return;
   const { inspect } = extracted();
   const details = parts[2] === undefined ? "" : ` ${inspect(parts[2], { breakLength: Infinity })}`;
@@ -31,6 +46,7 @@ function always(...parts: unknown[]): void {
 function sometimes(...parts: unknown[]): void {
   const { holds, name } = read(parts);
   if (name === undefined) throw new TypeError('sometimes needs a name: sometimes(isRetry, "a request is retried")');
+  count("sometimes", name, holds);
   if (holds) host.sometimes(name);
 }
 

@@ -1,6 +1,6 @@
 /** The host's calls for signals, services and their test. */
 import type { ServiceEntries } from "../../service-bridge.ts";
-import { counts } from "./assert.ts";
+import { counts, named } from "./assert.ts";
 import { terminate } from "./life-cycle.ts";
 import { currentMachine } from "./machine.ts";
 import { oversights } from "./oversights.ts";
@@ -18,6 +18,7 @@ export const serviceEntries: ServiceEntries = {
   call: callTest,
   machine: currentMachine,
   evaluations: () => counts.evaluations,
+  named: () => JSON.stringify([...named.values()]),
   assertions: () => tally.assertions + counts.evaluations,
   caught: () => JSON.stringify(caughtAssertions()),
   oversights: () => JSON.stringify(oversights()),

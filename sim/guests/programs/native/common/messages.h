@@ -61,6 +61,8 @@ enum record {
   RECORD_LOST,    /* enum loss; ; path */
   RECORD_FLIPPED, /* ; old byte, new byte, the offset's low and high bits; path */
   RECORD_CALL,    /* thread; process, enum call_phase; struct traced_call, a name, a zero byte, the arguments */
+  RECORD_ASSERT,  /* process; whether it used the path of Antithesis's SDKs, a thread that waits or 0; text */
+  RECORD_XML,     /* ; ; the real path of an XML file that was opened for writing */
   RECORD_BUSY,    /* A turn is taking long. It is sent at once, ahead of the rest of the reply. */
   /* From a program to the supervisor only. */
   NOTICE_IDLE,

@@ -74,6 +74,12 @@ _Noreturn void refuse(enum refusal refusal, long number, const char *text);
 /* Returns the result of a call that cannot fail unless the machine is out of resources, or ends the run. */
 long require(long result, const char *what);
 
+/* assertions.c */
+/* `sys_openat`, but it also opens the channel for assertions, and reports XML files that are written. */
+long open_and_report(int folder, const char *path, int flags, int mode);
+bool is_channel(int fd, const struct stat *status);
+long write_channel(int fd, const struct iovec *parts, int count);
+
 /* turns.c */
 void await_turn(struct task *task);
 /* Lets other threads run until something makes this one runnable, or until the deadline. That may also be spurious. */

@@ -1,0 +1,122 @@
+/** Reads one line of the channel for assertions: a record of ours, or one of an Antithesis SDK. */
+import type { Value } from "../../protocol.ts";
+import type { AssertionKind } from "../../runtime/assertions.ts";
+
+export interface AssertionRecord {
+  readonly type: "assertion";
+  readonly kind: AssertionKind;
+  readonly name: string;
+  /** Undefined if the record only declares the assertion. */
+  readonly holds: boolean | undefined;
+  readonly details?: unknown;
+  /** As `file:line`. */
+  readonly place?: string | undefined;
+  /** It need not be reached. */
+  readonly isOptional?: boolean;
+}
+
+/** The fields are those of a history file. `process` tells concurrent operations of one command apart. */
+export type OperationRecord = { readonly type: "operation"; readonly process: string; readonly value?: Value } & (
+  | { readonly step: "invoke"; readonly f: string; readonly key: string }
+  | { readonly step: "ok" | "fail" | "info"; readonly error?: string | undefined }
+);
+
+export type ChannelRecord =
+  | AssertionRecord
+  | OperationRecord
+  | { readonly type: "faultPoint"; readonly name: string }
+  /** An SDK has started, or has said that the system is ready. */
+  | { readonly type: "sdk" | "setupComplete" }
+  /** Another record of an SDK: guidance, which only steers Antithesis's search, or an event of the user's. */
+  | { readonly type: "guidance" | "event" }
+  | { readonly type: "unreadable"; readonly reason: string };
+
+type Fields = { readonly [name: string]: unknown };
+
+const MAX_NAME_LENGTH = 1_000;
+const MAX_DEPTH = 100;
+const STEPS = ["invoke", "ok", "fail", "info"] as const;
+
+const unreadable = (reason: string): ChannelRecord => ({ type: "unreadable", reason });
+const isFields = (value: unknown): value is Fields => typeof value === "object" && !Array.isArray(value) && !!value;
+const isName = (value: unknown): value is string =>
+  typeof value === "string" && value.trim() !== "" && value.length <= MAX_NAME_LENGTH;
+const isScalar = (value: unknown): boolean => typeof value === "string" || typeof value === "number";
+const needsName = (key: string): ChannelRecord => unreadable(`\`${key}\` must be a name of 1 to 1,000 characters`);
+
+const isTooDeep = (value: unknown, depth = 0): boolean =>
+  typeof value === "object" &&
+  value !== null &&
+  (depth === MAX_DEPTH || Object.values(value).some((one) => isTooDeep(one, depth + 1)));
+
+function ownAssertion(kind: "always" | "sometimes", fields: Fields): ChannelRecord {
+  const { [kind]: name, holds, details, at, declare } = fields;
+  if (!isName(name)) return needsName(kind);
+  const place = isName(at) ? at : undefined;
+  if (declare === true && holds === undefined) return { type: "assertion", kind, name, holds, place };
+  if (typeof holds !== "boolean") return unreadable("`holds` must be true or false");
+  return { type: "assertion", kind, name, holds, details, place };
+}
+
+function placeOf(location: unknown): string | undefined {
+  const { file, begin_line: line } = isFields(location) ? location : ({} as Fields);
+  return isName(file) && typeof line === "number" && line > 0 ? `${file}:${line}` : undefined;
+}
+
+function sdkAssertion(fields: unknown): ChannelRecord {
+  if (!isFields(fields)) return unreadable("`antithesis_assert` must be an object");
+  const { assert_type: type, hit, condition, must_hit: mustHit, details, location } = fields;
+  const name = isName(fields["message"]) ? fields["message"] : fields["id"];
+  if (!isName(name)) return needsName("message");
+  if (typeof hit !== "boolean") return unreadable("`hit` must be true or false");
+  const common = { type: "assertion", name, details, place: placeOf(location) } as const;
+  if (type === "reachability") {
+    const isWanted = mustHit !== false;
+    return { ...common, kind: isWanted ? "reachable" : "unreachable", holds: hit ? isWanted : undefined };
+  }
+  if (type !== "always" && type !== "sometimes")
+    return unreadable("`assert_type` must be always, sometimes or reachability");
+  if (hit && typeof condition !== "boolean") return unreadable("`condition` must be true or false");
+  return { ...common, kind: type, holds: hit ? condition === true : undefined, isOptional: mustHit === false };
+}
+
+function operation(fields: Fields): ChannelRecord {
+  const { type, f, key = "", process = "", error } = fields;
+  const step = STEPS.find((one) => one === type);
+  if (step === undefined) return unreadable("`type` must be invoke, ok, fail or info");
+  if (!isScalar(process)) return unreadable("`process` must be a number or a string");
+  const value = "value" in fields && { value: fields["value"] as Value };
+  const common = { type: "operation", process: String(process), ...value } as const;
+  if (step !== "invoke") return { ...common, step, error: isName(error) ? error : undefined };
+  if (!isName(f)) return needsName("f");
+  return isScalar(key) ? { ...common, step, f, key: String(key) } : unreadable("`key` must be a number or a string");
+}
+
+/** `isOfSdk`: the line was written to the path of Antithesis's SDKs, where any other object is an event. */
+export function readRecord(line: string, isOfSdk: boolean): ChannelRecord {
+  const fields = parseJson(line);
+  if (!isFields(fields)) return unreadable("it is not a JSON object");
+  if (isTooDeep(fields)) return unreadable(`it is nested more than ${MAX_DEPTH} levels deep`);
+  if ("antithesis_assert" in fields) return sdkAssertion(fields["antithesis_assert"]);
+  if ("antithesis_sdk" in fields) return { type: "sdk" };
+  if ("antithesis_guidance" in fields) return { type: "guidance" };
+  if (isFields(fields["antithesis_setup"]))
+    return { type: fields["antithesis_setup"]["status"] === "complete" ? "setupComplete" : "event" };
+  const keys = ["always", "sometimes", "faultPoint"].filter((key) => key in fields);
+  if (isOfSdk && keys.every((key) => typeof fields[key] !== "string")) return { type: "event" };
+  const [key, other] = keys;
+  if (other !== undefined) return unreadable(`it has both \`${key}\` and \`${other}\``);
+  if (key === "always" || key === "sometimes") return ownAssertion(key, fields);
+  if (key !== undefined) return isName(fields[key]) ? { type: "faultPoint", name: fields[key] } : needsName(key);
+  if ("type" in fields) return operation(fields);
+  return unreadable("it has none of the keys `always`, `sometimes`, `faultPoint` and `type`");
+}
+
+/** Undefined if the text is not JSON. */
+export function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

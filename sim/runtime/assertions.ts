@@ -1,0 +1,32 @@
+/** What a run reports about the named assertions in its programs, and about a test that is made of commands. */
+
+/** `reachable` and `unreachable` come only from Antithesis's SDKs. */
+export type AssertionKind = "always" | "sometimes" | "reachable" | "unreachable";
+
+export interface AssertionCount {
+  readonly kind: AssertionKind;
+  readonly name: string;
+  /** How often its condition was true, and false. Both are 0 if it was only declared. */
+  readonly held: number;
+  readonly failed: number;
+  /** As `file:line`. */
+  readonly place?: string;
+  /** It need not be reached. */
+  readonly isOptional?: true;
+}
+
+export type AssertionNote =
+  /** At the end of a process or of the run. Counts with the same kind and name add up. */
+  | { readonly type: "assertions"; readonly counts: readonly AssertionCount[] }
+  /** A line of the channel was not understood. `isInterrupted`: its writer was stopped in the middle of it. */
+  | { readonly type: "unreadable"; readonly line: string; readonly reason: string; readonly isInterrupted: boolean }
+  /** A command of the test has ended. `tests` is how many its JUnit reports show to have run. */
+  | {
+      readonly type: "commandEnded";
+      readonly stage: "setup" | "client" | "check" | "anytime";
+      readonly command: string;
+      readonly startedNs: number;
+      readonly iteration?: number | undefined;
+      readonly tests?: number | undefined;
+      readonly error?: { readonly message: string; readonly stack: string } | undefined;
+    };
