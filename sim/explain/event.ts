@@ -9,8 +9,8 @@ import { countOf, formatBytes, formatDuration } from "./units.ts";
 import { describeFields, formatValue, isSameValue } from "./value.ts";
 import { describeServerEvent } from "./wire/events.ts";
 import { describeFileChange, describeServiceTimer } from "./wire/files.ts";
-import { describeSegment } from "./wire/http.ts";
-import { describeServerTraffic } from "./wire/index.ts";
+import { describeSegment } from "../wire/segments.ts";
+import { describeServerTraffic } from "../wire/describe.ts";
 
 /** How a protocol's messages read: the `words` of a protocol. */
 export type Words = { readonly [type: string]: ((message: any) => string) | undefined };

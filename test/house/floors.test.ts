@@ -13,7 +13,8 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
   { floor: "protocols", is: /^protocols\//, may: ["sim/protocol.ts"] },
   { floor: "sim/runtime", is: /^sim\/runtime\//, may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace"] },
   { floor: "sim/world", is: /^sim\/world\//, may: ["sim/runtime", "sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace"] },
-  { floor: "sim/explain/units.ts", is: /^sim\/explain\/(units|times)\.ts$/, may: [] },
+  { floor: "sim/explain/units.ts", is: /^sim\/explain\/(units|times|shorten)\.ts$/, may: [] },
+  { floor: "sim/wire", is: /^sim\/wire\//, may: ["sim/explain/units.ts"] },
   { floor: "sim/check", is: /^sim\/check\//, may: ["sim/data", "sim/explain/units.ts", "types:sim/trace"] },
   { floor: "sim/metrics", is: /^sim\/metrics\//, may: ["sim/kernel", "sim/explain/units.ts", "types:sim/check", "sim/data", "sim/trace", "types:sim/protocol.ts"] },
   { floor: "sim/explain", is: /^sim\/explain\//, may: ["sim/trace", "sim/metrics", "types:sim/check"] },
@@ -76,6 +77,7 @@ function isAllowed({ from, to, typesOnly }: Import): boolean {
   if (own.floor === "protocols" && other.floor === "protocols") return from.split("/")[1] === to.split("/")[1] || /^protocols\/[^/]+\/index\.ts$/.test(to);
   if (own.floor === other.floor) return true;
   if (other.floor === "sim/faults") return !/^(protocols|sim\/(kernel|data|protocol|trace|runtime))\b/.test(from);
+  if (other.floor === "sim/wire") return /^(viz|sim\/(explain|scenario|run|guests|export|campaign|cli))\b/.test(from);
   if (from.startsWith("viz/") && other.floor === "sim/cli") return false;
   const names = other.floor.startsWith("sim/") ? ["sim", other.floor] : [other.floor];
   if (other.floor === "sim/explain/units.ts" && own.floor === "sim/explain") return true;

@@ -1,6 +1,6 @@
 /** Finds the traffic that would bury a cluster's requests: its members' own, and the polls of the test's `leader`. */
 import { endpointName, type Names } from "../../sim/explain/names.ts";
-import { isSegment } from "../../sim/explain/wire/http.ts";
+import { isSegment } from "../../sim/wire/segments.ts";
 import { ELECTED, LEADER_TIMER, TEST_MACHINE } from "../../sim/trace/service-names.ts";
 import type { TraceEvent, TraceSink } from "../../sim/trace/event.ts";
 

@@ -1,7 +1,7 @@
 /** What the inspector shows of an event's payload, and of a record that the event changed. */
 import { withReadableTimes } from "../../sim/explain/time-fields.ts";
-import { isSegment, payloadText } from "../../sim/explain/wire/http.ts";
-import { describeServerTraffic } from "../../sim/explain/wire/index.ts";
+import { isSegment, payloadText } from "../../sim/wire/segments.ts";
+import { describeServerTraffic } from "../../sim/wire/describe.ts";
 import { countOf } from "../../sim/explain/units.ts";
 import { formatValue } from "../../sim/explain/value.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";

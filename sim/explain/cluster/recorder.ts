@@ -5,8 +5,8 @@ import type { Moment } from "../data/exchange.ts";
 import { momentOf } from "../data/works.ts";
 import type { FaultData } from "../fault.ts";
 import { endpointName, type Names } from "../names.ts";
-import { isSegment } from "../wire/http.ts";
-import { trafficOf } from "../wire/index.ts";
+import { isSegment } from "../../wire/segments.ts";
+import { trafficOf } from "../../wire/describe.ts";
 
 export interface RecordedFault {
   readonly name: string;

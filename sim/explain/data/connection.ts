@@ -1,12 +1,12 @@
 /** Puts a TCP connection's segments in order, and notes when each request and reply was sent and when it arrived. */
-import type { Segment } from "../wire/http.ts";
-import { systemAt } from "../wire/index.ts";
-import { isRedisCommand } from "../wire/redis.ts";
+import type { Segment } from "../../wire/segments.ts";
+import { systemAt } from "../../wire/describe.ts";
+import { isRedisCommand } from "../../wire/redis/values.ts";
 import type { Decoder, Exchange, Moment, Operation } from "./exchange.ts";
-import { HttpDecoder, isHttp, PlainDecoder } from "./http.ts";
-import { MysqlDecoder } from "./mysql.ts";
-import { PostgresDecoder } from "./postgres.ts";
-import { RedisDecoder } from "./redis.ts";
+import { HttpDecoder, isHttp, PlainDecoder } from "../../wire/http.ts";
+import { MysqlDecoder } from "../../wire/mysql/decoder.ts";
+import { PostgresDecoder } from "../../wire/postgres/decoder.ts";
+import { RedisDecoder } from "../../wire/redis/decoder.ts";
 
 /** One direction. The SYN or SYN-ACK has the number 0. */
 class Stream {

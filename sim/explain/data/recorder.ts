@@ -5,10 +5,10 @@ import { ELECTED } from "../../trace/service-names.ts";
 import type { FaultData } from "../fault.ts";
 import { endpointName, type Names } from "../names.ts";
 import { FilePaths, journalEntryOf } from "../wire/files.ts";
-import { describePayload, isSegment, type Segment } from "../wire/http.ts";
+import { describePayload, isSegment, type Segment } from "../../wire/segments.ts";
 import { Connection } from "./connection.ts";
 import type { Exchange, Moment, Operation, Origin, Work } from "./exchange.ts";
-import { PostgresDecoder } from "./postgres.ts";
+import { PostgresDecoder } from "../../wire/postgres/decoder.ts";
 import { roundsOf } from "./rounds.ts";
 import { momentOf, Works } from "./works.ts";
 

@@ -1,6 +1,6 @@
 /** A service's failure as plain data: a lane for each request, and their steps in order. A result and a trace store it. */
 import { endpointName } from "../names.ts";
-import { abridge } from "../wire/bytes.ts";
+import { abridge } from "../../wire/bytes.ts";
 import {
   writesOf,
   type Access,

@@ -4,7 +4,7 @@ import { BY_CRASH } from "../../trace/lost-files.ts";
 import { Influence } from "../influence.ts";
 import { Story } from "../story.ts";
 import { formatValue } from "../value.ts";
-import { describeHttp, isSegment } from "../wire/http.ts";
+import { describeHttp, isSegment } from "../../wire/segments.ts";
 import { Statements } from "../wire/statements.ts";
 import { Replies } from "./replies.ts";
 import { Restarts } from "./restarts.ts";

@@ -1,7 +1,7 @@
 /** The file system and the timers of a service in words. Its trace has journal entries that name files by inode. */
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { formatBytes } from "../units.ts";
-import { describePayload } from "./http.ts";
+import { describePayload } from "../../wire/segments.ts";
 
 interface JournalEntry {
   readonly op: string;

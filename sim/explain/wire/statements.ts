@@ -5,9 +5,9 @@ import { lockHoldersIn } from "../free-text.ts";
 import { endpointName, type Names } from "../names.ts";
 import { formatDuration } from "../units.ts";
 import { describeServerEvent } from "./events.ts";
-import { trafficOf } from "./index.ts";
-import { MysqlSession } from "./mysql-session.ts";
-import { describeQueries, describeResults } from "./mysql-words.ts";
+import { trafficOf } from "../../wire/describe.ts";
+import { MysqlSession } from "../../wire/mysql/session.ts";
+import { describeQueries, describeResults } from "../../wire/mysql/words.ts";
 
 interface Statement {
   readonly timeNs: number;

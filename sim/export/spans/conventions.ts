@@ -1,6 +1,6 @@
 /** Names and attributes of root spans, after OpenTelemetry's semantic conventions for databases and messaging. */
-import { describeServerTraffic } from "../../explain/wire/index.ts";
-import { serverProtocols } from "../../explain/wire/types.ts";
+import { describeServerTraffic } from "../../wire/describe.ts";
+import { serverProtocols } from "../../wire/types.ts";
 import type { TraceEvent, TraceHeader } from "../../trace/event.ts";
 import { attributeOf, type Attributes, type SpanKind } from "./span.ts";
 

@@ -1,6 +1,6 @@
 /** Presents an async node to the runtime as an ordinary protocol. */
 import { crashReasonOf } from "../../explain/free-text.ts";
-import { describeHttp } from "../../explain/wire/http.ts";
+import { describeHttp } from "../../wire/segments.ts";
 import type { AnyMessage, AnyProtocol, Request } from "../../protocol.ts";
 import { forAnyMessage } from "../../runtime/any-message.ts";
 import { SIGTERM, SOCKETS, type SocketLayer } from "../../runtime/process.ts";

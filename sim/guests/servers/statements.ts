@@ -1,9 +1,9 @@
 /** The statements in a client's TCP segment, without the values that differ from one execution to the next. */
-import { abridge, utf8 } from "../../explain/wire/bytes.ts";
-import { COM, MYSQL_PORT } from "../../explain/wire/mysql.ts";
-import { readFrames, stringsOf } from "../../explain/wire/postgres.ts";
-import { readValues, type RedisValue } from "../../explain/wire/redis.ts";
-import { FIRST_EPHEMERAL_PORT } from "../../explain/wire/types.ts";
+import { abridge, utf8 } from "../../wire/bytes.ts";
+import { COM, MYSQL_PORT } from "../../wire/mysql/packets.ts";
+import { readFrames, stringsOf } from "../../wire/postgres/messages.ts";
+import { readValues, type RedisValue } from "../../wire/redis/values.ts";
+import { FIRST_EPHEMERAL_PORT } from "../../wire/types.ts";
 import type { Segment } from "../tcp/connection.ts";
 
 export type { Segment };

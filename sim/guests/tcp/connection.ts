@@ -3,7 +3,7 @@
  * are numbered and acknowledged cumulatively. Retransmission follows Linux's defaults. A reader that falls behind
  * stops its peer. There is no congestion control.
  */
-import { serverMessageType } from "../../explain/wire/types.ts";
+import { serverMessageType } from "../../wire/types.ts";
 import { bytesOf, payloadOf, type Payload } from "./payload.ts";
 
 export interface Segment extends Payload {

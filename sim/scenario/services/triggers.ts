@@ -1,5 +1,5 @@
 /** The events of services' requests, such as `sent(SQLQuery UPDATE accounts)`. */
-import { serverMessageTypes } from "../../explain/wire/types.ts";
+import { serverMessageTypes } from "../../wire/types.ts";
 import type { RequestStep } from "../../runtime/process.ts";
 import { didYouMean } from "../reading/diagnostics.ts";
 

@@ -1,9 +1,9 @@
 /** The byte strings follow the protocols' specifications. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { HttpDecoder, PlainDecoder } from "../../../sim/explain/data/http.ts";
-import { PostgresDecoder } from "../../../sim/explain/data/postgres.ts";
-import { RedisDecoder } from "../../../sim/explain/data/redis.ts";
+import { HttpDecoder, PlainDecoder } from "../../../sim/wire/http.ts";
+import { PostgresDecoder } from "../../../sim/wire/postgres/decoder.ts";
+import { RedisDecoder } from "../../../sim/wire/redis/decoder.ts";
 import { framesText } from "../../../sim/explain/data/words.ts";
 
 const AT = { event: 1, timeNs: 1 };

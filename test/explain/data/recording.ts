@@ -1,12 +1,12 @@
 /** Builds the recording of a run from a list of steps, one for each millisecond. */
 import type { Exchange, Operation, Reply, Work } from "../../../sim/explain/data/exchange.ts";
-import { HttpDecoder } from "../../../sim/explain/data/http.ts";
+import { HttpDecoder } from "../../../sim/wire/http.ts";
 import type { Fault, Recording } from "../../../sim/explain/data/recorder.ts";
-import { RedisDecoder } from "../../../sim/explain/data/redis.ts";
+import { RedisDecoder } from "../../../sim/wire/redis/decoder.ts";
 import { storyLines } from "../../../sim/explain/data/report.ts";
-import { sqlOperation } from "../../../sim/explain/data/sql.ts";
+import { sqlOperation } from "../../../sim/wire/sql/statements.ts";
 import { storyOf } from "../../../sim/explain/data/story.ts";
-import { Transaction } from "../../../sim/explain/data/transaction.ts";
+import { Transaction } from "../../../sim/wire/sql/transaction.ts";
 
 const names = { nodes: ["app", "db", "other"], clients: ["test"] };
 const [APP, DB, TEST] = [0, 1, 3];

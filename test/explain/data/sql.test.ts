@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { splitStatements, sqlOperation } from "../../../sim/explain/data/sql.ts";
+import { splitStatements, sqlOperation } from "../../../sim/wire/sql/statements.ts";
 
 const accesses = (sql: string, ...parameters: string[]): string[] =>
   sqlOperation(sql, parameters).accesses.map(({ verb, name, where }) => `${verb} ${name} ${JSON.stringify(where)}`);

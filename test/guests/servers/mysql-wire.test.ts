@@ -6,8 +6,8 @@ import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Operation } from "../../../sim/explain/data/exchange.ts";
-import { MysqlDecoder } from "../../../sim/explain/data/mysql.ts";
-import { describeServerTraffic } from "../../../sim/explain/wire/index.ts";
+import { MysqlDecoder } from "../../../sim/wire/mysql/decoder.ts";
+import { describeServerTraffic } from "../../../sim/wire/describe.ts";
 import { cases } from "../../cases.ts";
 
 type Segment = readonly [isRequest: boolean, bytes: string];

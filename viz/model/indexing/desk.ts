@@ -2,7 +2,7 @@
 import { describeEvent, describeResult, type Words } from "../../../sim/explain/event.ts";
 import type { Names } from "../../../sim/explain/names.ts";
 import { FilePaths, journalEntryOf } from "../../../sim/explain/wire/files.ts";
-import { isSegment } from "../../../sim/explain/wire/http.ts";
+import { isSegment } from "../../../sim/wire/segments.ts";
 import type { Trace } from "../../../sim/trace/decode.ts";
 import { eventSchema, TraceEvent } from "../../../sim/trace/event.ts";
 import { EventLookup } from "../../../sim/trace/lookup.ts";

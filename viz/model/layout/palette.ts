@@ -1,5 +1,5 @@
 /** Which colour stands for what, by the names of the tokens in style/tokens.css. */
-import { controlTypes } from "../../../sim/explain/wire/http.ts";
+import { controlTypes } from "../../../sim/wire/segments.ts";
 import type { Run } from "../run.ts";
 
 const TERM_HUES = 8;

@@ -2,7 +2,7 @@
 import { endpointName } from "../../names.ts";
 import { writesOf, type Exchange, type Work } from "../exchange.ts";
 import { replyValues, tokensIn, type Focus } from "../focus.ts";
-import { MAX_ELEMENTS } from "../redis.ts";
+import { MAX_ELEMENTS } from "../../../wire/redis/decoder.ts";
 import { applied, appliedAt, isEmpty, isRange, meet, readAt, selects, type Match } from "./match.ts";
 
 /** A file was written and never synced before a crash that lost such writes. */

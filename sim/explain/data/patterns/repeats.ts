@@ -1,7 +1,7 @@
 /** Patterns in which a write takes effect twice. */
 import { writesOf, type Exchange, type Work } from "../exchange.ts";
 import { ancestryOf, tokensIn, treeOf, type Focus } from "../focus.ts";
-import { hasChanged } from "../transaction.ts";
+import { hasChanged } from "../../../wire/sql/transaction.ts";
 import { applied, isBefore, meet, type Match } from "./match.ts";
 import { missingStep } from "./partial.ts";
 

@@ -1,7 +1,7 @@
 /** Patterns that come from where a SQL transaction begins and ends. */
 import { writesOf, type Exchange, type Work } from "../exchange.ts";
 import type { Focus } from "../focus.ts";
-import { hasChanged } from "../transaction.ts";
+import { hasChanged } from "../../../wire/sql/transaction.ts";
 import { applied, appliedAt, isRange, readAt, selects, type Match } from "./match.ts";
 
 /** Its statement ran in a transaction that other work ended. Without origins, that may only be a wrong guess of the work. */

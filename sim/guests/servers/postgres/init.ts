@@ -1,5 +1,5 @@
 /** Creates the scenario's role and database, and runs its `init` files. */
-import { fieldsOf, valuesOf, type Frame } from "../../../explain/wire/postgres.ts";
+import { fieldsOf, valuesOf, type Frame } from "../../../wire/postgres/messages.ts";
 import { ProgramError } from "../../programs/errors.ts";
 import { EPOCH_SECONDS } from "../../programs/messages.ts";
 import type { Program } from "../programs.ts";

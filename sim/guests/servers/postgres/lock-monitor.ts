@@ -1,5 +1,5 @@
 /** Splitbrain's own connection to one database, over which it asks which statements wait for locks. */
-import { readFrames, valuesOf } from "../../../explain/wire/postgres.ts";
+import { readFrames, valuesOf } from "../../../wire/postgres/messages.ts";
 import type { Boot } from "../../programs/boot.ts";
 import type { Connection } from "../../tcp/connection.ts";
 import { PORT, SUPERUSER } from "./init.ts";

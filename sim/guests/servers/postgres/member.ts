@@ -1,5 +1,5 @@
 /** A primary or a streaming standby. Its agent sends or awaits heartbeats, promotes it, and makes it follow a new primary. */
-import { valuesOf } from "../../../explain/wire/postgres.ts";
+import { valuesOf } from "../../../wire/postgres/messages.ts";
 import type { AnyMessage } from "../../../protocol.ts";
 import { PROMOTE, SIGTERM, type Orchestrator } from "../../../runtime/process.ts";
 import { builtin } from "../../async/machine.ts";

@@ -1,5 +1,5 @@
 /** The few messages that Splitbrain itself sends to PostgreSQL. */
-import { PROTOCOL_3, readFrames, type Frame } from "../../../explain/wire/postgres.ts";
+import { PROTOCOL_3, readFrames, type Frame } from "../../../wire/postgres/messages.ts";
 
 export function message(type: string, body: string | Buffer = ""): Buffer {
   const length = Buffer.alloc(4);

@@ -9,7 +9,7 @@ import {
   startupParameters,
   stringsOf,
   type Frame,
-} from "../../../explain/wire/postgres.ts";
+} from "../../../wire/postgres/messages.ts";
 import type { Observed } from "../../programs/process.ts";
 import type { Observer } from "../../programs/surroundings.ts";
 import { describeLock, LockMonitor, type LockRow } from "./lock-monitor.ts";

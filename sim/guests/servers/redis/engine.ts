@@ -1,5 +1,5 @@
 /** How Redis is set up and started. */
-import { readValue } from "../../../explain/wire/redis.ts";
+import { readValue } from "../../../wire/redis/values.ts";
 import { seconds } from "../../../protocol.ts";
 import { SENTINEL_SETTINGS, type RedisSpec } from "../../../scenario/services/servers.ts";
 import { builtin } from "../../async/machine.ts";

@@ -1,5 +1,5 @@
 /** A Redis primary or replica. Sentinels or the cluster decide its role, and its agent only asks for it. */
-import { readValues } from "../../../explain/wire/redis.ts";
+import { readValues } from "../../../wire/redis/values.ts";
 import { ms } from "../../../protocol.ts";
 import type { RedisSpec } from "../../../scenario/services/servers.ts";
 import type { Host } from "../../programs/host.ts";

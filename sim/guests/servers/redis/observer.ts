@@ -1,5 +1,5 @@
 /** Emits Redis's writes. */
-import { describeCommand, readValues } from "../../../explain/wire/redis.ts";
+import { describeCommand, readValues } from "../../../wire/redis/values.ts";
 import { FIRST_PROCESS_ID } from "../../programs/messages.ts";
 import type { Observed } from "../../programs/process.ts";
 import type { Observer } from "../../programs/surroundings.ts";

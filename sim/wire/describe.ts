@@ -1,8 +1,8 @@
 /** TCP segments to and from database servers in words. A trace keeps the bytes; their port or their form says what they mean. */
-import { describeMysqlReply, describeMysqlRequest, mysqlFacts } from "./mysql-words.ts";
-import { MYSQL_PORT } from "./mysql.ts";
-import { describePostgresReply, describePostgresRequest, postgresFacts } from "./postgres.ts";
-import { describeRedisReply, describeRedisRequest, isRedisCommand, isRedisReply, redisFacts } from "./redis.ts";
+import { describeMysqlReply, describeMysqlRequest, mysqlFacts } from "./mysql/words.ts";
+import { MYSQL_PORT } from "./mysql/packets.ts";
+import { describePostgresReply, describePostgresRequest, postgresFacts } from "./postgres/messages.ts";
+import { describeRedisReply, describeRedisRequest, isRedisCommand, isRedisReply, redisFacts } from "./redis/values.ts";
 import { FIRST_EPHEMERAL_PORT, serverMessageTypes, serverProtocols } from "./types.ts";
 
 interface Segment {

@@ -1,5 +1,5 @@
 /** The client protocol of MySQL and MariaDB: its packets, and the values in them. */
-import { isBinary, utf8 } from "./bytes.ts";
+import { isBinary, utf8 } from "../bytes.ts";
 
 export const MYSQL_PORT = 3306;
 export const COM = { quit: 1, query: 3, ping: 0x0e, prepare: 0x16, execute: 0x17, longData: 0x18, close: 0x19 };

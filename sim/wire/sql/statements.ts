@@ -1,5 +1,5 @@
 /** The tables and rows that a SQL statement reads and writes. It reads tokens, and skips syntax that it does not know. */
-import type { Access, Operation } from "./exchange.ts";
+import type { Access, Operation } from "../operation.ts";
 
 interface Token {
   readonly type: "word" | "value" | "symbol";

@@ -1,5 +1,5 @@
 /** The statements of a SQL session whose writes are not visible yet. */
-import { writesOf, type Moment, type Operation } from "./exchange.ts";
+import { writesOf, type Moment, type Operation } from "../operation.ts";
 
 /** Only the first rows of a result are kept. */
 export const MAX_ROWS = 50;

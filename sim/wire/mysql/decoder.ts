@@ -1,8 +1,8 @@
 /** Pairs the statements of a MySQL or MariaDB connection with their results, and follows its transactions. */
-import { MysqlSession, type Query, type Result } from "../wire/mysql-session.ts";
-import type { Decoder, Moment, Operation, Reply } from "./exchange.ts";
-import { splitStatements, sqlOperation } from "./sql.ts";
-import { Transaction } from "./transaction.ts";
+import { MysqlSession, type Query, type Result } from "./session.ts";
+import type { Decoder, Moment, Operation, Reply } from "../operation.ts";
+import { splitStatements, sqlOperation } from "../sql/statements.ts";
+import { Transaction } from "../sql/transaction.ts";
 
 /** A deadlock and a conflict under snapshot isolation undo the transaction. Other errors undo only their statement. */
 const ABORTING_ERRORS = [1213, 1020];

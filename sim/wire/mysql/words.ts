@@ -1,9 +1,9 @@
 /** MySQL's packets in words: of one segment by itself, or of a query and its results where the session is known. */
-import { countOf } from "../units.ts";
-import { abridge, isBinary, utf8 } from "./bytes.ts";
-import type { Query, Result } from "./mysql-session.ts";
-import { COM, errorOf, MARKERS, okOf, readPackets, type Packet } from "./mysql.ts";
-import { describeStatement, describeValues } from "./postgres.ts";
+import { countOf } from "../../explain/units.ts";
+import { abridge, isBinary, utf8 } from "../bytes.ts";
+import type { Query, Result } from "./session.ts";
+import { COM, errorOf, MARKERS, okOf, readPackets, type Packet } from "./packets.ts";
+import { describeStatement, describeValues } from "../postgres/messages.ts";
 
 const MAX_TEXT = 200;
 const MAX_ROWS = 3;

@@ -1,6 +1,6 @@
 /** PostgreSQL's frontend/backend protocol, version 3: its framing, and its messages in words. */
-import { countOf } from "../units.ts";
-import { abridge, isBinary, utf8 } from "./bytes.ts";
+import { countOf } from "../../explain/units.ts";
+import { abridge, isBinary, utf8 } from "../bytes.ts";
 
 export interface Frame {
   /** Empty for the first message of a connection, which has no type. */

@@ -1,5 +1,5 @@
 /** Follows one connection to MySQL or MariaDB. A packet has no type, so its meaning depends on all earlier ones. */
-import { COM, errorOf, MARKERS, okOf, Reader, readPackets, standardSql, UNSIGNED, type Packet } from "./mysql.ts";
+import { COM, errorOf, MARKERS, okOf, Reader, readPackets, standardSql, UNSIGNED, type Packet } from "./packets.ts";
 
 type Row = readonly (string | null)[];
 

@@ -1,9 +1,9 @@
 /** Pairs the statements of a PostgreSQL connection with their results, and follows its transactions. */
-import { isBinary, utf8 } from "../wire/bytes.ts";
-import { columnsOf, fieldsOf, int16, int32, readFrames, stringsOf, type Frame } from "../wire/postgres.ts";
-import type { Decoder, Moment, Operation, Reply } from "./exchange.ts";
-import { splitStatements, sqlOperation } from "./sql.ts";
-import { MAX_ROWS, Transaction } from "./transaction.ts";
+import { isBinary, utf8 } from "../bytes.ts";
+import { columnsOf, fieldsOf, int16, int32, readFrames, stringsOf, type Frame } from "./messages.ts";
+import type { Decoder, Moment, Operation, Reply } from "../operation.ts";
+import { splitStatements, sqlOperation } from "../sql/statements.ts";
+import { MAX_ROWS, Transaction } from "../sql/transaction.ts";
 
 /** Drivers that use the binary format send integers in big-endian order. */
 function valueOf(bytes: string): string {

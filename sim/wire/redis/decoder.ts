@@ -1,7 +1,7 @@
 /** Pairs the commands of a Redis connection with their replies, and finds the keys that they read and write. */
-import { abridge, isBinary, utf8 } from "../wire/bytes.ts";
-import { readValues, type RedisValue } from "../wire/redis.ts";
-import type { Access, Decoder, Moment, Operation, Reply } from "./exchange.ts";
+import { abridge, isBinary, utf8 } from "../bytes.ts";
+import { readValues, type RedisValue } from "./values.ts";
+import type { Access, Decoder, Moment, Operation, Reply } from "../operation.ts";
 
 /** Only the first elements of a reply are kept. */
 export const MAX_ELEMENTS = 200;

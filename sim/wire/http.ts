@@ -1,6 +1,6 @@
 /** Pairs the requests of an HTTP/1 connection with their responses. Any other protocol is read as plain messages. */
-import { abridge, utf8 } from "../wire/bytes.ts";
-import type { Access, Decoder, Moment, Operation } from "./exchange.ts";
+import { abridge, utf8 } from "./bytes.ts";
+import type { Access, Decoder, Moment, Operation } from "./operation.ts";
 
 const MAX_BODY = 4_000;
 const printable = (bytes: string): string =>

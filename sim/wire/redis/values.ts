@@ -1,5 +1,5 @@
 /** RESP2 and RESP3, the protocols of Redis: their framing, and their values in words. */
-import { abridge, isBinary, utf8 } from "./bytes.ts";
+import { abridge, isBinary, utf8 } from "../bytes.ts";
 
 export interface RedisValue {
   /** Its first byte, such as `$` for a bulk string. */
