@@ -2,7 +2,8 @@
 import type { Segment } from "../../wire/segments.ts";
 import { systemAt } from "../../wire/describe.ts";
 import { isRedisCommand } from "../../wire/redis/values.ts";
-import type { Decoder, Exchange, Moment, Operation } from "./exchange.ts";
+import type { Decoder } from "../../wire/operation.ts";
+import type { Exchange, Moment, Operation } from "./exchange.ts";
 import { HttpDecoder, isHttp, PlainDecoder } from "../../wire/http.ts";
 import { MysqlDecoder } from "../../wire/mysql/decoder.ts";
 import { PostgresDecoder } from "../../wire/postgres/decoder.ts";
