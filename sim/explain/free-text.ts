@@ -3,6 +3,7 @@
  * protocol's events and metrics), and those that traces store in place of fields. All other code reads typed facts.
  */
 import type { Counted } from "../metrics/metric.ts";
+import type { ProcessEnding } from "../runtime/program-error.ts";
 import { fieldText } from "./value.ts";
 
 // Messages of invariants, assertions and exceptions
@@ -147,6 +148,16 @@ export function crashReasonOf(reason: string): CrashReason {
   if (applied !== undefined) return { type: "effects", applied: Number(applied), of: Number(of) };
   if (/^(exited with code|was ended by|was killed after)/.test(reason)) return { type: "exit" };
   return { type: reason === "" ? "plain" : /^amid a sync$/.test(reason) ? "sync" : "error" };
+}
+
+/** How a process ended, from the `message` of a result that has no `ending`. */
+export function endingIn(message: string): ProcessEnding {
+  const [, code] = /^(?:exited with code |called process\.exit\()(-?\d+)/.exec(message) ?? [];
+  if (code !== undefined) return { type: "exit", code: Number(code) };
+  const [, signal] = /^was ended by (SIG\w+|signal \d+)/.exec(message) ?? [];
+  if (signal !== undefined) return { type: "signal", signal };
+  if (message.startsWith("was stopped, to rejoin")) return { type: "signal", signal: "SIGTERM" };
+  return message.startsWith("called process.abort") ? { type: "signal", signal: "SIGABRT" } : { type: "error" };
 }
 
 /** The `blockedBy` of a `postgres.lock.wait` event. */

@@ -10,6 +10,7 @@ export const clusterMetrics = {
     summary: "Node crashes, caused by a fault or by an error in the node. Crashes of client programs are not counted.",
   },
   "process.crashes": { unit: "count", summary: "Times that a service's process exited or threw by itself. A clean exit after SIGTERM, or with `restart: no`, is not counted." },
+  "process.defects": { unit: "count", summary: "Fatal signals, sanitizer reports, failed assertions, panics and dead threads in any process of a service; also errors such as a `TypeError` that it logged while no fault was active." },
 } as const satisfies Record<string, MetricInfo>;
 
 export class Cluster {

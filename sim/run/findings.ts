@@ -1,6 +1,7 @@
 /** What a hunt counts across its runs of services, although it fails none of them. */
 import type { ProcessExitResult, ServicesResult } from "../scenario/services/result.ts";
 import { summaryOf } from "./error-summary.ts";
+import { errorKey, programErrorText } from "./program-errors.ts";
 import { withoutIds } from "./test-calls.ts";
 
 export interface Finding {
@@ -23,7 +24,9 @@ const masked = (exit: ProcessExitResult): string =>
 export const failedRestartText = (exit: ProcessExitResult): string =>
   `${exit.node} could not start again after a fault: it ${exitText(exit)}`;
 
-export function findingsOf({ exits, unsettled, caught = [], failedRestarts = [] }: ServicesResult): Finding[] {
+export function findingsOf(result: ServicesResult): Finding[] {
+  const { exits, unsettled, caught = [], failedRestarts = [], programErrors = [] } = result;
+  const errors = programErrors.filter(({ defects, kind, isExit }) => (defects > 0 || kind === "bug") && !isExit);
   const serviceOf = ({ node }: ProcessExitResult): string => node.replace(/-\d+$/, "");
   const keyOf = (exit: ProcessExitResult): string => `${serviceOf(exit)} ${masked(exit)}`;
   const crashes = exits.filter((exit) => exit.isCrash && !failedRestarts.some((one) => keyOf(one) === keyOf(exit)));
@@ -33,6 +36,7 @@ export function findingsOf({ exits, unsettled, caught = [], failedRestarts = [] 
   ];
   const all = [
     ...failedRestarts.map((exit) => ({ key: `${keyOf(exit)}, at every start`, text: failedRestartText(exit) })),
+    ...errors.map((error) => ({ key: errorKey(error), text: programErrorText(error) })),
     ...crashes.map((exit) => ({ key: keyOf(exit), text: `${exit.node} ${exitText(exit)}` })),
     ...plain.map((text) => ({ key: text, text })),
   ];

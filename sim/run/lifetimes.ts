@@ -37,14 +37,15 @@ export class Lifetimes {
   /**
    * When the process began to crash on every boot, or undefined if it has recovered.
    * A server may run for longer than a second before it gives up, so only a longer life than that shows a recovery.
+   * A boot that a fault disturbed, such as a full disk, shows nothing.
    */
-  failingSinceNs(node: number, crashesNs: readonly number[]): number | undefined {
+  failingSinceNs(node: number, crashesNs: readonly number[], isDisturbed: (life: Span) => boolean): number | undefined {
     const changes = this.#changes[node] ?? [];
     const lives = this.#spans(changes, 0);
     const lengthOf = ({ fromNs, untilNs }: Span): number => untilNs - fromNs;
     const current = changes.length % 2 === 1 ? lives.pop() : undefined;
     const isFailed = (life: Span, at: number): boolean =>
-      at > 0 && lengthOf(life) < GIVES_UP_NS && crashesNs.includes(life.untilNs);
+      at > 0 && lengthOf(life) < GIVES_UP_NS && crashesNs.includes(life.untilNs) && !isDisturbed(life);
     // A fault may end a boot before that fails by itself.
     const failed = lives
       .slice(lives.findLastIndex((life, at) => !isFailed(life, at) && (at === 0 || lengthOf(life) >= STARTED_NS)) + 1)

@@ -4,6 +4,7 @@ import { formatInstant } from "../explain/times.ts";
 import { countOf, formatCount } from "../explain/units.ts";
 import type { Oversights } from "../runtime/process.ts";
 import type { UncheckedHarm } from "../scenario/outcome/result.ts";
+import type { ProgramErrorResult } from "../scenario/services/result.ts";
 import type { Call, Stall } from "./test-calls.ts";
 
 export interface TestAftermath extends Partial<Oversights> {
@@ -15,6 +16,7 @@ export interface TestAftermath extends Partial<Oversights> {
   readonly calls: readonly Call[];
   /** Those of them that failed, and whether one did so before the first fault. */
   readonly failures: { readonly count: number; readonly isBeforeFaults: boolean };
+  readonly errors: readonly ProgramErrorResult[];
   readonly stall: Stall | undefined;
   /** The process of each crash that neither startup nor a fault explains. */
   readonly crashed: readonly string[];

@@ -360,6 +360,7 @@ export class Run {
     this.#metrics.set("recovery.time", this.#progress.timeToRecover());
     this.#metrics.set("writes.lost", this.#writesLost());
     this.#metrics.set("process.crashes", this.#services?.crashes ?? null);
+    this.#metrics.set("process.defects", this.#services?.defects ?? null);
   }
 
   /** Undefined if another run would not be comparable, or this one was not allowed to finish. */

@@ -10,7 +10,13 @@ import type { TestStage, UserError } from "../runtime/process.ts";
 import type { ExpectationResult, FaultResult, RunResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { plainText } from "../scenario/services/describe.ts";
-import type { LogLine, ProcessExitResult, ServicesResult, TestFailure } from "../scenario/services/result.ts";
+import type {
+  LogLine,
+  ProcessExitResult,
+  ProgramErrorResult,
+  ServicesResult,
+  TestFailure,
+} from "../scenario/services/result.ts";
 import { SOMETIMES, type Annotation, type TraceEvent, type TraceSink } from "../trace/event.ts";
 import { outsiders } from "../world/endpoints.ts";
 import type { TimedNote } from "../world/node/supervisor.ts";
@@ -21,6 +27,7 @@ import { FinalReads } from "./final-reads.ts";
 import { adviceOnPorts, defaultsThatMattered, judgeJobs } from "./programs.ts";
 import { Lifetimes } from "./lifetimes.ts";
 import type { TestAftermath } from "./oversights.ts";
+import { defectsIn, programErrorsOf, withFirstDefect } from "./program-errors.ts";
 import { statementsOf } from "./statements.ts";
 import { commonErrors, TestCalls, type Call } from "./test-calls.ts";
 
@@ -77,6 +84,7 @@ export class ServicesJudge implements TraceSink {
   readonly #lifetimes: Lifetimes;
   #calls = new TestCalls([], [], []);
   #delayNs = 0;
+  #errors: readonly ProgramErrorResult[] = [];
 
   constructor(scenario: Scenario, notes: () => readonly TimedNote[], explains = false) {
     this.#scenario = scenario;
@@ -110,6 +118,8 @@ export class ServicesJudge implements TraceSink {
     );
     this.#calls = new TestCalls(calls, faults, this.#lifetimes.downtimes);
     this.#delayNs = delayNs;
+    const services = this.#scenario.deployment?.services ?? [];
+    this.#errors = programErrorsOf(this.#allNotes(), services, (ns) => this.#calls.isCalmAt(ns));
   }
 
   annotation(annotation: Annotation): void {
@@ -135,9 +145,13 @@ export class ServicesJudge implements TraceSink {
     return this.#notes("exit").filter(({ isCrash }) => isCrash).length;
   }
 
+  get defects(): number {
+    return defectsIn(this.#errors);
+  }
+
   get #exits(): ProcessExitResult[] {
-    return this.#notes("exit").map(({ node, atNs, message, stack, isCrash, gist }) => ({
-      ...{ node, atNs, message, stack, isCrash },
+    return this.#notes("exit").map(({ node, atNs, ending, message, stack, isCrash, gist }) => ({
+      ...{ node, atNs, ending, message, stack, isCrash },
       ...(gist !== undefined && { gist }),
     }));
   }
@@ -149,6 +163,7 @@ export class ServicesJudge implements TraceSink {
       const sinceNs = this.#lifetimes.failingSinceNs(
         index,
         crashes.map(({ atNs }) => atNs),
+        (life) => this.#calls.isDisturbed(life),
       );
       return sinceNs !== undefined && sinceNs >= this.#calls.firstFaultNs ? crashes.slice(-1) : [];
     });
@@ -188,7 +203,9 @@ export class ServicesJudge implements TraceSink {
       ...this.#judgeStartup(),
       ...test,
       ...this.#judgeAwaits(),
-      ...own.filter(({ name, verdict }) => name !== "invariants" || verdict === "fail"),
+      ...own
+        .filter(({ name, verdict }) => name !== "invariants" || verdict === "fail")
+        .map((one) => withFirstDefect(one, this.#errors)),
     ];
   }
 
@@ -211,6 +228,7 @@ export class ServicesJudge implements TraceSink {
       isCheckUncounted: this.#isCheckUncounted,
       calls,
       failures,
+      errors: this.#errors,
       stall: this.#calls.stall,
       crashed: crashes.map(({ node }) => node),
       unableToStart: this.#failedRestarts.map(({ node }) => node),
@@ -456,6 +474,7 @@ export class ServicesJudge implements TraceSink {
       unsettled: [...new Set(this.#notes("unsettled").map(({ place }) => place))],
       exits: this.#exits,
       ...(failedRestarts.length > 0 && { failedRestarts }),
+      ...(this.#errors.length > 0 && { programErrors: this.#errors }),
       failures: failed.map(failureOf),
       ...(account && { account }),
       errors: commonErrors(this.#calls.all).map((error) => ({ message: summaryOf(error), count: error.count })),

@@ -1,7 +1,8 @@
 /** A trace's result with the fields that this version gives it. */
-import { factsInDetail } from "../explain/free-text.ts";
+import { endingIn, factsInDetail } from "../explain/free-text.ts";
 import { metricInfo } from "../metrics/index.ts";
 import { RESULT_REVISION, type ExpectationResult, type RunResult } from "../scenario/outcome/result.ts";
+import type { ProcessExitResult } from "../scenario/services/result.ts";
 import { parseDuration, parseNumber, parseRatio, parseSize } from "../scenario/values/quantities.ts";
 
 const PARSERS = new Map<string, (text: string) => number>([
@@ -11,10 +12,21 @@ const PARSERS = new Map<string, (text: string) => number>([
 ]);
 
 /** Anything that is no run's result is returned as it is. */
-export function upgradedResult<Stored>(stored: Stored): Stored {
+export function upgradedResult<Stored>(given: Stored): Stored {
+  const stored = withEndings(given);
   const { revision, expectations, metrics = {} } = Object(stored) as Partial<RunResult>;
   if (revision !== undefined || !Array.isArray(expectations)) return stored;
   return { ...stored, revision: RESULT_REVISION, expectations: expectations.map((one) => upgraded(one, metrics)) };
+}
+
+function withEndings<Stored>(stored: Stored): Stored {
+  const { services } = Object(stored) as Partial<RunResult>;
+  if (!Array.isArray(services?.exits)) return stored;
+  const typed = (exits: readonly ProcessExitResult[]): ProcessExitResult[] =>
+    exits.map((exit) => ({ ...exit, ending: exit.ending ?? endingIn(exit.message) }));
+  const { exits, failedRestarts } = services;
+  const restarts = failedRestarts && { failedRestarts: typed(failedRestarts) };
+  return { ...stored, services: { ...services, exits: typed(exits), ...restarts } };
 }
 
 function upgraded(expectation: ExpectationResult, metrics: RunResult["metrics"]): ExpectationResult {

@@ -59,6 +59,11 @@ export class TestCalls {
     this.faultFree = all.filter((call) => !disturbances.some((one) => overlap(call, one)));
   }
 
+  /** Whether a fault was active during this time. */
+  isDisturbed({ fromNs, untilNs }: Span): boolean {
+    return this.#faults.some((one) => one.fromNs < untilNs && fromNs < one.untilNs);
+  }
+
   /** Whether the workload had begun at this time, and no fault was active or had just ended. */
   isCalmAt(ns: number): boolean {
     const isExplained = this.#faults.some(({ fromNs, untilNs }) => fromNs <= ns && ns <= untilNs + RECOVERY_NS);

@@ -17,9 +17,11 @@ import type { Facts } from "../scenario/outcome/expectations.ts";
 import type { ExpectationResult, FaultResult, UncheckedHarm } from "../scenario/outcome/result.ts";
 import { promisesUnder } from "../scenario/protocol/promises.ts";
 import type { Scenario } from "../scenario/scenario.ts";
+import { DEFECTS } from "../scenario/services/config.ts";
 import { parseDuration } from "../scenario/values/quantities.ts";
 import type { Ending } from "./calm.ts";
 import { failedCalls, oversights, type TestAftermath } from "./oversights.ts";
+import { uncheckedDefects } from "./program-errors.ts";
 import { hasMissedAllFaults } from "./unfired.ts";
 import type { WorkDone } from "./work.ts";
 
@@ -89,7 +91,8 @@ const untested = ({ faults, scenario, ending }: Aftermath): UncheckedHarm[] =>
 function harmToServices(test: TestAftermath, run: Aftermath): UncheckedHarm[] {
   const isCovered = expects(run, "availability", "operations.fail", "unavailable.total");
   const failed = failedCalls(test).filter(({ name }) => !isCovered && !expects(run, name));
-  return [...oversights(test), ...crashes(test, run), ...failed];
+  const defects = expects(run, DEFECTS) ? [] : uncheckedDefects(test.errors);
+  return [...defects, ...oversights(test), ...crashes(test, run), ...failed];
 }
 
 function crashes({ crashed, unableToStart }: TestAftermath, run: Aftermath): UncheckedHarm[] {

@@ -2,6 +2,7 @@
 import type { AnyMessage, AnyProtocol } from "../protocol.ts";
 import type { AssertionNote } from "./assertions.ts";
 import type { Origin } from "./context.ts";
+import type { ProcessEnding, ProgramErrorFacts } from "./program-error.ts";
 
 export interface Packet {
   readonly to: string;
@@ -138,7 +139,15 @@ export type CallOutcome = "ok" | "error" | "failed" | "pending";
 
 export type ProcessNote = { readonly node: string } & (
   | AssertionNote
-  | ({ readonly type: "exit"; readonly isCrash: boolean; readonly gist?: string | undefined } & UserError)
+  | ({
+      readonly type: "exit";
+      readonly ending: ProcessEnding;
+      readonly isCrash: boolean;
+      readonly gist?: string | undefined;
+      readonly place?: string | undefined;
+    } & UserError)
+  /** Something went wrong inside a program. `sinceNs`: when it began to say so. */
+  | ({ readonly type: "error"; readonly sinceNs: number } & ProgramErrorFacts)
   | ({ readonly type: "failedJob" } & UserError)
   | { readonly type: "unfinishedJob" }
   /** At the end of the run: how many a `command` has made since it started. */

@@ -5,6 +5,7 @@ import { longFaults } from "./long-faults.ts";
 import type { ScenarioDocument } from "../../scenario/reading/document.ts";
 import { applyOverrides } from "../../scenario/reading/overrides.ts";
 import { demandsHarm } from "../../scenario/outcome/harm.ts";
+import { DEFECTS } from "../../scenario/services/config.ts";
 import type { Expectation, Scenario } from "../../scenario/scenario.ts";
 
 /**
@@ -15,9 +16,10 @@ export function putUnderRandomFaults(
   document: ScenarioDocument,
   { expect, monitoring, deployment }: Scenario,
 ): string[] {
-  // A real cluster that is expected to lose no write must not lose one under any faults.
+  // A real cluster that is expected to lose no write must not lose one under any faults. No fault excuses a defect.
   const isKept = (one: Extract<Expectation, { readonly type: "metric" }>): boolean =>
-    limitsMonitoring(one) || (deployment !== undefined && one.metric === "writes.lost" && !demandsHarm(one));
+    limitsMonitoring(one) ||
+    (deployment !== undefined && ["writes.lost", DEFECTS].includes(one.metric) && !demandsHarm(one));
   const leftOut = expect.flatMap((one) => (one.type === "metric" && !isKept(one) ? [one.metric] : []));
   const expectations = document.resolve(valueOf(document, "expect"));
   if (isMap(expectations)) for (const metric of leftOut) expectations.delete(metric);

@@ -1,4 +1,5 @@
 /** The JSON Schema of what `run --json` prints. Fields are only ever added within a version, so further ones are allowed. */
+import { programErrorKinds } from "../../runtime/program-error.ts";
 import { outageScopes } from "../../metrics/outages/outage.ts";
 import { alertsSchema, sloSchema } from "./alerts-schema.ts";
 
@@ -77,12 +78,15 @@ const userError = { node: text, atNs: nanoseconds("When it happened."), message:
 
 const story = { type: "object", description: "The requests that wrote what the assertion read, their steps with source lines, and the `pattern` if one fits." };
 
-const exit = object({ ...userError, gist: text, isCrash: { type: "boolean" } }, ["gist"]);
+const processEnding = object({ type: { enum: ["exit", "signal", "error"] }, code: { type: "number" }, signal: text }, ["code", "signal"]);
+const exit = object({ ...userError, ending: processEnding, gist: text, isCrash: { type: "boolean" } }, ["ending", "gist"]);
+const programError = object({ ...userError, service: text, event: eventId, kind: { enum: programErrorKinds }, place: text, count, defects: count, isExit: { type: "boolean" } }, ["place"]);
 
 const services = object({
   folder: { ...text, description: "Where the paths in stacks start, relative to the scenario's folder." },
   exits: listOf(exit),
   failedRestarts: { ...listOf(exit), description: "The last exit of each process that could not start after a fault." },
+  programErrors: { ...listOf(programError), description: "Signals, tracebacks, panics and failed assertions inside programs, by their place in the code." },
   account: { type: "object", description: "The faults, leaders and operations that led to a cluster's failure." },
   failures: listOf(object({ name: text, ...userError, logs: listOf(object({ node: text, atNs: count, text })), story }, ["story"])),
   unsettled: { ...listOf(text), description: "Where promises were created that never settled." },
@@ -92,7 +96,7 @@ const services = object({
   caught: { ...listOf(text), description: "Where assertions failed that the test caught." },
   faultFreeCalls: count,
   faultsDuringCalls: count,
-}, ["failedRestarts", "account", "delayNs", "assertions", "caught", "faultFreeCalls", "faultsDuringCalls"]);
+}, ["failedRestarts", "programErrors", "account", "delayNs", "assertions", "caught", "faultFreeCalls", "faultsDuringCalls"]);
 
 const cost = object({
   currency: { type: "string" },

@@ -9,6 +9,13 @@ const session = ({ client, process }: Fields): string => `${client} (process ${p
 const sentences: { readonly [event: string]: readonly [string, (server: string, fields: Fields) => string] } = {
   "test.setup": ["passed", (_, { passed }) => `the test's setup ${passed ? "completes" : "fails"}`],
   "test.check": ["passed", (_, { passed }) => `the test's check ${passed ? "passes" : "fails"}`],
+  "process.killed": ["signal", (node, { process, signal }) => `${node}: ${signal} kills the process ${process}`],
+  "process.error": [
+    "kind",
+    (node, { kind, message = kind === "assertion" ? "a failed assertion" : "an exception", place }) =>
+      `${kind === "thread" ? `a thread of ${node} dies of` : `${node} logs`} ${message}${place ? ` (${place})` : ""}`,
+  ],
+  "process.exited": ["ending", (node, { reason }) => `${node}'s process ends: ${reason}`],
   "server.started": ["version", (server, { version }) => `${server} starts ${version}`],
   "postgres.commit": ["process", (server, one) => `${server} commits for ${session(one)}: ${one["statement"]}`],
   "postgres.execute": ["process", (server, one) => `${server} executes for ${session(one)}: ${one["statement"]}`],

@@ -32,6 +32,7 @@ const timers: { readonly [name: string]: string } = {
   execve: "starts its command",
   nanosleep: "wakes from a sleep or a timeout",
   fs: "runs a file system callback",
+  output: "has stopped printing a traceback",
   tcp: "runs its TCP timer",
   setTimeout: "runs a setTimeout callback",
   setInterval: "runs a setInterval callback",

@@ -99,7 +99,7 @@ export interface Bridge extends Computations, ServiceBridge {
   /** Starts a sync, and holds back the node's later messages until it ends. */
   syncAndHold(): void;
   /** The process ends. `reason` is the same in every JavaScript engine. `stack` is source-mapped. */
-  crash(reason: string, message: string, stack: string, isIdle: boolean): void;
+  crash(howJson: string, message: string, stack: string, isIdle: boolean): void;
   /** The code used something that is not simulated. */
   refuse(what: string, hint: string, stack: string): void;
 }

@@ -1,6 +1,7 @@
 /** One boot of an async node: a clean context, and the bridge between it and the runtime's `Ctx`. */
 import type { AnyMessage, Ctx, Reply, Request, Value } from "../../protocol.ts";
 import type { CodeOrigin, CodeTracer } from "../../runtime/process.ts";
+import { endingText, type ProcessEnding } from "../../runtime/program-error.ts";
 import { ForbiddenError } from "../../runtime/forbidden.ts";
 import type { DiskFaults, Machine } from "../../runtime/host.ts";
 import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
@@ -26,6 +27,11 @@ export interface GuestState {
 }
 
 export interface Crash {
+  readonly ending: ProcessEnding;
+  /** The signal that was sent to stop it has ended it. */
+  readonly isRequested?: boolean;
+  /** For a real program: the `file:line` of the traceback that it printed last. */
+  readonly place?: string | undefined;
   readonly reason: string;
   readonly message: string;
   readonly stack: string;
@@ -33,6 +39,12 @@ export interface Crash {
   readonly gist?: string | undefined;
   /** It exited because its event loop was empty. */
   readonly isIdle?: boolean | undefined;
+}
+
+const BY_ERROR: ProcessEnding = { type: "error" };
+
+export function crashFor(ending: ProcessEnding, message = endingText(ending)): Crash {
+  return { ending, reason: endingText(ending), message, stack: "" };
 }
 
 /** The node used something that is not simulated. It ends the run as an input error. */
@@ -182,7 +194,7 @@ export class Guest {
     for (let round = 0; this.entries.finish(); round += 1) {
       this.#program.drain?.runInContext(this.#context.global);
       if (round === MAX_NATIVE_ROUNDS)
-        this.crash ??= { reason: "endless loop", message: "is in an endless loop", stack: "" };
+        this.crash ??= { ending: BY_ERROR, reason: "endless loop", message: "is in an endless loop", stack: "" };
       if (this.crash !== undefined) break;
     }
     if (this.#faultPoints.size > 0) this.#faultPoints.clear();
@@ -220,7 +232,11 @@ export class Guest {
         this.#state.syncs += 1;
         ctx.persist();
       },
-      crash: (reason, message, stack, isIdle) => void (this.crash ??= { reason, message, stack, isIdle }),
+      crash: (howJson, message, stack, isIdle) => {
+        const how = JSON.parse(howJson) as ProcessEnding | string;
+        const ended = typeof how === "string" ? { ending: BY_ERROR, reason: how } : crashFor(how);
+        this.crash ??= { ...ended, message, stack, isIdle };
+      },
       refuse: (what, hint, stack) => {
         const subject = service === undefined ? "an async node" : "a service";
         const advice = service === undefined || service.isTest ? hint : `${hint} ${COMMAND_HINT}`;
@@ -258,7 +274,7 @@ export class Guest {
   #onReport(report: ServiceReport): void {
     if (report.type !== "violated") return;
     const message = `violated always(): ${report.error.message}`;
-    this.crash ??= { reason: "violated always()", message, stack: report.error.stack };
+    this.crash ??= { ending: BY_ERROR, reason: "violated always()", message, stack: report.error.stack };
   }
 
   #onFaultPoint(name: string): boolean {

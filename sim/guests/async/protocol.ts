@@ -1,5 +1,4 @@
 /** Presents an async node to the runtime as an ordinary protocol. */
-import { crashReasonOf } from "../../explain/free-text.ts";
 import { describeHttp } from "../../wire/segments.ts";
 import type { AnyMessage, AnyProtocol, Request } from "../../protocol.ts";
 import { forAnyMessage } from "../../runtime/any-message.ts";
@@ -120,8 +119,8 @@ const terminate = (state: GuestState, ctx: GuestCtx): void => enter(state, ctx, 
 
 function exit(state: GuestState): never {
   const guest = guests.get(state) as Guest;
-  const { reason, message, stack } = guest.crash as Crash;
-  const isAsked = guest.isTerminating && crashReasonOf(reason).type === "exit";
+  const { ending, reason, message, stack } = guest.crash as Crash;
+  const isAsked = guest.isTerminating && ending.type !== "error";
   const frames = stack.split("\n").flatMap((frame) => frame.trim() || []);
   throw new ProcessExit(reason, [message, ...frames.slice(0, MAX_FRAMES)].join(", "), isAsked ? 0 : undefined);
 }

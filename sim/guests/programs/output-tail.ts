@@ -27,6 +27,10 @@ export class OutputTail {
     );
   }
 
+  get hasError(): boolean {
+    return this.lines.some((line) => /\b(fatal|panic|error|failed)\b/i.test(line));
+  }
+
   add(line: string): void {
     if (line.trim() === "") return;
     if (TRACE_START.test(line)) this.#trace ??= { hasFrame: false };

@@ -1,18 +1,20 @@
 /** A real program as a service's process: its clocks, timers, network and disk are those of a simulated node. */
 import { ms, seconds, type AnyMessage, type Value } from "../../protocol.ts";
 import type { Orchestrator, Packet } from "../../runtime/process.ts";
-import type { Crash, GuestCtx } from "../async/guest.ts";
+import { crashFor, type Crash, type GuestCtx } from "../async/guest.ts";
 import { refuseSegment, SocketTable } from "../async/sockets.ts";
 import type { Instance, ServiceProcess } from "../services/kind.ts";
 import { addressFor } from "../tcp/addresses.ts";
 import { Boot, type Exit, type Launch } from "./boot.ts";
 import { Channel, channelVariables } from "./channel.ts";
+import { crashOf } from "./exit.ts";
 import { locate, type Host } from "./host.ts";
 import { suspectCall } from "./missing-calls.ts";
 import { signalName } from "./refusals.ts";
 import type { Sandbox } from "./sandbox.ts";
 import { cpuLimitMs } from "./supervisor.ts";
 import type { Observer, Surroundings, Warning } from "./surroundings.ts";
+import { ErrorWatch } from "./tracebacks/watch.ts";
 
 type Fields = { readonly [name: string]: Value };
 
@@ -36,7 +38,7 @@ export interface Behaviour {
   readonly onStdout?: Surroundings["onStdout"];
 }
 
-export const timers = { start: "execve", program: "nanosleep", tcp: "tcp", faultPoint: "faultPoint" };
+export const timers = { start: "execve", program: "nanosleep", tcp: "tcp", faultPoint: "faultPoint", output: "output" };
 /** The runtime takes shorter timers for a confusion of units. */
 const MIN_WAIT_NS = 10_000;
 /** Members of a cluster that started at the same instant would split their votes. */
@@ -47,8 +49,6 @@ const MAX_STAGGER_NS = ms(0.3);
 const WORKER_AFTER_NS = { start: seconds(5), connection: seconds(1) };
 /** A thread that wakes this soon after a request is taken to continue it. The seed delays a thread for less. */
 const CONTINUATION_NS = ms(5);
-const CRASH_LINES = 5;
-const SIGTERM = 15;
 
 function describe(warning: Warning): string {
   if (warning.type === "unknownHost") return `${warning.host} is not a node of this scenario, so it cannot be reached`;
@@ -70,6 +70,8 @@ export class ProgramProcess implements ServiceProcess {
   readonly #boot: Boot;
   readonly #channel: Channel | undefined;
   readonly #diskFaults;
+  /** Only for an instance of a service. */
+  readonly #errors: ErrorWatch | undefined;
   readonly #table = new SocketTable();
   readonly #names = new Map<string, string>();
   readonly #addresses = new Map<string, string>();
@@ -97,6 +99,7 @@ export class ProgramProcess implements ServiceProcess {
     this.#host = host;
     this.#behaviour = behaviour;
     this.#diskFaults = instance.ctx.machine.takeDiskFaults?.();
+    if (instance.service.instances.includes(instance.ctx.self)) this.#errors = new ErrorWatch(instance.ctx);
     for (const node of instance.ctx.nodes) this.#addressOf(node);
     const { launch, observe } = behaviour;
     const { run, call } = instance;
@@ -187,20 +190,21 @@ export class ProgramProcess implements ServiceProcess {
 
   terminate(): void {
     this.#isTerminating = true;
-    if (this.#startedNs === undefined)
-      this.crash = { reason: "was ended by SIGTERM", message: "was ended by SIGTERM", stack: "" };
+    if (this.#startedNs === undefined) this.crash = crashFor({ type: "signal", signal: "SIGTERM" });
     else this.#handle(() => this.#boot.terminate());
   }
 
   /** The threads stay parked until the next boot, or the end of the run, kills them. */
   close(): readonly Packet[] {
     this.#channel?.close(this.crash === undefined);
+    this.#errors?.close();
     this.#host.onEnded(this.#ctx.machine.steadyNow, this.crash !== undefined);
     return this.#table.close();
   }
 
   onRunEnd(): void {
     this.#channel?.close(this.crash === undefined);
+    this.#errors?.close();
     const [node, { systemCalls, streams }] = [this.#ctx.self, this.#boot];
     if (this.#behaviour.observe === undefined)
       this.#orchestrator.note({ type: "systemCalls", node, count: systemCalls });
@@ -260,7 +264,12 @@ export class ProgramProcess implements ServiceProcess {
       random: () => machine.random(),
       lookUp: (host) => this.#lookUp(host),
       send: (address, packet) => this.#send(address, packet),
-      print: (line) => (this.#isPrestarting ? undefined : ctx.log(level, line)),
+      print: (line) => {
+        if (this.#isPrestarting) return;
+        ctx.log(level, line);
+        this.#errors?.onLine(line);
+      },
+      onKilled: (name, signal) => this.#errors?.onKilled(name, signalName(signal)),
       warn: (warning) => this.#warn(describe(warning)),
       startSync: (thread) => this.#startSync(thread),
     };
@@ -312,6 +321,8 @@ export class ProgramProcess implements ServiceProcess {
     for (const name of this.#channel?.faultPoints.splice(0) ?? []) this.#emit(name, {});
     if (this.#channel?.hasWaitingThreads === true) this.#ctx.setTimer(timers.faultPoint, MIN_WAIT_NS);
     if (this.#boot.exit !== undefined) return this.#onExit(this.#boot.exit);
+    this.#errors?.collect();
+    this.#arm(timers.output, this.#errors?.deadlineNs ?? Infinity);
     this.#arm(timers.program, this.#boot.deadlineNs);
     this.#arm(timers.tcp, this.#boot.loop.deadlineNs);
   }
@@ -324,20 +335,8 @@ export class ProgramProcess implements ServiceProcess {
   }
 
   #onExit(exit: Exit): void {
-    const isSignal = "signal" in exit;
-    // A shell and a JVM exit with 128 + 15 after SIGTERM.
-    const signal = isSignal ? exit.signal : exit.code === 128 + SIGTERM ? SIGTERM : undefined;
-    const code = isSignal ? undefined : exit.code;
-    const reason = signal === undefined ? `exited with code ${code}` : `was ended by ${signalName(signal)}`;
-    const output = code === 0 || signal === SIGTERM ? [] : this.#boot.tail.lines;
-    const call = code === 0 || signal === SIGTERM ? undefined : suspectCall(this.#boot, this.#ctx.machine.steadyNow);
-    const ending = call === undefined ? reason : `${reason} after its call of ${call} failed, as that is not simulated`;
-    const message = output.length === 0 ? ending : `${ending}: ${output.slice(-CRASH_LINES).join("\n")}`;
-    const isDaemon = !isSignal && exit.code === 0 && exit.others > 0 && !this.#isTerminating;
-    const advice = isDaemon
-      ? ", which ended the processes that it had started. A server must stay in the foreground"
-      : "";
-    const gist = output.length === 0 ? undefined : `${ending}: ${this.#boot.tail.likeliestCause}`;
-    this.crash = { reason, message: message + advice, stack: "", gist };
+    const stopSignal = this.#isTerminating ? this.#behaviour.launch.stopSignal : undefined;
+    const [nowNs, error] = [this.#ctx.machine.steadyNow, this.#errors?.onExit()];
+    this.crash = crashOf(exit, this.#boot, { nowNs, stopSignal, error });
   }
 }

@@ -17,6 +17,8 @@ export interface Surroundings {
   send(address: string, packet: AnyMessage): void;
   /** A line of the program's output. */
   print(line: string): void;
+  /** A signal has ended one of its processes, which may be the first. */
+  readonly onKilled?: ((name: string, signal: number) => void) | undefined;
   /** Something that the user probably did not intend. */
   warn(warning: Warning): void;
   /** A thread waits for the disk. False if the sync takes no time; otherwise `Boot.onSynced` ends it. */

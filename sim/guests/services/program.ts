@@ -1,9 +1,10 @@
 /** The service kind `run`: an unchanged Node.js program in a simulated context. */
-import type { AnyMessage, Value } from "../../protocol.ts";
+import type { AnyMessage, LogLevel, Value } from "../../protocol.ts";
 import type { Orchestrator, Packet } from "../../runtime/process.ts";
 import { Guest, type Crash, type Program } from "../async/guest.ts";
 import { builtin } from "../async/machine.ts";
 import type { ServiceBoot, ServiceReport } from "../async/service-bridge.ts";
+import { ErrorWatch } from "../programs/tracebacks/watch.ts";
 import { factsOf } from "./code-facts.ts";
 import type { Instance, ServiceKind, ServiceProcess } from "./kind.ts";
 import { noteFindings } from "./findings.ts";
@@ -50,13 +51,19 @@ class ProgramProcess implements ServiceProcess {
   readonly #program: Program;
   readonly #guest: Guest;
   readonly #node: string;
+  readonly #errors: ErrorWatch;
   readonly #orchestrator: Orchestrator;
 
   constructor(code: Program, { ctx, state, run }: Instance, service: ServiceBoot) {
     this.#program = code;
     this.#node = ctx.self;
     this.#orchestrator = ctx.machine.orchestrator as Orchestrator;
+    this.#errors = new ErrorWatch(ctx, true);
     const hooks = {
+      log: (level: LogLevel, text: string) => {
+        ctx.log(level, text);
+        if (text.includes("\n") || text.includes("\\n")) this.#errors.onText(text);
+      },
       hasNode: (name: string) => run.hasMachine(name),
       resolveService: (name: string) => run.resolve(name).join(" "),
       report: (json: string) => this.#onReport(JSON.parse(json) as ServiceReport),
@@ -98,6 +105,7 @@ class ProgramProcess implements ServiceProcess {
   }
 
   close(): readonly Packet[] {
+    if (this.crash !== undefined) this.#errors.onCrash(this.crash);
     // A process whose event loop ran empty may have waited for a promise.
     const isStuck = this.crash?.isIdle === true && !this.#guest.isTerminating;
     noteFindings(this.#guest, this.#node, this.#orchestrator, isStuck ? 0 : Infinity);

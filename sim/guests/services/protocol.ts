@@ -4,6 +4,7 @@ import type { AnyMessage, AnyProtocol, ClientProgram, Operation, Value } from ".
 import { withMachine } from "../../run/guard.ts";
 import { forAnyMessage } from "../../runtime/any-message.ts";
 import { SIGTERM, SOCKETS, type Orchestrator, type SocketLayer } from "../../runtime/process.ts";
+import { isSuccess } from "../../runtime/program-error.ts";
 import { ProcessExit } from "../../runtime/thrown.ts";
 import { CALL, ELECTED, LOADER, SERVICES, type DeploymentOptions } from "../../scenario/services/config.ts";
 import type { Crash, GuestCtx, GuestState } from "../async/guest.ts";
@@ -123,11 +124,12 @@ function enter(state: GuestState, ctx: GuestCtx, act: (process: ServiceProcess) 
   const crash = process.crash as Crash | undefined;
   if (crash === undefined) return;
   ctx.log(isClean(crash) ? "info" : "error", `${ctx.self} ${crash.message}\n${crash.stack}`.trimEnd());
-  ctx.emit("process.exited", { reason: crash.reason });
+  ctx.emit("process.exited", { reason: crash.reason, ending: crash.ending });
   ctx.setTimer(EXIT, 0);
 }
 
-const isClean = ({ reason }: Crash): boolean => reason === "exited with code 0" || reason === "was ended by SIGTERM";
+const isClean = ({ ending, isRequested }: Crash): boolean =>
+  isSuccess(ending) || isRequested === true || (ending.type === "signal" && ending.signal === "SIGTERM");
 
 function exit(state: GuestState, ctx: GuestCtx): never {
   const member = members.get(state) as Member;
@@ -136,9 +138,9 @@ function exit(state: GuestState, ctx: GuestCtx): never {
   const orchestrator = ctx.machine.orchestrator as Orchestrator;
   // A clean exit is normal after SIGTERM, and for a job that runs once.
   const isCrash = !isClean(crash) || (!isTerminating && service.restart);
-  const { message, stack, gist } = crash;
-  orchestrator.note({ type: "exit", node: ctx.self, message, stack, gist, isCrash });
-  if (service.isJob && !isTerminating) member.job = crash.reason === "exited with code 0" ? "finished" : "failed";
+  const { ending, message, stack, gist, place } = crash;
+  orchestrator.note({ type: "exit", node: ctx.self, ending, message, stack, gist, place, isCrash });
+  if (service.isJob && !isTerminating) member.job = isSuccess(ending) ? "finished" : "failed";
   if (member.job === "failed") orchestrator.note({ type: "failedJob", node: ctx.self, message, stack });
   member.hasExitedForGood = !isTerminating && !service.restart;
   const restart = isTerminating ? 0 : service.restart ? member.nextRestartDelay(orchestrator.now) : "never";

@@ -1,11 +1,9 @@
 /** What an instance runs while its own program must not. */
 import type { AnyMessage } from "../../protocol.ts";
 import type { Packet } from "../../runtime/process.ts";
-import type { Crash, GuestCtx } from "../async/guest.ts";
+import { crashFor, type Crash, type GuestCtx } from "../async/guest.ts";
 import { refuseSegment } from "../async/sockets.ts";
 import type { ServiceProcess } from "./kind.ts";
-
-const exitFor = (reason: string): Crash => ({ reason, message: reason, stack: "" });
 
 /** A machine that waits for the services in its `after`. */
 export class Waiting implements ServiceProcess {
@@ -30,7 +28,7 @@ export class Waiting implements ServiceProcess {
   onSynced(): void {}
 
   terminate(): void {
-    this.crash = exitFor("was ended by SIGTERM");
+    this.crash = crashFor({ type: "signal", signal: "SIGTERM" });
   }
 
   close(): readonly Packet[] {
@@ -49,6 +47,6 @@ export class FinishedJob extends Waiting {
 
   override boot(): void {
     for (const line of this.#output) this.ctx.log("info", line);
-    this.crash = exitFor("exited with code 0");
+    this.crash = crashFor({ type: "exit", code: 0 });
   }
 }

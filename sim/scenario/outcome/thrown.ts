@@ -2,7 +2,7 @@
 import { accountLines } from "../../explain/cluster/words.ts";
 import { storyLines } from "../../explain/data/report.ts";
 import { countOf, formatDuration, formatInstant } from "../../explain/index.ts";
-import { exitLines, frameLines, logLines } from "../services/describe.ts";
+import { exitLines, frameLines, logLines, programErrorLines } from "../services/describe.ts";
 import type { FaultResult, RunResult } from "./result.ts";
 
 export interface Described {
@@ -12,6 +12,7 @@ export interface Described {
 }
 
 const MAX_FAULTS = 12;
+const MAX_ERRORS = 3;
 
 function faultLines(faults: readonly FaultResult[]): string[] {
   const struck = faults.filter(({ did }) => did);
@@ -36,6 +37,7 @@ export function detailLines({ services, faults }: RunResult, name: string): stri
   const sections = [
     ...section("What happened", account === undefined ? [] : accountLines(account)),
     ...section("Faults", account !== undefined || (isOfCluster && faults.length <= 2) ? [] : faultLines(faults)),
+    ...section("Errors inside programs", services === undefined ? [] : programErrorLines(services, MAX_ERRORS)),
     ...section("Last log lines", hasLogs ? logLines(failure) : []),
   ];
   return [
@@ -59,6 +61,7 @@ export function describeFailure(result: RunResult, command: string, folder: stri
     ...(failure?.story === undefined ? [] : [storyLines(failure.story).join("\n")]),
     ...section("What happened", services?.account === undefined ? [] : accountLines(services.account)),
     ...section("Faults", faults),
+    ...section("Errors inside programs", services === undefined ? [] : programErrorLines(services)),
     ...section("Last log lines", failure === undefined ? [] : logLines(failure)),
     ...section("Process exits", services === undefined ? [] : exitLines(services)),
     ...section(

@@ -102,6 +102,9 @@ export interface Replication {
   readonly replicaHost: string | undefined;
 }
 
+/** The metric that counts fatal signals, failed assertions and the like inside programs. */
+export const DEFECTS = "process.defects";
+
 export interface Deployment {
   /** Where paths start, relative to the scenario's folder. */
   readonly folder: string;

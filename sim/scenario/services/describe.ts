@@ -2,6 +2,7 @@
 import { accountLines } from "../../explain/cluster/words.ts";
 import { storyLines } from "../../explain/data/report.ts";
 import { countOf, formatCount, formatInstant } from "../../explain/index.ts";
+import { errorText } from "../../runtime/program-error.ts";
 import type { ProcessExitResult, ServicesResult, TestFailure } from "./result.ts";
 
 const MAX_FRAMES = 6;
@@ -52,6 +53,21 @@ export function exitLines({ exits }: ServicesResult): string[] {
   return groups.size > MAX_EXITS ? [...lines, `  … and ${formatCount(groups.size - MAX_EXITS)} more`] : lines;
 }
 
+/** Errors that are only counted get no stack, unless nothing else may explain a failure. */
+export function programErrorLines({ programErrors = [], failures }: ServicesResult, most = MAX_EXITS): string[] {
+  const all = programErrors.filter(({ kind, isExit }) => !(isExit && kind === "exception"));
+  const lines = all.slice(0, most).flatMap(({ node, atNs, kind, message, place, stack, count, defects }, at) => {
+    const times = count === 1 ? "" : ` and ${countOf(count - 1, "more time")}`;
+    const hasStack = defects > 0 || kind === "bug" || (at === 0 && failures.length > 0);
+    const what = `${kind === "thread" ? "a thread died of " : ""}${hasStack ? message : errorText({ message, ...(place && { place }) })}`;
+    return [
+      ...indented(`At ${formatInstant(atNs)}${times}: ${node}: ${what}`, "  "),
+      ...frameLines(hasStack ? stack : ""),
+    ];
+  });
+  return all.length > most ? [...lines, `  … and ${formatCount(all.length - most)} more`] : lines;
+}
+
 export function servicesSections(result: ServicesResult | undefined): [title: string, lines: string[]][] {
   if (result === undefined) return [];
   const { failures, errors, account } = result;
@@ -60,6 +76,7 @@ export function servicesSections(result: ServicesResult | undefined): [title: st
     ...failures.map((failure): [string, string[]] => [`Failure in ${failure.name}`, errorLines(failure)]),
     ["Cause", story === undefined ? [] : storyLines(story).map((line) => `  ${line}`)],
     ["What happened", account === undefined ? [] : accountLines(account)],
+    ["Errors inside programs", programErrorLines(result)],
     ["Last log lines", failures.slice(0, 1).flatMap(logLines)],
     ["Process exits", exitLines(result)],
     ["Failed calls", errors.slice(0, MAX_ERRORS).map(({ message, count }) => `  ${formatCount(count)} × ${message}`)],

@@ -1,6 +1,7 @@
 /** What a run of services adds to its result. Times are in nanoseconds. */
 import type { ClusterAccount } from "../../explain/cluster/account.ts";
 import type { DataStory } from "../../explain/data/story.ts";
+import type { ProcessEnding, ProgramErrorFacts } from "../../runtime/program-error.ts";
 
 export interface ServicesResult {
   /** Where the paths in stacks start, relative to the scenario's folder. */
@@ -9,6 +10,8 @@ export interface ServicesResult {
   readonly exits: readonly ProcessExitResult[];
   /** The last exit of each process that has crashed in every boot since a fault. */
   readonly failedRestarts?: readonly ProcessExitResult[];
+  /** What went wrong inside programs, by its place in the code. Defects come first. */
+  readonly programErrors?: readonly ProgramErrorResult[];
   /** The first failure of each expectation of the test; of `check`, its last attempt. */
   readonly failures: readonly TestFailure[];
   /** For a failure of `operations`, or of calls in a protocol that is not decoded. Its failures then have no story. */
@@ -40,7 +43,21 @@ export interface StatementResult {
   readonly interruptedAfter: boolean;
 }
 
+/** The first of a group of errors; or its first defect, if it has any. */
+export interface ProgramErrorResult extends ProgramErrorFacts {
+  readonly service: string;
+  readonly node: string;
+  readonly atNs: number;
+  readonly event: number;
+  readonly count: number;
+  /** How many of them no fault excuses. */
+  readonly defects: number;
+  /** It ended its instance, so it is also among the exits. */
+  readonly isExit: boolean;
+}
+
 export interface ProcessExitResult {
+  readonly ending: ProcessEnding;
   readonly node: string;
   readonly atNs: number;
   readonly message: string;

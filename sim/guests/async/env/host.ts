@@ -1,4 +1,5 @@
 /** The bridge to the simulator, and the two ways in which a process ends early. */
+import type { ProcessEnding } from "../../../runtime/program-error.ts";
 import type { BootInfo, Bridge } from "../bridge.ts";
 import { GENERAL_HINT } from "../builtins.ts";
 import { codedError } from "./errors.ts";
@@ -61,14 +62,20 @@ export function framesOf(error: unknown): string {
   return typeof stack === "string" ? (stack.match(/^ +at .*$/gm) ?? []).join("\n") : "";
 }
 
-export function endProcess(reason: string, message: string, origin: unknown = new Error(), isIdle = false): void {
+/** `how` is a text if an error ends it. That must be the same in every JavaScript engine. */
+export function endProcess(
+  how: ProcessEnding | string,
+  message: string,
+  origin: unknown = new Error(),
+  isIdle = false,
+): void {
   if (!status.hasEnded) beforeEnd.flush();
-  if (!status.hasEnded) host.crash(reason, message, framesOf(origin), isIdle);
+  if (!status.hasEnded) host.crash(JSON.stringify(how), message, framesOf(origin), isIdle);
   status.hasEnded = true;
 }
 
-export function abort(reason: string, message = reason): never {
-  endProcess(reason, message);
+export function abort(how: ProcessEnding | string, message: string): never {
+  endProcess(how, message);
   throw ENDED;
 }
 

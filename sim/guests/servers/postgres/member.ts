@@ -2,6 +2,7 @@
 import { valuesOf } from "../../../wire/postgres/messages.ts";
 import type { AnyMessage } from "../../../protocol.ts";
 import { PROMOTE, SIGTERM, type Orchestrator } from "../../../runtime/process.ts";
+import { crashFor } from "../../async/guest.ts";
 import { builtin } from "../../async/machine.ts";
 import type { Host } from "../../programs/host.ts";
 import type { Instance } from "../../services/kind.ts";
@@ -52,7 +53,7 @@ export class PostgresMember extends MemberProcess {
   override terminate(): void {
     if (!this.#node.needsCopy) return super.terminate();
     const message = `was stopped, to rejoin as a standby of ${this.#failover.primary}`;
-    this.crash = { reason: "was ended by SIGTERM", message, stack: "" };
+    this.crash = crashFor({ type: "signal", signal: "SIGTERM" }, message);
   }
 
   protected override configure(): void {

@@ -25,7 +25,7 @@ function exit(code?: number): never {
     process.emit("exit", status);
   }
   if (status !== 0) reportFailedAddon();
-  return abort(`exited with code ${status}`, `called process.exit(${status})`);
+  return abort({ type: "exit", code: status }, `called process.exit(${status})`);
 }
 
 let isExiting = false;
@@ -61,7 +61,7 @@ const description = {
 export const process = Object.assign(new EventEmitter(), description, {
   nextTick,
   exit,
-  abort: () => abort("aborted", "called process.abort()"),
+  abort: () => abort({ type: "signal", signal: "SIGABRT" }, "called process.abort()"),
   cwd: () => "/app",
   hrtime: Object.assign(hrtime, { bigint: () => BigInt(uptimeNs()) }),
   uptime: () => uptimeNs() / SECOND,
@@ -88,8 +88,8 @@ export const process = Object.assign(new EventEmitter(), description, {
     if (Number(pid) !== description.pid)
       throw Object.assign(codedError("ESRCH", "kill ESRCH"), { errno: -3, syscall: "kill" });
     if (typeof name !== "string" && name !== 0) refuse("process.kill with a signal's number", "Use its name.");
-    const reason = `was ended by ${name}`;
-    if (name !== 0) queueIo(() => (name !== "SIGKILL" && process.emit(name, name)) || endProcess(reason, reason, null));
+    const end = (): void => endProcess({ type: "signal", signal: String(name) }, `was ended by ${name}`, null);
+    if (name !== 0) queueIo(() => (name !== "SIGKILL" && process.emit(name, name)) || end());
     return true;
   },
 });

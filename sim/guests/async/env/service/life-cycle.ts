@@ -32,7 +32,8 @@ export function prepareProcess({ argv, env }: ServiceBoot): void {
 /** Without a listener, a signal ends the process. */
 export function signal(name: NodeJS.Signals): void {
   const process = loadModule("process") as NodeJS.Process;
-  if (name === "SIGKILL" || !process.emit(name, name)) endProcess(`was ended by ${name}`, `was ended by ${name}`, null);
+  if (name === "SIGKILL" || !process.emit(name, name))
+    endProcess({ type: "signal", signal: name }, `was ended by ${name}`, null);
 }
 
 export function terminate(): void {
@@ -55,7 +56,7 @@ export function exitIfDone(): boolean {
     process.emit("exit", code());
     if (code() !== 0) reportFailedAddon();
     endProcess(
-      `exited with code ${code()}`,
+      { type: "exit", code: code() },
       `exited with code ${code()}, because its event loop was empty`,
       null,
       true,

@@ -1,0 +1,102 @@
+/** Finds tracebacks, panics and failed assertions in a program's output, as its lines arrive. */
+import type { ProgramErrorFacts } from "../../../runtime/program-error.ts";
+import { plainText } from "../../../scenario/services/describe.ts";
+import { exceptionFormats } from "./exceptions.ts";
+import type { Format, Frame, Traceback } from "./format.ts";
+import { panicFormats } from "./panics.ts";
+
+export interface Logged extends ProgramErrorFacts {
+  /** When its first line was printed. */
+  readonly sinceNs: number;
+}
+
+const FORMATS = [...exceptionFormats, ...panicFormats];
+/** Every `start` needs one of these, and most lines have none. */
+const HINT =
+  /Traceback|Fatal |^\s+at |:in [`']|^goroutine |panicked|Sanitizer|RACE|runtime error|Assertion|\(\): |^double |^\*\*\* |^terminate /;
+const LIBRARY =
+  /^(\/usr\/(lib|local\/(lib|go)|share|include)|\/lib|\/rustc|\.\.\/(sysdeps|csu)|node:|<|internal\/)|\/(site-packages|dist-packages|node_modules|gems|vendor|pkg\/mod|\.cargo|libsanitizer|compiler-rt|lib\/(python[\d.]+|ruby))\//;
+const MAX = { lineLength: 500, earlierLines: 40, lines: 1_000, frames: 12 };
+/** This many lines after a traceback show that it is over, whatever its format. */
+const LOOKAHEAD = 10;
+
+const formatOf = (line: string): Format | undefined =>
+  HINT.test(line) ? FORMATS.find(({ start }) => start.test(line)) : undefined;
+
+const isOwn = ({ place, isLibrary }: Frame): boolean => isLibrary !== true && !LIBRARY.test(place);
+
+function factsOf({ kind, message, frames }: Traceback): ProgramErrorFacts {
+  const own = frames.filter(isOwn);
+  const shown = (own.length > 0 ? own : frames)
+    .slice(0, MAX.frames)
+    .map(({ place, name }) => ({ name, place: place.replace(/^(\/app|\.)\//, "") }));
+  const stack = shown.map(({ place, name }) => `    at ${name === undefined ? place : `${name} (${place})`}`);
+  return { kind, message: message.trim(), stack: stack.join("\n"), ...(shown[0] && { place: shown[0].place }) };
+}
+
+/** Structured logs keep a traceback in a string of their one line. */
+function linesInJson(line: string): string[] | undefined {
+  if (!line.startsWith("{") || !line.includes("\\n")) return undefined;
+  const texts: string[] = [];
+  try {
+    JSON.parse(
+      line,
+      (_, value: unknown) => (typeof value === "string" && value.includes("\n") && texts.push(value), value),
+    );
+  } catch {
+    return undefined;
+  }
+  return texts.flatMap((text) => text.split(/\r?\n/));
+}
+
+export class TracebackReader {
+  #lines: string[] = [];
+  #timesNs: number[] = [];
+  /** Where the first traceback starts that has not been taken, or -1. */
+  #start = -1;
+  /** No earlier line may serve as a message. */
+  #from = 0;
+
+  get isPending(): boolean {
+    return this.#start >= 0;
+  }
+
+  add(line: string, nowNs: number): void {
+    for (const text of linesInJson(line) ?? [line]) {
+      const plain = plainText(text.slice(0, MAX.lineLength));
+      if (this.#start < 0 && formatOf(plain) !== undefined) this.#start = this.#lines.length;
+      this.#lines.push(plain);
+      this.#timesNs.push(nowNs);
+    }
+    if (this.#start < 0 && this.#lines.length > 2 * MAX.earlierLines)
+      this.#forget(this.#lines.length - MAX.earlierLines);
+  }
+
+  /** The tracebacks that are complete. `isQuiet`: no more lines are about to follow. */
+  take(isQuiet: boolean): Logged[] {
+    const found: Logged[] = [];
+    while (this.#start >= 0) {
+      const [lines, at] = [this.#lines, this.#start];
+      const traceback = (formatOf(lines[at] as string) as Format).read(lines, at, this.#from);
+      if (!isQuiet && traceback.end + LOOKAHEAD > lines.length && lines.length - at < MAX.lines) break;
+      if (traceback.message !== "") found.push({ ...factsOf(traceback), sinceNs: this.#timesNs[at] as number });
+      this.#from = this.#start = Math.max(traceback.end, at + 1);
+      while (this.#start < lines.length && formatOf(lines[this.#start] as string) === undefined) this.#start += 1;
+      if (this.#start >= lines.length) this.#start = -1;
+    }
+    if (this.#start > MAX.lines) this.#forget(this.#start - MAX.earlierLines);
+    return found;
+  }
+
+  /** The lines that are not empty, after the last traceback that was taken. Only the latest few dozen are kept. */
+  get linesSince(): string[] {
+    return this.#lines.slice(this.#from).filter((line) => line.trim() !== "");
+  }
+
+  #forget(count: number): void {
+    this.#lines = this.#lines.slice(count);
+    this.#timesNs = this.#timesNs.slice(count);
+    this.#from = Math.max(0, this.#from - count);
+    if (this.#start >= 0) this.#start -= count;
+  }
+}
