@@ -21,6 +21,8 @@ export class OperationGroup {
   /** Of the current wait: its failures, its slowest operation and its last event. */
   #failures = 0;
   #slowestNs = 0;
+  /** An operation that the end of the run cuts short has only waited. */
+  #hasFailures = false;
   #lastEvent = -1;
   #evidentUntilNs = 0;
 
@@ -51,16 +53,18 @@ export class OperationGroup {
     const ended = this.#disruption(this.clock.elapsedNs(time), false);
     this.clock.succeed(id, time);
     this.#failures = 0;
+    this.#hasFailures = false;
     this.#slowestNs = 0;
     this.#latencies[powerOf(tookNs)]! += 1;
     this.#successes += 1;
     return ended;
   }
 
-  fail({ operation, id, time }: TraceEvent, tookNs: number): void {
+  fail({ operation, id, time, reason }: TraceEvent, tookNs: number): void {
     this.clock.endPoll(operation, time);
     this.clock.fail(time);
     this.#failures += 1;
+    this.#hasFailures ||= reason !== "end of run";
     this.#evidentUntilNs = time;
     this.#slowestNs = Math.max(this.#slowestNs, tookNs);
     this.#lastEvent = id;
@@ -78,6 +82,7 @@ export class OperationGroup {
     copy.#successes = this.#successes;
     copy.#baselineNs = this.#baselineNs;
     copy.#failures = this.#failures;
+    copy.#hasFailures = this.#hasFailures;
     copy.#slowestNs = this.#slowestNs;
     copy.#lastEvent = this.#lastEvent;
     copy.#evidentUntilNs = this.#evidentUntilNs;
@@ -97,7 +102,7 @@ export class OperationGroup {
     const untilNs = fromNs + lengthNs;
     // A pending operation other than the one that has just succeeded may have been waiting all along.
     const evidentUntilNs = isOpen || pending > 1 ? untilNs : Math.max(fromNs, this.#evidentUntilNs);
-    const hasFailures = this.#failures > 0;
+    const hasFailures = this.#hasFailures;
     return { ...this.#identity, fromNs, untilNs, event, endEvent, isOpen, evidentUntilNs, hasFailures };
   }
 
