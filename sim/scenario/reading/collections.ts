@@ -142,6 +142,10 @@ function unknownKey(
   const listed = names.length === 0 ? "no keys are allowed here" : names.length <= 24 ? `expected ${oneOf(names)}` : undefined;
   const ours = keyForSetting(name, names, shape.aliases);
   if (ours !== undefined) return reader.report(key, `unknown ${noun} ${quote(name)}, did you mean \`${ours}\`?`, shape.fields[ours]?.summary ?? listed);
+  // A metric's family, such as `records.duplicated`, lacks only its statistic.
+  const members = names.filter((one) => one.startsWith(`${name}.`));
+  const member = members.find((one) => one === `${name}.count`) ?? members[0];
+  if (member !== undefined && name.includes(".")) return reader.report(key, `unknown ${noun} ${quote(name)}, did you mean \`${member}\`?`, listed);
   const meant = closest(name, names);
   reader.report(key, `unknown ${noun} ${quote(name)}${didYouMean(name, names)}`, listed);
   return meant !== undefined && !present.has(meant) ? meant : undefined;
