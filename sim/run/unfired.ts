@@ -27,6 +27,8 @@ export function unfiredFaults(
 
 function reasonOf({ config: { start }, seen }: UnstartedFault, endNs: number): string {
   if (start.type === "every") return "no occurrence fits into its time window and the run";
+  if (start.type === "when" && seen >= start.nth && (start.between?.[1] ?? Infinity) <= endNs)
+    return `${start.event} occurred, but the fault would have outlasted its time window. Widen \`between\`, or shorten \`for\``;
   if (start.type === "at" || seen >= start.nth) return `the run ended first, at ${formatInstant(endNs)}`;
   const window = start.between === undefined ? "" : " in its time window";
   if (seen === 0) return `the event ${start.event} did not occur${window}`;
