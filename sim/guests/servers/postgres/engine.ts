@@ -76,6 +76,7 @@ export function postgresEngine(initial: Initial, settings: Settings, isReplicate
   const program = findProgram("postgres");
   const all = Object.entries({ ...defaults, ...(isReplicated && replicationDefaults), ...settings, ...fixed(program) });
   const argv = [program.path, "-D", "/data", ...all.flatMap(([name, value]) => ["-c", `${name}=${value}`])];
+  const slots = Number(settings["max_connections"] ?? 100) - Number(settings["superuser_reserved_connections"] ?? 3);
   const launch = { path: program.path, argv, env: ENV, stopSignal: SIGINT };
   return {
     program,
@@ -91,7 +92,7 @@ export function postgresEngine(initial: Initial, settings: Settings, isReplicate
     },
     observers: (sandbox) => (observed) => {
       removeEmptyLockFile(sandbox);
-      return new PostgresObserver(observed);
+      return new PostgresObserver(observed, slots);
     },
   };
 }

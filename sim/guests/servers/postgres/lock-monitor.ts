@@ -28,6 +28,7 @@ export class LockMonitor {
   readonly #waiting: (((rows: LockRow[]) => void) | undefined)[] = [undefined, undefined];
   readonly #rows: LockRow[] = [];
   #input = "";
+  #isClosing = false;
 
   constructor(boot: Boot, database: string) {
     const close = (): void => this.close();
@@ -47,6 +48,11 @@ export class LockMonitor {
     this.#send(query("EXECUTE waits"));
   }
 
+  closeWhenAnswered(): void {
+    this.#isClosing = true;
+    if (this.#waiting.length === 0) this.close();
+  }
+
   close(): void {
     if (this.isOpen) this.#connection.close();
     this.isOpen = false;
@@ -63,6 +69,7 @@ export class LockMonitor {
       if (type === "D") this.#rows.push(valuesOf(body));
       if (type === "Z") this.#waiting.shift()?.(this.#rows.splice(0));
     }
+    if (this.#isClosing) this.closeWhenAnswered();
     return true;
   };
 }

@@ -27,6 +27,8 @@ interface Session {
   output: string;
   hasWritten: boolean;
   hasFailed: boolean;
+  /** A COMMIT of the current statements has ended a transaction that wrote. Another one may have begun since. */
+  hasCommitted: boolean;
   hasJustParsed: boolean;
   /** The last lock wait that was emitted for its statement. */
   wait: string;
@@ -46,16 +48,26 @@ export class PostgresObserver implements Observer {
   readonly #observed: Observed;
   readonly #sessions = new Map<number, Session>();
   readonly #monitors = new Map<string, LockMonitor>();
+  readonly #slots: number;
   #mayHaveNewWaits = false;
 
-  constructor(observed: Observed) {
+  /** `slots`: how many connections the server accepts from a user who is no superuser. */
+  constructor(observed: Observed, slots: number) {
+    this.#slots = slots;
     this.#observed = observed;
   }
 
   onOpen(connection: number, address: string): void {
     const texts = { client: this.#observed.nameOf(address), database: "", input: "", output: "", wait: "" };
-    const flags = { hasJustParsed: false, hasWritten: false, hasFailed: false };
+    const flags = { hasJustParsed: false, hasWritten: false, hasFailed: false, hasCommitted: false };
     this.#sessions.set(connection, { prepared: new Map(), pending: [], batch: [], pid: 0, ...texts, ...flags });
+    this.#freeSlots();
+  }
+
+  /** Near the limit, our connections last only for one question, so that they take no client's slot. */
+  #freeSlots(): void {
+    if (this.#sessions.size + this.#monitors.size < this.#slots) return;
+    for (const monitor of this.#monitors.values()) monitor.closeWhenAnswered();
   }
 
   /** Our connection leaves a database with its last client, so that the database can be dropped. */
@@ -104,6 +116,7 @@ export class PostgresObserver implements Observer {
           );
       });
     }
+    this.#freeSlots();
   }
 
   #onRequest(session: Session, { type, body }: Frame): void {
@@ -129,6 +142,8 @@ export class PostgresObserver implements Observer {
     if (type === "K") session.pid = int32(body, 0);
     if (type === "C" && !READING_TAG.test(body)) session.hasWritten = true;
     if (type === "C" && body.startsWith("ROLLBACK")) session.hasFailed = true;
+    if (type === "C" && body.startsWith("COMMIT") && session.hasWritten)
+      Object.assign(session, { hasCommitted: true, hasWritten: false });
     if (type === "E") {
       const { C: code = "", M: message = "" } = fieldsOf(body);
       session.hasFailed = true;
@@ -136,10 +151,11 @@ export class PostgresObserver implements Observer {
     }
     if (type !== "Z") return;
     const statement = session.pending.shift();
-    const hasCommitted = session.hasWritten && !session.hasFailed && body === "I" && statement !== undefined;
-    if (hasCommitted) this.#emit("postgres.commit", session, { statement });
+    const hasCommitted = session.hasCommitted || (session.hasWritten && !session.hasFailed && body === "I");
+    session.hasCommitted = false;
+    if (hasCommitted && statement !== undefined) this.#emit("postgres.commit", session, { statement });
     // The end of a transaction passes its locks on, so the remaining waiters may wait for another session.
-    this.#mayHaveNewWaits ||= body !== "T";
+    this.#mayHaveNewWaits ||= body !== "T" || hasCommitted;
     Object.assign(session, { hasWritten: session.hasWritten && body !== "I", hasFailed: false, wait: "" });
   }
 
