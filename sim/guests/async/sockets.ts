@@ -74,6 +74,9 @@ export class SocketTable {
 
 /** A plain ACK gets no reset: it may acknowledge the FIN, which the peer must see as an orderly close. */
 export function refuseSegment(segment: AnyMessage): AnyMessage | undefined {
+  // A real program's connected UDP socket hears that nothing has the port.
+  const { type, port, fromPort, connected } = segment as Segment & { readonly connected?: true };
+  if (type === "UDP" && connected) return { type, port: fromPort, fromPort: port, unreachable: true } as AnyMessage;
   if (!isSegment(segment) || (segment.seq === undefined && segment.probe !== true)) return undefined;
   return { type: "RST", port: segment.fromPort, fromPort: segment.port, id: segment.id } as AnyMessage;
 }

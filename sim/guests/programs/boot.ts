@@ -131,6 +131,7 @@ export class Boot {
   }
 
   #exchange(): void {
+    this.streams.requestAcknowledgements();
     const operations = this.#operations;
     this.#operations = [];
     const { reports, deadlineNs, systemCalls, missingCalls } = this.#sandbox.supervisor.request(

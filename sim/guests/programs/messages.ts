@@ -3,12 +3,13 @@
 // oxfmt-ignore
 const operations = [
   "describe", "isolate", "mount", "unmount", "mirror", "map", "start", "kill", "lose", "signal", "accept", "connected",
-  "fail", "data", "end", "pause", "synced", "stdin", "flip", "flush", "trace",
+  "fail", "data", "end", "acknowledged", "datagram", "unreachable", "synced", "stdin", "flip", "flush", "trace",
 ] as const;
 // oxfmt-ignore
 const records = [
-  "done", "failed", "folder", "result", "listen", "bind", "connect", "keepAlive", "data", "end", "closed", "full", "sync",
-  "output", "stdout", "input", "exited", "refused", "lost", "flipped", "call", "assertion", "xml", "busy",
+  "done", "failed", "folder", "result", "listen", "datagram", "unreachable", "netlink", "blocked", "connect",
+  "keepAlive", "data", "end", "closed", "full", "sync", "output", "stdout", "input", "exited", "refused",
+  "lost", "flipped", "call", "assertion", "xml", "busy",
 ] as const;
 export const refusals = [
   "call",

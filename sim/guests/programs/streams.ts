@@ -3,6 +3,7 @@ import { seconds, ms, type AnyMessage } from "../../protocol.ts";
 import { accepts, isLoopback, listenerOn, LOOPBACK } from "../tcp/addresses.ts";
 import { Connection, type ConnectionError, type Endpoint, type Segment, type TcpHost } from "../tcp/connection.ts";
 import type { Alarm, EventLoop } from "./event-loop.ts";
+import { HeldInput } from "./held-input.ts";
 import { addressNumber, addressText, type Operation, type Report } from "./messages.ts";
 import type { Observer, Surroundings } from "./surroundings.ts";
 
@@ -10,6 +11,8 @@ interface Listener {
   readonly id: number;
   readonly address: string;
   readonly port: number;
+  /** How many more connections its queue takes. */
+  room: number;
 }
 
 interface Stream {
@@ -17,8 +20,8 @@ interface Stream {
   readonly observer: Observer | undefined;
   /** The program has not read what it was given. */
   isFull: boolean;
-  /** The peer has not acknowledged what the program wrote. */
-  isPaused: boolean;
+  /** What has arrived for a paused program. */
+  heldBytes: number;
 }
 
 const errorNumbers: { readonly [Code in ConnectionError]: number } = {
@@ -26,10 +29,15 @@ const errorNumbers: { readonly [Code in ConnectionError]: number } = {
   ETIMEDOUT: 110,
   ECONNREFUSED: 111,
 };
-/** `IPV6_LOOPBACK` in `native/shim/shim.h`. */
+/** `IPV6_LOOPBACK` in `native/common/network.h`. */
 const IPV6_LOOPBACK = "127.0.0.6";
 /** Below the ports that programs are given. */
 const OWN_PORTS = { first: 20_000, count: 10_000 };
+
+/** The socket's receive buffer. The connection has another of this size. */
+const MAX_HELD_BYTES = 131_072;
+
+const ignore = (): void => undefined;
 
 export class Streams {
   observer: Observer | undefined;
@@ -37,10 +45,14 @@ export class Streams {
   connectedSinceNs = Infinity;
   readonly #world: Surroundings;
   readonly #request: (operation: Operation) => void;
+  readonly #loop: EventLoop;
+  readonly #held = new HeldInput();
   readonly #host: TcpHost<Alarm>;
   /** Several share a port with SO_REUSEPORT, or on different addresses. */
   readonly #listeners = new Map<number, Listener[]>();
   readonly #streams = new Map<number, Stream>();
+  /** By stream, the bytes that the peer has acknowledged since the program last ran. */
+  readonly #acknowledged = new Map<number, number>();
   readonly #refusedPorts = new Set<number>();
   #lastId = -1;
   #ownConnections = 0;
@@ -48,10 +60,11 @@ export class Streams {
   constructor(world: Surroundings, loop: EventLoop, request: (operation: Operation) => void) {
     this.#world = world;
     this.#request = request;
+    this.#loop = loop;
     const { setAlarm, cancelAlarm, queueIo, whenIdle } = loop;
     const isLocal = (address: string): boolean => address === world.address || isLoopback(address);
     const send = (address: string, segment: Segment): void =>
-      isLocal(address) ? queueIo(() => this.receive(segment, address)) : world.send(address, segment as AnyMessage);
+      isLocal(address) ? queueIo(() => this.#take(segment, address)) : world.send(address, segment as AnyMessage);
     this.#host = {
       Buffer,
       connections: new Map(),
@@ -64,6 +77,7 @@ export class Streams {
       isLocal,
       hasServers: () => true,
       acceptorFor: this.#acceptorFor,
+      isQueueFull: (port, address, fromPort) => this.#listenerFor(port, address, fromPort)?.room === 0,
     };
   }
 
@@ -87,8 +101,20 @@ export class Streams {
     return this.#streams.size === 0;
   }
 
-  /** A plain ACK gets no reset: it may acknowledge a FIN, which the peer must see as an orderly close. */
   receive(segment: Segment, from: string): void {
+    if (!this.#held.release(segment)) this.#take(segment, from);
+  }
+
+  /** `receive` follows when the node resumes. No timer fires until then, so the acknowledgement is not delayed. */
+  receiveWhilePaused(segment: Segment, from: string): void {
+    this.#held.holdFor(segment);
+    this.#take({ ...segment, urgent: true }, from);
+    do this.#loop.runIo();
+    while (this.#loop.runIdle());
+  }
+
+  /** A plain ACK gets no reset: it may acknowledge a FIN, which the peer must see as an orderly close. */
+  #take(segment: Segment, from: string): void {
     if (Connection.receive(this.#host, segment, from) || (segment.seq === undefined && segment.probe !== true)) return;
     const { type, port, fromPort, id } = segment;
     if (type === "SYN" && !isLoopback(from)) this.#refusedPorts.add(port);
@@ -102,19 +128,23 @@ export class Streams {
     return Object.assign(new Connection(this.#host, LOOPBACK, ends, "SYN"), { endpoint });
   }
 
+  /** Only a blocked writer is worth a request. Other acknowledgements wait until there is one. */
+  requestAcknowledgements(): void {
+    if (this.#acknowledged.size === 0) return;
+    for (const [id, bytes] of this.#acknowledged) this.#request({ kind: "acknowledged", id, values: [bytes] });
+    this.#acknowledged.clear();
+  }
+
   onReport({ kind, id, values: [first, second, third, fourth], bytes }: Report): void {
     const stream = this.#streams.get(id);
-    if (kind === "listen")
-      this.#listeners.set(second, [
-        ...(this.#listeners.get(second) ?? []),
-        { id, address: addressText(first), port: second },
-      ]);
+    if (kind === "listen") this.#onListening({ id, address: addressText(first), port: second, room: third });
     else if (kind === "connect") {
       const ends = { port: second, localPort: third, id: Math.floor(this.#world.random() * 2 ** 24) };
       this.#attach(id, new Connection(this.#host, addressText(first), ends, "SYN"), undefined);
     } else if (kind === "closed") this.#onClosed(id, first !== 0);
     else if (stream === undefined) return;
     else if (kind === "data") this.#onOutput(id, stream, bytes);
+    else if (kind === "blocked") stream.connection.isWriterBlocked = true;
     else if (kind === "end") stream.connection.end();
     else if (kind === "full") {
       stream.isFull = first !== 0;
@@ -127,56 +157,81 @@ export class Streams {
     }
   }
 
-  readonly #acceptorFor = (port: number, from: string): ((connection: Connection) => void) | undefined => {
+  /** A listener is reported again whenever its queue changes. */
+  #onListening(listener: Listener): void {
+    const others = this.#listeners.get(listener.port) ?? [];
+    const known = others.find(({ id }) => id === listener.id);
+    if (known === undefined) this.#listeners.set(listener.port, [...others, listener]);
+    else known.room = listener.room;
+  }
+
+  #listenerFor(port: number, from: string, fromPort: number): Listener | undefined {
     const reaches = ({ address }: Listener): boolean =>
       address === IPV6_LOOPBACK
         ? from === address
         : accepts(address, from) && (address === "0.0.0.0" || from !== IPV6_LOOPBACK);
     const listeners = listenerOn(this.#listeners, port)?.filter(reaches) ?? [];
-    if (listeners.length === 0) return undefined;
+    return listeners[fromPort % listeners.length];
+  }
+
+  readonly #acceptorFor = (port: number, from: string): ((connection: Connection) => void) | undefined => {
+    if (this.#listenerFor(port, from, 0) === undefined) return undefined;
     return (connection) => {
-      const listener = listeners[connection.port % listeners.length] as Listener;
+      const listener = this.#listenerFor(port, from, connection.port) as Listener;
       const [id, local] = [(this.#lastId += 2), isLoopback(from) ? from : this.#world.address];
-      this.#request({
-        kind: "accept",
-        id,
-        values: [listener.id, addressNumber(from), connection.port, addressNumber(local)],
-      });
+      listener.room -= 1;
+      const values = [listener.id, addressNumber(from), connection.port, addressNumber(local)];
+      this.#held.pass(() => this.#request({ kind: "accept", id, values }));
       this.#attach(id, connection, this.#host.isLocal(from) ? undefined : this.observer);
     };
   };
 
   #attach(id: number, connection: Connection, observer: Observer | undefined): void {
-    const stream: Stream = { connection, observer, isFull: false, isPaused: false };
+    const stream: Stream = { connection, observer, isFull: false, heldBytes: 0 };
+    const held = this.#held;
     this.#streams.set(id, stream);
-    observer?.onOpen(id, connection.address);
+    held.pass(() => observer?.onOpen(id, connection.address));
     connection.endpoint = {
       onConnect: () => {
-        this.#request({ kind: "connected", id });
+        held.pass(() => this.#request({ kind: "connected", id }));
         if (!this.#host.isLocal(connection.address))
           this.connectedSinceNs = Math.min(this.connectedSinceNs, this.#world.steadyNs());
       },
-      onData: (data) => {
-        this.#request({ kind: "data", id, data });
-        observer?.onInput(id, data);
-        return !stream.isFull;
+      onData: (data) => (held.isHolding ? this.#holdInput(id, stream, data) : this.#onInput(id, stream, data)),
+      onAcknowledged: (bytes) => {
+        this.#acknowledged.set(id, (this.#acknowledged.get(id) ?? 0) + bytes);
+        if (connection.isWriterBlocked) this.requestAcknowledgements();
+        connection.isWriterBlocked = false;
       },
-      onEnd: () => this.#request({ kind: "end", id }),
-      onError: (code) => {
-        this.#request({ kind: "fail", id, values: [errorNumbers[code]] });
-        this.#forget(id);
-      },
+      onEnd: () => held.pass(() => this.#request({ kind: "end", id })),
+      onError: (code) =>
+        held.pass(() => {
+          this.#request({ kind: "fail", id, values: [errorNumbers[code]] });
+          this.#forget(id);
+        }),
     };
   }
 
-  #onOutput(id: number, stream: Stream, bytes: Buffer): void {
-    let hasRoom = false;
-    stream.connection.write(bytes, () => {
-      hasRoom = true;
-      if (stream.isPaused) this.#request({ kind: "pause", id, values: [(stream.isPaused = false)] });
+  /** Returns whether the socket takes more. */
+  #onInput(id: number, stream: Stream, data: Buffer): boolean {
+    this.#request({ kind: "data", id, data });
+    stream.observer?.onInput(id, data);
+    return !stream.isFull;
+  }
+
+  #holdInput(id: number, stream: Stream, data: Buffer): boolean {
+    stream.heldBytes += data.length;
+    this.#held.pass(() => {
+      stream.heldBytes -= data.length;
+      if (this.#streams.has(id) && this.#onInput(id, stream, data) && stream.heldBytes === 0)
+        stream.connection.resume();
     });
+    return !stream.isFull && stream.heldBytes < MAX_HELD_BYTES;
+  }
+
+  #onOutput(id: number, stream: Stream, bytes: Buffer): void {
+    stream.connection.write(bytes, ignore);
     stream.observer?.onOutput(id, bytes);
-    if (!hasRoom && !stream.isPaused) this.#request({ kind: "pause", id, values: [(stream.isPaused = true)] });
   }
 
   #onClosed(id: number, isReset: boolean): void {
@@ -194,5 +249,6 @@ export class Streams {
   #forget(id: number): void {
     this.#streams.get(id)?.observer?.onClose(id);
     this.#streams.delete(id);
+    this.#acknowledged.delete(id);
   }
 }

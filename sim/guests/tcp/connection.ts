@@ -20,6 +20,8 @@ export interface Segment extends Payload {
   full?: true | undefined;
   /** A keep-alive or window probe, which asks for an acknowledgement. */
   probe?: true;
+  /** Its sender's buffer is full, so the acknowledgement is not delayed. */
+  urgent?: true;
   /** The data of a segment that stays on the machine. */
   readonly bytes?: Buffer;
 }
@@ -32,6 +34,8 @@ export interface Endpoint {
   onData(bytes: Buffer): boolean;
   onEnd(): void;
   onError(code: ConnectionError): void;
+  /** Set for a real program's socket, which has its own send buffer, and hears of an error even while it does not read. */
+  onAcknowledged?(bytes: number): void;
 }
 
 export interface KeepAlive {
@@ -61,6 +65,8 @@ export interface TcpHost<Alarm = unknown> {
   hasServers(): boolean;
   /** What accepts a connection from this address to this port; undefined if it is refused. */
   acceptorFor(port: number, address: string): ((connection: Connection) => void) | undefined;
+  /** Whether the listener's queue has no room for a connection from `fromPort`. */
+  isQueueFull?(port: number, address: string, fromPort: number): boolean;
 }
 
 const MS = 1_000_000;
@@ -95,6 +101,8 @@ export class Connection {
   readonly localPort: number;
   /** TCP_USER_TIMEOUT: the longest that data may stay unacknowledged. */
   userTimeoutNs = Infinity;
+  /** A writer waits for the peer to acknowledge what it has written. */
+  isWriterBlocked = false;
   readonly #host: TcpHost;
   readonly #id: number;
   #isEstablished = false;
@@ -142,7 +150,8 @@ export class Connection {
     const known = host.connections.get(keyOf(address, port, localPort, id));
     if (known !== undefined) known.#receive(segment);
     else if (segment.type !== "SYN" || host.acceptorFor(localPort, address) === undefined) return false;
-    else void new Connection(host, address, { port, localPort, id }, "SYN-ACK");
+    else if (!host.isQueueFull?.(localPort, address, port))
+      void new Connection(host, address, { port, localPort, id }, "SYN-ACK");
     return true;
   }
 
@@ -206,7 +215,11 @@ export class Connection {
       // Retransmission watches a connection that has unacknowledged data.
       if (silentNs < idleNs || this.#unacknowledged.length > 0)
         return wait(silentNs < idleNs ? idleNs - silentNs : idleNs);
-      if ((probes += 1) > keepAlive.probes) return this.#fail("ETIMEDOUT");
+      // tcp(7): TCP_USER_TIMEOUT overrides the number of probes.
+      const hasTimedOut =
+        this.userTimeoutNs < Infinity ? probes > 0 && silentNs >= this.userTimeoutNs : probes >= keepAlive.probes;
+      if (hasTimedOut) return this.#fail("ETIMEDOUT");
+      probes += 1;
       probedNs = this.#host.steadyNs();
       wait(keepAlive.intervalNs);
       this.#probe();
@@ -263,6 +276,7 @@ export class Connection {
   #sendReliably(segment: Segment, bytes: number): void {
     this.#nextSeq += 1;
     this.#bytesInFlight += bytes;
+    if (this.isWriterBlocked) segment.urgent = true;
     if (this.#unacknowledged.push({ segment, bytes }) === 1) this.#awaitAck();
     this.#send(segment);
   }
@@ -284,10 +298,11 @@ export class Connection {
     const limitNs = this.#waitingSinceNs + this.userTimeoutNs;
     const retransmit = (): void => {
       this.#retries += 1;
-      // A peer that answers window probes is alive, however long it does not read.
+      // A peer that answers window probes is alive, however long it does not read, unless there is a user timeout.
       const isAlive = this.#isPeerFull && this.#heardNs >= sinceNs;
-      const hasTimedOut = this.userTimeoutNs < Infinity ? this.#host.steadyNs() >= limitNs : this.#retries > times;
-      if (hasTimedOut && !isAlive) return this.#fail("ETIMEDOUT");
+      const hasTimedOut =
+        this.userTimeoutNs < Infinity ? this.#host.steadyNs() >= limitNs : this.#retries > times && !isAlive;
+      if (hasTimedOut) return this.#fail("ETIMEDOUT");
       if (this.#isPeerFull) this.#probe();
       else for (const { segment } of this.#unacknowledged) this.#send(segment);
       this.#awaitAck();
@@ -300,6 +315,9 @@ export class Connection {
 
   #receive(segment: Segment): void {
     if (segment.type === "RST") return this.#fail(this.#isEstablished ? "ECONNRESET" : "ECONNREFUSED");
+    // Linux also drops the handshake's last segment while the queue is full, and repeats its SYN-ACK.
+    const isBeingAccepted = !this.#isEstablished && this.#expected > 0;
+    if (isBeingAccepted && this.#host.isQueueFull?.(this.localPort, this.address, this.port)) return;
     this.#heardNs = this.#host.steadyNs();
     this.#isPeerFull = segment.full === true;
     this.#onAcknowledged(segment.ack);
@@ -336,6 +354,7 @@ export class Connection {
       const bytes = open.shift()?.bytes ?? 0;
       this.#bufferedBytes -= bytes;
       this.#bytesInFlight -= bytes;
+      if (bytes > 0) this.endpoint?.onAcknowledged?.(bytes);
     }
     if (this.#written.length > 0) this.#host.whenIdle(this.#flush);
     this.#retries = 0;
@@ -355,7 +374,7 @@ export class Connection {
     this.#early.set(seq, segment);
     this.#takeInOrder();
     if (this.#unreadBytes > 0 && this.endpoint === undefined) return this.reset();
-    if (this.#hasPeerEnded || this.#isFull) this.#acknowledge();
+    if (this.#hasPeerEnded || this.#isFull || segment.urgent) this.#acknowledge();
     else this.#ackAlarm ??= this.#host.setAlarm(DELAYED_ACK_NS, this.#acknowledge);
     this.#deliver();
   }
@@ -391,6 +410,11 @@ export class Connection {
   #fail(code: ConnectionError): void {
     this.#remove();
     if (this.#hasPeerEnded && this.#fin !== "no" && this.#onRoom === undefined) return;
+    if (this.#isPaused && this.endpoint?.onAcknowledged !== undefined) {
+      this.#isPaused = false;
+      this.#error = code;
+      return this.#deliver();
+    }
     // A socket that neither reads nor writes does not notice.
     if (this.#isPaused && this.#onRoom === undefined) this.#error = code;
     else this.endpoint?.onError(code);

@@ -5,7 +5,7 @@ import { codedError, socketError } from "../errors.ts";
 import { EventEmitter } from "../library/events.ts";
 import { withRefused } from "../host.ts";
 import { accepts, bindAddress, ephemeralPort, familyOf } from "./packets.ts";
-import { requirePort, sendPacket, transports, type Packet } from "./packets.ts";
+import { refuseDatagram, requirePort, sendPacket, transports, type Packet } from "./packets.ts";
 import { bytesOf, payloadOf } from "../payload.ts";
 import { perBoot } from "../reset.ts";
 import { Reference } from "../scheduling/loop.ts";
@@ -31,7 +31,8 @@ class Socket extends EventEmitter {
   static {
     transports.udp = (packet: Packet, address) => {
       const socket = bound.get(packet.port);
-      if (socket === undefined || !accepts((socket.#local as Address).address, address)) return;
+      if (socket === undefined || !accepts((socket.#local as Address).address, address))
+        return refuseDatagram(packet, address);
       const remote = socket.#remote;
       if (remote !== undefined && (remote.address !== address || remote.port !== packet.fromPort)) return;
       const bytes = bytesOf(packet);

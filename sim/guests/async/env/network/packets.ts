@@ -27,9 +27,14 @@ export function sendPacket<Sent extends Packet>(address: string, packet: Sent): 
 export const receivePacket = (packet: Packet, from: string): void => dispatch(packet, addressOf(from));
 
 function dispatch(packet: Packet, address: string): void {
-  if (packet.type === "UDP") transports.udp?.(packet, address);
+  if (packet.type === "UDP") (transports.udp ?? refuseDatagram)(packet, address);
   else if (transports.tcp !== undefined) transports.tcp(packet, address);
   else refuseSegment(packet, address);
+}
+
+/** A real program's connected UDP socket hears that nothing has the port. */
+export function refuseDatagram({ port, fromPort, connected }: Packet & { connected?: true }, address: string): void {
+  if (connected) sendPacket(address, { type: "UDP", port: fromPort, fromPort: port, unreachable: true });
 }
 
 /** Answers a segment for which there is no connection or listener. */

@@ -3,6 +3,7 @@
 #include "messages.h"
 #include "raw.h"
 #include "shared.h"
+#include "sockets.h"
 
 /* A failure is our bug. It ends the run as an internal error. */
 #define ASSERT(condition) ((condition) ? (void)0 : fail_assertion(__FILE__ ":" AS_TEXT(__LINE__) ": " #condition))
@@ -85,10 +86,3 @@ bool has_uncommitted_changes(void);
 void commit_journal(uint64_t order);
 /* Its writes so far become durable with the journal's next commit. */
 void flush_with_commit(struct file *file);
-
-/* sockets.c */
-
-struct socket *new_socket(enum socket_kind kind);
-int option_of(const struct socket *socket, int level, int name, int otherwise);
-/* The RECORD_KEEP_ALIVE for its options. */
-struct message keep_alive_of(const struct socket *socket);

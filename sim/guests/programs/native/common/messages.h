@@ -29,25 +29,30 @@ enum operation {
   OP_ACCEPT, /* new socket; listener, peer address, peer port, local address */
   OP_CONNECTED,
   OP_FAIL, /* socket; error number */
-  OP_DATA, /* socket; ; data, after a `struct endpoint` for a datagram */
+  OP_DATA, /* socket; ; data */
   OP_END,
-  OP_PAUSE,  /* socket; whether its output is held back */
-  OP_SYNCED, /* thread; error number, whether the pages are dropped */
-  OP_STDIN,  /* ; ; data */
-  OP_FLIP,   /* seed. Corrupts one bit of a file. */
-  OP_FLUSH,  /* Makes all changes to files durable. */
-  OP_TRACE,  /* The program that was just started reports its calls. */
+  OP_ACKNOWLEDGED, /* socket; bytes */
+  OP_DATAGRAM,     /* ; source address and port, target address and port, whether its socket is connected; data */
+  OP_UNREACHABLE,  /* ; the source and target of a datagram that found no socket */
+  OP_SYNCED,       /* thread; error number, whether the pages are dropped */
+  OP_STDIN,        /* ; ; data */
+  OP_FLIP,         /* seed. Corrupts one bit of a file. */
+  OP_FLUSH,        /* Makes all changes to files durable. */
+  OP_TRACE,        /* The program that was just started reports its calls. */
 };
 
 enum record {
-  RECORD_DONE,       /* system calls so far; missing calls; the next deadline. It ends a reply. */
-  RECORD_FAILED,     /* ; ; text */
-  RECORD_FOLDER,     /* ; ; path */
-  RECORD_RESULT,     /* error number */
-  RECORD_LISTEN,     /* socket; address, port */
-  RECORD_BIND,       /* datagram socket; address, port, whether it is a netlink socket */
-  RECORD_CONNECT,    /* socket; address, port, local port */
-  RECORD_KEEP_ALIVE, /* socket; idle seconds or 0, interval, probes, user timeout in milliseconds */
+  RECORD_DONE,        /* system calls so far; missing calls; the next deadline. It ends a reply. */
+  RECORD_FAILED,      /* ; ; text */
+  RECORD_FOLDER,      /* ; ; path */
+  RECORD_RESULT,      /* error number */
+  RECORD_LISTEN,      /* socket; address, port, how many more connections its queue takes */
+  RECORD_DATAGRAM,    /* whether its socket is connected; source address and port, target address and port; data */
+  RECORD_UNREACHABLE, /* as OP_UNREACHABLE */
+  RECORD_NETLINK,     /* socket; ; a request, which OP_DATA answers */
+  RECORD_BLOCKED,     /* socket. It waits for OP_ACKNOWLEDGED. */
+  RECORD_CONNECT,     /* socket; address, port, local port */
+  RECORD_KEEP_ALIVE,  /* socket; idle seconds or 0, interval, probes, user timeout in milliseconds */
   RECORD_DATA,
   RECORD_END,
   RECORD_CLOSED,  /* socket; whether it is reset */

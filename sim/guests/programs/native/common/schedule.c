@@ -3,7 +3,6 @@
 #include "scheduling.h"
 #include <linux/futex.h>
 #include <signal.h>
-#include <sys/epoll.h>
 
 struct task *new_task(struct process *process, int id) {
   struct task *task = shared->tasks;
@@ -37,22 +36,6 @@ struct process *find_process(int id) {
   EACH_PROCESS(process)
     if (process->state != PROCESS_FREE && process->id == id) return process;
   return NULL;
-}
-
-/*
- * A task that waits for descriptors has them in the epoll instance READY_FD. The kernel decides which are ready, so no
- * way of writing to a descriptor can leave its reader asleep.
- */
-static void wake_ready_tasks(void) {
-  struct epoll_event events[16];
-  long count;
-  do {
-    count = RAW(epoll_pwait, READY_FD, events, COUNT(events), 0, NULL, 8);
-    for (long at = 0; at < count; at++) {
-      struct task *task = &shared->tasks[(uint32_t)events[at].data.u64];
-      if ((uint64_t)task->id == events[at].data.u64 >> 32) task->is_runnable = true;
-    }
-  } while (count == COUNT(events));
 }
 
 struct task *pick_task(const struct task *excluded) {

@@ -22,7 +22,6 @@
 #define MAX_TIMERS 2048
 #define MAX_QUEUED_SIGNALS 1024
 #define MAX_PIDFDS 1024
-#define MAX_SOCKETS 4096
 #define MAX_MAPPINGS 128
 #define MAX_PATH 4096
 #define SIGNALS 64
@@ -167,36 +166,7 @@ struct timer {
   int cpu_task, overruns;
 };
 
-/* In host byte order. */
-struct endpoint {
-  uint32_t address, port;
-};
-
-enum socket_kind { SOCKET_FREE, SOCKET_STREAM, SOCKET_DATAGRAM, SOCKET_NETLINK };
-enum socket_state { SOCKET_NEW, SOCKET_LISTENING, SOCKET_CONNECTING, SOCKET_CONNECTED, SOCKET_FAILED };
-
-/* An Internet socket is really one end of a Unix socket pair. The supervisor has the other end. */
-struct socket {
-  enum socket_kind kind;
-  enum socket_state state;
-  /* Programs create even ids, and the simulator odd ones. */
-  uint32_t id;
-  uint64_t inode;
-  int family, error;
-  /* Its output goes through the socket pair, not the outbox, until the supervisor has read all of it. */
-  bool is_backed_up;
-  struct endpoint local, peer;
-  int option_count;
-  struct option {
-    int level, name, value;
-  } options[16];
-};
-
-/* Bytes that keep a connecting socket from being writable. */
-#define PLUG_BYTES 65536
-#define SOCKET_BUFFER_BYTES 106496
-#define OUTBOX_BYTES 32768
-
+#include "network.h"
 #include "disk.h"
 
 /* A path that starts with `from` means one that starts with `to`. The first match wins. */
@@ -229,7 +199,7 @@ struct shared {
   int supervisor_id, real_user, last_id;
   /* The kernel's page size, which on arm64 may be a multiple of PAGE. */
   uintptr_t page_bytes;
-  uint32_t last_socket_id, last_port, address;
+  uint32_t address;
   char host_name[65];
   /* Real paths. Programs may write only below the second, which is `disk` in the first. */
   char private_folder[1000], writable_folder[1024];
@@ -241,25 +211,19 @@ struct shared {
   /* The task that has the turn. */
   int current;
   /* In each table, no slot from its count on is in use. */
-  int task_count, process_count, timer_count, socket_count, mapping_count;
+  int task_count, process_count, timer_count, mapping_count;
   int queued_count, pidfd_count;
   int cpuid_count;
   struct cpuid {
     uint32_t leaf, subleaf, registers[4];
   } cpuids[128];
-  /*
-   * Small writes to TCP sockets, as RECORD_DATA. Reading them from the socket pair would wake a program that waits for
-   * an edge of EPOLLOUT, as Go and nginx do, which TCP does only after its buffer was full.
-   */
-  size_t outbox_bytes;
-  char outbox[OUTBOX_BYTES];
   struct mapping mappings[MAX_MAPPINGS];
   struct task tasks[MAX_TASKS];
   struct timer timers[MAX_TIMERS];
   struct queued queued[MAX_QUEUED_SIGNALS];
   struct pidfd pidfds[MAX_PIDFDS];
-  struct socket sockets[MAX_SOCKETS];
   struct process processes[MAX_PROCESSES];
+  struct network network;
   struct disk disk;
 };
 
@@ -274,7 +238,6 @@ extern struct shared *shared;
 #define EACH_PROCESS(one) EACH(process, one, processes, process_count)
 #define EACH_PIDFD(one) EACH(pidfd, one, pidfds, pidfd_count)
 #define EACH_TIMER(one) EACH(timer, one, timers, timer_count)
-#define EACH_SOCKET(one) EACH(socket, one, sockets, socket_count)
 
 static inline struct task *current_task(void) { return &shared->tasks[shared->current]; }
 static inline struct process *process_of(const struct task *task) { return &shared->processes[task->process]; }

@@ -20,13 +20,15 @@ static void forget(unsigned first, unsigned last) {
   }
   wake_lock_waiters();
   forget_timer_fds(first, last);
+  forget_sources(first, last);
 }
 
 long sys_close(int fd) {
   if (fd < 0 || is_ours(fd)) return -EBADF;
   flush_if_emptied(fd);
+  long result = close_descriptor(fd);
   forget((unsigned)fd, (unsigned)fd);
-  return RAW(close, fd);
+  return result;
 }
 
 long sys_close_range(unsigned first, unsigned last, unsigned flags) {
@@ -74,10 +76,10 @@ long sys_ioctl(const struct call *call) {
   if (is_ours((int)call->arguments[0])) return -EBADF;
   switch (request) {
   case FIONREAD:
+  case TIOCOUTQ: return count_bytes(call);
   case FIONBIO:
   case FIOCLEX:
-  case FIONCLEX:
-  case TIOCOUTQ: return pass_through(call);
+  case FIONCLEX: return pass_through(call);
   case FIOASYNC: return 0;
   default: return request >> 8 == SIOCGIFCONF >> 8 ? interface_ioctl(request, (void *)call->arguments[2]) : -ENOTTY;
   }

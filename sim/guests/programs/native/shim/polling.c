@@ -1,6 +1,9 @@
-/* Waits for descriptors. The kernel is asked without a timeout, and the waiting is done in virtual time. */
+/* `poll`, `select` and blocking calls. They look without a timeout, and the waiting is done in virtual time. */
 #include "shim.h"
-#include <sys/epoll.h>
+
+/* The events that put a descriptor into each of `select`'s sets. */
+static const short selected[3] = {POLLIN | POLLRDNORM | POLLRDBAND | POLLHUP | POLLERR,
+                                  POLLOUT | POLLWRNORM | POLLWRBAND | POLLERR, POLLPRI};
 
 /* Processes start at this many different numbers, so that their first try is usually free. */
 #define WATCH_SPREAD 64
@@ -12,7 +15,7 @@ static short next_watch[DESCRIPTOR_LIMIT];
  * Adds a copy of the descriptor, because several threads may wait for the same one, and another may close it. An entry
  * of READY_FD is named by its file and the copy's number, so processes that share a file need different numbers.
  */
-static int watch(int list, int fd, short events) {
+static int watch_in_kernel(int list, int fd, short events) {
   uint64_t owner = (uint64_t)current_task()->id << 32 | (uint32_t)shared->current;
   struct epoll_event event = {(uint16_t)events | EPOLLONESHOT, {.u64 = owner}};
   for (long lowest = FIRST_WATCH_FD + current_process()->id % WATCH_SPREAD;;) {
@@ -33,8 +36,28 @@ static int watch(int list, int fd, short events) {
   }
 }
 
+static void watch_source(int source, uint32_t events, bool keeps_open) {
+  struct task_wait *wait = &shared->network.waits[shared->current];
+  /* The previous thread in this slot may have been killed while it waited. */
+  if (wait->task_id != current_task()->id) wait->number++;
+  wait->task_id = current_task()->id;
+  add_watch((struct watch){.source = source,
+                           .events = events | EPOLLERR | EPOLLHUP,
+                           .task = shared->current,
+                           .wait = wait->number,
+                           .keeps_open = keeps_open});
+}
+
+static int watch(int list, int fd, short events) {
+  const struct socket *socket = socket_at(fd);
+  if (socket != NULL) watch_source(slot_of(socket), (uint16_t)events, false);
+  else if (epoll_id_at(fd) != 0) watch_source(source_of_epoll(epoll_with(epoll_id_at(fd))), (uint16_t)events, false);
+  return socket != NULL ? list : watch_in_kernel(list, fd, events);
+}
+
 static long park_watching(int list, int64_t deadline) {
   long error = park(deadline);
+  shared->network.waits[shared->current].number++;
   for (; list != 0; list = next_watch[list]) {
     RAW(epoll_ctl, READY_FD, EPOLL_CTL_DEL, list, NULL);
     RAW(close, list);
@@ -42,71 +65,106 @@ static long park_watching(int list, int64_t deadline) {
   return error;
 }
 
-bool is_readable(int fd) {
-  struct pollfd wanted = {.fd = fd, .events = POLLIN};
-  return RAW(ppoll, &wanted, 1, &(struct timespec){0}) != 0;
-}
-
 long await_descriptor(int fd, short events, int64_t deadline) {
   return park_watching(deadline <= shared->steady ? 0 : watch(0, fd, events), deadline);
 }
 
-static long finish(uint64_t mask, long result, int64_t start, int64_t deadline) {
+long await_events(struct socket *socket, uint32_t events, int64_t deadline) {
+  watch_source(slot_of(socket), events, true);
+  return park_watching(0, deadline);
+}
+
+long finish_polling(uint64_t mask, long result, int64_t start, int64_t deadline) {
   result = end_wait(mask, result == -ETIMEDOUT ? 0 : result);
   if (result == 0 && deadline <= start) count_poll();
   return result;
 }
 
-long sys_poll(struct pollfd *fds, unsigned count, int64_t deadline, const uint64_t *mask) {
-  uint64_t before = begin_wait(mask);
-  int64_t start = shared->steady;
-  long result;
-  while ((result = RAW(ppoll, fds, count, &(struct timespec){0})) == 0) {
-    int list = 0;
-    for (unsigned at = 0; at < count && deadline > shared->steady; at++) list = watch(list, fds[at].fd, fds[at].events);
-    if ((result = park_watching(list, deadline)) < 0) break;
+static short simulated_events(int fd) {
+  if (fd >= MAX_DESCRIPTORS) return POLLNVAL;
+  if (socket_at(fd) != NULL) return (short)events_of(socket_at(fd));
+  return epoll_id_at(fd) != 0 && has_ready_socket(epoll_with(epoll_id_at(fd))) ? POLLIN | POLLRDNORM : 0;
+}
+
+/* `poll` without a timeout. */
+static long poll_now(struct pollfd *fds, unsigned count) {
+  static struct pollfd in_kernel[MAX_DESCRIPTORS];
+  bool needs_kernel = false;
+  for (unsigned at = 0; at < count; at++) {
+    bool is_simulated = fds[at].fd >= MAX_DESCRIPTORS || socket_at(fds[at].fd) != NULL;
+    in_kernel[at] = (struct pollfd){is_simulated ? -1 : fds[at].fd, fds[at].events, 0};
+    needs_kernel |= in_kernel[at].fd >= 0;
   }
-  return finish(before, result, start, deadline);
+  long error = needs_kernel ? RAW(ppoll, in_kernel, count, &(struct timespec){0}) : 0, ready = 0;
+  if (error < 0) return error;
+  for (unsigned at = 0; at < count; at++) {
+    short reported = fds[at].events | POLLERR | POLLHUP | POLLNVAL;
+    fds[at].revents = in_kernel[at].revents | (simulated_events(fds[at].fd) & reported);
+    ready += fds[at].revents != 0;
+  }
+  return ready;
 }
 
-long sys_epoll_wait(int fd, void *events, int count, int64_t deadline, const uint64_t *mask) {
+bool is_readable(int fd) { return poll_now(&(struct pollfd){.fd = fd, .events = POLLIN}, 1) != 0; }
+
+/* `select` may ignore a hang-up, which the kernel would report again at once. */
+static long await_any(const struct pollfd *fds, unsigned count, int64_t deadline) {
+  int list = 0;
+  for (unsigned at = 0; at < count && deadline > shared->steady; at++)
+    if (fds[at].revents == 0 || socket_at(fds[at].fd) != NULL) list = watch(list, fds[at].fd, fds[at].events);
+  return park_watching(list, deadline);
+}
+
+long sys_poll(struct pollfd *fds, unsigned count, int64_t deadline, const uint64_t *mask) {
+  if (count > MAX_DESCRIPTORS) return -EINVAL;
+  if (count > 0 && fds == NULL) return -EFAULT;
   uint64_t before = begin_wait(mask);
   int64_t start = shared->steady;
   long result;
-  while ((result = RAW(epoll_pwait, fd, events, count, 0)) == 0 &&
-         (result = await_descriptor(fd, POLLIN, deadline)) == 0)
-    continue;
-  return finish(before, result, start, deadline);
+  while ((result = poll_now(fds, count)) == 0 && (result = await_any(fds, count, deadline)) == 0) continue;
+  return finish_polling(before, result, start, deadline);
 }
 
-/* Changes the sets only if it finds something, or if `is_last`. */
-static long select_now(int count, uint64_t *sets[3], bool is_last) {
-  static uint64_t copies[3][MAX_DESCRIPTORS / 64];
-  size_t bytes = (size_t)(count + 63) / 64 * 8;
-  uint64_t *given[3];
-  for (int at = 0; at < 3; at++) given[at] = sets[at] == NULL ? NULL : memcpy(copies[at], sets[at], bytes);
-  long result = RAW(pselect6, count, given[0], given[1], given[2], &(struct timespec){0});
-  for (int at = 0; at < 3 && (result > 0 || (result == 0 && is_last)); at++)
-    if (sets[at] != NULL) memcpy(sets[at], copies[at], bytes);
-  return result;
+static bool is_in(const uint64_t *set, int fd) { return set != NULL && (set[fd / 64] >> fd % 64 & 1) != 0; }
+
+static unsigned list_sets(int count, uint64_t *sets[3], struct pollfd *fds) {
+  unsigned length = 0;
+  for (int fd = 0; fd < count; fd++) {
+    short events = 0;
+    for (int set = 0; set < 3; set++)
+      if (is_in(sets[set], fd)) events |= selected[set] & ~(POLLERR | POLLHUP);
+    if (events != 0) fds[length++] = (struct pollfd){fd, events, 0};
+  }
+  return length;
+}
+
+/* Counts the results, and removes the other descriptors from the sets if `is_final`. */
+static long select_from(const struct pollfd *fds, unsigned length, uint64_t *sets[3], bool is_final) {
+  long ready = 0;
+  for (const struct pollfd *one = fds; one < fds + length; one++) {
+    if (one->revents & POLLNVAL) return -EBADF;
+    for (int set = 0; set < 3; set++) {
+      if (!is_in(sets[set], one->fd)) continue;
+      if (one->revents & selected[set]) ready++;
+      else if (is_final) sets[set][one->fd / 64] &= ~(1ULL << one->fd % 64);
+    }
+  }
+  return ready;
 }
 
 long sys_select(int count, uint64_t *sets[3], int64_t deadline, const uint64_t *mask) {
-  static const short kinds[3] = {POLLIN, POLLOUT, POLLPRI};
+  static struct pollfd fds[MAX_DESCRIPTORS];
   if (count < 0) return -EINVAL;
-  count = MIN(count, MAX_DESCRIPTORS);
   uint64_t before = begin_wait(mask);
   int64_t start = shared->steady;
   long result;
-  while ((result = select_now(count, sets, deadline <= shared->steady)) == 0) {
-    int list = 0;
-    for (int fd = 0; fd < count && deadline > shared->steady; fd++) {
-      short events = 0;
-      for (int at = 0; at < 3; at++)
-        if (sets[at] != NULL && sets[at][fd / 64] >> fd % 64 & 1) events |= kinds[at];
-      if (events != 0) list = watch(list, fd, events);
-    }
-    if ((result = park_watching(list, deadline)) < 0) break;
-  }
-  return finish(before, result, start, deadline);
+  do {
+    unsigned length = list_sets(MIN(count, MAX_DESCRIPTORS), sets, fds);
+    result = poll_now(fds, length);
+    if (result > 0) result = select_from(fds, length, sets, false);
+    if (result == 0) result = await_any(fds, length, deadline);
+    /* Neither result has let another thread run, so the list is still this thread's. */
+    if (result > 0 || result == -ETIMEDOUT) select_from(fds, length, sets, true);
+  } while (result == 0);
+  return finish_polling(before, result, start, deadline);
 }

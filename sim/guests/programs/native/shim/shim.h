@@ -236,14 +236,6 @@ long check_image(int fd);
 /* Position-independent code goes to `address`. */
 long load_image(int fd, uintptr_t address, struct image *image);
 
-/* polling.c */
-/* Whether a read would return at once, if only with an error. */
-bool is_readable(int fd);
-long await_descriptor(int fd, short events, int64_t deadline);
-long sys_poll(struct pollfd *fds, unsigned count, int64_t deadline, const uint64_t *mask);
-long sys_select(int count, uint64_t *sets[3], int64_t deadline, const uint64_t *mask);
-long sys_epoll_wait(int fd, void *events, int count, int64_t deadline, const uint64_t *mask);
-
 /* descriptors.c */
 /* Closes a new descriptor that is beyond the program's limit. */
 long within_limit(long fd);
@@ -262,35 +254,7 @@ long sys_preadv(int fd, struct iovec *parts, int count, int64_t offset);
 /* At the file's position if `offset` is -1. */
 long sys_writev(int fd, struct iovec *parts, int count, int64_t offset);
 
-/* sockets.c, socket-options.c, socket-io.c, unix-sockets.c, addresses.c */
-#define LOOPBACK 0x7f000001
-/* Stands for ::1, and for an IPv6 address that accepts no IPv4 connections. */
-#define IPV6_LOOPBACK 0x7f000006
-long read_address(const struct socket *socket, const void *address, socklen_t length, struct endpoint *endpoint);
-void write_address(const struct socket *socket, struct endpoint endpoint, void *address, socklen_t *length);
-/* NULL unless it is an Internet or netlink socket. */
-struct socket *socket_with(uint64_t inode);
-struct socket *socket_at(int fd);
-/* Gives it a port if it has none. */
-long bind_any(struct socket *socket);
-long take_error(struct socket *socket);
-/* Waits if the socket blocks. Returns 0 if the call should be tried again. */
-long await_socket(int fd, short events, int flags, int64_t start);
-long sys_socket(int family, int type, int protocol);
-long sys_bind(int fd, const void *address, socklen_t length);
-long sys_listen(int fd, int backlog);
-long sys_connect(int fd, const void *address, socklen_t length);
-long sys_accept(int fd, void *address, socklen_t *length, int flags);
-long get_address(const struct call *call, bool is_peer);
-long sys_setsockopt(const struct call *call);
-long sys_getsockopt(const struct call *call);
-long sys_sendmsg(int fd, struct socket *socket, const struct msghdr *message, int flags);
-long sys_recvmsg(int fd, struct socket *socket, struct msghdr *message, int flags);
-long sys_sendto(int fd, void *data, size_t size, int flags, void *address, socklen_t length);
-long sys_recvfrom(int fd, void *data, size_t size, int flags, void *address, socklen_t *length);
-long transfer_messages(int fd, struct mmsghdr *messages, unsigned count, int flags, bool sends);
-long bind_unix(int fd, const void *address, socklen_t length);
-long connect_unix(int fd, const void *address, socklen_t length);
+#include "network.h"
 
 /* paths.c */
 /* The real path for a program's path, in one of two static buffers. */

@@ -1,115 +1,154 @@
 /* Sending and receiving on sockets. `socket` is NULL for a Unix socket. */
 #include "shim.h"
 
-#define MAX_DATAGRAM_BYTES 65507
-#define MAX_DATAGRAM_PARTS 64
+/* The most that one call transfers on Linux. */
+#define MAX_TRANSFER_BYTES 0x7ffff000
 
-static bool has_datagrams(const struct socket *socket) { return socket != NULL && socket->kind != SOCKET_STREAM; }
-
-/* Between a program and the supervisor, a datagram starts with the address of the other side. */
-static long transfer_datagram(long number, int fd, struct msghdr *message, struct endpoint *endpoint, int flags) {
-  static struct iovec parts[MAX_DATAGRAM_PARTS + 1];
-  if (message->msg_iovlen > MAX_DATAGRAM_PARTS) return -EMSGSIZE;
-  parts[0] = (struct iovec){endpoint, sizeof *endpoint};
-  memcpy(parts + 1, message->msg_iov, message->msg_iovlen * sizeof *parts);
-  struct msghdr whole = {.msg_iov = parts, .msg_iovlen = message->msg_iovlen + 1};
-  long result = raw_call(number, fd, (long)&whole, flags | MSG_DONTWAIT, 0, 0, 0);
-  message->msg_flags = whole.msg_flags;
-  return result <= 0 ? result : result - (long)sizeof *endpoint;
-}
-
-static long send_datagram(int fd, struct socket *socket, struct msghdr message) {
-  struct endpoint to = socket->peer;
-  if (message.msg_name == NULL && socket->state != SOCKET_CONNECTED) return -EDESTADDRREQ;
-  if (total_length(message.msg_iov, message.msg_iovlen) > MAX_DATAGRAM_BYTES) return -EMSGSIZE;
-  long error = message.msg_name == NULL ? 0 : read_address(socket, message.msg_name, message.msg_namelen, &to);
-  if (error < 0 || (error = bind_any(socket)) < 0) return error;
-  return transfer_datagram(SYS_sendmsg, fd, &message, &to, 0);
-}
-
-static long broken_pipe(int flags) {
-  if ((flags & MSG_NOSIGNAL) == 0) sys_tkill(current_task()->id, SIGPIPE);
-  return -EPIPE;
-}
-
-static long send_stream(int fd, struct socket *socket, const struct msghdr *message, int flags) {
-  size_t length = total_length(message->msg_iov, message->msg_iovlen);
-  struct message record = {RECORD_DATA, socket->id, (uint32_t)length, {0}};
-  socket->is_backed_up |= length > OUTBOX_BYTES || shared->outbox_bytes + sizeof record + length > OUTBOX_BYTES;
-  if (socket->is_backed_up || length == 0) return RAW(sendmsg, fd, message, flags | MSG_DONTWAIT);
-  /* Only the kernel knows whether the program has shut the socket down. */
-  long error = RAW(sendto, fd, NULL, 0, flags | MSG_DONTWAIT);
-  if (error < 0) return error;
-  char *end = (char *)memcpy(shared->outbox + shared->outbox_bytes, &record, sizeof record) + sizeof record;
-  for (size_t at = 0; at < message->msg_iovlen; end += message->msg_iov[at++].iov_len)
-    memcpy(end, message->msg_iov[at].iov_base, message->msg_iov[at].iov_len);
-  shared->outbox_bytes += sizeof record + length;
-  return (long)length;
-}
-
-static long send_now(int fd, struct socket *socket, struct msghdr message, int flags) {
-  if (has_datagrams(socket)) return send_datagram(fd, socket, message);
-  if (socket != NULL) {
-    if (socket->error != 0) return take_error(socket);
-    if (socket->state == SOCKET_FAILED) return broken_pipe(flags);
-    if (socket->state == SOCKET_CONNECTING) return -EAGAIN;
-    if (socket->state == SOCKET_NEW || socket->state == SOCKET_LISTENING) return -ENOTCONN;
-    message = (struct msghdr){.msg_iov = message.msg_iov, .msg_iovlen = message.msg_iovlen};
-    return send_stream(fd, socket, &message, flags & MSG_NOSIGNAL);
+static long check_parts(const struct msghdr *message) {
+  if (message->msg_iovlen > UIO_MAXIOV) return -EMSGSIZE;
+  if (message->msg_iovlen > 0 && message->msg_iov == NULL) return -EFAULT;
+  for (const struct iovec *part = message->msg_iov; part < message->msg_iov + message->msg_iovlen; part++) {
+    if ((ssize_t)part->iov_len < 0) return -EINVAL;
+    if (part->iov_len > 0 && (uintptr_t)part->iov_base < PAGE) return -EFAULT;
   }
-  /* The address could be that of the machine's syslog. A socket of the instance can be reached with `connect`. */
-  if (message.msg_name != NULL && message.msg_namelen != 0) return -ECONNREFUSED;
-  return RAW(sendmsg, fd, &message, flags | MSG_DONTWAIT);
+  return 0;
+}
+
+static size_t length_of(const struct msghdr *message) {
+  return MIN(total_length(message->msg_iov, message->msg_iovlen), MAX_TRANSFER_BYTES);
+}
+
+static bool can_send(const struct socket *socket) {
+  bool is_open = socket->state == TCP_ESTABLISHED || socket->state == TCP_CLOSE_WAIT;
+  return is_open && socket->error == 0 && (socket->shut & OUTPUT_SHUT) == 0;
+}
+
+/* A pending error comes first. So the first write after a reset fails with ECONNRESET, and later ones with EPIPE. */
+static long broken_stream(struct socket *socket, int flags) {
+  long error = socket->error != 0 ? take_error(socket) : -EPIPE;
+  if (error == -EPIPE && (flags & MSG_NOSIGNAL) == 0) sys_tkill(current_task()->id, SIGPIPE);
+  return error;
+}
+
+static long send_stream(struct blocking *call, const struct msghdr *message) {
+  struct socket *socket = call->socket;
+  if (call->flags & (MSG_FASTOPEN | MSG_OOB)) return -EOPNOTSUPP;
+  for (size_t done = 0, total = length_of(message);;) {
+    if (socket->state != TCP_SYN_SENT) {
+      if (!can_send(socket)) return done > 0 ? (long)done : broken_stream(socket, call->flags);
+      size_t buffer = send_buffer_of(socket), count = MIN(total - done, buffer - MIN(buffer, unsent_bytes(socket)));
+      if (count > 0) send_data(socket, message->msg_iov, done, count);
+      done += count;
+      if (done == total) return (long)done;
+      if (count > 0) continue;
+      ask_for_room(socket);
+    }
+    long error = await_socket(call, EPOLLOUT);
+    if (error < 0) return done > 0 ? (long)done : error;
+  }
+}
+
+static long send_all_unix(struct blocking *call, const struct msghdr *message) {
+  struct msghdr rest = *message;
+  struct iovec part;
+  bool has_name = message->msg_name != NULL && message->msg_namelen != 0;
+  for (size_t done = 0;;) {
+    long result = send_unix(call->fd, rest, call->flags);
+    if (result >= 0) {
+      done += (size_t)result;
+      if (done == length_of(message)) return (long)done;
+      part = rest_of(message->msg_iov, message->msg_iovlen, done);
+      rest = (struct msghdr){.msg_iov = &part, .msg_iovlen = 1};
+    }
+    if (result == -EAGAIN) result = await_socket(call, has_name ? 0 : POLLOUT);
+    if (result < 0) return done > 0 ? (long)done : result;
+  }
 }
 
 long sys_sendmsg(int fd, struct socket *socket, const struct msghdr *message, int flags) {
-  struct msghdr rest = *message;
-  struct iovec part;
-  size_t done = 0, total = total_length(message->msg_iov, message->msg_iovlen);
-  for (int64_t start = shared->steady;;) {
-    long result = send_now(fd, socket, rest, flags);
-    if (result >= 0 && (done += (size_t)result) == total) return (long)done;
-    if (result > 0) {
-      part = rest_of(message->msg_iov, message->msg_iovlen, done);
-      rest = (struct msghdr){.msg_iov = &part, .msg_iovlen = 1};
-      continue;
-    }
-    if (result == -EAGAIN) result = await_socket(fd, POLLOUT, flags, start);
-    if (result < 0) return done > 0 ? (long)done : result;
+  if (fd >= MAX_DESCRIPTORS) return -EBADF;
+  if (message == NULL) return -EFAULT;
+  struct blocking call = {fd, flags, socket};
+  if (socket == NULL) return send_all_unix(&call, message);
+  long error = check_parts(message);
+  if (error < 0) return error;
+  return socket->kind == SOCKET_STREAM ? send_stream(&call, message) : send_datagram(socket, message, flags);
+}
+
+void copy_input(const struct socket *socket, size_t skip, const struct msghdr *message, size_t done, size_t count) {
+  for (const struct iovec *part = message->msg_iov; count > 0; part++) {
+    size_t filled = MIN(done, part->iov_len), step = MIN(count, part->iov_len - filled);
+    if (step > 0) peek_bytes(&socket->input, skip, (char *)part->iov_base + filled, step);
+    done -= filled;
+    skip += step;
+    count -= step;
   }
 }
 
-static long receive_now(int fd, struct socket *socket, struct msghdr *message, int flags) {
-  if (socket == NULL) return RAW(recvmsg, fd, message, flags | MSG_DONTWAIT);
-  if (flags & (MSG_OOB | MSG_ERRQUEUE)) return flags & MSG_OOB ? -EINVAL : -EAGAIN;
+/* Adds what has arrived to the `done` bytes that the message has. */
+static size_t take_input(struct socket *socket, const struct msghdr *message, size_t done, int flags) {
+  size_t skip = flags & MSG_PEEK ? MIN(done, socket->input.bytes) : 0;
+  size_t count = MIN(length_of(message) - done, socket->input.bytes - skip);
+  if ((flags & MSG_TRUNC) == 0) copy_input(socket, skip, message, done, count);
+  if ((flags & MSG_PEEK) == 0 && count > 0) consume_input(socket, count);
+  return count;
+}
+
+/* The input comes first, then the peer's FIN, and only then an error. */
+static long read_stream(struct blocking *call, struct msghdr *message) {
+  struct socket *socket = call->socket;
+  if (socket->state == TCP_LISTEN) return -ENOTCONN;
+  if (call->flags & MSG_OOB) return -EINVAL;
+  message->msg_namelen = 0;
   message->msg_controllen = 0;
-  if (has_datagrams(socket)) {
-    struct endpoint from;
-    long result = transfer_datagram(SYS_recvmsg, fd, message, &from, flags);
-    if (result >= 0) write_address(socket, from, message->msg_name, &message->msg_namelen);
-    return result;
+  message->msg_flags = 0;
+  size_t total = length_of(message);
+  size_t wanted = call->flags & MSG_WAITALL ? total : MIN(total, (size_t)socket->options[LOW_WATER]);
+  for (size_t done = 0;;) {
+    bool has_input = socket->input.bytes > 0;
+    done += take_input(socket, message, done, call->flags);
+    if (has_input && done >= wanted) return (long)done;
+    bool has_ended = socket->error != 0 || socket->shut & INPUT_SHUT || socket->state == TCP_CLOSE;
+    if (has_ended && (done > 0 || socket->has_peer_ended)) return (long)done;
+    if (socket->error != 0) return take_error(socket);
+    if (has_ended) return socket->shut & INPUT_SHUT ? 0 : -ENOTCONN;
+    long error = await_socket(call, EPOLLIN);
+    if (error < 0) return done > 0 ? (long)done : error;
   }
-  if (socket->state == SOCKET_NEW || socket->state == SOCKET_LISTENING) return -ENOTCONN;
-  long result = RAW(recvmsg, fd, message, flags | MSG_DONTWAIT);
-  return result == 0 ? take_error(socket) : result;
+}
+
+static bool is_unix_stream(int fd) {
+  int type = 0;
+  RAW(getsockopt, fd, SOL_SOCKET, SO_TYPE, &type, &(socklen_t){sizeof type});
+  return type == SOCK_STREAM;
+}
+
+static long receive_all_unix(struct blocking *call, struct msghdr *message) {
+  bool wants_all = (call->flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL && is_unix_stream(call->fd);
+  struct iovec part;
+  struct msghdr rest = {.msg_iov = &part, .msg_iovlen = 1};
+  for (size_t done = 0;;) {
+    long result = receive_unix(call->fd, done == 0 ? message : &rest, call->flags);
+    if (result >= 0) {
+      done += (size_t)result;
+      if (result == 0 || !wants_all || done == length_of(message)) return (long)done;
+      part = rest_of(message->msg_iov, message->msg_iovlen, done);
+    }
+    if (result == -EAGAIN) result = await_socket(call, POLLIN);
+    if (result < 0) return done > 0 ? (long)done : result;
+  }
 }
 
 long sys_recvmsg(int fd, struct socket *socket, struct msghdr *message, int flags) {
-  bool wants_all = (flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL && !has_datagrams(socket);
-  struct iovec part;
-  struct msghdr rest = {.msg_iov = &part, .msg_iovlen = 1};
-  size_t done = 0;
-  for (int64_t start = shared->steady;;) {
-    long result = receive_now(fd, socket, done == 0 ? message : &rest, flags);
-    if (result >= 0) {
-      done += (size_t)result;
-      if (result == 0 || !wants_all || done == total_length(message->msg_iov, message->msg_iovlen)) return (long)done;
-      part = rest_of(message->msg_iov, message->msg_iovlen, done);
-      continue;
-    }
-    if (result == -EAGAIN && (flags & MSG_ERRQUEUE) == 0) result = await_socket(fd, POLLIN, flags, start);
-    if (result < 0) return done > 0 ? (long)done : result;
-  }
+  if (fd >= MAX_DESCRIPTORS) return -EBADF;
+  if (message == NULL) return -EFAULT;
+  struct blocking call = {fd, flags, socket};
+  if (socket == NULL) return receive_all_unix(&call, message);
+  if (flags & MSG_ERRQUEUE) return -EAGAIN;
+  /* With MSG_TRUNC a program may pass no buffer. */
+  long error = flags & MSG_TRUNC && socket->kind == SOCKET_STREAM ? 0 : check_parts(message);
+  if (error < 0) return error;
+  return socket->kind == SOCKET_STREAM ? read_stream(&call, message) : read_datagram(&call, message);
 }
 
 long sys_sendto(int fd, void *data, size_t size, int flags, void *address, socklen_t length) {
@@ -120,17 +159,20 @@ long sys_sendto(int fd, void *data, size_t size, int flags, void *address, sockl
 
 long sys_recvfrom(int fd, void *data, size_t size, int flags, void *address, socklen_t *length) {
   struct msghdr message = {.msg_iov = &(struct iovec){data, size}, .msg_iovlen = 1};
-  if (address != NULL && length != NULL) message.msg_name = address, message.msg_namelen = *length;
+  if (address != NULL && length != NULL) {
+    message.msg_name = address;
+    message.msg_namelen = *length;
+  }
   long result = sys_recvmsg(fd, socket_at(fd), &message, flags);
   if (result >= 0 && message.msg_name != NULL) *length = message.msg_namelen;
   return result;
 }
 
-/* `sendmmsg` and `recvmmsg`. Only the first message is waited for. */
+/* `sendmmsg` and `recvmmsg`. */
 long transfer_messages(int fd, struct mmsghdr *messages, unsigned count, int flags, bool sends) {
   struct socket *socket = socket_at(fd);
   for (unsigned at = 0; at < count; at++) {
-    int own_flags = (flags & ~MSG_WAITFORONE) | (at > 0 ? MSG_DONTWAIT : 0);
+    int own_flags = (flags & ~MSG_WAITFORONE) | (at > 0 && flags & MSG_WAITFORONE ? MSG_DONTWAIT : 0);
     struct msghdr *message = &messages[at].msg_hdr;
     long result = sends ? sys_sendmsg(fd, socket, message, own_flags) : sys_recvmsg(fd, socket, message, own_flags);
     if (result < 0) return at > 0 ? at : result;

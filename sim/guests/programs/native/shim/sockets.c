@@ -1,24 +1,17 @@
 /* Creating, binding and connecting Internet sockets. No real one is ever created. */
 #include "shim.h"
 #include <linux/netlink.h>
-#include <netinet/in.h>
+#include <sys/ioctl.h>
 
-/* Linux's range. */
-#define FIRST_EPHEMERAL_PORT 32768
-#define EPHEMERAL_PORTS 28232
 /* Each netlink socket has this id, which the simulator's replies name. */
 #define NETLINK_PORT 1
+/* net.core.somaxconn */
+#define MAX_BACKLOG 4096
+#define HTTPS_PORT 443
+/* Nothing reports that another Unix socket's queue has room, so the caller tries again from time to time. */
+#define QUEUE_RETRY MILLISECOND
 
-struct socket *socket_with(uint64_t inode) {
-  EACH_SOCKET(socket)
-    if (socket->inode == inode && socket->kind != SOCKET_FREE) return socket;
-  return NULL;
-}
-
-struct socket *socket_at(int fd) {
-  struct stat status;
-  return RAW(fstat, fd, &status) == 0 && S_ISSOCK(status.st_mode) ? socket_with(status.st_ino) : NULL;
-}
+static uint32_t new_id(void) { return shared->network.last_id += 2; }
 
 static enum socket_kind kind_of(int family, int type, int protocol) {
   if (family == AF_NETLINK) return protocol == NETLINK_ROUTE ? SOCKET_NETLINK : SOCKET_FREE;
@@ -28,84 +21,48 @@ static enum socket_kind kind_of(int family, int type, int protocol) {
 
 long sys_socket(int family, int type, int protocol) {
   if (family == AF_UNIX) return within_limit(RAW(socket, family, type, protocol));
+  int flags = type & (SOCK_NONBLOCK | SOCK_CLOEXEC), far_end;
+  if ((unsigned)(type & ~flags) > SOCK_PACKET) return -EINVAL;
   if (family != AF_INET && family != AF_INET6 && family != AF_NETLINK) return -EAFNOSUPPORT;
-  int flags = type & (SOCK_NONBLOCK | SOCK_CLOEXEC), pair[2];
   enum socket_kind kind = kind_of(family, type & ~flags, protocol);
   if (kind == SOCKET_FREE) return -EPROTONOSUPPORT;
-  long error = RAW(socketpair, AF_UNIX, (kind == SOCKET_STREAM ? SOCK_STREAM : SOCK_SEQPACKET) | flags, 0, pair);
-  if (error < 0) return error;
-  if (within_limit(pair[0]) < 0) return RAW(close, pair[1]), -EMFILE;
+  close_forgotten_sockets();
+  long fd = open_token(flags, &far_end);
+  if (fd < 0) return fd;
   struct socket *socket = new_socket(kind);
-  if (socket == NULL) refuse(REFUSED_LIMIT, MAX_SOCKETS, "sockets");
-  struct stat status;
-  require(RAW(fstat, pair[0], &status), "fstat");
-  require(RAW(setsockopt, pair[0], SOL_SOCKET, SO_SNDBUF, &(int){SOCKET_BUFFER_BYTES}, sizeof(int)), "SO_SNDBUF");
-  socket->id = shared->last_socket_id += 2, socket->inode = status.st_ino, socket->family = family;
-  notify((struct message){.kind = NOTICE_SOCKET, .id = (uint32_t)(socket - shared->sockets)}, NULL, pair[1]);
-  RAW(close, pair[1]);
-  if (kind != SOCKET_NETLINK) return pair[0];
-  socket->local.port = NETLINK_PORT, socket->state = SOCKET_CONNECTED;
-  notify((struct message){RECORD_BIND, socket->id, 0, {0, 0, true}}, NULL, -1);
-  return pair[0];
+  socket->family = family;
+  set_default_options(socket);
+  attach_token(socket, (int)fd, far_end);
+  if (kind != SOCKET_NETLINK) return fd;
+  socket->id = new_id();
+  socket->local.port = NETLINK_PORT;
+  socket->state = TCP_ESTABLISHED;
+  return fd;
 }
-
-static bool overlap(uint32_t a, uint32_t b) { return a == b || ((a == 0 || b == 0) && (a | b) != IPV6_LOOPBACK); }
-
-static bool is_taken(const struct socket *socket, struct endpoint local) {
-  EACH_SOCKET(other) {
-    if (other->kind != socket->kind || other->local.port != local.port || !overlap(other->local.address, local.address))
-      continue;
-    bool is_connection = other->kind == SOCKET_STREAM && other->state > SOCKET_LISTENING;
-    int shares = option_of(socket, SOL_SOCKET, SO_REUSEPORT, 0) && option_of(other, SOL_SOCKET, SO_REUSEPORT, 0);
-    bool may_reuse = option_of(socket, SOL_SOCKET, SO_REUSEADDR, 0) && other->state != SOCKET_LISTENING;
-    if (!is_connection && !shares && !may_reuse) return true;
-  }
-  return false;
-}
-
-static uint32_t ephemeral_port(void) {
-  for (;;) {
-    uint32_t port = FIRST_EPHEMERAL_PORT + ++shared->last_port % EPHEMERAL_PORTS;
-    bool is_free = true;
-    EACH_SOCKET(other) is_free &= other->kind == SOCKET_FREE || other->local.port != port;
-    if (is_free) return port;
-  }
-}
-
-static bool is_loopback(uint32_t address) { return address >> 24 == 127; }
-
-static long bind_to(struct socket *socket, struct endpoint local) {
-  if (local.address != 0 && local.address != shared->address && !is_loopback(local.address)) return -EADDRNOTAVAIL;
-  /* The supervisor learns that a socket was closed only when it has the turn. */
-  if (local.port != 0 && is_taken(socket, local)) sleep_until(shared->horizon + 1);
-  if (local.port != 0 && is_taken(socket, local)) return -EADDRINUSE;
-  socket->local = (struct endpoint){local.address, local.port == 0 ? ephemeral_port() : local.port};
-  if (socket->kind == SOCKET_DATAGRAM)
-    notify((struct message){RECORD_BIND, socket->id, 0, {local.address, socket->local.port}}, NULL, -1);
-  return 0;
-}
-
-long bind_any(struct socket *socket) { return socket->local.port != 0 ? 0 : bind_to(socket, (struct endpoint){0}); }
 
 long sys_bind(int fd, const void *address, socklen_t length) {
   struct socket *socket = socket_at(fd);
   if (socket == NULL) return bind_unix(fd, address, length);
   if (socket->kind == SOCKET_NETLINK) return 0;
   struct endpoint local;
-  long error = read_address(socket, address, length, &local);
-  if (error < 0) return error == -ENETUNREACH ? -EADDRNOTAVAIL : error;
-  return socket->local.port != 0 ? -EINVAL : bind_to(socket, local);
+  long error = read_address(socket, address, length, false, &local);
+  return error < 0 ? error : bind_to(socket, local);
 }
 
 long sys_listen(int fd, int backlog) {
   struct socket *socket = socket_at(fd);
   if (socket == NULL) return RAW(listen, fd, backlog);
   if (socket->kind != SOCKET_STREAM) return -EOPNOTSUPP;
-  if (socket->state != SOCKET_NEW) return socket->state == SOCKET_LISTENING ? 0 : -EINVAL;
-  long error = bind_any(socket);
-  if (error < 0) return error;
-  socket->state = SOCKET_LISTENING;
-  notify((struct message){RECORD_LISTEN, socket->id, 0, {socket->local.address, socket->local.port}}, NULL, -1);
+  if (socket->phase != PHASE_UNCONNECTED) return -EINVAL;
+  if (socket->state == TCP_CLOSE) {
+    /* Sockets with SO_REUSEADDR may be bound to one port, but only one of them may listen. */
+    if (socket->has_port && is_port_taken(socket)) return -EADDRINUSE;
+    bind_any(socket);
+    socket->state = TCP_LISTEN;
+    socket->id = new_id();
+  }
+  socket->backlog = (int)MIN((unsigned)backlog, MAX_BACKLOG);
+  post_listener(socket);
   return 0;
 }
 
@@ -115,89 +72,188 @@ long take_error(struct socket *socket) {
   return -error;
 }
 
-long await_socket(int fd, short events, int flags, int64_t start) {
-  if (flags & MSG_DONTWAIT || RAW(fcntl, fd, F_GETFL) & O_NONBLOCK) return -EAGAIN;
+static int64_t timeout_of(const struct blocking *call, bool receives) {
+  if (call->socket != NULL) return receives ? call->socket->receive_timeout : call->socket->send_timeout;
   struct timeval timeout = {0};
-  RAW(getsockopt, fd, SOL_SOCKET, events == POLLIN ? SO_RCVTIMEO : SO_SNDTIMEO, &timeout, &(socklen_t){sizeof timeout});
-  int64_t ns = nanoseconds_of(&(struct timespec){timeout.tv_sec, timeout.tv_usec * MICROSECOND});
-  long error = await_descriptor(fd, events, ns == 0 || ns == NEVER ? NEVER : start + ns);
+  RAW(getsockopt, call->fd, SOL_SOCKET, receives ? SO_RCVTIMEO : SO_SNDTIMEO, &timeout, &(socklen_t){sizeof timeout});
+  return nanoseconds_of(&(struct timespec){timeout.tv_sec, timeout.tv_usec * MICROSECOND});
+}
+
+long await_socket(struct blocking *call, uint32_t events) {
+  if (call->deadline == 0) {
+    if (call->flags & MSG_DONTWAIT || RAW(fcntl, call->fd, F_GETFL) & O_NONBLOCK) return -EAGAIN;
+    int64_t timeout = timeout_of(call, (events & POLLIN) != 0);
+    call->deadline = timeout == 0 || timeout > NEVER / 2 ? NEVER : shared->steady + timeout;
+  }
+  long error;
+  if (call->socket != NULL) error = await_events(call->socket, events, call->deadline);
+  else if (events != 0) error = await_descriptor(call->fd, (short)events, call->deadline);
+  else error = park(MIN(call->deadline, shared->steady + QUEUE_RETRY));
+  /* signal(7): a call with a timeout is never restarted. */
+  if (error == -ERESTARTSYS && call->deadline != NEVER) return -EINTR;
   return error == -ETIMEDOUT ? -EAGAIN : error;
 }
 
-/* The socket stays unwritable until the supervisor has read these bytes, which it does when the peer answers. */
-static void start_connecting(int fd, struct socket *socket) {
-  static char plug[PLUG_BYTES];
-  if (RAW(sendto, fd, plug, sizeof plug, MSG_DONTWAIT) != sizeof plug) require(-ENOBUFS, "connect");
-  socket->state = SOCKET_CONNECTING;
-  notify((struct message){RECORD_CONNECT, socket->id, 0, {socket->peer.address, socket->peer.port, socket->local.port}},
-         NULL, -1);
-  struct message keep_alive = keep_alive_of(socket);
-  if (keep_alive.values[0] != 0 || keep_alive.values[3] != 0) notify(keep_alive, NULL, -1);
+static bool is_duplicate(const struct socket *socket, struct endpoint local, struct endpoint peer) {
+  EACH_SOCKET(other) {
+    if (other->kind != SOCKET_STREAM || other == socket || other->state == TCP_CLOSE) continue;
+    if (is_same(other->local, local) && is_same(other->peer, peer)) return true;
+  }
+  return false;
 }
 
-static long await_connection(int fd, struct socket *socket, long if_pending) {
-  for (int64_t start = shared->steady; socket->state == SOCKET_CONNECTING;) {
-    long error = await_socket(fd, POLLOUT, 0, start);
-    if (error < 0) return error == -EAGAIN ? if_pending : error;
+static long set_peer(struct socket *socket, const void *address, socklen_t length) {
+  struct endpoint peer;
+  long error = read_address(socket, address, length, true, &peer);
+  long source = error < 0 ? error : source_address(socket, peer.address);
+  if (source < 0) return source;
+  struct endpoint local = {(uint32_t)source, socket->local.port};
+  if (socket->kind == SOCKET_STREAM && socket->has_port && is_duplicate(socket, local, peer)) return -EADDRNOTAVAIL;
+  socket->local = local;
+  socket->peer = peer;
+  bind_any(socket);
+  return 0;
+}
+
+/* Returns false if it is left to the simulator, which repeats a SYN that a full queue drops, and terminates TLS. */
+static bool connect_directly(struct socket *socket) {
+  if (!is_local(socket->peer.address)) return false;
+  struct socket *listener = receiver_of(SOCKET_STREAM, socket->local, socket->peer);
+  if (listener == NULL) {
+    if (socket->peer.port == HTTPS_PORT && !is_loopback(socket->peer.address)) return false;
+    fail_connection(socket, ECONNREFUSED);
+    return true;
   }
-  return socket->state == SOCKET_CONNECTED ? 0 : socket->error != 0 ? take_error(socket) : -ECONNABORTED;
+  if (listener->queued > listener->backlog) return false;
+  struct socket *partner = queue_connection(listener, socket->peer, socket->local);
+  partner->partner = slot_of(socket);
+  socket->partner = slot_of(partner);
+  establish(socket);
+  return true;
+}
+
+static long start_connecting(struct socket *socket, const void *address, socklen_t length) {
+  if (socket->state != TCP_CLOSE) return -EISCONN;
+  long error = set_peer(socket, address, length);
+  if (error < 0) return error;
+  socket->state = TCP_SYN_SENT;
+  socket->phase = PHASE_CONNECTING;
+  socket->error = 0;
+  if (connect_directly(socket)) return 0;
+  socket->id = new_id();
+  post((struct message){RECORD_CONNECT, socket->id, 0, {socket->peer.address, socket->peer.port, socket->local.port}});
+  if (socket->options[KEEP_ALIVE] || socket->options[USER_TIMEOUT] != 0) post_keep_alive(socket);
+  return 0;
+}
+
+/* The call that reports a failure also makes the socket able to connect again. */
+static long connect_stream(int fd, struct socket *socket, const void *address, socklen_t length) {
+  if (socket->phase == PHASE_CONNECTED) return -EISCONN;
+  if (socket->phase == PHASE_DISCONNECTING) return -EINVAL;
+  bool is_first = socket->phase == PHASE_UNCONNECTED;
+  long error = is_first ? start_connecting(socket, address, length) : 0;
+  if (error < 0) return error;
+  if (is_first && RAW(fcntl, fd, F_GETFL) & O_NONBLOCK) return -EINPROGRESS;
+  for (struct blocking call = {fd, 0, socket}; socket->state == TCP_SYN_SENT;) {
+    error = await_socket(&call, EPOLLOUT);
+    if (error < 0) return error != -EAGAIN ? error : is_first ? -EINPROGRESS : -EALREADY;
+  }
+  socket->phase = socket->state == TCP_CLOSE ? PHASE_UNCONNECTED : PHASE_CONNECTED;
+  if (socket->state != TCP_CLOSE) return 0;
+  disconnect(socket);
+  return socket->error != 0 ? take_error(socket) : -ECONNABORTED;
+}
+
+/* `connect` with AF_UNSPEC. */
+static void dissolve(struct socket *socket) {
+  socket->phase = PHASE_UNCONNECTED;
+  if (socket->kind == SOCKET_STREAM) return disconnect(socket);
+  socket->state = TCP_CLOSE;
+  socket->peer = (struct endpoint){0};
+  socket->has_port = socket->is_port_named;
+  if (!socket->is_port_named) socket->local.port = 0;
+  if (!socket->is_address_named) socket->local.address = 0;
 }
 
 long sys_connect(int fd, const void *address, socklen_t length) {
   struct socket *socket = socket_at(fd);
   if (socket == NULL) return connect_unix(fd, address, length);
-  bool is_stream = socket->kind == SOCKET_STREAM;
-  if (is_stream && (socket->state == SOCKET_CONNECTED || socket->state == SOCKET_LISTENING)) return -EISCONN;
-  if (is_stream && socket->state != SOCKET_NEW) return await_connection(fd, socket, -EALREADY);
-  if (!is_stream && address != NULL && *(const sa_family_t *)address == AF_UNSPEC) return socket->state = SOCKET_NEW, 0;
-  long error = read_address(socket, address, length, &socket->peer);
-  if (error < 0 || socket->kind == SOCKET_NETLINK || (error = bind_any(socket)) < 0) return error;
-  if (socket->peer.address == 0) socket->peer.address = LOOPBACK;
-  if (socket->local.address == 0)
-    socket->local.address = is_loopback(socket->peer.address) ? socket->peer.address : shared->address;
-  if (!is_stream) return socket->state = SOCKET_CONNECTED, 0;
-  start_connecting(fd, socket);
-  return await_connection(fd, socket, -EINPROGRESS);
-}
-
-/* The supervisor sends each connection over the listener's pair, as one byte with a descriptor. */
-static long receive_connection(int fd, int flags) {
-  char byte;
-  struct {
-    struct cmsghdr header;
-    int fd;
-  } rights = {.fd = -1};
-  struct msghdr message = {.msg_iov = &(struct iovec){&byte, 1}, .msg_iovlen = 1};
-  message.msg_control = &rights, message.msg_controllen = sizeof rights;
-  long result = RAW(recvmsg, fd, &message, MSG_DONTWAIT | (flags & SOCK_CLOEXEC ? MSG_CMSG_CLOEXEC : 0));
-  if (result <= 0) return result == 0 ? -EINVAL : result;
-  if (rights.fd < 0) return -EMFILE;
-  if (flags & SOCK_NONBLOCK) require(RAW(fcntl, rights.fd, F_SETFL, O_NONBLOCK), "fcntl");
-  return rights.fd;
-}
-
-static long accept_unix(int fd, void *address, socklen_t *length, int flags) {
-  return is_readable(fd) ? RAW(accept4, fd, address, length, flags) : -EAGAIN;
+  if (length < sizeof(sa_family_t)) return -EINVAL;
+  if (address == NULL) return -EFAULT;
+  if (socket->kind == SOCKET_NETLINK) return 0;
+  sa_family_t family;
+  memcpy(&family, address, sizeof family);
+  if (family == AF_UNSPEC) {
+    dissolve(socket);
+    return 0;
+  }
+  if (socket->kind == SOCKET_STREAM) return connect_stream(fd, socket, address, length);
+  bind_any(socket);
+  long error = set_peer(socket, address, length);
+  if (error == 0) socket->state = TCP_ESTABLISHED;
+  return error;
 }
 
 long sys_accept(int fd, void *address, socklen_t *length, int flags) {
-  const struct socket *listener = socket_at(fd);
-  if (listener != NULL && listener->state != SOCKET_LISTENING) return -EINVAL;
-  long result;
-  for (int64_t start = shared->steady;;) {
-    result = listener != NULL ? receive_connection(fd, flags) : accept_unix(fd, address, length, flags);
-    if (result != -EAGAIN || (result = await_socket(fd, POLLIN, 0, start)) < 0) break;
+  struct socket *listener = socket_at(fd);
+  if (flags & ~(SOCK_NONBLOCK | SOCK_CLOEXEC)) return -EINVAL;
+  if (listener == NULL) return accept_unix(fd, address, length, flags);
+  if (listener->kind != SOCKET_STREAM) return -EOPNOTSUPP;
+  for (struct blocking call = {fd, 0, listener}; listener->queued == 0;) {
+    long error = listener->state == TCP_LISTEN ? await_socket(&call, EPOLLIN | EPOLLEXCLUSIVE) : -EINVAL;
+    if (error < 0) return error;
   }
-  result = within_limit(result);
-  const struct socket *accepted = result < 0 ? NULL : socket_at((int)result);
-  if (accepted != NULL) write_address(accepted, accepted->peer, address, length);
+  int far_end;
+  long accepted = open_token(flags, &far_end);
+  if (accepted < 0) return accepted;
+  struct socket *socket = dequeue_connection(listener);
+  post_listener(listener);
+  attach_token(socket, (int)accepted, far_end);
+  write_address(socket, socket->peer, address, length);
+  return accepted;
+}
+
+/* As on Linux, it takes effect even where it fails with ENOTCONN. */
+long sys_shutdown(int fd, int how) {
+  struct socket *socket = socket_at(fd);
+  if (socket == NULL) return fd >= MAX_DESCRIPTORS ? -EBADF : RAW(shutdown, fd, how);
+  if (socket->kind == SOCKET_NETLINK) return -EOPNOTSUPP;
+  if (how < SHUT_RD || how > SHUT_RDWR) return -EINVAL;
+  long result = socket->state == TCP_CLOSE ? -ENOTCONN : 0;
+  if (socket->phase == PHASE_CONNECTING) socket->phase = result < 0 ? PHASE_DISCONNECTING : PHASE_CONNECTED;
+  if (socket->state == TCP_SYN_SENT || (socket->state == TCP_LISTEN && how != SHUT_WR)) dissolve(socket);
+  else if (socket->state != TCP_LISTEN) socket->shut |= how + 1;
+  if (socket->kind == SOCKET_STREAM && how != SHUT_RD) send_end(socket);
+  wake_watchers(slot_of(socket), 0);
   return result;
 }
 
 long get_address(const struct call *call, bool is_peer) {
   const struct socket *socket = socket_at((int)call->arguments[0]);
+  if (socket == NULL) return get_unix_address(call);
+  bool has_peer = socket->kind == SOCKET_NETLINK ||
+                  (socket->peer.port != 0 && socket->state != TCP_CLOSE && socket->state != TCP_SYN_SENT);
+  if (is_peer && !has_peer) return -ENOTCONN;
+  socklen_t *length = (socklen_t *)call->arguments[2];
+  if (length == NULL) return -EFAULT;
+  if ((int)*length < 0) return -EINVAL;
+  write_address(socket, is_peer ? socket->peer : socket->local, (void *)call->arguments[1], length);
+  return 0;
+}
+
+static size_t readable_bytes(const struct socket *socket) {
+  if (socket->kind == SOCKET_STREAM || socket->queued == 0) return socket->input.bytes;
+  struct datagram next;
+  peek_bytes(&socket->input, 0, &next, sizeof next);
+  return next.length;
+}
+
+long count_bytes(const struct call *call) {
+  const struct socket *socket = socket_at((int)call->arguments[0]);
   if (socket == NULL) return pass_through(call);
-  if (is_peer && socket->state != SOCKET_CONNECTED) return -ENOTCONN;
-  write_address(socket, is_peer ? socket->peer : socket->local, (void *)call->arguments[1], (void *)call->arguments[2]);
+  if (socket->state == TCP_LISTEN) return -EINVAL;
+  if (call->arguments[2] == 0) return -EFAULT;
+  bool is_input = (uint32_t)call->arguments[1] == FIONREAD;
+  *(int *)call->arguments[2] = (int)(is_input ? readable_bytes(socket) : unsent_bytes(socket));
   return 0;
 }

@@ -1,76 +1,239 @@
-/* Named Unix sockets. A program reaches only those of its own instance, and none of the real machine. */
+/* Unix sockets are real. A program reaches only those of its own instance, and sees its own names and ids on them. */
 #include "shim.h"
-#include <sys/un.h>
 
 #define PATH_OFFSET offsetof(struct sockaddr_un, sun_path)
-#define BACKLOG_RETRY MILLISECOND
+#define CONTROL_BYTES 4096
 
-/* The name, with a zero byte after it. */
-static struct {
+/* An address for the kernel. `file` is the descriptor through which it leads, or -1. */
+struct route {
   struct sockaddr_un address;
-  char end;
-} given;
+  socklen_t length;
+  long file;
+};
 
-static long read_name(const void *address, socklen_t length) {
-  if (address == NULL) return -EFAULT;
-  if (length <= PATH_OFFSET || length > sizeof given.address) return -EINVAL;
-  memset(&given, 0, sizeof given);
-  memcpy(&given.address, address, length);
-  return given.address.sun_family == AF_UNIX ? 0 : -EINVAL;
+static struct route abstract_route(int number) {
+  struct route route = {.address.sun_family = AF_UNIX, .file = -1};
+  append_name_number(route.address.sun_path + 1, sizeof route.address.sun_path - 1, number);
+  route.length = (socklen_t)(PATH_OFFSET + 1 + strlen(route.address.sun_path + 1));
+  return route;
 }
 
-/* An abstract name is visible to the whole machine, so the supervisor's id becomes part of it. */
-static long call_with_abstract_name(long number, int fd, socklen_t length) {
-  struct sockaddr_un own = {.sun_family = AF_UNIX};
-  size_t name_bytes = MIN(length - PATH_OFFSET, sizeof own.sun_path - 1 - sizeof(int));
-  memcpy(own.sun_path + 1, &shared->supervisor_id, sizeof(int));
-  memcpy(own.sun_path + 1 + sizeof(int), given.address.sun_path, name_bytes);
-  return raw_call(number, fd, (long)&own, (long)(PATH_OFFSET + 1 + sizeof(int) + name_bytes), 0, 0, 0);
+static struct route route_through(long file) {
+  struct route route = {.address.sun_family = AF_UNIX, .length = sizeof route.address, .file = file};
+  append(route.address.sun_path, sizeof route.address.sun_path, link_to((int)file));
+  return route;
 }
 
-/* A real path may be too long for an address, so it is reached through a descriptor. */
-static long call_with_path(long number, int fd, int base, const char *name) {
-  struct sockaddr_un address = {.sun_family = AF_UNIX};
-  append(address.sun_path, sizeof address.sun_path, link_to(base));
-  if (name[0] != '\0') append(address.sun_path, sizeof address.sun_path, "/");
-  if (!append(address.sun_path, sizeof address.sun_path, name)) return -ENAMETOOLONG;
-  return raw_call(number, fd, (long)&address, sizeof address, 0, 0, 0);
-}
-
-long bind_unix(int fd, const void *address, socklen_t length) {
-  long result = read_name(address, length);
-  if (result < 0) return result;
-  if (given.address.sun_path[0] == '\0') return call_with_abstract_name(SYS_bind, fd, length);
-  const char *real = real_path(AT_FDCWD, given.address.sun_path, 0), *name = real + strlen(real);
-  if ((result = guard_entry(AT_FDCWD, real)) < 0) return result == -EEXIST ? -EADDRINUSE : result;
-  while (name > real && name[-1] != '/') name--;
+/* It is bound to a name with its number, which it keeps when its file is renamed. */
+static long bind_at(int fd, const char *real, int number) {
   long folder = RAW(openat, AT_FDCWD, parent_of(real), O_PATH | O_CLOEXEC);
   if (folder < 0) return folder;
-  result = call_with_path(SYS_bind, fd, (int)folder, name);
+  struct route route = route_through(folder);
+  append(route.address.sun_path, sizeof route.address.sun_path, "/");
+  append_name_number(route.address.sun_path, sizeof route.address.sun_path, number);
+  long result = RAW(bind, fd, &route.address, route.length);
+  if (result == 0 && (result = RAW(renameat2, AT_FDCWD, route.address.sun_path, AT_FDCWD, real, 0)) < 0)
+    RAW(unlinkat, AT_FDCWD, route.address.sun_path, 0);
   RAW(close, folder);
   return result;
 }
 
-static long connect_now(int fd, const void *address, socklen_t length) {
-  long result = read_name(address, length);
-  if (result < 0) return result;
-  if (given.address.sun_path[0] == '\0') return call_with_abstract_name(SYS_connect, fd, length);
-  long file = RAW(openat, AT_FDCWD, real_path(AT_FDCWD, given.address.sun_path, 0), O_PATH | O_CLOEXEC);
-  if (file < 0) return file;
-  bool is_private = is_below(path_of((int)file), shared->writable_folder);
-  result = is_private ? call_with_path(SYS_connect, fd, (int)file, "") : -ENOENT;
+static long bind_path(int fd, const char *path, int number) {
+  const char *real = real_path(AT_FDCWD, path, 0);
+  if (RAW(newfstatat, AT_FDCWD, real, &(struct stat){0}, AT_SYMLINK_NOFOLLOW) == 0) return -EADDRINUSE;
+  long error = guard_entry(AT_FDCWD, real);
+  return error < 0 ? error : bind_at(fd, real, number);
+}
+
+/* The path could be that of the machine's syslog. */
+static long open_own_socket(const char *path) {
+  long file = RAW(openat, AT_FDCWD, real_path(AT_FDCWD, path, 0), O_PATH | O_CLOEXEC);
+  if (file < 0 || is_below(path_of((int)file), shared->writable_folder)) return file;
   RAW(close, file);
+  return -ENOENT;
+}
+
+static long bind_name(int fd, const struct unix_name *name) {
+  int number = number_of_name(name, true);
+  if (name->bytes[0] != '\0') return bind_path(fd, name->bytes, number);
+  struct route route = abstract_route(number);
+  return RAW(bind, fd, &route.address, route.length);
+}
+
+static long bind_automatically(int fd) {
+  socklen_t length = 0;
+  long result = RAW(getsockname, fd, NULL, &length);
+  if (result < 0 || length > PATH_OFFSET) return result;
+  do {
+    struct unix_name name = next_unix_name();
+    result = bind_name(fd, &name);
+  } while (result == -EADDRINUSE);
+  return result;
+}
+
+/* Returns an error if it is no socket. */
+static long option_at(int fd, int name) {
+  int value;
+  long error =
+      fd >= MAX_DESCRIPTORS ? -EBADF : RAW(getsockopt, fd, SOL_SOCKET, name, &value, &(socklen_t){sizeof value});
+  return error < 0 ? error : value;
+}
+
+static bool has_family(const void *address, socklen_t length, sa_family_t wanted) {
+  sa_family_t family;
+  if (address == NULL || length < sizeof family) return false;
+  memcpy(&family, address, sizeof family);
+  return family == wanted;
+}
+
+long bind_unix(int fd, const void *address, socklen_t length) {
+  long error = option_at(fd, SO_TYPE);
+  if (error < 0) return error;
+  if (length == PATH_OFFSET && has_family(address, length, AF_UNIX)) return bind_automatically(fd);
+  struct unix_name name;
+  error = read_unix_name(address, length, &name);
+  return error < 0 ? error : bind_name(fd, &name);
+}
+
+/* The caller closes `route->file`. With SO_PASSCRED, the kernel would give the sender a random name. */
+static long find_route(int fd, const void *address, socklen_t length, struct route *route) {
+  struct unix_name name;
+  long passes_credentials = option_at(fd, SO_PASSCRED);
+  long error = passes_credentials < 0 ? passes_credentials : read_unix_name(address, length, &name);
+  if (error == 0 && passes_credentials) error = bind_automatically(fd);
+  if (error < 0) return error;
+  if (name.bytes[0] == '\0') {
+    int number = number_of_name(&name, false);
+    *route = abstract_route(number < 0 ? MAX_UNIX_NAMES : number);
+    return 0;
+  }
+  long file = open_own_socket(name.bytes);
+  if (file >= 0) *route = route_through(file);
+  return MIN(file, 0);
+}
+
+static long connect_now(int fd, const void *address, socklen_t length) {
+  struct route route;
+  long result = find_route(fd, address, length, &route);
+  if (result < 0) return result;
+  long flags = RAW(fcntl, fd, F_GETFL);
+  RAW(fcntl, fd, F_SETFL, flags | O_NONBLOCK);
+  result = RAW(connect, fd, &route.address, route.length);
+  RAW(fcntl, fd, F_SETFL, flags);
+  if (route.file >= 0) RAW(close, route.file);
   return result;
 }
 
 long connect_unix(int fd, const void *address, socklen_t length) {
-  for (;;) {
-    long flags = RAW(fcntl, fd, F_GETFL);
-    if (flags < 0) return flags;
-    RAW(fcntl, fd, F_SETFL, flags | O_NONBLOCK);
+  if (has_family(address, length, AF_UNSPEC) && option_at(fd, SO_TYPE) >= 0) return RAW(connect, fd, address, length);
+  for (struct blocking call = {fd};;) {
     long result = connect_now(fd, address, length);
-    RAW(fcntl, fd, F_SETFL, flags);
-    if (result != -EAGAIN || flags & O_NONBLOCK) return result;
-    if ((result = park(shared->steady + BACKLOG_RETRY)) < 0) return result;
+    if (result != -EAGAIN || (result = await_socket(&call, 0)) < 0) return result;
   }
+}
+
+long accept_unix(int fd, void *address, socklen_t *length, int flags) {
+  for (struct blocking call = {fd};;) {
+    long is_listening = option_at(fd, SO_ACCEPTCONN);
+    if (is_listening < 0) return is_listening;
+    if (!is_listening || is_readable(fd)) break;
+    long error = await_socket(&call, POLLIN);
+    if (error < 0) return error;
+  }
+  struct sockaddr_un real;
+  socklen_t real_length = sizeof real;
+  long accepted = within_limit(RAW(accept4, fd, &real, &real_length, flags));
+  if (accepted >= 0) write_unix_name(&real, real_length, address, length);
+  return accepted;
+}
+
+long get_unix_address(const struct call *call) {
+  struct sockaddr_un real;
+  socklen_t real_length = sizeof real;
+  int fd = (int)call->arguments[0];
+  long error = fd >= MAX_DESCRIPTORS ? -EBADF : raw_call(call->number, fd, (long)&real, (long)&real_length, 0, 0, 0);
+  if (error < 0) return error;
+  if (call->arguments[2] == 0) return -EFAULT;
+  write_unix_name(&real, real_length, (void *)call->arguments[1], (socklen_t *)call->arguments[2]);
+  return 0;
+}
+
+static struct ucred credentials_of(const struct process *process) {
+  return (struct ucred){process == NULL ? 1 : process->id, USER_ID, USER_ID};
+}
+
+/* `size` may be less than a whole `struct ucred`. */
+static void show_credentials(void *bytes, size_t size) {
+  struct ucred credentials = {0};
+  size = MIN(size, sizeof credentials);
+  memcpy(&credentials, bytes, size);
+  if (credentials.pid == 0 && size == sizeof credentials) return;
+  const struct process *owner = NULL;
+  EACH_PROCESS(process)
+    if (process->state != PROCESS_FREE && process->real_id == credentials.pid) owner = process;
+  credentials = credentials_of(owner);
+  memcpy(bytes, &credentials, size);
+}
+
+long get_unix_option(const struct call *call) {
+  long result = (int)call->arguments[0] >= MAX_DESCRIPTORS ? -EBADF : pass_through(call);
+  if (result == 0 && (int)call->arguments[1] == SOL_SOCKET && (int)call->arguments[2] == SO_PEERCRED)
+    show_credentials((void *)call->arguments[3], *(socklen_t *)call->arguments[4]);
+  return result;
+}
+
+static bool is_control(const struct cmsghdr *control, int type) {
+  return control->cmsg_level == SOL_SOCKET && control->cmsg_type == type;
+}
+
+/* Replaces the message's ancillary data with a copy in which credentials are the real ones. */
+static long use_real_credentials(struct msghdr *message) {
+  static char copy[CONTROL_BYTES] __attribute__((aligned(8)));
+  if (message->msg_control == NULL || message->msg_controllen > sizeof copy) return 0;
+  message->msg_control = memcpy(copy, message->msg_control, message->msg_controllen);
+  for (struct cmsghdr *control = NULL; (control = next_control(message, control)) != NULL;) {
+    if (!is_control(control, SCM_CREDENTIALS) || control->cmsg_len != CMSG_LEN(sizeof(struct ucred))) continue;
+    struct ucred *given = (struct ucred *)CMSG_DATA(control), own = credentials_of(current_process());
+    if (given->pid != own.pid || given->uid != own.uid || given->gid != own.gid) return -EPERM;
+    *given = (struct ucred){current_process()->real_id, (uid_t)RAW(getuid), (gid_t)RAW(getgid)};
+  }
+  return 0;
+}
+
+long send_unix(int fd, struct msghdr message, int flags) {
+  struct route route = {.file = -1};
+  long result = use_real_credentials(&message);
+  /* Only a datagram goes where its address says. */
+  if (result == 0 && message.msg_name != NULL && message.msg_namelen != 0 && option_at(fd, SO_TYPE) == SOCK_DGRAM) {
+    result = find_route(fd, message.msg_name, message.msg_namelen, &route);
+    message.msg_name = &route.address;
+    message.msg_namelen = route.length;
+  }
+  if (result == 0) result = RAW(sendmsg, fd, &message, flags | MSG_DONTWAIT);
+  if (route.file >= 0) RAW(close, route.file);
+  return result;
+}
+
+/* The kernel's timestamps are of the real clock, so they become the time of the read. */
+static void show_control(struct cmsghdr *control) {
+  size_t size = control->cmsg_len - sizeof *control;
+  struct timespec now = timespec_of(shared->wall);
+  if (is_control(control, SO_TIMESTAMP)) now.tv_nsec /= MICROSECOND;
+  if (is_control(control, SO_TIMESTAMP) || is_control(control, SO_TIMESTAMPNS))
+    memcpy(CMSG_DATA(control), &now, MIN(size, sizeof now));
+  if (is_control(control, SCM_CREDENTIALS)) show_credentials(CMSG_DATA(control), size);
+}
+
+long receive_unix(int fd, struct msghdr *message, int flags) {
+  struct sockaddr_un real;
+  struct msghdr own = *message;
+  own.msg_name = &real;
+  own.msg_namelen = sizeof real;
+  long result = RAW(recvmsg, fd, &own, flags | MSG_DONTWAIT);
+  if (result < 0) return result;
+  message->msg_flags = own.msg_flags;
+  message->msg_controllen = own.msg_controllen;
+  write_unix_name(&real, own.msg_namelen, message->msg_name, &message->msg_namelen);
+  for (struct cmsghdr *control = NULL; (control = next_control(message, control)) != NULL;) show_control(control);
+  return result;
 }

@@ -4,6 +4,8 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 
+#define LONG_REPLY_BYTES 106496
+
 struct shared *shared;
 /* Opened before any namespace makes it read-only. */
 static int parent_folder = -1;
@@ -55,7 +57,6 @@ static void prepare(const char *temporary_folder) {
   if (getcwd(shared->private_folder, sizeof shared->private_folder) == NULL) fail("getcwd");
   snprintf(shared->writable_folder, sizeof shared->writable_folder, "%s/disk", shared->private_folder);
   prepare_processes();
-  prepare_connections();
   prepare_affinity();
 }
 
@@ -138,7 +139,7 @@ static void serve(const struct request *request) {
     collect_pidfds();
     collect_sockets();
     /* A writer may have room again. After much output, the simulator first gets a chance to hold back the rest. */
-    if (pick_task(NULL) != NULL ? reply_bytes() >= SOCKET_BUFFER_BYTES : !skip_to_deadline()) break;
+    if (pick_task(NULL) != NULL ? reply_bytes() >= LONG_REPLY_BYTES : !skip_to_deadline()) break;
   }
   flush_emptied_files();
   send_reply(next_deadline());

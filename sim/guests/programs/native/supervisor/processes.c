@@ -60,9 +60,9 @@ static void reset_machine(const struct message *operation, const char *host_name
   shared->may_preempt = operation->values[1], shared->reports_inputs = operation->values[2];
   shared->boot_seed = next_random(&shared->random);
   /* A restarted program uses other ports. */
-  shared->last_port = (uint32_t)random_below(1 << 16);
+  shared->network.last_port = (uint32_t)random_below(1 << 16);
   shared->last_id = FIRST_PROCESS_ID - 1;
-  shared->cycles = shared->system_calls = shared->missing_calls = shared->last_socket_id = 0;
+  shared->cycles = shared->system_calls = shared->missing_calls = 0;
   shared->idle_polls = 0;
   shared->work = shared->unlocks = shared->calls_until_delay = shared->current = 0;
   shared->pauses = 0, shared->pause_end = -SECOND;

@@ -78,10 +78,9 @@ void report_refusal(enum refusal refusal, long number, const struct process *pro
 bool interrupt_spin(pid_t id);
 
 /* connections.c */
-void prepare_connections(void);
 void adopt_socket(uint32_t slot, int fd);
 void apply_to_socket(const struct message *operation, const char *bytes);
-/* Reports what programs have sent and closed, and passes on input for which there is room now. */
+/* Reports what programs have sent and closed. */
 void collect_sockets(void);
 void close_sockets(void);
 
