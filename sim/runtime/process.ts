@@ -15,6 +15,8 @@ export interface SocketLayer {
   close(state: object): readonly Packet[];
   /** The reply to a segment that arrives while no process runs. */
   refuse(message: AnyMessage): AnyMessage | undefined;
+  /** The replies to a segment that arrives while the process is paused. It is delivered when the process resumes. */
+  answerPaused?(state: object, message: AnyMessage, from: string): readonly Packet[];
 }
 
 /** The key of a protocol's `SocketLayer`. It is a symbol because protocol authors cannot declare one. */

@@ -5,6 +5,7 @@ import { crashFor, type Crash, type GuestCtx } from "../async/guest.ts";
 import { refuseSegment, SocketTable } from "../async/sockets.ts";
 import type { Instance, ServiceProcess } from "../services/kind.ts";
 import { addressFor } from "../tcp/addresses.ts";
+import type { Segment } from "../tcp/connection.ts";
 import { Boot, type Exit, type Launch } from "./boot.ts";
 import { Channel, channelVariables } from "./channel.ts";
 import { crashOf } from "./exit.ts";
@@ -84,6 +85,8 @@ export class ProgramProcess implements ServiceProcess {
   #lastWork = { served: { operation: -1, attempt: 0 }, atNs: -Infinity };
   /** What was written to its stdin before it started. */
   #earlyInput = "";
+  /** Set while its kernel handles a segment during a pause, outside any handler. */
+  #pausedReplies: Packet[] | undefined;
   #wasTakenForWorker = false;
   #isTerminating = false;
   #startedNs: number | undefined;
@@ -165,6 +168,15 @@ export class ProgramProcess implements ServiceProcess {
     if (this.#startedNs !== undefined) return this.#handle(() => this.#boot.receive(message, this.#addressOf(from)));
     const reset = refuseSegment(message);
     if (reset !== undefined) this.#ctx.send(from, reset);
+  }
+
+  answerPaused(message: AnyMessage, from: string): readonly Packet[] {
+    if (this.#startedNs === undefined || this.crash !== undefined || message.type === "UDP") return [];
+    const replies: Packet[] = (this.#pausedReplies = []);
+    this.#table.onReceived(from, message);
+    this.#boot.streams.receiveWhilePaused(message as Segment, this.#addressOf(from));
+    this.#pausedReplies = undefined;
+    return replies;
   }
 
   onTimer(name: string): void {
@@ -294,7 +306,8 @@ export class ProgramProcess implements ServiceProcess {
     const message = copyOf(packet);
     if (!this.#instance.run.requests.onSend(this.#ctx.self, to, message)) return;
     this.#table.onSent(to, message);
-    this.#ctx.send(to, message);
+    if (this.#pausedReplies === undefined) this.#ctx.send(to, message);
+    else this.#pausedReplies.push({ to, message });
   }
 
   #warn(text: string): void {

@@ -67,6 +67,8 @@ export interface ServiceProcess {
   boot(): void;
   /** `from` is an instance, a client such as `c1`, or `test`. `ctx.send` accepts each of them. */
   onMessage(message: AnyMessage, from: string): void;
+  /** What its kernel replies while it is paused. `onMessage` follows when it resumes. No effect may be made here. */
+  answerPaused?(message: AnyMessage, from: string): readonly Packet[];
   /** For timers of any name that does not start with a parenthesis. */
   onTimer(name: string, key: string): void;
   onSynced(token: Value): void;

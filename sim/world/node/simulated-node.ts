@@ -283,7 +283,16 @@ export class SimulatedNode extends Node implements Host {
   // Inputs. Each one runs at once if the CPU is free, and otherwise waits in its queue.
 
   deliver(flight: Flight): void {
+    if (this.isPaused) this.#answerPaused(flight);
     if (this.cpu.receive(flight)) this.#onDelivered(flight);
+  }
+
+  /** A pause stops a real program, but not its kernel. */
+  #answerPaused({ body, from, sentBy }: Flight): void {
+    const sockets = socketsOf(this.#world.protocol);
+    if (sockets?.answerPaused === undefined || body.type !== "message") return;
+    for (const packet of sockets.answerPaused(this.#runtime.actor.fields(), body.message, this.#world.nameOf(from)))
+      this.#sendPacket(packet, sentBy);
   }
 
   onDisconnect(news: Disconnection): void {

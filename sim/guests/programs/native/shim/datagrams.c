@@ -136,11 +136,7 @@ static void write_controls(const struct socket *socket, const struct datagram *d
 long read_datagram(struct blocking *call, struct msghdr *message) {
   struct socket *socket = call->socket;
   while (socket->error == 0 && socket->queued == 0) {
-    if (socket->shut & INPUT_SHUT) {
-      message->msg_namelen = 0;
-      message->msg_controllen = 0;
-      return call->flags & MSG_DONTWAIT || RAW(fcntl, call->fd, F_GETFL) & O_NONBLOCK ? -EAGAIN : 0;
-    }
+    if (socket->shut & INPUT_SHUT) return is_blocking(call) ? clear_extras(message) : -EAGAIN;
     long error = await_socket(call, EPOLLIN);
     if (error < 0) return error;
   }

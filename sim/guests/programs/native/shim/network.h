@@ -64,6 +64,7 @@ struct blocking {
   struct socket *socket;
   int64_t deadline;
 };
+bool is_blocking(const struct blocking *call);
 /* Waits if the socket blocks. Returns 0 if the call should be tried again. Without events, it only waits a moment. */
 long await_socket(struct blocking *call, uint32_t events);
 long take_error(struct socket *socket);
@@ -85,6 +86,8 @@ long sys_getsockopt(const struct call *call);
 /* socket-io.c */
 /* Copies `count` bytes of the input, after its first `skip`, to the message's parts, after their first `done`. */
 void copy_input(const struct socket *socket, size_t skip, const struct msghdr *message, size_t done, size_t count);
+/* A received message has no address, ancillary data or flags. Returns 0. */
+long clear_extras(struct msghdr *message);
 long sys_sendmsg(int fd, struct socket *socket, const struct msghdr *message, int flags);
 long sys_recvmsg(int fd, struct socket *socket, struct msghdr *message, int flags);
 long sys_sendto(int fd, void *data, size_t size, int flags, void *address, socklen_t length);

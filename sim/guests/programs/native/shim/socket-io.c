@@ -85,6 +85,13 @@ void copy_input(const struct socket *socket, size_t skip, const struct msghdr *m
   }
 }
 
+long clear_extras(struct msghdr *message) {
+  message->msg_namelen = 0;
+  message->msg_controllen = 0;
+  message->msg_flags = 0;
+  return 0;
+}
+
 /* Adds what has arrived to the `done` bytes that the message has. */
 static size_t take_input(struct socket *socket, const struct msghdr *message, size_t done, int flags) {
   size_t skip = flags & MSG_PEEK ? MIN(done, socket->input.bytes) : 0;
@@ -99,9 +106,7 @@ static long read_stream(struct blocking *call, struct msghdr *message) {
   struct socket *socket = call->socket;
   if (socket->state == TCP_LISTEN) return -ENOTCONN;
   if (call->flags & MSG_OOB) return -EINVAL;
-  message->msg_namelen = 0;
-  message->msg_controllen = 0;
-  message->msg_flags = 0;
+  clear_extras(message);
   size_t total = length_of(message);
   size_t wanted = call->flags & MSG_WAITALL ? total : MIN(total, (size_t)socket->options[LOW_WATER]);
   for (size_t done = 0;;) {
@@ -123,6 +128,11 @@ static bool is_unix_stream(int fd) {
   return type == SOCK_STREAM;
 }
 
+static bool is_input_shut(int fd) {
+  struct pollfd wanted = {.fd = fd, .events = POLLRDHUP};
+  return RAW(ppoll, &wanted, 1, &(struct timespec){0}) > 0 && wanted.revents & POLLRDHUP;
+}
+
 static long receive_all_unix(struct blocking *call, struct msghdr *message) {
   bool wants_all = (call->flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL && is_unix_stream(call->fd);
   struct iovec part;
@@ -134,6 +144,7 @@ static long receive_all_unix(struct blocking *call, struct msghdr *message) {
       if (result == 0 || !wants_all || done == length_of(message)) return (long)done;
       part = rest_of(message->msg_iov, message->msg_iovlen, done);
     }
+    if (result == -EAGAIN && is_blocking(call) && is_input_shut(call->fd)) return clear_extras(message);
     if (result == -EAGAIN) result = await_socket(call, POLLIN);
     if (result < 0) return done > 0 ? (long)done : result;
   }

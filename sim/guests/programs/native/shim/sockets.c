@@ -79,9 +79,13 @@ static int64_t timeout_of(const struct blocking *call, bool receives) {
   return nanoseconds_of(&(struct timespec){timeout.tv_sec, timeout.tv_usec * MICROSECOND});
 }
 
+bool is_blocking(const struct blocking *call) {
+  return call->deadline != 0 || !(call->flags & MSG_DONTWAIT || RAW(fcntl, call->fd, F_GETFL) & O_NONBLOCK);
+}
+
 long await_socket(struct blocking *call, uint32_t events) {
   if (call->deadline == 0) {
-    if (call->flags & MSG_DONTWAIT || RAW(fcntl, call->fd, F_GETFL) & O_NONBLOCK) return -EAGAIN;
+    if (!is_blocking(call)) return -EAGAIN;
     int64_t timeout = timeout_of(call, (events & POLLIN) != 0);
     call->deadline = timeout == 0 || timeout > NEVER / 2 ? NEVER : shared->steady + timeout;
   }
