@@ -7,6 +7,7 @@ import { ProgramError } from "./errors.ts";
 import { EventLoop } from "./event-loop.ts";
 import { addressNumber, type Operation, type Report } from "./messages.ts";
 import { OutputTail } from "./output-tail.ts";
+import { firstUserOf } from "./private-layer.ts";
 import { refusalOf } from "./refusals.ts";
 import type { Sandbox } from "./sandbox.ts";
 import { Streams } from "./streams.ts";
@@ -14,10 +15,14 @@ import type { Surroundings } from "./surroundings.ts";
 import { decodeCall } from "./traced-calls.ts";
 
 export interface Launch {
-  /** The executable, as the program sees its path. */
+  /** The executable, as the program sees its path. A name without a slash is searched for on the PATH of `env`. */
   readonly path: string;
   readonly argv: readonly string[];
   readonly env: { readonly [name: string]: string };
+  /** The default is user 1000. */
+  readonly user?: { readonly uid: number; readonly gid: number; readonly groups: readonly number[] };
+  /** The working folder, which is created if it is missing. The default is /app. */
+  readonly cwd?: string;
   /** The signal for a graceful stop. */
   readonly stopSignal: number;
   /** The first process is a `sh -c` of ours, which would not pass the signal on. */
@@ -77,7 +82,7 @@ export class Boot {
     const { name, address, onInput, onStdout } = this.#world;
     this.#sandbox.setIdentity(name, address);
     const data = [name, path, ...argv, ...Object.entries(env).map((entry) => entry.join("="))];
-    this.#operations.push({
+    this.#operations.push(firstUserOf(this.#launch), {
       kind: "start",
       id: addressNumber(address),
       values: [1 + argv.length, mayPreempt, onInput !== undefined, onStdout !== undefined],

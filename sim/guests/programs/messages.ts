@@ -2,7 +2,7 @@
 
 // oxfmt-ignore
 const operations = [
-  "describe", "isolate", "mount", "unmount", "mirror", "map", "start", "kill", "lose", "signal", "accept", "connected",
+  "describe", "isolate", "owners", "user", "mirror", "map", "start", "kill", "lose", "signal", "accept", "connected",
   "fail", "data", "end", "acknowledged", "datagram", "unreachable", "synced", "stdin", "flip", "flush", "trace",
 ] as const;
 // oxfmt-ignore
@@ -15,6 +15,7 @@ export const refusals = [
   "call",
   "feature",
   "executable",
+  "folder",
   "limit",
   "spinning",
   "blocked",

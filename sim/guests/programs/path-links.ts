@@ -97,11 +97,11 @@ export function linksFor(folders: readonly string[], seen: (real: string) => str
 export const wrapperFor = (links: Links, name: string): string | undefined =>
   links.get(`${LINKS}/${name}`)?.wrapper === undefined ? undefined : `${LINKS}/${name}`;
 
-/** Creates the links below `root`. The kernel follows them, so `real` must translate their targets. */
-export function writeLinks(root: string, links: Links, real: (seen: string) => string): void {
+/** Creates the links below `root`. */
+export function writeLinks(root: string, links: Links): void {
   const { mkdirSync, symlinkSync, writeFileSync } = builtin("fs");
   for (const folder of [LINKS, UNSHIMMED]) mkdirSync(root + folder, { recursive: true });
   for (const [path, { target, wrapper }] of links)
-    if (wrapper === undefined) symlinkSync(real(target), root + path);
+    if (wrapper === undefined) symlinkSync(target, root + path);
     else writeFileSync(root + path, wrapper, { mode: 0o755 });
 }

@@ -47,6 +47,8 @@ export function refusalOf({ id, values, bytes }: Report, cpuLimitMs: number, las
           ? "If it is a script that exists, its `#!` line names a missing program, or ends with a carriage return (CRLF)."
           : "A script needs a `#!` line, and `chmod +x`.",
       );
+    case "folder":
+      return new ProgramError(`the working folder ${text} cannot be entered: ${errorText(number)}`);
     case "limit":
       return new ProgramError(`${who} exceeded the limit of ${formatCount(number)} ${text} for one instance`);
     case "spinning":

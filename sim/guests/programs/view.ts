@@ -1,45 +1,148 @@
-/** Which real path each of a program's paths means. */
+/** The mounts that make up a program's root folder. `native/common/tree.h` describes how they are used. */
 import { builtin } from "../async/machine.ts";
-import { HOME, realProcPaths, replacedPaths } from "./machine-files.ts";
+import { ProgramError } from "./errors.ts";
+import { HOME, replacedPaths } from "./machine-files.ts";
 import { isBelow, statusOf } from "./search-path.ts";
 
-/** A path as the program sees it, and the real one. */
-export type Mapping = readonly [seen: string, real: string];
-
 export const APP = "/app";
-/** Each is a folder of the instance's own, by its name in `disk`. */
-export const privateFolders: readonly Mapping[] = [
-  [APP, "app"],
-  ["/tmp", "tmp"],
-  ["/var/tmp", "tmp"],
-  [HOME, "home"],
-  ["/data", "data"],
-  ["/run", "run"],
-  ["/var/run", "run"],
-  ["/dev/shm", "shm"],
-];
+export const SHARED_MEMORY = "/dev/shm";
+/** The user and the group of a program that has no image. */
+export const USER_ID = 1000;
 
-/** A private folder hides the real one, in which a program or a runtime may be installed. Such subfolders stay visible. */
-function hiddenTrees(installed: readonly string[]): string[] {
-  const trees = installed.flatMap((path) =>
-    privateFolders.flatMap(([folder]) =>
-      folder !== APP && path.startsWith(`${folder}/`) ? `${folder}/${path.slice(folder.length + 1).split("/")[0]}` : [],
+export interface RootEntry {
+  /** Absolute, and without links. */
+  readonly path: string;
+  readonly uid: number;
+  readonly gid: number;
+  /** The permission bits. */
+  readonly mode: number;
+}
+
+/** An unpacked image, which replaces the machine's files. It is never written. */
+export interface Root {
+  readonly folder: string;
+  /** A file that is not listed belongs to root, and has its real mode. */
+  readonly entries: readonly RootEntry[];
+  /** Folders whose changes survive a switch to another root. */
+  readonly volumes?: readonly string[];
+}
+
+/** A real file or folder, of which the program changes only its own copy. */
+export interface Mount {
+  readonly path: string;
+  readonly source: string;
+  readonly isReadOnly?: boolean;
+  readonly uid?: number;
+  readonly gid?: number;
+}
+
+export interface View {
+  /** The real path of the scenario's folder. Servers and images have none. */
+  readonly project: string | undefined;
+  /** Real paths that the program needs, such as the folders on its PATH. */
+  readonly installed: readonly string[];
+  readonly root?: Root;
+  readonly mounts?: readonly Mount[];
+}
+
+/** `enum mount_flag`, in its order. */
+// oxfmt-ignore
+export const mountFlags = [
+  "empty", "readOnly", "unchecked", "keepsTimes", "unlisted", "alias", "public", "foldersOnly", "project", "fixedModes",
+  "volume",
+] as const;
+type Flag = (typeof mountFlags)[number];
+
+/** The root's path is empty, and so is the source of the machine's root. */
+export interface Layer {
+  readonly path: string;
+  readonly source: string;
+  readonly flags: readonly Flag[];
+  readonly uid: number;
+  readonly gid: number;
+}
+
+export interface Layout {
+  /** The root is first. Of two at one path, the earlier one counts. */
+  readonly layers: readonly Layer[];
+  readonly entries: readonly RootEntry[];
+  /** What the private layer starts with: folders, and links by their paths. */
+  readonly folders: readonly string[];
+  readonly links: { readonly [path: string]: string };
+}
+
+/** A path as the program sees it, and the real one. */
+type Outside = readonly [seen: string, real: string];
+
+const MAX_LINKS = 40;
+const MAX_MOUNTS = 128;
+const MACHINE: readonly Flag[] = ["readOnly", "unchecked", "keepsTimes"];
+/** Each starts empty, and hides the machine's. */
+const PRIVATE_FOLDERS = ["/tmp", "/var/tmp", HOME, "/data", "/run", SHARED_MEMORY];
+const DEVICES = ["null", "zero", "full", "random", "urandom", "tty"];
+const DEVICE_LINKS = {
+  "/dev/fd": "/proc/self/fd",
+  "/dev/stdin": "/proc/self/fd/0",
+  "/dev/stdout": "/proc/self/fd/1",
+  "/dev/stderr": "/proc/self/fd/2",
+};
+
+const layer = (path: string, source: string, flags: readonly Flag[], uid = 0, gid = uid): Layer => ({
+  path,
+  source,
+  flags,
+  uid,
+  gid,
+});
+const sticky = (path: string): RootEntry => ({ path, uid: 0, gid: 0, mode: 0o1777 });
+
+function linkTarget(path: string): string | undefined {
+  try {
+    return builtin("fs").readlinkSync(path);
+  } catch {
+    return undefined;
+  }
+}
+
+/** `path` without links and dots, as a program sees it whose root is `folder`. It need not exist. */
+export function canonicalIn(folder: string, path: string): string {
+  const [done, rest]: [string[], string[]] = [[], path.split("/")];
+  for (let links = 0, name; (name = rest.shift()) !== undefined;) {
+    if (name === "..") done.pop();
+    if (name === "" || name === "." || name === "..") continue;
+    const target = linkTarget([folder, ...done, name].join("/"));
+    if (target === undefined) done.push(name);
+    else if ((links += 1) > MAX_LINKS) throw new ProgramError(`the path ${path} leads through a loop of links`);
+    else rest.unshift(...target.split("/"));
+    if (target?.startsWith("/")) done.length = 0;
+  }
+  return `/${done.join("/")}`;
+}
+
+/** The real path that `path` means in a root. */
+export const resolveIn = (folder: string, path: string): string => folder + canonicalIn(folder, path);
+
+/** The subfolders of `folders` that lead to any of `paths`. */
+function treesOf(paths: readonly string[], folders: readonly string[]): string[] {
+  const trees = paths.flatMap((path) =>
+    folders.flatMap((folder) =>
+      path.startsWith(`${folder}/`) ? `${folder}/${path.slice(folder.length + 1).split("/")[0]}` : [],
     ),
   );
   return [...new Set(trees)];
 }
 
 /** The project's links that lead out of it, such as a shared `node_modules`. A relative one would break at /app. */
-function outwardLinks(project: string): Mapping[] {
+function outwardLinks(project: string): Outside[] {
   const { readdirSync, realpathSync } = builtin("fs");
   return readdirSync(project, { withFileTypes: true })
     .filter((entry) => entry.isSymbolicLink() && statusOf(`${project}/${entry.name}`) !== undefined)
-    .map(({ name }): Mapping => [`${APP}/${name}`, realpathSync(`${project}/${name}`)])
+    .map(({ name }): Outside => [`${APP}/${name}`, realpathSync(`${project}/${name}`)])
     .filter(([, real]) => !isBelow(real, project));
 }
 
 /** Node.js looks for packages in each parent of the project. The nearest such folder becomes /node_modules. */
-function parentPackages(project: string): Mapping[] {
+function parentPackages(project: string): Outside[] {
   const parent = builtin("path").dirname(project);
   if (parent === project) return [];
   const packages = builtin("path").join(parent, "node_modules");
@@ -48,39 +151,111 @@ function parentPackages(project: string): Mapping[] {
     : [["/node_modules", builtin("fs").realpathSync(packages)]];
 }
 
-export interface View {
-  /** The real path of the scenario's folder. Servers have none. */
-  readonly project: string | undefined;
-  /** Real paths that the program needs, such as the folders on its PATH. */
-  readonly installed: readonly string[];
+function mountLayers(mounts: readonly Mount[], root: string): Layer[] {
+  if (mounts.length > MAX_MOUNTS) throw new ProgramError(`a service can have at most ${MAX_MOUNTS} mounts`);
+  const layers = mounts.map(({ path, source, isReadOnly = false, uid = USER_ID, gid = USER_ID }) => {
+    const flags: Flag[] = isReadOnly ? ["volume", "readOnly"] : ["volume"];
+    return layer(mountPoint(root, path), builtin("fs").realpathSync(source), flags, uid, gid);
+  });
+  return layers.toReversed();
 }
 
-/** The real path that `seen` means. */
-export function translate(mappings: readonly Mapping[], seen: string): string {
-  const [from, to] = mappings.find(([folder]) => isBelow(seen, folder)) ?? ["", ""];
-  return to + seen.slice(from.length);
+function mountPoint(root: string, path: string): string {
+  const point = canonicalIn(root, path);
+  if (point === "/" || isBelow(point, "/proc")) throw new ProgramError(`nothing can be mounted at ${path}`);
+  return point;
 }
 
-/** The first match wins, in both directions. `linked` are the project's folders that were not copied. */
-export function mappingsOf(folder: string, { project, installed }: View, linked: readonly string[]): Mapping[] {
-  const outside: Mapping[] = project === undefined ? [] : [...outwardLinks(project), ...parentPackages(project)];
-  const links = linked.map((path): Mapping => [`${APP}/${path}`, `${project}/${path}`]);
-  const [app, ...others] = privateFolders.map(([seen, name]): Mapping => [seen, `${folder}/disk/${name}`]) as [Mapping];
+const deviceLayers = (): Layer[] => [
+  layer("/dev", "", ["empty", "readOnly"]),
+  layer(SHARED_MEMORY, "", ["empty"]),
+  ...DEVICES.map((name) => layer(`/dev/${name}`, `/dev/${name}`, ["readOnly"])),
+];
+
+/** The folders that lead to each mount, and those of mounts that have no source. */
+function foldersFor(layers: readonly Layer[]): string[] {
+  return layers.flatMap(({ path, source, flags }) => {
+    if (path === "" || flags.includes("alias") || flags.includes("unlisted")) return [];
+    const isOwn = flags.includes("empty") || (flags.includes("volume") && statusOf(source) === undefined);
+    return isOwn ? path : builtin("path").dirname(path);
+  });
+}
+
+function projectLayers(project: string, outside: readonly Outside[]): Layer[] {
   // Scripts in a Python virtual environment name the project by its real path.
-  const isDistinct = project !== undefined && project !== "/" && !privateFolders.some(([seen]) => seen === project);
-  const alias: Mapping[] = isDistinct ? [...links.map(([, real]): Mapping => [real, real]), [project, app[1]]] : [];
-  const trees = hiddenTrees([
-    ...installed,
-    ...(project === undefined ? [] : [project]),
-    ...outside.map(([, real]) => real),
-  ]);
+  const isDistinct = project !== "/" && !isBelow(project, APP) && !PRIVATE_FOLDERS.includes(project);
+  const isHidden = PRIVATE_FOLDERS.includes(builtin("path").dirname(project));
   return [
-    ...outside,
-    ...links,
-    app,
-    ...alias,
-    ...[...trees, ...realProcPaths].map((path): Mapping => [path, path]),
-    ...others,
-    ...replacedPaths.map((path): Mapping => [path, `${folder}/machine${path}`]),
+    layer(APP, project, ["project"], USER_ID),
+    ...outside.map(([seen, real]) => layer(seen, real, ["project"], USER_ID)),
+    ...(isDistinct ? [layer(project, APP, isHidden ? ["alias", "unlisted"] : ["alias"])] : []),
   ];
+}
+
+/** Servers keep their state and logs here. What the machine's own servers have left must not reach a run. */
+function stateLayers(needed: readonly string[]): Layer[] {
+  return [
+    ...treesOf(needed, ["/var/lib"]).map((path) => layer(path, path, MACHINE)),
+    ...["/var/lib", "/var/cache"].map((path) => layer(path, path, ["public", "keepsTimes"], USER_ID)),
+    ...["/var/log", "/var/spool"].map((path) => layer(path, path, ["public", "foldersOnly"], USER_ID)),
+  ];
+}
+
+function machineLayout(machine: string, { project, installed, mounts = [] }: View): Layout {
+  const outside = project === undefined ? [] : [...outwardLinks(project), ...parentPackages(project)];
+  const needed = [...(project === undefined ? [] : [project]), ...outside.map(([, real]) => real)];
+  const layers = [
+    layer("", "", MACHINE),
+    ...mountLayers(mounts, machine),
+    ...(project === undefined ? [layer(APP, "", ["empty"], USER_ID)] : projectLayers(project, outside)),
+    // A private folder hides the real one, in which a program or a runtime may be installed.
+    ...treesOf([...installed, ...needed], PRIVATE_FOLDERS).map((path) => layer(path, path, [...MACHINE, "unlisted"])),
+    ...PRIVATE_FOLDERS.map((path) => layer(path, "", ["empty"], USER_ID)),
+    ...stateLayers([...needed, builtin("os").homedir()]),
+    ...deviceLayers(),
+    ...replacedPaths.map((path) => layer(path, machine + path, ["readOnly", "fixedModes"])),
+    // Our folder for HOME would cover a link.
+    ...(linkTarget("/home") === undefined ? [] : [layer("/home", canonicalIn("", "/home"), MACHINE)]),
+  ];
+  const data = { path: "/data", uid: USER_ID, gid: USER_ID, mode: 0o700 };
+  return {
+    layers,
+    entries: [data, ...["/tmp", "/var/tmp", "/run/lock", SHARED_MEMORY].map(sticky)],
+    folders: [...foldersFor(layers), "/run/lock", "/var/lib", "/var/cache", "/var/log", "/var/spool"],
+    links: { ...DEVICE_LINKS, "/var/run": "../run", "/var/lock": "../run/lock" },
+  };
+}
+
+/** `kept` has the volumes of an earlier root, which still start from that root's files. */
+function imageLayout(machine: string, root: Root, mounts: readonly Mount[], kept: Layout | undefined): Layout {
+  const ours = (path: string, flags: Flag[]) => layer(path, machine + path, ["fixedModes", ...flags]);
+  const paths = (root.volumes ?? []).map((path) => mountPoint(root.folder, path));
+  const old = kept === undefined ? mountLayers(mounts, root.folder) : volumesOf(kept);
+  const own = paths.filter((path) => !old.some((one) => one.path === path));
+  const layers = [
+    layer("", root.folder, ["keepsTimes"]),
+    ...old,
+    ...own.map((path) => layer(path, root.folder + path, ["keepsTimes", "volume"])),
+    ...deviceLayers(),
+    ...["/proc", "/sys"].map((path) => ours(path, ["readOnly"])),
+    ...["hosts", "hostname", "resolv.conf", "ld.so.preload"].map((name) => ours(`/etc/${name}`, [])),
+  ];
+  const covers = layers.slice(1).toSorted((a, b) => b.path.length - a.path.length);
+  const coverOf = (path: string) => covers.find((one) => isBelow(path, one.path));
+  const isFromImage = ({ path }: RootEntry) => coverOf(path) === undefined || own.includes(coverOf(path)!.path);
+  const entries = [
+    ...root.entries.filter(isFromImage),
+    ...(kept?.entries ?? []).filter(({ path }) => old.some((one) => one === coverOf(path))),
+    sticky(SHARED_MEMORY),
+  ];
+  return { layers, entries, folders: foldersFor(layers), links: DEVICE_LINKS };
+}
+
+export const volumesOf = ({ layers }: Layout): Layer[] => layers.filter(({ flags }) => flags.includes("volume"));
+
+/** `machine` is the real folder with the files that describe the machine. */
+export function layoutOf(machine: string, view: View, earlier?: Layout): Layout {
+  if (view.root === undefined) return machineLayout(machine, view);
+  const root = { ...view.root, folder: builtin("fs").realpathSync(view.root.folder) };
+  return imageLayout(machine, root, view.mounts ?? [], earlier);
 }

@@ -19,9 +19,10 @@ def error(act):
 def show(folder):
     for name in os.listdir(folder):
         path = os.path.join(folder, name)
+        if name == "node_modules": continue
         if os.path.islink(path): print(path[2:], "->", os.readlink(path))
         elif os.path.isdir(path): print(path[2:] + "/"); show(path)
-        elif name != "node_modules": print(path[2:], "=", runs(open(path, "rb").read()))
+        else: print(path[2:], "=", runs(open(path, "rb").read()))
 def runs(data):
     text = ""
     while len(data) > 16:

@@ -1,7 +1,8 @@
 /** What a program cannot do to the real machine, with namespaces and without them. */
 import { execFileSync, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, cpSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { chmodSync, closeSync, constants, cpSync, openSync, readdirSync, readFileSync, readSync } from "node:fs";
+import { statSync, symlinkSync, writeFileSync, writeSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
@@ -9,6 +10,7 @@ import { buildFolder } from "../../../sim/guests/programs/build.ts";
 import { emptyFolder, splitbrain } from "../../cli/cli.ts";
 import { ROOT } from "../../house/source.ts";
 import { projects } from "../servers/support.ts";
+import { allowsNamespaces, inBothModes } from "./namespaces.ts";
 import { compileC, programTest, PYTHON, runCommand, stubEnv } from "./support.ts";
 
 const project = projects();
@@ -21,48 +23,88 @@ const snapshot = (folder: string) =>
 const CHANGES = `echo x >> $F; true > $F; rm $F; mv $F moved; chmod 0 $F; touch $F; truncate -s 1 $F; ln $F hard; echo x > $D/new
   mkdir $D/new; ln -s $F soft; echo x > soft; ln -s $D/new dangling; echo x > dangling; cd $D; echo x > file; cat file`;
 
-for (const [mode, SPLITBRAIN_NAMESPACES] of [
-  ["with namespaces", ""],
-  ["without namespaces", "0"],
-] as const) {
-  programTest(`${mode}, a program changes only its own view of the project, and nothing outside it`, () => {
-    stubEnv({ SPLITBRAIN_NAMESPACES, SOME_SECRET: "1" });
-    const [folder, outside] = [project({ file: "old\n", other: "" }), project({ file: "real\n" })];
-    symlinkSync(outside, join(folder, "outside"));
-    const before = [snapshot(folder), snapshot(outside)];
-    const own =
-      "pwd; echo new >> file; rm other; echo t > /tmp/t; echo h > ~/h; cat file /tmp/t ~/h; echo ${SOME_SECRET-unset}";
-    const command = `${own}; D=${outside}; F=$D/file; { ${CHANGES}; } 2>/dev/null`;
-    const expected = ["/app", "old", "new", "t", "h", "unset", "real"];
-    expect([runCommand(folder, command).output, runCommand(folder, command).output]).toEqual([expected, expected]);
-    expect([snapshot(folder), snapshot(outside)]).toEqual(before);
-  });
+inBothModes("a program changes only its own view of the project, and nothing outside it", () => {
+  stubEnv({ SOME_SECRET: "1" });
+  const [folder, outside] = [project({ file: "old\n", other: "" }), project({ file: "real\n" })];
+  symlinkSync(outside, join(folder, "outside"));
+  const before = [snapshot(folder), snapshot(outside)];
+  const own =
+    "pwd; echo new >> file; rm other; echo t > /tmp/t; echo h > ~/h; cat file /tmp/t ~/h; echo ${SOME_SECRET-unset}";
+  const command = `${own}; D=${outside}; F=$D/file; { ${CHANGES}; } 2>/dev/null`;
+  const expected = ["/app", "old", "new", "t", "h", "unset", "real"];
+  expect([runCommand(folder, command).output, runCommand(folder, command).output]).toEqual([expected, expected]);
+  expect([snapshot(folder), snapshot(outside)]).toEqual(before);
+});
 
-  programTest(
-    `${mode}, a program reaches no real socket and signals no real process`,
-    async () => {
-      stubEnv({ SPLITBRAIN_NAMESPACES });
-      let connections = 0;
-      const count = (socket: { destroy(): void }) => ((connections += 1), socket.destroy());
-      const [folder, outside, abstract] = [project(), emptyFolder(), `splitbrain-test-${process.pid}`];
-      symlinkSync(outside, join(folder, "outside"));
-      const places = [{ port: 0, host: "127.0.0.1" }, { path: join(outside, "s") }, { path: `\0${abstract}` }];
-      const servers = places.map((place) => createServer(count).listen(place));
-      onTestFinished(() => servers.forEach((server) => server.close()));
-      await Promise.all(servers.map((server) => once(server, "listening")));
-      const script = `
+inBothModes(
+  "a program reaches no real socket and signals no real process",
+  async () => {
+    let connections = 0;
+    const count = (socket: { destroy(): void }) => ((connections += 1), socket.destroy());
+    const [folder, outside, abstract] = [project(), emptyFolder(), `splitbrain-test-${process.pid}`];
+    symlinkSync(outside, join(folder, "outside"));
+    const places = [{ port: 0, host: "127.0.0.1" }, { path: join(outside, "s") }, { path: `\0${abstract}` }];
+    const servers = places.map((place) => createServer(count).listen(place));
+    onTestFinished(() => servers.forEach((server) => server.close()));
+    await Promise.all(servers.map((server) => once(server, "listening")));
+    const script = `
 import os, socket
 print(socket.socket().connect_ex(("127.0.0.1", ${(servers[0]!.address() as AddressInfo).port})) != 0)
 for name in ["outside/s", "\\0${abstract}".ljust(108, "\\0"), "\\0${abstract}"]: print(socket.socket(socket.AF_UNIX).connect_ex(name) != 0)
 try: os.kill(${process.pid}, 0)
 except ProcessLookupError: print(True)`;
-      expect(runCommand(folder, [PYTHON, "-S", "-c", script]).output).toEqual(Array(5).fill("True"));
-      await new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
-      expect(connections).toBe(0);
-    },
-    ["python3"],
-  );
-}
+    expect(runCommand(folder, [PYTHON, "-S", "-c", script]).output).toEqual(Array(5).fill("True"));
+    await new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
+    expect(connections).toBe(0);
+  },
+  ["python3"],
+);
+
+inBothModes(
+  "a program drains no real named pipe and locks no real file",
+  () => {
+    const [folder, outside] = [project({ lock: "" }), project({ lock: "" })];
+    symlinkSync(outside, join(folder, "outside"));
+    const pipes = [folder, outside].map((one) => {
+      execFileSync("mkfifo", [join(one, "pipe")]);
+      const fd = openSync(join(one, "pipe"), constants.O_RDWR | constants.O_NONBLOCK);
+      onTestFinished(() => closeSync(fd));
+      writeSync(fd, "real");
+      return fd;
+    });
+    // The kernel would refuse each of the program's locks, because these descriptors have the real ones.
+    for (const path of [folder, outside, join(folder, "lock"), join(outside, "lock")]) {
+      const fd = openSync(path, path.endsWith("lock") ? "r+" : "r");
+      onTestFinished(() => closeSync(fd));
+      const records = path.endsWith("lock") ? "; fcntl.fcntl(3, fcntl.F_OFD_SETLK, bytes([1] + [0] * 31))" : "";
+      const hold = `import fcntl; fcntl.flock(3, fcntl.LOCK_EX)${records}`;
+      execFileSync(PYTHON, ["-S", "-c", hold], { stdio: ["ignore", "ignore", "pipe", fd] });
+    }
+    const script = `
+import fcntl, os
+for folder in [".", "outside", "${outside}"]:
+    print(os.read(os.open(folder + "/pipe", os.O_RDONLY | os.O_NONBLOCK), 9))
+    fcntl.flock(os.open(folder, os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
+    fcntl.lockf(os.open(folder + "/lock", os.O_RDONLY), fcntl.LOCK_SH | fcntl.LOCK_NB)
+first, second = (os.open("lock", os.O_RDONLY) for _ in "12")
+fcntl.flock(first, fcntl.LOCK_EX | fcntl.LOCK_NB)
+try: fcntl.flock(second, fcntl.LOCK_EX | fcntl.LOCK_NB)
+except BlockingIOError: print("held")`;
+    expect(runCommand(folder, [PYTHON, "-S", "-c", script]).output).toEqual(["b''", "b''", "b''", "held"]);
+    expect(pipes.map((fd) => readSync(fd, Buffer.alloc(9)))).toEqual([4, 4]);
+  },
+  ["python3"],
+);
+
+programTest("a descriptor that the caller has open does not reach a program", () => {
+  const command = ["bash", "-c", "echo changed >&200; echo reached the end"];
+  const scenario = { version: 1, duration: "10ms", services: { one: { command, restart: "no" } } };
+  const cwd = project({ "s.yaml": JSON.stringify(scenario) });
+  const run = [process.execPath, join(ROOT, ".dist/cli.js"), "run", "s.yaml", "--no-trace", "--log-level", "info"];
+  const { stdout, stderr } = spawnSync("bash", ["-c", '"$@" 200>decoy', "bash", ...run], { cwd, encoding: "utf8" });
+  expect(stdout + stderr).toMatch(/200: Bad file descriptor[^]*reached the end/);
+  expect(readFileSync(join(cwd, "decoy"), "utf8")).toBe("");
+});
 
 /** What Docker's default profile does: these calls fail with EPERM. */
 const DENY = `
@@ -83,8 +125,14 @@ int main(int count, char **words) {
 programTest(
   "an ordinary user gets the same run as root, also where namespaces are refused, and is told so",
   () => {
-    const script =
-      "import os; open('new', 'w'); print(sorted(os.listdir()), os.getuid(), id(object()), os.urandom(4).hex()); raise SystemExit(1)";
+    const script = `
+import os
+open('new', 'w'); os.chmod('new', 0o400); os.mkdir('/var/lib/mine')
+paths = ['new', 's.yaml', '.', '/', '/tmp', '/etc/hosts', '/usr/bin/env', '/dev/null', '/var/lib/mine', 1]
+seen = [os.stat(path) for path in paths], os.listdir('/dev'), list(os.walk('/var/log')), os.access('new', os.W_OK)
+import zlib
+print(sorted(os.listdir()), os.getuid(), id(object()), os.urandom(4).hex(), zlib.crc32(str(seen).encode()))
+raise SystemExit(1)`;
     const scenario = {
       version: 1,
       name: "t",
@@ -118,6 +166,7 @@ programTest(
       expect(String(stdout), String(stderr)).not.toBe("");
       return {
         message: JSON.parse(String(stdout)).services.exits[0].message,
+        digest: JSON.parse(String(stdout)).digest as string,
         isTold: String(stderr).includes("namespaces"),
       };
     };
@@ -125,7 +174,8 @@ programTest(
     const runs = [run(undefined, undefined), run(undefined, user), run("docker", undefined), run("ubuntu", user)];
     expect(runs[0]!.message).toContain("['new', 's.yaml'] 1000 ");
     expect(runs.map(({ message }) => message)).toEqual(Array(4).fill(runs[0]!.message));
-    expect(runs.slice(2).map(({ isTold }) => isTold)).toEqual([true, true]);
+    expect(runs.map(({ digest }) => digest)).toEqual(Array(4).fill(runs[0]!.digest.slice(0, 16)));
+    expect(runs.map(({ isTold }) => isTold)).toEqual([!allowsNamespaces(), !allowsNamespaces(user), true, true]);
     expect(readdirSync(folder)).toEqual(["s.yaml"]);
   },
   ["python3"],

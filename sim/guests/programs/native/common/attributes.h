@@ -10,7 +10,7 @@ struct process_attributes {
     uint64_t soft, hard;
   } limits[RESOURCES];
   unsigned personality;
-  bool is_undumpable, has_no_new_privileges;
+  bool is_undumpable;
 };
 
 /* They are kept and reported, and do not affect the choice of a thread. */

@@ -18,11 +18,11 @@ struct request {
 enum operation {
   OP_DESCRIBE, /* Replies with RECORD_FOLDER. */
   OP_ISOLATE,  /* Enters namespaces. Replies with RECORD_RESULT. */
-  OP_MOUNT,    /* ; ; the project's folder. Replies with RECORD_RESULT. */
-  OP_UNMOUNT,
-  OP_MIRROR, /* ; ; source and target */
-  OP_MAP,    /* ; ; pairs of paths */
-  OP_START,  /* address; number of arguments, may preempt, reports inputs, has pipes; name, arguments, environment */
+  OP_OWNERS,   /* ; ; for each path: the path, user, group and mode */
+  OP_USER,     /* ; ; for the next start: working folder, user, group, further groups */
+  OP_MIRROR,   /* ; ; source and target */
+  OP_MAP,      /* ; ; for each mount: path, source, flags, user, group and device */
+  OP_START,    /* address; number of arguments, may preempt, reports inputs, has pipes; name, arguments, environment */
   OP_KILL,
   OP_LOSE,   /* enum crash; unused, whether all changes are kept */
   OP_SIGNAL, /* signal; whether a waiting shell is skipped */
@@ -80,6 +80,7 @@ enum refusal {
   REFUSED_CALL,       /* the number of a system call */
   REFUSED_FEATURE,    /* text */
   REFUSED_EXECUTABLE, /* error number, path */
+  REFUSED_FOLDER,     /* error number, working folder */
   REFUSED_LIMIT,      /* the limit, and what it counts */
   REFUSED_SPINNING,
   REFUSED_BLOCKED,   /* the number of a system call, or -1 */

@@ -3,6 +3,7 @@
  * threads has the turn, and only that thread touches this memory, so nothing here needs a lock.
  */
 #pragma once
+#include "tree.h"
 #include "attributes.h"
 #include <stdbool.h>
 #include <stddef.h>
@@ -22,7 +23,6 @@
 #define MAX_TIMERS 2048
 #define MAX_QUEUED_SIGNALS 1024
 #define MAX_PIDFDS 1024
-#define MAX_MAPPINGS 128
 #define MAX_PATH 4096
 #define SIGNALS 64
 #define MAX_PROCESSORS 1024
@@ -114,6 +114,7 @@ struct process {
   bool has_events;
   struct action actions[SIGNALS];
   struct origin origins[SIGNALS];
+  struct credentials credentials;
   char executable[MAX_PATH];
   char name[16];
 };
@@ -169,11 +170,6 @@ struct timer {
 #include "network.h"
 #include "disk.h"
 
-/* A path that starts with `from` means one that starts with `to`. The first match wins. */
-struct mapping {
-  char from[1024], to[1024];
-};
-
 struct shared {
   /* Virtual time in nanoseconds. */
   int64_t steady, wall;
@@ -211,13 +207,13 @@ struct shared {
   /* The task that has the turn. */
   int current;
   /* In each table, no slot from its count on is in use. */
-  int task_count, process_count, timer_count, mapping_count;
+  int task_count, process_count, timer_count;
   int queued_count, pidfd_count;
   int cpuid_count;
   struct cpuid {
     uint32_t leaf, subleaf, registers[4];
   } cpuids[128];
-  struct mapping mappings[MAX_MAPPINGS];
+  struct tree tree;
   struct task tasks[MAX_TASKS];
   struct timer timers[MAX_TIMERS];
   struct queued queued[MAX_QUEUED_SIGNALS];

@@ -165,7 +165,6 @@ long sys_prctl(const struct call *call) {
   case PR_GET_PDEATHSIG: return store_int(value, process->death_signal);
   case PR_GET_CHILD_SUBREAPER: return store_int(value, process->is_subreaper);
   case PR_GET_DUMPABLE: return !process->attributes.is_undumpable;
-  case PR_GET_NO_NEW_PRIVS: return process->attributes.has_no_new_privileges;
   case PR_GET_TIMERSLACK: return current_task()->attributes.timer_slack ?: TIMER_SLACK;
   case PR_SET_PDEATHSIG:
     if (value > SIGNALS) return -EINVAL;
@@ -176,13 +175,7 @@ long sys_prctl(const struct call *call) {
     if (value > 1) return -EINVAL;
     process->attributes.is_undumpable = value == 0;
     return 0;
-  case PR_SET_NO_NEW_PRIVS:
-    if (value != 1) return -EINVAL;
-    process->attributes.has_no_new_privileges = true;
-    return 0;
   case PR_SET_TIMERSLACK: current_task()->attributes.timer_slack = MAX((long)value, 0); return 0;
-  case PR_SET_KEEPCAPS:
-  case PR_CAPBSET_READ: return 0;
-  default: return -EINVAL;
+  default: return privilege_prctl(call);
   }
 }

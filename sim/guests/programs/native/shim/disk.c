@@ -6,7 +6,7 @@
 bool is_in_memory(const char *real) {
   if (!is_below(real, shared->writable_folder)) return true;
   const char *path = real + strlen(shared->writable_folder);
-  return starts_with(path, "/shm/") || starts_with(path, "/dev/shm/");
+  return starts_with(path, "/dev/shm/");
 }
 
 /* Python never syncs its cache and cannot start with a torn one, but an image usually has it already. */
@@ -120,7 +120,7 @@ long write_file(int fd, const struct stat *status, struct iovec *parts, int coun
     truncate_undos(file, written > 0 ? MAX(status->st_size, range.start + written) : status->st_size);
   update_mappings(file, range);
   if (written <= 0) return written;
-  stamp(fd, NULL);
+  stamp(fd);
   long error = flags & O_DSYNC ? sync_range(fd, range, (flags & O_SYNC) != O_SYNC) : 0;
   return error < 0 ? error : written;
 }
@@ -161,7 +161,7 @@ long sys_ftruncate(int fd, int64_t size) {
   if (size > status.st_size) error = grow(fd, &status, size, true);
   else if (size < status.st_size) error = shrink(fd, &status, size);
   else error = RAW(ftruncate, fd, size);
-  if (error == 0) stamp(fd, NULL);
+  if (error == 0) stamp(fd);
   return error;
 }
 
@@ -180,7 +180,7 @@ static long erase(int fd, const struct stat *status, struct range range, bool le
   scan_mappings(file, range);
   long error = RAW(fallocate, fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, range.start, range.end - range.start);
   if (error < 0) return error;
-  stamp(fd, NULL);
+  stamp(fd);
   if (file == NULL) return 0;
   commit_journal(shared->last_order);
   EACH_UNDO(undo, file) {
@@ -202,7 +202,7 @@ static long allocate(int fd, const struct stat *status, struct range range, int 
   if (file != NULL) file->may_have_holes = false;
   if (range.end <= status->st_size || mode & FALLOC_FL_KEEP_SIZE) return 0;
   error = grow(fd, status, range.end, false);
-  if (error == 0) stamp(fd, NULL);
+  if (error == 0) stamp(fd);
   return error;
 }
 

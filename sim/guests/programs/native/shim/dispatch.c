@@ -16,11 +16,6 @@ static inline long clear(void *target, size_t size) {
   return 0;
 }
 
-static inline long store_user_ids(const struct call *call) {
-  for (int at = 0; at < 3; at++) *(int *)POINTER(at) = USER_ID;
-  return 0;
-}
-
 static inline int64_t after_milliseconds(int ms) { return ms < 0 ? NEVER : shared->steady + ms * MILLISECOND; }
 
 static inline long select_with(const struct call *call, int64_t deadline, const uint64_t *mask) {

@@ -23,13 +23,19 @@ static char *split_first_line(char *line, char **argument) {
   return interpreter;
 }
 
-static long open_executable(int folder, const char *path) {
-  const char *real = real_path(folder, path, 0);
-  if (path[0] == '\0' && folder != AT_FDCWD) real = link_to(folder);
-  struct stat status;
-  long error = RAW(newfstatat, folder, real, &status, 0);
-  if (error == 0) error = S_ISREG(status.st_mode) ? RAW(faccessat, folder, real, X_OK) : -EACCES;
-  return error < 0 ? error : RAW(openat, folder, real, O_RDONLY | O_CLOEXEC);
+static struct place place;
+
+static long open_executable(int folder, const char *path, int flags) {
+  long error = resolve_existing(folder, path, flags, &place);
+  if (error < 0) return error;
+  error = S_ISREG(place.at.node->mode) ? check_access(place.at.node, X_OK) : -EACCES;
+  return error < 0 ? error : RAW(openat, AT_FDCWD, place.real, O_RDONLY | O_CLOEXEC);
+}
+
+const char *interpreter_path(const char *path) {
+  long error = resolve_existing(AT_FDCWD, path, 0, &place);
+  if (error < 0) refuse(REFUSED_EXECUTABLE, -error, path);
+  return place.real;
 }
 
 static long execute_image(int fd, char **arguments, char *const *environment) {
@@ -38,11 +44,15 @@ static long execute_image(int fd, char **arguments, char *const *environment) {
   if (error < 0) return error;
   struct process *process = current_process();
   static char before[MAX_PATH];
+  static struct credentials credentials;
   memcpy(before, process->executable, sizeof before);
+  credentials = process->credentials;
+  apply_executable(place.at.node);
   process->executable[0] = '\0';
   append(process->executable, sizeof process->executable, path_of(fd));
   error = RAW(execveat, SHIM_FD, "", arguments, environment, AT_EMPTY_PATH);
   memcpy(process->executable, before, sizeof before);
+  process->credentials = credentials;
   return error;
 }
 
@@ -50,7 +60,7 @@ static long execute_image(int fd, char **arguments, char *const *environment) {
 static long execute(int folder, const char *path, char **arguments, char *const *environment) {
   static char lines[MAX_SCRIPT_DEPTH + 1][FIRST_LINE_BYTES];
   for (int depth = 0; depth <= MAX_SCRIPT_DEPTH; depth++) {
-    long fd = open_executable(folder, path);
+    long fd = open_executable(folder, path, folder != AT_FDCWD ? AT_EMPTY_PATH : 0);
     if (fd < 0) return fd;
     char *line = memset(lines[depth], 0, FIRST_LINE_BYTES), *argument;
     long result = RAW(pread64, fd, line, FIRST_LINE_BYTES - 1, 0);
@@ -83,5 +93,29 @@ long sys_execve(int folder, const char *path, char *const *arguments, char *cons
   for (size_t at = 0; at < count; at++) copy[at] = arguments[at];
   long error = execute(folder, path, copy, environment);
   if (address != (long)usual) RAW(munmap, address, bytes);
+  return error;
+}
+
+static const char *search_path_in(char *const *environment) {
+  for (; *environment != NULL; environment++)
+    if (starts_with(*environment, "PATH=")) return *environment + strlen("PATH=");
+  return "";
+}
+
+long execute_first(const char *name, char *const *arguments, char *const *environment) {
+  if (contains(name, "/")) return sys_execve(AT_FDCWD, name, arguments, environment);
+  static char path[MAX_PATH];
+  long error = -ENOENT;
+  for (const char *rest = search_path_in(environment); *rest != '\0';) {
+    size_t length = 0;
+    for (; *rest != '\0' && *rest != ':'; rest++)
+      if (length < sizeof path - 1) path[length++] = *rest;
+    if (*rest == ':') rest++;
+    path[length] = '\0';
+    append(path, sizeof path, "/");
+    append(path, sizeof path, name);
+    long result = sys_execve(AT_FDCWD, path, arguments, environment);
+    if (result != -ENOENT && result != -ENOTDIR) error = result;
+  }
   return error;
 }

@@ -1,113 +1,128 @@
-/* System calls that open, create, change or remove files by their paths. */
+/* System calls that open a file or enter a folder by its path. */
 #include "shim.h"
+#include <sys/inotify.h>
 
-static void stamp_parent(int folder, const char *real) { stamp(folder, parent_of(real)); }
+#define PATH_ONLY_FLAGS (O_PATH | O_CLOEXEC | O_DIRECTORY | O_NOFOLLOW)
+/* Direct writes are not durable either, and not every file system allows them. The others are ours to carry out. */
+#define WITHHELD_FLAGS (O_DIRECT | O_NOATIME | O_CREAT | O_EXCL | O_TRUNC)
 
-static long guard_open(int folder, const char *real, int flags) {
-  if ((flags & O_ACCMODE) == O_RDONLY && (flags & (O_CREAT | O_TRUNC)) == 0) return 0;
-  long error = guard_file(folder, real, (flags & O_NOFOLLOW) == 0);
-  /* /dev/null may be written, but not changed. */
-  if (error != -ENOENT || (flags & O_CREAT) == 0) return error == -EPERM ? 0 : error;
-  /* The kernel would create the target of a dangling link, wherever that is. */
-  if (RAW(newfstatat, folder, real, &(struct stat){0}, AT_SYMLINK_NOFOLLOW) == 0) return -EROFS;
-  return (error = guard_entry(folder, real)) < 0 ? error : require_space(folder, real);
+static struct place place;
+
+static bool is_harmless_device(const struct statx *status) {
+  enum { MEMORY = 1, NUL = 3, ZERO = 5, FULL = 7, URANDOM = 9 };
+  uint32_t minor = status->stx_rdev_minor;
+  return S_ISCHR(status->stx_mode) && status->stx_rdev_major == MEMORY &&
+         (minor == NUL || minor == ZERO || (minor >= FULL && minor <= URANDOM));
 }
 
-long sys_openat(int folder, const char *path, int flags, int mode) {
-  const char *real = real_path(folder, path, 0);
-  if (flags & O_PATH) return within_limit(RAW(openat, folder, real, flags));
-  long error = guard_open(folder, real, flags);
-  if (error < 0) return error;
-  if (real != NULL && strcmp(real, "/proc/self/maps") == 0) return within_limit(open_memory_map(flags));
-  struct stat status = {0};
-  bool exists = RAW(newfstatat, folder, real, &status, 0) == 0;
-  if (S_ISFIFO(status.st_mode)) return within_limit(open_named_pipe(folder, real, flags));
-  int emulated = O_DIRECT | ((flags & O_ACCMODE) == O_RDONLY ? 0 : O_TRUNC);
-  /* Direct writes are not durable either, and not every file system allows them. */
-  long fd = within_limit(RAW(openat, folder, real, flags & ~emulated, mode));
+static int access_for(int flags) {
+  int mode = flags & O_ACCMODE;
+  return (mode != O_WRONLY ? R_OK : 0) | (mode != O_RDONLY || flags & O_TRUNC ? W_OK : 0);
+}
+
+static long check_opening(int flags) {
+  const struct node *node = place.at.node;
+  if (flags & O_CREAT && is_folder(node)) return -EISDIR;
+  if (flags & O_DIRECTORY && !is_folder(node)) return -ENOTDIR;
+  if (flags & O_PATH) return 0;
+  if (S_ISLNK(node->mode)) return -ELOOP;
+  if (is_folder(node) && access_for(flags) & W_OK) return -EISDIR;
+  bool is_device = S_ISCHR(node->mode) || S_ISBLK(node->mode);
+  if (is_device && !is_harmless_device(&place.status)) return -ENXIO;
+  long error = check_access(node, access_for(flags));
+  return error == 0 && flags & O_NOATIME && !acts_as_owner(node) ? -EPERM : error;
+}
+
+static long open_generated(int flags) {
+  struct node shown = *place.at.node;
+  long fd = S_ISLNK(shown.mode) ? -ELOOP : proc_open(place.path, flags);
   if (fd < 0) return fd;
-  skip_earlier_errors((int)fd);
-  if (!exists) journal_creation(folder, real);
-  if (!exists) stamp((int)fd, NULL), stamp_parent(folder, real);
-  else if (flags & O_TRUNC && S_ISREG(status.st_mode)) sys_ftruncate((int)fd, 0);
+  require(real_status((int)fd, "", AT_EMPTY_PATH, &place.status), "opening a file of /proc");
+  if (find_node(&place.status) == NULL) clone_node(&shown, &place.status);
   return fd;
 }
 
+static long open_existing(int flags) {
+  long error = check_opening(flags);
+  if (error < 0) return error;
+  uint32_t mode = place.at.node->mode;
+  if (place.at.node->kind == NODE_GENERATED && !S_ISDIR(mode) && !place.is_descriptor) return open_generated(flags);
+  bool truncates = flags & O_TRUNC && S_ISREG(mode);
+  /* Even a reader of a named pipe changes it. */
+  bool needs_copy = S_ISDIR(mode) || S_ISFIFO(mode) || (S_ISREG(mode) && access_for(flags) & W_OK);
+  if (needs_copy && (error = copy_up(&place, !truncates)) < 0) return error;
+  if (S_ISFIFO(mode) && place.at.node->kind != NODE_ANONYMOUS && (flags & O_PATH) == 0)
+    return open_named_pipe(AT_FDCWD, place.real, flags & ~WITHHELD_FLAGS);
+  if (truncates && (flags & O_ACCMODE) == O_RDONLY) {
+    long writer = RAW(openat, AT_FDCWD, place.real, O_WRONLY | O_CLOEXEC);
+    sys_ftruncate((int)writer, 0);
+    RAW(close, writer);
+  }
+  long fd = RAW(openat, AT_FDCWD, place.real, flags & ~WITHHELD_FLAGS);
+  if (fd >= 0 && S_ISREG(mode)) skip_earlier_errors((int)fd);
+  if (fd >= 0 && truncates && (flags & O_ACCMODE) != O_RDONLY) sys_ftruncate((int)fd, 0);
+  return fd;
+}
+
+static long create_file(int flags, uint32_t mode) {
+  long error = prepare_entry(&place);
+  if (error < 0) return error;
+  long fd = RAW(openat, AT_FDCWD, place.real, (flags & ~WITHHELD_FLAGS) | O_CREAT | O_EXCL, real_mode(mode));
+  if (fd >= 0) finish_entry(&place, mode);
+  return fd;
+}
+
+static long create_unnamed_file(int flags, uint32_t mode) {
+  if ((flags & O_ACCMODE) == O_RDONLY) return -EINVAL;
+  long error = is_folder(place.at.node) ? check_access(place.at.node, W_OK | X_OK) : -ENOTDIR;
+  if (error < 0 || (error = copy_up(&place, true)) < 0) return error;
+  long fd = RAW(openat, AT_FDCWD, place.real, flags & ~(O_DIRECT | O_NOATIME), real_mode(mode));
+  if (fd >= 0) adopt_entry(link_to((int)fd), 0, place.at.node, mode);
+  return fd;
+}
+
+long sys_openat(int folder, const char *path, int flags, int mode) {
+  if (flags & O_PATH) flags &= PATH_ONLY_FLAGS;
+  if (flags & O_CREAT && flags & O_DIRECTORY) return -EINVAL;
+  bool is_exclusive = flags & O_CREAT && flags & O_EXCL;
+  long error = resolve(folder, path, is_exclusive ? NAMES_ENTRY : flags & O_NOFOLLOW ? AT_SYMLINK_NOFOLLOW : 0, &place);
+  if (flags & O_CREAT && place.has_final_slash && (error == 0 || error == -ENOTDIR) && place.ending == ENDS_IN_NAME)
+    return -EISDIR;
+  if (error < 0) return error;
+  uint32_t file_mode = S_IFREG | ((uint32_t)mode & ALLPERMS);
+  if (place.at.node == NULL) return flags & O_CREAT ? within_limit(create_file(flags, file_mode)) : -ENOENT;
+  if (is_exclusive) return -EEXIST;
+  return within_limit((flags & O_TMPFILE) == O_TMPFILE ? create_unnamed_file(flags, file_mode) : open_existing(flags));
+}
+
 long sys_truncate(const char *path, int64_t size) {
-  long fd = sys_openat(AT_FDCWD, path, O_WRONLY | O_CLOEXEC, 0);
+  long error = size < 0 ? -EINVAL : resolve_existing(AT_FDCWD, path, 0, &place);
+  if (error < 0) return error;
+  if (!S_ISREG(place.at.node->mode) && !is_folder(place.at.node)) return -EINVAL;
+  long fd = open_existing(O_WRONLY | O_CLOEXEC);
   if (fd < 0) return fd;
   long result = sys_ftruncate((int)fd, size);
   RAW(close, fd);
   return result;
 }
 
-long sys_utimensat(int folder, const char *path, const struct timespec times[2], int flags) {
-  const char *real = real_path(folder, path, 0);
-  long error = real == NULL ? guard_descriptor(folder) : guard_file(folder, real, (flags & AT_SYMLINK_NOFOLLOW) == 0);
-  if (error < 0) return error;
-  struct timespec time = times == NULL || times[1].tv_nsec == UTIME_NOW ? timespec_of(shared->wall) : times[1];
-  if (time.tv_nsec == UTIME_OMIT) return 0;
-  return RAW(utimensat, folder, real, ((struct timespec[]){{0, UTIME_OMIT}, stored_time(time)}), flags);
+long sys_chdir(const char *path) {
+  long error = resolve_existing(AT_FDCWD, path, 0, &place);
+  if (error == 0) error = is_folder(place.at.node) ? check_access(place.at.node, X_OK) : -ENOTDIR;
+  if (error == 0) error = copy_up(&place, true);
+  return error < 0 ? error : RAW(chdir, place.real);
 }
 
-/* Any entry that is refused here exists, and is not being created. */
-static long guard_existing(int folder, const char *real) {
-  long error = guard_entry(folder, real);
-  return error == -EEXIST ? -EROFS : error;
+long sys_fchdir(int fd) {
+  long error = fd < 0 ? -EBADF : resolve_descriptor(fd, &place);
+  if (error == 0) error = is_folder(place.at.node) ? check_access(place.at.node, X_OK) : -ENOTDIR;
+  return error < 0 ? error : RAW(fchdir, fd);
 }
 
-long sys_renameat(const struct call *call) {
-  const long *a = call->arguments;
-  const char *from = real_path((int)a[0], (const char *)a[1], 0), *to = real_path((int)a[2], (const char *)a[3], 1);
-  long error = guard_existing((int)a[0], from);
-  if (error == 0) error = guard_existing((int)a[2], to);
-  if (error == 0)
-    error = journaled_rename((int)a[0], from, (int)a[2], to, call->number == SYS_renameat2 ? (unsigned)a[4] : 0);
-  if (error < 0) return error;
-  stamp_parent((int)a[0], from), stamp_parent((int)a[2], to);
-  struct stat moved;
-  if (RAW(newfstatat, a[2], to, &moved, AT_SYMLINK_NOFOLLOW) < 0 || S_ISDIR(moved.st_mode))
-    shared->has_moved_folder = true;
-  return 0;
-}
-
-long sys_linkat(int from_folder, const char *from, int to_folder, const char *to, int flags) {
-  from = real_path(from_folder, from, 0), to = real_path(to_folder, to, 1);
-  if (from == NULL) return -EFAULT;
-  /* A write through the new link would change the original. */
-  long error =
-      from[0] == '\0' ? guard_descriptor(from_folder) : guard_file(from_folder, from, flags & AT_SYMLINK_FOLLOW);
-  if (error < 0) return error == -EROFS ? -EXDEV : error;
-  if ((error = guard_entry(to_folder, to)) == 0) error = require_space(to_folder, to);
-  if (error == 0) error = RAW(linkat, from_folder, from, to_folder, to, flags);
-  if (error == 0) journal_creation(to_folder, to);
-  if (error == 0) stamp_parent(to_folder, to);
-  return error;
-}
-
-/* The kernel follows the link, so its target must be a real path. */
-long sys_symlinkat(const char *target, int folder, const char *path) {
-  target = real_path(folder, target, 0), path = real_path(folder, path, 1);
-  long error = guard_entry(folder, path);
-  if (error == 0) error = require_space(folder, path);
-  if (error == 0) error = RAW(symlinkat, target, folder, path);
-  if (error == 0) journal_creation(folder, path);
-  if (error == 0) stamp_parent(folder, path);
-  return error;
-}
-
-long pass_with_path(struct call *call, enum effect effect) {
-  int folder = (int)call->arguments[0];
-  const char *real = real_path(folder, (const char *)call->arguments[1], 0);
-  call->arguments[1] = (long)real;
-  long result = effect == READS          ? 0
-                : effect == CHANGES_FILE ? guard_file(folder, real, true)
-                                         : guard_entry(folder, real);
-  if (result == -EEXIST && call->number == SYS_unlinkat) return -EROFS;
-  bool removes = call->number == SYS_unlinkat, creates = effect == CHANGES_ENTRY && !removes;
-  if (result == 0 && creates) result = require_space(folder, real);
-  if (result == 0) result = removes ? journaled_unlink(folder, real, (int)call->arguments[2]) : pass_through(call);
-  if (result == 0 && creates) journal_creation(folder, real);
-  if (result == 0 && effect == CHANGES_ENTRY) stamp_parent(folder, real);
-  return result;
+/* A watch on a lower file would miss the program's changes, and report what the real machine does. */
+long sys_inotify_add_watch(int fd, const char *path, uint32_t mask) {
+  long error = resolve_existing(AT_FDCWD, path, mask & IN_DONT_FOLLOW ? AT_SYMLINK_NOFOLLOW : 0, &place);
+  if (error == 0) error = check_access(place.at.node, R_OK);
+  if (error == 0) error = copy_up(&place, true);
+  return error < 0 ? error : RAW(inotify_add_watch, fd, place.real, mask);
 }

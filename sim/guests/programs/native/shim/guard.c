@@ -1,48 +1,54 @@
 /*
- * Keeps a program from changing a file outside its private folder. The kernel resolves each path first, so symbolic
- * links and `..` are covered. It needs no namespace.
+ * Checks permissions against the virtual user. The real machine is protected in another way: every change is made to
+ * a path in the private layer.
  */
 #include "shim.h"
 
-static bool is_harmless_device(const char *path) {
-  static const char *const devices[] = {"/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom"};
-  for (int at = 0; at < COUNT(devices); at++)
-    if (strcmp(path, devices[at]) == 0) return true;
-  return false;
+static long check_access_of(const struct credentials *who, const struct node *node, int wanted) {
+  uint32_t mode = node->mode;
+  if (wanted & W_OK && node->is_read_only && (S_ISREG(mode) || S_ISDIR(mode) || S_ISLNK(mode))) return -EROFS;
+  /* Standard output stays usable as /dev/stdout after a change of user. */
+  if (node->kind == NODE_ANONYMOUS && (wanted & X_OK) == 0) return 0;
+  uint32_t granted = who->user.file == node->user ? mode >> 6 : is_in_group(who, node->group) ? mode >> 3 : mode;
+  bool can_run = S_ISDIR(mode) || mode & (S_IXUSR | S_IXGRP | S_IXOTH);
+  if (node->is_unchecked) granted |= R_OK | (can_run ? X_OK : 0);
+  if (has_capability(who, CAP_DAC_OVERRIDE)) granted |= R_OK | W_OK | (can_run ? X_OK : 0);
+  return (uint32_t)wanted & ~granted ? -EACCES : 0;
 }
 
-long guard_descriptor(int fd) {
-  const char *path = path_of(fd);
-  if (path[0] == '\0') return -EBADF;
-  /* Pipes and sockets have names such as `pipe:[7]`. */
-  return path[0] != '/' || is_below(path, shared->writable_folder) || starts_with(path, "/memfd:") ? 0 : -EROFS;
+long check_access(const struct node *node, int wanted) { return check_access_of(own_credentials(), node, wanted); }
+
+bool acts_as_owner(const struct node *node) {
+  return own_credentials()->user.file == node->user || is_capable(CAP_FOWNER);
 }
 
-long guard_file(int folder, const char *real, bool follows) {
-  long fd = RAW(openat, folder, real, O_PATH | O_CLOEXEC | (follows ? 0 : O_NOFOLLOW));
-  if (fd < 0) return fd;
-  long error = guard_descriptor((int)fd);
-  if (error < 0 && is_harmless_device(path_of((int)fd))) error = -EPERM;
-  RAW(close, fd);
-  return error;
+bool may_set_group_bit(uint32_t group) { return is_in_group(own_credentials(), group) || is_capable(CAP_FSETID); }
+
+long check_creation(const struct place *place) { return check_access(place->at.parent, W_OK | X_OK); }
+
+long check_removal(const struct place *place) {
+  const struct node *parent = place->at.parent, *node = place->at.node;
+  long error = check_access(parent, W_OK | X_OK);
+  if (error < 0) return error;
+  if (parent->mode & S_ISVTX && !acts_as_owner(node) && !acts_as_owner(parent)) return -EPERM;
+  /* A mounted file can be replaced, so that `sed -i` works on it. */
+  return node->is_read_only || (is_folder(node) && mount_at(place->at.hash) != NULL) ? -EBUSY : 0;
 }
 
-const char *parent_of(const char *path) {
-  static char parent[MAX_PATH];
-  parent[0] = '\0';
-  append(parent, sizeof parent - 1, path);
-  size_t end = strlen(parent);
-  while (end > 1 && parent[end - 1] == '/') end--;
-  while (end > 0 && parent[end - 1] != '/') end--;
-  parent[end] = '.', parent[end + 1] = '\0';
-  return parent;
-}
-
-long guard_entry(int folder, const char *real) {
-  if (real == NULL) return -EFAULT;
-  if (real[0] == '\0') return -ENOENT;
-  long error = guard_file(folder, parent_of(real), true);
-  /* `mkdir -p` tries to create folders that exist. */
-  if (error == -EROFS && RAW(newfstatat, folder, real, &(struct stat){0}, AT_SYMLINK_NOFOLLOW) == 0) return -EEXIST;
+long sys_faccessat(int folder, const char *path, int wanted, int flags) {
+  static struct place place;
+  static struct credentials effective;
+  if (wanted & ~(R_OK | W_OK | X_OK) || flags & ~(AT_EACCESS | AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH)) return -EINVAL;
+  struct credentials *own = own_credentials();
+  bool swaps = (flags & AT_EACCESS) == 0 && (own->user.file != own->user.real || own->group.file != own->group.real);
+  if (swaps) {
+    effective = *own;
+    own->user.file = own->user.real;
+    own->group.file = own->group.real;
+    own->effective = own->user.real == 0 ? own->permitted : 0;
+  }
+  long error = resolve_existing(folder, path, flags, &place);
+  if (error == 0) error = check_access(place.at.node, wanted);
+  if (swaps) *own = effective;
   return error;
 }

@@ -31,8 +31,16 @@ static long await_lock(int holder) {
   return error;
 }
 
+/* No real file may be locked. Returns 1 for a device, which has no private copy, so that its locks never conflict. */
+static long make_lockable(int fd) {
+  long error = fd < 0 ? -EBADF : make_private(fd);
+  return error == -EPERM ? 1 : error;
+}
+
 long sys_flock(int fd, int operation) {
-  long result = fd >= MAX_DESCRIPTORS ? -EBADF : RAW(flock, fd, operation | LOCK_NB);
+  long result = make_lockable(fd);
+  if (result != 0) return MIN(result, 0);
+  result = RAW(flock, fd, operation | LOCK_NB);
   while (result == -EAGAIN && (operation & LOCK_NB) == 0 && (result = await_lock(0)) == 0)
     result = RAW(flock, fd, operation | LOCK_NB);
   if (result == 0) wake_lock_waiters();
@@ -81,6 +89,9 @@ static long set_lock(int fd, int command, const struct flock *lock, bool waits) 
 }
 
 long lock_records(int fd, int command, struct flock *lock) {
+  long result = make_lockable(fd);
+  if (result > 0 && (command == F_GETLK || command == F_OFD_GETLK)) lock->l_type = F_UNLCK;
+  if (result != 0) return MIN(result, 0);
   if (command == F_GETLK || command == F_OFD_GETLK) return get_lock(fd, command, lock);
   bool is_own = command == F_SETLK || command == F_SETLKW;
   return set_lock(fd, is_own ? F_SETLK : F_OFD_SETLK, lock, command == F_SETLKW || command == F_OFD_SETLKW);

@@ -32,6 +32,7 @@ static struct process *copy_process(void) {
   child->group = parent->group;
   child->session = parent->session;
   child->attributes = parent->attributes;
+  child->credentials = parent->credentials;
   memcpy(child->actions, parent->actions, sizeof child->actions);
   append(child->executable, sizeof child->executable, parent->executable);
   append(child->name, sizeof child->name, parent->name);

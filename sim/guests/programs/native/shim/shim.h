@@ -8,6 +8,7 @@
 #pragma once
 #include "../common/clock.h"
 #include "../common/common.h"
+#include "files.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -256,45 +257,13 @@ long sys_writev(int fd, struct iovec *parts, int count, int64_t offset);
 
 #include "network.h"
 
-/* paths.c */
-/* The real path for a program's path, in one of two static buffers. */
-const char *real_path(int folder, const char *path, int buffer);
-/* The reverse, in place. The buffer has MAX_PATH bytes. */
-void to_program_path(char *path);
-/* The real, absolute path of a descriptor or of AT_FDCWD, in a static buffer. Empty if it has none. */
-char *path_of(int fd);
-/* "/proc/self/fd/N", in a static buffer. */
-const char *link_to(int fd);
-long sys_getcwd(char *buffer, size_t size);
-long sys_readlinkat(int folder, const char *path, char *buffer, size_t size);
-
-/* guard.c */
-/* Each returns 0 if the program may make the change, and -EROFS if it would change the real machine. */
-long guard_descriptor(int fd);
-long guard_file(int folder, const char *real, bool follows);
-/* For creating, removing or renaming an entry. A refused entry that exists gives -EEXIST. */
-long guard_entry(int folder, const char *real);
-/* In a static buffer. */
-const char *parent_of(const char *path);
-
-/* files.c, status.c, folders.c */
-long sys_openat(int folder, const char *path, int flags, int mode);
+/* proc-self.c, memory-map.c */
+/* For a path in /proc: its mode, 0 if it is not generated, or -ENOENT. */
+long proc_mode(const char *path);
+long proc_open(const char *path, int flags);
+long proc_link(const char *path, char *target);
+void proc_list(const char *path, void (*add)(const char *name, int type));
 long open_memory_map(int flags);
-long sys_truncate(const char *path, int64_t size);
-long sys_utimensat(int folder, const char *path, const struct timespec times[2], int flags);
-long sys_renameat(const struct call *call);
-long sys_linkat(int from_folder, const char *from, int to_folder, const char *to, int flags);
-long sys_symlinkat(const char *target, int folder, const char *path);
-/* Passes on a call whose first two arguments are a folder and a path. */
-enum effect { READS, CHANGES_FILE, CHANGES_ENTRY };
-long pass_with_path(struct call *call, enum effect effect);
-/* Sets the time of a file, or of `path` below the folder `fd`, to virtual time. */
-void stamp(int fd, const char *path);
-struct timespec stored_time(struct timespec time);
-long sys_fstatat(int folder, const char *path, struct stat *status, int flags);
-long sys_statx(int folder, const char *path, int flags, struct statx *status);
-long sys_statfs(const struct call *call, bool has_path);
-long sys_getdents(int fd, char *buffer, size_t size);
 
 #include "disk.h"
 

@@ -68,10 +68,10 @@ static uint64_t auxiliary_value(const Elf64_auxv_t *entry, const struct image *p
   case AT_SYSINFO_EHDR: return VDSO_ADDRESS;
   case AT_RANDOM: fill_random(top -= 16, 16); return (uint64_t)top;
   case AT_PLATFORM: return (uint64_t)push_text(MACHINE_NAME);
-  case AT_UID:
-  case AT_EUID:
-  case AT_GID:
-  case AT_EGID: return USER_ID;
+  case AT_UID: return own_credentials()->user.real;
+  case AT_EUID: return own_credentials()->user.effective;
+  case AT_GID: return own_credentials()->group.real;
+  case AT_EGID: return own_credentials()->group.effective;
   case AT_HWCAP:
   case AT_HWCAP2: return visible_features(entry->a_type, entry->a_un.a_val);
   case AT_SECURE: return 0;
@@ -109,9 +109,8 @@ static _Noreturn void start_first_process(long *stack) {
   await_turn(shared->tasks);
   install_filter();
   shared->has_filter = true;
-  require(RAW(chdir, real_path(AT_FDCWD, "/app", 0)), "entering the working directory");
-  refuse(REFUSED_EXECUTABLE, -sys_execve(AT_FDCWD, arguments[0], arguments + 1, arguments + stack[0] + 1),
-         arguments[0]);
+  become_first_user();
+  refuse(REFUSED_EXECUTABLE, -execute_first(arguments[0], arguments + 1, arguments + stack[0] + 1), arguments[0]);
 }
 
 void start(long *stack) {
@@ -126,7 +125,7 @@ void start(long *stack) {
   require(load_image(VDSO_FD, VDSO_ADDRESS, &vdso), "loading the vDSO");
   program = load(current_process()->executable, EXECUTABLE_ADDRESS);
   const struct image *loader = program.interpreter[0] == '\0' ? &program : &interpreter;
-  if (loader == &interpreter) interpreter = load(real_path(AT_FDCWD, program.interpreter, 0), INTERPRETER_ADDRESS);
+  if (loader == &interpreter) interpreter = load(interpreter_path(program.interpreter), INTERPRETER_ADDRESS);
   void *program_stack = build_stack(stack, &program, loader);
   install_handlers();
   trap_instructions();

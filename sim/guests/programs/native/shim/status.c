@@ -1,79 +1,104 @@
-/* What a program learns about files: their times, their owners and the free space. */
+/* What a program learns about files and about the free space. */
 #include "shim.h"
 #include <sys/statfs.h>
 
-/* A virtual time is stored this much later, which distinguishes it from a real one. */
-#define STORED_OFFSET (200 * 365 * 86400LL)
-#define LATEST_REAL_TIME (150 * 365 * 86400LL)
-/* A day before every run begins. */
-#define FIXED_TIME 1735603200
+#define STATUS_FLAGS (AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH | AT_NO_AUTOMOUNT | AT_STATX_SYNC_TYPE)
 
-struct timespec stored_time(struct timespec time) {
-  return (struct timespec){time.tv_sec + STORED_OFFSET, time.tv_nsec};
+static struct place place;
+
+static long find(int folder, const char *path, int flags) {
+  if (flags & ~STATUS_FLAGS) return -EINVAL;
+  return resolve_existing(folder, path == NULL && flags & AT_EMPTY_PATH ? "" : path, flags, &place);
 }
 
-void stamp(int fd, const char *path) {
-  /* Only the owner can set a time. If that fails, the file shows the fixed time. */
-  RAW(utimensat, fd, path, ((struct timespec[]){{0, UTIME_OMIT}, stored_time(timespec_of(shared->wall))}), 0);
+static int64_t shown_size(void) {
+  if (place.at.node->kind == NODE_GENERATED) return 0;
+  return is_folder(place.at.node) ? PAGE : (int64_t)place.status.stx_size;
 }
 
-/* Installed files keep their times, because Python and Java compare them with those in their caches. */
-static bool is_installed(const char *path, const char *real) {
-  return path != NULL && path[0] == '/' && (strcmp(path, real) == 0 || contains(path, "/site-packages/"));
+/* File systems count a folder's links in different ways. On ext4, 1 means that the number is unknown. */
+static uint32_t shown_links(void) {
+  if (is_folder(place.at.node)) return !place.is_descriptor || place.status.stx_nlink > 0;
+  return place.at.node->kind == NODE_PRIVATE ? place.status.stx_nlink : 1;
 }
 
-static struct timespec shown_time(struct timespec time, bool keeps_real_time) {
-  if (time.tv_sec > LATEST_REAL_TIME) return (struct timespec){time.tv_sec - STORED_OFFSET, time.tv_nsec};
-  return keeps_real_time ? time : (struct timespec){FIXED_TIME, 0};
-}
+static bool is_device(const struct node *node) { return S_ISCHR(node->mode) || S_ISBLK(node->mode); }
 
-/* Whatever the real user owns belongs to the simulated one. Under root that includes the system's files. */
-static uint32_t shown_owner(uint32_t owner) { return owner == (uint32_t)shared->real_user ? USER_ID : 0; }
+static int64_t blocks_for(int64_t size) { return (size + PAGE - 1) / PAGE * (PAGE / 512); }
 
 long sys_fstatat(int folder, const char *path, struct stat *status, int flags) {
-  const char *real = real_path(folder, path, 0);
-  long error = RAW(newfstatat, folder, real, status, flags);
+  long error = find(folder, path, flags);
   if (error < 0) return error;
-  status->st_mtim = shown_time(status->st_mtim, S_ISREG(status->st_mode) && is_installed(path, real));
-  status->st_atim = status->st_ctim = status->st_mtim;
-  status->st_gid = status->st_uid = shown_owner(status->st_uid);
-  status->st_blksize = PAGE;
-  /* MariaDB never syncs a log that is on the same device as /dev/shm. */
-  if (path != NULL && strcmp(path, "/dev/shm") == 0) status->st_dev ^= 1;
-  if (S_ISDIR(status->st_mode)) status->st_size = PAGE;
-  status->st_blocks = (status->st_size + PAGE - 1) / PAGE * (PAGE / 512);
+  if (status == NULL) return -EFAULT;
+  const struct node *node = place.at.node;
+  *status = (struct stat){
+      .st_dev = node->device,
+      .st_ino = node->inode,
+      .st_mode = node->mode,
+      .st_nlink = shown_links(),
+      .st_uid = node->user,
+      .st_gid = node->group,
+      .st_rdev = is_device(node) ? place.status.stx_rdev_major << 8 | place.status.stx_rdev_minor : 0,
+      .st_size = shown_size(),
+      .st_blksize = PAGE,
+      .st_blocks = blocks_for(shown_size()),
+      .st_atim = node->accessed,
+      .st_mtim = node->modified,
+      .st_ctim = node->changed,
+  };
   return 0;
+}
+
+static struct statx_timestamp timestamp_of(struct timespec time) {
+  return (struct statx_timestamp){.tv_sec = time.tv_sec, .tv_nsec = (uint32_t)time.tv_nsec};
 }
 
 long sys_statx(int folder, const char *path, int flags, struct statx *status) {
   /* Rust probes with null pointers. */
-  if (status == NULL) return -EFAULT;
-  struct stat plain;
-  long error = sys_fstatat(folder, path == NULL ? "" : path, &plain, flags & ~AT_STATX_SYNC_TYPE);
+  long error = status == NULL ? -EFAULT : find(folder, path, flags);
   if (error < 0) return error;
-  struct statx_timestamp time = {.tv_sec = plain.st_mtim.tv_sec, .tv_nsec = (uint32_t)plain.st_mtim.tv_nsec};
-  *status = (struct statx){.stx_mask = STATX_BASIC_STATS | STATX_BTIME, .stx_blksize = PAGE, .stx_ino = plain.st_ino};
-  status->stx_nlink = (uint32_t)plain.st_nlink, status->stx_mode = (uint16_t)plain.st_mode;
-  status->stx_uid = plain.st_uid, status->stx_gid = plain.st_gid;
-  status->stx_size = (uint64_t)plain.st_size, status->stx_blocks = (uint64_t)plain.st_blocks;
-  status->stx_atime = status->stx_btime = status->stx_ctime = status->stx_mtime = time;
-  /* The kernel's encoding of device numbers. */
-  status->stx_dev_major = plain.st_dev >> 8 & 0xfff;
-  status->stx_dev_minor = (uint32_t)((plain.st_dev & 0xff) | (plain.st_dev >> 12 & 0xfff00));
-  status->stx_rdev_major = plain.st_rdev >> 8 & 0xfff, status->stx_rdev_minor = plain.st_rdev & 0xff;
+  const struct node *node = place.at.node;
+  *status = (struct statx){
+      .stx_mask = STATX_BASIC_STATS | STATX_BTIME,
+      .stx_dev_major = node->device >> 8,
+      .stx_dev_minor = node->device & 0xff,
+      .stx_ino = node->inode,
+      .stx_mode = (uint16_t)node->mode,
+      .stx_nlink = shown_links(),
+      .stx_uid = node->user,
+      .stx_gid = node->group,
+      .stx_rdev_major = is_device(node) ? place.status.stx_rdev_major : 0,
+      .stx_rdev_minor = is_device(node) ? place.status.stx_rdev_minor : 0,
+      .stx_size = (uint64_t)shown_size(),
+      .stx_blksize = PAGE,
+      .stx_blocks = (uint64_t)blocks_for(shown_size()),
+      .stx_atime = timestamp_of(node->accessed),
+      .stx_btime = timestamp_of(node->born),
+      .stx_ctime = timestamp_of(node->changed),
+      .stx_mtime = timestamp_of(node->modified),
+  };
   return 0;
 }
 
 /* An ext4 file system of 64 GiB that is half full. */
 long sys_statfs(const struct call *call, bool has_path) {
-  struct statfs *status = (struct statfs *)call->arguments[1];
-  long error =
-      has_path ? RAW(statfs, real_path(AT_FDCWD, (const char *)call->arguments[0], 0), status) : pass_through(call);
+  long first = call->arguments[0];
+  if (!has_path && (int)first < 0) return -EBADF;
+  long error = has_path ? find(AT_FDCWD, (const char *)first, 0) : find((int)first, "", AT_EMPTY_PATH);
   if (error < 0) return error;
-  enum { EXT4 = 0xef53, BLOCKS = 1 << 24, VALID_FLAGS = 0x20 };
+  enum { EXT4 = 0xef53, PROC = 0x9fa0, BLOCKS = 1 << 24, VALID_FLAGS = 0x20 };
   unsigned long free = shared->is_disk_full ? 0 : BLOCKS / 2;
-  *status = (struct statfs){.f_type = EXT4, .f_bsize = PAGE, .f_frsize = PAGE, .f_blocks = BLOCKS, .f_bfree = free};
-  status->f_bavail = free, status->f_files = BLOCKS / 4, status->f_ffree = BLOCKS / 8;
-  status->f_namelen = 255, status->f_flags = VALID_FLAGS;
+  *(struct statfs *)call->arguments[1] = (struct statfs){
+      .f_type = place.at.node->kind == NODE_GENERATED ? PROC : EXT4,
+      .f_bsize = PAGE,
+      .f_frsize = PAGE,
+      .f_blocks = BLOCKS,
+      .f_bfree = free,
+      .f_bavail = free,
+      .f_files = BLOCKS / 4,
+      .f_ffree = BLOCKS / 8,
+      .f_namelen = 255,
+      .f_flags = VALID_FLAGS,
+  };
   return 0;
 }

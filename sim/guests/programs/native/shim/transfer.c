@@ -40,6 +40,7 @@ long sys_readv(int fd, struct iovec *parts, int count) {
   struct stat status;
   long error = fd >= MAX_DESCRIPTORS ? -EBADF : RAW(fstat, fd, &status);
   if (error < 0) return error;
+  if (S_ISREG(status.st_mode)) before_read(fd, &status);
   if (S_ISREG(status.st_mode) || count <= 0) return RAW(readv, fd, parts, count);
   if (S_ISSOCK(status.st_mode))
     return sys_recvmsg(fd, socket_with(status.st_ino), &(struct msghdr){.msg_iov = parts, .msg_iovlen = (size_t)count},
@@ -53,7 +54,9 @@ long sys_readv(int fd, struct iovec *parts, int count) {
 
 long sys_preadv(int fd, struct iovec *parts, int count, int64_t offset) {
   struct stat status;
-  if (RAW(fstat, fd, &status) == 0 && is_random_device(&status)) return sys_readv(fd, parts, count);
+  long error = RAW(fstat, fd, &status);
+  if (error == 0 && is_random_device(&status)) return sys_readv(fd, parts, count);
+  if (error == 0 && S_ISREG(status.st_mode)) before_read(fd, &status);
   return RAW(preadv, fd, parts, count, offset);
 }
 

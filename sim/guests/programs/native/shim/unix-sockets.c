@@ -11,6 +11,8 @@ struct route {
   long file;
 };
 
+static struct place place;
+
 static struct route abstract_route(int number) {
   struct route route = {.address.sun_family = AF_UNIX, .file = -1};
   append_name_number(route.address.sun_path + 1, sizeof route.address.sun_path - 1, number);
@@ -26,7 +28,7 @@ static struct route route_through(long file) {
 
 /* It is bound to a name with its number, which it keeps when its file is renamed. */
 static long bind_at(int fd, const char *real, int number) {
-  long folder = RAW(openat, AT_FDCWD, parent_of(real), O_PATH | O_CLOEXEC);
+  long folder = open_parent(real);
   if (folder < 0) return folder;
   struct route route = route_through(folder);
   append(route.address.sun_path, sizeof route.address.sun_path, "/");
@@ -39,18 +41,19 @@ static long bind_at(int fd, const char *real, int number) {
 }
 
 static long bind_path(int fd, const char *path, int number) {
-  const char *real = real_path(AT_FDCWD, path, 0);
-  if (RAW(newfstatat, AT_FDCWD, real, &(struct stat){0}, AT_SYMLINK_NOFOLLOW) == 0) return -EADDRINUSE;
-  long error = guard_entry(AT_FDCWD, real);
-  return error < 0 ? error : bind_at(fd, real, number);
+  long error = begin_entry(AT_FDCWD, path, &place);
+  if (error == 0) error = bind_at(fd, place.real, number);
+  if (error == 0) finish_entry(&place, S_IFSOCK | ACCESSPERMS);
+  return error == -EEXIST ? -EADDRINUSE : error;
 }
 
 /* The path could be that of the machine's syslog. */
 static long open_own_socket(const char *path) {
-  long file = RAW(openat, AT_FDCWD, real_path(AT_FDCWD, path, 0), O_PATH | O_CLOEXEC);
-  if (file < 0 || is_below(path_of((int)file), shared->writable_folder)) return file;
-  RAW(close, file);
-  return -ENOENT;
+  long error = resolve_existing(AT_FDCWD, path, 0, &place);
+  if (error < 0) return error;
+  if (place.at.node->kind != NODE_PRIVATE) return S_ISSOCK(place.at.node->mode) ? -ENOENT : -ECONNREFUSED;
+  error = check_access(place.at.node, W_OK);
+  return error < 0 ? error : RAW(openat, AT_FDCWD, place.real, O_PATH | O_CLOEXEC);
 }
 
 static long bind_name(int fd, const struct unix_name *name) {
@@ -159,7 +162,8 @@ long get_unix_address(const struct call *call) {
 }
 
 static struct ucred credentials_of(const struct process *process) {
-  return (struct ucred){process == NULL ? 1 : process->id, USER_ID, USER_ID};
+  if (process == NULL) return (struct ucred){1, own_credentials()->user.effective, own_credentials()->group.effective};
+  return (struct ucred){process->id, process->credentials.user.effective, process->credentials.group.effective};
 }
 
 /* `size` may be less than a whole `struct ucred`. */

@@ -30,10 +30,11 @@ static int64_t nanoseconds_of(struct timespec time) { return time.tv_sec * SECON
 /* When this mirroring and the one before made their last copies. Every write and rename sets a later change time. */
 static int64_t last_change, previous_change;
 
+/* The modification time of every copy, which any write replaces. Programs do not see it. */
+#define COPY_TIME 1000000000
+
 static bool is_copy(const struct stat *copy, const struct stat *original) {
-  bool has_same_time =
-      copy->st_mtim.tv_sec == original->st_mtim.tv_sec && copy->st_mtim.tv_nsec == original->st_mtim.tv_nsec;
-  return copy->st_mode == original->st_mode && copy->st_size == original->st_size && has_same_time &&
+  return copy->st_mode == original->st_mode && copy->st_size == original->st_size && copy->st_mtime == COPY_TIME &&
          nanoseconds_of(copy->st_ctim) <= previous_change;
 }
 
@@ -53,7 +54,7 @@ static void copy_file(int from_folder, int to_folder, const char *name, const st
   int to = (int)check(openat(to_folder, name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600), name);
   while (check(sendfile(to, from, NULL, 1 << 30), name) > 0) continue;
   check(fchmod(to, original->st_mode), name);
-  check(futimens(to, (struct timespec[]){original->st_mtim, original->st_mtim}), name);
+  check(futimens(to, (struct timespec[]){{COPY_TIME, 0}, {COPY_TIME, 0}}), name);
   struct stat copy;
   check(fstat(to, &copy), name);
   last_change = MAX(last_change, nanoseconds_of(copy.st_ctim));
@@ -80,9 +81,14 @@ static void mirror_folder(int from_parent, const char *from_name, int to_parent,
   for (int at = 0; at < count; free(entries[at++])) {
     const char *name = entries[at]->d_name;
     if (is_dots(name)) continue;
-    if (is_untouched(dirfd(to), name)) missing--;
-    else if (!exists(dirfd(from), name)) remove_tree(dirfd(to), name);
-    else mirror_entry(dirfd(from), name, dirfd(to), name), missing--;
+    if (is_untouched(dirfd(to), name)) {
+      missing--;
+    } else if (exists(dirfd(from), name)) {
+      mirror_entry(dirfd(from), name, dirfd(to), name);
+      missing--;
+    } else {
+      remove_tree(dirfd(to), name);
+    }
   }
   free(entries);
   rewinddir(from);
@@ -107,12 +113,12 @@ static void mirror_entry(int from_parent, const char *from_name, int to_parent, 
   if (S_ISLNK(original.st_mode)) copy_link(from_parent, to_parent, from_name);
   if (!S_ISDIR(original.st_mode)) return;
   mirror_folder(from_parent, from_name, to_parent, to_name);
-  check(fchmodat(to_parent, to_name, original.st_mode, 0), to_name);
-  check(utimensat(to_parent, to_name, (struct timespec[]){original.st_mtim, original.st_mtim}, 0), to_name);
+  if (copy.st_mode != original.st_mode) check(fchmodat(to_parent, to_name, original.st_mode, 0), to_name);
 }
 
 void mirror(const char *from, const char *to) {
   previous_change = last_change;
   mirror_entry(AT_FDCWD, from, AT_FDCWD, to);
   shared->has_moved_folder = false;
+  forget_tree();
 }

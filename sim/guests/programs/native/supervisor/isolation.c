@@ -1,8 +1,9 @@
 /*
- * Namespaces, where the machine allows them. They give each instance a copy-on-write view of the project, and a second
- * line of defence behind the shim: a read-only file system and no network.
+ * Namespaces, where the machine allows them. They are a second line of defence behind the shim: a read-only file system
+ * and no network. A program cannot tell whether it has them.
  */
 #include "supervisor.h"
+#include <dirent.h>
 #include <linux/capability.h>
 #include <sched.h>
 #include <sys/mount.h>
@@ -14,7 +15,7 @@
 #define RECURSIVE 0x8000
 #define READ_ONLY 1
 
-static bool has_namespaces, is_mounted;
+static bool has_namespaces;
 
 static bool write_text(const char *path, const char *format, int id) {
   int fd = open(path, O_WRONLY | O_CLOEXEC);
@@ -53,25 +54,6 @@ int enter_namespaces(void) {
   return 0;
 }
 
-/* `volatile` keeps the overlay from syncing the real disk. */
-int mount_project(const char *project) {
-  int lower = open(project, O_PATH | O_CLOEXEC);
-  if (lower < 0) return errno;
-  char options[128];
-  snprintf(options, sizeof options, "lowerdir=/proc/self/fd/%d,upperdir=disk/changes,workdir=disk/work,volatile%s",
-           lower, shared->real_user == 0 ? "" : ",userxattr");
-  is_mounted = mount("overlay", "disk/app", "overlay", 0, options) == 0;
-  int error = is_mounted ? 0 : errno;
-  check(close(lower), "close");
-  return error;
-}
-
-void unmount_project(void) {
-  bool was_mounted = is_mounted;
-  is_mounted = false;
-  if (was_mounted) check(umount2("disk/app", MNT_DETACH), "unmounting the project");
-}
-
 void unmount_all(void) {
   if (has_namespaces) check(umount2(shared->private_folder, MNT_DETACH), "unmounting the private folder");
 }
@@ -85,4 +67,16 @@ void drop_privileges(void) {
   sets[0] = (struct __user_cap_data_struct){.effective = kept, .permitted = kept};
   sets[1] = (struct __user_cap_data_struct){0};
   if (RAW(capset, &header, sets) < 0 || prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0) _exit(70);
+}
+
+/* The simulator passes on what its own caller left open, such as a shell's `200>lock`. */
+void close_inherited_descriptors(void) {
+  if (RAW(close_range, BUILD_FD + 1, ~0U, 0) == 0) return;
+  DIR *open = opendir("/proc/self/fd");
+  if (open == NULL) fail("/proc/self/fd");
+  for (struct dirent *entry; (entry = readdir(open)) != NULL;) {
+    int fd = atoi(entry->d_name);
+    if (fd > BUILD_FD && fd != dirfd(open)) close(fd);
+  }
+  closedir(open);
 }

@@ -38,6 +38,7 @@ static void prepare(const char *temporary_folder) {
   /* The stack is at the top of the address space, which has only 39 or 42 bits under some arm64 kernels. */
   errno = ENOTSUP;
   if ((uintptr_t)__builtin_frame_address(0) < MAPPINGS_TOP) fail("a kernel with addresses of fewer than 47 bits");
+  close_inherited_descriptors();
   raise_limits();
   int memory = (int)check(memfd_create("splitbrain", 0), "memfd_create");
   check(ftruncate(memory, sizeof *shared), "ftruncate");
@@ -62,17 +63,6 @@ static void prepare(const char *temporary_folder) {
 
 static char *next_text(char *text) { return text + strlen(text) + 1; }
 
-static void set_mappings(char *texts, const char *end) {
-  for (shared->mapping_count = 0; texts < end; texts = next_text(next_text(texts))) {
-    struct mapping *mapping = &shared->mappings[shared->mapping_count];
-    errno = ENAMETOOLONG;
-    if (shared->mapping_count++ == MAX_MAPPINGS || strlen(texts) >= sizeof mapping->from) fail(texts);
-    if (strlen(next_text(texts)) >= sizeof mapping->to) fail(next_text(texts));
-    strcpy(mapping->from, texts);
-    strcpy(mapping->to, next_text(texts));
-  }
-}
-
 static void add_result(int error) { add_record((struct message){.kind = RECORD_RESULT, .id = (uint32_t)error}, NULL); }
 
 static void apply(const struct message *operation, char *bytes) {
@@ -82,10 +72,10 @@ static void apply(const struct message *operation, char *bytes) {
     add_record((struct message){.kind = RECORD_FOLDER, .length = (uint32_t)strlen(folder)}, folder);
     break;
   case OP_ISOLATE: add_result(enter_namespaces()); break;
-  case OP_MOUNT: add_result(mount_project(bytes)); break;
-  case OP_UNMOUNT: unmount_project(); break;
+  case OP_OWNERS: set_owners(bytes, bytes + operation->length); break;
+  case OP_USER: set_first_user(bytes, bytes + operation->length); break;
   case OP_MIRROR: mirror(bytes, next_text(bytes)); break;
-  case OP_MAP: set_mappings(bytes, bytes + operation->length); break;
+  case OP_MAP: set_mounts(bytes, bytes + operation->length); break;
   case OP_START: start_program(operation, bytes); break;
   case OP_KILL: kill_processes(); break;
   case OP_LOSE:

@@ -1,7 +1,6 @@
 /* The uncommitted part of the journal of names, and how a crash undoes it. See `../common/disk.h`. */
 #include "supervisor.h"
 #include <sys/sendfile.h>
-#include <sys/xattr.h>
 
 static struct change {
   enum file_notice kind;
@@ -41,15 +40,6 @@ uint64_t random_commit(void) {
   return kept == 0 ? 0 : kept > count ? shared->last_order : changes[kept - 1].order;
 }
 
-static void copy_attributes(const char *from, int to) {
-  static char names[65536], value[65536];
-  ssize_t length = listxattr(from, names, sizeof names);
-  for (const char *name = names; name < names + length; name += strlen(name) + 1) {
-    ssize_t size = strncmp(name, "user.", 5) == 0 ? getxattr(from, name, value, sizeof value) : -1;
-    if (size >= 0) fsetxattr(to, name, value, (size_t)size, 0);
-  }
-}
-
 static void copy_contents(int removed, const char *path, const struct stat *status) {
   int to = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
   if (to < 0) return;
@@ -60,7 +50,6 @@ static void copy_contents(int removed, const char *path, const struct stat *stat
     while (at < hole) check(sendfile(to, from, &at, (size_t)(hole - at)), path);
   }
   check(ftruncate(to, status->st_size), path);
-  copy_attributes(link_of(from), to);
   check(close(from), "close");
   check(close(to), "close");
 }
@@ -90,7 +79,7 @@ static void restore(struct change *change, const char *path) {
   struct stat copy;
   if (lstat(path, &copy) < 0) return;
   if (!S_ISLNK(status.st_mode)) check(chmod(path, status.st_mode & 07777), path);
-  check(utimensat(AT_FDCWD, path, (struct timespec[]){status.st_atim, status.st_mtim}, AT_SYMLINK_NOFOLLOW), path);
+  move_inode(&status, &copy);
   replace_handles(&status, path);
 }
 

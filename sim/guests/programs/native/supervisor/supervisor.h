@@ -126,10 +126,16 @@ void remove_tree(int parent, const char *name);
 void mirror(const char *from, const char *to);
 
 /* isolation.c */
-/* These two return 0 or an error number. */
+/* Returns 0 or an error number. */
 int enter_namespaces(void);
-int mount_project(const char *project);
-void unmount_project(void);
 /* A mount point cannot be removed. */
 void unmount_all(void);
 void drop_privileges(void);
+void close_inherited_descriptors(void);
+
+/* tree.c */
+void set_mounts(char *texts, const char *end);
+void set_owners(char *texts, const char *end);
+void set_first_user(char *texts, const char *end);
+/* Forgets all changes, because the private layer has been restored. */
+void forget_tree(void);
