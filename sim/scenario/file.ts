@@ -111,6 +111,7 @@ export interface ScenarioFile {
   readonly services?: { readonly [name: string]: ServiceFile | undefined };
   readonly test?: string;
   readonly folder?: string;
+  readonly bootFiles?: "synced" | "unsynced";
   readonly imageDigests?: Deployment["imageDigests"];
   /** Not keys: the three above once they have been checked, and what the services' code shows. */
   readonly deployment?: Deployment;

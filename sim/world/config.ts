@@ -28,6 +28,8 @@ export interface WorldConfig {
   readonly network: NetworkConfig;
   readonly clocks: ClockConfig;
   readonly disk: DiskConfig;
+  /** Whether the files of real programs are synced when the workload starts. */
+  readonly syncsBootFiles?: boolean;
   readonly cpu: CpuConfig;
   readonly workload: WorkloadConfig;
   readonly faults: readonly FaultConfig[];

@@ -7,6 +7,7 @@ import { applyOverrides } from "../../scenario/reading/overrides.ts";
 import { demandsHarm } from "../../scenario/outcome/harm.ts";
 import { DEFECTS } from "../../scenario/services/config.ts";
 import type { Expectation, Scenario } from "../../scenario/scenario.ts";
+import { realKinds } from "../../scenario/services/kinds.ts";
 
 /**
  * Adds a random schedule to the scenario's faults. What it expects of metrics was said of its own faults, and under others
@@ -34,6 +35,12 @@ export function putUnderRandomFaults(
     items.map((value, at) => ({ path: `faults.${count + at}`, value })),
   );
   return leftOut;
+}
+
+/** Production is rarely a first boot. The key goes into the scenario, so that a failure file keeps its meaning. */
+export function assumeBootFilesSynced(document: ScenarioDocument, { deployment }: Scenario): void {
+  if (deployment?.services.some(({ kind }) => realKinds.includes(kind)) !== true) return;
+  if (valueOf(document, "bootFiles") === undefined) applyOverrides(document, [{ path: "bootFiles", value: "synced" }]);
 }
 
 /** An upper bound such as `alerts.missed: "== 0"` is meant for any faults: it is what a hunt of alerts looks for. */

@@ -3,7 +3,7 @@ import { askingForPromises } from "../../campaign/hunt/asking.ts";
 import { asOverrides, unmetBy, type Unmet } from "../../campaign/audit/audit.ts";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 import { clusterPlan } from "../../campaign/hunt/cluster.ts";
-import { putUnderRandomFaults } from "../../campaign/hunt/storm.ts";
+import { assumeBootFilesSynced, putUnderRandomFaults } from "../../campaign/hunt/storm.ts";
 import { variationsOf } from "../../campaign/hunt/variation.ts";
 import { commonScenario, type Registry } from "../../campaign/jobs/run-job.ts";
 import type { Mutant } from "../../protocol.ts";
@@ -64,6 +64,7 @@ export async function planHunt(name: string, target: HuntTarget): Promise<Planne
   const document = new ScenarioDocument(scenario.experiment?.text ?? source.text, source.file);
   applyOverrides(document, target.overrides);
   embedTables(document, (file) => readBeside(source, file));
+  assumeBootFilesSynced(document, scenario);
   const rounds = roundsOf(scenario, target.rounds, document.yaml.hasIn(["workload", "script"]));
   if (rounds > 1) applyOverrides(document, overridesForRounds(scenario, rounds));
   if (rounds > 1 && target.rounds === undefined)

@@ -82,6 +82,13 @@ export const servicesFields: { readonly [key: string]: FileShape } = {
     values: { type: "text" },
     summary: "In a failure file, the digest that each image had. A run warns if one differs.",
   },
+  bootFiles: {
+    type: "choice",
+    of: ["synced", "unsynced"],
+    summary:
+      "Whether what real programs wrote before the workload counts as synced, as on a machine that has run for a while. " +
+      "Default: `synced` in a hunt, and otherwise `unsynced`.",
+  },
   folder: {
     type: "text",
     summary: "With `services`, the folder where paths start, which programs see as /app. Default: the scenario's.",

@@ -106,7 +106,8 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
 }
 
 function refuseWithoutServices(file: ScenarioFile, reader: Reader): void {
-  for (const key of ["test", "folder", "imageDigests"]) refuseKey(reader, key, `\`${key}\` requires \`services\``);
+  for (const key of ["test", "folder", "bootFiles", "imageDigests"])
+    refuseKey(reader, key, `\`${key}\` requires \`services\``);
   for (const [at, item] of (file.faults ?? []).entries())
     if (item?.kind === "deploy" && item.isCommand !== true)
       refuseKey(reader, `faults.${at}.deploy`, "`deploy` requires `services`", "a protocol has `upgrade` instead");
@@ -214,8 +215,8 @@ function checkUnmodelled({ faults = [] }: ScenarioFile, services: readonly Servi
     for (const { name, kind, instances } of services) {
       if (!serviceKinds[kind]?.omits?.includes(item.kind) || ![name, ...instances].some((one) => named.has(one)))
         continue;
-      const message = `\`${item.kind}\` cannot affect ${name}, because damage to a real program's files is not simulated`;
-      reader.report(reader.spotOf(`faults.${at}.${item.kind}`), message, "a `crash` loses its unsynced writes");
+      const message = `\`${item.kind}\` cannot affect ${name}, because such damage to a real program's files is not simulated`;
+      reader.report(reader.spotOf(`faults.${at}.${item.kind}`), message, "use `crash` or `bitrot`");
     }
   }
 }

@@ -1,7 +1,7 @@
 /** Restarts, stops and deploys processes, and holds back the workload and the faults until a test's setup has run. */
 import { ms } from "../../kernel/time.ts";
 import type { CodeTracer, Orchestrator, ProcessNote, TriggeredFault } from "../../runtime/process.ts";
-import type { CallPins, WorkloadConfig } from "../config.ts";
+import type { CallPins, WorldConfig } from "../config.ts";
 import type { WorldEvent } from "../event.ts";
 import type { UnstartedFault } from "../faults/schedule.ts";
 import type { Postponement } from "./postponement.ts";
@@ -10,7 +10,7 @@ import type { SimulatedNode } from "./simulated-node.ts";
 interface SupervisorWorld {
   readonly now: number;
   readonly events: number;
-  readonly config: { readonly nodes: readonly string[]; readonly workload: WorkloadConfig };
+  readonly config: Pick<WorldConfig, "nodes" | "workload" | "syncsBootFiles">;
   readonly postponement: Postponement;
   readonly schedules: {
     readonly isAnyEnding: boolean;
@@ -64,6 +64,7 @@ export class Supervisor implements Orchestrator {
   readonly #signalled = new Set<number>();
   #rollouts = 0;
   #hasWorkload = true;
+  #hasArrivals = false;
 
   constructor(world: SupervisorWorld, tracer?: CodeTracer) {
     this.tracer = tracer;
@@ -102,12 +103,23 @@ export class Supervisor implements Orchestrator {
 
   start(hasWorkload: boolean): void {
     this.#hasWorkload = hasWorkload;
+    this.#syncBootFiles();
     this.#world.postponement.start();
   }
 
   /** Whether a fault or an operation that is due must not start now. */
   holds(event: Extract<WorldEvent, { readonly type: "fault" | "arrival" }>): boolean {
-    return this.#world.postponement.holds(event) || (event.type === "arrival" && !this.#hasWorkload);
+    if (this.#world.postponement.holds(event)) return true;
+    if (event.type === "fault") return false;
+    if (this.#hasWorkload && !this.#hasArrivals) this.#syncBootFiles();
+    this.#hasArrivals = true;
+    return !this.#hasWorkload;
+  }
+
+  /** Called before the first fault can start, and again at the first call. */
+  #syncBootFiles(): void {
+    const { nodes, syncsBootFiles } = this.#world.config;
+    if (syncsBootFiles === true) for (const node of nodes) this.#named(node).storage.guestFiles?.flush();
   }
 
   isKilledAt(node: string, event: string, count: number): boolean {

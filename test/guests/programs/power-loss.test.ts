@@ -1,5 +1,6 @@
 /** A crash loses what ext4 may lose with its default options, and nothing else. */
 import { expect } from "vitest";
+import { splitbrain } from "../../cli/cli.ts";
 import { projects, simulator } from "../servers/support.ts";
 import { programTest, PYTHON, stubEnv } from "./support.ts";
 
@@ -158,3 +159,39 @@ diskTest("`bitrot` flips one bit of synced data", () => {
     os.remove("synced"); os.sync()`;
   expect(afterCrash(script, { faults: [{ at: "1s", bitrot: "one" }] })[0]).toBe("1 0");
 });
+
+const SERVER = `
+import os, socket
+if not os.path.exists("/data/booted"): os.fsync(os.open("/data/booted", os.O_CREAT)); open("/data/id", "w").write("1")
+server = socket.create_server(("0.0.0.0", 80))
+while True:
+    with server.accept()[0] as client:
+        client.sendall(open("/data/id", "rb").read() if os.path.exists("/data/id") else b"")`;
+const TEST = `import assert from "node:assert";
+import net from "node:net";
+export async function client() {
+  let id = "";
+  for await (const chunk of net.connect(80, "one")) id += chunk;
+  assert.equal(id, "1");
+}`;
+
+programTest(
+  "a run names the file that a first boot loses, and a hunt takes it as synced unless `bootFiles` says otherwise",
+  async () => {
+    const scenario = {
+      version: 1,
+      services: { one: { command: [PYTHON, "-S", "-c", SERVER] } },
+      test: "./test.mjs",
+      duration: "4s",
+      workload: { clients: 1, rate: "5/s", until: "3s" },
+      faults: [{ at: "1s", for: "10ms", crash: "one" }, { random: { kinds: ["diskSlow"] } }],
+    };
+    const cwd = project({ "s.yaml": JSON.stringify(scenario), "test.mjs": TEST });
+    const run = await splitbrain(["run", "s.yaml", "--no-trace"], { cwd });
+    expect([run.code, run.stdout.replace(/\s+/g, " ")]).toEqual([1, expect.stringContaining("creation of /data/id")]);
+    const hunt = ["hunt", "s.yaml", "--runs", "1", "--workers", "1"];
+    expect((await splitbrain(hunt, { cwd })).code).toBe(0);
+    expect((await splitbrain([...hunt, "--set", "bootFiles=unsynced"], { cwd })).code).toBe(1);
+  },
+  ["python3"],
+);

@@ -54,7 +54,9 @@ const sqlite = (journal: string, synchronous: string) => ({
 serverTest(
   "PostgreSQL survives 100 power cuts, and loses commits with `synchronous_commit: off`",
   () => {
-    expectDurable(cutPower(postgres({}), "postgres", { longestMs: 900 }));
+    expectDurable(
+      cutPower(postgres({ checkpoint_timeout: "30s", max_wal_size: "2MB" }), "postgres", { longestMs: 900 }),
+    );
     expectLoss(cutPower(postgres({ synchronous_commit: "off" }), "postgres", { cuts: 8, longestMs: 900 }));
   },
   slow,

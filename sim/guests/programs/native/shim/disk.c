@@ -145,7 +145,7 @@ static long shrink(int fd, const struct stat *status, int64_t size) {
   if (error < 0) return error;
   struct file *file = track_file(fd, status);
   if (file == NULL) return 0;
-  commit_journal(shared->last_order);
+  if (size < status->st_size) commit_journal(shared->last_order);
   truncate_undos(file, size);
   update_mappings(file, WHOLE_FILE);
   if (size > 0) return 0;
@@ -159,7 +159,7 @@ long sys_ftruncate(int fd, int64_t size) {
   long error = RAW(fstat, fd, &status);
   if (error < 0) return error;
   if (size > status.st_size) error = grow(fd, &status, size, true);
-  else if (size < status.st_size) error = shrink(fd, &status, size);
+  else if (size < status.st_size || size == 0) error = shrink(fd, &status, size);
   else error = RAW(ftruncate, fd, size);
   if (error == 0) stamp(fd);
   return error;
