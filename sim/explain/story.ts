@@ -2,7 +2,8 @@
 import { hasEffect } from "../faults/kinds.ts";
 import type { Outage } from "../metrics/outages/outage.ts";
 import { LEAVES, type Annotation, type TraceEvent, type TraceSink } from "../trace/event.ts";
-import { describeRecovery } from "./disks.ts";
+import { lostFileOf, type LostFile } from "../trace/lost-files.ts";
+import { describeDisk, describeLostFiles, describeRecovery } from "./disks.ts";
 import { crashPhrase, describeFault, describeFaultEnd } from "./fault.ts";
 import { timelineText, type Timeline } from "./meaning.ts";
 import { endpointName, termName, type Names } from "./names.ts";
@@ -56,6 +57,8 @@ export class Story implements TraceSink {
   readonly #timeline: Timeline;
   /** By their sentence without the values of `groupBy`: the last moment that such events share. */
   readonly #groups = new Map<string, { readonly moment: Moment | undefined; readonly values: string[] }>();
+  /** The files that the latest crash has changed. */
+  #loss: { cause: number; node: number; files: LostFile[]; moment: Moment | undefined } | undefined;
   #nowNs = 0;
   /** Whether the protocol says who is elected. Of any other, the roles that its nodes show tell who leads. */
   #hasElections = false;
@@ -80,6 +83,8 @@ export class Story implements TraceSink {
         return this.#crash(event);
       case "boot":
         return this.#boot(event);
+      case "damage":
+        return this.#damage(event);
       case "recover":
         return this.#tell("node", event.time, event.id, `${endpointName(event.node, this.#names)} ${describeRecovery(event.name)}`, { topic: `disk.${event.name}` });
       case "fault":
@@ -169,6 +174,21 @@ export class Story implements TraceSink {
     if ((event.reason === "" && event.fault >= 0) || event.reason === LEAVES) return;
     const text = `${endpointName(event.node, this.#names)} ${crashPhrase(event.reason)}`;
     this.#tell("node", event.time, event.id, text, { effect: "crash" });
+  }
+
+  /** Only a real program's files are named, and those of one crash together. */
+  #damage(event: TraceEvent): void {
+    const { node, time, id, cause, name, reason } = event;
+    const [who, file] = [endpointName(node, this.#names), lostFileOf(event)];
+    if (reason === "bitrot" && name.startsWith("/")) return this.#tell("node", time, id, describeDisk(event, who));
+    if (file === undefined) return;
+    if (this.#loss?.cause !== cause || this.#loss.node !== node) {
+      const position = this.#moments.node.length;
+      this.#tell("node", time, id, "");
+      this.#loss = { cause, node, files: [], moment: this.#moments.node[position] };
+    }
+    this.#loss.files.push(file);
+    Object.assign(this.#loss.moment ?? {}, { text: `${who} loses ${describeLostFiles(this.#loss.files)}` });
   }
 
   #boot(event: TraceEvent): void {

@@ -272,8 +272,9 @@ class Teller {
       steps.push({ type: "suspended", ...suspended.at, lane, frames: suspended.frames, weight: WEIGHT.key });
     if (request?.replied === undefined || request.reply === undefined) return steps;
     const isTelling =
-      this.pattern === undefined || /-(write|only|response)$/.test(this.pattern) || hasGoneWrong(request);
-    const isBlamed = /^(memory-only|unsynced-response)$/.test(this.pattern ?? "") && work === this.#suspects.works[0];
+      this.pattern === undefined || /-(write|only|response|rename)$/.test(this.pattern) || hasGoneWrong(request);
+    const isBlamed =
+      /^(memory-only|unsynced-response|unsynced-rename)$/.test(this.pattern ?? "") && work === this.#suspects.works[0];
     // Its caller's step shows the response.
     if (this.works.includes(request.work) && !isBlamed) return steps;
     const weight = isBlamed

@@ -160,6 +160,42 @@ diskTest("`bitrot` flips one bit of synced data", () => {
   expect(afterCrash(script, { faults: [{ at: "1s", bitrot: "one" }] })[0]).toBe("1 0");
 });
 
+const COUNTER = `
+import os, socket
+number = int(open("/data/n").read()) if os.path.exists("/data/n") else 0
+server = socket.create_server(("0.0.0.0", 80))
+while True:
+    with server.accept()[0] as client, open("/data/n.tmp", "wb", 0) as file:
+        client.recv(999)
+        number += 1
+        file.write(b"%d" % number); os.fsync(file.fileno()); os.rename("/data/n.tmp", "/data/n")
+        client.sendall(b"HTTP/1.1 200 OK\\r\\nConnection: close\\r\\nContent-Length: 1\\r\\n\\r\\n%d" % number)`;
+
+programTest(
+  "the cause of a failure is a rename that lacks the sync of its folder",
+  async () => {
+    const scenario = {
+      version: 1,
+      services: { one: { command: [PYTHON, "-S", "-c", COUNTER] } },
+      test: "./test.mjs",
+      duration: "4s",
+      workload: { clients: 1, script: ["0s", "500ms", "2s"].map((at) => ({ at, client: "c1" })) },
+      faults: [{ at: "1s", for: "10ms", crash: "one" }],
+    };
+    const test = `import assert from "node:assert";
+      const seen = new Set();
+      export async function client() {
+        const number = await (await fetch("http://one/numbers", { method: "POST" })).text();
+        assert.ok(!seen.has(number), \`number \${number} was issued twice\`);
+        seen.add(number);
+      }`;
+    const cwd = project({ "s.yaml": JSON.stringify(scenario), "test.mjs": test });
+    const report = (await splitbrain(["run", "s.yaml", "--no-trace"], { cwd })).stdout.replace(/\s+/g, " ");
+    expect(report).toMatch(/number 2 was issued twice.*Rename lost in a crash.*the replacement of \/data\/n /);
+  },
+  ["python3"],
+);
+
 const SERVER = `
 import os, socket
 if not os.path.exists("/data/booted"): os.fsync(os.open("/data/booted", os.O_CREAT)); open("/data/id", "w").write("1")

@@ -30,6 +30,7 @@ const PRECEDENCE: readonly PatternName[] = [
   "partial-write",
   "memory-only",
   "unsynced-response",
+  "unsynced-rename",
 ];
 /** Pairs are compared, so a long run is searched only in the work that fits the assertion best. */
 const MAX_WORKS = 600;

@@ -39,6 +39,11 @@ export function* memoryOnly(work: Work, focus: Focus): Generator<Match> {
     );
     const crash = faults.findLast(({ from }) => from.event <= interruption.event);
     if (!isSynced && crash?.losesData === true) yield { name: "unsynced-response", works: [work], roles: {} };
+    // A later sync would have committed its rename.
+    const lastSync = syncs.findLast(({ node, event }) => node === work.node && event < interruption.event);
+    const isUndone = crash?.lostFiles?.some(({ lost }) => lost === "replacement") === true;
+    if (isSynced && isUndone && (lastSync?.event ?? 0) < appliedAt(request))
+      yield { name: "unsynced-rename", works: [work], roles: {} };
     return;
   }
   const isStored = (one: Exchange): boolean =>

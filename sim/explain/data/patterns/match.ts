@@ -18,6 +18,7 @@ export type PatternName =
   | "unsynced-write"
   | "memory-only"
   | "unsynced-response"
+  | "unsynced-rename"
   | "lost-write"
   | "failover-loss"
   | "replica-lag";
