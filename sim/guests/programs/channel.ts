@@ -42,7 +42,7 @@ export class Channel {
 
   /** Lets the threads continue that wait at fault points. */
   release(boot: Boot): void {
-    for (const thread of this.#waitingThreads.splice(0)) boot.onSynced(thread, false);
+    for (const thread of this.#waitingThreads.splice(0)) boot.onSynced(thread, undefined);
   }
 
   onReport({ kind, id, values: [isOfSdk, thread], bytes }: Report): void {
