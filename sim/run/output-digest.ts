@@ -6,7 +6,9 @@ import { realKinds } from "../scenario/services/kinds.ts";
 import type { Annotation, TraceSink } from "../trace/event.ts";
 
 export const hasRealPrograms = ({ deployment, protocol }: Scenario): boolean =>
-  deployment?.services.some(({ kind }) => realKinds.includes(kind)) === true || commandOf(protocol) !== undefined;
+  deployment?.services.some(({ kind }) => realKinds.includes(kind)) === true ||
+  typeof deployment?.test === "object" ||
+  commandOf(protocol) !== undefined;
 
 const encoder = new TextEncoder();
 

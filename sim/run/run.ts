@@ -409,7 +409,7 @@ export class Run {
   }
 
   #judgeServices(services: ServicesJudge, own: readonly ExpectationResult[], { metrics }: Facts): ExpectationResult[] {
-    const all = services.expectations(own, metrics, this.#isOver && !this.#isStopped);
+    const all = services.expectations(own, metrics, this.#isOver && !this.#isStopped, (other) => run(other, { history: false, isSearching: true }).result);
     if (services.finalReads === undefined || verdictOf(all) !== "pass") return all;
     const judged = this.scenario.expect.map((one, index) => [one, own[index] as ExpectationResult] as const);
     const unanswered = judgeAnswers(metrics, this.#metrics.tallies, judged, true);

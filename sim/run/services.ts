@@ -20,6 +20,7 @@ import type {
 import { SOMETIMES, type Annotation, type TraceEvent, type TraceSink } from "../trace/event.ts";
 import { outsiders } from "../world/endpoints.ts";
 import type { TimedNote } from "../world/node/supervisor.ts";
+import { judgeRecords, namedAssertions, warningsOfRecords } from "./assertions.ts";
 import { clusterAccount, mayHaveAccount, type Verdicts } from "./cluster-account.ts";
 import { MAX_LINE_LENGTH, placeIn, summaryOf } from "./error-summary.ts";
 import { exitText, failedRestartText } from "./findings.ts";
@@ -30,6 +31,7 @@ import type { TestAftermath } from "./oversights.ts";
 import { defectsIn, programErrorsOf, withFirstDefect } from "./program-errors.ts";
 import { statementsOf } from "./statements.ts";
 import { commonErrors, TestCalls, type Call } from "./test-calls.ts";
+import { failsRun, judgeCommands, warningsOfCommands, type CommandsRun, type Rerun } from "./test-commands.ts";
 
 type NoteOf<Type extends TimedNote["type"]> = Extract<TimedNote, { readonly type: Type }>;
 type Failed = NoteOf<"failed">;
@@ -176,8 +178,12 @@ export class ServicesJudge implements TraceSink {
     );
   }
 
+  get #run(): CommandsRun {
+    return { scenario: this.#scenario, notes: this.#allNotes(), firstFaultNs: this.#calls.firstFaultNs };
+  }
+
   #failure(stage: Failed["stage"]): Failed | undefined {
-    if (stage !== "check") return this.#notes("failed").find((note) => note.stage === stage);
+    if (stage !== "check") return this.#notes("failed").find((one) => one.stage === stage && failsRun(one, this.#run));
     const last = this.#checks.at(-1);
     return last?.type === "failed" && this.#isComplete && !this.#hasRaced(last) ? last : undefined;
   }
@@ -193,7 +199,12 @@ export class ServicesJudge implements TraceSink {
   }
 
   /** `own` are the results of the scenario's `expect`. Services have no invariants, so a pass of those is left out. */
-  expectations(own: readonly ExpectationResult[], metrics: MetricValues, isComplete: boolean): ExpectationResult[] {
+  expectations(
+    own: readonly ExpectationResult[],
+    metrics: MetricValues,
+    isComplete: boolean,
+    rerun: Rerun,
+  ): ExpectationResult[] {
     this.#isComplete = isComplete;
     this.#wasUnreachable = (metrics["operations.invoked"] ?? 0) > 0 && metrics["operations.ok"] === 0;
     const jobs = judgeJobs(this.#allNotes(), summaryOf);
@@ -201,7 +212,8 @@ export class ServicesJudge implements TraceSink {
     const test = this.#judgeTest(metrics["operations.invoked"] ?? 0, metrics["operations.ok"] ?? 0);
     return [
       ...this.#judgeStartup(),
-      ...test,
+      ...judgeCommands(test, this.#run, rerun),
+      ...judgeRecords(this.#allNotes()),
       ...this.#judgeAwaits(),
       ...own
         .filter(({ name, verdict }) => name !== "invariants" || verdict === "fail")
@@ -448,6 +460,8 @@ export class ServicesJudge implements TraceSink {
       ...unsettled.slice(0, MAX_WARNINGS),
       ...adviceOnPorts(this.#allNotes()).slice(0, MAX_WARNINGS),
       ...defaultsThatMattered(this.#allNotes()),
+      ...warningsOfCommands(this.#run),
+      ...warningsOfRecords(this.#allNotes()),
     ];
   }
 
@@ -479,6 +493,7 @@ export class ServicesJudge implements TraceSink {
       ...(account && { account }),
       errors: commonErrors(this.#calls.all).map((error) => ({ message: summaryOf(error), count: error.count })),
       delayNs: this.#delayNs,
+      ...namedAssertions(this.#allNotes()),
       assertions: this.#clientAssertions + (last?.type === "passed" ? last.assertions : 0),
       caught: [...new Set(this.#caught.map(({ stack }) => placeIn(stack) ?? "an unknown place"))],
       faultFreeCalls: this.#calls.faultFree.length - this.#calls.faultFreeFailures.length,

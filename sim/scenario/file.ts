@@ -10,6 +10,7 @@ import type { ExperimentFile, StopFile } from "./experiment/experiment.ts";
 import type { stepKinds } from "./format/explore.ts";
 import type { ExploreConfig } from "./scenario.ts";
 import type { CodeFacts, Deployment } from "./services/config.ts";
+import type { TestFile } from "./services/test-commands.ts";
 import type { ServiceFile } from "./services/read.ts";
 import type { Comparison } from "./reading/leaves.ts";
 
@@ -109,7 +110,7 @@ export interface ScenarioFile {
   readonly description?: string;
   readonly protocol?: string;
   readonly services?: { readonly [name: string]: ServiceFile | undefined };
-  readonly test?: string;
+  readonly test?: string | TestFile;
   readonly folder?: string;
   readonly bootFiles?: "synced" | "unsynced";
   readonly imageDigests?: Deployment["imageDigests"];

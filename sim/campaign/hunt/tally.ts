@@ -1,6 +1,7 @@
 /** What a campaign adds up to, outcome by outcome in the order of their jobs. */
 import { sumOutages, type GradedOutages } from "../jobs/graded-outages.ts";
 import type { Failure, Job, Operations, Outcome, OutcomeKind } from "../jobs/job.ts";
+import { AssertionTally, type AssertionTotal } from "./assertions.ts";
 
 /** A failure, with the first run that showed it and how many did. Of what breaks in one run, the first thing is its failure. */
 export interface FoundFailure extends Failure {
@@ -48,6 +49,7 @@ export interface HuntReport {
   readonly unchecked?: readonly UncheckedRuns[] | undefined;
   /** By the key of each finding: its text in the first run that had it. */
   readonly findings?: { readonly [key: string]: { readonly text: string; readonly seed: number } } | undefined;
+  readonly assertions?: readonly AssertionTotal[] | undefined;
   /** In how many runs each thing was come by. */
   readonly covered: { readonly [what: string]: number };
   readonly withoutVerdict: readonly MissingVerdict[];
@@ -74,6 +76,7 @@ export class Tally {
   readonly #missing = new Map<string, MissingVerdict>();
   readonly #unchecked = new Map<string, UncheckedRuns>();
   readonly #findings = new Map<string, { text: string; seed: number }>();
+  readonly #assertions = new AssertionTally();
   #operations: Operations | undefined;
   #outages: GradedOutages | undefined;
   #acted: Acted | undefined;
@@ -103,6 +106,7 @@ export class Tally {
     if (outcome.acted !== undefined) this.#acted = { runs: (this.#acted?.runs ?? 0) + (outcome.acted > 0 ? 1 : 0), times: (this.#acted?.times ?? 0) + outcome.acted };
     for (const { key, text } of outcome.findings ?? [])
       if (!this.#findings.has(key)) this.#findings.set(key, { text, seed: outcome.seed });
+    this.#assertions.add(outcome.assertions);
     this.#noteUnchecked(outcome);
     this.#fail(outcome, job);
     if (outcome.kind !== "pass" && outcome.kind !== "fail") this.#miss(outcome);
@@ -121,6 +125,7 @@ export class Tally {
       ...(this.#hasFinishedWork && this.#firstUnfinished !== undefined && { partlyUnfinished: { runs: this.#unfinishedRuns, first: this.#firstUnfinished } }),
       ...(this.#unchecked.size > 0 && { unchecked: [...this.#unchecked.values()] }),
       ...(this.#findings.size > 0 && { findings: Object.fromEntries(this.#findings) }),
+      ...this.#assertions.report(),
       covered: Object.fromEntries([...this.#covered].sort(byName)),
       withoutVerdict: [...this.#missing.values()],
       ...(this.#operations !== undefined && { operations: this.#operations }),

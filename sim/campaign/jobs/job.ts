@@ -1,5 +1,6 @@
 /** What a campaign is made of, as plain data that goes to workers and files: its plan, its jobs, and their outcomes. */
 import type { Finding } from "../../run/findings.ts";
+import type { AssertionCount } from "../../runtime/assertions.ts";
 import type { GradedOutages } from "./graded-outages.ts";
 import type { VerdictKind } from "../../check/verdict.ts";
 import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
@@ -100,6 +101,8 @@ export interface Outcome {
   readonly unchecked?: readonly { readonly name: string; readonly text: string }[] | undefined;
   /** With `services`: what fails no run, such as a crash. `covered` has each key too. */
   readonly findings?: readonly Finding[] | undefined;
+  /** With `services`: the named assertions in their code. */
+  readonly assertions?: readonly AssertionCount[] | undefined;
   /** What the run came by: moments, and whatever else is counted as covered. */
   readonly covered: readonly string[];
   readonly metrics: { readonly [name: string]: number | null };

@@ -134,6 +134,7 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
     ...(unfinished !== undefined && { unfinished }),
     ...(unchecked.length > 0 && { unchecked }),
     ...(findings.length > 0 && { findings }),
+    ...(result.services?.namedAssertions !== undefined && { assertions: result.services.namedAssertions }),
     ...(outages !== undefined && { outages }),
     ...(scenario.mutant !== undefined && { acted: coverage.acted }),
     ...(verdict === "unknown" && !isEndless && { message: openText(result) }),

@@ -9,7 +9,7 @@ export function startsServers({ text, file, overrides, module }: CampaignPlan, k
   if (module === undefined) return false;
   const document = new ScenarioDocument(text, file);
   applyOverrides(document, overrides);
-  if (document.yaml.has(COMPOSE)) return true;
+  if (document.yaml.has(COMPOSE) || typeof document.yaml.toJS()?.test === "object") return true;
   const services: object[] = Object.values(document.yaml.toJS()?.services ?? {});
   return services.some((service) => [...kinds, "image", "build"].some((key) => key in Object(service)));
 }

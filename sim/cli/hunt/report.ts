@@ -6,6 +6,7 @@ import { uncheckedText } from "../../explain/unchecked.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import { shellQuoted } from "../program.ts";
 import type { ReportStyle } from "../run/report.ts";
+import { assertionLines } from "./assertions.ts";
 import { briefReport, checkedText, testEvidence } from "./brief.ts";
 import { missingSentence } from "./missing.ts";
 import { whyUntested, type HuntFailure, type HuntResult } from "./result.ts";
@@ -15,11 +16,12 @@ import { cpuText } from "../cpu-time.ts";
 
 /** `isVerbose`: with the coverage, which uses the protocol's internal names. */
 export function formatHunt(result: HuntResult, style: ReportStyle, isVerbose = false): string {
+  const assertions = (): string => section("Assertions", assertionLines(result.assertions ?? [], style, isVerbose), style);
   if (result.verdict === "pass" && !isVerbose) {
     const brief = briefReport(result, conclusion(result, style), summaryLine(result), style);
-    return result.audit === undefined ? brief : `${auditSection(result, style)}\n\n${brief}`;
+    return [result.audit === undefined ? "" : auditSection(result, style), assertions(), brief].filter((text) => text !== "").join("\n\n");
   }
-  const sections = [header, conclusion, failures, withoutVerdict, missing, auditSection, runs, ...(isVerbose ? [faults, statements, events, conditions, unreached] : []), untested];
+  const sections = [header, conclusion, failures, withoutVerdict, missing, auditSection, assertions, runs, ...(isVerbose ? [faults, statements, events, conditions, unreached] : []), untested];
   return [...sections.map((one) => one(result, style)).filter((text) => text !== ""), summaryLine(result)].join("\n\n");
 }
 

@@ -4,6 +4,7 @@ import type { VerdictKind } from "../../check/verdict.ts";
 import { CONFIDENCE, failureRateBound } from "../../campaign/hunt/evidence.ts";
 import { expectationName, type AuditedMutant } from "../../campaign/audit/audit.ts";
 import type { Operations, OutcomeKind } from "../../campaign/jobs/job.ts";
+import type { AssertionTotal } from "../../campaign/hunt/assertions.ts";
 import { statementCoverage, type StatementCoverage } from "../../campaign/hunt/statements.ts";
 import type { Acted } from "../../campaign/hunt/tally.ts";
 import { rulesOf } from "../../campaign/audit/rules.ts";
@@ -64,6 +65,8 @@ export interface HuntResult {
   readonly rulesNeverReached: readonly string[];
   /** With `services`: the statements that they sent, and in how many runs each was interrupted. */
   readonly statements?: readonly StatementCoverage[] | undefined;
+  /** With `services`: each named assertion in their code, with how often it held. */
+  readonly assertions?: readonly AssertionTotal[] | undefined;
   /** Kinds of faults in the protocol's phases, `crash @ election.won`, and in how many runs each was met. */
   readonly phases: { readonly [fault: string]: number };
   /** With a mutant: in how many runs its mistake acted, and how often. */
@@ -211,6 +214,7 @@ export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenera
     rulesNeverReached: [],
     phases: coveredBy(report, "fault"),
     ...(protocol === SERVICES && { statements: statementCoverage(report.covered) }),
+    ...(report.assertions !== undefined && { assertions: report.assertions }),
     ...(report.acted !== undefined && { acted: report.acted }),
     ...(isGenerated && generatedChecks(report)),
     leftOut: [],

@@ -9,6 +9,7 @@ export function refuseStoredCommands(
   isAllowed: boolean,
 ): void {
   const names = deployment?.services.filter(({ kind }) => kind === "command").map(({ name }) => name) ?? [];
+  if (typeof deployment?.test === "object") names.push("the test");
   if (commandOf(protocol) !== undefined) names.push(protocolName);
   if (names.length === 0 || isAllowed) return;
   throw inputError(

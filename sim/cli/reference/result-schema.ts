@@ -93,10 +93,11 @@ const services = object({
   errors: listOf(object({ message: text, count })),
   delayNs: nanoseconds("By how much a late `setup` postponed the workload, the faults and the end."),
   assertions: count,
+  namedAssertions: { ...listOf(object({ kind: { enum: ["always", "sometimes", "reachable", "unreachable"] }, name: text, held: count, failed: count, place: text, isOptional: { const: true } }, ["place", "isOptional"])), description: "How often each named assertion of the programs was true and false." },
   caught: { ...listOf(text), description: "Where assertions failed that the test caught." },
   faultFreeCalls: count,
   faultsDuringCalls: count,
-}, ["failedRestarts", "programErrors", "account", "delayNs", "assertions", "caught", "faultFreeCalls", "faultsDuringCalls"]);
+}, ["failedRestarts", "programErrors", "account", "delayNs", "assertions", "namedAssertions", "caught", "faultFreeCalls", "faultsDuringCalls"]);
 
 const cost = object({
   currency: { type: "string" },

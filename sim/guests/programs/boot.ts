@@ -164,7 +164,7 @@ export class Boot {
     if (kind === "output") this.#onOutput(bytes);
     else if (kind === "stdout") this.#world.onStdout?.(this.#stdoutDecoder.decode(bytes, { stream: true }));
     else if (kind === "input") this.#world.onInput?.(String(bytes));
-    else if (kind === "assertion" || kind === "xml") this.#world.onChannel?.(report);
+    else if (kind === "assert" || kind === "xml") this.#world.onChannel?.(report);
     else if (kind === "sync") this.#onSync(id, report.values[0]);
     else if (kind === "call") this.#onCall?.(decodeCall(report));
     else if (kind === "exited") {

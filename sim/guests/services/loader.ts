@@ -2,10 +2,13 @@
 import type { CodeFacts, Deployment, DeploymentLoader, ServiceConfig } from "../../scenario/services/config.ts";
 import type { TestInterface } from "../../scenario/services/config.ts";
 import type { Composed, ComposeRequest } from "../../scenario/services/composed.ts";
+import { serviceOfTest } from "../../scenario/services/test-commands.ts";
 import { builtin } from "../async/machine.ts";
 import { composed } from "../compose/services.ts";
 import type { JobResult } from "../programs/job-cache.ts";
 import { factsOf } from "./code-facts.ts";
+import { problemWithTemplate } from "./commands/template.ts";
+import { declaredIn, runsCommands } from "./declared.ts";
 import type { OpenService, ServiceKind } from "./kind.ts";
 import { kinds } from "./kinds.ts";
 import { testInterfaceOf } from "./test-interface.ts";
@@ -38,6 +41,10 @@ export class Loader implements DeploymentLoader {
     return this.workspace(folder).problemWith(path, mayBeFolder);
   }
 
+  problemWithTemplate(folder: string, path: string): string | undefined {
+    return problemWithTemplate(this.workspace(folder).resolve(path), path);
+  }
+
   interfaceOf(folder: string, test: string, isAsked: boolean): TestInterface | undefined {
     const workspace = this.workspace(folder);
     if (workspace.problemWith(test, false) !== undefined) return undefined;
@@ -56,14 +63,18 @@ export class Loader implements DeploymentLoader {
     return this.#opened.get(key) as OpenService;
   }
 
-  load({ folder, services, test, releases }: Deployment): CodeFacts {
+  load(deployment: Deployment): CodeFacts {
+    const { folder, services, test, releases } = deployment;
     const workspace = this.workspace(folder);
     for (const service of services) this.open(service, workspace);
+    if (typeof test === "object") this.open(serviceOfTest(test), workspace);
+    const declared = runsCommands(deployment) ? declaredIn(workspace) : undefined;
     const programs = services.filter(({ kind }) => kind === "run").map(({ spec }) => spec as string);
     const facts = [...programs, ...releases].map((entry) => factsOf(workspace.program(entry)));
-    const tested = test === undefined ? [] : factsOf(workspace.testProgram(test)).sometimes;
+    const tested = typeof test === "string" ? factsOf(workspace.testProgram(test)).sometimes : [];
     return {
-      faultPoints: [...new Set(facts.flatMap(({ faultPoints }) => faultPoints))],
+      faultPoints: [...new Set([...facts, declared].flatMap((one) => one?.faultPoints ?? []))],
+      hasHiddenFaultPoints: declared?.usesChannel === true || services.some(({ container }) => container !== undefined),
       sometimes: [...new Set([...facts.flatMap(({ sometimes }) => sometimes), ...tested])],
       usesDisk: facts.some(({ usesDisk }) => usesDisk) || services.some(({ kind }) => kind === "command"),
     };

@@ -7,9 +7,11 @@ import { SIGTERM, SOCKETS, type Orchestrator, type SocketLayer } from "../../run
 import { isSuccess } from "../../runtime/program-error.ts";
 import { ProcessExit } from "../../runtime/thrown.ts";
 import { CALL, ELECTED, LOADER, SERVICES, type DeploymentOptions } from "../../scenario/services/config.ts";
+import { commandsOf } from "../../scenario/services/test-commands.ts";
 import type { Crash, GuestCtx, GuestState } from "../async/guest.ts";
 import { markAsync, socketWords } from "../async/protocol.ts";
 import { refuseSegment } from "../async/sockets.ts";
+import { CommandDriver } from "./commands/driver.ts";
 import { resultOfJobs, type JobSetUp } from "./jobs.ts";
 import type { ServiceProcess } from "./kind.ts";
 import { ROLE, type Role } from "./leader.ts";
@@ -25,7 +27,7 @@ const EXIT = "(exit)";
 const AFTER = { timer: "(after)", intervalNs: ms(10) };
 
 const runs = new WeakMap<Orchestrator, RunningServices>();
-const tests = new WeakMap<RunningServices, TestDriver>();
+const tests = new WeakMap<RunningServices, TestDriver | CommandDriver>();
 const members = new WeakMap<object, Member>();
 
 export function servicesProtocol(loader: Loader, jobSetUp?: JobSetUp): AnyProtocol {
@@ -158,12 +160,18 @@ const sockets: SocketLayer = {
 };
 
 function clientProgram(loader: Loader): ClientProgram {
-  const testOf = (ctx: ClientCtx): TestDriver => {
+  const testOf = (ctx: ClientCtx): TestDriver | CommandDriver => {
     const run = runOf(loader, ctx);
-    if (!tests.has(run)) tests.set(run, new TestDriver(run));
-    return tests.get(run) as TestDriver;
+    const commands = commandsOf(run.options.deployment);
+    const driver =
+      tests.get(run) ?? (commands ? new CommandDriver(run, commands, loader, ctx.machine) : new TestDriver(run));
+    tests.set(run, driver);
+    return driver;
   };
-  const onTimer = (name: string) => [name, (_: object, ctx: ClientCtx) => testOf(ctx).onTimer(ctx, name)];
+  const onTimer = (name: string) => [
+    name,
+    (_: object, ctx: ClientCtx, key: string) => testOf(ctx).onTimer(ctx, name, key),
+  ];
   return {
     boot(ctx: ClientCtx) {
       testOf(ctx).onBoot(ctx);
@@ -175,7 +183,7 @@ function clientProgram(loader: Loader): ClientProgram {
     onMessage: forAnyMessage((_: object, message: AnyMessage, from: string, ctx: ClientCtx) =>
       testOf(ctx).onMessage(ctx, message, from),
     ),
-    onTimer: Object.fromEntries(TestDriver.timers.map(onTimer)),
+    onTimer: Object.fromEntries([...TestDriver.timers, ...CommandDriver.timers].map(onTimer)),
     generator: () => (operation: Operation) => ({ f: operation.f, key: "", value: null }),
   } as unknown as ClientProgram;
 }

@@ -3,6 +3,7 @@ import type { FieldsShape, FileShape } from "../reading/shape.ts";
 import { serviceKinds } from "../services/kinds.ts";
 import { composeShape } from "./compose.ts";
 import { containerFields, healthcheck, imageFields } from "./container.ts";
+import { test } from "./test.ts";
 
 /** Each instance has its own JavaScript context. */
 const MAX_INSTANCES = 100;
@@ -73,10 +74,7 @@ const service: FieldsShape = {
 export const servicesFields: { readonly [key: string]: FileShape } = {
   compose: composeShape,
   services: { type: "map", values: service, summary: "Programs and servers by name, used instead of `protocol`." },
-  test: {
-    type: "text",
-    summary: "With `services`, the module that exports `setup`, `client` or `operations`, `check` and `leader`.",
-  },
+  test,
   imageDigests: {
     type: "map",
     values: { type: "text" },

@@ -2,6 +2,7 @@
 import type { AnyProtocol } from "../../protocol.ts";
 import { TEST_MACHINE } from "../../trace/service-names.ts";
 import type { Composed, ComposeRequest } from "./composed.ts";
+import type { TestCommands } from "./test-commands.ts";
 
 export { ELECTED, LEADER_TIMER, TEST_MACHINE } from "../../trace/service-names.ts";
 
@@ -109,7 +110,8 @@ export interface Deployment {
   /** Where paths start, relative to the scenario's folder. */
   readonly folder: string;
   readonly services: readonly ServiceConfig[];
-  readonly test: string | undefined;
+  /** The path of a module, or commands. */
+  readonly test: string | TestCommands | undefined;
   /** The entry files that `deploy` faults install. */
   readonly releases: readonly string[];
   readonly cluster?: Cluster | undefined;
@@ -165,6 +167,8 @@ export interface CodeFacts {
   readonly faultPoints: readonly string[];
   readonly sometimes: readonly string[];
   readonly usesDisk: boolean;
+  /** A real program may reach fault points that no source file shows. */
+  readonly hasHiddenFaultPoints?: boolean;
 }
 
 /** Access to a deployment's files, which only Node.js has. */
@@ -178,6 +182,8 @@ export interface DeploymentLoader {
   interfaceOf(folder: string, test: string, isAsked: boolean): TestInterface | undefined;
   /** Reads a Compose project. Throws an InputError. */
   compose(folder: string, request: ComposeRequest): Composed;
+  /** Why a folder is not a test template; undefined if it is one. */
+  problemWithTemplate(folder: string, path: string): string | undefined;
   /** Bundles the programs. Throws an InputError. */
   load(deployment: Deployment): CodeFacts;
 }

@@ -1,9 +1,10 @@
 /** Reads what a test's `operations` and `leader` change in a scenario: its workload, its model and its cluster. */
 import { isMap, isScalar } from "yaml";
-import { models, transactionModels } from "../../check/index.ts";
+import { models, transactionModels, type Model } from "../../check/index.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { programOf } from "../../runtime/program.ts";
+import { COMMAND_CALL } from "../../trace/service-names.ts";
 import { TXN } from "../../world/clients/steps.ts";
 import type { ScenarioFile } from "../file.ts";
 import { lastEnd } from "../outcome/settling.ts";
@@ -38,6 +39,8 @@ function asksForCluster(document: ScenarioDocument): boolean {
 
 /** The protocol of services, serving the operations that this scenario's test exports. */
 export function withTestInterface(protocol: AnyProtocol, document: ScenarioDocument): AnyProtocol {
+  if (isMap(document.root) && isMap(document.resolve(document.root.get("test", true))))
+    return withRecordedOperations(protocol, textAt(document, "model"));
   const test = textAt(document, "test");
   const folder = textAt(document, "folder") ?? ".";
   const found =
@@ -48,6 +51,22 @@ export function withTestInterface(protocol: AnyProtocol, document: ScenarioDocum
   if (!known.has(found))
     known.set(found, { ...protocol, ...operationParts(protocol, found), [TEST_INTERFACE]: found } as AnyProtocol);
   return known.get(found) as AnyProtocol;
+}
+
+const recording = new WeakMap<AnyProtocol, Map<string, AnyProtocol>>();
+
+/** A test's commands choose their own operations, and record them. */
+function withRecordedOperations(protocol: AnyProtocol, name: string | undefined): AnyProtocol {
+  if (loaderOf(protocol) === undefined) return protocol;
+  const known = recording.get(protocol) ?? new Map<string, AnyProtocol>();
+  recording.set(protocol, known);
+  const key = isModel(name) ? (name as string) : "kv";
+  // A model of the user's own, from the scenario, is on the protocol already.
+  const model = (protocol.model as string | Model | undefined) ?? key;
+  const invokes = typeof model === "string" ? operationsOfModel(model) : model.functions;
+  const client = { ...programOf(protocol), invokes, generator: () => () => COMMAND_CALL };
+  if (!known.has(key)) known.set(key, { ...protocol, client, model } as unknown as AnyProtocol);
+  return known.get(key) as AnyProtocol;
 }
 
 function operationParts(protocol: AnyProtocol, { operations, model }: TestInterface): object {

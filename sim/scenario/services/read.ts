@@ -14,6 +14,7 @@ import {
   loaderOf,
   RESERVED_NAMES,
   TEST_MACHINE,
+  type CodeFacts,
   type Deployment,
   type DeploymentLoader,
 } from "./config.ts";
@@ -25,6 +26,7 @@ import { afterOf, checkJobs, namedTargets, type After } from "./jobs.ts";
 import { serviceKinds } from "./kinds.ts";
 import { checkPromotions, hasPrimary, hostNamesOf, withReplicas } from "./replication.ts";
 import type { PostgresSpec } from "./servers.ts";
+import { commandsOf, readTest, workloadFileOf, workloadOfTest } from "./test-commands.ts";
 import { parseTrigger, problemWithTrigger } from "./triggers.ts";
 
 export interface ServiceFile extends ContainerFile {
@@ -54,10 +56,7 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
     refuseWithoutServices(file, reader);
     return file;
   }
-  const { operations, hasLeader } = interfaceOf(protocol) ?? {};
-  const isUnused = (key: string): boolean => operations === undefined || !keysOfOperations.includes(key);
-  for (const key of unusedKeys.filter(isUnused))
-    refuseKey(reader, key, `\`${key}\` and \`services\` cannot be used together`);
+  refuseUnusedKeys(file, protocol, reader);
   const loader = loaderOf(protocol);
   if (protocol === undefined)
     refuseKey(
@@ -67,9 +66,6 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
       "use `npx splitbrain run`, or `verify` in a test",
     );
   if (loader === undefined || file.services === undefined) return { ...file, nodes: undefined as never };
-  for (const key of unusedWorkloadKeys.filter(isUnused))
-    refuseKey(reader, `workload.${key}`, `\`${key}\` has no effect: the test makes the requests`);
-  if (reader.keyAt("test") === undefined) refuseKey(reader, "workload", "`workload` requires a `test` to call");
 
   const services = Object.entries(file.services).flatMap(([name, one = {}]) =>
     withReplicas(serviceOf(name, one, reader), reader),
@@ -79,7 +75,7 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
   const deployment = {
     folder: file.folder ?? ".",
     services,
-    test: file.test,
+    test: readTest(file, placeOf(reader, "test"), protocol, reader),
     releases,
     commandReleases,
     imageReleases,
@@ -93,16 +89,28 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
   checkUnmodelled(file, services, reader);
   const codeFacts = reader.diagnostics.length === 0 ? loader.load(deployment) : undefined;
   const events = services.flatMap(({ kind }) => serviceKinds[kind]?.events ?? []);
-  if (hasLeader === true || services.some(hasPrimary)) events.push(ELECTED);
-  if (codeFacts !== undefined) checkEvents(file, [...new Set([...codeFacts.faultPoints, ...events])], reader);
+  if (interfaceOf(protocol)?.hasLeader === true || services.some(hasPrimary)) events.push(ELECTED);
+  if (codeFacts !== undefined) checkEvents(file, codeFacts, events, reader);
   return {
     ...file,
     deployment,
     codeFacts,
     nodes: services.flatMap(({ instances }) => instances),
     roleOf: services.flatMap(({ name, instances }) => instances.map(() => name)),
-    workload: { rate: DEFAULT_RATE, ...file.workload, ...(file.test === undefined && { clients: 0 }) },
+    workload: { rate: DEFAULT_RATE, ...file.workload, ...workloadFileOf(file, reader) },
   };
+}
+
+function refuseUnusedKeys(file: ScenarioFile, protocol: AnyProtocol | undefined, reader: Reader): void {
+  const { operations } = interfaceOf(protocol) ?? {};
+  const isUnused = (key: string): boolean => operations === undefined || !keysOfOperations.includes(key);
+  const isUnusedAtTop = (key: string): boolean => isUnused(key) && !(key === "model" && typeof file.test === "object");
+  for (const key of unusedKeys.filter(isUnusedAtTop))
+    refuseKey(reader, key, `\`${key}\` and \`services\` cannot be used together`);
+  if (loaderOf(protocol) === undefined || file.services === undefined) return;
+  for (const key of unusedWorkloadKeys.filter(isUnused))
+    refuseKey(reader, `workload.${key}`, `\`${key}\` has no effect: the test makes the requests`);
+  if (reader.keyAt("test") === undefined) refuseKey(reader, "workload", "`workload` requires a `test` to call");
 }
 
 function refuseWithoutServices(file: ScenarioFile, reader: Reader): void {
@@ -224,8 +232,8 @@ function checkUnmodelled({ faults = [] }: ScenarioFile, services: readonly Servi
 /** The events of every deployment. Each fault point is one too. */
 const ownEvents = ["acknowledgement", "process.exited", "test.setup"];
 
-function checkEvents({ faults = [] }: ScenarioFile, faultPoints: readonly string[], reader: Reader): void {
-  const known = [...faultPoints, ...ownEvents];
+function checkEvents({ faults = [] }: ScenarioFile, code: CodeFacts, events: readonly string[], reader: Reader): void {
+  const known = [...new Set([...code.faultPoints, ...events, ...ownEvents])];
   for (const [at, item] of faults.entries()) {
     const event = item?.common["when"];
     if (typeof event !== "string" || known.includes(event)) continue;
@@ -233,7 +241,7 @@ function checkEvents({ faults = [] }: ScenarioFile, faultPoints: readonly string
     const trigger = parseTrigger(event);
     const problem = trigger && problemWithTrigger(trigger);
     if (problem !== undefined) reader.report(place, ...problem);
-    if (trigger !== undefined) continue;
+    if (trigger !== undefined || code.hasHiddenFaultPoints === true) continue;
     const message = `no service calls faultPoint(${JSON.stringify(event)})${didYouMean(event, known)}`;
     reader.report(place, message, `events: ${known.join(", ")}, sent(TYPE), received(TYPE)`);
   }
@@ -262,6 +270,6 @@ export function withDeployment(world: WorldConfig, deployment: Deployment, reade
     options,
     waitsForSetup: hasTest,
     jobs: jobsOf(deployment),
-    workload: { ...workload, timeout, services, servers },
+    workload: { ...workloadOfTest(workload, commandsOf(deployment)), timeout, services, servers },
   };
 }

@@ -1,6 +1,7 @@
 /** What a run of services adds to its result. Times are in nanoseconds. */
 import type { ClusterAccount } from "../../explain/cluster/account.ts";
 import type { DataStory } from "../../explain/data/story.ts";
+import type { AssertionCount } from "../../runtime/assertions.ts";
 import type { ProcessEnding, ProgramErrorFacts } from "../../runtime/program-error.ts";
 
 export interface ServicesResult {
@@ -24,6 +25,8 @@ export interface ServicesResult {
   readonly delayNs?: number;
   /** Those that held in calls of `client`, and in the last attempt of `check` if it passed. */
   readonly assertions?: number;
+  /** The named assertions of the programs, such as those of `splitbrain/assert`. */
+  readonly namedAssertions?: readonly AssertionCount[];
   /** Where assertions failed that the test caught. */
   readonly caught?: readonly string[];
   /** The calls that overlapped no fault, and either succeeded or failed the run. */

@@ -12,7 +12,8 @@ import { usualOperations } from "./workload.ts";
 export function checkKnownOperations(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {
   const level = Object.keys(file.expect ?? {}).find(isLevel);
   const model = modelOfHistory(file, protocol);
-  if (level === undefined || model === undefined) return;
+  // A test's commands choose their own operations.
+  if (level === undefined || model === undefined || typeof file.test === "object") return;
   const { name } = knownModel(model);
   const functions = functionsOf(model);
   if (functions === undefined) return;

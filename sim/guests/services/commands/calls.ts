@@ -1,0 +1,167 @@
+/** The workload of a test that is made of commands: each of its calls runs `client`, or a template's driver. */
+import { ms } from "../../../kernel/time.ts";
+import type { Operation } from "../../../protocol.ts";
+import type { CallOutcome, UserError } from "../../../runtime/process.ts";
+import { MAX_RUNNING_COMMANDS, type TestCommands } from "../../../scenario/services/test-commands.ts";
+import type { RunningServices } from "../run.ts";
+import type { ClientCtx } from "../test-process.ts";
+import type { Launch, Launcher } from "./launcher.ts";
+import type { Outcome } from "./outcome.ts";
+import type { Driver, Plan } from "./plan.ts";
+import type { Ending } from "./running-command.ts";
+
+interface Call extends Launch {
+  readonly iteration: number;
+  readonly invoked: Operation;
+  readonly isExclusive: boolean;
+  /** Set if it chose among several drivers. */
+  readonly random: readonly number[] | undefined;
+  readonly startedNs: number;
+  /** Of its client. */
+  readonly isFirst: boolean;
+  isRunning: boolean;
+}
+
+/** The key of both is the operation's number. */
+const [TIMEOUT, COMPLETE] = ["timeout", "ready"];
+/**
+ * Computing takes no virtual time, so back-to-back commands would run thousands of times in a virtual second. Unless the
+ * scenario sets their pace, a call lasts about as long as its command would on a slow machine.
+ */
+const PACE_NS = { least: ms(100), perSystemCall: ms(0.25) };
+
+export class CommandCalls {
+  static readonly timers = [TIMEOUT, COMPLETE];
+  /** The JUnit tests that passed, and one for each command that passed without a report. */
+  evidence = 0;
+  readonly #run: RunningServices;
+  readonly #test: TestCommands;
+  readonly #plan: Plan;
+  readonly #launcher: Launcher;
+  readonly #onEnd: () => void;
+  /** Those that run or wait, in the order of their start. */
+  readonly #calls = new Set<Call>();
+  readonly #completions = new Map<string, () => void>();
+  /** By client: how many calls it has made, and the next `iteration`. */
+  readonly #progress = new Map<string, { readonly calls: number; readonly next: number }>();
+
+  constructor(run: RunningServices, test: TestCommands, plan: Plan, launcher: Launcher, onEnd: () => void) {
+    this.#run = run;
+    this.#test = test;
+    this.#plan = plan;
+    this.#launcher = launcher;
+    this.#onEnd = onEnd;
+  }
+
+  /** When each started. */
+  get inFlight(): number[] {
+    return [...this.#calls].map(({ startedNs }) => startedNs);
+  }
+
+  takeIteration(client: string, pinned?: number): number {
+    const { calls = 0, next = 0 } = this.#progress.get(client) ?? {};
+    this.#progress.set(client, { calls: calls + 1, next: (pinned ?? next) + 1 });
+    return pinned ?? next;
+  }
+
+  onOperation(ctx: ClientCtx, invoked: Operation): void {
+    const { orchestrator, options } = this.#run;
+    const { drivers, isSingleton } = this.#plan;
+    if (isSingleton && this.#progress.size > 0) return ctx.complete(invoked, { type: "fail", error: "skipped" });
+    if (isSingleton) orchestrator.start(false);
+    const pins = orchestrator.pinsOf(ctx.self, this.#progress.get(ctx.self)?.calls ?? 0);
+    const random = drivers.length > 1 ? [pins?.random?.[0] ?? ctx.machine.random()] : undefined;
+    const driver = drivers[Math.floor((random?.[0] ?? 0) * drivers.length) % drivers.length] as Driver;
+    const isFirst = !this.#progress.has(ctx.self);
+    const iteration = this.takeIteration(ctx.self, pins?.iteration);
+    const { operation } = invoked;
+    const common = { stage: "client", machine: ctx.self, startedNs: orchestrator.now, isRunning: false } as const;
+    this.#calls.add({ ...common, ...driver, iteration, invoked, operation, random, isFirst });
+    if (options.timeoutNs <= options.durationNs) ctx.setTimer(TIMEOUT, options.timeoutNs, String(operation));
+    this.#startWaiting(ctx.self);
+  }
+
+  /** False if the timer is not one of its own. */
+  onTimer(name: string, key: string): boolean {
+    if (key === "" || !CommandCalls.timers.includes(name)) return false;
+    this.#completions.get(key)?.();
+    this.#completions.delete(key);
+    const late = [...this.#calls].find(({ operation }) => String(operation) === key);
+    if (late !== undefined) this.#stop(late);
+    return true;
+  }
+
+  stopAll(): void {
+    for (const call of [...this.#calls].toReversed()) this.#stop(call);
+  }
+
+  onRunEnd(): void {
+    for (const call of this.#calls) this.#note(call, "pending");
+  }
+
+  #stop(call: Call): void {
+    if (call.isRunning) return this.#launcher.kill(call);
+    this.#calls.delete(call);
+    const machine = this.#launcher.machine(call.machine);
+    machine.wake(() => machine.ctx.complete(call.invoked, { type: "fail", error: "it never started" }));
+  }
+
+  /** A call waits behind earlier ones of its client, unless they may overlap, and behind any exclusive one. */
+  #mayStart(call: Call, earlier: readonly Call[]): boolean {
+    if (earlier.filter(({ isRunning }) => isRunning).length >= MAX_RUNNING_COMMANDS) return false;
+    if (!this.#test.overlap && earlier.some(({ machine }) => machine === call.machine)) return false;
+    return call.isExclusive ? earlier.length === 0 : !earlier.some(({ isExclusive }) => isExclusive);
+  }
+
+  /** `current` is the machine whose event is in progress. */
+  #startWaiting(current: string): void {
+    const all = [...this.#calls];
+    // No call that waits behind so many others can start.
+    for (const [at, call] of all.slice(0, 4 * MAX_RUNNING_COMMANDS).entries()) {
+      if (call.isRunning || !this.#mayStart(call, all.slice(0, at))) continue;
+      call.isRunning = true;
+      const start = (): void => this.#launcher.start(call, (outcome, ending) => this.#finish(call, outcome, ending));
+      if (call.machine === current) start();
+      else this.#launcher.machine(call.machine).wake(start);
+    }
+  }
+
+  #finish(call: Call, { error, tests }: Outcome, { exit, systemCalls }: Ending): void {
+    const { ctx } = this.#launcher.machine(call.machine);
+    const { now } = this.#run.orchestrator;
+    const key = String(call.operation);
+    this.#calls.delete(call);
+    ctx.cancelTimer(TIMEOUT, key);
+    const isLate = now - call.startedNs >= this.#run.options.timeoutNs;
+    // A driver that is stopped for `eventually_` has neither failed nor succeeded.
+    if (exit !== undefined || isLate) this.#note(call, error === undefined ? "ok" : "error", error);
+    if (exit !== undefined && error !== undefined) this.#suspect(call, error);
+    if (error === undefined) this.evidence += tests ?? 1;
+    const complete = (): void =>
+      ctx.complete(call.invoked, error === undefined ? { type: "ok" } : { type: "fail", error: error.message });
+    const leftNs = call.startedNs + Math.max(PACE_NS.least, systemCalls * PACE_NS.perSystemCall) - now;
+    const timeLeftNs = call.startedNs + this.#run.options.timeoutNs - now;
+    if (this.#test.isPaced || leftNs < ms(1) || leftNs >= timeLeftNs) complete();
+    else {
+      this.#completions.set(key, complete);
+      ctx.setTimer(COMPLETE, leftNs, key);
+    }
+    this.#startWaiting(call.machine);
+    this.#onEnd();
+  }
+
+  /** The verdict counts such a failure only if no fault preceded it. */
+  #suspect({ machine: node, iteration, isFirst }: Call, error: UserError): void {
+    if (!isFirst && this.#test.template === undefined) return;
+    const call = `iteration ${iteration}`;
+    this.#run.orchestrator.note({ type: "failed", stage: "client", node, call, ...error });
+  }
+
+  #note(
+    { machine: node, startedNs, operation, iteration, random }: Call,
+    outcome: CallOutcome,
+    error?: UserError,
+  ): void {
+    this.#run.orchestrator.note({ type: "call", node, startedNs, outcome, error, operation, iteration, random });
+  }
+}

@@ -1,0 +1,172 @@
+/** Decides when the commands of a test run, and reports them in the terms of a test in JavaScript. */
+import { ms, seconds } from "../../../kernel/time.ts";
+import type { AnyMessage, Operation } from "../../../protocol.ts";
+import type { Orchestrator, TestStage } from "../../../runtime/process.ts";
+import { TEST_MACHINE, type Command } from "../../../scenario/services/config.ts";
+import { serviceOfTest, type TestCommands } from "../../../scenario/services/test-commands.ts";
+import { CHECK, CheckSchedule } from "../check-schedule.ts";
+import type { Loader } from "../loader.ts";
+import type { RunningServices } from "../run.ts";
+import type { ClientCtx } from "../test-process.ts";
+import { CommandCalls } from "./calls.ts";
+import { Launcher, type Launch } from "./launcher.ts";
+import { TestMachine } from "./machine.ts";
+import type { Outcome } from "./outcome.ts";
+import { planOfCommands, planOfTemplate, type Plan } from "./plan.ts";
+import type { TestSite } from "./running-command.ts";
+import { SharedFolder } from "./shared-folder.ts";
+import { locateTemplates } from "./template.ts";
+
+const [READY, ANYTIME] = ["ready", "anytime"];
+const POLL_NS = ms(10);
+/** The pause between two of a template's `anytime_` commands. */
+const ANYTIME_PAUSE_NS = ms(500);
+/** The longest that a template waits for `setup_complete`, once a program has started an SDK. */
+const MAX_SETUP_WAIT_NS = seconds(30);
+const FIRST_CLIENT = "c1";
+
+export class CommandDriver {
+  static readonly timers = [READY, CHECK, ANYTIME, ...CommandCalls.timers, ...TestMachine.timers];
+  readonly leadership = undefined;
+  readonly #run: RunningServices;
+  readonly #orchestrator: Orchestrator;
+  readonly #test: TestCommands;
+  readonly #site: TestSite;
+  readonly #launcher: Launcher;
+  readonly #plan: Plan;
+  readonly #calls: CommandCalls;
+  readonly #schedule: CheckSchedule;
+  #hasStarted = false;
+  #isEnding = false;
+  /** How many segments with data the test had sent at the start of the workload, and at the first attempt of `check`. */
+  readonly #sent: { atStart?: number; atCheck?: number } = {};
+
+  constructor(run: RunningServices, test: TestCommands, loader: Loader, machine: ClientCtx["machine"]) {
+    const service = serviceOfTest(test);
+    const random = (): number => machine.random();
+    this.#run = run;
+    this.#orchestrator = run.orchestrator;
+    this.#test = test;
+    this.#site = { run, service, program: loader.open(service, run.workspace), folder: new SharedFolder(), sent: 0 };
+    this.#launcher = new Launcher(this.#site);
+    this.#plan =
+      test.template === undefined
+        ? planOfCommands(test)
+        : planOfTemplate(test, locateTemplates(run.workspace, test.template), random);
+    this.#schedule = new CheckSchedule(run, () => this.#calls.inFlight);
+    this.#calls = new CommandCalls(run, test, this.#plan, this.#launcher, () => this.#schedule.onCallEnd());
+    run.onEnd(() => this.#onRunEnd());
+  }
+
+  onBoot(ctx: ClientCtx): void {
+    this.#run.addClient(ctx.self);
+    this.#launcher.onBoot(ctx);
+    if (ctx.self === TEST_MACHINE) ctx.setTimer(READY, ms(1));
+  }
+
+  onTimer(ctx: ClientCtx, name: string, key: string): void {
+    if (this.#calls.onTimer(name, key)) return;
+    if (name === READY) this.#onReady(ctx);
+    else if (name === CHECK) this.#tryCheck();
+    else if (name === ANYTIME) this.#runAnytime(ctx);
+    else this.#launcher.machine(ctx.self).onTimer(name, key);
+  }
+
+  onMessage(ctx: ClientCtx, message: AnyMessage, from: string): void {
+    this.#run.requests.onReceive(ctx.self, from, message);
+    this.#launcher.machine(ctx.self).onMessage(message, from);
+  }
+
+  onOperation(ctx: ClientCtx, operation: Operation): void {
+    this.#calls.onOperation(ctx, operation);
+  }
+
+  #onReady(ctx: ClientCtx): void {
+    const { assertions, members } = this.#run;
+    const awaitsSdk = this.#test.template !== undefined && assertions.awaitsSetup === true;
+    if (!this.#run.isReady || (awaitsSdk && this.#orchestrator.now < MAX_SETUP_WAIT_NS))
+      return ctx.setTimer(READY, POLL_NS);
+    for (const [node, { isAwaited }] of members) if (isAwaited) this.#orchestrator.note({ type: "unready", node });
+    const { setup, drivers, check } = this.#plan;
+    const stages = Object.entries({ setup, client: drivers, check }).flatMap(([stage, { length }]) =>
+      length > 0 ? (stage as TestStage) : [],
+    );
+    this.#orchestrator.note({ type: "loaded", stages, node: TEST_MACHINE });
+    this.#inTurn(setup, { stage: "setup", machine: TEST_MACHINE }, (outcome) => {
+      // Unlike `check`, `setup` is not meant to test anything.
+      this.#report("setup", TEST_MACHINE, { ...outcome, tests: 0 });
+      if (outcome.error === undefined) this.#start(ctx);
+    });
+  }
+
+  /** Runs the commands one after another, until one fails. `tests` then counts one for each without a report. */
+  #inTurn(
+    commands: readonly Command[],
+    launch: Omit<Launch, "command">,
+    onEnd: (sum: Outcome) => void,
+    tests = 0,
+  ): void {
+    const [command, ...rest] = commands;
+    if (command === undefined) return onEnd({ error: undefined, tests });
+    this.#launcher.start({ ...launch, command }, (outcome) =>
+      outcome.error === undefined ? this.#inTurn(rest, launch, onEnd, tests + (outcome.tests ?? 1)) : onEnd(outcome),
+    );
+  }
+
+  #report(stage: "setup" | "check", node: string, { error, tests = 0 }: Outcome): void {
+    const { racing } = this.#schedule;
+    if (error === undefined) this.#orchestrator.note({ type: "passed", stage, node, assertions: tests });
+    else this.#orchestrator.note({ type: "failed", stage, node, ...error, racing });
+    this.#launcher.machine(node).ctx.emit(`test.${stage}`, { passed: error === undefined });
+  }
+
+  #start(ctx: ClientCtx): void {
+    const { drivers, background, check } = this.#plan;
+    this.#hasStarted = true;
+    this.#sent.atStart = this.#site.sent;
+    this.#orchestrator.start(drivers.length > 0);
+    if (background.length > 0) ctx.setTimer(ANYTIME, POLL_NS);
+    if (check.length > 0) this.#schedule.plan();
+  }
+
+  #runAnytime(ctx: ClientCtx): void {
+    const { background } = this.#plan;
+    const { now, delayNs } = this.#orchestrator;
+    if (this.#isEnding || now > this.#run.options.checkFromNs + delayNs) return;
+    const command = background[Math.floor(ctx.machine.random() * background.length)] as Command;
+    const launch = { stage: "anytime", machine: TEST_MACHINE, command } as const;
+    this.#launcher.start(launch, () => ctx.setTimer(ANYTIME, ANYTIME_PAUSE_NS));
+  }
+
+  #tryCheck(): void {
+    const { check, checksWithClient, stopsDrivers } = this.#plan;
+    if (stopsDrivers && !this.#orchestrator.hasActiveFaults) this.#calls.stopAll();
+    if (!this.#schedule.begin()) return;
+    this.#isEnding = true;
+    this.#sent.atCheck ??= this.#site.sent;
+    const isOnClient = checksWithClient && this.#run.hasMachine(FIRST_CLIENT) && this.#orchestrator.isUp(FIRST_CLIENT);
+    const machine = isOnClient ? FIRST_CLIENT : TEST_MACHINE;
+    const iteration = checksWithClient ? this.#calls.takeIteration(FIRST_CLIENT) : undefined;
+    this.#launcher.machine(machine).wake(() =>
+      this.#inTurn(check, { stage: "check", machine, iteration }, (outcome) => {
+        this.#report("check", machine, outcome);
+        this.#schedule.onAttemptEnd(outcome.error);
+      }),
+    );
+  }
+
+  #onRunEnd(): void {
+    const [orchestrator, node] = [this.#orchestrator, TEST_MACHINE];
+    this.#launcher.onRunEnd();
+    this.#calls.onRunEnd();
+    orchestrator.note({ type: "asserted", node, count: this.#calls.evidence, caught: [] });
+    const hasSent = (this.#sent.atCheck ?? this.#site.sent) > (this.#sent.atStart ?? 0);
+    orchestrator.note({ type: "overlooked", node, hasSent, swallowed: [], unawaited: [], vacuous: [] });
+    for (const stage of ["setup", "client", "check"] as const) {
+      const count = this.#launcher.running.filter((one) => one.stage === stage).length;
+      if (count > 0) orchestrator.note({ type: "unfinished", node, stage, count });
+    }
+    if (this.#hasStarted && this.#schedule.attempts === 0)
+      orchestrator.note({ type: "unfinished", node, stage: "check", count: 0, reason: this.#schedule.whyNotStarted });
+  }
+}

@@ -1,0 +1,71 @@
+/** Reads JUnit XML, which most test runners can write. There is no standard, so only the common parts are used. */
+import { parseXml, XmlElement } from "@rgrove/parse-xml";
+
+export interface FailedTest {
+  /** With its class or file. */
+  readonly name: string;
+  readonly message: string;
+  /** As `file:line`. */
+  readonly place: string | undefined;
+}
+
+export interface JunitReport {
+  /** How many tests ran, and were not skipped. */
+  readonly tests: number;
+  readonly failures: readonly FailedTest[];
+}
+
+const MAX_MESSAGE_LENGTH = 2_000;
+/** What runners write when the real message is in the element's text. */
+const EMPTY_MESSAGE = /^\s*(failed|error|test failed|collection failure)?\s*$/i;
+const PROGRESS_LINE = /^\s*(=== (RUN|PAUSE|CONT|NAME)|--- FAIL:).*$/gm;
+const PLACE = /([\w@./-]{1,300}\.[a-z]{1,5}):(\d+)\b/g;
+const LIBRARY = /node_modules\/|(site|dist)-packages\/|\/usr\/lib\/|\/gems\/|^Assert\w*\.java$/;
+
+const childrenOf = (element: XmlElement): XmlElement[] => element.children.filter((one) => one instanceof XmlElement);
+
+function casesIn(root: XmlElement): XmlElement[] {
+  const found = [root];
+  for (const element of found) if (element.name !== "testcase") for (const one of childrenOf(element)) found.push(one);
+  return found.filter(({ name }) => name === "testcase");
+}
+
+/** The first `file:line` outside libraries. */
+export function placeInText(text: string): string | undefined {
+  const [, file, line] = [...text.matchAll(PLACE)].find(([, path = ""]) => !LIBRARY.test(path)) ?? [];
+  return file && `${file.replace(/^\/+app\//, "")}:${line}`;
+}
+
+function failedTest({ attributes }: XmlElement, problem: XmlElement): FailedTest {
+  const { name = "a test without a name", classname = "", file, line } = attributes;
+  const { message = "" } = problem.attributes;
+  const text = problem.text.replace(PROGRESS_LINE, "").trim();
+  const isTail = message.startsWith("collection");
+  const body = isTail ? text.slice(-MAX_MESSAGE_LENGTH) : text;
+  return {
+    name: classname === "" || classname === "test" || name.startsWith(classname) ? name : `${classname}.${name}`,
+    message: (EMPTY_MESSAGE.test(message) && body !== "" ? body : message).slice(0, MAX_MESSAGE_LENGTH).trim(),
+    place:
+      placeInText(text.slice(0, 50_000)) ?? (file !== undefined && line !== undefined ? `${file}:${line}` : undefined),
+  };
+}
+
+/** Undefined if the text is not a JUnit report. */
+export function readJunit(text: string): JunitReport | undefined {
+  if (!text.includes("<testsuite")) return undefined;
+  let root: XmlElement | null;
+  try {
+    // Runners copy a test's output, with its colours, although XML forbids those characters.
+    const clean = text.replace(/(?![\n\t\r])\p{Cc}(\[[\d;]*m)?|&#(x1b|27);(\[[\d;]*m)?/giu, "").trim();
+    root = parseXml(clean, { ignoreUndefinedEntities: true }).root;
+  } catch {
+    return undefined;
+  }
+  if (root === null || !/^testsuites?$/.test(root.name)) return undefined;
+  const ran = casesIn(root).filter((one) => !childrenOf(one).some(({ name }) => name === "skipped"));
+  const failures = ran.flatMap((one) => {
+    const problem = childrenOf(one).find(({ name }) => name === "failure" || name === "error");
+    return problem === undefined ? [] : [failedTest(one, problem)];
+  });
+  return { tests: ran.length, failures };
+}

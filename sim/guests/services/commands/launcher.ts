@@ -1,0 +1,72 @@
+/** Starts the test's commands on its machines, and records how each ends. */
+import type { AssertionNote } from "../../../runtime/assertions.ts";
+import type { Command } from "../../../scenario/services/config.ts";
+import type { ClientCtx } from "../test-process.ts";
+import { TestMachine } from "./machine.ts";
+import { commandText, outcomeOf, type Outcome } from "./outcome.ts";
+import type { CommandRequest, Ending, TestSite } from "./running-command.ts";
+import { TEST_DIR } from "./shared-folder.ts";
+
+export interface Launch {
+  readonly stage: Extract<AssertionNote, { readonly type: "commandEnded" }>["stage"];
+  readonly machine: string;
+  readonly command: Command;
+  /** Set for `client`. */
+  readonly iteration?: number | undefined;
+  readonly operation?: number | undefined;
+}
+
+export class Launcher {
+  readonly #site: TestSite;
+  readonly #machines = new Map<string, TestMachine>();
+  readonly #running = new Map<CommandRequest, Launch>();
+
+  constructor(site: TestSite) {
+    this.#site = site;
+  }
+
+  get running(): Launch[] {
+    return [...this.#running.values()];
+  }
+
+  machine(name: string): TestMachine {
+    return this.#machines.get(name) as TestMachine;
+  }
+
+  onBoot(ctx: ClientCtx): void {
+    const known = this.#machines.get(ctx.self);
+    if (known === undefined) this.#machines.set(ctx.self, new TestMachine(this.#site, ctx));
+    else known.onReboot(ctx);
+  }
+
+  /** Must be called in an event of the launch's machine, as `onEnd` is. */
+  start(launch: Launch, onEnd: (outcome: Outcome, ending: Ending) => void): void {
+    const { stage, machine: node, command, iteration, operation } = launch;
+    const { orchestrator } = this.#site.run;
+    const startedNs = orchestrator.now;
+    const ofClient = iteration !== undefined && {
+      SPLITBRAIN_CLIENT: /^c(\d+)$/.exec(node)?.[1] ?? "1",
+      SPLITBRAIN_ITERATION: String(iteration),
+    };
+    const finish = (ending: Ending): void => {
+      this.#running.delete(request);
+      const outcome = outcomeOf(command, ending);
+      const facts = { stage, command: commandText(command), startedNs, iteration, ...outcome };
+      if (ending.exit !== undefined) orchestrator.note({ type: "commandEnded", node, ...facts });
+      onEnd(outcome, ending);
+    };
+    const request = { command, env: { SPLITBRAIN_TEST_DIR: TEST_DIR, ...ofClient }, operation, onEnd: finish };
+    this.#running.set(request, launch);
+    this.machine(node).start(request);
+  }
+
+  /** At the present instant, but in a later event. */
+  kill(launch: Launch): void {
+    const machine = this.machine(launch.machine);
+    machine.wake(() => machine.kill((request) => this.#running.get(request) === launch));
+  }
+
+  onRunEnd(): void {
+    for (const machine of this.#machines.values()) machine.onRunEnd();
+  }
+}

@@ -1,0 +1,115 @@
+/** Reads a `test` that is made of commands. */
+import type { AnyProtocol } from "../../protocol.ts";
+import { programOf } from "../../runtime/program.ts";
+import type { WorkloadConfig } from "../../world/config.ts";
+import type { ScenarioFile, WorkloadFile } from "../file.ts";
+import type { Reader } from "../reading/reader.ts";
+import { loaderOf, TEST_MACHINE } from "./config.ts";
+import type { Command, Deployment, DeploymentLoader, ServiceConfig } from "./config.ts";
+
+export interface TestFile {
+  readonly setup?: Command;
+  readonly client?: Command;
+  readonly check?: Command;
+  readonly template?: string;
+  readonly env?: { readonly [name: string]: string };
+  readonly envFile?: readonly string[];
+  readonly overlap?: boolean;
+}
+
+export interface TestCommands extends TestFile {
+  readonly overlap: boolean;
+  /** The scenario says when calls start. */
+  readonly isPaced: boolean;
+  /** Those that the commands may record. */
+  readonly operations: readonly string[];
+  readonly place?: ServiceConfig["place"];
+}
+
+/** Each has a sandbox of its own. Further calls wait. */
+export const MAX_RUNNING_COMMANDS = 32;
+const TEMPLATE_CLIENTS = 3;
+const STAGES = ["setup", "client", "check"] as const;
+
+/** Undefined for a test in JavaScript. */
+export const commandsOf = (deployment: Deployment | undefined): TestCommands | undefined =>
+  typeof deployment?.test === "object" ? deployment.test : undefined;
+
+function checkTest(test: TestFile, reader: Reader): void {
+  const refuse = (key: string, message: string, hint?: string): void =>
+    void reader.report(reader.spotOf(key, "test"), message, hint);
+  for (const stage of STAGES) {
+    const text = test[stage] === undefined ? "." : [test[stage]].flat().join("");
+    if (text.trim() === "") refuse(`test.${stage}`, `\`${stage}\` is empty`);
+    if (text.includes("\0")) refuse(`test.${stage}`, `\`${stage}\` contains a zero byte`);
+  }
+  if (test.template !== undefined && test.client !== undefined)
+    refuse("test.client", "`client` and `template` cannot be used together", "the template's drivers are the clients");
+  if ([...STAGES, "template"].every((key) => reader.keyAt(`test.${key}`) === undefined))
+    refuse("test", "the test has no command", "give `client`, `check` or `template`");
+}
+
+function checkPaths(
+  { template, envFile = [] }: TestFile,
+  folder: string,
+  loader: DeploymentLoader,
+  reader: Reader,
+): void {
+  const report = (problem: string | undefined, ...keys: string[]): void =>
+    void (problem && reader.report(reader.spotOf(...keys), problem));
+  if (template !== undefined) report(loader.problemWithTemplate(folder, template), "test.template");
+  for (const [at, path] of envFile.entries())
+    report(path && loader.problemWith(folder, path, false), `test.envFile.${at}`, "test.envFile");
+}
+
+export function readTest(
+  { test, folder = "." }: ScenarioFile,
+  place: ServiceConfig["place"],
+  protocol: AnyProtocol | undefined,
+  reader: Reader,
+): Deployment["test"] {
+  if (typeof test !== "object") return test;
+  const has = (key: string): boolean => reader.keyAt(`workload.${key}`) !== undefined;
+  checkTest(test, reader);
+  checkPaths(test, folder, loaderOf(protocol) as DeploymentLoader, reader);
+  const isOpenLoop = ["rate", "bursts", "arrivals"].some(has);
+  const isPaced = isOpenLoop || has("think") || has("script");
+  const operations = programOf(protocol)?.invokes ?? [];
+  return { ...test, overlap: test.overlap ?? isOpenLoop, isPaced, operations, place };
+}
+
+/** What a test changes in the defaults of `workload`. */
+export function workloadFileOf({ test, workload }: ScenarioFile, reader: Reader): WorkloadFile {
+  if (test === undefined) return { clients: 0 };
+  if (typeof test === "string" || reader.keyAt("workload.clients") !== undefined) return {};
+  const scripted = (workload?.script ?? []).map((call) => Number(/^c(\d{1,2})$/.exec(call?.client ?? "")?.[1] ?? 0));
+  const usual = test.template === undefined ? Number(test.client !== undefined) : TEMPLATE_CLIENTS;
+  return { clients: scripted.reduce((most, client) => Math.max(most, client), usual) };
+}
+
+/** Unless the scenario sets their pace, a call starts when its client's last one has ended. */
+export function workloadOfTest(workload: WorkloadConfig, test: TestCommands | undefined): WorkloadConfig {
+  if (test === undefined || test.isPaced) return workload;
+  const { rate: _, ...rest } = workload;
+  return { ...rest, think: { type: "constant", value: 0 } };
+}
+
+/** The commands run as those of a service do. Its `spec` has the words of all, so that each finds what it names. */
+export function serviceOfTest({ setup, client, check, env = {}, envFile = [], place }: TestCommands): ServiceConfig {
+  return {
+    name: TEST_MACHINE,
+    kind: "command",
+    spec: [setup, client, check].flatMap((command) => command ?? []),
+    instances: [],
+    hosts: [],
+    env,
+    envFile,
+    files: [],
+    args: [],
+    restart: false,
+    isJob: false,
+    after: [],
+    isReliable: true,
+    ...(place && { place }),
+  };
+}
