@@ -85,8 +85,7 @@ export class ProgramProcess implements ServiceProcess {
   #lastWork = { served: { operation: -1, attempt: 0 }, atNs: -Infinity };
   /** What was written to its stdin before it started. */
   #earlyInput = "";
-  /** Set while its kernel handles a segment during a pause, outside any handler. */
-  #pausedReplies: Packet[] | undefined;
+  #kernelPackets: Packet[] | undefined;
   #wasTakenForWorker = false;
   #isTerminating = false;
   #startedNs: number | undefined;
@@ -172,11 +171,16 @@ export class ProgramProcess implements ServiceProcess {
 
   answerPaused(message: AnyMessage, from: string): readonly Packet[] {
     if (this.#startedNs === undefined || this.crash !== undefined || message.type === "UDP") return [];
-    const replies: Packet[] = (this.#pausedReplies = []);
     this.#table.onReceived(from, message);
-    this.#boot.streams.receiveWhilePaused(message as Segment, this.#addressOf(from));
-    this.#pausedReplies = undefined;
-    return replies;
+    return this.#sentByKernel(() => this.#boot.streams.receiveWhilePaused(message as Segment, this.#addressOf(from)));
+  }
+
+  /** Outside a handler nothing can be sent, so the packets are returned. */
+  #sentByKernel(act: () => void): Packet[] {
+    const packets: Packet[] = (this.#kernelPackets = []);
+    act();
+    this.#kernelPackets = undefined;
+    return packets;
   }
 
   onTimer(name: string): void {
@@ -211,7 +215,7 @@ export class ProgramProcess implements ServiceProcess {
     this.#channel?.close(this.crash === undefined);
     this.#errors?.close();
     this.#host.onEnded(this.#ctx.machine.steadyNow, this.crash !== undefined);
-    return this.#table.close();
+    return [...this.#sentByKernel(() => this.#boot.streams.resetUnread()), ...this.#table.close()];
   }
 
   onRunEnd(): void {
@@ -306,8 +310,8 @@ export class ProgramProcess implements ServiceProcess {
     const message = copyOf(packet);
     if (!this.#instance.run.requests.onSend(this.#ctx.self, to, message)) return;
     this.#table.onSent(to, message);
-    if (this.#pausedReplies === undefined) this.#ctx.send(to, message);
-    else this.#pausedReplies.push({ to, message });
+    if (this.#kernelPackets === undefined) this.#ctx.send(to, message);
+    else this.#kernelPackets.push({ to, message });
   }
 
   #warn(text: string): void {

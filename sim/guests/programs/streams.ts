@@ -20,6 +20,8 @@ interface Stream {
   readonly observer: Observer | undefined;
   /** The program has not read what it was given. */
   isFull: boolean;
+  /** It has unread input, or was not accepted, so its end would reset the connection. */
+  wouldReset: boolean;
   /** What has arrived for a paused program. */
   heldBytes: number;
 }
@@ -128,6 +130,12 @@ export class Streams {
     return Object.assign(new Connection(this.#host, LOOPBACK, ends, "SYN"), { endpoint });
   }
 
+  /** The program is killed. Its other connections end in order. */
+  resetUnread(): void {
+    for (const { connection, wouldReset, heldBytes } of this.#streams.values())
+      if (wouldReset || heldBytes > 0) connection.reset();
+  }
+
   /** Only a blocked writer is worth a request. Other acknowledgements wait until there is one. */
   requestAcknowledgements(): void {
     if (this.#acknowledged.size === 0) return;
@@ -147,7 +155,7 @@ export class Streams {
     else if (kind === "blocked") stream.connection.isWriterBlocked = true;
     else if (kind === "end") stream.connection.end();
     else if (kind === "full") {
-      stream.isFull = first !== 0;
+      [stream.isFull, stream.wouldReset] = [first !== 0, second !== 0];
       if (!stream.isFull) stream.connection.resume();
     } else if (kind === "keepAlive") {
       stream.connection.userTimeoutNs = ms(fourth) || Infinity;
@@ -181,14 +189,18 @@ export class Streams {
       const [id, local] = [(this.#lastId += 2), isLoopback(from) ? from : this.#world.address];
       listener.room -= 1;
       const values = [listener.id, addressNumber(from), connection.port, addressNumber(local)];
-      this.#held.pass(() => this.#request({ kind: "accept", id, values }));
-      this.#attach(id, connection, this.#host.isLocal(from) ? undefined : this.observer);
+      const stream = this.#attach(id, connection, this.#host.isLocal(from) ? undefined : this.observer);
+      stream.wouldReset = true;
+      this.#held.pass(() => {
+        stream.wouldReset = false;
+        this.#request({ kind: "accept", id, values });
+      });
     };
   };
 
-  #attach(id: number, connection: Connection, observer: Observer | undefined): void {
-    const stream: Stream = { connection, observer, isFull: false, heldBytes: 0 };
+  #attach(id: number, connection: Connection, observer: Observer | undefined): Stream {
     const held = this.#held;
+    const stream: Stream = { connection, observer, isFull: false, wouldReset: false, heldBytes: 0 };
     this.#streams.set(id, stream);
     held.pass(() => observer?.onOpen(id, connection.address));
     connection.endpoint = {
@@ -210,6 +222,7 @@ export class Streams {
           this.#forget(id);
         }),
     };
+    return stream;
   }
 
   /** Returns whether the socket takes more. */

@@ -3,7 +3,13 @@ import type { Difference } from "./compare.ts";
 import { describeDifference } from "./compare.ts";
 
 /** `pattern` is matched against `describeDifference`. `call` is the row of the table of calls whose note explains it. */
-export const KNOWN: { call: string; note: string; pattern: RegExp }[] = [];
+export const KNOWN: { call: string; note: string; pattern: RegExp }[] = [
+  {
+    call: "connect",
+    note: "A socket that has stopped listening may connect",
+    pattern: /listen [^]*connect .*= EINVAL.*\n.*but simulated/,
+  },
+];
 
 export const isKnown = (difference: Difference): boolean =>
   KNOWN.some(({ pattern }) => pattern.test(describeDifference(difference)));

@@ -56,7 +56,7 @@ enum record {
   RECORD_DATA,
   RECORD_END,
   RECORD_CLOSED,  /* socket; whether it is reset */
-  RECORD_FULL,    /* socket; whether its input waits for room */
+  RECORD_FULL,    /* socket; whether its input waits for room, whether closing it would reset it */
   RECORD_SYNC,    /* thread; process */
   RECORD_OUTPUT,  /* ; ; text */
   RECORD_STDOUT,  /* ; ; text, if it was started with pipes */

@@ -95,8 +95,10 @@ struct socket {
   bool has_peer_ended;
   /* Its last descriptor is closed. It stays while a thread is blocked in a call on it. */
   bool is_abandoned;
-  /* A writer has found no room, and the simulator knows that the input is full. */
-  bool wants_room, is_full;
+  /* A writer has found no room. */
+  bool wants_room;
+  /* What the simulator was last told of its input. */
+  bool is_full, would_reset;
   /* The slot of the other end, if that is on this machine. */
   int partner;
   struct queue input;

@@ -90,4 +90,5 @@ void receive_end(struct socket *socket);
 void fail_connection(struct socket *socket, int error);
 /* Resets its connection, or those in its queue, and leaves it as if it had never connected or listened. */
 void disconnect(struct socket *socket);
+bool resets_on_close(const struct socket *socket);
 void close_stream(struct socket *socket);

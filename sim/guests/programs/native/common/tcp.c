@@ -93,7 +93,7 @@ static void enter_closed_state(struct socket *socket) {
   socket->state = TCP_CLOSE;
   socket->has_port &= socket->is_port_named;
   socket->unacknowledged = 0;
-  socket->wants_room = socket->is_full = false;
+  socket->wants_room = socket->is_full = socket->would_reset = false;
 }
 
 static void finish(struct socket *socket) {
@@ -138,23 +138,15 @@ void send_data(struct socket *socket, const struct iovec *parts, size_t skip, si
   socket->unacknowledged += count;
 }
 
-static void post_fullness(struct socket *socket) {
-  bool is_full = socket->input.bytes >= receive_buffer_of(socket);
-  if (socket->id != 0 && is_full != socket->is_full) post((struct message){RECORD_FULL, socket->id, 0, {is_full}});
-  socket->is_full = is_full;
-}
-
 void receive_data(struct socket *socket, const struct iovec *parts, size_t skip, size_t count) {
   if (socket->shut == BOTH_SHUT && socket->state == TCP_FIN_WAIT2) return abort_connection(socket);
   append_parts(&socket->input, parts, skip, count);
-  post_fullness(socket);
   plan_delay();
   wake_watchers(slot_of(socket), EPOLLIN | EPOLLRDNORM);
 }
 
 void consume_input(struct socket *socket, size_t count) {
   drop_bytes(&socket->input, count);
-  post_fullness(socket);
   if (partner_of(socket) != NULL) on_acknowledged(partner_of(socket));
 }
 
@@ -210,8 +202,12 @@ void disconnect(struct socket *socket) {
 }
 
 /* RFC 2525, 2.17: closing with unread input resets the connection. */
+bool resets_on_close(const struct socket *socket) {
+  return socket->input.bytes > 0 || socket->order != 0 || (socket->lingers && socket->linger_seconds == 0);
+}
+
 void close_stream(struct socket *socket) {
-  bool is_aborted = socket->input.bytes > 0 || (socket->lingers && socket->linger_seconds == 0);
+  bool is_aborted = resets_on_close(socket);
   if (!is_connection(socket) || socket->state == TCP_SYN_SENT || is_aborted) return disconnect(socket);
   send_end(socket);
   if (socket->state == TCP_FIN_WAIT2) enter_time_wait(socket);

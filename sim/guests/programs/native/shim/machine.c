@@ -68,6 +68,12 @@ static long list_interfaces(struct ifconf *list) {
 long interface_ioctl(unsigned long request, void *argument) {
   if (request == SIOCGIFCONF) return list_interfaces(argument);
   struct ifreq *named = argument;
+  if (request == SIOCGIFNAME) {
+    if (named->ifr_ifindex < 1 || named->ifr_ifindex > COUNT(interfaces)) return -ENODEV;
+    named->ifr_name[0] = '\0';
+    append(named->ifr_name, IFNAMSIZ, interfaces[named->ifr_ifindex - 1]);
+    return 0;
+  }
   bool is_loopback = strcmp(named->ifr_name, interfaces[0]) == 0;
   if (!is_loopback && strcmp(named->ifr_name, interfaces[1]) != 0) return -ENODEV;
   memset(&named->ifr_ifru, 0, sizeof named->ifr_ifru);
@@ -76,6 +82,7 @@ long interface_ioctl(unsigned long request, void *argument) {
   case SIOCGIFFLAGS: named->ifr_flags = IFF_UP | IFF_RUNNING | (is_loopback ? IFF_LOOPBACK : 0); break;
   case SIOCGIFADDR: set_address(named, is_loopback ? LOOPBACK : shared->address); break;
   case SIOCGIFNETMASK: set_address(named, 0xff000000); break;
+  case SIOCGIFBRDADDR: set_address(named, is_loopback ? 0 : shared->address | 0xffffff); break;
   case SIOCGIFMTU: named->ifr_mtu = 1500; break;
   case SIOCGIFHWADDR:
     if (!is_loopback) named->ifr_hwaddr.sa_data[0] = 2;

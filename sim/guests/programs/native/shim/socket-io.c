@@ -32,7 +32,7 @@ static long broken_stream(struct socket *socket, int flags) {
 
 static long send_stream(struct blocking *call, const struct msghdr *message) {
   struct socket *socket = call->socket;
-  if (call->flags & (MSG_FASTOPEN | MSG_OOB)) return -EOPNOTSUPP;
+  if (call->flags & MSG_FASTOPEN) return -EOPNOTSUPP;
   for (size_t done = 0, total = length_of(message);;) {
     if (socket->state != TCP_SYN_SENT) {
       if (!can_send(socket)) return done > 0 ? (long)done : broken_stream(socket, call->flags);

@@ -42,6 +42,7 @@ long sys_readv(int fd, struct iovec *parts, int count) {
   if (error < 0) return error;
   if (S_ISREG(status.st_mode)) before_read(fd, &status);
   if (S_ISREG(status.st_mode) || count <= 0) return RAW(readv, fd, parts, count);
+  if (S_ISSOCK(status.st_mode) && total_length(parts, (size_t)count) == 0) return 0;
   if (S_ISSOCK(status.st_mode))
     return sys_recvmsg(fd, socket_with(status.st_ino), &(struct msghdr){.msg_iov = parts, .msg_iovlen = (size_t)count},
                        0);

@@ -74,6 +74,15 @@ void apply_to_socket(const struct message *operation, const char *bytes) {
   else if (socket->state != TCP_CLOSE) apply_to_connection(socket, operation, &part);
 }
 
+/* The simulator closes the connections of a program that is killed, so it must know how. */
+static void report_input(struct socket *socket) {
+  bool is_full = socket->input.bytes >= receive_buffer_of(socket), would_reset = resets_on_close(socket);
+  if (is_full == socket->is_full && would_reset == socket->would_reset) return;
+  socket->is_full = is_full;
+  socket->would_reset = would_reset;
+  add_record((struct message){RECORD_FULL, socket->id, 0, {is_full, would_reset}}, NULL);
+}
+
 void collect_sockets(void) {
   static char *bytes;
   static size_t capacity;
@@ -89,4 +98,6 @@ void collect_sockets(void) {
     drop_bytes(outbox, sizeof record + record.length);
     add_record(record, bytes);
   }
+  EACH_SOCKET(socket)
+    if (socket->id != 0 && socket->kind == SOCKET_STREAM && socket->state != TCP_LISTEN) report_input(socket);
 }
