@@ -1,7 +1,8 @@
 /** Joins a program's TCP sockets to the simulated TCP. */
 import { seconds, ms, type AnyMessage } from "../../protocol.ts";
 import { accepts, isLoopback, listenerOn, LOOPBACK } from "../tcp/addresses.ts";
-import { Connection, type ConnectionError, type Endpoint, type Segment, type TcpHost } from "../tcp/connection.ts";
+import { Connection, RECEIVE_BUFFER_BYTES } from "../tcp/connection.ts";
+import type { ConnectionError, Endpoint, Segment, TcpHost } from "../tcp/connection.ts";
 import type { Alarm, EventLoop } from "./event-loop.ts";
 import { HeldInput } from "./held-input.ts";
 import { addressNumber, addressText, type Operation, type Report } from "./messages.ts";
@@ -35,9 +36,6 @@ const errorNumbers: { readonly [Code in ConnectionError]: number } = {
 const IPV6_LOOPBACK = "127.0.0.6";
 /** Below the ports that programs are given. */
 const OWN_PORTS = { first: 20_000, count: 10_000 };
-
-/** The socket's receive buffer. The connection has another of this size. */
-const MAX_HELD_BYTES = 131_072;
 
 const ignore = (): void => undefined;
 
@@ -229,7 +227,10 @@ export class Streams {
   #onInput(id: number, stream: Stream, data: Buffer): boolean {
     this.#request({ kind: "data", id, data });
     stream.observer?.onInput(id, data);
-    return !stream.isFull;
+    if (data.length < RECEIVE_BUFFER_BYTES) return !stream.isFull;
+    // Whether this much has filled it is known only after the program has run.
+    this.#loop.whenIdle(() => stream.isFull || stream.connection.resume());
+    return false;
   }
 
   #holdInput(id: number, stream: Stream, data: Buffer): boolean {
@@ -239,7 +240,7 @@ export class Streams {
       if (this.#streams.has(id) && this.#onInput(id, stream, data) && stream.heldBytes === 0)
         stream.connection.resume();
     });
-    return !stream.isFull && stream.heldBytes < MAX_HELD_BYTES;
+    return !stream.isFull && stream.heldBytes < RECEIVE_BUFFER_BYTES;
   }
 
   #onOutput(id: number, stream: Stream, bytes: Buffer): void {

@@ -74,7 +74,7 @@ const MAX_SEGMENT_BYTES = 65_536;
 /** A write completes at once while fewer bytes than this are unacknowledged. */
 const SEND_BUFFER_BYTES = 2_500_000;
 /** Linux's default. */
-const RECEIVE_BUFFER_BYTES = 131_072;
+export const RECEIVE_BUFFER_BYTES = 131_072;
 const DELAYED_ACK_NS = 40 * MS;
 const MAX_TIMEOUT_NS = 120_000 * MS;
 const retransmission = { handshake: { firstNs: 1_000 * MS, times: 6 }, data: { firstNs: 200 * MS, times: 15 } };
@@ -191,7 +191,7 @@ export class Connection {
   #catchUp(): void {
     const wasFull = this.#isFull;
     this.#isPaused = false;
-    if (wasFull && !this.#isRemoved) {
+    if ((wasFull || this.#early.has(this.#expected)) && !this.#isRemoved) {
       this.#takeInOrder();
       this.#acknowledge();
     }
@@ -200,6 +200,15 @@ export class Connection {
 
   get #isFull(): boolean {
     return this.#isPaused && this.#unreadBytes >= RECEIVE_BUFFER_BYTES;
+  }
+
+  /** A gap that closes may release megabytes at once. A real program's socket takes only a buffer's worth at a time. */
+  get #hasRoom(): boolean {
+    return this.#unreadBytes < RECEIVE_BUFFER_BYTES || !(this.#isPaused || this.#isProgram);
+  }
+
+  get #isProgram(): boolean {
+    return this.endpoint?.onAcknowledged !== undefined;
   }
 
   /** Probes a peer that has been silent for `idleNs` (RFC 1122, 4.2.3.6). Without an argument, stops that. */
@@ -381,7 +390,7 @@ export class Connection {
 
   /** A segment for which there is no room stays unacknowledged, so it keeps filling its sender's buffer. */
   #takeInOrder(): void {
-    for (let next; !this.#isFull && (next = this.#early.get(this.#expected)) !== undefined; this.#expected += 1) {
+    for (let next; this.#hasRoom && (next = this.#early.get(this.#expected)) !== undefined; this.#expected += 1) {
       this.#early.delete(this.#expected);
       if (next.type === "FIN") this.#hasPeerEnded = true;
       else {
@@ -410,7 +419,7 @@ export class Connection {
   #fail(code: ConnectionError): void {
     this.#remove();
     if (this.#hasPeerEnded && this.#fin !== "no" && this.#onRoom === undefined) return;
-    if (this.#isPaused && this.endpoint?.onAcknowledged !== undefined) {
+    if (this.#isPaused && this.#isProgram) {
       this.#isPaused = false;
       this.#error = code;
       return this.#deliver();
