@@ -157,6 +157,7 @@ const sockets: SocketLayer = {
     return packets;
   },
   refuse: refuseSegment,
+  answerPaused: (state, message, from) => members.get(state)?.process?.answerPaused?.(message, from) ?? [],
 };
 
 function clientProgram(loader: Loader): ClientProgram {

@@ -28,6 +28,39 @@ function outputOf(server: string, caller: string, faults: object[] = [], duratio
 
 const networkTest = (name: string, body: () => void): void => programTest(name, body, ["python3"]);
 
+networkTest("a paused program's kernel accepts connections and takes data, up to its queue and its buffers", () => {
+  const server = `
+listener = create_server(("", 7000), backlog=1)
+for _ in range(2):
+    connection = listener.accept()[0]
+    data = b"".join(iter(lambda: connection.recv(1 << 20), b""))
+    connection.send(b"intact" if data == (bytes(range(251)) * 4000)[:len(data)] else b"damaged")`;
+  const caller = `
+until(2)
+small, large = connect(0.5), connect(0.5)
+small.setsockopt(IPPROTO_TCP, TCP_USER_TIMEOUT, 1000)
+small.send(bytes(range(9)))
+time.sleep(0.1)
+attempt(lambda: connect(0.2))
+large.setsockopt(SOL_SOCKET, SO_SNDBUF, 50000)
+data = bytes(range(251)) * 4000
+sent = 0
+try:
+    while sent < len(data): sent += large.send(data[sent:])
+except TimeoutError: print("blocked", 200000 < sent < 600000)
+for one in small, large:
+    one.settimeout(None)
+    if one is large: one.sendall(data[sent:])
+    one.shutdown(SHUT_WR)
+    attempt(lambda: one.recv(9))`;
+  expect(outputOf(server, caller, [{ at: "1s", for: "5s", pause: "server" }])).toEqual([
+    "timeout at 2",
+    "blocked True",
+    "b'intact' at 6",
+    "b'intact' at 6",
+  ]);
+});
+
 networkTest("a killed program resets a connection with unread input or in its queue, and ends another in order", () => {
   const server = `
 listener = create_server(("", 7000))
