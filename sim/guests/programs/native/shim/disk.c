@@ -145,7 +145,7 @@ static long shrink(int fd, const struct stat *status, int64_t size) {
   if (error < 0) return error;
   struct file *file = track_file(fd, status);
   if (file == NULL) return 0;
-  if (size < status->st_size) commit_journal(shared->last_order);
+  commit_journal(shared->last_order);
   truncate_undos(file, size);
   update_mappings(file, WHOLE_FILE);
   if (size > 0) return 0;

@@ -28,12 +28,13 @@ long sync_all(void);
 long sys_sync(void);
 long sys_msync(int64_t address, int64_t length, int flags);
 
-/* journal.c. Every change to a name goes through these, with the folder and the real path that the kernel gets. */
-/* Before a creation: -ENOSPC if the disk is full and the entry does not exist. */
-long require_space(int folder, const char *real);
-void journal_creation(int folder, const char *real);
-long journaled_unlink(int folder, const char *real, int flags);
-long journaled_rename(int from_folder, const char *from, int to_folder, const char *to, unsigned flags);
+/* journal.c. Every change to a name goes through these. Paths are real, absolute and without links. */
+/* Called before a creation. */
+long require_space(const char *real);
+void journal_creation(const char *real);
+long journaled_unlink(const char *real, int flags);
+/* The two are different files. */
+long journaled_rename(const char *from, const char *to, unsigned flags);
 
 /* locks.c */
 bool may_hold_record_locks(void);
@@ -46,7 +47,7 @@ long lock_records(int fd, int command, struct flock *lock);
 /* pipes.c */
 /* Reads without waiting, and leaves the data in the pipe. */
 long peek_pipe(int fd, void *buffer, size_t size);
-long open_named_pipe(int folder, const char *real, int flags);
+long open_named_pipe(const char *real, int flags);
 
 /* splice.c */
 long sys_sendfile(int to, int from, int64_t *offset, size_t count);

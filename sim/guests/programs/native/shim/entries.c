@@ -36,7 +36,7 @@ long prepare_entry(struct place *entry) {
   long error = check_creation(entry);
   if (error < 0) return error;
   copy_up_parent(entry);
-  return require_space(AT_FDCWD, entry->real);
+  return require_space(entry->real);
 }
 
 static long begin(int folder, const char *path, bool is_for_folder, struct place *entry) {
@@ -59,7 +59,7 @@ long open_parent(const char *real) {
 
 static void note_creation(const struct place *entry) {
   mark_modified(entry->at.parent);
-  journal_creation(AT_FDCWD, entry->real);
+  journal_creation(entry->real);
 }
 
 void finish_entry(struct place *entry, uint32_t mode) {
@@ -131,7 +131,7 @@ long sys_unlinkat(int folder, const char *path, int flags) {
   long error = flags & ~AT_REMOVEDIR ? -EINVAL : resolve(folder, path, NAMES_ENTRY, &place);
   if (error == 0) error = check_unlinking(flags & AT_REMOVEDIR);
   if (error == 0) error = copy_up(&place, true);
-  if (error == 0) error = journaled_unlink(AT_FDCWD, place.real, flags);
+  if (error == 0) error = journaled_unlink(place.real, flags);
   if (error == 0) note_removal(&place);
   return error;
 }
@@ -176,7 +176,7 @@ long sys_renameat(int from_folder, const char *from, int to_folder, const char *
   if (error < 0) return error;
   if (place.at.node == NULL) copy_up_parent(&place);
   else error = copy_up_tree(&place);
-  if (error == 0) error = journaled_rename(AT_FDCWD, other.real, AT_FDCWD, place.real, flags);
+  if (error == 0) error = journaled_rename(other.real, place.real, flags);
   if (error < 0) return error;
   note_removal(&other);
   note_removal(&place);

@@ -52,7 +52,7 @@ static long open_existing(int flags) {
   bool needs_copy = S_ISDIR(mode) || S_ISFIFO(mode) || (S_ISREG(mode) && access_for(flags) & W_OK);
   if (needs_copy && (error = copy_up(&place, !truncates)) < 0) return error;
   if (S_ISFIFO(mode) && place.at.node->kind != NODE_ANONYMOUS && (flags & O_PATH) == 0)
-    return open_named_pipe(AT_FDCWD, place.real, flags & ~WITHHELD_FLAGS);
+    return open_named_pipe(place.real, flags & ~WITHHELD_FLAGS);
   if (truncates && (flags & O_ACCMODE) == O_RDONLY) {
     long writer = RAW(openat, AT_FDCWD, place.real, O_WRONLY | O_CLOEXEC);
     sys_ftruncate((int)writer, 0);

@@ -32,28 +32,27 @@ static long await_other_end(uint64_t inode, int mode) {
 }
 
 /* A writer that waits counts as one, so a reader sees no end of file. The kernel wants a reader first. */
-static long open_lone_writer(int folder, const char *real, int flags) {
-  long reader = RAW(openat, folder, real, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+static long open_lone_writer(const char *real, int flags) {
+  long reader = RAW(openat, AT_FDCWD, real, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
   if (reader < 0) return reader;
-  long writer = RAW(openat, folder, real, flags | O_NONBLOCK);
+  long writer = RAW(openat, AT_FDCWD, real, flags | O_NONBLOCK);
   /* The writer gets the lower number. */
   long fd = writer < 0 ? writer : RAW(dup3, writer, reader, flags & O_CLOEXEC);
   RAW(close, writer < 0 ? reader : writer);
   return fd;
 }
 
-long open_named_pipe(int folder, const char *real, int flags) {
+long open_named_pipe(const char *real, int flags) {
   int mode = flags & O_ACCMODE;
   bool may_wait = (flags & O_NONBLOCK) == 0;
-  long fd = RAW(openat, folder, real, flags | O_NONBLOCK, 0);
+  long fd = RAW(openat, AT_FDCWD, real, flags | O_NONBLOCK, 0);
   bool is_alone = may_wait && (fd == -ENXIO || (fd >= 0 && mode == O_RDONLY && peek_pipe((int)fd, &(char){0}, 1) == 0));
-  if (is_alone && fd < 0) fd = open_lone_writer(folder, real, flags);
+  if (is_alone && fd < 0) fd = open_lone_writer(real, flags);
   if (fd < 0) return fd;
   struct stat status;
   require(RAW(fstat, fd, &status), "fstat");
   wake_other_end(status.st_ino, mode);
-  /* A pipe without a name, which is opened through /proc, does not wait. */
-  long error = is_alone && path_of((int)fd)[0] == '/' ? await_other_end(status.st_ino, mode) : 0;
+  long error = is_alone ? await_other_end(status.st_ino, mode) : 0;
   if (error == 0) error = RAW(fcntl, fd, F_SETFL, flags & ~(O_ASYNC | O_DIRECT));
   if (error == 0) return fd;
   RAW(close, fd);

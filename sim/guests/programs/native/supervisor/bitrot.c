@@ -65,16 +65,14 @@ void flip_bit(uint32_t seed) {
   snprintf(path, sizeof path, "%s", shared->writable_folder);
   consider(&choice, path);
   if (choice.candidates == 0) return;
-  int handle = (int)check(open(choice.path, O_PATH | O_NOFOLLOW | O_CLOEXEC), choice.path), fd = reopen(handle, O_RDWR);
+  int fd = (int)check(open(choice.path, O_RDWR | O_NOFOLLOW | O_CLOEXEC), choice.path);
   struct stat status;
   uint8_t was;
   check(fstat(fd, &status), "fstat");
   check(pread(fd, &was, 1, choice.offset), "pread");
   uint8_t is = (uint8_t)(was ^ 1 << next_random(&choice.random) % 8);
   check(pwrite(fd, &is, 1, choice.offset), "pwrite");
-  check(futimens(fd, (struct timespec[]){status.st_atim, status.st_mtim}), "futimens");
   check(close(fd), "close");
-  check(close(handle), "close");
   const struct file *file = find_file(status.st_dev, status.st_ino);
   if (file != NULL && file->is_mapped) refresh_shadow(file, (struct range){choice.offset, choice.offset + 1});
   const char *seen = choice.path + strlen(shared->writable_folder);

@@ -68,7 +68,6 @@ static bool undo_writes(const struct file *file) {
     has_lost = true;
   }
   if (size < status.st_size) check(ftruncate(fd, size), "ftruncate");
-  check(futimens(fd, (struct timespec[]){status.st_atim, status.st_mtim}), "futimens");
   check(close(fd), "close");
   return has_lost;
 }

@@ -25,16 +25,7 @@ const char *link_of(int fd) {
   return link;
 }
 
-int reopen(int handle, int flags) {
-  int fd = open(link_of(handle), flags | O_CLOEXEC);
-  if (fd >= 0 || errno != EACCES) return (int)check(fd, "opening a program's file");
-  struct stat status;
-  check(fstat(handle, &status), "fstat");
-  check(chmod(link_of(handle), status.st_mode | S_IRUSR | S_IWUSR), "chmod");
-  fd = (int)check(open(link_of(handle), flags | O_CLOEXEC), "opening a program's file");
-  check(fchmod(fd, status.st_mode), "chmod");
-  return fd;
-}
+int reopen(int handle, int flags) { return (int)check(open(link_of(handle), flags | O_CLOEXEC), "opening a file"); }
 
 static void save_for_writer(struct file *file, struct range range) {
   int reader = reopen(handle_of(file), O_RDONLY);

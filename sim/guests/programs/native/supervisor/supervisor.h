@@ -90,7 +90,6 @@ void on_file_notice(const struct message *notice, const char *bytes, int fd);
 int handle_of(const struct file *file);
 /* "/proc/self/fd/N", in a static buffer. */
 const char *link_of(int fd);
-/* Opens it whatever its mode is. */
 int reopen(int handle, int flags);
 void finish_sync(int id, int error, bool drops_pages);
 void flush_emptied_files(void);
