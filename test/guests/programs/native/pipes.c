@@ -2,6 +2,7 @@
 #include "check.h"
 #include <sys/inotify.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/sendfile.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
@@ -108,11 +109,24 @@ static void check_cookies(void) {
   CHECK(IS_SIMULATED ? events[0].cookie == 1 : events[0].cookie != 0);
 }
 
+static void check_limit(void) {
+  int last = dup(0), ends[2];
+  CHECK(setrlimit(RLIMIT_NOFILE, &(struct rlimit){last + 1, last + 1}) == 0);
+  FAILS(open("moved", O_RDONLY), EMFILE);
+  FAILS(dup(0), EMFILE);
+  FAILS(dup2(0, last + 1), EBADF);
+  FAILS(fcntl(0, F_DUPFD, last + 1), EINVAL);
+  CHECK(close(last) == 0);
+  FAILS(pipe(ends), EMFILE);
+  CHECK(dup(0) == last && unlink("moved") == 0);
+}
+
 int main(void) {
   check_named_pipes();
   check_locks();
   check_splice();
   check_files();
   check_cookies();
+  check_limit();
   return passed();
 }

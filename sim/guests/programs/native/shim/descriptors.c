@@ -6,10 +6,19 @@
 
 static bool is_ours(long fd) { return fd >= MAX_DESCRIPTORS; }
 
+static bool is_past_limit(long fd) { return is_ours(fd) || fd >= descriptor_limit(); }
+
 long within_limit(long fd) {
-  if (!is_ours(fd)) return fd;
+  if (fd < 0 || !is_past_limit(fd)) return fd;
   RAW(close, fd);
   return -EMFILE;
+}
+
+long sys_pipe2(int *ends, int flags) {
+  long error = RAW(pipe2, ends, flags);
+  if (error < 0 || !is_past_limit(ends[1])) return error;
+  RAW(close, ends[0]);
+  return within_limit(ends[1]);
 }
 
 static void forget(unsigned first, unsigned last) {
@@ -39,7 +48,7 @@ long sys_close_range(unsigned first, unsigned last, unsigned flags) {
 }
 
 long sys_dup3(int from, int to, int flags) {
-  if (is_ours(from) || is_ours(to)) return -EBADF;
+  if (is_ours(from) || is_past_limit(to)) return -EBADF;
   flush_if_emptied(to);
   long result = RAW(dup3, from, to, flags);
   if (result >= 0) forget((unsigned)to, (unsigned)to);
@@ -52,7 +61,7 @@ long sys_fcntl(const struct call *call) {
   if (is_ours(fd)) return -EBADF;
   switch ((int)call->arguments[1]) {
   case F_DUPFD:
-  case F_DUPFD_CLOEXEC: return within_limit(pass_through(call));
+  case F_DUPFD_CLOEXEC: return is_past_limit((int)argument) ? -EINVAL : within_limit(pass_through(call));
   case F_GETLK:
   case F_SETLK:
   case F_SETLKW:

@@ -125,8 +125,14 @@ long write_file(int fd, const struct stat *status, struct iovec *parts, int coun
   return error < 0 ? error : written;
 }
 
+static bool is_path_only(int fd) { return RAW(fcntl, fd, F_GETFL) & O_PATH; }
+
+static long set_size(int fd, int64_t size) {
+  return is_path_only(fd) ? RAW(truncate, link_to(fd), size) : RAW(ftruncate, fd, size);
+}
+
 static long grow(int fd, const struct stat *status, int64_t size, bool has_holes) {
-  long error = RAW(ftruncate, fd, size);
+  long error = set_size(fd, size);
   if (error < 0) return error;
   struct file *file = track_file(fd, status);
   if (file == NULL) return 0;
@@ -141,7 +147,7 @@ static long grow(int fd, const struct stat *status, int64_t size, bool has_holes
 /* The journal is committed at once. That is the worst moment for a program that replaces a file in place. */
 static long shrink(int fd, const struct stat *status, int64_t size) {
   scan_mappings(file_with(status), WHOLE_FILE);
-  long error = RAW(ftruncate, fd, size);
+  long error = set_size(fd, size);
   if (error < 0) return error;
   struct file *file = track_file(fd, status);
   if (file == NULL) return 0;
@@ -154,14 +160,26 @@ static long shrink(int fd, const struct stat *status, int64_t size) {
   return 0;
 }
 
-long sys_ftruncate(int fd, int64_t size) {
+static long resize(int fd, int64_t size) {
   struct stat status;
   long error = RAW(fstat, fd, &status);
   if (error < 0) return error;
   if (size > status.st_size) error = grow(fd, &status, size, true);
   else if (size < status.st_size || size == 0) error = shrink(fd, &status, size);
-  else error = RAW(ftruncate, fd, size);
+  else error = set_size(fd, size);
   if (error == 0) stamp(fd);
+  return error;
+}
+
+long sys_ftruncate(int fd, int64_t size) {
+  return size < 0 ? -EINVAL : fd >= MAX_DESCRIPTORS || is_path_only(fd) ? -EBADF : resize(fd, size);
+}
+
+long truncate_path(const char *real, int64_t size) {
+  long fd = RAW(openat, AT_FDCWD, real, O_PATH | O_CLOEXEC);
+  if (fd < 0) return fd;
+  long error = resize((int)fd, size);
+  RAW(close, fd);
   return error;
 }
 

@@ -16,6 +16,8 @@ long write_file(int fd, const struct stat *status, struct iovec *parts, int coun
 /* Called before a descriptor is closed. */
 void flush_if_emptied(int fd);
 long sys_ftruncate(int fd, int64_t size);
+/* It releases none of the process's locks on the file, as opening and closing it would. */
+long truncate_path(const char *real, int64_t size);
 long sys_fallocate(int fd, int mode, int64_t offset, int64_t length);
 long sys_mmap(const struct call *call);
 
@@ -60,6 +62,7 @@ long sys_vmsplice(int fd, const struct iovec *parts, size_t count, unsigned flag
 /* Called with what a read returned. It changes nothing unless that is from an inotify instance. */
 void renumber_cookies(int fd, const struct iovec *parts, int count, size_t bytes);
 
-/* transfer.c */
+/* descriptors.c, transfer.c */
+long sys_pipe2(int *ends, int flags);
 long sys_preadv2(int fd, struct iovec *parts, int count, int64_t offset, int flags);
 long sys_pwritev2(int fd, struct iovec *parts, int count, int64_t offset, int flags);

@@ -53,14 +53,9 @@ static long open_existing(int flags) {
   if (needs_copy && (error = copy_up(&place, !truncates)) < 0) return error;
   if (S_ISFIFO(mode) && place.at.node->kind != NODE_ANONYMOUS && (flags & O_PATH) == 0)
     return open_named_pipe(place.real, flags & ~WITHHELD_FLAGS);
-  if (truncates && (flags & O_ACCMODE) == O_RDONLY) {
-    long writer = RAW(openat, AT_FDCWD, place.real, O_WRONLY | O_CLOEXEC);
-    sys_ftruncate((int)writer, 0);
-    RAW(close, writer);
-  }
   long fd = RAW(openat, AT_FDCWD, place.real, flags & ~WITHHELD_FLAGS);
   if (fd >= 0 && S_ISREG(mode)) skip_earlier_errors((int)fd);
-  if (fd >= 0 && truncates && (flags & O_ACCMODE) != O_RDONLY) sys_ftruncate((int)fd, 0);
+  if (fd >= 0 && truncates) truncate_path(place.real, 0);
   return fd;
 }
 
@@ -99,11 +94,8 @@ long sys_truncate(const char *path, int64_t size) {
   long error = size < 0 ? -EINVAL : resolve_existing(AT_FDCWD, path, 0, &place);
   if (error < 0) return error;
   if (!S_ISREG(place.at.node->mode) && !is_folder(place.at.node)) return -EINVAL;
-  long fd = open_existing(O_WRONLY | O_CLOEXEC);
-  if (fd < 0) return fd;
-  long result = sys_ftruncate((int)fd, size);
-  RAW(close, fd);
-  return result;
+  if ((error = check_opening(O_WRONLY)) == 0) error = copy_up(&place, true);
+  return error < 0 ? error : truncate_path(place.real, size);
 }
 
 long sys_chdir(const char *path) {

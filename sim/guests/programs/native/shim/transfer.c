@@ -8,7 +8,8 @@ size_t total_length(const struct iovec *parts, size_t count) {
 }
 
 struct iovec rest_of(const struct iovec *parts, size_t count, size_t done) {
-  for (; count > 1 && done >= parts->iov_len; parts++, count--) done -= parts->iov_len;
+  for (const struct iovec *last = parts + count - 1; parts < last && done >= parts->iov_len; parts++)
+    done -= parts->iov_len;
   return (struct iovec){(char *)parts->iov_base + done, parts->iov_len - done};
 }
 
