@@ -51,6 +51,10 @@ export interface Orchestrator {
   isUp(endpoint: string): boolean;
   /** The entry file that a deploy has installed on a node. */
   deployedOn(node: string): string | undefined;
+  /** How many deploys have reached a node. */
+  deploysOn(node: string): number;
+  /** A service may need this long to become ready, so the run lasts that much longer while the test waits to start. */
+  awaitStart(waitNs: number): void;
   setTimer(endpoint: string, name: string, afterNs: number): void;
   cancelTimer(endpoint: string, name: string): void;
   /** Lets the faults start, and the workload too if `hasWorkload` is set. */
@@ -158,6 +162,10 @@ export type ProcessNote = { readonly node: string } & (
   | { readonly type: "refusedPort"; readonly port: number; readonly ports: readonly number[] }
   /** At the end of the run: it began to listen after the test had stopped waiting for that. */
   | { readonly type: "listenedLate" }
+  /** `failure` says how the last health check failed. */
+  | { readonly type: "unhealthy"; readonly failure: string }
+  /** `services` never started because of it. */
+  | { readonly type: "neverHealthy"; readonly services: readonly string[]; readonly failure: string | undefined }
   /** At the end of the run: it does not listen, and has asked for a system call that is not simulated. */
   | { readonly type: "missingCall"; readonly call: string }
   /** A server restarted with writes that its stock settings could have lost. */

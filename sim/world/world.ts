@@ -168,7 +168,7 @@ export class World {
 
   /** When the scenario's duration is over. */
   get endNs(): number {
-    return this.config.duration + this.postponement.delayNs;
+    return this.config.duration + this.postponement.extensionNs;
   }
 
   /** The time of the next event in the queue; Infinity if there is none. */

@@ -23,6 +23,8 @@ export interface Launch {
   readonly user?: { readonly uid: number; readonly gid: number; readonly groups: readonly number[] };
   /** The working folder, which is created if it is missing. The default is /app. */
   readonly cwd?: string;
+  /** The default is the instance's name. */
+  readonly hostname?: string;
   /** The signal for a graceful stop. */
   readonly stopSignal: number;
   /** The first process is a `sh -c` of ours, which would not pass the signal on. */
@@ -35,6 +37,14 @@ export interface Launch {
 
 /** `others` counts the processes that were still running. */
 export type Exit = { readonly code: number; readonly others: number } | { readonly signal: number };
+
+/** How a health check ended, as `wait` reports it, and the end of its output. */
+export interface ProbeResult {
+  readonly status: number;
+  readonly output: string;
+}
+
+const assignments = (env: Launch["env"]): string[] => Object.entries(env).map((entry) => entry.join("="));
 
 const MAX_OUTPUT_MEGABYTES = 32;
 const FLOOD = { lines: 100_000, windowNs: 1e8 };
@@ -52,6 +62,7 @@ export class Boot {
   /** When `missingCalls` last changed, on the steady clock. */
   missedAtNs = 0;
   hasListened = false;
+  onProbed: ((result: ProbeResult) => void) | undefined;
   /** The threads that wait for the disk. A main thread has the id of its process. */
   readonly syncingThreads = new Set<number>();
   readonly loop: EventLoop;
@@ -78,10 +89,10 @@ export class Boot {
   }
 
   start(): void {
-    const { path, argv, env, mayPreempt = false } = this.#launch;
+    const { path, argv, env, mayPreempt = false, hostname = this.#world.name } = this.#launch;
     const { name, address, onInput, onStdout } = this.#world;
-    this.#sandbox.setIdentity(name, address);
-    const data = [name, path, ...argv, ...Object.entries(env).map((entry) => entry.join("="))];
+    this.#sandbox.setIdentity(hostname, address);
+    const data = [hostname, path, ...argv, ...assignments(env)];
     this.#operations.push(firstUserOf(this.#launch), {
       kind: "start",
       id: addressNumber(address),
@@ -91,6 +102,16 @@ export class Boot {
     this.#onCall = callListenerOf(name);
     if (this.#onCall !== undefined) this.#operations.push({ kind: "trace" });
     this.settle();
+  }
+
+  /** A second process, with the first one's user, folder and environment. It starts when the boot next settles. */
+  startProbe(argv: readonly string[]): void {
+    const data = [argv[0] ?? "", ...argv, ...assignments(this.#launch.env)];
+    this.#operations.push({ kind: "probe", values: [1 + argv.length], data });
+  }
+
+  killProbe(): void {
+    this.#operations.push({ kind: "killProbe" });
   }
 
   receive(packet: AnyMessage, from: string): void {
@@ -167,6 +188,7 @@ export class Boot {
     else if (kind === "assert" || kind === "xml") this.#world.onChannel?.(report);
     else if (kind === "sync") this.#onSync(id, report.values[0]);
     else if (kind === "call") this.#onCall?.(decodeCall(report));
+    else if (kind === "probed") this.onProbed?.({ status: id, output: String(bytes) });
     else if (kind === "exited") {
       if (this.#line !== "") this.#print(this.#line);
       this.exit = (id & 127) === 0 ? { code: id >> 8, others: report.values[0] } : { signal: id & 127 };

@@ -8,6 +8,7 @@ import { addressFor } from "../tcp/addresses.ts";
 import type { Launch } from "./boot.ts";
 import { buildFolder, requirePlatform } from "./build.ts";
 import { ProgramError } from "./errors.ts";
+import { healthPlan } from "./health.ts";
 import { hostOf, locate, requirePermission } from "./host.ts";
 import { HOME } from "./machine-files.ts";
 import { FIXED_PATH, linksFor, wrapperFor, type Links } from "./path-links.ts";
@@ -38,6 +39,19 @@ function installedPaths(commands: readonly Command[], env: Variables, folders: r
   return all.filter((path) => statusOf(path) !== undefined).flatMap((path) => [path, realpathSync(path)]);
 }
 
+/** What every program is told about its instance. */
+export function machineVariables({ service, ctx }: Instance): Variables {
+  const instances = service.instances.length > 0 ? service.instances : ctx.nodes;
+  return {
+    // Python buffers its output to a pipe, and a kill would lose it.
+    PYTHONUNBUFFERED: "1",
+    HOSTNAME: ctx.self,
+    SPLITBRAIN_INDEX: String(instances.indexOf(ctx.self) + 1),
+    SPLITBRAIN_ADDRESS: addressFor(ctx.self, ctx.nodes),
+    SPLITBRAIN_PEERS: instances.join(","),
+  };
+}
+
 class Program {
   readonly image: Image;
   readonly #service: ServiceConfig;
@@ -59,19 +73,11 @@ class Program {
     this.image = { project: this.#project, installed, links: this.#links };
   }
 
-  launch({ ctx, call }: Instance): Launch {
+  launch(instance: Instance): Launch {
+    const { ctx, call } = instance;
     const { args, spec } = this.#service;
-    const instances = this.#service.instances.length > 0 ? this.#service.instances : ctx.nodes;
     const command = call?.command ?? ctx.machine.orchestrator?.deployedOn(ctx.self) ?? (spec as Command);
-    const env = {
-      // Python buffers its output to a pipe, and a kill would lose it.
-      PYTHONUNBUFFERED: "1",
-      HOSTNAME: ctx.self,
-      SPLITBRAIN_INDEX: String(instances.indexOf(ctx.self) + 1),
-      SPLITBRAIN_ADDRESS: addressFor(ctx.self, ctx.nodes),
-      SPLITBRAIN_PEERS: instances.join(","),
-      ...this.#env,
-    };
+    const env = { ...machineVariables(instance), ...this.#env };
     const common = { env, stopSignal: SIGTERM, mayPreempt: true };
     if (typeof command !== "string")
       return { ...common, path: this.#find(command[0] ?? ""), argv: [...command, ...args] };
@@ -114,7 +120,11 @@ export function programStarter(
       requirePermission();
       program ??= withMachine(() => new Program(service, folder, env, instance.run.releases));
       const launch = program.launch(instance);
-      return new ProgramProcess(instance, hostOf(instance, program.image), { launch, onStdout });
+      return new ProgramProcess(instance, hostOf(instance, program.image), {
+        launch,
+        onStdout,
+        health: healthPlan(service.healthcheck),
+      });
     } catch (error) {
       throw locate(service, error);
     }

@@ -9,6 +9,7 @@ import { ProgramFiles } from "./disk.ts";
 import { ProgramError } from "./errors.ts";
 import { lease } from "./pool.ts";
 import type { Image, Sandbox } from "./sandbox.ts";
+import type { Root } from "./view.ts";
 
 /** Turns a ProgramError into the error that ends the run. */
 export function locate(service: ServiceConfig, error: unknown): unknown {
@@ -31,9 +32,17 @@ export class Host {
   #endedAtNs: number | undefined;
   #hasExited = false;
   #wipes = 0;
+  /** How many deploys the disk has seen, and the latest one. */
+  #deploys = 0;
+  #release: { readonly root: Root; readonly deploys: number } | undefined;
 
   constructor(sandbox: Sandbox) {
     this.sandbox = sandbox;
+  }
+
+  /** The image of the next boot. Each deploy replaces the container, even with one of the same image. */
+  install(root: Root, deploys: number): void {
+    this.#release = { root, deploys };
   }
 
   onEnded(steadyNs: number, hasExited: boolean): void {
@@ -51,11 +60,26 @@ export class Host {
     const [endedAtNs, isWiped] = [this.#endedAtNs, diskWipes > this.#wipes];
     this.#wipes = diskWipes;
     machine.takeDiskFaults?.()?.attach(new ProgramFiles(this.sandbox));
-    if (endedAtNs === undefined) return { isFirst: true, crashedAtNs: undefined, wasStopped: false };
-    if (isWiped) this.sandbox.reset();
+    if (endedAtNs === undefined) {
+      this.#switchRoot();
+      return { isFirst: true, crashedAtNs: undefined, wasStopped: false };
+    }
+    if (isWiped) this.#wipe();
     else this.sandbox.supervisor.request([{ kind: "kill" }], { steadyNs: endedAtNs, clockNs: 0, seed: 0 });
+    this.#switchRoot();
     this.sandbox.clearSharedMemory();
     return { isFirst: false, crashedAtNs: lostUnsynced ? endedAtNs : undefined, wasStopped: this.#hasExited };
+  }
+
+  #wipe(): void {
+    this.sandbox.reset();
+    this.#deploys = 0;
+  }
+
+  #switchRoot(): void {
+    const { root, deploys = 0 } = this.#release ?? {};
+    if (root !== undefined && deploys > this.#deploys) withMachine(() => this.sandbox.switchRoot(root));
+    this.#deploys = deploys;
   }
 }
 

@@ -4,12 +4,13 @@
 const operations = [
   "describe", "isolate", "owners", "user", "mirror", "map", "start", "kill", "lose", "signal", "accept", "connected",
   "fail", "data", "end", "acknowledged", "datagram", "unreachable", "synced", "stdin", "flip", "flush", "trace",
+  "probe", "killProbe",
 ] as const;
 // oxfmt-ignore
 const records = [
   "done", "failed", "folder", "result", "listen", "datagram", "unreachable", "netlink", "blocked", "connect",
   "keepAlive", "data", "end", "closed", "full", "sync", "output", "stdout", "input", "exited", "refused",
-  "lost", "flipped", "call", "assert", "xml", "busy",
+  "lost", "flipped", "call", "assert", "xml", "probed", "busy",
 ] as const;
 export const refusals = [
   "call",

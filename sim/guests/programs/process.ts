@@ -3,12 +3,13 @@ import { ms, seconds, type AnyMessage, type Value } from "../../protocol.ts";
 import type { Orchestrator, Packet } from "../../runtime/process.ts";
 import { crashFor, type Crash, type GuestCtx } from "../async/guest.ts";
 import { refuseSegment, SocketTable } from "../async/sockets.ts";
-import type { Instance, ServiceProcess } from "../services/kind.ts";
+import type { Health, Instance, ServiceProcess } from "../services/kind.ts";
 import { addressFor } from "../tcp/addresses.ts";
 import type { Segment } from "../tcp/connection.ts";
 import { Boot, type Exit, type Launch } from "./boot.ts";
 import { Channel, channelVariables } from "./channel.ts";
 import { crashOf } from "./exit.ts";
+import { HEALTH_TIMER, HealthWatch, type HealthPlan } from "./health.ts";
 import { locate, type Host } from "./host.ts";
 import { suspectCall } from "./missing-calls.ts";
 import { signalName } from "./refusals.ts";
@@ -33,6 +34,9 @@ export interface Observed {
 
 export interface Behaviour {
   readonly launch: Launch;
+  readonly health?: HealthPlan | undefined;
+  /** Its image has EXPOSE, so it gets longer to listen. */
+  readonly exposesPort?: boolean;
   /** Set for a server. It is up when the run begins, and its output is logged at the level `debug`. */
   readonly observe?: (observed: Observed) => Observer;
   /** Set for a program that talks through its standard streams. Its stderr is logged at the level `debug`. */
@@ -47,7 +51,7 @@ const MAX_START_DELAY_NS = ms(5);
 /** Less than a usual latency, so that each server listens before a peer's first SYN arrives. */
 const MAX_STAGGER_NS = ms(0.3);
 /** A program that does not listen is taken for a worker this long after it started, or after it connected to another service. */
-const WORKER_AFTER_NS = { start: seconds(5), connection: seconds(1) };
+const WORKER_AFTER_NS = { start: seconds(5), exposed: seconds(30), connection: seconds(1) };
 /** A thread that wakes this soon after a request is taken to continue it. The seed delays a thread for less. */
 const CONTINUATION_NS = ms(5);
 
@@ -70,6 +74,7 @@ export class ProgramProcess implements ServiceProcess {
   readonly #behaviour: Behaviour;
   readonly #boot: Boot;
   readonly #channel: Channel | undefined;
+  readonly #health: HealthWatch | undefined;
   readonly #diskFaults;
   /** Only for an instance of a service. */
   readonly #errors: ErrorWatch | undefined;
@@ -108,6 +113,11 @@ export class ProgramProcess implements ServiceProcess {
     this.#channel = observe === undefined && run.assertions ? new Channel(instance, run.assertions) : undefined;
     const env = { ...launch.env, ...call?.env, ...(this.#channel && channelVariables) };
     this.#boot = new Boot(host.sandbox, { ...launch, env }, this.#surroundings());
+    this.#health = behaviour.health && new HealthWatch(behaviour.health, instance, this.#boot);
+  }
+
+  get health(): Health | undefined {
+    return this.#health?.health;
   }
 
   get sandbox(): Sandbox {
@@ -131,7 +141,7 @@ export class ProgramProcess implements ServiceProcess {
     const { deadlineNs, streams, syncingThreads } = this.#boot;
     if (deadlineNs === Infinity && streams.isIdle && syncingThreads.size === 0) return false;
     const sinceNs = Math.min(
-      this.#startedNs + WORKER_AFTER_NS.start,
+      this.#startedNs + WORKER_AFTER_NS[this.#behaviour.exposesPort === true ? "exposed" : "start"],
       streams.connectedSinceNs + WORKER_AFTER_NS.connection,
     );
     this.#wasTakenForWorker ||= this.#ctx.machine.steadyNow >= sinceNs && !this.isListening;
@@ -142,7 +152,9 @@ export class ProgramProcess implements ServiceProcess {
     const { machine } = this.#ctx;
     this.#handle(() => {
       const { isFirst, ...previous } = this.#host.recover(machine);
-      const { observe } = this.#behaviour;
+      const { observe, exposesPort } = this.#behaviour;
+      if (isFirst && exposesPort === true) this.#orchestrator.awaitStart(WORKER_AFTER_NS.exposed);
+      this.#health?.onBoot(isFirst);
       if (observe === undefined)
         return this.#ctx.setTimer(timers.start, MIN_WAIT_NS + Math.floor(machine.random() * MAX_START_DELAY_NS));
       const nameOf = (address: string): string => this.#names.get(address) ?? address;
@@ -186,6 +198,7 @@ export class ProgramProcess implements ServiceProcess {
   onTimer(name: string): void {
     // A timer on a drifting clock can fire a nanosecond early, and is then set again.
     this.#armed.delete(name);
+    if (name === HEALTH_TIMER) this.#health?.onTimer();
     const { served, atNs } = this.#lastWork;
     const isWaking = name === timers.program || name === timers.faultPoint;
     if (isWaking && this.#ctx.machine.steadyNow - atNs <= CONTINUATION_NS) this.#orchestrator.serving = served;

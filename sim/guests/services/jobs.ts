@@ -28,10 +28,13 @@ const JOB_LIMIT_NS = seconds(600);
 const STEPS = 50;
 const KEPT_LINES = 100;
 
-/** The jobs that wait only for servers and for each other. */
+/** The jobs that wait only for servers and for each other. One in an image is part of every run. */
 function earlyJobs({ services }: Deployment): ServiceConfig[] {
   const isEarly = (service: ServiceConfig): boolean =>
-    isServer(service) || (service.isJob && services.filter(({ name }) => service.after.includes(name)).every(isEarly));
+    isServer(service) ||
+    (service.isJob &&
+      service.container === undefined &&
+      services.filter(({ name }) => service.after.includes(name)).every(isEarly));
   return services.filter((service) => service.isJob && isEarly(service));
 }
 

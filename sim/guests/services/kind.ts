@@ -44,6 +44,8 @@ export interface ServicesRun {
   showsLeader(instance: string): boolean;
   /** Whether a node or one of the test's machines has this name. */
   hasMachine(name: string): boolean;
+  /** Whether the test or a service has yet to start. */
+  readonly isStarting?: boolean;
   /** What `deploy` faults install. */
   readonly releases: readonly string[];
   /** The folder with a server's data as the cached jobs left it. */
@@ -54,6 +56,12 @@ export interface ServicesRun {
   onEnd(dispose: () => void): void;
 }
 
+/** `failure` says how the last check failed. */
+export interface Health {
+  readonly state: "starting" | "healthy" | "unhealthy";
+  readonly failure?: string;
+}
+
 /** A running process. It talks to other machines in the segments of `async/env/network/tcp.ts`. */
 export interface ServiceProcess {
   /** Set once the process has ended by itself. It is then closed, reported and restarted. */
@@ -62,6 +70,8 @@ export interface ServiceProcess {
   readonly isListening: boolean;
   /** False if it may never listen, in which case `setup` waits only until it is idle. */
   readonly mayListen: boolean;
+  /** Set if it has a health check, which then decides when it is ready. */
+  readonly health?: Health | undefined;
   /** The real folder in which a server keeps its data. */
   readonly dataFolder?: string;
   boot(): void;

@@ -139,13 +139,14 @@ function exit(state: GuestState, ctx: GuestCtx): never {
   const crash = member.process?.crash as Crash;
   const orchestrator = ctx.machine.orchestrator as Orchestrator;
   // A clean exit is normal after SIGTERM, and for a job that runs once.
-  const isCrash = !isClean(crash) || (!isTerminating && service.restart);
+  const restarts = service.restart && !(service.mayFinish === true && isSuccess(crash.ending));
+  const isCrash = !isClean(crash) || (!isTerminating && restarts);
   const { ending, message, stack, gist, place } = crash;
   orchestrator.note({ type: "exit", node: ctx.self, ending, message, stack, gist, place, isCrash });
   if (service.isJob && !isTerminating) member.job = isSuccess(ending) ? "finished" : "failed";
   if (member.job === "failed") orchestrator.note({ type: "failedJob", node: ctx.self, message, stack });
-  member.hasExitedForGood = !isTerminating && !service.restart;
-  const restart = isTerminating ? 0 : service.restart ? member.nextRestartDelay(orchestrator.now) : "never";
+  member.hasExitedForGood = !isTerminating && !restarts;
+  const restart = isTerminating ? 0 : restarts ? member.nextRestartDelay(orchestrator.now) : "never";
   throw new ProcessExit(crash.reason, crash.message, restart);
 }
 

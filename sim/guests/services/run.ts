@@ -1,7 +1,12 @@
 /** What the services of one run share: their names, their processes, and the delays of their restarts. */
 import { ms, seconds } from "../../kernel/time.ts";
 import type { Orchestrator } from "../../runtime/process.ts";
-import { TEST_MACHINE, type DeploymentOptions, type ServiceConfig } from "../../scenario/services/config.ts";
+import {
+  TEST_MACHINE,
+  type Condition,
+  type DeploymentOptions,
+  type ServiceConfig,
+} from "../../scenario/services/config.ts";
 import { isServer } from "../../scenario/services/kinds.ts";
 import { hasPrimary } from "../../scenario/services/replication.ts";
 import type { JobResult } from "../programs/job-cache.ts";
@@ -18,7 +23,7 @@ const RESTART = { firstNs: ms(100), maxNs: seconds(5), resetAfterNs: seconds(10)
 /** A process that does not listen is idle once it has received nothing for this long. */
 const QUIET_NS = ms(200);
 /** The longest that a test waits for a process that looks like a server, and for a busy one that does not. */
-const MAX_WAIT_NS = { server: seconds(10), other: seconds(1) };
+const MAX_WAIT_NS = { server: seconds(10), image: seconds(30), other: seconds(1) };
 
 /** One node, over all its boots. */
 export class Member {
@@ -31,6 +36,8 @@ export class Member {
   /** When the services in its `after` were first ready. */
   startedNs: number | undefined;
   job: "finished" | "failed" | undefined;
+  /** Set once a boot has had a health check. */
+  #hasHealthCheck = false;
   #delayNs = RESTART.firstNs;
 
   constructor(service: ServiceConfig) {
@@ -45,17 +52,27 @@ export class Member {
 
   /** It looks like a server, or is down, and does not listen. */
   get isAwaited(): boolean {
+    if (this.process?.health !== undefined) return false;
     return !this.hasExitedForGood && this.process?.isListening !== true && this.process?.mayListen !== false;
   }
 
   isReady(nowNs: number, patienceNs: number): boolean {
     const { process } = this;
     if (this.service.isJob || this.startedNs === undefined) return this.job === "finished";
+    if (process?.health !== undefined) return process.health.state !== "starting";
     if (this.hasExitedForGood || process?.isListening === true) return true;
     const mayListen = process?.mayListen !== false;
     if (!mayListen && nowNs - this.activeNs >= QUIET_NS) return true;
-    const limitNs = MAX_WAIT_NS[mayListen ? "server" : "other"];
+    const limitNs = MAX_WAIT_NS[mayListen ? (this.service.container ? "image" : "server") : "other"];
     return nowNs - this.startedNs >= (this.service.kind === "command" ? limitNs : Math.min(patienceNs, limitNs));
+  }
+
+  /** Without a condition, it must be ready. */
+  hasReached(condition: Condition | undefined, nowNs: number): boolean {
+    if (condition === "started") return this.startedNs !== undefined;
+    this.#hasHealthCheck ||= this.process?.health !== undefined;
+    if (condition !== "healthy" || !this.#hasHealthCheck || this.service.isJob) return this.isReady(nowNs, Infinity);
+    return this.process?.health?.state === "healthy";
   }
 }
 
@@ -87,6 +104,7 @@ export class RunningServices implements ServicesRun {
     }
     orchestrator.onEnd(() => this.members.forEach(({ process }) => process?.onRunEnd?.()));
     orchestrator.onEnd(() => this.#noteUnfinishedJobs());
+    orchestrator.onEnd(() => this.#noteBlockedServices());
     orchestrator.onEnd(() => this.assertions.finish(this.#declared));
   }
 
@@ -129,7 +147,27 @@ export class RunningServices implements ServicesRun {
     const isNeeded = (other: ServiceConfig): boolean =>
       service.after.includes(other.name) || (service.isJob && isServer(other) && other.after.length === 0);
     const { now } = this.orchestrator;
-    return [...this.members.values()].every((one) => !isNeeded(one.service) || one.isReady(now, Infinity));
+    return [...this.members.values()].every(
+      (one) => !isNeeded(one.service) || one.hasReached(service.conditions?.[one.service.name], now),
+    );
+  }
+
+  get isStarting(): boolean {
+    return !this.orchestrator.hasStarted || [...this.members.values()].some(({ startedNs }) => startedNs === undefined);
+  }
+
+  /** The services that never started because one that they wait for never became healthy. */
+  #noteBlockedServices(): void {
+    const waiting = [...this.members.values()].flatMap(({ service, startedNs }) =>
+      startedNs === undefined ? service : [],
+    );
+    for (const [node, member] of this.members) {
+      const blocked = waiting.filter(({ conditions }) => conditions?.[member.service.name] === "healthy");
+      if (blocked.length === 0 || member.startedNs === undefined || member.hasReached("healthy", this.orchestrator.now))
+        continue;
+      const services = [...new Set(blocked.map(({ name }) => name))];
+      this.orchestrator.note({ type: "neverHealthy", node, services, failure: member.process?.health?.failure });
+    }
   }
 
   #noteUnfinishedJobs(): void {

@@ -20,6 +20,7 @@ export class Postponement {
   /** What the scenario has given a time. Undefined once the run has started. */
   #planned: Map<WorldEvent, { readonly atNs: number; readonly handle: number }> | undefined;
   #overdue: WorldEvent[] = [];
+  #allowanceNs = 0;
 
   constructor(queue: Queue, { script, from, until }: WorkloadConfig, waitsForSetup: boolean) {
     this.#queue = queue;
@@ -30,6 +31,15 @@ export class Postponement {
 
   get isWaiting(): boolean {
     return this.#planned !== undefined;
+  }
+
+  /** How much later the run ends. Until it has started, that is the time that its services may need to become ready. */
+  get extensionNs(): number {
+    return this.isWaiting ? this.#allowanceNs : this.delayNs;
+  }
+
+  allowUntil(atNs: number): void {
+    this.#allowanceNs = Math.max(this.#allowanceNs, atNs);
   }
 
   /** The present, in the scenario's times. */

@@ -59,6 +59,7 @@ export class Supervisor implements Orchestrator {
   hasConcluded = false;
   readonly #world: SupervisorWorld;
   readonly #entries = new Map<number, string>();
+  readonly #deploys = new Map<number, number>();
   readonly #endListeners: (() => void)[] = [];
   /** The nodes that have been sent SIGTERM. */
   readonly #signalled = new Set<number>();
@@ -90,6 +91,14 @@ export class Supervisor implements Orchestrator {
 
   deployedOn(node: string): string | undefined {
     return this.#entries.get(this.#world.endpoint(node));
+  }
+
+  deploysOn(node: string): number {
+    return this.#deploys.get(this.#world.endpoint(node)) ?? 0;
+  }
+
+  awaitStart(waitNs: number): void {
+    this.#world.postponement.allowUntil(this.now + waitNs);
   }
 
   setTimer(endpoint: string, name: string, after: number): void {
@@ -201,6 +210,7 @@ export class Supervisor implements Orchestrator {
     const [next, ...rest] = nodes;
     if (next === undefined) return void (this.#rollouts -= 1);
     if (entry !== undefined) this.#entries.set(next, entry);
+    this.#deploys.set(next, (this.#deploys.get(next) ?? 0) + 1);
     this.stop(next, graceNs, fault, cause);
     later(POLL_NS, { ...rollout, nodes: rest, previous: next });
   }

@@ -39,6 +39,8 @@ enum operation {
   OP_FLIP,         /* seed. Corrupts one bit of a file. */
   OP_FLUSH,        /* Makes all changes to files durable. */
   OP_TRACE,        /* The program that was just started reports its calls. */
+  OP_PROBE,        /* ; number of arguments; arguments, environment. Starts a health check. */
+  OP_KILL_PROBE,
 };
 
 enum record {
@@ -68,6 +70,7 @@ enum record {
   RECORD_CALL,    /* thread; process, enum call_phase; struct traced_call, a name, a zero byte, the arguments */
   RECORD_ASSERT,  /* process; whether it used the path of Antithesis's SDKs, a thread that waits or 0; text */
   RECORD_XML,     /* ; ; the real path of an XML file that was opened for writing */
+  RECORD_PROBED,  /* status, as `wait` reports it; ; the end of its output */
   RECORD_BUSY,    /* A turn is taking long. It is sent at once, ahead of the rest of the reply. */
   /* From a program to the supervisor only. */
   NOTICE_IDLE,

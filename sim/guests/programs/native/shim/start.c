@@ -103,14 +103,25 @@ static void *build_stack(long *stack, const struct image *program, const struct 
   return copy;
 }
 
-/* The first process has no filter yet, and its executable is not known: that may be a script. */
+/* A health check that cannot be executed has failed, as it would in a shell. */
+static _Noreturn void fail_probe(const char *name, long error) {
+  static char text[MAX_PATH];
+  append(text, sizeof text, name);
+  append(text, sizeof text, error == -ENOENT ? ": not found\n" : ": cannot be executed\n");
+  RAW(write, 2, text, strlen(text));
+  for (;;) RAW(exit_group, error == -ENOENT ? 127 : 126);
+}
+
+/* The first process, or a health check, has no filter yet, and its executable is not known: that may be a script. */
 static _Noreturn void start_first_process(long *stack) {
   char **arguments = (char **)stack + 1;
-  await_turn(shared->tasks);
+  await_turn(current_task());
   install_filter();
   shared->has_filter = true;
   become_first_user();
-  refuse(REFUSED_EXECUTABLE, -execute_first(arguments[0], arguments + 1, arguments + stack[0] + 1), arguments[0]);
+  long error = execute_first(arguments[0], arguments + 1, arguments + stack[0] + 1);
+  if (current_process()->id != FIRST_PROCESS_ID) fail_probe(arguments[0], error);
+  refuse(REFUSED_EXECUTABLE, -error, arguments[0]);
 }
 
 void start(long *stack) {

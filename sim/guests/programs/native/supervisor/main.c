@@ -77,6 +77,8 @@ static void apply(const struct message *operation, char *bytes) {
   case OP_MIRROR: mirror(bytes, next_text(bytes)); break;
   case OP_MAP: set_mounts(bytes, bytes + operation->length); break;
   case OP_START: start_program(operation, bytes); break;
+  case OP_PROBE: start_probe(operation, bytes); break;
+  case OP_KILL_PROBE: kill_probe(); break;
   case OP_KILL: kill_processes(); break;
   case OP_LOSE:
     if (!operation->values[1]) lose_changes(operation->id);
@@ -126,6 +128,7 @@ static void serve(const struct request *request) {
     run_until_idle(request->cpu_limit_ms);
     check_invariants();
     collect_output();
+    collect_probe();
     collect_pidfds();
     collect_sockets();
     /* A writer may have room again. After much output, the simulator first gets a chance to hold back the rest. */

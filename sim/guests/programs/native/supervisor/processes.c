@@ -11,6 +11,8 @@
 static int control = -1, exits = -1;
 /* The real process group of the running program, or 0. */
 static pid_t group;
+/* It has been started, and must have the next turn, because it has yet to install its filter. */
+static struct task *starting;
 
 static void move_to(long fd, int target, const char *what) {
   check(dup2((int)check(fd, what), target), "dup2");
@@ -31,6 +33,7 @@ void prepare_processes(void) {
 static void end_processes(void) {
   if (group != 0 && kill(-group, SIGKILL) < 0 && errno != ESRCH) fail("kill");
   group = 0;
+  starting = NULL;
   while (waitpid(-1, NULL, __WALL) > 0) continue;
   shared->task_count = shared->process_count = shared->timer_count = shared->queued_count = 0;
   close_pidfds();
@@ -40,13 +43,14 @@ void kill_processes(void) {
   end_processes();
   close_sockets();
   close_streams();
+  forget_probe();
   if (control >= 0) check(close(control), "close");
   control = -1;
 }
 
 /* Runs in the child, which must not report errors to the simulator. The shim takes the path as its first argument. */
 static _Noreturn void execute_shim(const int streams[3], char **arguments, char **environment) {
-  if (setpgid(0, 0) < 0 || dup2(streams[0], 0) < 0 || dup2(streams[1], 1) < 0 || dup2(streams[2], 2) < 0) _exit(70);
+  if (setpgid(0, group) < 0 || dup2(streams[0], 0) < 0 || dup2(streams[1], 1) < 0 || dup2(streams[2], 2) < 0) _exit(70);
   for (int signal = 1; signal <= SIGNALS; signal++) RAW(rt_sigaction, signal, &(struct action){0}, NULL, 8);
   umask(022);
   drop_privileges();
@@ -66,7 +70,7 @@ static void reset_machine(const struct message *operation, const char *host_name
   shared->idle_polls = 0;
   shared->work = shared->unlocks = shared->calls_until_delay = shared->current = 0;
   shared->pauses = 0, shared->pause_end = -SECOND;
-  shared->has_filter = shared->traces_calls = false;
+  shared->traces_calls = false;
 }
 
 static void set_limits(struct limit limits[RESOURCES]) {
@@ -78,33 +82,50 @@ static void set_limits(struct limit limits[RESOURCES]) {
   limits[RLIMIT_CORE].soft = 0;
 }
 
+static void fork_shim(struct task *task, char *texts, const char *limit, uint32_t count, const int streams[3]) {
+  /* The arguments, a null pointer, the environment, and another null pointer. */
+  char **list = resize(NULL, (size_t)(limit - texts + 2) * sizeof *list), **end = list;
+  for (char *text = texts; text < limit; text += strlen(text) + 1) {
+    *end++ = text;
+    if (end == list + count) *end++ = NULL;
+  }
+  *end = NULL;
+  starting = task;
+  shared->current = (int)(task - shared->tasks);
+  shared->has_filter = false;
+  pid_t child = (pid_t)check(fork(), "fork");
+  if (child == 0) execute_shim(streams, list, list + count + 1);
+  if (group == 0) group = child;
+  /* Both set the group, because either may come first. Once the child has executed the shim, this call is refused. */
+  if (setpgid(child, group) < 0 && errno != EACCES) fail("setpgid");
+  process_of(task)->real_id = task->real_id = child;
+  free(list);
+}
+
+int start_process(char *texts, const char *limit, uint32_t argument_count, const int streams[3]) {
+  struct process *process = new_process();
+  struct task *task = process == NULL ? NULL : new_task(process, process->id);
+  if (task != NULL) {
+    process->parent = 1;
+    process->group = process->session = process->id;
+    set_limits(process->attributes.limits);
+    fork_shim(task, texts, limit, argument_count, streams);
+  } else if (process != NULL) {
+    process->state = PROCESS_FREE;
+  }
+  for (int stream = 0; stream < 3; stream++) check(close(streams[stream]), "close");
+  return task == NULL ? 0 : task->id;
+}
+
 void start_program(const struct message *operation, char *texts) {
   kill_processes();
   reset_machine(operation, texts);
-  /* The arguments, a null pointer, the environment, and another null pointer. */
-  char **list = resize(NULL, (operation->length + 2) * sizeof *list), **end = list;
-  for (char *text = texts + strlen(texts) + 1; text < texts + operation->length; text += strlen(text) + 1) {
-    *end++ = text;
-    if (end == list + operation->values[0]) *end++ = NULL;
-  }
-  *end = NULL;
   int pair[2], streams[3];
   check(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair), "socketpair");
   control = pair[0];
   move_to(pair[1], CONTROL_FD, "socketpair");
   open_streams(operation->values[3], streams);
-  struct process *process = new_process();
-  process->parent = 1;
-  process->group = process->session = process->id;
-  set_limits(process->attributes.limits);
-  struct task *task = new_task(process, process->id);
-  pid_t child = (pid_t)check(fork(), "fork");
-  if (child == 0) execute_shim(streams, list, list + operation->values[0] + 1);
-  /* Both set the group, because either may come first. Once the child has executed the shim, this call is refused. */
-  if (setpgid(child, child) < 0 && errno != EACCES) fail("setpgid");
-  group = process->real_id = task->real_id = child;
-  for (int stream = 0; stream < 3; stream++) check(close(streams[stream]), "close");
-  free(list);
+  start_process(texts + strlen(texts) + 1, texts + operation->length, operation->values[0], streams);
 }
 
 /* `sh -c` does not pass on a signal, and would end at once. */
@@ -155,6 +176,7 @@ static void trace_exit(const struct process *process, int status) {
 static void on_exit_of(struct process *process, int status) {
   if (shared->traces_calls) trace_exit(process, status);
   if (process->id != FIRST_PROCESS_ID) {
+    end_probe(process->id, status);
     signal_pidfds(process->id);
     end_process(process, status);
     return;
@@ -200,7 +222,8 @@ static void await_turn(struct watchdog *watchdog, uint32_t cpu_limit_ms) {
 
 void run_until_idle(uint32_t cpu_limit_ms) {
   struct watchdog watchdog = {0};
-  for (struct task *task; (task = pick_task(NULL)) != NULL;) {
+  for (struct task *task; (task = starting != NULL ? starting : pick_task(NULL)) != NULL;) {
+    starting = NULL;
     give_turn(task);
     await_turn(&watchdog, cpu_limit_ms);
   }

@@ -33,6 +33,8 @@ void *resize(void *memory, size_t size);
 /* processes.c */
 void prepare_processes(void);
 void start_program(const struct message *operation, char *texts);
+/* `texts` are the path and the arguments, and then the environment. Returns its id, or 0 if the tables are full. */
+int start_process(char *texts, const char *limit, uint32_t argument_count, const int streams[3]);
 void kill_processes(void);
 void signal_program(int signal, bool skips_shell);
 /* Gives threads turns until all of them wait, or the program has ended. */
@@ -138,3 +140,11 @@ void set_owners(char *texts, const char *end);
 void set_first_user(char *texts, const char *end);
 /* Forgets all changes, because the private layer has been restored. */
 void forget_tree(void);
+
+/* probes.c */
+void start_probe(const struct message *operation, char *texts);
+void kill_probe(void);
+void collect_probe(void);
+/* Reports the end of the process, if it is the probe. */
+void end_probe(int id, int status);
+void forget_probe(void);

@@ -1,0 +1,89 @@
+/** A service with `image` or `build`. */
+import { withMachine } from "../../run/guard.ts";
+import { programLimits } from "../../run/program-limits.ts";
+import type { Container, ServiceConfig } from "../../scenario/services/config.ts";
+import { machineVariables } from "../programs/command.ts";
+import { ProgramError } from "../programs/errors.ts";
+import { healthPlan } from "../programs/health.ts";
+import { hostOf, locate, requirePermission } from "../programs/host.ts";
+import { ProgramProcess } from "../programs/process.ts";
+import type { Image } from "../programs/sandbox.ts";
+import type { Instance, OpenService, ServiceKind } from "../services/kind.ts";
+import type { Workspace } from "../services/workspace.ts";
+import { cachedImage, isCached } from "./cache.ts";
+import { findImage, labelOf, ONLY_LOCAL, type ImageSource } from "./find.ts";
+import { Release } from "./launch.ts";
+
+/** Nothing is looked for before the first boot, so a trace opens without its images. */
+class ImageService implements OpenService {
+  readonly #service: ServiceConfig;
+  readonly #container: Container;
+  readonly #workspace: Workspace;
+  readonly #env: ServiceConfig["env"];
+  /** By what `deploy` installs, and by `undefined` for the service's own image. */
+  readonly #releases = new Map<string | undefined, Release>();
+  #firstDisk: Image | undefined;
+
+  constructor(service: ServiceConfig, workspace: Workspace) {
+    this.#service = service;
+    this.#container = service.container as Container;
+    this.#workspace = workspace;
+    this.#env = { ...workspace.readEnv(service.envFile), ...service.env };
+    programLimits.isInUse = true;
+  }
+
+  start(instance: Instance): ProgramProcess {
+    try {
+      requirePermission();
+      return this.#start(instance);
+    } catch (error) {
+      throw locate(this.#service, error);
+    }
+  }
+
+  /** A job in an image is never cached. */
+  fingerprint(): string {
+    return "";
+  }
+
+  #start(instance: Instance): ProgramProcess {
+    const { ctx, call } = instance;
+    const { args, healthcheck } = this.#service;
+    const orchestrator = call === undefined ? ctx.machine.orchestrator : undefined;
+    const release = this.#release(orchestrator?.deployedOn(ctx.self));
+    const words = call === undefined ? [...release.words, ...args] : release.wordsOfTest(call.command);
+    const machine = { ...machineVariables(instance), HOSTNAME: this.#container.hostname ?? ctx.self };
+    const launch = release.launch(words, machine, this.#env);
+    const host = hostOf(instance, (this.#firstDisk ??= this.#diskOf(this.#release(undefined))));
+    host.install(release.root, orchestrator?.deploysOn(ctx.self) ?? 0);
+    const health = call === undefined ? healthPlan(healthcheck, release.settings.healthcheck) : undefined;
+    return new ProgramProcess(instance, host, { launch, health, exposesPort: release.settings.exposesPort });
+  }
+
+  #release(deployed: string | undefined): Release {
+    const source = deployed === undefined ? this.#container : { image: deployed };
+    const release = this.#releases.get(deployed) ?? withMachine(() => this.#open(source));
+    this.#releases.set(deployed, release);
+    return release;
+  }
+
+  /** A queue's worker gets the digest from the hunt, and must find the same image on its own machine. */
+  #open(source: ImageSource): Release {
+    const digest = this.#workspace.digestOf(source);
+    if (!isCached(digest)) findImage(source, this.#workspace.folder, ONLY_LOCAL);
+    const image = cachedImage(digest);
+    if (image !== undefined) return new Release(image, this.#container);
+    throw new ProgramError(`the image ${labelOf(source)} on this machine is not ${digest}, with which the hunt began`);
+  }
+
+  #diskOf({ root }: Release): Image {
+    const mounts = this.#container.mounts.map(({ from, to, readOnly }) => ({
+      path: to,
+      source: this.#workspace.resolve(from),
+      isReadOnly: readOnly,
+    }));
+    return { project: undefined, installed: [], root, mounts };
+  }
+}
+
+export const image: ServiceKind = { open: (service, workspace) => new ImageService(service, workspace) };
