@@ -22,7 +22,8 @@ function record(scenario: Scenario, onStep: (step: Step) => void): void {
   const annotation = (one: Annotation): void => {
     if (one.type === "log") onStep({ instance: names[one.node] ?? "", line: one.text });
   };
-  const stop = traceCalls((instance) => (call) => onStep({ instance, call }));
+  // A server's set-up is traced too, but only a run that finds no prepared disk has one.
+  const stop = traceCalls((instance) => (names.includes(instance) ? (call) => onStep({ instance, call }) : undefined));
   try {
     run(scenario, { history: false, sinks: [{ event() {}, annotation, takesAnnotations: "lines" }] });
   } finally {

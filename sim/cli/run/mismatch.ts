@@ -29,7 +29,7 @@ function stepText(step: Step | undefined, other: Step | undefined): string {
 
 function divergenceText(divergence: Divergence): string {
   if (divergence.kind === "none")
-    return "Two further runs had the same system calls and output, so the cause is rare, or affects only a first run.";
+    return "Two further runs had the same system calls and output, so the machine may have changed in between, as it does when a package is installed.";
   if (divergence.kind === "beyondLimit")
     return `Two further runs agreed in their first ${formatCount(divergence.limit)} system calls and lines of output.`;
   const { first, second } = divergence;
