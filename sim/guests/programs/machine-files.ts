@@ -12,10 +12,9 @@ const lines = (...all: string[]): string => `${all.join("\n")}\n`;
 const memory = (fields: { readonly [name: string]: number }): string[] =>
   Object.entries(fields).map(([name, kilobytes]) => `${`${name}:`.padEnd(16)}${String(kilobytes).padStart(8)} kB`);
 
-const CPU_TIMES = "100 0 100 10000 0 0 0 0 0 0";
-const ADDRESS_SPACE = "268435456 16384 18446744073709551615";
+const COUNTERS = "packets errs drop fifo";
 
-/** These are the same for every instance. Paths are relative to the root. */
+/** These are the same for every instance. Paths are relative to the root. `native/shim/proc.c` adds to /proc. */
 export const commonFiles: { readonly [path: string]: string } = {
   "etc/resolv.conf": lines(`nameserver ${DNS_ADDRESS}`, "options ndots:0"),
   "etc/nsswitch.conf": lines(
@@ -54,34 +53,24 @@ export const commonFiles: { readonly [path: string]: string } = {
       Shmem: 0,
     }),
   ),
-  "proc/stat": lines(`cpu  ${CPU_TIMES}`, `cpu0 ${CPU_TIMES}`, "intr 0", "ctxt 0", "btime 1735689599", "processes 1"),
-  "proc/loadavg": lines("0.00 0.00 0.00 1/1 7"),
-  "proc/uptime": lines("1.00 1.00"),
   "proc/version": lines("Linux version 5.15.0"),
-  "proc/mounts": lines("/dev/sda / ext4 rw 0 0"),
-  "proc/self/mounts": lines("/dev/sda / ext4 rw 0 0"),
-  "proc/self/mountinfo": lines("1 0 8:0 / / rw - ext4 /dev/sda rw"),
-  "proc/self/cgroup": lines("0::/"),
-  "proc/self/stat": lines(`7 (program) S 1 7 7 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 100 ${ADDRESS_SPACE}${" 0".repeat(27)}`),
-  "proc/self/statm": lines("65536 16384 0 0 0 0 0"),
-  "proc/self/status": lines(
-    "Name:\tprogram",
-    "State:\tS (sleeping)",
-    "TracerPid:\t0",
-    "Uid:\t1000\t1000\t1000\t1000",
-    "Gid:\t1000\t1000\t1000\t1000",
-    "VmSize:\t  262144 kB",
-    "VmRSS:\t   65536 kB",
-    "Threads:\t1",
-  ),
-  "proc/self/limits": lines(
-    "Limit                     Soft Limit           Hard Limit           Units",
-    "Max open files            2048                 2048                 files",
+  "proc/filesystems": lines("nodev\tsysfs", "nodev\ttmpfs", "nodev\tproc", "\text4"),
+  "proc/diskstats": lines(`   8       0 sda${" 0".repeat(17)}`),
+  "proc/swaps": lines("Filename\t\t\t\tType\t\tSize\t\tUsed\t\tPriority"),
+  "proc/vmstat": lines("pgpgin 0", "pgpgout 0", "pswpin 0", "pswpout 0"),
+  "proc/net/dev": lines(
+    "Inter-|   Receive                                                |  Transmit",
+    ` face |bytes    ${COUNTERS} frame compressed multicast|bytes    ${COUNTERS} colls carrier compressed`,
+    ...["    lo:", "  eth0:"].map((name) => name + " 0".repeat(16)),
   ),
   // Opening these for writing opens the channel for assertions.
   "proc/splitbrain/assertions": "",
   "proc/splitbrain/sdk.jsonl": "",
   "proc/sys/kernel/random/boot_id": lines("5b11b7a1-5b11-47a1-8b11-b7a15b11b7a1"),
+  "proc/sys/kernel/osrelease": lines("5.15.0"),
+  "proc/sys/kernel/ostype": lines("Linux"),
+  "proc/sys/kernel/pid_max": lines("4194304"),
+  "proc/sys/net/ipv4/ip_local_port_range": lines("32768\t60999"),
   "proc/sys/net/core/somaxconn": lines("4096"),
   "proc/sys/vm/overcommit_memory": lines("1"),
   "sys/devices/system/cpu/online": lines("0"),
@@ -105,6 +94,3 @@ export const replacedPaths = [
     path.startsWith("etc/") ? `/${path}` : [],
   ),
 ];
-
-/** These describe only the process itself. */
-export const realProcPaths = ["fd", "maps", "cwd", "cmdline", "environ", "task"].map((name) => `/proc/self/${name}`);

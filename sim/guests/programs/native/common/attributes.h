@@ -4,12 +4,15 @@
 #include <stdint.h>
 
 #define RESOURCES 16
+#define COMM_BYTES 16
 
 struct process_attributes {
   struct limit {
     uint64_t soft, hard;
   } limits[RESOURCES];
   unsigned personality;
+  /* That of its main thread, which a zombie still shows. */
+  char comm[COMM_BYTES];
   bool is_undumpable;
 };
 
@@ -17,6 +20,8 @@ struct process_attributes {
 struct task_attributes {
   int nice, policy, io_priority;
   bool resets_on_fork;
+  /* Its name, as `ps` shows it. */
+  char comm[COMM_BYTES];
   /* 0 for the default. */
   long timer_slack;
 };

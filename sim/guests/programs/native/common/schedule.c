@@ -11,6 +11,7 @@ struct task *new_task(struct process *process, int id) {
   if (task == shared->tasks + shared->task_count) shared->task_count++;
   *task = (struct task){.id = id, .process = (int)(process - shared->processes), .deadline = NEVER};
   task->is_runnable = true;
+  task->started = shared->steady;
   task->processor = UNKNOWN_PROCESSOR;
   return task;
 }
@@ -21,6 +22,7 @@ struct process *new_process(void) {
   if (process == shared->processes + MAX_PROCESSES) return NULL;
   if (process == shared->processes + shared->process_count) shared->process_count++;
   *process = (struct process){.state = PROCESS_ALIVE, .id = ++shared->last_id, .signal_fd = -1};
+  process->started = shared->steady;
   uint64_t seed = shared->boot_seed ^ (uint64_t)process->id << 32;
   process->random = next_random(&seed);
   return process;

@@ -100,6 +100,8 @@ struct process {
   int parent_task, death_signal;
   /* In virtual time; see `shim/clocks.c`. */
   int64_t cpu_time, children_cpu_time;
+  /* On the steady clock. */
+  int64_t started;
   struct process_attributes attributes;
   int executions;
   /* The id of the thread that waits until this process executes a program or ends, or 0. */
@@ -148,7 +150,7 @@ struct task {
   bool is_polling;
   int *id_to_clear;
   void *robust_list;
-  int64_t cpu_time;
+  int64_t cpu_time, started;
   struct task_attributes attributes;
   /* The call that it is in, until the trace has shown it. */
   const void *traced_call;

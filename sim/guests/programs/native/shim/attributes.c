@@ -159,7 +159,11 @@ long sys_prctl(const struct call *call) {
   unsigned long value = (unsigned long)call->arguments[1];
   switch ((int)call->arguments[0]) {
   case PR_SET_NAME:
+    if (value != 0) name_task(current_task(), (const char *)value, COMM_BYTES);
+    return value == 0 ? -EFAULT : 0;
   case PR_GET_NAME:
+    if (value != 0) memcpy((void *)value, current_task()->attributes.comm, COMM_BYTES);
+    return value == 0 ? -EFAULT : 0;
   case PR_SET_THP_DISABLE:
   case PR_GET_THP_DISABLE: return pass_through(call);
   case PR_GET_PDEATHSIG: return store_int(value, process->death_signal);

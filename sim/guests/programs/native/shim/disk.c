@@ -104,6 +104,7 @@ static void truncate_undos(struct file *file, int64_t size) {
 
 long write_file(int fd, const struct stat *status, struct iovec *parts, int count, int64_t offset, int more_flags) {
   if (is_channel(fd, status)) return write_channel(fd, parts, count);
+  if (is_comm(fd, status)) return write_comm(fd, parts, count);
   long flags = RAW(fcntl, fd, F_GETFL);
   if (flags < 0 || (flags & O_ACCMODE) == O_RDONLY) return -EBADF;
   flags |= more_flags;

@@ -77,6 +77,23 @@ static long execute(int folder, const char *path, char **arguments, char *const 
   return -ELOOP;
 }
 
+static const char *base_name(const char *path) {
+  const char *name = path;
+  for (; *path != '\0'; path++)
+    if (*path == '/') name = path + 1;
+  return name;
+}
+
+/* A process has the name that it was called by, also if that is a link or a script. */
+static long execute_as(const char *name, int folder, const char *path, char **arguments, char *const *environment) {
+  char before[COMM_BYTES];
+  memcpy(before, current_task()->attributes.comm, sizeof before);
+  name_task(current_task(), name, strlen(name));
+  long error = execute(folder, path, arguments, environment);
+  name_task(current_task(), before, sizeof before);
+  return error;
+}
+
 long sys_execve(int folder, const char *path, char *const *arguments, char *const *environment) {
   if (path == NULL) return -EFAULT;
   size_t count = 0, room = 2 * (MAX_SCRIPT_DEPTH + 1);
@@ -91,7 +108,7 @@ long sys_execve(int folder, const char *path, char *const *arguments, char *cons
   char **copy = (char **)memset((void *)address, 0, bytes) + room;
   copy[0] = (char *)"";
   for (size_t at = 0; at < count; at++) copy[at] = arguments[at];
-  long error = execute(folder, path, copy, environment);
+  long error = execute_as(base_name(path), folder, path, copy, environment);
   if (address != (long)usual) RAW(munmap, address, bytes);
   return error;
 }

@@ -6,7 +6,9 @@
 
 static long check_access_of(const struct credentials *who, const struct node *node, int wanted) {
   uint32_t mode = node->mode;
-  if (wanted & W_OK && node->is_read_only && (S_ISREG(mode) || S_ISDIR(mode) || S_ISLNK(mode))) return -EROFS;
+  /* Some files in /proc can be written. */
+  bool is_read_only = node->is_read_only && !(node->kind == NODE_GENERATED && S_ISREG(mode));
+  if (wanted & W_OK && is_read_only && (S_ISREG(mode) || S_ISDIR(mode) || S_ISLNK(mode))) return -EROFS;
   /* Standard output stays usable as /dev/stdout after a change of user. */
   if (node->kind == NODE_ANONYMOUS && (wanted & X_OK) == 0) return 0;
   uint32_t granted = who->user.file == node->user ? mode >> 6 : is_in_group(who, node->group) ? mode >> 3 : mode;

@@ -1,5 +1,5 @@
 /* Resolves a program's paths, as path_resolution(7) describes. The kernel never follows a link or `..` for us. */
-#include "shim.h"
+#include "proc.h"
 
 #define MAX_LINKS 40
 
@@ -64,9 +64,9 @@ static const char *parse_number(const char *text, int *number) {
 void describe_process_file(const char *path, struct node *node) {
   int id = 0;
   if (starts_with(path, "/proc/")) parse_number(path + strlen("/proc/"), &id);
-  const struct task *task = id == 0 ? NULL : find_task(id);
-  node->user = task == NULL ? 0 : process_of(task)->credentials.user.effective;
-  node->group = task == NULL ? 0 : process_of(task)->credentials.group.effective;
+  const struct process *process = id == 0 ? NULL : subject_with(id).process;
+  node->user = process == NULL ? 0 : process->credentials.user.effective;
+  node->group = process == NULL ? 0 : process->credentials.group.effective;
 }
 
 /* For /proc/PID/fd/N and /proc/PID/task/TID/fd/N, sets `place->real` to the kernel's link. */
@@ -75,7 +75,8 @@ static bool is_descriptor_link(struct place *place) {
   if (place->at.node->kind != NODE_GENERATED || !starts_with(place->path, "/proc/")) return false;
   const char *rest = parse_number(place->path + strlen("/proc/"), &id);
   if (starts_with(rest, "/task/")) rest = parse_number(rest + strlen("/task/"), &id);
-  const struct task *task = find_task(id);
+  /* Process 1 has the standard streams of the first process. */
+  const struct task *task = subject_with(id == 1 ? FIRST_PROCESS_ID : id).task;
   if (task == NULL || !starts_with(rest, "/fd/")) return false;
   parse_number(rest + strlen("/fd/"), &fd);
   append_number(copy_text(place->real, "/proc/"), MAX_PATH, (unsigned long)task->real_id);

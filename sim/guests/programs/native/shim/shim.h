@@ -257,13 +257,18 @@ long sys_writev(int fd, struct iovec *parts, int count, int64_t offset);
 
 #include "network.h"
 
-/* proc-self.c, memory-map.c */
+/* proc.c, proc-process.c */
 /* For a path in /proc: its mode, 0 if it is not generated, or -ENOENT. */
 long proc_mode(const char *path);
 long proc_open(const char *path, int flags);
 long proc_link(const char *path, char *target);
 void proc_list(const char *path, void (*add)(const char *name, int type));
-long open_memory_map(int flags);
+/* Whether this is the `comm` of a thread of the caller's process, and the write that renames that thread. */
+bool is_comm(int fd, const struct stat *status);
+long write_comm(int fd, const struct iovec *parts, int count);
+void name_task(struct task *task, const char *name, size_t length);
+/* Makes the kernel read `cmdline` and `environ` from the program's stack, where a program may set its title. */
+void show_arguments(const long *stack);
 
 #include "disk.h"
 
