@@ -43,6 +43,8 @@ export interface View {
   readonly installed: readonly string[];
   readonly root?: Root;
   readonly mounts?: readonly Mount[];
+  /** Further folders that exist and are writable, without a root. Each hides the machine's. */
+  readonly volumes?: readonly string[];
 }
 
 /** `enum mount_flag`, in its order. */
@@ -75,7 +77,8 @@ export interface Layout {
 type Outside = readonly [seen: string, real: string];
 
 const MAX_LINKS = 40;
-const MAX_MOUNTS = 128;
+/** As in `tree.h`. About 35 are our own. */
+const MAX_MOUNTS = 256;
 const MACHINE: readonly Flag[] = ["readOnly", "unchecked", "keepsTimes"];
 /** Each starts empty, and hides the machine's. */
 const PRIVATE_FOLDERS = ["/tmp", "/var/tmp", HOME, "/data", "/run", SHARED_MEMORY];
@@ -151,8 +154,7 @@ function parentPackages(project: string): Outside[] {
     : [["/node_modules", builtin("fs").realpathSync(packages)]];
 }
 
-function mountLayers(mounts: readonly Mount[], root: string): Layer[] {
-  if (mounts.length > MAX_MOUNTS) throw new ProgramError(`a service can have at most ${MAX_MOUNTS} mounts`);
+function mountLayers(mounts: readonly Mount[], root: string | undefined): Layer[] {
   const layers = mounts.map(({ path, source, isReadOnly = false, uid = USER_ID, gid = USER_ID }) => {
     const flags: Flag[] = isReadOnly ? ["volume", "readOnly"] : ["volume"];
     return layer(mountPoint(root, path), builtin("fs").realpathSync(source), flags, uid, gid);
@@ -160,9 +162,26 @@ function mountLayers(mounts: readonly Mount[], root: string): Layer[] {
   return layers.toReversed();
 }
 
-function mountPoint(root: string, path: string): string {
-  const point = canonicalIn(root, path);
-  if (point === "/" || isBelow(point, "/proc")) throw new ProgramError(`nothing can be mounted at ${path}`);
+const isOwnFolder = (path: string): boolean => [APP, ...PRIVATE_FOLDERS].some((folder) => isBelow(path, folder));
+
+/** The machine's links do not count in the instance's own folders. */
+function canonicalOnMachine(path: string): string {
+  const plain = builtin("path")
+    .resolve("/", path)
+    .replace(/^\/var\/run(?=\/|$)/, "/run")
+    .replace(/^\/var\/lock(?=\/|$)/, "/run/lock");
+  return isOwnFolder(plain) ? plain : canonicalIn("", plain);
+}
+
+function mountPoint(root: string | undefined, path: string): string {
+  const point = root === undefined ? canonicalOnMachine(path) : canonicalIn(root, path);
+  if (
+    point === "/" ||
+    isBelow(point, "/proc") ||
+    point === "/dev" ||
+    Object.keys(DEVICE_LINKS).some((link) => isBelow(point, link))
+  )
+    throw new ProgramError(`nothing can be mounted at ${path}`);
   return point;
 }
 
@@ -174,6 +193,10 @@ const deviceLayers = (): Layer[] => [
 
 /** The folders that lead to each mount, and those of mounts that have no source. */
 function foldersFor(layers: readonly Layer[]): string[] {
+  if (layers.length > MAX_MOUNTS)
+    throw new ProgramError(
+      `an instance can have at most ${MAX_MOUNTS} mounts, volumes and links that leave its project`,
+    );
   return layers.flatMap(({ path, source, flags }) => {
     if (path === "" || flags.includes("alias") || flags.includes("unlisted")) return [];
     const isOwn = flags.includes("empty") || (flags.includes("volume") && statusOf(source) === undefined);
@@ -201,12 +224,14 @@ function stateLayers(needed: readonly string[]): Layer[] {
   ];
 }
 
-function machineLayout(machine: string, { project, installed, mounts = [] }: View): Layout {
+function machineLayout(machine: string, { project, installed, mounts = [], volumes = [] }: View): Layout {
+  const writable = volumes.map((path) => mountPoint(undefined, path));
   const outside = project === undefined ? [] : [...outwardLinks(project), ...parentPackages(project)];
   const needed = [...(project === undefined ? [] : [project]), ...outside.map(([, real]) => real)];
   const layers = [
     layer("", "", MACHINE),
-    ...mountLayers(mounts, machine),
+    ...mountLayers(mounts, undefined),
+    ...writable.filter((path) => !isOwnFolder(path)).map((path) => layer(path, "", ["empty"], USER_ID)),
     ...(project === undefined ? [layer(APP, "", ["empty"], USER_ID)] : projectLayers(project, outside)),
     // A private folder hides the real one, in which a program or a runtime may be installed.
     ...treesOf([...installed, ...needed], PRIVATE_FOLDERS).map((path) => layer(path, path, [...MACHINE, "unlisted"])),
@@ -221,7 +246,7 @@ function machineLayout(machine: string, { project, installed, mounts = [] }: Vie
   return {
     layers,
     entries: [data, ...["/tmp", "/var/tmp", "/run/lock", SHARED_MEMORY].map(sticky)],
-    folders: [...foldersFor(layers), "/run/lock", "/var/lib", "/var/cache", "/var/log", "/var/spool"],
+    folders: [...foldersFor(layers), ...writable, "/run/lock", "/var/lib", "/var/cache", "/var/log", "/var/spool"],
     links: { ...DEVICE_LINKS, "/var/run": "../run", "/var/lock": "../run/lock" },
   };
 }

@@ -7,11 +7,12 @@ import { Boot, type Launch } from "../../../sim/guests/programs/boot.ts";
 import { Sandbox, type Image } from "../../../sim/guests/programs/sandbox.ts";
 import { findIn } from "../../../sim/guests/programs/search-path.ts";
 import { mountFlags, type Root } from "../../../sim/guests/programs/view.ts";
+import { isNightly } from "../../cases.ts";
 import { emptyFolder } from "../../cli/cli.ts";
 import { ROOT } from "../../house/source.ts";
 import { projects } from "../servers/support.ts";
 import { inBothModes } from "./namespaces.ts";
-import { compileC, programTest, runCommand } from "./support.ts";
+import { compileC, programTest, PYTHON, runCommand } from "./support.ts";
 
 const project = projects();
 const TOOLS = ["sh", "cat", "ls", "stat", "mv", "rm", "mkdir", "id"];
@@ -134,10 +135,63 @@ programTest("root changes owners and drops its privileges as on the real kernel"
   expect(run(sandbox, "", { path: "/users", argv: ["users"], cwd: "/empty" })).toEqual(["passed"]);
 });
 
+programTest("without an image, volumes and the usual folders for state are writable, and nothing else is", () => {
+  const sandbox = sandboxOf({ volumes: ["/srv/db", "/var/run/app"] });
+  const folders = "/srv/db /run/app /var/lib /var/log /var/cache /var/lock /var/tmp /srv /etc /usr/lib /";
+  const script = `exec 2>/dev/null; for one in ${folders}; do mkdir $one/new && echo $one; done`;
+  const user = { uid: 1000, gid: 1000, groups: [] };
+  expect(run(sandbox, script, { user })).toEqual(folders.split(" ").slice(0, 7));
+  for (const path of ["/", "/usr/..", "/proc/sys", "/dev/stdout"])
+    expect(() => sandboxOf({ volumes: [path] })).toThrow(`nothing can be mounted at ${path}`);
+});
+
+programTest(
+  "a project's files behave as on the real kernel under random changes",
+  () => {
+    const script = join(ROOT, "test/guests/programs/root/changes.py");
+    const [real, simulated] = [emptyFolder(), emptyFolder()];
+    const sequences = String(isNightly ? 600 : 25);
+    const python = (...words: string[]) =>
+      String(execFileSync(PYTHON, ["-S", script, ...words, sequences], { maxBuffer: 1e8 }));
+    for (const folder of [real, simulated]) python("create", folder);
+    cpSync(script, join(simulated, "changes.py"));
+    const expected = python("change", real).trimEnd().split("\n");
+    expect(expected.filter((line) => /^\d+ rename .* ok$/.test(line)).length).toBeGreaterThan(20);
+    expect(runCommand(simulated, [PYTHON, "-S", "changes.py", "change", "/app", sequences]).output).toEqual(expected);
+  },
+  ["python3"],
+);
+
 programTest("a descriptor that was opened before a file's first change reads the change", () => {
   const script = "exec 3<log; read first <&3; echo two >> log; echo $first; cat <&3";
   expect(runCommand(project({ log: "one\n" }), script).output).toEqual(["one", "two"]);
 });
+
+programTest(
+  "a watcher of the project sees a change, and nothing while it only looks",
+  () => {
+    const script = `
+import ctypes, os, select, struct
+libc = ctypes.CDLL(None)
+fd, MODIFY, CREATE = libc.inotify_init(), 2, 256
+for path in [b".", b"main.py", b"lib", b"lib/util.py"]: libc.inotify_add_watch(fd, path, MODIFY | CREATE)
+os.listdir("lib/deep")
+print(select.select([fd], [], [], 0)[0])
+os.write(os.open("other.py", os.O_WRONLY), b"#")
+events = os.read(fd, 999)
+print(len(events), struct.unpack_from("iI", events))`;
+    const folder = project({ "main.py": "", "other.py": "", "lib/util.py": "", "lib/deep/x": "" });
+    const words = ["-S", "-c", script];
+    const { output } = runCommand(folder, [PYTHON, ...words]);
+    expect(output).toEqual(
+      String(execFileSync(PYTHON, words, { cwd: folder }))
+        .trimEnd()
+        .split("\n"),
+    );
+    expect(output[0]).toBe("[]");
+  },
+  ["python3"],
+);
 
 programTest("a relative link that leaves the project leads where it does on the machine", () => {
   const parent = write(emptyFolder(), { "shared/value": "found\n", "service/lib/own": "" });

@@ -1,5 +1,7 @@
 #include "check.h"
 #include <dirent.h>
+#include <sys/syscall.h>
+#include <sys/time.h>
 #include <sys/xattr.h>
 
 static struct stat before, after;
@@ -48,7 +50,8 @@ static void check_attributes(void) {
 }
 
 static void check_walks(void) {
-  CHECK(mkdir("a", 0755) == 0 && mkdir("a/b", 0755) == 0 && symlink("a/b", "short") == 0 && symlink("loop", "loop") == 0);
+  CHECK(mkdir("a", 0755) == 0 && mkdir("a/b", 0755) == 0);
+  CHECK(symlink("a/b", "short") == 0 && symlink("loop", "loop") == 0);
   CHECK(stat("short/..", &before) == 0 && stat("a", &after) == 0 && before.st_ino == after.st_ino);
   CHECK(stat("/../..", &before) == 0 && stat("/", &after) == 0 && before.st_ino == after.st_ino);
   FAILS(open("loop", O_RDONLY), ELOOP);
@@ -70,6 +73,23 @@ static void check_walks(void) {
   CHECK(readdir(listing)->d_ino == second);
 }
 
+/* Old C libraries use these. */
+static void check_old_calls(void) {
+#ifdef __x86_64__
+  CHECK(mkdir("old", 0755) == 0 && mkfifo("old/pipe", 0644) == 0);
+  CHECK(syscall(SYS_utime, "old", (time_t[]){1, 2}) == 0 && stat("old", &after) == 0 && after.st_mtime == 2);
+  CHECK(syscall(SYS_utimes, "old", (struct timeval[]){{1, 0}, {3, 4}}) == 0 && stat("old", &after) == 0);
+  CHECK(after.st_atime == 1 && after.st_mtim.tv_nsec == 4000);
+  _Alignas(8) char entries[256];
+  long bytes = syscall(SYS_getdents, open("old", O_RDONLY), entries, sizeof entries), pipes = 0;
+  for (long at = 0, length; at < bytes; at += length) {
+    length = ((struct dirent *)(entries + at))->d_reclen;
+    pipes += strcmp(entries + at + 18, "pipe") == 0 && entries[at + length - 1] == DT_FIFO;
+  }
+  CHECK(pipes == 1);
+#endif
+}
+
 static void check_modes(void) {
   umask(0277);
   int fd = open("sealed", O_CREAT | O_WRONLY, 0666);
@@ -86,6 +106,7 @@ int main(void) {
   check_times();
   check_attributes();
   check_walks();
+  check_old_calls();
   check_modes();
   return passed();
 }

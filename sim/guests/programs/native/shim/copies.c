@@ -115,6 +115,28 @@ static long copy_up_below(struct place *place, const struct listing *outer) {
 
 long copy_up_tree(struct place *place) { return copy_up_below(place, NULL); }
 
+/* Copying all of these would slow down every run of a server that watches its whole project. */
+static bool is_dependency(const char *path) {
+  return contains(path, "/node_modules") || contains(path, "/site-packages") || contains(path, "/.git/");
+}
+
+long copy_up_entries(struct place *place) {
+  enum { MAX_BYTES = 1 << 20 };
+  bool copies_files = !place->at.node->is_read_only && !is_dependency(place->path);
+  struct position folder = place->at;
+  struct listing listing;
+  long error = list_folder(place, NULL, &listing);
+  for (size_t at = 0; error == 0 && at < listing.count; at++) {
+    const char *name = listing.entries[at]->d_name;
+    if (is_dots(name) || go_down(place, name, strlen(name)) < 0) continue;
+    if (is_folder(place->at.node) || (place->at.node != NULL && copies_files && place->status.stx_size <= MAX_BYTES))
+      copy_up(place, true);
+    go_back(place, &folder);
+  }
+  private_path(place, place->real);
+  return error;
+}
+
 /* For a file that has left its path, so that its copy cannot be found. */
 static long copy_to_memory(int fd, struct node *lower) {
   long copy = RAW(memfd_create, "copy", MFD_CLOEXEC);

@@ -142,11 +142,10 @@ static long check_rename_paths(const struct place *from, const struct place *to,
   bool exchanges = flags & RENAME_EXCHANGE;
   if (from->at.node == NULL || (exchanges && to->at.node == NULL)) return -ENOENT;
   if (flags & RENAME_NOREPLACE && to->at.node != NULL) return -EEXIST;
+  if (from->at.hash != to->at.hash && is_below(to->path, from->path)) return -EINVAL;
+  if (from->at.hash != to->at.hash && is_below(from->path, to->path)) return exchanges ? -EINVAL : -ENOTEMPTY;
   if (exchanges && to->has_final_slash && !is_folder(to->at.node)) return -ENOTDIR;
-  if (!is_folder(from->at.node) && (from->has_final_slash || (to->has_final_slash && !exchanges))) return -ENOTDIR;
-  if (from->at.hash == to->at.hash) return 0;
-  if (is_below(to->path, from->path)) return -EINVAL;
-  return !is_below(from->path, to->path) ? 0 : exchanges ? -EINVAL : -ENOTEMPTY;
+  return !is_folder(from->at.node) && (from->has_final_slash || (to->has_final_slash && !exchanges)) ? -ENOTDIR : 0;
 }
 
 /* A folder that gets another parent has its `..` rewritten. */

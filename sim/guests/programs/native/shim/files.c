@@ -80,9 +80,8 @@ long sys_openat(int folder, const char *path, int flags, int mode) {
   if (flags & O_PATH) flags &= PATH_ONLY_FLAGS;
   if (flags & O_CREAT && flags & O_DIRECTORY) return -EINVAL;
   bool is_exclusive = flags & O_CREAT && flags & O_EXCL;
-  long error = resolve(folder, path, is_exclusive ? NAMES_ENTRY : flags & O_NOFOLLOW ? AT_SYMLINK_NOFOLLOW : 0, &place);
-  if (flags & O_CREAT && place.has_final_slash && (error == 0 || error == -ENOTDIR) && place.ending == ENDS_IN_NAME)
-    return -EISDIR;
+  int lookup = (flags & O_CREAT ? CREATES_FILE : 0) | (flags & O_NOFOLLOW || is_exclusive ? AT_SYMLINK_NOFOLLOW : 0);
+  long error = resolve(folder, path, lookup, &place);
   if (error < 0) return error;
   uint32_t file_mode = S_IFREG | ((uint32_t)mode & ALLPERMS);
   if (place.at.node == NULL) return flags & O_CREAT ? within_limit(create_file(flags, file_mode)) : -ENOENT;
@@ -116,5 +115,7 @@ long sys_inotify_add_watch(int fd, const char *path, uint32_t mask) {
   long error = resolve_existing(AT_FDCWD, path, mask & IN_DONT_FOLLOW ? AT_SYMLINK_NOFOLLOW : 0, &place);
   if (error == 0) error = check_access(place.at.node, R_OK);
   if (error == 0) error = copy_up(&place, true);
+  /* The kernel would report a later copy as a new file. */
+  if (error == 0 && place.at.has_lower) error = copy_up_entries(&place);
   return error < 0 ? error : RAW(inotify_add_watch, fd, place.real, mask);
 }

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <linux/capability.h>
 #include <sys/stat.h>
+#include <sys/time.h>
 #include <unistd.h>
 
 /* For the ids of `chown` and `setresuid`. */
@@ -82,6 +83,8 @@ void hide_lower(const struct place *place);
 long copy_up(struct place *place, bool keeps_data);
 void copy_up_parent(struct place *place);
 long copy_up_tree(struct place *place);
+/* For a private folder: its subfolders, and those of its files that a program is likely to change. */
+long copy_up_entries(struct place *place);
 /* Moves a descriptor of a lower file to the file's private copy. */
 long make_private(int fd);
 /* Call it before reading a regular file, with its real status. */
@@ -90,6 +93,8 @@ void before_read(int fd, const struct stat *status);
 /* paths.c */
 /* A flag for `resolve`, beside AT_SYMLINK_NOFOLLOW and AT_EMPTY_PATH: not even a final slash follows a link. */
 #define NAMES_ENTRY 0x40000000
+/* Another, for O_CREAT: a final slash is an error. */
+#define CREATES_FILE 0x20000000
 /* It succeeds, with no node, if only the last name is missing. */
 long resolve(int folder, const char *path, int flags, struct place *place);
 long resolve_existing(int folder, const char *path, int flags, struct place *place);
@@ -151,6 +156,8 @@ void stamp(int fd);
 long sys_chmod(int folder, const char *path, uint32_t mode, int flags);
 long sys_chown(int folder, const char *path, uint32_t user, uint32_t group, int flags);
 long sys_utimensat(int folder, const char *path, const struct timespec times[2], int flags);
+long sys_futimesat(int folder, const char *path, const struct timeval times[2]);
+long sys_utime(const char *path, const time_t times[2]);
 /* All twelve calls for extended attributes. */
 long sys_xattr(const struct call *call);
 void free_attributes(struct node *node);
@@ -171,6 +178,7 @@ long list_folder(const struct place *folder, const struct listing *outer, struct
 bool is_dots(const char *name);
 bool is_empty_folder(struct place *folder);
 long sys_getdents(int fd, char *buffer, size_t size);
+long sys_old_getdents(int fd, char *buffer, size_t size);
 
 /* execute.c */
 /* The real path of a program's ELF interpreter, in a static buffer. */

@@ -186,3 +186,17 @@ long sys_getdents(int fd, char *buffer, size_t size) {
   mark_accessed(folder.at.node);
   return copy_entries(fd, &folder, &listing, first_index(fd, position, &listing), (struct iovec){buffer, size});
 }
+
+/* Before glibc 2.28, `readdir` used this on x86-64. Its entries are as long, and have the type in their last byte. */
+long sys_old_getdents(int fd, char *buffer, size_t size) {
+  long bytes = sys_getdents(fd, buffer, size);
+  for (char *at = buffer; at < buffer + MAX(bytes, 0);) {
+    unsigned short length;
+    memcpy(&length, at + offsetof(struct dirent64, d_reclen), sizeof length);
+    char *type = at + offsetof(struct dirent64, d_type), saved = *type;
+    memmove(type, type + 1, (size_t)(at + length - type - 1));
+    at += length;
+    at[-1] = saved;
+  }
+  return bytes;
+}

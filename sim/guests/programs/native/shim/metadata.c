@@ -80,3 +80,17 @@ long sys_utimensat(int folder, const char *path, const struct timespec times[2],
   commit(place.at.node->mode);
   return 0;
 }
+
+long sys_futimesat(int folder, const char *path, const struct timeval times[2]) {
+  if (times == NULL) return sys_utimensat(folder, path, NULL, 0);
+  struct timespec exact[2];
+  for (int at = 0; at < 2; at++) {
+    if (times[at].tv_usec < 0 || times[at].tv_usec >= SECOND / MICROSECOND) return -EINVAL;
+    exact[at] = (struct timespec){times[at].tv_sec, times[at].tv_usec * MICROSECOND};
+  }
+  return sys_utimensat(folder, path, exact, 0);
+}
+
+long sys_utime(const char *path, const time_t times[2]) {
+  return sys_utimensat(AT_FDCWD, path, times == NULL ? NULL : (struct timespec[]){{times[0], 0}, {times[1], 0}}, 0);
+}

@@ -174,6 +174,7 @@ static long take_step(struct place *place, int flags) {
   bool has_only_dots = name[0] == '.' && length <= 2 && name[length - 1] == '.';
   place->ending = !has_only_dots ? ENDS_IN_NAME : length == 1 ? ENDS_IN_DOT : ENDS_IN_DOTS;
   if (has_only_dots) return length == 1 ? 0 : go_up(place);
+  if (is_last && place->has_final_slash && flags & CREATES_FILE) return -EISDIR;
 
   struct position folder = place->at;
   if ((error = go_down(place, name, length)) < 0) return error;
