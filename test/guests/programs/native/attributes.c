@@ -13,6 +13,20 @@ static void check_limits(void) {
   if (IS_UNPRIVILEGED) FAILS(setrlimit(RLIMIT_NOFILE, &(struct rlimit){64, 101}), EPERM);
   FAILS(getrlimit(99, &limit), EINVAL);
   CHECK(system("[ $(ulimit -n) = 64 ] && [ $(ulimit -Hn) = 100 ]") == 0);
+  int last = 0, ends[2];
+  for (int fd; (fd = dup(0)) >= 0;) last = fd;
+  CHECK(last == 63 && errno == EMFILE && close(63) == 0);
+  FAILS(pipe(ends), EMFILE);
+  FAILS(dup2(0, 64), EBADF);
+
+  int file = open("limited", O_WRONLY | O_CREAT, 0600);
+  signal(SIGXFSZ, SIG_IGN);
+  CHECK(file == 63 && setrlimit(RLIMIT_FSIZE, &(struct rlimit){10, 10}) == 0 && write(file, "more than ten", 13) == 10);
+  FAILS(write(file, "x", 1), EFBIG);
+  FAILS(ftruncate(file, 11), EFBIG);
+  pid_t child = fork();
+  if (child == 0) _exit(signal(SIGXFSZ, SIG_DFL) == SIG_ERR || write(file, "x", 1) < 0);
+  CHECK(status_of(child) == -SIGXFSZ);
 }
 
 static void check_scheduling(void) {
@@ -75,9 +89,9 @@ static void check_queues(void) {
 }
 
 int main(void) {
-  check_limits();
   check_cpu_time();
   check_queues();
   check_scheduling();
+  check_limits();
   return passed();
 }

@@ -5,6 +5,7 @@
 #include <sys/syscall.h>
 
 #define ID_IS_PIDFD 3
+#define STACK_BYTES 65536L
 
 static pid_t start_idle(void) {
   pid_t child = fork();
@@ -108,7 +109,29 @@ static void check_robust_mutex(int protocol) {
   CHECK(pthread_mutex_lock(mutex) == EOWNERDEAD && status_of(child) == -SIGKILL);
 }
 
+/* As a detached thread of musl does, it unmaps its own stack and exits. */
+static int vanish(void *stack) {
+#ifdef __x86_64__
+  __asm__ volatile("syscall; mov %0, %%eax; syscall" : : "i"(SYS_exit), "a"(SYS_munmap), "D"(stack), "S"(STACK_BYTES));
+#else
+  __asm__ volatile("mov x0, %0; mov x1, %1; mov x8, %2; svc #0; mov x8, %3; svc #0"
+                   :
+                   : "r"(stack), "i"(STACK_BYTES), "i"(SYS_munmap), "i"(SYS_exit)
+                   : "x0", "x1", "x8");
+#endif
+  return 1;
+}
+
+static void check_vanishing_thread(void) {
+  char *stack = mmap(NULL, STACK_BYTES, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  volatile pid_t id = 1;
+  int flags = CLONE_VM | CLONE_THREAD | CLONE_SIGHAND | CLONE_FILES | CLONE_FS | CLONE_CHILD_CLEARTID;
+  CHECK(clone(vanish, stack + STACK_BYTES, flags, stack, NULL, NULL, &id) > 0);
+  while (id != 0) usleep(1000);
+}
+
 int main(void) {
+  for (int count = 0; count < 3; count++) check_vanishing_thread();
   check_pidfds();
   check_stops();
   check_orphans();

@@ -11,6 +11,7 @@ struct origin origin_of_status(const struct process *child, int status) {
   if (WIFCONTINUED(status)) origin = (struct origin){.code = CLD_CONTINUED, .sender = child->id, .status = SIGCONT};
   if (WIFSIGNALED(status))
     origin = (struct origin){.code = CLD_KILLED, .sender = child->id, .status = WTERMSIG(status)};
+  origin.user = child->credentials.user.real;
   return origin;
 }
 
@@ -25,7 +26,7 @@ static void notify_parent(const struct process *child) {
 }
 
 void stop_process(struct process *process, int signal) {
-  if (process->is_stopped) return;
+  if (process->is_stopped || process->pending & SIGNAL_BIT(SIGKILL)) return;
   process->is_stopped = true;
   process->status = W_STOPCODE(signal);
   notify_parent(process);

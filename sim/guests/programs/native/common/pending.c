@@ -77,9 +77,17 @@ struct origin take_pending(struct task *task, int signal) {
   return origin;
 }
 
+/* The first of its threads that gets the turn ends it, so none runs on while another waits for the disk. */
+static void kill_process(struct process *process, struct origin origin) {
+  process->is_stopped = false;
+  process->status = 0;
+  add_pending(process, NULL, SIGKILL, origin);
+  EACH_TASK(task)
+    if (belongs_to(task, process)) task->is_runnable = true;
+}
+
 /* These take effect when the signal is sent, even if it is blocked or ignored. */
 static void apply_job_control(struct process *process, int signal) {
-  if (signal == SIGKILL) process->is_stopped = false;
   if (STOP_SIGNALS & SIGNAL_BIT(signal)) discard_signals(process, SIGNAL_BIT(SIGCONT));
   if (signal != SIGCONT) return;
   discard_signals(process, STOP_SIGNALS);
@@ -88,6 +96,10 @@ static void apply_job_control(struct process *process, int signal) {
 
 void signal_task(struct task *task, int signal, struct origin origin) {
   struct process *process = process_of(task);
+  if (signal == SIGKILL) {
+    kill_process(process, origin);
+    return;
+  }
   apply_job_control(process, signal);
   if (((task->blocked | task->awaited) & SIGNAL_BIT(signal)) == 0) {
     enum disposition disposition = disposition_of(process, signal);

@@ -73,6 +73,7 @@ struct action {
 struct origin {
   int code, sender, status;
   uint64_t value;
+  uint32_t user;
 };
 
 /* A real-time signal that waits behind another of its number. `task` is 0 if it is for the whole process. */

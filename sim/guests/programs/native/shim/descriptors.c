@@ -14,13 +14,6 @@ long within_limit(long fd) {
   return -EMFILE;
 }
 
-long sys_pipe2(int *ends, int flags) {
-  long error = RAW(pipe2, ends, flags);
-  if (error < 0 || !is_past_limit(ends[1])) return error;
-  RAW(close, ends[0]);
-  return within_limit(ends[1]);
-}
-
 static void forget(unsigned first, unsigned last) {
   struct process *process = current_process();
   if ((unsigned)process->signal_fd >= first && (unsigned)process->signal_fd <= last) {

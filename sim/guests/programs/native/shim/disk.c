@@ -1,4 +1,5 @@
 /* Changes to the contents of files. See `../common/disk.h`. */
+#include "resources.h"
 #include "shim.h"
 #include <sys/mman.h>
 #include <unistd.h>
@@ -113,6 +114,12 @@ long write_file(int fd, const struct stat *status, struct iovec *parts, int coun
                                                   : RAW(lseek, fd, 0, SEEK_CUR)};
   size_t length = MIN(total_length(parts, (size_t)count), INT32_MAX);
   if (range.start < 0 || __builtin_add_overflow(range.start, length, &range.end)) return -EINVAL;
+  if (length > 0 && range.end > file_size_limit()) {
+    if (range.start >= file_size_limit()) return exceed_file_size();
+    struct iovec part = rest_of(parts, (size_t)count, 0);
+    part.iov_len = MIN(part.iov_len, (size_t)(file_size_limit() - range.start));
+    return write_file(fd, status, &part, 1, offset, more_flags);
+  }
   if (length > 0 && lacks_space(fd, status, range)) return -ENOSPC;
   struct file *file = length > 0 ? track_file(fd, status) : NULL;
   if (file != NULL) save_undos(file, fd, flags, range, status->st_size);
@@ -165,6 +172,7 @@ static long resize(int fd, int64_t size) {
   struct stat status;
   long error = RAW(fstat, fd, &status);
   if (error < 0) return error;
+  if (size > MAX(status.st_size, file_size_limit())) return exceed_file_size();
   if (size > status.st_size) error = grow(fd, &status, size, true);
   else if (size < status.st_size || size == 0) error = shrink(fd, &status, size);
   else error = set_size(fd, size);
@@ -236,6 +244,7 @@ long sys_fallocate(int fd, int mode, int64_t offset, int64_t length) {
   if (!S_ISREG(status.st_mode)) return S_ISFIFO(status.st_mode) ? -ESPIPE : -ENODEV;
   struct range range = {.start = offset};
   if (__builtin_add_overflow(offset, length, &range.end)) return -EFBIG;
+  if (!punches && range.end > MAX(status.st_size, file_size_limit())) return exceed_file_size();
   return punches ? erase(fd, &status, range, true) : allocate(fd, &status, range, mode);
 }
 

@@ -62,7 +62,6 @@ long sys_vmsplice(int fd, const struct iovec *parts, size_t count, unsigned flag
 /* Called with what a read returned. It changes nothing unless that is from an inotify instance. */
 void renumber_cookies(int fd, const struct iovec *parts, int count, size_t bytes);
 
-/* descriptors.c, transfer.c */
-long sys_pipe2(int *ends, int flags);
+/* transfer.c */
 long sys_preadv2(int fd, struct iovec *parts, int count, int64_t offset, int flags);
 long sys_pwritev2(int fd, struct iovec *parts, int count, int64_t offset, int flags);

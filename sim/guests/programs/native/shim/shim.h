@@ -116,6 +116,7 @@ bool restarts_calls(void);
 void raise_signals(void);
 /* The same, but they run before this returns. */
 void run_handlers(void);
+struct origin own_origin(int code);
 siginfo_t info_of(int signal, struct origin origin);
 /* Returns the mask to pass to `end_wait`, which also turns a result of -ERESTARTSYS into -EINTR. */
 uint64_t begin_wait(const uint64_t *mask);

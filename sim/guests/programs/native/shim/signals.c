@@ -14,7 +14,7 @@ siginfo_t info_of(int signal, struct origin origin) {
   if (origin.code == SI_KERNEL) return info;
   /* A timer's name and overruns are in the place of these two. */
   info.si_pid = origin.sender;
-  info.si_uid = origin.code == SI_TIMER ? (uid_t)origin.status : USER_ID;
+  info.si_uid = origin.code == SI_TIMER ? (uid_t)origin.status : origin.user;
   if (signal == SIGCHLD && origin.code > 0) info.si_status = origin.status;
   else info.si_ptr = (void *)origin.value;
   return info;
@@ -94,7 +94,8 @@ long sys_sigaction(int signal, const struct action *action, struct action *befor
     struct action real = *action;
     real.mask &= ~NEVER_BLOCKED;
     /* On arm64 the handler would otherwise return through the kernel's own vDSO, whose address is random. */
-    if ((real.flags & SA_RESTORER) == 0) real.flags |= SA_RESTORER, real.restorer = (uintptr_t)return_from_signal;
+    if ((real.flags & SA_RESTORER) == 0) real.restorer = (uintptr_t)return_from_signal;
+    real.flags |= SA_RESTORER;
     long result = signal == SIGSYS || signal == SIGSEGV ? 0 : RAW(rt_sigaction, signal, &real, NULL, sizeof real.mask);
     if (result < 0) return result;
     *stored = *action;
@@ -199,6 +200,17 @@ long read_signal_fd(void *buffer, size_t size) {
   return (long)done;
 }
 
+struct origin own_origin(int code) {
+  return (struct origin){.code = code, .sender = current_process()->id, .user = own_credentials()->user.real};
+}
+
+static bool may_signal(const struct process *target, int signal) {
+  const struct ids *own = &own_credentials()->user, *other = &target->credentials.user;
+  if (own->real == other->real || own->real == other->saved) return true;
+  if (own->effective == other->real || own->effective == other->saved) return true;
+  return is_capable(CAP_KILL) || (signal == SIGCONT && target->session == current_process()->session);
+}
+
 /* Ids are simulated, so no process of the real machine can be named. */
 long sys_kill(int id, int signal) {
   if (signal != 0 && !is_signal(signal)) return -EINVAL;
@@ -212,8 +224,9 @@ long sys_kill(int id, int signal) {
                     : id == -1 ? process != self
                                : process->group == (id ? -id : self->group);
     if (process->state == PROCESS_FREE || !is_named) continue;
-    if (signal != 0) signal_process(process, signal, (struct origin){.code = SI_USER, .sender = self->id});
-    result = 0;
+    bool is_allowed = may_signal(process, signal);
+    if (is_allowed && signal != 0) signal_process(process, signal, own_origin(SI_USER));
+    if (result != 0) result = is_allowed || id == -1 ? 0 : -EPERM;
   }
   return result;
 }
@@ -222,7 +235,8 @@ long sys_tkill(int id, int signal) {
   struct task *task = find_task(id);
   if (id <= 0 || (signal != 0 && !is_signal(signal))) return -EINVAL;
   if (task == NULL) return -ESRCH;
-  if (signal != 0) signal_task(task, signal, (struct origin){.code = SI_TKILL, .sender = current_process()->id});
+  if (!may_signal(process_of(task), signal)) return -EPERM;
+  if (signal != 0) signal_task(task, signal, own_origin(SI_TKILL));
   return 0;
 }
 
@@ -239,9 +253,11 @@ long sys_sigqueueinfo(int id, int thread, int signal, const siginfo_t *info) {
   /* A program must not pose as the kernel, or as `kill`, to another. */
   if ((info->si_code >= 0 || info->si_code == SI_TKILL) && (thread ?: id) != current_task()->id) return -EPERM;
   if (process == NULL || (thread != 0 && (task == NULL || process_of(task) != process))) return -ESRCH;
+  if (!may_signal(process, signal)) return -EPERM;
   if (!is_signal(signal)) return signal == 0 ? 0 : -EINVAL;
   if (shared->queued_count == MAX_QUEUED_SIGNALS) return -EAGAIN;
   struct origin origin = {.code = info->si_code, .sender = info->si_pid, .value = (uint64_t)info->si_ptr};
+  origin.user = info->si_uid;
   if (task != NULL) signal_task(task, signal, origin);
   else signal_process(process, signal, origin);
   return 0;

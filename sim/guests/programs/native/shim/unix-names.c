@@ -22,7 +22,10 @@ long read_unix_name(const void *address, socklen_t length, struct unix_name *nam
 /* Linux chooses five hexadecimal digits. */
 static struct unix_name automatic_name(uint32_t number) {
   struct unix_name name = {.length = 1 + AUTOMATIC_DIGITS};
-  for (int at = AUTOMATIC_DIGITS; at > 0; at--, number /= 16) name.bytes[at] = "0123456789abcdef"[number % 16];
+  for (int at = AUTOMATIC_DIGITS; at > 0; at--) {
+    name.bytes[at] = "0123456789abcdef"[number % 16];
+    number /= 16;
+  }
   return name;
 }
 

@@ -61,7 +61,8 @@ static _Noreturn void execute_shim(const int streams[3], char **arguments, char 
 static void reset_machine(const struct message *operation, const char *host_name) {
   snprintf(shared->host_name, sizeof shared->host_name, "%s", host_name);
   shared->address = operation->id;
-  shared->may_preempt = operation->values[1], shared->reports_inputs = operation->values[2];
+  shared->may_preempt = operation->values[1];
+  shared->reports_inputs = operation->values[2];
   shared->boot_seed = next_random(&shared->random);
   /* A restarted program uses other ports. */
   shared->network.last_port = (uint32_t)random_below(1 << 16);
@@ -69,7 +70,8 @@ static void reset_machine(const struct message *operation, const char *host_name
   shared->cycles = shared->system_calls = shared->missing_calls = 0;
   shared->idle_polls = 0;
   shared->work = shared->unlocks = shared->calls_until_delay = shared->current = 0;
-  shared->pauses = 0, shared->pause_end = -SECOND;
+  shared->pauses = 0;
+  shared->pause_end = -SECOND;
   shared->traces_calls = false;
 }
 
@@ -150,11 +152,13 @@ static bool read_notices(void) {
   for (;;) {
     char rights[CMSG_SPACE(sizeof(int))] __attribute__((aligned(8)));
     struct msghdr envelope = {.msg_iov = &(struct iovec){&notice, sizeof notice}, .msg_iovlen = 1};
-    envelope.msg_control = rights, envelope.msg_controllen = sizeof rights;
+    envelope.msg_control = rights;
+    envelope.msg_controllen = sizeof rights;
     ssize_t length = recvmsg(control, &envelope, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
     if (length < 0 && errno == EAGAIN) return false;
     check(length, "reading a notice");
-    if (envelope.msg_flags & MSG_CTRUNC) errno = EMFILE, fail("receiving a descriptor");
+    errno = EMFILE;
+    if (envelope.msg_flags & MSG_CTRUNC) fail("receiving a descriptor");
     int fd = -1;
     if (CMSG_FIRSTHDR(&envelope) != NULL) memcpy(&fd, CMSG_DATA(CMSG_FIRSTHDR(&envelope)), sizeof fd);
     if (notice.header.kind == NOTICE_IDLE) return true;
@@ -162,7 +166,9 @@ static bool read_notices(void) {
     else if (notice.header.kind == NOTICE_PIDFD) adopt_pidfd(notice.header.id, fd);
     else if (notice.header.kind == NOTICE_FILE) on_file_notice(&notice.header, notice.bytes, fd);
     else add_record(notice.header, notice.bytes);
-    if (notice.header.kind == RECORD_REFUSED) return end_processes(), true;
+    if (notice.header.kind != RECORD_REFUSED) continue;
+    end_processes();
+    return true;
   }
 }
 
@@ -198,12 +204,16 @@ static bool reap(void) {
   if (real_id <= 0) return false;
   /* It may have sent these just before it ended. */
   if (read_notices() && group == 0) return true;
-  if (current_process()->real_id == real_id) return on_exit_of(current_process(), status), true;
+  if (current_process()->real_id == real_id) {
+    on_exit_of(current_process(), status);
+    return true;
+  }
   const struct process *killed = current_process();
   EACH_PROCESS(process)
     if (process->state == PROCESS_ALIVE && process->real_id == real_id) killed = process;
   report_refusal(REFUSED_KILLED, WIFSIGNALED(status) ? WTERMSIG(status) : 0, killed);
-  return end_processes(), true;
+  end_processes();
+  return true;
 }
 
 static void await_turn(struct watchdog *watchdog, uint32_t cpu_limit_ms) {

@@ -40,7 +40,10 @@ static bool await_stop(struct tracee *thread, struct registers *registers) {
     if (!is_process) waitpid(thread->id, NULL, __WALL);
     return false;
   }
-  if ((info.si_status & 0xff) != SIGTRAP) return thread->signal = info.si_status, false;
+  if ((info.si_status & 0xff) != SIGTRAP) {
+    thread->signal = info.si_status;
+    return false;
+  }
   *registers = (struct registers){0};
   if (ptrace(PTRACE_GETREGS, thread->id, NULL, &registers->general) < 0) return false;
   return ptrace(PTRACE_GETFPREGS, thread->id, NULL, &registers->floats) == 0;
@@ -97,6 +100,9 @@ bool interrupt_spin(pid_t id) {
 #else
 
 /* On arm64 a single step makes an atomic operation fail and repeat, which would look like such a loop. */
-bool interrupt_spin(pid_t id) { return (void)id, false; }
+bool interrupt_spin(pid_t id) {
+  (void)id;
+  return false;
+}
 
 #endif
