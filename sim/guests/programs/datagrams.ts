@@ -60,9 +60,9 @@ export class Datagrams {
     if (data !== undefined) this.#request({ kind: "datagram", values: [to, port, from, fromPort], data });
   }
 
-  readonly #lookUp = (host: string): readonly string[] => {
+  readonly #lookUp = (host: string, isHost: boolean): readonly string[] => {
     const addresses = this.#world.lookUp(host);
-    if (addresses.length === 0 && !host.endsWith(".arpa")) this.#world.warn({ type: "unknownHost", host });
+    if (addresses.length === 0 && isHost) this.#world.warn({ type: "unknownHost", host });
     return addresses;
   };
 }

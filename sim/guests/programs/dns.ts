@@ -2,6 +2,7 @@
 
 const HEADER_BYTES = 12;
 const TYPE_A = 1;
+const TYPE_AAAA = 28;
 /** A response, authoritative, with recursion desired and available. */
 const RESPONSE = 0x8580;
 const NO_SUCH_NAME = 3;
@@ -10,16 +11,20 @@ const ANSWER = [0xc0, HEADER_BYTES, 0, TYPE_A, 0, 1, 0, 0, 0, 0, 0, 4];
 /** More would not fit in 512 bytes. */
 const MAX_ANSWERS = 14;
 
-/** Undefined for anything but a query. `addressesOf` returns none for an unknown name. */
-export function answerQuery(query: Buffer, addressesOf: (name: string) => readonly string[]): Buffer | undefined {
+/** Returns none for an unknown name. `isHost` is false in a query for other records, such as gRPC's for SRV and TXT. */
+type LookUp = (name: string, isHost: boolean) => readonly string[];
+
+/** Undefined for anything but a query. */
+export function answerQuery(query: Buffer, addressesOf: LookUp): Buffer | undefined {
   const labels: string[] = [];
   let at = HEADER_BYTES;
   for (let length; (length = query[at] ?? 0) > 0; at += 1 + length)
     labels.push(query.toString("latin1", at + 1, at + 1 + length));
   const end = at + 5;
   if (end > query.length || query.readUInt16BE(2) >= 0x8000) return undefined;
-  const addresses = addressesOf(labels.join("."));
-  const answers = query.readUInt16BE(at + 1) === TYPE_A ? addresses.slice(0, MAX_ANSWERS) : [];
+  const type = query.readUInt16BE(at + 1);
+  const addresses = addressesOf(labels.join("."), type === TYPE_A || type === TYPE_AAAA);
+  const answers = type === TYPE_A ? addresses.slice(0, MAX_ANSWERS) : [];
   const records = answers.map((address) => Buffer.from([...ANSWER, ...address.split(".").map(Number)]));
   const response = Buffer.concat([query.subarray(0, end), ...records]).fill(0, 2, HEADER_BYTES);
   response.writeUInt16BE(RESPONSE | (addresses.length === 0 ? NO_SUCH_NAME : 0), 2);

@@ -155,3 +155,12 @@ for seconds in 1, 2, 4, 6:
     ]);
   },
 );
+
+programTest("c-ares resolves a service, and the look-ups of gRPC's resolver are not reported as unknown hosts", () => {
+  const script = `
+    const dns = require("dns/promises");
+    const queries = [dns.resolve4("one"), dns.resolveTxt("_grpc_config.one"), dns.resolveSrv("_grpclb._tcp.one")];
+    Promise.allSettled(queries).then((all) => console.log(all.map((one) => one.value ?? one.reason.code).join()));`;
+  const { lines } = simulator(project())({ services: { one: { command: ["node", "-e", script], restart: "no" } } });
+  expect(lines.slice(0, -1)).toEqual(["10.1.0.1,ENOTFOUND,ENOTFOUND"]);
+});

@@ -3,7 +3,7 @@
 
 /* The shim's `memcpy` copies single bytes. */
 static void copy_bytes(char *to, const char *from, size_t count) {
-  struct __attribute__((packed, may_alias)) block {
+  struct __attribute__((packed)) block {
     uint64_t words[4];
   };
   size_t at = 0;

@@ -51,8 +51,6 @@ int number_of_name(const struct unix_name *name, bool adds) {
 
 void append_name_number(char *buffer, size_t size, int number) {
   append(buffer, size, ".splitbrain-");
-  append_number(buffer, size, (unsigned long)shared->supervisor_id);
-  append(buffer, size, "-");
   append_number(buffer, size, (unsigned long)number);
 }
 

@@ -13,8 +13,10 @@ struct route {
 
 static struct place place;
 
+/* The supervisor's id keeps it apart from other instances' names. */
 static struct route abstract_route(int number) {
   struct route route = {.address.sun_family = AF_UNIX, .file = -1};
+  append_number(route.address.sun_path + 1, sizeof route.address.sun_path - 1, (unsigned long)shared->supervisor_id);
   append_name_number(route.address.sun_path + 1, sizeof route.address.sun_path - 1, number);
   route.length = (socklen_t)(PATH_OFFSET + 1 + strlen(route.address.sun_path + 1));
   return route;
