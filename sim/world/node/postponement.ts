@@ -7,6 +7,8 @@ interface Queue {
   readonly now: number;
   scheduleAt(time: number, event: WorldEvent): number;
   cancel(handle: number): void;
+  /** Makes the loop look again at when the run ends. */
+  interrupt(): void;
 }
 
 /** After a shorter wait, what is overdue starts at once, and everything else keeps the time that the scenario gives. */
@@ -63,7 +65,11 @@ export class Postponement {
     const { now } = this.#queue;
     const planned = this.#planned ?? new Map<never, never>();
     this.#planned = undefined;
-    const waitNs = now - Math.min(now, ...[...planned.values()].map(({ atNs }) => atNs));
+    const mayBeLate = this.#allowanceNs > 0;
+    if (mayBeLate) this.#queue.interrupt();
+    // With nothing planned, a start after the scenario's duration must still leave the test its time.
+    const waitNs =
+      now - Math.min(mayBeLate && planned.size === 0 ? 0 : now, ...[...planned.values()].map(({ atNs }) => atNs));
     if (waitNs > this.#toleratedNs) this.delayNs = Math.ceil(waitNs / ms(1)) * ms(1);
     for (const event of this.#overdue.splice(0))
       if (this.delayNs === 0 || !planned.has(event as never)) this.#queue.scheduleAt(now, event);

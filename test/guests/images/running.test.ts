@@ -177,6 +177,7 @@ imageTest(
       simulate({ services: { db: slowStart({ healthcheck }) }, test: "./t.mjs", duration: "1s" });
     const patient = result({ retries: 1, startPeriod: "4s", startInterval: "1s" });
     expect([patient.verdict, patient.lines]).toEqual(["pass", ["up", "db is healthy"]]);
+    expect(patient.virtualTimeNs).toBe(1e9 + patient.services!.delayNs!);
     expect(result({ retries: 1 }).warnings).toContainEqual(expect.stringMatching(/db was unhealthy/));
   },
 );
@@ -195,7 +196,7 @@ imageTest(
     expect((await cli("hunt", "s.yaml", "--runs", "1", "--rounds", "1", "--out", "out")).code).toBe(1);
     const written = (end: string) => `out/${readdirSync(`${project}/out`).find((name) => name.endsWith(end))}`;
     expect((await cli("run", written(".yaml"), "--no-trace")).stdout).not.toContain("own.tar is");
-    expect((await cli("explain", written(".trace"))).stderr).toContain("--allow-commands");
+    expect((await cli("diff", written(".trace"))).stderr).toContain("--allow-commands");
     writeFileSync(`${project}/own.tar`, readFileSync(`${project}/v2.tar`));
     expect((await cli("run", written(".yaml"), "--no-trace")).stdout).toMatch(
       /the image .\/own.tar is \w{12} here, and was \w{12}/,
