@@ -17,7 +17,8 @@ interface Scope {
 
 /** Two names in a row, perhaps with stars between them, start no expression. */
 const isDeclaration = ([first = "", ...rest]: string[]): boolean =>
-  NAME.test(first) && first !== "return" && NAME.test(rest.find((word) => word !== "*") ?? "");
+  /^(struct|union|enum)$/.test(first) ||
+  (NAME.test(first) && first !== "return" && NAME.test(rest.find((word) => word !== "*") ?? ""));
 
 function kindOf(bracket: string, previous: string, outer: Scope, closed: Scope | undefined): Scope["kind"] {
   if (bracket === "[") return "expression";

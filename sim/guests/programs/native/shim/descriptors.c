@@ -75,7 +75,8 @@ long sys_fcntl(const struct call *call) {
 
 long sys_ioctl(const struct call *call) {
   unsigned long request = (uint32_t)call->arguments[1];
-  if (is_ours((int)call->arguments[0])) return -EBADF;
+  int fd = (int)call->arguments[0];
+  if (is_ours(fd) || RAW(fcntl, fd, F_GETFD) < 0) return -EBADF;
   switch (request) {
   case FIONREAD:
   case TIOCOUTQ: return count_bytes(call);

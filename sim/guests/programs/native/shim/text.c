@@ -27,15 +27,18 @@ size_t strlen(const char *text) {
   return length;
 }
 
-int strcmp(const char *a, const char *b) {
-  while (*a != '\0' && *a == *b) a++, b++;
-  return (unsigned char)*a - (unsigned char)*b;
+static size_t common_length(const char *a, const char *b) {
+  size_t length = 0;
+  while (a[length] != '\0' && a[length] == b[length]) length++;
+  return length;
 }
 
-bool starts_with(const char *text, const char *prefix) {
-  while (*prefix != '\0' && *text == *prefix) text++, prefix++;
-  return *prefix == '\0';
+int strcmp(const char *a, const char *b) {
+  size_t at = common_length(a, b);
+  return (unsigned char)a[at] - (unsigned char)b[at];
 }
+
+bool starts_with(const char *text, const char *prefix) { return prefix[common_length(prefix, text)] == '\0'; }
 
 bool contains(const char *text, const char *part) {
   for (; *text != '\0'; text++)
@@ -44,8 +47,8 @@ bool contains(const char *text, const char *part) {
 }
 
 bool is_below(const char *path, const char *folder) {
-  while (*folder != '\0' && *path == *folder) path++, folder++;
-  return *folder == '\0' && (*path == '\0' || *path == '/');
+  size_t at = common_length(folder, path);
+  return folder[at] == '\0' && (path[at] == '\0' || path[at] == '/');
 }
 
 bool append(char *buffer, size_t size, const char *text) {
