@@ -30,10 +30,14 @@ const SYSTEMS = new Map<number, System>([
 /** The system whose usual port this is. */
 export const systemAt = (port: number): System | undefined => SYSTEMS.get(port);
 
-export const describeServerTraffic = (type: string, data: unknown): string | undefined => trafficOf(type, data)?.text;
+/** A segment whose protocol is known. `isSetup` applies to a request, and `isError` to a reply. */
+export function describeBytes(system: System, bytes: string, isRequest: boolean) {
+  const { facts, request, reply } = describers[system];
+  return { ...facts(bytes), text: (isRequest ? request : reply)(bytes) ?? `${bytes.length} bytes of a longer message` };
+}
 
-/** Undefined for any other message. `isSetup` applies to a request, `isError` and `process` to a reply. */
-export function trafficOf(type: string, data: unknown) {
+/** For an event without its connection, so its port or its form must say what it is. Undefined for any other message. */
+export function describeServerTraffic(type: string, data: unknown): string | undefined {
   if (type !== "TCP" && !serverMessageTypes.includes(type)) return undefined;
   const { port = FIRST_EPHEMERAL_PORT, fromPort = FIRST_EPHEMERAL_PORT, text, base64 } = Object(data) as Segment;
   if ((text ?? base64) === undefined) return undefined;
@@ -41,13 +45,5 @@ export function trafficOf(type: string, data: unknown) {
   const isRequest = SYSTEMS.has(port) || (!SYSTEMS.has(fromPort) && port < FIRST_EPHEMERAL_PORT);
   const isResp = (): boolean => (isRequest ? isRedisCommand : isRedisReply)(bytes);
   const system = systemAt(isRequest ? port : fromPort) ?? (isResp() ? "redis" : undefined);
-  if (system === undefined) return undefined;
-  const { facts, request, reply } = describers[system];
-  return {
-    ...facts(bytes),
-    system,
-    isRequest,
-    bytes,
-    text: (isRequest ? request : reply)(bytes) ?? `${bytes.length} bytes of a longer message`,
-  };
+  return system && describeBytes(system, bytes, isRequest).text;
 }

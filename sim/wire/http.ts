@@ -1,10 +1,8 @@
-/** Pairs the requests of an HTTP/1 connection with their responses. Any other protocol is read as plain messages. */
-import { abridge, utf8 } from "./bytes.ts";
+/** Pairs the requests of an HTTP/1 connection with their responses. */
+import { abridge, MAX_STATEMENT, printable, withoutIds } from "./bytes.ts";
 import type { Access, Decoder, Moment, Operation } from "./operation.ts";
 
 const MAX_BODY = 4_000;
-const printable = (bytes: string): string =>
-  utf8(bytes.slice(0, MAX_BODY)).replace(/[\0-\x08\x0e-\x1f\x7f\ufffd]+/g, "·");
 
 interface Message {
   readonly head: string;
@@ -116,6 +114,7 @@ export class HttpDecoder implements Decoder {
         this.#sending = {
           protocol: "http",
           shape: `${method} ${this.#service}${route}`,
+          statement: abridge(`${method} ${withoutIds(path)}`, MAX_STATEMENT),
           ...facts,
           ...(key && { idempotencyKey: key }),
         };
@@ -134,33 +133,10 @@ export class HttpDecoder implements Decoder {
       const request = this.#answering;
       if (request === undefined) return [];
       request.reply = { type: "status", status, body };
+      request.replySummary = abridge(`${/ ([^\r]*)/.exec(head)?.[1]} ${body}`, 200);
       if (!isNew) return [];
       if (status < 400 && request.accesses[0]?.verb !== "read") request.applied = at;
       return [Object.assign(request, { replied: at })];
     });
-  }
-}
-
-/** Takes each segment from the client for a request, and the server's next one for its reply. */
-export class PlainDecoder implements Decoder {
-  readonly #service: string;
-  #last: Operation | undefined;
-
-  constructor(service: string) {
-    this.#service = service;
-  }
-
-  onRequest(bytes: string): Operation[] {
-    const text = abridge(printable(bytes), 200);
-    const access: Access = { store: "service", name: this.#service, verb: "change", where: {} };
-    const shape = `${this.#service} ${/[A-Za-z]+/.exec(text)?.[0] ?? ""}`;
-    return [(this.#last = { protocol: "tcp", text, shape, accesses: [access], values: [text] })];
-  }
-
-  onReply(bytes: string, at: Moment): Operation[] {
-    const request = this.#last;
-    this.#last = undefined;
-    const reply: Operation["reply"] = { type: "value", value: printable(bytes) };
-    return request === undefined ? [] : [Object.assign(request, { reply, replied: at })];
   }
 }

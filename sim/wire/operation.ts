@@ -1,13 +1,14 @@
 /** What a decoder makes of the bytes of a connection: requests, their replies, and the data that they touch. */
+import { abridge, MAX_STATEMENT } from "./bytes.ts";
 
 export interface Moment {
   readonly event: number;
   readonly timeNs: number;
 }
 
-/** Rows of a table, a Redis key, a file, or a service that is reached by HTTP or another protocol. */
+/** Rows of a table, a Redis key, a queue, a file, or a service that is reached by HTTP or another protocol. */
 export interface Access {
-  readonly store: "table" | "key" | "file" | "service";
+  readonly store: "table" | "key" | "queue" | "file" | "service";
   readonly name: string;
   /** `take` removes what it returns, as a queue's pop does. `change` depends on the stored value, as INCR does. */
   readonly verb: "read" | "insert" | "set" | "change" | "delete" | "take";
@@ -35,11 +36,21 @@ export type Reply =
 
 /** What a protocol's decoder knows about a statement, command or request. */
 export interface Operation {
-  readonly protocol: "sql" | "redis" | "http" | "tcp" | "file";
+  readonly protocol: "sql" | "redis" | "http" | "amqp" | "mongodb" | "nats" | "kafka" | "grpc" | "tcp" | "file";
   /** With its parameters in place. */
   text: string;
   /** The same for every execution of a line of code. */
   readonly shape: string;
+  /** How a fault's `when` names it, such as `UPDATE accounts SET balance = ?`. Housekeeping has none. */
+  readonly statement?: string | undefined;
+  /** How lists show it, where that differs from `text`: `UPDATE accounts SET balance = $1 [70]`. */
+  summary?: string;
+  /** Lists leave it out. */
+  readonly isSetup?: boolean;
+  /** It need not get a reply. */
+  isOneWay?: boolean;
+  /** The server sent it unasked, as a broker delivers a message. */
+  readonly isPushed?: boolean;
   accesses: readonly Access[];
   /** The data in it, without its syntax. */
   values: readonly string[];
@@ -47,6 +58,8 @@ export interface Operation {
   readonly lockNs?: number;
   readonly idempotencyKey?: string;
   reply?: Reply;
+  /** The reply as lists show it. */
+  replySummary?: string;
   replied?: Moment;
   /** When its writes became visible to others. Unset if it changed nothing, or if that is unknown. */
   applied?: Moment;
@@ -61,10 +74,38 @@ export interface Operation {
 export interface Decoder {
   /** Returns the operations that these bytes complete. */
   onRequest(bytes: string): Operation[];
-  /** Fills in the operations that these bytes answer, and returns them. */
+  /** Fills in the operations that these bytes answer, and returns them with those that the server pushes. */
   onReply(bytes: string, at: Moment): Operation[];
 }
 
 export const isWrite = ({ verb }: Access): boolean => verb !== "read";
 export const writesOf = ({ accesses }: Operation): Access[] => accesses.filter(isWrite);
 export const readsOf = ({ accesses }: Operation): Access[] => accesses.filter((one) => !isWrite(one));
+
+const MAX_TEXT = 400;
+
+type Facts = Partial<Pick<Operation, "accesses" | "values" | "isSetup" | "isOneWay" | "isPushed">>;
+
+export function message(
+  protocol: Operation["protocol"],
+  full: string,
+  masked: string | undefined,
+  facts: Facts = {},
+): Operation {
+  const [text, statement] = [abridge(full, MAX_TEXT), masked && abridge(masked, MAX_STATEMENT)];
+  return { protocol, text, shape: statement ?? text, statement, accesses: [], values: [], ...facts };
+}
+
+/** `isVisible`: a write that has succeeded is visible to others from now on. */
+export function answer(operation: Operation, reply: Reply, at: Moment, isVisible = true): Operation {
+  const hasFailed = reply.type === "error" || (reply.type === "status" && reply.status >= 400);
+  const isEmpty = (reply.type === "value" && reply.value === null) || (reply.type === "done" && reply.count === 0);
+  if (isVisible && !hasFailed && !isEmpty && writesOf(operation).length > 0) operation.applied = at;
+  return Object.assign(operation, { reply, replied: at });
+}
+
+const READING = /^(SELECT|BEGIN|START|WATCH|MULTI|KEYS|SCAN)\b/i;
+
+/** Whether it changes nothing, as far as we can tell. */
+export const isRead = (operation: Operation): boolean =>
+  operation.accesses.length > 0 ? writesOf(operation).length === 0 : READING.test(operation.statement ?? "");

@@ -41,6 +41,16 @@ export function describePayload(payload: Pick<Segment, "text" | "base64">): stri
   return text === undefined ? countOf(atob(payload.base64 ?? "").length, "byte") : abridge(text, MAX_BODY);
 }
 
+/** A binary payload shows the words in it: `23 bytes: orders paid`. */
+export function describeData(payload: Pick<Segment, "text" | "base64">): string {
+  const text = describePayload(payload);
+  if (payloadText(payload) !== undefined) return text;
+  const words = atob(payload.base64 ?? "")
+    .slice(0, 8 * MAX_BODY)
+    .match(/[ -~]{4,}/g);
+  return words === null ? text : `${text}: ${abridge(words.join(" "), MAX_BODY)}`;
+}
+
 /** The first line of an HTTP message, and its body. */
 export function describeHttp({ text, base64 = "" }: Pick<Segment, "text" | "base64">): string {
   const bytes = text ?? atob(base64);
@@ -55,6 +65,6 @@ export function describeHttp({ text, base64 = "" }: Pick<Segment, "text" | "base
 export function describeSegment(type: string, data: unknown): string | undefined {
   if (!isSegment(data)) return undefined;
   if (type === "HTTP" || type === "HTTPResponse") return `${type} ${describeHttp(data)}`;
-  if (type === "TCP" || type === "UDP") return `${type} ${describePayload(data)}`;
+  if (type === "TCP" || type === "UDP") return `${type} ${describeData(data)}`;
   return Object.hasOwn(controls, type) ? controls[type]!(data) : undefined;
 }

@@ -14,3 +14,17 @@ export const serverMessageTypes: readonly string[] = serverProtocols.flatMap(({ 
 export const serverMessageType = (port: number, fromPort: number): string | undefined =>
   serverProtocols.find((one) => one.port === port)?.request ??
   serverProtocols.find((one) => one.port === fromPort)?.reply;
+
+/** The types by which a fault's `when` names requests. They follow a connection's protocol, and not its port. */
+export const REQUEST_TYPES = [
+  "SQLQuery",
+  "RedisCommand",
+  "HTTP",
+  "AMQP",
+  "MongoDB",
+  "NATS",
+  "Kafka",
+  "gRPC",
+  "TCP",
+] as const;
+export type RequestType = (typeof REQUEST_TYPES)[number];

@@ -6,9 +6,9 @@ import { endpointName, type Names } from "../../sim/explain/names.ts";
 import { formatValue } from "../../sim/explain/value.ts";
 import { abridge } from "../../sim/wire/bytes.ts";
 import { describeFileChange, FilePaths, journalEntryOf } from "../../sim/explain/wire/files.ts";
-import { describeHttp, describePayload, isSegment, type Segment } from "../../sim/wire/segments.ts";
-import { describeServerTraffic } from "../../sim/wire/describe.ts";
-import { Statements } from "../../sim/explain/wire/statements.ts";
+import type { Operation } from "../../sim/wire/operation.ts";
+import { describeData, isSegment, type Segment } from "../../sim/wire/segments.ts";
+import { isListed, Statements } from "../../sim/explain/wire/statements.ts";
 import { SOMETIMES, VERSION, type Annotation, type TraceEvent, type TraceSink } from "../../sim/trace/event.ts";
 import { TEST_MACHINE } from "../../sim/trace/service-names.ts";
 import { BackgroundTraffic } from "./background.ts";
@@ -42,14 +42,8 @@ export class Requests implements TraceSink {
   /** Knows the instance that each of a test's operations went to. */
   readonly #cluster: ClusterRecorder | undefined;
   readonly #paths = new FilePaths();
-  /** By sender, connection and sequence number: what the segment's arrival does. A retransmission finds it here. */
-  readonly #segments = new Map<string, (() => void) | undefined>();
-  /** The same by message id. */
-  readonly #inFlight = new Map<number, (() => void) | undefined>();
-  /** By connection: the requests that have no response yet. */
-  readonly #waiting = new Map<number, Row[]>();
-  /** By sender and connection: appends a later segment to the last HTTP message. */
-  readonly #continuations = new Map<string, (text: string) => void>();
+  /** The rows of HTTP requests. A later segment may still add to a request or its response. */
+  readonly #calls = new Map<Operation, { readonly row: Row; hasArrived?: true; hasReturned?: true }>();
   readonly #restarted = new Set<number>();
   readonly #arguments = new Map<number, string>();
 
@@ -65,7 +59,7 @@ export class Requests implements TraceSink {
     this.#background.event(event);
     this.#cluster?.event(event);
     this.#paths.event(event);
-    const { kind, message } = event;
+    const { kind } = event;
     if (kind === "boot" && event.incarnation > 1) this.#restarted.add(event.node);
     const fault = faultRow(event, this.#names);
     if (fault !== undefined) this.#rows.push(fault);
@@ -73,8 +67,10 @@ export class Requests implements TraceSink {
     else if (kind === "write") this.#onFile(event);
     else if (kind === "invoke") this.#arguments.set(event.operation, describeCall(event.name, event.key, event.data));
     else if (kind === "ok" || kind === "fail" || kind === "info") this.#onCompletion(event);
-    if (kind === "deliver") this.#inFlight.get(message)?.();
-    if (kind === "deliver" || kind === "drop") this.#inFlight.delete(message);
+    for (const { started, answered } of this.#statements.traffic.readable) {
+      for (const one of started) Object.assign(this.#calls.get(one) ?? {}, { hasArrived: true });
+      for (const one of answered) Object.assign(this.#calls.get(one) ?? {}, { hasReturned: true });
+    }
   }
 
   annotation(line: Annotation): void {
@@ -85,6 +81,13 @@ export class Requests implements TraceSink {
   }
 
   rows(): ListRow[] {
+    for (const [{ text, reply, replySummary }, { row, hasArrived, hasReturned }] of this.#calls) {
+      const unanswered = hasArrived ? "no response" : "never arrived";
+      const result =
+        replySummary === undefined ? unanswered : `${replySummary}${hasReturned ? "" : " (response lost)"}`;
+      const isFailed = !hasReturned || (reply?.type === "status" && reply.status >= 400);
+      Object.assign(row, { text: abridge(text, MAX_LOG_LINE), result, isFailed });
+    }
     return [...this.#rows, ...joined(this.#statements.all())]
       .filter(({ kind, event }) => kind !== "request" || !this.#background.has(event))
       .sort((a, b) => a.event - b.event);
@@ -120,50 +123,10 @@ export class Requests implements TraceSink {
 
   #onSegment(event: TraceEvent, segment: Segment): void {
     this.isService = true;
-    if ((segment.text ?? segment.base64) === undefined) return;
-    if (describeServerTraffic(event.name, segment) !== undefined) return;
-    const key = `${event.node}:${segment.id}:${segment.seq ?? `#${event.id}`}`;
-    if (!this.#segments.has(key)) this.#segments.set(key, this.#onData(event, segment));
-    this.#inFlight.set(event.message, this.#segments.get(key));
-  }
-
-  /** Returns what happens when the segment arrives. */
-  #onData(event: TraceEvent, segment: Segment): (() => void) | undefined {
-    const direction = `${event.node}:${segment.id}`;
-    if (event.name === "HTTP") return this.#onRequest(event, segment, direction);
-    if (event.name === "HTTPResponse") return this.#onResponse(segment, direction);
-    const continuation = this.#continuations.get(direction);
-    const text = describePayload(segment);
-    // The last chunk of a chunked body is a bare 0.
-    if (continuation === undefined) this.#add(event, "request", text);
-    else if (text !== "0") continuation(text);
-    return undefined;
-  }
-
-  #onRequest(event: TraceEvent, segment: Segment, direction: string): () => void {
-    const row = this.#add(event, "request", describeHttp(segment), "never arrived", true);
-    this.#waiting.set(segment.id, [...(this.#waiting.get(segment.id) ?? []), row]);
-    this.#continuations.set(direction, (text) => (row.text = abridge(`${row.text} ${text}`, MAX_LOG_LINE)));
-    return () => void (this.#waiting.get(segment.id)?.includes(row) && (row.result = "no response"));
-  }
-
-  #onResponse(segment: Segment, direction: string): (() => void) | undefined {
-    let response = describeHttp(segment);
-    const row = response.startsWith("100 ") ? undefined : this.#waiting.get(segment.id)?.shift();
-    if (row === undefined) return undefined;
-    let hasArrived = false;
-    const update = (): void => {
-      row.result = hasArrived ? response : `${response} (response lost)`;
-      row.isFailed = !hasArrived || /^[45]/.test(response);
-    };
-    update();
-    this.#continuations.set(direction, (text) => {
-      response = abridge(`${response} ${text}`, MAX_LOG_LINE);
-      update();
-    });
-    return () => {
-      hasArrived = true;
-      update();
-    };
+    if (event.name === "UDP") return void this.#add(event, "request", describeData(segment));
+    const { transmission, isRepeated } = this.#statements.traffic.sent ?? {};
+    if (transmission === undefined || isRepeated === true || isListed(transmission)) return;
+    if (transmission.conversation.protocol !== "http") return void this.#add(event, "request", describeData(segment));
+    for (const one of transmission.started) this.#calls.set(one, { row: this.#add(event, "request", "") });
   }
 }

@@ -6,7 +6,7 @@ import { momentOf } from "../data/works.ts";
 import type { FaultData } from "../fault.ts";
 import { endpointName, type Names } from "../names.ts";
 import { isSegment } from "../../wire/segments.ts";
-import { trafficOf } from "../../wire/describe.ts";
+import { Traffic } from "../wire/traffic.ts";
 
 export interface RecordedFault {
   readonly name: string;
@@ -38,6 +38,7 @@ export interface RecordedCall {
 }
 
 const MAX_SENT = 1_000;
+const DATABASES = new Set(["postgresql", "mysql", "redis"]);
 
 export class ClusterRecorder implements TraceSink {
   readonly takesAnnotations = false;
@@ -52,15 +53,19 @@ export class ClusterRecorder implements TraceSink {
   readonly #inputs = new Map<number, number>();
   readonly #names: Names;
   readonly #clients: number;
+  readonly #traffic: Traffic;
 
   /** `clients` counts those of the workload. */
   constructor(names: Names, clients: number) {
     this.#clients = clients;
     this.#names = names;
+    this.#traffic = new Traffic(names, names.nodes.length);
   }
 
   event(event: TraceEvent): void {
     const { kind, name, node, key, data, operation, reason } = event;
+    // It needs only what is sent to and from the test.
+    if (kind === "send" && Math.max(node, event.peer) >= this.#names.nodes.length) this.#traffic.event(event);
     if (kind === "send") {
       if (node >= this.#names.nodes.length) this.#onSend(event);
     } else if (kind === "timer") {
@@ -93,6 +98,7 @@ export class ClusterRecorder implements TraceSink {
     if ((hasData || name === "SYN") && !call.peers.includes(to)) call.peers.push(to);
     if (!hasData || call.f !== "call" || call.sent.length >= MAX_SENT) return;
     call.sent += `${(data.text ?? atob(data.base64 ?? "")).slice(0, MAX_SENT)}\n`;
-    this.protocols.add(name === "HTTP" ? "http" : trafficOf(name, data) === undefined ? "unknown" : "database");
+    const protocol = this.#traffic.sent?.conversation.protocol ?? "plain";
+    this.protocols.add(protocol === "http" ? "http" : DATABASES.has(protocol) ? "database" : "unknown");
   }
 }

@@ -167,7 +167,13 @@ const FIXES: { readonly [name in PatternName]: { readonly [protocol: string]: st
   "replica-lag": { any: "read from the primary, or wait until the replica has applied the write" },
 };
 
-const STORES = { table: "the table", key: "the key", file: "the file", service: "the state of" } as const;
+const STORES = {
+  table: "the table",
+  key: "the key",
+  queue: "the queue",
+  file: "the file",
+  service: "the state of",
+} as const;
 
 /** Two lanes in one process that were suspended at the same time, so each may have acted on memory that had changed. */
 function overlapText({ steps, lanes, items }: DataStory): string | undefined {

@@ -5,8 +5,9 @@ import { ELECTED } from "../../trace/service-names.ts";
 import type { FaultData } from "../fault.ts";
 import { endpointName, type Names } from "../names.ts";
 import { FilePaths, journalEntryOf } from "../wire/files.ts";
-import { describePayload, isSegment, type Segment } from "../../wire/segments.ts";
-import { Connection } from "./connection.ts";
+import { describePayload, isSegment } from "../../wire/segments.ts";
+import type { Conversation } from "../../wire/conversations.ts";
+import { Traffic } from "../wire/traffic.ts";
 import type { Exchange, Moment, Operation, Origin, Work } from "./exchange.ts";
 import { PostgresDecoder } from "../../wire/postgres/decoder.ts";
 import { roundsOf } from "./rounds.ts";
@@ -38,10 +39,14 @@ export interface Recording {
   readonly links: ReadonlySet<string>;
 }
 
-/** `api` for `api-2`. */
-export const serviceOf = (node: number, names: Names): string => endpointName(node, names).replace(/-\d+$/, "");
+export { serviceOf } from "../wire/traffic.ts";
 
 const FILE_VERBS = { write: "change", truncate: "set", create: "insert", rename: "set", remove: "delete" } as const;
+
+const isShown = ({ isSetup }: Operation): boolean => isSetup !== true;
+
+/** Each request that is shown became an exchange when it was sent. */
+const exchangesIn = (operations: readonly Operation[]): Exchange[] => operations.filter(isShown) as Exchange[];
 
 export class DataRecorder implements TraceSink {
   readonly takesAnnotations = false;
@@ -50,13 +55,13 @@ export class DataRecorder implements TraceSink {
   readonly #faults: Fault[] = [];
   readonly #elections: (Moment & { node: number })[] = [];
   readonly #syncs: { node: number; event: number }[] = [];
-  readonly #connections = new Map<string, Connection>();
-  readonly #inFlight = new Map<number, { connection: Connection; segment: Segment; work: Work | undefined }>();
+  readonly #traffic: Traffic;
+  /** How many HTTP requests of each have reached the server. */
+  readonly #served = new WeakMap<object, number>();
+  readonly #inFlight = new Map<number, { readonly isRequest: boolean; readonly work: Work | undefined }>();
   readonly #paths = new FilePaths();
   readonly #origins = new WeakMap<object, Origin>();
   readonly #counts = new Map<string, number>();
-  /** What servers send each other is replication and monitoring. */
-  readonly #servers = new Set<number>();
   readonly #links = new Set<string>();
   /** The last event that ran a process's code, the replies that it brought, and the tasks that it resumed. */
   #input:
@@ -67,6 +72,7 @@ export class DataRecorder implements TraceSink {
 
   constructor(names: Names) {
     this.#names = names;
+    this.#traffic = new Traffic(names);
     this.#works = new Works(names.nodes.length);
   }
 
@@ -128,6 +134,7 @@ export class DataRecorder implements TraceSink {
       this.#attributeReplies();
       this.#input = { event: { ...event }, replies: [], resumed: new Map() };
     }
+    this.#traffic.event(event);
     if (kind === "send") this.#onSend(event);
     else if (kind === "deliver") this.#onDeliver(event);
     else if (kind === "synced") this.#syncs.push({ node: event.node, event: event.id });
@@ -176,12 +183,11 @@ export class DataRecorder implements TraceSink {
   #onEmit(event: TraceEvent): void {
     const { name, node, data } = event;
     if (name === ELECTED) this.#elections.push({ ...momentOf(event), node });
-    if (name === "server.started") this.#servers.add(node);
     if (name === "test.check" || name === "test.setup")
       for (const work of this.#works.openOn(node))
         if (`test.${work.kind}` === name) this.#works.end(work, momentOf(event));
     if (name !== "postgres.commit") return;
-    for (const { server, decoder } of this.#connections.values())
+    for (const { server, decoder } of this.#traffic.conversations)
       if (server === node && decoder instanceof PostgresDecoder && decoder.process === Object(data).process)
         decoder.onCommit(momentOf(event));
   }
@@ -219,62 +225,65 @@ export class DataRecorder implements TraceSink {
   #onSend(event: TraceEvent): void {
     const { node, peer, name, data: segment } = event;
     if (!isSegment(segment) || name === "ACK") return;
-    if (this.#servers.has(node) && this.#servers.has(peer)) return void this.#links.add(`${node} ${peer}`);
-    const { id, port, fromPort, seq = 0, text, base64 } = segment;
-    const key = `${id}:${Math.min(port, fromPort)}:${Math.max(port, fromPort)}`;
-    if (name === "SYN" && !this.#connections.has(key))
-      this.#connections.set(key, new Connection(node, peer, serviceOf(peer, this.#names), segment));
-    const connection = this.#connections.get(key);
-    if (connection === undefined) return;
-    const isRequest = node === connection.client;
-    const [out, back] = isRequest
-      ? [connection.requests, connection.replies]
-      : [connection.replies, connection.requests];
-    back.incarnation ??= event.incarnation;
-    if (isRequest && (name === "FIN" || name === "RST")) back.isAbandoned = true;
+    const { servers, sent } = this.#traffic;
+    if (servers.has(node) && servers.has(peer)) this.#links.add(`${node} ${peer}`);
+    if (sent === undefined) return;
+    const { conversation, isRequest, isRepeated, transmission } = sent;
     // The handshake continues the work that connects.
     const work = isRequest ? this.#works.causeOf(event) : this.#inFlight.get(this.#input?.event.message ?? -1)?.work;
-    this.#inFlight.set(event.message, { connection, segment, work });
-    if (!out.isNew(seq)) return;
-    const bytes = text ?? atob(base64 ?? "");
+    this.#inFlight.set(event.message, { isRequest, work });
+    if (transmission === undefined || isRepeated) return;
     const origin = this.#origins.get(segment);
-    const replied = (): Exchange[] =>
-      connection.decodeReply(bytes, momentOf(event)).map((one) => this.#onReply(one, origin));
-    const sent = (): Exchange[] =>
-      connection.decodeRequest(bytes).map((one) => this.#add(one, event, origin, connection));
-    out.onSent(seq, bytes === "" ? [] : isRequest ? sent() : replied());
+    for (const one of exchangesIn(transmission.answered)) this.#onReply(one, origin);
+    for (const one of transmission.started.filter(isShown))
+      if (isRequest) this.#add(one, event, this.#works.ownerOf(event, origin, conversation), origin, peer);
+      else one.applied = momentOf(event);
   }
 
-  #add(operation: Operation, event: TraceEvent, origin: Origin | undefined, connection?: Connection): Exchange {
-    const work = this.#works.ownerOf(event, origin, connection);
-    const ends = { client: event.node, server: connection?.server ?? event.node, order: (this.#exchanges += 1) };
+  #add(operation: Operation, event: TraceEvent, work: Work, origin?: Origin, server = event.node): Exchange {
+    const ends = { client: event.node, server, order: (this.#exchanges += 1) };
     const exchange = Object.assign(operation, ends, { sent: momentOf(event), origin, work });
     work.exchanges.push(exchange);
     return exchange;
   }
 
-  #onReply(exchange: Exchange, origin: Origin | undefined): Exchange {
+  #onReply(exchange: Exchange, origin: Origin | undefined): void {
     exchange.replyOrigin = origin;
     if (exchange.handler !== undefined) this.#works.end(exchange.handler, exchange.replied as Moment);
-    return exchange;
   }
 
   #onDeliver(event: TraceEvent): void {
-    const { connection, segment, work } = this.#inFlight.get(event.message) ?? {};
-    if (connection === undefined) return;
-    const isRequest = event.node === connection.server;
-    const stream = isRequest ? connection.requests : connection.replies;
-    if ((stream.incarnation ?? event.incarnation) !== event.incarnation) return;
-    const readable = stream.onDelivered(segment?.seq ?? 0);
-    for (const exchange of readable) {
-      exchange[isRequest ? "arrived" : "received"] = momentOf(event);
-      if (!isRequest || exchange.protocol !== "http") continue;
-      const task = `${connection.clientPort}#${(connection.served += 1)}`;
-      exchange.handler = this.#works.begin(task, event, { kind: "request", request: exchange });
+    const seen = this.#inFlight.get(event.message);
+    if (seen === undefined) return;
+    const replies: Exchange[] = [];
+    let pushedTo: Work | undefined;
+    for (const transmission of this.#traffic.readable) {
+      const { conversation, isRequest, started, answered } = transmission;
+      replies.push(...exchangesIn(answered));
+      for (const one of started.filter(isShown))
+        if (isRequest) this.#onArrival(one as Exchange, conversation, event);
+        else pushedTo = this.#onPush(one, conversation, event);
     }
-    if (isRequest) return;
-    this.#works.continues(event.id, readable.at(-1)?.work ?? work);
-    if (this.#input !== undefined) this.#input.replies = readable;
+    for (const exchange of replies) exchange.received = momentOf(event);
+    if (seen.isRequest) return;
+    this.#works.continues(event.id, pushedTo ?? replies.at(-1)?.work ?? seen.work);
+    if (this.#input !== undefined) this.#input.replies = replies;
+  }
+
+  #onArrival(exchange: Exchange, conversation: Conversation<number>, event: TraceEvent): void {
+    exchange.arrived = momentOf(event);
+    if (exchange.protocol !== "http") return;
+    const count = (this.#served.get(conversation) ?? 0) + 1;
+    this.#served.set(conversation, count);
+    const task = `${conversation.clientPort}#${count}`;
+    exchange.handler = this.#works.begin(task, event, { kind: "request", request: exchange });
+  }
+
+  /** A delivered message is a step of its consumer's background work. */
+  #onPush(operation: Operation, { server }: Conversation<number>, event: TraceEvent): Work {
+    const at = momentOf(event);
+    const exchange = this.#add(operation, event, this.#works.named("", event), undefined, server);
+    return Object.assign(exchange, { arrived: at, replied: at, received: at }).work;
   }
 
   #onFile(event: TraceEvent): void {
@@ -294,6 +303,10 @@ export class DataRecorder implements TraceSink {
       replied: at,
       ...(verb !== undefined && { applied: at }),
     };
-    Object.assign(this.#add(operation, event, this.#origins.get(event.data as object)), { arrived: at, received: at });
+    const origin = this.#origins.get(event.data as object);
+    Object.assign(this.#add(operation, event, this.#works.ownerOf(event, origin), origin), {
+      arrived: at,
+      received: at,
+    });
   }
 }

@@ -100,11 +100,11 @@ function shortReply(reply: Reply, focus: Focus): Reply {
 }
 
 function fateOf(exchange: Exchange): ExchangeStep["fate"] {
-  const { arrived, replied, received, applied, isRolledBack, reply, protocol } = exchange;
+  const { arrived, replied, received, applied, isRolledBack, reply, isOneWay } = exchange;
   if (arrived === undefined) return "undelivered";
   if (isRolledBack === true) return "rolledBack";
   if (replied === undefined && applied !== undefined) return "unconfirmed";
-  if (replied === undefined) return protocol === "tcp" ? undefined : "unanswered";
+  if (replied === undefined) return isOneWay === true ? undefined : "unanswered";
   const hasChanged = writesOf(exchange).length > 0 && reply !== undefined && "count" in reply && reply.count !== 0;
   if (hasChanged && applied === undefined) return "uncommitted";
   return received === undefined ? "replyLost" : undefined;
@@ -217,7 +217,7 @@ class Teller {
     const isVariant = isRepeat && exchange.values.join() !== this.#suspects.match?.roles.otherWrite?.values.join();
     return {
       type: "exchange",
-      ...((protocol === "http" || protocol === "tcp" ? arrived : (replied ?? arrived)) ?? sent),
+      ...((/^(http|grpc|tcp)$/.test(protocol) ? arrived : (replied ?? arrived)) ?? sent),
       ...(lane !== undefined && { lane }),
       ...this.#place(exchange),
       weight,

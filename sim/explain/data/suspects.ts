@@ -36,8 +36,8 @@ function areConcurrent(a: Work, b: Work): boolean {
   return fromA <= untilB && fromB <= untilA;
 }
 
-export const hasGoneWrong = ({ reply, received, protocol }: Exchange): boolean =>
-  (received === undefined && protocol !== "tcp") ||
+export const hasGoneWrong = ({ reply, received, isOneWay }: Exchange): boolean =>
+  (received === undefined && isOneWay !== true) ||
   reply?.type === "error" ||
   (reply?.type === "status" && reply.status >= 500);
 

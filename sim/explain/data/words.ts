@@ -81,7 +81,7 @@ export function stepParts(step: DataStep, withServer = false): readonly [action:
   if (step.type === "missing") return [`never completes its next step, such as ${step.text}`, ""];
   if (step.type === "response") return [`responds ${replyText(step.reply)}`, step.isLost ? "(never received)" : ""];
   const { protocol, server, text, reply, servedAt } = step;
-  const isNamed = protocol === "http" || protocol === "tcp" || (withServer && protocol !== "file");
+  const isNamed = /^(http|grpc|tcp)$/.test(protocol) || (withServer && protocol !== "file");
   const unseen = step.unseenLane === undefined ? "" : `before ${laneLetter(step.unseenLane)} committed`;
   const remarks = [fateText(step), unseen, servedAt === undefined ? "" : `from ${servedAt}`].filter(Boolean).join(", ");
   const result = reply === undefined ? "" : shorten(replyText(reply), 70);

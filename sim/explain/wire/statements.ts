@@ -1,13 +1,15 @@
 /** The statements and commands that servers received, in the order in which they executed them, each with its reply. */
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { TEST_MACHINE } from "../../trace/service-names.ts";
+import type { Conversation, Transmission } from "../../wire/conversations.ts";
+import type { Operation } from "../../wire/operation.ts";
+import { PostgresDecoder } from "../../wire/postgres/decoder.ts";
+import { describeReply, wordsOf } from "../../wire/words.ts";
 import { lockHoldersIn } from "../free-text.ts";
 import { endpointName, type Names } from "../names.ts";
 import { formatDuration } from "../units.ts";
 import { describeServerEvent } from "./events.ts";
-import { trafficOf } from "../../wire/describe.ts";
-import { MysqlSession } from "../../wire/mysql/session.ts";
-import { describeQueries, describeResults } from "../../wire/mysql/words.ts";
+import { Traffic } from "./traffic.ts";
 
 interface Statement {
   readonly timeNs: number;
@@ -44,11 +46,6 @@ interface Entry {
   delayNs?: number;
 }
 
-interface Segment {
-  readonly id: number;
-  readonly seq: number;
-}
-
 /** A reply that takes longer is shown with its delay. */
 const LATE_NS = 100_000_000;
 /** A reply within this time has at most waited for a healthy disk. */
@@ -74,19 +71,13 @@ const withOutcome = (row: StatementRow): StatementRow =>
 export class Statements implements TraceSink {
   readonly #names: Names;
   readonly #entries: Entry[] = [];
-  /** What happens when a message arrives, by its id. */
-  readonly #inFlight = new Map<number, (delivery: TraceEvent) => void>();
-  /** By direction, connection and sequence number, so that a retransmission is recognized. */
-  readonly #segments = new Map<string, Entry | undefined>();
-  readonly #lastRequests = new Map<number, Entry | undefined>();
-  readonly #processes = new Map<number, number>();
+  readonly traffic: Traffic;
+  readonly #lastRequests = new WeakMap<Conversation<number>, Entry | undefined>();
+  readonly #requests = new WeakMap<Operation, Entry>();
+  /** The rows whose replies a segment carries. */
+  readonly #replies = new WeakMap<Transmission<number>, Entry[]>();
   /** By server and PostgreSQL process. */
-  readonly #connections = new Map<string, number>();
-  /** By client and connection. */
-  readonly #mysqlSessions = new Map<string, MysqlSession>();
-  readonly #mysqlTexts = new Map<string, string | undefined>();
-  /** What they send each other is replication and monitoring. */
-  readonly #servers = new Set<number>();
+  readonly #connections = new Map<string, Conversation<number>>();
   /** After a sleep, the events of a real program no longer say which operation they serve. Nor do those of
    * a connection that the test's calls share. */
   readonly #programs = new Set<string>();
@@ -94,19 +85,22 @@ export class Statements implements TraceSink {
 
   constructor(names: Names) {
     this.#names = names;
+    this.traffic = new Traffic(names);
   }
 
   event(event: TraceEvent): void {
     if (event.kind === "timer" && event.name === "execve") this.#programs.add(endpointName(event.node, this.#names));
     if (event.kind === "invoke") this.#openCalls += 1;
     if (event.kind === "ok" || event.kind === "fail" || event.kind === "info") this.#openCalls -= 1;
-    if (event.kind === "emit" && event.name === "server.started") this.#servers.add(event.node);
-    if (event.kind === "send" && !(this.#servers.has(event.node) && this.#servers.has(event.peer))) this.#onSend(event);
-    if (event.kind === "deliver") this.#inFlight.get(event.message)?.(event);
-    if (event.kind === "deliver" || event.kind === "drop") this.#inFlight.delete(event.message);
+    this.traffic.event(event);
+    const { transmission, isRepeated } = this.traffic.sent ?? {};
+    if (transmission?.isRequest === false && isRepeated === false && isListed(transmission))
+      this.#onReply(event, transmission);
+    for (const readable of this.traffic.readable.filter(isListed)) this.#onArrival(event, readable);
     if (event.kind !== "emit" || !SHOWN_EVENTS.test(event.name)) return;
     const { statement = "", client, process, lock, blockedBy } = Object(event.data);
-    const request = this.#lastRequests.get(this.#connections.get(`${event.node}:${process}`) ?? -1);
+    const conversation = this.#connections.get(`${event.node}:${process}`);
+    const request = conversation && this.#lastRequests.get(conversation);
     if (event.name === "postgres.lock.wait" && request !== undefined) request.hasWaited = true;
     // The statement's own row shows it.
     if (event.name === "postgres.commit" && /^commit;?$/i.test(statement) && request && isImmediate(request, event))
@@ -138,49 +132,56 @@ export class Statements implements TraceSink {
     return entry;
   }
 
-  /** Undefined unless the segment completes a query or a result. A retransmission has the text of the original. */
-  #mysqlText(key: string, connection: string, isRequest: boolean, bytes: string): string | undefined {
-    const session = this.#mysqlSessions.get(connection) ?? new MysqlSession();
-    this.#mysqlSessions.set(connection, session);
-    if (!this.#mysqlTexts.has(key))
-      this.#mysqlTexts.set(
-        key,
-        isRequest ? describeQueries(session.onRequest(bytes)) : describeResults(session.onReply(bytes)),
-      );
-    return this.#mysqlTexts.get(key);
+  #endsOf({ conversation, isRequest }: Transmission<number>) {
+    const [client, server] = [conversation.client, conversation.server].map((one) => endpointName(one, this.#names));
+    const process = processOf(conversation);
+    const session = process === undefined ? client : `${client} (${process})`;
+    return {
+      server: server ?? "",
+      client,
+      process,
+      between: isRequest ? `${session}→${server}` : `${server}→${session}`,
+    };
   }
 
-  #onSend(sent: TraceEvent): void {
-    const traffic = trafficOf(sent.name, sent.data);
-    if (traffic === undefined) return;
-    const [{ id, seq }, { system, bytes, isRequest, isSetup, isError }] = [sent.data as Segment, traffic];
-    const [key, connection] = [`${sent.node}:${id}:${seq}`, `${isRequest ? sent.node : sent.peer}:${id}`];
-    const text = system === "mysql" ? this.#mysqlText(key, connection, isRequest, bytes) : traffic.text;
-    if (text === undefined) return;
-    if (!isRequest && traffic.process !== undefined) {
-      this.#processes.set(id, traffic.process);
-      this.#connections.set(`${sent.node}:${traffic.process}`, id);
-    }
-    const ends = [sent.node, sent.peer].map((one) => endpointName(one, this.#names));
-    const [client, server] = (isRequest ? ends : ends.reverse()) as [string, string];
-    const process = this.#processes.get(id);
-    const session = process === undefined ? client : `${client} (${process})`;
-    const row = { server, client, process, between: isRequest ? `${session}→${server}` : `${server}→${session}` };
-    if (isRequest) {
-      return void this.#inFlight.set(sent.message, (delivery) => {
-        if (this.#segments.has(key)) return;
-        this.#segments.set(key, undefined);
-        const entry = isSetup ? undefined : this.#add(delivery, { type: "request", ...row, statement: text, text });
-        this.#lastRequests.set(id, entry);
-      });
-    }
-    const request = this.#segments.has(key) ? undefined : this.#lastRequests.get(id);
-    // An immediate reply shares the row of its request.
-    const isShared = request !== undefined && isImmediate(request, sent) && request.row.reply === undefined;
-    const own = isShared ? request : request && this.#add(sent, { type: "reply", ...row, statement: "", text: "" });
-    if (own !== undefined) [own.row.reply, own.isError] = [text, isError];
-    const entry = this.#segments.get(key) ?? own;
-    this.#segments.set(key, entry);
-    if (entry) this.#inFlight.set(sent.message, ({ time }) => (entry.delayNs ??= time - entry.row.timeNs));
+  #onArrival(delivery: TraceEvent, transmission: Transmission<number>): void {
+    const { conversation, isRequest, started } = transmission;
+    const ends = this.#endsOf(transmission);
+    const add = (text: string): Entry => this.#add(delivery, { type: "request", ...ends, statement: text, text });
+    for (const entry of this.#replies.get(transmission) ?? []) entry.delayNs ??= delivery.time - entry.row.timeNs;
+    if (!isOrdered(conversation))
+      for (const one of started.filter(({ isSetup }) => isSetup !== true)) this.#requests.set(one, add(one.text));
+    const words = isRequest && isOrdered(conversation) ? wordsOf(transmission) : undefined;
+    if (words !== undefined) this.#lastRequests.set(conversation, words.isSetup ? undefined : add(words.text));
+  }
+
+  #onReply(sent: TraceEvent, transmission: Transmission<number>): void {
+    const { conversation, answered } = transmission;
+    const ends = this.#endsOf(transmission);
+    if (ends.process !== undefined) this.#connections.set(`${sent.node}:${ends.process}`, conversation);
+    const answer = (request: Entry | undefined, text: string, isError: boolean): Entry[] => {
+      if (request === undefined) return [];
+      // An immediate reply shares the row of its request, and so does any that may have overtaken another.
+      const isShared = (isImmediate(request, sent) || !isOrdered(conversation)) && request.row.reply === undefined;
+      const entry = isShared ? request : this.#add(sent, { type: "reply", ...ends, statement: "", text: "" });
+      [entry.row.reply, entry.isError] = [text, isError];
+      return [entry];
+    };
+    const words = isOrdered(conversation) ? wordsOf(transmission) : undefined;
+    const entries =
+      words === undefined
+        ? answered.flatMap((one) => answer(this.#requests.get(one), describeReply(one), one.reply?.type === "error"))
+        : answer(this.#lastRequests.get(conversation), words.text, words.isError);
+    this.#replies.set(transmission, entries);
   }
 }
+
+/** The replay lists HTTP and unknown protocols in rows of their own. */
+export const isListed = ({ conversation }: Transmission<number>): boolean =>
+  !["http", "plain", "tls"].includes(conversation.protocol);
+
+/** Its replies come in the order of its requests, so a row stands for a whole segment. */
+const isOrdered = ({ protocol }: Conversation<number>): boolean => ["postgresql", "mysql", "redis"].includes(protocol);
+
+const processOf = ({ decoder }: Conversation<number>): number | undefined =>
+  decoder instanceof PostgresDecoder && decoder.process !== 0 ? decoder.process : undefined;

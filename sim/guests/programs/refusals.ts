@@ -1,5 +1,4 @@
 /** Words the reasons for which a supervisor ends a run. */
-import { formatCount } from "../../explain/index.ts";
 import { InternalError } from "../../runtime/forbidden.ts";
 import { builtin } from "../async/machine.ts";
 import { ProgramError } from "./errors.ts";
@@ -50,7 +49,9 @@ export function refusalOf({ id, values, bytes }: Report, cpuLimitMs: number, las
     case "folder":
       return new ProgramError(`the working folder ${text} cannot be entered: ${errorText(number)}`);
     case "limit":
-      return new ProgramError(`${who} exceeded the limit of ${formatCount(number)} ${text} for one instance`);
+      return new ProgramError(
+        `${who} exceeded the limit of ${number.toLocaleString("en-US")} ${text} for one instance`,
+      );
     case "spinning":
       return new ProgramError(
         `${who} computed for more than ${cpuLimitMs / 1000}s of CPU time without waiting${lastRequest && ` after it received \`${lastRequest}\``}`,

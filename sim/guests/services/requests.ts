@@ -4,8 +4,18 @@ import type { AnyMessage } from "../../protocol.ts";
 import type { Orchestrator, RequestRecord, RequestStep } from "../../runtime/process.ts";
 import type { ServiceConfig } from "../../scenario/services/config.ts";
 import { isServer } from "../../scenario/services/kinds.ts";
-import { DISTINCT, matches, parseTrigger, RECOVERY, triggerText } from "../../scenario/services/triggers.ts";
-import { isRead, isRequest, statementsIn, type Prepared, type Segment } from "../servers/statements.ts";
+import {
+  DISTINCT,
+  parseTrigger,
+  RECOVERY,
+  startsStatement,
+  triggerText,
+  type RequestTrigger,
+} from "../../scenario/services/triggers.ts";
+import { Conversations, type Transmission } from "../../wire/conversations.ts";
+import { isRead, type Operation } from "../../wire/operation.ts";
+import { protocols } from "../../wire/protocols.ts";
+import { isSegment, type Segment } from "../../wire/segments.ts";
 
 /** A request or reply that takes this long was retransmitted, or its receiver was paused. */
 const LATE_NS = ms(200);
@@ -18,14 +28,10 @@ type Request = { -readonly [Key in keyof RequestRecord]: RequestRecord[Key] } & 
   completedNs?: number;
 };
 
-interface Connection {
-  readonly prepared: Prepared;
-  /** By sequence number. */
-  readonly inFlight: Map<number, Request>;
-  /** Those that have arrived and have no reply yet, and those whose reply is in flight, by its sequence number. */
-  unanswered: Request[];
-  readonly replies: Map<number, Request[]>;
-  nextSeq: number;
+/** A request with the segment that completed it. */
+interface Watched {
+  readonly request: Request;
+  readonly segment: Segment & { readonly type: string };
 }
 
 export class RequestWatch {
@@ -33,7 +39,13 @@ export class RequestWatch {
   readonly #services = new Map<string, ServiceConfig>();
   readonly #named;
   readonly #requests: Request[] = [];
-  readonly #connections = new Map<string, Connection>();
+  readonly #conversations = new Conversations<string>(
+    (server) => this.#services.get(server)?.name ?? server,
+    // The connections that servers open are for replication and monitoring.
+    (client) => !isServer(this.#services.get(client) ?? { kind: "" }),
+  );
+  readonly #inFlight = new WeakMap<Transmission<string>, Watched>();
+  readonly #byOperation = new WeakMap<Operation, Request>();
   /** The writes of each process that is recovering. */
   readonly #recoveries = new Map<string, string[]>();
   /** By process: the peers to which a connection has broken or stalled. */
@@ -57,67 +69,66 @@ export class RequestWatch {
   /** Returns false if the segment must not leave, because a fault has ended its sender. */
   onSend(from: string, to: string, message: AnyMessage): boolean {
     if (this.#killed.has(from)) return false;
-    const segment = message as unknown as Segment;
-    const { type, seq } = segment;
+    if (!isSegment(message)) return true;
+    const { type } = message;
     if (type === "SYN" && this.#lostPeers.get(from)?.delete(to) === true) this.#recoveries.set(from, []);
-    if (seq === undefined || (segment.text ?? segment.base64) === undefined) return true;
-    if (isRequest(segment)) return this.#onRequest(from, to, segment, seq);
-    const connection = this.#connections.get(keyOf(to, segment));
-    if (connection === undefined || connection.unanswered.length === 0 || connection.replies.has(seq)) return true;
-    for (const request of connection.unanswered) request.repliedNs = this.#orchestrator.now;
-    connection.replies.set(seq, connection.unanswered.splice(0));
-    return true;
+    const { now } = this.#orchestrator;
+    const sent = this.#conversations.onSend({ type, from, to, segment: message }, { event: -1, timeNs: now });
+    if (sent?.isRepeated === true && sent.isRequest && type !== "FIN") this.#lostPeers.get(from)?.add(to);
+    if (sent?.transmission === undefined || sent.isRepeated) return true;
+    for (const request of this.#requestsOf(sent.transmission)) request.repliedNs ??= now;
+    return this.#onRequest(from, to, message, sent.transmission);
   }
 
   onReceive(to: string, from: string, message: AnyMessage): void {
-    const segment = message as unknown as Segment;
-    const { type, seq = -1 } = segment;
+    if (!isSegment(message)) return;
+    const { type } = message;
     if (type === "RST" || (type === "FIN" && !this.#isUp(from))) this.#lostPeers.get(to)?.add(from);
-    if (this.#connections.size === 0 || (segment.text ?? segment.base64) === undefined) return;
     const { now } = this.#orchestrator;
-    const connection = this.#connections.get(keyOf(isRequest(segment) ? from : to, segment));
-    if (!isRequest(segment)) {
-      for (const request of connection?.replies.get(seq) ?? []) request.completedNs ??= now;
-      return;
+    for (const transmission of this.#conversations.onDeliver({ type, from, to, segment: message })) {
+      for (const request of this.#requestsOf(transmission)) request.completedNs ??= now;
+      const watched = this.#inFlight.get(transmission);
+      if (watched === undefined) continue;
+      watched.request.arrivedNs = now;
+      this.#trigger("received", watched, to);
     }
-    const request = connection?.inFlight.get(seq);
-    if (connection === undefined || request === undefined) return;
-    connection.inFlight.delete(seq);
-    connection.unanswered.push(request);
-    request.arrivedNs = now;
-    this.#trigger("received", request, to);
+  }
+
+  /** Those that it answers. */
+  #requestsOf({ answered }: Transmission<string>): Request[] {
+    return answered.flatMap((operation) => this.#byOperation.get(operation) ?? []);
   }
 
   #isUp(node: string): boolean {
     return !this.#services.has(node) || this.#orchestrator.isUp(node);
   }
 
-  #onRequest(from: string, to: string, segment: Segment, seq: number): boolean {
-    const key = keyOf(from, segment);
-    const connection = this.#connections.get(key) ?? newConnection();
-    this.#connections.set(key, connection);
-    if (seq < connection.nextSeq) return (this.#lostPeers.get(from)?.add(to), true);
-    connection.nextSeq = seq + 1;
-    const sender = this.#services.get(from);
-    // What servers send is replication and monitoring.
-    const statements = sender !== undefined && isServer(sender) ? [] : statementsIn(segment, connection.prepared);
+  #onRequest(from: string, to: string, segment: Watched["segment"], transmission: Transmission<string>): boolean {
+    const { started, conversation, isRequest } = transmission;
     const { now, serving, hasStarted } = this.#orchestrator;
-    if (statements.length === 0 || !hasStarted) return true;
-    const request: Request = { type: segment.type, statements, from, to, operation: serving.operation, sentNs: now };
+    const statements = started.flatMap(({ statement }) => statement ?? []);
+    const isAwaited = isRequest && this.#named.some((trigger) => namesPort(trigger, segment));
+    if ((statements.length === 0 && !isAwaited) || !hasStarted) return true;
+    const type = protocols[conversation.protocol].requestType;
+    const request: Request = { type, statements, from, to, operation: serving.operation, sentNs: now };
+    for (const operation of started) this.#byOperation.set(operation, request);
     const recovery = this.#recoveries.get(from);
-    const write = statements.find((one) => !isRead(one) && recovery?.includes(one) === false);
+    const writes = started.flatMap((one) => (one.isPushed === true || isRead(one) ? [] : (one.statement ?? [])));
+    const write = writes.find((one) => recovery?.includes(one) === false);
     if (write !== undefined && recovery !== undefined && recovery.length < RECOVERY_WRITES)
       request.recoveryRank = recovery.push(write);
     this.#requests.push(request);
-    this.#trigger("sending", request, from);
+    const watched = { request, segment };
+    this.#trigger("sending", watched, from);
     if (this.#killed.has(from)) return false;
-    connection.inFlight.set(seq, request);
-    this.#trigger("sent", request, from);
+    this.#inFlight.set(transmission, watched);
+    this.#trigger("sent", watched, from);
     return true;
   }
 
-  #trigger(step: RequestStep, request: Request, node: string): void {
+  #trigger(step: RequestStep, watched: Watched, node: string): void {
     if (this.#named.length === 0) return;
+    const { request } = watched;
     const emit = (event: string, statement: string, key?: string): void => {
       for (const { fault, isKill } of this.#orchestrator.trigger(event, node, key)) {
         request.faults = [...(request.faults ?? []), { fault, step, statement }];
@@ -125,9 +136,7 @@ export class RequestWatch {
       }
     };
     for (const trigger of this.#named) {
-      // The network itself starts the faults that wait for a type of message.
-      if (trigger.step !== step || (trigger.statement === undefined && step !== "sending")) continue;
-      const statement = request.statements.find((one) => matches(trigger, request.type, one));
+      const statement = trigger.step === step ? matchOf(trigger, watched) : undefined;
       if (statement !== undefined) emit(triggerText(trigger), statement);
     }
     const sender = this.#services.get(request.from);
@@ -149,12 +158,16 @@ export class RequestWatch {
   }
 }
 
-const keyOf = (client: string, { id }: Segment): string => `${client} ${id}`;
+/** `TCP port 5672` is any data to that port, also in a protocol that we decode. */
+const namesPort = ({ type, statement }: RequestTrigger, segment: Watched["segment"]): boolean =>
+  type === "TCP" && segment.type === "TCP" && statement === `port ${segment.port}`;
 
-const newConnection = (): Connection => ({
-  prepared: new Map(),
-  inFlight: new Map(),
-  unanswered: [],
-  replies: new Map(),
-  nextSeq: 0,
-});
+/** The statement at which the trigger occurs. A request has its protocol's type, and that of its segment. */
+function matchOf(trigger: RequestTrigger, { request, segment }: Watched): string | undefined {
+  const { step, type, statement: start } = trigger;
+  if (namesPort(trigger, segment)) return start;
+  if (type !== request.type && type !== segment.type) return undefined;
+  if (start !== undefined) return request.statements.find((one) => startsStatement(start, one));
+  // The network itself starts the faults that wait for a type of segment.
+  return step !== "sending" && type === segment.type ? undefined : request.statements[0];
+}

@@ -1,5 +1,5 @@
 /** The events of services' requests, such as `sent(SQLQuery UPDATE accounts)`. */
-import { serverMessageTypes } from "../../wire/types.ts";
+import { REQUEST_TYPES, serverMessageTypes } from "../../wire/types.ts";
 import type { RequestStep } from "../../runtime/process.ts";
 import { didYouMean } from "../reading/diagnostics.ts";
 
@@ -15,7 +15,6 @@ export interface RequestTrigger {
   readonly statement?: string | undefined;
 }
 
-const REQUEST_TYPES = ["SQLQuery", "RedisCommand", "HTTP", "TCP"];
 const OTHER_TYPES = [...serverMessageTypes, "HTTPResponse", "UDP", "SYN", "SYN-ACK", "ACK", "FIN", "RST"];
 
 /** Undefined for any other event. */
@@ -27,14 +26,16 @@ export function parseTrigger(event: string): RequestTrigger | undefined {
 export const triggerText = ({ step, type, statement }: RequestTrigger): string =>
   `${step}(${type}${statement === undefined ? "" : ` ${statement}`})`;
 
-export function matches(trigger: RequestTrigger, type: string, statement: string): boolean {
-  const start = trigger.statement?.toLowerCase();
-  return trigger.type === type && (start === undefined || `${statement.toLowerCase()} `.startsWith(`${start} `));
+/** `SELECT price` starts `SELECT price, stock FROM items`, but not `SELECT prices`. */
+export function startsStatement(start: string, statement: string): boolean {
+  const isPrefix = statement.toLowerCase().startsWith(start.toLowerCase());
+  return isPrefix && /^[ ,;()=]?$/.test(statement.charAt(start.length));
 }
 
 /** An error and its hint, if no message can ever match. */
 export function problemWithTrigger({ step, type, statement }: RequestTrigger): readonly [string, string] | undefined {
-  const ofRequests = statement === undefined ? [...REQUEST_TYPES, DISTINCT, RECOVERY] : REQUEST_TYPES;
+  const ofRequests: readonly string[] =
+    statement === undefined ? [...REQUEST_TYPES, DISTINCT, RECOVERY] : REQUEST_TYPES;
   const all = [...new Set([...REQUEST_TYPES, DISTINCT, RECOVERY, ...OTHER_TYPES])];
   if (!all.includes(type))
     return [`services send no message of type \`${type}\`${didYouMean(type, all)}`, `types: ${all.join(", ")}`];

@@ -3,6 +3,7 @@ import { MysqlSession, type Query, type Result } from "./session.ts";
 import type { Decoder, Moment, Operation, Reply } from "../operation.ts";
 import { splitStatements, sqlOperation } from "../sql/statements.ts";
 import { Transaction } from "../sql/transaction.ts";
+import { describeQuery, describeResult } from "./words.ts";
 
 /** A deadlock and a conflict under snapshot isolation undo the transaction. Other errors undo only their statement. */
 const ABORTING_ERRORS = [1213, 1020];
@@ -22,7 +23,10 @@ export class MysqlDecoder implements Decoder {
 
   onRequest(bytes: string): Operation[] {
     return this.#session.onRequest(bytes).flatMap((query) => {
-      const statements = splitStatements(query.sql).map((sql) => sqlOperation(sql, query.parameters));
+      const statements = splitStatements(query.sql).map((sql) => ({
+        ...sqlOperation(sql, query.parameters),
+        summary: describeQuery(sql, query.parameters),
+      }));
       this.#pending.set(query, [...statements]);
       return statements;
     });
@@ -36,6 +40,7 @@ export class MysqlDecoder implements Decoder {
     const pending = this.#pending.get(result.query) ?? [];
     const [statement] = pending;
     if (statement === undefined) return undefined;
+    statement.replySummary ??= describeResult(result);
     // A procedure's result sets come before its own OK.
     if (result.type === "rows" && result.hasMore && statement.shape.startsWith("call "))
       return void (statement.reply ??= replyOf(result, statement));

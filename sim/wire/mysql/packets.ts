@@ -1,10 +1,13 @@
 /** The client protocol of MySQL and MariaDB: its packets, and the values in them. */
-import { isBinary, utf8 } from "../bytes.ts";
+import { hexOf, isBinary, utf8 } from "../bytes.ts";
 
 export const MYSQL_PORT = 3306;
 export const COM = { quit: 1, query: 3, ping: 0x0e, prepare: 0x16, execute: 0x17, longData: 0x18, close: 0x19 };
 /** The first byte of a packet from the server. */
 export const MARKERS = { OK: "\0", LOCAL_INFILE: "\xfb", EOF: "\xfe", ERR: "\xff" };
+
+/** The first packet of a server: the protocol 10, and its version. */
+export const isMysqlGreeting = (bytes: string): boolean => /^[^]\0\0\0\n\d+\.\d+[ -~]*\0/.test(bytes);
 
 export interface Packet {
   /** A command has 0, and its reply starts at 1. */
@@ -36,8 +39,6 @@ const NULL_CELL = 0xfb;
 const MAX_HEX_BYTES = 16;
 
 const twoDigits = (number: number): string => String(number).padStart(2, "0");
-const hexOf = (bytes: string): string =>
-  Array.from(bytes, (byte) => byte.charCodeAt(0).toString(16).padStart(2, "0")).join("");
 
 function textOf(bytes: string): string {
   const text = utf8(bytes);

@@ -50,19 +50,14 @@ export function describeMysqlReply(bytes: string): string | undefined {
 
 export function mysqlFacts(bytes: string) {
   const [first] = readPackets(bytes).packets;
-  return { isSetup: false, isError: first?.payload[0] === MARKERS.ERR, process: undefined };
+  return { isSetup: false, isError: first?.payload[0] === MARKERS.ERR };
 }
 
 /** As PostgreSQL's are shown: `UPDATE accounts SET balance = $1 [70]`. */
-export const describeQueries = (queries: readonly Query[]): string | undefined =>
-  joined(
-    queries.map(
-      ({ sql, parameters }) =>
-        describeStatement(sql) + (parameters.length === 0 ? "" : ` [${describeValues(parameters)}]`),
-    ),
-  );
+export const describeQuery = (sql: string, parameters: Query["parameters"]): string =>
+  describeStatement(sql) + (parameters.length === 0 ? "" : ` [${describeValues(parameters)}]`);
 
-function describeResult(result: Result): string {
+export function describeResult(result: Result): string {
   if (result.type === "error") return errorText(result);
   if (result.type === "done") return doneText(result.count);
   const { columns, rows, count } = result;
@@ -71,5 +66,3 @@ function describeResult(result: Result): string {
     .map((row) => `(${row.map((cell, at) => `${columns[at]} = ${describeValues([cell])}`).join(", ")})`);
   return count === 0 ? "no rows" : `${countOf(count, "row")}: ${shown.join(" ")}${count > MAX_ROWS ? " …" : ""}`;
 }
-
-export const describeResults = (results: readonly Result[]): string | undefined => joined(results.map(describeResult));

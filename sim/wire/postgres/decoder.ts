@@ -1,6 +1,18 @@
 /** Pairs the statements of a PostgreSQL connection with their results, and follows its transactions. */
-import { isBinary, utf8 } from "../bytes.ts";
-import { columnsOf, fieldsOf, int16, int32, readFrames, stringsOf, type Frame } from "./messages.ts";
+import { hexOf, isBinary, utf8 } from "../bytes.ts";
+import {
+  columnsOf,
+  describeParameters,
+  describeStatement,
+  fieldsOf,
+  int16,
+  int32,
+  PROTOCOL_3,
+  readFrames,
+  startupParameters,
+  stringsOf,
+  type Frame,
+} from "./messages.ts";
 import type { Decoder, Moment, Operation, Reply } from "../operation.ts";
 import { splitStatements, sqlOperation } from "../sql/statements.ts";
 import { MAX_ROWS, Transaction } from "../sql/transaction.ts";
@@ -9,7 +21,7 @@ import { MAX_ROWS, Transaction } from "../sql/transaction.ts";
 function valueOf(bytes: string): string {
   const text = utf8(bytes);
   if (!isBinary(text)) return text;
-  const hex = Array.from(bytes.slice(0, 16), (byte) => byte.charCodeAt(0).toString(16).padStart(2, "0")).join("");
+  const hex = hexOf(bytes.slice(0, 16));
   if ([1, 2, 4, 8].includes(bytes.length)) return String(BigInt.asIntN(8 * bytes.length, BigInt(`0x${hex}`)));
   return bytes.length === 16 ? hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-") : `\\x${hex}`;
 }
@@ -26,7 +38,19 @@ function valuesAt(body: string, at: number): (string | null)[] {
 
 const SYNC = "sync";
 
+/** For the observer of a server, which needs more than the statements and their results. */
+export interface SessionListener {
+  /** A statement that was prepared earlier, so that its text is not in the message that executes it. */
+  onExecute(statement: Operation): void;
+  /** `tag` is that of CommandComplete, such as `UPDATE 1`. */
+  onComplete(tag: string): void;
+  onError(code: string, message: string): void;
+  /** ReadyForQuery, after these statements. `status` is `I` outside a transaction. */
+  onReady(statements: readonly Operation[] | undefined, status: string): void;
+}
+
 export class PostgresDecoder implements Decoder {
+  database = "";
   /** The server's process for this connection. */
   process = 0;
   #input = "";
@@ -38,6 +62,15 @@ export class PostgresDecoder implements Decoder {
   readonly #pending: (Operation | typeof SYNC)[] = [];
   readonly #transaction = new Transaction();
   #rows: (string | null)[][] = [];
+  /** The statements before each ReadyForQuery that is due, and those since the last Sync. */
+  readonly batches: Operation[][] = [];
+  readonly #batch: Operation[] = [];
+  #lastType = "";
+  readonly #listener: SessionListener | undefined;
+
+  constructor(listener?: SessionListener) {
+    this.#listener = listener;
+  }
 
   onRequest(bytes: string): Operation[] {
     const { frames, rest } = readFrames(this.#input + bytes);
@@ -45,25 +78,48 @@ export class PostgresDecoder implements Decoder {
     return frames.flatMap((frame) => {
       const statements = this.#statementsIn(frame);
       this.#pending.push(...statements);
-      if (frame.type === "Q" || frame.type === "S") this.#pending.push(SYNC);
+      this.#batch.push(...statements);
+      if (frame.type === "B" && this.#lastType !== "P") this.#listener?.onExecute(statements[0] as Operation);
+      this.#lastType = frame.type;
+      if (frame.type !== "Q" && frame.type !== "S") return statements;
+      this.#pending.push(SYNC);
+      this.batches.push(this.#batch.splice(0));
       return statements;
     });
   }
 
   #statementsIn({ type, body }: Frame): Operation[] {
+    if (type === "" && int32(body, 0) >> 16 === PROTOCOL_3 >> 16) {
+      const parameters = startupParameters(body);
+      this.database = parameters.get("database") || (parameters.get("user") ?? "");
+    }
     if (type !== "P" && type !== "Q" && type !== "B") return [];
     const [first = "", second = ""] = stringsOf(body, 2);
-    if (type === "Q") return splitStatements(first).map((sql) => sqlOperation(sql));
+    if (type === "Q")
+      return splitStatements(first).map((sql) => ({ ...sqlOperation(sql), summary: describeStatement(sql) }));
     if (type === "P") return (this.#prepared.set(first, (this.#lastParsed = second)), []);
     const formats = body.indexOf("\0", body.indexOf("\0") + 1) + 1;
-    return [sqlOperation(this.#prepared.get(second) ?? "", valuesAt(body, formats + 2 + 2 * int16(body, formats)))];
+    const sql = this.#prepared.get(second) ?? "";
+    const operation = sqlOperation(sql, valuesAt(body, formats + 2 + 2 * int16(body, formats)));
+    return [{ ...operation, summary: describeStatement(sql) + describeParameters(body) }];
   }
 
   onReply(bytes: string, at: Moment): Operation[] {
     if (this.process === 0 && bytes === "N") return []; // The reply to an SSL request has no frame.
     const { frames, rest } = readFrames(this.#output + bytes);
     this.#output = rest;
-    return frames.flatMap((frame) => this.#onFrame(frame, at) ?? []);
+    return frames.flatMap((frame) => {
+      this.#notify(frame);
+      return this.#onFrame(frame, at) ?? [];
+    });
+  }
+
+  #notify({ type, body }: Frame): void {
+    if (type === "C") this.#listener?.onComplete(stringsOf(body, 1)[0] ?? "");
+    if (type === "E") this.#listener?.onError(fieldsOf(body)["C"] ?? "", fieldsOf(body)["M"] ?? "");
+    if (type !== "Z") return;
+    const statements = this.batches.shift();
+    this.#listener?.onReady(statements, body);
   }
 
   /** The server has committed, although its reply may never be sent. */

@@ -18,6 +18,9 @@ const MAX_STATEMENT = 200;
 const MAX_VALUE = 40;
 const MAX_ROWS = 3;
 
+/** A startup message, or a request to cancel or to encrypt. */
+export const isPostgres = (bytes: string): boolean => /^\0\0[^]{2}(\0\x03\0[^]|\x04\xd2\x16[./0])/.test(bytes);
+
 export const int16 = (bytes: string, at: number): number => (bytes.charCodeAt(at) << 8) | bytes.charCodeAt(at + 1);
 export const int32 = (bytes: string, at: number): number => (int16(bytes, at) << 16) | int16(bytes, at + 2);
 
@@ -140,7 +143,7 @@ export function describePostgresReply(bytes: string): string | undefined {
 
 export function postgresFacts(bytes: string) {
   const { frames } = readFrames(bytes);
-  const [first, key] = [frames[0], frames.find(({ type }) => type === "K")];
+  const [first] = frames;
   const isSetup = first?.type === "X" || (first?.type === "" && int32(first.body, 0) !== CANCEL_REQUEST);
-  return { isSetup, isError: frames.some(({ type }) => type === "E"), process: key && int32(key.body, 0) };
+  return { isSetup, isError: frames.some(({ type }) => type === "E") };
 }

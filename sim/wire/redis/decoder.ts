@@ -1,6 +1,6 @@
 /** Pairs the commands of a Redis connection with their replies, and finds the keys that they read and write. */
-import { abridge, isBinary, utf8 } from "../bytes.ts";
-import { readValues, type RedisValue } from "./values.ts";
+import { abridge, isBinary, MAX_STATEMENT, utf8, withoutIds } from "../bytes.ts";
+import { describeCommand, readValues, type RedisValue } from "./values.ts";
 import type { Access, Decoder, Moment, Operation, Reply } from "../operation.ts";
 
 /** Only the first elements of a reply are kept. */
@@ -51,6 +51,16 @@ function textOf({ content }: RedisValue): string {
   return isBinary(text) ? text.replace(/[^ -~]+/g, "·") : text;
 }
 
+const HOUSEKEEPING = /^(HELLO|INFO|CLIENT|AUTH|SELECT|PING|QUIT|COMMAND|SCRIPT|CONFIG|CLUSTER|READONLY|)$/;
+
+/** A command with its first key. Scripts are told apart by their first two keys. */
+function maskedOf(name: string, words: readonly string[]): string | undefined {
+  if (HOUSEKEEPING.test(name)) return undefined;
+  const keys = SCRIPT.test(name) ? words.slice(2, 2 + Math.min(2, Number(words[1]))) : words.slice(0, 1);
+  const masked = keys.map((key) => withoutIds(key.slice(0, MAX_STATEMENT)));
+  return abridge([name.replace("EVALSHA", "EVAL"), ...masked].join(" "), MAX_STATEMENT);
+}
+
 function operationOf(command: RedisValue): Operation {
   const [first = "", ...words] = Array.isArray(command.content)
     ? command.content.map(textOf)
@@ -70,6 +80,8 @@ function operationOf(command: RedisValue): Operation {
     protocol: "redis",
     text: [name, ...shown.slice(0, 20).map((word) => abridge(word, 200) || '""')].join(" "),
     shape: `${name.replace("EVALSHA", "EVAL")} ${keys[0]?.replace(/[\w-]*\d[\w-]*|(?<=:)[^:]+$/g, "?") ?? ""}`,
+    statement: maskedOf(name, words),
+    summary: describeCommand(command),
     accesses: keys.map((key) => ({
       store: "key",
       name: key,

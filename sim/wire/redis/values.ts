@@ -81,5 +81,5 @@ export function redisFacts(bytes: string) {
   const first = readValue(bytes);
   const isSetup =
     first !== undefined && /^(INFO|HELLO|CLIENT SETINFO|SENTINEL SENTINELS)\b/i.test(describeCommand(first));
-  return { isSetup, isError: first?.type === "-", process: undefined };
+  return { isSetup, isError: first?.type === "-" };
 }

@@ -1,4 +1,5 @@
 /** The tables and rows that a SQL statement reads and writes. It reads tokens, and skips syntax that it does not know. */
+import { abridge, MAX_STATEMENT } from "../bytes.ts";
 import type { Access, Operation } from "../operation.ts";
 
 interface Token {
@@ -144,6 +145,20 @@ function accessesOf(tokens: readonly Token[]): Access[] {
 /** Longer statements are bulk loads, whose start names their table. */
 const MAX_LENGTH = 4_000;
 
+const HOUSEKEEPING = /^(SET|SHOW|RESET|DISCARD|DEALLOCATE)\b|^;?$/i;
+
+/** Without the values that differ from one execution to the next. */
+function maskedOf(sql: string): string | undefined {
+  const plain = sql
+    .slice(0, 20 * MAX_STATEMENT)
+    .replace(/'(?:[^']|'')*'?|--.*|\/\*[^]*?\*\//g, (text) => (text.startsWith("'") ? "?" : " "))
+    .replace(/\$\d+|\b\d+(\.\d+)?\b/g, "?")
+    .replace(/\?(\s*,\s*\?)+/g, "?")
+    .replace(/\(\?\)(\s*,\s*\(\?\))+/g, "(?)");
+  const statement = abridge(plain, MAX_STATEMENT);
+  return HOUSEKEEPING.test(statement) ? undefined : statement;
+}
+
 export function sqlOperation(sql: string, parameters: readonly (string | null)[] = []): Operation {
   const filled = sql.slice(0, MAX_LENGTH).replace(TOKEN, (text) => {
     const value = /^\$\d+$/.test(text) ? parameters[Number(text.slice(1)) - 1] : undefined;
@@ -154,6 +169,7 @@ export function sqlOperation(sql: string, parameters: readonly (string | null)[]
     protocol: "sql",
     text: filled.replace(/\s+/g, " ").trim(),
     shape: tokens.map(({ type, text }) => (type === "value" ? "?" : text)).join(" "),
+    statement: maskedOf(sql),
     accesses: accessesOf(tokens),
     values: tokens.filter(({ type }) => type === "value").map(({ text }) => text),
   };

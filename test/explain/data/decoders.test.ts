@@ -1,7 +1,8 @@
 /** The byte strings follow the protocols' specifications. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { HttpDecoder, PlainDecoder } from "../../../sim/wire/http.ts";
+import { HttpDecoder } from "../../../sim/wire/http.ts";
+import { PlainDecoder } from "../../../sim/wire/plain.ts";
 import { PostgresDecoder } from "../../../sim/wire/postgres/decoder.ts";
 import { RedisDecoder } from "../../../sim/wire/redis/decoder.ts";
 import { framesText } from "../../../sim/explain/data/words.ts";

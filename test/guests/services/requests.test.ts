@@ -7,7 +7,8 @@ import { shrink } from "../../../sim/campaign/shrink/shrink.ts";
 import { localTrials } from "../../../sim/campaign/shrink/trial.ts";
 import { message } from "../../../sim/guests/servers/postgres/messages.ts";
 import { command } from "../../../sim/guests/servers/redis/commands.ts";
-import { statementsIn, type Segment } from "../../../sim/guests/servers/statements.ts";
+import { PostgresDecoder } from "../../../sim/wire/postgres/decoder.ts";
+import { RedisDecoder } from "../../../sim/wire/redis/decoder.ts";
 import { run } from "../../../sim/run/run.ts";
 import { folders } from "../async/support.ts";
 import { project } from "./support.ts";
@@ -37,6 +38,18 @@ const { simulate, mistakes, parse, protocol } = project(
         const debits = log.filter((one) => one.startsWith("/debit")).map((one) => one.slice(7));
         assert.deepEqual(debits.filter((id) => !log.includes("/credit/" + id)), []);
       }`,
+    "broker.mjs": `import net from "node:net";
+      net.createServer((socket) => {
+        socket.on("error", () => {}).on("data", (data) => /\\$JS.ACK/.test(data) && console.log("acknowledged"));
+        socket.write("INFO {}\\r\\n");
+        setTimeout(() => socket.write("MSG jobs.7 1 $JS.ACK.s.c.1 4\\r\\nwork\\r\\n"), 1000);
+      }).listen(50000);`,
+    "consumer.mjs": `import net from "node:net";
+      const socket = net.connect(50000, "broker").on("data", (data) => {
+        if (/INFO/.test(data)) return socket.write("CONNECT {}\\r\\nSUB jobs.* 1\\r\\n");
+        console.log("worked");
+        socket.write("PUB $JS.ACK.s.c.1 4\\r\\n+ACK\\r\\n");
+      });`,
     "random.mjs": `export const client = ({ iteration }) => console.log(iteration, Math.random(), Math.random() < 1);`,
   }),
 );
@@ -53,6 +66,17 @@ test.each([
 ])("a kill at %s lets the store see %j", (when, seen) => {
   const { lines } = simulate({ ...transfer, faults: [{ when, for: "100ms", kill: "emitter" }] });
   expect(posted(lines)).toEqual(seen);
+});
+
+test.each([
+  ["sending(NATS PUB $JS.ACK)", ["worked"]],
+  ["sent(NATS PUB $JS.ACK)", ["worked", "acknowledged"]],
+  ["sending(NATS MSG jobs.?)", []],
+  ["sending(TCP port 50000)", []],
+])("a kill at %s, on a port that a client could have, leaves %j", (when, lines) => {
+  const pair = { broker: { run: "broker.mjs" }, consumer: { run: "consumer.mjs", after: "broker" } };
+  const run = simulate({ services: pair, duration: "2s", faults: [{ when, kill: "emitter" }] });
+  expect([run.lines.filter((line) => !line.startsWith("consumer ")), run.faults.length]).toEqual([lines, 1]);
 });
 
 test("`distinct` counts each statement once, and `recovery` only the writes after a restart", () => {
@@ -88,9 +112,9 @@ test("a trigger that no message can match is refused", () => {
 });
 
 test("statements lose their values, and handshakes have none", () => {
-  const prepared = new Map<string, string>();
-  const of = (type: string, ...parts: Buffer[]): string[] =>
-    statementsIn({ type, port: 1, base64: Buffer.concat(parts).toString("base64") } as Segment, prepared);
+  const decoders = { SQLQuery: new PostgresDecoder(), RedisCommand: new RedisDecoder() };
+  const of = (type: keyof typeof decoders, ...parts: Buffer[]): string[] =>
+    decoders[type].onRequest(Buffer.concat(parts).toString("latin1")).flatMap(({ statement }) => statement ?? []);
   const sql = "INSERT INTO t2 VALUES (1, 'it''s'), (2.5, $1) -- 3";
   expect(of("SQLQuery", message("Q", `${sql}\0`), message("Q", "SET a = 1\0"))).toEqual(["INSERT INTO t2 VALUES (?)"]);
   expect(of("SQLQuery", message("P", "s1\0SELECT $1\0"))).toEqual([]);

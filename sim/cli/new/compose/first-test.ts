@@ -6,21 +6,7 @@ const START_SECONDS = 15;
 
 const listText = (items: readonly unknown[]): string => JSON.stringify(items).replaceAll(",", ", ");
 
-export function firstTest(endpoints: ReadonlyMap<string, Endpoint>): string {
-  const all = [...endpoints];
-  const urls = all.flatMap(([host, { port, path }]) => (path === undefined ? [] : `http://${host}:${port}${path}`));
-  const ports = all.flatMap(([host, { port, path }]) => (path === undefined ? [[host, Number(port)]] : []));
-  return `// A first test: every service responds, and does so again after the faults.
-// Replace it with your own requests, and with assertions on what they must leave behind.
-import assert from "node:assert/strict";
-import { once } from "node:events";
-import { connect } from "node:net";
-import { setTimeout as sleep } from "node:timers/promises";
-
-const urls: string[] = ${listText(urls)};
-const ports: [string, number][] = ${listText(ports)};
-
-async function problemWithUrl(url: string): Promise<string[]> {
+const CALLS = `async function problemWithUrl(url: string): Promise<string[]> {
   try {
     const response = await fetch(url, { redirect: "manual", signal: AbortSignal.timeout(5000) });
     await response.arrayBuffer();
@@ -67,4 +53,20 @@ export async function check() {
   if (urls.length + ports.length > 0) assert.ok(found === "", found);
 }
 `;
+
+export function firstTest(endpoints: ReadonlyMap<string, Endpoint>): string {
+  const all = [...endpoints];
+  const urls = all.flatMap(([host, { port, path }]) => (path === undefined ? [] : `http://${host}:${port}${path}`));
+  const ports = all.flatMap(([host, { port, path }]) => (path === undefined ? [[host, Number(port)]] : []));
+  return `// A first test: every service responds, and does so again after the faults.
+// Replace it with your own requests, and with assertions on what they must leave behind.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { connect } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+
+const urls: string[] = ${listText(urls)};
+const ports: [string, number][] = ${listText(ports)};
+
+${CALLS}`;
 }

@@ -1,35 +1,18 @@
 /** Follows each connection's statements, and emits commits, errors and lock waits. */
-import {
-  describeParameters,
-  describeStatement,
-  fieldsOf,
-  int32,
-  PROTOCOL_3,
-  readFrames,
-  startupParameters,
-  stringsOf,
-  type Frame,
-} from "../../../wire/postgres/messages.ts";
+import type { Operation } from "../../../wire/operation.ts";
+import { PostgresDecoder } from "../../../wire/postgres/decoder.ts";
+import { describeStatement } from "../../../wire/postgres/messages.ts";
 import type { Observed } from "../../programs/process.ts";
 import type { Observer } from "../../programs/surroundings.ts";
 import { describeLock, LockMonitor, type LockRow } from "./lock-monitor.ts";
 
 interface Session {
   readonly client: string;
-  readonly prepared: Map<string, string>;
-  /** The statements that have not completed, one for each ReadyForQuery that is due. */
-  readonly pending: string[];
-  /** The statements since the last Sync. */
-  batch: string[];
-  database: string;
-  pid: number;
-  input: string;
-  output: string;
+  readonly decoder: PostgresDecoder;
   hasWritten: boolean;
   hasFailed: boolean;
   /** A COMMIT of the current statements has ended a transaction that wrote. Another one may have begun since. */
   hasCommitted: boolean;
-  hasJustParsed: boolean;
   /** The last lock wait that was emitted for its statement. */
   wait: string;
 }
@@ -39,9 +22,14 @@ interface Session {
  * and so may a WITH clause.
  */
 const READING_TAG =
-  /^(SELECT|SHOW|SET|RESET|BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|FETCH|MOVE|DECLARE|CLOSE|EXPLAIN|PREPARE|DEALLOCATE|DISCARD|LISTEN|UNLISTEN|LOCK|COPY|DO|CALL|CHECKPOINT)\b|\d* 0\0$/;
+  /^(SELECT|SHOW|SET|RESET|BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|FETCH|MOVE|DECLARE|CLOSE|EXPLAIN|PREPARE|DEALLOCATE|DISCARD|LISTEN|UNLISTEN|LOCK|COPY|DO|CALL|CHECKPOINT)\b|\d* 0$/;
 const WRITING_TEXT =
   /^\s*(WITH\b.*\b(INSERT\s+INTO|UPDATE\s+\S+\s+SET|DELETE\s+FROM)\b|COPY\b.*\bFROM\s+STDIN|CREATE\b)/is;
+
+const textOf = (statements: readonly Operation[] = []): string =>
+  describeStatement(statements.map(({ summary }) => summary).join("; "));
+
+const isRunning = ({ decoder }: Session): boolean => decoder.batches.length > 0;
 
 export class PostgresObserver implements Observer {
   lastRequest = "";
@@ -58,9 +46,18 @@ export class PostgresObserver implements Observer {
   }
 
   onOpen(connection: number, address: string): void {
-    const texts = { client: this.#observed.nameOf(address), database: "", input: "", output: "", wait: "" };
-    const flags = { hasJustParsed: false, hasWritten: false, hasFailed: false, hasCommitted: false };
-    this.#sessions.set(connection, { prepared: new Map(), pending: [], batch: [], pid: 0, ...texts, ...flags });
+    const decoder = new PostgresDecoder({
+      onExecute: ({ summary = "" }) => this.#emit("postgres.execute", session, { statement: summary }),
+      onComplete: (tag) => onComplete(session, tag),
+      onError: (code, message) => {
+        session.hasFailed = true;
+        this.#emit("postgres.error", session, { code, message });
+      },
+      onReady: (statements, status) => this.#onReady(session, statements, status),
+    });
+    const flags = { hasWritten: false, hasFailed: false, hasCommitted: false };
+    const session: Session = { client: this.#observed.nameOf(address), decoder, wait: "", ...flags };
+    this.#sessions.set(connection, session);
     this.#freeSlots();
   }
 
@@ -72,91 +69,58 @@ export class PostgresObserver implements Observer {
 
   /** Our connection leaves a database with its last client, so that the database can be dropped. */
   onClose(connection: number): void {
-    const { database } = this.#sessions.get(connection) as Session;
+    const { database } = (this.#sessions.get(connection) as Session).decoder;
     this.#sessions.delete(connection);
     this.#mayHaveNewWaits = true;
-    if ([...this.#sessions.values()].some((session) => session.database === database)) return;
+    if ([...this.#sessions.values()].some((session) => session.decoder.database === database)) return;
     this.#monitors.get(database)?.close();
   }
 
   onInput(connection: number, bytes: Buffer): void {
     const session = this.#sessions.get(connection) as Session;
-    const { frames, rest } = readFrames(session.input + bytes.toString("latin1"));
-    session.input = rest;
-    for (const frame of frames) this.#onRequest(session, frame);
+    for (const { summary = "" } of session.decoder.onRequest(bytes.toString("latin1"))) {
+      this.lastRequest = summary;
+      session.hasWritten ||= WRITING_TEXT.test(summary);
+    }
   }
 
   onOutput(connection: number, bytes: Buffer): void {
-    const session = this.#sessions.get(connection) as Session;
-    const text = bytes.toString("latin1");
-    if (session.pid === 0 && text === "N") return; // The reply to an SSL request has no frame.
-    const { frames, rest } = readFrames(session.output + text);
-    session.output = rest;
-    for (const frame of frames) this.#onReply(session, frame);
+    const at = { event: -1, timeNs: this.#observed.instance.ctx.machine.steadyNow };
+    this.#sessions.get(connection)?.decoder.onReply(bytes.toString("latin1"), at);
   }
 
   onSync(process: number): void {
     for (const session of this.#sessions.values())
-      session.hasWritten ||= session.pid === process && session.pending.length > 0;
+      session.hasWritten ||= session.decoder.process === process && isRunning(session);
   }
 
   onIdle(): void {
     const syncing = this.#observed.boot.syncingThreads;
-    const running = [...this.#sessions.values()].filter(({ pending, pid }) => pending.length > 0 && !syncing.has(pid));
+    const running = [...this.#sessions.values()].filter((one) => isRunning(one) && !syncing.has(one.decoder.process));
     const unexplained = this.#mayHaveNewWaits ? running : running.filter(({ wait }) => wait === "");
     this.#mayHaveNewWaits = false;
-    for (const database of new Set(unexplained.map((session) => session.database))) {
-      const sessions = unexplained.filter((one) => one.database === database);
+    for (const database of new Set(unexplained.map(({ decoder }) => decoder.database))) {
+      const sessions = unexplained.filter((one) => one.decoder.database === database);
       for (const session of sessions) session.wait ||= "no lock";
       this.#monitorOf(database).ask((rows) => {
-        for (const session of sessions.filter(({ pending }) => pending.length > 0))
+        for (const session of sessions.filter(isRunning))
           this.#onWait(
             session,
-            rows.find(([pid]) => Number(pid) === session.pid),
+            rows.find(([pid]) => Number(pid) === session.decoder.process),
           );
       });
     }
     this.#freeSlots();
   }
 
-  #onRequest(session: Session, { type, body }: Frame): void {
-    if (type === "" && int32(body, 0) >> 16 === PROTOCOL_3 >> 16) {
-      const parameters = startupParameters(body);
-      session.database = parameters.get("database") || (parameters.get("user") ?? "");
-    }
-    const [first = "", second = ""] = type !== "" && "PBQ".includes(type) ? stringsOf(body, 2) : [];
-    if (type === "P") session.prepared.set(first, describeStatement(second));
-    if (type === "Q" || type === "B") {
-      const statement =
-        type === "Q" ? describeStatement(first) : session.prepared.get(second) + describeParameters(body);
-      session.batch.push((this.lastRequest = statement));
-      session.hasWritten ||= WRITING_TEXT.test(statement);
-      // The text of a prepared statement is not in the message that executes it.
-      if (type === "B" && !session.hasJustParsed) this.#emit("postgres.execute", session, { statement });
-    }
-    session.hasJustParsed = type === "P";
-    if (type === "Q" || type === "S") session.pending.push(describeStatement(session.batch.splice(0).join("; ")));
-  }
-
-  #onReply(session: Session, { type, body }: Frame): void {
-    if (type === "K") session.pid = int32(body, 0);
-    if (type === "C" && !READING_TAG.test(body)) session.hasWritten = true;
-    if (type === "C" && body.startsWith("ROLLBACK")) session.hasFailed = true;
-    if (type === "C" && body.startsWith("COMMIT") && session.hasWritten)
-      Object.assign(session, { hasCommitted: true, hasWritten: false });
-    if (type === "E") {
-      const { C: code = "", M: message = "" } = fieldsOf(body);
-      session.hasFailed = true;
-      this.#emit("postgres.error", session, { code, message });
-    }
-    if (type !== "Z") return;
-    const statement = session.pending.shift();
-    const hasCommitted = session.hasCommitted || (session.hasWritten && !session.hasFailed && body === "I");
+  #onReady(session: Session, statements: readonly Operation[] | undefined, status: string): void {
+    const hasCommitted = session.hasCommitted || (session.hasWritten && !session.hasFailed && status === "I");
     session.hasCommitted = false;
-    if (hasCommitted && statement !== undefined) this.#emit("postgres.commit", session, { statement });
+    if (hasCommitted && statements !== undefined)
+      this.#emit("postgres.commit", session, { statement: textOf(statements) });
     // The end of a transaction passes its locks on, so the remaining waiters may wait for another session.
-    this.#mayHaveNewWaits ||= body !== "T" || hasCommitted;
-    Object.assign(session, { hasWritten: session.hasWritten && body !== "I", hasFailed: false, wait: "" });
+    this.#mayHaveNewWaits ||= status !== "T" || hasCommitted;
+    Object.assign(session, { hasWritten: session.hasWritten && status !== "I", hasFailed: false, wait: "" });
   }
 
   #onWait(session: Session, row: LockRow | undefined): void {
@@ -164,10 +128,14 @@ export class PostgresObserver implements Observer {
     session.wait = row?.join() ?? "no lock";
     if (row === undefined || session.wait === before) return;
     const holders = [...new Set((row[3] ?? "").split(" "))].map((pid) => {
-      const holder = [...this.#sessions.values()].find((one) => one.pid === Number(pid));
+      const holder = [...this.#sessions.values()].find((one) => one.decoder.process === Number(pid));
       return `${holder?.client ?? "a closed connection"} (process ${pid})`;
     });
-    const fields = { lock: describeLock(row), blockedBy: holders.join(", "), statement: session.pending[0] ?? "" };
+    const fields = {
+      lock: describeLock(row),
+      blockedBy: holders.join(", "),
+      statement: textOf(session.decoder.batches[0]),
+    };
     this.#emit("postgres.lock.wait", session, fields);
   }
 
@@ -177,7 +145,13 @@ export class PostgresObserver implements Observer {
     return this.#monitors.get(database) as LockMonitor;
   }
 
-  #emit(event: string, { client, pid }: Session, fields: { readonly [name: string]: string }): void {
-    this.#observed.emit(event, { client, process: pid, ...fields });
+  #emit(event: string, { client, decoder }: Session, fields: { readonly [name: string]: string }): void {
+    this.#observed.emit(event, { client, process: decoder.process, ...fields });
   }
+}
+
+function onComplete(session: Session, tag: string): void {
+  if (!READING_TAG.test(tag)) session.hasWritten = true;
+  if (tag.startsWith("ROLLBACK")) session.hasFailed = true;
+  if (tag.startsWith("COMMIT") && session.hasWritten) Object.assign(session, { hasCommitted: true, hasWritten: false });
 }

@@ -1,0 +1,222 @@
+/** AMQP 0-9-1, which RabbitMQ speaks: publishes with their confirms, deliveries, and acknowledgements. */
+import { printable, utf8, withoutDottedIds } from "./bytes.ts";
+import { Cursor, Framer } from "./cursor.ts";
+import { answer, message, type Access, type Decoder, type Moment, type Operation, type Reply } from "./operation.ts";
+
+const HEADER = "AMQP\0\0\t\x01";
+export const isAmqp = (bytes: string): boolean => bytes.startsWith(HEADER);
+
+const FRAME = { method: 1, header: 2, body: 3 };
+const MAX_BODY = 4_000;
+
+/** By class and method. The reply to a method has the next number, except where it is listed. */
+const METHODS: { readonly [id: string]: string } = {
+  "10.40": "connection.open",
+  "10.50": "connection.close",
+  "20.10": "channel.open",
+  "20.40": "channel.close",
+  "40.10": "exchange.declare",
+  "40.20": "exchange.delete",
+  "50.10": "queue.declare",
+  "50.20": "queue.bind",
+  "50.30": "queue.purge",
+  "50.40": "queue.delete",
+  "50.50": "queue.unbind",
+  "60.10": "basic.qos",
+  "60.20": "basic.consume",
+  "60.30": "basic.cancel",
+  "60.40": "basic.publish",
+  "60.50": "basic.return",
+  "60.60": "basic.deliver",
+  "60.70": "basic.get",
+  "60.71": "basic.get-ok",
+  "60.72": "basic.get-empty",
+  "60.80": "basic.ack",
+  "60.90": "basic.reject",
+  "60.120": "basic.nack",
+  "85.10": "confirm.select",
+  "90.10": "tx.select",
+  "90.20": "tx.commit",
+  "90.30": "tx.rollback",
+};
+const WITH_CONTENT = /^basic\.(publish|return|deliver|get-ok)$/;
+const SETTLING = /^basic\.(ack|nack|reject)$/;
+/** Their first argument, after a reserved one, names a queue or an exchange. */
+const NAMING = /^(queue\.|exchange\.|basic\.(consume|get)$)/;
+const OF_DATA = /^(basic\.get|tx\.(commit|rollback)|queue\.(purge|delete))$/;
+
+interface Method {
+  readonly channel: number;
+  readonly classId: number;
+  readonly methodId: number;
+  readonly name: string;
+  readonly args: Cursor;
+  body: string;
+  bytesLeft: number;
+}
+
+/** One direction. A method with content is complete when its header and body have followed. */
+class MethodReader {
+  readonly #frames = new Framer(7, (header) => 8 + new Cursor(header.take().slice(3)).unsigned(4));
+  readonly #incomplete = new Map<number, Method>();
+
+  read(bytes: string): Method[] {
+    return this.#frames.read(bytes).flatMap((frame) => this.#onFrame(new Cursor(frame)) ?? []);
+  }
+
+  #onFrame(frame: Cursor): Method | undefined {
+    const [type, channel] = [frame.unsigned(1), frame.unsigned(2)];
+    const payload = new Cursor(frame.take(frame.unsigned(4)));
+    if (type === FRAME.method) {
+      const [classId, methodId] = [payload.unsigned(2), payload.unsigned(2)];
+      const name = METHODS[`${classId}.${methodId}`] ?? "";
+      const method = { channel, classId, methodId, name, args: payload, body: "", bytesLeft: Infinity };
+      if (!WITH_CONTENT.test(name)) return method;
+      this.#incomplete.set(channel, method);
+    }
+    const method = this.#incomplete.get(channel);
+    if (method === undefined) return undefined;
+    if (type === FRAME.header) method.bytesLeft = new Cursor(payload.take().slice(4)).unsigned(8);
+    if (type === FRAME.body) method.bytesLeft -= payload.left;
+    if (type === FRAME.body) method.body += payload.take(MAX_BODY - method.body.length);
+    if (method.bytesLeft > 0) return undefined;
+    this.#incomplete.delete(channel);
+    return method;
+  }
+}
+
+interface Channel {
+  /** The methods that wait for their replies, with the queue that each names. */
+  readonly pending: { readonly method: Method; readonly queue: string; readonly operation: Operation }[];
+  /** Queues by consumer tag, and by delivery tag. */
+  readonly consumers: Map<string, string>;
+  readonly deliveries: Map<number, string>;
+  readonly unconfirmed: Map<number, Operation>;
+  /** Undefined until confirms are turned on. */
+  publishes?: number;
+}
+
+const shortText = (args: Cursor): string => utf8(args.take(args.unsigned(1)));
+const queueAccess = (name: string, verb: Access["verb"]): Access[] => [{ store: "queue", name, verb, where: {} }];
+/** RabbitMQ names an exclusive queue at random. */
+const masked = (name: string): string => (name.startsWith("amq.gen-") ? "?" : withoutDottedIds(name));
+
+/** Removes the entry with a tag, or all up to it. With `multiple`, the tag 0 means all. */
+function settle<Value>(entries: Map<number, Value>, tag: number, isMultiple: boolean): Value[] {
+  const tags = isMultiple ? [...entries.keys()].filter((one) => one <= tag || tag === 0) : [tag];
+  const values = tags.flatMap((one) => (entries.has(one) ? [entries.get(one) as Value] : []));
+  for (const one of tags) entries.delete(one);
+  return values;
+}
+
+export class AmqpDecoder implements Decoder {
+  readonly #requests = new MethodReader();
+  readonly #replies = new MethodReader();
+  readonly #channels = new Map<number, Channel>();
+  #hasStarted = false;
+
+  onRequest(bytes: string): Operation[] {
+    const frames = this.#hasStarted ? bytes : bytes.slice(HEADER.length);
+    this.#hasStarted = true;
+    return this.#requests.read(frames).flatMap((method) => (method.name === "" ? [] : this.#requestOf(method)));
+  }
+
+  onReply(bytes: string, at: Moment): Operation[] {
+    return this.#replies.read(bytes).flatMap((method) => this.#onReply(method, this.#channel(method.channel), at));
+  }
+
+  #channel(id: number): Channel {
+    if (!this.#channels.has(id))
+      this.#channels.set(id, { pending: [], consumers: new Map(), deliveries: new Map(), unconfirmed: new Map() });
+    return this.#channels.get(id) as Channel;
+  }
+
+  #requestOf(method: Method): Operation {
+    const { name, args } = method;
+    if (name === "channel.open") this.#channels.delete(method.channel);
+    const channel = this.#channel(method.channel);
+    if (name === "basic.publish") return publishOf(method, channel);
+    if (SETTLING.test(name)) {
+      const [tag, flags] = [args.unsigned(8), args.unsigned(1)];
+      const [queue = ""] = settle(channel.deliveries, tag, name !== "basic.reject" && (flags & 1) !== 0);
+      const requeues = name !== "basic.ack" && (flags & (name === "basic.nack" ? 2 : 1)) !== 0;
+      const text = `${name} ${queue} #${tag}${requeues ? " requeue" : ""}`;
+      return message("amqp", text, `${name} ${masked(queue)}`, { isOneWay: true });
+    }
+    if (name === "confirm.select") channel.publishes ??= 0;
+    const queue = NAMING.test(name) && args.take(2) !== "" ? shortText(args) : "";
+    // A consumer that has chosen its tag need not wait for the reply.
+    if (name === "basic.consume") channel.consumers.set(shortText(args), queue);
+    const operation = message("amqp", `${name} ${queue}`, OF_DATA.test(name) ? `${name} ${masked(queue)}` : undefined, {
+      accesses: name === "basic.get" ? queueAccess(queue, "take") : [],
+      isSetup: /^(connection|channel)\./.test(name),
+      isOneWay: !OF_DATA.test(name),
+    });
+    channel.pending.push({ method, queue, operation });
+    return operation;
+  }
+
+  #onReply(method: Method, channel: Channel, at: Moment): Operation[] {
+    const { name, args, classId, methodId } = method;
+    if (name === "basic.deliver" || name === "basic.return") return [pushOf(method, channel)];
+    if (SETTLING.test(name)) {
+      const reply: Reply =
+        name === "basic.ack" ? { type: "value", value: "confirmed" } : { type: "error", message: "nack" };
+      return settle(channel.unconfirmed, args.unsigned(8), (args.unsigned(1) & 1) !== 0).map((one) =>
+        answer(one, reply, at),
+      );
+    }
+    if (name.endsWith(".close")) {
+      const error = `${args.unsigned(2)} ${shortText(args)}`;
+      const failed = [
+        ...channel.pending.splice(0).map(({ operation }) => operation),
+        ...settle(channel.unconfirmed, 0, true),
+      ];
+      if (failed.length === 0) return [message("amqp", `${name} ${error}`, undefined, { isPushed: true })];
+      return failed.map((one) => answer(one, { type: "error", message: error }, at));
+    }
+    const repliesTo = ({ method: asked }: Channel["pending"][number]): boolean =>
+      asked.classId === classId && asked.methodId === methodId - (name === "basic.get-empty" ? 2 : 1);
+    // Those before it were sent with `no-wait`.
+    const request = channel.pending.splice(0, channel.pending.findIndex(repliesTo) + 1).at(-1);
+    if (request === undefined) return [];
+    if (request.method.name === "basic.consume") channel.consumers.set(shortText(args), request.queue);
+    if (name === "basic.get-ok") channel.deliveries.set(args.unsigned(8), request.queue);
+    const value = name === "basic.get-ok" ? printable(method.body) : null;
+    return [answer(request.operation, name.startsWith("basic.get-") ? { type: "value", value } : { type: "done" }, at)];
+  }
+}
+
+function publishOf({ name, args, body }: Method, channel: Channel): Operation {
+  args.take(2);
+  const [exchange, key, text] = [shortText(args), shortText(args), printable(body)];
+  const target = [exchange, key].filter((one) => one !== "");
+  const operation = message("amqp", `${name} ${target.join("/")} ${text}`, `${name} ${target.map(masked).join("/")}`, {
+    accesses: queueAccess(key || exchange, "insert"),
+    values: [text],
+    isOneWay: channel.publishes === undefined,
+  });
+  if (channel.publishes !== undefined) channel.unconfirmed.set((channel.publishes += 1), operation);
+  return operation;
+}
+
+function pushOf({ name, args, body }: Method, { consumers, deliveries }: Channel): Operation {
+  const text = printable(body);
+  if (name === "basic.return")
+    return message("amqp", `${name} ${args.unsigned(2)} ${shortText(args)}: ${text}`, name, {
+      values: [text],
+      isPushed: true,
+    });
+  const [queue = "", tag, isAgain] = [consumers.get(shortText(args)), args.unsigned(8), (args.unsigned(1) & 1) !== 0];
+  deliveries.set(tag, queue);
+  return message(
+    "amqp",
+    `${name} ${queue} #${tag}${isAgain ? " (redelivered)" : ""} ${text}`,
+    `${name} ${masked(queue)}`,
+    {
+      accesses: queueAccess(queue, "take"),
+      values: [text],
+      isPushed: true,
+    },
+  );
+}

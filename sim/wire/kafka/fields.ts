@@ -1,0 +1,85 @@
+/** The fields of Kafka's messages. From some version on, each API has compact lengths and tagged fields. */
+import { printable, utf8 } from "../bytes.ts";
+import { Cursor } from "../cursor.ts";
+
+export class Fields extends Cursor {
+  readonly version: number;
+  readonly #isFlexible: boolean;
+
+  constructor(bytes: string, version: number, isFlexible: boolean) {
+    super(bytes);
+    this.version = version;
+    this.#isFlexible = isFlexible;
+  }
+
+  #length(bytes: number): number {
+    return this.#isFlexible ? this.varint() - 1 : this.signed(bytes);
+  }
+
+  /** Skips a field that the versions `from` to `until` have. */
+  skip(bytes: number, from = 0, until = Infinity): void {
+    if (this.version >= from && this.version <= until) this.take(bytes);
+  }
+
+  skipTags(): void {
+    if (this.#isFlexible) this.repeat(this.varint(), () => [this.varint(), this.take(this.varint())]);
+  }
+
+  text(): string {
+    return utf8(this.take(this.#length(2)));
+  }
+
+  bytes(): string {
+    return this.take(this.#length(4));
+  }
+
+  skipNumbers(): void {
+    this.take(4 * this.#length(4));
+  }
+
+  /** An array of structures. */
+  list<Item>(read: () => Item): Item[] {
+    return this.repeat(this.#length(4), () => {
+      const item = read();
+      this.skipTags();
+      return item;
+    });
+  }
+}
+
+export interface KafkaRecord {
+  readonly offset: number;
+  /** `key=value`, or the value. */
+  readonly text: string;
+}
+
+const MAX_RECORDS = 200;
+const ATTRIBUTE = { compression: 7, control: 0x20 };
+
+function zigzag(cursor: Cursor): number {
+  const value = cursor.varint();
+  return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
+}
+
+/** The records of batches in the format 2. A compressed batch, or one in an older format, gives one placeholder. */
+export function recordsIn(bytes: string): KafkaRecord[] {
+  const batches = new Cursor(bytes);
+  const readBatch = (): KafkaRecord[] => {
+    const [base, length] = [batches.signed(8), batches.signed(4)];
+    const batch = new Cursor(batches.take(length));
+    // A fetch may end in the middle of a batch.
+    if (batch.left < length || length <= 0) return [];
+    const [, magic, , attributes] = [batch.take(4), batch.unsigned(1), batch.take(4), batch.unsigned(2)];
+    if (magic !== 2) return [{ offset: base, text: "(a message in an old format)" }];
+    const [, count] = [batch.take(34), batch.signed(4)];
+    if ((attributes & ATTRIBUTE.control) !== 0) return [];
+    if ((attributes & ATTRIBUTE.compression) !== 0) return [{ offset: base, text: `(a compressed batch of ${count})` }];
+    return batch.repeat(Math.min(count, MAX_RECORDS), () => {
+      const record = new Cursor(batch.take(zigzag(batch)));
+      const [, , delta] = [record.take(1), zigzag(record), zigzag(record)];
+      const [key, value] = [printable(record.take(zigzag(record))), printable(record.take(zigzag(record)))];
+      return { offset: base + delta, text: key === "" ? value : `${key}=${value}` };
+    });
+  };
+  return batches.repeat(MAX_RECORDS, readBatch).flat();
+}

@@ -1,0 +1,141 @@
+/** MongoDB's commands with their replies, from OP_MSG. Compressed messages are only counted. */
+import { countOf } from "../../explain/units.ts";
+import { withoutIds } from "../bytes.ts";
+import { Cursor, Framer } from "../cursor.ts";
+import { answer, message, type Access, type Decoder, type Moment, type Operation, type Reply } from "../operation.ts";
+import { formatValue, isDocument, readDocument, scalarsIn, type Document, type Value } from "./bson.ts";
+
+const OP = { query: 2004, compressed: 2012, message: 2013 };
+const FLAG = { checksum: 1, moreToCome: 2 };
+const MAX_DOCUMENTS = 50;
+
+/** A connection starts with `hello` or `isMaster`, as OP_QUERY or OP_MSG. */
+export const isMongo = (bytes: string): boolean => /^[^]{3}\0[^]{4}\0{4}[\xd4\xdd]\x07\0\0/.test(bytes);
+
+const HOUSEKEEPING = /^(hello|ismaster|ping|buildinfo|sasl\w+|authenticate|getnonce|endsessions|killcursors|)$/i;
+const VERBS: { readonly [command: string]: Access["verb"] } = {
+  find: "read",
+  aggregate: "read",
+  count: "read",
+  distinct: "read",
+  insert: "insert",
+  update: "set",
+  findAndModify: "set",
+  delete: "delete",
+};
+
+interface Message {
+  readonly id: number;
+  readonly responseTo: number;
+  readonly opcode: number;
+  readonly flags: number;
+  /** With its sequences of documents as arrays. */
+  readonly body: Document;
+}
+
+function messageOf(bytes: string): Message {
+  const header = new Cursor(bytes.slice(4));
+  const [id, responseTo, opcode, flags] = [header.int32(), header.int32(), header.int32(), header.int32()];
+  const sections = new Cursor(opcode === OP.message ? header.take(header.left - 4 * (flags & FLAG.checksum)) : "");
+  let main: Document = new Map();
+  const sequences: [string, Value][] = [];
+  while (sections.left > 0) {
+    if (sections.unsigned(1) === 0) main = readDocument(sections);
+    else {
+      const sequence = new Cursor(sections.take(sections.int32() - 4));
+      sequences.push([sequence.terminated(), sequence.repeat(MAX_DOCUMENTS, () => readDocument(sequence))]);
+    }
+  }
+  return { id, responseTo, opcode, flags: opcode === OP.message ? flags : 0, body: new Map([...main, ...sequences]) };
+}
+
+const documentsIn = (value: Value | undefined): Document[] => [value ?? []].flat().filter(isDocument);
+
+/** The fields that have a plain value. */
+const equalitiesIn = (filter: Value | undefined): Access["where"] =>
+  Object.fromEntries(
+    documentsIn(filter).flatMap((one) =>
+      [...one].flatMap(([key, value]) => (typeof value === "object" ? [] : [[key, String(value)]])),
+    ),
+  );
+
+/** What a command selects, and how it changes that. A write command may have several of these. */
+function partsOf(body: Document): (readonly [filter: Value | undefined, change?: Value | undefined])[] {
+  const listed = [
+    ...documentsIn(body.get("documents")).map((one) => [one] as const),
+    ...documentsIn(body.get("updates") ?? body.get("deletes")).map((one) => [one.get("q"), one.get("u")] as const),
+  ];
+  return listed.length > 0
+    ? listed
+    : [[body.get("filter") ?? body.get("query") ?? body.get("pipeline"), body.get("update")]];
+}
+
+function accessOf(name: string, verb: Access["verb"], [filter, change]: ReturnType<typeof partsOf>[number]): Access {
+  const access = { store: "table", name, verb, where: Array.isArray(filter) ? {} : equalitiesIn(filter) } as const;
+  if (verb !== "set" || !isDocument(change)) return access;
+  const operators = [...change.keys()].filter((key) => key.startsWith("$") && key !== "$setOnInsert");
+  if (operators.some((key) => key !== "$set")) return { ...access, verb: "change" };
+  return { ...access, values: equalitiesIn(change.get("$set") ?? change) };
+}
+
+function operationOf({ opcode, flags, body }: Message): Operation {
+  if (opcode === OP.compressed) return message("mongodb", "a compressed command", "compressed");
+  const [name = "", first] = [...body][0] ?? [];
+  if (HOUSEKEEPING.test(name)) return message("mongodb", name || "hello", undefined, { isSetup: true, isOneWay: true });
+  const collection = [first, body.get("collection")].find((one) => typeof one === "string") ?? "";
+  const verb = Object.hasOwn(VERBS, name) ? VERBS[name] : undefined;
+  const parts = verb === undefined ? [] : partsOf(body);
+  const data = parts.flat().filter((one) => typeof one === "object" && one !== null);
+  const text = [name, collection, ...data.map(formatValue)].join(" ");
+  return message("mongodb", text, `${name} ${withoutIds(collection)}`, {
+    accesses: verb === undefined ? [] : parts.map((part) => accessOf(collection, verb, part)),
+    values: data.flatMap(scalarsIn),
+    isOneWay: (flags & FLAG.moreToCome) !== 0,
+  });
+}
+
+function replyOf({ opcode, body }: Message): Reply {
+  const failures = [body.get("ok") === 0 ? body : [], body.get("writeErrors"), body.get("writeConcernError")];
+  const [failure] = failures.flatMap(documentsIn);
+  if (failure !== undefined) return { type: "error", message: String(failure.get("errmsg") ?? "") };
+  const [cursor] = documentsIn(body.get("cursor"));
+  const [found, count] = [cursor?.get("firstBatch") ?? cursor?.get("nextBatch") ?? body.get("value"), body.get("n")];
+  if (found === undefined) {
+    if (opcode === OP.compressed) return { type: "value", value: "a compressed reply" };
+    return typeof count === "number" ? { type: "done", count } : { type: "done" };
+  }
+  const documents = documentsIn(found);
+  const shown = documents.slice(0, MAX_DOCUMENTS).map(formatValue).join(" ");
+  const value = documents.length === 1 ? shown : `${countOf(documents.length, "document")}: ${shown}`;
+  return { type: "value", value: documents.length === 0 ? null : value };
+}
+
+export class MongoDecoder implements Decoder {
+  readonly #requests = new Framer(4, (header) => header.int32());
+  readonly #replies = new Framer(4, (header) => header.int32());
+  readonly #pending = new Map<number, { readonly operation: Operation; readonly isInTransaction: boolean }>();
+
+  onRequest(bytes: string): Operation[] {
+    return this.#requests.read(bytes).map((frame) => {
+      const request = messageOf(frame);
+      const operation = operationOf(request);
+      if (operation.isOneWay !== true)
+        this.#pending.set(request.id, { operation, isInTransaction: request.body.has("autocommit") });
+      return operation;
+    });
+  }
+
+  onReply(bytes: string, at: Moment): Operation[] {
+    return this.#replies.read(bytes).flatMap((frame) => {
+      const id = new Cursor(frame.slice(8, 12)).int32();
+      const request = this.#pending.get(id);
+      if (request === undefined) return [];
+      this.#pending.delete(id);
+      // A transaction may commit on another connection, so it is unknown when its writes become visible.
+      const reply = replyOf(messageOf(frame));
+      return request.isInTransaction
+        ? answer(request.operation, reply.type === "done" ? { type: "done" } : reply, at, false)
+        : answer(request.operation, reply, at);
+    });
+  }
+}
