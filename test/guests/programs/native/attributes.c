@@ -27,6 +27,9 @@ static void check_limits(void) {
   pid_t child = fork();
   if (child == 0) _exit(signal(SIGXFSZ, SIG_DFL) == SIG_ERR || write(file, "x", 1) < 0);
   CHECK(status_of(child) == -SIGXFSZ);
+
+  CHECK(setrlimit(RLIMIT_NPROC, &(struct rlimit){1, 1}) == 0);
+  if (IS_UNPRIVILEGED) FAILS(fork(), EAGAIN);
 }
 
 static void check_scheduling(void) {

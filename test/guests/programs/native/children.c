@@ -30,6 +30,7 @@ static void check_pidfds(void) {
   FAILS(syscall(SYS_pidfd_send_signal, copy, 0, NULL, 0), ESRCH);
   FAILS(syscall(SYS_pidfd_send_signal, 1, 0, NULL, 0), EBADF);
   FAILS(syscall(SYS_pidfd_open, child, 0), ESRCH);
+  CHECK(syscall(SYS_pidfd_send_signal, open("/proc/self", O_RDONLY), 0, NULL, 0) == 0);
 }
 
 static void check_stops(void) {

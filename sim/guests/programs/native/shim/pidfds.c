@@ -37,9 +37,23 @@ int process_id_of(int fd) {
   return -EBADF;
 }
 
+/* A descriptor of /proc/PID also names a process for a signal. */
+static int process_id_of_folder(int fd) {
+  static struct place place;
+  if (fd < 0 || resolve_folder(fd, &place) < 0 || !starts_with(place.path, "/proc/")) return -EBADF;
+  int id = 0;
+  for (const char *digit = place.path + strlen("/proc/"); *digit != '\0'; digit++) {
+    if (*digit < '0' || *digit > '9') return -EBADF;
+    id = 10 * id + (*digit - '0');
+  }
+  return id;
+}
+
 long sys_pidfd_send_signal(int fd, int signal, const siginfo_t *info, unsigned flags) {
   if (flags != 0) return -EINVAL;
   int id = process_id_of(fd);
-  if (id < 0) return id;
+  if (id < 0) id = process_id_of_folder(fd);
+  if (id <= 0) return -EBADF;
+  if (info != NULL && info->si_signo != signal) return -EINVAL;
   return info == NULL ? sys_kill(id, signal) : sys_sigqueueinfo(id, 0, signal, info);
 }

@@ -1,4 +1,5 @@
 /* The start and the end of threads and processes. */
+#include "resources.h"
 #include "shim.h"
 #include <linux/futex.h>
 #include <sched.h>
@@ -55,6 +56,7 @@ long sys_clone(const struct call *call, long flags, char *stack, int *parent_id,
   if (flags & ~ALLOWED) return -EPERM;
   if (flags & CLONE_PIDFD && flags & (CLONE_THREAD | CLONE_PARENT_SETTID | CLONE_DETACHED)) return -EINVAL;
   if (flags & CLONE_THREAD && (stack == NULL || (~flags & (CLONE_VM | CLONE_SIGHAND)) != 0)) return -EINVAL;
+  if (has_too_many_tasks()) return -EAGAIN;
   /* On the parent's stack, the child of `vfork` would overwrite this handler's frame. */
   if (stack == NULL) flags &= ~(long)CLONE_VM;
   bool is_thread = flags & CLONE_THREAD;

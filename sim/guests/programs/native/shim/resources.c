@@ -1,4 +1,4 @@
-/* RLIMIT_NOFILE and RLIMIT_FSIZE. The real limits would also hold for the shim's own descriptors and files. */
+/* The limits that are enforced. Real ones would also count the shim's own descriptors and files. */
 #include "resources.h"
 #include <sys/resource.h>
 
@@ -8,6 +8,13 @@ long pair_within_limit(const struct call *call, int ends[2]) {
   RAW(close, ends[0]);
   RAW(close, ends[1]);
   return -EMFILE;
+}
+
+bool has_too_many_tasks(void) {
+  uint32_t user = own_credentials()->user.real;
+  uint64_t count = 0;
+  EACH_TASK(task) count += task->id != 0 && process_of(task)->credentials.user.real == user;
+  return user != 0 && count >= current_process()->attributes.limits[RLIMIT_NPROC].soft;
 }
 
 int64_t file_size_limit(void) {
