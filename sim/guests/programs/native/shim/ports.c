@@ -49,9 +49,10 @@ void bind_any(struct socket *socket) {
 long bind_to(struct socket *socket, struct endpoint local) {
   if (local.address != 0 && !is_local(local.address) && local.address < INADDR_UNSPEC_GROUP) return -EADDRNOTAVAIL;
   if (socket->has_port || socket->state != TCP_CLOSE) return -EINVAL;
+  uint32_t former_port = socket->local.port;
   socket->local = local;
   if (local.port != 0 && is_port_taken(socket)) {
-    socket->local = (struct endpoint){0};
+    socket->local = (struct endpoint){0, former_port};
     return -EADDRINUSE;
   }
   socket->has_port = socket->is_port_named = local.port != 0;

@@ -206,18 +206,24 @@ static long use_real_credentials(struct msghdr *message) {
   return 0;
 }
 
-long send_unix(int fd, struct msghdr message, int flags) {
-  struct route route = {.file = -1};
-  long result = use_real_credentials(&message);
-  /* Only a datagram goes where its address says. */
-  if (result == 0 && message.msg_name != NULL && message.msg_namelen != 0 && option_at(fd, SO_TYPE) == SOCK_DGRAM) {
-    result = find_route(fd, message.msg_name, message.msg_namelen, &route);
-    message.msg_name = &route.address;
-    message.msg_namelen = route.length;
-  }
-  if (result == 0) result = RAW(sendmsg, fd, &message, flags | MSG_DONTWAIT);
+/* If the path leads nowhere, the kernel gets an unused name, because its other errors come first. */
+static long send_to_name(int fd, struct msghdr message, int flags) {
+  struct route route = abstract_route(MAX_UNIX_NAMES);
+  long error = find_route(fd, message.msg_name, message.msg_namelen, &route);
+  if (error == -EINVAL || error == -EFAULT) return error;
+  message.msg_name = &route.address;
+  message.msg_namelen = route.length;
+  long result = RAW(sendmsg, fd, &message, flags | MSG_DONTWAIT);
   if (route.file >= 0) RAW(close, route.file);
-  return result;
+  return error < 0 && result == -ECONNREFUSED ? error : result;
+}
+
+long send_unix(int fd, struct msghdr message, int flags) {
+  long error = use_real_credentials(&message);
+  if (error < 0) return error;
+  /* Only a datagram goes where its address says. */
+  bool has_name = message.msg_name != NULL && message.msg_namelen != 0 && option_at(fd, SO_TYPE) == SOCK_DGRAM;
+  return has_name ? send_to_name(fd, message, flags) : RAW(sendmsg, fd, &message, flags | MSG_DONTWAIT);
 }
 
 /* The kernel's timestamps are of the real clock, so they become the time of the read. */
