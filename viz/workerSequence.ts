@@ -16,7 +16,8 @@ const FEW_ROWS = 14;
 const MOST_LIFELINES = 7;
 const MOST_CHANGES = 3;
 /** Segments without a payload, and the timers of an async node's environment. */
-const PLUMBING = /^(SYN|SYN-ACK|ACK|FIN|RST|fs|tcp|execve|nanosleep|output|ready|wake|setTimeout|setImmediate)$/;
+const PLUMBING =
+  /^(SYN|SYN-ACK|ACK|FIN|RST|fs|tcp|execve|nanosleep|output|faultPoint|ready|wake|setTimeout|setImmediate)$/;
 const RESULTS = new Set(["ok", "fail", "info", "mismatch"]);
 const NOTED = new Set(["crash", "pause", "resume", "info", "damage", "diskError", "recover"]);
 

@@ -76,30 +76,39 @@ function problemWithRepeats(
   );
 }
 
-function passedCheck(result: ExpectationResult, run: CommandsRun): ExpectationResult {
+function judgeCheck(result: ExpectationResult, run: CommandsRun): ExpectationResult {
   const { notes } = run;
   const attempts = notes.filter((note) => (note.type === "passed" || note.type === "failed") && note.stage === "check");
   const [first, last, ended] = [attempts[0], attempts.at(-1), endedIn(notes, "check").at(-1)];
+  const who = isSuite(run) ? "The last run of `client`" : ended === undefined ? "It" : `\`${ended.command}\``;
+  const unknown = (detail: string): ExpectationResult => ({ ...result, verdict: "unknown", detail });
+  if (
+    last === undefined &&
+    notes.some((note) => note.type === "unfinished" && note.stage === "check" && note.count > 0)
+  )
+    return unknown(`${who} had not ended when the run did. Increase \`duration\`, or lower \`workload.until\`.`);
   if (last?.type !== "passed" || ended === undefined) return result;
-  const who = isSuite(run) ? "The last run of `client`" : `\`${ended.command}\``;
-  const when = `at ${formatInstant(last.atNs)}${attempts.length > 1 ? `, in attempt ${formatCount(attempts.length)}` : ""}`;
-  if (last.assertions === 0)
-    return {
-      ...result,
-      verdict: "unknown",
-      detail: `${who} exited with 0, but its JUnit report shows that no test ran.`,
-    };
+  if (last.assertions === 0) return unknown(`${who} exited with 0, but its JUnit report shows that no test ran.`);
   const what = ended.tests === undefined ? "exited with 0" : `passed ${countOf(ended.tests, "test")}`;
+  const attempt = attempts.length > 1 ? `, in attempt ${formatCount(attempts.length)}` : "";
   const earlier = first?.type === "failed" ? ` Attempt 1 failed with ${summaryOf(first)}.` : "";
-  return { ...result, detail: `${who} ${what} ${when}.${earlier}` };
+  return { ...result, detail: `${who} ${what} at ${formatInstant(last.atNs)}${attempt}.${earlier}` };
 }
 
-function passedClient(result: ExpectationResult, { notes }: CommandsRun): ExpectationResult {
-  const calls = notes.filter((note) => note.type === "call");
+/** Nothing if the calls say nothing, and another result does. */
+function judgeClient(result: ExpectationResult, run: CommandsRun): ExpectationResult[] {
+  const calls = run.notes.filter((note) => note.type === "call");
   const succeeded = calls.filter(({ outcome }) => outcome === "ok").length;
-  const tests = endedIn(notes, "client").reduce((sum, { error, tests: count = 0 }) => sum + (error ? 0 : count), 0);
+  const share = `${formatCount(succeeded)} of ${countOf(calls.length, "call")} succeeded`;
+  // Drivers that ran until `eventually_` stopped them have neither failed nor succeeded.
+  if (calls.length === 0 && isTemplate(run) && hasSent(run)) return [];
+  // A suite may be so long that faults affect each of its calls. Its last run shows that it works.
+  const hasPassedLast = isSuite(run) && endedIn(run.notes, "check").some(({ error }) => error === undefined);
+  const isExplained = hasPassedLast && succeeded === 0 && calls.length > 0 && run.firstFaultNs !== Infinity;
+  if (result.verdict !== "pass" && !(result.verdict === "unknown" && isExplained)) return [result];
+  const tests = endedIn(run.notes, "client").reduce((sum, one) => sum + (one.error ? 0 : (one.tests ?? 0)), 0);
   const more = tests === 0 ? "" : `, and ${countOf(tests, "test")} passed in them`;
-  return { ...result, detail: `${formatCount(succeeded)} of ${countOf(calls.length, "call")} succeeded${more}.` };
+  return [{ ...result, verdict: "pass", detail: `${share}${more}.` }];
 }
 
 export function judgeCommands(
@@ -108,24 +117,32 @@ export function judgeCommands(
   rerun: Rerun,
 ): readonly ExpectationResult[] {
   if (commandsOf(run.scenario.deployment) === undefined) return results;
+  if (results.length === 0 && run.scenario.expect.every(({ type }) => type === "invariants"))
+    return [{ name: "test", verdict: "unknown", detail: "It has no `client` and no `check`, so nothing was checked." }];
   const problem = problemWithRepeats(results, run, rerun);
   if (problem !== undefined) return [problem, ...results.filter(({ name }) => name !== "client" && name !== "check")];
-  const hasCalls = run.notes.some(({ type }) => type === "call");
   const hasFailedAtOnce = results.some(({ name, verdict }) => name === "client" && verdict === "fail");
   return results.flatMap((result) => {
-    // Drivers that ran until `eventually_` stopped them have neither failed nor succeeded.
-    if (result.name === "client" && isTemplate(run) && !hasCalls && hasSent(run)) return [];
-    if (result.name === "client" && result.verdict === "pass") return passedClient(result, run);
+    if (result.name === "client") return judgeClient(result, run);
     if (result.name !== "check") return result;
-    return isSuite(run) && hasFailedAtOnce ? [] : passedCheck(result, run);
+    return isSuite(run) && hasFailedAtOnce ? [] : judgeCheck(result, run);
   });
 }
 
 export function warningsOfCommands(run: CommandsRun): string[] {
-  const failed = endedIn(run.notes, "client", "anytime").flatMap(({ error }) => error ?? []);
-  if (!isTemplate(run) || failed[0] === undefined) return [];
+  const ended = endedIn(run.notes, "setup", "client", "check", "anytime");
+  const operations = ended.reduce((sum, one) => sum + one.operations, 0);
+  const isHistoryChecked = run.scenario.expect.some(({ type }) => type === "consistency");
+  const unchecked = `the test recorded ${countOf(operations, "operation")}, but no consistency level checks them; add, for example, \`expect: { linearizable: true }\``;
+  const failed = isTemplate(run) ? endedIn(run.notes, "client", "anytime").flatMap(({ error }) => error ?? []) : [];
   const count = countOf(failed.length, "command");
   return [
-    `${count} of the template failed, which Antithesis reports even during a fault; first, ${summaryOf(failed[0])}`,
+    ...(operations > 0 && !isHistoryChecked ? [unchecked] : []),
+    ...failed
+      .slice(0, 1)
+      .map(
+        (first) =>
+          `${count} of the template failed, which Antithesis reports even during a fault; first, ${summaryOf(first)}`,
+      ),
   ];
 }

@@ -27,6 +27,8 @@ export type AssertionNote =
       readonly command: string;
       readonly startedNs: number;
       readonly iteration?: number | undefined;
+      /** How many it recorded. */
+      readonly operations: number;
       readonly tests?: number | undefined;
       readonly error?: { readonly message: string; readonly stack: string } | undefined;
     };

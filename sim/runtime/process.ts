@@ -72,6 +72,8 @@ export interface Orchestrator {
     client: string,
     nth: number,
   ): { readonly iteration?: number | undefined; readonly random?: readonly number[] | undefined } | undefined;
+  /** In a closed loop, the client starts no call before this time. */
+  holdClient(client: string, untilNs: number): void;
   /** Set in a run that only has to show whether the test fails. */
   readonly isSearching: boolean;
   /** The test has passed. A run that is only searching ends here. */

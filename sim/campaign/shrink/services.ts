@@ -4,6 +4,7 @@
  */
 import { isReadOnly } from "../../metrics/operations.ts";
 import { isLevel } from "../../scenario/format/index.ts";
+import { commandsOf } from "../../scenario/services/test-commands.ts";
 import { scenarioFrom } from "./candidate.ts";
 import { shrinkCluster } from "./cluster.ts";
 import { fewerClients, scripted } from "./cut.ts";
@@ -44,9 +45,17 @@ const [RECOVERY_NS, LEAD_NS] = [3_000 * MS, 1_000 * MS];
 
 /** The same scenario with its duration and the workload's end written out, which later cuts must not change by default. */
 export function withExplicitTimes(data: ScenarioData, protocols: Registry): ScenarioData {
-  const { duration, workload } = scenarioFrom(data, protocols).world;
+  const { world, deployment } = scenarioFrom(data, protocols);
+  const { duration, workload } = world;
   if (data["test"] === undefined) return { ...data, duration: timeText(duration) };
-  return { ...data, duration: timeText(duration), workload: { ...data.workload, until: timeText(workload.until) } };
+  // A script replaces the rate, which let a client's commands overlap.
+  const test = commandsOf(deployment)?.overlap === true ? { ...(data["test"] as Fields), overlap: true } : data["test"];
+  return {
+    ...data,
+    test,
+    duration: timeText(duration),
+    workload: { ...data.workload, until: timeText(workload.until) },
+  };
 }
 
 class Cuts {

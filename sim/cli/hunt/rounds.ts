@@ -15,6 +15,8 @@ const MAX_AUTOMATIC_ROUNDS = 8;
  * counted, and not seconds, so that a seed is the same run on every machine.
  */
 const BOOT_CALLS_PER_SECOND = 500;
+/** The same for a test that starts a command for each call. */
+const BOOT_CALLS_PER_SECOND_OF_COMMANDS = 10_000;
 const STEPS = 20;
 
 /** Runs until the test's `setup` has ended. That also runs the jobs, once for all workers. */
@@ -45,7 +47,8 @@ export function roundsOf(scenario: Scenario, given: number | undefined, isScript
     throw new UsageError("--rounds needs services with a test, and no `random` fault or scripted workload");
   if (given !== undefined || !canRepeat) return given ?? 1;
   if (!deployment.services.some(({ kind }) => kind === "command")) return 1;
-  const rounds = Math.round(callsToBoot(scenario) / ((BOOT_CALLS_PER_SECOND * world.workload.until) / 1e9));
+  const perSecond = typeof deployment.test === "object" ? BOOT_CALLS_PER_SECOND_OF_COMMANDS : BOOT_CALLS_PER_SECOND;
+  const rounds = Math.round(callsToBoot(scenario) / ((perSecond * world.workload.until) / 1e9));
   return Math.min(MAX_AUTOMATIC_ROUNDS, Math.max(1, rounds));
 }
 

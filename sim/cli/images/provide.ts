@@ -15,8 +15,9 @@ interface Needed {
 }
 
 /** Builds come first, because another service may name the image that one of them builds. */
-function imagesOf({ services, imageReleases = [] }: Deployment): Needed[] {
-  const own = services.flatMap(({ container, place }) => (container === undefined ? [] : { source: container, place }));
+function imagesOf({ services, test, imageReleases = [] }: Deployment): Needed[] {
+  const owners = [...services, ...(typeof test === "object" ? [test] : [])];
+  const own = owners.flatMap(({ container, place }) => (container === undefined ? [] : { source: container, place }));
   const all: Needed[] = [...own, ...imageReleases.map((image) => ({ source: { image } }))];
   return all
     .toSorted((a, b) => Number(a.source.build === undefined) - Number(b.source.build === undefined))

@@ -33,6 +33,8 @@ const timers: { readonly [name: string]: string } = {
   nanosleep: "wakes from a sleep or a timeout",
   fs: "runs a file system callback",
   output: "has stopped printing a traceback",
+  faultPoint: "continues after a fault point",
+  anytime: "starts an anytime_ command",
   tcp: "runs its TCP timer",
   setTimeout: "runs a setTimeout callback",
   setInterval: "runs a setInterval callback",

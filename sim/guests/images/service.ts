@@ -10,9 +10,18 @@ import { ProgramProcess } from "../programs/process.ts";
 import type { Image } from "../programs/sandbox.ts";
 import type { Instance, OpenService, ServiceKind } from "../services/kind.ts";
 import type { Workspace } from "../services/workspace.ts";
-import { cachedImage, isCached } from "./cache.ts";
+import { cachedImage, isCached, type CachedImage } from "./cache.ts";
 import { findImage, labelOf, ONLY_LOCAL, type ImageSource } from "./find.ts";
 import { Release } from "./launch.ts";
+
+/** A queue's worker gets the digest from the hunt, and must find the same image on its own machine. */
+export function imageFor(source: ImageSource, workspace: Workspace): CachedImage {
+  const digest = workspace.digestOf(source);
+  if (!isCached(digest)) findImage(source, workspace.folder, ONLY_LOCAL);
+  const image = cachedImage(digest);
+  if (image !== undefined) return image;
+  throw new ProgramError(`the image ${labelOf(source)} on this machine is not ${digest}, with which the hunt began`);
+}
 
 /** Nothing is looked for before the first boot, so a trace opens without its images. */
 class ImageService implements OpenService {
@@ -62,18 +71,11 @@ class ImageService implements OpenService {
 
   #release(deployed: string | undefined): Release {
     const source = deployed === undefined ? this.#container : { image: deployed };
-    const release = this.#releases.get(deployed) ?? withMachine(() => this.#open(source));
+    const release =
+      this.#releases.get(deployed) ??
+      withMachine(() => new Release(imageFor(source, this.#workspace), this.#container));
     this.#releases.set(deployed, release);
     return release;
-  }
-
-  /** A queue's worker gets the digest from the hunt, and must find the same image on its own machine. */
-  #open(source: ImageSource): Release {
-    const digest = this.#workspace.digestOf(source);
-    if (!isCached(digest)) findImage(source, this.#workspace.folder, ONLY_LOCAL);
-    const image = cachedImage(digest);
-    if (image !== undefined) return new Release(image, this.#container);
-    throw new ProgramError(`the image ${labelOf(source)} on this machine is not ${digest}, with which the hunt began`);
   }
 
   #diskOf({ root }: Release): Image {

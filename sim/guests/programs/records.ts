@@ -60,12 +60,14 @@ function ownAssertion(kind: "always" | "sometimes", fields: Fields): ChannelReco
 
 function placeOf(location: unknown): string | undefined {
   const { file, begin_line: line } = isFields(location) ? location : ({} as Fields);
-  return isName(file) && typeof line === "number" && line > 0 ? `${file}:${line}` : undefined;
+  return isName(file) && typeof line === "number" && line > 0
+    ? `${file.replace(/^\/app\/(\.\/)?/, "")}:${line}`
+    : undefined;
 }
 
 function sdkAssertion(fields: unknown): ChannelRecord {
   if (!isFields(fields)) return unreadable("`antithesis_assert` must be an object");
-  const { assert_type: type, hit, condition, must_hit: mustHit, details, location } = fields;
+  const { assert_type: type, hit = true, condition, must_hit: mustHit, details, location } = fields;
   const name = isName(fields["message"]) ? fields["message"] : fields["id"];
   if (!isName(name)) return needsName("message");
   if (typeof hit !== "boolean") return unreadable("`hit` must be true or false");

@@ -1,5 +1,8 @@
 /** `test`: a module in JavaScript, or commands. */
 import type { FileShape } from "../reading/shape.ts";
+import { containerFields, imageFields } from "./container.ts";
+
+const CONTAINER_KEYS = ["user", "workdir", "mounts"];
 
 const command = (summary: string): FileShape => ({
   type: "oneOrMany",
@@ -25,6 +28,8 @@ export const test: FileShape = {
       template: { type: "text", summary: "The folder of an Antithesis test template, in place of `client`." },
       env: { type: "map", values: { type: "scalar" }, summary: "Environment variables for all of the commands." },
       envFile: { type: "oneOrMany", of: { type: "scalar" }, summary: "Files of such variables. `env` overrides them." },
+      ...imageFields,
+      ...Object.fromEntries(Object.entries(containerFields).filter(([key]) => CONTAINER_KEYS.includes(key))),
       overlap: {
         type: "boolean",
         summary: "Whether a client may run several calls at once. Default: only with `workload.rate`.",

@@ -24,10 +24,10 @@ export interface ContainerFile {
 type Refuse = (key: string, message: string, hint?: string) => undefined;
 
 const refuser =
-  (name: string, reader: Reader): Refuse =>
+  (owner: string, reader: Reader): Refuse =>
   (key, message, hint) => {
-    const path = `services.${name}.${key}`;
-    return reader.report(reader.spotOf(path, path.replace(/\.\d+$/, ""), `services.${name}`), message, hint);
+    const path = `${owner}.${key}`;
+    return reader.report(reader.spotOf(path, path.replace(/\.\d+$/, ""), owner), message, hint);
   };
 
 function wordsOf(key: "command" | "entrypoint", file: ContainerFile, refuse: Refuse): readonly string[] | undefined {
@@ -68,9 +68,9 @@ function buildOf(build: ContainerFile["build"]): Build | undefined {
   return { context, dockerfile, args, target };
 }
 
-function checkKeys(name: string, file: ContainerFile, reader: Reader, refuse: Refuse): void {
+function checkKeys(owner: string, file: ContainerFile, reader: Reader, refuse: Refuse): void {
   for (const key of [...Object.keys(serviceKinds).filter((kind) => kind !== "command"), "files"]) {
-    const spot = reader.keyAt(`services.${name}.${key}`);
+    const spot = reader.keyAt(`${owner}.${key}`);
     const hint = key === "files" ? "write `mounts: [{ from: …, to: … }]`" : undefined;
     if (spot !== undefined) reader.report(spot, `\`${key}\` cannot be used with an image`, hint);
   }
@@ -85,10 +85,10 @@ function checkKeys(name: string, file: ContainerFile, reader: Reader, refuse: Re
     refuse("stopSignal", `${quote(stopSignal)} is not a signal`, "for example SIGTERM, SIGINT or SIGQUIT");
 }
 
-/** Undefined for a service without an image. */
-export function containerOf(name: string, file: ContainerFile, reader: Reader): Container | undefined {
-  const refuse = refuser(name, reader);
-  const keyAt = (key: string) => reader.keyAt(`services.${name}.${key}`);
+/** `owner` is the path of a service, or `test`. Undefined if it has no image. */
+export function containerOf(owner: string, file: ContainerFile, reader: Reader): Container | undefined {
+  const refuse = refuser(owner, reader);
+  const keyAt = (key: string) => reader.keyAt(`${owner}.${key}`);
   if (keyAt("image") === undefined && keyAt("build") === undefined) {
     for (const key of Object.keys(containerFields)) {
       const spot = keyAt(key);
@@ -97,7 +97,7 @@ export function containerOf(name: string, file: ContainerFile, reader: Reader): 
     }
     return undefined;
   }
-  checkKeys(name, file, reader, refuse);
+  checkKeys(owner, file, reader, refuse);
   const { image, user, workdir, hostname, stopSignal, mounts = [], volumes = [] } = file;
   return {
     image,
@@ -143,7 +143,7 @@ export function healthCheckOf(
   reader: Reader,
 ): HealthCheck | false | undefined {
   if (healthcheck === undefined || healthcheck === false) return healthcheck;
-  const refuse = refuser(name, reader);
+  const refuse = refuser(`services.${name}`, reader);
   const hasImage = image !== undefined || build !== undefined;
   if (!hasImage && command === undefined) return refuse("healthcheck", "`healthcheck` requires `image` or `command`");
   const settings = healthcheck === true ? {} : healthcheck;

@@ -140,7 +140,7 @@ function serviceOf(name: string, file: ServiceFile, reader: Reader): ServiceConf
   const { count = 1, hosts = [], env = {}, envFile = [], files = [], args = [], restart } = file;
   const kinds = Object.keys(serviceKinds);
   // A kind whose keys all have defaults is filled in although the file does not name it.
-  const container = containerOf(name, file, reader);
+  const container = containerOf(`services.${name}`, file, reader);
   const healthcheck = healthCheckOf(name, file, reader);
   const kind = container ? "command" : ((Object.keys(file).find((key) => kinds.includes(key)) ?? kinds[0]) as string);
   const instances = count === 1 ? [name] : Array.from({ length: count }, (_, at) => `${name}-${at + 1}`);

@@ -5,9 +5,11 @@ import type { WorkloadConfig } from "../../world/config.ts";
 import type { ScenarioFile, WorkloadFile } from "../file.ts";
 import type { Reader } from "../reading/reader.ts";
 import { loaderOf, TEST_MACHINE } from "./config.ts";
-import type { Command, Deployment, DeploymentLoader, ServiceConfig } from "./config.ts";
+import { containerOf, type ContainerFile } from "./container.ts";
+import { isImagePath } from "./image-names.ts";
+import type { Command, Container, Deployment, DeploymentLoader, ServiceConfig } from "./config.ts";
 
-export interface TestFile {
+export interface TestFile extends ContainerFile {
   readonly setup?: Command;
   readonly client?: Command;
   readonly check?: Command;
@@ -19,6 +21,8 @@ export interface TestFile {
 
 export interface TestCommands extends TestFile {
   readonly overlap: boolean;
+  /** Set if the commands run in an image. */
+  readonly container?: Container | undefined;
   /** The scenario says when calls start. */
   readonly isPaced: boolean;
   /** Those that the commands may record. */
@@ -27,13 +31,17 @@ export interface TestCommands extends TestFile {
 }
 
 /** Each has a sandbox of its own. Further calls wait. */
-export const MAX_RUNNING_COMMANDS = 32;
+export const MAX_RUNNING_COMMANDS = 48;
 const TEMPLATE_CLIENTS = 3;
 const STAGES = ["setup", "client", "check"] as const;
 
 /** Undefined for a test in JavaScript. */
 export const commandsOf = (deployment: Deployment | undefined): TestCommands | undefined =>
   typeof deployment?.test === "object" ? deployment.test : undefined;
+
+/** With an image, an absolute path is one of the image's. */
+export const isInImage = (template: string, container: Container | undefined): boolean =>
+  container !== undefined && template.startsWith("/");
 
 function checkTest(test: TestFile, reader: Reader): void {
   const refuse = (key: string, message: string, hint?: string): void =>
@@ -50,20 +58,25 @@ function checkTest(test: TestFile, reader: Reader): void {
 }
 
 function checkPaths(
-  { template, envFile = [] }: TestFile,
+  { template, envFile = [], container }: Omit<Partial<TestCommands>, "overlap">,
   folder: string,
   loader: DeploymentLoader,
   reader: Reader,
 ): void {
   const report = (problem: string | undefined, ...keys: string[]): void =>
     void (problem && reader.report(reader.spotOf(...keys), problem));
-  if (template !== undefined) report(loader.problemWithTemplate(folder, template), "test.template");
+  if (isImagePath(container?.image ?? ""))
+    report(loader.problemWith(folder, container?.image ?? "", true), "test.image");
+  for (const [at, { from }] of (container?.mounts ?? []).entries())
+    report(loader.problemWith(folder, from, true), `test.mounts.${at}.from`, "test");
+  if (template !== undefined && !isInImage(template, container))
+    report(loader.problemWithTemplate(folder, template), "test.template");
   for (const [at, path] of envFile.entries())
     report(path && loader.problemWith(folder, path, false), `test.envFile.${at}`, "test.envFile");
 }
 
 export function readTest(
-  { test, folder = "." }: ScenarioFile,
+  { test, workload, folder = "." }: ScenarioFile,
   place: ServiceConfig["place"],
   protocol: AnyProtocol | undefined,
   reader: Reader,
@@ -71,11 +84,14 @@ export function readTest(
   if (typeof test !== "object") return test;
   const has = (key: string): boolean => reader.keyAt(`workload.${key}`) !== undefined;
   checkTest(test, reader);
-  checkPaths(test, folder, loaderOf(protocol) as DeploymentLoader, reader);
+  if ((workload?.clients ?? 0) > MAX_RUNNING_COMMANDS)
+    reader.report(reader.spotOf("workload.clients"), `a test of commands has at most ${MAX_RUNNING_COMMANDS} clients`);
+  const container = containerOf("test", test, reader);
+  checkPaths({ ...test, container }, folder, loaderOf(protocol) as DeploymentLoader, reader);
   const isOpenLoop = ["rate", "bursts", "arrivals"].some(has);
   const isPaced = isOpenLoop || has("think") || has("script");
   const operations = programOf(protocol)?.invokes ?? [];
-  return { ...test, overlap: test.overlap ?? isOpenLoop, isPaced, operations, place };
+  return { ...test, overlap: test.overlap ?? isOpenLoop, isPaced, operations, container, place };
 }
 
 /** What a test changes in the defaults of `workload`. */
@@ -95,7 +111,15 @@ export function workloadOfTest(workload: WorkloadConfig, test: TestCommands | un
 }
 
 /** The commands run as those of a service do. Its `spec` has the words of all, so that each finds what it names. */
-export function serviceOfTest({ setup, client, check, env = {}, envFile = [], place }: TestCommands): ServiceConfig {
+export function serviceOfTest({
+  setup,
+  client,
+  check,
+  env = {},
+  envFile = [],
+  container,
+  place,
+}: TestCommands): ServiceConfig {
   return {
     name: TEST_MACHINE,
     kind: "command",
@@ -110,6 +134,7 @@ export function serviceOfTest({ setup, client, check, env = {}, envFile = [], pl
     isJob: false,
     after: [],
     isReliable: true,
+    ...(container && { container }),
     ...(place && { place }),
   };
 }

@@ -46,6 +46,8 @@ interface ClientStreams {
 export class Client {
   readonly index: number;
   readonly id: ClientId;
+  /** A closed loop starts no operation before this. In the scenario's times. */
+  earliestNs = 0;
   readonly #world: ClientWorld;
   readonly #workload: WorkloadConfig;
   readonly #streams: ClientStreams;
@@ -251,7 +253,7 @@ export class Client {
 
   #scheduleNext(after: number): void {
     if (this.#script !== undefined) return this.#scheduleScripted(this.#script[this.#begun]);
-    const at = this.#think === undefined ? this.#arrivals.next(this.#streams.arrivals, after) : after + this.#pause(this.#think, after);
+    const at = this.#think === undefined ? this.#arrivals.next(this.#streams.arrivals, after) : Math.max(this.earliestNs, after + this.#pause(this.#think, after));
     if (at !== undefined && at < this.#workload.until) this.#world.postponement.plan(at, { type: "arrival", client: this.index });
   }
 
@@ -403,6 +405,7 @@ export class Client {
   /** The same client in a copy of the world. */
   copy(world: ClientWorld): Client {
     const copy = new Client(world, this.index, Client.streams(world, this.id), this);
+    copy.earliestNs = this.earliestNs;
     copy.#begun = this.#begun;
     copy.#begunBefore = this.#begunBefore;
     copy.#isOverdue = this.#isOverdue;

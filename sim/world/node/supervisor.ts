@@ -22,6 +22,7 @@ interface SupervisorWorld {
   };
   interrupt(): void;
   endpoint(name: string): number;
+  clientAt(index: number): { earliestNs: number };
   simulated(index: number): SimulatedNode;
   schedule(after: number, event: WorldEvent): number;
   inEvent(event: number, act: () => void): void;
@@ -153,6 +154,10 @@ export class Supervisor implements Orchestrator {
     const { nodes, workload } = this.#world.config;
     const index = this.#world.endpoint(client) - nodes.length;
     return workload.script?.filter((one) => one.client === index)[nth]?.pins;
+  }
+
+  holdClient(client: string, untilNs: number): void {
+    this.#world.clientAt(this.#world.endpoint(client)).earliestNs = untilNs - this.delayNs;
   }
 
   conclude(): void {

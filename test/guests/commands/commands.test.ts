@@ -28,6 +28,15 @@ programTest("each command has its machine, its variables and its own /tmp, and a
   expect(verdict).toBe("pass");
 });
 
+programTest("a machine sees what another has made executable or removed in the shared folder", () => {
+  const { lines } = simulate({
+    setup: `cd $SPLITBRAIN_TEST_DIR; mkdir a; ls -d a; echo echo ran > a/run; chmod +x a/run`,
+    client: `cd $SPLITBRAIN_TEST_DIR; [ -e a ] || exit 0; a/run; rm -r a`,
+    check: `cd $SPLITBRAIN_TEST_DIR; [ ! -e a ] && mkdir a && echo gone`,
+  });
+  expect(lines).toEqual(["a", "ran", "gone"]);
+});
+
 programTest(
   "a lock in the shared folder excludes another client",
   () => {
@@ -105,6 +114,11 @@ programTest("a JUnit report names the failed test, wherever it is written, even 
 programTest("a `check` whose tests were all skipped is no evidence", () => {
   const skipped = `<testsuite><testcase name="a"><skipped/></testcase></testsuite>`;
   expect(simulate({ check: `echo '${skipped}' > /tmp/r.xml` }).results["check"]).toMatch(/^unknown: .*no test ran/);
+});
+
+programTest("a test that only sets up, or whose `check` outlasts the run, is unknown", () => {
+  expect(simulate({ setup: "true" }).results["test"]).toMatch(/^unknown: .*nothing was checked/);
+  expect(simulate({ check: "sleep 9" }).results["check"]).toMatch(/^unknown: .*Increase `duration`/);
 });
 
 programTest("recorded operations get the consistency checks", () => {

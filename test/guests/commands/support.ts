@@ -1,8 +1,7 @@
-import { chmodSync, readdirSync } from "node:fs";
-import { join } from "node:path";
-import { projects, simulator } from "../servers/support.ts";
-
-const project = projects();
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { emptyFolder } from "../../cli/cli.ts";
+import { simulator } from "../servers/support.ts";
 
 /** A store on port 7000 with one line for each request. It keeps nothing on disk, and `LAG` delays its writes. */
 const STORE = `import { createServer } from "node:net";
@@ -26,9 +25,11 @@ export const store = { store: { run: "./store.mjs" } };
 
 /** A project with the store. The files in its folder `template` are executable. */
 export function storeProject(files: { [name: string]: string } = {}): string {
-  const folder = project({ "store.mjs": STORE, ...files });
-  if (Object.keys(files).some((name) => name.startsWith("template/")))
-    for (const name of readdirSync(join(folder, "template"))) chmodSync(join(folder, "template", name), 0o755);
+  const folder = emptyFolder();
+  for (const [name, text] of Object.entries({ "store.mjs": STORE, ...files })) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text, { mode: name.startsWith("template/") ? 0o755 : 0o644 });
+  }
   return folder;
 }
 

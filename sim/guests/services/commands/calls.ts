@@ -22,16 +22,15 @@ interface Call extends Launch {
   isRunning: boolean;
 }
 
-/** The key of both is the operation's number. */
-const [TIMEOUT, COMPLETE] = ["timeout", "ready"];
+/** The key of this timer is the operation's number. */
+export const TIMEOUT = "timeout";
 /**
  * Computing takes no virtual time, so back-to-back commands would run thousands of times in a virtual second. Unless the
- * scenario sets their pace, a call lasts about as long as its command would on a slow machine.
+ * scenario sets their pace, the next call waits for about as long as the last would have taken on a real machine.
  */
-const PACE_NS = { least: ms(100), perSystemCall: ms(0.25) };
+const PACE_NS = { least: ms(100), perSystemCall: ms(0.1) };
 
 export class CommandCalls {
-  static readonly timers = [TIMEOUT, COMPLETE];
   /** The JUnit tests that passed, and one for each command that passed without a report. */
   evidence = 0;
   readonly #run: RunningServices;
@@ -41,7 +40,6 @@ export class CommandCalls {
   readonly #onEnd: () => void;
   /** Those that run or wait, in the order of their start. */
   readonly #calls = new Set<Call>();
-  readonly #completions = new Map<string, () => void>();
   /** By client: how many calls it has made, and the next `iteration`. */
   readonly #progress = new Map<string, { readonly calls: number; readonly next: number }>();
 
@@ -81,14 +79,9 @@ export class CommandCalls {
     this.#startWaiting(ctx.self);
   }
 
-  /** False if the timer is not one of its own. */
-  onTimer(name: string, key: string): boolean {
-    if (key === "" || !CommandCalls.timers.includes(name)) return false;
-    this.#completions.get(key)?.();
-    this.#completions.delete(key);
+  onTimeout(key: string): void {
     const late = [...this.#calls].find(({ operation }) => String(operation) === key);
     if (late !== undefined) this.#stop(late);
-    return true;
   }
 
   stopAll(): void {
@@ -106,46 +99,40 @@ export class CommandCalls {
     machine.wake(() => machine.ctx.complete(call.invoked, { type: "fail", error: "it never started" }));
   }
 
-  /** A call waits behind earlier ones of its client, unless they may overlap, and behind any exclusive one. */
-  #mayStart(call: Call, earlier: readonly Call[]): boolean {
-    if (earlier.filter(({ isRunning }) => isRunning).length >= MAX_RUNNING_COMMANDS) return false;
-    if (!this.#test.overlap && earlier.some(({ machine }) => machine === call.machine)) return false;
-    return call.isExclusive ? earlier.length === 0 : !earlier.some(({ isExclusive }) => isExclusive);
+  /** A call waits while its client has no room, and an exclusive one runs alone. They start in their order. */
+  #startWaiting(current: string): void {
+    const room = this.#test.overlap ? Math.floor(MAX_RUNNING_COMMANDS / this.#launcher.clients) : 1;
+    const earlier = new Map<string, number>();
+    for (const call of this.#calls) {
+      const ahead = earlier.get(call.machine) ?? 0;
+      if (call.isExclusive && earlier.size > 0) return;
+      if (!call.isRunning && ahead < Math.max(1, room)) this.#start(call, current);
+      if (call.isExclusive) return;
+      earlier.set(call.machine, ahead + 1);
+    }
   }
 
   /** `current` is the machine whose event is in progress. */
-  #startWaiting(current: string): void {
-    const all = [...this.#calls];
-    // No call that waits behind so many others can start.
-    for (const [at, call] of all.slice(0, 4 * MAX_RUNNING_COMMANDS).entries()) {
-      if (call.isRunning || !this.#mayStart(call, all.slice(0, at))) continue;
-      call.isRunning = true;
-      const start = (): void => this.#launcher.start(call, (outcome, ending) => this.#finish(call, outcome, ending));
-      if (call.machine === current) start();
-      else this.#launcher.machine(call.machine).wake(start);
-    }
+  #start(call: Call, current: string): void {
+    const start = (): void => this.#launcher.start(call, (outcome, ending) => this.#finish(call, outcome, ending));
+    call.isRunning = true;
+    if (call.machine === current) start();
+    else this.#launcher.machine(call.machine).wake(start);
   }
 
   #finish(call: Call, { error, tests }: Outcome, { exit, systemCalls }: Ending): void {
     const { ctx } = this.#launcher.machine(call.machine);
     const { now } = this.#run.orchestrator;
-    const key = String(call.operation);
     this.#calls.delete(call);
-    ctx.cancelTimer(TIMEOUT, key);
+    ctx.cancelTimer(TIMEOUT, String(call.operation));
     const isLate = now - call.startedNs >= this.#run.options.timeoutNs;
     // A driver that is stopped for `eventually_` has neither failed nor succeeded.
     if (exit !== undefined || isLate) this.#note(call, error === undefined ? "ok" : "error", error);
     if (exit !== undefined && error !== undefined) this.#suspect(call, error);
     if (error === undefined) this.evidence += tests ?? 1;
-    const complete = (): void =>
-      ctx.complete(call.invoked, error === undefined ? { type: "ok" } : { type: "fail", error: error.message });
-    const leftNs = call.startedNs + Math.max(PACE_NS.least, systemCalls * PACE_NS.perSystemCall) - now;
-    const timeLeftNs = call.startedNs + this.#run.options.timeoutNs - now;
-    if (this.#test.isPaced || leftNs < ms(1) || leftNs >= timeLeftNs) complete();
-    else {
-      this.#completions.set(key, complete);
-      ctx.setTimer(COMPLETE, leftNs, key);
-    }
+    const costNs = Math.max(PACE_NS.least, systemCalls * PACE_NS.perSystemCall);
+    if (!this.#test.isPaced) this.#run.orchestrator.holdClient(call.machine, call.startedNs + costNs);
+    ctx.complete(call.invoked, error === undefined ? { type: "ok" } : { type: "fail", error: error.message });
     this.#startWaiting(call.machine);
     this.#onEnd();
   }

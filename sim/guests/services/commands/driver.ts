@@ -3,19 +3,19 @@ import { ms, seconds } from "../../../kernel/time.ts";
 import type { AnyMessage, Operation } from "../../../protocol.ts";
 import type { Orchestrator, TestStage } from "../../../runtime/process.ts";
 import { TEST_MACHINE, type Command } from "../../../scenario/services/config.ts";
-import { serviceOfTest, type TestCommands } from "../../../scenario/services/test-commands.ts";
+import type { TestCommands } from "../../../scenario/services/test-commands.ts";
 import { CHECK, CheckSchedule } from "../check-schedule.ts";
 import type { Loader } from "../loader.ts";
 import type { RunningServices } from "../run.ts";
 import type { ClientCtx } from "../test-process.ts";
-import { CommandCalls } from "./calls.ts";
+import { CommandCalls, TIMEOUT } from "./calls.ts";
 import { Launcher, type Launch } from "./launcher.ts";
 import { TestMachine } from "./machine.ts";
 import type { Outcome } from "./outcome.ts";
+import { placementOf } from "./placement.ts";
 import { planOfCommands, planOfTemplate, type Plan } from "./plan.ts";
 import type { TestSite } from "./running-command.ts";
 import { SharedFolder } from "./shared-folder.ts";
-import { locateTemplates } from "./template.ts";
 
 const [READY, ANYTIME] = ["ready", "anytime"];
 const POLL_NS = ms(10);
@@ -26,7 +26,7 @@ const MAX_SETUP_WAIT_NS = seconds(30);
 const FIRST_CLIENT = "c1";
 
 export class CommandDriver {
-  static readonly timers = [READY, CHECK, ANYTIME, ...CommandCalls.timers, ...TestMachine.timers];
+  static readonly timers = [READY, CHECK, ANYTIME, TIMEOUT, ...TestMachine.timers];
   readonly leadership = undefined;
   readonly #run: RunningServices;
   readonly #orchestrator: Orchestrator;
@@ -42,17 +42,14 @@ export class CommandDriver {
   readonly #sent: { atStart?: number; atCheck?: number } = {};
 
   constructor(run: RunningServices, test: TestCommands, loader: Loader, machine: ClientCtx["machine"]) {
-    const service = serviceOfTest(test);
+    const { service, templates } = placementOf(test, run.workspace);
     const random = (): number => machine.random();
     this.#run = run;
     this.#orchestrator = run.orchestrator;
     this.#test = test;
     this.#site = { run, service, program: loader.open(service, run.workspace), folder: new SharedFolder(), sent: 0 };
     this.#launcher = new Launcher(this.#site);
-    this.#plan =
-      test.template === undefined
-        ? planOfCommands(test)
-        : planOfTemplate(test, locateTemplates(run.workspace, test.template), random);
+    this.#plan = templates === undefined ? planOfCommands(test) : planOfTemplate(test, templates, random);
     this.#schedule = new CheckSchedule(run, () => this.#calls.inFlight);
     this.#calls = new CommandCalls(run, test, this.#plan, this.#launcher, () => this.#schedule.onCallEnd());
     run.onEnd(() => this.#onRunEnd());
@@ -65,8 +62,8 @@ export class CommandDriver {
   }
 
   onTimer(ctx: ClientCtx, name: string, key: string): void {
-    if (this.#calls.onTimer(name, key)) return;
-    if (name === READY) this.#onReady(ctx);
+    if (name === TIMEOUT) this.#calls.onTimeout(key);
+    else if (name === READY) this.#onReady(ctx);
     else if (name === CHECK) this.#tryCheck();
     else if (name === ANYTIME) this.#runAnytime(ctx);
     else this.#launcher.machine(ctx.self).onTimer(name, key);

@@ -19,7 +19,8 @@ const MAX_MESSAGE_LENGTH = 2_000;
 /** What runners write when the real message is in the element's text. */
 const EMPTY_MESSAGE = /^\s*(failed|error|test failed|collection failure)?\s*$/i;
 const PROGRESS_LINE = /^\s*(=== (RUN|PAUSE|CONT|NAME)|--- FAIL:).*$/gm;
-const PLACE = /([\w@./-]{1,300}\.[a-z]{1,5}):(\d+)\b/g;
+const PLACE =
+  /([\w@./-]{1,300}\.(?:py|go|[cm]?[jt]sx?|rb|rs|php|java|kt|scala|cs|exs?|c|cc|cpp|sh|bats|feature)):(\d+)\b/g;
 const LIBRARY = /node_modules\/|(site|dist)-packages\/|\/usr\/lib\/|\/gems\/|^Assert\w*\.java$/;
 
 const childrenOf = (element: XmlElement): XmlElement[] => element.children.filter((one) => one instanceof XmlElement);
@@ -56,7 +57,7 @@ export function readJunit(text: string): JunitReport | undefined {
   let root: XmlElement | null;
   try {
     // Runners copy a test's output, with its colours, although XML forbids those characters.
-    const clean = text.replace(/(?![\n\t\r])\p{Cc}(\[[\d;]*m)?|&#(x1b|27);(\[[\d;]*m)?/giu, "").trim();
+    const clean = text.replace(/(?![\n\t\r])\p{Cc}(\[[\d;]*m)?|(&#27;|&?#x1b;?)(\[[\d;]*m)?/giu, "").trim();
     root = parseXml(clean, { ignoreUndefinedEntities: true }).root;
   } catch {
     return undefined;

@@ -29,6 +29,11 @@ export class Launcher {
     return [...this.#running.values()];
   }
 
+  /** How many machines there are besides the one for `setup` and `check`. */
+  get clients(): number {
+    return this.#machines.size - 1;
+  }
+
   machine(name: string): TestMachine {
     return this.#machines.get(name) as TestMachine;
   }
@@ -50,8 +55,9 @@ export class Launcher {
     };
     const finish = (ending: Ending): void => {
       this.#running.delete(request);
+      const { operations } = ending;
       const outcome = outcomeOf(command, ending);
-      const facts = { stage, command: commandText(command), startedNs, iteration, ...outcome };
+      const facts = { stage, command: commandText(command), startedNs, iteration, operations, ...outcome };
       if (ending.exit !== undefined) orchestrator.note({ type: "commandEnded", node, ...facts });
       onEnd(outcome, ending);
     };

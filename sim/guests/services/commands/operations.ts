@@ -8,6 +8,7 @@ import type { ClientCtx } from "../test-process.ts";
 type RecordingCtx = ClientCtx & { invoke(f: string, key: string, value: Value): Operation };
 
 export class OperationRecorder {
+  count = 0;
   readonly #ctx: RecordingCtx;
   readonly #known: readonly string[];
   /** By `process`. */
@@ -26,6 +27,7 @@ export class OperationRecorder {
         return `the model has no operation \`${record.f}\`, only ${this.#known.join(", ")}; set \`model\` in the scenario`;
       if (open !== undefined)
         return `a ${open.f} is still in progress; complete it, or give concurrent operations different \`process\` values`;
+      this.count += 1;
       return void this.#open.set(record.process, this.#ctx.invoke(record.f, record.key, record.value ?? null));
     }
     if (open === undefined) return "no operation with this `process` is in progress";

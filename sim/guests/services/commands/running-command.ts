@@ -19,6 +19,8 @@ export interface Ending {
   /** The real paths of the XML files that it wrote. */
   readonly xmlFiles: readonly string[];
   readonly systemCalls: number;
+  /** How many it recorded. */
+  readonly operations: number;
 }
 
 export interface CommandRequest {
@@ -118,7 +120,13 @@ export class RunningCommand {
       for (const { to, message } of packets) this.#ctx.send(to, message);
       this.#operations.abandon();
     }
-    return { exit, output: this.#output, xmlFiles: [...this.#xmlFiles], systemCalls };
+    return {
+      exit,
+      output: this.#output,
+      xmlFiles: [...this.#xmlFiles],
+      systemCalls,
+      operations: this.#operations.count,
+    };
   }
 
   onRunEnd(): void {

@@ -1,7 +1,5 @@
 /** Lists an Antithesis test template: a folder of executables, in which a file's prefix says when it runs. */
-import { withMachine } from "../../../run/guard.ts";
 import { builtin } from "../../async/machine.ts";
-import type { Workspace } from "../workspace.ts";
 
 const ROLES = [
   "first",
@@ -34,7 +32,7 @@ function templateAt(folder: string, prefix: string): Template {
 }
 
 /** The folder's own template, or else those of its subfolders, as in /opt/antithesis/test/v1. */
-function templatesIn(folder: string): Template[] {
+export function templatesIn(folder: string): Template[] {
   const own = templateAt(folder, "");
   if (hasWorkload(own)) return [own];
   const subfolders = entriesOf(folder).filter((entry) => entry.isDirectory());
@@ -45,14 +43,6 @@ export interface Templates {
   readonly all: readonly Template[];
   /** As programs see it. */
   readonly folder: string;
-}
-
-export function locateTemplates(workspace: Workspace, path: string): Templates {
-  const real = workspace.resolve(path);
-  return withMachine(() => {
-    const relative = builtin("path").relative(workspace.folder, real);
-    return { all: templatesIn(real), folder: relative.startsWith("..") ? real : `./${relative}`.replace(/\/$/, "") };
-  });
 }
 
 /** `folder` is the real path of `shown`. */

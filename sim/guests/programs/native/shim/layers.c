@@ -85,13 +85,22 @@ static struct node *lower_node(struct place *place) {
   return node->inode == inode_for_path(place->at.hash) ? node : describe(node, place, NODE_LOWER, mode);
 }
 
+/* Other instances change what is here, as the same user. `TEST_DIR` in `../../../services/commands/shared-folder.ts`.
+ */
+static bool is_shared(const struct place *place) { return is_below(place->path, "/run/splitbrain-test"); }
+
 static struct node *private_node(struct place *place, bool shows_lower) {
   if (real_status(AT_FDCWD, private_path(place, place->real), AT_SYMLINK_NOFOLLOW, &place->status) < 0) return NULL;
   static struct statx lower;
   uint32_t mode = place->status.stx_mode;
   if (S_ISDIR(mode) && shows_lower && find_lower(place, &lower) && S_ISDIR(lower.stx_mode)) mode = lower.stx_mode;
   struct node *node = find_node(&place->status);
-  return node != NULL ? node : describe(new_node(&place->status), place, NODE_PRIVATE, mode);
+  if (node != NULL) return node;
+  node = describe(new_node(&place->status), place, NODE_PRIVATE, mode);
+  if (!is_shared(place)) return node;
+  node->user = own_credentials()->user.effective;
+  node->group = own_credentials()->group.effective;
+  return node;
 }
 
 /* Returns whether /proc's generator decides about this path. */
@@ -127,7 +136,7 @@ static void look_up(struct place *place, bool is_parent_private) {
   if (find_generated(place)) return;
   if (is_parent_private) at->node = private_node(place, shows_lower);
   if (at->node == NULL && shows_lower) at->node = lower_node(place);
-  if (!is_folder(at->node)) return;
+  if (!is_folder(at->node) || is_shared(place)) return;
   name = name_for(at->hash);
   name->generation = TREE->generation;
   name->node = (int)(at->node - TREE->nodes);
