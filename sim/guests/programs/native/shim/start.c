@@ -138,6 +138,7 @@ void start(long *stack) {
   const struct image *loader = program.interpreter[0] == '\0' ? &program : &interpreter;
   if (loader == &interpreter) interpreter = load(interpreter_path(program.interpreter), INTERPRETER_ADDRESS);
   void *program_stack = build_stack(stack, &program, loader);
+  show_arguments(program_stack);
   install_handlers();
   trap_instructions();
   require(RAW(rt_sigprocmask, SIG_SETMASK, &current_task()->blocked, NULL, sizeof(uint64_t)), "sigprocmask");
