@@ -1,71 +1,18 @@
 /** A crash loses what ext4 may lose with its default options, and nothing else. */
 import { expect } from "vitest";
+import { sampled } from "../../cases.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { projects, simulator } from "../servers/support.ts";
+import { crashAfter, NAMES, type Options } from "./power-loss.ts";
 import { programTest, PYTHON, stubEnv } from "./support.ts";
 
 const project = projects();
 
-const PRELUDE = `
-import errno, mmap, os, time
-def put(name, text, at=0, sync=None, flags=0):
-    fd = os.open(name, os.O_CREAT | os.O_RDWR | flags)
-    os.pwrite(fd, text, at)
-    if sync: sync(fd)
-    os.close(fd)
-def sync(name): os.fsync(os.open(name, os.O_RDONLY))
-def error(act):
-    try: act()
-    except OSError as error: return errno.errorcode[error.errno]
-def show(folder):
-    for name in os.listdir(folder):
-        path = os.path.join(folder, name)
-        if name == "node_modules": continue
-        if os.path.islink(path): print(path[2:], "->", os.readlink(path))
-        elif os.path.isdir(path): print(path[2:] + "/"); show(path)
-        else: print(path[2:], "=", runs(open(path, "rb").read()))
-def runs(data):
-    text = ""
-    while len(data) > 16:
-        rest = data.lstrip(data[:1])
-        text += "%s*%d " % (data[:1].decode(), len(data) - len(rest))
-        data = rest
-    return (text + data.decode()).replace("\\0", "0").strip()
-`;
-
-interface Options {
-  readonly faults?: object[];
-  readonly crashAt?: number;
-  readonly lose?: string;
-  readonly seed?: number;
-  readonly folder?: string;
-  readonly files?: { [name: string]: string };
-}
-
-/** Runs `script` at the first boot. Returns what that printed, and then the files after a crash. */
-function afterCrash(script: string, { faults = [], crashAt = 3, lose = "unsynced", ...more }: Options = {}): string[] {
-  const program = `${PRELUDE}
-os.chdir("${more.folder ?? "/data"}")
-if time.time() > 1735689601: show(".")
-else:
-${script.trim().replace(/^ */gm, "    ")}
-time.sleep(1000)`;
-  return simulator(project(more.files))({
-    services: { one: { command: [PYTHON, "-S", "-c", program] } },
-    faults: [...faults, { at: `${crashAt}s`, for: "100ms", crash: "one", lose }],
-    duration: `${crashAt + 1}s`,
-    seed: more.seed ?? 1,
-  }).lines.filter((line) => !line.startsWith("node_modules"));
-}
+const afterCrash = (script: string, options: Options & { files?: { [name: string]: string } } = {}): string[] =>
+  crashAfter(project(options.files), script, options);
 
 const diskTest = (name: string, body: () => void): void => programTest(name, body, ["python3"]);
 
-const SYNCED = `put("old", b"1"); put("gone", b"2"); put("x", b"3"); os.mkdir("dir"); put("dir/in", b"4"); os.sync()`;
-const NAMES = `${SYNCED}
-  put("new", b"5", sync=os.fsync); os.rename("new", "old")
-  os.link("gone", "twin"); os.remove("gone"); os.remove("twin")
-  os.rename("dir", "moved"); os.remove("moved/in"); os.rmdir("moved")
-  os.symlink("x", "link"); os.makedirs("a/b")`;
 const BEFORE = ["dir/", "dir/in = 4", "gone = 2", "new = 5", "old = 1", "x = 3"];
 const AFTER = ["a/", "a/b/", "link -> x", "old = 5", "x = 3"];
 
@@ -80,7 +27,7 @@ diskTest("changes to names are lost until the journal is committed, by any sync 
 
 diskTest("the project's own files come back too, with and without namespaces", () => {
   const script = `os.remove("a"); os.rename("b", "c"); os.remove("d/e"); os.rmdir("d"); os.mkdir("d"); put("d/f", b"")`;
-  const options = { folder: "/app", files: { a: "1", b: "2", c: "3", "d/e": "4" } };
+  const options = { within: "/app", files: { a: "1", b: "2", c: "3", "d/e": "4" } };
   const expected = ["a = 1", "b = 2", "c = 3", "d/", "d/e = 4"];
   expect(afterCrash(script, options)).toEqual(expected);
   stubEnv({ SPLITBRAIN_NAMESPACES: "0" });
@@ -230,4 +177,44 @@ programTest(
     expect((await splitbrain([...hunt, "--set", "bootFiles=unsynced"], { cwd })).code).toBe(1);
   },
   ["python3"],
+  ["slow"],
 );
+
+/** Each boot prints its files, changes them at random, syncs, prints them again, and changes them further. */
+const RANDOM_CHANGES = `
+import ctypes, mmap, os, random, stat, time
+os.chdir("/data")
+def state(folder="."):
+    for name in sorted(os.listdir(folder)):
+        path = folder + "/" + name
+        status = os.lstat(path)
+        if stat.S_ISDIR(status.st_mode): yield path, status.st_ino, list(state(path))
+        elif stat.S_ISREG(status.st_mode): yield path, status.st_ino, status.st_nlink, hash(open(path, "rb").read())
+        else: yield path, status.st_ino, stat.S_ISLNK(status.st_mode) and os.readlink(path)
+def name(): return "/".join(random.choices("abcd", k=random.choice([1, 1, 2, 2, 3])))
+def size(): return random.choice([1, 100, 4096, 9000])
+def file(): return os.open(name(), os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW)
+def write(): os.pwrite(file(), random.randbytes(size()), size() - 1)
+def grow(fd): os.ftruncate(fd, os.fstat(fd).st_size + size())
+def store(memory): memory[random.randrange(len(memory))] = random.randrange(256)
+changes = [write, write, lambda: grow(file()), lambda: store(mmap.mmap(file(), 0)), lambda: os.mkdir(name()),
+    lambda: os.mkdir(name()), lambda: os.rmdir(name()), lambda: os.remove(name()), lambda: os.remove(name()),
+    lambda: os.rename(name(), name()), lambda: os.link(name(), name()), lambda: os.symlink(name(), name()),
+    lambda: ctypes.CDLL(None).renameat2(-100, name().encode(), -100, name().encode(), 2)]
+def change():
+    for _ in range(80):
+        try: random.choice(changes)()
+        except (OSError, ValueError): pass
+print(list(state())); change(); os.sync(); print(list(state())); change(); time.sleep(9)`;
+
+diskTest("after any changes, a crash leaves exactly the files of the last sync", () => {
+  const crashes = sampled(8, 300);
+  const { lines } = simulator(project())({
+    services: { one: { command: [PYTHON, "-S", "-c", RANDOM_CHANGES], env: { PYTHONHASHSEED: "1" } } },
+    faults: Array.from({ length: crashes }, (_, at) => ({ at: `${at + 1}s`, for: "10ms", crash: "one" })),
+    duration: `${crashes + 1}s`,
+  });
+  const [synced, found] = [1, 0].map((parity) => lines.slice(1, -1).filter((_, at) => at % 2 !== parity));
+  expect(new Set(synced).size).toBe(crashes);
+  expect(found).toEqual(synced);
+});
