@@ -51,8 +51,8 @@ struct undo {
 
 /* What a thread waits for, by its slot in `tasks`. */
 struct file_wait {
-  /* Its id. The rest is stale if another thread has the slot now. */
-  int task;
+  /* The rest is stale if another thread has the slot now. Simulated ids repeat in the next boot. */
+  int real_id;
   /* The process that holds the record lock which it wants, or 0. */
   int lock_holder;
   bool wants_lock, sync_drops_pages, opens_for_reading;

@@ -98,9 +98,9 @@ static bool is_written_after(const struct file *file, int64_t page, uint64_t ord
 }
 
 void drop_pages(struct file *file, struct range range, uint64_t order) {
-  bool has_later_writes = shared->disk.undos[file->newest].order > order, drops = false;
+  bool drops = false;
   EACH_UNDO(undo, file) {
-    if (!is_dirty_in(undo, range) || (has_later_writes && is_written_after(file, page_of(undo), order))) continue;
+    if (!is_dirty_in(undo, range) || is_written_after(file, page_of(undo), order)) continue;
     undo->is_dropped = drops = true;
   }
   if (!drops) return;

@@ -14,7 +14,7 @@ void wake_lock_waiters(void) {
   shared->disk.has_lock_waiters = false;
   EACH_TASK(task) {
     struct file_wait *wait = &shared->disk.waits[task - shared->tasks];
-    if (task->id == 0 || wait->task != task->id || !wait->wants_lock) continue;
+    if (task->id == 0 || wait->real_id != task->real_id || !wait->wants_lock) continue;
     /* The holder may have let go, and must not be blamed for a deadlock. */
     wait->lock_holder = 0;
     task->is_runnable = true;
@@ -61,7 +61,7 @@ static long get_lock(int fd, int command, struct flock *lock) {
 static int holder_awaited_by(int id) {
   EACH_TASK(task) {
     const struct file_wait *wait = &shared->disk.waits[task - shared->tasks];
-    if (task->id != 0 && wait->task == task->id && wait->lock_holder != 0 && process_of(task)->id == id)
+    if (task->id != 0 && wait->real_id == task->real_id && wait->lock_holder != 0 && process_of(task)->id == id)
       return wait->lock_holder;
   }
   return 0;

@@ -14,7 +14,7 @@ long peek_pipe(int fd, void *buffer, size_t size) {
 static void wake_other_end(uint64_t inode, int mode) {
   EACH_TASK(task) {
     struct file_wait *wait = &shared->disk.waits[task - shared->tasks];
-    if (task->id == 0 || wait->task != task->id || wait->pipe_inode != inode) continue;
+    if (task->id == 0 || wait->real_id != task->real_id || wait->pipe_inode != inode) continue;
     if (mode == (wait->opens_for_reading ? O_RDONLY : O_WRONLY)) continue;
     wait->pipe_inode = 0;
     task->is_runnable = true;

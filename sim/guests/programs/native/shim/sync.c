@@ -4,7 +4,8 @@
 
 struct file_wait *own_wait(void) {
   struct file_wait *wait = &shared->disk.waits[shared->current];
-  if (wait->task != current_task()->id) *wait = (struct file_wait){.task = current_task()->id};
+  int real_id = current_task()->real_id;
+  if (wait->real_id != real_id) *wait = (struct file_wait){.real_id = real_id};
   return wait;
 }
 
