@@ -38,7 +38,11 @@ export interface Options {
 }
 
 /** Runs `script` at the first boot. Returns what that printed, and then the files after a crash. */
-export function crashAfter(folder: string, script: string, { faults = [], crashAt = 3, lose = "unsynced", ...more }: Options = {}): string[] {
+export function crashAfter(
+  folder: string,
+  script: string,
+  { faults = [], crashAt = 3, lose = "unsynced", ...more }: Options = {},
+): string[] {
   const program = `${PRELUDE}
 os.chdir("${more.within ?? "/data"}")
 if time.time() > 1735689601: show(".")

@@ -4,6 +4,7 @@ import type { AnyMessage } from "../../../protocol.ts";
 import { PROMOTE, SIGTERM, type Orchestrator } from "../../../runtime/process.ts";
 import { crashFor } from "../../async/guest.ts";
 import { builtin } from "../../async/machine.ts";
+import { ProgramFiles } from "../../programs/disk.ts";
 import type { Host } from "../../programs/host.ts";
 import type { Instance } from "../../services/kind.ts";
 import { BUSY_TICK_NS, MemberProcess, type ServerBehaviour } from "../member.ts";
@@ -25,12 +26,14 @@ export class PostgresMember extends MemberProcess {
   readonly #failover: Failover;
   readonly #node: Node;
   readonly #orchestrator: Orchestrator;
+  readonly #files: ProgramFiles;
   #needsReload = false;
 
   constructor(instance: Instance, host: Host, behaviour: ServerBehaviour) {
     const failover = failoverOf(instance.run, instance.service);
     super(instance, host, behaviour, failover);
     this.#failover = failover;
+    this.#files = new ProgramFiles(host.sandbox);
     this.#node = Object.assign(failover.nodes.get(this.self) as Node, { data: this.dataFolder, aliveNs: -Infinity });
     this.#orchestrator = instance.ctx.machine.orchestrator as Orchestrator;
   }
@@ -126,6 +129,8 @@ export class PostgresMember extends MemberProcess {
     const { primary, term, nodes } = this.#failover;
     this.#node.needsCopy = false;
     if (primary === this.self) return;
+    // A later crash must not undo the old server's changes in the copy.
+    this.#files.flush();
     for (const name of readdirSync(this.dataFolder)) rmSync(`${this.dataFolder}/${name}`, { recursive: true });
     cpSync((nodes.get(primary) as Node).data, this.dataFolder, { recursive: true });
     rmSync(`${this.dataFolder}/postmaster.pid`, { force: true });
