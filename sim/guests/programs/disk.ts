@@ -1,9 +1,12 @@
 /** The faults that change a real program's files. `native/common/disk.h` describes the model. */
 import type { FlippedBit, GuestFiles, PartialLoss } from "../../runtime/host.ts";
-import { fileLosses, type LostFile } from "../../trace/lost-files.ts";
 import type { Report } from "./messages.ts";
 import type { Sandbox } from "./sandbox.ts";
 
+type LostFile = ReturnType<GuestFiles["crash"]>[number];
+
+/** In the order of `enum loss`. */
+const fileLosses: readonly LostFile["lost"][] = ["writes", "creation", "removal", "replacement"];
 /** In the order of `enum crash`. */
 const crashes: readonly PartialLoss[] = ["unsynced", "torn", "reordered"];
 /** So many are recorded for one crash. */

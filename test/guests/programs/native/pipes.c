@@ -109,6 +109,16 @@ static void check_cookies(void) {
   CHECK(IS_SIMULATED ? events[0].cookie == 1 : events[0].cookie != 0);
 }
 
+static void check_watched_removals(void) {
+  int fd = inotify_init1(IN_NONBLOCK), file = creat("watched", 0600);
+  CHECK(write(file, "x", 1) == 1 && close(file) == 0 && close(creat("next", 0600)) == 0 && mkdir("folder", 0700) == 0);
+  CHECK(inotify_add_watch(fd, "watched", IN_DELETE_SELF) == 1 && inotify_add_watch(fd, "folder", IN_DELETE_SELF) == 2);
+  CHECK(rename("next", "watched") == 0 && rmdir("folder") == 0);
+  struct inotify_event events[4];
+  CHECK(read(fd, events, sizeof events) == sizeof events);
+  CHECK(events[0].mask == IN_DELETE_SELF && events[0].wd == 1 && events[2].mask == IN_DELETE_SELF && events[2].wd == 2);
+}
+
 static void check_limit(void) {
   int last = dup(0), ends[2];
   CHECK(setrlimit(RLIMIT_NOFILE, &(struct rlimit){last + 1, last + 1}) == 0);
@@ -127,6 +137,7 @@ int main(void) {
   check_splice();
   check_files();
   check_cookies();
+  check_watched_removals();
   check_limit();
   return passed();
 }

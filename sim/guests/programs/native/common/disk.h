@@ -101,6 +101,7 @@ enum file_notice {
   FILE_SAVE,    /* Adds undo records, for a descriptor that cannot read. */
   FILE_SCAN,    /* Adds undo records for the stores to its mappings. */
   FILE_CHANGED, /* The differences from the last scan are no stores. */
+  FILE_GONE,    /* Closes its descriptor, and those of committed removals. The slot is MAX_FILES if it has none. */
   FILE_LOCATE,  /* The range is in memory. Finds the file that is mapped there. */
 };
 

@@ -68,7 +68,7 @@ struct node {
   int next, first_attribute;
   enum node_kind kind;
   /* `is_copied` marks a lower file that has a private copy, to which its descriptors must move. */
-  bool is_read_only, is_unchecked, is_copied;
+  bool is_read_only, is_unchecked, is_copied, is_watched;
   uint64_t inode;
   uint32_t device, mode, user, group;
   struct timespec accessed, modified, changed, born;

@@ -51,7 +51,8 @@ void write_back_all(void) {
 static void make_room(void) {
   write_back_all();
   if (shared->disk.free_undo != 0) return;
-  EACH_FILE(file) EACH_UNDO(undo, file) undo->is_dropped = false;
+  EACH_FILE(file)
+    EACH_UNDO(undo, file) undo->is_dropped = false;
   write_back_all();
 }
 
@@ -92,8 +93,10 @@ long save_data(struct file *file, int reader, struct range range) {
 }
 
 static bool is_written_after(const struct file *file, int64_t page, uint64_t order) {
-  EACH_UNDO(undo, file)
-  if (undo->order > order && page_of(undo) == page) return true;
+  EACH_UNDO(undo, file) {
+    if (undo->order <= order) break;
+    if (page_of(undo) == page) return true;
+  }
   return false;
 }
 

@@ -67,8 +67,9 @@ long sys_fcntl(const struct call *call) {
   case F_SETOWN_EX:
   case F_GETSIG:
   case F_SETSIG: return 0;
-  case F_SETLEASE:
-  case F_NOTIFY: return -EINVAL;
+  case F_SETLEASE: return -EINVAL;
+  /* Without any event, it only removes notifications. */
+  case F_NOTIFY: return (uint32_t)argument & ~DN_MULTISHOT ? -EINVAL : 0;
   default: return pass_through(call);
   }
 }

@@ -39,6 +39,8 @@ static struct file *unused_file(void) {
 /* NULL for a file that loses nothing. Closing an O_PATH descriptor does not release the program's locks on the file. */
 static struct file *track_file(int fd, const struct stat *status) {
   struct file *file = file_with(status);
+  /* The simulator may have changed it, for example to configure a server. */
+  if (file != NULL && file->newest == 0 && file->grown_order == 0) file->disk_size = status->st_size;
   if (file != NULL || is_always_durable(path_of(fd))) return file;
   file = unused_file();
   *file = (struct file){.device = status->st_dev, .inode = status->st_ino, .disk_size = status->st_size};
@@ -50,7 +52,7 @@ static struct file *track_file(int fd, const struct stat *status) {
 
 void ask_supervisor(enum file_notice notice, const struct file *file, struct range range) {
   struct task *self = current_task();
-  uint32_t slot = file == NULL ? 0 : (uint32_t)(file - shared->disk.files);
+  uint32_t slot = file == NULL ? MAX_FILES : (uint32_t)(file - shared->disk.files);
   notify((struct message){NOTICE_FILE, slot, sizeof range, {notice}}, &range, -1);
   await_turn(self);
 }

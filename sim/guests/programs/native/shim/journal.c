@@ -4,9 +4,21 @@
 
 static struct name_notice notice;
 
+/* inotify reports the end of a file only when nothing holds it, so the removal of a watched one is durable at once. */
+static bool lets_go(long removed) {
+  struct stat status;
+  if (removed < 0 || notice.has_links || RAW(fstat, removed, &status) < 0) return false;
+  const struct node *node = known_node(status.st_dev, status.st_ino);
+  if (node == NULL || !node->is_watched) return false;
+  commit_journal(shared->last_order);
+  ask_supervisor(FILE_GONE, file_with(&status), WHOLE_FILE);
+  return true;
+}
+
 /* `to` is empty unless it is a rename. `removed` is a descriptor of the file that lost its name, or negative. */
 static void record(enum file_notice kind, const char *path, const char *to, long removed) {
   if (is_always_durable(path) && (to[0] == '\0' || is_always_durable(to))) return;
+  if (lets_go(removed)) return;
   size_t first = strlen(path) + 1, second = strlen(to) + 1;
   /* What cannot be undone must not be preceded by anything that can. */
   if (first + second > sizeof notice.paths) return commit_journal(shared->last_order);

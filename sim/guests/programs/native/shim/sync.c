@@ -28,7 +28,8 @@ static void settle_pages(struct file *file, struct range range, uint64_t order, 
 static long sync_file(struct file *file, struct range range, bool is_data_only) {
   scan_mappings(file, range);
   bool is_dirty = false, commits = !is_data_only || file == NULL || file->grown_order != 0;
-  if (file != NULL) EACH_UNDO(undo, file) {
+  if (file != NULL)
+    EACH_UNDO(undo, file) {
       if (!is_dirty_in(undo, range)) continue;
       is_dirty = true;
       commits = commits || allocates(undo);

@@ -10,8 +10,9 @@ struct choice {
 
 /* The page cache would overwrite the damage. */
 static bool is_dirty(const struct file *file, int64_t page) {
-  if (file != NULL) EACH_UNDO(undo, file)
-  if (undo->offset / PAGE == page / PAGE) return true;
+  if (file != NULL)
+    EACH_UNDO(undo, file)
+      if (undo->offset / PAGE == page / PAGE) return true;
   return false;
 }
 

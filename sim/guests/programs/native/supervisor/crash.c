@@ -45,7 +45,7 @@ static void keep_some(enum crash crash) {
     if (crash == CRASH_TORN) tear(file);
     else reorder(file);
     EACH_UNDO(undo, file)
-    if (undo->kept > 0 && undo->order > committed && allocates(undo)) committed = undo->order;
+      if (undo->kept > 0 && undo->order > committed && allocates(undo)) committed = undo->order;
   }
   commit_journal(committed);
 }
@@ -56,7 +56,7 @@ static bool undo_writes(const struct file *file) {
   if (file->newest == 0 && file->grown_order == 0) return false;
   int64_t size = file->disk_size;
   EACH_UNDO(undo, file)
-  if (undo->kept > 0) size = MAX(size, undo->offset + undo->kept);
+    if (undo->kept > 0) size = MAX(size, undo->offset + undo->kept);
   int fd = reopen(handle_of(file), O_WRONLY);
   struct stat status;
   check(fstat(fd, &status), "fstat");

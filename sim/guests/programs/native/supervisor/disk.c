@@ -34,8 +34,18 @@ static void save_for_writer(struct file *file, struct range range) {
   check(close(reader), "close");
 }
 
+static void let_go(uint32_t slot) {
+  forget_name_changes(shared->disk.committed_order);
+  if (slot == MAX_FILES) return;
+  struct file *file = &shared->disk.files[slot];
+  EACH_UNDO(undo, file) undo->is_dropped = false;
+  forget_undos(file, WHOLE_FILE, UINT64_MAX, NEVER);
+  release(file);
+  *file = (struct file){0};
+}
+
 void on_file_notice(const struct message *notice, const char *bytes, int fd) {
-  struct file *file = &shared->disk.files[notice->id];
+  struct file *file = shared->disk.files + notice->id;
   enum file_notice kind = notice->values[0];
   if (kind == FILE_TRACKED) {
     release(file);
@@ -45,7 +55,8 @@ void on_file_notice(const struct message *notice, const char *bytes, int fd) {
   if (kind <= NAMES_EXCHANGED) return add_name_change(kind, bytes, notice->length, fd);
   struct range range;
   memcpy(&range, bytes, sizeof range);
-  if (kind == FILE_SAVE) save_for_writer(file, range);
+  if (kind == FILE_GONE) let_go(notice->id);
+  else if (kind == FILE_SAVE) save_for_writer(file, range);
   else if (kind == FILE_SCAN) scan_file(file, range, shared->steady);
   else if (kind == FILE_CHANGED) refresh_shadow(file, range);
   else shared->disk.located = locate_mapping(current_task()->real_id, range);
