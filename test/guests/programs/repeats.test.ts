@@ -1,11 +1,12 @@
 /** The comparison of two runs with real programs, and the CPU time of their processes. */
 import { execFileSync } from "node:child_process";
-import fs, { realpathSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, vi } from "vitest";
-import { emptyFolder, splitbrain } from "../../cli/cli.ts";
+import { expect } from "vitest";
+import { splitbrain } from "../../cli/cli.ts";
 import { ROOT } from "../../house/source.ts";
 import { projects } from "../servers/support.ts";
+import { withChangingFile } from "./changing-file.ts";
 import { compileC, programTest } from "./support.ts";
 
 const project = projects();
@@ -16,22 +17,6 @@ function scenarioIn(command: string, test = FAILING): string {
   const services = { job: { command: `${command}; sleep 99` } };
   const scenario = { version: 1, services, test: "./test.mjs", duration: "8s" };
   return project({ "s.yaml": JSON.stringify(scenario), "test.mjs": test });
-}
-
-/** Links `outside` to a real folder, whose file `now` changes at every request to a supervisor. */
-function withChangingFile(cwd: string): string {
-  const folder = realpathSync(emptyFolder());
-  const [file, { writeSync }] = [fs.openSync(join(folder, "now"), "w"), fs];
-  let count = 1_000_000;
-  const change = () => writeSync(file, `${(count += 1)}\n`, 0);
-  change();
-  const spy = vi.spyOn(fs, "writeSync").mockImplementation((...args) => change() && writeSync(...args));
-  onTestFinished(() => {
-    spy.mockRestore();
-    fs.closeSync(file);
-  });
-  fs.symlinkSync(folder, join(cwd, "outside"));
-  return cwd;
 }
 
 async function warningsOf(cwd: string): Promise<string[]> {

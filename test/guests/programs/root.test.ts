@@ -193,6 +193,19 @@ print(len(events), struct.unpack_from("iI", events))`;
   ["python3"],
 );
 
+programTest(
+  "a shared mapping of a project's file shows a later write",
+  () => {
+    const script = `
+import mmap, os
+view = mmap.mmap(os.open("file", os.O_RDONLY), 3, prot=mmap.PROT_READ)
+os.write(os.open("file", os.O_WRONLY), b"new")
+print(view[:].decode())`;
+    expect(runCommand(project({ file: "old" }), [PYTHON, "-S", "-c", script]).output).toEqual(["new"]);
+  },
+  ["python3"],
+);
+
 programTest("a relative link that leaves the project leads where it does on the machine", () => {
   const parent = write(emptyFolder(), { "shared/value": "found\n", "service/lib/own": "" });
   symlinkSync("../../shared", `${parent}/service/lib/shared`);

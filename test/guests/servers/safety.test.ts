@@ -10,6 +10,7 @@ import { buildFolder } from "../../../sim/guests/programs/build.ts";
 import { cacheFolder } from "../../../sim/guests/programs/cache.ts";
 import { findProgram } from "../../../sim/guests/servers/programs.ts";
 import { emptyFolder, printed, splitbrain, start } from "../../cli/cli.ts";
+import { withChangingFile } from "../programs/changing-file.ts";
 import { projects, serverTest, simulator } from "./support.ts";
 
 const project = projects();
@@ -154,12 +155,10 @@ serverTest("a killed simulator leaves no process and no file, even in the middle
 });
 
 serverTest("a failure that depends on the real machine is reported as not repeatable", async () => {
-  // Inode numbers are real, and each pipe gets a new one.
-  const body = `await one("CREATE TABLE inodes (number text)");
-    await one("COPY inodes FROM PROGRAM 'stat -c %i - <&1'");
-    await one("SELECT number FROM inodes");
-    (await import("node:assert")).fail();`;
-  const cwd = project({ "test.js": testFile(body), "s.yaml": scenarioText });
+  const services = { db, reader: { command: "sleep 0.$(cat outside/now)", restart: "no" } };
+  const scenario = JSON.stringify({ ...JSON.parse(scenarioText), services });
+  const body = `await one("SELECT pg_sleep(1)"); (await import("node:assert")).fail();`;
+  const cwd = withChangingFile(project({ "test.js": testFile(body), "s.yaml": scenario }));
   const { code, stdout } = await splitbrain(["run", "s.yaml", "--json"], { cwd });
   expect([code, JSON.parse(stdout).warnings.join()]).toEqual([1, expect.stringContaining("not repeatable")]);
 });

@@ -61,6 +61,8 @@ static void check_walks(void) {
   int folder = open("a/b", O_RDONLY);
   CHECK(rename("a", "z") == 0 && mkdirat(folder, "../c", 0755) == 0 && access("z/c", F_OK) == 0);
   FAILS(access("a/b", F_OK), ENOENT);
+  CHECK(rmdir("z/b") == 0 && faccessat(folder, "../c", F_OK, 0) == 0 && fstatat(folder, ".", &after, 0) == 0);
+  FAILS(mkdirat(folder, "new", 0755), ENOENT);
 
   DIR *listing = opendir(".");
   for (struct dirent *entry; (entry = readdir(listing)) != NULL;)

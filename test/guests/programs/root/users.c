@@ -25,6 +25,7 @@ static void drop_for_good(void) {
   CHECK(getgroups(2, groups) == 2 && groups[0] == 20 && groups[1] == 30 && getegid() == 10);
   FAILS(setuid(0), EPERM);
   FAILS(setgid(0), EPERM);
+  FAILS(chroot("/"), EPERM);
   FAILS(setgroups(0, NULL), EPERM);
   CHECK(syscall(SYS_capget, &header, sets) == 0 && sets[0].permitted == 0);
 
@@ -69,6 +70,13 @@ static void keep_capabilities(void) {
   CHECK(execl("/proc/self/exe", "users", "again", NULL) == 0);
 }
 
+static void change_root(void) {
+  char folder[8];
+  CHECK(chroot("/") == 0 && symlink("/file", "closed/absolute") == 0 && chroot("closed") == 0 && chdir("/") == 0);
+  CHECK(chdir("../..") == 0 && strcmp(getcwd(folder, sizeof folder), "/") == 0 && open("absolute", O_RDONLY) >= 0);
+  FAILS(open("/../secret", O_RDONLY), ENOENT);
+}
+
 static void make(const char *path, mode_t mode, uid_t user, gid_t group) {
   CHECK((S_ISDIR(mode) ? mkdir(path, 0) : close(creat(path, 0))) == 0);
   CHECK(chown(path, user, group) == 0 && chmod(path, mode) == 0);
@@ -93,6 +101,7 @@ int main(int count, char **arguments) {
   CHECK(lstat("link", &status) == 0 && status.st_uid == 3 && stat("link", &status) == 0 && status.st_uid == 5);
   IN_CHILD(drop_for_good);
   IN_CHILD(drop_for_a_while);
+  IN_CHILD(change_root);
   IN_CHILD(keep_capabilities);
   return passed();
 }

@@ -114,6 +114,8 @@ struct credentials {
   uint64_t permitted, effective, inheritable, bounding, ambient;
   uint32_t secure_bits;
   bool has_no_new_privileges;
+  /* What `chroot` has made the root. It is no credential, but is inherited in the same way. */
+  char root[256];
 };
 
 struct tree {

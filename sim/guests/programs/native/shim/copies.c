@@ -174,3 +174,10 @@ void before_read(int fd, const struct stat *status) {
   if (node->is_copied) make_private(fd);
   else mark_accessed(node);
 }
+
+/* A mapping cannot move to a later copy. Java maps its large library of modules in this way, and never changes it. */
+void before_shared_mapping(int fd) {
+  enum { MAX_BYTES = 16 << 20 };
+  const struct node *node = fd < 0 ? NULL : node_at(fd, &created);
+  if (node != NULL && !node->is_read_only && (node->is_copied || created.stx_size <= MAX_BYTES)) make_private(fd);
+}

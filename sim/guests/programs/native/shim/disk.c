@@ -251,8 +251,9 @@ long sys_fallocate(int fd, int mode, int64_t offset, int64_t length) {
 }
 
 long sys_mmap(const struct call *call) {
-  long address = pass_through(call);
   int fd = (int)call->arguments[4];
+  if ((call->arguments[3] & MAP_ANONYMOUS) == 0) before_shared_mapping(fd);
+  long address = pass_through(call);
   struct stat status;
   if (is_error(address) || (call->arguments[2] & PROT_WRITE) == 0 || call->arguments[3] & MAP_ANONYMOUS) return address;
   if (RAW(fstat, fd, &status) < 0 || !S_ISREG(status.st_mode)) return address;

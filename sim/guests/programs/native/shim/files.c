@@ -97,16 +97,30 @@ long sys_truncate(const char *path, int64_t size) {
   return error < 0 ? error : truncate_path(place.real, size);
 }
 
+/* `error` is the result of the lookup. */
+static long check_entering(long error) {
+  if (error < 0) return error;
+  return is_folder(place.at.node) ? check_access(place.at.node, X_OK) : -ENOTDIR;
+}
+
 long sys_chdir(const char *path) {
-  long error = resolve_existing(AT_FDCWD, path, 0, &place);
-  if (error == 0) error = is_folder(place.at.node) ? check_access(place.at.node, X_OK) : -ENOTDIR;
+  long error = check_entering(resolve_existing(AT_FDCWD, path, 0, &place));
   if (error == 0) error = copy_up(&place, true);
   return error < 0 ? error : RAW(chdir, place.real);
 }
 
+long sys_chroot(const char *path) {
+  long error = check_entering(resolve_existing(AT_FDCWD, path, 0, &place));
+  if (error < 0) return error;
+  if (!is_capable(CAP_SYS_CHROOT)) return -EPERM;
+  if (place.is_descriptor) return -ENOENT;
+  if (place.at.length >= sizeof own_credentials()->root) return -ENAMETOOLONG;
+  memcpy(own_credentials()->root, place.path, place.at.length + 1);
+  return 0;
+}
+
 long sys_fchdir(int fd) {
-  long error = fd < 0 ? -EBADF : resolve_descriptor(fd, &place);
-  if (error == 0) error = is_folder(place.at.node) ? check_access(place.at.node, X_OK) : -ENOTDIR;
+  long error = fd < 0 ? -EBADF : check_entering(resolve_descriptor(fd, &place));
   return error < 0 ? error : RAW(fchdir, fd);
 }
 

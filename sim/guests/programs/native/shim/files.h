@@ -89,6 +89,7 @@ long copy_up_entries(struct place *place);
 long make_private(int fd);
 /* Call it before reading a regular file, with its real status. */
 void before_read(int fd, const struct stat *status);
+void before_shared_mapping(int fd);
 
 /* paths.c */
 /* A flag for `resolve`, beside AT_SYMLINK_NOFOLLOW and AT_EMPTY_PATH: not even a final slash follows a link. */
@@ -126,6 +127,7 @@ long sys_faccessat(int folder, const char *path, int wanted, int flags);
 long sys_openat(int folder, const char *path, int flags, int mode);
 long sys_truncate(const char *path, int64_t size);
 long sys_chdir(const char *path);
+long sys_chroot(const char *path);
 long sys_fchdir(int fd);
 long sys_inotify_add_watch(int fd, const char *path, uint32_t mask);
 

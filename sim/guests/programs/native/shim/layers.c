@@ -81,6 +81,8 @@ static struct node *lower_node(struct place *place) {
   if (S_ISDIR(mode)) return folder_node(place, NODE_LOWER, mode);
   struct node *node = find_node(&place->status);
   if (node == NULL) node = new_node(&place->status);
+  /* The machine's root contains the private layer. */
+  if (node->kind != NODE_LOWER) return NULL;
   /* One real file may have several paths. Each is a file of its own here. */
   return node->inode == inode_for_path(place->at.hash) ? node : describe(node, place, NODE_LOWER, mode);
 }

@@ -141,18 +141,25 @@ static long prepend(const char *text) {
   return 0;
 }
 
+static long go_to_own_root(struct place *place) {
+  const char *root = own_credentials()->root;
+  return go_to(place, root, strlen(root));
+}
+
 static long follow_link(struct place *place, const struct position *folder) {
   static char target[MAX_PATH];
   report_input(place);
   long error = read_link(place, target);
   if (error < 0) return error;
   if (is_descriptor_link(place) && (target[0] != '/' || contains(target, " (deleted)"))) return enter_descriptor(place);
-  if (target[0] == '/') go_to_root(place);
-  else go_back(place, folder);
-  return prepend(target);
+  if (target[0] != '/') go_back(place, folder);
+  else if (place->at.node->kind == NODE_GENERATED) go_to_root(place);
+  else error = go_to_own_root(place);
+  return error < 0 ? error : prepend(target);
 }
 
 static long go_up(struct place *place) {
+  if (strcmp(place->path, own_credentials()->root) == 0) return 0;
   size_t length = place->at.length;
   while (length > 0 && place->path[--length] != '/') continue;
   return go_to(place, place->path, length);
@@ -187,14 +194,27 @@ static long take_step(struct place *place, int flags) {
 }
 
 /* Every folder that a program has opened or entered is in the private layer. */
-long resolve_folder(int folder, struct place *place) {
-  static char current[MAX_PATH];
-  if (folder != AT_FDCWD && (folder < 0 || folder >= MAX_DESCRIPTORS)) return -EBADF;
-  const char *real = folder == AT_FDCWD && RAW(getcwd, current, sizeof current) > 0 ? current : path_of(folder);
+static long go_to_private(const char *real, struct place *place) {
   if (!is_below(real, shared->writable_folder)) return real[0] == '\0' ? -EBADF : -ENOTDIR;
   real += strlen(shared->writable_folder);
   long error = go_to(place, real, strlen(real));
   return error == 0 && !is_folder(place->at.node) ? -ENOTDIR : error;
+}
+
+long resolve_folder(int folder, struct place *place) {
+  static char current[MAX_PATH];
+  if (folder != AT_FDCWD && (folder < 0 || folder >= MAX_DESCRIPTORS)) return -EBADF;
+  bool is_current = folder == AT_FDCWD && RAW(getcwd, current, sizeof current) > 0;
+  return go_to_private(is_current ? current : path_of(folder), place);
+}
+
+static long go_to_parent_of_removed(int folder, struct place *place) {
+  long parent = RAW(openat, folder, "..", O_PATH | O_CLOEXEC);
+  if (parent < 0) return parent;
+  long error = go_to_private(path_of((int)parent), place);
+  RAW(close, parent);
+  place->ending = ENDS_IN_DOTS;
+  return error;
 }
 
 static long walk(int flags, struct place *place) {
@@ -213,13 +233,15 @@ long resolve(int folder, const char *path, int flags, struct place *place) {
   if (path == NULL) return -EFAULT;
   if (path[0] == '\0') return flags & AT_EMPTY_PATH ? resolve_descriptor(folder, place) : -ENOENT;
   if (strlen(path) >= MAX_PATH) return -ENAMETOOLONG;
-  long error = 0;
-  if (path[0] == '/') go_to_root(place);
-  else error = resolve_folder(folder, place);
+  long error = path[0] == '/' ? go_to_own_root(place) : resolve_folder(folder, place);
   if (error == -ENOENT && strcmp(path, ".") == 0 && (flags & NAMES_ENTRY) == 0) {
     /* The folder has been removed. */
     error = resolve_descriptor(folder, place);
     return error == 0 && !is_folder(place->at.node) ? -ENOTDIR : error;
+  }
+  if (error == -ENOENT && is_below(path, "..")) {
+    error = go_to_parent_of_removed(folder, place);
+    path += strlen("..");
   }
   if (error < 0) return error;
   rest = pending + sizeof pending - 1;
@@ -242,9 +264,11 @@ long sys_getcwd(char *buffer, size_t size) {
   long error = RAW(getcwd, path, sizeof path);
   if (error < 0) return error;
   to_program_path(path);
-  size_t bytes = strlen(path) + 1;
+  const char *root = own_credentials()->root, *seen = is_below(path, root) ? path + strlen(root) : "(unreachable)";
+  if (seen[0] == '\0') seen = "/";
+  size_t bytes = strlen(seen) + 1;
   if (bytes > size) return -ERANGE;
-  memcpy(buffer, path, bytes);
+  memcpy(buffer, seen, bytes);
   return (long)bytes;
 }
 
