@@ -5,6 +5,7 @@ import type { CallOutcome, Orchestrator, Oversights, TestStage, UserError } from
 import { LEADER_TIMER, TEST_MACHINE } from "../../scenario/services/config.ts";
 import { UnsupportedError } from "../async/guest.ts";
 import type { ServiceReport, TestError, TestOutcome } from "../async/service-bridge.ts";
+import { CHECK, CheckSchedule } from "./check-schedule.ts";
 import { factsOf } from "./code-facts.ts";
 import { problemWithExports, withoutUnrelated, type Exports } from "./exports.ts";
 import { noteFindings } from "./findings.ts";
@@ -15,12 +16,9 @@ import { TestProcess, type ClientCtx } from "./test-process.ts";
 
 const STAGES = ["setup", "client", "check"] as const;
 const READY = "ready";
-const CHECK = "check";
 /** The longest that the workload waits for a first leader. */
 const FIRST_LEADER_NS = seconds(30);
-const POLL_NS = { ready: ms(10), check: ms(100) };
-const RETRY_NS = { first: ms(100), max: seconds(1) };
-const STABLE_REPEATS = 2;
+const POLL_NS = ms(10);
 
 interface Call {
   readonly stage: TestStage | "leader";
@@ -47,33 +45,26 @@ export class TestDriver {
   readonly leadership: LeaderWatch | undefined;
   readonly #run: RunningServices;
   readonly #orchestrator: Orchestrator;
+  readonly #schedule: CheckSchedule;
   readonly #calls = new Map<number, Call>();
   /** By client: how many calls it has made, and the next `iteration`. */
   readonly #progress = new Map<string, { readonly calls: number; readonly next: number }>();
   #process: TestProcess | undefined;
   #exports: Exports | undefined;
   #lastCall = 0;
-  #attempts = 0;
   #hasStarted = false;
   #setupEndNs = 0;
   #hasFoundLeader = false;
   #leaderError: UserError | undefined;
-  #mayRetry = true;
-  #lastFailure: { readonly message?: string | undefined; readonly repeats: number } = { repeats: 0 };
-  /** Set if a call of `client` has ended since the last attempt of `check` started. */
-  #isCheckStale = false;
-  /** How many calls of `client` were in flight when that attempt started. */
-  #racing = 0;
   /** The assertions that were evaluated outside `setup` and `check`, and all up to the last start or end of those. */
   readonly #assertions = { ofClients: 0, seen: 0 };
   /** How many messages the test had sent at the start of the workload, and at the first attempt of `check`. */
   readonly #sent: { atStart?: number | undefined; atCheck?: number | undefined } = {};
-  /** When `check` stops waiting for calls of `client`. */
-  #deadlineNs: number | undefined;
 
   constructor(run: RunningServices) {
     this.#run = run;
     this.#orchestrator = run.orchestrator;
+    this.#schedule = new CheckSchedule(run, () => this.#pending("client").map(({ startedNs }) => startedNs));
     const { cluster } = run.options.deployment;
     this.leadership = cluster?.hasLeader === true ? new LeaderWatch(run, cluster.instances) : undefined;
     run.onEnd(() => this.#onRunEnd());
@@ -112,7 +103,7 @@ export class TestDriver {
   #onReady(ctx: ClientCtx): void {
     if (this.#exports !== undefined) this.#checkExports(this.#exports);
     if (this.#process !== undefined) return this.#enter(ctx, () => this.#call({ stage: "setup" }));
-    if (!this.#run.isReady) return ctx.setTimer(READY, POLL_NS.ready);
+    if (!this.#run.isReady) return ctx.setTimer(READY, POLL_NS);
     for (const [node, { isAwaited }] of this.#run.members)
       if (isAwaited) this.#orchestrator.note({ type: "unready", node });
     this.#process = new TestProcess(this.#run, ctx, (report) => this.#onReport(report));
@@ -166,25 +157,13 @@ export class TestDriver {
     const [node, assertions] = [TEST_MACHINE, this.#newAssertions()];
     if (error === undefined) this.#orchestrator.note({ type: "passed", stage, node, assertions });
     else {
-      const facts = { isOrdinary: error.kind === "other", racing: error.kind === "bug" ? 0 : this.#racing };
+      const facts = { isOrdinary: error.kind === "other", racing: error.kind === "bug" ? 0 : this.#schedule.racing };
       this.#orchestrator.note({ type: "failed", stage, node, message: error.message, stack: error.stack, ...facts });
     }
     this.#process?.on(TEST_MACHINE, (ctx) => ctx.emit(`test.${stage}`, { passed: error === undefined }));
     if (stage === "setup") return error === undefined ? this.#afterSetup() : undefined;
     // A retry could only hide an error in the test's own code.
-    if (error?.kind === "bug") return void (this.#mayRetry = false);
-    if (error !== undefined || this.#isCheckStale) this.#checkAfter(this.#retryDelayNs(error));
-    else if (this.#pending("client").length === 0 && !this.#run.callsAlways) this.#orchestrator.conclude();
-  }
-
-  /** A search skips to the last attempt once a failure has stopped changing, because only that one decides. */
-  #retryDelayNs(error: UserError | undefined): number {
-    const { isSearching, now, delayNs } = this.#orchestrator;
-    const isSame = error !== undefined && error.message === this.#lastFailure.message && this.#racing === 0;
-    this.#lastFailure = { message: error?.message, repeats: isSame ? this.#lastFailure.repeats + 1 : 0 };
-    const usualNs = Math.min(RETRY_NS.max, RETRY_NS.first * 2 ** (this.#attempts - 1));
-    if (!isSearching || this.#lastFailure.repeats < STABLE_REPEATS) return usualNs;
-    return Math.max(RETRY_NS.max, this.#run.options.durationNs + delayNs - RETRY_NS.max - now);
+    this.#schedule.onAttemptEnd(error, error?.kind === "bug");
   }
 
   /** How many assertions the test has evaluated since this was last called. */
@@ -236,9 +215,7 @@ export class TestDriver {
     this.#hasStarted = true;
     this.#sent.atStart = this.#process?.sent;
     this.#orchestrator.start("client" in exports || "operations" in exports);
-    const { now, delayNs } = this.#orchestrator;
-    if ("check" in exports)
-      this.#checkAfter(Math.max(POLL_NS.ready, this.#run.options.checkFromNs + delayNs - now + 1));
+    if ("check" in exports) this.#schedule.plan();
   }
 
   #noteCall(
@@ -260,34 +237,20 @@ export class TestDriver {
     if (isFailure) this.#fail("client", machine, error, isOperation ? `a ${operation.f}` : `iteration ${iteration}`);
     this.#noteCall(call, error === undefined ? "ok" : isFailure ? "failed" : "error", outcome);
     this.#process?.on(machine, (ctx) => ctx.complete(operation as Operation, completionOf(outcome, isOperation)));
-    if (this.#attempts === 0 || !this.#mayRetry) return;
-    this.#isCheckStale = true;
-    if (this.#pending("check").length === 0) this.#checkAfter(POLL_NS.check);
+    this.#schedule.onCallEnd();
   }
 
   #fail(stage: TestStage, node: string, { message, stack }: UserError, call?: string): void {
     this.#orchestrator.note({ type: "failed", stage, node, message, stack, ...(call !== undefined && { call }) });
   }
 
-  #checkAfter(delayNs: number): void {
-    this.#orchestrator.setTimer(TEST_MACHINE, CHECK, delayNs);
-  }
-
   #pending(stage: TestStage): Call[] {
     return [...this.#calls.values()].filter((call) => call.stage === stage);
   }
 
-  /** A call that hangs gets half of the remaining time, so that `check` can still run. */
   #tryCheck(): void {
-    const { now, delayNs, hasActiveFaults } = this.#orchestrator;
-    const { durationNs, timeoutNs } = this.#run.options;
-    if (hasActiveFaults) return this.#checkAfter(POLL_NS.check);
-    this.#deadlineNs ??= (now + durationNs + delayNs) / 2;
-    this.#racing = this.#pending("client").filter(({ startedNs }) => now < startedNs + timeoutNs).length;
-    if (this.#racing > 0 && now < this.#deadlineNs) return this.#checkAfter(POLL_NS.check);
-    this.#attempts += 1;
+    if (!this.#schedule.begin()) return;
     this.#sent.atCheck ??= this.#process?.sent;
-    this.#isCheckStale = false;
     this.#assertions.ofClients += this.#newAssertions();
     this.#call({ stage: "check" });
   }
@@ -313,13 +276,6 @@ export class TestDriver {
       this.#orchestrator.note({ type: "unfinished", node: TEST_MACHINE, stage, count, ...(reason && { reason }) });
     if (this.#process !== undefined) this.#noteEvidence(this.#process);
     for (const stage of STAGES) if (this.#pending(stage).length > 0) note(stage, this.#pending(stage).length);
-    if (!this.#hasStarted || this.#attempts > 0) return;
-    const { checkFromNs, durationNs } = this.#run.options;
-    const isLate = checkFromNs >= durationNs || !this.#orchestrator.hasActiveFaults;
-    note(
-      "check",
-      0,
-      isLate ? "the workload or a series of faults lasted until the end" : "a fault lasted until the end",
-    );
+    if (this.#hasStarted && this.#schedule.attempts === 0) note("check", 0, this.#schedule.whyNotStarted);
   }
 }
