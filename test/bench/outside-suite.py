@@ -57,9 +57,9 @@ def inside():
     while len(outcomes) < len(commands):
         suite = {"command": [sys.executable, "driver.py", "drive", ".", str(len(outcomes))], "restart": "no"}
         workload = {"clients": 1, "until": "1s"}
-        scenario = {"version": 1, "services": {"suite": suite}, "test": "./test.mjs", "duration": "3h", "workload": workload}
+        scenario = {"version": 1, "services": {"suite": suite}, "test": "./test.mjs", "duration": "3h"}
         with open("suite.yaml", "w") as file:
-            json.dump(scenario, file)
+            json.dump({**scenario, "workload": workload}, file)
         flags = ["--no-trace", "--no-color", "--log-level", "info"]
         log = subprocess.run(["node", CLI, "run", "suite.yaml", *flags], capture_output=True, text=True).stderr
         outcomes += [json.loads(line) for line in re.findall(r"info: @@ (.*)", log)]

@@ -75,8 +75,10 @@ static void check_queues(void) {
   sigaddset(&set, SIGRTMIN);
   sigaddset(&set, SIGUSR1);
   sigprocmask(SIG_BLOCK, &set, NULL);
-  for (int value = 1; value <= 3; value++)
-    CHECK(sigqueue(getpid(), SIGRTMIN, (union sigval){value}) + sigqueue(getpid(), SIGUSR1, (union sigval){value}) == 0);
+  for (int value = 1; value <= 3; value++) {
+    CHECK(sigqueue(getpid(), SIGRTMIN, (union sigval){value}) == 0);
+    CHECK(sigqueue(getpid(), SIGUSR1, (union sigval){value}) == 0);
+  }
   siginfo_t info;
   CHECK(sigwaitinfo(&set, &info) == SIGUSR1 && info.si_int == 1);
   for (int value = 1; value <= 3; value++)
