@@ -45,6 +45,10 @@ export class Release {
     };
   }
 
+  get user(): Launch["user"] {
+    return this.#common.user;
+  }
+
   /** The image's variables override `machine`, and `own` override those. */
   launch(words: readonly string[], machine: Variables, own: Variables): Launch {
     const [path] = words;

@@ -1,7 +1,7 @@
 /** A service with `image` or `build`. */
 import { withMachine } from "../../run/guard.ts";
 import { programLimits } from "../../run/program-limits.ts";
-import type { Container, ServiceConfig } from "../../scenario/services/config.ts";
+import { TEST_MACHINE, type Container, type ServiceConfig } from "../../scenario/services/config.ts";
 import { machineVariables } from "../programs/command.ts";
 import { ProgramError } from "../programs/errors.ts";
 import { healthPlan } from "../programs/health.ts";
@@ -78,11 +78,14 @@ class ImageService implements OpenService {
     return release;
   }
 
-  #diskOf({ root }: Release): Image {
+  #diskOf({ root, user }: Release): Image {
+    // A test writes its reports into the project, whichever user its image has.
+    const owner = this.#service.name === TEST_MACHINE && { uid: user?.uid ?? 0, gid: user?.gid ?? 0 };
     const mounts = this.#container.mounts.map(({ from, to, readOnly }) => ({
       path: to,
       source: this.#workspace.resolve(from),
       isReadOnly: readOnly,
+      ...owner,
     }));
     return { project: undefined, installed: [], root, mounts };
   }
