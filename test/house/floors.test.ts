@@ -28,7 +28,7 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
   {
     floor: "sim/run",
     is: /^sim\/run\//,
-    may: ["sim/kernel", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check", "sim/metrics", "sim/explain", "sim/scenario", "sim/version.ts"],
+    may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check", "sim/metrics", "sim/explain", "sim/scenario", "sim/version.ts"],
   },
   { floor: "sim/guests/tcp", is: /^sim\/guests\/tcp\//, may: ["sim/explain"] },
   { floor: "sim/guests/async", is: /^sim\/guests\/async\//, may: ["sim/guests/tcp", "sim/guests/maelstrom", "sim/kernel", "sim/data", "sim/protocol.ts", "sim/runtime", "types:sim/check", "sim/explain", "sim/scenario", "sim/run"] },

@@ -1,5 +1,4 @@
 /** Synchronous requests to `native/supervisor`, which owns one instance's processes and its private folder. */
-import type { ChildProcess } from "node:child_process";
 import { programLimits } from "../../run/program-limits.ts";
 import { builtin } from "../async/machine.ts";
 import { buildFolder } from "./build.ts";
@@ -32,6 +31,13 @@ function openPipes(): { ours: [number, number]; theirs: [number, number] } {
   }
 }
 
+interface Child {
+  readonly pid?: number | undefined;
+  once(event: "exit", listener: () => void): Child;
+  ref(): void;
+  unref(): void;
+}
+
 /** The supervisors that have not been reaped, each with a function that waits for that. */
 const unreaped = new Map<Supervisor, () => Promise<void>>();
 
@@ -41,7 +47,7 @@ export async function endSupervisors(): Promise<void> {
   await Promise.all([...unreaped.values()].map((reaped) => reaped()));
 }
 
-function endAtExit(supervisor: Supervisor, child: ChildProcess): void {
+function endAtExit(supervisor: Supervisor, child: Child): void {
   if (child.pid === undefined) return;
   if (!process.listeners("beforeExit").includes(endSupervisors)) process.on("beforeExit", endSupervisors);
   unreaped.set(supervisor, () => new Promise((resolve) => child.once("exit", () => resolve()).ref()));

@@ -1,11 +1,12 @@
 /** Random sequences of system calls give the same results in the simulator as on the real kernel. */
 import { readFileSync } from "node:fs";
-import { expect } from "vitest";
+import { expect, test } from "vitest";
+import { callRows } from "../../../sim/cli/reference/system-calls.ts";
 import { sampled } from "../../cases.ts";
 import { folders } from "../async/support.ts";
 import { buildInterpreter, compare, describeDifference, runOnLinux, runSimulated } from "./kernel/compare.ts";
 import { FAMILIES, type Family, sequencesOf } from "./kernel/families.ts";
-import { isKnown } from "./kernel/known.ts";
+import { isKnown, KNOWN } from "./kernel/known.ts";
 import { programTest, stubEnv } from "./support.ts";
 
 const create = folders();
@@ -50,6 +51,10 @@ programTest("the interpreter understands every generated step, and skips few", (
   const results = runOnLinux(interpreter(), sequences).flat();
   expect(results.filter((result) => result.includes("unknown word"))).toEqual([]);
   expect(results.filter((result) => /skipped|dead/.test(result)).length).toBeLessThan(results.length / 3);
+});
+
+test("each known difference has its note in the table of calls", () => {
+  for (const { call, note } of KNOWN) expect(callRows().find(({ name }) => name === call)?.note).toContain(note);
 });
 
 const file = process.env["SPLITBRAIN_SEQUENCE"];

@@ -184,7 +184,8 @@ export const FAMILIES = {
     ],
   },
   processes: {
-    start: `${PIPE}; fork p1`,
+    // A second signalfd would end the run, as the table of calls says.
+    start: `${PIPE}; signalfd +signals ${SIGNAL} SFD_NONBLOCK; fork p1`,
     steps: [
       ...FORKS,
       `kill ${PROCESS} {${SIGNAL},${SIGNAL},${SIGNAL},0}`,
@@ -196,7 +197,7 @@ export const FAMILIES = {
       `{ignore,default} {${SIGNAL},SIGPIPE}`,
       `sigprocmask {SIG_BLOCK,SIG_BLOCK,SIG_UNBLOCK} {${SIGNAL},SIGCHLD}`,
       `{sigpending,sigtimedwait {${SIGNAL},SIGCHLD}}`,
-      `{signalfd +signals ${SIGNAL} SFD_NONBLOCK,read_signal $signals,poll $signals POLLIN 0}`,
+      "{read_signal $signals,poll $signals POLLIN 0}",
       `{ids,ids,setsid,setpgid ${PROCESS} ${PROCESS}}`,
       "{pause,read $pipe 4,write $pipe 4,close $pipe,poll $pipe POLLIN -1}",
     ],

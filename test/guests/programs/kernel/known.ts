@@ -9,6 +9,11 @@ export const KNOWN: { call: string; note: string; pattern: RegExp }[] = [
     note: "A socket that has stopped listening may connect",
     pattern: /listen [^]*connect .*= EINVAL.*\n.*but simulated/,
   },
+  {
+    call: "signalfd4",
+    note: "A copied or inherited one is never ready.",
+    pattern: /^p0 signalfd (\w) [^]*^p[12] (read_signal|poll) \1 .*\n *but simulated/m,
+  },
 ];
 
 export const isKnown = (difference: Difference): boolean =>
