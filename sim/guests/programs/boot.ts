@@ -184,6 +184,7 @@ export class Boot {
     const { kind, id, bytes } = report;
     if (kind === "output") this.#onOutput(bytes);
     else if (kind === "stdout") this.#world.onStdout?.(this.#stdoutDecoder.decode(bytes, { stream: true }));
+    else if (kind === "killed") this.#world.onKilled?.(String(bytes), id);
     else if (kind === "input") this.#world.onInput?.(String(bytes));
     else if (kind === "assert" || kind === "xml") this.#world.onChannel?.(report);
     else if (kind === "sync") this.#onSync(id, report.values[0]);

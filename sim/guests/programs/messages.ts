@@ -10,7 +10,7 @@ const operations = [
 const records = [
   "done", "failed", "folder", "result", "listen", "datagram", "unreachable", "netlink", "blocked", "connect",
   "keepAlive", "data", "end", "closed", "full", "sync", "output", "stdout", "input", "exited", "refused",
-  "lost", "flipped", "call", "assert", "xml", "probed", "busy",
+  "lost", "flipped", "call", "assert", "xml", "probed", "killed", "busy",
 ] as const;
 export const refusals = [
   "call",

@@ -178,8 +178,16 @@ static void trace_exit(const struct process *process, int status) {
   add_record((struct message){RECORD_CALL, id, sizeof exit, {id, CALL_EXITED}}, &exit);
 }
 
+/* Its last output comes first, because that may say why. */
+static void report_killed(const struct process *process, int signal) {
+  while (collect_output()) continue;
+  uint32_t length = (uint32_t)strnlen(process->name, sizeof process->name);
+  add_record((struct message){.kind = RECORD_KILLED, .id = (uint32_t)signal, .length = length}, process->name);
+}
+
 /* As in a container, the end of the first process is the end of all. */
 static void on_exit_of(struct process *process, int status) {
+  if (WIFSIGNALED(status)) report_killed(process, WTERMSIG(status));
   if (shared->traces_calls) trace_exit(process, status);
   if (process->id != FIRST_PROCESS_ID) {
     end_probe(process->id, status);
