@@ -7,8 +7,8 @@ const SILENCING = ["pause", "crash", "clog", "diskStall"];
 /** A driver's default `connectTimeoutMS`, which limits its monitoring too. */
 const MONITOR_TIMEOUT = seconds(10);
 
-const driverTimeout: ModelLimit<Options> = ({ options, faults, metrics }) => {
-  const isSilenced = faults.some(({ fault }) => SILENCING.includes(fault));
+const driverTimeout: ModelLimit<Options> = ({ options, faults, metrics, partitionsClients }) => {
+  const isSilenced = partitionsClients === true || faults.some(({ fault }) => SILENCING.includes(fault));
   // The timeout matters only if another member could serve the operation.
   const hasAlternative = (metrics["leader.changes"] ?? 0) > 1 || options.readPreference !== "primary";
   const waitedNs = metrics["unavailable.worstClientNs"] ?? 0;
@@ -16,7 +16,7 @@ const driverTimeout: ModelLimit<Options> = ({ options, faults, metrics }) => {
     return undefined;
   return (
     `the driver retries after \`retryAfter\` (${options.retryAfter / 1e6}ms); a real one has no socketTimeoutMS by ` +
-    "default, and can wait tens of seconds longer for a member that is frozen or has lost power"
+    "default, and can wait tens of seconds longer for a member that is frozen, partitioned or has lost power"
   );
 };
 

@@ -23,6 +23,8 @@ export interface FinishedRun<Options> {
   readonly keys: number;
   /** Whether `workload.network.fifo` is on. */
   readonly hasClientConnections: boolean;
+  /** Whether a partition names a client, which otherwise reaches every node. */
+  readonly partitionsClients?: boolean;
 }
 
 /** Returns a note for the report if the limit affects this run: what is left out, and what to do about it. */

@@ -1,4 +1,5 @@
 /** The limits of a protocol's model that affect a run. */
+import { hasEffect } from "../faults/kinds.ts";
 import type { FinishedRun } from "../protocol.ts";
 import type { RunResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
@@ -11,6 +12,9 @@ export function withNotes(result: RunResult, { protocol, world }: Scenario): Run
     endNs: result.virtualTimeNs,
     keys: world.workload.keys.count,
     hasClientConnections: world.workload.network.fifo,
+    partitionsClients: world.faults.some(
+      ({ kind, params }) => hasEffect(kind, "partition") && /"c\d+"|"clients"/.test(JSON.stringify(params)),
+    ),
   };
   const notes = (protocol.limits ?? []).flatMap((limit) => {
     try {
