@@ -17,6 +17,7 @@ export interface TestAftermath extends Partial<Oversights> {
   /** Those of them that failed, and whether one did so before the first fault. */
   readonly failures: { readonly count: number; readonly isBeforeFaults: boolean };
   readonly errors: readonly ProgramErrorResult[];
+  readonly untested: readonly UncheckedHarm[];
   readonly stall: Stall | undefined;
   /** The process of each crash that neither startup nor a fault explains. */
   readonly crashed: readonly string[];

@@ -7,7 +7,7 @@ import { Progress } from "../check/progress.ts";
 import { transactionModels } from "../check/transactional.ts";
 import type { Verdict, VerdictKind } from "../check/verdict.ts";
 import { formatInstant, formatTime } from "../explain/index.ts";
-import { Metrics, metricsJson } from "../metrics/index.ts";
+import { metricsJson, type Metrics } from "../metrics/index.ts";
 import type { RunEnd } from "../metrics/kinds/gaps.ts";
 import { ReplicationSampler } from "../metrics/replication.ts";
 import { TraceEncoder } from "../trace/encode.ts";
@@ -30,6 +30,7 @@ import { alertEvidence } from "./alert-evidence.ts";
 import { alertMoment, Monitor, type Rerun } from "./monitor.ts";
 import { heldBy, shownBy, shownByName } from "./node-views.ts";
 import { hasRealPrograms, OutputDigest } from "./output-digest.ts";
+import { expectsConvergence, metricsOf } from "./measured.ts";
 import { withNotes } from "./notes.ts";
 import { withoutMachine } from "./guard.ts";
 import { LevelVerdicts } from "./implied.ts";
@@ -40,13 +41,16 @@ import { Checksum, checksOnlyTest, expectationsOf, readsMetrics } from "./lean.t
 import type { Luck } from "../scenario/cluster/luck.ts";
 import "./places.ts";
 import { judgePromises } from "../scenario/protocol/promises.ts";
-import { nodesByPart } from "../scenario/random/item.ts";
 import { caveatsOf } from "../scenario/outcome/caveats.ts";
 import type { ExpectationResult, NotAsked, RunResult, ViolationResult } from "../scenario/outcome/result.ts";
 import { RESULT_REVISION } from "../scenario/outcome/result.ts";
 import type { Scenario, Stop } from "../scenario/scenario.ts";
 import { SometimesWatch } from "../scenario/outcome/sometimes.ts";
-import { missingHandlers, ServicesJudge } from "./services.ts";
+import { controlOf } from "./recovery/control.ts";
+import { overtimeOf, type RecoveryOvertime } from "./recovery/overtime.ts";
+import { withRecovery } from "./recovery/verdict.ts";
+import { missingHandlers } from "./services-warnings.ts";
+import { ServicesJudge } from "./services.ts";
 import { StopWatch } from "./stop.ts";
 import { uncheckedHarm, type Aftermath } from "./unchecked.ts";
 import { WipeWatch } from "./wipes.ts";
@@ -95,6 +99,8 @@ export interface RunOptions {
   readonly tracer?: WorldOptions["tracer"];
   /** True: a failure of services gets a `story`. Tracing their code makes the run slower. */
   readonly explains?: boolean | undefined;
+  /** Set in the run without faults that a failure of `recovers` is compared with. */
+  readonly isControl?: boolean | undefined;
 }
 
 export interface RunOutcome {
@@ -126,6 +132,7 @@ export class Run {
   readonly #sometimes: SometimesWatch | undefined;
   readonly #monitor: Monitor | undefined;
   readonly #services: ServicesJudge | undefined;
+  readonly #overtime: RecoveryOvertime | undefined;
   readonly #levels: LevelVerdicts;
   readonly #work: RunWork;
   readonly #wipes: WipeWatch | undefined;
@@ -167,7 +174,8 @@ export class Run {
     const optional = (sink: TraceSink | undefined): TraceSink[] => (sink === undefined ? [] : [sink]);
     const sinks = [...optional(this.#stop), this.#encoder, this.#metrics, ...optional(this.#history), this.#faults, this.#lastWrite, this.#progress, ...this.#work.sinks, ...optional(this.#sometimes), ...optional(this.#services), ...(this.#monitor?.sinks ?? []), ...(options.sinks ?? [])];
     this.#output = !isLean && options.host === undefined && hasRealPrograms(scenario) ? new OutputDigest() : undefined;
-    sinks.push(...optional(this.#wipes), ...optional(this.#output));
+    this.#overtime = overtimeOf(scenario, this.#faults, options.isControl === true);
+    sinks.push(...optional(this.#overtime), ...optional(this.#wipes), ...optional(this.#output));
     const { convergence, told } = convergenceOf(protocol, config.nodes.length, this.#drainedNs);
     this.#convergence = convergence;
     const isCompared = !isLean || options.findsHarm === true || asked.some(({ type }) => type === "converged");
@@ -175,6 +183,7 @@ export class Run {
     const onMeasure = (world: World): number => (isLean ? Infinity : this.#replication.sample(world.now, shownByName(world)));
     this.world = withoutMachine(() => new World(config, protocol, { sinks, ...watched, onSample: options.onSample, tracer: options.tracer ?? this.#services?.data, onMeasure, strict: options.strict !== false, createNode: options.host?.createNode, invariants: scenario.invariants === "on" }));
     this.world.supervisor.isSearching = options.isSearching === true && checksOnlyTest(scenario);
+    this.#overtime?.attach(this.world);
     checkShown(scenario, () => shownBy(this.world));
   }
 
@@ -260,7 +269,7 @@ export class Run {
   }
 
   get #ending(): Ending {
-    const settledNs = Math.max(this.scenario.world.workload.until + this.world.postponement.delayNs, this.#faults.lastEndNs);
+    const settledNs = Math.max(this.scenario.world.workload.until + this.world.supervisor.delayNs, this.#faults.lastEndNs);
     return { lasting: this.#faults.lasting, settledNs, endNs: this.world.now, isCutShort: !this.#isOver || this.#isStopped || this.world.stepper !== undefined };
   }
 
@@ -271,7 +280,7 @@ export class Run {
     const runsAlone = workload.clients === 0 && protocol.hasOwnLoad?.(options) === true;
     const servesClients = !runsAlone && (isProgram(protocol.client) || Object.keys(protocol.onRequest).length > 0);
     const isFaultActive = this.#faults.lasting.length > 0 || this.world.nodes.some(({ isHalted }) => isHalted) || this.#faults.lastEndNs === endNs;
-    return { endNs, workloadEndNs: Math.min(endNs, lastOperationNs(workload) + this.world.postponement.delayNs), isFaultActive, servesClients };
+    return { endNs, workloadEndNs: Math.min(endNs, lastOperationNs(workload) + this.world.supervisor.delayNs), isFaultActive, servesClients };
   }
 
   #judge(interrupted: boolean, notAskedAtEnd: readonly NotAsked[]): RunResult {
@@ -397,7 +406,7 @@ export class Run {
     const { expect, promised = [], stop, world } = this.scenario;
     if (this.#givenUp !== undefined) return { expectations: judgeGivenUp([...expect, ...promised.map(({ expectation }) => expectation)], facts), notAsked: [] };
     const own = judge(expect, facts);
-    if (this.#services !== undefined) return { expectations: this.#judgeServices(this.#services, own, facts), notAsked: [] };
+    if (this.#services !== undefined) return withRecovery(this.#judgeServices(this.#services, own, facts), this.#overtime && this.#services.recovery(this.#overtime, () => this.#succeedsWithoutFaults));
     const { clients } = world.workload;
     const stoppedBy = this.#isStopped ? stop?.event : undefined;
     const { results, notAsked } = judgePromises(promised, facts, { clients, lasting: this.#faults.lasting, settledNs, endNs: this.world.now, stoppedBy });
@@ -414,6 +423,14 @@ export class Run {
     const judged = this.scenario.expect.map((one, index) => [one, own[index] as ExpectationResult] as const);
     const unanswered = judgeAnswers(metrics, this.#metrics.tallies, judged, true);
     return unanswered === undefined ? all : [...all, unanswered];
+  }
+
+  get #succeedsWithoutFaults(): boolean {
+    if (this.#options.isControl === true) return false;
+    const control = new Run(controlOf(this.scenario), { lean: true, history: false, isSearching: true, isControl: true });
+    while (control.advance(Infinity));
+    control.finish();
+    return control.#overtime?.added.some(({ isOk }) => isOk) === true;
   }
 
   /** Its event has come, and it ended before its duration. */
@@ -461,23 +478,6 @@ export class Run {
   #violations(): ViolationResult[] {
     return this.world.watch.violations.map(({ invariant, time, nodes, message, event }) => ({ invariant, at: formatTime(time), atNs: time, nodes, message, event }));
   }
-}
-
-function metricsOf({ world: config, protocol, prices, monitoring }: Scenario, operationsOnly: boolean, skipsRoutine: boolean): Metrics {
-  const parts = operationsOnly ? {} : nodesByPart(protocol, config.nodes);
-  const numberOf = (node: string): number => config.nodes.indexOf(node);
-  return new Metrics({
-    nodes: config.nodes.length, names: config.nodes, clientNames: outsiders(config), clients: config.workload.clients, fromNs: config.workload.from, untilNs: config.workload.until, zones: config.zones, prices,
-    declared: operationsOnly ? undefined : protocol.metrics, refusals: protocol.refusals, durationNs: config.duration, hasPrograms: isProgram(protocol.client), ownOperations: ownOperationsOf(protocol),
-    outages: { minErrorRatio: monitoring?.minErrorRatio, slowNs: monitoring?.slo?.latencyNs },
-    partNodes: Object.fromEntries(Object.entries(parts).map(([part, own]) => [part, own.map(numberOf)])),
-    operationsOnly, skipsRoutine,
-  });
-}
-
-function expectsConvergence({ expect, sometimes = [] }: Scenario): boolean {
-  const metrics = [...expect.filter((one) => one.type === "metric"), ...sometimes.flatMap((one) => (one.type === "metrics" ? one.metrics : []))];
-  return expect.some(({ type }) => type === "converged") || metrics.some(({ metric }) => metric === "convergence.time");
 }
 
 const nameOf = (model: Scenario["model"]): string => (typeof model === "object" ? model.name : (model ?? ""));

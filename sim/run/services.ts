@@ -4,11 +4,12 @@ import { ClusterRecorder } from "../explain/cluster/recorder.ts";
 import { gistOf } from "../explain/free-text.ts";
 import { DataRecorder } from "../explain/data/recorder.ts";
 import { storyOf } from "../explain/data/story.ts";
-import { byCount, countOf, formatCount, formatDuration, formatInstant, listOf } from "../explain/index.ts";
+import { countOf, formatCount, formatDuration, formatInstant, listOf } from "../explain/index.ts";
 import type { MetricValues } from "../metrics/index.ts";
 import type { TestStage, UserError } from "../runtime/process.ts";
-import type { ExpectationResult, FaultResult, RunResult } from "../scenario/outcome/result.ts";
+import type { ExpectationResult, FaultResult, NotAsked, RunResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
+import type { ServiceConfig } from "../scenario/services/config.ts";
 import { plainText } from "../scenario/services/describe.ts";
 import type {
   LogLine,
@@ -23,23 +24,27 @@ import type { TimedNote } from "../world/node/supervisor.ts";
 import { judgeRecords, namedAssertions, warningsOfRecords } from "./assertions.ts";
 import { clusterAccount, mayHaveAccount, type Verdicts } from "./cluster-account.ts";
 import { MAX_LINE_LENGTH, placeIn, summaryOf } from "./error-summary.ts";
-import { exitText, failedRestartText } from "./findings.ts";
 import { FinalReads } from "./final-reads.ts";
-import { adviceOnPorts, defaultsThatMattered, judgeJobs } from "./programs.ts";
+import { judgeJobs } from "./programs.ts";
 import { Lifetimes } from "./lifetimes.ts";
 import type { TestAftermath } from "./oversights.ts";
 import { defectsIn, programErrorsOf, withFirstDefect } from "./program-errors.ts";
+import type { RecoveryOvertime } from "./recovery/overtime.ts";
+import { judgeRecovery } from "./recovery/verdict.ts";
+import { notesOf, warningsOf, type NoteOf } from "./services-warnings.ts";
 import { statementsOf } from "./statements.ts";
 import { commonErrors, TestCalls, type Call } from "./test-calls.ts";
 import { failsRun, judgeCommands, warningsOfCommands, type CommandsRun, type Rerun } from "./test-commands.ts";
+import { Traffic } from "./traffic.ts";
+import { judgeMissingResults, untestedIn } from "./untested.ts";
 
-type NoteOf<Type extends TimedNote["type"]> = Extract<TimedNote, { readonly type: Type }>;
 type Failed = NoteOf<"failed">;
 
 const LOG_LINES = 10;
-const MAX_WARNINGS = 3;
 /** For the error that makes a run unknown. Only a whole page in a message is longer. */
 const FULL_LENGTH = 4_000;
+const SLOW_RECOVERY =
+  " A fault excuses failures for only 2s. To increase that, and wait for a recovery, add `expect: { recovers: true }`.";
 const HOW_TO_ASSERT = "Use `node:assert` or vitest's `expect`";
 
 /** The result of a part of the test that has not failed. `passed` and the evidence's gap are sentences. */
@@ -53,16 +58,6 @@ function commonestError(calls: readonly Call[]): string {
   const hung = calls.filter(({ outcome }) => outcome === "pending").length;
   const threw = error === undefined ? "" : ` ${countOf(error.count, "call")} threw ${summaryOf(error, FULL_LENGTH)}.`;
   return `${threw}${hung === 0 ? "" : ` ${countOf(hung, "call")} never returned.`}`;
-}
-
-export function missingHandlers(notes: readonly TimedNote[]): string[] {
-  const unserved = notes.filter((note) => note.type === "unserved");
-  return [...new Set(unserved.map(({ operation }) => operation))].map((operation) => {
-    const nodes = unserved.filter((note) => note.operation === operation).map(({ node }) => node);
-    const have = byCount(nodes.length, "has", "have");
-    const cure = "Clients choose among all nodes; for programs that differ, use `services`";
-    return `${listOf(nodes)} ${have} no handler for \`${operation}\`, so its requests there got no reply. ${cure}`;
-  });
 }
 
 export class ServicesJudge implements TraceSink {
@@ -84,6 +79,8 @@ export class ServicesJudge implements TraceSink {
   /** No call of `client` succeeded, so an ordinary error in `check` shows nothing new. */
   #wasUnreachable = false;
   readonly #lifetimes: Lifetimes;
+  readonly #traffic: Traffic;
+  #faults: readonly FaultResult[] = [];
   #calls = new TestCalls([], [], []);
   #delayNs = 0;
   #errors: readonly ProgramErrorResult[] = [];
@@ -96,6 +93,7 @@ export class ServicesJudge implements TraceSink {
     if (explains) this.data = new DataRecorder(names);
     if (mayHaveAccount(scenario)) this.#cluster = new ClusterRecorder(names, scenario.world.workload.clients);
     this.finalReads = scenario.world.workload.servers && new FinalReads(scenario);
+    this.#traffic = new Traffic(scenario);
     this.#lifetimes = new Lifetimes(scenario.world.nodes.length);
   }
 
@@ -103,6 +101,7 @@ export class ServicesJudge implements TraceSink {
     if (event.time > this.#nowNs) this.#keepLines();
     this.#nowNs = event.time;
     this.#lifetimes.event(event);
+    this.#traffic.event(event);
     this.finalReads?.event(event);
     this.data?.event(event);
     this.#cluster?.event(event);
@@ -118,10 +117,10 @@ export class ServicesJudge implements TraceSink {
           ? { fromNs, untilNs: fromNs + timeoutNs, outcome: "error", error: { message: "a timeout", stack: "" } }
           : { fromNs, untilNs: atNs, outcome, error, ignoredStatus, hasReturnedFalse },
     );
-    this.#calls = new TestCalls(calls, faults, this.#lifetimes.downtimes);
+    this.#calls = new TestCalls(calls, faults, this.#lifetimes.downtimes, this.#waitsForRecovery);
+    this.#faults = faults;
     this.#delayNs = delayNs;
-    const services = this.#scenario.deployment?.services ?? [];
-    this.#errors = programErrorsOf(this.#allNotes(), services, (ns) => this.#calls.isCalmAt(ns));
+    this.#errors = programErrorsOf(this.#allNotes(), this.#services, (ns) => this.#calls.isCalmAt(ns));
   }
 
   annotation(annotation: Annotation): void {
@@ -140,7 +139,26 @@ export class ServicesJudge implements TraceSink {
   }
 
   #notes<Type extends TimedNote["type"]>(type: Type): NoteOf<Type>[] {
-    return this.#allNotes().filter((note): note is NoteOf<Type> => note.type === type);
+    return notesOf(this.#allNotes(), type);
+  }
+
+  get #services(): readonly ServiceConfig[] {
+    return this.#scenario.deployment?.services ?? [];
+  }
+
+  get #waitsForRecovery(): boolean {
+    return this.#scenario.deployment?.recoversWithinNs !== undefined;
+  }
+
+  recovery(overtime: RecoveryOvertime, succeedsWithoutFaults: () => boolean): ExpectationResult | NotAsked {
+    const errorsSince = (ns: number): string => commonestError(this.#calls.all.filter(({ fromNs }) => fromNs >= ns));
+    const run = {
+      faults: this.#faults,
+      services: this.#services,
+      links: this.#traffic.links,
+      failedRestarts: this.#failedRestarts,
+    };
+    return judgeRecovery({ ...run, overtime, errorsSince, succeedsWithoutFaults });
   }
 
   get crashes(): number {
@@ -209,6 +227,9 @@ export class ServicesJudge implements TraceSink {
     this.#wasUnreachable = (metrics["operations.invoked"] ?? 0) > 0 && metrics["operations.ok"] === 0;
     const jobs = judgeJobs(this.#allNotes(), summaryOf);
     if (jobs.length > 0) return jobs;
+    const unread =
+      own.some(({ verdict }) => verdict === "fail") && judgeMissingResults(this.#allNotes(), this.#calls.firstFaultNs);
+    if (unread) return [unread];
     const test = this.#judgeTest(metrics["operations.invoked"] ?? 0, metrics["operations.ok"] ?? 0);
     return [
       ...this.#judgeStartup(),
@@ -241,6 +262,12 @@ export class ServicesJudge implements TraceSink {
       calls,
       failures,
       errors: this.#errors,
+      untested: untestedIn({
+        notes: this.#allNotes(),
+        traffic: this.#traffic,
+        faults: this.#faults,
+        services: this.#services,
+      }),
       stall: this.#calls.stall,
       crashed: crashes.map(({ node }) => node),
       unableToStart: this.#failedRestarts.map(({ node }) => node),
@@ -355,7 +382,7 @@ export class ServicesJudge implements TraceSink {
     if (succeeded === 0) return `0 of ${countOf(invoked, "call")} succeeded.${commonestError(all)}`;
     if (!failMostlyWithoutFault) return undefined;
     const share = `${formatCount(failures.length)} of the ${countOf(faultFree.length, "call")}`;
-    return `${share} that ran while no fault was active failed.${commonestError(failures)}`;
+    return `${share} that ran while no fault was active failed.${commonestError(failures)}${this.#waitsForRecovery || !this.#calls.mayRecoverSlowly ? "" : SLOW_RECOVERY}`;
   }
 
   #judgeCheck(): ExpectationResult {
@@ -413,56 +440,10 @@ export class ServicesJudge implements TraceSink {
       : [weighed("always", { count, noun: "assertion" }, `It held in ${countOf(count, "call")}.`)];
   }
 
-  get #earlyErrors(): ReturnType<typeof commonErrors> {
-    return commonErrors(this.#calls.all.filter(({ untilNs }) => untilNs < this.#calls.firstFaultNs));
-  }
-
   warnings(): string[] {
-    const failedRestarts = this.#failedRestarts;
-    const crashes = this.#exits.filter(
-      ({ isCrash, node }) => isCrash && !failedRestarts.some((one) => one.node === node),
-    );
-    const [crash] = crashes;
-    const uncaught = this.#notes("uncaught");
-    const caught = this.#caught;
-    const early = this.#calls.failMostlyWithoutFault ? [] : this.#earlyErrors;
-    const earlyCount = early.reduce((sum, { count }) => sum + count, 0);
-    // The history has the timeouts of `operations`.
-    const hung = this.finalReads === undefined ? (this.#unfinished("client")?.count ?? 0) : 0;
-    const unsettled = this.#notes("unsettled").map(
-      ({ count, place, node, sinceNs }) =>
-        `${countOf(count, "promise")} created at ${place} never settled (on ${node}, since ${formatInstant(sinceNs)})`,
-    );
-    const unready = this.#notes("unready");
-    const late = listOf(unready.map(({ node }) => node));
-    const state = `${byCount(unready.length, "was", "were")} still down or not listening`;
-    return [
-      ...failedRestarts.slice(0, MAX_WARNINGS).map(failedRestartText),
-      ...unready
-        .slice(0, 1)
-        .map(({ atNs }) => `${late} ${state} at ${formatInstant(atNs)}, so the test stopped waiting`),
-      ...(crash === undefined
-        ? []
-        : [`${countOf(crashes.length, "process crash")}; first, ${crash.node} ${exitText(crash)}`]),
-      ...uncaught
-        .slice(0, 1)
-        .map((one) => `the test did not catch ${countOf(uncaught.length, "error")}; first, ${summaryOf(one)}`),
-      ...this.#notes("leaderless").map(
-        ({ error }) => `\`leader\` never returned an instance${error ? `; last, it threw ${summaryOf(error)}` : ""}`,
-      ),
-      ...caught
-        .slice(0, 1)
-        .map((one) => `the test caught ${countOf(caught.length, "failed assertion")}; first, ${summaryOf(one)}`),
-      ...early
-        .slice(0, 1)
-        .map((one) => `${countOf(earlyCount, "call")} failed before any fault; most often, ${summaryOf(one)}`),
-      ...(hung === 0 ? [] : [`${countOf(hung, "call")} of \`client\` never returned`]),
-      ...unsettled.slice(0, MAX_WARNINGS),
-      ...adviceOnPorts(this.#allNotes()).slice(0, MAX_WARNINGS),
-      ...defaultsThatMattered(this.#allNotes()),
-      ...warningsOfCommands(this.#run),
-      ...warningsOfRecords(this.#allNotes()),
-    ];
+    const [notes, calls, hasOperations] = [this.#allNotes(), this.#calls, this.finalReads !== undefined];
+    const own = warningsOf({ notes, calls, hasOperations, exits: this.#exits, failedRestarts: this.#failedRestarts });
+    return [...own, ...warningsOfCommands(this.#run), ...warningsOfRecords(notes)];
   }
 
   notes(): Pick<RunResult, "notes"> {

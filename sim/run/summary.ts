@@ -223,6 +223,7 @@ function endingOf({ kind, message }: Subject, result: RunResult): string {
 
 const CHECKS = new Map([
   ["converged", "The replicas do not converge"],
+  ["recovers", "The services never recover"],
   ["progress", "The system stops making progress"],
   ...["setup", "client", "check", "always"].map((name) => [name, `The test fails in “${name}”`] as const),
 ]);

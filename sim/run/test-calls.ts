@@ -45,16 +45,29 @@ export class TestCalls {
   readonly faultFree: readonly Call[];
   readonly firstFaultNs: number;
   readonly #faults: readonly Span[];
+  /** Until when a fault that ends at this time explains failures. */
+  readonly #recoveredNs: (untilNs: number) => number;
 
-  /** `downtimes`: when processes were down, for any reason. */
-  constructor(all: readonly Call[], faults: readonly FaultResult[], downtimes: readonly Span[]) {
+  /**
+   * `downtimes`: when processes were down, for any reason.
+   * `waitsForRecovery`: `recovers` judges how long a recovery takes, so a fault explains all until a call succeeds again.
+   */
+  constructor(
+    all: readonly Call[],
+    faults: readonly FaultResult[],
+    downtimes: readonly Span[],
+    waitsForRecovery = false,
+  ) {
     this.all = all;
     this.#faults = faults
       .filter(({ did, fault }) => did && fault !== "heal")
       .map(({ fault, fromNs, untilNs }) => ({ fromNs, untilNs: untilNs ?? (stays(fault) ? Infinity : fromNs) }));
     this.firstFaultNs = this.#faults[0]?.fromNs ?? Infinity;
+    const successesNs = all.flatMap(({ outcome, fromNs }) => (outcome === "ok" ? fromNs : [])).sort((a, b) => a - b);
+    this.#recoveredNs = (untilNs) =>
+      Math.max(untilNs + RECOVERY_NS, waitsForRecovery ? (successesNs.find((ns) => ns >= untilNs) ?? 0) - 1 : 0);
     const disturbances = [...this.#faults, ...downtimes.filter(({ fromNs }) => fromNs >= this.firstFaultNs)].map(
-      ({ fromNs, untilNs }) => ({ fromNs, untilNs: untilNs + RECOVERY_NS }),
+      ({ fromNs, untilNs }) => ({ fromNs, untilNs: this.#recoveredNs(untilNs) }),
     );
     this.faultFree = all.filter((call) => !disturbances.some((one) => overlap(call, one)));
   }
@@ -66,7 +79,7 @@ export class TestCalls {
 
   /** Whether the workload had begun at this time, and no fault was active or had just ended. */
   isCalmAt(ns: number): boolean {
-    const isExplained = this.#faults.some(({ fromNs, untilNs }) => fromNs <= ns && ns <= untilNs + RECOVERY_NS);
+    const isExplained = this.#faults.some(({ fromNs, untilNs }) => fromNs <= ns && ns <= this.#recoveredNs(untilNs));
     return !isExplained && (this.all.length === 0 || this.all.some(({ fromNs }) => fromNs <= ns));
   }
 
@@ -77,6 +90,11 @@ export class TestCalls {
   get failMostlyWithoutFault(): boolean {
     const { length } = this.faultFreeFailures;
     return length > this.faultFree.length / 2 && (length >= MIN_FAILURES || this.#faults.length === 0);
+  }
+
+  /** Whether all failures without a fault came after one. */
+  get mayRecoverSlowly(): boolean {
+    return this.faultFreeFailures.every(({ fromNs }) => fromNs >= this.firstFaultNs);
   }
 
   /** The failures that no fault explains. */

@@ -92,7 +92,7 @@ function harmToServices(test: TestAftermath, run: Aftermath): UncheckedHarm[] {
   const isCovered = expects(run, "availability", "operations.fail", "unavailable.total");
   const failed = failedCalls(test).filter(({ name }) => !isCovered && !expects(run, name));
   const defects = expects(run, DEFECTS) ? [] : uncheckedDefects(test.errors);
-  return [...defects, ...oversights(test), ...crashes(test, run), ...failed];
+  return [...defects, ...oversights(test), ...test.untested, ...crashes(test, run), ...failed];
 }
 
 function crashes({ crashed, unableToStart }: TestAftermath, run: Aftermath): UncheckedHarm[] {

@@ -38,9 +38,9 @@ export const PROMOTE = "(promote)";
 export interface Orchestrator {
   /** Virtual time in nanoseconds, which no clock skew affects. */
   readonly now: number;
-  /** How much later than in the scenario the workload, the faults and the end are, because `setup` ended late. */
+  /** How much later than in the scenario the workload, the faults and the end are, because `setup` ended late or a recovery took time. */
   readonly delayNs: number;
-  /** True while a fault that will end, a graceful stop or a deploy is in progress. */
+  /** True while a fault that will end, a graceful stop or a deploy is in progress, or the run waits for a recovery. */
   readonly hasActiveFaults: boolean;
   /**
    * The client's operation that the running handler serves, if any. A handler that continues earlier work, such as a
@@ -196,6 +196,10 @@ export type ProcessNote = { readonly node: string } & (
       /** Of `operations`: its number, and the instance that it went to. */
       readonly operation?: number | undefined;
       readonly target?: string | undefined;
+      /** Also of those: its kind, whether the test sent no data during it, and whether it returned undefined. */
+      readonly f?: string | undefined;
+      readonly isSilent?: boolean | undefined;
+      readonly hasNoResult?: boolean | undefined;
       /** Set if the test's code mentions them: the call's `iteration`, and its first random numbers. */
       readonly iteration?: number | undefined;
       readonly random?: readonly number[] | undefined;

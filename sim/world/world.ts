@@ -168,7 +168,7 @@ export class World {
 
   /** When the scenario's duration is over. */
   get endNs(): number {
-    return this.config.duration + this.postponement.extensionNs;
+    return this.config.duration + this.postponement.extensionNs + this.supervisor.overtimeNs;
   }
 
   /** The time of the next event in the queue; Infinity if there is none. */
@@ -428,7 +428,7 @@ export class World {
       case "settle":
         return this.#settle();
       case "lastLook":
-        return this.postponement.holds(event) ? undefined : this.#lookAtAll();
+        return this.supervisor.defers(event) ? undefined : this.#lookAtAll();
       default:
         return this.#dispatchToClient(event);
     }

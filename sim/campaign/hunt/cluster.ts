@@ -42,12 +42,18 @@ const TIMESCALES_MS = [300, 1_000, 1_000, 2_000, 2_000, 4_000, 8_000];
 const MIN_TIMESCALES = 4;
 const MAX_ATTEMPTS = 8;
 
-/** Undefined unless the scenario has a cluster. `scenario` is the user's, without random faults. */
-export function clusterPlan({ deployment, world, expect }: Scenario): ClusterPlan | undefined {
+/**
+ * Undefined unless the scenario has a cluster. `scenario` is the user's, without random faults.
+ * `workload` is that of the hunt's runs, which may have several rounds.
+ */
+export function clusterPlan(
+  { deployment, world, expect }: Scenario,
+  workload = world.workload,
+): ClusterPlan | undefined {
   const { instances = [], hasLeader = false, hasPrimary = false } = deployment?.cluster ?? {};
   const service = deployment?.services.find((one) => one.instances.includes(instances[0] as string));
   if (service === undefined || instances.length < 2) return undefined;
-  const { from, until, clients } = world.workload;
+  const { from, until, clients } = workload;
   const calmNs = expect.flatMap((one) => (one.type === "progress" ? [one.within] : []))[0] ?? (until - from) / 5;
   return {
     instances,

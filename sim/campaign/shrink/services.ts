@@ -5,6 +5,7 @@
 import { isReadOnly } from "../../metrics/operations.ts";
 import { isLevel } from "../../scenario/format/index.ts";
 import { commandsOf } from "../../scenario/services/test-commands.ts";
+import { RECOVERS } from "../../scenario/services/config.ts";
 import { scenarioFrom } from "./candidate.ts";
 import { shrinkCluster } from "./cluster.ts";
 import { fewerClients, scripted } from "./cut.ts";
@@ -74,7 +75,7 @@ class Cuts {
   }
 
   /** Without the calls and faults that start at `endNs` or later. Up to then the run is unchanged. */
-  #before(data: ScenarioData, endNs: number): ScenarioData {
+  before(data: ScenarioData, endNs: number): ScenarioData {
     const faults = faultsOf(data).filter((fault) => startOf(fault) < endNs);
     const cut = withFaults(
       data,
@@ -94,11 +95,11 @@ class Cuts {
     const inDoubt = (): number => evidence?.calls.filter(({ fromNs }) => fromNs >= low && fromNs < high).length ?? 0;
     let [low, high] = [0, roundUp(Math.min(failedNs, settledNs(search.data)))];
     const isUseful = slack < 0 || high < settledNs(search.data);
-    if (isUseful && !(await search.accepts(this.#before(search.data, high)))) high = roundUp(settledNs(search.data));
+    if (isUseful && !(await search.accepts(this.before(search.data, high)))) high = roundUp(settledNs(search.data));
     while (high - low > STEP_NS && inDoubt() > slack && !search.isOver) {
       const middle = middleOf(low, high);
-      search.prefetch(() => [middle, middleOf(middle, high)].map((endNs) => this.#before(search.data, endNs)));
-      if (await search.accepts(this.#before(search.data, middle))) high = middle;
+      search.prefetch(() => [middle, middleOf(middle, high)].map((endNs) => this.before(search.data, endNs)));
+      if (await search.accepts(this.before(search.data, middle))) high = middle;
       else low = middle;
     }
   }
@@ -291,10 +292,36 @@ async function searchForCalls(bench: Bench, timed: Bench, cuts: Cuts, focus: Foc
   }
 }
 
+/** The workload stays as it is, because the calls after it take its pace. It only ends sooner. */
+async function shrinkStall(bench: Bench, cuts: Cuts): Promise<void> {
+  const { search } = bench;
+  const timed: Bench = { ...bench, observe: (data) => withoutDelay(bench.observe(data)), seeds: 1 };
+  const earlierEnd: Pass = async () => {
+    const stalledNs = timed.observe(search.data)?.failedNs ?? Infinity;
+    if (stalledNs < untilOf(search.data)) await search.accepts(cuts.before(search.data, roundUp(stalledNs) + LEAD_NS));
+  };
+  const fewerFaults: Pass = () => cuts.fewerFaults();
+  const passes = [earlierEnd, fewerFaults, singleStrikes, explicitFaults, fewerFaults, plainerShutdowns, fewerVictims];
+  for (const pass of [...passes, () => cuts.shorterFaults(), earlierEnd, rounderTimes, inOrder, plainerLists])
+    if (!search.isOver) await pass(timed);
+}
+
+/** The calls that wait for a recovery would only lengthen any other failure. */
+function withoutRecovery(data: ScenarioData): ScenarioData {
+  const expect = without((data["expect"] ?? {}) as Fields, RECOVERS);
+  return Object.keys(expect).length === 0 ? without(data, "expect") : { ...data, expect };
+}
+
 export async function shrinkServices(bench: Bench, failed: string): Promise<Limit | undefined> {
   const { search } = bench;
   const quietNs = Math.max(0, durationOf(search.data) - settledNs(search.data));
   const short = new Cuts(bench, Math.min(quietNs, 5_000 * MS));
+  if (failed === RECOVERS) {
+    await search.accepts(without(search.data, "sometimes", "question", "incident", "cost", "experiment"));
+    await shrinkStall(bench, new Cuts(bench, quietNs));
+    return search.limit;
+  }
+  if (RECOVERS in Object(search.data["expect"])) await search.accepts(withoutRecovery(search.data));
   // A consistency level may or may not need the final reads to fail.
   const needsEnd = isLevel(failed)
     ? !(await search.accepts(short.fitted(search.data)))

@@ -4,6 +4,7 @@ import { asOverrides, unmetBy, type Unmet } from "../../campaign/audit/audit.ts"
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 import { clusterPlan } from "../../campaign/hunt/cluster.ts";
 import { assumeBootFilesSynced, putUnderRandomFaults } from "../../campaign/hunt/storm.ts";
+import { expectRecovery } from "../../campaign/hunt/recovers.ts";
 import { variationsOf } from "../../campaign/hunt/variation.ts";
 import { commonScenario, type Registry } from "../../campaign/jobs/run-job.ts";
 import type { Mutant } from "../../protocol.ts";
@@ -70,6 +71,7 @@ export async function planHunt(name: string, target: HuntTarget): Promise<Planne
   if (rounds > 1 && target.rounds === undefined)
     target.say?.(`note: booting is slow, so each run has ${rounds} rounds of the workload; --rounds changes that`);
   const leftOut = scenario.random === undefined ? putUnderRandomFaults(document, scenario) : [];
+  expectRecovery(document, scenario);
   const unmet = lackOf(scenario, registry);
   const given: CampaignPlan = {
     text: document.text,
@@ -85,7 +87,7 @@ export async function planHunt(name: string, target: HuntTarget): Promise<Planne
   const { plan: asking, notAsked } = askingForPromises(given, scenario, registry);
   // What the runs have in common is told of them all.
   const first = firstScenario(asking, firstSeed, registry);
-  const cluster = scenario.random === undefined ? clusterPlan(scenario) : undefined;
+  const cluster = scenario.random === undefined ? clusterPlan(scenario, first.world.workload) : undefined;
   const plan = { ...asking, ...(cluster === undefined ? { varied: variationsOf(asking, first) } : { cluster }) };
   const mutant = scenario.mutant === undefined ? "" : `-${slugOf(scenario.mutant)}`;
   const slug = `${loaded.slug ?? slugOf(scenario.name)}${mutant}`;

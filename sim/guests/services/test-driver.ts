@@ -26,6 +26,8 @@ interface Call {
   readonly startedNs: number;
   /** `node` is set if the test exports `operations`. */
   readonly operation?: Operation & { readonly node?: string };
+  /** How many messages with data the test had sent before it. */
+  readonly sentBefore?: number | undefined;
   readonly iteration?: number;
   readonly random?: number[];
 }
@@ -95,7 +97,7 @@ export class TestDriver {
       operation.node === undefined
         ? { id: Number(ctx.self.slice(1)), iteration }
         : { ...operation, client: ctx.self, attempt: 1, timeoutMs };
-    const call = { stage: "client", machine: ctx.self, operation, iteration } as const;
+    const call = { stage: "client", machine: ctx.self, operation, iteration, sentBefore: this.#process?.sent } as const;
     this.#enter(ctx, () => this.#call({ ...call, random: [...random] }, argument));
   }
 
@@ -219,14 +221,23 @@ export class TestDriver {
   }
 
   #noteCall(
-    { machine, startedNs, operation, iteration, random = [] }: Call,
+    { machine, startedNs, operation, iteration, sentBefore, random = [] }: Call,
     outcome: CallOutcome,
-    { error, ignoredStatus, hasReturnedFalse }: TestOutcome = {},
+    { error, ignoredStatus, hasReturnedFalse, result, refusal }: TestOutcome = {},
   ): void {
     const { workspace, options } = this.#run;
     const { usesIteration, usesRandom } = factsOf(workspace.testProgram(options.deployment.test as string));
     const inputs = { ...(usesIteration && { iteration }), ...(usesRandom && random.length > 0 && { random }) };
-    const chosen = { operation: operation?.operation, target: operation?.node, hasReturnedFalse, ...inputs };
+    const [isSilent, hasNoResult] = [sentBefore === this.#process?.sent, result === undefined];
+    const ofOperation = operation?.node !== undefined &&
+      refusal === undefined && { f: operation.f, isSilent, hasNoResult };
+    const chosen = {
+      operation: operation?.operation,
+      target: operation?.node,
+      hasReturnedFalse,
+      ...ofOperation,
+      ...inputs,
+    };
     this.#orchestrator.note({ type: "call", node: machine, startedNs, outcome, error, ignoredStatus, ...chosen });
   }
 

@@ -29,6 +29,9 @@ export const CONVERGED_WITHIN = seconds(1);
 /** `progress: true` means within this time. */
 export const PROGRESS_WITHIN = seconds(5);
 
+/** `recovers: true` means within this time. Load balancers and clients with backoff take tens of seconds. */
+export const RECOVERS_WITHIN = seconds(60);
+
 /** `kAtomic(2)`, `boundedStaleness(1s)` */
 const ofLevel: FileShape = { type: "boolean", summary: "A read returns one of the last k values (kAtomic), or a value overwritten at most that long before the read began (boundedStaleness). Use false to expect a violation." };
 
@@ -63,6 +66,16 @@ export function expect(protocol: AnyProtocol | undefined): FieldsShape {
       required: ["within"],
     },
     summary: "Every client completes operations again after the last temporary fault. true means { within: 5s }; false expects a stall.",
+  };
+  fields["recovers"] = {
+    type: "either",
+    scalar: { type: "switch", words: ["off"] },
+    map: {
+      type: "fields",
+      fields: { within: { type: "duration", min: 1, max: seconds(3_600), summary: "The limit, counted from the end of the last fault." } },
+      required: ["within"],
+    },
+    summary: "For services: the workload goes on while its calls fail after the last fault, and the run fails if they still do after the limit. true means { within: 60s }. A hunt adds it, unless it is off.",
   };
   const ofMetrics = metricFields(protocol);
   return {

@@ -8,7 +8,7 @@ import type { Comparison } from "../reading/leaves.ts";
 import type { Reader } from "../reading/reader.ts";
 import { knownModel } from "../protocol/own-model.ts";
 import type { Expectation } from "../scenario.ts";
-import { SERVICES } from "../services/config.ts";
+import { RECOVERS, SERVICES } from "../services/config.ts";
 import { modelOfHistory, transactionsOf } from "../workload/transactions.ts";
 
 const NO_OPERATIONS = "the scenario has no `test` that exports `operations`";
@@ -21,6 +21,10 @@ export function checkExpect(file: ScenarioFile, protocol: AnyProtocol, reader: R
     const why = whyNotJudged(level, protocol, modelOfHistory(file, protocol));
     if (why !== undefined) reader.report(reader.spotOf(`expect.${level}`), why, cureFor(level, protocol));
   }
+  const recovers = file.expect?.[RECOVERS] as unknown;
+  if (recovers === false) reader.report(reader.spotOf(`expect.${RECOVERS}`), "`recovers` cannot be false", "to skip it in a hunt, write `off`");
+  else if (recovers !== undefined && reader.keyAt("test") === undefined)
+    reader.report(reader.spotOf(`expect.${RECOVERS}`), "`recovers` requires `services` and a `test`", "a protocol has `progress` instead");
   const hasFinalReads = file.deployment?.cluster?.hasOperations === true;
   if (file.expect?.["converged"] !== undefined && !hasFinalReads && protocol.replicated === undefined && comparedParts(protocol).length === 0) {
     const lack = file.deployment ? NO_OPERATIONS : `the protocol ${protocol.name} declares no \`replicated\` state`;
@@ -57,7 +61,8 @@ export function expectations(file: ScenarioFile, reader: Reader): Expectation[] 
 }
 
 function expectation(name: string, value: unknown): Expectation | undefined {
-  if (value === "off") return undefined;
+  // The deployment has its limit, because it changes the run.
+  if (value === "off" || name === RECOVERS) return undefined;
   if (name === "invariants") return { type: "invariants", holds: value as boolean };
   if (isLevel(name)) return { type: "consistency", level: name, holds: value as boolean };
   const usual = name === "converged" ? CONVERGED_WITHIN : PROGRESS_WITHIN;

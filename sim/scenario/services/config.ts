@@ -103,6 +103,9 @@ export interface Replication {
   readonly replicaHost: string | undefined;
 }
 
+/** The expectation that calls succeed again after the last fault. */
+export const RECOVERS = "recovers";
+
 /** The metric that counts fatal signals, failed assertions and the like inside programs. */
 export const DEFECTS = "process.defects";
 
@@ -115,6 +118,8 @@ export interface Deployment {
   /** The entry files that `deploy` faults install. */
   readonly releases: readonly string[];
   readonly cluster?: Cluster | undefined;
+  /** The limit of `expect.recovers`. */
+  readonly recoversWithinNs?: number | undefined;
   /** The commands that they install. */
   readonly commandReleases?: readonly string[];
   /** The images that they install. */

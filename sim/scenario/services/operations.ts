@@ -16,6 +16,7 @@ import { canBeLookedAt, finalDrains } from "../workload/final.ts";
 import { clientsOf, convergedWithin, READING } from "../workload/workload.ts";
 import { CALL, interfaceOf, loaderOf, TEST_INTERFACE, type Cluster, type TestInterface } from "./config.ts";
 import type { ServiceConfig } from "./config.ts";
+import { withRecoveryLimit } from "./recovers.ts";
 import { hasPrimary, isSentinel } from "./replication.ts";
 
 /** Each run of a hunt is parsed, so the adapted protocols are shared. */
@@ -88,7 +89,8 @@ const modelNames = (): string[] => Object.keys({ ...models, ...transactionModels
 const isModel = (name: string | undefined): boolean => modelNames().includes(name ?? "");
 
 /** The file with its cluster, and with final reads unless it has no time for them. */
-export function withOperations(file: ScenarioFile, protocol: AnyProtocol | undefined, reader: Reader): ScenarioFile {
+export function withOperations(given: ScenarioFile, protocol: AnyProtocol | undefined, reader: Reader): ScenarioFile {
+  const file = withRecoveryLimit(given);
   const { deployment } = file;
   const key = reader.keyAt("workload.service");
   if (reader.keyAt("services") === undefined && key !== undefined) reader.report(key, "`service` requires `services`");

@@ -38,9 +38,18 @@ export interface Rollout {
   readonly intervalNs: number;
 }
 
+/** Prolongs a run after its workload and its faults. `check`, the final reads and the end wait for it. */
+export interface Overtime {
+  readonly isHolding: boolean;
+  readonly addedNs: number;
+  /** Returns the time until the next tick, or undefined once it is over. */
+  onTick(): number | undefined;
+}
+
 export type SupervisorEvent = { readonly type: "supervise"; readonly fault: number; readonly cause: number } & (
   | { readonly step: "restart"; readonly node: number }
   | { readonly step: "kill"; readonly node: number; readonly incarnation: number }
+  | { readonly step: "overtime" }
   | { readonly step: "deploy"; readonly rollout: Rollout }
 );
 
@@ -67,6 +76,7 @@ export class Supervisor implements Orchestrator {
   #rollouts = 0;
   #hasWorkload = true;
   #hasArrivals = false;
+  #overtime: Overtime | undefined;
 
   constructor(world: SupervisorWorld, tracer?: CodeTracer) {
     this.tracer = tracer;
@@ -78,10 +88,31 @@ export class Supervisor implements Orchestrator {
   }
 
   get delayNs(): number {
-    return this.#world.postponement.delayNs;
+    return this.#world.postponement.delayNs + (this.#overtime?.addedNs ?? 0);
   }
 
   get hasActiveFaults(): boolean {
+    return this.hasUnendedFaults || this.#overtime?.isHolding === true;
+  }
+
+  /** `fromNs` is one of the scenario's times. */
+  prolongBy(overtime: Overtime, fromNs: number): void {
+    this.#overtime = overtime;
+    this.#world.postponement.plan(fromNs, { type: "supervise", step: "overtime", fault: -1, cause: -1 });
+  }
+
+  /** Whether the final reads must wait. They then keep their distance from the end of the run. */
+  defers(event: Extract<WorldEvent, { readonly type: "lastLook" }>): boolean {
+    if (this.#overtime === undefined || this.#world.postponement.isWaiting)
+      return this.#world.postponement.holds(event);
+    const waitNs = this.#overtime.isHolding
+      ? POLL_NS
+      : (this.#world.config.workload.final?.at ?? 0) + this.delayNs - this.now;
+    if (waitNs > 0) this.#world.schedule(waitNs, event);
+    return waitNs > 0;
+  }
+
+  get hasUnendedFaults(): boolean {
     const isAnyStopping = [...this.#signalled].some((node) => this.#world.simulated(node).isStopping);
     return this.#rollouts > 0 || isAnyStopping || this.#world.schedules.isAnyEnding;
   }
@@ -196,6 +227,10 @@ export class Supervisor implements Orchestrator {
 
   onEvent(event: SupervisorEvent): void {
     const { fault, cause } = event;
+    if (event.step === "overtime") {
+      const afterNs = this.#world.postponement.holds(event) ? undefined : this.#overtime?.onTick();
+      return afterNs === undefined ? undefined : void this.#world.schedule(afterNs, event);
+    }
     this.#world.inEvent(cause, () => {
       if (event.step === "deploy") return this.#continue(event.rollout, fault, cause);
       const target = this.#world.simulated(event.node);

@@ -162,7 +162,7 @@ test("crashes qualify a pass, unless a fault or an expectation accounts for them
     run("sound", { services: { ...services, worker: { run: "dies.cjs" } }, ...more }).unchecked?.[0]?.text;
   expect(harmWith({})).toBe("worker crashed 2 times while no fault was active");
   expect(harmWith({ expect: { "process.crashes": "<= 2" } })).toBeUndefined();
-  expect(harmWith({ faults: [{ at: "2s", for: "2s", slow: { nodes: "worker", by: "1ms" } }] })).toBeUndefined();
+  expect(harmWith({ faults: [{ at: "2s", for: "2s", slow: { nodes: "all", by: "1ms" } }] })).toBeUndefined();
 });
 
 test("an expectation on availability accounts for failed calls", () => {

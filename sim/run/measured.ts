@@ -1,0 +1,42 @@
+/** What a run of a scenario measures. */
+import { Metrics } from "../metrics/index.ts";
+import { isProgram, ownOperationsOf } from "../runtime/program.ts";
+import { nodesByPart } from "../scenario/random/item.ts";
+import type { Scenario } from "../scenario/scenario.ts";
+import { outsiders } from "../world/endpoints.ts";
+
+export function metricsOf(
+  { world: config, protocol, prices, monitoring }: Scenario,
+  operationsOnly: boolean,
+  skipsRoutine: boolean,
+): Metrics {
+  const parts = operationsOnly ? {} : nodesByPart(protocol, config.nodes);
+  const numberOf = (node: string): number => config.nodes.indexOf(node);
+  return new Metrics({
+    nodes: config.nodes.length,
+    names: config.nodes,
+    clientNames: outsiders(config),
+    clients: config.workload.clients,
+    fromNs: config.workload.from,
+    untilNs: config.workload.until,
+    zones: config.zones,
+    prices,
+    declared: operationsOnly ? undefined : protocol.metrics,
+    refusals: protocol.refusals,
+    durationNs: config.duration,
+    hasPrograms: isProgram(protocol.client),
+    ownOperations: ownOperationsOf(protocol),
+    outages: { minErrorRatio: monitoring?.minErrorRatio, slowNs: monitoring?.slo?.latencyNs },
+    partNodes: Object.fromEntries(Object.entries(parts).map(([part, own]) => [part, own.map(numberOf)])),
+    operationsOnly,
+    skipsRoutine,
+  });
+}
+
+export function expectsConvergence({ expect, sometimes = [] }: Scenario): boolean {
+  const metrics = [
+    ...expect.filter((one) => one.type === "metric"),
+    ...sometimes.flatMap((one) => (one.type === "metrics" ? one.metrics : [])),
+  ];
+  return expect.some(({ type }) => type === "converged") || metrics.some(({ metric }) => metric === "convergence.time");
+}

@@ -1,0 +1,109 @@
+/** The expectation `recovers`: whether calls succeeded again after the last fault, and if not, what is stuck. */
+import { countOf, formatDuration, formatInstant, listOf } from "../../explain/index.ts";
+import { faultRecord } from "../../faults/kinds.ts";
+import type { ExpectationResult, FaultResult, NotAsked } from "../../scenario/outcome/result.ts";
+import { RECOVERS, type ServiceConfig } from "../../scenario/services/config.ts";
+import type { ProcessExitResult } from "../../scenario/services/result.ts";
+import { stays } from "../../world/faults/index.ts";
+import { exitText } from "../findings.ts";
+import type { Link } from "../traffic.ts";
+import type { Attempt, RecoveryOvertime } from "./overtime.ts";
+
+export interface RecoveryFacts {
+  readonly overtime: RecoveryOvertime;
+  readonly faults: readonly FaultResult[];
+  readonly services: readonly ServiceConfig[];
+  readonly links: readonly Readonly<Link>[];
+  readonly failedRestarts: readonly ProcessExitResult[];
+  /** What the calls from this time on threw, in sentences. */
+  errorsSince(ns: number): string;
+  /** Runs the scenario without its faults. */
+  succeedsWithoutFaults(): boolean;
+}
+
+interface Suspect {
+  readonly service: string;
+  readonly evidence: string;
+}
+
+const endOf = ({ fromNs, untilNs }: FaultResult): number => untilNs ?? fromNs;
+
+function faultText({ fault, nodes, fromNs }: FaultResult): string {
+  return `the ${faultRecord(fault)?.noun ?? fault}${nodes.length === 0 ? "" : ` of ${listOf(nodes)}`} at ${formatInstant(fromNs)}`;
+}
+
+/** An instance that cannot start; or one that no longer uses a service that it had connected to; or the one that is called. */
+function suspectOf(facts: RecoveryFacts, fault: FaultResult, first: Attempt): Suspect {
+  const { services, links, failedRestarts } = facts;
+  const serviceOf = (node: string): string | undefined => services.find((one) => one.instances.includes(node))?.name;
+  const [exit] = failedRestarts;
+  if (exit !== undefined) return { service: serviceOf(exit.node) ?? "", evidence: `: ${exit.node} ${exitText(exit)}` };
+  const lastUseOf = ({ from, to }: Link): number =>
+    Math.max(
+      ...links.filter((one) => one.from === from && serviceOf(one.to) === serviceOf(to)).map((one) => one.lastNs),
+    );
+  const isOfJob = (node: string): boolean => services.some(({ isJob, instances }) => isJob && instances.includes(node));
+  const abandoned = links.filter(
+    (link) =>
+      serviceOf(link.from) !== undefined &&
+      !isOfJob(link.from) &&
+      link.openedNs < endOf(fault) &&
+      lastUseOf(link) <= Math.max(endOf(fault), first.fromNs) + (facts.overtime.settings.withinNs >> 1),
+  );
+  const link =
+    abandoned.find(({ to }) => fault.nodes.includes(to)) ??
+    abandoned.find(({ from }) => fault.nodes.includes(from)) ??
+    abandoned[0];
+  if (link !== undefined) {
+    const evidence = `: ${link.from} has sent nothing to ${serviceOf(link.to) ?? link.to} since ${formatInstant(lastUseOf(link))}`;
+    return { service: serviceOf(link.from) as string, evidence };
+  }
+  const called = links.filter(({ from, to, lastNs }) => !serviceOf(from) && serviceOf(to) && lastNs >= first.fromNs);
+  const [last] = called.sort((a, b) => b.lastNs - a.lastNs);
+  if (last !== undefined) return { service: serviceOf(last.to) as string, evidence: "" };
+  return { service: "the test's client", evidence: ": it has sent nothing since then" };
+}
+
+function failure(facts: RecoveryFacts, faults: readonly FaultResult[]): ExpectationResult {
+  const { stalled, settings } = facts.overtime;
+  const first = stalled[0] as Attempt;
+  const fault = faults.findLast(({ fromNs }) => fromNs <= first.fromNs) ?? (faults[0] as FaultResult);
+  const { service, evidence } = suspectOf(facts, fault, first);
+  const lastNs = (stalled.at(-1) as Attempt).fromNs;
+  const calls = `All ${countOf(stalled.length, "call")} from ${formatInstant(first.fromNs)} to ${formatInstant(lastNs)} failed`;
+  const limit = `the limit is ${formatDuration(settings.withinNs)} after the last fault`;
+  const detail = `${service} never recovered from ${faultText(fault)}${evidence}. ${calls}; ${limit}.${facts.errorsSince(first.fromNs)}`;
+  return { name: RECOVERS, verdict: "fail", detail, symptom: "stalled", event: first.event, atNs: first.fromNs };
+}
+
+/** A run that cannot show a recovery skips the expectation, because a hunt adds it to runs of every shape. */
+export function judgeRecovery(facts: RecoveryFacts): ExpectationResult | NotAsked {
+  const [{ overtime }, { lost }] = [facts, facts.overtime];
+  const skipped = (reason: string): NotAsked => ({ name: RECOVERS, reason });
+  const faults = facts.faults.filter(({ did, fault }) => did && fault !== "heal");
+  if (faults.length === 0) return skipped("no fault affected any node");
+  const lasting = faults.find(({ fault, untilNs }) => untilNs === null && stays(fault));
+  if (lasting !== undefined) return skipped(`${faultText(lasting)} never ended`);
+  const endNs = Math.max(...faults.map(endOf));
+  const later = overtime.attempts.filter(({ fromNs }) => fromNs >= endNs);
+  if (!overtime.hasGivenUp) {
+    const { untilNs } = later.find(({ isOk }) => isOk) ?? {};
+    if (untilNs === undefined || (lost.length > 0 && overtime.stalled.length > 0))
+      return skipped(
+        lost.length > 0
+          ? `${listOf(lost)} exited, and may not restart`
+          : "no call succeeded or failed for long after the last fault",
+      );
+    const detail = `A call succeeded again ${formatDuration(untilNs - endNs)} after the last fault.`;
+    return { name: RECOVERS, verdict: "pass", detail, examined: { count: later.length, noun: "call" } };
+  }
+  if (facts.succeedsWithoutFaults()) return failure(facts, faults);
+  return skipped("the last calls also fail in a run without faults");
+}
+
+/** A failure comes first, because it explains the others. */
+export function withRecovery(expectations: ExpectationResult[], recovery: ExpectationResult | NotAsked | undefined) {
+  if (recovery === undefined || "reason" in recovery) return { expectations, notAsked: recovery ? [recovery] : [] };
+  if (recovery.verdict === "pass") return { expectations: [...expectations, recovery], notAsked: [] };
+  return { expectations: [recovery, ...expectations.filter(({ verdict }) => verdict !== "unknown")], notAsked: [] };
+}

@@ -1,0 +1,76 @@
+/** The warnings of a run of services or of async nodes. */
+import { byCount, countOf, formatInstant, listOf } from "../explain/index.ts";
+import type { ProcessExitResult } from "../scenario/services/result.ts";
+import type { TimedNote } from "../world/node/supervisor.ts";
+import { summaryOf } from "./error-summary.ts";
+import { exitText, failedRestartText } from "./findings.ts";
+import { adviceOnPorts, defaultsThatMattered } from "./programs.ts";
+import { commonErrors, type TestCalls } from "./test-calls.ts";
+
+export type NoteOf<Type extends TimedNote["type"]> = Extract<TimedNote, { readonly type: Type }>;
+
+export const notesOf = <Type extends TimedNote["type"]>(notes: readonly TimedNote[], type: Type): NoteOf<Type>[] =>
+  notes.filter((note): note is NoteOf<Type> => note.type === type);
+
+interface WarnedRun {
+  readonly notes: readonly TimedNote[];
+  readonly calls: TestCalls;
+  readonly hasOperations: boolean;
+  readonly exits: readonly ProcessExitResult[];
+  readonly failedRestarts: readonly ProcessExitResult[];
+}
+
+const MAX_WARNINGS = 3;
+
+export function missingHandlers(notes: readonly TimedNote[]): string[] {
+  const unserved = notes.filter((note) => note.type === "unserved");
+  return [...new Set(unserved.map(({ operation }) => operation))].map((operation) => {
+    const nodes = unserved.filter((note) => note.operation === operation).map(({ node }) => node);
+    const have = byCount(nodes.length, "has", "have");
+    const cure = "Clients choose among all nodes; for programs that differ, use `services`";
+    return `${listOf(nodes)} ${have} no handler for \`${operation}\`, so its requests there got no reply. ${cure}`;
+  });
+}
+
+export function warningsOf({ notes, calls, hasOperations, exits, failedRestarts }: WarnedRun): string[] {
+  const crashes = exits.filter(({ isCrash, node }) => isCrash && !failedRestarts.some((one) => one.node === node));
+  const [crash] = crashes;
+  const uncaught = notesOf(notes, "uncaught");
+  const caught = notesOf(notes, "asserted")[0]?.caught ?? [];
+  const early = calls.failMostlyWithoutFault
+    ? []
+    : commonErrors(calls.all.filter(({ untilNs }) => untilNs < calls.firstFaultNs));
+  const earlyCount = early.reduce((sum, { count }) => sum + count, 0);
+  // The history has the timeouts of `operations`.
+  const hung = hasOperations ? 0 : (notesOf(notes, "unfinished").find(({ stage }) => stage === "client")?.count ?? 0);
+  const unsettled = notesOf(notes, "unsettled").map(
+    ({ count, place, node, sinceNs }) =>
+      `${countOf(count, "promise")} created at ${place} never settled (on ${node}, since ${formatInstant(sinceNs)})`,
+  );
+  const unready = notesOf(notes, "unready");
+  const late = listOf(unready.map(({ node }) => node));
+  const state = `${byCount(unready.length, "was", "were")} still down or not listening`;
+  return [
+    ...failedRestarts.slice(0, MAX_WARNINGS).map(failedRestartText),
+    ...unready.slice(0, 1).map(({ atNs }) => `${late} ${state} at ${formatInstant(atNs)}, so the test stopped waiting`),
+    ...(crash === undefined
+      ? []
+      : [`${countOf(crashes.length, "process crash")}; first, ${crash.node} ${exitText(crash)}`]),
+    ...uncaught
+      .slice(0, 1)
+      .map((one) => `the test did not catch ${countOf(uncaught.length, "error")}; first, ${summaryOf(one)}`),
+    ...notesOf(notes, "leaderless").map(
+      ({ error }) => `\`leader\` never returned an instance${error ? `; last, it threw ${summaryOf(error)}` : ""}`,
+    ),
+    ...caught
+      .slice(0, 1)
+      .map((one) => `the test caught ${countOf(caught.length, "failed assertion")}; first, ${summaryOf(one)}`),
+    ...early
+      .slice(0, 1)
+      .map((one) => `${countOf(earlyCount, "call")} failed before any fault; most often, ${summaryOf(one)}`),
+    ...(hung === 0 ? [] : [`${countOf(hung, "call")} of \`client\` never returned`]),
+    ...unsettled.slice(0, MAX_WARNINGS),
+    ...adviceOnPorts(notes).slice(0, MAX_WARNINGS),
+    ...defaultsThatMattered(notes),
+  ];
+}

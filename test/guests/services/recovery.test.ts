@@ -1,0 +1,117 @@
+/** A worker that takes jobs from a broker, and does or does not connect again after it has lost its connection. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { splitbrain } from "../../cli/cli.ts";
+import { folders } from "../async/support.ts";
+import { project } from "./support.ts";
+
+const worker = (env?: object) => ({ broker: { run: "broker.cjs" }, worker: { run: "worker.cjs", env } });
+const base = {
+  test: "test.mjs",
+  duration: "6s",
+  workload: { clients: 1, rate: "2/s", arrivals: "regular" },
+  faults: [{ at: "1200ms", for: "500ms", kill: "broker" }],
+};
+
+const folder = folders()({
+  "broker.cjs": `let worker;
+    require("net").createServer((socket) => (worker = socket.on("error", () => {}))).listen(7000);
+    require("http").createServer(({ url }, response) => {
+      if (url === "/check") return response.end("done");
+      if (!worker) return response.writeHead(503).end();
+      worker.once("data", () => response.end("done")).write("job");
+    }).listen(80);`,
+  "worker.cjs": `const { RETRY_MS, EXITS } = process.env;
+    setInterval(() => {}, 1e6);
+    (function connect() {
+      const socket = require("net").connect(7000, "broker").on("error", () => {}).on("data", () => socket.write("done"));
+      socket.on("close", () => (EXITS ? process.exit(1) : RETRY_MS && setTimeout(connect, Number(RETRY_MS))));
+    })();`,
+  "test.mjs": `import assert from "node:assert";
+    export async function client() {
+      const response = await fetch("http://broker/", { signal: AbortSignal.timeout(500) });
+      if (!response.ok) throw new Error("status " + response.status);
+    }
+    export const check = async () => assert.equal(await (await fetch("http://broker/check")).text(), "done");`,
+  "sold-out.mjs": `export async function client({ iteration }) {
+      await (await fetch("http://broker/check")).text();
+      if (iteration > 3) throw new Error("sold out");
+    }
+    export const check = () => true;`,
+  "hangs.mjs": `export async function client() { if (!(await fetch("http://broker/")).ok) await new Promise(() => {}); }
+    export const check = () => true;`,
+  "operations.mjs": `let value = null;
+    const call = async () => { if (!(await fetch("http://broker/")).ok) throw new Error("no worker"); };
+    export const operations = { read: async () => (await call(), value), async write(one) { await call(); value = one.value; } };`,
+  "s.yaml": JSON.stringify({ version: 1, services: worker(), ...base, faults: [{ random: { kinds: ["kill"] } }] }),
+});
+const { simulate, mistakes } = project(folder);
+const within = (limit: string) => ({ recovers: { within: limit } });
+
+test("a worker that never reconnects fails five calls after the limit, and is named with the fault", () => {
+  const { expectations, virtualTimeNs } = simulate({ ...base, services: worker(), expect: within("10s") });
+  expect(expectations[0]).toMatchObject({ name: "recovers", verdict: "fail" });
+  expect(expectations[0]?.detail).toMatch(
+    /^worker never recovered from the .* of broker at 1\.200s: worker has sent nothing to broker/,
+  );
+  // The limit is at 11.7 s. Five more calls take at least 2 s, and then `check` has its 2 s.
+  expect(virtualTimeNs).toBeGreaterThan(15.7e9);
+  expect(simulate({ ...base, services: worker(), test: "hangs.mjs", expect: within("3s") }).verdicts["recovers"]).toBe(
+    "fail",
+  );
+});
+
+test("without the expectation that run is unknown, and says what to add", () => {
+  const { verdict, expectations } = simulate({ ...base, duration: "9s", services: worker() });
+  expect([verdict, expectations[0]?.detail]).toEqual(["unknown", expect.stringContaining("recovers: true")]);
+});
+
+test("a worker that reconnects after 10 s passes plainly, and `check` keeps its time", () => {
+  const result = simulate({ ...base, services: worker({ RETRY_MS: "10000" }), expect: { recovers: true } });
+  expect([result.verdicts, result.unchecked]).toEqual([{ client: "pass", check: "pass", recovers: "pass" }, undefined]);
+  // It reconnects at 11.2 s, a call follows within half a second, and the scenario leaves 2 s after its workload.
+  expect(Math.floor(result.virtualTimeNs / 1e9)).toBe(13);
+});
+
+test("final reads wait for the recovery", () => {
+  const workload = { ...base.workload, service: "broker", keys: { count: 1 }, operations: { read: 50, write: 50 } };
+  const expected = { recovers: true, converged: true, linearizable: true };
+  const services = worker({ RETRY_MS: "15000" });
+  const result = simulate({ ...base, duration: "15s", services, test: "operations.mjs", workload, expect: expected });
+  expect(result.verdicts).toEqual({ converged: "pass", linearizable: "pass", recovers: "pass" });
+});
+
+test.each([
+  [{ faults: [{ at: "1200ms", kill: "broker" }] }, /never ended/],
+  [{ services: { ...worker(), worker: { run: "worker.cjs", env: { EXITS: "1" }, restart: "no" } } }, /may not restart/],
+  [{ test: "sold-out.mjs" }, /also fail in a run without faults/],
+  [{ faults: [] }, /no fault/],
+])("it is skipped for %j", (more, reason) => {
+  const { verdicts, notAsked } = simulate({ ...base, services: worker(), expect: within("2s"), ...more });
+  expect([verdicts["recovers"], notAsked]).toEqual([
+    undefined,
+    [{ name: "recovers", reason: expect.stringMatching(reason) }],
+  ]);
+});
+
+test("it needs a test, and cannot be false", () => {
+  expect(mistakes({ services: worker(), expect: { recovers: true } })).toEqual([expect.stringContaining("requires")]);
+  expect(mistakes({ ...base, services: worker(), expect: { recovers: false } })).toEqual([
+    "`recovers` cannot be false",
+  ]);
+});
+
+test(
+  "a hunt finds it, and its file has the limit and passes once the bug is fixed",
+  { tags: ["slow"], timeout: 300_000 },
+  async () => {
+    const hunt = await splitbrain(["hunt", "s.yaml", "--workers", "1", "--json"], { cwd: folder });
+    const [{ name, scenario, faults }] = JSON.parse(hunt.stdout).failures;
+    expect([name, faults]).toEqual(["recovers", 1]);
+    expect(readFileSync(join(folder, scenario), "utf8")).toMatch(/within: (60s|1m)/);
+    const codeWith = async (...set: string[]) =>
+      (await splitbrain(["run", scenario, "--no-trace", ...set], { cwd: folder })).code;
+    expect([await codeWith(), await codeWith("--set", "services.worker.env.RETRY_MS=100")]).toEqual([1, 0]);
+  },
+);
