@@ -183,7 +183,7 @@ export class Run {
     const onMeasure = (world: World): number => (isLean ? Infinity : this.#replication.sample(world.now, shownByName(world)));
     this.world = withoutMachine(() => new World(config, protocol, { sinks, ...watched, onSample: options.onSample, tracer: options.tracer ?? this.#services?.data, onMeasure, strict: options.strict !== false, createNode: options.host?.createNode, invariants: scenario.invariants === "on" }));
     this.world.supervisor.isSearching = options.isSearching === true && checksOnlyTest(scenario);
-    this.#overtime?.attach(this.world);
+    if (this.#services) this.#overtime?.attach(this.world, this.#services.traffic);
     checkShown(scenario, () => shownBy(this.world));
   }
 

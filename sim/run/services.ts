@@ -79,7 +79,7 @@ export class ServicesJudge implements TraceSink {
   /** No call of `client` succeeded, so an ordinary error in `check` shows nothing new. */
   #wasUnreachable = false;
   readonly #lifetimes: Lifetimes;
-  readonly #traffic: Traffic;
+  readonly traffic: Traffic;
   #faults: readonly FaultResult[] = [];
   #calls = new TestCalls([], [], []);
   #delayNs = 0;
@@ -93,7 +93,7 @@ export class ServicesJudge implements TraceSink {
     if (explains) this.data = new DataRecorder(names);
     if (mayHaveAccount(scenario)) this.#cluster = new ClusterRecorder(names, scenario.world.workload.clients);
     this.finalReads = scenario.world.workload.servers && new FinalReads(scenario);
-    this.#traffic = new Traffic(scenario);
+    this.traffic = new Traffic(scenario);
     this.#lifetimes = new Lifetimes(scenario.world.nodes.length);
   }
 
@@ -101,7 +101,7 @@ export class ServicesJudge implements TraceSink {
     if (event.time > this.#nowNs) this.#keepLines();
     this.#nowNs = event.time;
     this.#lifetimes.event(event);
-    this.#traffic.event(event);
+    this.traffic.event(event);
     this.finalReads?.event(event);
     this.data?.event(event);
     this.#cluster?.event(event);
@@ -155,7 +155,6 @@ export class ServicesJudge implements TraceSink {
     const run = {
       faults: this.#faults,
       services: this.#services,
-      links: this.#traffic.links,
       failedRestarts: this.#failedRestarts,
     };
     return judgeRecovery({ ...run, overtime, errorsSince, succeedsWithoutFaults });
@@ -264,7 +263,7 @@ export class ServicesJudge implements TraceSink {
       errors: this.#errors,
       untested: untestedIn({
         notes: this.#allNotes(),
-        traffic: this.#traffic,
+        traffic: this.traffic,
         faults: this.#faults,
         services: this.#services,
       }),

@@ -5,6 +5,7 @@ import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import type { Overtime } from "../../world/node/supervisor.ts";
 import type { World } from "../../world/world.ts";
 import type { FaultLog } from "../logs.ts";
+import type { Link, Traffic } from "../traffic.ts";
 
 /** So many calls must fail after the limit. */
 export const CALLS_AFTER_LIMIT = 5;
@@ -39,11 +40,14 @@ export class RecoveryOvertime implements Overtime, TraceSink {
   addedNs = 0;
   /** Set once enough calls have failed after the limit. */
   hasGivenUp = false;
+  /** As they were when it gave up, before `check` used them. */
+  links: readonly Link[] = [];
   readonly settings: OvertimeSettings;
   readonly #scenario: Scenario;
   readonly #faults: FaultLog;
   readonly #pending = new Map<number, Attempt>();
   #world: World | undefined;
+  #traffic: Traffic | undefined;
   #isOver = false;
   #longestOkNs = 0;
   /** When the workload and the faults had ended, and how many calls there had been. */
@@ -55,7 +59,8 @@ export class RecoveryOvertime implements Overtime, TraceSink {
     this.settings = settings;
   }
 
-  attach(world: World): void {
+  attach(world: World, traffic: Traffic): void {
+    this.#traffic = traffic;
     const { workload, faults } = this.#scenario.world;
     const starts = faults.map(({ start }) => (start.type === "at" ? start.at[1] : (start.between?.[1] ?? 0)));
     this.#world = world;
@@ -99,11 +104,11 @@ export class RecoveryOvertime implements Overtime, TraceSink {
     return mortal?.filter((node) => !supervisor.isUp(node)) ?? [];
   }
 
-  onTick(): number | undefined {
+  onTick(hasWorkload: boolean): number | undefined {
     const { now, supervisor } = this.#world as World;
     if (this.#start === undefined && supervisor.hasUnendedFaults) return TICK_NS;
     this.#start ??= { atNs: now, calls: this.attempts.length };
-    const mayRecover = this.isHolding && this.#faults.lasting.length === 0 && this.lost.length === 0;
+    const mayRecover = hasWorkload && this.isHolding && this.#faults.lasting.length === 0 && this.lost.length === 0;
     const isInTime = this.addedNs < MAX_LIMITS * (this.settings.withinNs + CALLS_AFTER_LIMIT * this.#hangNs);
     const goesOn = isInTime && (supervisor.hasUnendedFaults || (mayRecover && this.#callAgain(now)));
     this.#isOver = !goesOn;
@@ -129,6 +134,7 @@ export class RecoveryOvertime implements Overtime, TraceSink {
       late.length >= CALLS_AFTER_LIMIT && late.every(hasFailed(Math.max(HANG.afterLimitNs, this.#hangNs)));
     const inFlight = open.length - open.filter(hasFailed(this.#hangNs)).length;
     if (late.length < CALLS_AFTER_LIMIT && this.#isDue(now, inFlight)) this.#call();
+    if (this.hasGivenUp) this.links = this.#traffic?.links.map((link) => ({ ...link })) ?? [];
     return !this.hasGivenUp;
   }
 

@@ -13,7 +13,6 @@ export interface RecoveryFacts {
   readonly overtime: RecoveryOvertime;
   readonly faults: readonly FaultResult[];
   readonly services: readonly ServiceConfig[];
-  readonly links: readonly Readonly<Link>[];
   readonly failedRestarts: readonly ProcessExitResult[];
   /** What the calls from this time on threw, in sentences. */
   errorsSince(ns: number): string;
@@ -34,7 +33,7 @@ function faultText({ fault, nodes, fromNs }: FaultResult): string {
 
 /** An instance that cannot start; or one that no longer uses a service that it had connected to; or the one that is called. */
 function suspectOf(facts: RecoveryFacts, fault: FaultResult, first: Attempt): Suspect {
-  const { services, links, failedRestarts } = facts;
+  const [{ services, failedRestarts }, { links }] = [facts, facts.overtime];
   const serviceOf = (node: string): string | undefined => services.find((one) => one.instances.includes(node))?.name;
   const [exit] = failedRestarts;
   if (exit !== undefined) return { service: serviceOf(exit.node) ?? "", evidence: `: ${exit.node} ${exitText(exit)}` };
@@ -58,10 +57,13 @@ function suspectOf(facts: RecoveryFacts, fault: FaultResult, first: Attempt): Su
     const evidence = `: ${link.from} has sent nothing to ${serviceOf(link.to) ?? link.to} since ${formatInstant(lastUseOf(link))}`;
     return { service: serviceOf(link.from) as string, evidence };
   }
-  const called = links.filter(({ from, to, lastNs }) => !serviceOf(from) && serviceOf(to) && lastNs >= first.fromNs);
-  const [last] = called.sort((a, b) => b.lastNs - a.lastNs);
-  if (last !== undefined) return { service: serviceOf(last.to) as string, evidence: "" };
-  return { service: "the test's client", evidence: ": it has sent nothing since then" };
+  return { service: serviceOf(lastCall(facts)?.to ?? "") ?? "", evidence: "" };
+}
+
+/** The link on which the test last sent something to a service. */
+function lastCall({ overtime: { links }, services }: RecoveryFacts): Link | undefined {
+  const isInstance = (node: string): boolean => services.some(({ instances }) => instances.includes(node));
+  return links.filter(({ from, to }) => !isInstance(from) && isInstance(to)).sort((a, b) => b.lastNs - a.lastNs)[0];
 }
 
 function failure(facts: RecoveryFacts, faults: readonly FaultResult[]): ExpectationResult {
@@ -97,6 +99,8 @@ export function judgeRecovery(facts: RecoveryFacts): ExpectationResult | NotAske
     const detail = `A call succeeded again ${formatDuration(untilNs - endNs)} after the last fault.`;
     return { name: RECOVERS, verdict: "pass", detail, examined: { count: later.length, noun: "call" } };
   }
+  if ((lastCall(facts)?.lastNs ?? 0) < endNs + overtime.settings.withinNs)
+    return skipped("the last calls failed without sending anything, so the test's own client may be stuck");
   if (facts.succeedsWithoutFaults()) return failure(facts, faults);
   return skipped("the last calls also fail in a run without faults");
 }

@@ -43,7 +43,7 @@ export interface Overtime {
   readonly isHolding: boolean;
   readonly addedNs: number;
   /** Returns the time until the next tick, or undefined once it is over. */
-  onTick(): number | undefined;
+  onTick(hasWorkload: boolean): number | undefined;
 }
 
 export type SupervisorEvent = { readonly type: "supervise"; readonly fault: number; readonly cause: number } & (
@@ -228,7 +228,7 @@ export class Supervisor implements Orchestrator {
   onEvent(event: SupervisorEvent): void {
     const { fault, cause } = event;
     if (event.step === "overtime") {
-      const afterNs = this.#world.postponement.holds(event) ? undefined : this.#overtime?.onTick();
+      const afterNs = this.#world.postponement.holds(event) ? undefined : this.#overtime?.onTick(this.#hasWorkload);
       return afterNs === undefined ? undefined : void this.#world.schedule(afterNs, event);
     }
     this.#world.inEvent(cause, () => {

@@ -39,6 +39,11 @@ const folder = folders()({
       if (iteration > 3) throw new Error("sold out");
     }
     export const check = () => true;`,
+  "stuck.mjs": `import { connect } from "node:net";
+    let socket;
+    export const setup = () => void (socket = connect(80, "broker").on("error", () => {}).resume());
+    export function client() { if (socket.destroyed) throw new Error("closed"); socket.write("GET /check HTTP/1.1\\r\\nhost: x\\r\\n\\r\\n"); }
+    export const check = async () => (await fetch("http://broker/check")).ok;`,
   "hangs.mjs": `export async function client() { if (!(await fetch("http://broker/")).ok) await new Promise(() => {}); }
     export const check = () => true;`,
   "operations.mjs": `let value = null;
@@ -86,6 +91,7 @@ test.each([
   [{ faults: [{ at: "1200ms", kill: "broker" }] }, /never ended/],
   [{ services: { ...worker(), worker: { run: "worker.cjs", env: { EXITS: "1" }, restart: "no" } } }, /may not restart/],
   [{ test: "sold-out.mjs" }, /also fail in a run without faults/],
+  [{ test: "stuck.mjs" }, /own client may be stuck/],
   [{ faults: [] }, /no fault/],
 ])("it is skipped for %j", (more, reason) => {
   const { verdicts, notAsked } = simulate({ ...base, services: worker(), expect: within("2s"), ...more });
