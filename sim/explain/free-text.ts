@@ -3,7 +3,7 @@
  * protocol's events and metrics), and those that traces store in place of fields. All other code reads typed facts.
  */
 import type { Counted } from "../metrics/metric.ts";
-import type { ProcessEnding } from "../runtime/program-error.ts";
+import type { ProcessEnding } from "../trace/ending.ts";
 import { fieldText } from "./value.ts";
 
 // Messages of invariants, assertions and exceptions

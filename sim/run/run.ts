@@ -19,6 +19,7 @@ import { World, type WorldOptions } from "../world/world.ts";
 import { judgeAnswers, skippedSteps } from "./answers.ts";
 import { lostChangeText } from "../explain/lost-changes.ts";
 import { lostChanges } from "./lost-changes.ts";
+import { withLossCount } from "./lost-data.ts";
 import { missedFaults, unfiredFaults } from "./unfired.ts";
 import { checkShown, neverDrawn } from "../scenario/protocol/drawn.ts";
 import { judgeGivenUp } from "./given-up.ts";
@@ -406,7 +407,8 @@ export class Run {
     const { expect, promised = [], stop, world } = this.scenario;
     if (this.#givenUp !== undefined) return { expectations: judgeGivenUp([...expect, ...promised.map(({ expectation }) => expectation)], facts), notAsked: [] };
     const own = judge(expect, facts);
-    if (this.#services !== undefined) return withRecovery(this.#judgeServices(this.#services, own, facts), this.#overtime && this.#services.recovery(this.#overtime, () => this.#succeedsWithoutFaults));
+    const data = { model: this.scenario.model, operations: () => this.#history?.operations() ?? [], writesLost: facts.metrics["writes.lost"], settledNs: this.#faults.lastEndNs };
+    if (this.#services !== undefined) return withRecovery(this.#judgeServices(this.#services, withLossCount(own, data), facts), this.#overtime && this.#services.recovery(this.#overtime, () => this.#succeedsWithoutFaults));
     const { clients } = world.workload;
     const stoppedBy = this.#isStopped ? stop?.event : undefined;
     const { results, notAsked } = judgePromises(promised, facts, { clients, lasting: this.#faults.lasting, settledNs, endNs: this.world.now, stoppedBy });

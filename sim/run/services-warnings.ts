@@ -16,6 +16,8 @@ interface WarnedRun {
   readonly notes: readonly TimedNote[];
   readonly calls: TestCalls;
   readonly hasOperations: boolean;
+  /** The machines that have accepted a connection. */
+  readonly listeners: ReadonlySet<string>;
   readonly exits: readonly ProcessExitResult[];
   readonly failedRestarts: readonly ProcessExitResult[];
 }
@@ -32,7 +34,29 @@ export function missingHandlers(notes: readonly TimedNote[]): string[] {
   });
 }
 
-export function warningsOf({ notes, calls, hasOperations, exits, failedRestarts }: WarnedRun): string[] {
+/** Whether the test got going, and nothing failed that a slow start or a wrong port could explain. */
+function hasStartedWell({ notes, calls }: WarnedRun): boolean {
+  const passed = notesOf(notes, "passed").map(({ stage }) => stage);
+  const hasEarlyError = calls.all.some(({ outcome, untilNs }) => outcome === "error" && untilNs < calls.firstFaultNs);
+  const isServed = calls.all.length > 0 ? calls.all.some(({ outcome }) => outcome === "ok") : passed.includes("check");
+  const hasFailed = notesOf(notes, "failed").some(({ stage, atNs }) => stage !== "check" && atNs < calls.firstFaultNs);
+  const failsCheck =
+    calls.firstFaultNs === Infinity && !passed.includes("check") && notesOf(notes, "failed").length > 0;
+  return passed.includes("setup") && isServed && !hasEarlyError && !hasFailed && !failsCheck;
+}
+
+/** A healthy server may start slowly, and its peers may probe a port that it opens only now and then. */
+function withoutHarmless(run: WarnedRun): readonly TimedNote[] {
+  if (!hasStartedWell(run)) return run.notes;
+  return run.notes.filter((note) => {
+    if (note.type === "refusedPort") return note.ports.includes(note.port);
+    return note.type !== "listenedLate" && !(note.type === "unready" && run.listeners.has(note.node));
+  });
+}
+
+export function warningsOf(run: WarnedRun): string[] {
+  const { calls, hasOperations, exits, failedRestarts } = run;
+  const notes = withoutHarmless(run);
   const crashes = exits.filter(({ isCrash, node }) => isCrash && !failedRestarts.some((one) => one.node === node));
   const [crash] = crashes;
   const uncaught = notesOf(notes, "uncaught");

@@ -441,7 +441,14 @@ export class ServicesJudge implements TraceSink {
 
   warnings(): string[] {
     const [notes, calls, hasOperations] = [this.#allNotes(), this.#calls, this.finalReads !== undefined];
-    const own = warningsOf({ notes, calls, hasOperations, exits: this.#exits, failedRestarts: this.#failedRestarts });
+    const own = warningsOf({
+      notes,
+      calls,
+      hasOperations,
+      listeners: this.traffic.listeners,
+      exits: this.#exits,
+      failedRestarts: this.#failedRestarts,
+    });
     return [...own, ...warningsOfCommands(this.#run), ...warningsOfRecords(notes)];
   }
 

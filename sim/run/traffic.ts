@@ -25,6 +25,8 @@ const WITHOUT_DATA = new Set(["SYN-ACK", "ACK", "FIN", "RST"]);
 export class Traffic {
   /** The segments with data from the earliest start of `check` on. */
   readonly late: Segment[] = [];
+  /** The machines that have accepted a connection. */
+  readonly listeners = new Set<string>();
   readonly #names: readonly string[];
   readonly #links = new Map<number, Link>();
   readonly #lateFromNs: number;
@@ -35,6 +37,7 @@ export class Traffic {
   }
 
   event({ kind, name, node, peer, time }: TraceEvent): void {
+    if (kind === "send" && name === "SYN-ACK") this.listeners.add(this.#names[node] as string);
     if (kind !== "send" || WITHOUT_DATA.has(name)) return;
     const key = node * this.#names.length + peer;
     let link = this.#links.get(key);

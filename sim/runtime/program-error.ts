@@ -1,10 +1,7 @@
 /** How a process ends, and what goes wrong inside a program that may keep running. */
+import type { ProcessEnding } from "../trace/ending.ts";
 
-export type ProcessEnding =
-  | { readonly type: "exit"; readonly code: number }
-  | { readonly type: "signal"; readonly signal: string }
-  /** The simulated Node.js ended it, after an uncaught exception or in an endless loop. */
-  | { readonly type: "error" };
+export type { ProcessEnding };
 
 export const programErrorKinds = [
   /** A process died of SIGSEGV, SIGABRT, SIGBUS, SIGFPE, SIGILL or SIGTRAP. */

@@ -67,6 +67,13 @@ export function judgeBag(operations: readonly Operation[], lines?: readonly numb
   };
 }
 
+/** How many acknowledged messages were never delivered, although their queue was drained. */
+export function lostFromBag(operations: readonly Operation[]): number {
+  const missing = messagesOf(operations, []).flatMap(undelivered);
+  const drains = new Map([...new Set(missing.map(({ key }) => key))].map((key) => [key, drainOf(key, operations)]));
+  return missing.filter((put) => isDrained(put, drains.get(put.key)!)).length;
+}
+
 const TAKEN_AS_DRAINED =
   "This assumes that the queue was drained. To be sure, dequeue until the queue is empty and record the empty result.";
 

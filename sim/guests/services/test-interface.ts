@@ -1,7 +1,6 @@
 /** Finds out, before any run, which operations and which model a test exports, and whether it exports `leader`. */
 import type { TestInterface } from "../../scenario/services/config.ts";
 import { operationsOfModel } from "../../scenario/services/operations.ts";
-import { TXN } from "../../world/clients/steps.ts";
 import { UnsupportedError, type Program } from "../async/guest.ts";
 import { runAlone } from "../async/probe.ts";
 import type { ServiceReport } from "../async/service-bridge.ts";
@@ -31,7 +30,8 @@ export function testInterfaceOf(program: Program, isAsked: boolean): TestInterfa
 /** A test with `client` or `check` may use both names for its own purposes. */
 function meantOf(found: Exported, text: string, isAsked: boolean): TestInterface | undefined {
   const { operations, model, hasLeader, hasClient, hasCheck } = found;
-  const isOfModel = model !== undefined || operations?.some((f) => [TXN, ...operationsOfModel("kv")].includes(f));
+  const isOfModel =
+    model !== undefined || operations?.some((f) => ["kv", "list-append"].flatMap(operationsOfModel).includes(f));
   if (operations !== undefined && !hasClient && (isAsked || !hasCheck || isOfModel))
     return { operations, model, hasLeader };
   const isHelper = !isAsked && /(?<!function\s+|[.\w$])leader\s*\((?![^)]*\)\s*\{)/.test(text);

@@ -88,7 +88,11 @@ export class Supervisor implements Orchestrator {
   }
 
   get delayNs(): number {
-    return this.#world.postponement.delayNs + (this.#overtime?.addedNs ?? 0);
+    return this.#world.postponement.delayNs + this.overtimeNs;
+  }
+
+  get overtimeNs(): number {
+    return this.#overtime?.addedNs ?? 0;
   }
 
   get hasActiveFaults(): boolean {

@@ -78,3 +78,33 @@ programTest("a hunt shows one real line of a recurring crash, once, with its run
   const warnings = (JSON.parse(stdout).warnings as string[]).filter((one) => one.includes("snapshot"));
   expect(warnings).toEqual([expect.stringMatching(new RegExp(`^in 3 runs \\(first with seed 1\\), ${CAUSE.source}`))]);
 });
+
+programTest(
+  "a slow start and a refused port get no warning if the test's calls succeed",
+  () => {
+    const folder = project({
+      ...forgetful,
+      "server.py": `import time\ntime.sleep(6)\n${forgetful["server.py"]}`,
+      "test.mjs": `${forgetful["test.mjs"]}
+        export async function setup() {
+          while (!(await ask("?").catch(() => false))) await new Promise((resolve) => setTimeout(resolve, 500));
+          connect(7001, "log").on("error", () => {});
+        }`,
+    });
+    const services = { log: { command: [PYTHON, "-S", "server.py"] } };
+    const { verdict, warnings } = simulator(folder)({
+      services,
+      test: "./test.mjs",
+      workload: { clients: 1, rate: "1/s" },
+    });
+    expect([verdict, warnings]).toEqual(["pass", undefined]);
+  },
+  ["python3"],
+);
+
+programTest("a wrapper that exits with 0 after its server has failed is not told to stay in the foreground", () => {
+  const messageOf = (command: string) =>
+    simulator(project())({ services: { one: { command, restart: "no" } } }).services?.exits[0]?.message;
+  expect(messageOf("sleep 99 & echo BOOT FAILED")).toBe("exited with code 0: BOOT FAILED");
+  expect(messageOf("sleep 99 & echo started")).toMatch(/must stay in the foreground/);
+});

@@ -1,5 +1,5 @@
 /** Reports the errors inside one boot of a program: what it logs, and its processes that a signal kills. */
-import { ms } from "../../../kernel/time.ts";
+import { ms } from "../../../protocol.ts";
 import type { Orchestrator } from "../../../runtime/process.ts";
 import { PROCESS_ERROR, PROCESS_KILLED, type ProgramErrorFacts } from "../../../runtime/program-error.ts";
 import type { Crash, GuestCtx } from "../../async/guest.ts";

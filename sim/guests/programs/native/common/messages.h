@@ -71,7 +71,7 @@ enum record {
   RECORD_ASSERT,  /* process; whether it used the path of Antithesis's SDKs, a thread that waits or 0; text */
   RECORD_XML,     /* ; ; the real path of an XML file that was opened for writing */
   RECORD_PROBED,  /* status, as `wait` reports it; ; the end of its output */
-  RECORD_KILLED, /* the signal that ended a process; ; its name */
+  RECORD_KILLED,  /* the signal that ended a process; ; its name */
   RECORD_BUSY,    /* A turn is taking long. It is sent at once, ahead of the rest of the reply. */
   /* From a program to the supervisor only. */
   NOTICE_IDLE,
