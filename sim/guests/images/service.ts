@@ -65,7 +65,9 @@ class ImageService implements OpenService {
     const launch = release.launch(words, machine, this.#env);
     const host = hostOf(instance, (this.#firstDisk ??= this.#diskOf(this.#release(undefined))));
     host.install(release.root, orchestrator?.deploysOn(ctx.self) ?? 0);
-    const health = call === undefined ? healthPlan(healthcheck, release.settings.healthcheck) : undefined;
+    // A job or a test often shares its image with a server, whose check and port it does not have.
+    if (call !== undefined || this.#service.isJob) return new ProgramProcess(instance, host, { launch });
+    const health = healthPlan(healthcheck, release.settings.healthcheck);
     return new ProgramProcess(instance, host, { launch, health, exposesPort: release.settings.exposesPort });
   }
 

@@ -70,7 +70,7 @@ class Program {
     this.#env = { PATH: FIXED_PATH, HOME, ...env };
     this.#links = linksFor(env["PATH"] === undefined ? this.#folders : [], (one) => this.#seen(one));
     const installed = installedPaths([service.spec as Command, ...releases], env, this.#folders);
-    this.image = { project: this.#project, installed, links: this.#links };
+    this.image = { project: this.#project, installed, links: this.#links, volumes: service.volumes ?? [] };
   }
 
   launch(instance: Instance): Launch {

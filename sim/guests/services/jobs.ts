@@ -39,8 +39,8 @@ function earlyJobs({ services }: Deployment): ServiceConfig[] {
 }
 
 function fileOf(service: ServiceConfig): object {
-  const { kind, spec, instances, isJob, env, after, args, envFile, files, hosts } = service;
-  const lists = Object.entries({ env, after, args, envFile, files, hosts }).filter(
+  const { kind, spec, instances, isJob, env, after, args, envFile, files, hosts, volumes = [] } = service;
+  const lists = Object.entries({ env, after, args, envFile, files, hosts, volumes }).filter(
     ([, one]) => Object.keys(one).length > 0,
   );
   // `replicaLag` has been converted, and only matters in a crash.

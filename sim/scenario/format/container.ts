@@ -59,7 +59,7 @@ export const imageFields: { readonly [key: string]: FileShape } = {
   build,
 };
 
-/** They require `image` or `build`. */
+/** All but `volumes` require `image` or `build`. */
 export const containerFields: { readonly [key: string]: FileShape } = {
   entrypoint: words("Replaces the image's ENTRYPOINT, and drops its CMD. `[]` leaves none."),
   user: { type: "scalar", summary: "Replaces the image's USER: a name or a number, and optionally `:GROUP`." },
@@ -70,6 +70,7 @@ export const containerFields: { readonly [key: string]: FileShape } = {
   volumes: {
     type: "oneOrMany",
     of: { type: "text" },
-    summary: "Absolute paths of folders that `deploy` keeps, besides the image's own VOLUMEs.",
+    summary:
+      "Absolute paths of folders that `deploy` keeps, besides the image's VOLUMEs. Without an image, they become writable.",
   },
 };

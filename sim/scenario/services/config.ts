@@ -78,6 +78,8 @@ export interface ServiceConfig {
   /** Set for a service with `image` or `build`. Its kind is `command`. */
   readonly container?: Container;
   readonly healthcheck?: HealthCheck | false;
+  /** Further writable folders of a `command` without an image. */
+  readonly volumes?: readonly string[];
   /** `once`: it must exit with 0 before the test starts. */
   readonly isJob: boolean;
   /** The services that must listen, or have finished, before it starts. */

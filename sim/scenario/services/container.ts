@@ -85,6 +85,9 @@ function checkKeys(owner: string, file: ContainerFile, reader: Reader, refuse: R
     refuse("stopSignal", `${quote(stopSignal)} is not a signal`, "for example SIGTERM, SIGINT or SIGQUIT");
 }
 
+export const volumesOf = (owner: string, { volumes = [] }: ContainerFile, reader: Reader): string[] =>
+  volumes.map((path, at) => mountPoint(path, `volumes.${at}`, refuser(owner, reader)));
+
 /** `owner` is the path of a service, or `test`. Undefined if it has no image. */
 export function containerOf(owner: string, file: ContainerFile, reader: Reader): Container | undefined {
   const refuse = refuser(owner, reader);
@@ -92,13 +95,14 @@ export function containerOf(owner: string, file: ContainerFile, reader: Reader):
   if (keyAt("image") === undefined && keyAt("build") === undefined) {
     for (const key of Object.keys(containerFields)) {
       const spot = keyAt(key);
-      const hint = key === "volumes" ? "a `run` service takes the project's files in `files`" : undefined;
-      if (spot !== undefined) reader.report(spot, `\`${key}\` requires \`image\` or \`build\``, hint);
+      if (spot === undefined || (key === "volumes" && keyAt("command") !== undefined)) continue;
+      if (key !== "volumes") reader.report(spot, `\`${key}\` requires \`image\` or \`build\``);
+      else reader.report(spot, "`volumes` requires `image` or `command`", "`run` takes the project's files in `files`");
     }
     return undefined;
   }
   checkKeys(owner, file, reader, refuse);
-  const { image, user, workdir, hostname, stopSignal, mounts = [], volumes = [] } = file;
+  const { image, user, workdir, hostname, stopSignal, mounts = [] } = file;
   return {
     image,
     build: buildOf(file.build),
@@ -113,7 +117,7 @@ export function containerOf(owner: string, file: ContainerFile, reader: Reader):
       to: mountPoint(to, `mounts.${at}.to`, refuse),
       readOnly,
     })),
-    volumes: volumes.map((path, at) => mountPoint(path, `volumes.${at}`, refuse)),
+    volumes: volumesOf(owner, file, reader),
   };
 }
 

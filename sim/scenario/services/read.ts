@@ -19,7 +19,7 @@ import {
   type DeploymentLoader,
 } from "./config.ts";
 import type { DeploymentOptions, ServiceConfig } from "./config.ts";
-import { containerOf, healthCheckOf, withHostname, type ContainerFile } from "./container.ts";
+import { containerOf, healthCheckOf, volumesOf, withHostname, type ContainerFile } from "./container.ts";
 import { checkDeploys, releasesOf } from "./deploys.ts";
 import { isImagePath } from "./image-names.ts";
 import { afterOf, checkJobs, namedTargets, type After } from "./jobs.ts";
@@ -160,7 +160,7 @@ function serviceOf(name: string, file: ServiceFile, reader: Reader): ServiceConf
     isJob: file.once === true,
     ...afterOf(file.after),
     ...(restarts && restart === "on-failure" && { mayFinish: true }),
-    ...(container && { container }),
+    ...(container ? { container } : file.volumes && { volumes: volumesOf(`services.${name}`, file, reader) }),
     ...(healthcheck !== undefined && { healthcheck }),
     ...(place && { place }),
     isReliable: file.reliable === true,

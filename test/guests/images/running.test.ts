@@ -152,6 +152,13 @@ imageTest("a scratch image loses unsynced writes, with one digest with and witho
   expect(simulator(project)(scenario).digest).toBe(first.digest);
 });
 
+programTest("a plain `command` can have volumes and a health check", () => {
+  const healthcheck = { test: "[ -e /srv/state/up ]", interval: "1s" };
+  const db = { command: "sleep 1.5; : > /srv/state/up; sleep 99", volumes: ["/srv/state"], healthcheck };
+  const api = { command: "date +%S", after: { db: "healthy" }, restart: "no" };
+  expect(printed(simulator(project)({ services: { db, api } }))).toEqual(["02"]);
+});
+
 const slowStart = (more = {}) =>
   shell("sleep 2.5; echo up; : > /data/up; exec sleep 99", { image: "./v2.tar", ...more });
 const waiting = (condition: string) => shell(`echo ${condition}`, { after: { db: condition }, restart: "no" });
