@@ -123,7 +123,7 @@ export function programStarter(
       return new ProgramProcess(instance, hostOf(instance, program.image), {
         launch,
         onStdout,
-        health: healthPlan(service.healthcheck),
+        health: service.isJob ? undefined : healthPlan(service.healthcheck),
       });
     } catch (error) {
       throw locate(service, error);

@@ -12,7 +12,7 @@ export const deploy: FaultDefinition = {
   beside: {
     to: {
       type: "text",
-      summary: "The new entry file, or the new shell command. Without it, the same program restarts.",
+      summary: "The new entry file, shell command or image. Without it, the same program restarts.",
     },
     interval: {
       type: "duration",
