@@ -61,7 +61,7 @@ async function scenarioIn(path: string, args: Args, mayHaveCommands: boolean): P
 /** The folder in which to rerun a trace's scenario. Throws an InputError if its services' files are not there. */
 export function folderOfTrace({ protocol, source }: TraceHeader, path: string): string {
   if (protocol !== SERVICES) return folderOf(protocol, path);
-  const entry = entryIn(source);
+  const entry = entryIn(source, path);
   const folder = folderOf(entry, path);
   if (existsSync(resolve(folder, entry))) return folder;
   throw inputError(
@@ -73,23 +73,28 @@ export function folderOfTrace({ protocol, source }: TraceHeader, path: string): 
 
 /** Where the scenario most likely was: a trace says how it names its module, and not from where. Runs leave their traces a folder below. */
 function folderOf(protocol: string, path: string): string {
-  const folders = [process.cwd(), dirname(resolve(path)), dirname(dirname(resolve(path)))];
   return (
-    folders.find(
+    foldersNear(path).find(
       (folder) => (isModuleName(protocol) || protocol.startsWith("./")) && existsSync(resolve(folder, protocol)),
     ) ?? process.cwd()
   );
 }
 
 /** A file that a scenario with `services` names, by which its folder can be recognized. */
-function entryIn(source: string): string {
+function entryIn(source: string, path: string): string {
   const {
     folder = ".",
     test,
     services = {},
-  } = readData(source) as { folder?: string; test?: string; services?: object };
-  const entry = test ?? Object.values(services).find((service) => "run" in service)?.run;
-  return `./${folder}/${entry ?? "."}`;
+  } = readData(source) as { folder?: string; test?: string | object; services?: object };
+  const module = typeof test === "string" ? test : Object.values(services).find((service) => "run" in service)?.run;
+  const exists = (word: string): boolean => foldersNear(path).some((one) => existsSync(resolve(one, folder, word)));
+  const words = JSON.stringify([test, services]).match(/(?<![\w./-])[\w.][\w-]*[./][\w./-]+/g) ?? [];
+  return `./${folder}/${module ?? words.find(exists) ?? "."}`;
+}
+
+function foldersNear(path: string): string[] {
+  return [process.cwd(), dirname(resolve(path)), dirname(dirname(resolve(path)))];
 }
 
 const headerOf = (path: string) => withTrace(path, ({ header }) => header);

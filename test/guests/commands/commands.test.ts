@@ -152,8 +152,11 @@ programTest(
     writeFileSync(join(cwd, "s.yaml"), JSON.stringify(scenario));
     const flags = "--runs 12 --seed 1 --rounds 1 --workers 1 --json".split(" ");
     const [failure] = JSON.parse((await splitbrain(["hunt", "s.yaml", ...flags], { cwd })).stdout).failures;
-    expect(readFileSync(join(cwd, failure.files.scenario), "utf8")).toContain("SPLITBRAIN_TEST_DIR");
-    expect((await splitbrain(["run", failure.files.scenario, "--no-trace"], { cwd })).code).toBe(1);
+    expect(readFileSync(join(cwd, failure.scenario), "utf8")).toContain("SPLITBRAIN_TEST_DIR");
+    expect((await splitbrain(["run", failure.scenario, "--no-trace"], { cwd })).code).toBe(1);
+    // A trace may come from anyone, and its test is code.
+    const { stdout, stderr } = await splitbrain(["explain", failure.trace], { cwd });
+    expect((stdout + stderr).replace(/\s+/g, " ")).toContain("the test, which needs --allow-commands");
   },
   [],
   ["slow"],
