@@ -7,6 +7,6 @@ app = Celery("tasks", broker="amqp://rabbitmq", backend="rpc://")
 
 @app.task(acks_late=True)
 def square(number):
-    print("squaring", number)
+    print(f"squaring {number}")
     time.sleep(2)
     return number * number
