@@ -47,7 +47,7 @@ function suspectOf(facts: RecoveryFacts, fault: FaultResult, first: Attempt): Su
       serviceOf(link.from) !== undefined &&
       !isOfJob(link.from) &&
       link.openedNs < endOf(fault) &&
-      lastUseOf(link) <= Math.max(endOf(fault), first.fromNs) + (facts.overtime.settings.withinNs >> 1),
+      lastUseOf(link) <= Math.max(endOf(fault), first.fromNs) + facts.overtime.settings.withinNs / 2,
   );
   const link =
     abandoned.find(({ to }) => fault.nodes.includes(to)) ??
@@ -69,7 +69,8 @@ function lastCall({ overtime: { links }, services }: RecoveryFacts): Link | unde
 function failure(facts: RecoveryFacts, faults: readonly FaultResult[]): ExpectationResult {
   const { stalled, settings } = facts.overtime;
   const first = stalled[0] as Attempt;
-  const fault = faults.findLast(({ fromNs }) => fromNs <= first.fromNs) ?? (faults[0] as FaultResult);
+  const fault =
+    faults.findLast(({ fromNs }) => fromNs <= (first.untilNs ?? first.fromNs)) ?? (faults[0] as FaultResult);
   const { service, evidence } = suspectOf(facts, fault, first);
   const lastNs = (stalled.at(-1) as Attempt).fromNs;
   const calls = `All ${countOf(stalled.length, "call")} from ${formatInstant(first.fromNs)} to ${formatInstant(lastNs)} failed`;

@@ -55,13 +55,13 @@ const { simulate, mistakes } = project(folder);
 const within = (limit: string) => ({ recovers: { within: limit } });
 
 test("a worker that never reconnects fails five calls after the limit, and is named with the fault", () => {
-  const { expectations, virtualTimeNs } = simulate({ ...base, services: worker(), expect: within("10s") });
+  const { expectations, virtualTimeNs } = simulate({ ...base, services: worker(), expect: within("60s") });
   expect(expectations[0]).toMatchObject({ name: "recovers", verdict: "fail" });
   expect(expectations[0]?.detail).toMatch(
     /^worker never recovered from the .* of broker at 1\.200s: worker has sent nothing to broker/,
   );
-  // The limit is at 11.7 s. Five more calls take at least 2 s, and then `check` has its 2 s.
-  expect(virtualTimeNs).toBeGreaterThan(15.7e9);
+  // The limit is at 61.7 s. Five more calls take at least 2 s, and then `check` has its 2 s.
+  expect(virtualTimeNs).toBeGreaterThan(65.7e9);
   expect(simulate({ ...base, services: worker(), test: "hangs.mjs", expect: within("3s") }).verdicts["recovers"]).toBe(
     "fail",
   );
