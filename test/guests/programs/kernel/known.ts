@@ -14,6 +14,26 @@ export const KNOWN: { call: string; note: string; pattern: RegExp }[] = [
     note: "A copied or inherited one is never ready.",
     pattern: /^p0 signalfd (\w) [^]*^p[12] (read_signal|poll) \1 .*\n *but simulated/m,
   },
+  {
+    call: "connect",
+    note: "A TCP socket cannot connect to itself.",
+    pattern: /^p\d bind (\w port\d) += 0[^]*^p\d connect \1 .*\n *but simulated.*ECONNREFUSED/m,
+  },
+  {
+    call: "fcntl",
+    note: "Setting `O_NONBLOCK` also affects a call that is already blocked.",
+    pattern: /= .*blocks[^]*F_SETFL O_NONBLOCK[^]*but simulated .*(interrupted|woke): EAGAIN/,
+  },
+  {
+    call: "sendfile",
+    note: "From a descriptor to itself, it moves the position twice.",
+    pattern: /sendfile (\w) \1 0 100 += [1-9]/,
+  },
+  {
+    call: "fallocate",
+    note: "and keeps the file's times.",
+    pattern: /fallocate \w FALLOC_FL_KEEP_SIZE [^]*but simulated .* old$/,
+  },
 ];
 
 export const isKnown = (difference: Difference): boolean =>
