@@ -50,8 +50,7 @@ export async function runCampaign(planned: PlannedHunt, settings: HuntSettings, 
   // The journal knows a run by its place in the whole campaign, and the hunt by its place in what is done here.
   const found = inJournal === undefined ? undefined : { ...inJournal, outcomes: inShard(shard, inJournal.outcomes) };
   const runs = runsOf(shard, settings.runs);
-  const clock = new Clock(found?.elapsedMs ?? 0, settings.timeMs);
-  const cpuClock = hasRealPrograms(planned.scenario) && found === undefined && settings.queue === undefined ? startCpuClock() : undefined;
+  const [clock, cpuClock] = [new Clock(found?.elapsedMs ?? 0, settings.timeMs), found ? undefined : cpuClockFor(planned, settings)];
   let hasFailed = [...(found?.outcomes.values() ?? [])].some(({ kind }) => kind === "fail");
   const isOutOfTime = (): boolean => clock.isOver || (hasFailed && settings.isTimeGiven === true && clock.elapsedMs >= SEARCH_SHARE * settings.timeMs);
   const executor = await openExecutor({ plan: planned.plan, name: `${planned.slug}-seed${planned.firstSeed}`, runs, isOver: () => clock.isOver }, settings, terminal).catch((error: unknown) => {
@@ -145,6 +144,10 @@ function endOf(report: HuntReport, runs: number, { keepGoing }: HuntSettings): H
   if (report.failures.length > 0 && !keepGoing) return "failure";
   return report.runs >= runs ? "runs" : "time";
 }
+
+/** A queue's workers are not our processes. */
+const cpuClockFor = ({ scenario }: PlannedHunt, { queue }: HuntSettings): (() => number) | undefined =>
+  hasRealPrograms(scenario) && queue === undefined ? startCpuClock() : undefined;
 
 /** The campaign's wall time, over all of its parts. */
 class Clock {
