@@ -123,11 +123,13 @@ test("with --images the scenario refers to the project's files, and the test cal
     Dockerfile: "FROM python\nEXPOSE 8000\nCMD serve",
     "tests/e2e/test_orders.py": "",
     "tests/unit/test_sums.py": "",
+    "mailer/Dockerfile": "FROM python\nCMD python send.py",
     "compose.override.yaml": "services: { db: { image: postgres } }",
     "compose.yaml": `
 services:
   web: { build: ., volumes: [media:/media] }
   worker: { build: ., command: "wait-for web:8000 -- work", volumes: [media:/media] }
+  mailer: { build: mailer, ports: ["7000:7000"] }
   proxy: { image: traefik, ports: ["80:80"], volumes: [/var/run/docker.sock:/var/run/docker.sock] }
 volumes: { media: }`,
   };
@@ -136,7 +138,7 @@ volumes: { media: }`,
     compose: { files: ["./compose.yaml", "./compose.override.yaml"], without: ["proxy"], unshared: ["media"] },
   });
   expect(scenario.services).toBeUndefined();
-  for (const words of ["proxy mounts the Docker socket", "volume `media`", "pytest tests/e2e"])
+  for (const words of ["proxy mounts the Docker socket", "volume `media`", "pytest tests/e2e", "not call mailer:7000"])
     expect(text).toMatch(new RegExp(`^# .*${words}`, "m"));
   expect(text).not.toContain("tests/unit");
   expect(test).toContain('= ["http://web:8000/"];');

@@ -6,6 +6,8 @@ export interface Endpoint {
   readonly port: string;
   /** Undefined if it may not speak HTTP. The test then only connects. */
   readonly path: string | undefined;
+  /** The service's health check calls it. */
+  readonly isChecked?: true;
 }
 
 const DEBUGGER_PORTS = new Set(["9229", "9230", "5678", "5005", "5858", "2345"]);
@@ -30,7 +32,7 @@ export function endpointOf(container: Container, all: readonly Container[]): End
   const check = listOf(fieldsOf(fields["healthcheck"])["test"]).join(" ");
   const [isLocal, port = "80", path = "/"] =
     /(?<!https:\/\/)\b(?:localhost|127\.0\.0\.1)(?::(\d+)|(?=\/))(\/[\w./-]*)?/.exec(check) ?? [];
-  if (isLocal !== undefined && /\b(curl|wget|http)\b/.test(check)) return { port, path };
+  if (isLocal !== undefined && /\b(curl|wget|http)\b/.test(check)) return { port, path, isChecked: true };
   const serverPort = SERVER_PORTS.find(([image]) => image.test(imageName(container)))?.[1];
   const first = [...listOf(fields["ports"]), ...listOf(fields["expose"]), ...exposedPorts(container, all)]
     .filter((one) => fieldsOf(one)["protocol"] !== "udp")

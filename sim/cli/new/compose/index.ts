@@ -12,6 +12,7 @@ import { firstTest } from "./first-test.ts";
 import { imagesPlan } from "./images.ts";
 import { installedPlan } from "./installed.ts";
 import { pathsFrom, type Mapped, type Plan } from "./mapped.ts";
+import { mayListenOn } from "./mentions.ts";
 import { suitesIn } from "./suites.ts";
 
 export interface Imported {
@@ -38,9 +39,10 @@ function filesOf(path: string, hasImages: boolean): string[] {
 export function importCompose(path: string, name: string, out: string, hasImages = false): Imported {
   const project = readProject({ paths: filesOf(path, hasImages) });
   const plan = hasImages ? imagesPlan(project) : installedPlan(project, path);
-  const endpoints = endpointsOf(plan);
+  const { endpoints, unused } = endpointsOf(plan);
   const notes = [
     ...plan.notes,
+    ...unused.map((address) => `The test does not call ${address}, because that service's files do not mention the port.`),
     ...(endpoints.size === 0 ? [`No service has a port, so ${name}.sim.ts checks nothing until you add to it.`] : []),
     ...suitesIn(plan.root).map(
       (command) => `To run the project's own tests, write \`test: { client: ${JSON.stringify(command)} }\`.`,
@@ -70,14 +72,16 @@ export function importCompose(path: string, name: string, out: string, hasImages
   };
 }
 
-function endpointsOf({ called }: Plan): Map<string, Endpoint> {
+function endpointsOf({ called }: Plan): { endpoints: Map<string, Endpoint>; unused: string[] } {
   const services = called.map(({ service }) => service);
-  return new Map(
-    called.flatMap((container) => {
-      const endpoint = isJob(container.service, services) ? undefined : endpointOf(container, called);
-      return endpoint === undefined ? [] : [[validName(container.service.name), endpoint]];
-    }),
-  );
+  const [endpoints, unused] = [new Map<string, Endpoint>(), [] as string[]];
+  for (const container of called.filter(({ service }) => !isJob(service, services))) {
+    const [name, endpoint] = [validName(container.service.name), endpointOf(container, called)];
+    if (endpoint === undefined) continue;
+    if (endpoint.isChecked === true || mayListenOn(endpoint.port, container)) endpoints.set(name, endpoint);
+    else unused.push(`${name}:${endpoint.port}`);
+  }
+  return { endpoints, unused };
 }
 
 function scenarioText(scenario: object, notes: readonly string[], mapped: ReadonlyMap<string, Mapped>): string {

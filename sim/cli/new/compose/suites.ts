@@ -6,7 +6,7 @@ import { fieldsOf, type Fields } from "../../../guests/compose/values.ts";
 import { shellQuoted } from "../../program.ts";
 
 const END_TO_END = /(^|[:_-])(e2e|end[_-]?to[_-]?end|integration|acceptance|smoke|system|functional)($|[:_-])/i;
-const SKIPPED = /^(\.|node_modules$|vendor$|venv$|site-packages$)/;
+export const SKIPPED = /^(\.|node_modules$|vendor$|venv$|site-packages$)/;
 const MAX_DEPTH = 3;
 const MAX_SUITES = 3;
 
@@ -26,7 +26,7 @@ export function manifestIn(folder: string): Fields {
   }
 }
 
-function namesIn(folder: string): string[] {
+export function namesIn(folder: string): string[] {
   try {
     return readdirSync(folder).toSorted();
   } catch {
