@@ -9,6 +9,7 @@ import { exploreCommand } from "./explore.ts";
 import { exportCommand } from "./export.ts";
 import { huntCommand } from "./hunt.ts";
 import { imagesCommand } from "./images.ts";
+import { keepCommand, regressionsCommand } from "./keep.ts";
 import { listCommand } from "./list.ts";
 import { logsCommand } from "./logs.ts";
 import { maelstromCommand } from "./maelstrom.ts";
@@ -24,7 +25,7 @@ import { workerCommand } from "./worker.ts";
 export const tasks: readonly Task[] = [
   { title: "Get started", commands: [newCommand, listCommand, describeCommand] },
   { title: "Run and compare", commands: [runCommand, sweepCommand, imagesCommand] },
-  { title: "Find bugs", commands: [huntCommand, exploreCommand, mutateCommand] },
+  { title: "Find bugs", commands: [huntCommand, exploreCommand, mutateCommand, keepCommand, regressionsCommand] },
   {
     title: "Understand a run",
     commands: [viewCommand, explainCommand, logsCommand, diffCommand, shrinkCommand, exportCommand],

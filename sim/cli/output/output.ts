@@ -1,6 +1,6 @@
 /** The folder for what a run leaves, and its files: all are written beside their place, and put into it when all are whole. */
 import { accessSync, closeSync, constants, existsSync, lstatSync, mkdirSync, openSync, readdirSync, renameSync, rmdirSync, rmSync, statSync, writeFileSync, writeSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { getSystemErrorMap } from "node:util";
 import type { HistoryEvent } from "../../check/history.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
@@ -15,18 +15,31 @@ export const DEFAULT_FOLDER = ".splitbrain";
  */
 export function prepareFolder(folder: string): () => void {
   const made: string[] = [];
-  const remove = (): void => made.forEach((path) => attempt(() => rmdirSync(path)));
+  const remove = (): void => {
+    if (made.length > 0 && isIgnoredOnly(folder)) discard(join(folder, GIT_IGNORE));
+    made.forEach((path) => attempt(() => rmdirSync(path)));
+  };
   try {
     if (folder === "") throw new Error("the name is empty");
     makeFolders(folder, made);
     requireFolder(folder);
     attempt(() => removeLeftovers(folder));
+    // Traces may contain secrets, so they must not be committed by accident.
+    if (basename(folder) === DEFAULT_FOLDER && isInRepository(resolve(folder)))
+      attempt(() => writeFileSync(join(folder, GIT_IGNORE), "*\n", { flag: "wx" }));
     return remove;
   } catch (error) {
     remove();
     throw new UsageError(`cannot write to the output folder ${folder}: ${systemReason(error)}`, "Choose another folder with --out.");
   }
 }
+
+const GIT_IGNORE = ".gitignore";
+
+const isIgnoredOnly = (folder: string): boolean => existsSync(folder) && readdirSync(folder).join() === GIT_IGNORE;
+
+const isInRepository = (path: string): boolean =>
+  existsSync(join(path, ".git")) || (dirname(path) !== path && isInRepository(dirname(path)));
 
 /** Creates a folder and its missing parents, and lists them in `made`, innermost first. */
 function makeFolders(folder: string, made: string[]): void {

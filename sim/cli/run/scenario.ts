@@ -93,7 +93,7 @@ async function withSecondRuns(outcome: ScenarioRun, runOther: (scenario: Scenari
 
 export type Execute = (options: Pick<RunOptions, "write" | "sinks">) => Promise<RunOutcome>;
 
-async function simulate(scenario: Scenario, { write, sinks = [], explains }: RunOptions, budget: Budget, progressOn: Terminal | undefined): Promise<RunOutcome> {
+export async function simulate(scenario: Scenario, { write, sinks = [], explains }: RunOptions, budget: Budget, progressOn: Terminal | undefined): Promise<RunOutcome> {
   const whereabouts = Whereabouts.of(scenario);
   const run = new Run(scenario, { write, sinks: [...sinks, whereabouts], explains });
   await advance(run, new Progress(run, progressOn), whereabouts, budget);

@@ -10,7 +10,7 @@ import type { ScenarioDocument } from "../reading/document.ts";
 import { Reader } from "../reading/reader.ts";
 import { readers } from "../reading/readers.ts";
 import type { Composed, ComposedService, ComposeRequest } from "./composed.ts";
-import { loaderOf, SERVICES } from "./config.ts";
+import { folderHint, loaderOf, SERVICES } from "./config.ts";
 import { serviceKinds } from "./kinds.ts";
 
 export const COMPOSE = "compose";
@@ -68,7 +68,7 @@ function projectOf(protocol: AnyProtocol | undefined, reader: Reader, overrides:
   const request = { ...("files" in value ? value : { files: value }), ...factsOf(overrides, document) };
   for (const path of request.files) {
     const problem = loader.problemWith(folder, path, true);
-    if (problem !== undefined) own.report(own.spotOf(`${COMPOSE}.files`, COMPOSE), problem);
+    if (problem !== undefined) own.report(own.spotOf(`${COMPOSE}.files`, COMPOSE), problem, folderHint(folder));
   }
   if (own.diagnostics.length > 0) throw new InputError(own.diagnostics);
 

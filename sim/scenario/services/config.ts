@@ -130,6 +130,10 @@ export interface Deployment {
   readonly imageDigests?: { readonly [image: string]: string } | undefined;
 }
 
+/** For a path that does not exist. */
+export const folderHint = (folder: string): string | undefined =>
+  folder === "." ? undefined : `paths start at \`folder\`, which is ${folder}; change that if you have moved this file`;
+
 /** The instances that no fault targets. */
 export const jobsOf = (deployment: Deployment | undefined): string[] =>
   deployment?.services.flatMap(({ isJob, instances }) => (isJob ? instances : [])) ?? [];

@@ -12,6 +12,7 @@ import {
   ELECTED,
   interfaceOf,
   loaderOf,
+  folderHint,
   RESERVED_NAMES,
   TEST_MACHINE,
   type CodeFacts,
@@ -195,7 +196,7 @@ function checkNames(services: readonly ServiceConfig[], reader: Reader): void {
 function checkPaths(file: ScenarioFile, deployment: Deployment, loader: DeploymentLoader, reader: Reader): void {
   const check = (path: unknown, mayBeFolder: boolean, ...where: string[]): void => {
     const problem = typeof path === "string" ? loader.problemWith(deployment.folder, path, mayBeFolder) : undefined;
-    if (problem !== undefined) reader.report(reader.spotOf(...where), problem);
+    if (problem !== undefined) reader.report(reader.spotOf(...where), problem, folderHint(deployment.folder));
   };
   check(deployment.test, false, "test");
   for (const { name, kind, spec, envFile, files, container } of deployment.services) {

@@ -1,0 +1,39 @@
+/** Copies a failure file into the project, with its paths adjusted to the new folder. */
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { protocolOf } from "../../scenario/parse.ts";
+import type { Args } from "../command.ts";
+import { exitCodes, UsageError } from "../exit.ts";
+import { readScenario } from "../load/scenario-source.ts";
+import { prepareFolder, systemReason } from "../output/output.ts";
+import type { Terminal } from "../output/terminal.ts";
+import { programName, shellQuoted } from "../program.ts";
+import { explicitText } from "../run/scenario.ts";
+
+export const KEPT_FOLDER = "regressions";
+
+export function keep(args: Args, terminal: Terminal): number {
+  const failure = args.text("failure") as string;
+  if (!/\.ya?ml$/.test(failure) || !existsSync(failure))
+    throw new UsageError(`${failure} is not a scenario file`, "Give the file in a hunt's `rerun` line.");
+  const source = readScenario(failure);
+  if (protocolOf(source.text) === undefined)
+    throw new UsageError(`${failure} is not a scenario`, "It has no `protocol`, `services` or `compose`.");
+  const name = (args.text("name") ?? basename(failure)).replace(/(\.failure)?\.ya?ml$/, "");
+  if (!/^[\p{L}\d][\p{L}\d._-]*$/u.test(name))
+    throw new UsageError(`'${name}' is not a valid name`, "Use letters, digits and hyphens. --out chooses the folder.");
+  const folder = args.text("out") ?? KEPT_FOLDER;
+  const path = join(folder, `${name}.yaml`);
+  // That comment lets a later hunt overwrite the file, and its path starts at the old folder.
+  const text = explicitText({ source: source.text.replace(/^# source: .*\n/m, ""), file: failure }, source.folder, folder);
+  prepareFolder(folder);
+  try {
+    if (!existsSync(path) || readFileSync(path, "utf8") !== text) writeFileSync(path, text, { flag: "wx" });
+  } catch (error) {
+    throw new UsageError(`cannot write ${path}: ${systemReason(error)}`, "Give another name: splitbrain keep FAILURE NAME");
+  }
+  const command = `${programName()} regressions${folder === KEPT_FOLDER ? "" : ` ${shellQuoted(folder)}`}`;
+  const steps = `Wrote ${path}. Commit it. This runs all kept failures, and fails until the bug is fixed:\n\n  ${command}`;
+  terminal.print(args.flag("json") ? JSON.stringify({ version: 1, file: path }, null, 2) : steps);
+  return exitCodes.pass;
+}
