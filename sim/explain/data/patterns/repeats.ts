@@ -45,6 +45,8 @@ const addsTo = (first: Exchange, second: Exchange): boolean =>
 function isUnconfirmed(first: Exchange, write: Exchange): boolean {
   const { sent, received, reply } = (first.commit ?? first) as Exchange;
   const hasFailed = reply?.type === "status" && reply.status >= 500;
+  // The same request to several instances, each of which confirms it, is replication.
+  if (first.server !== write.server && received !== undefined && !hasFailed) return false;
   return sent.timeNs < write.sent.timeNs && ((received?.event ?? Infinity) > write.sent.event || hasFailed);
 }
 
