@@ -50,6 +50,8 @@ export interface HuntReport {
   /** By the key of each finding: its text in the first run that had it. */
   readonly findings?: { readonly [key: string]: { readonly text: string; readonly seed: number } } | undefined;
   readonly assertions?: readonly AssertionTotal[] | undefined;
+  /** With services: the runs, counted from 1, that did something which no earlier one had, and how many such things. */
+  readonly discoveries?: readonly Discovery[] | undefined;
   /** In how many runs each thing was come by. */
   readonly covered: { readonly [what: string]: number };
   readonly withoutVerdict: readonly MissingVerdict[];
@@ -59,6 +61,14 @@ export interface HuntReport {
   /** Of runs with a mutant: in how many of them its mistake acted, and how often. */
   readonly acted?: Acted | undefined;
 }
+
+export interface Discovery {
+  readonly run: number;
+  readonly count: number;
+}
+
+/** The keys of `covered` that are about what the services did, and not about the faults that a hunt chose. */
+const BEHAVIOUR = /^(statement|before|after|reached|sometimes|emit|finding) /;
 
 export interface Acted {
   readonly runs: number;
@@ -77,6 +87,7 @@ export class Tally {
   readonly #unchecked = new Map<string, UncheckedRuns>();
   readonly #findings = new Map<string, { text: string; seed: number }>();
   readonly #assertions = new AssertionTally();
+  readonly #discoveries: Discovery[] = [];
   #operations: Operations | undefined;
   #outages: GradedOutages | undefined;
   #acted: Acted | undefined;
@@ -100,6 +111,9 @@ export class Tally {
     this.#firstUnfinished ??= outcome.unfinished;
     if (outcome.unfinished !== undefined) this.#unfinishedRuns += 1;
     this.#hasFinishedWork ||= outcome.kind === "pass" && outcome.unfinished === undefined;
+    const isOfServices = outcome.operations?.assertions !== undefined;
+    const count = isOfServices ? outcome.covered.filter((one) => !this.#covered.has(one) && BEHAVIOUR.test(one)).length : 0;
+    if (count > 0) this.#discoveries.push({ run: this.#runs, count });
     for (const what of outcome.covered) this.#covered.set(what, (this.#covered.get(what) ?? 0) + 1);
     if (outcome.operations !== undefined) this.#operations = sumOf(this.#operations, outcome.operations);
     if (outcome.outages !== undefined) this.#outages = sumOutages(this.#outages, outcome.outages);
@@ -126,6 +140,7 @@ export class Tally {
       ...(this.#unchecked.size > 0 && { unchecked: [...this.#unchecked.values()] }),
       ...(this.#findings.size > 0 && { findings: Object.fromEntries(this.#findings) }),
       ...this.#assertions.report(),
+      ...(this.#discoveries.length > 0 && { discoveries: [...this.#discoveries] }),
       covered: Object.fromEntries([...this.#covered].sort(byName)),
       withoutVerdict: [...this.#missing.values()],
       ...(this.#operations !== undefined && { operations: this.#operations }),

@@ -13,6 +13,7 @@ import { Coverage } from "../guidance/coverage.ts";
 import { watchMutant } from "../audit/deeds.ts";
 import { clusterFaults } from "../hunt/cluster.ts";
 import { failuresOf } from "../hunt/failures.ts";
+import { targetsCovered } from "../hunt/targets.ts";
 import { statementsCovered } from "../hunt/statements.ts";
 import { hadOnlyFixedFaults } from "../fixed-faults.ts";
 import type { CampaignPlan, Job, Operations, Outcome } from "./job.ts";
@@ -128,7 +129,7 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
     failures,
     faults: coverage.faults,
     ...(hadOnlyFixedFaults(scenario, result.faults, result.services?.delayNs) && { onlyFixedFaults: true }),
-    covered: [...coverage.covered, ...(result.services === undefined ? [] : servicesCovered(result, result.services)), ...(plan.swarm === undefined ? [] : usageOf(scenario)), ...(result.sometimes ?? []).flatMap(({ name, reached }) => (reached ? [`reached ${name}`] : []))].sort(),
+    covered: [...coverage.covered, ...(result.services === undefined ? [] : servicesCovered(result, result.services, scenario)), ...(plan.swarm === undefined ? [] : usageOf(scenario)), ...(result.sometimes ?? []).flatMap(({ name, reached }) => (reached ? [`reached ${name}`] : []))].sort(),
     metrics: { ...Object.fromEntries(counted), ...heldIn(levels) },
     operations: operationsOf(result),
     ...(unfinished !== undefined && { unfinished }),
@@ -143,9 +144,14 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
 }
 
 /** A test's exports, and with them what is checked, are known only once it has run. */
-function servicesCovered({ expectations }: RunResult, services: NonNullable<RunResult["services"]>): string[] {
+function servicesCovered(
+  { expectations, faults }: RunResult,
+  services: NonNullable<RunResult["services"]>,
+  { deployment }: Scenario,
+): string[] {
   const checked = expectations.filter(({ verdict }) => verdict !== "unknown").map(({ name }) => `checked ${name}`);
-  return [...checked, ...statementsCovered(services.statements ?? []), ...findingsOf(services).map(({ key }) => `finding ${key}`)];
+  const targets = targetsCovered(faults, deployment?.services);
+  return [...checked, ...targets, ...statementsCovered(services.statements ?? []), ...findingsOf(services).map(({ key }) => `finding ${key}`)];
 }
 
 /** Levels among the metrics: 1 where it held, 0 where it did not, null where nobody can say. */

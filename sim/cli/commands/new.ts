@@ -2,10 +2,10 @@
 import type { Args, Command } from "../command.ts";
 import { options } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
-import type { Terminal } from "../output/terminal.ts";
+import { paragraph, type Terminal } from "../output/terminal.ts";
 import { programName } from "../program.ts";
 
-const kinds = ["services", "example", "node", "protocol", "system", "scenario", "ci"] as const;
+const kinds = ["services", "example", "node", "protocol", "system", "scenario", "ci", "devcontainer"] as const;
 type Kind = (typeof kinds)[number];
 
 const currentName = (kind: string): string => (kind === "workflow" ? "ci" : kind);
@@ -32,7 +32,7 @@ export const newCommand: Command = {
   },
   examples: [["$0 new services shop", "Create an API, a worker and a test, with one bug to find"],
     ["$0 new services --from compose.yaml --images", "Write a scenario and a first test for your own services"],
-    ["$0 new example lost-update", "Copy a service that uses a real PostgreSQL server, with one bug to find"], ["$0 new node kv", "Create an HTTP key-value service, a scenario and a test"], ["$0 new protocol ring-election", "Create a TypeScript protocol, a scenario and a property test"], ["$0 new system shop", "Create a protocol with node roles and a client program"], ["$0 new ci", "Create a GitHub Actions workflow for a nightly hunt"]],
+    ["$0 new example lost-update", "Copy a service that uses a real PostgreSQL server, with one bug to find"], ["$0 new node kv", "Create an HTTP key-value service, a scenario and a test"], ["$0 new protocol ring-election", "Create a TypeScript protocol, a scenario and a property test"], ["$0 new system shop", "Create a protocol with node roles and a client program"], ["$0 new ci", "Create a GitHub Actions workflow that hunts the project's scenarios"]],
 
   async run(args, terminal) {
     const kind = args.text("kind") as Kind;
@@ -40,9 +40,14 @@ export const newCommand: Command = {
     if (args.flag("images")) throw new UsageError("--images needs --from", "Add `--from compose.yaml`.");
     const name = checkedName(args.text("name") ?? usualNames[kind]);
     const folder = args.text("out") ?? ".";
-    const files = await filesOf(kind, name);
+    const workflow = kind === "ci" ? (await import("../new/ci/workflow.ts")).projectWorkflow(folder, name) : undefined;
+    const files = (await filesOf(kind, name)).map((file) => ({ ...file, text: workflow?.text ?? file.text }));
     const paths = await writeNewFiles(folder, files);
     if (args.flag("json")) terminal.print(JSON.stringify({ version: 1, files: paths }, null, 2));
+    else if (workflow !== undefined && !args.flag("quiet"))
+      terminal.print([`Wrote ${paths[0]}.`, ...workflow.notes].map((one) => paragraph(one, terminal.columns)).join("\n"));
+    else if (kind === "devcontainer" && !args.flag("quiet"))
+      terminal.print((await import("../new/devcontainer.ts")).devcontainerSteps(paths[0] as string));
     else if (kind === "example" && !args.flag("quiet")) terminal.print((await import("../new/example.ts")).exampleSteps(paths));
     else if (!args.flag("quiet")) terminal.print(kind === "services" ? servicesSteps(paths, await missingPackages(folder, ["vitest"])) : nextSteps(kind, paths, hasTest(kind) ? await missingPackages(folder, kind === "node" ? ["vitest"] : ["vitest", "fast-check"]) : []));
     return exitCodes.pass;
@@ -64,7 +69,8 @@ async function fromCompose(kind: Kind, args: Args, terminal: Terminal): Promise<
 /** A test lies beside what one is to change oneself. */
 const hasTest = (kind: Kind): boolean => kind === "node" || kind === "protocol" || kind === "system";
 
-const usualNames: { readonly [K in Kind]: string } = { services: "shop", example: "lost-update", node: "my-node", protocol: "my-protocol", system: "my-system", scenario: "my-scenario", ci: "hunt" };
+const usualNames: { readonly [K in Kind]: string } = { services: "shop", example: "lost-update", node: "my-node", protocol: "my-protocol", system: "my-system", scenario: "my-scenario", ci: "hunt",
+  devcontainer: "devcontainer" };
 
 async function filesOf(kind: Kind, name: string): Promise<NewFile[]> {
   const fill = (template: string): string => template.replaceAll("NAME", name);
@@ -72,6 +78,7 @@ async function filesOf(kind: Kind, name: string): Promise<NewFile[]> {
     const { workflowPath, workflowTemplate } = await import("../new/workflow.ts");
     return [{ name: fill(workflowPath), text: fill(workflowTemplate) }];
   }
+  if (kind === "devcontainer") return [(await import("../new/devcontainer.ts")).devcontainerFile];
   if (kind === "example") return (await import("../new/example.ts")).exampleFiles(name);
   if (kind === "services") {
     const { servicesTemplates } = await import("../new/services.ts");

@@ -12,7 +12,13 @@ export const viewCommand: Command = {
   positionals: { what: { type: "string", describe: "A trace, or a scenario to run first (default: the newest run in the output folder)" } },
   options: {
     at: { type: "string", requiresArg: true, describe: "Open at this event number or virtual time, such as 412 or 7.3s" },
-    port: { type: "string", requiresArg: true, describe: "Port to serve on (loopback only)", defaultDescription: "first free port from 4173" },
+    port: { type: "string", requiresArg: true, describe: "Port to serve on", defaultDescription: "first free port from 4173" },
+    listen: {
+      type: "string",
+      requiresArg: true,
+      describe: "Address to serve on, such as 0.0.0.0 in a container. Anyone who can reach it can read the trace",
+      defaultDescription: "127.0.0.1",
+    },
     open: { type: "boolean", describe: "Open a browser even if no display is detected" },
     "no-open": { type: "boolean", describe: "Print the URL without opening a browser" },
     screenshot: { type: "string", requiresArg: true, describe: "Save a screenshot to this .png or .jpg file and exit (needs Chromium or Chrome)" },
@@ -50,7 +56,8 @@ export const viewCommand: Command = {
     // The port first: where it cannot be had, no run may have overwritten anything.
     const { serve } = await import("../view/serve.ts");
     let trace: string | undefined;
-    const server = await serve({ viewer, trace: () => trace, port: picture === undefined ? port : 0 });
+    const where = picture === undefined ? { port, address: args.text("listen") } : { port: 0 };
+    const server = await serve({ viewer, trace: () => trace, ...where });
     try {
       const found = await traceOf(args, terminal);
       if (found === "interrupted") return exitCodes.pass;

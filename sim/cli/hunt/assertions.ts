@@ -12,7 +12,7 @@ const ORDER: readonly AssertionTotal["status"][] = ["violated", "unreached", "ne
 const timesIn = (times: number, runs: number): string =>
   `${times === 1 ? "once" : `${formatCount(times)} times`} in ${countOf(runs, "run")}`;
 
-function countsText({ kind, status, held, failed, runsHeld, runsFailed }: AssertionTotal): string {
+export function countsText({ kind, status, held, failed, runsHeld, runsFailed }: AssertionTotal): string {
   if (held + failed === 0) return status === "unreached" ? "never reached" : "never reached, which is allowed";
   if (kind === "unreachable") return `reached ${timesIn(failed, runsFailed)}`;
   if (kind === "reachable") return `reached ${timesIn(held, runsHeld)}`;

@@ -4,7 +4,7 @@ import { command, tableCell } from "../output/github.ts";
 import { missingSentence } from "./missing.ts";
 import { continuation } from "./report.ts";
 import { shellQuoted } from "../program.ts";
-import { whyUntested, type HuntResult } from "./result.ts";
+import { whyUntested, type HuntFailure, type HuntResult } from "./result.ts";
 import { auditWarnings, markdownTable } from "./mutants-report.ts";
 
 /** A line a failure, and one of what it all comes to. */
@@ -27,5 +27,12 @@ export function githubSummary(result: HuntResult): string {
   // Mutants are gone through where the campaign itself did not fail.
   if (result.failures.length === 0) return result.audit === undefined ? head : `${head}\n\n${markdownTable(result.audit)}`;
   const rows = result.failures.map(({ name, seed, message, scenario, runs }) => `| ${tableCell(name)} | ${seed} | ${runs} | ${tableCell(message)} | \`${tableCell(scenario)}\` |`);
-  return [head, "", "| failure | first seed | runs | message | scenario |", "| --- | --- | --- | --- | --- |", ...rows].join("\n");
+  return [head, "", "| failure | first seed | runs | message | scenario |", "| --- | --- | --- | --- | --- |", ...rows,
+    ...result.failures.flatMap(causeLines)].join("\n");
+}
+
+/** Indented, so that Markdown takes all of it as code, whatever it contains. */
+function causeLines({ name, seed, details = [] }: HuntFailure): string[] {
+  const lines = [`${name} (seed ${seed})`, ...details].join("\n").split(/\r\n?|\n/);
+  return details.length === 0 ? [] : ["", "The cause:", "", ...lines.map((line) => `    ${line}`)];
 }

@@ -11,6 +11,7 @@ import type { HuntCampaign } from "./campaign.ts";
 import type { FailureSettings } from "./failures.ts";
 import { reporterOf } from "./options.ts";
 import { recordedFailure } from "./recorded.ts";
+import { withPage } from "./page/write.ts";
 import { report } from "./reporters.ts";
 import { huntExitCode, huntResult, type HuntResult } from "./result.ts";
 import { refuseWrongInput, writeFailures } from "./scenario.ts";
@@ -34,7 +35,7 @@ export async function mergeJournals(args: Args, terminal: Terminal): Promise<num
       ? openShards(found, settings.folder, allowsCommands)
       : openWholeHunt(whole, allowsCommands));
     const result = await resultOf(stored, settings, terminal);
-    report(result, settings, terminal);
+    report(withPage(result, settings.folder), settings, terminal);
     return huntExitCode(result);
   } catch (error) {
     throw error instanceof JournalError ? new UsageError(error.message, error.hint) : error;

@@ -51,7 +51,7 @@ function conclusion(result: HuntResult, { paint, columns }: ReportStyle): string
   ].join("\n");
 }
 
-function verdictSentence({ verdict, ended, runs: count, failures: found, outcomes, unchecked }: HuntResult): string {
+export function verdictSentence({ verdict, ended, runs: count, failures: found, outcomes, unchecked }: HuntResult): string {
   const cut = ended === "interrupted" ? "INTERRUPTED: " : ended === "incomplete" ? "INCOMPLETE: " : "";
   const all = countOf(count, "run");
   const harms = unchecked?.map(({ name, text, seed, runs: times }) => ({
@@ -71,9 +71,9 @@ function failures(result: HuntResult, style: ReportStyle): string {
   return blocks.length === 0 ? "" : section(blocks.length === 1 ? "Failure" : "Failures (the first of each kind)", [blocks.join("\n\n")], style);
 }
 
-export function failureLines(failure: HuntFailure, frequency: string, { paint, columns, program }: ReportStyle): string[] {
-  const { seed, name, message, also, scenario, trace, reproduced } = failure;
-  const notes = [
+export function failureNotes(failure: HuntFailure): string[] {
+  const { message, also, reproduced } = failure;
+  return [
     message,
     ...(failure.lostChanges ?? []).map((lost) => `${lostChangeText(lost)}.`),
     ...(failure.faultFree === undefined ? [] : [faultFreeText(failure.faultFree)]),
@@ -86,9 +86,13 @@ export function failureLines(failure: HuntFailure, frequency: string, { paint, c
       ? sizeSentence(failure)
       : "This failure did not recur when the run was repeated on its own. The protocol probably keeps state between runs, for example in a module-level variable.",
   ];
+}
+
+export function failureLines(failure: HuntFailure, frequency: string, { paint, columns, program }: ReportStyle): string[] {
+  const { seed, name, scenario, trace, reproduced } = failure;
   return [
     paragraph(`${paint.red(paint.bold(name))} (seed ${seed}${frequency})`, columns, `  ${paint.red("✗")} `),
-    ...notes.map((note) => paragraph(note, columns, "    ")),
+    ...failureNotes(failure).map((note) => paragraph(note, columns, "    ")),
     ...(failure.details ?? []).map((line) => `    ${line}`),
     // Commands are never wrapped, so that they can be copied.
     ...(failure.recordedOnly === true ? [] : [`    rerun   ${program} run ${shellQuoted(scenario)}`, `    replay  ${paint.bold(`${program} view ${shellQuoted(trace)}`)}`]),

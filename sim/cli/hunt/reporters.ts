@@ -21,6 +21,7 @@ export function report(result: HuntResult, { reporter, quiet, verbose }: Pick<Hu
       writeStepSummary(githubSummary(result));
       return terminal.print(summaryLine(result));
     case "text":
+      if (!quiet && result.files.page !== undefined) terminal.say(`Wrote the hunt's page to ${result.files.page}`);
       return terminal.print(quiet ? summaryLine(result) : formatHunt(result, { paint, columns, program: programName() }, verbose));
   }
 }

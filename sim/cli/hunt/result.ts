@@ -6,6 +6,7 @@ import { expectationName, type AuditedMutant } from "../../campaign/audit/audit.
 import type { Operations, OutcomeKind } from "../../campaign/jobs/job.ts";
 import type { AssertionTotal } from "../../campaign/hunt/assertions.ts";
 import { statementCoverage, type StatementCoverage } from "../../campaign/hunt/statements.ts";
+import { targetCoverage, type TargetCoverage } from "../../campaign/hunt/targets.ts";
 import type { Acted } from "../../campaign/hunt/tally.ts";
 import { rulesOf } from "../../campaign/audit/rules.ts";
 import { untestedBy, type Untested } from "../../campaign/swarm/untested.ts";
@@ -65,6 +66,10 @@ export interface HuntResult {
   readonly rulesNeverReached: readonly string[];
   /** With `services`: the statements that they sent, and in how many runs each was interrupted. */
   readonly statements?: readonly StatementCoverage[] | undefined;
+  /** With `services`: those that are no jobs, and in how many runs each kind of fault named each. */
+  readonly services?: readonly string[] | undefined;
+  readonly targets?: readonly TargetCoverage[] | undefined;
+  readonly discoveries?: HuntCampaign["report"]["discoveries"];
   /** With `services`: each named assertion in their code, with how often it held. */
   readonly assertions?: readonly AssertionTotal[] | undefined;
   /** Kinds of faults in the protocol's phases, `crash @ election.won`, and in how many runs each was met. */
@@ -100,7 +105,8 @@ export interface HuntResult {
   readonly wallTimeMs: number;
   /** With real programs: the CPU time of all processes, without shrinking. */
   readonly cpuTimeMs?: number | undefined;
-  readonly files: { readonly journal: string };
+  /** A hunt of `services` has a page. */
+  readonly files: { readonly journal: string; readonly page?: string };
 }
 
 export interface HuntFailure {
@@ -162,6 +168,9 @@ export function huntResult({ plan, scenario, firstSeed, leftOut, notAsked, unmet
     ...(scenario.deployment !== undefined ? generatedChecks(report) : plan.swarm === undefined && { expected: scenario.expect.map(expectationName) }),
     ...(scenario.deployment !== undefined && { moments: Object.fromEntries(Object.entries(recorded.moments).filter(([event]) => !event.startsWith("test."))) }),
     untested: scenario.deployment !== undefined ? [] : untestedBy(plan, scenario.protocol, report),
+    ...(scenario.deployment && {
+      services: scenario.deployment.services.flatMap(({ name, isJob }) => (isJob ? [] : name)),
+    }),
     leftOut,
     ...(notAsked.length > 0 && { notAsked }),
     ...(warnings.length > 0 && { warnings }),
@@ -214,6 +223,7 @@ export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenera
     rulesNeverReached: [],
     phases: coveredBy(report, "fault"),
     ...(protocol === SERVICES && { statements: statementCoverage(report.covered) }),
+    ...(protocol === SERVICES && { targets: targetCoverage(report.covered), discoveries: report.discoveries }),
     ...(report.assertions !== undefined && { assertions: report.assertions }),
     ...(report.acted !== undefined && { acted: report.acted }),
     ...(isGenerated && generatedChecks(report)),

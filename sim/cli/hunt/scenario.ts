@@ -11,6 +11,7 @@ import type { HuntSettings } from "./options.ts";
 import { auditMutants } from "./mutants.ts";
 import { planHunt, type HuntTarget, type PlannedHunt } from "./plan.ts";
 import { failsAgain, recordedFailure } from "./recorded.ts";
+import { withPage } from "./page/write.ts";
 import { report } from "./reporters.ts";
 import { huntExitCode, huntResult, type HuntResult } from "./result.ts";
 import { shrinker } from "./shrink.ts";
@@ -33,7 +34,7 @@ export async function huntScenario(name: string, args: Args, settings: HuntSetti
     const { failures, isInterrupted } = await writeFailures(campaign, planned, settings, terminal, shrinkDeadline(startMs, settings), workers?.get);
     const own = huntResult(planned, isInterrupted ? { ...campaign, ended: "interrupted" } : campaign, failures, settings.shard);
     const result = settings.audit ? await withAudit(own, planned, settings, terminal) : own;
-    report(result, settings, terminal);
+    report(withPage(result, settings.folder), settings, terminal);
     return huntExitCode(result);
   } catch (error) {
     removeFolder();

@@ -4,6 +4,7 @@ import { resolve, sep } from "node:path";
 import { formatDiagnostics, InputError, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import { VERSION } from "../../version.ts";
 import { AbortedError, exitCodes, UsageError } from "../exit.ts";
+import { foreignPackagesError } from "./foreign-packages.ts";
 import { systemReason } from "./output.ts";
 import { packagePath } from "../package.ts";
 import { paragraph, type Terminal } from "./terminal.ts";
@@ -24,6 +25,8 @@ export function reportFailure(error: unknown, { argv, isJson, terminal }: Failur
   }
   const unusablePath = pathError(error);
   if (unusablePath !== undefined) return reportUsage(unusablePath, isJson, terminal);
+  const foreign = foreignPackagesError();
+  if (foreign !== undefined) return reportUsage(foreign, isJson, terminal);
   const paint = terminal.sayPaint;
   const words = ["splitbrain", ...argv].map((word) => (/^[\w./=:-]+$/.test(word) ? word : JSON.stringify(word))).join(" ");
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);

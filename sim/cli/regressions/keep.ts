@@ -25,12 +25,19 @@ export function keep(args: Args, terminal: Terminal): number {
   const folder = args.text("out") ?? KEPT_FOLDER;
   const path = join(folder, `${name}.yaml`);
   // That comment lets a later hunt overwrite the file, and its path starts at the old folder.
-  const text = explicitText({ source: source.text.replace(/^# source: .*\n/m, ""), file: failure }, source.folder, folder);
+  const text = explicitText(
+    { source: source.text.replace(/^# source: .*\n/m, ""), file: failure },
+    source.folder,
+    folder,
+  );
   prepareFolder(folder);
   try {
     if (!existsSync(path) || readFileSync(path, "utf8") !== text) writeFileSync(path, text, { flag: "wx" });
   } catch (error) {
-    throw new UsageError(`cannot write ${path}: ${systemReason(error)}`, "Give another name: splitbrain keep FAILURE NAME");
+    throw new UsageError(
+      `cannot write ${path}: ${systemReason(error)}`,
+      "Give another name: splitbrain keep FAILURE NAME",
+    );
   }
   const command = `${programName()} regressions${folder === KEPT_FOLDER ? "" : ` ${shellQuoted(folder)}`}`;
   const steps = `Wrote ${path}. Commit it. This runs all kept failures, and fails until the bug is fixed:\n\n  ${command}`;

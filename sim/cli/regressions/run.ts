@@ -85,6 +85,8 @@ export async function runRegressions(args: Args, terminal: Terminal): Promise<nu
     if (!args.flag("json")) terminal.print(keptLines(kept, terminal).join("\n"));
   }
   const verdict = worst(all.map((one) => one.verdict));
-  terminal.print(args.flag("json") ? JSON.stringify({ version: 1, verdict, kept: all }, null, 2) : `\n${summaryLine(all)}`);
+  terminal.print(
+    args.flag("json") ? JSON.stringify({ version: 1, verdict, kept: all }, null, 2) : `\n${summaryLine(all)}`,
+  );
   return exitCodeOf(verdict);
 }

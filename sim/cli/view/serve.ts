@@ -1,4 +1,4 @@
-/** The viewer's server: the built viewer and one trace, on the loopback interface alone. */
+/** The viewer's server: the built viewer and one trace, on the loopback interface unless the user names another address. */
 import { createReadStream, statSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { extname, join, normalize, sep } from "node:path";
@@ -38,12 +38,14 @@ export interface ServeOptions {
   readonly trace: () => string | undefined;
   /** Undefined: the first free one from 4173 on. */
   readonly port: number | undefined;
+  /** In a container, a published port reaches no loopback address. Requests must still name localhost. */
+  readonly address?: string | undefined;
 }
 
 /** Serves until it is closed. Throws a UsageError where the port cannot be had. */
-export async function serve({ viewer, trace, port }: ServeOptions): Promise<ViewServer> {
+export async function serve({ viewer, trace, port, address = HOST }: ServeOptions): Promise<ViewServer> {
   const server = createServer((request, response) => answer(request, response, viewer, trace()));
-  const bound = port === undefined ? await listenOnFree(server) : await listenOn(server, port);
+  const bound = port === undefined ? await listenOnFree(server, address) : await listenOn(server, port, address);
   if (bound === undefined) throw new UsageError(portTaken(port), "Choose another with --port, or omit --port to use the first free one.");
   return {
     url: `http://${HOST}:${bound}/`,
@@ -59,16 +61,16 @@ function portTaken(port: number | undefined): string {
   return port === undefined ? `the ports from ${FIRST_PORT} to ${FIRST_PORT + PORTS_TRIED - 1} are all in use` : `port ${port} is in use`;
 }
 
-async function listenOnFree(server: Server): Promise<number | undefined> {
+async function listenOnFree(server: Server, host: string): Promise<number | undefined> {
   for (let port = FIRST_PORT; port < FIRST_PORT + PORTS_TRIED; port += 1) {
-    const bound = await listenOn(server, port);
+    const bound = await listenOn(server, port, host);
     if (bound !== undefined) return bound;
   }
   return undefined;
 }
 
 /** The port that is listened on, which the system chooses for port 0; undefined where somebody else has it. */
-function listenOn(server: Server, port: number): Promise<number | undefined> {
+function listenOn(server: Server, port: number, host: string): Promise<number | undefined> {
   return new Promise((resolve, reject) => {
     const onError = (error: NodeJS.ErrnoException): void => {
       server.off("listening", onListening);
@@ -80,7 +82,7 @@ function listenOn(server: Server, port: number): Promise<number | undefined> {
       const address = server.address();
       resolve(typeof address === "object" && address !== null ? address.port : port);
     };
-    server.once("error", onError).once("listening", onListening).listen(port, HOST);
+    server.once("error", onError).once("listening", onListening).listen(port, host);
   });
 }
 

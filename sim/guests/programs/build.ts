@@ -5,8 +5,7 @@ import { ProgramError } from "./errors.ts";
 import { findIn } from "./search-path.ts";
 
 const INSTALL_COMPILER = "Install one with `sudo apt-get install gcc libc6-dev`, or set CC to its path.";
-const CONTAINER =
-  'Run Splitbrain in a Linux container, for example `docker run -it -v "$PWD:/app" -w /app node:22 bash`.';
+const CONTAINER = "Run Splitbrain in a Linux container. `splitbrain new devcontainer` writes the settings for one.";
 
 const COMMON = ["-std=gnu11", "-O1", "-D_GNU_SOURCE", "-U_FORTIFY_SOURCE", "-fno-strict-aliasing"];
 const FREESTANDING = ["-ffreestanding", "-nostdlib", "-fno-stack-protector", "-Wl,-z,noexecstack"];

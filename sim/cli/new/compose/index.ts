@@ -42,7 +42,9 @@ export function importCompose(path: string, name: string, out: string, hasImages
   const { endpoints, unused } = endpointsOf(plan);
   const notes = [
     ...plan.notes,
-    ...unused.map((address) => `The test does not call ${address}, because that service's files do not mention the port.`),
+    ...unused.map(
+      (address) => `The test does not call ${address}, because that service's files do not mention the port.`,
+    ),
     ...(endpoints.size === 0 ? [`No service has a port, so ${name}.sim.ts checks nothing until you add to it.`] : []),
     ...suitesIn(plan.root).map(
       (command) => `To run the project's own tests, write \`test: { client: ${JSON.stringify(command)} }\`.`,

@@ -7,7 +7,8 @@ import type { Container } from "./container.ts";
 import { namesIn, SKIPPED } from "./suites.ts";
 
 /** They have a default port. */
-const SERVERS = /\b(flask|[gu]unicorn|uvicorn|hypercorn|daphne|runserver|rails|puma|next|vite|apache|httpd|nginx|php|java)/;
+const SERVERS =
+  /\b(flask|[gu]unicorn|uvicorn|hypercorn|daphne|runserver|rails|puma|next|vite|apache|httpd|nginx|php|java)/;
 const NOT_SOURCE = /lock|compose.*\.ya?ml$|\.(md|sum|svg|png|jpg)$/i;
 const MAX_FILES = 2_000;
 const MAX_BYTES = 200_000;
@@ -18,7 +19,8 @@ function isInFiles(pattern: RegExp, roots: readonly string[]): boolean {
   for (const path of paths) {
     if (paths.length > MAX_FILES) return true;
     const kind = kindAt(path);
-    const names = kind === "folder" ? namesIn(path).filter((name) => !SKIPPED.test(name) && !NOT_SOURCE.test(name)) : [];
+    const names =
+      kind === "folder" ? namesIn(path).filter((name) => !SKIPPED.test(name) && !NOT_SOURCE.test(name)) : [];
     paths.push(...names.map((name) => join(path, name)));
     if (kind === "file" && statSync(path).size <= MAX_BYTES && pattern.test(textIn(path))) return true;
   }

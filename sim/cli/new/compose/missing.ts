@@ -25,7 +25,7 @@ const BUILT_IN = new Set(
 /** A command ends at one of these, unless it is quoted. */
 const COMMAND = /(?:"(?:\\[^]|[^"\\])*"|'[^']*'|\\[^]|[<>]&|[^;&|()\n"'\\])+/g;
 
-function programsIn(words: readonly string[]): string[] {
+export function programsIn(words: readonly string[]): string[] {
   const at = words.findIndex((word) => !BEFORE_COMMAND.has(word) && !/^\w+=/.test(word));
   const [program, flag = "", script] = at < 0 ? [] : words.slice(at);
   if (program === undefined || BUILT_IN.has(program) || /[$`#<>*]/.test(program)) return [];

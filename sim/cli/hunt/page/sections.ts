@@ -1,0 +1,125 @@
+/** The page of a hunt of services. */
+import { countOf, formatCount, formatDuration, formatRatio } from "../../../explain/index.ts";
+import { shellQuoted } from "../../program.ts";
+import { countsText } from "../assertions.ts";
+import { missingSentence } from "../missing.ts";
+import { failureNotes, verdictSentence } from "../report.ts";
+import { whyUntested, type HuntFailure, type HuntResult } from "../result.ts";
+import { markup, pageText, section, table, type Content } from "./html.ts";
+import { progressChart, progressSentence } from "./progress.ts";
+
+const STATUS_CLASSES = { held: "pass", violated: "fail", unreached: "unknown", neverTrue: "unknown" };
+const gap = (text: string): Content => markup`<span class="unknown">${text}</span>`;
+const countOrNever = (count: number | undefined): Content => (count ? formatCount(count) : gap("never"));
+
+function head(result: HuntResult): Content {
+  const { scenario, verdict, unchecked, firstSeed, operations, virtualTimeNs, warnings = [], missing = [] } = result;
+  const { invoked = 0, answered = 0, assertions = 0 } = operations ?? {};
+  const facts = [
+    `seeds from ${firstSeed}`,
+    `${formatDuration(virtualTimeNs)} of virtual time`,
+    `${countOf(invoked, "call")}${invoked === 0 ? "" : `, ${formatRatio(answered / invoked)} succeeded`}`,
+    `${countOf(assertions, "assertion")} of the test evaluated`,
+  ];
+  const notes = [...(verdict === "fail" ? [] : whyUntested(result)), ...missing.map(missingSentence)];
+  return markup`<h1>${scenario}</h1><p class="dim">${facts.join(" · ")}</p>
+<p class="verdict ${verdict === "pass" && unchecked !== undefined ? "unknown" : verdict}">${verdictSentence(result)}</p>
+${notes.map((note) => markup`<p>${note}</p>`)}${warnings.map((one) => markup`<p>${gap("Warning:")} ${one}</p>`)}`;
+}
+
+function failureOf(failure: HuntFailure, replay: string | undefined): Content {
+  const { name, seed, runs, details = [], scenario, trace, recordedOnly } = failure;
+  const commands = [`run ${shellQuoted(scenario)}`, `view ${shellQuoted(trace)}`, `keep ${shellQuoted(scenario)}`];
+  return markup`<article><h3>${name} <span class="dim">in ${countOf(runs, "run")}, first with seed ${seed}</span></h3>
+${failureNotes(failure).map((note) => markup`<p>${note}</p>`)}
+${details.length > 0 && markup`<pre tabindex="0">${details.join("\n")}</pre>`}
+${replay !== undefined && markup`<p><a href="./${encodeURIComponent(replay)}">Open the replay</a></p>`}
+${recordedOnly !== true && markup`<pre tabindex="0">${commands.map((one) => `splitbrain ${one}`).join("\n")}</pre>`}</article>`;
+}
+
+function assertionsOf({ assertions = [], checked = {}, runs }: HuntResult): Content {
+  const named = assertions.map((one) => [
+    one.name,
+    one.kind,
+    markup`<span class="${STATUS_CLASSES[one.status]}">${countsText(one)}</span>`,
+  ]);
+  const own = Object.entries(checked).map(([name, count]) => [
+    name,
+    "expectation",
+    `decided in ${count} of ${runs} runs`,
+  ]);
+  return table(["Name", "Kind", "Result"], [...named, ...own]);
+}
+
+function faultsOf({ targets = [], services = [], faults }: HuntResult): Content {
+  const names = [...new Set([...services, ...targets.map(({ service }) => service)])];
+  const kinds = Object.entries(faults).filter(([kind]) => kind !== "heal");
+  const rows = kinds.map(([kind, { runs }]) => {
+    const own = targets.filter(({ fault }) => fault === kind);
+    const cells = names.map((name) => own.find(({ service }) => service === name)?.runs ?? "–");
+    return [kind, formatCount(runs), ...cells];
+  });
+  return table(["Fault", "All", ...names], rows);
+}
+
+function statementsOf({ statements = [] }: HuntResult): Content {
+  const rows = statements.map(({ service, statement, runs, before, after }) => [
+    service,
+    markup`<code>${statement}</code>`,
+    formatCount(runs),
+    countOrNever(before),
+    countOrNever(after),
+  ]);
+  return table(["Service", "Statement", "Sent", "Before its effect", "After its effect"], rows);
+}
+
+function neverReachedOf({
+  assertions = [],
+  neverReached,
+  services = [],
+  targets = [],
+  statements = [],
+}: HuntResult): Content {
+  const unmet = assertions.filter(({ status }) => status === "unreached" || status === "neverTrue");
+  const spared = statements.filter(({ before, after }) => before + after === 0).length;
+  const items = [
+    ...[...new Set([...unmet.map(({ name }) => name), ...neverReached])].map((name) => `No run reached “${name}”.`),
+    ...services
+      .filter((name) => !targets.some(({ service }) => service === name))
+      .map((name) => `No fault named ${name}.`),
+    ...(spared === 0 ? [] : [`No fault interrupted ${spared} of the ${countOf(statements.length, "statement")}.`]),
+  ];
+  return items.length > 0 && markup`<ul>${items.map((item) => markup`<li>${item}</li>`)}</ul>`;
+}
+
+/** `replays` has the name of each failure's exported replay, which is beside the page. */
+export function huntPage(result: HuntResult, replays: readonly (string | undefined)[]): string {
+  const undecided = result.withoutVerdict.map(({ runs, seed, kind, message }) => [
+    formatCount(runs),
+    seed,
+    message || kind,
+  ]);
+  const progress = result.discoveries && [markup`<p>${progressSentence(result)}</p>`, progressChart(result)];
+  const newMeans = "A statement, its first interruption, a `sometimes`, an event or a warning that no earlier run had.";
+  return pageText(`${result.verdict.toUpperCase()}: ${result.scenario}`, [
+    head(result),
+    section(
+      "Failures",
+      result.failures.map((failure, at) => failureOf(failure, replays[at])),
+    ),
+    section("Runs without a verdict", table(["Runs", "First seed", "Reason"], undecided)),
+    section("Never reached", neverReachedOf(result)),
+    section("Assertions", assertionsOf(result)),
+    section(
+      "Faults",
+      faultsOf(result),
+      "The runs in which each fault took effect, and in which it named each service.",
+    ),
+    section(
+      "Statements",
+      statementsOf(result),
+      "The runs that sent each statement, and in which a fault interrupted it.",
+    ),
+    section("New behaviour", progress, newMeans.replaceAll("`", "")),
+  ]);
+}

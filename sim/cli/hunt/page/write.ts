@@ -1,0 +1,33 @@
+/** Writes the page of a hunt of services, and beside it a replay of each failure. Both open from disk. */
+import { basename, join } from "node:path";
+import { SERVICES } from "../../../scenario/services/config.ts";
+import { readTraceFile } from "../../../trace/file.node.ts";
+import { UsageError } from "../../exit.ts";
+import { pageWithTrace } from "../../export/page.ts";
+import { prepareFolder, writeWhole } from "../../output/output.ts";
+import type { HuntFailure, HuntResult } from "../result.ts";
+import { huntPage } from "./sections.ts";
+
+/** Undefined if there is no trace, or a page cannot hold it. `view` still opens a large one. */
+function writeReplay({ trace }: HuntFailure, folder: string): string | undefined {
+  if (trace === "") return undefined;
+  const name = `${basename(trace, ".trace")}.html`;
+  try {
+    const { scenario, seed } = readTraceFile(trace).header;
+    const page = pageWithTrace({ scenario, source: "", seed, moment: "", modules: [], isRecorded: true }, trace);
+    writeWhole(join(folder, name), page, "the replay");
+    return name;
+  } catch (error) {
+    if (error instanceof UsageError) return undefined;
+    throw error;
+  }
+}
+
+export function withPage(result: HuntResult, folder: string): HuntResult {
+  if (result.protocol !== SERVICES || result.runs === 0) return result;
+  prepareFolder(folder);
+  const page = join(folder, `${basename(result.files.journal, ".jsonl")}.html`);
+  const replays = result.failures.map((failure) => writeReplay(failure, folder));
+  writeWhole(page, huntPage(result, replays), "the hunt's page");
+  return { ...result, files: { ...result.files, page } };
+}

@@ -1,0 +1,118 @@
+/** A GitHub Actions workflow for a project's own scenarios. */
+import { join } from "node:path";
+import { isFile } from "../../../guests/compose/files.ts";
+import { fieldsOf } from "../../../guests/compose/values.ts";
+import { shellQuoted } from "../../program.ts";
+import { KEPT_FOLDER } from "../../regressions/keep.ts";
+import { manifestIn, namesIn } from "../compose/suites.ts";
+import { needsOf, type Needs } from "./needs.ts";
+
+export interface ProjectWorkflow {
+  readonly text: string;
+  /** What the user must still do. */
+  readonly notes: readonly string[];
+}
+
+const step = (command: string): string => `- run: ${JSON.stringify(command)}`;
+
+/** Splitbrain is not in the npm registry, so the project must have it as a dependency or as a tarball. */
+function installation(root: string): { command: string; notes: string[] } {
+  const { dependencies, devDependencies } = manifestIn(root);
+  const own = isFile(join(root, "package-lock.json")) ? "npm ci" : "npm install";
+  if ("splitbrain" in { ...fieldsOf(dependencies), ...fieldsOf(devDependencies) }) return { command: own, notes: [] };
+  const tarball = namesIn(root).findLast((name) => /^splitbrain-[\w.-]+\.tgz$/.test(name));
+  const note =
+    "Run `npm pack` in Splitbrain's checkout, and commit the tarball in this folder. The workflow installs it.";
+  return {
+    command: `npm install --no-save ./${tarball ?? "splitbrain-*.tgz"}`,
+    notes: tarball === undefined ? [note] : [],
+  };
+}
+
+function setupSteps(
+  root: string,
+  { debianPackages, requirements, nodeFolders, hasImages }: Needs,
+  install: string,
+): string {
+  const example = [".env.example", ".env.sample"].find((name) => isFile(join(root, name)));
+  const apt = `sudo apt-get update && sudo apt-get install --yes --no-install-recommends ${debianPackages.join(" ")}`;
+  const python = ["- uses: actions/setup-python@v5", '  with: { python-version: "3.12" }'];
+  const key = "splitbrain-${{ hashFiles('**/*compose*.y*ml', '**/Dockerfile*') }}";
+  const lines = [
+    "- uses: actions/checkout@v4",
+    "- uses: actions/setup-node@v4",
+    "  with: { node-version: 22 }",
+    ...(debianPackages.length > 0 ? [step(apt)] : []),
+    ...(requirements.length > 0
+      ? [...python, ...requirements.map((path) => step(`pip install -r ${shellQuoted(path)}`))]
+      : []),
+    step(install),
+    ...nodeFolders.map((folder) => step(`npm install --prefix ${shellQuoted(folder)}`)),
+    ...(example === undefined ? [] : [step(`test -e .env || cp ${example} .env`)]),
+    ...(hasImages ? ["- uses: actions/cache@v4", `  with: { path: ~/.cache/splitbrain, key: "${key}" }`] : []),
+  ];
+  return lines.map((line) => `      ${line}`).join("\n");
+}
+
+const textOf = (
+  name: string,
+  scenarios: readonly string[],
+  setup: string,
+  flags: string,
+): string => `# Runs the kept failures and a short hunt on each pull request, and a long hunt with new seeds each night.
+name: ${name}
+on:
+  pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  regressions:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+${setup}
+      - if: hashFiles('${KEPT_FOLDER}/**') != ''
+        run: npx --no splitbrain regressions${flags}
+
+  hunt:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        scenario: ${JSON.stringify(scenarios)}
+    env:
+      SCENARIO: \${{ matrix.scenario }}
+      TIME: \${{ github.event_name == 'pull_request' && '3m' || '60m' }}
+      FIRST_SEED: \${{ github.run_number }}000000
+    steps:
+${setup}
+      - run: npx --no splitbrain hunt "./$SCENARIO" --seed "$FIRST_SEED" --time "$TIME" --reporter github --out hunt${flags}
+      # The pages show what your programs send and print. Remove the last path if that includes secrets.
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: hunt-\${{ strategy.job-index }}
+          if-no-files-found: ignore
+          path: |
+            hunt/*.failure.yaml
+            hunt/*.html
+`;
+
+/** Undefined if the project has no scenario. */
+export function projectWorkflow(root: string, name: string): ProjectWorkflow | undefined {
+  const needs = needsOf(root);
+  const { scenarios, unknown, hasImages } = needs;
+  if (scenarios.length === 0) return undefined;
+  const { command, notes } = installation(root);
+  const missing = unknown.length === 0 ? [] : [`Check that a step installs ${unknown.join(", ")}.`];
+  return {
+    text: textOf(name, scenarios, setupSteps(root, needs, command), hasImages ? " --pull --build" : ""),
+    notes: [`It hunts ${scenarios.join(", ")}.`, ...notes, ...missing],
+  };
+}

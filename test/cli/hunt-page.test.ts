@@ -1,0 +1,64 @@
+/** The page of a hunt of services, and the workflow that uploads it. */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { parse } from "yaml";
+import { progressSentence } from "../../sim/cli/hunt/page/progress.ts";
+import type { HuntResult } from "../../sim/cli/hunt/result.ts";
+import { foreignPackagesError } from "../../sim/cli/output/foreign-packages.ts";
+import { folderWith } from "../guests/compose/support.ts";
+import { splitbrain } from "./cli.ts";
+
+test("shards and their merge write a page, in which the user's text stays text", async () => {
+  const cwd = folderWith({
+    "api.mjs": `import http from "node:http"; http.createServer((_, response) => response.end("<img src=x>")).listen(80);`,
+    "test.mjs": `import assert from "node:assert";
+      export const client = () => fetch("http://api");
+      export const check = async () => assert.fail(await (await fetch("http://api")).text());`,
+    "s.yaml": "{ version: 1, name: <b>shop</b>, services: { api: { run: api.mjs } }, test: test.mjs, duration: 2s }",
+  });
+  const summary = join(cwd, "summary.md");
+  expect((await splitbrain(["hunt", "s.yaml", "--runs", "1", "--workers", "1", "--shard", "1/1"], { cwd })).code).toBe(
+    1,
+  );
+  const env = { GITHUB_STEP_SUMMARY: summary };
+  await splitbrain(["merge", ".splitbrain", "--out", "all", "--reporter", "github"], { cwd, env });
+  const page = readFileSync(join(cwd, "all/s.hunt.html"), "utf8");
+  expect(page).toContain("&#60;img src=x&#62;");
+  expect(page).not.toMatch(/<(img|b>|script)/);
+  expect(existsSync(join(cwd, "all", /href="([^"]+)"/.exec(page)?.[1] ?? "none"))).toBe(true);
+  expect(readFileSync(summary, "utf8")).toMatch(/^ {4}check \(seed 1\)$/m);
+});
+
+test.each([
+  [5, 1, "too early"],
+  [100, 76, "a longer hunt may find more"],
+  [100, 75, "a change to the test"],
+])("after %i runs with the last new behaviour in run %i: %s", (runs, run, words) => {
+  expect(progressSentence({ runs, discoveries: [{ run, count: 1 }] } as unknown as HuntResult)).toContain(words);
+});
+
+test("`new ci` hunts the project's scenarios, and installs what they need", async () => {
+  const cwd = folderWith({
+    "sim/it's.yaml": "{ version: 1, folder: .., services: { db: { redis: {} }, api: { command: no-such-server } } }",
+    "stack.yaml": "{ version: 1, compose: . }",
+    "compose.yaml": "services: { a: { image: a } }",
+    "regressions/old.yaml": "{ version: 1, compose: .. }",
+    "requirements.txt": "",
+  });
+  const { stdout } = await splitbrain(["new", "ci"], { cwd });
+  expect(stdout).toMatch(/npm pack[^]*installs no-such-server/);
+  const { on, jobs } = parse(readFileSync(join(cwd, ".github/workflows/hunt.yaml"), "utf8"));
+  expect(Object.keys(on)).toContain("pull_request");
+  expect(jobs.hunt.strategy.matrix.scenario).toEqual(["sim/it's.yaml", "stack.yaml"]);
+  const commands = (job: any): string => job.steps.map(({ run }: any) => run).join("\n");
+  expect(commands(jobs.hunt)).toMatch(/gcc libc6-dev redis-server[^]*pip install[^]*--time "\$TIME".*--pull --build/);
+  expect(commands(jobs.regressions)).toContain("splitbrain regressions --pull --build");
+});
+
+test("packages for another platform are named as the cause", () => {
+  const manifestWith = (name: string) =>
+    join(folderWith({ [`@esbuild/${name}/package.json`]: "" }), "esbuild/package.json");
+  expect(foreignPackagesError(manifestWith("aix-ppc64"))?.message).toContain("installed for aix-ppc64");
+  expect(foreignPackagesError(manifestWith(`${process.platform}-${process.arch}`))).toBeUndefined();
+});
