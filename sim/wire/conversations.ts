@@ -35,16 +35,23 @@ class Stream<End> {
   isAbandoned = false;
   nextSent = 1;
   readonly carried = new Map<number, Transmission<End>>();
-  #nextDelivered = 1;
-  readonly #early = new Set<number>();
+  /** In the order of sending: whether each has arrived. Nothing waits for a number that was not seen to be sent. */
+  readonly #unread = new Map<number, boolean>();
+
+  onSent(seq: number): void {
+    this.nextSent = seq + 1;
+    this.#unread.set(seq, false);
+  }
 
   onDelivered(seq: number): Transmission<End>[] {
-    if (seq < this.#nextDelivered) return [];
+    if (!this.#unread.has(seq)) return [];
     const readable: Transmission<End>[] = [];
-    for (this.#early.add(seq); this.#early.delete(this.#nextDelivered); this.#nextDelivered += 1) {
-      const transmission = this.carried.get(this.#nextDelivered);
+    for (const [next, hasArrived] of this.#unread.set(seq, true)) {
+      if (!hasArrived) break;
+      const transmission = this.carried.get(next);
       if (transmission !== undefined) readable.push(transmission);
-      this.carried.delete(this.#nextDelivered);
+      this.carried.delete(next);
+      this.#unread.delete(next);
     }
     return this.isAbandoned ? [] : readable;
   }
@@ -168,7 +175,7 @@ export class Conversations<End extends string | number> {
     const { seq = 0, text, base64 } = segment;
     const isRepeated = seq > 0 && seq < out.nextSent;
     if (seq >= out.nextSent) {
-      out.nextSent = seq + 1;
+      out.onSent(seq);
       const bytes = text ?? atob(base64 ?? "");
       if (bytes !== "") out.carried.set(seq, conversation.decode(bytes, isRequest, at));
     }

@@ -41,9 +41,15 @@ class Reader {
     const stated = /^content-length: *(\d+)/im.exec(head)?.[1];
     const known = lengthOf(head);
     this.#isChunked = known === undefined && /^transfer-encoding: *chunked/im.test(head);
-    this.#left = known ?? Number(stated ?? (!this.#isChunked && head.startsWith("HTTP/") ? Infinity : 0));
     [this.#rest, this.#body] = [this.#rest.slice(end + 4), ""];
+    this.#left = known ?? Number(stated ?? (this.#isChunked ? 0 : this.#unstatedLength(head)));
     return true;
+  }
+
+  /** A response lasts until the connection closes. What follows a request is its body, unless it can start another. */
+  #unstatedLength(head: string): number {
+    if (head.startsWith("HTTP/")) return Infinity;
+    return /^\s*[A-Z-]*( |$)/.test(this.#rest) ? 0 : this.#rest.length;
   }
 
   #readBody(): boolean {
