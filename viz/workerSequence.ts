@@ -1,5 +1,5 @@
 /** A small run as the rows of a sequence diagram. Only the worker imports this. */
-import { describeServiceTimer } from "../sim/explain/wire/files.ts";
+import { describeServiceTimer } from "../sim/explain/services/files.ts";
 import { describeEvent, describeSent, faultPhrase, lossText, type Words } from "../sim/explain/event.ts";
 import { endpointName, fieldLabel } from "../sim/explain/names.ts";
 import type { Summary } from "../sim/explain/steps/index.ts";

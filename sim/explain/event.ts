@@ -7,8 +7,8 @@ import { stepsText } from "./operation.ts";
 import { withReadableTimes } from "./time-fields.ts";
 import { countOf, formatBytes, formatDuration } from "./units.ts";
 import { describeFields, formatValue, isSameValue } from "./value.ts";
-import { describeServerEvent } from "./wire/events.ts";
-import { describeFileChange, describeServiceTimer } from "./wire/files.ts";
+import { describeServerEvent } from "./services/events.ts";
+import { describeFileChange, describeServiceTimer } from "./services/files.ts";
 import { describeSegment } from "../wire/segments.ts";
 import { describeServerTraffic } from "../wire/describe.ts";
 

@@ -5,7 +5,7 @@ import { endpointName, fieldLabel, type Names } from "./names.ts";
 import { withReadableTimes } from "./time-fields.ts";
 import { countOf, formatDuration } from "./units.ts";
 import { fieldText, formatValue } from "./value.ts";
-import { describeServerEvent } from "./wire/events.ts";
+import { describeServerEvent } from "./services/events.ts";
 
 /** A protocol's `events`. */
 export type Meanings = { readonly [event: string]: string };

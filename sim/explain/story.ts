@@ -12,7 +12,7 @@ import { countOf } from "./units.ts";
 import { listOf } from "./value.ts";
 import { Waits } from "./wait.ts";
 import type { WorkloadOptions } from "./workload.ts";
-import { describeServerEvent } from "./wire/events.ts";
+import { describeServerEvent } from "./services/events.ts";
 
 /** Faults whose end says nothing: what changed shows at the nodes, or stays. */
 const isToldByItsNodes = (kind: string): boolean => hasEffect(kind, "shutdown", "membership", "diskDamage");

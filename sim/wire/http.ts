@@ -12,7 +12,7 @@ interface Message {
 }
 
 /** One direction of a connection. */
-class Reader {
+class MessageReader {
   #rest = "";
   #head: string | undefined;
   #body = "";
@@ -88,8 +88,8 @@ export const isHttp = (bytes: string): boolean => /^[A-Z-]+ \S+ HTTP\/1\.\d\r/.t
 
 export class HttpDecoder implements Decoder {
   readonly #service: string;
-  readonly #requests = new Reader();
-  readonly #responses = new Reader();
+  readonly #requests = new MessageReader();
+  readonly #responses = new MessageReader();
   readonly #pending: Operation[] = [];
   #sending: Operation | undefined;
   #answering: Operation | undefined;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { importsOf, sourceFiles, type Import } from "./source.ts";
+import { codeOf, importsOf, sourceFiles, type Import } from "./source.ts";
 
 /** Who may import whom: the table of the design. `types:` allows types alone. The first floor that fits is a file's own. */
 const floors: readonly { readonly floor: string; readonly is: RegExp; readonly may: readonly string[] }[] = [
@@ -30,21 +30,22 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
     is: /^sim\/run\//,
     may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check", "sim/metrics", "sim/explain", "sim/scenario", "sim/version.ts"],
   },
-  { floor: "sim/guests/tcp", is: /^sim\/guests\/tcp\//, may: ["sim/explain"] },
-  { floor: "sim/guests/async", is: /^sim\/guests\/async\//, may: ["sim/guests/tcp", "sim/guests/maelstrom", "sim/kernel", "sim/data", "sim/protocol.ts", "sim/runtime", "types:sim/check", "sim/explain", "sim/scenario", "sim/run"] },
+  { floor: "sim/guests/tcp", is: /^sim\/guests\/tcp\//, may: ["sim/explain/units.ts"] },
+  { floor: "sim/guests/async", is: /^sim\/guests\/async\//, may: ["sim/guests/tcp", "sim/guests/maelstrom", "sim/kernel", "sim/data", "sim/protocol.ts", "sim/runtime", "types:sim/check", "sim/explain/units.ts", "sim/scenario", "sim/run"] },
+  { floor: "sim/guests/contract", is: /^sim\/guests\/contract\//, may: ["types:sim/guests/async", "types:sim/protocol.ts", "types:sim/runtime", "types:sim/scenario"] },
   {
     floor: "sim/guests/compose",
     is: /^sim\/guests\/compose\//,
     may: ["sim/guests/async", "sim/guests/programs", "sim/scenario", "sim/input"],
   },
-  { floor: "sim/guests/services", is: /^sim\/guests\/services\//, may: ["sim/explain", "sim/guests/images", "sim/guests/compose", "sim/guests/async", "sim/guests/programs", "sim/guests/servers", "sim/run", "types:sim/trace", "sim/kernel", "sim/protocol.ts", "sim/runtime", "sim/scenario", "sim/input"] },
+  { floor: "sim/guests/services", is: /^sim\/guests\/services\//, may: ["sim/explain/units.ts", "sim/guests/contract", "sim/guests/images", "sim/guests/compose", "sim/guests/async", "sim/guests/programs", "sim/guests/servers", "sim/run", "types:sim/trace", "sim/kernel", "sim/protocol.ts", "sim/runtime", "sim/scenario", "sim/input"] },
   {
     floor: "sim/guests/programs",
     is: /^sim\/guests\/programs\//,
-    may: ["sim/guests/tcp", "sim/guests/maelstrom", "sim/guests/async", "types:sim/guests/services", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain", "sim/scenario"],
+    may: ["sim/guests/tcp", "sim/guests/maelstrom", "sim/guests/async", "sim/guests/contract", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain/units.ts", "sim/scenario"],
   },
-  { floor: "sim/guests/images", is: /^sim\/guests\/images\//, may: ["sim/guests/programs", "sim/guests/async", "types:sim/guests/services", "sim/run", "sim/scenario"] },
-  { floor: "sim/guests/servers", is: /^sim\/guests\/servers\//, may: ["sim/guests/programs", "sim/guests/tcp", "sim/guests/async", "types:sim/guests/services", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain", "sim/scenario", "sim/input"] },
+  { floor: "sim/guests/images", is: /^sim\/guests\/images\//, may: ["sim/guests/programs", "sim/guests/async", "sim/guests/contract", "sim/run", "sim/scenario"] },
+  { floor: "sim/guests/servers", is: /^sim\/guests\/servers\//, may: ["sim/guests/programs", "sim/guests/tcp", "sim/guests/async", "sim/guests/contract", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain/units.ts", "sim/scenario", "sim/input"] },
   { floor: "sim/assert.ts", is: /^sim\/assert\.ts$/, may: [] },
   { floor: "sim/export", is: /^sim\/export\//, may: ["sim/data", "sim/trace", "sim/runtime", "sim/metrics", "sim/explain", "sim/run", "types:sim/scenario"] },
   { floor: "sim/input", is: /^sim\/input\//, may: ["sim/check", "sim/scenario"] },
@@ -95,6 +96,25 @@ test("imports run down the floors of the house only", () => {
   const wrong = files.flatMap(importsOf).filter((one) => !isAllowed(one));
   const cures = wrong.map(({ from, to, line }) => `${from}:${line} imports ${to}: ${floorOf(from)!.floor} may import ${floorOf(from)!.may.join(", ") || "nothing of ours"}. Move the code down, or hand the thing in.`);
   expect(cures).toEqual([]);
+});
+
+test("no floor of the guests may import one that may import it, not even its types", () => {
+  const guests = floors.filter(({ floor }) => floor.startsWith("sim/guests/"));
+  const importsOfFloor = (name: string) =>
+    guests.find(({ floor }) => floor === name)?.may.map((one) => one.replace("types:", "")) ?? [];
+  for (const { floor } of guests) {
+    const below = new Set(importsOfFloor(floor));
+    for (const one of below) for (const next of importsOfFloor(one)) below.add(next);
+    expect([floor, "sim/explain"].filter((one) => below.has(one))).toEqual([]);
+  }
+});
+
+test("no two classes that run services share a name", () => {
+  const names = files
+    .filter((file) => /^sim\/(wire|guests\/(services|programs|servers|images|compose|tcp))\//.test(file))
+    .flatMap((file) => codeOf(file).match(/(?<=^(export )?(abstract )?class )\w+/gm) ?? []);
+  expect(names).toContain("ProgramProcess");
+  expect(names.filter((name, index) => names.indexOf(name) < index)).toEqual([]);
 });
 
 test("files never import each other in a circle", () => {

@@ -1,5 +1,5 @@
 /** Joins the rows that belong to one statement, so that a race between sessions fits on the screen. */
-import type { StatementRow } from "../../sim/explain/wire/statements.ts";
+import type { StatementRow } from "../../sim/explain/services/statements.ts";
 import type { ListRow } from "./data.ts";
 
 interface Joined {

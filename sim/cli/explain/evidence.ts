@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { upgradedResult } from "../../run/stored-result.ts";
 import { readThrough, type Reading } from "../../explain/reading.ts";
-import { Statements } from "../../explain/wire/statements.ts";
+import { Statements } from "../../explain/services/statements.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { SERVICES } from "../../scenario/services/config.ts";

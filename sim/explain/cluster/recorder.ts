@@ -6,7 +6,7 @@ import { momentOf } from "../data/works.ts";
 import type { FaultData } from "../fault.ts";
 import { endpointName, type Names } from "../names.ts";
 import { isSegment } from "../../wire/segments.ts";
-import { Traffic } from "../wire/traffic.ts";
+import { Traffic } from "../services/traffic.ts";
 
 export interface RecordedFault {
   readonly name: string;

@@ -4,10 +4,10 @@ import { lostFileOf, type LostFile } from "../../trace/lost-files.ts";
 import { ELECTED } from "../../trace/service-names.ts";
 import type { FaultData } from "../fault.ts";
 import { endpointName, type Names } from "../names.ts";
-import { FilePaths, journalEntryOf } from "../wire/files.ts";
+import { FilePaths, journalEntryOf } from "../services/files.ts";
 import { describePayload, isSegment } from "../../wire/segments.ts";
 import type { Conversation } from "../../wire/conversations.ts";
-import { Traffic } from "../wire/traffic.ts";
+import { Traffic } from "../services/traffic.ts";
 import type { Exchange, Moment, Operation, Origin, Work } from "./exchange.ts";
 import { PostgresDecoder } from "../../wire/postgres/decoder.ts";
 import { roundsOf } from "./rounds.ts";
@@ -39,7 +39,7 @@ export interface Recording {
   readonly links: ReadonlySet<string>;
 }
 
-export { serviceOf } from "../wire/traffic.ts";
+export { serviceOf } from "../services/traffic.ts";
 
 const FILE_VERBS = { write: "change", truncate: "set", create: "insert", rename: "set", remove: "delete" } as const;
 

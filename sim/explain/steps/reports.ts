@@ -4,7 +4,7 @@ import { describeEmitted } from "../meaning.ts";
 import { endpointName } from "../names.ts";
 import { shortenMiddle } from "../shorten.ts";
 import { formatCount } from "../units.ts";
-import type { StatementRow } from "../wire/statements.ts";
+import type { StatementRow } from "../services/statements.ts";
 import { mentionsOf } from "./calls.ts";
 import { WEIGHT, type Candidate, type RunFacts } from "./step.ts";
 import type { Report, Survey } from "./survey.ts";

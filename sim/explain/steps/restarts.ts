@@ -4,7 +4,7 @@ import { lostFileOf, type LostFile } from "../../trace/lost-files.ts";
 import { describeLostFiles } from "../disks.ts";
 import { countOf } from "../units.ts";
 import { formatValue, listOf } from "../value.ts";
-import { FilePaths, journalEntryOf } from "../wire/files.ts";
+import { FilePaths, journalEntryOf } from "../services/files.ts";
 
 export interface Crash {
   readonly event: number;

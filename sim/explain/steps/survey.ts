@@ -5,7 +5,7 @@ import { Influence } from "../influence.ts";
 import { Story } from "../story.ts";
 import { formatValue } from "../value.ts";
 import { describeHttp, isSegment } from "../../wire/segments.ts";
-import { Statements } from "../wire/statements.ts";
+import { Statements } from "../services/statements.ts";
 import { Replies } from "./replies.ts";
 import { Restarts } from "./restarts.ts";
 import type { RunFacts } from "./step.ts";

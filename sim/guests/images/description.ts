@@ -23,7 +23,7 @@ export interface Description {
 /** Unless `isRefused`, the problem is the machine's, such as a full disk. */
 export type Unpacked = { readonly digest: string } | { readonly problem: string; readonly isRefused: boolean };
 
-export interface Settings {
+export interface ImageSettings {
   readonly entrypoint: readonly string[];
   readonly command: readonly string[];
   readonly env: { readonly [name: string]: string };
@@ -57,7 +57,7 @@ function healthCheckOf(value: unknown): HealthCheck | undefined {
 }
 
 /** The keys are those of the OCI image specification, and Docker's `Healthcheck`. */
-export function settingsOf({ configuration }: Description): Settings {
+export function settingsOf({ configuration }: Description): ImageSettings {
   const config = fieldsOf(configuration["config"]);
   const variables = textsOf(config["Env"]).filter((one) => one.indexOf("=") > 0);
   return {

@@ -8,7 +8,7 @@ import { PRELOADED } from "../programs/machine-files.ts";
 import { isFile, statusOf } from "../programs/search-path.ts";
 import { resolveIn, type Root } from "../programs/view.ts";
 import type { CachedImage } from "./cache.ts";
-import { settingsOf, type Settings } from "./description.ts";
+import { settingsOf, type ImageSettings } from "./description.ts";
 import { userOf } from "./users.ts";
 
 type Variables = Launch["env"];
@@ -22,7 +22,7 @@ const MAX_USER_FILE_BYTES = 1 << 24;
 /** An image as one service runs it. */
 export class Release {
   readonly root: Root;
-  readonly settings: Settings;
+  readonly settings: ImageSettings;
   readonly #container: Container;
   readonly #common: Omit<Launch, "path" | "argv">;
 

@@ -8,14 +8,13 @@ import { healthPlan } from "../programs/health.ts";
 import { hostOf, locate, requirePermission } from "../programs/host.ts";
 import { ProgramProcess } from "../programs/process.ts";
 import type { Image } from "../programs/sandbox.ts";
-import type { Instance, OpenService, ServiceKind } from "../services/kind.ts";
-import type { Workspace } from "../services/workspace.ts";
+import type { Instance, OpenService, ProjectFolder, ServiceKind } from "../contract/kind.ts";
 import { cachedImage, isCached, type CachedImage } from "./cache.ts";
 import { findImage, labelOf, ONLY_LOCAL, type ImageSource } from "./find.ts";
 import { Release } from "./launch.ts";
 
 /** A queue's worker gets the digest from the hunt, and must find the same image on its own machine. */
-export function imageFor(source: ImageSource, workspace: Workspace): CachedImage {
+export function imageFor(source: ImageSource, workspace: ProjectFolder): CachedImage {
   const digest = workspace.digestOf(source);
   if (!isCached(digest)) findImage(source, workspace.folder, ONLY_LOCAL);
   const image = cachedImage(digest);
@@ -27,13 +26,13 @@ export function imageFor(source: ImageSource, workspace: Workspace): CachedImage
 class ImageService implements OpenService {
   readonly #service: ServiceConfig;
   readonly #container: Container;
-  readonly #workspace: Workspace;
+  readonly #workspace: ProjectFolder;
   readonly #env: ServiceConfig["env"];
   /** By what `deploy` installs, and by `undefined` for the service's own image. */
   readonly #releases = new Map<string | undefined, Release>();
   #firstDisk: Image | undefined;
 
-  constructor(service: ServiceConfig, workspace: Workspace) {
+  constructor(service: ServiceConfig, workspace: ProjectFolder) {
     this.#service = service;
     this.#container = service.container as Container;
     this.#workspace = workspace;

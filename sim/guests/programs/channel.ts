@@ -1,9 +1,8 @@
 /** The simulator's end of `native/shim/assertions.c`, for one boot. It joins each process's writes into lines. */
-import type { AssertionLog } from "../services/assertion-log.ts";
-import type { Instance } from "../services/kind.ts";
+import type { AssertionSink, Instance } from "../contract/kind.ts";
 import type { Boot } from "./boot.ts";
 import type { Report } from "./messages.ts";
-import { parseJson, readRecord } from "./records.ts";
+import { parseJson, readRecord } from "../contract/records.ts";
 
 const CHANNEL_FOLDER = "/proc/splitbrain";
 const MAX_LINE_LENGTH = 1_000_000;
@@ -28,10 +27,10 @@ export class Channel {
   readonly faultPoints: string[] = [];
   readonly #waitingThreads: number[] = [];
   readonly #instance: Instance;
-  readonly #log: AssertionLog;
+  readonly #log: AssertionSink;
   readonly #writers = new Map<string, Writer>();
 
-  constructor(instance: Instance, log: AssertionLog) {
+  constructor(instance: Instance, log: AssertionSink) {
     this.#instance = instance;
     this.#log = log;
   }

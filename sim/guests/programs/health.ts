@@ -5,7 +5,7 @@
 import { ms, seconds } from "../../protocol.ts";
 import type { Orchestrator } from "../../runtime/process.ts";
 import type { Command, HealthCheck } from "../../scenario/services/config.ts";
-import type { Health, Instance } from "../services/kind.ts";
+import type { Health, Instance } from "../contract/kind.ts";
 import type { Boot, ProbeResult } from "./boot.ts";
 import { signalName } from "./refusals.ts";
 

@@ -4,7 +4,7 @@ import type { Machine } from "../../runtime/host.ts";
 import type { ServiceConfig } from "../../scenario/services/config.ts";
 import { REFUSE_SERVERS } from "../../scenario/services/servers.ts";
 import { UnsupportedError } from "../async/guest.ts";
-import type { Instance, ServicesRun } from "../services/kind.ts";
+import type { Instance, ServicesRun } from "../contract/kind.ts";
 import { ProgramFiles } from "./disk.ts";
 import { ProgramError } from "./errors.ts";
 import { lease } from "./pool.ts";

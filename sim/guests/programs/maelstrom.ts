@@ -7,7 +7,7 @@ import type { Crash, GuestCtx, GuestState } from "../async/guest.ts";
 import { markAsync } from "../async/protocol.ts";
 import { asMaelstromGuest } from "../maelstrom/guest.ts";
 import type { WorkloadName } from "../maelstrom/workloads/index.ts";
-import type { ServicesRun } from "../services/kind.ts";
+import type { ServicesRun } from "../contract/kind.ts";
 import { programStarter } from "./command.ts";
 import { timers, type ProgramProcess } from "./process.ts";
 

@@ -3,7 +3,7 @@ import { ms, seconds, type AnyMessage, type Value } from "../../protocol.ts";
 import type { Orchestrator, Packet } from "../../runtime/process.ts";
 import { crashFor, type Crash, type GuestCtx } from "../async/guest.ts";
 import { refuseSegment, SocketTable } from "../async/sockets.ts";
-import type { Health, Instance, ServiceProcess } from "../services/kind.ts";
+import type { Health, Instance, ServiceProcess } from "../contract/kind.ts";
 import { addressFor } from "../tcp/addresses.ts";
 import type { Segment } from "../tcp/connection.ts";
 import { Boot, type Exit, type Launch } from "./boot.ts";

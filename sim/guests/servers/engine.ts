@@ -5,14 +5,14 @@ import type { Host } from "../programs/host.ts";
 import type { Observed, ProgramProcess } from "../programs/process.ts";
 import type { Sandbox } from "../programs/sandbox.ts";
 import type { Observer } from "../programs/surroundings.ts";
-import type { Instance } from "../services/kind.ts";
+import type { Instance } from "../contract/kind.ts";
 import type { ServerBehaviour } from "./member.ts";
-import type { Program } from "./programs.ts";
+import type { Installation } from "./programs.ts";
 
 export type Settings = { readonly [name: string]: string | number };
 
 export interface Engine {
-  readonly program: Program;
+  readonly program: Installation;
   readonly launch: Launch;
   /** Set if the server is replicated. */
   readonly Process?: (new (instance: Instance, host: Host, behaviour: ServerBehaviour) => ProgramProcess) | undefined;

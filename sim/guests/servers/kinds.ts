@@ -17,8 +17,7 @@ import { hostOf, locate, requirePermission, type Host } from "../programs/host.t
 import { ProgramProcess, type Observed } from "../programs/process.ts";
 import type { Image, Sandbox } from "../programs/sandbox.ts";
 import type { Observer } from "../programs/surroundings.ts";
-import type { Instance, OpenService, ServiceKind } from "../services/kind.ts";
-import type { Workspace } from "../services/workspace.ts";
+import type { Instance, OpenService, ProjectFolder, ServiceKind } from "../contract/kind.ts";
 import type { Engine } from "./engine.ts";
 import { mariadbEngine } from "./mariadb/engine.ts";
 import { postgresEngine } from "./postgres/engine.ts";
@@ -78,7 +77,7 @@ function openServer(service: ServiceConfig, configuration: unknown, create: () =
 }
 
 /** A folder stands for the `.sql` files in and below it, in the order of their names, with numbers by value. */
-function readInit(path: string, workspace: Workspace): InitFile[] {
+function readInit(path: string, workspace: ProjectFolder): InitFile[] {
   const { readFileSync, readdirSync, statSync } = builtin("fs");
   const absolute = workspace.resolve(path);
   const read = (one: string): InitFile => ({

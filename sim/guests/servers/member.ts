@@ -5,7 +5,7 @@ import type { Boot } from "../programs/boot.ts";
 import type { Host } from "../programs/host.ts";
 import { ProgramProcess, type Behaviour, type Observed } from "../programs/process.ts";
 import type { Observer } from "../programs/surroundings.ts";
-import type { Instance } from "../services/kind.ts";
+import type { Instance } from "../contract/kind.ts";
 import type { Connection } from "../tcp/connection.ts";
 import type { ReplicaSet } from "./replica-set.ts";
 

@@ -4,7 +4,7 @@ import { requirePlatform } from "../programs/build.ts";
 import { ProgramError } from "../programs/errors.ts";
 import { findIn, isFile, pathFolders } from "../programs/search-path.ts";
 
-export interface Program {
+export interface Installation {
   /** Such as `PostgreSQL 15.18`. */
   readonly version: string;
   readonly major: number;
@@ -63,7 +63,7 @@ function locate(product: Product): string {
 }
 
 /** Throws a ProgramError that says how to install the server. */
-export function findProgram(product: Product): Program {
+export function findProgram(product: Product): Installation {
   const { title, variable, install, oldest } = products[product];
   const found = builtin("path").resolve(locate(product));
   // Redis chooses its mode by the name that it is called by. PostgreSQL looks for its files beside the real program.

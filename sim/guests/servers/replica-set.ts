@@ -1,6 +1,6 @@
 /** Which instance of a replicated server is the primary in one run. Host names and the selector `leader` follow it. */
 import type { Replication, ServiceConfig } from "../../scenario/services/config.ts";
-import type { ServicesRun } from "../services/kind.ts";
+import type { ServicesRun } from "../contract/kind.ts";
 
 export class ReplicaSet {
   /** Counts the primaries, from 1. */

@@ -4,7 +4,7 @@ import { ProgramError } from "../programs/errors.ts";
 import type { Sandbox } from "../programs/sandbox.ts";
 import { cpuLimitMs } from "../programs/supervisor.ts";
 import type { Connection } from "../tcp/connection.ts";
-import type { Program } from "./programs.ts";
+import type { Installation } from "./programs.ts";
 
 /** Of virtual time, for one statement. */
 const MAX_WAIT_NS = 3_600e9;
@@ -89,7 +89,7 @@ export class SetUp {
   }
 }
 
-export function requireVirtualTime({ version, path }: Program, isFollowed: boolean): void {
+export function requireVirtualTime({ version, path }: Installation, isFollowed: boolean): void {
   if (isFollowed) return;
   const hint = "Use a build from Debian or conda-forge.";
   throw new ProgramError(`${version} (${path}) does not follow virtual time, so runs would not be repeatable`, hint);

@@ -2,7 +2,7 @@
 import type { AssertionCount } from "../../runtime/assertions.ts";
 import type { Orchestrator } from "../../runtime/process.ts";
 import type { GuestCtx } from "../async/guest.ts";
-import type { AssertionRecord } from "../programs/records.ts";
+import type { AssertionRecord } from "../contract/records.ts";
 import type { Marks } from "./code-facts.ts";
 
 type Count = { -readonly [Key in keyof AssertionCount]: AssertionCount[Key] };

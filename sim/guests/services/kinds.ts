@@ -2,11 +2,18 @@
 import { image } from "../images/service.ts";
 import { command as installed } from "../programs/command.ts";
 import { mariadb, postgres, redis } from "../servers/kinds.ts";
-import type { ServiceKind } from "./kind.ts";
+import type { ServiceKind } from "../contract/kind.ts";
 import { program } from "./program.ts";
+import type { Workspace } from "./workspace.ts";
 
 const command: ServiceKind = {
   open: (service, workspace) => (service.container === undefined ? installed : image).open(service, workspace),
 };
 
-export const kinds: { readonly [key: string]: ServiceKind } = { run: program, command, postgres, redis, mariadb };
+export const kinds: { readonly [key: string]: ServiceKind<Workspace> } = {
+  run: program,
+  command,
+  postgres,
+  redis,
+  mariadb,
+};

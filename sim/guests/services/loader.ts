@@ -9,7 +9,7 @@ import type { JobResult } from "../programs/job-cache.ts";
 import { factsOf } from "./code-facts.ts";
 import { problemWithTemplate } from "./commands/template.ts";
 import { declaredIn, runsCommands } from "./declared.ts";
-import type { OpenService, ServiceKind } from "./kind.ts";
+import type { OpenService, ServiceKind } from "../contract/kind.ts";
 import { kinds } from "./kinds.ts";
 import { testInterfaceOf } from "./test-interface.ts";
 import { Workspace, type Cache } from "./workspace.ts";

@@ -6,10 +6,11 @@ import { builtin } from "../async/machine.ts";
 import type { ServiceBoot, ServiceReport } from "../async/service-bridge.ts";
 import { ErrorWatch } from "../programs/tracebacks/watch.ts";
 import { factsOf } from "./code-facts.ts";
-import type { Instance, ServiceKind, ServiceProcess } from "./kind.ts";
+import type { Instance, ServiceKind, ServiceProcess } from "../contract/kind.ts";
 import { noteFindings } from "./findings.ts";
+import type { Workspace } from "./workspace.ts";
 
-export const program: ServiceKind = {
+export const program: ServiceKind<Workspace> = {
   open(service, workspace) {
     const env = { ...workspace.readEnv(service.envFile), ...service.env };
     const { bundle } = workspace.program(service.spec as string, service.files);
@@ -21,7 +22,7 @@ export const program: ServiceKind = {
       const code = workspace.program(entry, service.files);
       const argv = [mainPath(code), ...service.args];
       const boot = { argv, env: { HOSTNAME: self, ...env }, isTest: false };
-      return new ProgramProcess(code, instance, boot);
+      return new SimulatedNodeProcess(code, instance, boot);
     };
     return { start, fingerprint };
   },
@@ -47,7 +48,7 @@ function mainPath(code: Program): string {
   return mainPaths.get(code) as string;
 }
 
-class ProgramProcess implements ServiceProcess {
+class SimulatedNodeProcess implements ServiceProcess {
   readonly #program: Program;
   readonly #guest: Guest;
   readonly #node: string;

@@ -13,7 +13,7 @@ import { markAsync, socketWords } from "../async/protocol.ts";
 import { refuseSegment } from "../async/sockets.ts";
 import { CommandDriver } from "./commands/driver.ts";
 import { resultOfJobs, type JobSetUp } from "./jobs.ts";
-import type { ServiceProcess } from "./kind.ts";
+import type { ServiceProcess } from "../contract/kind.ts";
 import { ROLE, type Role } from "./leader.ts";
 import type { Loader } from "./loader.ts";
 import { RunningServices, type Member } from "./run.ts";

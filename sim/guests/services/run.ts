@@ -14,7 +14,7 @@ import { AssertionLog } from "./assertion-log.ts";
 import { factsOf, type Marks } from "./code-facts.ts";
 import { declaredIn, runsCommands } from "./declared.ts";
 import type { JobSetUp } from "./jobs.ts";
-import type { ServiceProcess, ServicesRun } from "./kind.ts";
+import type { ServiceProcess, ServicesRun } from "../contract/kind.ts";
 import { RequestWatch } from "./requests.ts";
 import type { Workspace } from "./workspace.ts";
 

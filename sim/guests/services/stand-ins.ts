@@ -3,7 +3,7 @@ import type { AnyMessage } from "../../protocol.ts";
 import type { Packet } from "../../runtime/process.ts";
 import { crashFor, type Crash, type GuestCtx } from "../async/guest.ts";
 import { refuseSegment } from "../async/sockets.ts";
-import type { ServiceProcess } from "./kind.ts";
+import type { ServiceProcess } from "../contract/kind.ts";
 
 /** A machine that waits for the services in its `after`. */
 export class Waiting implements ServiceProcess {

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { readRecord } from "../../../sim/guests/programs/records.ts";
+import { readRecord } from "../../../sim/guests/contract/records.ts";
 import { markedIn } from "../../../sim/guests/services/code-facts.ts";
 import { readJunit } from "../../../sim/guests/services/commands/junit.ts";
 import { cases } from "../../cases.ts";

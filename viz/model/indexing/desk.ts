@@ -1,7 +1,7 @@
 /** Answers the page's questions about a run that the worker holds. */
 import { describeEvent, describeResult, type Words } from "../../../sim/explain/event.ts";
 import type { Names } from "../../../sim/explain/names.ts";
-import { FilePaths, journalEntryOf } from "../../../sim/explain/wire/files.ts";
+import { FilePaths, journalEntryOf } from "../../../sim/explain/services/files.ts";
 import { isSegment } from "../../../sim/wire/segments.ts";
 import type { Trace } from "../../../sim/trace/decode.ts";
 import { eventSchema, TraceEvent } from "../../../sim/trace/event.ts";

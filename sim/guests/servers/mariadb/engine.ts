@@ -8,7 +8,7 @@ import type { Sandbox } from "../../programs/sandbox.ts";
 import { isFile } from "../../programs/search-path.ts";
 import { refuseSettings, unobserved, type Engine, type Settings } from "../engine.ts";
 import type { InitFile } from "../postgres/init.ts";
-import { findProgram, type Program } from "../programs.ts";
+import { findProgram, type Installation } from "../programs.ts";
 import { requireVirtualTime, SetUp } from "../set-up.ts";
 import { PORT, Session, withoutDelimiters } from "./session.ts";
 
@@ -44,13 +44,13 @@ const fixed: Settings = {
 const RESERVED =
   /^(.*dir|port|bind.address|socket|pid.file|skip.(grant.tables|name.resolve|networking)|ssl.*|innodb.(use.native.aio|flush.method|.*.path))$/i;
 
-const argumentsOf = (program: Program, settings: Settings): string[] => [
+const argumentsOf = (program: Installation, settings: Settings): string[] => [
   ...[program.path, "--no-defaults", `--basedir=${builtin("path").join(program.path, "../..")}`],
   ...Object.entries({ ...defaults, ...settings, ...fixed }).map(([name, value]) => `--${name}=${value}`),
 ];
 
 /** The schema `mysql`, as `mariadb-install-db` creates it. It is cached for each build of the server. */
-function createSystemTables(program: Program, sandbox: Sandbox): void {
+function createSystemTables(program: Installation, sandbox: Sandbox): void {
   const { cpSync, readFileSync, writeFileSync } = builtin("fs");
   const argv = [...argumentsOf(program, {}), "--bootstrap"];
   const entry = `${cacheFolder()}/mariadb-${shortHash(JSON.stringify([program.build, argv, buildFolder()]))}`;

@@ -4,7 +4,7 @@ import { buildFolder } from "../../programs/build.ts";
 import { cacheFolder, ensureEntry, shortHash } from "../../programs/cache.ts";
 import type { Sandbox } from "../../programs/sandbox.ts";
 import { refuseSettings, type Engine, type Settings } from "../engine.ts";
-import { findProgram, type Program } from "../programs.ts";
+import { findProgram, type Installation } from "../programs.ts";
 import { SetUp } from "../set-up.ts";
 import { initialize, PORT, SUPERUSER, type Initial } from "./init.ts";
 import { PostgresMember } from "./member.ts";
@@ -38,7 +38,7 @@ const defaults: Settings = {
 /** A standby that was away finds the WAL that it needs, and one that lost its connection soon tries again. */
 const replicationDefaults: Settings = { wal_keep_size: "1GB", wal_retrieve_retry_interval: "500ms" };
 
-const fixed = ({ major }: Program): Settings => ({
+const fixed = ({ major }: Installation): Settings => ({
   listen_addresses: "0.0.0.0",
   port: PORT,
   unix_socket_directories: "",
@@ -50,7 +50,7 @@ const RESERVED =
   /^(listen.addresses|port|unix.socket.*|.*shared.memory.type|huge.pages|io.method|ssl|logging.collector|.*.(directory|file))$/i;
 
 /** initdb takes seconds, so its result is cached for each build of the server. */
-function createCluster(program: Program, sandbox: Sandbox): void {
+function createCluster(program: Installation, sandbox: Sandbox): void {
   const { cpSync, writeFileSync } = builtin("fs");
   const entry = `${cacheFolder()}/cluster-${shortHash(JSON.stringify([program.build, INITDB, buildFolder()]))}`;
   ensureEntry(entry, (folder) => {

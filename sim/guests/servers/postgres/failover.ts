@@ -2,7 +2,7 @@
 import { ms } from "../../../protocol.ts";
 import type { ServiceConfig } from "../../../scenario/services/config.ts";
 import type { PostgresSpec } from "../../../scenario/services/servers.ts";
-import type { ServicesRun } from "../../services/kind.ts";
+import type { ServicesRun } from "../../contract/kind.ts";
 import { ReplicaSet } from "../replica-set.ts";
 
 export interface Node {

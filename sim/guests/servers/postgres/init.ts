@@ -2,7 +2,7 @@
 import { fieldsOf, valuesOf, type Frame } from "../../../wire/postgres/messages.ts";
 import { ProgramError } from "../../programs/errors.ts";
 import { EPOCH_SECONDS } from "../../programs/messages.ts";
-import type { Program } from "../programs.ts";
+import type { Installation } from "../programs.ts";
 import { requireVirtualTime, type SetUp } from "../set-up.ts";
 import { framesOf, message, query, startup } from "./messages.ts";
 import { splitScript, type Statement } from "./script.ts";
@@ -49,7 +49,7 @@ function placeOf({ file, line, lines }: Start, sql: string, position: number): P
 const leavesUtf8 = ({ type, body }: Frame): boolean =>
   type === "S" && body.startsWith("client_encoding\0") && body !== "client_encoding\0UTF8\0";
 
-class Session {
+class InitSession {
   /** `T` in a transaction. */
   status = "I";
   readonly #server: SetUp;
@@ -85,13 +85,13 @@ class Session {
   }
 }
 
-function checkClock(server: SetUp, session: Session, program: Program): void {
+function checkClock(server: SetUp, session: InitSession, program: Installation): void {
   const row = session.run({ text: "SELECT pg_sleep(0.5), extract(epoch FROM clock_timestamp())" });
   const seconds = Number(valuesOf(row.find(({ type }) => type === "D")?.body ?? "")[1]);
   requireVirtualTime(program, server.nowNs > 0 && Math.abs(seconds - EPOCH_SECONDS - server.nowNs / 1e9) < 0.001);
 }
 
-function runFile(session: Session, { file, text }: InitFile, { user, database }: Initial): void {
+function runFile(session: InitSession, { file, text }: InitFile, { user, database }: Initial): void {
   session.connect(user, database);
   const lines = text.split(/\r?\n/);
   for (const statement of splitScript(text)) {
@@ -112,9 +112,9 @@ function runFile(session: Session, { file, text }: InitFile, { user, database }:
   if (session.status === "T") throw new ProgramError("the file ends inside a transaction", "Add COMMIT.", end);
 }
 
-export function initialize(server: SetUp, initial: Initial, program: Program): void {
+export function initialize(server: SetUp, initial: Initial, program: Installation): void {
   const { user, database, files } = initial;
-  const session = new Session(server);
+  const session = new InitSession(server);
   session.connect(SUPERUSER, "postgres");
   if (user !== SUPERUSER) session.run({ text: `CREATE ROLE ${quoted(user)} LOGIN SUPERUSER` });
   if (database !== "postgres") session.run({ text: `CREATE DATABASE ${quoted(database)} OWNER ${quoted(user)}` });

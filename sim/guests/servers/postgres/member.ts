@@ -6,7 +6,7 @@ import { crashFor } from "../../async/guest.ts";
 import { builtin } from "../../async/machine.ts";
 import { ProgramFiles } from "../../programs/disk.ts";
 import type { Host } from "../../programs/host.ts";
-import type { Instance } from "../../services/kind.ts";
+import type { Instance } from "../../contract/kind.ts";
 import { BUSY_TICK_NS, MemberProcess, type ServerBehaviour } from "../member.ts";
 import { perService } from "../replica-set.ts";
 import { Failover, type Node } from "./failover.ts";

@@ -7,7 +7,7 @@ import { ProgramError } from "../../programs/errors.ts";
 import { EPOCH_SECONDS } from "../../programs/messages.ts";
 import type { Observed } from "../../programs/process.ts";
 import { refuseSettings, unobserved, type Engine, type Settings } from "../engine.ts";
-import { findProgram, type Program } from "../programs.ts";
+import { findProgram, type Installation } from "../programs.ts";
 import { requireVirtualTime, SetUp } from "../set-up.ts";
 import { AofGrowth } from "./aof-growth.ts";
 import { command } from "./commands.ts";
@@ -34,7 +34,7 @@ const fixed: Settings = { port: PORT, dir: "/data" };
 const RESERVED =
   /^(port|bind|tls-.*|dir|unixsocket.*|append(filename|dirname)|daemonize|supervised|include|.*file(name)?|replicaof|slaveof|cluster-(enabled|port|announce-.*)|sentinel|enable-protected-configs)$/i;
 
-function checkClock(server: SetUp, program: Program, password: unknown): void {
+function checkClock(server: SetUp, program: Installation, password: unknown): void {
   const send = (...words: string[]): string =>
     String(server.send(command(...words), (reply) => readValue(reply.toString("latin1")) !== undefined));
   server.connect(PORT);

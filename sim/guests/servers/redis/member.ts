@@ -3,7 +3,7 @@ import { readValues } from "../../../wire/redis/values.ts";
 import { ms } from "../../../protocol.ts";
 import type { RedisSpec } from "../../../scenario/services/servers.ts";
 import type { Host } from "../../programs/host.ts";
-import type { Instance } from "../../services/kind.ts";
+import type { Instance } from "../../contract/kind.ts";
 import { MemberProcess, type ServerBehaviour } from "../member.ts";
 import { perService, ReplicaSet } from "../replica-set.ts";
 import { command } from "./commands.ts";

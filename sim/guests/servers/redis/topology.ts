@@ -1,7 +1,7 @@
 /** The configuration files with which Redis instances find each other. Redis rewrites them as roles change. */
 import type { Replication } from "../../../scenario/services/config.ts";
 import { builtin } from "../../async/machine.ts";
-import type { Instance } from "../../services/kind.ts";
+import type { Instance } from "../../contract/kind.ts";
 import { addressFor } from "../../tcp/addresses.ts";
 import type { Settings } from "../engine.ts";
 

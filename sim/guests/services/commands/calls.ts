@@ -5,12 +5,12 @@ import type { CallOutcome, UserError } from "../../../runtime/process.ts";
 import { MAX_RUNNING_COMMANDS, type TestCommands } from "../../../scenario/services/test-commands.ts";
 import type { RunningServices } from "../run.ts";
 import type { ClientCtx } from "../test-process.ts";
-import type { Launch, Launcher } from "./launcher.ts";
+import type { CommandStart, Launcher } from "./launcher.ts";
 import type { Outcome } from "./outcome.ts";
 import type { Driver, Plan } from "./plan.ts";
 import type { Ending } from "./running-command.ts";
 
-interface Call extends Launch {
+interface Call extends CommandStart {
   readonly iteration: number;
   readonly invoked: Operation;
   readonly isExclusive: boolean;

@@ -9,7 +9,7 @@ import type { Loader } from "../loader.ts";
 import type { RunningServices } from "../run.ts";
 import type { ClientCtx } from "../test-process.ts";
 import { CommandCalls, TIMEOUT } from "./calls.ts";
-import { Launcher, type Launch } from "./launcher.ts";
+import { Launcher, type CommandStart } from "./launcher.ts";
 import { TestMachine } from "./machine.ts";
 import type { Outcome } from "./outcome.ts";
 import { placementOf } from "./placement.ts";
@@ -99,7 +99,7 @@ export class CommandDriver {
   /** Runs the commands one after another, until one fails. `tests` then counts one for each without a report. */
   #inTurn(
     commands: readonly Command[],
-    launch: Omit<Launch, "command">,
+    launch: Omit<CommandStart, "command">,
     onEnd: (sum: Outcome) => void,
     tests = 0,
   ): void {

@@ -7,7 +7,7 @@ import { commandText, outcomeOf, type Outcome } from "./outcome.ts";
 import type { CommandRequest, Ending, TestSite } from "./running-command.ts";
 import { TEST_DIR } from "./shared-folder.ts";
 
-export interface Launch {
+export interface CommandStart {
   readonly stage: Extract<AssertionNote, { readonly type: "commandEnded" }>["stage"];
   readonly machine: string;
   readonly command: Command;
@@ -19,13 +19,13 @@ export interface Launch {
 export class Launcher {
   readonly #site: TestSite;
   readonly #machines = new Map<string, TestMachine>();
-  readonly #running = new Map<CommandRequest, Launch>();
+  readonly #running = new Map<CommandRequest, CommandStart>();
 
   constructor(site: TestSite) {
     this.#site = site;
   }
 
-  get running(): Launch[] {
+  get running(): CommandStart[] {
     return [...this.#running.values()];
   }
 
@@ -45,7 +45,7 @@ export class Launcher {
   }
 
   /** Must be called in an event of the launch's machine, as `onEnd` is. */
-  start(launch: Launch, onEnd: (outcome: Outcome, ending: Ending) => void): void {
+  start(launch: CommandStart, onEnd: (outcome: Outcome, ending: Ending) => void): void {
     const { stage, machine: node, command, iteration, operation } = launch;
     const { orchestrator } = this.#site.run;
     const startedNs = orchestrator.now;
@@ -67,7 +67,7 @@ export class Launcher {
   }
 
   /** At the present instant, but in a later event. */
-  kill(launch: Launch): void {
+  kill(launch: CommandStart): void {
     const machine = this.machine(launch.machine);
     machine.wake(() => machine.kill((request) => this.#running.get(request) === launch));
   }

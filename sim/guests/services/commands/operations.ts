@@ -2,7 +2,7 @@
 import type { Operation, Value } from "../../../protocol.ts";
 import type { Deployment } from "../../../scenario/services/config.ts";
 import { commandsOf } from "../../../scenario/services/test-commands.ts";
-import type { OperationRecord } from "../../programs/records.ts";
+import type { OperationRecord } from "../../contract/records.ts";
 import type { ClientCtx } from "../test-process.ts";
 
 type RecordingCtx = ClientCtx & { invoke(f: string, key: string, value: Value): Operation };

@@ -1,5 +1,5 @@
 /** Decides what a command's exit, its JUnit reports and its output show. */
-import { countOf } from "../../../explain/index.ts";
+import { countOf } from "../../../explain/units.ts";
 import type { UserError } from "../../../runtime/process.ts";
 import type { Command } from "../../../scenario/services/config.ts";
 import { builtin } from "../../async/machine.ts";

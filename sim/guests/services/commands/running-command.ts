@@ -4,7 +4,7 @@ import type { Orchestrator } from "../../../runtime/process.ts";
 import type { Command, ServiceConfig } from "../../../scenario/services/config.ts";
 import type { Crash, GuestCtx } from "../../async/guest.ts";
 import { timers, type ProgramProcess } from "../../programs/process.ts";
-import type { OpenService, TestCall } from "../kind.ts";
+import type { OpenService, TestCall } from "../../contract/kind.ts";
 import type { RunningServices } from "../run.ts";
 import type { ClientCtx } from "../test-process.ts";
 import { OperationRecorder } from "./operations.ts";

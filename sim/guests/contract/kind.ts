@@ -1,11 +1,26 @@
 /** What a kind of service provides. A scenario selects the kind by a key: `run`, `command` or a server's. */
 import type { AnyMessage, Value } from "../../protocol.ts";
 import type { Packet } from "../../runtime/process.ts";
-import type { Command, ServiceConfig } from "../../scenario/services/config.ts";
+import type { Command, Container, ServiceConfig } from "../../scenario/services/config.ts";
 import type { Crash, GuestCtx, GuestState } from "../async/guest.ts";
-import type { OperationRecord } from "../programs/records.ts";
-import type { AssertionLog } from "./assertion-log.ts";
-import type { Workspace } from "./workspace.ts";
+import type { AssertionRecord, OperationRecord } from "./records.ts";
+
+/** The folder where a scenario's paths start. Programs see it as /app. */
+export interface ProjectFolder {
+  readonly folder: string;
+  resolve(path: string): string;
+  /** Later files override earlier ones. */
+  readEnv(paths: readonly string[]): { readonly [name: string]: string };
+  /** Throws a ProgramError. */
+  digestOf(source: Pick<Container, "image" | "build">): string;
+}
+
+/** Takes what programs write to the channel for assertions. */
+export interface AssertionSink {
+  add(record: AssertionRecord, ctx: Pick<GuestCtx, "self" | "log" | "sometimes">): void;
+  onLifecycle(type: "sdk" | "setupComplete"): void;
+  refuse(node: string, line: string, reason: string, isInterrupted?: boolean): void;
+}
 
 /** One boot of one instance. */
 export interface Instance {
@@ -33,7 +48,7 @@ export interface TestCall {
 
 export interface ServicesRun {
   /** Without it, programs get no channel for assertions. */
-  readonly assertions?: AssertionLog;
+  readonly assertions?: AssertionSink;
   /** A process reports each segment before it sends it, and discards the segment if this returns false. */
   readonly requests: { onSend(from: string, to: string, segment: AnyMessage): boolean };
   /** The instances that a host name resolves to; none if the name is unknown. */
@@ -100,10 +115,10 @@ export interface OpenService {
   fingerprint(): string;
 }
 
-export interface ServiceKind {
+export interface ServiceKind<Folder extends ProjectFolder = ProjectFolder> {
   /**
    * Checks a service and does its expensive set-up, outside any run. It is called once in each process for each distinct
    * service. Throws an InputError.
    */
-  open(service: ServiceConfig, workspace: Workspace): OpenService;
+  open(service: ServiceConfig, workspace: Folder): OpenService;
 }
