@@ -46,8 +46,8 @@ describe("a generated block", () => {
     const text = fill(block("invariants sharded-transactions"));
     expect(text).toContain("[Raft's invariants](raft/README.md#guarantees)");
     expect(text).not.toContain("election safety");
-    expect(text).toContain("| `shard-N/write locks are exclusive` |");
-    expect(fill(block("invariants raft"))).toContain("| `election safety` |");
+    expect(text.replaceAll("\n", " ")).toContain("`shard-N/write locks are exclusive`");
+    expect(fill(block("invariants raft"))).toContain("`election safety`");
   });
 
   it("names keys that repeat another map's, and keeps those that differ", () => {

@@ -26,12 +26,7 @@ export const blocks: { readonly [kind: string]: (context: BlockContext) => strin
   invariants: invariantsBlock,
   metrics: (context) => (context.names.length === 0 ? commonMetrics(context) : protocolMetrics(context)),
   mutants: mutantsBlock,
-  scenarios: (context) =>
-    listTable(
-      "Scenario",
-      "What it shows",
-      protocolsIn(context).flatMap(({ scenarios }) => scenarios),
-    ) || "There are no bundled scenarios.",
+  scenarios: scenariosBlock,
   protocols: protocolsBlock,
   keys: keysBlock,
   "fault-keys": () => parameterTable(faultReference().common),
@@ -121,17 +116,22 @@ function optionsBlock(context: BlockContext): string {
   return parts.join("\n\n").trim() || "There are no options.";
 }
 
-/** With more mutants than this, a page only names them. */
-const MOST_MUTANT_ROWS = 10;
+function describeCommand(context: BlockContext, section: string): string {
+  const [only, ...others] = protocolsIn(context);
+  return code(`splitbrain describe ${others.length === 0 ? only?.name : "PROTOCOL"} ${section}`);
+}
+
+const namesOf = (rows: readonly Listed[]): string => codeList([...new Set(rows.map(({ name }) => name))]);
 
 function mutantsBlock(context: BlockContext): string {
   const mutants = fromProtocols(context, (protocol) => protocol.mutants);
-  if (mutants.length <= MOST_MUTANT_ROWS)
-    return listTable("Mutant", "Injected bug", mutants) || "There are no mutants.";
-  const [only, ...others] = protocolsIn(context);
-  const command = code(`splitbrain describe ${others.length === 0 ? only?.name : "PROTOCOL"} mutants`);
-  const names = [...new Set(mutants.map(({ name }) => name))];
-  return [`${command} explains the bug that each of these injects:`, prose(`${codeList(names)}.`)].join("\n\n");
+  if (mutants.length === 0) return "There are no mutants.";
+  return prose(`${describeCommand(context, "mutants")} explains ${namesOf(mutants)}.`);
+}
+
+function scenariosBlock(context: BlockContext): string {
+  if (protocolsIn(context).every(({ scenarios }) => scenarios.length === 0)) return "There are no bundled scenarios.";
+  return prose(`${describeCommand(context, "scenarios")} lists them.`);
 }
 
 function invariantsBlock(context: BlockContext): string {
@@ -149,7 +149,9 @@ function invariantsBlock(context: BlockContext): string {
     guarantees.length === 0
       ? ""
       : prose(`Guaranteed with default options: ${guarantees.map(({ summary }) => summary).join(", ")}.`),
-    listTable("Invariant", "Meaning", invariants) || "There are no invariants.",
+    invariants.length === 0
+      ? "There are no invariants."
+      : prose(`${describeCommand(context, "invariants")} defines the invariants: ${namesOf(invariants)}.`),
     raftSentence(context, inherited, raft),
   ]
     .join("\n\n")
@@ -227,7 +229,8 @@ function keysBlock({ entries, names }: BlockContext): string {
   if (names.length === 0)
     return settingTable(
       "Key",
-      all.filter(({ name }) => !name.includes(".")),
+      // Its summary says when `protocol` is required.
+      all.flatMap((key) => (key.name.includes(".") ? [] : key.name === "protocol" ? { ...key, required: false } : key)),
     );
   const isRepeated = (path: string): boolean =>
     /^(experiment\.stop|workload\.network)\./.test(path) ||

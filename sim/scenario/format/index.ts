@@ -70,7 +70,8 @@ function buildShape(protocol: AnyProtocol | undefined, protocolNames: readonly s
       version: { type: "version", summary: "The version of the file format. Always 1." },
       name: { type: "text", summary: "A one-line title. Default: the file name." },
       description: { type: "text", default: "", summary: "What the scenario shows, in a sentence or two." },
-      protocol: { type: "protocol", names: protocolNames, summary: "The name of a bundled protocol, or the path of your own module, such as ./my-protocol.ts." },
+      protocol: { type: "protocol", names: protocolNames, summary: "The name of a bundled protocol, or the path of your own module, such as ./my-protocol.ts." +
+        " Required unless there are `services` or `compose`." },
       ...servicesFields,
       model: { type: "model", names: Object.keys({ ...models, ...transactionModels }), isOwn: typeof protocol?.model === "object", summary: "The data type that the history is checked against: a name from `splitbrain list models`, or the path of your own module. Default: the protocol's model." },
       options: protocol === undefined ? { type: "anything", summary: "The protocol's options. See `splitbrain describe PROTOCOL`." } : optionsShape(protocol),

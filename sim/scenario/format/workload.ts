@@ -108,13 +108,14 @@ export function workload(protocol: AnyProtocol | undefined): FieldsShape {
   const hasCalls = loaderOf(protocol) !== undefined && interfaceOf(protocol)?.operations === undefined;
   return {
     type: "fields",
-    summary: "The client workload. Default: 3 clients and 100 operations per second in total.",
+    summary: "The client workload. Default: 3 clients and 100 operations per second in total, or 10 for services.",
     fields: {
       clients: clientsShape(protocol, clients),
       service,
       rate: {
         type: "rates",
-        summary: "Open loop: the total rate of all clients, or a list of stages such as { for: 5s, rate: 100/s..1000/s }. Default: 100/s, unless `think` is set.",
+        summary: "Open loop: the total rate of all clients, or a list of stages such as { for: 5s, rate: 100/s..1000/s }. Default: 100/s, unless `think` is set." +
+          " For services, 10/s.",
       },
       bursts,
       arrivals: {
