@@ -117,7 +117,7 @@ table("faults", [
   ["a pause after nothing", "faults: [{ at: 5s, after: 5ms, crash: n1 }]", "3:20 `after` requires `when`"],
   ["a heal that lasts", "faults: [{ at: 5s, for: 1s, heal: all }]", "3:20 `heal` is instantaneous, so it takes no `for`"],
   ["what goes with another kind", "faults: [{ at: 5s, pause: n1, lose: disk }]", "3:31 the key `lose` is not allowed here: it is a parameter of `crash`"],
-  ["a loss that is not there", "faults: [{ at: 5s, crash: n1, lose: all }]", "3:37 expected nothing, unsynced, torn or disk, found `all`"],
+  ["a loss that is not there", "faults: [{ at: 5s, crash: n1, lose: all }]", "3:37 expected nothing, unsynced, torn, reordered or disk, found `all`"],
   ["a fault without what it needs", "faults: [{ at: 5s, flaky: { nodes: n1 } }]", "3:27 the key `loss` is missing"],
   ["two forms at once", "faults: [{ at: 5s, slow: { nodes: n1, link: [n1, n2], by: 5ms } }]", "3:39 `nodes` and `link` cannot be used together"],
   ["a link of three ends", "faults: [{ at: 5s, slow: { link: [n1, n2, n3], by: 5ms } }]", "3:34 expected the two ends of a link, such as [n1, n2], found a list"],

@@ -39,7 +39,7 @@ describe("the faults of disks", () => {
     ["bitrot: n1, bytes: 0", "4:39 `0` is too small: the minimum is 1"],
     ["bitrot: n1, detected: maybe", "4:42 expected true or false, found `maybe`"],
     ["misdirected: n9", "4:33 there is no node `n9`"],
-    ["crash: n1, lose: half", "4:37 expected nothing, unsynced, torn or disk, found `half`"],
+    ["crash: n1, lose: half", "4:37 expected nothing, unsynced, torn, reordered or disk, found `half`"],
   ])("%s is wrong", (text, expected) => {
     expect(mistakes(item(text))).toEqual([expected]);
   });
