@@ -7,6 +7,8 @@ import { signalName } from "./refusals.ts";
 import type { LastError } from "./tracebacks/watch.ts";
 
 const CRASH_LINES = 5;
+/** Node.js prints it after each uncaught error. */
+const NODE_VERSION = /^Node\.js v\d/;
 const DAEMON = ", which ended the processes that it had started. A server must stay in the foreground";
 
 /** A shell and a JVM exit with 128 plus the signal that stopped them. Without a stop, that is a code like any other. */
@@ -37,8 +39,8 @@ export function crashOf(exit: Exit, boot: Boot, { nowNs, stopSignal, error }: Ci
   const call = suspectCall(boot, nowNs);
   const how =
     endingText(ending) + (call === undefined ? "" : ` after its call of ${call} failed, as that is not simulated`);
-  const lines =
-    error === undefined ? boot.tail.lines.slice(-CRASH_LINES) : [errorText(error), ...error.linesSince.slice(-2)];
+  const later = error?.linesSince.filter((line) => !NODE_VERSION.test(line)).slice(-2) ?? [];
+  const lines = error === undefined ? boot.tail.lines.slice(-CRASH_LINES) : [errorText(error), ...later];
   if (lines.length === 0) return { ...plain, message: how };
   const gist = `${how}: ${error === undefined ? boot.tail.likeliestCause : errorText(error)}`;
   return { ...plain, message: `${how}: ${lines.join("\n")}`, gist, place: error?.place };

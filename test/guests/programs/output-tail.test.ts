@@ -48,5 +48,5 @@ const project = projects();
 
 programTest("the exit of real Node.js shows its uncaught error", () => {
   const { exit } = runCommand(project(), [process.execPath, "-e", "require('fs').readFileSync('/app/config.json')"]);
-  expect(exit).toMatch(/Error: ENOENT: no such file or directory, open '\/app\/config.json'\n +at .*$/);
+  expect(exit).toMatch(/Error: ENOENT: no such file or directory, open '\/app\/config.json' \(\[eval\]:1\)$/);
 });
