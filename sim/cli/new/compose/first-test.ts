@@ -6,14 +6,23 @@ const START_SECONDS = 15;
 
 const listText = (items: readonly unknown[]): string => JSON.stringify(items).replaceAll(",", ", ");
 
-const CALLS = `async function problemWithUrl(url: string): Promise<string[]> {
+const CALLS = `const firstStatus = new Map<string, number>();
+
+async function problemWithUrl(url: string): Promise<string[]> {
+  let response: Response;
   try {
-    const response = await fetch(url, { redirect: "manual", signal: AbortSignal.timeout(5000) });
+    response = await fetch(url, { redirect: "manual", signal: AbortSignal.timeout(5000) });
     await response.arrayBuffer();
-    return response.status < 500 ? [] : [\`\${url} returned \${response.status}\`];
   } catch (error) {
     return [\`\${url} did not respond: \${(error as Error).cause ?? error}\`];
   }
+  const { status } = response;
+  if (status >= 500) return [\`\${url} returned \${status}\`];
+  // An API may have no page here. A 404 counts as a response if the URL has returned it from the start.
+  const first = firstStatus.get(url) ?? status;
+  firstStatus.set(url, first);
+  if (status >= 400 && status !== 429) assert.equal(status, first, \`\${url} returned \${first}, and now \${status}\`);
+  return [];
 }
 
 async function problemWithPort([host, port]: [string, number]): Promise<string[]> {
