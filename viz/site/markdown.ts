@@ -17,10 +17,23 @@ export function githubMarkdown(md: MarkdownRenderer, staged: ReadonlySet<string>
       if (token.type === "link_open") token.attrSet("href", siteLink(page, token.attrGet("href") ?? "", staged));
       if (token.type.startsWith("html_")) token.content = safeHtml(token.content, page === "index.md");
     }
+    labelCells(tokens);
   });
   for (const name of ["text", "code_inline", "code_block"]) {
     const render = md.renderer.rules[name];
     if (render !== undefined) md.renderer.rules[name] = (...args) => withoutInterpolation(render(...args));
+  }
+}
+
+/** On a phone each row of a table is a block, in which a cell shows its column's heading. */
+function labelCells(tokens: readonly Token[]): void {
+  let headings: string[] = [];
+  let column = 0;
+  for (const [index, token] of tokens.entries()) {
+    if (token.type === "table_open") headings = [];
+    if (token.type === "tr_open") column = 0;
+    if (token.type === "th_open") headings.push(tokens[index + 1]?.content.replaceAll("`", "") ?? "");
+    if (token.type === "td_open") token.attrSet("data-label", headings[column++] ?? "");
   }
 }
 
