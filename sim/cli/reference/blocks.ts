@@ -223,14 +223,16 @@ function isInBlock(path: string, block: string): boolean {
   return top === "services" && IMAGE_KEYS.includes(key) ? block === "images" : path.startsWith(`${block}.`);
 }
 
+/** For a key whose summary says when it is required. */
+const asOptional = ({ required: _required, ...key }: Setting): Setting => key;
+
 /** Without names, the top-level keys. Keys that repeat the settings of `network` or `stop` are listed only there. */
 function keysBlock({ entries, names }: BlockContext): string {
   const all = ofKind(entries, "key");
   if (names.length === 0)
     return settingTable(
       "Key",
-      // Its summary says when `protocol` is required.
-      all.flatMap((key) => (key.name.includes(".") ? [] : key.name === "protocol" ? { ...key, required: false } : key)),
+      all.filter(({ name }) => !name.includes(".")).map((key) => (key.name === "protocol" ? asOptional(key) : key)),
     );
   const isRepeated = (path: string): boolean =>
     /^(experiment\.stop|workload\.network)\./.test(path) ||

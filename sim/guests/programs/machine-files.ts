@@ -24,7 +24,11 @@ export const commonFiles: { readonly [path: string]: string } = {
     "protocols: files",
     "services: files",
   ),
-  "etc/passwd": lines("root:x:0:0:root:/root:/bin/sh", `app:x:1000:1000::${HOME}:/bin/sh`, "nobody:x:65534:65534::/nonexistent:/usr/sbin/nologin"),
+  "etc/passwd": lines(
+    "root:x:0:0:root:/root:/bin/sh",
+    `app:x:1000:1000::${HOME}:/bin/sh`,
+    "nobody:x:65534:65534::/nonexistent:/usr/sbin/nologin",
+  ),
   "etc/group": lines("root:x:0:", "app:x:1000:", "nogroup:x:65534:"),
   "etc/ld.so.preload": lines(PRELOADED),
   "etc/timezone": lines("Etc/UTC"),
