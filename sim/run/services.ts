@@ -24,6 +24,7 @@ import type { TimedNote } from "../world/node/supervisor.ts";
 import { judgeRecords, namedAssertions, warningsOfRecords } from "./assertions.ts";
 import { clusterAccount, mayHaveAccount, type Verdicts } from "./cluster-account.ts";
 import { MAX_LINE_LENGTH, placeIn, summaryOf } from "./error-summary.ts";
+import { rerunOf, type Laboratory } from "./experiments.ts";
 import { FinalReads } from "./final-reads.ts";
 import { judgeJobs } from "./programs.ts";
 import { Lifetimes } from "./lifetimes.ts";
@@ -459,7 +460,7 @@ export class ServicesJudge implements TraceSink {
     return { notes: [`${what}, to wait for startup and ${cause}`] };
   }
 
-  result(verdicts: Verdicts): ServicesResult {
+  result(verdicts: Verdicts, laboratory: Laboratory): ServicesResult {
     this.#keepLines();
     const account = this.#cluster && clusterAccount(this.#cluster, this.#scenario, this.#allNotes(), verdicts);
     const [data, failedRestarts] = [account === undefined ? this.data : undefined, this.#failedRestarts];
@@ -467,7 +468,8 @@ export class ServicesJudge implements TraceSink {
     const failed = (["setup", "client", "check", "always"] as const).flatMap((stage) => this.#failure(stage) ?? []);
     const failureOf = (note: Failed): TestFailure => {
       const { stage: name, node, atNs, message, stack } = note;
-      const story = data && storyOf(data.finish(), { name, node, atNs, message: plainText(message) });
+      const rerun = rerunOf(this.#scenario, { name, message }, laboratory);
+      const story = data && storyOf(data.finish(), { name, node, atNs, message: plainText(message) }, rerun);
       return { name, node, atNs, message, stack, logs: this.#linesBefore.get(note) ?? [], ...(story && { story }) };
     };
     return {

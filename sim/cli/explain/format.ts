@@ -1,5 +1,5 @@
 /** A post-mortem as text for the terminal, as Markdown and as a page. */
-import { fixOf, headlineOf } from "../../explain/data/headline.ts";
+import { experimentOf, fixOf, headlineOf } from "../../explain/data/headline.ts";
 import { actionOf, gutterOf, legendOf } from "../../explain/data/report.ts";
 import type { DataStory } from "../../explain/data/story.ts";
 import { countOf, formatTimeColumn } from "../../explain/index.ts";
@@ -56,7 +56,7 @@ const summaryOf = ({ summary, lostChanges = [], story }: PostMortem): string =>
       1,
       0,
       ...lostChanges.map((lost) => `${lostChangeText(lost)}.`),
-      ...(story?.pattern ? [headlineOf(story)] : []),
+      ...(story?.pattern ? [headlineOf(story), experimentOf(story) ?? []].flat() : []),
     )
     .join(" ");
 

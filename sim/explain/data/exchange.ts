@@ -19,6 +19,8 @@ export interface Origin {
 export interface Exchange extends Operation {
   readonly client: number;
   readonly server: number;
+  /** The `id` of its segments. Unset for a file operation. */
+  connection?: number | undefined;
   /** Its position among all exchanges, in the order in which they were sent. */
   readonly order: number;
   readonly sent: Moment;

@@ -1,6 +1,7 @@
 /** A pattern in one sentence, and its usual fix in another. */
 import { shorten } from "../shorten.ts";
 import { listOf } from "../value.ts";
+import type { Experiment } from "./experiments.ts";
 import type { PatternName, Role } from "./patterns/match.ts";
 import type { DataStep, DataStory, ExchangeStep } from "./story.ts";
 import { framesText, laneLetter, replyText, roughly, siteOf } from "./words.ts";
@@ -205,6 +206,22 @@ export function headlineOf(story: DataStory): string {
   return items.length === 0
     ? (overlapText(story) ?? "These steps led up to the failure.")
     : `The assertion read ${read}. ${overlapText(story) ?? "These steps came before that."}`;
+}
+
+const CHANGES: { readonly [type in Experiment["type"]]: string } = {
+  sequence: "these steps run in sequence",
+  postponed: "the fault comes after these steps",
+  withheld: "the write does not arrive before the fault",
+  lossless: "the crash keeps all that was written to files",
+};
+
+/** Undefined unless an experiment supports the pattern. */
+export function experimentOf({ experiment }: DataStory): string | undefined {
+  if (experiment === undefined) return undefined;
+  const { type, delayNs } = experiment;
+  const control =
+    type === "lossless" ? "" : `, but not if an unrelated message is delayed as much (${roughly(delayNs)})`;
+  return `A rerun passes if ${CHANGES[type]}${control}.`;
 }
 
 /** Undefined without a pattern. */

@@ -2,6 +2,7 @@
 import { endpointName } from "../names.ts";
 import { itemOf, writesOf, type Work } from "./exchange.ts";
 import { ancestryOf, Focus, treeOf, type FailedAssertion } from "./focus.ts";
+import { matchesIn } from "./patterns/index.ts";
 import type { Recording } from "./recorder.ts";
 import { faultsOn, suspectsOf } from "./suspects.ts";
 
@@ -47,7 +48,7 @@ export function involvedIn(recording: Recording, failure: FailedAssertion): { su
       })),
     faults: faultsOn(works, focus).flatMap(({ fault }) => (fault < 0 ? [] : [fault])),
   });
-  const { works } = suspectsOf(focus);
+  const { works } = suspectsOf(focus, matchesIn(focus)[0]);
   return {
     suspects: involved(works),
     touching: involved([...works, ...focus.writers.filter((one) => focus.mayConcern(one))]),

@@ -238,6 +238,7 @@ export class DataRecorder implements TraceSink {
     for (const one of transmission.started.filter(isShown))
       if (isRequest) this.#add(one, event, this.#works.ownerOf(event, origin, conversation), origin, peer);
       else one.applied = momentOf(event);
+    for (const one of transmission.started) Object.assign(one, { connection: segment.id });
   }
 
   #add(operation: Operation, event: TraceEvent, work: Work, origin?: Origin, server = event.node): Exchange {

@@ -1,14 +1,15 @@
 /** A service's failure as lines of text: a sentence, the interleaving with a column for each request, and the fix. */
 import { leadingWords, shorten } from "../shorten.ts";
 import { formatInstant } from "../times.ts";
-import { fixOf, headlineOf } from "./headline.ts";
-import { heaviest, ROUTINE, type DataStep, type DataStory } from "./story.ts";
+import { experimentOf, fixOf, headlineOf } from "./headline.ts";
+import { ESSENTIAL, heaviest, ROUTINE, type DataStep, type DataStory } from "./story.ts";
 import { framesText, laneLetter, laneText, stepParts } from "./words.ts";
 
 /** Like stack frames and commands, these lines do not follow the terminal's width: a statement needs the room. */
 const WIDTH = 116;
 const MIN_ACTION = 72;
-export const BRIEF_LINES = 10;
+/** Without a name for the bug, the reader needs more of the steps. */
+const LINES = { named: 10, unnamed: 18 };
 
 function wrapped(text: string): string[] {
   const line = leadingWords(text, WIDTH);
@@ -51,14 +52,16 @@ function rowsOf(story: DataStory, steps: readonly DataStep[]): string[] {
   });
 }
 
-/** At most `mostLines`, which leave out the least important steps. */
-export function storyLines(story: DataStory, mostLines = BRIEF_LINES): string[] {
+/** They leave out the least important steps. */
+export function storyLines(story: DataStory): string[] {
   const fix = fixOf(story);
   const head = [
     ...wrapped(headlineOf(story)),
     `  ${legendOf(story, Math.floor(WIDTH / story.lanes.length) - 18).join("   ")}`,
   ];
-  const tail = fix === undefined ? [] : [`Usual fix: ${fix}`];
-  const steps = heaviest(story.steps, mostLines - head.length - tail.length).filter(({ weight }) => weight > ROUTINE);
+  const tail = [experimentOf(story) ?? [], fix === undefined ? [] : `Usual fix: ${fix}`].flat();
+  const room = (story.pattern === undefined ? LINES.unnamed : LINES.named) - head.length - tail.length;
+  const essential = story.steps.filter(({ weight }) => weight >= ESSENTIAL).length;
+  const steps = heaviest(story.steps, Math.max(room, essential)).filter(({ weight }) => weight > ROUTINE);
   return [...head, ...rowsOf(story, steps), ...tail].map((line) => line.replace(/\p{Cc}/gu, " "));
 }

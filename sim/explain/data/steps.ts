@@ -3,7 +3,7 @@ import type { Searchable } from "../../trace/lookup.ts";
 import { shorten } from "../shorten.ts";
 import type { Step, Steps, Summary } from "../steps/index.ts";
 import type { FailedAssertion } from "./focus.ts";
-import { fixOf, headlineOf } from "./headline.ts";
+import { experimentOf, fixOf, headlineOf } from "./headline.ts";
 import { DataRecorder } from "./recorder.ts";
 import { actionOf } from "./report.ts";
 import { heaviest, storyOf, type DataStep, type DataStory } from "./story.ts";
@@ -11,7 +11,7 @@ import { laneLetter, siteOf } from "./words.ts";
 
 const MAX_STEPS = 6;
 
-/** The story that the run stored. Without one, it is found in the events, which lack the lines of the code. */
+/** The story that the run stored. Without one, it is found in the events, without lines or a pattern. */
 export function storyIn(
   trace: Pick<Searchable, "header" | "forEach">,
   failure: (FailedAssertion & { readonly story?: DataStory }) | undefined,
@@ -33,7 +33,7 @@ function stepOf(step: DataStep, story: DataStory): Step {
 export function stepsOfStory(story: DataStory, failure: Step): Steps & Pick<Summary, "definitions" | "story"> {
   const shown = heaviest(story.steps, MAX_STEPS);
   const blamed = shown.findLastIndex((step) => step.type === "missing" || ("role" in step && step.role !== undefined));
-  const fix = fixOf(story);
+  const notes = { Cause: headlineOf(story), Experiment: experimentOf(story), "Usual fix": fixOf(story) };
   return {
     steps: [...shown.map((step) => stepOf(step, story)), failure],
     focus:
@@ -45,6 +45,6 @@ export function stepsOfStory(story: DataStory, failure: Step): Steps & Pick<Summ
           ),
     course: undefined,
     story,
-    definitions: [{ term: "Cause", text: headlineOf(story) }, ...(fix ? [{ term: "Usual fix", text: fix }] : [])],
+    definitions: Object.entries(notes).flatMap(([term, text]) => (text === undefined ? [] : { term, text })),
   };
 }

@@ -10,7 +10,9 @@ import {
   type Reply,
   type Work,
 } from "./exchange.ts";
+import { testMatches, type Experiment, type Finding, type Rerun } from "./experiments.ts";
 import { Focus, treeOf, type FailedAssertion } from "./focus.ts";
+import { matchesIn } from "./patterns/index.ts";
 import type { PatternName, Role } from "./patterns/match.ts";
 import type { Fault, Recording } from "./recorder.ts";
 import { hasGoneWrong, hasMissed, suspectsOf, type Suspects } from "./suspects.ts";
@@ -77,6 +79,8 @@ export type DataStep =
 
 export interface DataStory {
   readonly pattern?: PatternName;
+  /** What supports the pattern. Earlier versions named patterns without one. */
+  readonly experiment?: Experiment;
   /** The tables, keys and services that the assertion read. */
   readonly items: readonly Pick<Access, "store" | "name">[];
   readonly lanes: readonly Lane[];
@@ -87,7 +91,9 @@ const MAX_STEPS = 24;
 const MAX_TEXT = 300;
 /** The weight of a step that only `explain` shows. */
 export const ROUTINE = 10;
-const WEIGHT = { role: 100, death: 80, key: 70, related: 55, fault: 50, context: 35, routine: ROUTINE } as const;
+/** Every report shows the steps of this weight. */
+export const ESSENTIAL = 80;
+const WEIGHT = { role: 100, death: ESSENTIAL, key: 70, related: 55, fault: 50, context: 35, routine: ROUTINE } as const;
 
 /** A framework's error page says nothing in its first line. */
 function shortReply(reply: Reply, focus: Focus): Reply {
@@ -142,19 +148,19 @@ class Teller {
   readonly #roles: Map<Exchange, Role>;
   readonly works: readonly Work[];
 
-  constructor(focus: Focus) {
+  /** Set if an experiment supports it. */
+  readonly pattern: PatternName | undefined;
+
+  constructor(focus: Focus, finding: Finding | undefined) {
     this.#focus = focus;
-    this.#suspects = suspectsOf(focus);
+    this.pattern = finding?.experiment && finding.match.name;
+    this.#suspects = suspectsOf(focus, finding?.match);
     this.#helpers = helpersIn(focus.recording);
     this.#roles = new Map(Object.entries(this.#suspects.match?.roles ?? {}).map(([role, one]) => [one, role as Role]));
     const firstOf = (work: Work): number =>
       (work.exchanges.find((one) => this.#roles.has(one))?.replied ?? work.start).event;
     const { works, landmark } = this.#suspects;
     this.works = [...new Set([...works, ...(landmark ? [landmark.work] : [])])].sort((a, b) => firstOf(a) - firstOf(b));
-  }
-
-  get pattern(): PatternName | undefined {
-    return this.#suspects.match?.name;
   }
 
   name(node: number): string {
@@ -227,7 +233,7 @@ class Teller {
       server: this.name(exchange.server),
       order: exchange.order,
       sentNs: sent.timeNs,
-      ...(role && { role }),
+      ...(role && this.pattern && { role }),
       ...(access && { access }),
       ...(reply && { reply: shortReply(reply, this.#focus) }),
       ...(received && { receivedNs: received.timeNs }),
@@ -379,10 +385,15 @@ export function heaviest(steps: readonly DataStep[], count: number): DataStep[] 
   return steps.filter((step) => kept.has(step));
 }
 
-/** Undefined if no request or job touched anything that the assertion read. */
-export function storyOf(recording: Recording, failure: FailedAssertion): DataStory | undefined {
+/** Undefined if no request or job touched anything that the assertion read. Without `rerun`, no pattern is named. */
+export function storyOf(recording: Recording, failure: FailedAssertion, rerun?: Rerun): DataStory | undefined {
   const focus = new Focus(recording, failure);
-  const teller = new Teller(focus);
+  return storyFrom(focus, testMatches(matchesIn(focus), focus, rerun));
+}
+
+export function storyFrom(focus: Focus, finding: Finding | undefined): DataStory | undefined {
+  const { failure } = focus;
+  const teller = new Teller(focus, finding);
   const { works, pattern } = teller;
   const own = works
     .flatMap((work, lane) => teller.laneSteps(work, lane))
@@ -402,5 +413,6 @@ export function storyOf(recording: Recording, failure: FailedAssertion): DataSto
     node: teller.name(node),
     ...(request && { request: abridge(request.text, 80) }),
   }));
-  return { ...(pattern && { pattern }), items: focus.items.slice(0, 4), lanes, steps: heaviest(steps, MAX_STEPS) };
+  const named = pattern && finding?.experiment && { pattern, experiment: finding.experiment };
+  return { ...named, items: focus.items.slice(0, 4), lanes, steps: heaviest(steps, MAX_STEPS) };
 }

@@ -2,7 +2,6 @@
 import { endpointName } from "../names.ts";
 import { isWrite, itemOf, overlaps, writesOf, type Exchange, type Work } from "./exchange.ts";
 import { ancestryOf, replyValues, treeOf, type Focus } from "./focus.ts";
-import { bestMatch } from "./patterns/index.ts";
 import type { Match } from "./patterns/match.ts";
 import type { Fault } from "./recorder.ts";
 
@@ -19,7 +18,7 @@ const MAX_CANDIDATES = 200;
 
 const spans = new WeakMap<Work, readonly [number, number]>();
 
-function spanOf(work: Work): readonly [number, number] {
+export function spanOf(work: Work): readonly [number, number] {
   const { start, end, exchanges, interruption } = work;
   if (!spans.has(work)) {
     const moments = [
@@ -163,8 +162,7 @@ function lastWriteBefore({ node, start, exchanges }: Work, focus: Focus): Exchan
     .at(-1);
 }
 
-export function suspectsOf(focus: Focus): Suspects {
-  const match = bestMatch(focus);
+export function suspectsOf(focus: Focus, match: Match | undefined): Suspects {
   const reader = readerOf(focus);
   const isShown = reader === undefined || match?.works.some((work) => ancestryOf(work).includes(reader)) === true;
   const works = match === undefined ? likeliest(focus) : isShown ? match.works : [...match.works, reader];

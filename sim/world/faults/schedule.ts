@@ -38,6 +38,8 @@ const NONE: readonly number[] = [];
 export class Schedules {
   /** By position in the scenario: the endpoints that each fault has affected. */
   targets = new Map<number, readonly number[]>();
+  /** By the id of each fault that has started: its position in the scenario. */
+  positions: number[] = [];
   readonly #world: ScheduleWorld;
   /** By position in the scenario: the root name of its streams, and the stream that draws its times and choices. */
   readonly #names: readonly string[];
@@ -208,6 +210,7 @@ export class Schedules {
       streamName: this.#names[index] as string,
       lasts,
     };
+    this.positions.push(index);
     const struck = definition.choose(this.#world, fault);
     const began = this.#record("fault", { fault, config, struck }, cause);
     if (struck.did) this.targets.set(index, [...new Set([...(this.targets.get(index) ?? []), ...struck.nodes])]);
@@ -275,6 +278,7 @@ export class Schedules {
     copy.#started = new Set(this.#started);
     copy.#seen = this.#seen.slice();
     copy.#seenKeys = new Set(this.#seenKeys);
+    copy.positions = this.positions.slice();
     copy.targets = new Map(this.targets);
     copy.unpersisted = this.unpersisted && new UnpersistedChanges(this.unpersisted);
     copy.#underway = new Map(

@@ -147,7 +147,7 @@ export class Post {
 
   /** A message has arrived. */
   deliver(flight: Flight): void {
-    if (this.#world.clogs.hold(flight, this)) return;
+    if (this.#world.clogs.hold(flight, this) || this.#isHeld(flight)) return;
     const cutBy = this.#network.cutBy(flight.from, flight.to);
     if (cutBy >= 0) return this.drop(flight, "cut", cutBy);
     const receiver = this.#world.processOf(flight.to);
@@ -157,6 +157,16 @@ export class Post {
     receiver.deliver(flight);
     if (this.#triggers !== undefined && flight.from !== flight.to)
       this.#trigger(this.#triggers.received.get(flight.name), flight, flight.to);
+  }
+
+  #isHeld(flight: Flight): boolean {
+    const { hold } = this.#world.config;
+    if (hold === undefined || this.#world.now >= hold.untilNs || flight.sentBy < hold.event) return false;
+    const { id } = Object(contentsOf(flight.body));
+    if (flight.to !== hold.to || flight.from !== (hold.from ?? flight.from) || id !== (hold.connection ?? id))
+      return false;
+    this.#world.schedule(hold.untilNs - this.#world.now, flight);
+    return true;
   }
 
   #trigger(event: string | undefined, flight: Flight, emitter: number): void {

@@ -1,11 +1,13 @@
 /** Builds the recording of a run from a list of steps, one for each millisecond. */
 import type { Exchange, Operation, Reply, Work } from "../../../sim/explain/data/exchange.ts";
+import { Focus } from "../../../sim/explain/data/focus.ts";
+import { matchesIn } from "../../../sim/explain/data/patterns/index.ts";
 import { HttpDecoder } from "../../../sim/wire/http.ts";
 import type { Fault, Recording } from "../../../sim/explain/data/recorder.ts";
 import { RedisDecoder } from "../../../sim/wire/redis/decoder.ts";
 import { storyLines } from "../../../sim/explain/data/report.ts";
 import { sqlOperation } from "../../../sim/wire/sql/statements.ts";
-import { storyOf } from "../../../sim/explain/data/story.ts";
+import { storyFrom } from "../../../sim/explain/data/story.ts";
 import { Transaction } from "../../../sim/wire/sql/transaction.ts";
 
 const names = { nodes: ["app", "db", "other"], clients: ["test"] };
@@ -88,7 +90,7 @@ export class Script {
     for (const work of this.#works) if (names.nodes[work.node] === node) work.interruption ??= from;
   }
 
-  /** Fails a check that does `read`. */
+  /** Fails a check that does `read`. A script cannot be rerun, so its best match is taken to be supported. */
   fail(message: string, read: (check: Work) => unknown) {
     const check = this.work("check");
     read(check);
@@ -101,7 +103,9 @@ export class Script {
       syncs: [],
       links: this.links,
     };
-    const story = storyOf(recording, { name: "check", node: "test", atNs: check.end.timeNs, message })!;
+    const focus = new Focus(recording, { name: "check", node: "test", atNs: check.end.timeNs, message });
+    const [match] = matchesIn(focus);
+    const story = storyFrom(focus, match && { match, experiment: { type: "sequence", delayNs: 1e6 } })!;
     return { pattern: story.pattern, text: storyLines(story).join("\n") };
   }
 }

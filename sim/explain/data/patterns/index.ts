@@ -1,4 +1,4 @@
-/** Known kinds of bugs. Each is claimed only if the trace has all its conditions. */
+/** Known kinds of bugs. A match has all the conditions of one, and an experiment decides whether it is named. */
 import type { Exchange, Work } from "../exchange.ts";
 import { ancestryOf, type Focus } from "../focus.ts";
 import { memoryOnly, missedWrites, unsyncedWrites } from "./losses.ts";
@@ -35,7 +35,8 @@ const PRECEDENCE: readonly PatternName[] = [
 /** Pairs are compared, so a long run is searched only in the work that fits the assertion best. */
 const MAX_WORKS = 600;
 
-export function bestMatch(focus: Focus): Match | undefined {
+/** The likeliest comes first. */
+export function matchesIn(focus: Focus): Match[] {
   const ranked = (works: readonly Work[]): Work[] =>
     works
       .map((work) => ({ work, relevance: focus.relevanceOf(work) }))
@@ -74,5 +75,6 @@ export function bestMatch(focus: Focus): Match | undefined {
     (works.some((work) => focus.failed !== undefined && ancestryOf(work).includes(focus.failed)) ? 2 : 0) +
     (roles.write !== undefined && focus.touches(roles.write) ? 0.05 : 0) -
     PRECEDENCE.indexOf(name) / 4;
-  return matches.map((match) => ({ match, score: scoreOf(match) })).sort((a, b) => b.score - a.score)[0]?.match;
+  const scores = new Map(matches.map((match) => [match, scoreOf(match)]));
+  return matches.sort((a, b) => scores.get(b)! - scores.get(a)!);
 }
