@@ -307,6 +307,46 @@ const records = {
     inMaelstrom: false,
     yieldsToCommand: true,
   },
+  exec: {
+    noun: "command",
+    phrase: ({ nodes, parameter }) => `the operator runs ${parameter("run")} on ${nodes}`,
+    effect: "repair",
+    random: "never",
+    onRealHost: false,
+    inMaelstrom: false,
+    yieldsToCommand: true,
+  },
+  reset: {
+    noun: "connection reset",
+    phrase: ({ nodes, parameter }) =>
+      parameter("connections") === "1"
+        ? `1 TCP connection of ${nodes} is reset`
+        : `${parameter("connections")} TCP connections of ${nodes} are reset`,
+    effect: "messages",
+    random: "never",
+    onRealHost: false,
+    inMaelstrom: false,
+    yieldsToCommand: true,
+  },
+  hold: {
+    noun: "connection delay",
+    phrase: ({ nodes }) => `the next request or reply of ${nodes} is delayed, and other connections overtake it`,
+    effect: "delay",
+    random: "never",
+    onRealHost: false,
+    inMaelstrom: false,
+    yieldsToCommand: true,
+  },
+  stall: {
+    noun: "thread stall",
+    phrase: ({ nodes, parameter }) =>
+      `a thread of ${nodes} will stall at call ${parameter("call")} of its next request`,
+    effect: "delay",
+    random: "never",
+    onRealHost: false,
+    inMaelstrom: false,
+    yieldsToCommand: true,
+  },
   heal: {
     noun: "heal",
     phrase: "detailed",

@@ -23,6 +23,10 @@ const synonyms: { readonly [kind: string]: readonly string[] | undefined } = {
   kill: ["SIGKILL", "kill -9", "OOM kill", "out of memory"],
   stop: ["SIGTERM", "graceful shutdown", "terminate"],
   deploy: ["rolling deploy", "rolling update", "rollout"],
+  exec: ["docker exec", "operator command"],
+  reset: ["ECONNRESET", "RST", "broken connection"],
+  hold: ["slow reply", "late request"],
+  stall: ["slow thread", "race condition"],
   random: ["chaos", "nemesis"],
 } satisfies { readonly [Kind in FaultKind | "random"]?: readonly string[] };
 

@@ -93,6 +93,9 @@ export function warningsOf(run: WarnedRun): string[] {
       .slice(0, 1)
       .map((one) => `${countOf(earlyCount, "call")} failed before any fault; most often, ${summaryOf(one)}`),
     ...(hung === 0 ? [] : [`${countOf(hung, "call")} of \`client\` never returned`]),
+    ...notesOf(notes, "failedExec")
+      .slice(0, MAX_WARNINGS)
+      .map(({ command, node, failure }) => `\`${command}\` on ${node} ${failure}`),
     ...unsettled.slice(0, MAX_WARNINGS),
     ...adviceOnPorts(notes).slice(0, MAX_WARNINGS),
     ...defaultsThatMattered(notes),

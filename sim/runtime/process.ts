@@ -33,6 +33,15 @@ export const commandOf = (protocol: AnyProtocol): readonly string[] | undefined 
 export const SIGTERM = "(SIGTERM)";
 /** So does the fault `promote`. */
 export const PROMOTE = "(promote)";
+/** And so does a `ProgramAction`. The timer's key identifies it. */
+export const ACTION = "(fault)";
+export const EXEC_SUCCEEDED = "exec.succeeded";
+
+/** What a fault does inside a real program. */
+export type ProgramAction =
+  | { readonly type: "exec"; readonly command: string }
+  | { readonly type: "stall"; readonly fault: number; readonly call: number }
+  | { readonly type: "resume"; readonly fault: number };
 
 /** What the services of one run can do across machines. Only the simulator provides it. */
 export interface Orchestrator {
@@ -63,6 +72,10 @@ export interface Orchestrator {
   isKilledAt(node: string, event: string, count: number): boolean;
   /** Whether the workload and the faults have started. */
   readonly hasStarted: boolean;
+  readonly hasHadFault: boolean;
+  /** Whether a node has yet to `join`. */
+  isAway(node: string): boolean;
+  actionOf(key: string): ProgramAction;
   /** The events that faults wait for. */
   readonly awaitedEvents: readonly string[];
   /** An event that is not recorded. A fault counts each `key` once. Returns the faults that it starts. */
@@ -134,6 +147,14 @@ export interface RequestRecord {
   readonly delayNs?: number;
 }
 
+/** A log line, sync or rename, as the `when` that names it, with the faults that it started. */
+export interface StepRecord {
+  readonly event: string;
+  readonly operation: number;
+  readonly atNs: number;
+  readonly faults: readonly number[];
+}
+
 /** An error in the user's code. `stack` has one source-mapped frame per line. */
 export interface UserError {
   readonly message: string;
@@ -158,6 +179,9 @@ export type ProcessNote = { readonly node: string } & (
   | ({ readonly type: "error"; readonly sinceNs: number } & ProgramErrorFacts)
   | ({ readonly type: "failedJob" } & UserError)
   | { readonly type: "unfinishedJob" }
+  | { readonly type: "failedExec"; readonly command: string; readonly failure: string }
+  /** At the end of the run, if a fault waited for any. */
+  | { readonly type: "steps"; readonly steps: readonly StepRecord[] }
   /** At the end of the run: how many a `command` has made since it started. */
   | { readonly type: "systemCalls"; readonly count: number }
   /** At the end of the run: a real program has refused connections to `port`, and listens on `ports`. */

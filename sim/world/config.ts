@@ -19,6 +19,9 @@ export interface WorldConfig {
   readonly nodes: readonly NodeId[];
   /** How many of them, the last ones, are not there at the start; undefined: all are. */
   readonly newcomers?: number | undefined;
+  /** The instances of services that are real programs, and those that start only with a `join`. */
+  readonly programs?: readonly string[] | undefined;
+  readonly lateNodes?: readonly string[] | undefined;
   /** The role of each node, of a protocol whose nodes differ. */
   readonly roles?: readonly string[] | undefined;
   /** The zone of each endpoint, nodes first, then clients; "" for one in no zone. A zone `eu-a` lies in the region `eu`. */

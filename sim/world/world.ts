@@ -245,7 +245,8 @@ export class World {
   }
 
   #servingNow(): readonly number[] {
-    return this.config.workload.servers?.map((name) => this.endpoint(name)) ?? this.topology.serving(this.present);
+    const hasJoined = (node: number): boolean => this.config.lateNodes === undefined || this.nodes[node]?.hasBeenThere !== false;
+    return this.config.workload.servers?.map((name) => this.endpoint(name)).filter(hasJoined) ?? this.topology.serving(this.present);
   }
 
   /** Whether somebody listens there; clients that are no programs always do. */
@@ -367,6 +368,8 @@ export class World {
     const { workload, duration } = this.config;
     this.schedules.begin();
     for (const node of this.nodes.slice(this.topology.founders.length)) node.keepAway();
+    for (const name of this.config.lateNodes ?? []) this.node(this.endpoint(name)).keepAway();
+    if (this.config.lateNodes !== undefined) this.countPresent();
     workload.members?.forEach(({ joins }, at) => joins && this.node(this.nodes.length + at).keepAway());
     // Who takes a last look starts when there is something to see.
     for (const one of this.#processes.slice(0, this.nodes.length + workload.clients)) if (one?.isThere) one.boot(-1, -1);

@@ -1,7 +1,8 @@
 /** What a kind of service provides. A scenario selects the kind by a key: `run`, `command` or a server's. */
 import type { AnyMessage, Value } from "../../protocol.ts";
-import type { Packet } from "../../runtime/process.ts";
+import type { Packet, ProgramAction } from "../../runtime/process.ts";
 import type { Command, Container, ServiceConfig } from "../../scenario/services/config.ts";
+import type { FileStep } from "../../scenario/services/steps.ts";
 import type { Crash, GuestCtx, GuestState } from "../async/guest.ts";
 import type { AssertionRecord, OperationRecord } from "./records.ts";
 
@@ -51,6 +52,11 @@ export interface ServicesRun {
   readonly assertions?: AssertionSink;
   /** A process reports each segment before it sends it, and discards the segment if this returns false. */
   readonly requests: { onSend(from: string, to: string, segment: AnyMessage): boolean };
+  /** A process reports its lines, and its syncs and renames while they are watched. `onStep` says if a fault starts. */
+  readonly steps?: {
+    watchesFiles(node: string): boolean;
+    onStep(node: string, kind: FileStep | "logged", subject: string): boolean;
+  };
   /** The instances that a host name resolves to; none if the name is unknown. */
   resolve(host: string): readonly string[];
   /** From now on the host name resolves to these instances. */
@@ -97,6 +103,8 @@ export interface ServiceProcess {
   /** For timers of any name that does not start with a parenthesis. */
   onTimer(name: string, key: string): void;
   onSynced(token: Value): void;
+  /** A fault acts inside a real program. */
+  onAction?(action: ProgramAction): void;
   /** SIGTERM. The process ends by setting `crash`, or is killed after the grace period. */
   terminate(): void;
   /**

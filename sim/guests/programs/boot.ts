@@ -1,6 +1,7 @@
 /** One boot of a real program. After each input it lets the program and its sockets run until both wait. */
 import type { AnyMessage } from "../../protocol.ts";
 import { callListenerOf, type CallListener } from "../../run/call-trace.ts";
+import { FILE_STEPS, type FileStep } from "../../scenario/services/steps.ts";
 import type { Segment } from "../tcp/connection.ts";
 import { Datagrams, type Datagram } from "./datagrams.ts";
 import { ProgramError } from "./errors.ts";
@@ -76,6 +77,7 @@ export class Boot {
   #onCall: CallListener | undefined;
   #line = "";
   #outputBytes = 0;
+  #watchesFiles = false;
   #burst = { lines: 0, untilNs: -1 };
 
   constructor(sandbox: Sandbox, launch: Launch, world: Surroundings) {
@@ -112,6 +114,11 @@ export class Boot {
 
   killProbe(): void {
     this.#operations.push({ kind: "killProbe" });
+  }
+
+  /** With 0 calls it ends that fault. */
+  setStall(fault: number, calls: number): void {
+    this.#operations.push({ kind: "stall", id: fault, values: [calls] });
   }
 
   receive(packet: AnyMessage, from: string): void {
@@ -158,6 +165,10 @@ export class Boot {
 
   #exchange(): void {
     this.streams.requestAcknowledgements();
+    if (!this.#watchesFiles && this.#world.watchesFiles?.() === true) {
+      this.#watchesFiles = true;
+      this.#operations.push({ kind: "watch" });
+    }
     const operations = this.#operations;
     this.#operations = [];
     const { reports, deadlineNs, systemCalls, missingCalls } = this.#sandbox.supervisor.request(
@@ -188,12 +199,19 @@ export class Boot {
     else if (kind === "input") this.#world.onInput?.(String(bytes));
     else if (kind === "assert" || kind === "xml") this.#world.onChannel?.(report);
     else if (kind === "sync") this.#onSync(id, report.values[0]);
+    else if (kind === "step") this.#onFileStep(report);
+    else if (kind === "stalled") this.#world.onStalled?.(id, String(bytes));
     else if (kind === "call") this.#onCall?.(decodeCall(report));
     else if (kind === "probed") this.onProbed?.({ status: id, output: String(bytes) });
     else if (kind === "exited") {
       if (this.#line !== "") this.#print(this.#line);
       this.exit = (id & 127) === 0 ? { code: id >> 8, others: report.values[0] } : { signal: id & 127 };
     } else if (!this.#datagrams.onReport(report)) this.streams.onReport(report);
+  }
+
+  #onFileStep({ id, values: [step], bytes }: Report): void {
+    if (this.#world.onFileStep?.(FILE_STEPS[step] as FileStep, String(bytes), id) !== true)
+      this.#operations.push({ kind: "synced", id });
   }
 
   #onSync(thread: number, process: number): void {

@@ -35,7 +35,7 @@ export function healthPlan(own: HealthCheck | false | undefined, image?: HealthC
   };
 }
 
-function failureText({ status, output }: ProbeResult): string {
+export function failureText({ status, output }: ProbeResult): string {
   const ending = (status & 127) === 0 ? `exited with code ${status >> 8}` : `was ended by ${signalName(status & 127)}`;
   const line = output.trim().split("\n").at(-1)?.slice(0, MAX_OUTPUT_LENGTH);
   return line ? `${ending}: ${line}` : ending;

@@ -3,13 +3,13 @@
 // oxfmt-ignore
 const operations = [
   "describe", "isolate", "owners", "user", "mirror", "map", "start", "kill", "lose", "signal", "accept", "connected",
-  "fail", "data", "end", "acknowledged", "datagram", "unreachable", "synced", "stdin", "flip", "flush", "trace",
+  "fail", "data", "end", "acknowledged", "datagram", "unreachable", "synced", "stdin", "flip", "flush", "watch", "stall", "trace",
   "probe", "killProbe",
 ] as const;
 // oxfmt-ignore
 const records = [
   "done", "failed", "folder", "result", "listen", "datagram", "unreachable", "netlink", "blocked", "connect",
-  "keepAlive", "data", "end", "closed", "full", "sync", "output", "stdout", "input", "exited", "refused",
+  "keepAlive", "data", "end", "closed", "full", "sync", "step", "stalled", "output", "stdout", "input", "exited", "refused",
   "lost", "flipped", "call", "assert", "xml", "probed", "killed", "busy",
 ] as const;
 export const refusals = [

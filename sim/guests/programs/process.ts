@@ -1,11 +1,12 @@
 /** A real program as a service's process: its clocks, timers, network and disk are those of a simulated node. */
 import { ms, seconds, type AnyMessage, type Value } from "../../protocol.ts";
-import type { Orchestrator, Packet } from "../../runtime/process.ts";
+import type { Orchestrator, Packet, ProgramAction } from "../../runtime/process.ts";
 import { crashFor, type Crash, type GuestCtx } from "../async/guest.ts";
 import { refuseSegment, SocketTable } from "../async/sockets.ts";
 import type { Health, Instance, ServiceProcess } from "../contract/kind.ts";
 import { addressFor } from "../tcp/addresses.ts";
 import type { Segment } from "../tcp/connection.ts";
+import { Actions } from "./actions.ts";
 import { Boot, type Exit, type Launch } from "./boot.ts";
 import { Channel, channelVariables } from "./channel.ts";
 import { crashOf } from "./exit.ts";
@@ -73,6 +74,9 @@ export class ProgramProcess implements ServiceProcess {
   readonly #host: Host;
   readonly #behaviour: Behaviour;
   readonly #boot: Boot;
+  readonly #actions: Actions;
+  /** The threads whose sync or rename has started a fault. */
+  readonly #threadsAtSteps: number[] = [];
   readonly #channel: Channel | undefined;
   readonly #health: HealthWatch | undefined;
   readonly #diskFaults;
@@ -113,6 +117,7 @@ export class ProgramProcess implements ServiceProcess {
     this.#channel = observe === undefined && run.assertions ? new Channel(instance, run.assertions) : undefined;
     const env = { ...launch.env, ...call?.env, ...(this.#channel && channelVariables) };
     this.#boot = new Boot(host.sandbox, { ...launch, env }, this.#surroundings());
+    this.#actions = new Actions(instance.ctx, this.#boot);
     this.#health = behaviour.health && new HealthWatch(behaviour.health, instance, this.#boot);
   }
 
@@ -202,8 +207,19 @@ export class ProgramProcess implements ServiceProcess {
     const { served, atNs } = this.#lastWork;
     const isWaking = name === timers.program || name === timers.faultPoint;
     if (isWaking && this.#ctx.machine.steadyNow - atNs <= CONTINUATION_NS) this.#orchestrator.serving = served;
-    if (name === timers.faultPoint) return this.#handle(() => this.#channel?.release(this.#boot));
+    if (name === timers.faultPoint) return this.#handle(() => this.#releaseThreads());
     this.#handle(() => (name === timers.start ? this.#start() : this.#boot.settle()));
+  }
+
+  #releaseThreads(): void {
+    this.#channel?.release(this.#boot);
+    for (const thread of this.#threadsAtSteps.splice(0)) this.#boot.onSynced(thread, undefined);
+  }
+
+  onAction(action: ProgramAction): void {
+    if (this.#startedNs === undefined) return;
+    this.#actions.start(action);
+    this.#handle(() => this.#boot.settle());
   }
 
   write(text: string): void {
@@ -232,6 +248,7 @@ export class ProgramProcess implements ServiceProcess {
   }
 
   onRunEnd(): void {
+    this.#actions.onRunEnd(this.#ctx.self);
     this.#channel?.close(this.crash === undefined);
     this.#errors?.close();
     const [node, { systemCalls, streams }] = [this.#ctx.self, this.#boot];
@@ -277,6 +294,7 @@ export class ProgramProcess implements ServiceProcess {
     const { observe, onStdout } = this.#behaviour;
     const level = observe === undefined && onStdout === undefined ? "info" : "debug";
     return {
+      ...this.#faultHooks(),
       name: ctx.self,
       address: this.#addressOf(ctx.self),
       cpuLimitMs: cpuLimitMs(),
@@ -297,10 +315,24 @@ export class ProgramProcess implements ServiceProcess {
         if (this.#isPrestarting) return;
         ctx.log(level, line);
         this.#errors?.onLine(line);
+        this.#instance.run.steps?.onStep(ctx.self, "logged", line);
       },
       onKilled: (name, signal) => this.#errors?.onKilled(name, signalName(signal)),
       warn: (warning) => this.#warn(describe(warning)),
       startSync: (thread) => this.#startSync(thread),
+    };
+  }
+
+  #faultHooks(): Pick<Surroundings, "watchesFiles" | "onFileStep" | "onStalled"> {
+    const [{ steps }, ctx] = [this.#instance.run, this.#ctx];
+    return {
+      watchesFiles: () => steps?.watchesFiles(ctx.self) === true,
+      onFileStep: (step, path, thread) => {
+        const startsFault = steps?.onStep(ctx.self, step, path) === true;
+        if (startsFault) this.#threadsAtSteps.push(thread);
+        return startsFault;
+      },
+      onStalled: (thread, call) => ctx.log("info", `thread ${thread} of ${ctx.self} stalls before ${call}`),
     };
   }
 
@@ -349,7 +381,8 @@ export class ProgramProcess implements ServiceProcess {
     }
     // Only now has all left the machine that was sent before them.
     for (const name of this.#channel?.faultPoints.splice(0) ?? []) this.#emit(name, {});
-    if (this.#channel?.hasWaitingThreads === true) this.#ctx.setTimer(timers.faultPoint, MIN_WAIT_NS);
+    if (this.#channel?.hasWaitingThreads === true || this.#threadsAtSteps.length > 0)
+      this.#ctx.setTimer(timers.faultPoint, MIN_WAIT_NS);
     if (this.#boot.exit !== undefined) return this.#onExit(this.#boot.exit);
     this.#errors?.collect();
     this.#arm(timers.output, this.#errors?.deadlineNs ?? Infinity);

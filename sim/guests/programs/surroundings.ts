@@ -1,5 +1,6 @@
 /** What one boot of a real program needs from the simulator, or from a server's set-up. */
 import type { AnyMessage } from "../../protocol.ts";
+import type { FileStep } from "../../scenario/services/steps.ts";
 import type { Moment, Report } from "./messages.ts";
 
 export interface Surroundings {
@@ -23,6 +24,12 @@ export interface Surroundings {
   warn(warning: Warning): void;
   /** A thread waits for the disk. False if the sync takes no time; otherwise `Boot.onSynced` ends it. */
   startSync(thread: number): boolean;
+  /** Whether its syncs and renames are to be reported from now on. */
+  readonly watchesFiles?: (() => boolean) | undefined;
+  /** If it returns true, the thread waits until `Boot.onSynced`. */
+  readonly onFileStep?: ((step: FileStep, path: string, thread: number) => boolean) | undefined;
+  /** A `stall` has suspended a thread before this system call. */
+  readonly onStalled?: ((thread: number, call: string) => void) | undefined;
   /** Set if the program gets a pipe as its input. Its standard output then comes here, and `print` gets only stderr. */
   readonly onStdout?: ((text: string) => void) | undefined;
   /** Gets what the program writes to the channel for assertions. */

@@ -63,6 +63,7 @@ class SimulatedNodeProcess implements ServiceProcess {
     const hooks = {
       log: (level: LogLevel, text: string) => {
         ctx.log(level, text);
+        for (const line of text.split("\n")) run.steps?.onStep(this.#node, "logged", line);
         if (text.includes("\n") || text.includes("\\n")) this.#errors.onText(text);
       },
       hasNode: (name: string) => run.hasMachine(name),

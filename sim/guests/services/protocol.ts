@@ -3,7 +3,7 @@ import { ms } from "../../kernel/time.ts";
 import type { AnyMessage, AnyProtocol, ClientProgram, Operation, Value } from "../../protocol.ts";
 import { withMachine } from "../../run/guard.ts";
 import { forAnyMessage } from "../../runtime/any-message.ts";
-import { SIGTERM, SOCKETS, type Orchestrator, type SocketLayer } from "../../runtime/process.ts";
+import { ACTION, SIGTERM, SOCKETS, type Orchestrator, type SocketLayer } from "../../runtime/process.ts";
 import { isSuccess } from "../../runtime/program-error.ts";
 import { ProcessExit } from "../../runtime/thrown.ts";
 import { CALL, ELECTED, LOADER, SERVICES, type DeploymentOptions } from "../../scenario/services/config.ts";
@@ -82,6 +82,7 @@ function start(loader: Loader, state: GuestState, ctx: GuestCtx, jobSetUp?: JobS
   const member = run.members.get(ctx.self) as Member;
   members.set(state, member);
   run.requests.onBoot(ctx.self);
+  run.steps.onBoot(ctx.self);
   member.process = processOf(loader, run, state, ctx);
   member.bootedNs = member.activeNs = run.orchestrator.now;
   member.isTerminating = member.hasExitedForGood = false;
@@ -100,11 +101,16 @@ function timerHandler(loader: Loader, name: string | symbol): unknown {
   if (typeof name === "symbol") return undefined;
   if (name === EXIT) return exit;
   if (name === ROLE) return showRole;
+  if (name === ACTION) return onAction;
   if (name === AFTER.timer) return (state: GuestState, ctx: GuestCtx) => start(loader, state, ctx);
   return (state: GuestState, ctx: GuestCtx, key: string): void => {
     if (name === SIGTERM) (members.get(state) as Member).isTerminating = true;
     enter(state, ctx, (process) => (name === SIGTERM ? process.terminate() : process.onTimer(name, key)));
   };
+}
+
+function onAction(state: GuestState, ctx: GuestCtx, key: string): void {
+  enter(state, ctx, (process) => process.onAction?.((ctx.machine.orchestrator as Orchestrator).actionOf(key)));
 }
 
 type WithRole = GuestState & { role?: Role | undefined };

@@ -16,6 +16,7 @@ import { Conversations, type Transmission } from "../../wire/conversations.ts";
 import { isRead, type Operation } from "../../wire/operation.ts";
 import { protocols } from "../../wire/protocols.ts";
 import { isSegment, type Segment } from "../../wire/segments.ts";
+import type { StepWatch } from "./steps.ts";
 
 /** A request or reply that takes this long was retransmitted, or its receiver was paused. */
 const LATE_NS = ms(200);
@@ -38,6 +39,7 @@ export class RequestWatch {
   readonly #orchestrator: Orchestrator;
   readonly #services = new Map<string, ServiceConfig>();
   readonly #named;
+  readonly #steps: StepWatch;
   readonly #requests: Request[] = [];
   readonly #conversations = new Conversations<string>(
     (server) => this.#services.get(server)?.name ?? server,
@@ -53,7 +55,8 @@ export class RequestWatch {
   /** The processes that a fault ends after the event in progress. */
   readonly #killed = new Set<string>();
 
-  constructor(orchestrator: Orchestrator, services: readonly ServiceConfig[]) {
+  constructor(orchestrator: Orchestrator, services: readonly ServiceConfig[], steps: StepWatch) {
+    this.#steps = steps;
     this.#orchestrator = orchestrator;
     for (const service of services) for (const node of service.instances) this.#services.set(node, service);
     this.#named = orchestrator.awaitedEvents.flatMap((event) => parseTrigger(event) ?? []);
@@ -127,7 +130,7 @@ export class RequestWatch {
   }
 
   #trigger(step: RequestStep, watched: Watched, node: string): void {
-    if (this.#named.length === 0) return;
+    if (this.#named.length === 0 && !this.#steps.awaitsAny) return;
     const { request } = watched;
     const emit = (event: string, statement: string, key?: string): void => {
       for (const { fault, isKill } of this.#orchestrator.trigger(event, node, key)) {
@@ -139,6 +142,8 @@ export class RequestWatch {
       const statement = trigger.step === step ? matchOf(trigger, watched) : undefined;
       if (statement !== undefined) emit(triggerText(trigger), statement);
     }
+    for (const one of step === "received" ? [] : request.statements)
+      for (const [event, key] of this.#steps.occurrencesOf(node, `${step} ${one}`)) emit(event, one, key);
     const sender = this.#services.get(request.from);
     const isTarget = sender !== undefined && !sender.isReliable && !sender.isJob;
     if (step === "received" ? sender === undefined && request.operation < 0 : !isTarget) return;

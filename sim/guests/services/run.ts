@@ -16,6 +16,7 @@ import { declaredIn, runsCommands } from "./declared.ts";
 import type { JobSetUp } from "./jobs.ts";
 import type { ServiceProcess, ServicesRun } from "../contract/kind.ts";
 import { RequestWatch } from "./requests.ts";
+import { StepWatch } from "./steps.ts";
 import type { Workspace } from "./workspace.ts";
 
 /** As Docker's: the delay doubles with each exit, and is reset once a process has run for a while. */
@@ -40,8 +41,12 @@ export class Member {
   #hasHealthCheck = false;
   #delayNs = RESTART.firstNs;
 
-  constructor(service: ServiceConfig) {
+  /** It starts with a `join`, so nothing waits for it. */
+  readonly isLate: boolean;
+
+  constructor(service: ServiceConfig, isLate = false) {
     this.service = service;
+    this.isLate = isLate;
   }
 
   nextRestartDelay(nowNs: number): number {
@@ -52,12 +57,13 @@ export class Member {
 
   /** It looks like a server, or is down, and does not listen. */
   get isAwaited(): boolean {
-    if (this.process?.health !== undefined) return false;
+    if (this.isLate || this.process?.health !== undefined) return false;
     return !this.hasExitedForGood && this.process?.isListening !== true && this.process?.mayListen !== false;
   }
 
   isReady(nowNs: number, patienceNs: number): boolean {
     const { process } = this;
+    if (this.isLate) return true;
     if (this.service.isJob || this.startedNs === undefined) return this.job === "finished";
     if (process?.health !== undefined) return process.health.state !== "starting";
     if (this.hasExitedForGood || process?.isListening === true) return true;
@@ -69,6 +75,7 @@ export class Member {
 
   /** Without a condition, it must be ready. */
   hasReached(condition: Condition | undefined, nowNs: number): boolean {
+    if (this.isLate) return true;
     if (condition === "started") return this.startedNs !== undefined;
     this.#hasHealthCheck ||= this.process?.health !== undefined;
     if (condition !== "healthy" || !this.#hasHealthCheck || this.service.isJob) return this.isReady(nowNs, Infinity);
@@ -81,6 +88,7 @@ export class RunningServices implements ServicesRun {
   readonly orchestrator: Orchestrator;
   readonly workspace: Workspace;
   readonly requests: RequestWatch;
+  readonly steps: StepWatch;
   readonly assertions: AssertionLog;
   readonly members = new Map<string, Member>();
   readonly #hosts = new Map<string, readonly string[]>();
@@ -96,10 +104,11 @@ export class RunningServices implements ServicesRun {
     this.options = options;
     this.orchestrator = orchestrator;
     this.workspace = workspace;
-    this.requests = new RequestWatch(orchestrator, options.deployment.services);
+    this.steps = new StepWatch(orchestrator, options.deployment.services);
+    this.requests = new RequestWatch(orchestrator, options.deployment.services, this.steps);
     this.assertions = new AssertionLog(orchestrator);
     for (const service of options.deployment.services) {
-      for (const name of service.instances) this.members.set(name, new Member(service));
+      for (const name of service.instances) this.members.set(name, new Member(service, orchestrator.isAway(name)));
       for (const host of [service.name, ...service.hosts]) this.#hosts.set(host.toLowerCase(), service.instances);
     }
     orchestrator.onEnd(() => this.members.forEach(({ process }) => process?.onRunEnd?.()));
@@ -153,7 +162,8 @@ export class RunningServices implements ServicesRun {
   }
 
   get isStarting(): boolean {
-    return !this.orchestrator.hasStarted || [...this.members.values()].some(({ startedNs }) => startedNs === undefined);
+    const isWaiting = ({ startedNs, isLate }: Member): boolean => startedNs === undefined && !isLate;
+    return !this.orchestrator.hasStarted || [...this.members.values()].some(isWaiting);
   }
 
   /** The services that never started because one that they wait for never became healthy. */

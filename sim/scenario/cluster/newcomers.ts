@@ -24,7 +24,8 @@ export function readNewcomers(_shape: ShapeOf<"newcomers">, spot: Spot, reader: 
 /** The file with its newcomers among the nodes, behind those that are there from the start. Notes those that are no newcomers. */
 export function withNewcomers(file: ScenarioFile, reader: Reader): ScenarioFile {
   const { nodes, faults = [] } = file;
-  if (nodes === undefined) return file;
+  // A service's `count` includes the instances that join.
+  if (nodes === undefined || file.deployment !== undefined) return file;
   const joining = new Set<string>();
   for (const [position, item] of faults.entries()) {
     if (item?.kind !== "join") continue;

@@ -1,6 +1,7 @@
 /** Reads `services` and `test`: the nodes that they make, their mistakes, and what they change in a run. */
 import { NS_PER_MS } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
+import { EXEC_SUCCEEDED } from "../../runtime/process.ts";
 import type { FaultConfig, WorldConfig } from "../../world/config.ts";
 import type { ScenarioFile } from "../file.ts";
 import { didYouMean } from "../reading/diagnostics.ts";
@@ -22,11 +23,13 @@ import {
 import type { DeploymentOptions, ServiceConfig } from "./config.ts";
 import { containerOf, healthCheckOf, volumesOf, withHostname, type ContainerFile } from "./container.ts";
 import { checkDeploys, releasesOf } from "./deploys.ts";
+import { checkServiceFaults, programsIn, SERVICE_FAULTS } from "./faults.ts";
 import { isImagePath } from "./image-names.ts";
 import { afterOf, checkJobs, namedTargets, type After } from "./jobs.ts";
 import { serviceKinds } from "./kinds.ts";
 import { checkPromotions, hasPrimary, hostNamesOf, withReplicas } from "./replication.ts";
 import type { PostgresSpec } from "./servers.ts";
+import { parseStep, problemWithStep } from "./steps.ts";
 import { commandsOf, readTest, workloadFileOf, workloadOfTest } from "./test-commands.ts";
 import { parseTrigger, problemWithTrigger } from "./triggers.ts";
 
@@ -86,12 +89,13 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
   checkNames(services, reader);
   checkPaths(file, deployment, loader, reader);
   checkDeploys(file, services, reader);
+  checkServiceFaults(file, services, reader);
   checkPromotions(file, services, reader);
   checkUnmodelled(file, services, reader);
   const codeFacts = reader.diagnostics.length === 0 ? loader.load(deployment) : undefined;
   const events = services.flatMap(({ kind }) => serviceKinds[kind]?.events ?? []);
   if (interfaceOf(protocol)?.hasLeader === true || services.some(hasPrimary)) events.push(ELECTED);
-  if (codeFacts !== undefined) checkEvents(file, codeFacts, events, reader);
+  if (codeFacts !== undefined) checkEvents(file, codeFacts, events, programsIn(services), reader);
   return {
     ...file,
     deployment,
@@ -122,6 +126,8 @@ function refuseWithoutServices(file: ScenarioFile, reader: Reader): void {
       refuseKey(reader, `faults.${at}.deploy`, "`deploy` requires `services`", "a protocol has `upgrade` instead");
     else if (item?.kind === "promote" && item.isCommand !== true)
       refuseKey(reader, `faults.${at}.promote`, "`promote` requires a `postgres` service with `replicas`");
+    else if (item !== undefined && SERVICE_FAULTS.includes(item.kind) && item.isCommand !== true)
+      refuseKey(reader, `faults.${at}.${item.kind}`, `\`${item.kind}\` requires \`services\``);
 }
 
 function refuseKey(reader: Reader, path: string, message: string, hint?: string): void {
@@ -233,18 +239,30 @@ function checkUnmodelled({ faults = [] }: ScenarioFile, services: readonly Servi
 /** The events of every deployment. Each fault point is one too. */
 const ownEvents = ["acknowledgement", "process.exited", "test.setup"];
 
-function checkEvents({ faults = [] }: ScenarioFile, code: CodeFacts, events: readonly string[], reader: Reader): void {
-  const known = [...new Set([...code.faultPoints, ...events, ...ownEvents])];
+function checkEvents(
+  { faults = [] }: ScenarioFile,
+  code: CodeFacts,
+  events: readonly string[],
+  programs: readonly string[],
+  reader: Reader,
+): void {
+  const ofExec = faults.some((item) => item?.kind === "exec") ? [EXEC_SUCCEEDED] : [];
+  const known = [...new Set([...code.faultPoints, ...events, ...ownEvents, ...ofExec])];
   for (const [at, item] of faults.entries()) {
     const event = item?.common["when"];
     if (typeof event !== "string" || known.includes(event)) continue;
     const place = reader.spotOf(`faults.${at}.when`);
-    const trigger = parseTrigger(event);
-    const problem = trigger && problemWithTrigger(trigger);
+    const [request, step] = [parseTrigger(event), parseStep(event)];
+    const trigger = request ?? step;
+    const problem = request ? problemWithTrigger(request) : step && problemWithStep(step, programs.length > 0);
     if (problem !== undefined) reader.report(place, ...problem);
     if (trigger !== undefined || code.hasHiddenFaultPoints === true) continue;
     const message = `no service calls faultPoint(${JSON.stringify(event)})${didYouMean(event, known)}`;
-    reader.report(place, message, `events: ${known.join(", ")}, sent(TYPE), received(TYPE)`);
+    reader.report(
+      place,
+      message,
+      `events: ${known.join(", ")}, sent(TYPE), received(TYPE), logged(TEXT), synced(PATH), renamed(PATH)`,
+    );
   }
 }
 
@@ -264,6 +282,7 @@ export function withDeployment(world: WorldConfig, deployment: Deployment, reade
     reader.at("workload.timeout") === undefined && servers === undefined ? duration + 1 : workload.timeout;
   const checkFromNs = Math.max(workload.until, workload.final?.at ?? 0, ...faults.map(lastStartOf));
   const options = { deployment, checkFromNs, durationNs: duration, timeoutNs: timeout } satisfies DeploymentOptions;
+  const late = faults.flatMap(({ kind, params }) => (kind === "join" ? (params.value as readonly string[]) : []));
   const hasTest = deployment.test !== undefined;
   const services = hasTest ? [TEST_MACHINE] : [];
   return {
@@ -271,6 +290,8 @@ export function withDeployment(world: WorldConfig, deployment: Deployment, reade
     options,
     waitsForSetup: hasTest,
     jobs: jobsOf(deployment),
+    programs: programsIn(deployment.services),
+    ...(late.length > 0 && { lateNodes: [...new Set(late)] }),
     workload: { ...workloadOfTest(workload, commandsOf(deployment)), timeout, services, servers },
   };
 }

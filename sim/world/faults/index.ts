@@ -13,9 +13,11 @@ import { diskFull } from "./diskFull.ts";
 import { diskSlow } from "./diskSlow.ts";
 import { diskStall } from "./diskStall.ts";
 import { duplicate } from "./duplicate.ts";
+import { exec } from "./exec.ts";
 import type { FaultDefinition } from "./fault.ts";
 import { flaky } from "./flaky.ts";
 import { heal } from "./heal.ts";
+import { hold } from "./hold.ts";
 import { isolate } from "./isolate.ts";
 import { join } from "./join.ts";
 import { kill } from "./kill.ts";
@@ -25,10 +27,12 @@ import { misdirected } from "./misdirected.ts";
 import { partition } from "./partition.ts";
 import { pause } from "./pause.ts";
 import { promote } from "./promote.ts";
+import { reset } from "./reset.ts";
 import { restart } from "./restart.ts";
 import { ring } from "./ring.ts";
 import { skew } from "./skew.ts";
 import { slow } from "./slow.ts";
+import { stall } from "./stall.ts";
 import { stop } from "./stop.ts";
 import { swizzle } from "./swizzle.ts";
 import { upgrade } from "./upgrade.ts";
@@ -72,5 +76,9 @@ export const faults: { readonly [kind: string]: FaultDefinition } = {
   stop,
   deploy,
   promote,
+  exec,
+  reset,
+  hold,
+  stall,
   heal,
 } satisfies { readonly [kind in FaultKind]: FaultDefinition };

@@ -4,6 +4,7 @@ import { messageTriggersOf, type MessageTriggers } from "../faults/message-trigg
 import type { Link } from "./link.ts";
 import { contentsOf, corruptedBody, type Flight } from "./message.ts";
 import type { Network } from "./network.ts";
+import { TcpFaults } from "./tcp-faults.ts";
 import type { Recorder } from "../observe/record.ts";
 import type { World } from "../world.ts";
 
@@ -33,6 +34,8 @@ export interface Sender {
 
 /** Messages on their way between endpoints: what becomes of each, and its records. */
 export class Post {
+  /** Only if the scenario has a fault that acts on single connections. */
+  readonly tcp: TcpFaults | undefined;
   readonly #world: PostWorld;
   readonly #network: Network;
   readonly #recorder: Recorder;
@@ -44,6 +47,12 @@ export class Post {
     this.#network = world.network;
     this.#recorder = world.recorder;
     this.#triggers = messageTriggersOf(world.config.faults);
+    if (world.config.faults.some(({ kind, isCommand }) => (kind === "hold" || kind === "reset") && isCommand !== true))
+      this.tcp = new TcpFaults({
+        send: (from, to, message, cause) =>
+          world.processOf(from)?.send(to, message.type, { type: "message", message }, cause, -1, 0),
+        drop: (flight, fault) => this.drop(flight, "reset", fault),
+      });
   }
 
   /** For an endpoint that is not a process: a plain client, or the operator. */
@@ -75,6 +84,7 @@ export class Post {
       return sentBy;
     }
     if (this.#triggers !== undefined) this.#trigger(this.#triggers.sent.get(name), flight, from.index);
+    this.tcp?.onSend(flight);
     const link = this.#network.link(from.index, to);
     const freely = this.#network.passFreely(link, name);
     if (freely >= 0) this.#world.schedule(freely, flight);
@@ -147,6 +157,7 @@ export class Post {
 
   /** A message has arrived. */
   deliver(flight: Flight): void {
+    if (this.tcp?.intercepts(flight) === true) return;
     if (this.#world.clogs.hold(flight, this) || this.#isHeld(flight)) return;
     const cutBy = this.#network.cutBy(flight.from, flight.to);
     if (cutBy >= 0) return this.drop(flight, "cut", cutBy);

@@ -1,6 +1,7 @@
 /** Restarts, stops and deploys processes, and holds back the workload and the faults until a test's setup has run. */
 import { ms } from "../../kernel/time.ts";
-import type { CodeTracer, Orchestrator, ProcessNote, TriggeredFault } from "../../runtime/process.ts";
+import { ACTION } from "../../runtime/process.ts";
+import type { CodeTracer, Orchestrator, ProcessNote, ProgramAction, TriggeredFault } from "../../runtime/process.ts";
 import type { CallPins, WorldConfig } from "../config.ts";
 import type { WorldEvent } from "../event.ts";
 import type { UnstartedFault } from "../faults/schedule.ts";
@@ -14,6 +15,7 @@ interface SupervisorWorld {
   readonly postponement: Postponement;
   readonly schedules: {
     readonly isAnyEnding: boolean;
+    readonly targets: ReadonlyMap<number, unknown>;
     readonly unstarted: readonly UnstartedFault[];
     killsAt(node: string, event: string, count: number): boolean;
     readonly awaitedEvents: readonly string[];
@@ -73,6 +75,7 @@ export class Supervisor implements Orchestrator {
   readonly #endListeners: (() => void)[] = [];
   /** The nodes that have been sent SIGTERM. */
   readonly #signalled = new Set<number>();
+  readonly #actions: ProgramAction[] = [];
   #rollouts = 0;
   #hasWorkload = true;
   #hasArrivals = false;
@@ -123,6 +126,26 @@ export class Supervisor implements Orchestrator {
 
   isUp(endpoint: string): boolean {
     return this.#named(endpoint).isUp;
+  }
+
+  isAway(node: string): boolean {
+    return !this.#named(node).hasBeenThere;
+  }
+
+  get hasHadFault(): boolean {
+    return this.#world.schedules.targets.size > 0;
+  }
+
+  act(node: string, action: ProgramAction, cause: number): void {
+    const key = String(this.#actions.push(action) - 1);
+    this.#named(node).apply(
+      { type: "setTimer", name: ACTION, key, after: 0 },
+      { event: cause, operation: -1, attempt: 0 },
+    );
+  }
+
+  actionOf(key: string): ProgramAction {
+    return this.#actions[Number(key)] as ProgramAction;
   }
 
   deployedOn(node: string): string | undefined {

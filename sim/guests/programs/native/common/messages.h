@@ -38,6 +38,8 @@ enum operation {
   OP_STDIN,        /* ; ; data */
   OP_FLIP,         /* seed. Corrupts one bit of a file. */
   OP_FLUSH,        /* Makes all changes to files durable. */
+  OP_WATCH,        /* From now on the program reports its syncs and renames. */
+  OP_STALL,        /* fault; the calls until a thread stops, or 0 to end the fault */
   OP_TRACE,        /* The program that was just started reports its calls. */
   OP_PROBE,        /* ; number of arguments; arguments, environment. Starts a health check. */
   OP_KILL_PROBE,
@@ -60,6 +62,8 @@ enum record {
   RECORD_CLOSED,  /* socket; whether it is reset */
   RECORD_FULL,    /* socket; whether its input waits for room, whether closing it would reset it */
   RECORD_SYNC,    /* thread; process */
+  RECORD_STEP,    /* thread, which waits for OP_SYNCED; enum file_step; path */
+  RECORD_STALLED, /* thread; ; the name of its next call */
   RECORD_OUTPUT,  /* ; ; text */
   RECORD_STDOUT,  /* ; ; text, if it was started with pipes */
   RECORD_INPUT,   /* ; ; the real path of a file that was read */
@@ -92,6 +96,8 @@ enum refusal {
   REFUSED_INTERNAL,  /* error number, what failed */
   REFUSED_ASSERTION, /* the place and the condition */
 };
+
+enum file_step { STEP_SYNCING, STEP_SYNCED, STEP_RENAMED };
 
 enum call_phase { CALL_RETURNED, CALL_UNFINISHED, CALL_SIGNALED, CALL_EXITED };
 

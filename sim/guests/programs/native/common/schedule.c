@@ -126,6 +126,7 @@ bool skip_to_deadline(void) {
 }
 
 void plan_delay(void) {
+  shared->stall.is_counting = shared->stall.calls > 0;
   if (!shared->may_preempt || shared->calls_until_delay != 0 || random_below(DELAY_ODDS) != 0) return;
   shared->calls_until_delay = 1 + (int)random_below(2 << random_below(DELAY_REACH_BITS));
 }

@@ -20,6 +20,7 @@
  * PREEMPTION. A thread loses the turn only in a system call, or where `preload/unlock.c` turns the release of a mutex
  * into one. Threads that always ran until they blocked would hide their races, so `consider_preemption` sometimes lets
  * another go first, and sometimes delays the thread in virtual time. A thread that wakes another yields to it.
+ * Only the fault `stall` suspends a thread for long (`shim/fault-points.c`).
  *
  * TIME. Computing takes no virtual time. The clocks move only when no thread is runnable: to the next deadline, if
  * that is within the request's horizon (`skip_to_deadline`), and otherwise with the simulator's next request. A program

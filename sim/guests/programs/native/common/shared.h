@@ -124,6 +124,12 @@ struct process {
 
 enum wait { WAIT_OTHER, WAIT_FUTEX, WAIT_CHILD, WAIT_SYNC };
 
+/* The fault `stall` suspends the thread that makes the last of `calls`. They count from the next input. */
+struct stall {
+  int fault, calls;
+  bool is_counting;
+};
+
 /* A thread. */
 struct task {
   /* 0 if the slot is free. */
@@ -144,6 +150,8 @@ struct task {
   bool is_futex_private;
   uint64_t futex_order;
   int sync_error;
+  /* The `stall` that has suspended it, or 0. */
+  int stalled_by;
   /* How often it was paused in a loop since its last system call. */
   int spins;
   /* It sleeps for less than TIMER_SLACK. Linux cannot do that, so the thread only wants to look at memory again soon.
@@ -193,6 +201,8 @@ struct shared {
   uint32_t idle_polls;
   /* The running thread is delayed when this many more calls have been made; never if 0. */
   int calls_until_delay;
+  struct stall stall;
+  bool reports_file_steps;
   bool may_preempt, is_disk_full, reports_inputs, has_filter, has_moved_folder;
   bool traces_calls;
   int supervisor_id, real_user, last_id;

@@ -22,6 +22,8 @@ int pthread_mutex_unlock(pthread_mutex_t *mutex) {
   if (++shared->work > WORK_PER_INSTANT) RAW(getpid);
   if (shared->unlocks >= MAX_UNLOCKS) return result;
   shared->unlocks++;
+  if (shared->stall.is_counting && shared->stall.calls > 1) shared->stall.calls--;
+  else if (shared->stall.is_counting) RAW(getpid);
   if (shared->calls_until_delay > 1) shared->calls_until_delay--;
   else if (shared->calls_until_delay == 1) RAW(getpid);
   else if (random_below(SWITCH_ODDS) == 0) RAW(sched_yield);

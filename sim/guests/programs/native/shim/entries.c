@@ -183,5 +183,6 @@ long sys_renameat(int from_folder, const char *from, int to_folder, const char *
     shared->has_moved_folder = true;
     TREE->generation++;
   }
+  report_file_step(STEP_RENAMED, place.path);
   return 0;
 }

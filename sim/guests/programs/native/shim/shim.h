@@ -94,6 +94,11 @@ void yield_turn(void);
 /* The caller looked for something that was not there. */
 void count_poll(void);
 void consider_preemption(void);
+
+/* fault-points.c */
+void report_file_step(enum file_step step, const char *path);
+void report_sync_step(enum file_step step, int fd);
+void consider_stall(long number);
 long sys_sched_yield(void);
 
 /* trap.c, filter.c, dispatch.c */

@@ -64,7 +64,7 @@ static long sync_folder(void) {
   return error;
 }
 
-long sync_range(int fd, struct range range, bool is_data_only) {
+static long sync_descriptor(int fd, struct range range, bool is_data_only) {
   struct stat status;
   long error = fd >= MAX_DESCRIPTORS ? -EBADF : RAW(fstat, fd, &status);
   if (error < 0) return error;
@@ -74,6 +74,13 @@ long sync_range(int fd, struct range range, bool is_data_only) {
   if (file == NULL && is_in_memory(path_of(fd))) return 0;
   error = sync_file(file, range, is_data_only);
   return take_error_of(fd, file_with(&status)) ? -EIO : error;
+}
+
+long sync_range(int fd, struct range range, bool is_data_only) {
+  report_sync_step(STEP_SYNCING, fd);
+  long error = sync_descriptor(fd, range, is_data_only);
+  if (error == 0) report_sync_step(STEP_SYNCED, fd);
+  return error;
 }
 
 long sync_all(void) {

@@ -33,6 +33,7 @@ static void on_system_call(int signal, siginfo_t *info, void *context) {
   task->blocked = *mask_in(context);
   shared->system_calls++;
   consider_preemption();
+  consider_stall(original.number);
   struct call call = original;
   modernize(&call);
   if (call.number != SYS_nanosleep && call.number != SYS_clock_nanosleep) shared->idle_polls = 0;

@@ -71,6 +71,8 @@ static void reset_machine(const struct message *operation, const char *host_name
   shared->idle_polls = 0;
   shared->work = shared->unlocks = shared->calls_until_delay = shared->current = 0;
   shared->pauses = 0;
+  shared->stall = (struct stall){0};
+  shared->reports_file_steps = false;
   shared->pause_end = -SECOND;
   shared->traces_calls = false;
 }

@@ -101,6 +101,9 @@ void write_back(int64_t now);
 void flush_disk(void);
 void forget_files(void);
 
+/* stalls.c */
+void set_stall(int fault, int calls);
+
 /* mappings.c */
 void scan_file(struct file *file, struct range range, int64_t time);
 void refresh_shadow(const struct file *file, struct range range);

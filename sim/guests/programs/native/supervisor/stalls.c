@@ -1,0 +1,11 @@
+/* The start and the end of the fault `stall`. `../shim/fault-points.c` stops the thread. */
+#include "supervisor.h"
+
+void set_stall(int fault, int calls) {
+  if (calls > 0 || shared->stall.fault == fault) shared->stall = (struct stall){.fault = fault, .calls = calls};
+  EACH_TASK(task) {
+    if (task->id == 0 || task->stalled_by != fault) continue;
+    task->stalled_by = 0;
+    task->is_runnable = true;
+  }
+}

@@ -1,0 +1,86 @@
+/** Follows the log lines, syncs and renames of the services, and starts the faults that wait for one. */
+import type { Orchestrator, StepRecord } from "../../runtime/process.ts";
+import type { ServiceConfig } from "../../scenario/services/config.ts";
+import { isServer } from "../../scenario/services/kinds.ts";
+import { anyStep, matchesStep, parseStep, templateOf, type FileStep } from "../../scenario/services/steps.ts";
+
+/** A recovery ends after this many distinct steps. */
+const RECOVERY_STEPS = 24;
+const MAX_RECORDS = 50_000;
+
+/** An event, and the key by which a fault counts it only once. */
+type Occurrence = readonly [event: string, key?: string];
+
+export class StepWatch {
+  readonly #orchestrator: Orchestrator;
+  /** The instances whose steps `step(…)` counts. */
+  readonly #services = new Map<string, string>();
+  readonly #named;
+  readonly #awaitsAny: boolean;
+  /** The steps between the start of the workload and the first fault. */
+  readonly #usual = new Set<string>();
+  readonly #booted = new Set<string>();
+  readonly #recoveries = new Map<string, Set<string>>();
+  readonly #records: StepRecord[] = [];
+
+  constructor(orchestrator: Orchestrator, services: readonly ServiceConfig[]) {
+    this.#orchestrator = orchestrator;
+    for (const service of services.filter((one) => !one.isReliable && !one.isJob && !isServer(one)))
+      for (const node of service.instances) this.#services.set(node, service.name);
+    const triggers = orchestrator.awaitedEvents.flatMap((event) => parseStep(event) ?? []);
+    this.#named = triggers.filter(({ kind }) => kind !== "step");
+    this.#awaitsAny = this.#named.length < triggers.length;
+    if (triggers.length > 0)
+      orchestrator.onEnd(() => orchestrator.note({ type: "steps", node: "", steps: this.#records }));
+  }
+
+  get awaitsAny(): boolean {
+    return this.#awaitsAny;
+  }
+
+  /** False during the first boot, which therefore does not depend on the faults. */
+  watchesFiles(node: string): boolean {
+    if (!this.#orchestrator.hasStarted) return false;
+    return (this.#awaitsAny && this.#services.has(node)) || this.#named.some(({ kind }) => kind !== "logged");
+  }
+
+  onBoot(node: string): void {
+    if (this.#booted.has(node) && this.#orchestrator.hasStarted) this.#recoveries.set(node, new Set());
+    this.#booted.add(node);
+  }
+
+  /** `subject` is a line or a path. Returns whether it starts a fault. */
+  onStep(node: string, kind: FileStep | "logged", subject: string): boolean {
+    if ((!this.#awaitsAny && this.#named.length === 0) || !this.#orchestrator.hasStarted) return false;
+    const matching = this.#named.filter((trigger) => trigger.kind === kind && matchesStep(trigger, subject));
+    const events = new Map(matching.map(({ pattern }): [string, Occurrence[]] => [`${kind}(${pattern})`, []]));
+    for (const [event, occurrences] of events) occurrences.push([event]);
+    if (this.#awaitsAny && this.#services.has(node) && subject.trim() !== "") {
+      const template = templateOf(kind, subject);
+      events.set(template, [...(events.get(template) ?? []), ...this.occurrencesOf(node, template)]);
+    }
+    return [...events].filter(([event, occurrences]) => this.#trigger(node, event, occurrences)).length > 0;
+  }
+
+  /** The events `step(…)` that this step of an instance is. */
+  occurrencesOf(node: string, step: string): Occurrence[] {
+    const service = this.#services.get(node);
+    if (!this.#awaitsAny || service === undefined) return [];
+    const key = `${service} ${step}`;
+    if (!this.#orchestrator.hasHadFault) this.#usual.add(key);
+    const occurrences: Occurrence[] = [[anyStep.distinct, key]];
+    if (!this.#usual.has(key)) occurrences.push([anyStep.new, key]);
+    const recovery = this.#recoveries.get(node);
+    if (recovery === undefined || recovery.has(step) || recovery.size >= RECOVERY_STEPS) return occurrences;
+    recovery.add(step);
+    return [...occurrences, [anyStep.recovery]];
+  }
+
+  #trigger(node: string, event: string, occurrences: readonly Occurrence[]): boolean {
+    const orchestrator = this.#orchestrator;
+    const faults = occurrences.flatMap(([one, key]) => orchestrator.trigger(one, node, key).map(({ fault }) => fault));
+    if (faults.length > 0 || this.#records.length < MAX_RECORDS)
+      this.#records.push({ event, operation: orchestrator.serving.operation, atNs: orchestrator.now, faults });
+    return faults.length > 0;
+  }
+}

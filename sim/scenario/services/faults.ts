@@ -1,0 +1,63 @@
+/** The input errors of `exec`, `stall`, `hold`, `reset` and `join` in a scenario with services. */
+import type { ScenarioFile } from "../file.ts";
+import { didYouMean } from "../reading/diagnostics.ts";
+import type { Reader } from "../reading/reader.ts";
+import { quote } from "../values/quantities.ts";
+import type { ServiceConfig } from "./config.ts";
+import { namedTargets } from "./jobs.ts";
+import { isServer, realKinds } from "./kinds.ts";
+
+/** They act on processes or on TCP connections, which a protocol does not have. */
+export const SERVICE_FAULTS: readonly string[] = ["exec", "stall", "hold", "reset"];
+
+/** The instances that are real programs. */
+export const programsIn = (services: readonly ServiceConfig[]): string[] =>
+  services.flatMap(({ kind, instances }) => (realKinds.includes(kind) ? instances : []));
+
+function checkProgramTargets({ faults = [] }: ScenarioFile, services: readonly ServiceConfig[], reader: Reader): void {
+  for (const [at, fault] of faults.entries()) {
+    if (fault?.kind !== "exec" && fault?.kind !== "stall") continue;
+    const named = namedTargets(fault.params);
+    const simulated = services.filter(({ kind }) => !realKinds.includes(kind));
+    const wrong =
+      simulated.length === services.length
+        ? simulated[0]
+        : simulated.find(({ name, instances }) => [name, ...instances].some((one) => named.has(one)));
+    if (wrong !== undefined)
+      reader.report(
+        reader.spotOf(`faults.${at}.${fault.kind}`),
+        `\`${fault.kind}\` needs a real program, and ${wrong.name} runs on the simulated Node.js`,
+        "start it with `command` in place of `run`",
+      );
+    if (fault.kind === "exec" && String(fault.params["run"] ?? "x").trim() === "")
+      reader.report(reader.spotOf(`faults.${at}.run`), "`run` is empty");
+  }
+}
+
+/** An error and its hint, if this instance cannot start late. */
+function problemWithJoin(name: string, services: readonly ServiceConfig[]): readonly [string, string] | undefined {
+  const service = services.find(({ instances }) => instances.includes(name));
+  const names = services.flatMap(({ instances }) => instances);
+  if (service === undefined)
+    return [
+      `there is no instance ${quote(name)}${didYouMean(name, names)}`,
+      `\`count\` includes the instances that join later; instances: ${names.join(", ")}`,
+    ];
+  if (service.isJob) return [`${name} is a job, which finishes before any fault starts`, "remove `once`"];
+  if (isServer(service))
+    return [`${name} is a built-in server, which is up when the run begins`, "start it with `command` or `image`"];
+  const waiting = services.find(({ after }) => after.includes(service.name));
+  const hint = `${waiting?.name} could then start only after the test has begun`;
+  return waiting && service.instances.length === 1
+    ? [`${name} cannot join late: it is in an \`after\``, hint]
+    : undefined;
+}
+
+export function checkServiceFaults(file: ScenarioFile, services: readonly ServiceConfig[], reader: Reader): void {
+  checkProgramTargets(file, services, reader);
+  for (const [at, fault] of (file.faults ?? []).entries())
+    for (const name of fault?.kind === "join" ? ((fault.params.value ?? []) as readonly string[]) : []) {
+      const problem = problemWithJoin(name, services);
+      if (problem !== undefined) reader.report(reader.spotOf(`faults.${at}.join`), ...problem);
+    }
+}

@@ -1,0 +1,27 @@
+import type { FaultDefinition } from "./fault.ts";
+import { actOnPrograms, choosePrograms } from "./programs.ts";
+
+export const stall: FaultDefinition = {
+  kind: "stall",
+  summary:
+    "Suspends one thread of a real program until the fault ends, in the middle of its next request. The other threads keep running.",
+  source: "Burckhardt et al., “A randomized scheduler with probabilistic guarantees of finding bugs”, ASPLOS 2010.",
+  params: { type: "selector" },
+  beside: {
+    call: {
+      type: "integer",
+      min: 1,
+      max: 1_000_000,
+      default: 1,
+      summary:
+        "The thread stops before this system call or after this release of a mutex, counted over all threads from the instance's next input on a socket.",
+    },
+  },
+  choose: choosePrograms,
+  begin(world, { id, params }, struck) {
+    actOnPrograms(world, struck, { type: "stall", fault: id, call: params["call"] });
+  },
+  end(world, { id }, struck) {
+    actOnPrograms(world, struck, { type: "resume", fault: id });
+  },
+};
