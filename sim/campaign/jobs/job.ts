@@ -7,6 +7,7 @@ import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { SwarmSettings } from "../swarm/plan.ts";
 import type { ClusterPlan } from "../hunt/cluster.ts";
+import type { SearchPlan } from "../hunt/search/search.ts";
 import type { Trial } from "../shrink/trial.ts";
 import type { Variation } from "../hunt/variation.ts";
 
@@ -22,6 +23,8 @@ export interface CampaignPlan {
   readonly varied?: readonly Variation[] | undefined;
   /** Set if the services have a cluster, whose faults are generated from each run's seed. */
   readonly cluster?: ClusterPlan | undefined;
+  /** Set if the hunt chooses the faults of services. */
+  readonly search?: SearchPlan | undefined;
   /** Set if each run's scenario is generated from its seed. */
   readonly swarm?: SwarmSettings | undefined;
   /** A run that takes more events has not ended: that is its outcome. */

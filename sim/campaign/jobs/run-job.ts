@@ -11,7 +11,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { isProgram } from "../../runtime/program.ts";
 import { Coverage } from "../guidance/coverage.ts";
 import { watchMutant } from "../audit/deeds.ts";
-import { clusterFaults } from "../hunt/cluster.ts";
+import { searchFaults } from "../hunt/search/search.ts";
 import { failuresOf } from "../hunt/failures.ts";
 import { targetsCovered } from "../hunt/targets.ts";
 import { statementsCovered } from "../hunt/statements.ts";
@@ -65,7 +65,7 @@ export function scenarioOf(plan: CampaignPlan, job: Job, protocols: Registry): S
     file: plan.file,
     protocols: (name) => (Object.hasOwn(protocols, name) ? protocols[name] : undefined),
     protocolNames: Object.keys(protocols),
-    overrides: [...plan.overrides, ...variedBy(plan, job.seed), ...clusterFaults(plan.cluster, job.seed), ...(job.overrides ?? [])],
+    overrides: [...plan.overrides, ...variedBy(plan, job.seed), ...searchFaults(plan.search, plan.cluster, job.seed), ...(job.overrides ?? [])],
     seed: job.seed,
     mutant: plan.mutant,
   });
@@ -73,7 +73,7 @@ export function scenarioOf(plan: CampaignPlan, job: Job, protocols: Registry): S
 
 /** What all runs of a plan have in common, under its first seed. Throws an InputError where the plan is wrong. */
 export function commonScenario(plan: CampaignPlan, seed: number, protocols: Registry): Scenario {
-  return scenarioOf({ ...plan, varied: undefined, cluster: undefined }, { index: 0, seed }, protocols);
+  return scenarioOf({ ...plan, varied: undefined, cluster: undefined, search: undefined }, { index: 0, seed }, protocols);
 }
 
 /** One run. Whatever goes wrong in it is an outcome too. */

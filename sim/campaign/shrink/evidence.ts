@@ -23,6 +23,8 @@ export interface Emission {
   readonly event: string;
   readonly operation: number;
   readonly atNs: number;
+  /** Of a log line, a sync or a rename: the positions of the faults that it started. */
+  readonly faults?: readonly number[];
 }
 
 export interface Evidence {
@@ -70,11 +72,12 @@ export class EvidenceRecorder {
       return [{ operation, client, fromNs: startedNs - delayNs, untilNs: atNs - delayNs, iteration, random }];
     });
     const requests = notes.flatMap((note) => (note.type === "requests" ? note.requests : []));
+    const steps = notes.flatMap((note) => (note.type === "steps" ? note.steps : []));
     const all = scenario.deployment?.services ?? [];
     return {
       calls: calls.sort((a, b) => a.operation - b.operation),
       requests: requests.map((one) => ({ ...one, sentNs: one.sentNs - delayNs })),
-      emissions: this.#emissions.map((one) => ({ ...one, atNs: one.atNs - delayNs })),
+      emissions: [...this.#emissions, ...steps].map((one) => ({ ...one, atNs: one.atNs - delayNs })),
       services: Object.fromEntries(all.flatMap(({ name, instances }) => instances.map((one) => [one, name]))),
       suspects: (isVague && named.length > 0 ? named : suspects.calls).map(({ operation = -1 }) => operation),
       touching: touching.calls.map(({ operation }) => operation),

@@ -5,9 +5,10 @@
 import { hasEffect } from "../../faults/kinds.ts";
 import { ms } from "../../kernel/time.ts";
 import type { RequestRecord, RequestStep } from "../../runtime/process.ts";
+import { anyStep } from "../../scenario/services/steps.ts";
 import { parseTrigger, RECOVERY, triggerText } from "../../scenario/services/triggers.ts";
 import { faultsOf, timeText, without, withFaults, type Fields, type ScenarioData } from "./data.ts";
-import type { Call, Evidence } from "./evidence.ts";
+import type { Call, Emission, Evidence } from "./evidence.ts";
 import { latestOf } from "./service-times.ts";
 import { asItStruck, kindOf } from "./kinds.ts";
 import type { Observation, ObservedFault } from "./observe.ts";
@@ -123,16 +124,24 @@ export class Excerpts {
     const request = this.#evidence.requests.find(({ faults }) => faults?.some((one) => one.fault === position));
     const { step = "sent", statement } = request?.faults?.find((one) => one.fault === position) ?? {};
     const call = this.#callAt(calls, atNs);
+    if (fault["when"] === anyStep.recovery)
+      return { atNs, call, fields: { when: fault["when"], ...nthField(Number(fault["nth"] ?? 1)), ...rest } };
     if (request !== undefined && parseTrigger(String(fault["when"]))?.type === RECOVERY)
       return { atNs, call, fields: { when: fault["when"], ...nthField(request.recoveryRank ?? 1), ...rest } };
     if (request !== undefined) return this.#at(request, step, calls, this.#withPeer(rest, request, step), statement);
-    const emissions = this.#evidence.emissions.filter((one) => one.event === fault["when"] && one.atNs <= atNs);
+    const { event: when = fault["when"], atNs: lastNs = atNs } = this.#stepBehind(strike) ?? {};
+    const emissions = this.#evidence.emissions.filter((one) => one.event === when && one.atNs <= lastNs);
     if (emissions.length === 0) return { atNs, fields: without(asItStruck(fault, strike, this.#seen.nodes), "at") };
     const own = this.#callAt(calls, atNs, emissions.at(-1)?.operation);
     const counted = emissions.filter(
       ({ operation, atNs: ns }) => ns >= (own?.fromNs ?? atNs) && calls.some((one) => one.operation === operation),
     );
-    return { atNs, call: own, fields: { when: fault["when"], ...nthField(counted.length), ...rest } };
+    return { atNs, call: own, fields: { when, ...nthField(counted.length), ...rest } };
+  }
+
+  /** The log line, sync or rename that started a fault. */
+  #stepBehind({ position }: Strike): Emission | undefined {
+    return this.#evidence.emissions.find(({ faults }) => faults?.includes(position));
   }
 
   /** A partition at a request needs to separate only the two ends of that request. */
@@ -152,6 +161,7 @@ export class Excerpts {
       const trigger = requests.find(({ faults }) => faults?.some(({ fault }) => fault === strike.position));
       if (trigger !== undefined) return (explained.add(trigger), [this.#asItWas(strike, calls)]);
       const kind = kindOf(strike.fault);
+      if (kind === "stall" || this.#stepBehind(strike) !== undefined) return [this.#asItWas(strike, calls)];
       const isRecovery = parseTrigger(String(strike.fault["when"]))?.type === RECOVERY;
       if (!stopsProcess(kind) || isRecovery) return isRecovery ? [this.#asItWas(strike, calls)] : [];
       const before = requests.filter(({ sentNs }) => sentNs <= strike.fromNs);
@@ -175,7 +185,9 @@ export class Excerpts {
     const lastNs = Math.max(...strikes.filter(({ fromNs }) => fromNs <= sentNs + delayNs).map(({ endNs }) => endNs));
     const lengthNs = Math.min(DELAY_NS.max, Math.max(DELAY_NS.min, Math.min(delayNs - LEAD_NS, lastNs - sentNs)));
     const step = isBefore === true ? "sent" : "received";
-    const fields = { for: timeText(roundedUp(lengthNs, ms(50))), block: { from: "emitter" } };
+    const isHeld = ofNetwork.every(({ fault }) => kindOf(fault) === "hold");
+    const delay = isHeld ? { hold: "emitter" } : { block: { from: "emitter" } };
+    const fields = { for: timeText(roundedUp(lengthNs, ms(50))), ...delay };
     return [this.#at(request, step, calls, this.#withPeer(fields, request, step))];
   }
 }

@@ -5,6 +5,7 @@ import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 import { clusterPlan } from "../../campaign/hunt/cluster.ts";
 import { assumeBootFilesSynced, putUnderRandomFaults } from "../../campaign/hunt/storm.ts";
 import { expectRecovery } from "../../campaign/hunt/recovers.ts";
+import { searchPlan, type SearchInput } from "../../campaign/hunt/search/search.ts";
 import { variationsOf } from "../../campaign/hunt/variation.ts";
 import { commonScenario, type Registry } from "../../campaign/jobs/run-job.ts";
 import type { Mutant } from "../../protocol.ts";
@@ -48,6 +49,8 @@ export interface HuntTarget extends Pick<LoadOptions, "images"> {
   readonly vary?: boolean | undefined;
   /** How many times each run repeats a test's workload. */
   readonly rounds?: number | undefined;
+  /** A hunt of one run has none to spend without faults. */
+  readonly runs?: number | undefined;
   readonly defaultOptions?: boolean | undefined;
   /** Takes notes for standard error. */
   readonly say?: ((text: string) => void) | undefined;
@@ -70,6 +73,7 @@ export async function planHunt(name: string, target: HuntTarget): Promise<Planne
   if (rounds > 1) applyOverrides(document, overridesForRounds(scenario, rounds));
   if (rounds > 1 && target.rounds === undefined)
     target.say?.(`note: booting is slow, so each run has ${rounds} rounds of the workload; --rounds changes that`);
+  const input = searchInput(document, target);
   const leftOut = scenario.random === undefined ? putUnderRandomFaults(document, scenario) : [];
   expectRecovery(document, scenario);
   const unmet = lackOf(scenario, registry);
@@ -88,10 +92,18 @@ export async function planHunt(name: string, target: HuntTarget): Promise<Planne
   // What the runs have in common is told of them all.
   const first = firstScenario(asking, firstSeed, registry);
   const cluster = scenario.random === undefined ? clusterPlan(scenario, first.world.workload) : undefined;
-  const plan = { ...asking, ...(cluster === undefined ? { varied: variationsOf(asking, first) } : { cluster }) };
+  const search = scenario.random === undefined ? searchPlan(scenario, input, first.world.workload) : undefined;
+  const plan = { ...asking, ...(search && { search }), ...(cluster === undefined ? { varied: variationsOf(asking, first) } : { cluster }) };
   const mutant = scenario.mutant === undefined ? "" : `-${slugOf(scenario.mutant)}`;
   const slug = `${loaded.slug ?? slugOf(scenario.name)}${mutant}`;
   return { plan, firstSeed, scenario: first, loaded, registry, leftOut, notAsked, unmet, slug };
+}
+
+/** The turns count from the file's seed and not from `--seed`, so that a seed is the same run in every hunt. */
+function searchInput(document: ScenarioDocument, { runs }: HuntTarget): SearchInput {
+  const { faults, seed } = document.yaml.toJS() as { readonly faults?: unknown[] | null; readonly seed?: unknown };
+  const calmSeed = typeof seed === "number" ? seed : 1;
+  return { ownFaults: faults ?? [], calmSeed, startsCalm: runs !== 1 };
 }
 
 /** What the scenario's mutant needs to change anything, and the scenario has not. */

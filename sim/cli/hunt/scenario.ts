@@ -54,8 +54,8 @@ function shrinkDeadline(startMs: number, { isTimeGiven, timeMs }: HuntSettings):
 }
 
 /** What the command line asks for beside the scenario's name. */
-export function targetOf(args: Args, { budget, mostEvents, quiet }: HuntSettings): HuntTarget {
-  return { seed: args.whole("seed", 0, Number.MAX_SAFE_INTEGER), mutant: args.text("mutant"), overrides: args.texts("set").map((text) => parseOverride(text)), budget, mostEvents,
+export function targetOf(args: Args, { budget, mostEvents, quiet, runs }: HuntSettings): HuntTarget {
+  return { seed: args.whole("seed", 0, Number.MAX_SAFE_INTEGER), mutant: args.text("mutant"), overrides: args.texts("set").map((text) => parseOverride(text)), budget, mostEvents, runs,
     rounds: args.whole("rounds", 1, 1_000),
     images: imageOptionsOf(args),
     vary: args.flag("vary"), defaultOptions: args.flag("default-options"), ...(quiet && { say: () => undefined }) };

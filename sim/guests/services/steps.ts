@@ -15,6 +15,8 @@ export class StepWatch {
   readonly #orchestrator: Orchestrator;
   /** The instances whose steps `step(…)` counts. */
   readonly #services = new Map<string, string>();
+  /** Jobs and the commands of the test start no fault. */
+  readonly #instances: ReadonlySet<string>;
   readonly #named;
   readonly #awaitsAny: boolean;
   /** The steps between the start of the workload and the first fault. */
@@ -25,6 +27,7 @@ export class StepWatch {
 
   constructor(orchestrator: Orchestrator, services: readonly ServiceConfig[]) {
     this.#orchestrator = orchestrator;
+    this.#instances = new Set(services.flatMap(({ isJob, instances }) => (isJob ? [] : instances)));
     for (const service of services.filter((one) => !one.isReliable && !one.isJob && !isServer(one)))
       for (const node of service.instances) this.#services.set(node, service.name);
     const triggers = orchestrator.awaitedEvents.flatMap((event) => parseStep(event) ?? []);
@@ -40,7 +43,7 @@ export class StepWatch {
 
   /** False during the first boot, which therefore does not depend on the faults. */
   watchesFiles(node: string): boolean {
-    if (!this.#orchestrator.hasStarted) return false;
+    if (!this.#orchestrator.hasStarted || !this.#instances.has(node)) return false;
     return (this.#awaitsAny && this.#services.has(node)) || this.#named.some(({ kind }) => kind !== "logged");
   }
 
@@ -51,7 +54,8 @@ export class StepWatch {
 
   /** `subject` is a line or a path. Returns whether it starts a fault. */
   onStep(node: string, kind: FileStep | "logged", subject: string): boolean {
-    if ((!this.#awaitsAny && this.#named.length === 0) || !this.#orchestrator.hasStarted) return false;
+    if (!this.#awaitsAny && this.#named.length === 0) return false;
+    if (!this.#orchestrator.hasStarted || !this.#instances.has(node)) return false;
     const matching = this.#named.filter((trigger) => trigger.kind === kind && matchesStep(trigger, subject));
     const events = new Map(matching.map(({ pattern }): [string, Occurrence[]] => [`${kind}(${pattern})`, []]));
     for (const [event, occurrences] of events) occurrences.push([event]);
