@@ -4,11 +4,13 @@ import type { GuestCtx } from "../async/guest.ts";
 import type { Boot } from "./boot.ts";
 import { failureText } from "./health.ts";
 
+const MAX_LOGGED_LINES = 1_000;
+
 export class Actions {
   readonly #ctx: GuestCtx;
   readonly #orchestrator: Orchestrator;
   readonly #boot: Boot;
-  readonly #running: string[] = [];
+  readonly #running = new Set<{ readonly command: string }>();
 
   constructor(ctx: GuestCtx, boot: Boot) {
     this.#ctx = ctx;
@@ -24,24 +26,32 @@ export class Actions {
   }
 
   onRunEnd(node: string): void {
-    for (const command of this.#running)
+    for (const { command } of this.#running)
       this.#orchestrator.note({ type: "failedExec", node, command, failure: "was still running when the run ended" });
   }
 
-  /** Commands run one at a time. */
   #exec(command: string): void {
-    if (this.#running.push(command) === 1) this.#startNext(command);
-  }
-
-  #startNext(command: string): void {
-    const ctx = this.#ctx;
-    this.#boot.startProbe(["/bin/sh", "-c", command]);
-    this.#boot.onProbed = (result) => {
-      for (const line of result.output.split("\n")) if (line !== "") ctx.log("info", `exec: ${line}`);
-      if (result.status === 0) ctx.emit(EXEC_SUCCEEDED, { command });
-      else this.#orchestrator.note({ type: "failedExec", node: ctx.self, command, failure: failureText(result) });
-      this.#running.shift();
-      if (this.#running[0] !== undefined) this.#startNext(this.#running[0]);
+    const [ctx, entry, decoder] = [this.#ctx, { command }, new TextDecoder()];
+    let [rest, lines] = ["", 0];
+    const log = (line: string): void => {
+      if ((lines += 1) <= MAX_LOGGED_LINES) ctx.log("info", `exec: ${line}`);
     };
+    this.#running.add(entry);
+    this.#boot.execute({
+      argv: ["/bin/sh", "-c", command],
+      onOutput: (bytes) => {
+        const all = (rest + decoder.decode(bytes, { stream: true })).split(/\r?\n/);
+        rest = (all.pop() as string).slice(0, 16_384);
+        all.forEach(log);
+      },
+      onExit: (result) => {
+        this.#running.delete(entry);
+        if (rest !== "") log(rest);
+        if (result.status === 0) return ctx.emit(EXEC_SUCCEEDED, { command });
+        const failure = failureText(result);
+        ctx.log("warn", `\`${command}\` ${failure}`);
+        this.#orchestrator.note({ type: "failedExec", node: ctx.self, command, failure });
+      },
+    });
   }
 }

@@ -6,7 +6,8 @@ import type { Segment } from "../tcp/connection.ts";
 import { Datagrams, type Datagram } from "./datagrams.ts";
 import { ProgramError } from "./errors.ts";
 import { EventLoop } from "./event-loop.ts";
-import { addressNumber, type Operation, type Report } from "./messages.ts";
+import { assignments, Executions, type Execution, type ExecutionRequest } from "./executions.ts";
+import { addressNumber, type Moment, type Operation, type Report } from "./messages.ts";
 import { OutputTail } from "./output-tail.ts";
 import { firstUserOf } from "./private-layer.ts";
 import { refusalOf } from "./refusals.ts";
@@ -16,10 +17,15 @@ import type { Surroundings } from "./surroundings.ts";
 import { decodeCall } from "./traced-calls.ts";
 
 export interface Launch {
-  /** The executable, as the program sees its path. A name without a slash is searched for on the PATH of `env`. */
+  /**
+   * The executable, as the program sees its path. A name without a slash is searched for on the PATH of `env`.
+   * If it is empty, the machine starts without a program.
+   */
   readonly path: string;
   readonly argv: readonly string[];
   readonly env: { readonly [name: string]: string };
+  /** Added to `env` for further processes, so that a server's own client finds the server. */
+  readonly clientEnv?: { readonly [name: string]: string };
   /** The default is user 1000. */
   readonly user?: { readonly uid: number; readonly gid: number; readonly groups: readonly number[] };
   /** The working folder, which is created if it is missing. The default is /app. */
@@ -39,14 +45,6 @@ export interface Launch {
 /** `others` counts the processes that were still running. */
 export type Exit = { readonly code: number; readonly others: number } | { readonly signal: number };
 
-/** How a health check ended, as `wait` reports it, and the end of its output. */
-export interface ProbeResult {
-  readonly status: number;
-  readonly output: string;
-}
-
-const assignments = (env: Launch["env"]): string[] => Object.entries(env).map((entry) => entry.join("="));
-
 const MAX_OUTPUT_MEGABYTES = 32;
 const FLOOD = { lines: 100_000, windowNs: 1e8 };
 const MAX_LINE_LENGTH = 16_384;
@@ -63,17 +61,21 @@ export class Boot {
   /** When `missingCalls` last changed, on the steady clock. */
   missedAtNs = 0;
   hasListened = false;
-  onProbed: ((result: ProbeResult) => void) | undefined;
+  /** A debugger may hold its threads, so the supervisor must not take that for a stall. */
+  isDebugged = false;
+  /** How much time has passed for the program alone, while it served a debugger. */
+  aheadNs = 0;
   /** The threads that wait for the disk. A main thread has the id of its process. */
   readonly syncingThreads = new Set<number>();
   readonly loop: EventLoop;
   readonly #sandbox: Sandbox;
   readonly #launch: Launch;
   readonly #datagrams: Datagrams;
+  readonly #executions: Executions;
   readonly #decoder = new TextDecoder();
   readonly #stdoutDecoder = new TextDecoder();
   readonly #world: Surroundings;
-  #operations: Operation[] = [];
+  readonly #operations: Operation[] = [];
   #onCall: CallListener | undefined;
   #line = "";
   #outputBytes = 0;
@@ -88,6 +90,7 @@ export class Boot {
     this.loop = new EventLoop(world.steadyNs);
     this.streams = new Streams(world, this.loop, request);
     this.#datagrams = new Datagrams(world, request);
+    this.#executions = new Executions(request);
   }
 
   start(): void {
@@ -106,14 +109,14 @@ export class Boot {
     this.settle();
   }
 
-  /** A second process, with the first one's user, folder and environment. It starts when the boot next settles. */
-  startProbe(argv: readonly string[]): void {
-    const data = [argv[0] ?? "", ...argv, ...assignments(this.#launch.env)];
-    this.#operations.push({ kind: "probe", values: [1 + argv.length], data });
+  /** A further process, with the first one's user, folder and environment. It starts when the boot next settles. */
+  execute(request: ExecutionRequest): Execution {
+    return this.#executions.start(request, { ...this.#launch.env, ...this.#launch.clientEnv });
   }
 
-  killProbe(): void {
-    this.#operations.push({ kind: "killProbe" });
+  /** It is made when the boot next settles. */
+  request(operation: Operation): void {
+    this.#operations.push(operation);
   }
 
   /** With 0 calls it ends that fault. */
@@ -169,14 +172,13 @@ export class Boot {
       this.#watchesFiles = true;
       this.#operations.push({ kind: "watch" });
     }
-    const operations = this.#operations;
-    this.#operations = [];
+    const operations = this.#takeOperations();
     const { reports, deadlineNs, systemCalls, missingCalls } = this.#sandbox.supervisor.request(
       operations,
-      this.#world.moment(),
-      this.#world.cpuLimitMs,
+      this.#moment(),
+      this.isDebugged ? 0 : this.#world.cpuLimitMs,
     );
-    this.deadlineNs = deadlineNs;
+    this.deadlineNs = deadlineNs - this.aheadNs;
     this.systemCalls = systemCalls;
     if (missingCalls !== this.missingCalls) this.missedAtNs = this.#world.steadyNs();
     this.missingCalls = missingCalls;
@@ -191,6 +193,19 @@ export class Boot {
     throw refusalOf(refusal, this.#world.cpuLimitMs, this.streams.observer?.lastRequest ?? "");
   }
 
+  /** A new process must have the next turn, so a request starts at most one. */
+  #takeOperations(): Operation[] {
+    let starts = 0;
+    const at = this.#operations.findIndex(({ kind }) => (kind === "start" || kind === "probe") && (starts += 1) > 1);
+    return this.#operations.splice(0, at < 0 ? Infinity : at);
+  }
+
+  #moment(): Moment {
+    const [moment, { aheadNs }] = [this.#world.moment(), this];
+    if (aheadNs === 0) return moment;
+    return { ...moment, steadyNs: moment.steadyNs + aheadNs, clockNs: moment.clockNs + aheadNs };
+  }
+
   #onReport(report: Report): void {
     const { kind, id, bytes } = report;
     if (kind === "output") this.#onOutput(bytes);
@@ -202,11 +217,10 @@ export class Boot {
     else if (kind === "step") this.#onFileStep(report);
     else if (kind === "stalled") this.#world.onStalled?.(id, String(bytes));
     else if (kind === "call") this.#onCall?.(decodeCall(report));
-    else if (kind === "probed") this.onProbed?.({ status: id, output: String(bytes) });
     else if (kind === "exited") {
       if (this.#line !== "") this.#print(this.#line);
       this.exit = (id & 127) === 0 ? { code: id >> 8, others: report.values[0] } : { signal: id & 127 };
-    } else if (!this.#datagrams.onReport(report)) this.streams.onReport(report);
+    } else if (!this.#executions.onReport(report) && !this.#datagrams.onReport(report)) this.streams.onReport(report);
   }
 
   #onFileStep({ id, values: [step], bytes }: Report): void {

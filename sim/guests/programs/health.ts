@@ -6,7 +6,8 @@ import { ms, seconds } from "../../protocol.ts";
 import type { Orchestrator } from "../../runtime/process.ts";
 import type { Command, HealthCheck } from "../../scenario/services/config.ts";
 import type { Health, Instance } from "../contract/kind.ts";
-import type { Boot, ProbeResult } from "./boot.ts";
+import type { Boot } from "./boot.ts";
+import type { Execution, ExecutionResult } from "./executions.ts";
 import { signalName } from "./refusals.ts";
 
 export const HEALTH_TIMER = "healthcheck";
@@ -16,6 +17,7 @@ const DEFAULTS = { interval: seconds(30), timeout: seconds(30), retries: 3, star
 /** Longer than a program's start is delayed, so that no check precedes it. */
 const MIN_INTERVAL_NS = ms(10);
 const MAX_OUTPUT_LENGTH = 300;
+const SIGKILL = 9;
 
 export type HealthPlan = typeof DEFAULTS & { readonly test: Command };
 
@@ -35,7 +37,7 @@ export function healthPlan(own: HealthCheck | false | undefined, image?: HealthC
   };
 }
 
-export function failureText({ status, output }: ProbeResult): string {
+export function failureText({ status, output }: ExecutionResult): string {
   const ending = (status & 127) === 0 ? `exited with code ${status >> 8}` : `was ended by ${signalName(status & 127)}`;
   const line = output.trim().split("\n").at(-1)?.slice(0, MAX_OUTPUT_LENGTH);
   return line ? `${ending}: ${line}` : ending;
@@ -46,6 +48,7 @@ export class HealthWatch {
   readonly #plan: HealthPlan;
   readonly #instance: Instance;
   readonly #boot: Boot;
+  #check: Execution | undefined;
   #startedNs = 0;
   #failures = 0;
   #phase: "waiting" | "running" | "timedOut" = "waiting";
@@ -54,7 +57,6 @@ export class HealthWatch {
     this.#plan = plan;
     this.#instance = instance;
     this.#boot = boot;
-    boot.onProbed = (result) => this.#onResult(result);
   }
 
   onBoot(isFirstBoot: boolean): void {
@@ -71,14 +73,15 @@ export class HealthWatch {
     const { test, timeout } = this.#plan;
     if (this.#phase !== "waiting") {
       this.#phase = "timedOut";
-      return this.#boot.killProbe();
+      return this.#check?.signal(SIGKILL);
     }
     this.#phase = "running";
     this.#instance.ctx.setTimer(HEALTH_TIMER, timeout);
-    this.#boot.startProbe(typeof test === "string" ? ["/bin/sh", "-c", test] : test);
+    const argv = typeof test === "string" ? ["/bin/sh", "-c", test] : test;
+    this.#check = this.#boot.execute({ argv, onExit: (result) => this.#onResult(result) });
   }
 
-  #onResult(result: ProbeResult): void {
+  #onResult(result: ExecutionResult): void {
     const { ctx, run } = this.#instance;
     const hasTimedOut = this.#phase === "timedOut";
     this.#phase = "waiting";

@@ -5,6 +5,7 @@ import type { ServiceConfig } from "../../scenario/services/config.ts";
 import { REFUSE_SERVERS } from "../../scenario/services/servers.ts";
 import { UnsupportedError } from "../async/guest.ts";
 import type { Instance, ServicesRun } from "../contract/kind.ts";
+import type { Launch } from "./boot.ts";
 import { ProgramFiles } from "./disk.ts";
 import { ProgramError } from "./errors.ts";
 import { lease } from "./pool.ts";
@@ -28,6 +29,8 @@ export function requirePermission(): void {
 
 export class Host {
   readonly sandbox: Sandbox;
+  /** Of its latest boot. */
+  launch: Launch | undefined;
   /** When its last process ended, on the steady clock. */
   #endedAtNs: number | undefined;
   #hasExited = false;
@@ -84,6 +87,9 @@ export class Host {
 }
 
 const hosts = new WeakMap<ServicesRun, Map<string, Host>>();
+
+/** Undefined unless the instance has started as a real program. */
+export const existingHost = (run: ServicesRun, name: string): Host | undefined => hosts.get(run)?.get(name);
 
 export function hostOf({ run, ctx, call }: Instance, image: Image): Host {
   const name = call?.slot ?? ctx.self;

@@ -114,6 +114,7 @@ export class ProgramProcess implements ServiceProcess {
     for (const node of instance.ctx.nodes) this.#addressOf(node);
     const { launch, observe } = behaviour;
     const { run, call } = instance;
+    host.launch = launch;
     this.#channel = observe === undefined && run.assertions ? new Channel(instance, run.assertions) : undefined;
     const env = { ...launch.env, ...call?.env, ...(this.#channel && channelVariables) };
     this.#boot = new Boot(host.sandbox, { ...launch, env }, this.#surroundings());
@@ -123,6 +124,15 @@ export class ProgramProcess implements ServiceProcess {
 
   get health(): Health | undefined {
     return this.#health?.health;
+  }
+
+  get hasStarted(): boolean {
+    return this.#startedNs !== undefined;
+  }
+
+  /** Outside a handler it may only be read. */
+  get currentBoot(): Boot {
+    return this.#boot;
   }
 
   get sandbox(): Sandbox {
@@ -220,6 +230,20 @@ export class ProgramProcess implements ServiceProcess {
     if (this.#startedNs === undefined) return;
     this.#actions.start(action);
     this.#handle(() => this.#boot.settle());
+  }
+
+  /** For `splitbrain debug`, in a handler of the instance. A program that was about to start does so now. */
+  inspect(act: (boot: Boot) => void): void {
+    // The fault that would have ended it is held back.
+    this.#isKilled = false;
+    this.#handle(() => {
+      if (this.#startedNs === undefined) {
+        this.#ctx.cancelTimer(timers.start);
+        this.#start();
+      }
+      act(this.#boot);
+      this.#boot.settle();
+    });
   }
 
   write(text: string): void {

@@ -25,7 +25,7 @@ enum operation {
   OP_START,    /* address; number of arguments, may preempt, reports inputs, has pipes; name, arguments, environment */
   OP_KILL,
   OP_LOSE,   /* enum crash; unused, whether all changes are kept */
-  OP_SIGNAL, /* signal; whether a waiting shell is skipped */
+  OP_SIGNAL, /* signal; whether a waiting shell is skipped, a process other than the first */
   OP_ACCEPT, /* new socket; listener, peer address, peer port, local address */
   OP_CONNECTED,
   OP_FAIL, /* socket; error number */
@@ -41,8 +41,10 @@ enum operation {
   OP_WATCH,        /* From now on the program reports its syncs and renames. */
   OP_STALL,        /* fault; the calls until a thread stops, or 0 to end the fault */
   OP_TRACE,        /* The program that was just started reports its calls. */
-  OP_PROBE,        /* ; number of arguments; arguments, environment. Starts a health check. */
-  OP_KILL_PROBE,
+  OP_PROBE,        /* probe; number of arguments, has input, has its own stderr; arguments, environment */
+  OP_KILL_PROBE,   /* probe; signal, whether its whole session gets it */
+  OP_PROBE_INPUT,  /* probe; ; data, or none at its end */
+  OP_PROCESSES,    /* Replies with RECORD_PROCESS for each. No thread gets a turn. */
 };
 
 enum record {
@@ -74,9 +76,14 @@ enum record {
   RECORD_CALL,    /* thread; process, enum call_phase; struct traced_call, a name, a zero byte, the arguments */
   RECORD_ASSERT,  /* process; whether it used the path of Antithesis's SDKs, a thread that waits or 0; text */
   RECORD_XML,     /* ; ; the real path of an XML file that was opened for writing */
-  RECORD_PROBED,  /* status, as `wait` reports it; ; the end of its output */
+  RECORD_PROBED,  /* probe; status, as `wait` reports it */
   RECORD_KILLED,  /* the signal that ended a process; ; its name */
   RECORD_BUSY,    /* A turn is taking long. It is sent at once, ahead of the rest of the reply. */
+  /* Of further processes in the instance. */
+  RECORD_PROBE_OUTPUT, /* probe; descriptor; data */
+  RECORD_PROBE_TOOK,   /* probe; the bytes of OP_PROBE_INPUT that its pipe took */
+  RECORD_PROBE_WAITS,  /* probe; whether a thread waits for its input */
+  RECORD_PROCESS,      /* process; parent, real id; the real path of its executable */
   /* From a program to the supervisor only. */
   NOTICE_IDLE,
   NOTICE_PIDFD,  /* slot; with the far end */

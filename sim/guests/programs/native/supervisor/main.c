@@ -78,13 +78,14 @@ static void apply(const struct message *operation, char *bytes) {
   case OP_MAP: set_mounts(bytes, bytes + operation->length); break;
   case OP_START: start_program(operation, bytes); break;
   case OP_PROBE: start_probe(operation, bytes); break;
-  case OP_KILL_PROBE: kill_probe(); break;
+  case OP_KILL_PROBE: signal_probe(operation->id, (int)operation->values[0], operation->values[1]); break;
+  case OP_PROBE_INPUT: write_probe(operation->id, bytes, operation->length); break;
   case OP_KILL: kill_processes(); break;
   case OP_LOSE:
     if (!operation->values[1]) lose_changes(operation->id);
     forget_files();
     break;
-  case OP_SIGNAL: signal_program((int)operation->id, operation->values[0]); break;
+  case OP_SIGNAL: signal_program((int)operation->id, operation->values[0], (int)operation->values[1]); break;
   case OP_SYNCED: finish_sync((int)operation->id, (int)operation->values[0], operation->values[1]); break;
   case OP_WATCH: shared->reports_file_steps = true; break;
   case OP_STALL: set_stall((int)operation->id, (int)operation->values[0]); break;
@@ -104,9 +105,11 @@ static void set_clocks(const struct request *request) {
 /* These are alone in their requests. They change no clock, and no thread gets a turn. */
 static bool serves_disk_only(const struct request *request) {
   const struct message *first = (const struct message *)(request + 1);
-  if (request->length == 0 || (first->kind != OP_FLIP && first->kind != OP_FLUSH)) return false;
+  if (request->length == 0) return false;
   if (first->kind == OP_FLIP) flip_bit(first->id);
-  else flush_disk();
+  else if (first->kind == OP_FLUSH) flush_disk();
+  else if (first->kind == OP_PROCESSES) list_processes();
+  else return false;
   send_reply(NEVER);
   return true;
 }
@@ -130,13 +133,14 @@ static void serve(const struct request *request) {
     run_until_idle(request->cpu_limit_ms);
     check_invariants();
     collect_output();
-    collect_probe();
+    collect_probes();
     collect_pidfds();
     collect_sockets();
     /* A writer may have room again. After much output, the simulator first gets a chance to hold back the rest. */
     if (pick_task(NULL) != NULL ? reply_bytes() >= LONG_REPLY_BYTES : !skip_to_deadline()) break;
   }
   flush_emptied_files();
+  report_waiting_probes();
   send_reply(next_deadline());
   leave_processor();
 }

@@ -13,6 +13,8 @@ static int control = -1, exits = -1;
 static pid_t group;
 /* It has been started, and must have the next turn, because it has yet to install its filter. */
 static struct task *starting;
+/* The machine was started without a program, so that probes can look at its files. */
+static bool is_idle_machine;
 
 static void move_to(long fd, int target, const char *what) {
   check(dup2((int)check(fd, what), target), "dup2");
@@ -34,6 +36,7 @@ static void end_processes(void) {
   if (group != 0 && kill(-group, SIGKILL) < 0 && errno != ESRCH) fail("kill");
   group = 0;
   starting = NULL;
+  is_idle_machine = false;
   while (waitpid(-1, NULL, __WALL) > 0) continue;
   shared->task_count = shared->process_count = shared->timer_count = shared->queued_count = 0;
   close_pidfds();
@@ -43,7 +46,7 @@ void kill_processes(void) {
   end_processes();
   close_sockets();
   close_streams();
-  forget_probe();
+  forget_probes();
   if (control >= 0) check(close(control), "close");
   control = -1;
 }
@@ -128,13 +131,20 @@ void start_program(const struct message *operation, char *texts) {
   check(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair), "socketpair");
   control = pair[0];
   move_to(pair[1], CONTROL_FD, "socketpair");
+  is_idle_machine = texts[strlen(texts) + 1] == '\0';
+  if (is_idle_machine) {
+    shared->last_id = FIRST_PROCESS_ID;
+    return;
+  }
   open_streams(operation->values[3], streams);
   start_process(texts + strlen(texts) + 1, texts + operation->length, operation->values[0], streams);
 }
 
+bool is_machine_up(void) { return shared->task_count > 0 || is_idle_machine; }
+
 /* `sh -c` does not pass on a signal, and would end at once. */
-void signal_program(int signal, bool skips_shell) {
-  struct process *first = find_process(FIRST_PROCESS_ID);
+void signal_program(int signal, bool skips_shell, int id) {
+  struct process *first = find_process(id == 0 ? FIRST_PROCESS_ID : id);
   if (first == NULL) return;
   bool is_sent = false;
   EACH_PROCESS(child) {
@@ -234,7 +244,8 @@ static void await_turn(struct watchdog *watchdog, uint32_t cpu_limit_ms) {
     if (sources[0].revents != 0) shut_down();
     if (sources[1].revents != 0 && read_notices()) return;
     if (sources[2].revents != 0 && reap()) return;
-    if (!finds_stall(watchdog, cpu_limit_ms)) continue;
+    /* There is no limit while a debugger may hold a thread. */
+    if (cpu_limit_ms == 0 || !finds_stall(watchdog, cpu_limit_ms)) continue;
     end_processes();
     return;
   }

@@ -36,7 +36,10 @@ void start_program(const struct message *operation, char *texts);
 /* `texts` are the path and the arguments, and then the environment. Returns its id, or 0 if the tables are full. */
 int start_process(char *texts, const char *limit, uint32_t argument_count, const int streams[3]);
 void kill_processes(void);
-void signal_program(int signal, bool skips_shell);
+/* Whether a further process can start. */
+bool is_machine_up(void);
+/* With `id` 0, it is for the first process. */
+void signal_program(int signal, bool skips_shell, int id);
 /* Gives threads turns until all of them wait, or the program has ended. */
 void run_until_idle(uint32_t cpu_limit_ms);
 
@@ -146,8 +149,12 @@ void forget_tree(void);
 
 /* probes.c */
 void start_probe(const struct message *operation, char *texts);
-void kill_probe(void);
-void collect_probe(void);
-/* Reports the end of the process, if it is the probe. */
-void end_probe(int id, int status);
-void forget_probe(void);
+bool has_probes(void);
+void signal_probe(uint32_t number, int signal, bool is_for_session);
+void write_probe(uint32_t number, const char *bytes, size_t length);
+void collect_probes(void);
+void report_waiting_probes(void);
+/* Reports the end of the process, if it is a probe. */
+void end_probe(int process, int status);
+void forget_probes(void);
+void list_processes(void);
