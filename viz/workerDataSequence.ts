@@ -23,7 +23,7 @@ export function dataSequenceOf(story: DataStory): { sequence: SequenceRow[]; lif
   const nodes = story.lanes.map(({ node }) => node).toSpliced(1, 0, ...servers);
   const targetOf = (step: DataStep): number =>
     nodes.findIndex((node) =>
-      step.type === "fault" ? step.nodes.includes(node) : step.type === "leader" && step.node === node,
+      step.type === "fault" ? step.nodes.includes(node) : "node" in step && step.node === node,
     );
   const rows = steps.map((step): SequenceRow => {
     const [action, outcome] = stepParts(step);

@@ -19,14 +19,17 @@ export const mayHaveAccount = ({ deployment }: Scenario): boolean =>
   deployment?.test !== undefined &&
   (deployment.cluster !== undefined || deployment.services.some(({ kind }) => kind === "command"));
 
-/** Whether the test talks only to real programs, and its traffic would explain nothing. A cluster's own HTTP does not. */
+/** Whether the test talks only to real programs, and its traffic would explain nothing. A cluster's own requests do not. */
 function isOpaque({ calls, protocols }: ClusterRecorder, { deployment }: Scenario): boolean {
   const { cluster, services = [] } = deployment ?? {};
   if (cluster?.hasOperations === true) return true;
   const programs = services.flatMap(({ kind, instances }) => (kind === "command" ? instances : []));
   const peers = [...calls.values()].flatMap((call) => call.peers);
   if (peers.length === 0 || protocols.has("database") || !peers.every((one) => programs.includes(one))) return false;
-  return !protocols.has("http") || peers.every((one) => cluster?.instances.includes(one));
+  // With no application in front of a broker's replicas, the failure is their own.
+  const isLegible =
+    protocols.has("http") || (protocols.has("decoded") && (services.length > 1 || programs.length === 1));
+  return !isLegible || peers.every((one) => cluster?.instances.includes(one));
 }
 
 export function clusterAccount(

@@ -6,15 +6,22 @@ import type { DeploymentOptions } from "../scenario/services/config.ts";
 import type { TestFailure } from "../scenario/services/result.ts";
 import type { FaultConfig } from "../world/config.ts";
 
-/** `positions` has, for the `fault` of each event, its position in the scenario. */
-interface FaultOrigins {
-  readonly positions: readonly number[];
+/** As much of `Run` as an experiment needs. */
+interface Subject {
+  readonly scenario: Scenario;
+  readonly events: number;
+  readonly world: { readonly schedules: { readonly positions: readonly number[] } };
+  advance(maxSteps: number): boolean;
+  finish(): { readonly result: RunResult };
 }
 
-export interface Laboratory extends FaultOrigins {
-  /** Undefined if the run became too long. */
-  run(scenario: Scenario): (FaultOrigins & { readonly result: RunResult }) | undefined;
+export interface Laboratory {
+  readonly original: Subject;
+  readonly start: (scenario: Scenario) => Subject;
 }
+
+/** A rerun that takes this many steps more than four times the original's events is given up. */
+const EXTRA_STEPS = 100_000;
 
 type Range = readonly [number, number];
 
@@ -38,21 +45,24 @@ function changed(scenario: Scenario, change: Change, positions: readonly number[
     if (has(change.lossless, at)) return { ...fault, params: { ...fault.params, lose: "nothing" } };
     return has(change.postponed, at) ? postponed(fault, delayNs) : fault;
   });
-  const old = world.options as DeploymentOptions;
+  const old = world.options as unknown as DeploymentOptions;
   const options = { ...old, checkFromNs: old.checkFromNs + delayNs, durationNs: old.durationNs + delayNs };
-  return { ...scenario, world: { ...world, faults, options, hold, duration: world.duration + delayNs } };
+  return { ...scenario, world: { ...world, faults, options, withheld: hold, duration: world.duration + delayNs } };
 }
 
-export function rerunOf(scenario: Scenario, failure: Pick<TestFailure, "name" | "message">, lab: Laboratory): Rerun {
+export function rerunOf(failure: Pick<TestFailure, "name" | "message">, { original, start }: Laboratory): Rerun {
+  const { positions } = original.world.schedules;
   return (change) => {
-    const other = lab.run(changed(scenario, change, lab.positions));
-    if (other === undefined) return "unknown";
-    const { services, expectations } = other.result;
+    const other = start(changed(original.scenario, change, positions));
+    const isTooLong = other.advance(EXTRA_STEPS + 4 * original.events);
+    const { services, expectations } = other.finish().result;
+    if (isTooLong) return "unknown";
     const failures = services?.failures ?? [];
     if (failures.length > 0) return failures.some(({ message }) => message === failure.message) ? "same" : "other";
     // A pass shows nothing if the faults that were changed never came.
-    const needed = [...(change.postponed ?? []), ...(change.lossless ?? [])].map((fault) => lab.positions[fault]);
-    const hasFaults = needed.length === 0 || needed.some((position) => other.positions.includes(position as number));
+    const needed = [...(change.postponed ?? []), ...(change.lossless ?? [])].map((fault) => positions[fault]);
+    const hasFaults =
+      needed.length === 0 || needed.some((position) => other.world.schedules.positions.includes(position as number));
     const isDecided = expectations.every(({ name, verdict }) => name !== failure.name || verdict === "pass");
     return hasFaults && isDecided ? "passed" : "unknown";
   };

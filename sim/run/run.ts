@@ -26,7 +26,6 @@ import { judgeGivenUp } from "./given-up.ts";
 import { judge, verdictOf, type Facts } from "../scenario/outcome/expectations.ts";
 import { lastOperationNs, notAskedAtEnd, type Ending } from "./calm.ts";
 import { convergenceOf, type ConvergenceCheck } from "./convergence.ts";
-import type { Laboratory } from "./experiments.ts";
 import { FaultLog, HistoryLog } from "./logs.ts";
 import { alertEvidence } from "./alert-evidence.ts";
 import { alertMoment, Monitor, type Rerun } from "./monitor.ts";
@@ -322,7 +321,7 @@ export class Run {
       ...(lost.length > 0 && { lostChanges: lost }),
       ...(this.#sometimes !== undefined && { sometimes: this.#sometimes.results(scenario.sometimes ?? [], values) }),
       violations: this.#violations(),
-      ...(this.#services && { ...this.#services.notes(), services: this.#services.result(this.#verdicts(expectations), this.#laboratory) }),
+      ...(this.#services && { ...this.#services.notes(), services: this.#services.result(this.#verdicts(expectations), { original: this, start: (other) => new Run(other, { history: false, isSearching: true }) }) }),
       faults,
       outages: this.#metrics.outages(),
       ...(scenario.random !== undefined && { schedule: scenario.random.schedule }),
@@ -331,16 +330,6 @@ export class Run {
       cost: this.#metrics.cost(),
       files: {},
     };
-  }
-
-  get #laboratory(): Laboratory {
-    const run: Laboratory["run"] = (scenario) => {
-      const other = new Run(scenario, { history: false, isSearching: true });
-      const isTooLong = other.advance(Math.max(MOST_RERUN_STEPS, 4 * this.events));
-      const { result } = other.finish();
-      return isTooLong ? undefined : { result, positions: other.world.schedules.positions };
-    };
-    return { positions: this.world.schedules.positions, run };
   }
 
   #verdicts(expectations: readonly ExpectationResult[]): Verdicts {

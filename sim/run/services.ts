@@ -12,7 +12,6 @@ import type { Scenario } from "../scenario/scenario.ts";
 import type { ServiceConfig } from "../scenario/services/config.ts";
 import { plainText } from "../scenario/services/describe.ts";
 import type {
-  LogLine,
   ProcessExitResult,
   ProgramErrorResult,
   ServicesResult,
@@ -32,6 +31,7 @@ import type { TestAftermath } from "./oversights.ts";
 import { defectsIn, programErrorsOf, withFirstDefect } from "./program-errors.ts";
 import type { RecoveryOvertime } from "./recovery/overtime.ts";
 import { judgeRecovery } from "./recovery/verdict.ts";
+import { byRelevance, LogLines } from "./log-lines.ts";
 import { notesOf, warningsOf, type NoteOf } from "./services-warnings.ts";
 import { statementsOf } from "./statements.ts";
 import { commonErrors, TestCalls, type Call } from "./test-calls.ts";
@@ -41,7 +41,6 @@ import { judgeMissingResults, untestedIn } from "./untested.ts";
 
 type Failed = NoteOf<"failed">;
 
-const LOG_LINES = 10;
 /** For the error that makes a run unknown. Only a whole page in a message is longer. */
 const FULL_LENGTH = 4_000;
 const SLOW_RECOVERY =
@@ -71,10 +70,7 @@ export class ServicesJudge implements TraceSink {
   readonly #scenario: Scenario;
   readonly #names: readonly string[];
   readonly #allNotes: () => readonly TimedNote[];
-  /** Older lines are dropped, except those that precede a failure. */
-  #lines: LogLine[] = [];
-  readonly #linesBefore = new Map<TimedNote, readonly LogLine[]>();
-  #seenNotes = 0;
+  readonly #logs: LogLines;
   #nowNs = 0;
   #isComplete = true;
   /** No call of `client` succeeded, so an ordinary error in `check` shows nothing new. */
@@ -90,6 +86,7 @@ export class ServicesJudge implements TraceSink {
     this.#scenario = scenario;
     this.#names = [...scenario.world.nodes, ...outsiders(scenario.world)];
     this.#allNotes = notes;
+    this.#logs = new LogLines(explains);
     const names = { nodes: scenario.world.nodes, clients: outsiders(scenario.world) };
     if (explains) this.data = new DataRecorder(names);
     if (mayHaveAccount(scenario)) this.#cluster = new ClusterRecorder(names, scenario.world.workload.clients);
@@ -99,7 +96,7 @@ export class ServicesJudge implements TraceSink {
   }
 
   event(event: TraceEvent): void {
-    if (event.time > this.#nowNs) this.#keepLines();
+    if (event.time > this.#nowNs) this.#logs.keepBefore(this.#allNotes());
     this.#nowNs = event.time;
     this.#lifetimes.event(event);
     this.traffic.event(event);
@@ -127,16 +124,7 @@ export class ServicesJudge implements TraceSink {
   annotation(annotation: Annotation): void {
     if (annotation.type !== "log" || annotation.level === SOMETIMES) return;
     const node = this.#names[annotation.node] as string;
-    this.#lines.push({ node, atNs: this.#nowNs, text: plainText(annotation.text.slice(0, MAX_LINE_LENGTH)) });
-    if (this.#lines.length > 2 * LOG_LINES) this.#lines = this.#lines.slice(-LOG_LINES);
-  }
-
-  #keepLines(): void {
-    const notes = this.#allNotes();
-    for (; this.#seenNotes < notes.length; this.#seenNotes += 1) {
-      const note = notes[this.#seenNotes] as TimedNote;
-      if (note.type === "failed") this.#linesBefore.set(note, this.#lines.slice(-LOG_LINES));
-    }
+    this.#logs.add({ node, atNs: this.#nowNs, text: plainText(annotation.text.slice(0, MAX_LINE_LENGTH)) });
   }
 
   #notes<Type extends TimedNote["type"]>(type: Type): NoteOf<Type>[] {
@@ -461,24 +449,27 @@ export class ServicesJudge implements TraceSink {
   }
 
   result(verdicts: Verdicts, laboratory: Laboratory): ServicesResult {
-    this.#keepLines();
+    this.#logs.keepBefore(this.#allNotes());
     const account = this.#cluster && clusterAccount(this.#cluster, this.#scenario, this.#allNotes(), verdicts);
     const [data, failedRestarts] = [account === undefined ? this.data : undefined, this.#failedRestarts];
     const last = this.#checks.at(-1);
     const failed = (["setup", "client", "check", "always"] as const).flatMap((stage) => this.#failure(stage) ?? []);
     const failureOf = (note: Failed): TestFailure => {
       const { stage: name, node, atNs, message, stack } = note;
-      const rerun = rerunOf(this.#scenario, { name, message }, laboratory);
-      const story = data && storyOf(data.finish(), { name, node, atNs, message: plainText(message) }, rerun);
-      return { name, node, atNs, message, stack, logs: this.#linesBefore.get(note) ?? [], ...(story && { story }) };
+      const rerun = rerunOf({ name, message }, laboratory);
+      const story =
+        data && storyOf(data.finish(), { name, node, atNs, message: plainText(note.quoted ?? message) }, rerun);
+      const explained = story && { story, relatedLogs: this.#logs.during(story, atNs) };
+      return { name, node, atNs, message, stack, logs: this.#logs.before(note), ...explained };
     };
+    const failures = failed.map(failureOf);
     return {
       folder: this.#scenario.deployment?.folder ?? ".",
       unsettled: [...new Set(this.#notes("unsettled").map(({ place }) => place))],
       exits: this.#exits,
       ...(failedRestarts.length > 0 && { failedRestarts }),
-      ...(this.#errors.length > 0 && { programErrors: this.#errors }),
-      failures: failed.map(failureOf),
+      ...(this.#errors.length > 0 && { programErrors: byRelevance(this.#errors, failures[0]?.story) }),
+      failures,
       ...(account && { account }),
       errors: commonErrors(this.#calls.all).map((error) => ({ message: summaryOf(error), count: error.count })),
       delayNs: this.#delayNs,

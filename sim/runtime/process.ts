@@ -158,6 +158,8 @@ export interface StepRecord {
 /** An error in the user's code. `stack` has one source-mapped frame per line. */
 export interface UserError {
   readonly message: string;
+  /** The test's own words, where `message` has ours too, such as a command's exit code. */
+  readonly quoted?: string;
   readonly stack: string;
 }
 

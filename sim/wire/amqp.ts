@@ -141,7 +141,7 @@ export class AmqpDecoder implements Decoder {
       const [queue = ""] = settle(channel.deliveries, tag, name !== "basic.reject" && (flags & 1) !== 0);
       const requeues = name !== "basic.ack" && (flags & (name === "basic.nack" ? 2 : 1)) !== 0;
       const text = `${name} ${queue} #${tag}${requeues ? " requeue" : ""}`;
-      return message("amqp", text, `${name} ${masked(queue)}`, { isOneWay: true });
+      return message("amqp", text, `${name} ${masked(queue)}`, { isOneWay: true, receipt: `${method.channel} ${tag}` });
     }
     if (name === "confirm.select") channel.publishes ??= 0;
     const queue = NAMING.test(name) && args.take(2) !== "" ? shortText(args) : "";
@@ -200,7 +200,7 @@ function publishOf({ name, args, body }: Method, channel: Channel): Operation {
   return operation;
 }
 
-function pushOf({ name, args, body }: Method, { consumers, deliveries }: Channel): Operation {
+function pushOf({ name, args, body, channel }: Method, { consumers, deliveries }: Channel): Operation {
   const text = printable(body);
   if (name === "basic.return")
     return message("amqp", `${name} ${args.unsigned(2)} ${shortText(args)}: ${text}`, name, {
@@ -217,6 +217,7 @@ function pushOf({ name, args, body }: Method, { consumers, deliveries }: Channel
       accesses: queueAccess(queue, "take"),
       values: [text],
       isPushed: true,
+      receipt: `${channel} ${tag}`,
     },
   );
 }

@@ -51,6 +51,9 @@ const masked = (subject: string): string =>
 const accessOf = (name: string, verb: Access["verb"]): Access[] =>
   /^[$_](?!KV\.)/.test(name) ? [] : [{ store: "queue", name, verb, where: {} }];
 
+/** JetStream gives each delivery a subject for its acknowledgement. */
+const receiptOf = (subject = ""): string | undefined => (subject.startsWith("$JS.ACK.") ? subject : undefined);
+
 export class NatsDecoder implements Decoder {
   readonly #requests = new LineReader();
   readonly #replies = new LineReader();
@@ -63,8 +66,15 @@ export class NatsDecoder implements Decoder {
       if (verb.endsWith("MSG")) return message("nats", `${verb} ${payload}`, "RMSG", { isOneWay: true, isSetup: true });
       if (!verb.endsWith("PUB")) return [];
       // The messages that a pull asks for come under their own subjects.
-      const isOneWay = replyTo === undefined || subject.includes(".CONSUMER.MSG.NEXT.");
-      const facts = { accesses: accessOf(subject, "insert"), values: [subject, payload], isOneWay };
+      const isPoll = subject.includes(".CONSUMER.MSG.NEXT.");
+      const isOneWay = replyTo === undefined || isPoll;
+      const facts = {
+        accesses: accessOf(subject, "insert"),
+        values: [subject, payload],
+        isOneWay,
+        isPoll,
+        receipt: receiptOf(subject),
+      };
       const operation = message("nats", `PUB ${subject} ${payload}`, `PUB ${masked(subject)}`, facts);
       if (!isOneWay) this.#pending.set(replyTo, operation);
       return operation;
@@ -80,7 +90,12 @@ export class NatsDecoder implements Decoder {
       const request = this.#pending.get(subject);
       this.#pending.delete(subject);
       if (request === undefined) {
-        const facts = { accesses: accessOf(subject, "take"), values: [subject, payload], isPushed: true };
+        const facts = {
+          accesses: accessOf(subject, "take"),
+          values: [subject, payload],
+          isPushed: true,
+          receipt: receiptOf(args[2]),
+        };
         return status === undefined
           ? message("nats", `MSG ${subject} ${payload}`, `MSG ${masked(subject)}`, facts)
           : [];

@@ -51,6 +51,10 @@ export interface Operation {
   isOneWay?: boolean;
   /** The server sent it unasked, as a broker delivers a message. */
   readonly isPushed?: boolean;
+  /** It asks for messages, and is repeated whatever their consumer does. */
+  readonly isPoll?: boolean;
+  /** The same for a delivered message and for its acknowledgement. */
+  readonly receipt?: string | undefined;
   accesses: readonly Access[];
   /** The data in it, without its syntax. */
   values: readonly string[];
@@ -84,7 +88,9 @@ export const readsOf = ({ accesses }: Operation): Access[] => accesses.filter((o
 
 const MAX_TEXT = 400;
 
-type Facts = Partial<Pick<Operation, "accesses" | "values" | "isSetup" | "isOneWay" | "isPushed">>;
+type Facts = Partial<
+  Pick<Operation, "accesses" | "values" | "isSetup" | "isOneWay" | "isPushed" | "isPoll" | "receipt">
+>;
 
 export function message(
   protocol: Operation["protocol"],

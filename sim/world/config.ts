@@ -39,7 +39,7 @@ export interface WorldConfig {
   /** Samples that are fixed instead of random. */
   readonly timing?: readonly Pin[] | undefined;
   /** For an experiment: the messages to an endpoint that are sent from `event` on arrive no earlier than `untilNs`. */
-  readonly hold?: { readonly from?: number | undefined; readonly to: number; readonly connection?: number | undefined; readonly event: number; readonly untilNs: number } | undefined;
+  readonly withheld?: { readonly from?: number | undefined; readonly to: number; readonly connection?: number | undefined; readonly event: number; readonly untilNs: number } | undefined;
   /** The order of all inputs. It replaces the workload, the faults and every delay. */
   readonly schedule?: readonly ScheduleStep[] | undefined;
 }

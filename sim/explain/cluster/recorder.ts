@@ -39,6 +39,7 @@ export interface RecordedCall {
 
 const MAX_SENT = 1_000;
 const DATABASES = new Set(["postgresql", "mysql", "redis"]);
+const OTHERS = new Set(["grpc", "amqp", "mongodb", "nats", "kafka"]);
 
 export class ClusterRecorder implements TraceSink {
   readonly takesAnnotations = false;
@@ -48,7 +49,7 @@ export class ClusterRecorder implements TraceSink {
   readonly resignations: Election[] = [];
   readonly calls = new Map<number, RecordedCall>();
   /** The protocols in which calls of `client` sent data. */
-  readonly protocols = new Set<"database" | "http" | "unknown">();
+  readonly protocols = new Set<"database" | "http" | "decoded" | "unknown">();
   /** The operation of each event that ran the start of a call. */
   readonly #inputs = new Map<number, number>();
   readonly #names: Names;
@@ -99,6 +100,7 @@ export class ClusterRecorder implements TraceSink {
     if (!hasData || call.f !== "call" || call.sent.length >= MAX_SENT) return;
     call.sent += `${(data.text ?? atob(data.base64 ?? "")).slice(0, MAX_SENT)}\n`;
     const protocol = this.#traffic.sent?.conversation.protocol ?? "plain";
-    this.protocols.add(protocol === "http" ? "http" : DATABASES.has(protocol) ? "database" : "unknown");
+    const other = OTHERS.has(protocol) ? "decoded" : "unknown";
+    this.protocols.add(protocol === "http" ? "http" : DATABASES.has(protocol) ? "database" : other);
   }
 }

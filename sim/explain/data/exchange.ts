@@ -8,6 +8,8 @@ export type { Access, Moment, Operation, Reply } from "../../wire/operation.ts";
 export interface Origin {
   /** `PORT#N` for the Nth request from a port, `c1#N` for a client's Nth call, and anything else for other work. */
   readonly task: string;
+  /** Of a real program, whose `task` is empty: its process and thread. */
+  readonly thread?: string | undefined;
   /** `file:line`, the innermost first. */
   readonly frames: readonly string[];
   /** The code ran in a socket's callback, so this is only the origin of the socket's last write. */
@@ -30,7 +32,7 @@ export interface Exchange extends Operation {
   replyOrigin?: Origin | undefined;
   /** The work that sent it. */
   work: Work;
-  /** For an HTTP request: the work that served it. */
+  /** For an HTTP or gRPC request: the work that served it. */
   handler?: Work;
 }
 
@@ -42,7 +44,7 @@ export interface Wait {
   readonly refusedBy?: number;
 }
 
-/** A call of the test, a request that a service handles, or one round of a background loop. */
+/** A call of the test, a request that a service handles, a broker's message, or one round of a background loop. */
 export interface Work {
   readonly kind: "setup" | "call" | "check" | "request" | "job";
   readonly node: number;
@@ -54,6 +56,8 @@ export interface Work {
   readonly operation?: number;
   /** For a request. */
   readonly request?: Exchange;
+  /** For a job that a broker's message started. */
+  readonly delivery?: Pick<Operation, "text" | "values" | "receipt">;
   readonly exchanges: Exchange[];
   /** The timers and failed connections that it awaited. Only a traced run has them. */
   readonly waits: Wait[];

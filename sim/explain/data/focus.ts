@@ -1,6 +1,7 @@
 /** What a failed assertion read, and the work that wrote it. */
 import { isWrite, itemOf, type Access, type Exchange, type Work } from "./exchange.ts";
 import { serviceOf, type Recording } from "./recorder.ts";
+import { tokensIn } from "./tokens.ts";
 
 /** As `ServicesResult.failures` has it. */
 export interface FailedAssertion {
@@ -26,8 +27,6 @@ export function replyValues({ reply }: Exchange): string[] {
   return reply?.type === "value" ? [reply.value ?? ""] : reply?.type === "status" ? [reply.body] : [];
 }
 
-export const tokensIn = (texts: readonly string[]): string[] =>
-  texts.join(" ").match(/[\p{L}\d]+(?:[-_.@][\p{L}\d]+)*/gu) ?? [];
 export const tokensOf = (exchange: Exchange): string[] => tokensIn([...exchange.values, ...replyValues(exchange)]);
 
 function failedWork({ works, names }: Recording, { name, node, atNs }: FailedAssertion): Work | undefined {
@@ -128,7 +127,7 @@ export class Focus {
   /** A service that answers from a database is only the way to the data. */
   #innermost({ accesses, handler }: Exchange): readonly Access[] {
     const isRelayed =
-      handler?.exchanges.some((one) => /^(sql|redis)$/.test(one.protocol) && one.accesses.length > 0) === true;
+      handler?.exchanges.some((one) => /^(sql|redis|mongodb)$/.test(one.protocol) && one.accesses.length > 0) === true;
     return isRelayed ? [] : accesses;
   }
 
@@ -179,6 +178,11 @@ export class Focus {
 
   isMentioned(exchange: Exchange): boolean {
     return this.mentions(tokensOf(exchange));
+  }
+
+  /** Whether it sends an identifier that the message has. */
+  names({ values }: Exchange): boolean {
+    return tokensIn(values).some((token) => (this.#clues.get(token) ?? 0) >= IDENTIFIER);
   }
 
   mentions(values: readonly string[]): boolean {

@@ -109,9 +109,9 @@ const SENTENCES: { readonly [name in PatternName]: (roles: Roles) => string } = 
   "memory-only": ({ response }) =>
     `Acknowledged from memory: ${who(response)} responded with success ${at(response)} before it had written to any file or server, and its process then died.`,
   "unsynced-response": ({ response }) =>
-    `Acknowledged without an fsync: ${who(response)} responded with success, but its machine synced nothing between that request and its crash.`,
+    `Acknowledged without an fsync: ${who(response)} responded with success, but a crash then undid changes to files that were not synced.`,
   "unsynced-rename": ({ response }) =>
-    `Rename lost in a crash: ${who(response)} responded with success, but a file was replaced after its last fsync, and the crash brought the old one back.`,
+    `Rename lost in a crash: ${who(response)} responded with success, but the crash undid the replacement of a file, because its folder was not synced.`,
   "lost-write": ({ write }) =>
     `Acknowledged write lost: ${write.server} confirmed ${who(write)}'s write ${at(write)}, then crashed, and the assertion did not find it.`,
   "failover-loss": ({ read, otherWrite }) =>
@@ -161,7 +161,7 @@ const FIXES: { readonly [name in PatternName]: { readonly [protocol: string]: st
     any: "call fsync on the file, and on its folder after a rename, before you acknowledge the write",
   },
   "memory-only": { any: "store the change durably before you respond, and load it again on startup" },
-  "unsynced-response": { any: "write the change to a file, and call fsync on it, before you respond" },
+  "unsynced-response": { any: "call fsync on the file, and on its folder if the file is new, before you respond" },
   "unsynced-rename": { any: "after the rename, open the file's folder and call fsync on it, before you respond" },
   "lost-write": { any: "make the server sync or replicate each write before it replies" },
   "failover-loss": { any: "replicate each write synchronously, and promote only a replica that has all of them" },

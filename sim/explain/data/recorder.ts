@@ -8,7 +8,7 @@ import { FilePaths, journalEntryOf } from "../services/files.ts";
 import { describePayload, isSegment } from "../../wire/segments.ts";
 import type { Conversation } from "../../wire/conversations.ts";
 import { Traffic } from "../services/traffic.ts";
-import type { Exchange, Moment, Operation, Origin, Work } from "./exchange.ts";
+import { writesOf, type Exchange, type Moment, type Operation, type Origin, type Work } from "./exchange.ts";
 import { PostgresDecoder } from "../../wire/postgres/decoder.ts";
 import { roundsOf } from "./rounds.ts";
 import { momentOf, Works } from "./works.ts";
@@ -27,14 +27,21 @@ export interface Fault {
   lostFiles?: LostFile[];
 }
 
+export interface LoggedError extends Moment {
+  readonly node: number;
+  readonly message: string;
+  /** As `file:line`. */
+  readonly place: string | undefined;
+}
+
 export interface Recording {
   readonly names: Names;
   readonly works: readonly Work[];
   readonly faults: readonly Fault[];
   /** Each time that an instance of a cluster became its leader. */
   readonly elections: readonly (Moment & { readonly node: number })[];
-  /** Each completed sync of a disk. */
-  readonly syncs: readonly { readonly node: number; readonly event: number }[];
+  /** What went wrong inside programs, such as a logged traceback. */
+  readonly errors: readonly LoggedError[];
   /** `A B` for each two servers of which the first sent something to the second. */
   readonly links: ReadonlySet<string>;
 }
@@ -54,7 +61,9 @@ export class DataRecorder implements TraceSink {
   readonly #works: Works;
   readonly #faults: Fault[] = [];
   readonly #elections: (Moment & { node: number })[] = [];
-  readonly #syncs: { node: number; event: number }[] = [];
+  readonly #errors: LoggedError[] = [];
+  /** The nodes that run real programs. */
+  readonly #programs = new Set<number>();
   readonly #traffic: Traffic;
   /** How many HTTP requests of each have reached the server. */
   readonly #served = new WeakMap<object, number>();
@@ -137,7 +146,8 @@ export class DataRecorder implements TraceSink {
     this.#traffic.event(event);
     if (kind === "send") this.#onSend(event);
     else if (kind === "deliver") this.#onDeliver(event);
-    else if (kind === "synced") this.#syncs.push({ node: event.node, event: event.id });
+    else if (kind === "timer" && name === "execve" && event.node < this.#names.nodes.length)
+      this.#programs.add(event.node);
     else if (kind === "write") this.#onFile(event);
     else if (kind === "emit") this.#onEmit(event);
     else if (kind === "crash") this.#onCrash(event);
@@ -155,7 +165,7 @@ export class DataRecorder implements TraceSink {
       works: this.#works.all.flatMap(roundsOf),
       faults: this.#faults,
       elections: this.#elections,
-      syncs: this.#syncs,
+      errors: this.#errors,
       links: this.#links,
     });
   }
@@ -183,6 +193,9 @@ export class DataRecorder implements TraceSink {
   #onEmit(event: TraceEvent): void {
     const { name, node, data } = event;
     if (name === ELECTED) this.#elections.push({ ...momentOf(event), node });
+    const { message, place } = Object(data);
+    if (name === "process.error" && typeof message === "string")
+      this.#errors.push({ ...momentOf(event), node, message, place });
     if (name === "test.check" || name === "test.setup")
       for (const work of this.#works.openOn(node))
         if (`test.${work.kind}` === name) this.#works.end(work, momentOf(event));
@@ -208,11 +221,16 @@ export class DataRecorder implements TraceSink {
 
   #onCrash(event: TraceEvent): void {
     const [node, from] = [endpointName(event.node, this.#names), momentOf(event)];
-    const hasWork = this.#works.openOn(event.node).size > 0;
+    const hasWork = this.#works.hasWorkOn(event.node);
     this.#works.onCrash(event);
     const fault = this.#faults.findLast((one) => one.fault === event.fault && event.fault >= 0);
-    if (fault !== undefined) fault.losesData = event.name !== "nothing";
-    else if (hasWork) this.#faults.push({ fault: -1, name: "exit", nodes: [node], from, until: from });
+    if (fault === undefined && hasWork)
+      this.#faults.push({ fault: -1, name: "exit", nodes: [node], from, until: from });
+    if (fault === undefined) return;
+    fault.losesData = event.name !== "nothing";
+    // Each file that a real program loses has an event, unless the whole disk is gone.
+    const isProgram = this.#programs.has(event.node) || this.#traffic.servers.has(event.node);
+    if (isProgram && event.name !== "disk") fault.lostFiles ??= [];
   }
 
   #onDamage(event: TraceEvent): void {
@@ -236,7 +254,14 @@ export class DataRecorder implements TraceSink {
     const origin = this.#origins.get(segment);
     for (const one of exchangesIn(transmission.answered)) this.#onReply(one, origin);
     for (const one of transmission.started.filter(isShown))
-      if (isRequest) this.#add(one, event, this.#works.ownerOf(event, origin, conversation), origin, peer);
+      if (isRequest)
+        this.#add(
+          one,
+          event,
+          this.#works.ownerOf({ event, operation: one, origin, connection: conversation }),
+          origin,
+          peer,
+        );
       else one.applied = momentOf(event);
     for (const one of transmission.started) Object.assign(one, { connection: segment.id });
   }
@@ -257,33 +282,44 @@ export class DataRecorder implements TraceSink {
     const seen = this.#inFlight.get(event.message);
     if (seen === undefined) return;
     const replies: Exchange[] = [];
-    let pushedTo: Work | undefined;
+    const jobs: Work[] = [];
     for (const transmission of this.#traffic.readable) {
       const { conversation, isRequest, started, answered } = transmission;
       replies.push(...exchangesIn(answered));
       for (const one of started.filter(isShown))
         if (isRequest) this.#onArrival(one as Exchange, conversation, event);
-        else pushedTo = this.#onPush(one, conversation, event);
+        else jobs.push(this.#onPush(one, conversation, event));
     }
-    for (const exchange of replies) exchange.received = momentOf(event);
+    for (const exchange of replies) {
+      exchange.received = momentOf(event);
+      const { isPoll, reply, text, client } = exchange;
+      if (isPoll !== true || reply?.type !== "value" || !reply.value || client >= this.#names.nodes.length) continue;
+      jobs.push(this.#works.deliver({ text: `${text.split(" ")[0]} ${reply.value}`, values: [reply.value] }, event));
+      this.#works.move(exchange, jobs.at(-1) as Work);
+    }
     if (seen.isRequest) return;
-    this.#works.continues(event.id, pushedTo ?? replies.at(-1)?.work ?? seen.work);
+    this.#works.continues(event.id, jobs[0] ?? replies.at(-1)?.work ?? seen.work);
     if (this.#input !== undefined) this.#input.replies = replies;
   }
 
   #onArrival(exchange: Exchange, conversation: Conversation<number>, event: TraceEvent): void {
     exchange.arrived = momentOf(event);
-    if (exchange.protocol !== "http") return;
+    // A broker confirms no such message.
+    if (exchange.isOneWay === true && writesOf(exchange).some(({ store }) => store === "queue"))
+      exchange.applied = exchange.arrived;
+    if (exchange.protocol !== "http" && exchange.protocol !== "grpc") return;
+    // The later messages of a stream.
+    if (exchange.isOneWay === true) return;
     const count = (this.#served.get(conversation) ?? 0) + 1;
     this.#served.set(conversation, count);
     const task = `${conversation.clientPort}#${count}`;
     exchange.handler = this.#works.begin(task, event, { kind: "request", request: exchange });
   }
 
-  /** A delivered message is a step of its consumer's background work. */
   #onPush(operation: Operation, { server }: Conversation<number>, event: TraceEvent): Work {
     const at = momentOf(event);
-    const exchange = this.#add(operation, event, this.#works.named("", event), undefined, server);
+    const work = operation.accesses.length > 0 ? this.#works.deliver(operation, event) : this.#works.named("", event);
+    const exchange = this.#add(operation, event, work, undefined, server);
     return Object.assign(exchange, { arrived: at, replied: at, received: at }).work;
   }
 
@@ -305,7 +341,7 @@ export class DataRecorder implements TraceSink {
       ...(verb !== undefined && { applied: at }),
     };
     const origin = this.#origins.get(event.data as object);
-    Object.assign(this.#add(operation, event, this.#works.ownerOf(event, origin), origin), {
+    Object.assign(this.#add(operation, event, this.#works.ownerOf({ event, operation, origin }), origin), {
       arrived: at,
       received: at,
     });

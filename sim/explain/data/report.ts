@@ -10,6 +10,7 @@ const WIDTH = 116;
 const MIN_ACTION = 72;
 /** Without a name for the bug, the reader needs more of the steps. */
 const LINES = { named: 10, unnamed: 18 };
+const MAX_ESSENTIAL = 14;
 
 function wrapped(text: string): string[] {
   const line = leadingWords(text, WIDTH);
@@ -31,7 +32,7 @@ export function hasReplicas({ steps }: DataStory): boolean {
 /** `A ·` or `· B`. */
 export function gutterOf(step: DataStep, { lanes }: DataStory): string {
   const width = 2 * lanes.length - 1;
-  if (step.type === "fault" || step.type === "leader") return "!".padEnd(width);
+  if (step.type === "fault" || step.type === "leader" || step.type === "error") return "!".padEnd(width);
   return lanes.map((_, at) => (at === step.lane ? laneLetter(at) : "·")).join(" ");
 }
 
@@ -62,6 +63,8 @@ export function storyLines(story: DataStory): string[] {
   const tail = [experimentOf(story) ?? [], fix === undefined ? [] : `Usual fix: ${fix}`].flat();
   const room = (story.pattern === undefined ? LINES.unnamed : LINES.named) - head.length - tail.length;
   const essential = story.steps.filter(({ weight }) => weight >= ESSENTIAL).length;
-  const steps = heaviest(story.steps, Math.max(room, essential)).filter(({ weight }) => weight > ROUTINE);
+  const steps = heaviest(story.steps, Math.max(room, Math.min(essential, MAX_ESSENTIAL))).filter(
+    ({ weight }) => weight > ROUTINE,
+  );
   return [...head, ...rowsOf(story, steps), ...tail].map((line) => line.replace(/\p{Cc}/gu, " "));
 }

@@ -12,7 +12,7 @@ function headOf(exchanges: readonly Exchange[]): string | undefined {
 }
 
 export function roundsOf(work: Work): Work[] {
-  const head = work.kind === "job" ? headOf(work.exchanges) : undefined;
+  const head = work.kind === "job" && work.delivery === undefined ? headOf(work.exchanges) : undefined;
   if (head === undefined) return [work];
   const rounds: Work[] = [];
   for (const exchange of work.exchanges) {

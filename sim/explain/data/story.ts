@@ -11,17 +11,19 @@ import {
   type Work,
 } from "./exchange.ts";
 import { testMatches, type Experiment, type Finding, type Rerun } from "./experiments.ts";
-import { Focus, treeOf, type FailedAssertion } from "./focus.ts";
+import { Focus, replyValues, treeOf, type FailedAssertion } from "./focus.ts";
 import { matchesIn } from "./patterns/index.ts";
 import type { PatternName, Role } from "./patterns/match.ts";
-import type { Fault, Recording } from "./recorder.ts";
-import { hasGoneWrong, hasMissed, suspectsOf, type Suspects } from "./suspects.ts";
+import type { Fault, LoggedError, Recording } from "./recorder.ts";
+import { hasGoneWrong, hasMissed, isDuring, LOG_DELAY_NS, spanOf, suspectsOf, type Suspects } from "./suspects.ts";
 
 export interface Lane {
   readonly kind: Work["kind"];
   readonly node: string;
-  /** For a request: its method and path. */
+  /** For a request: its method and path. For a job: the message that started it. */
   readonly request?: string;
+  /** From its start to its last step. Earlier versions lack it. */
+  readonly spanNs?: readonly [number, number];
 }
 
 interface StepBase extends Moment {
@@ -70,6 +72,8 @@ export type DataStep =
   | (StepBase & { readonly type: "suspended" })
   /** A step that the lane never took. The text is from other work that did. */
   | (StepBase & { readonly type: "missing"; readonly text: string; readonly server: string })
+  /** A program logs a traceback. */
+  | (StepBase & { readonly type: "error"; readonly node: string; readonly message: string })
   /** An instance of a cluster becomes its leader. */
   | (StepBase & { readonly type: "leader"; readonly node: string })
   | (StepBase & { readonly type: "fault"; readonly untilNs?: number } & Pick<
@@ -87,13 +91,15 @@ export interface DataStory {
   readonly steps: readonly DataStep[];
 }
 
-const MAX_STEPS = 24;
+const MAX_STEPS = 30;
 const MAX_TEXT = 300;
+const MAX_ERRORS = 2;
 /** The weight of a step that only `explain` shows. */
 export const ROUTINE = 10;
 /** Every report shows the steps of this weight. */
 export const ESSENTIAL = 80;
-const WEIGHT = { role: 100, death: ESSENTIAL, key: 70, related: 55, fault: 50, context: 35, routine: ROUTINE } as const;
+/** The steps of a pattern; faults and errors; the assertion's data and what went wrong; other steps; polls. */
+const WEIGHT = { role: 100, fault: ESSENTIAL, related: 55, context: 35, routine: ROUTINE } as const;
 
 /** A framework's error page says nothing in its first line. */
 function shortReply(reply: Reply, focus: Focus): Reply {
@@ -194,24 +200,19 @@ class Teller {
   }
 
   #weightOf(exchange: Exchange): number {
-    const { accesses, protocol, work } = exchange;
-    const isMentioned = this.#focus.isMentioned(exchange);
+    const { accesses, protocol, work, reply, receipt, isPoll } = exchange;
+    const focus = this.#focus;
     if (this.#roles.has(exchange)) return WEIGHT.role;
-    if (exchange === this.#suspects.landmark) return WEIGHT.death + 1;
-    if (this.#isTelling(exchange)) return WEIGHT.key + 3;
-    const ended = [...this.#roles.keys()].some(({ commit }) => commit === exchange);
-    if (accesses.length === 0)
-      return ended && hasGoneWrong(exchange)
-        ? WEIGHT.key
-        : protocol === "sql" && work.exchanges.length > 1
-          ? WEIGHT.context - 5
-          : 0;
-    const isPoll = exchange.reply?.type === "value" && /^(\[\])?$/.test(exchange.reply.value ?? "");
-    if (isPoll && accesses.some(({ verb }) => verb === "take" || verb === "change") && !isMentioned)
-      return WEIGHT.routine;
-    const isNotable = hasGoneWrong(exchange) || this.#focus.writes(exchange);
-    if (isNotable) return (this.pattern === undefined ? WEIGHT.key : WEIGHT.related) + (isMentioned ? 2 : 0);
-    return this.#focus.touches(exchange) || isMentioned ? WEIGHT.related + (isMentioned ? 1 : -1) : WEIGHT.context + 5;
+    if (exchange === this.#suspects.landmark || this.#isTelling(exchange)) return WEIGHT.fault;
+    if (focus.writes(exchange) && (focus.names(exchange) || hasGoneWrong(exchange))) return WEIGHT.fault;
+    // When a message is acknowledged decides whether it is lost or repeated.
+    if (receipt !== undefined || exchange.shape.startsWith("OffsetCommit")) return WEIGHT.fault;
+    if (accesses.length === 0 && (protocol !== "sql" || work.exchanges.length === 1)) return 0;
+    if (hasGoneWrong(exchange) && isPoll !== true) return WEIGHT.related;
+    const isEmpty = reply?.type !== "rows" && replyValues(exchange).every((one) => /^(\[\])?$/.test(one));
+    const isTake = reply?.type === "value" && accesses.some(({ verb }) => verb === "take" || verb === "change");
+    if (isEmpty && (isTake || isPoll === true) && !focus.isMentioned(exchange)) return WEIGHT.routine;
+    return focus.touches(exchange) || focus.isMentioned(exchange) ? WEIGHT.related : WEIGHT.context;
   }
 
   #exchangeStep(exchange: Exchange, lane: number | undefined, weight: number): ExchangeStep {
@@ -259,9 +260,9 @@ class Teller {
     );
     for (const { until, frames, refusedBy } of sleeps)
       if (refusedBy !== undefined)
-        steps.push({ type: "refused", ...until, lane, frames, weight: WEIGHT.death, server: this.name(refusedBy) });
+        steps.push({ type: "refused", ...until, lane, frames, weight: WEIGHT.fault, server: this.name(refusedBy) });
     for (const { from, until, frames } of sleeps.filter(({ refusedBy }) => refusedBy === undefined)) {
-      const weight = hasData || work.kind === "job" ? WEIGHT.context : WEIGHT.key;
+      const weight = hasData || work.kind === "job" ? WEIGHT.context : WEIGHT.related;
       steps.push({
         type: "wait",
         event: until.event,
@@ -275,19 +276,14 @@ class Teller {
     const { suspended } = work;
     const isAtExchange = exchanges.at(-1)?.origin?.frames[0] === suspended?.frames[0];
     if (suspended !== undefined && work.end === undefined && !isAtExchange)
-      steps.push({ type: "suspended", ...suspended.at, lane, frames: suspended.frames, weight: WEIGHT.key });
+      steps.push({ type: "suspended", ...suspended.at, lane, frames: suspended.frames, weight: WEIGHT.related });
     if (request?.replied === undefined || request.reply === undefined) return steps;
-    const isTelling =
-      this.pattern === undefined || /-(write|only|response|rename)$/.test(this.pattern) || hasGoneWrong(request);
     const isBlamed =
       /^(memory-only|unsynced-response|unsynced-rename)$/.test(this.pattern ?? "") && work === this.#suspects.works[0];
     // Its caller's step shows the response.
     if (this.works.includes(request.work) && !isBlamed) return steps;
-    const weight = isBlamed
-      ? WEIGHT.role
-      : isTelling
-        ? WEIGHT.key - (hasData && !this.#focus.isMentioned(request) ? 17 : 0)
-        : WEIGHT.context + 1;
+    const isTelling = !hasData || hasGoneWrong(request) || this.pattern === "partial-write";
+    const weight = isBlamed ? WEIGHT.role : isTelling ? WEIGHT.related : WEIGHT.context;
     const [reply, frames] = [shortReply(request.reply, this.#focus), request.replyOrigin?.frames ?? []];
     return [...steps, { type: "response", ...request.replied, lane, frames, weight, reply, isLost: !request.received }];
   }
@@ -316,12 +312,11 @@ class Teller {
   }
 
   leaderSteps(): DataStep[] {
-    const weight = this.pattern === "failover-loss" ? WEIGHT.death : WEIGHT.fault - 1;
+    const weight = WEIGHT.fault;
     return this.#failovers.map((one) => ({ type: "leader", ...one, node: this.name(one.node), frames: [], weight }));
   }
 
   faultSteps(): DataStep[] {
-    const isRace = /^(lost-update|check-then|write-skew|stale-cache)/.test(this.pattern ?? "");
     const { recording, failure } = this.#focus;
     const earlier = recording.faults.filter(({ from }) => from.timeNs <= failure.atNs);
     // The fault that caused a failover need not have met any request.
@@ -334,7 +329,6 @@ class Teller {
       (one) => this.#suspects.faults.includes(one) || (earlier.includes(one) && isOfFailover(one)),
     );
     return faults.slice(-4).map(({ name, nodes, data, from, until, losesData, lostFiles }, at, { length }) => {
-      const weight = isRace ? WEIGHT.context : losesData === undefined && name !== "exit" ? WEIGHT.fault : WEIGHT.death;
       const optional = {
         ...(until && { untilNs: until.timeNs }),
         ...(losesData !== undefined && { losesData }),
@@ -344,13 +338,35 @@ class Teller {
         type: "fault",
         ...from,
         frames: [],
-        weight: at < length - 2 ? WEIGHT.routine : weight,
+        weight: at >= length - 2 || lostFiles?.length ? WEIGHT.fault : WEIGHT.context,
         name,
         nodes,
         ...(data && { data }),
         ...optional,
       };
     });
+  }
+
+  /** What their programs logged while the lanes ran. It may be another request's, so it has no lane. */
+  errorSteps(): DataStep[] {
+    const { recording, failure } = this.#focus;
+    // An error may also have ended the loop that a job is a round of.
+    const mayEnd = ({ node, timeNs }: LoggedError, work: Work): boolean =>
+      this.pattern === undefined && work.kind === "job" && work.node === node && work.start.timeNs <= timeNs;
+    const during = recording.errors.filter(
+      (error) =>
+        error.timeNs <= failure.atNs + LOG_DELAY_NS &&
+        this.works.some((work) => isDuring(error, work) || mayEnd(error, work)),
+    );
+    const distinct = new Map(during.toReversed().map((error) => [`${error.place} ${error.message}`, error]));
+    return [...distinct.values()].slice(-MAX_ERRORS).map(({ node, message, place, ...at }) => ({
+      type: "error",
+      ...at,
+      node: this.name(node),
+      message: abridge(message, MAX_TEXT),
+      frames: place === undefined ? [] : [place],
+      weight: WEIGHT.fault,
+    }));
   }
 
   /** What the assertion saw, unless a lane shows that. */
@@ -360,17 +376,13 @@ class Teller {
     const answered = reads.filter(
       (one) => one.reply !== undefined && one.accesses.length > 0 && this.#focus.touches(one),
     );
-    const weight =
-      this.pattern === undefined || /^(lost-write|memory-only)$/.test(this.pattern)
-        ? WEIGHT.related
-        : WEIGHT.context - 1;
     const named = answered.filter((one) => this.#focus.isMentioned(one));
     const shown = named.length > 0 ? named : answered;
     const isRelay = ({ handler }: Exchange): boolean => handler?.exchanges.some((one) => shown.includes(one)) === true;
     return shown
       .filter((one) => !isRelay(one))
       .slice(-2)
-      .map((one) => this.#exchangeStep(one, undefined, weight));
+      .map((one) => this.#exchangeStep(one, undefined, WEIGHT.related));
   }
 }
 
@@ -403,16 +415,21 @@ export function storyFrom(focus: Focus, finding: Finding | undefined): DataStory
     ...own,
     ...teller.faultSteps(),
     ...teller.leaderSteps(),
+    ...teller.errorSteps(),
     ...teller.missingSteps(own),
     ...teller.readSteps(),
   ];
   const orderOf = (step: DataStep): number => (step.type === "exchange" ? step.order : Number.MAX_SAFE_INTEGER);
   steps.sort((a, b) => a.timeNs - b.timeNs || a.event - b.event || orderOf(a) - orderOf(b));
-  const lanes = works.map(({ kind, node, request }) => ({
-    kind,
-    node: teller.name(node),
-    ...(request && { request: abridge(request.text, 80) }),
-  }));
+  const lanes = works.map((work): Lane => {
+    const text = (work.request ?? work.delivery)?.text;
+    return {
+      kind: work.kind,
+      node: teller.name(work.node),
+      ...(text && { request: abridge(text, 80) }),
+      spanNs: spanOf(work),
+    };
+  });
   const named = pattern && finding?.experiment && { pattern, experiment: finding.experiment };
   return { ...named, items: focus.items.slice(0, 4), lanes, steps: heaviest(steps, MAX_STEPS) };
 }

@@ -1,9 +1,9 @@
 /** The few requests and jobs that a failure is about, and the faults that affected them. */
 import { endpointName } from "../names.ts";
-import { isWrite, itemOf, overlaps, writesOf, type Exchange, type Work } from "./exchange.ts";
+import { isWrite, itemOf, overlaps, writesOf, type Access, type Exchange, type Work } from "./exchange.ts";
 import { ancestryOf, replyValues, treeOf, type Focus } from "./focus.ts";
 import type { Match } from "./patterns/match.ts";
-import type { Fault } from "./recorder.ts";
+import type { Fault, LoggedError } from "./recorder.ts";
 
 export interface Suspects {
   readonly match: Match | undefined;
@@ -28,6 +28,14 @@ export function spanOf(work: Work): readonly [number, number] {
     spans.set(work, [start.timeNs, moments.reduce((last, one) => Math.max(last, one?.timeNs ?? 0), start.timeNs)]);
   }
   return spans.get(work) as readonly [number, number];
+}
+
+/** A traceback is recorded once its program has stopped printing, which may be after the response. */
+export const LOG_DELAY_NS = 50e6;
+
+export function isDuring({ node, timeNs }: LoggedError, work: Work): boolean {
+  const [fromNs, untilNs] = spanOf(work);
+  return node === work.node && fromNs <= timeNs && timeNs <= untilNs + LOG_DELAY_NS;
 }
 
 function areConcurrent(a: Work, b: Work): boolean {
@@ -88,10 +96,24 @@ function scorerOf(focus: Focus): (work: Work, chosen: readonly Work[]) => number
     work.start.timeNs / (failure.atNs + 1) / 10;
 }
 
+/** Two requests for different items can affect each other through shared data, or through their process's memory. */
+function mayInterfere(a: Work, b: Work): boolean {
+  const stored = ({ exchanges }: Work): Access[] =>
+    exchanges.flatMap(({ accesses }) => accesses.filter(({ store }) => store !== "service"));
+  const isShared = stored(a).some((one) =>
+    stored(b).some((two) => overlaps(one, two) && (isWrite(one) || isWrite(two))),
+  );
+  return isShared || (a.node === b.node && [a, b].every(({ exchanges }) => !exchanges.some((one) => one.handler)));
+}
+
 /** Without a pattern: the request whose response failed the assertion, and the writers that fit it best. */
 function likeliest(focus: Focus): Work[] {
   const [reader, scoreOf] = [readerOf(focus), scorerOf(focus)];
-  const chosen = reader === undefined ? [] : [reader];
+  // Whatever wrote the very item that the message names must be shown, even if it got no reply.
+  const wrote = (work: Work): boolean =>
+    work.kind !== "call" && work.exchanges.some((one) => focus.writes(one) && focus.names(one));
+  const direct = focus.writers.filter(wrote);
+  const chosen = [...new Set([...(reader ? [reader] : []), ...(direct.length < MAX_WORKS ? direct : [])])];
   const fitting = [...new Set([...focus.writers, ...focus.works.filter((work) => focus.relevanceOf(work) >= 4)])];
   const inServices = fitting.filter(({ kind }) => kind !== "call");
   const candidates = inServices.length > 0 ? inServices : fitting;
@@ -112,7 +134,8 @@ function likeliest(focus: Focus): Work[] {
   // A third one must fit nearly as well as the second.
   for (let least = -Infinity; chosen.length < MAX_WORKS;) {
     const isRelated = (work: Work): boolean =>
-      focus.mayConcern(work) || (chosen.length < 2 && chosen.some((one) => areConcurrent(one, work)));
+      focus.mayConcern(work) ||
+      (chosen.length < 2 && chosen.some((one) => areConcurrent(one, work) && mayInterfere(one, work)));
     const rest = recent.filter((work) => !chosen.includes(work) && isRelated(work));
     const scored = rest.map((work) => ({ work, score: scoreOf(work, chosen) + (overlapping.has(work) ? 1 : 0) }));
     const [best] = scored.sort((a, b) => b.score - a.score);

@@ -65,7 +65,7 @@ function faultText(step: DataStep & { type: "fault" }): string {
   const { name, nodes, data, timeNs, untilNs = timeNs, losesData, lostFiles } = step;
   const length = untilNs > timeNs && losesData === undefined ? ` for ${roughly(untilNs - timeNs)}` : "";
   const lost = lostFiles === undefined ? "all that it has not synced" : describeLostFiles(lostFiles);
-  const loss = losesData === true ? `, and loses its memory and ${lost}` : "";
+  const loss = losesData === true ? `, and loses its memory${lostFiles?.length === 0 ? "" : ` and ${lost}`}` : "";
   if (Object.hasOwn(FAULTS, name) && nodes.length === 1) return `${nodes[0]} ${FAULTS[name]}${length}${loss}`;
   if (data !== undefined && !Object.hasOwn(FAULTS, name)) return describeFault(name, data) + (length && `,${length}`);
   return `fault: ${name} ${nodes.join(", ")}`.trim() + length + loss;
@@ -75,6 +75,7 @@ function faultText(step: DataStep & { type: "fault" }): string {
 export function stepParts(step: DataStep, withServer = false): readonly [action: string, outcome: string] {
   if (step.type === "fault") return [faultText(step), ""];
   if (step.type === "leader") return [`${step.node} becomes the leader`, ""];
+  if (step.type === "error") return [`${step.node} logs ${step.message}`, ""];
   if (step.type === "wait") return [`waits ${roughly(step.untilNs - step.timeNs)}`, ""];
   if (step.type === "refused") return [`gets an error, because ${step.server} refuses the connection`, ""];
   if (step.type === "suspended") return ["starts to wait, and gets no further", ""];

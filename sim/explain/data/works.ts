@@ -1,24 +1,72 @@
-/** Decides which call, request or job an output belongs to: by its origin if the run is traced, or else by its causes. */
+/**
+ * Decides which call, request or job an output belongs to. The simulated Node.js reports that. For a real program it is
+ * the request that its thread serves, or else the one whose values it has, or else the one that its cause continues.
+ */
 import type { TraceEvent } from "../../trace/event.ts";
-import type { Exchange, Moment, Origin, Work } from "./exchange.ts";
+import { Deliveries } from "./deliveries.ts";
+import type { Exchange, Moment, Operation, Origin, Work } from "./exchange.ts";
+import { Threads } from "./threads.ts";
+import { isIdentifier, tokensIn } from "./tokens.ts";
 
 export const momentOf = ({ id, time }: TraceEvent): Moment => ({ event: id, timeNs: time });
 
 /** All clients share the test's process. */
 const TEST = -1;
+/** Each output is compared with the inputs of so many requests and messages. */
+const MAX_RIVALS = 50;
 
-const isBusy = ({ exchanges }: Work): boolean => exchanges.length > 0 && exchanges.at(-1)?.received === undefined;
+const isBusy = ({ exchanges }: Work): boolean => {
+  const last = exchanges.at(-1);
+  return last !== undefined && last.received === undefined && last.isOneWay !== true;
+};
 const lastActive = ({ exchanges, start }: Work): number => (exchanges.at(-1)?.received ?? start).event;
+
+const inputs = new WeakMap<readonly string[], readonly string[]>();
+
+/** The tokens with a digit in the request or message that started it. */
+function inputOf({ request, delivery }: Work): readonly string[] {
+  const { values } = request ?? delivery ?? {};
+  if (values === undefined) return [];
+  if (!inputs.has(values))
+    inputs.set(
+      values,
+      tokensIn(values).filter((token) => /\d/.test(token)),
+    );
+  return inputs.get(values) as readonly string[];
+}
+
+/** The only work whose input has most of these tokens. */
+function soleOwner(tokens: readonly string[], works: readonly Work[]): Work | undefined {
+  const counts = works.map((work) => inputOf(work).filter((token) => tokens.includes(token)).length);
+  const most = Math.max(1, ...counts);
+  return counts.filter((count) => count === most).length === 1 ? works[counts.indexOf(most)] : undefined;
+}
+
+interface Session {
+  last: Work;
+  /** The statements of its open transaction. */
+  transaction: Operation[] | undefined;
+}
+
+export interface Output {
+  readonly event: TraceEvent;
+  readonly operation: Operation;
+  readonly origin: Origin | undefined;
+  /** Unset for a file operation. */
+  readonly connection?: object;
+}
 
 export class Works {
   readonly all: Work[] = [];
+  readonly threads = new Threads();
   readonly #nodeCount: number;
   /** By process, and then by `Origin.task`. */
   readonly #tasks = new Map<number, Map<string, Work>>();
   readonly #open = new Map<number, Set<Work>>();
+  readonly #deliveries = new Map<number, Deliveries>();
   /** The work that each event continues. */
   readonly #owners = new Map<number, Work>();
-  readonly #lastUsers = new WeakMap<object, Work>();
+  readonly #sessions = new WeakMap<object, Session>();
 
   constructor(nodeCount: number) {
     this.#nodeCount = nodeCount;
@@ -49,15 +97,34 @@ export class Works {
     return work;
   }
 
+  /** A broker's message starts a job in a service. The test's own work goes on. */
+  deliver(delivery: NonNullable<Work["delivery"]>, event: TraceEvent): Work {
+    const { node } = event;
+    if (node >= this.#nodeCount) return this.#idleOn(node)[0] ?? [...this.openOn(node)][0] ?? this.named("", event);
+    const work: Work = { kind: "job", delivery, node, start: momentOf(event), exchanges: [], waits: [] };
+    if (!this.#deliveries.has(node)) this.#deliveries.set(node, new Deliveries());
+    this.#deliveries.get(node)?.add(work);
+    this.all.push(work);
+    return work;
+  }
+
+  hasWorkOn(node: number): boolean {
+    return this.openOn(node).size > 0 || this.#deliveries.has(node);
+  }
+
   end(work: Work, at: Moment): void {
     work.end ??= at;
     this.openOn(work.node).delete(work);
   }
 
   onCrash(event: TraceEvent): void {
-    for (const work of this.#tasksOn(event.node).values()) work.interruption ??= momentOf(event);
-    this.#tasksOn(event.node).clear();
-    this.openOn(event.node).clear();
+    const { node } = event;
+    const works = [...this.#tasksOn(node).values(), ...(this.#deliveries.get(node)?.recent ?? [])];
+    for (const work of works) work.interruption ??= momentOf(event);
+    this.#tasksOn(node).clear();
+    this.openOn(node).clear();
+    this.#deliveries.delete(node);
+    this.threads.onCrash(node);
   }
 
   continues(event: number, work: Work | undefined): void {
@@ -70,11 +137,38 @@ export class Works {
     return work !== undefined && this.#processOf(work.node) === this.#processOf(node) ? work : undefined;
   }
 
-  /** `connection` is unset for a file operation. */
-  ownerOf(event: TraceEvent, origin: Origin | undefined, connection?: object): Work {
-    const work = origin === undefined ? this.#guess(event, connection) : this.named(origin.task, event);
-    if (connection !== undefined) this.#lastUsers.set(connection, work);
+  ownerOf(output: Output): Work {
+    const { event, operation, connection } = output;
+    const session = connection && this.#sessions.get(connection);
+    const work = this.#find(output, session);
+    if (work.delivery !== undefined) this.#deliveries.get(event.node)?.onStep(work, operation);
+    if (connection === undefined) return work;
+    const { shape } = operation;
+    const transaction = /^(begin|start transaction)\b/.test(shape) ? [] : session?.transaction;
+    transaction?.push(operation);
+    const isOver = /^(commit|rollback)\b(?! (\w+ )?to )/.test(shape);
+    this.#sessions.set(connection, { last: work, transaction: isOver ? undefined : transaction });
     return work;
+  }
+
+  #find(output: Output, session: Session | undefined): Work {
+    const { event, operation, origin } = output;
+    const deliveries = this.#deliveries.get(event.node);
+    const { thread, task = "" } = origin ?? {};
+    const isTraced = origin !== undefined && thread === undefined;
+    const known = isTraced ? this.known(task, event.node) : this.threads.workOf(event.node, thread);
+    if (known !== undefined && known.kind !== "job") return known;
+    const acknowledged = deliveries?.acknowledgedBy(operation);
+    if (acknowledged !== undefined) return acknowledged;
+    const isBackground = isTraced || this.threads.isBackground(event.node, thread);
+    const background = (): Work => this.named(isBackground ? (thread ?? task) : "", event);
+    if (operation.isPoll === true && event.node < this.#nodeCount) return background();
+    const named = this.#ownerByValues(output, isBackground);
+    if (named !== undefined && !isBackground)
+      for (const one of session?.transaction ?? []) this.move(one as Exchange, named);
+    if (named !== undefined) return named;
+    const guess = this.#guess(output, session, isBackground);
+    return (deliveries === undefined ? guess : deliveries.ownerOf(operation, guess)) ?? background();
   }
 
   known(task: string, node: number): Work | undefined {
@@ -85,23 +179,54 @@ export class Works {
     return this.known(task, event.node) ?? this.begin(task, event, { kind: "job" });
   }
 
-  /** After a sleep, the work that used this connection goes on, or else the one that has been idle for longest. */
-  #guess(event: TraceEvent, connection: object | undefined): Work {
-    const [cause, open] = [this.causeOf(event), this.openOn(event.node)];
-    const last = connection && this.#lastUsers.get(connection);
-    const idle = [...open].filter((work) => !isBusy(work)).sort((a, b) => lastActive(a) - lastActive(b));
-    // A request that has responded passes its lock or its pooled connection on to one that waits.
+  /** Those that have waited for longest come first. Each of a test's commands has its own machine. */
+  #idleOn(node: number): Work[] {
+    const idle = [...this.openOn(node)].filter((work) => !isBusy(work));
+    return idle.sort((a, b) => Number(b.node === node) - Number(a.node === node) || lastActive(a) - lastActive(b));
+  }
+
+  /** A pool or a lock lets one request's event continue another. `isBackground`: it is no step of a request. */
+  #ownerByValues({ event, operation }: Output, isBackground: boolean): Work | undefined {
+    const identifiers = tokensIn(operation.values).filter(isIdentifier);
+    if (identifiers.length === 0) return undefined;
+    const cause = this.causeOf(event);
+    const isActive = cause !== undefined && cause.end === undefined && (!isBackground || cause.delivery !== undefined);
+    const own = isActive ? inputOf(cause).filter(isIdentifier) : undefined;
+    if (own?.length === 0) return undefined;
+    const jobs = this.#deliveries.get(event.node)?.recent ?? [];
+    const rivals = [...(isBackground ? [] : this.#idleOn(event.node)), ...jobs].slice(0, MAX_RIVALS);
+    return own?.some((one) => identifiers.includes(one)) === true ? cause : soleOwner(identifiers, rivals);
+  }
+
+  #guess({ event, operation }: Output, session: Session | undefined, isBackground: boolean): Work | undefined {
+    const open = isBackground ? new Set<Work>() : this.openOn(event.node);
+    const idle = isBackground ? [] : this.#idleOn(event.node).slice(0, MAX_RIVALS);
+    const found = this.causeOf(event);
+    const cause = isBackground && found?.delivery === undefined ? undefined : found;
+    const { last, transaction } = session ?? {};
+    if (transaction !== undefined && last !== undefined && (open.has(last) || last.delivery)) return last;
     if (cause !== undefined) return cause.end === undefined ? cause : (idle[0] ?? cause);
-    if (last !== undefined && (open.has(last) || (last.kind === "job" && last.interruption === undefined))) return last;
-    return idle[0] ?? [...open][0] ?? this.named("", event);
+    const numbered = soleOwner(tokensIn(operation.values), idle);
+    if (numbered !== undefined || isBackground) return numbered;
+    // After a sleep, the work that used this connection goes on, or else the one that has been idle for longest.
+    const isLoop = last?.kind === "job" && last.delivery === undefined && last.interruption === undefined;
+    return last !== undefined && (open.has(last) || isLoop) ? last : (idle[0] ?? [...open][0]);
+  }
+
+  move(exchange: Exchange, work: Work): void {
+    if (exchange.work === work) return;
+    const { exchanges } = exchange.work;
+    exchanges.splice(exchanges.lastIndexOf(exchange), 1);
+    exchange.work = work;
+    work.exchanges.push(exchange);
+    work.exchanges.sort((a, b) => a.sent.event - b.sent.event);
   }
 
   /** Gives an exchange to the work that its reply resumed. A pool often sends a statement from another's callback. */
   reassign(exchange: Exchange, origin: Origin, event: TraceEvent): void {
-    const { exchanges } = exchange.work;
-    exchanges.splice(exchanges.lastIndexOf(exchange), 1);
-    Object.assign(exchange, { origin, work: this.named(origin.task, event) });
-    exchange.work.exchanges.push(exchange);
-    exchange.work.exchanges.sort((a, b) => a.sent.event - b.sent.event);
+    exchange.origin = origin;
+    const isOfMessage =
+      exchange.work.delivery !== undefined && (this.known(origin.task, event.node)?.kind ?? "job") === "job";
+    if (!isOfMessage) this.move(exchange, this.named(origin.task, event));
   }
 }

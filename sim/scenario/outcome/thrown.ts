@@ -2,7 +2,14 @@
 import { accountLines } from "../../explain/cluster/words.ts";
 import { storyLines } from "../../explain/data/report.ts";
 import { countOf, formatDuration, formatInstant } from "../../explain/index.ts";
-import { exitLines, frameLines, logLines, programErrorLines } from "../services/describe.ts";
+import {
+  exitLines,
+  frameLines,
+  lastLines,
+  programErrorLines,
+  RELATED_LOGS,
+  relatedLines,
+} from "../services/describe.ts";
 import type { FaultResult, RunResult } from "./result.ts";
 
 export interface Described {
@@ -38,7 +45,8 @@ export function detailLines({ services, faults }: RunResult, name: string): stri
     ...section("What happened", account === undefined ? [] : accountLines(account)),
     ...section("Faults", account !== undefined || (isOfCluster && faults.length <= 2) ? [] : faultLines(faults)),
     ...section("Errors inside programs", services === undefined ? [] : programErrorLines(services, MAX_ERRORS)),
-    ...section("Last log lines", hasLogs ? logLines(failure) : []),
+    ...section(RELATED_LOGS, relatedLines(failure)),
+    ...section("Last log lines", hasLogs ? lastLines(failure) : []),
   ];
   return [
     ...frameLines(failure?.stack ?? "").map((frame) => frame.slice(2)),
@@ -62,7 +70,8 @@ export function describeFailure(result: RunResult, command: string, folder: stri
     ...section("What happened", services?.account === undefined ? [] : accountLines(services.account)),
     ...section("Faults", faults),
     ...section("Errors inside programs", services === undefined ? [] : programErrorLines(services)),
-    ...section("Last log lines", failure === undefined ? [] : logLines(failure)),
+    ...section(RELATED_LOGS, relatedLines(failure)),
+    ...section("Last log lines", failure === undefined ? [] : lastLines(failure)),
     ...section("Process exits", services === undefined ? [] : exitLines(services)),
     ...section(
       "Warnings",

@@ -3,7 +3,7 @@ import { accountLines } from "../../explain/cluster/words.ts";
 import { storyLines } from "../../explain/data/report.ts";
 import { countOf, formatCount, formatInstant } from "../../explain/index.ts";
 import { errorText } from "../../runtime/program-error.ts";
-import type { ProcessExitResult, ServicesResult, TestFailure } from "./result.ts";
+import type { LogLine, ProcessExitResult, ServicesResult, TestFailure } from "./result.ts";
 
 const MAX_FRAMES = 6;
 const MAX_EXITS = 10;
@@ -29,12 +29,24 @@ const errorLines = ({ message, stack }: TestFailure): string[] => [
   ...frameLines(stack),
 ];
 
-export function logLines({ logs }: TestFailure): string[] {
+export function logLines({ logs }: Pick<TestFailure, "logs">): string[] {
   const width = Math.max(...logs.map(({ node }) => node.length));
   return logs.flatMap(({ node, atNs, text }) => {
     const prefix = `  ${formatInstant(atNs).padStart(8)}  ${node.padEnd(width)}  `;
     return text.split("\n").map((line, at) => (at === 0 ? prefix : " ".repeat(prefix.length)) + line);
   });
+}
+
+export const RELATED_LOGS = "Logged during these steps";
+
+export const relatedLines = (failure: TestFailure | undefined): string[] =>
+  logLines({ logs: failure?.relatedLogs ?? [] });
+
+/** Without those that `relatedLines` has. */
+export function lastLines({ logs, relatedLogs = [] }: TestFailure): string[] {
+  const isShown = ({ node, atNs, text }: LogLine): boolean =>
+    relatedLogs.some((one) => one.node === node && one.atNs === atNs && one.text === text);
+  return logLines({ logs: logs.filter((line) => !isShown(line)) });
 }
 
 /** Exits with the same cause share one stack. */
@@ -77,7 +89,8 @@ export function servicesSections(result: ServicesResult | undefined): [title: st
     ["Cause", story === undefined ? [] : storyLines(story).map((line) => `  ${line}`)],
     ["What happened", account === undefined ? [] : accountLines(account)],
     ["Errors inside programs", programErrorLines(result)],
-    ["Last log lines", failures.slice(0, 1).flatMap(logLines)],
+    [RELATED_LOGS, relatedLines(failures[0])],
+    ["Last log lines", failures.slice(0, 1).flatMap(lastLines)],
     ["Process exits", exitLines(result)],
     ["Failed calls", errors.slice(0, MAX_ERRORS).map(({ message, count }) => `  ${formatCount(count)} × ${message}`)],
   ];

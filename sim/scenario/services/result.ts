@@ -83,6 +83,8 @@ export interface TestFailure {
   readonly logs: readonly LogLine[];
   /** The requests that wrote what the assertion read. Only a run that `explains` has it. */
   readonly story?: DataStory;
+  /** What the instances of those requests logged while they ran. */
+  readonly relatedLogs?: readonly LogLine[];
 }
 
 export interface LogLine {

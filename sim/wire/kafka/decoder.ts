@@ -87,6 +87,7 @@ function operationOf(
     accesses: topics.map(accessOf),
     values: partitions.flatMap(({ records = [] }) => records.map(({ text }) => text)),
     isOneWay,
+    isPoll: verb === "read",
   });
 }
 

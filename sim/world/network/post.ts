@@ -171,7 +171,7 @@ export class Post {
   }
 
   #isHeld(flight: Flight): boolean {
-    const { hold } = this.#world.config;
+    const hold = this.#world.config.withheld;
     if (hold === undefined || this.#world.now >= hold.untilNs || flight.sentBy < hold.event) return false;
     const { id } = Object(contentsOf(flight.body));
     if (flight.to !== hold.to || flight.from !== (hold.from ?? flight.from) || id !== (hold.connection ?? id))

@@ -100,7 +100,7 @@ export class Script {
       works: this.#works,
       faults: this.#faults,
       elections: this.#elections,
-      syncs: [],
+      errors: [],
       links: this.links,
     };
     const focus = new Focus(recording, { name: "check", node: "test", atNs: check.end.timeNs, message });

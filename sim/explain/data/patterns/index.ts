@@ -1,7 +1,7 @@
 /** Known kinds of bugs. A match has all the conditions of one, and an experiment decides whether it is named. */
 import type { Exchange, Work } from "../exchange.ts";
 import { ancestryOf, type Focus } from "../focus.ts";
-import { memoryOnly, missedWrites, unsyncedWrites } from "./losses.ts";
+import { memoryOnly, missedWrites, unsyncedResponses, unsyncedWrites } from "./losses.ts";
 import { applied, appliedAt, type Match, type PatternName } from "./match.ts";
 import { partialWrites } from "./partial.ts";
 import { expiredLocks, races, staleFills } from "./races.ts";
@@ -65,7 +65,12 @@ export function matchesIn(focus: Focus): Match[] {
     ...writers.flatMap((work) => [...missedWrites(work, focus)]),
     ...ranked(
       focus.works.filter(({ kind, exchanges, request }) => kind !== "call" && (exchanges.length > 0 || request)),
-    ).flatMap((work) => [...partialWrites(work, focus), ...unsyncedWrites(work, focus), ...memoryOnly(work, focus)]),
+    ).flatMap((work) => [
+      ...partialWrites(work, focus),
+      ...unsyncedWrites(work, focus),
+      ...unsyncedResponses(work, focus),
+      ...memoryOnly(work, focus),
+    ]),
   ].filter(({ works, roles }) => {
     const exchanges = Object.values(roles);
     return focus.mayConcern(...works) && exchanges.every(isInTime) && !focus.areOtherRows(exchanges);

@@ -1,7 +1,8 @@
 /** Patterns in which a confirmed write is missing afterwards. */
 import { endpointName } from "../../names.ts";
 import { writesOf, type Exchange, type Work } from "../exchange.ts";
-import { replyValues, tokensIn, type Focus } from "../focus.ts";
+import { replyValues, type Focus } from "../focus.ts";
+import { tokensIn } from "../tokens.ts";
 import { MAX_ELEMENTS } from "../../../wire/redis/decoder.ts";
 import { applied, appliedAt, isEmpty, isRange, meet, readAt, selects, type Match } from "./match.ts";
 
@@ -23,6 +24,16 @@ export function* unsyncedWrites(work: Work, focus: Focus): Generator<Match> {
     yield { name: "unsynced-write", works: [work], roles: { write } };
 }
 
+/** A real program confirmed a change, and a crash then changed its files. The experiment shows whether that mattered. */
+export function* unsyncedResponses(work: Work, focus: Focus): Generator<Match> {
+  const { request, interruption } = work;
+  if (request?.applied === undefined || interruption === undefined || !focus.touches(request)) return;
+  const { lostFiles = [] } = focus.recording.faults.findLast(({ from }) => from.event <= interruption.event) ?? {};
+  if (lostFiles.length === 0 || interruption.timeNs > focus.failure.atNs) return;
+  const isRename = lostFiles[0]?.lost === "replacement";
+  yield { name: isRename ? "unsynced-rename" : "unsynced-response", works: [work], roles: {} };
+}
+
 /** It confirmed a change that had reached no disk or server when its process died. */
 export function* memoryOnly(work: Work, focus: Focus): Generator<Match> {
   const { request, interruption } = work;
@@ -31,21 +42,8 @@ export function* memoryOnly(work: Work, focus: Focus): Generator<Match> {
   // It may have stored the change by a protocol whose effects are not known, or have found it stored already.
   const isAnswered = (one: Exchange): boolean => (one.received?.event ?? Infinity) < appliedAt(request);
   if (work.exchanges.some((one) => writesOf(one).length > 0 && isAnswered(one))) return;
-  // A real program's file writes are not in the trace, but its syncs are.
-  if (request.replyOrigin === undefined) {
-    const { faults, syncs } = focus.recording;
-    const isSynced = syncs.some(
-      ({ node, event }) => node === work.node && event > work.start.event && event < interruption.event,
-    );
-    const crash = faults.findLast(({ from }) => from.event <= interruption.event);
-    if (!isSynced && crash?.losesData === true) yield { name: "unsynced-response", works: [work], roles: {} };
-    // A later sync would have committed its rename.
-    const lastSync = syncs.findLast(({ node, event }) => node === work.node && event < interruption.event);
-    const isUndone = crash?.lostFiles?.some(({ lost }) => lost === "replacement") === true;
-    if (isSynced && isUndone && (lastSync?.event ?? 0) < appliedAt(request))
-      yield { name: "unsynced-rename", works: [work], roles: {} };
-    return;
-  }
+  // A real program's file writes are not in the trace, so it may have stored the change.
+  if (request.replyOrigin === undefined || request.replyOrigin.thread !== undefined) return;
   const isStored = (one: Exchange): boolean =>
     one.client === work.node && appliedAt(one) > appliedAt(request) && appliedAt(one) < interruption.event;
   const isFlushed = focus.works.some(({ kind, exchanges }) =>
@@ -84,7 +82,9 @@ function misses(read: Exchange, write: Exchange): boolean {
 /** The assertion's read came after a confirmed write and lacks it, because of a crash or because it asked a replica. */
 export function* missedWrites(work: Work, focus: Focus): Generator<Match> {
   const { faults, names, links, elections } = focus.recording;
-  for (const write of applied(work).filter((one) => one.received !== undefined && /^(sql|redis)$/.test(one.protocol))) {
+  for (const write of applied(work).filter(
+    (one) => one.received !== undefined && /^(sql|redis|mongodb)$/.test(one.protocol),
+  )) {
     const read = focus.reads.findLast((one) => one.sent.event > appliedAt(write) && selects(one, write));
     if (read?.reply === undefined || isRange(read) || read.reply.type === "error" || !misses(read, write)) continue;
     const isRemoved = focus.writers.flatMap(applied).some(

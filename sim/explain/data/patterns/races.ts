@@ -1,6 +1,7 @@
 /** Patterns of two requests or jobs that run at the same time. */
 import { readsOf, writesOf, type Exchange, type Work } from "../exchange.ts";
-import { replyValues, tokensIn, type Focus } from "../focus.ts";
+import { replyValues, type Focus } from "../focus.ts";
+import { tokensIn } from "../tokens.ts";
 import {
   applied,
   appliedAt,

@@ -1,17 +1,18 @@
 /** Patterns in which a write takes effect twice. */
 import { writesOf, type Exchange, type Work } from "../exchange.ts";
-import { ancestryOf, tokensIn, treeOf, type Focus } from "../focus.ts";
+import { ancestryOf, treeOf, type Focus } from "../focus.ts";
+import { tokensIn } from "../tokens.ts";
 import { hasChanged } from "../../../wire/sql/transaction.ts";
 import { applied, isBefore, meet, type Match } from "./match.ts";
 import { missingStep } from "./partial.ts";
 
 /** A server that dies before it replies may have made the write. */
 const mayHaveApplied = ({ applied, arrived, replied, protocol, commit }: Exchange): boolean =>
-  applied !== undefined || (/^(sql|redis)$/.test(protocol) && arrived !== undefined && !replied && !commit);
+  applied !== undefined || (/^(sql|redis|mongodb)$/.test(protocol) && arrived !== undefined && !replied && !commit);
 
 /** What took effect because of it, among the data that the assertion read. */
 function effectsOf(exchange: Exchange, focus: Focus): Exchange[] {
-  const inner = exchange.handler === undefined ? [] : treeOf(exchange.handler).flatMap(applied);
+  const inner = exchange.handler === undefined ? [] : treeOf(exchange.handler).flatMap(({ exchanges }) => exchanges);
   return [exchange, ...inner].filter((one) => mayHaveApplied(one) && focus.writes(one));
 }
 

@@ -21,6 +21,9 @@ const MAX_OTHER_NAMES = 3;
 /** How pytest, unittest, `go test`, TAP, Cargo and RSpec name a failed test in their output. */
 const FAILED_TEST = /^(FAILED |ERROR |FAIL: |ERROR: \w+ \(|\s*--- FAIL: |not ok \d|test .* \.\.\. FAILED$|rspec \.\/)/;
 
+/** The message of a failure in pytest or unittest. */
+const ASSERTION = /^(E {2,}\S|AssertionError\b)/;
+
 export function commandText(command: Command): string {
   const text = (typeof command === "string" ? command : command.join(" ")).trim().replace(/\s+/g, " ");
   return text.length > MAX_COMMAND_LENGTH ? `${text.slice(0, MAX_COMMAND_LENGTH)}…` : text;
@@ -52,6 +55,7 @@ function errorOfTests([first, ...others]: readonly [FailedTest, ...FailedTest[]]
   const more = others.length === 0 ? "" : `\n${countOf(others.length, "more test")} failed: ${rest}`;
   return {
     message: `${first.name} failed${first.message && ": "}${first.message}${more}`,
+    quoted: first.message,
     stack: frameAt(first.place),
   };
 }
@@ -61,10 +65,24 @@ function causeIn(output: readonly string[]): UserError {
   const at = output.findIndex((line) => FAILED_TEST.test(line));
   const tail = new OutputTail();
   for (const line of output) tail.add(line);
-  if (at < 0) return { message: tail.likeliestCause, stack: "" };
+  if (at < 0) return { message: tail.likeliestCause, quoted: tail.likeliestCause, stack: "" };
   // Go prints the test's message after its name.
   const lines = output.slice(at, /^\s+\S+\.go:\d+: /.test(output[at + 1] ?? "") ? at + 2 : at + 1);
-  return { message: lines.map((line) => line.trim()).join(" "), stack: frameAt(placeInText(lines.join("\n"))) };
+  const named = lines.map((line) => line.trim()).join(" ");
+  // pytest cuts its summary at the terminal's width, and unittest's has no message.
+  const reason = output.findIndex((line) => ASSERTION.test(line));
+  const quoted = output[reason]?.replace(/^E +/, "");
+  const isPartial = quoted !== undefined && lines.length === 1 && !named.includes(quoted);
+  const message = isPartial ? `${named.replace(/ - .*/, "")}: ${quoted}` : named;
+  const place = placeInText(lines.join("\n")) ?? (reason < 0 ? undefined : placeAround(output, reason));
+  return { message, quoted: quoted ?? named, stack: frameAt(place) };
+}
+
+/** pytest prints the place after the assertion's message, and Python's traceback has it before. */
+function placeAround(output: readonly string[], at: number): string | undefined {
+  const after = output.slice(at).map((line) => /^(?:\/app\/)?(\S+\.py:\d+): \w+$/.exec(line)?.[1]);
+  const before = output.slice(0, at).map((line) => /^ +File "(?:\/app\/)?([^/"][^"]*)", line (\d+)/.exec(line));
+  return output[at]?.startsWith("E ") === true ? after.find(Boolean) : before.findLast(Boolean)?.slice(1).join(":");
 }
 
 /** A failed test in a report counts even after an exit with 0, which `pytest | tee log` always has. */
@@ -77,6 +95,6 @@ export function outcomeOf(command: Command, ending: Ending): Outcome {
   const [first, ...others] = reports.flatMap(({ failures }) => failures);
   if (first !== undefined) return { error: errorOfTests([first, ...others]), tests };
   if (exit.ending.type === "exit" && exit.ending.code === 0) return { error: undefined, tests };
-  const { message, stack } = causeIn(output);
-  return { error: { message: `${name} ${exit.reason}${message && ": "}${message}`, stack }, tests };
+  const { message, ...rest } = causeIn(output);
+  return { error: { message: `${name} ${exit.reason}${message && ": "}${message}`, ...rest }, tests };
 }
