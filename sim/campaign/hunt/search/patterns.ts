@@ -59,6 +59,26 @@ export const interruptions: Pattern = (stage) => {
   });
 };
 
+/** Ends a process, and then each of its next boots, one step later in its recovery than the boot before. */
+export const interruptedRecoveries: Pattern = (stage) => {
+  const { dice, own } = stage;
+  const later = { ...stage, from: stage.from + (stage.until - stage.from) / 4 };
+  return starts(later, 3_000, 2).flatMap((from) => {
+    const trigger = { when: anyStep.distinct, from, nth: dice.whole(1, dice.pick([2, 4, 8])) };
+    const first = dice.chance(probabilities.aimedStart)
+      ? triggered(stage, trigger, dice.pick(DOWNTIMES), shutdownOf(stage, "emitter"))
+      : timed(stage, from, dice.pick(DOWNTIMES), shutdownOf(stage, dice.pick(own)));
+    const firstStep = dice.pick([1, 1, 1, 3, 6]);
+    // A fault counts the steps of all these boots.
+    let nth = 0;
+    const boots = Array.from({ length: dice.whole(3, 6) }, (_, boot) => (nth += firstStep + boot));
+    const others = boots.flatMap((count) =>
+      triggered(stage, { when: anyStep.recovery, from, nth: count }, 20, shutdownOf(stage, "emitter")),
+    );
+    return [...first, ...others];
+  });
+};
+
 /** Cuts the power soon after renames and around syncs. */
 export const lostFiles: Pattern = (stage) => {
   const { dice } = stage;

@@ -33,17 +33,19 @@ export interface SearchInput {
 /** `undefined` stands for the `random` item, or in a cluster for the patterns of `hunt PROTOCOL`. */
 type Turn = Pattern | undefined;
 
-const { brokenConnections, chains, interruptions, longOutage, lostFiles, overtaking } = patterns;
-const { powerCut, powerCuts, stalledThreads } = patterns;
+const { brokenConnections, chains, interruptedRecoveries, interruptions, longOutage, lostFiles } = patterns;
+const { lastCrash, overtaking, powerCut, powerCuts, stalledThreads } = patterns;
 
 const SINGLE_FAULTS = [longOutage, powerCut];
 const TURNS: readonly Turn[] = [
-  [undefined, interruptions, overtaking, chains, stalledThreads, lostFiles, undefined],
-  [chains, brokenConnections, interruptions, overtaking, undefined, stalledThreads, chains, undefined],
+  [undefined, interruptions, overtaking, chains, stalledThreads, interruptedRecoveries, lostFiles, undefined],
+  [chains, brokenConnections, interruptions, overtaking, undefined, stalledThreads, chains, interruptedRecoveries],
+  [undefined],
 ].flat();
 const CLUSTER_TURNS: readonly Turn[] = [
   [powerCuts, undefined, chains, longOutage, undefined, interruptions, undefined, chains, undefined, overtaking],
-  [undefined, chains, undefined, lostFiles, undefined, chains, undefined, stalledThreads, undefined, brokenConnections],
+  [interruptedRecoveries, undefined, chains, lostFiles, undefined, chains, undefined, stalledThreads],
+  [undefined, brokenConnections],
 ].flat();
 
 const probabilities = { secondPattern: 0.25, earlyEnd: 0.5, lastCrash: 0.25 };
@@ -88,7 +90,7 @@ function suits(pattern: Pattern, { all, mortal, own, programs }: Targets): boole
   if (pattern === lostFiles) return programs.length > 0 && isAllMortal;
   if (pattern === brokenConnections) return isAllMortal;
   if (pattern === stalledThreads) return programs.length > 0;
-  if (pattern === interruptions || pattern === patterns.lastCrash) return own.length > 0;
+  if ([interruptions, interruptedRecoveries, lastCrash].includes(pattern)) return own.length > 0;
   return (pattern !== powerCut && pattern !== powerCuts) || mortal.length > 0;
 }
 
@@ -102,8 +104,8 @@ function faultsOf(stage: Stage, turn: number): Fields[] {
   if (pattern === undefined) return [];
   const isFirstPass = later >= 0 && later < turns.length;
   const second = !isFirstPass && dice.chance(probabilities.secondPattern) ? dice.pick(turns) : undefined;
-  const hasLastCrash = members.length === 0 && dice.chance(probabilities.lastCrash) && suits(patterns.lastCrash, stage);
-  return [pattern, second, hasLastCrash ? patterns.lastCrash : undefined].flatMap((one) => one?.(stage) ?? []);
+  const hasLastCrash = members.length === 0 && dice.chance(probabilities.lastCrash) && suits(lastCrash, stage);
+  return [pattern, second, hasLastCrash ? lastCrash : undefined].flatMap((one) => one?.(stage) ?? []);
 }
 
 /** The overrides that put a seed's faults in place of the `random` item; none if the run keeps that item. */
