@@ -3,8 +3,13 @@ import { shorten } from "../explain/shorten.ts";
 
 const decoder = new TextDecoder();
 
-export const utf8 = (bytes: string): string =>
-  /^[\0-\x7f]*$/.test(bytes) ? bytes : decoder.decode(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)));
+export function utf8(bytes: string): string {
+  if (/^[\0-\x7f]*$/.test(bytes)) return bytes;
+  // `Uint8Array.from` with a function is far slower.
+  const array = new Uint8Array(bytes.length);
+  for (let at = 0; at < bytes.length; at += 1) array[at] = bytes.charCodeAt(at);
+  return decoder.decode(array);
+}
 
 /** One line of at most `length` characters. */
 export function abridge(text: string, length: number): string {

@@ -26,8 +26,10 @@ class MessageReader {
     for (this.#rest += bytes; this.#rest !== "";) {
       const isNew = this.#head === undefined;
       if (isNew && !this.#readHead(lengthOf)) break;
+      // A stream, such as etcd's between its members, goes on long after the part that is kept.
+      const isKept = isNew || this.#body.length < MAX_BODY;
       const isComplete = this.#readBody();
-      messages.push({ head: this.#head as string, body: printable(this.#body), isNew });
+      if (isKept) messages.push({ head: this.#head as string, body: printable(this.#body), isNew });
       if (!isComplete) break;
       this.#head = undefined;
     }
