@@ -7,7 +7,7 @@ import { EventReader, type ReadingPlan, readingPlans } from "./events.ts";
 import type { Gist } from "./gist.ts";
 import { damaged, explainBrokenEnd, readSection, readVersion } from "./integrity.ts";
 import { readKeyframe } from "./keyframe.ts";
-import { type BlockParts, END_MAGIC, parseJson, readBlockParts, TAIL_BYTES, VERSION_END } from "./layout.ts";
+import { type BlockParts, END_MAGIC, isBlock, parseJson, readBlockSection, TAIL_BYTES, VERSION_END } from "./layout.ts";
 import { Outline, OUTLINE_VERSION } from "./outline.ts";
 import { salvage } from "./salvage.ts";
 import { type ChangeVisitor, skimChanges } from "./skim-changes.ts";
@@ -47,6 +47,8 @@ export class Trace {
   readonly #steps: readonly Upgrade[];
   /** The block that was read last: several passes over it verify its checksum once. */
   #verified = -1;
+  /** That block, if it was compressed. */
+  #inflated: BlockParts | undefined;
   readonly #columns = new EventColumns();
 
   /** `upgrades` is for tests of the mechanism. Throws as {@link readTrace} does. */
@@ -182,12 +184,14 @@ export class Trace {
   #block(index: number): BlockParts {
     const line = this.blocks[index];
     if (line === undefined) throw new RangeError(`the trace has no block ${index}`);
+    if (index === this.#verified && this.#inflated !== undefined) return this.#inflated;
     const section = readSection(this.#source, line.offset, index === this.#verified);
-    if (typeof section === "string" || section.kind !== "block") throw damaged(this.#source, `block ${index}`);
+    if (typeof section === "string" || !isBlock(section.kind)) throw damaged(this.#source, `block ${index}`);
+    const parts = this.#guard(index, () => readBlockSection(section));
+    if (parts.firstEvent !== line.event || parts.count !== line.events) throw this.#wrong(`block ${index} does not match its entry in the footer`);
     this.#verified = index;
-    const parts = this.#guard(index, () => readBlockParts(section.content));
-    if (parts.firstEvent === line.event && parts.count === line.events) return parts;
-    throw this.#wrong(`block ${index} does not match its entry in the footer`);
+    this.#inflated = section.kind === "deflated" ? parts : undefined;
+    return parts;
   }
 
   /** A block's checksum was right, so bytes that make no sense were written so. */

@@ -176,7 +176,7 @@ class BlockFile {
     this.#put(section);
     const bytes = section.length;
     this.#blocks.push({ offset, bytes, event: firstEvent, timeNs, events: count, keyframe: keyframe.length > 0, digest });
-    this.#sinceKeyframe += section.length - keyframe.length;
+    this.#sinceKeyframe += Math.max(section.length - keyframe.length, events.length + annotations.length);
     this.#annotations.clear();
     this.#isOpen = false;
     this.#outline?.add(parts);

@@ -1,7 +1,7 @@
 /** What is wrong with a file that has no valid end: whether it is a trace at all, where it stops, or what is damaged. */
 import { TRACE_VERSION } from "./event.ts";
 import { TraceError } from "./error.ts";
-import { isIntact, MAGIC, readBlockParts, readSectionHead, SECTION_HEAD_BYTES, type SectionKind, TAIL_BYTES, VERSION_END } from "./layout.ts";
+import { isIntact, MAGIC, readBlockSection, readSectionHead, SECTION_HEAD_BYTES, type SectionKind, TAIL_BYTES, VERSION_END } from "./layout.ts";
 import type { ByteSource } from "./source.ts";
 import { ByteReader } from "./value.ts";
 
@@ -39,7 +39,7 @@ export function explainBrokenEnd(source: ByteSource): TraceError {
     }
     if (section.kind === "outline") continue;
     blocks += 1;
-    events += readBlockParts(section.content).count;
+    events += readBlockSection(section).count;
   }
 }
 

@@ -12,11 +12,15 @@
  *
  * A block's content is: its first event's id, the number of its events, its first event's time, the state before it (a
  * keyframe, or nothing) with its length in bytes, its events with their length in bytes, and its annotations.
+ * A large block is a section of the kind "deflated", which has that content compressed (RFC 1951).
  */
+import { deflateSync, inflateSync } from "fflate";
 import { Digest } from "../data/digest.ts";
-import { ByteReader, ByteWriter } from "./value.ts";
+import { ByteReader, ByteWriter, concatBytes, MalformedError } from "./value.ts";
 
 export const BLOCK_EVENTS = 4096;
+/** Only bulk data makes a block this large, such as a database's files on their way to a new replica. */
+const DEFLATED_FROM_BYTES = 1_000_000;
 
 export const MAGIC = "SPLITBRN";
 export const END_MAGIC = "NRBTILPS";
@@ -25,8 +29,8 @@ export const VERSION_END = MAGIC.length + 4;
 export const TAIL_BYTES = 4 + END_MAGIC.length;
 export const SECTION_HEAD_BYTES = 1 + 4 + 8;
 
-export type SectionKind = "header" | "block" | "outline" | "footer";
-const sectionBytes: { readonly [kind in SectionKind]: number } = { header: 0x48, block: 0x42, outline: 0x4f, footer: 0x46 };
+export type SectionKind = "header" | "block" | "deflated" | "outline" | "footer";
+const sectionBytes: { readonly [kind in SectionKind]: number } = { header: 0x48, block: 0x42, deflated: 0x5a, outline: 0x4f, footer: 0x46 };
 
 const textEncoder = new TextEncoder();
 const textDecoder = new TextDecoder();
@@ -108,11 +112,28 @@ export function makeBlockSection(block: BlockParts): Uint8Array {
   start.varint(block.keyframe.length);
   const middle = new ByteWriter();
   middle.varint(block.events.length);
-  return makeSection("block", start.slice(), block.keyframe, middle.slice(), block.events, block.annotations);
+  const content = [start.slice(), block.keyframe, middle.slice(), block.events, block.annotations];
+  if (block.events.length + block.annotations.length < DEFLATED_FROM_BYTES) return makeSection("block", ...content);
+  return makeSection("deflated", deflateSync(concatBytes(content), { level: 1 }));
+}
+
+export const isBlock = (kind: SectionKind): boolean => kind === "block" || kind === "deflated";
+
+/** Throws a MalformedError where the section is not a block. */
+export function readBlockSection({ kind, content }: { readonly kind: SectionKind; readonly content: Uint8Array }): BlockParts {
+  return readBlockParts(kind === "deflated" ? inflate(content) : content);
+}
+
+function inflate(content: Uint8Array): Uint8Array {
+  try {
+    return inflateSync(content);
+  } catch {
+    throw new MalformedError("invalid compressed data");
+  }
 }
 
 /** Views of the same memory. Throws a MalformedError where the content is not a block's. */
-export function readBlockParts(content: Uint8Array): BlockParts {
+function readBlockParts(content: Uint8Array): BlockParts {
   const from = new ByteReader(content);
   const firstEvent = from.varint();
   const count = from.varint();

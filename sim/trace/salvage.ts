@@ -2,7 +2,7 @@
 import { Digest } from "../data/digest.ts";
 import type { TraceBlock, TraceFooter } from "./event.ts";
 import { explainBrokenEnd, readSection } from "./integrity.ts";
-import { readBlockParts, VERSION_END } from "./layout.ts";
+import { isBlock, readBlockSection, VERSION_END } from "./layout.ts";
 import type { ByteSource } from "./source.ts";
 
 export interface Salvaged {
@@ -22,14 +22,14 @@ export function salvage(source: ByteSource): Salvaged {
   let events = 0;
   for (
     let section = readSection(source, offset);
-    typeof section !== "string" && (section.kind === "block" || section.kind === "outline");
+    typeof section !== "string" && (isBlock(section.kind) || section.kind === "outline");
     section = readSection(source, offset)
   ) {
     if (section.kind === "outline") {
       offset += section.bytes;
       continue;
     }
-    const { firstEvent, count, timeNs, keyframe, events: encoded } = readBlockParts(section.content);
+    const { firstEvent, count, timeNs, keyframe, events: encoded } = readBlockSection(section);
     digest.update(encoded);
     blocks.push({
       offset,
