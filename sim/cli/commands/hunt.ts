@@ -21,7 +21,7 @@ export const huntCommand: Command = {
     rounds: {
       ...text,
       describe: "With services, repeat the workload this many times in each run, so that one boot meets more faults",
-      defaultDescription: "1 to 8, by the cost of booting",
+      defaultDescription: "1",
     },
     workers: { ...text, describe: "Number of worker processes", defaultDescription: "one per core" },
     "keep-going": { type: "boolean", describe: "Continue after a failure, and report every distinct failure" },

@@ -19,7 +19,7 @@ import { UsageError } from "../exit.ts";
 import { loadSource, type LoadedScenario, type LoadOptions } from "../load/load-scenario.ts";
 import { readBeside, readScenario, slugOf } from "../load/scenario-source.ts";
 import { expectManyRuns } from "../run/engine.ts";
-import { overridesForRounds, roundsOf } from "./rounds.ts";
+import { overridesForRounds } from "./rounds.ts";
 import { namesProtocol, planSwarm } from "./swarm.ts";
 
 export interface PlannedHunt {
@@ -69,10 +69,7 @@ export async function planHunt(name: string, target: HuntTarget): Promise<Planne
   applyOverrides(document, target.overrides);
   embedTables(document, (file) => readBeside(source, file));
   assumeBootFilesSynced(document, scenario);
-  const rounds = roundsOf(scenario, target.rounds, document.yaml.hasIn(["workload", "script"]));
-  if (rounds > 1) applyOverrides(document, overridesForRounds(scenario, rounds));
-  if (rounds > 1 && target.rounds === undefined)
-    target.say?.(`note: booting is slow, so each run has ${rounds} rounds of the workload; --rounds changes that`);
+  applyOverrides(document, overridesForRounds(scenario, document.yaml.hasIn(["workload", "script"]), target.rounds));
   const input = searchInput(document, target);
   const leftOut = scenario.random === undefined ? putUnderRandomFaults(document, scenario) : [];
   expectRecovery(document, scenario);
