@@ -168,6 +168,7 @@ export class World {
 
   /** When the scenario's duration is over. */
   get endNs(): number {
+    if (this.supervisor.holdsBack !== undefined) return Number.MAX_SAFE_INTEGER;
     return this.config.duration + this.postponement.extensionNs + this.supervisor.overtimeNs;
   }
 
@@ -398,6 +399,7 @@ export class World {
   }
 
   #dispatch(event: WorldEvent): void {
+    if (this.supervisor.holdsBack?.(event) === true) return;
     switch (event.type) {
       case "deliver":
         return this.post.deliver(event);

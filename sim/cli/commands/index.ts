@@ -2,6 +2,7 @@
 import type { Command } from "../command.ts";
 import type { Task } from "../help.ts";
 import { checkCommand } from "./check.ts";
+import { debugCommand } from "./debug.ts";
 import { describeCommand } from "./describe.ts";
 import { diffCommand } from "./diff.ts";
 import { explainCommand } from "./explain.ts";
@@ -28,7 +29,7 @@ export const tasks: readonly Task[] = [
   { title: "Find bugs", commands: [huntCommand, exploreCommand, mutateCommand, keepCommand, regressionsCommand] },
   {
     title: "Understand a run",
-    commands: [viewCommand, explainCommand, logsCommand, diffCommand, shrinkCommand, exportCommand],
+    commands: [viewCommand, explainCommand, debugCommand, logsCommand, diffCommand, shrinkCommand, exportCommand],
   },
   { title: "Work with Jepsen and Maelstrom", commands: [checkCommand, maelstromCommand] },
   { title: "Use several machines", commands: [workerCommand, mergeCommand] },

@@ -7,10 +7,10 @@ import { UsageError } from "../exit.ts";
 
 export type Moment = { readonly event: number } | { readonly timeNs: number };
 
-/** `412` or `7.3s`. Throws a UsageError on anything else. */
+/** `412`, `#412` or `7.3s`. Throws a UsageError on anything else. */
 export function momentOf(text: string | undefined): Moment | undefined {
   if (text === undefined) return undefined;
-  if (/^[0-9]{1,15}$/.test(text)) return { event: Number(text) };
+  if (/^#?[0-9]{1,15}$/.test(text)) return { event: Number(text.replace("#", "")) };
   try {
     return { timeNs: parseDuration(text) };
   } catch (error) {

@@ -62,6 +62,10 @@ function locate(product: Product): string {
   throw new ProgramError(`${title} is not installed`, hint);
 }
 
+/** For a command beside a server: it finds that server's own client first. */
+export const clientPath = ({ path }: Program): string =>
+  `${builtin("path").dirname(path)}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin`;
+
 /** Throws a ProgramError that says how to install the server. */
 export function findProgram(product: Product): Installation {
   const { title, variable, install, oldest } = products[product];

@@ -12,6 +12,7 @@ import type { Crash, GuestCtx, GuestState } from "../async/guest.ts";
 import { markAsync, socketWords } from "../async/protocol.ts";
 import { refuseSegment } from "../async/sockets.ts";
 import { CommandDriver } from "./commands/driver.ts";
+import { emptyBootOf, INSPECT, inspect } from "./inspection.ts";
 import { resultOfJobs, type JobSetUp } from "./jobs.ts";
 import type { ServiceProcess } from "../contract/kind.ts";
 import { ROLE, type Role } from "./leader.ts";
@@ -29,6 +30,8 @@ const AFTER = { timer: "(after)", intervalNs: ms(10) };
 const runs = new WeakMap<Orchestrator, RunningServices>();
 const tests = new WeakMap<RunningServices, TestDriver | CommandDriver>();
 const members = new WeakMap<object, Member>();
+
+export const runningServicesOf = (orchestrator: Orchestrator): RunningServices | undefined => runs.get(orchestrator);
 
 export function servicesProtocol(loader: Loader, jobSetUp?: JobSetUp): AnyProtocol {
   const protocol = {
@@ -67,6 +70,8 @@ function runOf(loader: Loader, ctx: GuestCtx, jobSetUp?: JobSetUp): RunningServi
 function processOf(loader: Loader, run: RunningServices, state: GuestState, ctx: GuestCtx): ServiceProcess {
   const member = run.members.get(ctx.self) as Member;
   const { service } = member;
+  const empty = emptyBootOf(member, { service, ctx, state, run });
+  if (empty !== undefined) return empty;
   const output = member.job === "finished" ? [] : run.jobResult?.output[ctx.self];
   if (output !== undefined) return new FinishedJob(ctx, output);
   if (member.startedNs === undefined && !run.mayStart(member)) {
@@ -101,6 +106,8 @@ function timerHandler(loader: Loader, name: string | symbol): unknown {
   if (typeof name === "symbol") return undefined;
   if (name === EXIT) return exit;
   if (name === ROLE) return showRole;
+  if (name === INSPECT)
+    return (state: GuestState, ctx: GuestCtx) => enter(state, ctx, () => inspect(members.get(state) as Member));
   if (name === ACTION) return onAction;
   if (name === AFTER.timer) return (state: GuestState, ctx: GuestCtx) => start(loader, state, ctx);
   return (state: GuestState, ctx: GuestCtx, key: string): void => {

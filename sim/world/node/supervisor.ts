@@ -69,6 +69,8 @@ export class Supervisor implements Orchestrator {
   isSearching = false;
   /** Set once a run that is only searching has nothing left to find. */
   hasConcluded = false;
+  /** Set once a debugging session has stopped the run. It then has no end and no triggers, and skips these events. */
+  holdsBack: ((event: WorldEvent) => boolean) | undefined;
   readonly #world: SupervisorWorld;
   readonly #entries = new Map<number, string>();
   readonly #deploys = new Map<number, number>();
@@ -191,6 +193,7 @@ export class Supervisor implements Orchestrator {
   }
 
   isKilledAt(node: string, event: string, count: number): boolean {
+    if (this.holdsBack !== undefined) return false;
     return !this.#world.postponement.isWaiting && this.#world.schedules.killsAt(node, event, count);
   }
 
@@ -203,6 +206,7 @@ export class Supervisor implements Orchestrator {
   }
 
   trigger(event: string, node: string, key?: string): readonly TriggeredFault[] {
+    if (this.holdsBack !== undefined) return [];
     const { schedules } = this.#world;
     const faults = schedules.onEmit(event, this.cause, this.#world.endpoint(node), key);
     return faults.map((fault) => ({ fault, isKill: schedules.endsProcess(fault, node) }));

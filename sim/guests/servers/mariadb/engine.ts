@@ -8,7 +8,7 @@ import type { Sandbox } from "../../programs/sandbox.ts";
 import { isFile } from "../../programs/search-path.ts";
 import { refuseSettings, unobserved, type Engine, type Settings } from "../engine.ts";
 import type { InitFile } from "../postgres/init.ts";
-import { findProgram, type Installation } from "../programs.ts";
+import { clientPath, findProgram, type Installation } from "../programs.ts";
 import { requireVirtualTime, SetUp } from "../set-up.ts";
 import { PORT, Session, withoutDelimiters } from "./session.ts";
 
@@ -71,7 +71,8 @@ function createSystemTables(program: Installation, sandbox: Sandbox): void {
 export function mariadbEngine(database: string, files: readonly InitFile[], settings: Settings): Engine {
   refuseSettings(settings, RESERVED);
   const program = findProgram("mariadb");
-  const launch = { path: program.path, argv: argumentsOf(program, settings), env: ENV, stopSignal: SIGTERM };
+  const clientEnv = { PATH: clientPath(program), MYSQL_HOST: "127.0.0.1" };
+  const launch = { path: program.path, argv: argumentsOf(program, settings), env: ENV, clientEnv, stopSignal: SIGTERM };
   const name = `\`${database.replaceAll("`", "``")}\``;
   return {
     program,

@@ -4,7 +4,7 @@ import { buildFolder } from "../../programs/build.ts";
 import { cacheFolder, ensureEntry, shortHash } from "../../programs/cache.ts";
 import type { Sandbox } from "../../programs/sandbox.ts";
 import { refuseSettings, type Engine, type Settings } from "../engine.ts";
-import { findProgram, type Installation } from "../programs.ts";
+import { clientPath, findProgram, type Installation } from "../programs.ts";
 import { SetUp } from "../set-up.ts";
 import { initialize, PORT, SUPERUSER, type Initial } from "./init.ts";
 import { PostgresMember } from "./member.ts";
@@ -77,7 +77,8 @@ export function postgresEngine(initial: Initial, settings: Settings, isReplicate
   const all = Object.entries({ ...defaults, ...(isReplicated && replicationDefaults), ...settings, ...fixed(program) });
   const argv = [program.path, "-D", "/data", ...all.flatMap(([name, value]) => ["-c", `${name}=${value}`])];
   const slots = Number(settings["max_connections"] ?? 100) - Number(settings["superuser_reserved_connections"] ?? 3);
-  const launch = { path: program.path, argv, env: ENV, stopSignal: SIGINT };
+  const clientEnv = { PATH: clientPath(program), PGHOST: "127.0.0.1", PGUSER: initial.user, PGDATABASE: initial.database };
+  const launch = { path: program.path, argv, env: ENV, clientEnv, stopSignal: SIGINT };
   return {
     program,
     launch,

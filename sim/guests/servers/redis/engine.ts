@@ -7,7 +7,7 @@ import { ProgramError } from "../../programs/errors.ts";
 import { EPOCH_SECONDS } from "../../programs/messages.ts";
 import type { Observed } from "../../programs/process.ts";
 import { refuseSettings, unobserved, type Engine, type Settings } from "../engine.ts";
-import { findProgram, type Installation } from "../programs.ts";
+import { clientPath, findProgram, type Installation } from "../programs.ts";
 import { requireVirtualTime, SetUp } from "../set-up.ts";
 import { AofGrowth } from "./aof-growth.ts";
 import { command } from "./commands.ts";
@@ -83,7 +83,9 @@ export function redisEngine(spec: RedisSpec): Engine {
     throw new ProgramError("`replicaLag` needs the setting `appendonly`, because that file stands in for the replica");
   const program = findProgram("redis");
   const argv = [program.path, ...Object.entries(all).flatMap(([name, value]) => [`--${name}`, text(value)])];
-  const launch = { path: program.path, argv, env: {}, stopSignal: SIGTERM };
+  const password = settings["requirepass"];
+  const clientEnv = { PATH: clientPath(program), ...(password !== undefined && { REDISCLI_AUTH: String(password) }) };
+  const launch = { path: program.path, argv, env: {}, clientEnv, stopSignal: SIGTERM };
   // Arguments override the file, which holds only what a failover changes.
   const member = [`/data/${CONFIG_FILE}`, ...argv.slice(1), "--cluster-enabled", text(cluster !== undefined)];
   return {
@@ -117,7 +119,7 @@ export function sentinelEngine({ settings = {} }: RedisSpec): Engine {
   const argv = [program.path, `/data/${CONFIG_FILE}`, "--sentinel", "--jemalloc-bg-thread", "no"];
   return {
     program,
-    launch: { path: program.path, argv, env: {}, stopSignal: SIGTERM, isStaggered: true },
+    launch: { path: program.path, argv, env: {}, clientEnv: { PATH: clientPath(program) }, stopSignal: SIGTERM, isStaggered: true },
     prepare() {},
     observers: (sandbox) => (observed) => {
       writeTopology(observed.instance, sandbox.data, settings);

@@ -137,6 +137,10 @@ void show_arguments(const long *stack) {
   const long *arguments = stack + 1, *environment = arguments + stack[0] + 1;
   const long *last = environment;
   while (*last != 0) last++;
+  /* A debugger finds the executable and its libraries through the auxiliary vector. */
+  const long *auxiliaries = last + 1;
+  size_t auxiliary_words = 2;
+  while (auxiliaries[auxiliary_words - 2] != 0) auxiliary_words += 2;
   last -= last == environment ? 2 : 1;
   uintptr_t end = (uintptr_t)*last + strlen((const char *)*last) + 1;
   uintptr_t heap = (uintptr_t)RAW(brk, 0), middle = environment[0] != 0 ? (uintptr_t)environment[0] : end;
@@ -146,6 +150,8 @@ void show_arguments(const long *stack) {
   map.arg_start = (uintptr_t)arguments[0];
   map.arg_end = map.env_start = middle;
   map.env_end = end;
+  map.auxv = (void *)auxiliaries;
+  map.auxv_size = (uint32_t)(auxiliary_words * sizeof *auxiliaries);
   RAW(prctl, PR_SET_MM, PR_SET_MM_MAP, &map, sizeof map, 0);
 }
 

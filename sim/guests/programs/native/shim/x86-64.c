@@ -12,16 +12,19 @@ const uint32_t AUDIT_ARCHITECTURE = AUDIT_ARCH_X86_64;
 const uint16_t ELF_MACHINE = EM_X86_64;
 const char MACHINE_NAME[] = "x86_64";
 
-/* Debuggers and unwinders recognize a signal frame by the exact instructions of `return_from_signal`. */
+/* Unwinders recognize a signal frame by the exact instructions of `return_from_signal`, and gdb by its second name. */
 __asm__(".text\n"
-        ".globl _start, return_from_signal\n"
+        ".globl _start, return_from_signal, __restore_rt\n"
         "_start:\n"
         "  mov %rsp, %rdi\n"
         "  call start\n"
         "  nop\n"
         "return_from_signal:\n"
+        "__restore_rt:\n"
         "  movq $15, %rax\n"
-        "  syscall\n");
+        "  syscall\n"
+        ".type __restore_rt, @function\n"
+        ".size __restore_rt, . - __restore_rt\n");
 
 struct call call_in(const siginfo_t *info, ucontext_t *context) {
   (void)info;

@@ -1,0 +1,48 @@
+/** `splitbrain debug`: a shell, a command or a debugger inside an instance, at a moment of a run. */
+import { imageOptions, options, type Command } from "../command.ts";
+
+const text = { type: "string", requiresArg: true } as const;
+
+export const debugCommand: Command = {
+  name: "debug",
+  usage: "debug <what> [command..]",
+  summary: "Stop a run of real programs, and open a shell or a debugger in an instance",
+  positionals: {
+    what: { type: "string", describe: "A failure file, another scenario file, or a trace" },
+    command: { type: "string", describe: "After --: a command to run in place of a shell, or arguments for gdb" },
+  },
+  options: {
+    on: { ...text, describe: "The instance, such as api-1" },
+    at: {
+      ...text,
+      describe: "Stop after this event or at this virtual time, such as 412 or 7.3s",
+      defaultDescription: "the failure",
+    },
+    gdb: { type: "boolean", describe: "Attach gdb, and continue the run" },
+    inspect: { type: "boolean", describe: "Start the inspector of Node.js, and wait for a debugger" },
+    debugpy: { type: "boolean", describe: "Load debugpy into Python, and wait for a debugger" },
+    process: { ...text, describe: "The id of the process to debug, if the instance has several" },
+    port: {
+      ...text,
+      describe: "The port on 127.0.0.1 for the debugger; 0 takes a free one",
+      defaultDescription: "9229, or 5678 with --debugpy",
+    },
+    timeout: { ...text, describe: "Stop a command after this much virtual time", defaultDescription: "60s" },
+    seed: options.seed,
+    set: options.set,
+    ...imageOptions,
+    "allow-commands": options.allowCommands,
+    "run-timeout": options.runTimeout,
+    quiet: { ...options.quiet, describe: "Do not print where the run has stopped" },
+  },
+  common: ["on", "at"],
+  examples: [
+    ["$0 debug shop.failure.yaml --on api-1", "Open a shell at the failure"],
+    ["$0 debug shop.failure.yaml --at 5.2s --on db -- psql -c 'table orders'", "Run one command"],
+    ["$0 debug shop.failure.yaml --at 412 --on api-1 --debugpy", "Debug Python from event 412 on"],
+  ],
+
+  async run(args, terminal) {
+    return (await import("../debug/debug.ts")).debug(args, terminal);
+  },
+};

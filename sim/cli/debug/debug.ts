@@ -1,0 +1,89 @@
+/** `splitbrain debug`: finds the moment, runs to it, and hands the instance to a command or a debugger. */
+import { formatInstant } from "../../explain/index.ts";
+import type { Args } from "../command.ts";
+import { exitCodes } from "../exit.ts";
+import type { LoadedScenario } from "../load/load-scenario.ts";
+import { mustBeRunOf, requireWithinBudget, runOnce, subjectOf } from "../load/subject.ts";
+import { isTraceFile } from "../load/trace-file.ts";
+import type { Terminal } from "../output/terminal.ts";
+import { budgetOf } from "../run/budget.ts";
+import type { Moment } from "../view/moment.ts";
+import { CommandSession } from "./command.ts";
+import { findGdb, runGdb } from "./gdb.ts";
+import { debugOptionsOf, instancesOf, type DebugOptions } from "./options.ts";
+import { Checksums, failureOf, Rerun } from "./rerun.ts";
+import { Target } from "./target.ts";
+
+interface Stop {
+  /** Undefined for the end of the run. */
+  readonly moment: Moment | undefined;
+  readonly why: "asked" | "failure" | "noFailure";
+  /** Of a complete run, if there was one. */
+  readonly checksums?: readonly number[];
+}
+
+/** Only a complete run shows which failure counts, and whether it still is the run in a trace. */
+async function findStop(
+  loaded: LoadedScenario,
+  moment: Moment | undefined,
+  args: Args,
+  terminal: Terminal,
+): Promise<Stop | "interrupted"> {
+  const what = args.text("what") as string;
+  if (moment !== undefined && !isTraceFile(what)) return { moment, why: "asked" };
+  const checksums = new Checksums();
+  const { result } = await runOnce(loaded, args, terminal, { sinks: [checksums], history: false });
+  requireWithinBudget(result);
+  if (result.interrupted === true) return "interrupted";
+  mustBeRunOf(what, result.digest);
+  const why = moment !== undefined ? "asked" : result.verdict === "fail" ? "failure" : "noFailure";
+  return { moment: moment ?? failureOf(result), why, checksums: checksums.all };
+}
+
+function announce(rerun: Rerun, { why, checksums }: Stop, args: Args, terminal: Terminal): void {
+  const last = rerun.world.events - 1;
+  if (checksums !== undefined && checksums[last] !== rerun.checksums.all[last]) {
+    const first = rerun.checksums.all.findIndex((sum, event) => sum !== checksums[event]);
+    terminal.say(`warning: this run differs from the first one since event ${first}, so it may not show the failure`);
+  }
+  if (why === "noFailure") terminal.say("note: this run does not fail, so it was stopped at its end");
+  if (args.flag("quiet")) return;
+  const faults = rerun.faults.map(({ kind, nodes }) => [kind, nodes.join(", ")].join(" ").trimEnd());
+  const place = `${why === "failure" ? "at the failure, " : ""}at ${formatInstant(rerun.world.now)}, after event ${last}`;
+  terminal.say(`Stopped ${place}.${faults.length > 0 ? ` Faults in effect: ${faults.join("; ")}.` : ""}`);
+}
+
+/** It is opened before the run, so that a missing program or a port in use is reported at once. */
+interface Session {
+  run(...targets: Target[]): Promise<number>;
+  close?(): void;
+}
+
+async function openSession(options: DebugOptions, terminal: Terminal): Promise<Session> {
+  const { tool, words, timeoutNs } = options;
+  if (tool === "command") return new CommandSession(words, timeoutNs, terminal);
+  const gdb = findGdb();
+  return { run: (target) => runGdb(gdb, target, options, terminal) };
+}
+
+export async function debug(args: Args, terminal: Terminal): Promise<number> {
+  const options = debugOptionsOf(args);
+  budgetOf(args);
+  const loaded = await subjectOf(args);
+  const names = instancesOf(loaded.scenario, args.text("on"), options.tool === "stacks");
+  const session = await openSession(options, terminal);
+  let rerun: Rerun | undefined;
+  try {
+    const stop = await findStop(loaded, options.moment, args, terminal);
+    if (stop === "interrupted") return exitCodes.interrupted;
+    const stopped = (rerun = new Rerun(loaded.scenario));
+    // A failure that is found when the run is judged belongs to an event after its end.
+    if (!(await stopped.advanceTo(stop.moment, terminal)) && stop.why === "asked")
+      throw stopped.endedBefore(stop.moment as Moment);
+    announce(stopped, stop, args, terminal);
+    return await session.run(...names.map((name) => new Target(stopped, name)));
+  } finally {
+    session.close?.();
+    rerun?.close();
+  }
+}

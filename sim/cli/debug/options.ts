@@ -1,0 +1,82 @@
+/** The command line of `debug`, checked before anything runs. */
+import { didYouMean, oneOf } from "../../scenario/reading/diagnostics.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { parseDuration, QuantityError } from "../../scenario/values/quantities.ts";
+import type { Args } from "../command.ts";
+import { UsageError } from "../exit.ts";
+import { momentOf, type Moment } from "../view/moment.ts";
+import { realInstances } from "./instances.ts";
+
+const TOOLS = ["stacks", "gdb", "inspect", "debugpy"] as const;
+export type Tool = (typeof TOOLS)[number] | "command";
+
+const usedWith: { readonly [option: string]: readonly Tool[] } = {
+  process: ["gdb", "inspect", "debugpy"],
+  port: ["inspect", "debugpy"],
+  timeout: ["command"],
+};
+const LONGEST_TIMEOUT_NS = 86_400e9;
+
+export interface DebugOptions {
+  readonly tool: Tool;
+  readonly moment: Moment | undefined;
+  /** The command, or gdb's arguments. */
+  readonly words: readonly string[];
+  readonly process: number | undefined;
+  readonly port: number | undefined;
+  readonly timeoutNs: number;
+}
+
+function timeoutOf(text = "60s"): number {
+  try {
+    const timeoutNs = parseDuration(text);
+    if (timeoutNs > 0 && timeoutNs <= LONGEST_TIMEOUT_NS) return timeoutNs;
+  } catch (error) {
+    if (!(error instanceof QuantityError)) throw error;
+  }
+  throw new UsageError(`--timeout takes a virtual time of up to 24h, such as 10s, not '${text}'`);
+}
+
+export function debugOptionsOf(args: Args): DebugOptions {
+  const [tool = "command", second] = TOOLS.filter((one) => args.flag(one));
+  if (second !== undefined) throw new UsageError(`--${tool} and --${second} cannot be used together`);
+  for (const [option, tools] of Object.entries(usedWith)) {
+    if (!args.isGiven(option) || tools.includes(tool)) continue;
+    const names = tools.map((one) => (one === "command" ? "a command or a shell" : `--${one}`));
+    throw new UsageError(`--${option} applies only to ${oneOf(names)}`);
+  }
+  const words = args.texts("command");
+  if (words.length > 0 && tool !== "command" && tool !== "gdb")
+    throw new UsageError(`--${tool} takes no command, but was given '${words[0]}'`);
+  if (words[0] === "") throw new UsageError("the command's name is empty");
+  return {
+    tool,
+    words,
+    moment: momentOf(args.text("at")),
+    process: args.whole("process", 1, 2 ** 31 - 1),
+    port: args.whole("port", 0, 65_535),
+    timeoutNs: timeoutOf(args.text("timeout")),
+  };
+}
+
+/** The instances that `--on` selects. Without `maySelectSeveral` it is exactly one. */
+export function instancesOf({ deployment }: Scenario, on: string | undefined, maySelectSeveral: boolean): string[] {
+  const real = realInstances(deployment);
+  if (real.length === 0)
+    throw new UsageError(
+      "this scenario has no real program to debug",
+      "`debug` needs a service with `command`, `image` or a server. For other runs, use `splitbrain view`.",
+    );
+  const service = deployment?.services.find(({ name, instances }) => name === on || instances.includes(on ?? ""));
+  if (on !== undefined && service === undefined)
+    throw new UsageError(`there is no instance '${on}'${didYouMean(on, real)}`, `Use ${oneOf(real)}.`);
+  if (service?.kind === "run")
+    throw new UsageError(
+      `${on} runs on the simulated Node.js, which has no processes`,
+      `Start it with \`command\` to debug it, or use ${oneOf(real)}.`,
+    );
+  const selected = on !== undefined && real.includes(on) ? [on] : [...(service?.instances ?? real)];
+  if (selected.length === 1 || maySelectSeveral) return selected;
+  const problem = on === undefined ? "--on is missing" : `${on} has ${selected.length} instances`;
+  throw new UsageError(problem, `Pass --on with ${oneOf(selected)}.`);
+}
