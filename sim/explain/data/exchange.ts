@@ -8,14 +8,32 @@ export type { Access, Moment, Operation, Reply } from "../../wire/operation.ts";
 export interface Origin {
   /** `PORT#N` for the Nth request from a port, `c1#N` for a client's Nth call, and anything else for other work. */
   readonly task: string;
-  /** Of a real program, whose `task` is empty: its process and thread. */
-  readonly thread?: string | undefined;
   /** `file:line`, the innermost first. */
   readonly frames: readonly string[];
   /** The code ran in a socket's callback, so this is only the origin of the socket's last write. */
   readonly isBorrowed?: boolean;
   /** The process's steady clock when the code was there. */
   readonly atNs: number;
+}
+
+/** Where a real program sent something or used a file, as `runtime/marks.ts` has it. A rerun finds the stack there. */
+export interface MarkId {
+  readonly node: string;
+  readonly boot: number;
+  readonly index: number;
+  readonly process: number;
+  readonly thread: number;
+  readonly call: number;
+  readonly atNs: number;
+}
+
+export interface Mark extends MarkId {
+  readonly kind: string;
+  readonly bytes: number;
+  readonly text: string;
+  readonly path?: string;
+  readonly to?: string;
+  readonly connection?: number | undefined;
 }
 
 export interface Exchange extends Operation {
@@ -30,8 +48,13 @@ export interface Exchange extends Operation {
   received?: Moment;
   origin?: Origin | undefined;
   replyOrigin?: Origin | undefined;
+  /** For a real program: the call that sent it, and the one that sent its reply. */
+  mark?: MarkId | undefined;
+  replyMark?: MarkId | undefined;
   /** The work that sent it. */
   work: Work;
+  /** Only the order of the steps suggests that work. */
+  isGuessed?: boolean;
   /** For an HTTP or gRPC request: the work that served it. */
   handler?: Work;
 }
@@ -50,6 +73,8 @@ export interface Work {
   readonly node: number;
   readonly start: Moment;
   end?: Moment;
+  /** For a request: its connection was closed without a response. */
+  isAbandoned?: boolean;
   /** The crash or kill of its process, if that came first. */
   interruption?: Moment;
   /** For a call: its number in the history. */

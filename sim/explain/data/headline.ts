@@ -14,7 +14,7 @@ const both = (a: DataStep, b: DataStep): string => [who(a), who(b)].sort().join(
 const itemOf = ({ access, protocol, text }: ExchangeStep): string =>
   protocol === "http" ? (text.split(" ")[1] ?? "") : shorten(access?.name ?? "", 40);
 
-/** Where it was sent. A program's lines are not known, so the statement stands for them. */
+/** Where it was sent. Without a line, the statement stands for it. */
 function at(...steps: ExchangeStep[]): string {
   const sites = [...new Set(steps.flatMap((step) => siteOf(step) ?? []))];
   return sites.length > 0 ? `at ${listOf(sites)}` : `in “${shorten(steps.at(-1)?.text ?? "", 56)}”`;
@@ -44,16 +44,23 @@ function pair(verb: string, textOf: (step: ExchangeStep) => string, a: ExchangeS
 const raceText = ({ read, write, otherRead, otherWrite }: Roles, verb: string, textOf = itemOf): string =>
   `${readText(read) === readText(otherRead) ? both(write, otherWrite) : `${who(otherWrite)} and ${who(write)}`} ${pair("read", readText, otherRead, read)}, then ${pair(verb, textOf, otherWrite, write)}.`;
 
-function partialText({ write, failed, missing }: Partial<Roles>): string {
+/** Whether it takes a broker's message for good: its delivery, or the commit of its offset. */
+const consumes = ({ protocol, access }: ExchangeStep): boolean =>
+  /^(amqp|nats)$/.test(protocol) ? access?.verb === "take" : protocol === "kafka" && access?.verb === "set";
+
+function partialText({ write, failed, missing, end }: Partial<Roles>): string {
   const second = (failed ?? missing) as ExchangeStep;
-  const first =
-    write === undefined
-      ? "responded with success"
-      : `${write.access?.verb === "take" ? "took an item from" : "wrote"} ${itemOf(write)} ${at(write)}`;
   const isUnknown = failed?.fate === "unanswered" && failed.protocol !== "sql";
   const outcome = isUnknown ? "got no reply" : failed ? "did not take effect" : "never ran";
-  const title = write === undefined ? "Acknowledged before the write" : "One of two writes";
-  return `${title}: ${who(second)} ${first}, but its ${write ? "next " : ""}write ${at(second)} ${outcome}.`;
+  // A missing step has the values of other work.
+  const place = (failed ?? siteOf(second)) ? ` ${at(second)}` : `, such as “${shorten(second.text, 56)}”,`;
+  const rest = `write${place} ${outcome}.`;
+  if (write === undefined)
+    return `Acknowledged before the write: ${who(second)} responded with success, but its ${rest}`;
+  if (end !== undefined && end.fate === undefined && consumes(write))
+    return `Acknowledged before the write: ${who(second)} acknowledged its message ${at(end)}, but its ${rest}`;
+  const first = `${write.access?.verb === "take" ? "took an item from" : "wrote"} ${itemOf(write)} ${at(write)}`;
+  return `One of two writes: ${who(second)} ${first}, but its next ${rest}`;
 }
 
 /** The two writes of a retry or a duplicate differ only in values that their senders made up. */
@@ -65,7 +72,7 @@ function noveltyText({ write, otherWrite }: Roles): string {
 function retryText(roles: Roles): string {
   const { write, otherWrite } = roles;
   // A script or a service may have recognized the repeat, which its reply does not show.
-  const isOpaque = write.protocol === "http" || /^(EVAL|FCALL)/.test(write.text);
+  const isOpaque = /^(http|grpc|tcp)$/.test(write.protocol) || /^(EVAL|FCALL)/.test(write.text);
   const effect = [write, otherWrite].some(({ fate }) => fate === "unanswered")
     ? "although the first attempt had reached the server"
     : `but ${isOpaque ? "the server ran both attempts" : "both attempts took effect"}`;
@@ -230,6 +237,8 @@ export function fixOf({ pattern, steps }: DataStory): string | undefined {
   const has = (role: Role): boolean => steps.some((step) => step.type === "exchange" && step.role === role);
   if (has("watch"))
     return "read the key after WATCH, and again in every attempt, because WATCH covers no earlier read.";
+  if (pattern === "partial-write" && write !== undefined && consumes(write))
+    return "acknowledge a message, or commit its offset, only after its work is done, and make that safe to repeat.";
   if (has("guard")) return "check how many rows the statement changed, and stop if it changed none.";
   return pattern && `${FIXES[pattern][write?.protocol ?? "none"] ?? FIXES[pattern].any}.`;
 }

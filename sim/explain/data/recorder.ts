@@ -8,10 +8,20 @@ import { FilePaths, journalEntryOf } from "../services/files.ts";
 import { describePayload, isSegment } from "../../wire/segments.ts";
 import type { Conversation } from "../../wire/conversations.ts";
 import { Traffic } from "../services/traffic.ts";
-import { writesOf, type Exchange, type Moment, type Operation, type Origin, type Work } from "./exchange.ts";
+import {
+  writesOf,
+  type Exchange,
+  type Mark,
+  type MarkId,
+  type Moment,
+  type Operation,
+  type Origin,
+  type Work,
+} from "./exchange.ts";
 import { PostgresDecoder } from "../../wire/postgres/decoder.ts";
+import { fileOperation, MarkedFiles } from "./files.ts";
 import { roundsOf } from "./rounds.ts";
-import { momentOf, Works } from "./works.ts";
+import { momentOf, Works, type Output } from "./works.ts";
 
 export interface Fault {
   /** Its position in the result's `faults`; -1 for a process that crashed by itself. */
@@ -48,8 +58,6 @@ export interface Recording {
 
 export { serviceOf } from "../services/traffic.ts";
 
-const FILE_VERBS = { write: "change", truncate: "set", create: "insert", rename: "set", remove: "delete" } as const;
-
 const isShown = ({ isSetup }: Operation): boolean => isSetup !== true;
 
 /** Each request that is shown became an exchange when it was sent. */
@@ -76,6 +84,16 @@ export class DataRecorder implements TraceSink {
   #input:
     | { readonly event: TraceEvent; replies: readonly Exchange[]; readonly resumed: Map<string, Origin> }
     | undefined;
+  /** The marks of the handler in progress that are not recorded yet, and the sends behind each segment. */
+  readonly #marks: Mark[] = [];
+  readonly #sends = new WeakMap<object, readonly Mark[]>();
+  readonly #files = new MarkedFiles();
+  /** By node and connection: the requests that no thread has read yet, and the thread that sent the last request. */
+  readonly #unread = new Map<string, Work[]>();
+  readonly #senders = new Map<string, MarkId>();
+  /** The last of each conversation. */
+  readonly #handlers = new WeakMap<object, Work>();
+  #lastEvent = 0;
   #exchanges = 0;
   #recording: Recording | undefined;
 
@@ -88,6 +106,15 @@ export class DataRecorder implements TraceSink {
   /** `output` is the data of a coming event. */
   onOutput(output: object, origin: Origin): void {
     this.#origins.set(output, origin);
+  }
+
+  onMark(mark: Mark): void {
+    if (mark.kind !== "send") this.#marks.push(mark);
+  }
+
+  /** `segment` is the data of a coming event. */
+  onSegment(segment: object, marks: readonly Mark[]): void {
+    this.#sends.set(segment, marks);
   }
 
   /** Code that uses callbacks resumes nothing, so its next step shows that its timer has fired. */
@@ -140,6 +167,7 @@ export class DataRecorder implements TraceSink {
       kind === "boot" ||
       kind === "crash"
     ) {
+      this.#takeMarks();
       this.#attributeReplies();
       this.#input = { event: { ...event }, replies: [], resumed: new Map() };
     }
@@ -157,9 +185,11 @@ export class DataRecorder implements TraceSink {
     else if (event.node >= this.#names.nodes.length) this.#onTest(event);
     if (kind === "duplicate" && this.#inFlight.has(event.of))
       this.#inFlight.set(event.message, this.#inFlight.get(event.of)!);
+    this.#lastEvent = event.id;
   }
 
   finish(): Recording {
+    this.#takeMarks();
     return (this.#recording ??= {
       names: this.#names,
       works: this.#works.all.flatMap(roundsOf),
@@ -250,32 +280,46 @@ export class DataRecorder implements TraceSink {
     // The handshake continues the work that connects.
     const work = isRequest ? this.#works.causeOf(event) : this.#inFlight.get(this.#input?.event.message ?? -1)?.work;
     this.#inFlight.set(event.message, { isRequest, work });
+    const handler = !isRequest && (name === "FIN" || name === "RST") && this.#handlers.get(conversation);
+    if (handler) handler.isAbandoned = handler.end === undefined;
     if (transmission === undefined || isRepeated) return;
-    const origin = this.#origins.get(segment);
-    for (const one of exchangesIn(transmission.answered)) this.#onReply(one, origin);
-    for (const one of transmission.started.filter(isShown))
-      if (isRequest)
-        this.#add(
-          one,
-          event,
-          this.#works.ownerOf({ event, operation: one, origin, connection: conversation }),
-          origin,
-          peer,
-        );
-      else one.applied = momentOf(event);
-    for (const one of transmission.started) Object.assign(one, { connection: segment.id });
+    const [origin, marks = []] = [this.#origins.get(segment), this.#sends.get(segment)];
+    if (marks[0] !== undefined) this.#takeMarks(marks[0].index);
+    for (const one of exchangesIn(transmission.answered)) this.#onReply(one, origin, marks[0]);
+    const started = transmission.started.filter(isShown);
+    for (const [at, operation] of started.entries()) {
+      const mark = marks[marks.length === started.length ? at : 0];
+      if (isRequest) this.#send({ event, operation, origin, mark, connection: conversation }, peer);
+      else operation.applied = momentOf(event);
+      Object.assign(operation, { connection: segment.id });
+      if (isRequest && mark !== undefined) this.#senders.set(`${node} ${segment.id}`, mark);
+    }
   }
 
-  #add(operation: Operation, event: TraceEvent, work: Work, origin?: Origin, server = event.node): Exchange {
+  #send(output: Output, server: number): Exchange {
+    const { event, operation, mark } = output;
+    const work = this.#works.ownerOf(output);
+    const isByThread = mark !== undefined && this.#works.threads.workOf(event.node, mark) === work;
+    const origin = isByThread ? { task: "", frames: [], atNs: mark.atNs } : output.origin;
+    return Object.assign(this.#add(operation, event, work, server), {
+      origin,
+      mark,
+      isGuessed: this.#works.guessed.has(operation),
+    });
+  }
+
+  #add(operation: Operation, event: TraceEvent, work: Work, server: number): Exchange {
     const ends = { client: event.node, server, order: (this.#exchanges += 1) };
-    const exchange = Object.assign(operation, ends, { sent: momentOf(event), origin, work });
+    const exchange = Object.assign(operation, ends, { sent: momentOf(event), work });
     work.exchanges.push(exchange);
     return exchange;
   }
 
-  #onReply(exchange: Exchange, origin: Origin | undefined): void {
-    exchange.replyOrigin = origin;
-    if (exchange.handler !== undefined) this.#works.end(exchange.handler, exchange.replied as Moment);
+  #onReply(exchange: Exchange, replyOrigin: Origin | undefined, replyMark: MarkId | undefined): void {
+    const { handler, replied } = Object.assign(exchange, { replyOrigin, replyMark });
+    if (handler === undefined) return;
+    if (replyMark !== undefined) this.#works.threads.onResponse(replyMark, handler);
+    this.#works.end(handler, replied as Moment);
   }
 
   #onDeliver(event: TraceEvent): void {
@@ -314,36 +358,57 @@ export class DataRecorder implements TraceSink {
     this.#served.set(conversation, count);
     const task = `${conversation.clientPort}#${count}`;
     exchange.handler = this.#works.begin(task, event, { kind: "request", request: exchange });
+    this.#handlers.set(conversation, exchange.handler);
+    if (!this.#programs.has(event.node)) return;
+    const key = `${event.node} ${exchange.connection}`;
+    this.#unread.set(key, [...(this.#unread.get(key) ?? []).slice(-1), exchange.handler]);
   }
 
   #onPush(operation: Operation, { server }: Conversation<number>, event: TraceEvent): Work {
     const at = momentOf(event);
     const work = operation.accesses.length > 0 ? this.#works.deliver(operation, event) : this.#works.named("", event);
-    const exchange = this.#add(operation, event, work, undefined, server);
+    const exchange = this.#add(operation, event, work, server);
     return Object.assign(exchange, { arrived: at, replied: at, received: at }).work;
   }
 
   #onFile(event: TraceEvent): void {
     this.#paths.event(event);
     const entry = journalEntryOf(this.#paths.withPath(event));
-    if (entry?.path === undefined || !(entry.op in FILE_VERBS || entry.op === "fsync")) return;
-    const [path, to] = [entry.path, entry.to].map((one) => one?.replace(/^\/app\//, "")) as [string, string?];
-    const verb = FILE_VERBS[entry.op as keyof typeof FILE_VERBS] as (typeof FILE_VERBS)["write"] | undefined;
-    const content = entry.op === "write" ? describePayload(entry) : (to ?? "");
-    const at = momentOf(event);
-    const operation: Operation = {
-      protocol: "file",
-      text: `${entry.op} ${path} ${content}`.trim(),
-      shape: entry.op,
-      accesses: [{ store: "file", name: to ?? path, verb: verb ?? "read", where: {} }],
-      values: [path, content],
-      replied: at,
-      ...(verb !== undefined && { applied: at }),
-    };
-    const origin = this.#origins.get(event.data as object);
-    Object.assign(this.#add(operation, event, this.#works.ownerOf({ event, operation, origin }), origin), {
-      arrived: at,
-      received: at,
-    });
+    if (entry?.path === undefined) return;
+    const content = entry.op === "write" ? describePayload(entry) : "";
+    const operation = fileOperation({ ...entry, path: entry.path }, content, momentOf(event));
+    if (operation)
+      this.#useFile({ event, operation, origin: this.#origins.get(event.data as object), mark: undefined });
+  }
+
+  #useFile(output: Output): void {
+    const exchange = this.#send(output, output.event.node);
+    exchange.arrived = exchange.received = exchange.sent;
+    // A program reads and writes a file in pieces, of which the first stands for all.
+    const { exchanges } = exchange.work;
+    const previous = exchanges.at(-2);
+    const isPiece = previous?.shape === exchange.shape && previous.values[0] === exchange.values[0];
+    if (isPiece && output.mark !== undefined && previous.sent.timeNs === exchange.sent.timeNs) exchanges.pop();
+  }
+
+  /** Marks come before the events of their handler, so each waits for the sends that preceded it. */
+  #takeMarks(beforeIndex = Infinity): void {
+    const count = this.#marks.findIndex(({ index }) => index >= beforeIndex);
+    for (const mark of this.#marks.splice(0, count < 0 ? Infinity : count)) {
+      const node = this.#names.nodes.indexOf(mark.node);
+      if (node < 0 || this.#input === undefined || this.#traffic.servers.has(node)) continue;
+      if (mark.kind === "receive") this.#onReceive(node, mark);
+      const event = { ...this.#input.event, id: this.#lastEvent, node, cause: this.#input.event.id };
+      const operation = this.#files.operationOf(mark, momentOf(event));
+      if (operation !== undefined) this.#useFile({ event, operation, origin: undefined, mark });
+    }
+  }
+
+  #onReceive(node: number, mark: Mark): void {
+    const key = `${node} ${mark.connection}`;
+    for (const work of this.#unread.get(key) ?? []) this.#works.threads.onRequest(mark, work);
+    this.#unread.delete(key);
+    const sender = this.#senders.get(key);
+    if (sender !== undefined) this.#works.threads.onReply(node, sender, mark);
   }
 }

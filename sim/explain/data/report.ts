@@ -49,7 +49,8 @@ function rowsOf(story: DataStory, steps: readonly DataStep[]): string[] {
     const [action, outcome] = actionOf(step, story);
     const frames = framesText(step, true);
     const end = `${outcome && ` ${outcome}`}${frames && `  [${frames}]`}`;
-    return start + shorten(action, Math.max(MIN_ACTION, WIDTH - start.length - end.length)) + end;
+    const room = step.type === "fault" ? 2 * WIDTH : Math.max(MIN_ACTION, WIDTH - start.length - end.length);
+    return start + shorten(action, room) + end;
   });
 }
 

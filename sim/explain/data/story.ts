@@ -5,6 +5,7 @@ import {
   writesOf,
   type Access,
   type Exchange,
+  type MarkId,
   type Moment,
   type Operation,
   type Reply,
@@ -29,8 +30,10 @@ export interface Lane {
 interface StepBase extends Moment {
   /** Unset for a fault, and for what the test read. */
   readonly lane?: number;
-  /** The user's `file:line`s, the innermost first. Empty for a program that `command` starts. */
+  /** The user's `file:line`s, the innermost first. */
   readonly frames: readonly string[];
+  /** For a real program: where a rerun finds them. */
+  readonly mark?: MarkId;
   /** How many of them are in helpers that send other things too. */
   readonly helpers?: number;
   /** A short report shows the heaviest steps. */
@@ -57,6 +60,8 @@ export interface ExchangeStep extends StepBase {
   readonly idempotencyKey?: string;
   /** For a repeated write: its values are not all those of the first. */
   readonly isVariant?: boolean;
+  /** It may be of another request that was waiting at the time. */
+  readonly isGuessed?: boolean;
   /** For a query: a lane whose write to that table was not committed yet. */
   readonly unseenLane?: number;
   /** The line that responded, in the service that it reached. */
@@ -122,6 +127,12 @@ function fateOf(exchange: Exchange): ExchangeStep["fate"] {
   return received === undefined ? "replyLost" : undefined;
 }
 
+function markOf(mark: MarkId | undefined): Pick<StepBase, "mark"> {
+  if (mark === undefined) return {};
+  const { node, boot, index, process, thread, call, atNs } = mark;
+  return { mark: { node, boot, index, process, thread, call, atNs } };
+}
+
 const fileOf = (frame: string): string => frame.replace(/:\d+$/, "");
 
 /** The lines that send different things for different callers. */
@@ -173,10 +184,11 @@ class Teller {
     return endpointName(node, this.#focus.recording.names);
   }
 
-  #place({ origin }: Exchange): Pick<StepBase, "frames" | "helpers"> {
+  #place({ origin, mark }: Exchange): Pick<StepBase, "frames" | "helpers" | "mark"> {
     const frames = origin?.frames ?? [];
     return {
       frames,
+      ...markOf(mark),
       helpers: Math.max(
         0,
         frames.findIndex((frame) => !this.#helpers.has(frame)),
@@ -220,11 +232,13 @@ class Teller {
       exchange;
     const [role, fate, access] = [this.#roles.get(exchange), fateOf(exchange), writesOf(exchange)[0] ?? accesses[0]];
     const [servedAt, unseenLane] = [replyOrigin?.frames[0], this.#unseenLane(exchange)];
+    const isSentAndForgotten = exchange.isOneWay === true && replied === undefined;
+    const executed = /^(http|grpc|tcp)$/.test(protocol) ? arrived : isSentAndForgotten ? sent : (replied ?? arrived);
     const isRepeat = role === "write" && (this.pattern === "retry" || this.pattern === "duplicate");
     const isVariant = isRepeat && exchange.values.join() !== this.#suspects.match?.roles.otherWrite?.values.join();
     return {
       type: "exchange",
-      ...((/^(http|grpc|tcp)$/.test(protocol) ? arrived : (replied ?? arrived)) ?? sent),
+      ...(executed ?? sent),
       ...(lane !== undefined && { lane }),
       ...this.#place(exchange),
       weight,
@@ -243,6 +257,7 @@ class Teller {
       ...(lockNs !== undefined && { lockNs }),
       ...(idempotencyKey && { idempotencyKey: abridge(idempotencyKey, 60) }),
       ...(isVariant && { isVariant }),
+      ...(exchange.isGuessed === true && lane !== undefined && { isGuessed: true }),
       ...(unseenLane >= 0 && { unseenLane }),
       ...(servedAt !== undefined && { servedAt }),
     };
@@ -285,7 +300,8 @@ class Teller {
     const isTelling = !hasData || hasGoneWrong(request) || this.pattern === "partial-write";
     const weight = isBlamed ? WEIGHT.role : isTelling ? WEIGHT.related : WEIGHT.context;
     const [reply, frames] = [shortReply(request.reply, this.#focus), request.replyOrigin?.frames ?? []];
-    return [...steps, { type: "response", ...request.replied, lane, frames, weight, reply, isLost: !request.received }];
+    const place = { ...request.replied, lane, frames, ...markOf(request.replyMark) };
+    return [...steps, { type: "response", ...place, weight, reply, isLost: !request.received }];
   }
 
   /** It follows all that its lane did, and the crash that kept it from happening. */
@@ -419,7 +435,9 @@ export function storyFrom(focus: Focus, finding: Finding | undefined): DataStory
     ...teller.missingSteps(own),
     ...teller.readSteps(),
   ];
-  const orderOf = (step: DataStep): number => (step.type === "exchange" ? step.order : Number.MAX_SAFE_INTEGER);
+  // A real program's file operation has the last event before it.
+  const orderOf = (step: DataStep): number =>
+    step.type === "exchange" ? step.order : step.type === "response" && step.mark ? -1 : Number.MAX_SAFE_INTEGER;
   steps.sort((a, b) => a.timeNs - b.timeNs || a.event - b.event || orderOf(a) - orderOf(b));
   const lanes = works.map((work): Lane => {
     const text = (work.request ?? work.delivery)?.text;

@@ -1,38 +1,50 @@
 /** Which request each thread of a real program serves, in programs where a thread serves one at a time. */
-import type { Work } from "./exchange.ts";
+import type { MarkId, Work } from "./exchange.ts";
+
+export const threadOf = ({ process, thread }: MarkId): string => `${process}/${thread}`;
+
+/** An event loop usually runs there, and takes turns between requests and background work. */
+export const isMainThread = ({ process, thread }: MarkId): boolean => process === thread;
 
 export class Threads {
   /** By node and thread: the request that it read last. */
   readonly #requests = new Map<number, Map<string, Work>>();
-  /** The nodes with an event loop or goroutines, where a thread says nothing about the request. */
+  /** The nodes with an event loop, goroutines or threads for I/O, where a thread says nothing about the request. */
   readonly #multiplexed = new Set<number>();
 
   /** The thread reads a request. */
-  onRequest(thread: string, work: Work): void {
+  onRequest(mark: MarkId, work: Work): void {
     const requests = this.#requests.get(work.node) ?? new Map<string, Work>();
-    const previous = requests.get(thread);
-    const isAbandoned = previous?.request?.connection === work.request?.connection;
-    if (previous !== undefined && previous.end === undefined && !isAbandoned) this.#multiplexed.add(work.node);
-    this.#requests.set(work.node, requests.set(thread, work));
+    const previous = requests.get(threadOf(mark));
+    // A handler that threw has ended without a response, and its thread takes the next request.
+    if (previous !== undefined && previous.end === undefined && previous.isAbandoned !== true)
+      this.#multiplexed.add(work.node);
+    this.#requests.set(work.node, requests.set(threadOf(mark), work));
   }
 
-  /** The thread sends the response, or reads the reply to one of the work's steps. */
-  onContinue(thread: string, work: Work): void {
-    if (work.kind === "request" && this.#requests.get(work.node)?.get(thread) !== work)
-      this.#multiplexed.add(work.node);
+  onResponse(mark: MarkId, work: Work): void {
+    if (this.#requests.get(work.node)?.get(threadOf(mark)) !== work) this.#multiplexed.add(work.node);
+  }
+
+  /** `receiver` reads the reply to what `sender` sent. */
+  onReply(node: number, sender: MarkId, receiver: MarkId): void {
+    if (threadOf(sender) !== threadOf(receiver)) this.#multiplexed.add(node);
   }
 
   onCrash(node: number): void {
     this.#requests.delete(node);
   }
 
-  /** A thread may go on after its response. */
-  workOf(node: number, thread: string | undefined): Work | undefined {
-    return thread === undefined || this.#multiplexed.has(node) ? undefined : this.#requests.get(node)?.get(thread);
+  /** The request that the thread read last. It may have responded since. */
+  workOf(node: number, mark: MarkId | undefined): Work | undefined {
+    return mark === undefined || this.#multiplexed.has(node)
+      ? undefined
+      : this.#requests.get(node)?.get(threadOf(mark));
   }
 
-  /** Whether other threads serve the node's requests, and this one serves none. */
-  isBackground(node: number, thread: string | undefined): boolean {
-    return thread !== undefined && !this.#multiplexed.has(node) && this.#requests.get(node)?.has(thread) === false;
+  /** Whether the thread serves no request, and does one thing at a time. */
+  isBackground(node: number, mark: MarkId | undefined): mark is MarkId {
+    if (mark === undefined || this.#multiplexed.has(node) || isMainThread(mark)) return false;
+    return this.workOf(node, mark) === undefined;
   }
 }

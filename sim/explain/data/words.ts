@@ -84,7 +84,10 @@ export function stepParts(step: DataStep, withServer = false): readonly [action:
   const { protocol, server, text, reply, servedAt } = step;
   const isNamed = /^(http|grpc|tcp)$/.test(protocol) || (withServer && protocol !== "file");
   const unseen = step.unseenLane === undefined ? "" : `before ${laneLetter(step.unseenLane)} committed`;
-  const remarks = [fateText(step), unseen, servedAt === undefined ? "" : `from ${servedAt}`].filter(Boolean).join(", ");
+  const doubt = step.isGuessed === true ? "its request is inferred" : "";
+  const remarks = [fateText(step), unseen, doubt, servedAt === undefined ? "" : `from ${servedAt}`]
+    .filter(Boolean)
+    .join(", ");
   const result = reply === undefined ? "" : shorten(replyText(reply), 70);
   const outcome = `${result && `→ ${result}`} ${remarks && `(${remarks})`}`.trim();
   return [isNamed ? `${server}: ${text}` : text, outcome];

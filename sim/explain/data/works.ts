@@ -4,8 +4,8 @@
  */
 import type { TraceEvent } from "../../trace/event.ts";
 import { Deliveries } from "./deliveries.ts";
-import type { Exchange, Moment, Operation, Origin, Work } from "./exchange.ts";
-import { Threads } from "./threads.ts";
+import type { Exchange, MarkId, Moment, Operation, Origin, Work } from "./exchange.ts";
+import { isMainThread, threadOf, Threads } from "./threads.ts";
 import { isIdentifier, tokensIn } from "./tokens.ts";
 
 export const momentOf = ({ id, time }: TraceEvent): Moment => ({ event: id, timeNs: time });
@@ -42,6 +42,19 @@ function soleOwner(tokens: readonly string[], works: readonly Work[]): Work | un
   return counts.filter((count) => count === most).length === 1 ? works[counts.indexOf(most)] : undefined;
 }
 
+/** A lookup of a name, or a switch between threads, takes no longer than this. */
+const BRIEF_PAUSE_NS = 5e6;
+
+/** Requests run the same code: one that has not taken this step goes on, and the one that has slept for longest. */
+function nextToStep(idle: readonly Work[], { shape }: Operation, nowNs: number): Work | undefined {
+  const countOf = ({ exchanges }: Work): number => exchanges.filter((one) => one.shape === shape).length;
+  const least = Math.min(...idle.map(countOf));
+  const behind = idle.filter((work) => countOf(work) === least);
+  const isNew = ({ exchanges, start }: Work): boolean =>
+    exchanges.length === 0 && nowNs - start.timeNs <= BRIEF_PAUSE_NS;
+  return behind.find(isNew) ?? behind[0];
+}
+
 interface Session {
   last: Work;
   /** The statements of its open transaction. */
@@ -52,6 +65,7 @@ export interface Output {
   readonly event: TraceEvent;
   readonly operation: Operation;
   readonly origin: Origin | undefined;
+  readonly mark: MarkId | undefined;
   /** Unset for a file operation. */
   readonly connection?: object;
 }
@@ -59,6 +73,8 @@ export interface Output {
 export class Works {
   readonly all: Work[] = [];
   readonly threads = new Threads();
+  /** The steps that several requests could have taken, for all that the run shows. */
+  readonly guessed = new WeakSet<Operation>();
   readonly #nodeCount: number;
   /** By process, and then by `Origin.task`. */
   readonly #tasks = new Map<number, Map<string, Work>>();
@@ -152,23 +168,39 @@ export class Works {
   }
 
   #find(output: Output, session: Session | undefined): Work {
-    const { event, operation, origin } = output;
+    const { event, operation, origin, mark } = output;
     const deliveries = this.#deliveries.get(event.node);
-    const { thread, task = "" } = origin ?? {};
-    const isTraced = origin !== undefined && thread === undefined;
-    const known = isTraced ? this.known(task, event.node) : this.threads.workOf(event.node, thread);
+    const known = origin === undefined ? this.#ownerByThread(output) : this.known(origin.task, event.node);
     if (known !== undefined && known.kind !== "job") return known;
     const acknowledged = deliveries?.acknowledgedBy(operation);
     if (acknowledged !== undefined) return acknowledged;
-    const isBackground = isTraced || this.threads.isBackground(event.node, thread);
-    const background = (): Work => this.named(isBackground ? (thread ?? task) : "", event);
-    if (operation.isPoll === true && event.node < this.#nodeCount) return background();
-    const named = this.#ownerByValues(output, isBackground);
-    if (named !== undefined && !isBackground)
+    const isInService = event.node < this.#nodeCount;
+    const task =
+      origin?.task ?? (isInService && this.threads.isBackground(event.node, mark) ? threadOf(mark) : undefined);
+    if (operation.isPoll === true && isInService) return this.named(task ?? "", event);
+    const named = this.#ownerByValues(output, origin !== undefined);
+    if (named !== undefined && origin === undefined)
       for (const one of session?.transaction ?? []) this.move(one as Exchange, named);
     if (named !== undefined) return named;
-    const guess = this.#guess(output, session, isBackground);
-    return (deliveries === undefined ? guess : deliveries.ownerOf(operation, guess)) ?? background();
+    const guess = task === undefined ? this.#guess(output, session) : this.#continued(output, session);
+    return (deliveries === undefined ? guess : deliveries.ownerOf(operation, guess)) ?? this.named(task ?? "", event);
+  }
+
+  #ownerByThread(output: Output): Work | undefined {
+    const { event, mark } = output;
+    const work = this.threads.workOf(event.node, mark);
+    if (work === undefined || mark === undefined || isBusy(work)) return undefined;
+    if (work.end !== undefined && work.end.timeNs < event.time && isMainThread(mark)) return undefined;
+    // Until two requests meet in one thread, goroutines look like threads.
+    const cause = this.causeOf(event);
+    return cause?.kind === "request" && cause !== work && this.#ownerByValues(output, false) === cause ? cause : work;
+  }
+
+  /** For a step that no request's own code took: the message, or the request that a thread for I/O sends it for. */
+  #continued({ event, origin }: Output, session: Session | undefined): Work | undefined {
+    const work = session?.transaction === undefined ? this.causeOf(event) : session.last;
+    const isForRequest = origin === undefined && work?.kind === "request" && work.end === undefined;
+    return isForRequest || work?.delivery !== undefined ? work : undefined;
   }
 
   known(task: string, node: number): Work | undefined {
@@ -198,19 +230,20 @@ export class Works {
     return own?.some((one) => identifiers.includes(one)) === true ? cause : soleOwner(identifiers, rivals);
   }
 
-  #guess({ event, operation }: Output, session: Session | undefined, isBackground: boolean): Work | undefined {
-    const open = isBackground ? new Set<Work>() : this.openOn(event.node);
-    const idle = isBackground ? [] : this.#idleOn(event.node).slice(0, MAX_RIVALS);
-    const found = this.causeOf(event);
-    const cause = isBackground && found?.delivery === undefined ? undefined : found;
+  #guess({ event, operation }: Output, session: Session | undefined): Work | undefined {
+    const [cause, open] = [this.causeOf(event), this.openOn(event.node)];
+    const idle = this.#idleOn(event.node).slice(0, MAX_RIVALS);
     const { last, transaction } = session ?? {};
     if (transaction !== undefined && last !== undefined && (open.has(last) || last.delivery)) return last;
+    // A request that has responded passes its lock or its pooled connection on to one that waits.
     if (cause !== undefined) return cause.end === undefined ? cause : (idle[0] ?? cause);
     const numbered = soleOwner(tokensIn(operation.values), idle);
-    if (numbered !== undefined || isBackground) return numbered;
-    // After a sleep, the work that used this connection goes on, or else the one that has been idle for longest.
-    const isLoop = last?.kind === "job" && last.delivery === undefined && last.interruption === undefined;
-    return last !== undefined && (open.has(last) || isLoop) ? last : (idle[0] ?? [...open][0]);
+    if (numbered !== undefined) return numbered;
+    // After a sleep, the loop that used this connection goes on.
+    if (last?.kind === "job" && last.delivery === undefined && last.interruption === undefined) return last;
+    const rivals = idle.filter(({ node }) => node === idle[0]?.node);
+    if (rivals.length > 1) this.guessed.add(operation);
+    return nextToStep(rivals, operation, event.time) ?? [...open][0];
   }
 
   move(exchange: Exchange, work: Work): void {

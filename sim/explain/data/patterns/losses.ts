@@ -1,6 +1,7 @@
 /** Patterns in which a confirmed write is missing afterwards. */
 import { endpointName } from "../../names.ts";
 import { writesOf, type Exchange, type Work } from "../exchange.ts";
+import { shortPath } from "../files.ts";
 import { replyValues, type Focus } from "../focus.ts";
 import { tokensIn } from "../tokens.ts";
 import { MAX_ELEMENTS } from "../../../wire/redis/decoder.ts";
@@ -12,13 +13,20 @@ export function* unsyncedWrites(work: Work, focus: Focus): Generator<Match> {
   if (crash?.losesData !== true) return;
   const syncs = focus.recording.works
     .flatMap(({ exchanges }) => exchanges)
-    .filter(({ shape, client, sent }) => shape === "fsync" && client === work.node && sent.event < crash.from.event);
+    .filter(({ shape, client, sent }) => shape === "fsync" && client === work.node && sent.event <= crash.from.event);
   const files = applied(work).filter((one) => one.protocol === "file" && focus.touches(one));
   const renamed = new Set(files.filter(({ shape }) => shape === "rename").map(({ values }) => values[0]));
   // An fsync makes that file's data durable, and all earlier changes of names.
-  const isSynced = ({ shape, values: [path], sent }: Exchange): boolean =>
-    syncs.some((one) => one.sent.event > sent.event && (shape !== "write" || one.values[0] === path));
-  const unsynced = files.filter((one) => !isSynced(one));
+  const isSynced = ({ shape, values: [path], order }: Exchange): boolean =>
+    syncs.some((one) => one.order > order && (shape !== "write" || one.values[0] === path));
+  // Of a real program we know which files the crash changed, perhaps under the name that a rename gave them.
+  const lost = crash.lostFiles?.map(({ path }) => shortPath(path));
+  const namesOf = ({ values: [path], order }: Exchange): (string | undefined)[] => [
+    path,
+    files.find((one) => one.shape === "rename" && one.order >= order && one.values[0] === path)?.values[1],
+  ];
+  const isLost = (one: Exchange): boolean => lost === undefined || lost.some((path) => namesOf(one).includes(path));
+  const unsynced = files.filter((one) => !isSynced(one) && isLost(one));
   const write = unsynced.findLast(({ shape }) => shape === "write") ?? unsynced.at(-1);
   if (write !== undefined && (work.request?.replied !== undefined || work.kind === "job" || renamed.size > 0))
     yield { name: "unsynced-write", works: [work], roles: { write } };
@@ -42,10 +50,11 @@ export function* memoryOnly(work: Work, focus: Focus): Generator<Match> {
   // It may have stored the change by a protocol whose effects are not known, or have found it stored already.
   const isAnswered = (one: Exchange): boolean => (one.received?.event ?? Infinity) < appliedAt(request);
   if (work.exchanges.some((one) => writesOf(one).length > 0 && isAnswered(one))) return;
-  // A real program's file writes are not in the trace, so it may have stored the change.
-  if (request.replyOrigin === undefined || request.replyOrigin.thread !== undefined) return;
+  if (request.replyOrigin === undefined && request.replyMark === undefined) return;
+  // Another thread may have written the change.
+  const sinceOf = ({ mark }: Exchange): number => (mark === undefined ? appliedAt(request) : work.start.event - 1);
   const isStored = (one: Exchange): boolean =>
-    one.client === work.node && appliedAt(one) > appliedAt(request) && appliedAt(one) < interruption.event;
+    one.client === work.node && appliedAt(one) > sinceOf(one) && appliedAt(one) < interruption.event;
   const isFlushed = focus.works.some(({ kind, exchanges }) =>
     exchanges.some((one) => isStored(one) && (kind === "job" || one.protocol === "file")),
   );

@@ -49,7 +49,8 @@ export function* partialWrites(work: Work, focus: Focus): Generator<Match> {
   if (failed === undefined && !isCutShort) return;
   const second = failed ?? missing;
   if (second === undefined || ![write, second].some((one) => one !== undefined && isAbout(one, focus))) return;
-  const roles = { ...(write && { write }), ...(failed && { failed }) };
+  const end = work.exchanges.find(({ receipt, isPushed }) => receipt !== undefined && isPushed !== true);
+  const roles = { ...(write && { write }), ...(end && { end }), ...(failed && { failed }) };
   yield { name: "partial-write", works: [work], roles, ...(missing && { missing }) };
 }
 

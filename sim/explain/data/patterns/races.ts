@@ -18,7 +18,11 @@ import {
 /** The last read before `write` of what `other` wrote, if it came too early to see that. */
 function staleRead(write: Exchange, other: Exchange): Exchange | undefined {
   const read = write.work.exchanges.findLast(
-    (one) => (one.received?.event ?? Infinity) < write.sent.event && one.reply?.type !== "error" && selects(one, other),
+    (one) =>
+      (one.received?.event ?? Infinity) < write.sent.event &&
+      one.reply?.type !== "error" &&
+      !/^(fsync|lock)$/.test(one.shape) &&
+      selects(one, other),
   );
   return read !== undefined && readAt(read) < appliedAt(other) ? read : undefined;
 }
