@@ -8,10 +8,12 @@ import { isTraceFile } from "../load/trace-file.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { budgetOf } from "../run/budget.ts";
 import type { Moment } from "../view/moment.ts";
+import { Bridge } from "./bridge.ts";
 import { CommandSession } from "./command.ts";
 import { findGdb, runGdb } from "./gdb.ts";
 import { debugOptionsOf, instancesOf, type DebugOptions } from "./options.ts";
 import { Checksums, failureOf, Rerun } from "./rerun.ts";
+import { debugServers } from "./servers.ts";
 import { Target } from "./target.ts";
 
 interface Stop {
@@ -62,6 +64,7 @@ interface Session {
 async function openSession(options: DebugOptions, terminal: Terminal): Promise<Session> {
   const { tool, words, timeoutNs } = options;
   if (tool === "command") return new CommandSession(words, timeoutNs, terminal);
+  if (tool === "inspect" || tool === "debugpy") return Bridge.open(debugServers[tool], options, terminal);
   const gdb = findGdb();
   return { run: (target) => runGdb(gdb, target, options, terminal) };
 }

@@ -2,13 +2,14 @@
  * Attaches gdb to a process, and lets the run go on unchanged. Virtual time needs no help to wait: while gdb holds a
  * thread, the instance's supervisor does not reply, and so the simulator stands still.
  */
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { findIn } from "../../guests/programs/search-path.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { onInterrupt } from "../interrupt.ts";
 import type { Terminal } from "../output/terminal.ts";
+import { shellQuoted } from "../program.ts";
 import type { DebugOptions } from "./options.ts";
 import { endingText, nextTurn, SLICE_STEPS } from "./rerun.ts";
 import type { ProcessEntry, Target } from "./target.ts";
@@ -21,17 +22,38 @@ export function findGdb(): string {
   throw new UsageError("gdb is not installed", "Install it with `sudo apt-get install gdb`.");
 }
 
-/** Every process is really an execution of the shim, which has loaded the program, and handles these two signals. */
-function argumentsFor({ realId, executable }: ProcessEntry, root: string, project: string, marker: string): string[] {
-  const before = ["set exec-file-mismatch off", `set sysroot ${root}`, "set print thread-events off"];
+/** gdb needs the shim to unwind a stack. With their own names, `break dispatch` would stop in its functions too. */
+function shimFor({ realId }: ProcessEntry, folder: string): string {
+  const [shim, copy] = [`/proc/${realId}/exe`, `${folder}/shim`];
+  const steps = [
+    ["--prefix-symbols=splitbrain_", shim, copy],
+    ["--redefine-sym=splitbrain___restore_rt=__restore_rt", copy],
+  ];
+  return steps.every((words) => spawnSync("objcopy", words).status === 0) ? copy : shim;
+}
+
+const quoted = (path: string): string => `"${path.replace(/["\\]/g, "\\$&")}"`;
+
+/** Every process is really an execution of the shim, which has loaded the program. */
+function argumentsFor(chosen: ProcessEntry, target: Target, marker: string): string[] {
+  const { folder } = target.requireProgram().sandbox;
+  const before = [
+    "set exec-file-mismatch off",
+    "set print thread-events off",
+    `set sysroot ${target.root}`,
+    `set solib-search-path ${folder}/machine/proc`,
+  ];
   const after = [
+    `with confirm off -- add-symbol-file ${quoted(shimFor(chosen, folder))}`,
+    // The shim gets each system call as SIGSYS, and `rdtsc` and `cpuid` as a SIGSEGV with the code SI_KERNEL.
     "handle SIGSYS SIGSEGV nostop noprint pass",
-    `with confirm off -- add-symbol-file /proc/${realId}/exe`,
-    `set substitute-path /app "${project.replace(/["\\]/g, "\\$&")}"`,
-    `shell touch '${marker.replaceAll("'", "'\\''")}'`,
+    "catch signal SIGSEGV",
+    "condition $bpnum $_siginfo.si_code > 0 && $_siginfo.si_code != 128",
+    `set substitute-path /app ${quoted(target.project)}`,
+    `shell touch ${shellQuoted(marker)}`,
   ];
   const commands = [...before.flatMap((one) => ["-iex", one]), ...after.flatMap((one) => ["-ex", one])];
-  return ["-q", ...commands, "-se", executable, "-p", String(realId)];
+  return ["-q", ...commands, "-se", chosen.executable, "-p", String(chosen.realId)];
 }
 
 function statusOf(realId: number): { readonly isTraced: boolean; readonly isHeld: boolean } {
@@ -49,7 +71,7 @@ export async function runGdb(gdb: string, target: Target, options: DebugOptions,
   const chosen = target.choose(options.process);
   const { sandbox, currentBoot } = target.requireProgram();
   const marker = `${sandbox.folder}/attached`;
-  const words = [...argumentsFor(chosen, target.root, target.project, marker), ...options.words];
+  const words = [...argumentsFor(chosen, target, marker), ...options.words];
   currentBoot.isDebugged = true;
   let code: number | undefined;
   const child = spawn(gdb, words, { stdio: "inherit" });

@@ -14,6 +14,7 @@ import { Run, type RunOutcome } from "../../run/run.ts";
 import { rerunWithServers } from "../../run/servers.ts";
 import { detailLines } from "../../scenario/outcome/thrown.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { instanceToOffer } from "../debug/instances.ts";
 import { failureName } from "./failure-name.ts";
 import type { HuntSettings } from "./options.ts";
 import type { PlannedHunt } from "./plan.ts";
@@ -38,6 +39,7 @@ export interface WrittenFailure extends FoundFailure {
   /** Set if the violated expectation is the scenario's own, and asks for more than the protocol guarantees. */
   readonly beyondGuarantees?: true | undefined;
   readonly details?: readonly string[] | undefined;
+  readonly debugOn?: string | undefined;
   readonly lostChanges?: RunResult["lostChanges"];
   /** Set if it also occurs without any fault. */
   readonly faultFree?: FaultFree | undefined;
@@ -100,7 +102,7 @@ export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedH
       const other = (await runTo(one, settings.mostEvents, () => undefined)).result;
       return { isFailed: failsAlike(other, again ?? failure), events: other.events };
     });
-    const causes = { lostChanges: result.lostChanges, faultFree, shrinkingAttempts: attempts };
+    const causes = { lostChanges: result.lostChanges, faultFree, shrinkingAttempts: attempts, debugOn: instanceToOffer(scenario.deployment) };
     return { ...failure, ...causes, message, scenario: path, trace: files.trace, history: files.history, faults: scenario.world.faults.length, operations, isReproduced, ...(stopped && { shrinkingStopped: stopped }), ...(result.services && { details: detailLines(result, failure.name) }), ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };
   } catch (error) {
     files.abort();

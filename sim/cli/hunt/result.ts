@@ -128,6 +128,8 @@ export interface HuntFailure {
   readonly beyondGuarantees?: true | undefined;
   /** With `services`: the stack, the faults and the last log lines of the shrunk run. */
   readonly details?: readonly string[] | undefined;
+  /** With real programs: an instance for `splitbrain debug --on`. */
+  readonly debugOn?: string | undefined;
   /** The crashes of the shrunk run that lost changes which were not persisted. */
   readonly lostChanges?: WrittenFailure["lostChanges"];
   /** Set if it also occurs without any fault. */
@@ -263,9 +265,9 @@ function reachedBy({ sometimes = [], protocol }: Scenario, report: HuntCampaign[
   return { reached, neverReached, ...(own.length > 0 && { sometimesNeverReached: own }) };
 }
 
-export function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, details, shrinkingStopped, lostChanges, faultFree, shrinkingAttempts }: WrittenFailure): HuntFailure {
+export function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, details, shrinkingStopped, lostChanges, faultFree, shrinkingAttempts, debugOn }: WrittenFailure): HuntFailure {
   const causes = { ...(lostChanges && { lostChanges }), ...(faultFree && { faultFree }), ...(shrinkingAttempts && { shrinkingAttempts }) };
-  return { seed: job.seed, name, message, ...causes, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), ...(details && { details }), reproduced: isReproduced, ...(shrinkingStopped && { shrinkingStopped }), ...(recordedOnly && { recordedOnly }) };
+  return { seed: job.seed, name, message, ...causes, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), ...(details && { details }), ...(debugOn && { debugOn }), reproduced: isReproduced, ...(shrinkingStopped && { shrinkingStopped }), ...(recordedOnly && { recordedOnly }) };
 }
 
 /** Some generated runs complete no operation, or exhaust the checker's budget. This share of them is tolerated. */

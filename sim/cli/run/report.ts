@@ -13,6 +13,7 @@ import { protocolMetricLines } from "./protocol-metrics.ts";
 import { abortedText, expectationLines, marksOf, paintVerdict, verdictSentence } from "./verdict.ts";
 import { shellQuoted } from "../program.ts";
 import { alignRows, fitRows, paragraph, type Paint } from "../output/terminal.ts";
+import { debugCommandLine, instanceToOffer } from "../debug/instances.ts";
 import { cpuText } from "../cpu-time.ts";
 
 export interface ReportInput {
@@ -22,6 +23,8 @@ export interface ReportInput {
   readonly changed?: RunResult | undefined;
   readonly moments: readonly Moment[];
   readonly leftOut: Readonly<Record<MomentKind, number>>;
+  /** The scenario and the options that repeat this run. */
+  readonly rerunWords?: readonly string[] | undefined;
   /** Further sections, shown after the figures. */
   readonly sections?: readonly (readonly [title: string, lines: readonly string[]])[];
 }
@@ -55,7 +58,7 @@ export function formatReport(input: ReportInput, style: ReportStyle): string {
     section("Cost", billLines(result, style)),
     ...(input.sections ?? []).map(([title, lines]) => section(title, lines)),
     // The top of a long report has scrolled away, so the verdict is repeated next to the prompt.
-    [verdictLine(input, style), ...fileLines(result, style)].join("\n"),
+    [verdictLine(input, style), ...fileLines(input, style)].join("\n"),
   ];
   return sections.filter((text) => text !== "").join("\n\n");
 }
@@ -183,8 +186,11 @@ function timelineLines({ moments, leftOut }: ReportInput, { paint, columns }: Re
 }
 
 /** Paths and commands are never wrapped: they are there to be copied. */
-function fileLines({ digest, files }: RunResult, { paint, program }: ReportStyle): string[] {
+function fileLines({ scenario, result: { digest, files, verdict }, rerunWords }: ReportInput, { paint, program }: ReportStyle): string[] {
+  const instance = verdict === "fail" ? instanceToOffer(scenario.deployment) : undefined;
+  const [file, ...flags] = rerunWords ?? [];
+  const debug = instance && file && [debugCommandLine(program, file, instance), ...flags.map(shellQuoted)].join(" ");
   const shown = files.trace ?? files.scenario;
-  const rows = [["digest", digest], ["trace", files.trace], ["history", files.history], ["faults", files.schedule], ["replay", shown && paint.bold(`${program} view ${shellQuoted(shown)}`)]];
+  const rows = [["digest", digest], ["trace", files.trace], ["history", files.history], ["faults", files.schedule], ["replay", shown && paint.bold(`${program} view ${shellQuoted(shown)}`)], ["debug", debug]];
   return alignRows(rows.flatMap(([name, value]) => (value === undefined ? [] : [[`  ${name as string}`, value]])));
 }
