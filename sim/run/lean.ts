@@ -32,8 +32,8 @@ export const expectationsOf = ({ expect, promised = [] }: Scenario): Expectation
 
 /** Whether the verdict needs more than the counts of operations. `writes.lost` is computed from the history. */
 export function readsMetrics(scenario: Scenario): boolean {
-  const { sometimes = [], monitoring, deployment, protocol } = scenario;
-  if (monitoring !== undefined || deployment !== undefined) return true;
+  const { sometimes = [], monitoring, protocol } = scenario;
+  if (monitoring !== undefined) return true;
   if (protocol.unfinished !== undefined) return true;
   if (sometimes.some(({ type }) => type === "metrics")) return true;
   return expectationsOf(scenario).some((one) => one.type === "metric" && one.metric !== "writes.lost");
@@ -44,3 +44,7 @@ export function checksOnlyTest({ deployment, expect, sometimes = [], stop, monit
   const hasOthers = sometimes.length > 0 || (stop ?? monitoring ?? world.workload.final) !== undefined;
   return deployment !== undefined && !hasOthers && expect.every(({ type }) => type === "invariants");
 }
+
+/** Whether a lean run has the digest and the failures of a full one, so that it need not be repeated for them. */
+export const isSameWhenLean = (scenario: Scenario): boolean =>
+  scenario.deployment !== undefined && !checksOnlyTest(scenario);

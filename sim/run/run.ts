@@ -86,8 +86,10 @@ export interface RunOptions {
   readonly levels?: readonly string[] | undefined;
   /** True: `convergence.time` is measured whatever it costs, as it is when the scenario expects convergence. */
   readonly measuresConvergence?: boolean | undefined;
-  /** Unless the verdict reads metrics: counts only operations, writes no trace, and has a checksum for a digest. */
+  /** Unless the verdict reads metrics: counts only operations, writes no trace, and has a checksum for a digest, except with `services`. */
   readonly lean?: boolean | undefined;
+  /** True: a cluster's failure gets its `account` even in a lean run. */
+  readonly keepsAccount?: boolean | undefined;
   /** With `services`, unless more than the test is checked: ends when `check` has passed, and retries it less often. */
   readonly isSearching?: boolean | undefined;
   /** True: the harm that no expectation covers is found even in a run that is lean, or returns no history. */
@@ -151,9 +153,11 @@ export class Run {
     this.scenario = scenario;
     this.#options = options;
     this.#lucks = scenario.luck ?? [];
-    const isLean = options.lean === true && !readsMetrics(scenario);
+    const skipsRoutine = options.lean === true && !readsMetrics(scenario);
+    // Services keep their digest, by which the repeat of a failure shows that real programs are deterministic.
+    const isLean = skipsRoutine && scenario.deployment === undefined;
     this.#encoder = isLean ? new Checksum() : new TraceEncoder({ ...headerOf(scenario), ...(options.host && { host: "real" }) }, options.write);
-    this.#metrics = metricsOf(scenario, isLean && options.findsHarm !== true, isLean);
+    this.#metrics = metricsOf(scenario, isLean && options.findsHarm !== true, skipsRoutine);
     const asked = expectationsOf(scenario);
     const levels = [...asked.flatMap((one) => (one.type === "consistency" ? [one.level] : [])), ...(options.levels ?? [])];
     this.#levels = new LevelVerdicts(levels, (level) => this.#check(level));
@@ -167,7 +171,7 @@ export class Run {
     this.#stop = stop && new StopWatch(stop, () => (this.world as World | undefined)?.interrupt());
     this.#sometimes = scenario.sometimes && new SometimesWatch();
     this.#monitor = scenario.monitoring && new Monitor(scenario, scenario.monitoring);
-    this.#services = scenario.deployment && new ServicesJudge(scenario, () => (this.world as World | undefined)?.supervisor.notes ?? [], options.explains);
+    this.#services = scenario.deployment && new ServicesJudge(scenario, () => (this.world as World | undefined)?.supervisor.notes ?? [], options.explains, options.lean !== true || options.keepsAccount === true);
     this.#work = new RunWork(scenario);
     const held = (): unknown[] | undefined => heldBy(this.world)?.map(snapshotOf);
     const losesDisks = config.faults.some(({ params }) => Object(params).lose === "disk");
@@ -181,7 +185,7 @@ export class Run {
     this.#convergence = convergence;
     const isCompared = !isLean || options.findsHarm === true || asked.some(({ type }) => type === "converged");
     const watched = { ...told, replicatedFromNs: isCompared ? comparedFromNs(config, options.measuresConvergence === true || expectsConvergence(scenario)) : Infinity };
-    const onMeasure = (world: World): number => (isLean ? Infinity : this.#replication.sample(world.now, shownByName(world)));
+    const onMeasure = (world: World): number => (skipsRoutine ? Infinity : this.#replication.sample(world.now, shownByName(world)));
     this.world = withoutMachine(() => new World(config, protocol, { sinks, ...watched, onSample: options.onSample, tracer: options.tracer ?? this.#services?.data, onMeasure, strict: options.strict !== false, createNode: options.host?.createNode, invariants: scenario.invariants === "on" }));
     this.world.supervisor.isSearching = options.isSearching === true && checksOnlyTest(scenario);
     if (this.#services) this.#overtime?.attach(this.world, this.#services.traffic);

@@ -82,14 +82,15 @@ export class ServicesJudge implements TraceSink {
   #delayNs = 0;
   #errors: readonly ProgramErrorResult[] = [];
 
-  constructor(scenario: Scenario, notes: () => readonly TimedNote[], explains = false) {
+  constructor(scenario: Scenario, notes: () => readonly TimedNote[], explains = false, keepsAccount = true) {
     this.#scenario = scenario;
     this.#names = [...scenario.world.nodes, ...outsiders(scenario.world)];
     this.#allNotes = notes;
     this.#logs = new LogLines(explains);
     const names = { nodes: scenario.world.nodes, clients: outsiders(scenario.world) };
     if (explains) this.data = new DataRecorder(names);
-    if (mayHaveAccount(scenario)) this.#cluster = new ClusterRecorder(names, scenario.world.workload.clients);
+    if (keepsAccount && mayHaveAccount(scenario))
+      this.#cluster = new ClusterRecorder(names, scenario.world.workload.clients);
     this.finalReads = scenario.world.workload.servers && new FinalReads(scenario);
     this.traffic = new Traffic(scenario);
     this.#lifetimes = new Lifetimes(scenario.world.nodes.length);

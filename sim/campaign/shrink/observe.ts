@@ -160,7 +160,7 @@ export function observedRun(data: ScenarioData, protocols: Registry, options: Ru
   const hasCalls = scenario.deployment?.test !== undefined && workload.servers === undefined;
   const evidence = hasCalls ? new EvidenceRecorder(scenario) : undefined;
   const sinks = [observer, ...(evidence?.sinks ?? [])];
-  return { run: new Run(scenario, { ...options, sinks, history: false, lean: true }), observer, evidence };
+  return { run: new Run(scenario, { ...options, sinks, history: false, lean: true, keepsAccount: true }), observer, evidence };
 }
 
 export function observationOf({ run, observer, evidence }: ObservedRun, result: RunResult, target: Failure): Observation | undefined {
