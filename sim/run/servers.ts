@@ -5,7 +5,7 @@ import { SERVER_STARTED } from "../scenario/services/servers.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import { findDivergence, type Divergence } from "./divergence.ts";
 import { hasRealPrograms } from "./output-digest.ts";
-import { run } from "./run.ts";
+import { Run } from "./run.ts";
 
 export interface Mismatch {
   readonly digest: string;
@@ -20,18 +20,28 @@ export interface Rerun {
   readonly mismatch: Mismatch | undefined;
 }
 
-/** Undefined if the scenario has no server and no command. An older journal has no `outputDigest` to compare. */
-export function rerunWithServers(
-  scenario: Scenario,
-  { digest, outputDigest }: Pick<RunResult, "digest" | "outputDigest">,
-): Rerun | undefined {
-  if (!hasRealPrograms(scenario)) return undefined;
+type Digests = Pick<RunResult, "digest" | "outputDigest">;
+
+/** The caller advances `run` to its end, and then calls `finish`. An older journal has no `outputDigest` to compare. */
+export function startRerun(scenario: Scenario, { digest, outputDigest }: Digests): { run: Run; finish(): Rerun } {
   const versions = new Set<string>();
   const event = ({ kind, name, data }: TraceEvent): void => {
     if (kind === "emit" && name === SERVER_STARTED) versions.add((data as { version: string }).version);
   };
-  const again = run(scenario, { history: false, sinks: [{ event }] }).result;
-  const isSame = again.digest === digest && (outputDigest === undefined || again.outputDigest === outputDigest);
-  const mismatch = isSame ? undefined : { digest, again: again.digest, divergence: findDivergence(scenario) };
-  return { versions: [...versions], mismatch };
+  const run = new Run(scenario, { history: false, sinks: [{ event }] });
+  const finish = (): Rerun => {
+    const again = run.finish().result;
+    const isSame = again.digest === digest && (outputDigest === undefined || again.outputDigest === outputDigest);
+    const mismatch = isSame ? undefined : { digest, again: again.digest, divergence: findDivergence(scenario) };
+    return { versions: [...versions], mismatch };
+  };
+  return { run, finish };
+}
+
+/** Undefined if the scenario has no server and no command. */
+export function rerunWithServers(scenario: Scenario, first: Digests): Rerun | undefined {
+  if (!hasRealPrograms(scenario)) return undefined;
+  const { run, finish } = startRerun(scenario, first);
+  while (run.advance(Infinity));
+  return finish();
 }

@@ -74,6 +74,7 @@ class Campaign {
       const outcome = this.#outcomes.get(this.#nextCounted);
       if (outcome === undefined || this.#nextCounted > this.#last) return;
       this.tally.add(outcome, this.#planned.get(outcome.index) as Job);
+      if (this.tally.cannotStart) this.#last = outcome.index;
       this.#outcomes.delete(outcome.index);
       this.#planned.delete(outcome.index);
       this.#nextCounted += 1;

@@ -2,6 +2,7 @@
 import { sumOutages, type GradedOutages } from "../jobs/graded-outages.ts";
 import type { Failure, Job, Operations, Outcome, OutcomeKind } from "../jobs/job.ts";
 import { AssertionTally, type AssertionTotal } from "./assertions.ts";
+import { cannotStart } from "./startup.ts";
 
 /** A failure, with the first run that showed it and how many did. Of what breaks in one run, the first thing is its failure. */
 export interface FoundFailure extends Failure {
@@ -55,6 +56,8 @@ export interface HuntReport {
   /** In how many runs each thing was come by. */
   readonly covered: { readonly [what: string]: number };
   readonly withoutVerdict: readonly MissingVerdict[];
+  /** The runs whose services did not start, if any. */
+  readonly unstarted?: number | undefined;
   /** Of all runs together. */
   readonly operations?: Operations | undefined;
   readonly outages?: GradedOutages | undefined;
@@ -96,8 +99,14 @@ export class Tally {
   #firstUnfinished: string | undefined;
   #unfinishedRuns = 0;
   #hasFinishedWork = false;
+  #unstarted = 0;
+
+  get cannotStart(): boolean {
+    return cannotStart({ runs: this.#runs, unstarted: this.#unstarted });
+  }
 
   add(outcome: Outcome, job: Job): void {
+    if (outcome.hasNotStarted === true) this.#unstarted += 1;
     this.#runs += 1;
     this.#events += outcome.events;
     this.#virtualNs += outcome.virtualNs;
@@ -143,6 +152,7 @@ export class Tally {
       ...(this.#discoveries.length > 0 && { discoveries: [...this.#discoveries] }),
       covered: Object.fromEntries([...this.#covered].sort(byName)),
       withoutVerdict: [...this.#missing.values()],
+      ...(this.#unstarted > 0 && { unstarted: this.#unstarted }),
       ...(this.#operations !== undefined && { operations: this.#operations }),
       ...(this.#outages !== undefined && { outages: this.#outages }),
       ...(this.#acted !== undefined && { acted: this.#acted }),

@@ -1,10 +1,19 @@
 import type { CampaignPlan, Job, Outcome } from "./job.ts";
 import { runJob, type Means } from "./run-job.ts";
 
+/** How far a run of services has come. */
+export interface RunProgress {
+  readonly virtualNs: number;
+  /** Whether the test's `setup` has ended. */
+  readonly hasStarted: boolean;
+}
+
 /** Whoever runs a campaign's jobs: this thread, workers, or other machines. */
 export interface Executor {
   /** How many jobs it runs at a time. More may be handed in; they wait. */
   readonly width: number;
+  /** Of the run in progress that has come furthest, if that is known. */
+  readonly progress?: RunProgress | undefined;
   /** The job's outcome; undefined where the executor was closed before it was there. */
   run(job: Job): Promise<Outcome | undefined>;
   /** Gives up what is under way. Nothing is left running when it resolves. */

@@ -112,6 +112,8 @@ export interface Outcome {
   /** What its clients asked, as far as it was judged. */
   readonly operations?: Operations | undefined;
   readonly outages?: GradedOutages | undefined;
+  /** With `services`: one of them, or the test's `setup`, never got going. `message` has the cause. */
+  readonly hasNotStarted?: true | undefined;
   /** Of a run with a mutant: how often its mistake acted, see `deeds.ts`. */
   readonly acted?: number | undefined;
   /** Of an attempt to shrink that ran in a worker: that process's CPU time. */

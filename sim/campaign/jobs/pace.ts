@@ -4,7 +4,11 @@
  */
 export class Pace {
   /** Steps of the queue. */
-  steps = FEW_STEPS;
+  steps: number;
+
+  constructor(firstSteps = FEW_STEPS) {
+    this.steps = firstSteps;
+  }
 
   get isSlow(): boolean {
     return this.steps <= FEW_STEPS;

@@ -6,6 +6,7 @@ import { parseScenario } from "../../scenario/parse.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { isLevel } from "../../scenario/format/index.ts";
 import { findingsOf } from "../../run/findings.ts";
+import { isSameWhenLean } from "../../run/lean.ts";
 import { Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { isProgram } from "../../runtime/program.ts";
@@ -15,7 +16,9 @@ import { searchFaults } from "../hunt/search/search.ts";
 import { failuresOf } from "../hunt/failures.ts";
 import { targetsCovered } from "../hunt/targets.ts";
 import { statementsCovered } from "../hunt/statements.ts";
+import { hasNotStarted } from "../hunt/startup.ts";
 import { hadOnlyFixedFaults } from "../fixed-faults.ts";
+import type { RunProgress } from "./executor.ts";
 import type { CampaignPlan, Job, Operations, Outcome } from "./job.ts";
 import { Pace } from "./pace.ts";
 import { Patience, SlowRunError } from "./patience.ts";
@@ -41,12 +44,16 @@ export interface Means {
   readonly guard?: Guard | undefined;
   /** Wall time that a hundred thousand steps of a run may take, in milliseconds; without it, a run may be as slow as it is. */
   readonly patienceMs?: number | undefined;
+  /** Called now and then during a run of services. */
+  readonly onProgress?: ((progress: RunProgress) => void) | undefined;
   /** What is wrong in the user's module, where an error of the run tells that. */
   readonly locate?: ((error: unknown) => readonly Diagnostic[] | undefined) | undefined;
 }
 
 /** The guard starts a thread each time, so one call covers as many steps as fit into this wall time. */
 const SLICE_MS = 50;
+/** One step of a boot can take a second. */
+const FIRST_STEPS_OF_SERVICES = 16;
 /** One seed in so many runs with every guard and metric, even if its job is lean. */
 const FULL_EVERY = 32;
 const FULL: RunOptions = {};
@@ -101,7 +108,7 @@ function search(plan: CampaignPlan, job: Job, means: Means): Omit<Outcome, "inde
   if (early?.kind === "pass") return early;
   const scenario = recall(plan, job, means.protocols, scenarioOf);
   const outcome = outcomeOf(plan, scenario, means, options);
-  return outcome.kind === "fail" && isLean ? outcomeOf(plan, scenario, means, FULL) : outcome;
+  return outcome.kind === "fail" && isLean && !isSameWhenLean(scenario) ? outcomeOf(plan, scenario, means, FULL) : outcome;
 }
 
 /** The outcome of a job whose run left nothing to judge. */
@@ -139,6 +146,7 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
     ...(outages !== undefined && { outages }),
     ...(scenario.mutant !== undefined && { acted: coverage.acted }),
     ...(verdict === "unknown" && !isEndless && { message: openText(result) }),
+    ...(verdict === "unknown" && !isEndless && hasNotStarted(result) && { hasNotStarted: true }),
     ...(isEndless && { message: `still running ${placeOf(result.events, result.virtualTimeNs)}` }),
   };
 }
@@ -183,9 +191,9 @@ function watchedProtocol({ protocol, protocolName, mutant }: Scenario, registry:
 }
 
 /** Runs to the end, or through as many steps of the queue as there may be, and judges what there is then. */
-function runGuarded({ measure, mostEvents, budget }: CampaignPlan, scenario: Scenario, { guard = unguarded, patienceMs = Infinity }: Means, { sinks = [], ...options }: RunOptions): { readonly result: RunResult; readonly levels: RunOutcome["levels"]; readonly isEndless: boolean } {
+function runGuarded({ measure, mostEvents, budget }: CampaignPlan, scenario: Scenario, { guard = unguarded, patienceMs = Infinity, onProgress }: Means, { sinks = [], ...options }: RunOptions): { readonly result: RunResult; readonly levels: RunOutcome["levels"]; readonly isEndless: boolean } {
   const whereabouts = Whereabouts.of(scenario);
-  const [pace, patience] = [new Pace(), new Patience(patienceMs)];
+  const [pace, patience] = [new Pace(scenario.deployment && FIRST_STEPS_OF_SERVICES), new Patience(patienceMs)];
   let run: Run | undefined;
   let left = mostEvents;
   let isGoingOn = true;
@@ -203,6 +211,7 @@ function runGuarded({ measure, mostEvents, budget }: CampaignPlan, scenario: Sce
   };
   for (;;) {
     const current = guard(slice, () => String(whereabouts));
+    if (scenario.deployment !== undefined) onProgress?.({ virtualNs: current.virtualTimeNs, hasStarted: current.world.supervisor.hasStarted });
     // Whoever judges it is no handler, and has a budget of its own.
     if (!isGoingOn || left <= 0) return { ...current.finish(), isEndless: isGoingOn };
   }

@@ -26,6 +26,8 @@ const [AFTERMATH_NS, REACH_NS] = [3_000 * MS, 1_000 * MS];
 /** Time for an operation that precedes the faults to be replicated. */
 const LEAD_NS = 500 * MS;
 const MAX_SUSPECTS = 6;
+/** A longer script is cut sooner by bisecting the run. */
+const MAX_NEIGHBOURS = 48;
 /** Each of these delays gives the same guess another schedule, and leaves the startup and the first leader as they were. */
 const DELAYS_NS = [0, 10 * MS, 20 * MS];
 const [MAX_GUESSES, POLISH_ATTEMPTS] = [9, 4];
@@ -84,6 +86,22 @@ class Guesses {
     const isRandom = active.some((fault) => kindOf(fault) === "flaky");
     const all = isRandom || active.length !== 1 ? [...plain, ...excerpts] : excerpts.toSpliced(1, 0, ...plain);
     return [...new Map([...all, inPlace].map((one) => [JSON.stringify(one), one])).values()];
+  }
+
+  /** The suspects with the other operations on their keys, first only those nearby. The faults stay where they are. */
+  withNeighbours(): Guess[] {
+    const [script, calls] = [this.#script, this.#calls];
+    if (!calls.some((call) => "to" in call)) return [];
+    const keysOf = (call: Fields): readonly string[] => {
+      const { key = "", steps } = this.#seen.operations[script.indexOf(call)] ?? {};
+      return steps?.map((step) => step.slice(step.indexOf(" ") + 1)) ?? [key];
+    };
+    const keys = new Set(calls.flatMap(keysOf));
+    const [fromNs, untilNs] = [startOf(calls[0]!) - LEAD_NS, startOf(calls.at(-1)!)];
+    const earlier = script.filter((call) => startOf(call) <= untilNs && keysOf(call).some((key) => keys.has(key)));
+    return [earlier.filter((call) => startOf(call) >= fromNs), earlier]
+      .filter(({ length }) => length <= MAX_NEIGHBOURS)
+      .map((some) => ({ calls: some, faults: this.#faults }));
   }
 
   /** A call of `client` that succeeded earlier. A log often must not be empty, and the file needs one to pass after a fix. */
@@ -167,9 +185,10 @@ export async function shrinkCluster(bench: Bench, focus: Focus, fitted: Change):
   const { search, observe } = bench;
   const seen = observe(search.data);
   if (seen === undefined) return false;
-  const [guesses, base] = [new Guesses(search.data, seen, focus.pinsOf).all(), scripted(search.data, seen)];
-  const candidates = DELAYS_NS.flatMap((ns) => guesses.map((guess) => fitted(scenarioOf(base, guess, ns))));
-  if (candidates.length === 0 || !(await search.acceptsOne(candidates.slice(0, MAX_GUESSES)))) return false;
+  const [guesses, base] = [new Guesses(search.data, seen, focus.pinsOf), scripted(search.data, seen)];
+  const likeliest = DELAYS_NS.flatMap((ns) => guesses.all().map((guess) => scenarioOf(base, guess, ns)));
+  const wider = guesses.withNeighbours().map((guess) => scenarioOf(base, guess, 0));
+  if (!(await search.acceptsOne([...likeliest.slice(0, MAX_GUESSES), ...wider].map(fitted)))) return false;
   if (faultsOf(search.data).length > 1) await search.reduce(faultsOf, (data, rest) => fitted(withFaults(data, rest)));
   await search.accepts(fitted(shorterFaults(search.data)));
   if (callsOf(search.data).length > 3 || faultsOf(search.data).length === 0)

@@ -12,6 +12,9 @@ const REACH_NS = { near: 1_000 * MS, far: 5_000 * MS };
 /** More calls than this are not worth an attempt before the run has been truncated. */
 const MAX_SUSPECTS = 32;
 const RACING_CALLS = 12;
+/** A script with more calls gets a second guess before it is cut piece by piece. */
+const FEW_CALLS = 4;
+const OTHER_SEEDS = [1, 2];
 const LAST_CALLS = [1, 3, 8, 24];
 
 const callsOf = (data: ScenarioData): readonly Fields[] => scriptOf(data) ?? [];
@@ -134,6 +137,30 @@ export class Focus {
     this.#mayPinIterations = !(await search.wouldAccept(control));
   }
 
+  /**
+   * Delta debugging takes several runs for each call, and every cut reorders a real program's threads, so a race that
+   * two calls can show survives few cuts. The suspects alone make a short run, which is tried in place and with other seeds.
+   */
+  async #onSuspectsAgain(): Promise<void> {
+    const { search, observe } = this.#bench;
+    const [{ data }, seen] = [search, observe(search.data)];
+    if (seen?.evidence === undefined || callsOf(data).length <= FEW_CALLS) return;
+    const { calls, suspects, touching } = seen.evidence;
+    const isCut = ({ length }: readonly unknown[]): boolean => length > 0 && length < callsOf(data).length;
+    const inPlace = [suspects, [...suspects, ...touching]]
+      .map((some) => callsOf(data).filter((_, nth) => some.includes(calls[nth]?.operation ?? -1)))
+      .filter(isCut)
+      .map((script) => withScript(data, script));
+    const excerpts = closest(seen.evidence)
+      .filter((choice) => isCut(choice.calls))
+      .map((choice) => new Excerpts(data, seen, seen.evidence!).of(choice, this.pinsOf))
+      .flatMap((one) => (callsOf(one).length > 1 ? [spaced(one, 0), one] : [one]));
+    const reseeded = OTHER_SEEDS.flatMap((by) =>
+      excerpts.map((one) => ({ ...one, seed: Number(one["seed"] ?? 1) + by })),
+    );
+    await search.acceptsOne([...inPlace.slice(0, 1), ...reseeded.map(this.#fitted), ...inPlace.slice(1)]);
+  }
+
   /** Removes what is left over. A fault that only makes calls overlap goes, and the calls start together. */
   async reduce(): Promise<void> {
     const { search, observe } = this.#bench;
@@ -148,6 +175,7 @@ export class Focus {
       faultsOf(search.data).length > 0 &&
       callsOf(search.data).length > 1 &&
       search.accepts(this.#fitted(spaced(search.data, 0)));
+    await this.#onSuspectsAgain();
     const hasManyCalls = callsOf(search.data).length > 2;
     await fewerCalls();
     const before = faultsOf(search.data).length;

@@ -39,6 +39,8 @@ export interface SearchOptions {
   readonly otherEvents?: (() => number) | undefined;
   /** Polled before every attempt. */
   readonly isStopped?: (() => boolean) | undefined;
+  /** Called when `data` has changed. */
+  readonly onSmaller?: (() => void) | undefined;
   readonly onAttempt?: ((attempts: number, isSmaller: boolean) => void) | undefined;
 }
 
@@ -87,6 +89,9 @@ export class Search {
   readonly #refuted = new Set<string>();
   /** Attempts that were started before the search needed them. */
   readonly #started = new Map<string, Promise<Outcome>>();
+  /** Candidates for the next idle cores, the likeliest first. */
+  #ahead: (readonly [key: string, candidate: ScenarioData])[] = [];
+  #running = 0;
 
   constructor(data: ScenarioData, options: SearchOptions) {
     this.data = data;
@@ -143,16 +148,35 @@ export class Search {
 
   /** Starts the attempts that probably come next, as far as there are cores. One that is never needed does not count. */
   prefetch(candidates: () => readonly ScenarioData[]): void {
-    const { width = 1, attempt, target } = this.#options;
-    if (width === 1 || this.isOver) return;
-    const keyed = new Map(candidates().map((one) => [keyOf(one), one]));
-    const unknown = [...keyed].filter(([key]) => key !== this.#key && !this.#refuted.has(key));
-    for (const [key, candidate] of unknown.slice(0, width)) {
-      if (this.#started.has(key)) continue;
-      const outcome = Promise.resolve(attempt(candidate, { invariant: target.name }));
-      outcome.catch(() => undefined);
-      this.#started.set(key, outcome);
+    if ((this.#options.width ?? 1) === 1 || this.isOver) return;
+    this.#ahead = candidates().map((one) => [keyOf(one), one]);
+    this.#startAhead();
+  }
+
+  /** The search has ended, so no further attempt starts. */
+  dropAhead(): void {
+    this.#ahead = [];
+  }
+
+  /** None waits for a core, because it would delay an attempt that the search turns out to need. */
+  #startAhead(): void {
+    while (this.#ahead.length > 0 && this.#running < (this.#options.width ?? 1) && !this.isOver) {
+      const [key, candidate] = this.#ahead.shift() as readonly [string, ScenarioData];
+      if (key !== this.#key && !this.#refuted.has(key) && !this.#started.has(key)) this.#start(key, candidate);
     }
+  }
+
+  #start(key: string, candidate: ScenarioData, untilNs?: number): Promise<Outcome> {
+    const outcome = Promise.resolve(this.#options.attempt(candidate, { invariant: this.#options.target.name, untilNs }));
+    this.#started.set(key, outcome);
+    this.#running += 1;
+    const onEnd = (hasFailed: boolean): void => {
+      this.#running -= 1;
+      // What comes after a candidate that fails is tried only if that one is rejected after all.
+      if (!hasFailed) this.#startAhead();
+    };
+    outcome.then(({ kind }) => onEnd(kind === "fail"), () => onEnd(true));
+    return outcome;
   }
 
   /** Takes items out of a list in the data, as many as possible. `seeds`: other seeds that are tried where a large part is taken out. */
@@ -172,7 +196,7 @@ export class Search {
     if (key === this.#key) return "no run"; // Nothing changed.
     if (this.#refuted.has(key)) return "otherwise";
     this.attempts += 1;
-    const outcome = await (this.#started.get(key) ?? this.#options.attempt(candidate, { invariant: this.#options.target.name, untilNs }));
+    const outcome = await (this.#started.get(key) ?? this.#start(key, candidate, untilNs));
     this.#started.delete(key);
     this.#options.onOutcome?.(candidate, outcome);
     this.#events += outcome.events;
@@ -186,7 +210,9 @@ export class Search {
     this.data = candidate;
     this.#key = key;
     this.#failedNs = outcome.virtualNs;
+    this.dropAhead();
     if (fitsInFile(candidate)) this.writable = candidate;
+    this.#options.onSmaller?.();
     return "same";
   }
 }

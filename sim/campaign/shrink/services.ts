@@ -312,16 +312,24 @@ function withoutRecovery(data: ScenarioData): ScenarioData {
   return Object.keys(expect).length === 0 ? without(data, "expect") : { ...data, expect };
 }
 
+const withoutReports = (data: ScenarioData): ScenarioData =>
+  without(data, "sometimes", "question", "incident", "cost", "experiment");
+
+/** Without what rarely matters to the failure of this name. */
+export function withoutExtras(data: ScenarioData, failed: string): ScenarioData {
+  const isRecoveryExtra = failed !== RECOVERS && RECOVERS in Object(data["expect"]);
+  return withoutReports(isRecoveryExtra ? withoutRecovery(data) : data);
+}
+
 export async function shrinkServices(bench: Bench, failed: string): Promise<Limit | undefined> {
   const { search } = bench;
   const quietNs = Math.max(0, durationOf(search.data) - settledNs(search.data));
   const short = new Cuts(bench, Math.min(quietNs, 5_000 * MS));
   if (failed === RECOVERS) {
-    await search.accepts(without(search.data, "sometimes", "question", "incident", "cost", "experiment"));
+    await search.accepts(withoutReports(search.data));
     await shrinkStall(bench, new Cuts(bench, quietNs));
     return search.limit;
   }
-  if (RECOVERS in Object(search.data["expect"])) await search.accepts(withoutRecovery(search.data));
   // A consistency level may or may not need the final reads to fail.
   const needsEnd = isLevel(failed)
     ? !(await search.accepts(short.fitted(search.data)))
@@ -331,7 +339,7 @@ export async function shrinkServices(bench: Bench, failed: string): Promise<Limi
   const timed: Bench = { ...bench, observe: (data) => withoutDelay(bench.observe(data)) };
   const fitted = (data: ScenarioData): ScenarioData => cuts.fitted(data);
   const focus = new Focus(timed, fitted);
-  await search.accepts(without(search.data, "sometimes", "question", "incident", "cost", "experiment"));
+  await search.accepts(withoutReports(search.data));
   if (!(await shrinkCluster(timed, focus, fitted))) await searchForCalls(bench, timed, cuts, focus);
   const { limit } = search;
   search.share = Infinity;

@@ -28,7 +28,7 @@ import { fewerOperations } from "./operations.ts";
 import type { Bench, Pass } from "./pass.ts";
 import { fewerPinnedFaults, fewerPins, likelyOperations, neededPins, pinAll, rounderPins, withoutPins } from "./pins.ts";
 import { fitsInFile, isSameFailure, Search, type Attempt, type Limit } from "./search.ts";
-import { leavesTimeForCheck, maxServicesEvents, shrinkServices, withExplicitTimes } from "./services.ts";
+import { leavesTimeForCheck, maxServicesEvents, shrinkServices, withExplicitTimes, withoutExtras } from "./services.ts";
 import { inOrder, lessIdleTime, oneEarlyFault, rounderTimes, shorterFaults, shorterPauses } from "./times.ts";
 import { attemptsOf, localTrials, observationIn, type Trials } from "./trial.ts";
 
@@ -49,6 +49,10 @@ export interface ShrinkOptions {
   /** Polled before every attempt. Once it is true, the smallest scenario so far is the result. Unused attempts cost no time. */
   readonly isStopped?: ((workersCpuMs: number) => boolean) | undefined;
   readonly onProgress?: ((progress: ShrinkProgress) => void) | undefined;
+  /** For services: takes each smaller scenario. */
+  readonly onSmaller?: ((text: string) => void) | undefined;
+  /** For services: the caller runs the result anyway, so it gets the outcome of its last attempt, and no further run. */
+  readonly isRunByCaller?: boolean | undefined;
 }
 
 export interface ShrinkProgress {
@@ -92,12 +96,12 @@ const last: readonly Pass[] = [fewerDisturbed, rounderTimes, plainerLists, round
 export async function shrink(text: string, options: ShrinkOptions): Promise<Shrunk> {
   const { protocols, target, mostAttempts, mostEvents, isStopped, onProgress } = options;
   const isServices = isDeployment(readData(text));
-  const original = isServices ? withExplicitTimes(readData(text), protocols) : readData(text);
   const trials = isServices ? (options.trials ?? localTrials({ protocols })) : undefined;
   const attempt = trials === undefined ? options.attempt : attemptsOf(trials, target);
-  const found = trials === undefined ? observe(original, target, protocols) : observationIn(await attempt(original, { invariant: target.name }));
+  const { original, found, outcome: first } = await firstLook(readData(text), attempt, options);
   if (found === undefined) throw new NotReproducedError(`cannot shrink: this scenario does not violate “${target.name}”`);
   let [spent, workersCpuMs] = [0, 0];
+  const outcomes = new WeakMap([[original, first]]);
   const observed = new WeakMap<ScenarioData, Observation | undefined>([[original, found]]);
   const look = (data: ScenarioData): Observation | undefined => {
     if (!observed.has(data)) observed.set(data, observe(data, target, protocols, (events) => (spent += events)));
@@ -112,7 +116,9 @@ export async function shrink(text: string, options: ShrinkOptions): Promise<Shru
     onOutcome(candidate, outcome) {
       workersCpuMs += outcome.cpuMs ?? 0;
       if (trials !== undefined) observed.set(candidate, observationIn(outcome));
+      if (options.isRunByCaller === true) outcomes.set(candidate, outcome);
     },
+    onSmaller: () => isServices && options.onSmaller?.(writeData(search.writable)),
     target,
     mostAttempts,
     mostEvents: mostEvents ?? (isServices ? maxServicesEvents(found) : isRetryStorm(found) ? MAX_STORM_EVENTS : USUAL_EVENTS),
@@ -126,17 +132,40 @@ export async function shrink(text: string, options: ShrinkOptions): Promise<Shru
   const bench: Bench = { search, observe: look, record: (data) => record(data, protocols), leastNodes: await leastFor(original, attempt), protocol: protocols[String(original["protocol"])], expectation, seeds: 3 };
   const unfinished = await (isServices ? shrinkServices(bench, target.name) : isMonitoringMetric(expectation) ? shrinkMonitored(bench, protocols) : runPasses(bench));
   const stoppedBy = search.limit ?? unfinished ?? undefined;
-
+  search.dropAhead();
   const written = async (data: ScenarioData): Promise<Shrunk> => {
-    const seen = look(data);
-    const operations = seen?.operations.length ?? 0;
-    const named = described(withKnownEndpoints(data, protocols), target, seen, operations);
-    const text = writeData(named);
-    return { text, outcome: await attempt(text), attempts: search.attempts, faults: faultsOf(named).length, operations, pins: pinsOf(named).length, stoppedBy };
+    const form = finalForm(data, look(data), options);
+    const known = options.isRunByCaller === true ? outcomes.get(data) : undefined;
+    return { ...form, outcome: known ?? (await attempt(form.text)), attempts: search.attempts, stoppedBy };
   };
   // Only this run reads the result as a user will.
   const result = await written(writableOf(bench, (data) => look(data) !== undefined && checks.every((check) => check(data))));
   return result.outcome.failures.some((failure) => isSameFailure(failure, target)) ? result : written(original);
+}
+
+interface FirstLook {
+  readonly original: ScenarioData;
+  readonly found: Observation | undefined;
+  readonly outcome?: Outcome;
+}
+
+/** With services, the run that observes the failure also makes the first cut, which nearly always succeeds. */
+async function firstLook(data: ScenarioData, attempt: Attempt, { target, protocols }: ShrinkOptions): Promise<FirstLook> {
+  if (!isDeployment(data)) return { original: data, found: observe(data, target, protocols) };
+  const lookAt = async (original: ScenarioData): Promise<FirstLook> => {
+    const outcome = await attempt(original, { invariant: target.name });
+    return { original, found: observationIn(outcome), outcome };
+  };
+  const whole = withExplicitTimes(data, protocols);
+  const plain = withoutExtras(whole, target.name);
+  const first = await lookAt(plain);
+  return first.found !== undefined || JSON.stringify(plain) === JSON.stringify(whole) ? first : lookAt(whole);
+}
+
+function finalForm(data: ScenarioData, seen: Observation | undefined, { target, protocols }: ShrinkOptions): Pick<Shrunk, "text" | "faults" | "operations" | "pins"> {
+  const operations = seen?.operations.length ?? 0;
+  const named = described(withKnownEndpoints(data, protocols), target, seen, operations);
+  return { text: writeData(named), faults: faultsOf(named).length, operations, pins: pinsOf(named).length };
 }
 
 /** A search that stops early may have more pins than a file can hold. Most belong to operations and faults that are gone. */

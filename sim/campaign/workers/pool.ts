@@ -6,11 +6,11 @@ import type { ChildProcess } from "node:child_process";
 import { inspect } from "node:util";
 import { once } from "node:events";
 import { Tinypool } from "tinypool";
-import type { Executor } from "../jobs/executor.ts";
+import type { Executor, RunProgress } from "../jobs/executor.ts";
 import type { CampaignPlan, Job, Outcome } from "../jobs/job.ts";
 import { withoutResult } from "../jobs/run-job.ts";
 import { ENGINE_FLAGS } from "./engine.ts";
-import { LAST_WORDS, type Begun, type Task } from "./worker.ts";
+import { LAST_WORDS, type Advanced, type Begun, type Task } from "./worker.ts";
 
 export interface PoolOptions {
   /** The file that a worker loads; its default export is what `makeWorker` makes. */
@@ -78,6 +78,8 @@ class Pool implements Executor {
   readonly #watched = new WeakSet<ChildProcess>();
   /** Who is doing which job, by its index. */
   readonly #doers = new Map<number, Witness>();
+  /** By the index of each job in progress. */
+  readonly #progress = new Map<number, RunProgress>();
   /** The worker that ended last, for where one cannot even begin. */
   #lastEnded: Witness | undefined;
   #isClosed = false;
@@ -100,6 +102,10 @@ class Pool implements Executor {
     // A worker that ends while it has nothing to do is replaced.
     this.#pool.on("error", () => this.#watch());
     this.#watch();
+  }
+
+  get progress(): RunProgress | undefined {
+    return [...this.#progress.values()].sort((a, b) => b.virtualNs - a.virtualNs)[0];
   }
 
   async run(job: Job): Promise<Outcome | undefined> {
@@ -152,6 +158,7 @@ class Pool implements Executor {
       return this.#isClosed ? undefined : withoutResult(job, { kind: "died", message });
     } finally {
       this.#doers.delete(job.index);
+      this.#progress.delete(job.index);
     }
   }
 
@@ -163,7 +170,8 @@ class Pool implements Executor {
       if (this.#watched.has(child)) continue;
       this.#watched.add(child);
       const witness = new Witness(child);
-      child.on("message", (message: Partial<Begun> | null) => {
+      child.on("message", (message: Partial<Begun & Advanced> | null) => {
+        if (message?.progress !== undefined) this.#progress.set(message.index as number, message.progress);
         if (message?.begun !== undefined) this.#doers.set(message.begun, witness);
       });
       child.once("exit", () => (this.#lastEnded = witness));

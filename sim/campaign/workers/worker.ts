@@ -2,6 +2,7 @@
 import { writeSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { programLimits, wallLimitMs } from "../../run/program-limits.ts";
+import type { RunProgress } from "../jobs/executor.ts";
 import type { CampaignPlan, Job, Outcome } from "../jobs/job.ts";
 import { runJob, type Means } from "../jobs/run-job.ts";
 import { runTrial } from "../shrink/trial.ts";
@@ -18,6 +19,24 @@ export interface Task {
 /** Sent when a job is begun, so that it is known which one a worker has died of. */
 export interface Begun {
   readonly begun: number;
+}
+
+/** Sent during a run of services. */
+export interface Advanced {
+  readonly index: number;
+  readonly progress: RunProgress;
+}
+
+const PROGRESS_EVERY_MS = 250;
+
+function progressSender(index: number): (progress: RunProgress) => void {
+  let sentMs = performance.now();
+  return (progress) => {
+    if (performance.now() - sentMs < PROGRESS_EVERY_MS) return;
+    sentMs = performance.now();
+    // The callback takes the error if the hunt has ended meanwhile.
+    process.send?.({ index, progress } satisfies Advanced, () => undefined);
+  };
 }
 
 /** A worker that ends itself says why on its standard error, after this. */
@@ -57,7 +76,7 @@ export function makeWorker(builtIn: Means, openModules: OpenModules): (task: Tas
     process.send?.({ begun: job.index } satisfies Begun);
     const means = plan.module === undefined && plan.model === undefined ? builtIn : await (meansOfPlan ??= open(plan));
     const before = process.cpuUsage();
-    const outcome = (job.trial === undefined ? runJob : runTrial)(plan, job, { ...means, patienceMs: wallLimitMs(SLOWER * stallMs), guard: watchdog(stallMs, (whereabouts) => giveUp(stallMs, whereabouts)) });
+    const outcome = (job.trial === undefined ? runJob : runTrial)(plan, job, { ...means, onProgress: progressSender(job.index), patienceMs: wallLimitMs(SLOWER * stallMs), guard: watchdog(stallMs, (whereabouts) => giveUp(stallMs, whereabouts)) });
     return job.trial === undefined ? outcome : { ...outcome, cpuMs: process.cpuUsage(before).user / 1000 };
   };
 }

@@ -7,6 +7,7 @@ import type { CampaignPlan, Job, Outcome } from "../../campaign/jobs/job.ts";
 import { cannotResumeHint, GUIDED, JournalError, journalHeader, repeatableRuns, type JournalHeader } from "../../campaign/journal/journal.ts";
 import { commonScenario } from "../../campaign/jobs/run-job.ts";
 import { inShard, inWhole, runsOf, shardName, steeringOf as shardSteering, WHOLE, type Shard, type ShardHeader } from "../../campaign/journal/shard.ts";
+import { cannotStart } from "../../campaign/hunt/startup.ts";
 import type { HuntReport } from "../../campaign/hunt/tally.ts";
 import { findJournal, JournalFile, readJournalFile, type FoundJournal } from "../../campaign/workers/journal-file.ts";
 import { countOf, formatCount } from "../../explain/index.ts";
@@ -27,7 +28,7 @@ import { startCpuClock } from "../cpu-time.ts";
 
 export interface HuntCampaign {
   readonly report: HuntReport;
-  readonly ended: "runs" | "time" | "failure" | "interrupted" | "incomplete";
+  readonly ended: "runs" | "time" | "failure" | "interrupted" | "incomplete" | "startup";
   /** Wall time, of earlier parts of the same campaign as well. */
   readonly elapsedMs: number;
   /** Set if real programs ran, and all of them in this part and on this machine. */
@@ -57,7 +58,7 @@ export async function runCampaign(planned: PlannedHunt, settings: HuntSettings, 
     journal.close();
     throw error;
   });
-  const progress = new HuntProgress({ runs, timeMs: settings.timeMs, elapsedMs: clock.elapsedMs }, found?.outcomes.values() ?? [], settings.quiet ? undefined : terminal);
+  const progress = new HuntProgress({ runs, timeMs: settings.timeMs, elapsedMs: clock.elapsedMs }, found?.outcomes.values() ?? [], settings.quiet ? undefined : terminal, planned.scenario.deployment && executor);
   let [isInterrupted, isHandedOver] = [false, false];
   const release = onInterrupt(() => {
     if (isInterrupted) process.exit(exitCodes.interrupted);
@@ -142,7 +143,7 @@ function shardHeaderOf(shard: Shard, { plan, slug, leftOut, notAsked, loaded }: 
 
 function endOf(report: HuntReport, runs: number, { keepGoing }: HuntSettings): HuntCampaign["ended"] {
   if (report.failures.length > 0 && !keepGoing) return "failure";
-  return report.runs >= runs ? "runs" : "time";
+  return report.runs >= runs ? "runs" : cannotStart(report) ? "startup" : "time";
 }
 
 /** A queue's workers are not our processes. */

@@ -1,29 +1,29 @@
 /** What a hunt leaves of each failure: a scenario that fails the same way, its trace, and its history. */
-import { basename, join, resolve } from "node:path";
 import { failuresOf } from "../../campaign/hunt/failures.ts";
-import { failsAlike, firstFailing, reseededRuns, simultaneousRuns, type FaultFree } from "../../campaign/hunt/fault-free.ts";
+import { reseededRuns, simultaneousRuns, type FaultFree, type FaultFreeRun } from "../../campaign/hunt/fault-free.ts";
 import { scenarioOf } from "../../campaign/jobs/run-job.ts";
 import { readData, writeData } from "../../campaign/shrink/data.ts";
 import { isSameFailure } from "../../campaign/shrink/shrink.ts";
+import type { Trials } from "../../campaign/shrink/trial.ts";
 import { exceedsGuarantees } from "../../campaign/swarm/guarantees.ts";
 import { undeclaredOptions } from "../../campaign/swarm/untested.ts";
 import type { FoundFailure } from "../../campaign/hunt/tally.ts";
 import { isAsyncNode } from "../../guests/async/protocol.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
-import { Run, type RunOutcome } from "../../run/run.ts";
-import { rerunWithServers } from "../../run/servers.ts";
+import { hasRealPrograms } from "../../run/output-digest.ts";
+import { Run } from "../../run/run.ts";
+import type { Rerun } from "../../run/servers.ts";
 import { detailLines } from "../../scenario/outcome/thrown.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { instanceToOffer } from "../debug/instances.ts";
-import { failureName } from "./failure-name.ts";
+import { FailureFile, type GivenFile } from "./failure-file.ts";
 import type { HuntSettings } from "./options.ts";
 import type { PlannedHunt } from "./plan.ts";
+import { confirm, faultFreeHere, faultFreeIn, runThrough } from "./reruns.ts";
 import type { ShrinkStop } from "./shrink.ts";
 import { loadSource } from "../load/load-scenario.ts";
-import { RunFiles, writeWhole } from "../output/output.ts";
-import { explicitText } from "../run/scenario.ts";
+import { RunFiles } from "../output/output.ts";
 import { mismatchText } from "../run/mismatch.ts";
-import { withDigests } from "../images/digests.ts";
 
 /** A failure with what was written of it. */
 export interface WrittenFailure extends FoundFailure {
@@ -47,63 +47,110 @@ export interface WrittenFailure extends FoundFailure {
   readonly isReproduced: boolean;
   readonly shrinkingAttempts?: number | undefined;
   readonly shrinkingStopped?: ShrinkStop | undefined;
+  /** Set if Ctrl-C came before the file was run, so that it has no trace and no history. */
+  readonly unconfirmed?: true | undefined;
   /** Set if only a journal has this failure, and no files were written. */
   readonly recordedOnly?: true | undefined;
 }
 
+export interface ShrinkResult {
+  readonly text: string;
+  readonly attempts?: number;
+  readonly operations?: number;
+  readonly stopped?: ShrinkStop | undefined;
+  /** The workers, if they did the attempts. */
+  readonly trials?: Trials;
+}
+
 /** A failing scenario with its faults written out, made smaller as far as it fails the same way. */
-export type Shrink = (scenario: Scenario, failure: FoundFailure) => Promise<{ readonly text: string; readonly attempts?: number; readonly stopped?: ShrinkStop | undefined }>;
+export type Shrink = (scenario: Scenario, failure: FoundFailure, onSmaller?: (text: string) => void) => Promise<ShrinkResult>;
 
 /** Of a hunt's settings, what its failures are written by. */
 export type FailureSettings = Pick<HuntSettings, "folder" | "mostEvents" | "quiet"> & {
   /** Takes notes for standard error. */
   readonly say?: ((text: string) => void) | undefined;
+  readonly isInterrupted?: (() => boolean) | undefined;
 };
 
-/** Throws a UsageError where a file cannot be written. */
-export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedHunt, "plan" | "registry" | "loaded" | "slug">, settings: FailureSettings, shrink: Shrink, file?: { readonly name: string; readonly origin: string }): Promise<WrittenFailure> {
-  const { folder } = settings;
-  const found = scenarioOf(planned.plan, failure.job, planned.registry);
-  // Workers start shrinking while this thread repeats the run.
-  const rerunning = new Promise(setImmediate).then(() => rerunWithServers(found, failure));
-  const [rerun, { text: shrunk, stopped, attempts }] = await Promise.all([rerunning, shrink(found, failure)]);
-  const servers = rerun === undefined || rerun.versions.length === 0 ? "" : `# Servers: ${rerun.versions.join(", ")}. Another version may give a different run.\n`;
-  // A generated scenario is a single line of JSON.
-  const small = planned.plan.swarm === undefined || shrunk !== found.source ? shrunk : writeData(readData(shrunk));
-  const origin = file?.origin ?? `Found by \`splitbrain hunt\` with seed ${failure.job.seed}`;
-  const usual = `${planned.slug}-seed${failure.job.seed}.failure`;
-  const source = resolve(planned.loaded.folder, basename(planned.plan.file));
-  const { name, sourceLine } = file === undefined ? failureName(usual, source, folder) : { ...file, sourceLine: "" };
-  if (file === undefined && name !== usual)
-    settings.say?.(`note: ${usual}.yaml is from another scenario file, so it is not overwritten`);
-  const path = join(folder, `${name}.yaml`);
-  const text = `# ${origin}. Run this file with \`splitbrain run\` to reproduce the failure.\n${sourceLine}${servers}${explicitText({ ...found, source: withDigests(small, found.file, planned.loaded.digests) }, planned.loaded.folder, folder)}`;
-  writeWhole(path, text, "the failure's scenario");
+/** What the steps of writing one failure share. */
+interface Writing {
+  readonly failure: FoundFailure;
+  readonly plan: PlannedHunt["plan"];
+  readonly found: Scenario;
+  readonly file: FailureFile;
+  readonly settings: FailureSettings;
+  /** A run of real programs takes too long to wait for after Ctrl-C. */
+  readonly isAbandoned: () => boolean;
+}
 
-  // From here on it is what `run` does with that file, so that what is shown is what others will see.
-  const { scenario } = await loadSource({ text, file: path, folder, slug: name }, { seed: undefined, mutant: undefined, overrides: [] });
-  const files = new RunFiles(folder, name);
+/** Throws a UsageError where a file cannot be written. */
+export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedHunt, "plan" | "registry" | "loaded" | "slug">, settings: FailureSettings, shrink: Shrink, given?: GivenFile): Promise<WrittenFailure> {
+  const found = scenarioOf(planned.plan, failure.job, planned.registry);
+  const file = new FailureFile(found, failure.job.seed, planned, settings.folder, given);
+  if (file.name !== file.usualName) settings.say?.(`note: ${file.usualName}.yaml is from another scenario file, so it is not overwritten`);
+  const isAbandoned = (): boolean => hasRealPrograms(found) && settings.isInterrupted?.() === true;
+  const writing = { failure, plan: planned.plan, found, file, settings, isAbandoned };
+  const isWrittenAtOnce = found.deployment !== undefined && given === undefined;
+  if (isWrittenAtOnce) writeAtOnce(writing);
+  const onSmaller = isWrittenAtOnce ? (text: string): void => void file.write(text) : undefined;
+  // Workers start shrinking while this thread repeats the run.
+  const [rerun, shrunk] = await Promise.all([confirm(found, failure, isAbandoned), shrink(found, failure, onSmaller)]);
+  const written = await writeResult(writing, shrunk, rerun);
+  // An attempt of services may end early or resume from a snapshot, so only that run has read the result as a user will.
+  const isLost = !written.isReproduced && found.deployment !== undefined && shrunk.text !== found.source;
+  return isLost ? writeResult(writing, { ...shrunk, text: found.source }, rerun) : written;
+}
+
+/** Shrinking services can take a minute. */
+function writeAtOnce({ failure: { name, message, job }, found, file, settings }: Writing): void {
+  file.write(found.source);
+  file.discardResults();
+  settings.say?.(`found: ${name} (seed ${job.seed}): ${message}\nwrote ${file.path}; shrinking it now. Ctrl-C keeps the smallest so far.`);
+}
+
+/** Writes the scenario, and does what `run` does with that file, so that what is shown is what others will see. */
+async function writeResult(writing: Writing, shrunk: ShrinkResult, rerun: Rerun | undefined): Promise<WrittenFailure> {
+  const { failure, plan, found, file, settings: { folder, mostEvents }, isAbandoned } = writing;
+  // A generated scenario is a single line of JSON.
+  const text = file.write(plan.swarm === undefined || shrunk.text !== found.source ? shrunk.text : writeData(readData(shrunk.text)), rerun?.versions);
+  const { scenario } = await loadSource({ text, file: file.path, folder, slug: file.name }, { seed: undefined, mutant: undefined, overrides: [] });
+  const known = { ...failure, scenario: file.path, faults: scenario.world.faults.length, shrinkingAttempts: shrunk.attempts };
+  const runs = faultFreeRuns(scenario, found, shrunk.stopped);
+  const inWorkers = shrunk.trials && faultFreeIn(shrunk.trials, runs, failure);
+  inWorkers?.catch(() => undefined);
+  const traced = isAbandoned() ? undefined : await writeTrace(scenario, writing);
+  if (traced === undefined) {
+    file.discardResults();
+    return { ...known, trace: "", history: "", operations: shrunk.operations ?? 0, isReproduced: true, shrinkingStopped: "interrupted", unconfirmed: true };
+  }
+  const { result, trace, history } = traced;
+  const all = failuresOf(result);
+  const again = all.find((one) => isSameFailure(one, failure)) ?? all.find((one) => one.name === failure.name);
+  const options = undeclaredOptions(plan, scenario);
+  const isBeyond = plan.swarm !== undefined && exceedsGuarantees(found.protocol, readData(found.source), failure.name);
+  const hint = (await needsRetries(scenario, result, failure, mostEvents)) ? ` ${RETRIES}` : "";
+  const message = `${again?.message ?? failure.message}${hint}${rerun?.mismatch === undefined ? "" : ` Warning: ${mismatchText(rerun.mismatch)}`}`;
+  const faultFree = again === undefined ? undefined : await (inWorkers ?? faultFreeHere(runs, again, mostEvents));
+  const operations = result.metrics["operations.invoked"] ?? 0;
+  return { ...known, lostChanges: result.lostChanges, debugOn: instanceToOffer(scenario.deployment), faultFree, message, trace, history, operations, isReproduced: again !== undefined, ...(shrunk.stopped && { shrinkingStopped: shrunk.stopped }), ...(result.services && { details: detailLines(result, failure.name) }), ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };
+}
+
+/** The whole workload has more chances to race than the few operations that are left of it. */
+function faultFreeRuns(shrunk: Scenario, found: Scenario, stopped: ShrinkStop | undefined): FaultFreeRun[] {
+  if (shrunk.world.faults.length === 0 || stopped === "interrupted") return [];
+  const runs = [...simultaneousRuns(shrunk), ...reseededRuns(shrunk).slice(0, 1), ...reseededRuns(found)];
+  return stopped === "time" ? runs.slice(0, hasRealPrograms(found) ? 0 : 1) : runs;
+}
+
+/** Undefined if it was abandoned. */
+async function writeTrace(scenario: Scenario, { file, settings, isAbandoned }: Writing): Promise<{ result: RunResult; trace: string; history: string } | undefined> {
+  const files = new RunFiles(settings.folder, file.name);
   try {
-    const { result, events } = await runTo(scenario, settings.mostEvents, files.write, true);
+    const run = new Run(scenario, { write: files.write, explains: true });
+    if (!(await runThrough(run, settings.mostEvents, isAbandoned))) return void files.abort();
+    const { result, events } = run.finish();
     files.finish(events);
-    const all = failuresOf(result);
-    const again = all.find((one) => isSameFailure(one, failure)) ?? all.find((one) => one.name === failure.name);
-    const isReproduced = again !== undefined;
-    const operations = result.metrics["operations.invoked"] ?? 0;
-    const options = undeclaredOptions(planned.plan, scenario);
-    const isBeyond = planned.plan.swarm !== undefined && exceedsGuarantees(found.protocol, readData(found.source), failure.name);
-    const hint = (await needsRetries(scenario, result, failure, settings.mostEvents)) ? ` ${RETRIES}` : "";
-    const message = `${again?.message ?? failure.message}${hint}${rerun?.mismatch === undefined ? "" : ` Warning: ${mismatchText(rerun.mismatch)}`}`;
-    const hasFaults = isReproduced && scenario.world.faults.length > 0 && stopped !== "interrupted";
-    // The whole workload has more chances to race than the few operations that are left of it.
-    const shrunkRuns = [...simultaneousRuns(scenario), ...reseededRuns(scenario).slice(0, 1)];
-    const runs = hasFaults ? [...shrunkRuns, ...reseededRuns(found)] : [];
-    const faultFree = await firstFailing(stopped === "time" ? runs.slice(0, 1) : runs, async (one) => {
-      const other = (await runTo(one, settings.mostEvents, () => undefined)).result;
-      return { isFailed: failsAlike(other, again ?? failure), events: other.events };
-    });
-    const causes = { lostChanges: result.lostChanges, faultFree, shrinkingAttempts: attempts, debugOn: instanceToOffer(scenario.deployment) };
-    return { ...failure, ...causes, message, scenario: path, trace: files.trace, history: files.history, faults: scenario.world.faults.length, operations, isReproduced, ...(stopped && { shrinkingStopped: stopped }), ...(result.services && { details: detailLines(result, failure.name) }), ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };
+    return { result, trace: files.trace, history: files.history };
   } catch (error) {
     files.abort();
     throw error;
@@ -117,15 +164,7 @@ async function needsRetries(scenario: Scenario, { metrics }: RunResult, { name }
   if (!isAsyncNode(scenario.protocol) || (metrics["operations.retries"] ?? 0) === 0) return false;
   const { workload } = scenario.world;
   const world = { ...scenario.world, workload: { ...workload, retry: { ...workload.retry, enabled: false } } };
-  const { result } = await runTo({ ...scenario, world }, mostSteps, () => undefined);
-  return failuresOf(result).every((one) => one.name !== name);
-}
-
-/** In the middle of a run others get their turn, and a run that does not end is cut off. */
-const SLICE = 20_000;
-
-async function runTo(scenario: Scenario, mostSteps: number, write: RunFiles["write"], explains = false): Promise<RunOutcome> {
-  const run = new Run(scenario, { write, explains });
-  for (let left = mostSteps; left > 0 && run.advance(Math.min(left, SLICE)); left -= SLICE) await new Promise((resolve) => setImmediate(resolve));
-  return run.finish();
+  const run = new Run({ ...scenario, world });
+  await runThrough(run, mostSteps);
+  return failuresOf(run.finish().result).every((one) => one.name !== name);
 }

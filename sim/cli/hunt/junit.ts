@@ -12,7 +12,7 @@ export function formatJunit(result: HuntResult): string {
   const className = `splitbrain.${bareName(protocol)}`;
   const seconds = wallTimeMs / 1000;
   const cases = [
-    ...failures.map(({ name, seed, message, scenario: file, trace, shrinkingStopped }): TestCase => ({ className, name: `${name} (seed ${seed})`, failure: { type: name, message, text: file === "" ? message : `${message}\nsplitbrain run ${shellQuoted(file)}\nsplitbrain view ${shellQuoted(trace)}${continuation(file, shrinkingStopped)}` } })),
+    ...failures.map(({ name, seed, message, scenario: file, trace, shrinkingStopped }): TestCase => ({ className, name: `${name} (seed ${seed})`, failure: { type: name, message, text: file === "" ? message : `${message}\nsplitbrain run ${shellQuoted(file)}${trace === "" ? "" : `\nsplitbrain view ${shellQuoted(trace)}`}${continuation(file, shrinkingStopped)}` } })),
     ...withoutVerdict.map(({ kind, seed, runs: count, message }): TestCase => ({ className, name: `${kind} (seed ${seed}, ${countOf(count, "run")})`, error: { type: kind, message } })),
     ...missing.map((part): TestCase => ({ className, name: `shard ${part.shard}`, error: { type: "missing", message: missingSentence(part), text: part.command } })),
     ...(failures.length > 0 ? [] : whyUntested(result)).map((message): TestCase => ({ className, name: "nothing was tested", error: { type: "unknown", message } })),

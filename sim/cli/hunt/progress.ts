@@ -1,4 +1,5 @@
 /** The progress line of a hunt. */
+import type { Executor } from "../../campaign/jobs/executor.ts";
 import type { Outcome } from "../../campaign/jobs/job.ts";
 import { countOf, formatCount, formatDuration } from "../../explain/index.ts";
 import type { Terminal } from "../output/terminal.ts";
@@ -26,8 +27,11 @@ export class HuntProgress {
   #failures = 0;
   #missing = 0;
 
-  /** Without a terminal it shows nothing. */
-  constructor(limits: HuntLimits, done: Iterable<Outcome>, terminal: Terminal | undefined) {
+  readonly #services: Pick<Executor, "progress"> | undefined;
+
+  /** Without a terminal it shows nothing. `services` is set for a hunt of services, whose first run can take long. */
+  constructor(limits: HuntLimits, done: Iterable<Outcome>, terminal: Terminal | undefined, services?: Pick<Executor, "progress">) {
+    this.#services = services;
     this.#terminal = terminal;
     this.#limits = limits;
     for (const outcome of done) this.#count(outcome);
@@ -54,7 +58,7 @@ export class HuntProgress {
   #show(): void {
     const elapsedMs = performance.now() - this.#begun;
     const { runs } = this.#limits;
-    const parts = [
+    const parts = this.#services !== undefined && this.#runs === 0 ? this.#firstRun(elapsedMs) : [
       runs === Infinity ? countOf(this.#runs, "run") : `${formatCount(this.#runs)} of ${countOf(runs, "run")}`,
       `${formatCount(Math.round((this.#events / elapsedMs) * 1000))} events/s`,
       countOf(this.#failures, "failure"),
@@ -62,6 +66,13 @@ export class HuntProgress {
       ...this.#left(elapsedMs),
     ];
     this.#terminal?.progress(`  ${parts.join(", ")}`);
+  }
+
+  #firstRun(elapsedMs: number): string[] {
+    const { virtualNs = 0, hasStarted = false } = this.#services?.progress ?? {};
+    const stage = hasStarted ? "running the test" : "starting the services";
+    const times = `${(virtualNs / 1e9).toFixed(1)}s of virtual time after ${Math.round(elapsedMs / 1000)}s`;
+    return [`first run: ${stage}`, times, ...this.#left(elapsedMs)];
   }
 
   /** How long it still takes, by what is over first: time or runs. */

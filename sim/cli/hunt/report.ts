@@ -40,7 +40,7 @@ function header({ scenario, protocol, mutant, firstSeed, runs: count, shard }: H
 function conclusion(result: HuntResult, { paint, columns }: ReportStyle): string {
   const { verdict, ended, failureRate, failures: found, files, warnings = [] } = result;
   const colour = verdict === "pass" && result.unchecked === undefined ? paint.green : verdict === "fail" ? paint.red : paint.yellow;
-  const notes = verdict === "fail" ? [] : whyUntested(result);
+  const notes = verdict === "fail" || ended === "startup" ? [] : whyUntested(result);
   if (failureRate !== undefined && failureRate.atMost < 1) {
     notes.push(`With 95% confidence, at most ${formatRatio(failureRate.atMost)} of runs like these fail (rule of three).`);
   }
@@ -62,6 +62,7 @@ export function verdictSentence({ verdict, ended, runs: count, failures: found, 
   const but = harms === undefined ? "" : `, but ${uncheckedText(harms)}`;
   if (verdict === "fail") return `${cut}FAIL: ${found.length === 1 ? "1 failure" : `${formatCount(found.length)} distinct failures`} in ${all}`;
   if (count === 0) return `${cut}UNKNOWN: no run finished`;
+  if (ended === "startup") return `UNKNOWN: the services did not start in any of the first ${all}, so the hunt stopped`;
   if (verdict === "pass") return `${cut}PASS: no failure in ${all}${outcomes.pass < count ? `, of which ${formatCount(count - outcomes.pass)} had no verdict` : ""}${but}`;
   if (outcomes.pass < count) return `${cut}UNKNOWN: no failure, but ${formatCount(count - outcomes.pass)} of ${all} had no verdict`;
   return `${cut}UNKNOWN: no failure in ${all}, but ${ended === "incomplete" ? "some runs are missing" : "nothing was tested"}`;
@@ -96,7 +97,8 @@ export function failureLines(failure: HuntFailure, frequency: string, { paint, c
     ...failureNotes(failure).map((note) => paragraph(note, columns, "    ")),
     ...(failure.details ?? []).map((line) => `    ${line}`),
     // Commands are never wrapped, so that they can be copied.
-    ...(failure.recordedOnly === true ? [] : [`    rerun   ${program} run ${shellQuoted(scenario)}`, `    replay  ${paint.bold(`${program} view ${shellQuoted(trace)}`)}`]),
+    ...(failure.recordedOnly === true ? [] : [`    rerun   ${program} run ${shellQuoted(scenario)}`]),
+    ...(trace === "" ? [] : [`    replay  ${paint.bold(`${program} view ${shellQuoted(trace)}`)}`]),
     ...(failure.debugOn === undefined ? [] : [`    debug   ${debugCommandLine(program, scenario, failure.debugOn)}`]),
     ...(failure.shrinkingStopped === undefined || !reproduced ? [] : [`    shrink  ${program} shrink ${shellQuoted(scenario)}`]),
   ];
@@ -110,8 +112,9 @@ export const continuation = (scenario: string, stopped: HuntFailure["shrinkingSt
 /** More operations than a person wants to read. */
 const MANY_OPERATIONS = 20;
 
-function sizeSentence({ faults: faultCount, operations, shrinkingStopped }: HuntFailure): string {
-  const size = `${countOf(faultCount, "fault")} and ${countOf(operations, "operation")}`;
+function sizeSentence({ faults: faultCount, operations, shrinkingStopped, unconfirmed }: HuntFailure): string {
+  const size = `${countOf(faultCount, "fault")}${unconfirmed && operations === 0 ? "" : ` and ${countOf(operations, "operation")}`}`;
+  if (unconfirmed) return `Shrinking was interrupted at ${size}, and the file has not been run since. The first command below does that and writes its trace, and the second continues shrinking.`;
   if (shrinkingStopped !== undefined) return `Shrinking stopped early at ${size}, because ${STOPS[shrinkingStopped]}. The last command below continues it.`;
   const hint = " No attempt with fewer operations or lower options failed the same way. If the bug depends on a constant in the code, make it an option.";
   return `Shrunk to ${size}.${operations > MANY_OPERATIONS ? hint : ""}`;

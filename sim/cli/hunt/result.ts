@@ -140,6 +140,8 @@ export interface HuntFailure {
   readonly shrinkingAttempts?: number | undefined;
   /** Set if shrinking stopped early, and why. `splitbrain shrink` continues from `scenario`. */
   readonly shrinkingStopped?: ShrinkStop | undefined;
+  /** Set if Ctrl-C came before the file was run. Then `trace` and `history` are empty, and `operations` may be 0. */
+  readonly unconfirmed?: true | undefined;
   /** Set if a journal recorded it and this build cannot repeat it. Then the paths are empty and the counts are 0. */
   readonly recordedOnly?: true | undefined;
 }
@@ -265,9 +267,9 @@ function reachedBy({ sometimes = [], protocol }: Scenario, report: HuntCampaign[
   return { reached, neverReached, ...(own.length > 0 && { sometimesNeverReached: own }) };
 }
 
-export function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, details, shrinkingStopped, lostChanges, faultFree, shrinkingAttempts, debugOn }: WrittenFailure): HuntFailure {
+export function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, unconfirmed, details, shrinkingStopped, lostChanges, faultFree, shrinkingAttempts, debugOn }: WrittenFailure): HuntFailure {
   const causes = { ...(lostChanges && { lostChanges }), ...(faultFree && { faultFree }), ...(shrinkingAttempts && { shrinkingAttempts }) };
-  return { seed: job.seed, name, message, ...causes, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), ...(details && { details }), ...(debugOn && { debugOn }), reproduced: isReproduced, ...(shrinkingStopped && { shrinkingStopped }), ...(recordedOnly && { recordedOnly }) };
+  return { seed: job.seed, name, message, ...causes, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), ...(details && { details }), ...(debugOn && { debugOn }), reproduced: isReproduced, ...(shrinkingStopped && { shrinkingStopped }), ...(recordedOnly && { recordedOnly }), ...(unconfirmed && { unconfirmed }) };
 }
 
 /** Some generated runs complete no operation, or exhaust the checker's budget. This share of them is tolerated. */

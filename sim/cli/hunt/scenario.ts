@@ -1,6 +1,7 @@
 /** A hunt from the command line's words to its report and exit code. */
 import { ExecutorError, type Executor } from "../../campaign/jobs/executor.ts";
 import { JournalError } from "../../campaign/journal/journal.ts";
+import { hasRealPrograms } from "../../run/output-digest.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
@@ -31,7 +32,7 @@ export async function huntScenario(name: string, args: Args, settings: HuntSetti
   try {
     const campaign = await runCampaign(planned, settings, terminal, workers);
     refuseWrongInput(campaign);
-    const { failures, isInterrupted } = await writeFailures(campaign, planned, settings, terminal, shrinkDeadline(startMs, settings), workers?.get);
+    const { failures, isInterrupted } = await writeFailures(campaign, planned, settings, terminal, shrinkDeadline(startMs, settings, planned), workers?.get);
     const own = huntResult(planned, isInterrupted ? { ...campaign, ended: "interrupted" } : campaign, failures, settings.shard);
     const result = settings.audit ? await withAudit(own, planned, settings, terminal) : own;
     report(withPage(result, settings.folder), settings, terminal);
@@ -48,9 +49,12 @@ export async function huntScenario(name: string, args: Args, settings: HuntSetti
 
 /** A failure that is found at the last moment may exceed --time by this share, so that it is shrunk at least a little. */
 const GRACE_SHARE = 0.05;
+/** The same without --time. Only real programs have a limit then, because the usual budget does not count their CPU time. */
+const DEFAULT_GRACE_SHARE = 0.5;
 
-function shrinkDeadline(startMs: number, { isTimeGiven, timeMs }: HuntSettings): number {
-  return isTimeGiven === true ? Math.max(startMs + timeMs, performance.now() + GRACE_SHARE * timeMs) : Infinity;
+function shrinkDeadline(startMs: number, { isTimeGiven, timeMs }: HuntSettings, { scenario }: PlannedHunt): number {
+  if (isTimeGiven !== true && (scenario.deployment === undefined || !hasRealPrograms(scenario))) return Infinity;
+  return Math.max(startMs + timeMs, performance.now() + (isTimeGiven === true ? GRACE_SHARE : DEFAULT_GRACE_SHARE) * timeMs);
 }
 
 /** What the command line asks for beside the scenario's name. */
@@ -84,7 +88,7 @@ export async function writeFailures({ report: { failures }, ended, hasForeignRun
   });
   let ownDeadlineMs = deadlineMs;
   const shrink = shrinker(planned, settings.quiet ? undefined : terminal, () => (isInterrupted ? "interrupted" : performance.now() >= ownDeadlineMs ? "time" : undefined), true, workers);
-  const writing = { ...settings, say: settings.quiet ? undefined : (text: string) => terminal.say(text) };
+  const writing = { ...settings, isInterrupted: () => isInterrupted, say: settings.quiet ? undefined : (text: string) => terminal.say(text) };
   const written: WrittenFailure[] = [];
   try {
     for (const failure of failures) {

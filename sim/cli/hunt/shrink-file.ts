@@ -58,7 +58,9 @@ export async function shrinkScenario(args: Args, terminal: Terminal): Promise<nu
     const shrink = shrinker(planned, settings.quiet ? undefined : terminal, stop, false, workers.get);
     const file = { name, origin: "Written by `splitbrain shrink`" };
     print(
-      failureJson(await writeFailure(failure, planned, { ...settings, folder }, shrink, file)),
+      failureJson(
+        await writeFailure(failure, planned, { ...settings, folder, isInterrupted: () => isInterrupted }, shrink, file),
+      ),
       before,
       args,
       terminal,

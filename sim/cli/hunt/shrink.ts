@@ -2,6 +2,7 @@
 import type { Executor } from "../../campaign/jobs/executor.ts";
 import { withoutResult, type Guard } from "../../campaign/jobs/run-job.ts";
 import { attempter, isSameFailure, NotReproducedError, shrink, type Attempt, type ShrinkOptions, type ShrinkProgress } from "../../campaign/shrink/shrink.ts";
+import { faultsOf, readData } from "../../campaign/shrink/data.ts";
 import { localTrials, type Trials } from "../../campaign/shrink/trial.ts";
 import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { countOf } from "../../explain/index.ts";
@@ -30,7 +31,7 @@ export function shrinker({ plan, registry }: Pick<PlannedHunt, "plan" | "registr
       return run(candidate, cutoff);
     };
   };
-  return async ({ source, deployment, protocol }, failure) => {
+  return async ({ source, deployment, protocol }, failure, onSmaller) => {
     if (stop() !== undefined) return { text: source, stopped: stop() };
     const cpuBefore = process.cpuUsage();
     const begun = performance.now();
@@ -40,15 +41,18 @@ export function shrinker({ plan, registry }: Pick<PlannedHunt, "plan" | "registr
     const mostAttempts = commandOf(protocol) === undefined ? MOST_ATTEMPTS : MOST_ATTEMPTS_OF_PROGRAMS;
     const budget = hasBudget ? { mostAttempts } : { mostAttempts: Infinity, mostEvents: Infinity };
     const shrunk = async (options: Pick<ShrinkOptions, "attempt" | "trials" | "target">): ReturnType<Shrink> => {
-      const { text, stoppedBy, attempts } = await shrink(source, { ...options, protocols: registry, ...budget, isStopped, onProgress });
-      return { text, ...(deployment && { attempts }), stopped: stoppedBy && (stop() ?? "budget") };
+      const { text, stoppedBy, attempts, operations } = await shrink(source, { ...options, protocols: registry, ...budget, isStopped, onProgress, onSmaller, isRunByCaller: deployment !== undefined });
+      return { text, operations, ...(deployment && { attempts }), stopped: stoppedBy && (stop() ?? "budget") };
     };
     // A run of services is too slow to repeat only to identify its failure.
-    if (deployment !== undefined && workers !== undefined && failure.symptom !== undefined)
-      return shrunk({ attempt: attemptsUnder(), trials: trialsIn(workers()), target: failure }).catch((error) => {
-        if (error instanceof NotReproducedError) return { text: source };
+    if (deployment !== undefined && workers !== undefined && failure.symptom !== undefined) {
+      const trials = trialsIn(workers(), () => stop() !== undefined);
+      onProgress({ attempts: 0, mostAttempts, faults: faultsOf(readData(source)).length, operations: undefined });
+      return shrunk({ attempt: attemptsUnder(), trials, target: failure }).then((result) => ({ ...result, trials }), (error) => {
+        if (error instanceof NotReproducedError) return { text: source, stopped: stop() };
         throw error;
       });
+    }
     const { failures, digest } = await attemptsUnder()(source);
     // A journal of an earlier version has the same run, but its failure has no symptom.
     const same = failures.filter((one) => isSameFailure(one, failure));
@@ -66,12 +70,18 @@ const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(reso
 /** The indexes are negative, because the workers may still be finishing the hunt's own runs. */
 let lastIndex = 0;
 
-function trialsIn(executor: Executor): Trials {
+const STOP_POLL_MS = 50;
+
+/** Once it is stopped, attempts in progress are abandoned, because one can take many seconds. */
+function trialsIn(executor: Executor, isStopped: () => boolean): Trials {
   return {
     width: executor.width,
     async run(trial) {
       const job = { index: (lastIndex -= 1), seed: 0, trial };
-      return (await executor.run(job)) ?? withoutResult(job, { kind: "died", message: "the workers were closed" });
+      let poll: NodeJS.Timeout | undefined;
+      const stopped = new Promise<undefined>((resolve) => (poll = setInterval(() => isStopped() && resolve(undefined), STOP_POLL_MS)));
+      const outcome = await Promise.race([isStopped() ? undefined : executor.run(job), stopped]).finally(() => clearInterval(poll));
+      return outcome ?? withoutResult(job, { kind: "died", message: "the attempt was abandoned" });
     },
   };
 }

@@ -76,7 +76,7 @@ export async function openWholeHunt({ name, journal }: FoundShard, allowsCommand
 
 function endOf({ isEnded, endedBy, damaged }: Journal): HuntCampaign["ended"] {
   if (!isEnded || damaged.length > 0) return "incomplete";
-  return endedBy === "failure" || endedBy === "time" ? endedBy : "runs";
+  return endedBy === "failure" || endedBy === "time" || endedBy === "startup" ? endedBy : "runs";
 }
 
 async function tryRerun(

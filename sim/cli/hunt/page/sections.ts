@@ -29,7 +29,8 @@ ${notes.map((note) => markup`<p>${note}</p>`)}${warnings.map((one) => markup`<p>
 
 function failureOf(failure: HuntFailure, replay: string | undefined): Content {
   const { name, seed, runs, details = [], scenario, trace, recordedOnly } = failure;
-  const commands = [`run ${shellQuoted(scenario)}`, `view ${shellQuoted(trace)}`, `keep ${shellQuoted(scenario)}`];
+  const view = trace === "" ? [] : [`view ${shellQuoted(trace)}`];
+  const commands = [`run ${shellQuoted(scenario)}`, ...view, `keep ${shellQuoted(scenario)}`];
   return markup`<article><h3>${name} <span class="dim">in ${countOf(runs, "run")}, first with seed ${seed}</span></h3>
 ${failureNotes(failure).map((note) => markup`<p>${note}</p>`)}
 ${details.length > 0 && markup`<pre tabindex="0">${details.join("\n")}</pre>`}
