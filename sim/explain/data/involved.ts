@@ -48,7 +48,7 @@ export function involvedIn(recording: Recording, failure: FailedAssertion): { su
       })),
     faults: faultsOn(works, focus).flatMap(({ fault }) => (fault < 0 ? [] : [fault])),
   });
-  const { works } = suspectsOf(focus, matchesIn(focus)[0]);
+  const { works } = suspectsOf(focus, matchesIn(focus)[0], true);
   return {
     suspects: involved(works),
     touching: involved([...works, ...focus.writers.filter((one) => focus.mayConcern(one))]),

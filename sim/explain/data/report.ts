@@ -17,11 +17,7 @@ function wrapped(text: string): string[] {
   return line.length >= text.length ? [text] : [line, ...wrapped(text.slice(line.length).trimStart())];
 }
 
-export const legendOf = ({ lanes }: DataStory, width = Infinity): string[] =>
-  lanes.map(
-    (lane, at) =>
-      `${laneLetter(at)}: ${laneText({ ...lane, ...(lane.request && { request: shorten(lane.request, width) }) })}`,
-  );
+export const legendOf = ({ lanes }: DataStory): string[] => lanes.map((lane, at) => `${laneLetter(at)}: ${laneText(lane)}`);
 
 /** Whether statements of one kind go to several servers, so that each must name its own. */
 export function hasReplicas({ steps }: DataStory): boolean {
@@ -57,15 +53,14 @@ function rowsOf(story: DataStory, steps: readonly DataStep[]): string[] {
 /** They leave out the least important steps. */
 export function storyLines(story: DataStory): string[] {
   const fix = fixOf(story);
-  const head = [
-    ...wrapped(headlineOf(story)),
-    `  ${legendOf(story, Math.floor(WIDTH / story.lanes.length) - 18).join("   ")}`,
-  ];
+  const head = wrapped(headlineOf(story));
+  const lanes = legendOf(story);
+  const legend = (lanes.join("   ").length < WIDTH ? [lanes.join("   ")] : lanes).map((line) => `  ${line}`);
   const tail = [experimentOf(story) ?? [], fix === undefined ? [] : `Usual fix: ${fix}`].flat();
-  const room = (story.pattern === undefined ? LINES.unnamed : LINES.named) - head.length - tail.length;
+  const room = (story.pattern === undefined ? LINES.unnamed : LINES.named) - head.length - 1 - tail.length;
   const essential = story.steps.filter(({ weight }) => weight >= ESSENTIAL).length;
   const steps = heaviest(story.steps, Math.max(room, Math.min(essential, MAX_ESSENTIAL))).filter(
     ({ weight }) => weight > ROUTINE,
   );
-  return [...head, ...rowsOf(story, steps), ...tail].map((line) => line.replace(/\p{Cc}/gu, " "));
+  return [...head, ...legend, ...rowsOf(story, steps), ...tail].map((line) => line.replace(/\p{Cc}/gu, " "));
 }

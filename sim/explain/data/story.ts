@@ -171,13 +171,13 @@ class Teller {
   constructor(focus: Focus, finding: Finding | undefined) {
     this.#focus = focus;
     this.pattern = finding?.experiment && finding.match.name;
-    this.#suspects = suspectsOf(focus, finding?.match);
+    this.#suspects = suspectsOf(focus, finding?.match, this.pattern !== undefined);
     this.#helpers = helpersIn(focus.recording);
     this.#roles = new Map(Object.entries(this.#suspects.match?.roles ?? {}).map(([role, one]) => [one, role as Role]));
     const firstOf = (work: Work): number =>
       (work.exchanges.find((one) => this.#roles.has(one))?.replied ?? work.start).event;
-    const { works, landmark } = this.#suspects;
-    this.works = [...new Set([...works, ...(landmark ? [landmark.work] : [])])].sort((a, b) => firstOf(a) - firstOf(b));
+    const { works, landmarks } = this.#suspects;
+    this.works = [...new Set([...works, ...landmarks.map(({ work }) => work)])].sort((a, b) => firstOf(a) - firstOf(b));
   }
 
   name(node: number): string {
@@ -215,7 +215,7 @@ class Teller {
     const { accesses, protocol, work, reply, receipt, isPoll } = exchange;
     const focus = this.#focus;
     if (this.#roles.has(exchange)) return WEIGHT.role;
-    if (exchange === this.#suspects.landmark || this.#isTelling(exchange)) return WEIGHT.fault;
+    if (this.#suspects.landmarks.includes(exchange) || this.#isTelling(exchange)) return WEIGHT.fault;
     if (focus.writes(exchange) && (focus.names(exchange) || hasGoneWrong(exchange))) return WEIGHT.fault;
     // When a message is acknowledged decides whether it is lost or repeated.
     if (receipt !== undefined || exchange.shape.startsWith("OffsetCommit")) return WEIGHT.fault;
@@ -265,8 +265,8 @@ class Teller {
 
   laneSteps(work: Work, lane: number): DataStep[] {
     const { exchanges, waits, request } = work;
-    const { works, landmark } = this.#suspects;
-    if (landmark && !works.includes(work)) return [this.#exchangeStep(landmark, lane, this.#weightOf(landmark))];
+    const { works, landmarks } = this.#suspects;
+    if (!works.includes(work)) return landmarks.map((one) => this.#exchangeStep(one, lane, this.#weightOf(one)));
     const steps: DataStep[] = exchanges.map((one) => this.#exchangeStep(one, lane, this.#weightOf(one)));
     const hasData = exchanges.some(({ protocol }) => protocol !== "file");
     // A timeout ends the wait for a reply, which the exchange shows already.

@@ -8,12 +8,13 @@ import type { Fault, LoggedError } from "./recorder.ts";
 export interface Suspects {
   readonly match: Match | undefined;
   readonly works: readonly Work[];
-  /** A step of other work that shows what a restart changed. It has a lane to itself. */
-  readonly landmark: Exchange | undefined;
+  /** Steps of one other work that show what a restart changed. They have a lane to themselves. */
+  readonly landmarks: readonly Exchange[];
   readonly faults: readonly Fault[];
 }
 
 const MAX_WORKS = 3;
+const MAX_LANDMARKS = 3;
 const MAX_CANDIDATES = 200;
 
 const spans = new WeakMap<Work, readonly [number, number]>();
@@ -106,14 +107,18 @@ function mayInterfere(a: Work, b: Work): boolean {
   return isShared || (a.node === b.node && [a, b].every(({ exchanges }) => !exchanges.some((one) => one.handler)));
 }
 
+/** What wrote the very item that the message names, even if it got no reply. None if there are too many to show. */
+function directWriters(focus: Focus): Work[] {
+  const works = focus.writers.filter(
+    ({ kind, exchanges }) => kind !== "call" && exchanges.some((one) => focus.writes(one) && focus.names(one)),
+  );
+  return works.length < MAX_WORKS ? works : [];
+}
+
 /** Without a pattern: the request whose response failed the assertion, and the writers that fit it best. */
 function likeliest(focus: Focus): Work[] {
   const [reader, scoreOf] = [readerOf(focus), scorerOf(focus)];
-  // Whatever wrote the very item that the message names must be shown, even if it got no reply.
-  const wrote = (work: Work): boolean =>
-    work.kind !== "call" && work.exchanges.some((one) => focus.writes(one) && focus.names(one));
-  const direct = focus.writers.filter(wrote);
-  const chosen = [...new Set([...(reader ? [reader] : []), ...(direct.length < MAX_WORKS ? direct : [])])];
+  const chosen = [...new Set([...(reader ? [reader] : []), ...directWriters(focus)])];
   const fitting = [...new Set([...focus.writers, ...focus.works.filter((work) => focus.relevanceOf(work) >= 4)])];
   const inServices = fitting.filter(({ kind }) => kind !== "call");
   const candidates = inServices.length > 0 ? inServices : fitting;
@@ -162,16 +167,18 @@ export function faultsOn(works: readonly Work[], { recording: { faults, names },
   );
 }
 
-/** The first step with which a restarted process came back to the data of a job that it had not finished. */
-function recoveryOf({ kind, node, interruption, exchanges }: Work, focus: Focus): Exchange | undefined {
-  if (kind !== "job" || interruption === undefined) return undefined;
+/** The first steps with which a restarted process came back to the data of work that it had done or begun. */
+function recoveryOf({ node, interruption, exchanges }: Work, focus: Focus): Exchange[] {
+  if (interruption === undefined) return [];
   const items = new Set(exchanges.flatMap(writesOf).map(itemOf));
-  const step = focus.works
-    .filter((work) => work.kind === "job" && work.node === node && work.start.event > interruption.event)
-    .flatMap((work) => work.exchanges)
-    .find(({ accesses, reply }) => reply !== undefined && accesses.some((one) => items.has(itemOf(one))));
+  const isOnItems = ({ accesses, replied }: Exchange): boolean =>
+    replied !== undefined && accesses.some((one) => items.has(itemOf(one)));
+  const isRestarted = (work: Work): boolean =>
+    work.kind === "job" && work.delivery === undefined && work.node === node && work.start.event > interruption.event;
+  const steps = focus.works.find((work) => isRestarted(work) && work.exchanges.some(isOnItems))?.exchanges ?? [];
   // The usual poll says nothing about the restart.
-  return exchanges.some(({ text }) => text === step?.text) ? undefined : step;
+  const isUsual = exchanges.some(({ text }) => text === steps.find(isOnItems)?.text);
+  return isUsual ? [] : steps.filter(isOnItems).slice(0, MAX_LANDMARKS);
 }
 
 /** For work that writes files: the last write of its node before the restart that began its process. */
@@ -185,11 +192,34 @@ function lastWriteBefore({ node, start, exchanges }: Work, focus: Focus): Exchan
     .at(-1);
 }
 
-export function suspectsOf(focus: Focus, match: Match | undefined): Suspects {
+/** Other work that changed what these wrote: the last that a crash interrupted, and the last that replaced or removed it. */
+function disturbersOf(works: readonly Work[], focus: Focus): Work[] {
+  const written = works.flatMap(({ exchanges }) => exchanges.filter((one) => one.applied !== undefined));
+  const changesOf = (work: Work): Access[] =>
+    work.exchanges.flatMap((later) =>
+      (later.applied === undefined ? [] : writesOf(later)).filter((access) =>
+        written.some((one) => one.order < later.order && writesOf(one).some((two) => overlaps(access, two))),
+      ),
+    );
+  const others = focus.writers.filter((work) => !works.includes(work)).slice(-MAX_CANDIDATES);
+  const interrupted = others.findLast((work) => work.interruption && !work.end && changesOf(work).length > 0);
+  const replacing = others.findLast((work) => changesOf(work).some(({ verb }) => verb === "set" || verb === "delete"));
+  return [interrupted, replacing].filter((one) => one !== undefined);
+}
+
+/** `isNarrow` leaves out the work around them, which matters only while the bug has no name. */
+export function suspectsOf(focus: Focus, match: Match | undefined, isNarrow = false): Suspects {
   const reader = readerOf(focus);
   const isShown = reader === undefined || match?.works.some((work) => ancestryOf(work).includes(reader)) === true;
-  const works = match === undefined ? likeliest(focus) : isShown ? match.works : [...match.works, reader];
-  const landmarks = works.map((work) => recoveryOf(work, focus) ?? (match ? undefined : lastWriteBefore(work, focus)));
-  const landmark = landmarks.find((one) => one !== undefined && (works.length < MAX_WORKS || works.includes(one.work)));
-  return { match, works, landmark, faults: faultsOn(landmark ? [...works, landmark.work] : works, focus) };
+  const first = match === undefined ? likeliest(focus) : isShown ? match.works : [...match.works, reader];
+  const others = isNarrow ? [] : [...disturbersOf(first, focus), ...(match ? directWriters(focus) : [])];
+  const works = [...new Set([...first, ...others])].slice(0, MAX_WORKS + 1);
+  const landmarks =
+    works
+      .map((work) => {
+        const steps = isNarrow && work.kind !== "job" ? [] : recoveryOf(work, focus);
+        return steps.length > 0 || isNarrow ? steps : [lastWriteBefore(work, focus) ?? []].flat();
+      })
+      .find(({ length }) => length > 0) ?? [];
+  return { match, works, landmarks, faults: faultsOn([...works, ...landmarks.map(({ work }) => work)], focus) };
 }
