@@ -24,6 +24,10 @@ export class Deliveries {
     ];
   }
 
+  get hasWaiting(): boolean {
+    return this.#waiting.length > 0;
+  }
+
   acknowledgedBy({ receipt }: Operation): Work | undefined {
     return receipt === undefined ? undefined : this.#unacknowledged.get(receipt);
   }

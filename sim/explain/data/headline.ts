@@ -134,11 +134,13 @@ const ATOMIC = "decide and write in one atomic step";
 const FIXES: { readonly [name in PatternName]: { readonly [protocol: string]: string; readonly any: string } } = {
   "lost-update": {
     sql: "lock the row with SELECT … FOR UPDATE in one transaction, or compute the new value in the UPDATE",
+    mongodb: "compute the new value in the update, as $inc does, or put the value that was read in its filter",
     redis: "use one atomic command such as INCRBY, a Lua script, or WATCH and MULTI",
     any: "make the write conditional on the version that was read, or let the data's owner apply the change",
   },
   "check-then-insert": {
     sql: "add a unique constraint, and insert with ON CONFLICT",
+    mongodb: "add a unique index, and insert with an upsert",
     redis: "act on the result of one atomic command, such as SET NX or SADD",
     any: ATOMIC,
   },
@@ -180,7 +182,7 @@ const STORES = {
   key: "the key",
   queue: "the queue",
   file: "the file",
-  service: "the state of",
+  service: "the service",
 } as const;
 
 /** Two lanes in one process that were suspended at the same time, so each may have acted on memory that had changed. */
@@ -212,7 +214,7 @@ export function headlineOf(story: DataStory): string {
   const read = listOf(items.map(({ store, name }) => `${STORES[store]} ${shorten(name, 40)}`));
   return items.length === 0
     ? (overlapText(story) ?? "These steps led up to the failure.")
-    : `The assertion read ${read}. ${overlapText(story) ?? "These steps came before that."}`;
+    : `The test used ${read} before it failed. ${overlapText(story) ?? "These steps led up to that."}`;
 }
 
 const CHANGES: { readonly [type in Experiment["type"]]: string } = {

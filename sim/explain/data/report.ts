@@ -17,7 +17,8 @@ function wrapped(text: string): string[] {
   return line.length >= text.length ? [text] : [line, ...wrapped(text.slice(line.length).trimStart())];
 }
 
-export const legendOf = ({ lanes }: DataStory): string[] => lanes.map((lane, at) => `${laneLetter(at)}: ${laneText(lane)}`);
+export const legendOf = ({ lanes }: DataStory): string[] =>
+  lanes.map((lane, at) => `${laneLetter(at)}: ${laneText(lane)}`);
 
 /** Whether statements of one kind go to several servers, so that each must name its own. */
 export function hasReplicas({ steps }: DataStory): boolean {

@@ -240,7 +240,8 @@ export class Works {
     const numbered = soleOwner(tokensIn(operation.values), idle);
     if (numbered !== undefined) return numbered;
     // After a sleep, the loop that used this connection goes on.
-    if (last?.kind === "job" && last.delivery === undefined && last.interruption === undefined) return last;
+    const isLoop = last?.kind === "job" && last.delivery === undefined && last.interruption === undefined;
+    if (isLoop && this.#deliveries.get(event.node)?.hasWaiting !== true) return last;
     const rivals = idle.filter(({ node }) => node === idle[0]?.node);
     if (rivals.length > 1) this.guessed.add(operation);
     return nextToStep(rivals, operation, event.time) ?? [...open][0];

@@ -90,8 +90,8 @@ export class Script {
     for (const work of this.#works) if (names.nodes[work.node] === node) work.interruption ??= from;
   }
 
-  /** Fails a check that does `read`. A script cannot be rerun, so its best match is taken to be supported. */
-  fail(message: string, read: (check: Work) => unknown) {
+  /** Fails a check that does `read`. */
+  failure(message: string, read: (check: Work) => unknown) {
     const check = this.work("check");
     read(check);
     check.end = this.#tick();
@@ -103,7 +103,12 @@ export class Script {
       errors: [],
       links: this.links,
     };
-    const focus = new Focus(recording, { name: "check", node: "test", atNs: check.end.timeNs, message });
+    return [recording, { name: "check", node: "test", atNs: check.end.timeNs, message }] as const;
+  }
+
+  /** A script cannot be rerun, so its best match is taken to be supported. */
+  fail(message: string, read: (check: Work) => unknown) {
+    const focus = new Focus(...this.failure(message, read));
     const [match] = matchesIn(focus);
     const story = storyFrom(focus, match && { match, experiment: { type: "sequence", delayNs: 1e6 } })!;
     return { pattern: story.pattern, text: storyLines(story).join("\n") };

@@ -123,6 +123,21 @@ test.each([
   expect(story.lines[0]).toContain(text);
 });
 
+test.each([
+  ["racy.js", RACE, [], "sequence"],
+  ["retry.js", ["10ms", "500ms"], [lostReply], "postponed"],
+  ["file.js", ["10ms"], [{ at: "600ms", for: "10ms", crash: "api" }], "lossless"],
+  ["memory.js", ["10ms"], [{ at: "600ms", for: "10ms", kill: "api" }], "withheld"],
+])("the story of %s stores the experiment that passed", (api, times, faults, type) => {
+  expect(explained(api, times, faults).story.experiment?.type).toBe(type);
+});
+
+test("a race that is beside the point gets no name, because the run also fails without it", () => {
+  const { pattern, lines } = explained("racy.js", RACE, [{ at: "2s", for: "10ms", kill: "store" }]);
+  expect(pattern).not.toBe("lost-update");
+  expect(lines).toContainEqual(expect.stringContaining("store is killed"));
+});
+
 test("a race on a variable is shown without a name, because the trace has no reads of memory", () => {
   const { pattern, lines } = explained("memory.js", RACE);
   expect(pattern).toBeUndefined();
