@@ -26,10 +26,10 @@ export function parseTrigger(event: string): RequestTrigger | undefined {
 export const triggerText = ({ step, type, statement }: RequestTrigger): string =>
   `${step}(${type}${statement === undefined ? "" : ` ${statement}`})`;
 
-/** `SELECT price` starts `SELECT price, stock FROM items`, but not `SELECT prices`. */
+/** `SELECT price` starts `SELECT price, stock FROM items`, but not `SELECT prices`. `POST /a` starts `POST /a/?`. */
 export function startsStatement(start: string, statement: string): boolean {
   const isPrefix = statement.toLowerCase().startsWith(start.toLowerCase());
-  return isPrefix && /^[ ,;()=]?$/.test(statement.charAt(start.length));
+  return isPrefix && (/^[ ,;()=/?]?$/.test(statement.charAt(start.length)) || /\S \/.+\/$/.test(start));
 }
 
 /** An error and its hint, if no message can ever match. */

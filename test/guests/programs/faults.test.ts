@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { matchesStep, parseStep, templateOf, type StepTrigger } from "../../../sim/scenario/services/steps.ts";
+import { startsStatement } from "../../../sim/scenario/services/triggers.ts";
 import { Stream } from "../../../sim/kernel/stream.ts";
 import { projects, simulator } from "../servers/support.ts";
 import { project as parser } from "../services/support.ts";
@@ -143,6 +144,11 @@ test.each([
 ])("%j is refused", (fault, message) => {
   const mistakes = parser(folder).mistakes({ services: { one: { run: "idle.mjs" } }, faults: [fault] });
   expect(mistakes.join("\n")).toContain(message);
+});
+
+test("a trigger names the first segments of a path", () => {
+  const starts = ["POST /transfers", "POST /transfers/", "POST /transfer", "POST /"];
+  expect(starts.map((start) => startsStatement(start, "POST /transfers/?"))).toEqual([true, true, false, false]);
 });
 
 test("a template has no numbers, and matches the line or the path that it was made from", () => {
