@@ -73,8 +73,8 @@ export interface Work {
   readonly node: number;
   readonly start: Moment;
   end?: Moment;
-  /** For a request: its connection was closed without a response. */
-  isAbandoned?: boolean;
+  /** For a request: when its service closed the connection without a response. */
+  abandoned?: Moment;
   /** The crash or kill of its process, if that came first. */
   interruption?: Moment;
   /** For a call: its number in the history. */

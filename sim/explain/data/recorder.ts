@@ -281,7 +281,7 @@ export class DataRecorder implements TraceSink {
     const work = isRequest ? this.#works.causeOf(event) : this.#inFlight.get(this.#input?.event.message ?? -1)?.work;
     this.#inFlight.set(event.message, { isRequest, work });
     const handler = !isRequest && (name === "FIN" || name === "RST") && this.#handlers.get(conversation);
-    if (handler) handler.isAbandoned = handler.end === undefined;
+    if (handler && (handler.end ?? handler.interruption) === undefined) handler.abandoned ??= momentOf(event);
     if (transmission === undefined || isRepeated) return;
     const [origin, marks = []] = [this.#origins.get(segment), this.#sends.get(segment)];
     if (marks[0] !== undefined) this.#takeMarks(marks[0].index);

@@ -20,10 +20,10 @@ const MAX_CANDIDATES = 200;
 const spans = new WeakMap<Work, readonly [number, number]>();
 
 export function spanOf(work: Work): readonly [number, number] {
-  const { start, end, exchanges, interruption } = work;
+  const { start, end, exchanges, abandoned, interruption } = work;
   if (!spans.has(work)) {
     const moments = [
-      end ?? interruption,
+      end ?? abandoned ?? interruption,
       ...exchanges.flatMap(({ sent, replied, received }) => [sent, replied, received]),
     ];
     spans.set(work, [start.timeNs, moments.reduce((last, one) => Math.max(last, one?.timeNs ?? 0), start.timeNs)]);

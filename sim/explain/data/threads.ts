@@ -17,7 +17,7 @@ export class Threads {
     const requests = this.#requests.get(work.node) ?? new Map<string, Work>();
     const previous = requests.get(threadOf(mark));
     // A handler that threw has ended without a response, and its thread takes the next request.
-    if (previous !== undefined && previous.end === undefined && previous.isAbandoned !== true)
+    if (previous !== undefined && previous.end === undefined && previous.abandoned === undefined)
       this.#multiplexed.add(work.node);
     this.#requests.set(work.node, requests.set(threadOf(mark), work));
   }

@@ -189,11 +189,12 @@ export class Works {
   #ownerByThread(output: Output): Work | undefined {
     const { event, mark } = output;
     const work = this.threads.workOf(event.node, mark);
-    if (work === undefined || mark === undefined || isBusy(work)) return undefined;
+    if (work === undefined || mark === undefined) return undefined;
     if (work.end !== undefined && work.end.timeNs < event.time && isMainThread(mark)) return undefined;
     // Until two requests meet in one thread, goroutines look like threads.
     const cause = this.causeOf(event);
-    return cause?.kind === "request" && cause !== work && this.#ownerByValues(output, false) === cause ? cause : work;
+    if (cause?.kind !== "request" || cause === work) return work;
+    return isBusy(work) || this.#ownerByValues(output, false) === cause ? cause : work;
   }
 
   /** For a step that no request's own code took: the message, or the request that a thread for I/O sends it for. */
@@ -213,7 +214,7 @@ export class Works {
 
   /** Those that have waited for longest come first. Each of a test's commands has its own machine. */
   #idleOn(node: number): Work[] {
-    const idle = [...this.openOn(node)].filter((work) => !isBusy(work));
+    const idle = [...this.openOn(node)].filter((work) => !isBusy(work) && work.abandoned === undefined);
     return idle.sort((a, b) => Number(b.node === node) - Number(a.node === node) || lastActive(a) - lastActive(b));
   }
 
@@ -226,7 +227,9 @@ export class Works {
     const own = isActive ? inputOf(cause).filter(isIdentifier) : undefined;
     if (own?.length === 0) return undefined;
     const jobs = this.#deliveries.get(event.node)?.recent ?? [];
-    const rivals = [...(isBackground ? [] : this.#idleOn(event.node)), ...jobs].slice(0, MAX_RIVALS);
+    // A request that awaits a reply takes its next step only at a timeout.
+    const requests = isBackground ? [] : isActive ? this.#idleOn(event.node) : [...this.openOn(event.node)];
+    const rivals = [...requests, ...jobs].slice(0, MAX_RIVALS);
     return own?.some((one) => identifiers.includes(one)) === true ? cause : soleOwner(identifiers, rivals);
   }
 
