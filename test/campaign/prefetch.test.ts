@@ -1,0 +1,29 @@
+/** How the shrinker's search keeps several workers busy. */
+import { expect, test } from "vitest";
+import type { Outcome } from "../../sim/campaign/jobs/job.ts";
+import { withoutResult } from "../../sim/campaign/jobs/run-job.ts";
+import type { ScenarioData } from "../../sim/campaign/shrink/data.ts";
+import { Search } from "../../sim/campaign/shrink/search.ts";
+
+const target = { name: "check", message: "", shape: "check", event: 0 };
+
+test("an idle worker takes the next candidate, and none is started after one has failed", async () => {
+  const running = new Map<unknown, (outcome: Outcome) => void>();
+  const attempt = (data: string | ScenarioData): Promise<Outcome> =>
+    new Promise((resolve) => running.set((data as ScenarioData)["seed"], resolve));
+  const end = async (seed: number, kind: "pass" | "fail"): Promise<unknown[]> => {
+    const failures = kind === "fail" ? [target] : [];
+    running.get(seed)?.({ ...withoutResult({ index: 0, seed }, { kind }), failures });
+    running.delete(seed);
+    await new Promise(setImmediate);
+    return [...running.keys()];
+  };
+  const search = new Search({ seed: 0 }, { attempt, width: 2, target, mostAttempts: 99, mostEvents: 99 });
+  const accepted = search.acceptsOne([1, 2, 3, 4, 5, 6].map((seed) => ({ seed })));
+  expect([...running.keys()]).toEqual([1, 2]);
+  expect(await end(2, "pass")).toEqual([1, 3]);
+  expect(await end(3, "fail")).toEqual([1]);
+  await end(1, "fail");
+  // The order of the candidates decides, and not which worker was faster.
+  expect([await accepted, search.data, search.attempts, running.size]).toEqual([true, { seed: 1 }, 1, 0]);
+});
