@@ -184,8 +184,6 @@ export type ProcessNote = { readonly node: string } & (
   | { readonly type: "failedExec"; readonly command: string; readonly failure: string }
   /** At the end of the run, if a fault waited for any. */
   | { readonly type: "steps"; readonly steps: readonly StepRecord[] }
-  /** At the end of the run: how many a `command` has made since it started. */
-  | { readonly type: "systemCalls"; readonly count: number }
   /** At the end of the run: a real program has refused connections to `port`, and listens on `ports`. */
   | { readonly type: "refusedPort"; readonly port: number; readonly ports: readonly number[] }
   /** At the end of the run: it began to listen after the test had stopped waiting for that. */

@@ -18,19 +18,26 @@ const overrides = [
   { path: "workload.until", value: "19s" },
 ];
 
+/** The CPU time of our child processes themselves, which are the supervisors. It is in nanoseconds there. */
+function supervisorsMs(): number {
+  const children = readFileSync(`/proc/self/task/${process.pid}/children`, "utf8").match(/\d+/g) ?? [];
+  return [...children].reduce((sum, id) => sum + parseInt(readFileSync(`/proc/${id}/schedstat`, "utf8")) / 1e6, 0);
+}
+
 export function printClusters(root: string): void {
   expectManyRuns();
   copyFileSync(`${root}.dist/node-environment.js`, `${root}.dist/bench/node-environment.js`);
   for (const [name, goal] of Object.entries(goals)) {
     const folder = `${root}sim/guests/servers/examples/${name}`;
     const [text, protocol] = [readFileSync(`${folder}/scenario.yaml`, "utf8"), servicesProtocol(new Loader(folder))];
-    const measure = (seed: number): { rate: number; share: number } => {
-      const before = cpuMs();
+    const measure = (seed: number): { rate: number; share: number; oursMs: number } => {
+      const [before, supervisorsBefore] = [cpuMs(), supervisorsMs()];
       const context = { file: "-", protocols: () => protocol, protocolNames: [], seed, overrides };
-      const { result } = run(parseScenario(text, context));
+      const { result } = run(parseScenario(text, context), { lean: true, findsHarm: true });
       if ((result.metrics["operations.ok"] ?? 0) < 200) throw new Error(`most operations of ${name} failed`);
       const [simulator = 0, servers = 0] = cpuMs().map((ms, at) => ms - (before[at] as number));
-      return { rate: result.virtualTimeNs / 1e6 / (simulator + servers), share: servers / (simulator + servers) };
+      const [totalMs, oursMs] = [simulator + servers, simulator + supervisorsMs() - supervisorsBefore];
+      return { rate: result.virtualTimeNs / 1e6 / totalMs, share: servers / totalMs, oursMs };
     };
     const runs = Array.from({ length: WARM_UP + RUNS }, (_, at) => measure(at + 1)).slice(WARM_UP);
     const rates = runs.map(({ rate }) => rate);
@@ -39,5 +46,6 @@ export function printClusters(root: string): void {
     console.log(
       `${name}: ${middle} virtual s per CPU s (${low} to ${high}; goal: ${goal}), ${percent}% in the servers`,
     );
+    console.log(`  Node.js and the supervisors: ${median(runs.map(({ oursMs }) => oursMs)).toFixed(0)} ms a run`);
   }
 }

@@ -275,9 +275,7 @@ export class ProgramProcess implements ServiceProcess {
     this.#actions.onRunEnd(this.#ctx.self);
     this.#channel?.close(this.crash === undefined);
     this.#errors?.close();
-    const [node, { systemCalls, streams }] = [this.#ctx.self, this.#boot];
-    if (this.#behaviour.observe === undefined)
-      this.#orchestrator.note({ type: "systemCalls", node, count: systemCalls });
+    const [node, { streams }] = [this.#ctx.self, this.#boot];
     const [port, { ports }] = [streams.refusedPorts[0], streams];
     if (port !== undefined && ports.length > 0) this.#orchestrator.note({ type: "refusedPort", node, port, ports });
     if (this.#wasTakenForWorker && this.isListening) this.#orchestrator.note({ type: "listenedLate", node });
