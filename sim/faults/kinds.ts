@@ -309,7 +309,7 @@ const records = {
   },
   exec: {
     noun: "command",
-    phrase: ({ nodes, parameter }) => `the operator runs ${parameter("run")} on ${nodes}`,
+    phrase: ({ nodes, parameter }) => `the operator runs a command on ${nodes}: ${parameter("run")}`,
     effect: "repair",
     random: "never",
     onRealHost: false,

@@ -40,7 +40,7 @@ export const EXEC_SUCCEEDED = "exec.succeeded";
 /** What a fault does inside a real program. */
 export type ProgramAction =
   | { readonly type: "exec"; readonly command: string }
-  | { readonly type: "stall"; readonly fault: number; readonly call: number }
+  | { readonly type: "stall"; readonly fault: number; readonly call: number; readonly countsAll: boolean }
   | { readonly type: "resume"; readonly fault: number };
 
 /** What the services of one run can do across machines. Only the simulator provides it. */

@@ -22,7 +22,8 @@ export class Actions {
   start(action: ProgramAction): void {
     if (action.type === "exec") this.#exec(action.command);
     // To the program, the fault 0 would be none.
-    else this.#boot.setStall(action.fault + 1, action.type === "stall" ? action.call : 0);
+    else if (action.type === "stall") this.#boot.setStall(action.fault + 1, action.call, action.countsAll);
+    else this.#boot.setStall(action.fault + 1, 0);
   }
 
   onRunEnd(node: string): void {

@@ -120,8 +120,8 @@ export class Boot {
   }
 
   /** With 0 calls it ends that fault. */
-  setStall(fault: number, calls: number): void {
-    this.#operations.push({ kind: "stall", id: fault, values: [calls] });
+  setStall(fault: number, calls: number, countsAll = false): void {
+    this.#operations.push({ kind: "stall", id: fault, values: [calls, countsAll] });
   }
 
   receive(packet: AnyMessage, from: string): void {

@@ -354,7 +354,8 @@ export class ProgramProcess implements ServiceProcess {
         if (startsFault) this.#threadsAtSteps.push(thread);
         return startsFault;
       },
-      onStalled: (thread, call) => ctx.log("info", `thread ${thread} of ${ctx.self} stalls before ${call}`),
+      onStalled: (thread, call) =>
+        ctx.log("info", `thread ${thread} stalls ${call === "" ? "after it released a mutex" : `before ${call}`}`),
     };
   }
 

@@ -13,13 +13,18 @@ export const stall: FaultDefinition = {
       min: 1,
       max: 1_000_000,
       default: 1,
-      summary:
-        "The thread stops before this system call or after this release of a mutex, counted over all threads from the instance's next input on a socket.",
+      summary: "The call before which a thread stops, counted over all threads from the next input on a socket.",
+    },
+    of: {
+      type: "choice",
+      of: ["io", "all"],
+      default: "io",
+      summary: "The calls that count: those on files and sockets, or all system calls and releases of a mutex.",
     },
   },
   choose: choosePrograms,
   begin(world, { id, params }, struck) {
-    actOnPrograms(world, struck, { type: "stall", fault: id, call: params["call"] });
+    actOnPrograms(world, struck, { type: "stall", fault: id, call: params["call"], countsAll: params["of"] === "all" });
   },
   end(world, { id }, struck) {
     actOnPrograms(world, struck, { type: "resume", fault: id });

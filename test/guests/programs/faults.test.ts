@@ -64,11 +64,8 @@ programTest(
   "`stall` suspends one thread, and the others run",
   () => {
     const [stall, ...rest] = pair({ at: "900ms", for: "1s", stall: "server" });
-    expect(stall).toMatch(/^thread \d+ of server stalls before \w+$/);
-    expect(rest.toSorted()).toEqual(["got first", "got second"]);
-    // Only at some calls has the thread released Python's global lock.
-    const orders = [1, 2, 3, 4, 5, 6].map((call) => pair({ at: "900ms", for: "1s", stall: "server", call }).slice(1));
-    expect(orders).toContainEqual(["got second", "got first"]);
+    expect(stall).toMatch(/^thread \d+ stalls before write$/);
+    expect(rest).toEqual(["got second", "got first"]);
   },
   ["python3"],
 );

@@ -17,13 +17,13 @@ const probabilities = {
   /** That a `hold` delays a reply, and that it delays whatever comes next, which needs no known protocol. */
   heldReply: 0.3,
   heldAtTime: 0.2,
-  /** That a pause takes the place of a stall. The calls that wait for it then run together. */
-  burst: 0.15,
+  /** That a stall counts only the calls on files and sockets. */
+  stallAtIo: 0.7,
 };
-/** How many distinct steps, statements and calls a request has is not known, so each run assumes one of these. */
+/** How many distinct steps, statements and calls a request has is not known, so faults assume one of these. */
 const STEP_COUNTS = [3, 6, 6, 12, 12, 24];
 const STATEMENT_COUNTS = [2, 4, 4, 8, 16];
-const CALL_COUNTS = [8, 16, 32, 64, 64, 128, 256];
+const CALL_COUNTS = { io: [4, 8, 8, 16, 32], all: [16, 64, 128] };
 /** How long timeouts and leases are is not known either. */
 const TIMESCALES = [300, 700, 1_500, 1_500, 3_000, 6_000];
 const DOWNTIMES = [20, 20, 100, 400];
@@ -104,12 +104,21 @@ export const overtaking: Pattern = (stage) => {
 /** Suspends one thread after another, each at a random call of a request. */
 export const stalledThreads: Pattern = (stage) => {
   const { dice, programs } = stage;
-  const [calls, length] = [dice.pick(CALL_COUNTS), dice.pick([250, 500, 1_200])];
-  return starts(stage, length / 4, MAX_FAULTS.harmless).flatMap((at) => {
-    const target = dice.pick(programs);
-    const item = dice.chance(probabilities.burst) ? { pause: target } : { stall: target, call: dice.whole(1, calls) };
-    return timed(stage, at, length, item);
+  const length = dice.pick([400, 800, 1_500]);
+  return starts(stage, 120, MAX_FAULTS.harmless).flatMap((at) => {
+    const call = dice.chance(probabilities.stallAtIo)
+      ? { call: dice.whole(1, dice.pick(CALL_COUNTS.io)) }
+      : { call: dice.whole(1, dice.pick(CALL_COUNTS.all)), of: "all" };
+    return timed(stage, at, length, { stall: dice.pick(programs), ...call });
   });
+};
+
+/** The calls that have waited for a pause then run together. */
+export const bursts: Pattern = (stage) => {
+  const length = stage.dice.pick([400, 800, 1_500]);
+  return starts(stage, 1.5 * length, MAX_FAULTS.other).flatMap((at) =>
+    timed(stage, at, length, { pause: oneOrList(stage.own) }),
+  );
 };
 
 /** Loses a request or its reply together with its connection. */

@@ -34,13 +34,13 @@ export interface SearchInput {
 type Turn = Pattern | undefined;
 
 const { brokenConnections, chains, interruptedRecoveries, interruptions, longOutage, lostFiles } = patterns;
-const { lastCrash, overtaking, powerCut, powerCuts, stalledThreads } = patterns;
+const { bursts, lastCrash, overtaking, powerCut, powerCuts, stalledThreads } = patterns;
 
 const SINGLE_FAULTS = [longOutage, powerCut];
 const TURNS: readonly Turn[] = [
   [undefined, interruptions, overtaking, chains, stalledThreads, interruptedRecoveries, lostFiles, undefined],
   [chains, brokenConnections, interruptions, overtaking, undefined, stalledThreads, chains, interruptedRecoveries],
-  [undefined],
+  [bursts, undefined],
 ].flat();
 const CLUSTER_TURNS: readonly Turn[] = [
   [powerCuts, undefined, chains, longOutage, undefined, interruptions, undefined, chains, undefined, overtaking],
@@ -90,7 +90,7 @@ function suits(pattern: Pattern, { all, mortal, own, programs }: Targets): boole
   if (pattern === lostFiles) return programs.length > 0 && isAllMortal;
   if (pattern === brokenConnections) return isAllMortal;
   if (pattern === stalledThreads) return programs.length > 0;
-  if ([interruptions, interruptedRecoveries, lastCrash].includes(pattern)) return own.length > 0;
+  if ([bursts, interruptions, interruptedRecoveries, lastCrash].includes(pattern)) return own.length > 0;
   return (pattern !== powerCut && pattern !== powerCuts) || mortal.length > 0;
 }
 

@@ -39,7 +39,7 @@ enum operation {
   OP_FLIP,         /* seed. Corrupts one bit of a file. */
   OP_FLUSH,        /* Makes all changes to files durable. */
   OP_WATCH,        /* From now on the program reports its syncs and renames. */
-  OP_STALL,        /* fault; the calls until a thread stops, or 0 to end the fault */
+  OP_STALL,        /* fault; the calls until a thread stops, or 0 to end the fault, whether all calls count */
   OP_TRACE,        /* The program that was just started reports its calls. */
   OP_PROBE,        /* probe; number of arguments, has input, has its own stderr; arguments, environment */
   OP_KILL_PROBE,   /* probe; signal, whether its whole session gets it */
@@ -65,7 +65,7 @@ enum record {
   RECORD_FULL,    /* socket; whether its input waits for room, whether closing it would reset it */
   RECORD_SYNC,    /* thread; process */
   RECORD_STEP,    /* thread, which waits for OP_SYNCED; enum file_step; path */
-  RECORD_STALLED, /* thread; ; the name of its next call */
+  RECORD_STALLED, /* thread; ; the name of its next call, or none after a mutex */
   RECORD_OUTPUT,  /* ; ; text */
   RECORD_STDOUT,  /* ; ; text, if it was started with pipes */
   RECORD_INPUT,   /* ; ; the real path of a file that was read */

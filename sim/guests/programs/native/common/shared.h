@@ -127,7 +127,7 @@ enum wait { WAIT_OTHER, WAIT_FUTEX, WAIT_CHILD, WAIT_SYNC };
 /* The fault `stall` suspends the thread that makes the last of `calls`. They count from the next input. */
 struct stall {
   int fault, calls;
-  bool is_counting;
+  bool is_counting, counts_all, is_at_mutex;
 };
 
 /* A thread. */

@@ -13,6 +13,13 @@
 /* Programs that do not link libdl, which older C libraries keep apart, do not use threads either. */
 #pragma weak dlsym
 
+static void count_for_stall(void) {
+  struct stall *stall = &shared->stall;
+  if (!stall->is_counting || !stall->counts_all || --stall->calls > 0) return;
+  stall->is_at_mutex = true;
+  RAW(getpid);
+}
+
 int pthread_mutex_unlock(pthread_mutex_t *mutex) {
   static int (*real)(pthread_mutex_t *);
   if (real == NULL && dlsym != NULL) real = (int (*)(pthread_mutex_t *))dlsym(RTLD_NEXT, "pthread_mutex_unlock");
@@ -22,8 +29,7 @@ int pthread_mutex_unlock(pthread_mutex_t *mutex) {
   if (++shared->work > WORK_PER_INSTANT) RAW(getpid);
   if (shared->unlocks >= MAX_UNLOCKS) return result;
   shared->unlocks++;
-  if (shared->stall.is_counting && shared->stall.calls > 1) shared->stall.calls--;
-  else if (shared->stall.is_counting) RAW(getpid);
+  count_for_stall();
   if (shared->calls_until_delay > 1) shared->calls_until_delay--;
   else if (shared->calls_until_delay == 1) RAW(getpid);
   else if (random_below(SWITCH_ODDS) == 0) RAW(sched_yield);

@@ -33,9 +33,9 @@ static void on_system_call(int signal, siginfo_t *info, void *context) {
   task->blocked = *mask_in(context);
   shared->system_calls++;
   consider_preemption();
-  consider_stall(original.number);
   struct call call = original;
   modernize(&call);
+  consider_stall(call.number);
   if (call.number != SYS_nanosleep && call.number != SYS_clock_nanosleep) shared->idle_polls = 0;
   long result = shared->traces_calls ? dispatch_traced(&call) : dispatch(&call);
   if (result == -EPIPE) adopt_sigpipe();

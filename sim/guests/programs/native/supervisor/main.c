@@ -88,7 +88,7 @@ static void apply(const struct message *operation, char *bytes) {
   case OP_SIGNAL: signal_program((int)operation->id, operation->values[0], (int)operation->values[1]); break;
   case OP_SYNCED: finish_sync((int)operation->id, (int)operation->values[0], operation->values[1]); break;
   case OP_WATCH: shared->reports_file_steps = true; break;
-  case OP_STALL: set_stall((int)operation->id, (int)operation->values[0]); break;
+  case OP_STALL: set_stall((int)operation->id, (int)operation->values[0], operation->values[1]); break;
   case OP_TRACE: shared->traces_calls = true; break;
   case OP_STDIN: add_stdin(bytes, operation->length); break;
   default: apply_to_socket(operation, bytes);

@@ -105,7 +105,7 @@ void flush_disk(void);
 void forget_files(void);
 
 /* stalls.c */
-void set_stall(int fault, int calls);
+void set_stall(int fault, int calls, bool counts_all);
 
 /* mappings.c */
 void scan_file(struct file *file, struct range range, int64_t time);
