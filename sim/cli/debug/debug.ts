@@ -1,5 +1,6 @@
 /** `splitbrain debug`: finds the moment, runs to it, and hands the instance to a command or a debugger. */
 import { formatInstant } from "../../explain/index.ts";
+import { isForbidden } from "../../runtime/forbidden.ts";
 import type { Args } from "../command.ts";
 import { exitCodes } from "../exit.ts";
 import type { LoadedScenario } from "../load/load-scenario.ts";
@@ -85,6 +86,8 @@ export async function debug(args: Args, terminal: Terminal): Promise<number> {
       throw stopped.endedBefore(stop.moment as Moment);
     announce(stopped, stop, args, terminal);
     return await session.run(...names.map((name) => new Target(stopped, name)));
+  } catch (error) {
+    throw isForbidden(error) && loaded.module !== undefined ? loaded.module.locate(error) : error;
   } finally {
     session.close?.();
     rerun?.close();
