@@ -309,6 +309,7 @@ const records = {
   },
   exec: {
     noun: "command",
+    isMomentary: true,
     phrase: ({ nodes, parameter }) => `the operator runs a command on ${nodes}: ${parameter("run")}`,
     effect: "repair",
     random: "never",
@@ -318,6 +319,7 @@ const records = {
   },
   reset: {
     noun: "connection reset",
+    isMomentary: true,
     phrase: ({ nodes, parameter }) =>
       parameter("connections") === "1"
         ? `1 TCP connection of ${nodes} is reset`

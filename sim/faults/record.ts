@@ -42,6 +42,8 @@ export interface FaultRecord {
   readonly inMaelstrom: boolean;
   /** A protocol may have a command of the same name, which then takes its place. */
   readonly yieldsToCommand?: true;
+  /** It is over when it has begun, and no event ends it. */
+  readonly isMomentary?: true;
   /** It acts by sampling each message, so pinning the messages' timing preserves its effect. */
   readonly samplesMessages?: true;
   /** It keeps state for each pair of nodes, which limits the cluster's size. */

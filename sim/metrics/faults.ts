@@ -6,6 +6,7 @@
  * A fault answers for what happens from its beginning until the next fault strikes after its own end: later trouble is
  * another's. Where faults overlap, each answers for all of it, because nothing tells whose it is.
  */
+import { faultRecord } from "../faults/kinds.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import { causesOf, isDetection, isTotal, observe, suspectOf, type Suspect } from "./detection.ts";
 import type { MetricInfo, MetricValues } from "./metric.ts";
@@ -80,6 +81,7 @@ export class FaultCosts {
     if (did === false || event.name === "heal") return; // To heal costs nobody anything.
     if (amid === undefined) this.#strike(event, event.name, nodes, load, leaders);
     else this.#lurking.set(event.fault, nodes);
+    if (faultRecord(event.name)?.isMomentary === true) this.end(event);
   }
 
   /** A node has crashed, perhaps of a fault that lay in wait. */

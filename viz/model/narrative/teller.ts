@@ -1,4 +1,5 @@
 /** Folds a run into its story: roles and terms, faults, troubles. */
+import { faultRecord } from "../../../sim/faults/kinds.ts";
 import { mentionsIn, withoutTimes } from "../../../sim/explain/free-text.ts";
 import { termName } from "../../../sim/explain/names.ts";
 import { briefText } from "../../../sim/explain/refutation.ts";
@@ -160,7 +161,7 @@ export class StoryTeller {
       name: data.name ?? event.name,
       begin: row,
       // To heal takes no time, and nothing tells its end.
-      end: event.name === "heal" ? row : NEVER,
+      end: event.name === "heal" || faultRecord(event.name)?.isMomentary === true ? row : NEVER,
       did: data.did !== false,
       nodes,
       groups,
