@@ -112,6 +112,7 @@ export interface ScenarioFile {
   readonly services?: { readonly [name: string]: ServiceFile | undefined };
   readonly test?: string | TestFile;
   readonly folder?: string;
+  readonly bootSeed?: number;
   readonly bootFiles?: "synced" | "unsynced";
   readonly imageDigests?: Deployment["imageDigests"];
   /** Not keys: the three above once they have been checked, and what the services' code shows. */

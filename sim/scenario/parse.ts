@@ -274,6 +274,7 @@ function scenario(file: ScenarioFile, protocol: AnyProtocol, reader: Reader, con
     network,
     clocks: file.clocks as WorldConfig["clocks"],
     disk: file.disk as WorldConfig["disk"],
+    ...(file.bootSeed !== undefined && { bootSeed: file.bootSeed }),
     ...(file.bootFiles === "synced" && { syncsBootFiles: true }),
     cpu: (file.cpu as WorldConfig["cpu"] | undefined) ?? { perMessage: { type: "constant", value: 0 }, cores: 1 },
     workload: { ...workloadConfig(file, protocol, reader, network), ...(final !== undefined && { final }) },

@@ -31,6 +31,8 @@ export interface WorldConfig {
   readonly network: NetworkConfig;
   readonly clocks: ClockConfig;
   readonly disk: DiskConfig;
+  /** Replaces `seed` until the setup has ended. */
+  readonly bootSeed?: number;
   /** Whether the files of real programs are synced when the workload starts. */
   readonly syncsBootFiles?: boolean;
   readonly cpu: CpuConfig;

@@ -122,7 +122,7 @@ export class World {
     const run = (event: WorldEvent): void => this.#dispatch(event);
 
     this.stepper = config.schedule && new Stepper(this, config.schedule);
-    const streams = original?.streams.copy() ?? this.stepper?.streams ?? new Streams(config.seed);
+    const streams = original?.streams.copy() ?? this.stepper?.streams ?? new Streams(config.waitsForSetup === true ? (config.bootSeed ?? config.seed) : config.seed);
     this.timing = timingOf(config, () => this.now, options.onSample, original?.timing);
     this.streams = this.timing === undefined ? streams : new PinnedStreams(streams, this.timing);
     this.recorder = original?.recorder.fork(sinks) ?? new Recorder(sinks);

@@ -35,7 +35,7 @@ const targets: { readonly [Name in Target]: { readonly folders: string[]; readon
     ],
   },
   "unlock.so": { folders: ["preload"], flags: [...FREESTANDING, "-fPIC", "-shared"] },
-  supervisor: { folders: ["supervisor", "common"], flags: ["-DIN_SUPERVISOR"] },
+  supervisor: { folders: ["supervisor", "snapshot", "common"], flags: ["-DIN_SUPERVISOR"] },
 };
 
 /** Our tests add warnings and sanitizers. A user's newer compiler must not fail on a new warning. */

@@ -1,5 +1,6 @@
 /** One instance of a real program in one run, over all its boots. */
 import { withMachine } from "../../run/guard.ts";
+import { snapshotUse } from "../../run/snapshots.ts";
 import type { Machine } from "../../runtime/host.ts";
 import type { ServiceConfig } from "../../scenario/services/config.ts";
 import { REFUSE_SERVERS } from "../../scenario/services/servers.ts";
@@ -10,6 +11,8 @@ import { ProgramFiles } from "./disk.ts";
 import { ProgramError } from "./errors.ts";
 import { lease } from "./pool.ts";
 import type { Image, Sandbox } from "./sandbox.ts";
+import { beginRun, limitBytes } from "./snapshots/store.ts";
+import type { Branching } from "./snapshots/tree.ts";
 import type { Root } from "./view.ts";
 
 /** Turns a ProgramError into the error that ends the run. */
@@ -91,12 +94,22 @@ const hosts = new WeakMap<ServicesRun, Map<string, Host>>();
 /** Undefined unless the instance has started as a real program. */
 export const existingHost = (run: ServicesRun, name: string): Host | undefined => hosts.get(run)?.get(name);
 
-export function hostOf({ run, ctx, call }: Instance, image: Image): Host {
+/** The commands of a test share a folder, so none of them is a function of its own requests. */
+function branchingOf({ run, ctx, call }: Instance): Branching | undefined {
+  const [use, { orchestrator }] = [snapshotUse(), ctx.machine];
+  if (use === undefined || call !== undefined || orchestrator?.tracer !== undefined || limitBytes() === 0)
+    return undefined;
+  beginRun(run);
+  return { ...use, hasStarted: () => orchestrator?.hasStarted !== false };
+}
+
+export function hostOf(instance: Instance, image: Image): Host {
+  const { run, ctx, call } = instance;
   const name = call?.slot ?? ctx.self;
   const byName = hosts.get(run) ?? new Map<string, Host>();
   hosts.set(run, byName);
   if (!byName.has(name)) {
-    const { sandbox, release } = withMachine(() => lease(image));
+    const { sandbox, release } = withMachine(() => lease(image, name, branchingOf(instance)));
     run.onEnd(release);
     byName.set(name, new Host(sandbox));
   }

@@ -3,7 +3,8 @@
 // oxfmt-ignore
 const operations = [
   "describe", "isolate", "owners", "user", "mirror", "map", "start", "kill", "lose", "signal", "accept", "connected",
-  "fail", "data", "end", "acknowledged", "datagram", "unreachable", "synced", "stdin", "flip", "flush", "watch", "stall", "trace",
+  "fail", "data", "end", "acknowledged", "datagram", "unreachable", "synced", "stdin", "save", "resume", "drop",
+  "flip", "flush", "watch", "stall", "trace",
   "probe", "killProbe", "probeInput", "processes",
 ] as const;
 // oxfmt-ignore

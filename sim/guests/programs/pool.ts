@@ -1,5 +1,6 @@
 /** Keeps prepared sandboxes between runs, because a run then only has to restore the files that changed. */
 import { Sandbox, type Image } from "./sandbox.ts";
+import type { Branching } from "./snapshots/tree.ts";
 
 export interface Lease {
   readonly sandbox: Sandbox;
@@ -9,6 +10,8 @@ export interface Lease {
 interface Entry {
   readonly image: Image;
   readonly sandbox: Sandbox;
+  /** The instance that used it last, whose snapshots it has. */
+  name: string;
   isLeased: boolean;
 }
 
@@ -28,18 +31,21 @@ function evict(): void {
 }
 
 /** A sandbox with no process, and with the image's disk. */
-export function lease(image: Image): Lease {
+export function lease(image: Image, name: string, branching?: Branching): Lease {
   evict();
-  const idle = entries.find((one) => one.image === image && !one.isLeased);
-  const entry = idle ?? { image, sandbox: new Sandbox(image), isLeased: false };
+  const idle = entries.filter((one) => one.image === image && !one.isLeased);
+  const found = idle.find((one) => one.name === name) ?? idle[0];
+  const entry = found ?? { image, sandbox: new Sandbox(image), name, isLeased: false };
   const { sandbox } = entry;
   entries = [...entries.filter((one) => one !== entry), entry];
-  sandbox.reset();
+  if (branching === undefined) sandbox.reset();
+  else sandbox.branch(branching);
+  entry.name = name;
   entry.isLeased = true;
   return {
     sandbox,
     release() {
-      if (sandbox.supervisor.isUsable) sandbox.supervisor.request([{ kind: "kill" }]);
+      sandbox.supervisor.end();
       entry.isLeased = false;
     },
   };

@@ -9,6 +9,7 @@ import { commonFiles, instanceFiles, PRELOADED } from "./machine-files.ts";
 import { LINKS_ROOT, writeLinks, type Links } from "./path-links.ts";
 import { operationsFor, removeAllBut, writeSkeleton } from "./private-layer.ts";
 import { isBelow, pathFolders } from "./search-path.ts";
+import { RequestTree, type Branching } from "./snapshots/tree.ts";
 import { Supervisor } from "./supervisor.ts";
 import { layoutOf, SHARED_MEMORY, volumesOf, type Layout, type Root, type View } from "./view.ts";
 
@@ -47,14 +48,12 @@ export function checkNamespaces(): void {
 }
 
 /** SPLITBRAIN_NAMESPACES=0 turns namespaces off. */
-const isolate = (supervisor: Supervisor): boolean =>
+const isolate = (supervisor: Pick<Supervisor, "request">): boolean =>
   process.env["SPLITBRAIN_NAMESPACES"] !== "0" && supervisor.request([{ kind: "isolate" }]).reports[0]?.id === 0;
 
 export class Sandbox {
-  readonly supervisor = new Supervisor();
+  readonly supervisor = new RequestTree();
   readonly folder = this.supervisor.folder;
-  /** The real path of /data. */
-  readonly data = `${this.folder}/disk/data`;
   /** Whether namespaces back up the shim's own checks. */
   readonly hasNamespaces: boolean;
   readonly #disk = `${this.folder}/disk`;
@@ -77,8 +76,27 @@ export class Sandbox {
     }
   }
 
+  /** The real path of /data. The instance is not saved in the rest of this run, which `withData` allows. */
+  get data(): string {
+    this.supervisor.leave();
+    return `${this.#disk}/data`;
+  }
+
+  /** `act` gets the real path of /data, unless an earlier run has its result. `key` must determine what it does. */
+  withData<Result>(key: string, act: (data: string) => Result): Result {
+    return this.supervisor.step(key, () => act(`${this.#disk}/data`));
+  }
+
+  /** Starts a run that may share its beginning with earlier ones. */
+  branch(branching: Branching): void {
+    // A resume would restore the mounts behind our back.
+    if (this.#layout !== this.#firstLayout) this.reset();
+    this.supervisor.begin(branching, () => this.reset());
+  }
+
   /** Ends the program, and restores the disk of the image. */
   reset(): void {
+    this.supervisor.leave();
     this.supervisor.request([
       { kind: "kill" },
       { kind: "lose", values: [0, true] },
@@ -90,6 +108,7 @@ export class Sandbox {
 
   /** As when a container is replaced, only volumes and mounts keep their changes. The old container's writes are kept. */
   switchRoot(root: Root): void {
+    this.supervisor.leave();
     this.supervisor.request([{ kind: "kill" }, { kind: "lose", values: [0, true] }]);
     removeAllBut(
       this.#disk,
@@ -104,7 +123,9 @@ export class Sandbox {
   clearSharedMemory(): void {
     const { readdirSync, rmSync } = builtin("fs");
     const folder = this.#disk + SHARED_MEMORY;
-    for (const name of readdirSync(folder)) rmSync(`${folder}/${name}`, { recursive: true });
+    this.supervisor.step("clear shared memory", () => {
+      for (const name of readdirSync(folder)) rmSync(`${folder}/${name}`, { recursive: true });
+    });
   }
 
   /** The files of the real machine that a real path of this sandbox depends on; none for a private file. */

@@ -6,7 +6,7 @@ import { ProgramError } from "./errors.ts";
 import { decodeRecord, decodeReply, encodeRequest, endOfRecord, kindOfRecord } from "./messages.ts";
 import type { Encoded, Moment, Operation, Reply, Report } from "./messages.ts";
 
-const START: Moment = { steadyNs: 0, clockNs: 0, seed: 0 };
+export const START: Moment = { steadyNs: 0, clockNs: 0, seed: 0 };
 
 /** The CPU time that a program may use without waiting. */
 export const cpuLimitMs = (): number => Number(process.env["SPLITBRAIN_SERVER_TIMEOUT"]) * 1000 || programLimits.cpuMs;
@@ -87,10 +87,14 @@ export class Supervisor {
 
   /** Returns when every thread of the program waits. */
   request(operations: readonly Operation[], moment = START, limitMs = cpuLimitMs()): Reply {
+    return this.send(encodeRequest(operations, moment, limitMs));
+  }
+
+  send(request: Encoded): Reply {
     if (!this.isUsable)
       throw new ProgramError("its process was stopped, because too many runs were in progress at once");
     this.#state = "busy";
-    this.#write(encodeRequest(operations, moment, limitMs));
+    this.#write(request);
     try {
       return this.#readReply();
     } finally {

@@ -80,6 +80,12 @@ export const servicesFields: { readonly [key: string]: FileShape } = {
     values: { type: "text" },
     summary: "In a failure file, the digest that each image had. A run warns if one differs.",
   },
+  bootSeed: {
+    type: "integer",
+    min: 0,
+    summary:
+      "The seed until the test's `setup` has ended, in place of `seed`. A hunt of real programs sets it, so that its runs share a boot.",
+  },
   bootFiles: {
     type: "choice",
     of: ["synced", "unsynced"],

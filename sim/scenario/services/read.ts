@@ -119,7 +119,7 @@ function refuseUnusedKeys(file: ScenarioFile, protocol: AnyProtocol | undefined,
 }
 
 function refuseWithoutServices(file: ScenarioFile, reader: Reader): void {
-  for (const key of ["test", "folder", "bootFiles", "imageDigests"])
+  for (const key of ["test", "folder", "bootFiles", "bootSeed", "imageDigests"])
     refuseKey(reader, key, `\`${key}\` requires \`services\``);
   for (const [at, item] of (file.faults ?? []).entries())
     if (item?.kind === "deploy" && item.isCommand !== true)

@@ -11,7 +11,8 @@ import type { SimulatedNode } from "./simulated-node.ts";
 interface SupervisorWorld {
   readonly now: number;
   readonly events: number;
-  readonly config: Pick<WorldConfig, "nodes" | "workload" | "syncsBootFiles">;
+  readonly config: Pick<WorldConfig, "nodes" | "workload" | "syncsBootFiles" | "seed" | "bootSeed">;
+  readonly streams: { renew(seed: number): void };
   readonly postponement: Postponement;
   readonly schedules: {
     readonly isAnyEnding: boolean;
@@ -174,7 +175,9 @@ export class Supervisor implements Orchestrator {
   start(hasWorkload: boolean): void {
     this.#hasWorkload = hasWorkload;
     this.#syncBootFiles();
-    this.#world.postponement.start();
+    const { config, postponement, streams } = this.#world;
+    if (config.bootSeed !== undefined && postponement.isWaiting) streams.renew(config.seed);
+    postponement.start();
   }
 
   /** Whether a fault or an operation that is due must not start now. */

@@ -63,10 +63,12 @@ function createCluster(program: Installation, sandbox: Sandbox): void {
 }
 
 /** A crash during start-up can leave it. The server then refuses to start until an operator removes it. */
-function removeEmptyLockFile({ data }: Sandbox): void {
+function removeEmptyLockFile(sandbox: Sandbox): void {
   const { rmSync, statSync } = builtin("fs");
-  const file = `${data}/postmaster.pid`;
-  if (statSync(file, { throwIfNoEntry: false })?.size === 0) rmSync(file);
+  sandbox.withData("remove an empty lock file", (data) => {
+    const file = `${data}/postmaster.pid`;
+    if (statSync(file, { throwIfNoEntry: false })?.size === 0) rmSync(file);
+  });
 }
 
 export function postgresEngine(initial: Initial, settings: Settings, isReplicated: boolean): Engine {

@@ -99,7 +99,7 @@ export function redisEngine(spec: RedisSpec): Engine {
       builtin("fs").rmSync(`${sandbox.data}/dump.rdb`, { force: true });
     },
     observers(sandbox) {
-      const log = new WriteLog(sandbox.data);
+      const log = new WriteLog(sandbox);
       return (observed) => {
         const { crashedAtNs } = observed;
         if (replicaLagNs !== undefined && crashedAtNs !== undefined)

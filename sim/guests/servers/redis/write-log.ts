@@ -1,15 +1,18 @@
 /** Redis's append-only file has the same commands as its replication stream, so a prefix of it is a lagging replica. */
 import { builtin } from "../../async/machine.ts";
 import { ProgramError } from "../../programs/errors.ts";
+import type { Sandbox } from "../../programs/sandbox.ts";
+
+const FILE = "appendonlydir/appendonly.aof.1.incr.aof";
 
 export class WriteLog {
-  readonly #file: string;
+  readonly #sandbox: Sandbox;
   /** What jobs have written. */
   readonly #initialSize: number;
   #writes: { readonly atNs: number; readonly size: number }[] = [];
 
-  constructor(data: string) {
-    this.#file = `${data}/appendonlydir/appendonly.aof.1.incr.aof`;
+  constructor(sandbox: Sandbox) {
+    this.#sandbox = sandbox;
     this.#initialSize = this.#size() ?? 0;
   }
 
@@ -37,7 +40,7 @@ export class WriteLog {
     if (size === undefined)
       throw new ProgramError("a failover cannot be simulated after a client has rewritten the append-only file");
     this.#writes = this.#writes.filter((write) => write.atNs <= timeNs && write.size <= size);
-    builtin("fs").truncateSync(this.#file, this.#knownSize);
+    builtin("fs").truncateSync(`${this.#sandbox.data}/${FILE}`, this.#knownSize);
     return count - this.#writes.length;
   }
 
@@ -46,6 +49,7 @@ export class WriteLog {
   }
 
   #size(): number | undefined {
-    return builtin("fs").statSync(this.#file, { throwIfNoEntry: false })?.size;
+    const sizeIn = (data: string) => builtin("fs").statSync(`${data}/${FILE}`, { throwIfNoEntry: false })?.size;
+    return this.#sandbox.withData("size of the append-only file", sizeIn);
   }
 }

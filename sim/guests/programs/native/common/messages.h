@@ -36,6 +36,9 @@ enum operation {
   OP_UNREACHABLE,  /* ; the source and target of a datagram that found no socket */
   OP_SYNCED,       /* thread; error number, whether the pages are dropped */
   OP_STDIN,        /* ; ; data */
+  OP_SAVE,         /* snapshot. Replies with RECORD_RESULT: whether it declined; kilobytes; the reason */
+  OP_RESUME,       /* the same */
+  OP_DROP,         /* the same */
   OP_FLIP,         /* seed. Corrupts one bit of a file. */
   OP_FLUSH,        /* Makes all changes to files durable. */
   OP_WATCH,        /* From now on the program reports its syncs and renames. */

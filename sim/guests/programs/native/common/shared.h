@@ -5,6 +5,7 @@
 #pragma once
 #include "tree.h"
 #include "attributes.h"
+#include "mailbox.h"
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -30,7 +31,7 @@ enum { ANY_PROCESSOR = -1, UNKNOWN_PROCESSOR = -2 };
 
 /* A program has the descriptors below MAX_DESCRIPTORS. Ours come after them, and it cannot close them. */
 #define MAX_DESCRIPTORS 2048
-enum { SHARED_FD = MAX_DESCRIPTORS, CONTROL_FD, READY_FD, SHIM_FD, VDSO_FD, FIRST_WATCH_FD };
+enum { SHARED_FD = MAX_DESCRIPTORS, CONTROL_FD, READY_FD, SHIM_FD, VDSO_FD, CARRY_FD, FIRST_WATCH_FD };
 #define DESCRIPTOR_LIMIT 4096
 
 /* Every process has the same layout, so that addresses are the same in every run. */
@@ -159,6 +160,8 @@ struct task {
   bool is_polling;
   int *id_to_clear;
   void *robust_list;
+  /* Set while it waits after a command of a snapshot. */
+  void *parked;
   int64_t cpu_time, started;
   struct task_attributes attributes;
   /* The call that it is in, until the trace has shown it. */
@@ -232,8 +235,14 @@ struct shared {
   struct queued queued[MAX_QUEUED_SIGNALS];
   struct pidfd pidfds[MAX_PIDFDS];
   struct process processes[MAX_PROCESSES];
+  /* Since the boot. Either keeps some states from being saved. */
+  bool has_unusual_clone, has_watched_files;
+  int restored_peer_count;
+  struct restored_peer restored_peers[MAX_RESTORED_PEERS];
   struct network network;
   struct disk disk;
+  /* A snapshot has everything before it. */
+  struct mailbox mailbox;
 };
 
 #ifdef IN_SUPERVISOR

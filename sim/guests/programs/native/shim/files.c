@@ -131,6 +131,6 @@ long sys_inotify_add_watch(int fd, const char *path, uint32_t mask) {
   if (error == 0) error = copy_up(&place, true);
   /* The kernel would report a later copy as a new file. */
   if (error == 0 && place.at.has_lower) error = copy_up_entries(&place);
-  if (error == 0) place.at.node->is_watched = true;
+  if (error == 0) place.at.node->is_watched = shared->has_watched_files = true;
   return error < 0 ? error : RAW(inotify_add_watch, fd, place.real, mask);
 }

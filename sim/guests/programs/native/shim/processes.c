@@ -60,6 +60,9 @@ long sys_clone(const struct call *call, long flags, char *stack, int *parent_id,
   /* On the parent's stack, the child of `vfork` would overwrite this handler's frame. */
   if (stack == NULL) flags &= ~(long)CLONE_VM;
   bool is_thread = flags & CLONE_THREAD;
+  long sharing = flags & (CLONE_VM | CLONE_FS | CLONE_FILES);
+  shared->has_unusual_clone |= is_thread ? sharing != (CLONE_VM | CLONE_FS | CLONE_FILES)
+                                         : sharing != 0 && (sharing != CLONE_VM || (flags & CLONE_VFORK) == 0);
   struct process *process = is_thread ? current_process() : copy_process();
   int id = is_thread ? ++shared->last_id : process->id;
   struct task *task = new_task(process, id);

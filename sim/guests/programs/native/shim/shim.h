@@ -81,6 +81,14 @@ long open_and_report(int folder, const char *path, int flags, int mode);
 bool is_channel(int fd, const struct stat *status);
 long write_channel(int fd, const struct iovec *parts, int count);
 
+/* snapshot.c */
+/* Waits until a futex is not 0, and takes its value. */
+uint32_t await_word(uint32_t *word);
+/* Carries out the supervisor's commands until the thread has the turn. */
+void obey(struct task *self);
+/* For the result of SO_PEERCRED. */
+void correct_peer(int fd, void *credentials, size_t size);
+
 /* turns.c */
 void await_turn(struct task *task);
 /* Lets other threads run until something makes this one runnable, or until the deadline. That may also be spurious. */

@@ -73,6 +73,8 @@ static long sync_descriptor(int fd, struct range range, bool is_data_only) {
   struct file *file = file_with(&status);
   if (file == NULL && is_in_memory(path_of(fd))) return 0;
   error = sync_file(file, range, is_data_only);
+  /* A resume from a snapshot during the wait may have given the file another real inode. */
+  RAW(fstat, fd, &status);
   return take_error_of(fd, file_with(&status)) ? -EIO : error;
 }
 

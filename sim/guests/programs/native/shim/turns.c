@@ -1,10 +1,9 @@
 /* Passes the turn between threads. The supervisor gets it when none of them can run. */
 #include "../common/scheduling.h"
 #include "shim.h"
-#include <linux/futex.h>
 
 void await_turn(struct task *task) {
-  while (__atomic_exchange_n(&task->turn, 0, __ATOMIC_ACQUIRE) == 0) RAW(futex, &task->turn, FUTEX_WAIT, 0, NULL);
+  if (await_word(&task->turn) == COMMAND_TURN) obey(task);
   ASSERT(task == current_task());
 }
 

@@ -183,8 +183,9 @@ static void show_credentials(void *bytes, size_t size) {
 
 long get_unix_option(const struct call *call) {
   long result = (int)call->arguments[0] >= MAX_DESCRIPTORS ? -EBADF : pass_through(call);
-  if (result == 0 && (int)call->arguments[1] == SOL_SOCKET && (int)call->arguments[2] == SO_PEERCRED)
-    show_credentials((void *)call->arguments[3], *(socklen_t *)call->arguments[4]);
+  if (result != 0 || (int)call->arguments[1] != SOL_SOCKET || (int)call->arguments[2] != SO_PEERCRED) return result;
+  correct_peer((int)call->arguments[0], (void *)call->arguments[3], *(socklen_t *)call->arguments[4]);
+  show_credentials((void *)call->arguments[3], *(socklen_t *)call->arguments[4]);
   return result;
 }
 

@@ -101,3 +101,7 @@ void collect_sockets(void) {
   EACH_SOCKET(socket)
     if (socket->id != 0 && socket->kind == SOCKET_STREAM && socket->state != TCP_LISTEN) report_input(socket);
 }
+
+void keep_connections(void) {
+  for (int slot = 0; slot < shared->network.socket_count; slot++) keep_descriptor(&far_ends[slot], 0);
+}

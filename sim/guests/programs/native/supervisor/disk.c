@@ -9,6 +9,8 @@
 static int handles[MAX_FILES];
 /* When a program may last have run. */
 static int64_t last_request;
+/* Of writing back. */
+static int64_t last_round;
 
 static void release(const struct file *file) {
   int *handle = &handles[file - shared->disk.files];
@@ -98,7 +100,6 @@ void scan_all_files(void) {
 
 /* Stores are looked for in each round, so the time of the last request is in the same round as theirs. */
 void write_back(int64_t now) {
-  static int64_t last_round;
   if (now >= shared->disk.commit_deadline) commit_journal(shared->last_order);
   forget_name_changes(shared->disk.committed_order);
   int64_t round = now - now % WRITE_BACK_INTERVAL;
@@ -119,4 +120,14 @@ void forget_files(void) {
   EACH_FILE(file) release(file);
   forget_name_changes(UINT64_MAX);
   memset(&shared->disk, 0, offsetof(struct disk, cookies));
+}
+
+void keep_disk(void) {
+  KEEP(last_request);
+  KEEP(last_round);
+  EACH_FILE(file) {
+    int handle = handle_of(file);
+    keep_descriptor(&handle, -1);
+    handles[file - shared->disk.files] = handle + 1;
+  }
 }

@@ -16,6 +16,7 @@ void shut_down(void) {
   if (is_shutting_down || parent_folder < 0) exit(1);
   is_shutting_down = true;
   kill_processes();
+  drop_snapshots();
   unmount_all();
   remove_tree(parent_folder, folder_name);
   exit(0);
@@ -59,6 +60,7 @@ static void prepare(const char *temporary_folder) {
   snprintf(shared->writable_folder, sizeof shared->writable_folder, "%s/disk", shared->private_folder);
   prepare_processes();
   prepare_affinity();
+  prepare_snapshots();
 }
 
 static char *next_text(char *text) { return text + strlen(text) + 1; }
@@ -103,19 +105,20 @@ static void set_clocks(const struct request *request) {
 }
 
 /* These are alone in their requests. They change no clock, and no thread gets a turn. */
-static bool serves_disk_only(const struct request *request) {
+static bool serves_alone(const struct request *request) {
   const struct message *first = (const struct message *)(request + 1);
   if (request->length == 0) return false;
   if (first->kind == OP_FLIP) flip_bit(first->id);
   else if (first->kind == OP_FLUSH) flush_disk();
   else if (first->kind == OP_PROCESSES) list_processes();
+  else if (first->kind == OP_SAVE || first->kind == OP_RESUME || first->kind == OP_DROP) serve_snapshot(first);
   else return false;
   send_reply(NEVER);
   return true;
 }
 
 static void serve(const struct request *request) {
-  if (serves_disk_only(request)) return;
+  if (serves_alone(request)) return;
   char *operations = (char *)(request + 1);
   stay_on_processor();
   set_clocks(request);

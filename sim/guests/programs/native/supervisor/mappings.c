@@ -17,6 +17,7 @@ void release_shadow(const struct file *file) {
   if (!shadow->is_open) return;
   check(munmap(shadow->contents, shadow->capacity), "munmap");
   check(munmap(shadow->copy, shadow->capacity), "munmap");
+  remove_mark(shadow->fd);
   check(close(shadow->fd), "close");
   shadow->is_open = false;
 }
@@ -79,6 +80,27 @@ void refresh_shadow(const struct file *file, struct range range) {
   int64_t end = MIN(range.end, (int64_t)shadow->capacity);
   if (range.start < end) clear(shadow->copy, range.start, end);
   compare(shadow, range, NULL, 0);
+}
+
+/* Only the pages that are not zero, up to an offset of -1. */
+static void keep_copy(const struct shadow *shadow) {
+  static const char zeros[PAGE];
+  if (shadow->capacity > 1ULL << 32) decline("a mapped file of over 4 GB");
+  for (int64_t at = 0;; at += PAGE) {
+    while (!is_resuming() && at < shadow->size && memcmp(shadow->copy + at, zeros, PAGE) == 0) at += PAGE;
+    if (at >= shadow->size) at = -1;
+    KEEP(at);
+    if (at < 0) return;
+    keep_bytes(shadow->copy + at, PAGE);
+  }
+}
+
+void keep_shadows(void) {
+  EACH_FILE(file) {
+    bool is_open = shadows[file - shared->disk.files].is_open;
+    KEEP(is_open);
+    if (is_open) keep_copy(shadow_of(file));
+  }
 }
 
 /* Over an overlay, older kernels list another inode than `stat` does, so the path is compared too. */

@@ -120,3 +120,18 @@ void undo_name_changes(void) {
     report_name(changes[at - 1].path, changes[at - 1].had_path);
   }
 }
+
+void keep_name_changes(void) {
+  KEEP(count);
+  if (count > capacity) changes = resize(changes, (capacity = count) * sizeof *changes);
+  keep_bytes(changes, count * sizeof *changes);
+  for (size_t at = 0; at < count; at++) {
+    struct change *change = &changes[at];
+    size_t bytes = is_resuming() ? 0 : strlen(change->path) + strlen(change->to) + 2;
+    KEEP(bytes);
+    if (is_resuming()) change->path = resize(NULL, bytes);
+    keep_bytes(change->path, bytes);
+    change->to = change->path + strlen(change->path) + 1;
+    keep_descriptor(&change->removed, -1);
+  }
+}

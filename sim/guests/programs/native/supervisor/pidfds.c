@@ -35,3 +35,7 @@ void collect_pidfds(void) {
 void close_pidfds(void) {
   while (shared->pidfd_count > 0) release(--shared->pidfd_count);
 }
+
+void keep_pidfds(void) {
+  for (int slot = 0; slot < shared->pidfd_count; slot++) keep_descriptor(&writers[slot], 0);
+}

@@ -34,10 +34,11 @@ void prepare_processes(void) {
 
 static void end_processes(void) {
   if (group != 0 && kill(-group, SIGKILL) < 0 && errno != ESRCH) fail("kill");
+  /* Frozen copies are children too, in groups of their own. */
+  while (group != 0 && waitpid(-group, NULL, __WALL) > 0) continue;
   group = 0;
   starting = NULL;
   is_idle_machine = false;
-  while (waitpid(-1, NULL, __WALL) > 0) continue;
   shared->task_count = shared->process_count = shared->timer_count = shared->queued_count = 0;
   close_pidfds();
 }
@@ -49,6 +50,19 @@ void kill_processes(void) {
   forget_probes();
   if (control >= 0) check(close(control), "close");
   control = -1;
+}
+
+void keep_processes(void) {
+  if (is_idle_machine || has_probes()) decline("a health check or a command in progress");
+  keep_descriptor(&control, -1);
+  keep_numbered_descriptor(CONTROL_FD);
+  keep_numbered_descriptor(READY_FD);
+}
+
+pid_t real_group(void) { return group; }
+
+void adopt_process(pid_t real_id) {
+  if (group == 0) group = real_id;
 }
 
 /* Runs in the child, which must not report errors to the simulator. The shim takes the path as its first argument. */
@@ -72,6 +86,8 @@ static void reset_machine(const struct message *operation, const char *host_name
   shared->last_id = FIRST_PROCESS_ID - 1;
   shared->cycles = shared->system_calls = shared->missing_calls = 0;
   shared->idle_polls = 0;
+  shared->has_unusual_clone = shared->has_watched_files = false;
+  shared->restored_peer_count = 0;
   shared->work = shared->unlocks = shared->calls_until_delay = shared->current = 0;
   shared->pauses = 0;
   shared->stall = (struct stall){0};
@@ -220,7 +236,7 @@ static bool reap(void) {
   struct signalfd_siginfo ignored;
   if (read(exits, &ignored, sizeof ignored) < 0 && errno != EAGAIN) fail("signalfd");
   int status;
-  pid_t real_id = waitpid(-1, &status, WNOHANG | __WALL);
+  pid_t real_id = waitpid(-group, &status, WNOHANG | __WALL);
   if (real_id <= 0) return false;
   /* It may have sent these just before it ended. */
   if (read_notices() && group == 0) return true;

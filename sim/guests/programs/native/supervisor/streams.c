@@ -60,3 +60,8 @@ bool collect_output(void) {
   bool has_logged = collect(STDERR_FILENO, RECORD_OUTPUT);
   return collect(STDOUT_FILENO, RECORD_STDOUT) || has_logged;
 }
+
+void keep_streams(void) {
+  for (int stream = 0; stream < 3; stream++) keep_descriptor(&ends[stream], -1);
+  if (backlog_bytes > 0) decline("input that waits for room");
+}

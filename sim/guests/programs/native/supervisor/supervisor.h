@@ -59,6 +59,32 @@ void add_stdin(const char *bytes, size_t length);
 /* Returns whether there was any. It also passes on input for which there is room now. */
 bool collect_output(void);
 
+/* ../snapshot */
+void prepare_snapshots(void);
+void serve_snapshot(const struct message *operation);
+void drop_snapshots(void);
+/* Gives up the save or the resume. */
+_Noreturn void decline(const char *why);
+/* The file may change without a new modification time. */
+void remove_mark(int fd);
+/* Each file with state of the running program names it in one function, which both saves and restores it. */
+bool is_resuming(void);
+void keep_bytes(void *place, size_t size);
+#define KEEP(variable) keep_bytes(&(variable), sizeof(variable))
+/* `none` is the value that stands for no descriptor. A restored one has a new number. */
+void keep_descriptor(int *fd, int none);
+void keep_numbered_descriptor(int number);
+void keep_processes(void);
+void keep_streams(void);
+void keep_connections(void);
+void keep_pidfds(void);
+void keep_disk(void);
+void keep_name_changes(void);
+void keep_shadows(void);
+/* In `processes.c`. The group is 0 until a first process is adopted. */
+pid_t real_group(void);
+void adopt_process(pid_t real_id);
+
 /* affinity.c */
 
 void prepare_affinity(void);

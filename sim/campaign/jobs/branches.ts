@@ -1,0 +1,48 @@
+/** The runs of a hunt share their boots, and resume from a snapshot of them. A snapshot never decides a failure. */
+import type { Finding } from "../../run/findings.ts";
+import { snapshotCounts, withSnapshots } from "../../run/snapshots.ts";
+import type { Override } from "../../scenario/reading/overrides.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { CampaignPlan, Outcome } from "./job.ts";
+
+type Result = Omit<Outcome, "index" | "seed">;
+
+/** Runs that share a boot also share hash seeds and the order of starting. Each worker pays for each boot. */
+export const SEEDS_PER_BOOT = 32;
+
+const UNCONFIRMED: Finding = {
+  key: "unconfirmed branch",
+  text:
+    "a run failed after resuming from a snapshot, but not when it was repeated without one, so only the repeat " +
+    "counts. A program may not be deterministic, or the snapshot was wrong; SPLITBRAIN_SNAPSHOTS=0 turns them off",
+};
+
+/** Our servers start quickly, from prepared data. A scenario's own `bootSeed` stays. */
+export const sharesBoots = ({ deployment, world }: Scenario): boolean =>
+  world.waitsForSetup === true &&
+  world.bootSeed === undefined &&
+  deployment?.services.some(({ kind, container }) => kind === "command" || container !== undefined) === true;
+
+/** Seeds 1 to 32 boot with seed 1, seeds 33 to 64 with seed 33, and so on. */
+export function bootOf(plan: CampaignPlan, seed: number): Override[] {
+  const bootSeed = seed === 0 ? 0 : seed - ((seed - 1) % SEEDS_PER_BOOT);
+  return plan.sharesBoots === true ? [{ path: "bootSeed", value: String(bootSeed) }] : [];
+}
+
+/** `search` may use snapshots. If it fails or throws, the result is that of `repeat`, which uses none. */
+export function branchOrRepeat(search: () => Result, repeat: () => Result): Result {
+  const before = snapshotCounts.recalled;
+  let branch: Result;
+  try {
+    branch = withSnapshots({ keepsBranches: false }, search);
+  } catch (error) {
+    if (snapshotCounts.recalled === before) throw error;
+    return repeat();
+  }
+  if (branch.kind !== "fail") return branch;
+  const fresh = repeat();
+  if (fresh.kind === "fail" || snapshotCounts.recalled === before) return fresh;
+  snapshotCounts.hasDiverged = true;
+  const covered = [...fresh.covered, `finding ${UNCONFIRMED.key}`].sort();
+  return { ...fresh, covered, findings: [...(fresh.findings ?? []), UNCONFIRMED] };
+}

@@ -1,0 +1,104 @@
+/** The snapshots of all instances in this process, within one limit on their size. `../native/snapshot` makes them. */
+import { snapshotCounts } from "../../../run/snapshots.ts";
+import { builtin } from "../../async/machine.ts";
+import { ProgramError } from "../errors.ts";
+import type { Supervisor } from "../supervisor.ts";
+
+/** Of one instance. `MAX_SNAPSHOTS` in `../native/snapshot/snapshot.c`. */
+const MAX_SNAPSHOTS = 16;
+const MAX_DEFAULT_BYTES = 4e9;
+
+/** SPLITBRAIN_SNAPSHOTS is in megabytes. By default, a worker for each core uses a third of the memory in all. */
+export function limitBytes(): number {
+  const given = process.env["SPLITBRAIN_SNAPSHOTS"];
+  if (given && !/^\d+$/.test(given))
+    throw new ProgramError(
+      `SPLITBRAIN_SNAPSHOTS must be a number of megabytes, not \`${given}\``,
+      "0 turns snapshots off.",
+    );
+  if (given) return Number(given) * 1e6;
+  const { totalmem, availableParallelism } = builtin("os");
+  const memory = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  return Math.min(MAX_DEFAULT_BYTES, memory / 3 / availableParallelism());
+}
+
+/** The most recently used is last. */
+const all = new Set<Snapshot>();
+let currentRun: object | undefined;
+
+export function beginRun(run: object): void {
+  currentRun = run;
+}
+
+export const snapshotsOf = (supervisor: Supervisor): Snapshot[] => [...all].filter((one) => one.belongsTo(supervisor));
+
+export const storedBytes = (): number => [...all].reduce((sum, one) => sum + one.bytes, 0);
+
+function noteDeclined(reason: string): undefined {
+  snapshotCounts.declined.set(reason, (snapshotCounts.declined.get(reason) ?? 0) + 1);
+}
+
+export class Snapshot {
+  bytes = 0;
+  readonly #supervisor: Supervisor;
+  readonly #id: number;
+  #usedIn: object | undefined;
+
+  private constructor(supervisor: Supervisor, id: number) {
+    this.#supervisor = supervisor;
+    this.#id = id;
+  }
+
+  /** Undefined if the instance cannot be saved now, or does not fit beside the snapshots that this run uses. */
+  static save(supervisor: Supervisor): Snapshot | undefined {
+    if (snapshotsOf(supervisor).length === MAX_SNAPSHOTS) snapshotsOf(supervisor)[0]?.drop();
+    const taken = snapshotsOf(supervisor).map((one) => one.#id);
+    let id = 0;
+    while (taken.includes(id)) id += 1;
+    const snapshot = new Snapshot(supervisor, id);
+    if (!snapshot.#request("save")) return undefined;
+    snapshot.touch();
+    const limit = limitBytes();
+    for (const other of all)
+      if (snapshot.bytes <= limit && storedBytes() > limit && other.#usedIn !== currentRun) other.drop();
+    if (storedBytes() > limit) {
+      snapshot.drop();
+      return noteDeclined("the limit on memory");
+    }
+    snapshotCounts.saves += 1;
+    return snapshot;
+  }
+
+  get exists(): boolean {
+    return all.has(this);
+  }
+
+  belongsTo(supervisor: Supervisor): boolean {
+    return this.#supervisor === supervisor;
+  }
+
+  touch(): void {
+    all.delete(this);
+    all.add(this);
+    this.#usedIn = currentRun;
+  }
+
+  /** After a failure the snapshot is gone, and the instance must be reset. */
+  resume(): boolean {
+    const isResumed = this.#request("resume");
+    if (isResumed) snapshotCounts.resumes += 1;
+    else all.delete(this);
+    return isResumed;
+  }
+
+  drop(): void {
+    if (all.delete(this) && this.#supervisor.isUsable) this.#request("drop");
+  }
+
+  #request(kind: "save" | "resume" | "drop"): boolean {
+    const result = this.#supervisor.request([{ kind, id: this.#id }]).reports.find((one) => one.kind === "result");
+    if (result?.id === 0) this.bytes = result.values[0] * 1024;
+    else noteDeclined(String(result?.bytes));
+    return result?.id === 0;
+  }
+}

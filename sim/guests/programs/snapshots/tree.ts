@@ -1,0 +1,219 @@
+/**
+ * An instance is a function of the requests that it got since its reset. This keeps them in a tree, with their replies.
+ * While a run repeats an earlier one, no program runs. Where it departs, the instance resumes its nearest snapshot,
+ * repeats the requests since then, and goes on for real.
+ */
+import { snapshotCounts, type SnapshotUse } from "../../../run/snapshots.ts";
+import { builtin } from "../../async/machine.ts";
+import { ProgramError } from "../errors.ts";
+import { encodeRequest, type Moment, type Operation, type Reply } from "../messages.ts";
+import { cpuLimitMs, START, Supervisor } from "../supervisor.ts";
+import { Snapshot, snapshotsOf } from "./store.ts";
+
+export interface Branching extends SnapshotUse {
+  /** Whether the test's setup has ended. */
+  hasStarted(): boolean;
+}
+
+interface Step {
+  readonly parent: Step | undefined;
+  readonly key: string;
+  /** Missing for a request, whose key is its bytes. */
+  readonly perform: (() => unknown) | undefined;
+  readonly result: unknown;
+  /** Since the reset: the work, in system calls, and the memory of the steps. */
+  readonly cost: number;
+  readonly bytes: number;
+  /** The program's own count, which starts again with each boot. */
+  readonly systemCalls: number;
+  children: Step[];
+  snapshot?: Snapshot | undefined;
+  isDeclined?: boolean;
+}
+
+/** A save costs about as much as this many system calls. A boot is shared by more runs than any later point. */
+const MIN_CALLS = { boot: 300, branch: 3_000 };
+const CALLS_PER_REQUEST = 5;
+/** Beyond this, only the latest run's steps are kept, and a longer run is not recorded to its end. */
+const MAX_TREE_BYTES = 64e6;
+const BYTES_PER_OBJECT = 250;
+
+const rootStep = (): Step => {
+  const step = { parent: undefined, key: "", perform: undefined, result: undefined };
+  return { ...step, cost: 0, bytes: 0, systemCalls: 0, children: [] };
+};
+
+const isSaved = (step: Step): boolean => step.snapshot?.exists === true;
+
+/** From `step` back to the root. */
+function* lineageOf(step: Step | undefined): Generator<Step> {
+  for (; step !== undefined; step = step.parent) yield step;
+}
+
+export class RequestTree {
+  readonly #supervisor = new Supervisor();
+  readonly folder = this.#supervisor.folder;
+  readonly #root = rootStep();
+  #bytes = 0;
+  #reset = (): void => undefined;
+  #branching: Branching | undefined;
+  #isPastSetup = false;
+  /** Where the run is. Undefined while requests go straight to the supervisor. */
+  #at: Step | undefined;
+  /** Where the real processes are, if that is in the tree. */
+  #live: Step | undefined;
+  #latest = this.#root;
+
+  get isUsable(): boolean {
+    return this.#supervisor.isUsable;
+  }
+
+  close(): void {
+    this.#supervisor.close();
+    for (const snapshot of snapshotsOf(this.#supervisor)) snapshot.drop();
+  }
+
+  /** Starts a run at the root. `reset` brings the real instance there, and is called only if that is needed. */
+  begin(branching: Branching, reset: () => void): void {
+    if (this.#bytes > MAX_TREE_BYTES) this.#keepOnly(this.#latest);
+    [this.#branching, this.#reset, this.#isPastSetup] = [branching, reset, false];
+    [this.#at, this.#live] = [this.#root, undefined];
+  }
+
+  /** Ends the run's processes. */
+  end(): void {
+    this.#at = this.#live = this.#branching = undefined;
+    if (this.isUsable) this.#supervisor.request([{ kind: "kill" }]);
+  }
+
+  /** Makes the real instance what the run has seen. The rest of the run is neither looked up nor recorded. */
+  leave(): void {
+    const at = this.#at;
+    this.#at = undefined;
+    if (at !== undefined) this.#catchUp(at);
+    this.#live = undefined;
+  }
+
+  /** Returns when every thread of the program waits. */
+  request(operations: readonly Operation[], moment: Moment = START, limitMs = cpuLimitMs()): Reply {
+    this.#noticeSetup();
+    if (this.#at === undefined) return this.#supervisor.request(operations, moment, limitMs);
+    const { buffer, length } = encodeRequest(operations, moment, limitMs);
+    return this.#take(this.#at, buffer.toString("latin1", 0, length), undefined) as Reply;
+  }
+
+  /** For the simulator's own access to the instance's files. `key` must determine what `perform` does. */
+  step<Result>(key: string, perform: () => Result): Result {
+    this.#noticeSetup();
+    return (this.#at === undefined ? perform() : this.#take(this.#at, key, perform)) as Result;
+  }
+
+  #noticeSetup(): void {
+    const at = this.#at;
+    if (at === undefined || this.#isPastSetup || this.#branching?.hasStarted() !== true) return;
+    if (at === this.#live && this.#isWorthSaving(at)) this.#save(at);
+    if (!this.#branching.keepsBranches) this.leave();
+    this.#isPastSetup = true;
+  }
+
+  #take(parent: Step, key: string, perform: Step["perform"]): unknown {
+    const known = parent.children.find((child) => child.key === key);
+    if (known !== undefined) {
+      snapshotCounts.recalled += 1;
+      this.#at = known;
+      return known.result;
+    }
+    // A hunt does not return to an earlier boot.
+    if (this.#branching?.keepsBranches === false && parent.children.length > 0) this.#keepOnly(parent);
+    this.#at = undefined;
+    this.#catchUp(parent);
+    const result = this.#perform({ key, perform });
+    const step = stepAfter(parent, key, perform, result);
+    // A refusal may depend on the real machine's speed.
+    const isRefused = perform === undefined && (result as Reply).reports.some(({ kind }) => kind === "refused");
+    if (isRefused || step.bytes > MAX_TREE_BYTES) return result;
+    parent.children.push(step);
+    this.#bytes += step.bytes - parent.bytes;
+    this.#at = this.#live = this.#latest = step;
+    return result;
+  }
+
+  #perform({ key, perform }: Pick<Step, "key" | "perform">): unknown {
+    this.#live = undefined;
+    if (perform !== undefined) return perform();
+    return this.#supervisor.send({ buffer: Buffer.from(key, "latin1"), length: key.length });
+  }
+
+  #keepOnly(last: Step): void {
+    const kept = new Set<Snapshot | undefined>();
+    last.children = [];
+    for (const step of lineageOf(last)) {
+      if (step.parent !== undefined) step.parent.children = [step];
+      kept.add(step.snapshot);
+    }
+    for (const snapshot of snapshotsOf(this.#supervisor)) if (!kept.has(snapshot)) snapshot.drop();
+    [this.#bytes, this.#latest] = [last.bytes, last];
+  }
+
+  #catchUp(target: Step): void {
+    if (this.#live === target) return;
+    const path: Step[] = [];
+    let from = target;
+    for (; from !== this.#live && !isSaved(from) && from.parent !== undefined; from = from.parent) path.push(from);
+    for (const step of lineageOf(from)) if (isSaved(step)) step.snapshot?.touch();
+    if (from !== this.#live && !this.#restore(from)) return this.#catchUp(target);
+    this.#repeat(path, this.#isWorthSaving(target));
+    this.#live = target;
+  }
+
+  #restore(step: Step): boolean {
+    this.#live = undefined;
+    if (step.parent === undefined) this.#reset();
+    else step.isDeclined = step.snapshot?.resume() !== true;
+    return step.isDeclined !== true;
+  }
+
+  /**
+   * `path` runs backwards from the target. Runs that part there once are likely to do so again, so it is saved. If it
+   * has declined before, the steps 1, 2, 4, … before it are tried, and the last one that succeeds is kept.
+   */
+  #repeat(path: readonly Step[], saves: boolean): void {
+    const triesEarlier = saves && path[0]?.isDeclined === true;
+    let saved: Snapshot | undefined;
+    for (let distance = path.length - 1; distance >= 0; distance -= 1) {
+      const step = path[distance] as Step;
+      if (!builtin("util").isDeepStrictEqual(this.#perform(step), step.result)) {
+        snapshotCounts.hasDiverged = true;
+        throw new ProgramError("it answered the same input differently than in an earlier run");
+      }
+      const isTried = distance === 0 ? saves : triesEarlier && (distance & (distance - 1)) === 0;
+      if (!isTried || !this.#save(step)) continue;
+      saved?.drop();
+      saved = step.snapshot;
+    }
+  }
+
+  #isWorthSaving(step: Step): boolean {
+    const minCalls = this.#branching?.minCalls ?? (this.#isPastSetup ? MIN_CALLS.branch : MIN_CALLS.boot);
+    for (const earlier of lineageOf(step)) {
+      if (step.cost - earlier.cost >= minCalls) return true;
+      if (isSaved(earlier)) break;
+    }
+    return false;
+  }
+
+  #save(step: Step): boolean {
+    if (step.isDeclined === true) return false;
+    step.snapshot = Snapshot.save(this.#supervisor);
+    step.isDeclined = step.snapshot === undefined;
+    return !step.isDeclined;
+  }
+}
+
+function stepAfter(parent: Step, key: string, perform: Step["perform"], result: unknown): Step {
+  const { reports = [], systemCalls = parent.systemCalls } = perform === undefined ? (result as Reply) : {};
+  const calls = systemCalls >= parent.systemCalls ? systemCalls - parent.systemCalls : systemCalls;
+  const bytes = reports.reduce((sum, one) => sum + BYTES_PER_OBJECT + one.bytes.length, BYTES_PER_OBJECT + key.length);
+  const totals = { cost: parent.cost + calls + CALLS_PER_REQUEST, bytes: parent.bytes + bytes };
+  return { parent, key, perform, result, ...totals, systemCalls, children: [] };
+}
