@@ -29,8 +29,11 @@ export function bootOf(plan: CampaignPlan, seed: number): Override[] {
   return plan.sharesBoots === true ? [{ path: "bootSeed", value: String(bootSeed) }] : [];
 }
 
-/** `search` may use snapshots. If it fails or throws, the result is that of `repeat`, which uses none. */
-export function branchOrRepeat(search: () => Result, repeat: () => Result): Result {
+/**
+ * `search` may use snapshots. If it fails or throws, the result is that of `repeat`, which uses none. `isFinal` says
+ * that the two are the same run, so a search that booted from nothing is not repeated.
+ */
+export function branchOrRepeat(search: () => Result, repeat: () => Result, isFinal: boolean): Result {
   const before = snapshotCounts.recalled;
   let branch: Result;
   try {
@@ -39,7 +42,7 @@ export function branchOrRepeat(search: () => Result, repeat: () => Result): Resu
     if (snapshotCounts.recalled === before) throw error;
     return repeat();
   }
-  if (branch.kind !== "fail") return branch;
+  if (branch.kind !== "fail" || (isFinal && snapshotCounts.recalled === before)) return branch;
   const fresh = repeat();
   if (fresh.kind === "fail" || snapshotCounts.recalled === before) return fresh;
   snapshotCounts.hasDiverged = true;

@@ -25,6 +25,8 @@ export interface CampaignPlan {
   readonly cluster?: ClusterPlan | undefined;
   /** Set if the hunt chooses the faults of services. */
   readonly search?: SearchPlan | undefined;
+  /** Set if runs with neighbouring seeds have the same `bootSeed`. */
+  readonly sharesBoots?: true | undefined;
   /** Set if each run's scenario is generated from its seed. */
   readonly swarm?: SwarmSettings | undefined;
   /** A run that takes more events has not ended: that is its outcome. */

@@ -19,6 +19,7 @@ import { statementsCovered } from "../hunt/statements.ts";
 import { hasNotStarted } from "../hunt/startup.ts";
 import { hadOnlyFixedFaults } from "../fixed-faults.ts";
 import type { RunProgress } from "./executor.ts";
+import { bootOf, branchOrRepeat } from "./branches.ts";
 import type { CampaignPlan, Job, Operations, Outcome } from "./job.ts";
 import { Pace } from "./pace.ts";
 import { Patience, SlowRunError } from "./patience.ts";
@@ -72,7 +73,7 @@ export function scenarioOf(plan: CampaignPlan, job: Job, protocols: Registry): S
     file: plan.file,
     protocols: (name) => (Object.hasOwn(protocols, name) ? protocols[name] : undefined),
     protocolNames: Object.keys(protocols),
-    overrides: [...plan.overrides, ...variedBy(plan, job.seed), ...searchFaults(plan.search, plan.cluster, job.seed), ...(job.overrides ?? [])],
+    overrides: [...plan.overrides, ...bootOf(plan, job.seed), ...variedBy(plan, job.seed), ...searchFaults(plan.search, plan.cluster, job.seed), ...(job.overrides ?? [])],
     seed: job.seed,
     mutant: plan.mutant,
   });
@@ -107,6 +108,8 @@ function search(plan: CampaignPlan, job: Job, means: Means): Omit<Outcome, "inde
   const early = quick && outcomeOf(plan, quick, means, options);
   if (early?.kind === "pass") return early;
   const scenario = recall(plan, job, means.protocols, scenarioOf);
+  if (scenario.world.bootSeed !== undefined)
+    return branchOrRepeat(() => outcomeOf(plan, scenario, means, options), () => outcomeOf(plan, scenario, means, { ...FULL, findsHarm }), !isLean || isSameWhenLean(scenario));
   const outcome = outcomeOf(plan, scenario, means, options);
   return outcome.kind === "fail" && isLean && !isSameWhenLean(scenario) ? outcomeOf(plan, scenario, means, FULL) : outcome;
 }

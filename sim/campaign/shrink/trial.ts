@@ -1,4 +1,5 @@
 /** An attempt to shrink a failure of services. Their runs are slow, so each also observes, and workers can do them. */
+import { withSnapshots } from "../../run/snapshots.ts";
 import { failuresOf } from "../hunt/failures.ts";
 import type { CampaignPlan, Failure, Job, Outcome } from "../jobs/job.ts";
 import { withoutResult, type Means } from "../jobs/run-job.ts";
@@ -51,7 +52,13 @@ function advance({ run }: ObservedRun, { target, isSearching }: Trial): boolean 
   return true;
 }
 
-export function runTrial({ mostEvents = DEFAULT_STEPS, budget }: Limits, job: Job, means: Means): Observed {
+/** An attempt that may decide what the user gets boots from nothing. */
+export function runTrial(limits: Limits, job: Job, means: Means): Observed {
+  const attempt = (): Observed => observeTrial(limits, job, means);
+  return job.trial?.isSearching === true ? withSnapshots({ keepsBranches: true }, attempt) : attempt();
+}
+
+function observeTrial({ mostEvents = DEFAULT_STEPS, budget }: Limits, job: Job, means: Means): Observed {
   const { protocols, guard = (part) => part() } = means;
   const trial = job.trial as Trial;
   try {

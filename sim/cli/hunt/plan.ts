@@ -1,6 +1,7 @@
 /** From a scenario on the command line to the plan of a hunt: the same scenario under random faults. */
 import { askingForPromises } from "../../campaign/hunt/asking.ts";
 import { asOverrides, unmetBy, type Unmet } from "../../campaign/audit/audit.ts";
+import { sharesBoots } from "../../campaign/jobs/branches.ts";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 import { clusterPlan } from "../../campaign/hunt/cluster.ts";
 import { assumeBootFilesSynced, putUnderRandomFaults } from "../../campaign/hunt/storm.ts";
@@ -83,6 +84,7 @@ export async function planHunt(name: string, target: HuntTarget): Promise<Planne
     budget: target.budget,
     module: module?.bundled,
     ...(model !== undefined && { model: model.bundled }),
+    ...(sharesBoots(scenario) && { sharesBoots: true }),
   };
   const firstSeed = scenario.world.seed;
   const { plan: asking, notAsked } = askingForPromises(given, scenario, registry);
