@@ -23,6 +23,7 @@ import { exchangeWords, pingPongs } from "./pingpong.ts";
 import type { TransactionModel } from "../../sim/check/transactions/transaction.ts";
 import { printPbs } from "./pbs.ts";
 import { printClusters } from "./clusters.ts";
+import { printSnapshots } from "./snapshots.ts";
 import { printPrograms } from "./programs.ts";
 import { printServers } from "./servers.ts";
 import { printServiceBugs } from "./service-bugs.ts";
@@ -177,6 +178,7 @@ else if (process.argv[2] === "async") await printAsync(fileURLToPath(new URL("..
 else if (process.argv[2] === "programs") await printPrograms(fileURLToPath(new URL("../..", import.meta.url)));
 else if (process.argv[2] === "service-bugs") printServiceBugs(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
 else if (process.argv[2] === "servers") printServers(fileURLToPath(new URL("../..", import.meta.url)));
+else if (process.argv[2] === "snapshots") await printSnapshots(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
 else if (process.argv[2] === "clusters") printClusters(fileURLToPath(new URL("../..", import.meta.url)));
 else if (process.argv[2] === "hunts") await printHunts(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
 else if (process.argv[2] === "explore") printExplore();
