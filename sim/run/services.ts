@@ -457,7 +457,7 @@ export class ServicesJudge implements TraceSink {
     const failed = (["setup", "client", "check", "always"] as const).flatMap((stage) => this.#failure(stage) ?? []);
     const failureOf = (note: Failed): TestFailure => {
       const { stage: name, node, atNs, message, stack } = note;
-      const rerun = rerunOf({ name, message }, laboratory);
+      const rerun = this.#isComplete ? rerunOf({ name, message }, laboratory) : undefined;
       const story =
         data && storyOf(data.finish(), { name, node, atNs, message: plainText(note.quoted ?? message) }, rerun);
       const explained = story && { story, relatedLogs: this.#logs.during(story, atNs) };

@@ -82,7 +82,6 @@ function withLaterFaults({ name, works, roles }: Match, focus: Focus): Trial[] {
   const [work] = works as [Work];
   const isRepeat = name === "retry" || name === "duplicate";
   const lastNs = isRepeat ? (roles.write as Exchange).sent.timeNs : (work.interruption?.timeNs ?? endOf(work));
-  // A fault after the first of two complete writes interrupted nothing, but it may have lost the record of that write.
   const faults = faultsOn(works, focus).filter(({ fault, from }) => fault >= 0 && from.timeNs <= lastNs);
   if (faults.length === 0) return [];
   const firstNs = Math.min(...faults.map(({ from }) => from.timeNs));
@@ -167,6 +166,14 @@ function controlOf({ works }: Match, delayNs: number, focus: Focus): Change | un
   };
 }
 
+/** Whether its steps use what the assertion read. The write that one of two writes lacks may only lead to that. */
+function touchesAssertion({ name, works }: Match, focus: Focus): boolean {
+  const steps = works
+    .flatMap(treeOf)
+    .flatMap(({ exchanges, request }) => [...exchanges, ...(request ? [request] : [])]);
+  return name === "partial-write" || steps.some((one) => focus.touches(one));
+}
+
 /** `matches` has the likeliest first. Undefined if there is none, or if each was shown to make no difference. */
 export function testMatches(matches: readonly Match[], focus: Focus, rerun: Rerun | undefined): Finding | undefined {
   const candidates = matches.filter(({ name }, at) => matches.findIndex((one) => one.name === name) === at);
@@ -174,7 +181,8 @@ export function testMatches(matches: readonly Match[], focus: Focus, rerun: Reru
   const open: Match[] = [];
   for (const match of candidates) {
     let isRefuted = false;
-    for (const { type, ...change } of rerun === undefined ? [] : DESIGNS[match.name](match, focus, matches)) {
+    const isTestable = rerun !== undefined && touchesAssertion(match, focus);
+    for (const { type, ...change } of isTestable ? DESIGNS[match.name](match, focus, matches) : []) {
       const key = JSON.stringify(change);
       if (!outcomes.has(key) && outcomes.size < MAX_TRIALS) outcomes.set(key, (rerun as Rerun)(change));
       isRefuted = outcomes.get(key) === "same";
