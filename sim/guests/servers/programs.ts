@@ -63,7 +63,7 @@ function locate(product: Product): string {
 }
 
 /** For a command beside a server: it finds that server's own client first. */
-export const clientPath = ({ path }: Program): string =>
+export const clientPath = ({ path }: Installation): string =>
   `${builtin("path").dirname(path)}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin`;
 
 /** Throws a ProgramError that says how to install the server. */
