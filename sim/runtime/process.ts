@@ -2,6 +2,7 @@
 import type { AnyMessage, AnyProtocol } from "../protocol.ts";
 import type { AssertionNote } from "./assertions.ts";
 import type { Origin } from "./context.ts";
+import type { MarkTracer } from "./marks.ts";
 import type { ProcessEnding, ProgramErrorFacts } from "./program-error.ts";
 
 export interface Packet {
@@ -105,7 +106,7 @@ export interface CodeOrigin {
 }
 
 /** Watches the code of async nodes and services. It costs a stack trace for each callback, so most runs go without. */
-export interface CodeTracer {
+export interface CodeTracer extends MarkTracer {
   /** `output` is a message or an entry of the file system's journal. */
   onOutput(output: object, origin: CodeOrigin): void;
   /** An async function continues after it has waited at `origin`. */

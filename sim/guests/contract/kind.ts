@@ -48,6 +48,7 @@ export interface TestCall {
 }
 
 export interface ServicesRun {
+  readonly workspace?: { readonly folder: string };
   /** Without it, programs get no channel for assertions. */
   readonly assertions?: AssertionSink;
   /** A process reports each segment before it sends it, and discards the segment if this returns false. */

@@ -104,6 +104,7 @@ export class Boot {
       values: [1 + argv.length, mayPreempt, onInput !== undefined, onStdout !== undefined],
       data,
     });
+    if (this.#world.marks !== undefined) this.#operations.push(this.#world.marks.start());
     this.#onCall = callListenerOf(name);
     if (this.#onCall !== undefined) this.#operations.push({ kind: "trace" });
     this.settle();
@@ -216,6 +217,7 @@ export class Boot {
     else if (kind === "sync") this.#onSync(id, report.values[0]);
     else if (kind === "step") this.#onFileStep(report);
     else if (kind === "stalled") this.#world.onStalled?.(id, String(bytes));
+    else if (kind === "mark" || kind === "stack") this.#world.marks?.onReport(report);
     else if (kind === "call") this.#onCall?.(decodeCall(report));
     else if (kind === "exited") {
       if (this.#line !== "") this.#print(this.#line);

@@ -4,14 +4,14 @@
 const operations = [
   "describe", "isolate", "owners", "user", "mirror", "map", "start", "kill", "lose", "signal", "accept", "connected",
   "fail", "data", "end", "acknowledged", "datagram", "unreachable", "synced", "stdin", "save", "resume", "drop",
-  "flip", "flush", "watch", "stall", "trace",
+  "marks", "stacks", "flip", "flush", "watch", "stall", "trace",
   "probe", "killProbe", "probeInput", "processes",
 ] as const;
 // oxfmt-ignore
 const records = [
   "done", "failed", "folder", "result", "listen", "datagram", "unreachable", "netlink", "blocked", "connect",
   "keepAlive", "data", "end", "closed", "full", "sync", "step", "stalled", "output", "stdout", "input", "exited", "refused",
-  "lost", "flipped", "call", "assert", "xml", "probed", "killed", "busy",
+  "lost", "flipped", "mark", "stack", "call", "assert", "xml", "probed", "killed", "busy",
   "probeOutput", "probeTook", "probeWaits", "process",
 ] as const;
 export const refusals = [

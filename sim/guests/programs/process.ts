@@ -12,9 +12,11 @@ import { Channel, channelVariables } from "./channel.ts";
 import { crashOf } from "./exit.ts";
 import { HEALTH_TIMER, HealthWatch, type HealthPlan } from "./health.ts";
 import { locate, type Host } from "./host.ts";
+import { Marks } from "./marks.ts";
 import { suspectCall } from "./missing-calls.ts";
 import { signalName } from "./refusals.ts";
 import type { Sandbox } from "./sandbox.ts";
+import { StackReader, type Code, type ThreadStack } from "./stacks/reader.ts";
 import { cpuLimitMs } from "./supervisor.ts";
 import type { Observer, Surroundings, Warning } from "./surroundings.ts";
 import { ErrorWatch } from "./tracebacks/watch.ts";
@@ -79,6 +81,7 @@ export class ProgramProcess implements ServiceProcess {
   readonly #threadsAtSteps: number[] = [];
   readonly #channel: Channel | undefined;
   readonly #health: HealthWatch | undefined;
+  readonly #marks: Marks | undefined;
   readonly #diskFaults;
   /** Only for an instance of a service. */
   readonly #errors: ErrorWatch | undefined;
@@ -116,7 +119,11 @@ export class ProgramProcess implements ServiceProcess {
     const { run, call } = instance;
     host.launch = launch;
     this.#channel = observe === undefined && run.assertions ? new Channel(instance, run.assertions) : undefined;
-    const env = { ...launch.env, ...call?.env, ...(this.#channel && channelVariables) };
+    const { tracer } = this.#orchestrator;
+    if (observe === undefined && tracer?.onMark !== undefined)
+      this.#marks = new Marks(tracer, instance.ctx.self, this.#code, (address) => this.#names.get(address));
+    const own = { ...launch.env, ...call?.env, ...(this.#channel && channelVariables) };
+    const env = this.#marks?.environment(own) ?? own;
     this.#boot = new Boot(host.sandbox, { ...launch, env }, this.#surroundings());
     this.#actions = new Actions(instance.ctx, this.#boot);
     this.#health = behaviour.health && new HealthWatch(behaviour.health, instance, this.#boot);
@@ -137,6 +144,16 @@ export class ProgramProcess implements ServiceProcess {
 
   get sandbox(): Sandbox {
     return this.#host.sandbox;
+  }
+
+  get #code(): Code {
+    const folder = this.#instance.run.workspace?.folder ?? ".";
+    return { sandbox: this.#host.sandbox, folder, cwd: this.#behaviour.launch.cwd };
+  }
+
+  /** Every thread's stack. Taking them does not change the run. */
+  stacks(): ThreadStack[] {
+    return new StackReader(this.#code).allThreads();
   }
 
   get systemCalls(): number {
@@ -322,6 +339,7 @@ export class ProgramProcess implements ServiceProcess {
       cpuLimitMs: cpuLimitMs(),
       onInput: onInput && ((path) => this.#host.sandbox.sourceOf(path).forEach(onInput)),
       onStdout,
+      marks: this.#marks,
       onChannel: (report) => this.#channel?.onReport(report),
       steadyNs: () => machine.steadyNow,
       moment: () => ({
@@ -376,6 +394,7 @@ export class ProgramProcess implements ServiceProcess {
     if (this.#isKilled) return;
     // A retransmission changes its segment, and the runtime freezes messages.
     const message = copyOf(packet);
+    this.#marks?.onPacket(to, message);
     if (!this.#instance.run.requests.onSend(this.#ctx.self, to, message)) return;
     this.#table.onSent(to, message);
     if (this.#kernelPackets === undefined) this.#ctx.send(to, message);

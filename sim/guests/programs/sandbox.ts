@@ -76,6 +76,10 @@ export class Sandbox {
     }
   }
 
+  get layout(): Layout {
+    return this.#layout;
+  }
+
   /** The real path of /data. The instance is not saved in the rest of this run, which `withData` allows. */
   get data(): string {
     this.supervisor.leave();

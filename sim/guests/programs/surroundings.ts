@@ -1,7 +1,7 @@
 /** What one boot of a real program needs from the simulator, or from a server's set-up. */
 import type { AnyMessage } from "../../protocol.ts";
 import type { FileStep } from "../../scenario/services/steps.ts";
-import type { Moment, Report } from "./messages.ts";
+import type { Moment, Operation, Report } from "./messages.ts";
 
 export interface Surroundings {
   readonly name: string;
@@ -34,6 +34,8 @@ export interface Surroundings {
   readonly onStdout?: ((text: string) => void) | undefined;
   /** Gets what the program writes to the channel for assertions. */
   readonly onChannel?: ((report: Report) => void) | undefined;
+  /** Set if the run records marks. */
+  readonly marks?: { start(): Operation; onReport(report: Report): void } | undefined;
   /** Set if the files that the program reads are to be reported, by their real paths. */
   readonly onInput?: ((path: string) => void) | undefined;
 }

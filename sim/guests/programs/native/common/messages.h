@@ -39,6 +39,8 @@ enum operation {
   OP_SAVE,         /* snapshot. Replies with RECORD_RESULT: whether it declined; kilobytes; the reason */
   OP_RESUME,       /* the same */
   OP_DROP,         /* the same */
+  OP_MARKS,        /* ; ; the marks whose stacks are wanted. The program that was just started reports marks. */
+  OP_STACKS,       /* Each thread reports its stack. */
   OP_FLIP,         /* seed. Corrupts one bit of a file. */
   OP_FLUSH,        /* Makes all changes to files durable. */
   OP_WATCH,        /* From now on the program reports its syncs and renames. */
@@ -76,6 +78,8 @@ enum record {
   RECORD_REFUSED, /* enum refusal; a number; the process's name, a zero byte, and a text */
   RECORD_LOST,    /* enum loss; ; path */
   RECORD_FLIPPED, /* ; old byte, new byte, the offset's low and high bits; path */
+  RECORD_MARK,    /* thread; process, enum mark_kind; struct mark */
+  RECORD_STACK,   /* thread; process, enum stack_part; bytes */
   RECORD_CALL,    /* thread; process, enum call_phase; struct traced_call, a name, a zero byte, the arguments */
   RECORD_ASSERT,  /* process; whether it used the path of Antithesis's SDKs, a thread that waits or 0; text */
   RECORD_XML,     /* ; ; the real path of an XML file that was opened for writing */

@@ -183,6 +183,7 @@ struct timer {
 
 #include "network.h"
 #include "disk.h"
+#include "marks.h"
 
 struct shared {
   /* Virtual time in nanoseconds. */
@@ -239,6 +240,7 @@ struct shared {
   bool has_unusual_clone, has_watched_files;
   int restored_peer_count;
   struct restored_peer restored_peers[MAX_RESTORED_PEERS];
+  struct marks marks;
   struct network network;
   struct disk disk;
   /* A snapshot has everything before it. */

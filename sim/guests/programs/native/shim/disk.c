@@ -1,6 +1,6 @@
 /* Changes to the contents of files. See `../common/disk.h`. */
 #include "resources.h"
-#include "shim.h"
+#include "marks.h"
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -130,6 +130,7 @@ long write_file(int fd, const struct stat *status, struct iovec *parts, int coun
     truncate_undos(file, written > 0 ? MAX(status->st_size, range.start + written) : status->st_size);
   update_mappings(file, range);
   if (written <= 0) return written;
+  mark_file(MARK_WRITE, fd, parts, (size_t)written);
   stamp(fd);
   long error = flags & O_DSYNC ? sync_range(fd, range, (flags & O_SYNC) != O_SYNC) : 0;
   return error < 0 ? error : written;
@@ -161,6 +162,7 @@ static long shrink(int fd, const struct stat *status, int64_t size) {
   if (error < 0) return error;
   struct file *file = track_file(fd, status);
   if (file == NULL) return 0;
+  if (status->st_size > 0) mark_file(MARK_TRUNCATE, fd, NULL, 0);
   commit_journal(shared->last_order);
   truncate_undos(file, size);
   update_mappings(file, WHOLE_FILE);

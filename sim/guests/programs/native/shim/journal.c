@@ -1,5 +1,5 @@
 /* Tells the supervisor how to undo the creation, removal or renaming of a file. See `../common/disk.h`. */
-#include "shim.h"
+#include "marks.h"
 #include <stdio.h>
 
 static struct name_notice notice;
@@ -47,6 +47,7 @@ long journaled_unlink(const char *real, int flags) {
   if (removed < 0) return removed;
   long error = RAW(unlinkat, AT_FDCWD, real, flags);
   if (error == 0) record(NAME_REMOVED, real, "", removed);
+  if (error == 0) mark_path(MARK_REMOVE, real, "");
   RAW(close, removed);
   return error;
 }
@@ -65,6 +66,7 @@ long journaled_rename(const char *from, const char *to, unsigned flags) {
   long error = RAW(renameat2, AT_FDCWD, from, AT_FDCWD, to, flags);
   if (error == 0 && replaced >= 0) flush_replacement(to);
   if (error == 0) record(flags & RENAME_EXCHANGE ? NAMES_EXCHANGED : NAME_MOVED, from, to, replaced);
+  if (error == 0) mark_path(MARK_RENAME, from, to);
   if (replaced >= 0) RAW(close, replaced);
   return error;
 }

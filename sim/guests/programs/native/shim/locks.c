@@ -1,5 +1,5 @@
 /* Waits for locks on files. The kernel holds the locks, and is only asked in ways that do not wait. */
-#include "shim.h"
+#include "marks.h"
 #include <sys/file.h>
 
 /* The end of a process releases its locks without a call that we see. */
@@ -41,6 +41,7 @@ long sys_flock(int fd, int operation) {
   long result = make_lockable(fd);
   if (result != 0) return MIN(result, 0);
   result = RAW(flock, fd, operation | LOCK_NB);
+  if (result == -EAGAIN && (operation & LOCK_NB) == 0) mark_file(MARK_LOCK, fd, NULL, 0);
   while (result == -EAGAIN && (operation & LOCK_NB) == 0 && (result = await_lock(0)) == 0)
     result = RAW(flock, fd, operation | LOCK_NB);
   if (result == 0) wake_lock_waiters();
@@ -78,7 +79,8 @@ static bool would_deadlock(int holder) {
 static long set_lock(int fd, int command, const struct flock *lock, bool waits) {
   has_used_record_locks |= command == F_SETLK;
   long result;
-  while ((result = RAW(fcntl, fd, command, lock)) == -EAGAIN && waits) {
+  for (int tries = 0; (result = RAW(fcntl, fd, command, lock)) == -EAGAIN && waits; tries++) {
+    if (tries == 0) mark_file(MARK_LOCK, fd, NULL, 0);
     struct flock conflict = *lock;
     int holder = command == F_SETLK && get_lock(fd, F_GETLK, &conflict) == 0 ? MAX(conflict.l_pid, 0) : 0;
     if (would_deadlock(holder)) return -EDEADLK;

@@ -1,5 +1,5 @@
 /* Sending and receiving on sockets. `socket` is NULL for a Unix socket. */
-#include "shim.h"
+#include "marks.h"
 
 /* The most that one call transfers on Linux. */
 #define MAX_TRANSFER_BYTES 0x7ffff000
@@ -37,6 +37,7 @@ static long send_stream(struct blocking *call, const struct msghdr *message) {
     if (socket->state != TCP_SYN_SENT) {
       if (!can_send(socket)) return done > 0 ? (long)done : broken_stream(socket, call->flags);
       size_t buffer = send_buffer_of(socket), count = MIN(total - done, buffer - MIN(buffer, unsent_bytes(socket)));
+      mark_transfer(socket, message->msg_iov, done, count);
       if (count > 0) send_data(socket, message->msg_iov, done, count);
       done += count;
       if (done == total) return (long)done;
@@ -97,6 +98,7 @@ static size_t take_input(struct socket *socket, const struct msghdr *message, si
   size_t skip = flags & MSG_PEEK ? MIN(done, socket->input.bytes) : 0;
   size_t count = MIN(length_of(message) - done, socket->input.bytes - skip);
   if ((flags & MSG_TRUNC) == 0) copy_input(socket, skip, message, done, count);
+  if ((flags & MSG_PEEK) == 0) mark_transfer(socket, NULL, 0, count);
   if ((flags & MSG_PEEK) == 0 && count > 0) consume_input(socket, count);
   return count;
 }

@@ -1,5 +1,5 @@
 /* The calls that make changes durable. See `../common/disk.h`. */
-#include "shim.h"
+#include "marks.h"
 #include <sys/mman.h>
 
 struct file_wait *own_wait(void) {
@@ -68,6 +68,7 @@ static long sync_descriptor(int fd, struct range range, bool is_data_only) {
   struct stat status;
   long error = fd >= MAX_DESCRIPTORS ? -EBADF : RAW(fstat, fd, &status);
   if (error < 0) return error;
+  mark_file(MARK_SYNC, fd, NULL, 0);
   if (S_ISDIR(status.st_mode)) return RAW(fcntl, fd, F_GETFL) & O_PATH ? -EBADF : sync_folder();
   if (!S_ISREG(status.st_mode)) return -EINVAL;
   struct file *file = file_with(&status);

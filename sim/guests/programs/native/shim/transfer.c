@@ -1,5 +1,5 @@
 /* `read` and `write`, for every kind of descriptor. */
-#include "shim.h"
+#include "marks.h"
 
 size_t total_length(const struct iovec *parts, size_t count) {
   size_t total = 0;
@@ -42,6 +42,7 @@ long sys_readv(int fd, struct iovec *parts, int count) {
   long error = fd >= MAX_DESCRIPTORS ? -EBADF : RAW(fstat, fd, &status);
   if (error < 0) return error;
   if (S_ISREG(status.st_mode)) before_read(fd, &status);
+  if (S_ISREG(status.st_mode)) mark_file(MARK_READ, fd, NULL, 0);
   if (S_ISREG(status.st_mode) || count <= 0) return RAW(readv, fd, parts, count);
   if (S_ISSOCK(status.st_mode) && total_length(parts, (size_t)count) == 0) return 0;
   if (S_ISSOCK(status.st_mode))

@@ -1,5 +1,5 @@
 /* The two signal handlers through which a program enters the shim. */
-#include "shim.h"
+#include "marks.h"
 
 #define CALLS_PER_TURN_CHECK 64
 
@@ -25,6 +25,7 @@ static void on_system_call(int signal, siginfo_t *info, void *context) {
   (void)signal;
   if (info->si_code == SI_USER) return on_spin(context);
   const struct call original = call_in(info, context);
+  if (intercept(&original)) return;
   struct task *task = current_task();
   ASSERT(task->id != 0 && task->turn == 0);
   /* A thread that ran out of turn would go on doing so, so it is enough to look now and then. */

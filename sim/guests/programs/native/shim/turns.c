@@ -1,9 +1,11 @@
 /* Passes the turn between threads. The supervisor gets it when none of them can run. */
 #include "../common/scheduling.h"
-#include "shim.h"
+#include "marks.h"
 
 void await_turn(struct task *task) {
-  if (await_word(&task->turn) == COMMAND_TURN) obey(task);
+  do {
+    if (await_word(&task->turn) == COMMAND_TURN) obey(task);
+  } while (answers_survey());
   ASSERT(task == current_task());
 }
 

@@ -91,6 +91,7 @@ static void apply(const struct message *operation, char *bytes) {
   case OP_SYNCED: finish_sync((int)operation->id, (int)operation->values[0], operation->values[1]); break;
   case OP_WATCH: shared->reports_file_steps = true; break;
   case OP_STALL: set_stall((int)operation->id, (int)operation->values[0], operation->values[1]); break;
+  case OP_MARKS: start_marks(bytes, operation->length); break;
   case OP_TRACE: shared->traces_calls = true; break;
   case OP_STDIN: add_stdin(bytes, operation->length); break;
   default: apply_to_socket(operation, bytes);
@@ -104,12 +105,13 @@ static void set_clocks(const struct request *request) {
   shared->horizon = request->steady + TIMER_SLACK;
 }
 
-/* These are alone in their requests. They change no clock, and no thread gets a turn. */
+/* These are alone in their requests. They change no clock, and no program runs. */
 static bool serves_alone(const struct request *request) {
   const struct message *first = (const struct message *)(request + 1);
   if (request->length == 0) return false;
   if (first->kind == OP_FLIP) flip_bit(first->id);
   else if (first->kind == OP_FLUSH) flush_disk();
+  else if (first->kind == OP_STACKS) survey_threads(request->cpu_limit_ms);
   else if (first->kind == OP_PROCESSES) list_processes();
   else if (first->kind == OP_SAVE || first->kind == OP_RESUME || first->kind == OP_DROP) serve_snapshot(first);
   else return false;

@@ -93,7 +93,7 @@ static void reset_machine(const struct message *operation, const char *host_name
   shared->stall = (struct stall){0};
   shared->reports_file_steps = false;
   shared->pause_end = -SECOND;
-  shared->traces_calls = false;
+  shared->traces_calls = shared->marks.is_on = false;
 }
 
 static void set_limits(struct limit limits[RESOURCES]) {
@@ -274,4 +274,24 @@ void run_until_idle(uint32_t cpu_limit_ms) {
     give_turn(task);
     await_turn(&watchdog, cpu_limit_ms);
   }
+}
+
+void start_marks(const char *wanted, size_t length) {
+  struct marks *marks = &shared->marks;
+  marks->is_on = true;
+  marks->count = 0;
+  marks->wanted_count = (uint32_t)(MIN(length, sizeof marks->wanted) / sizeof *marks->wanted);
+  memcpy(marks->wanted, wanted, marks->wanted_count * sizeof *marks->wanted);
+}
+
+void survey_threads(uint32_t cpu_limit_ms) {
+  int current = shared->current;
+  shared->marks.is_surveying = true;
+  EACH_TASK(task) {
+    if (task->id == 0) continue;
+    give_turn(task);
+    await_turn(&(struct watchdog){0}, cpu_limit_ms);
+  }
+  shared->marks.is_surveying = false;
+  shared->current = current;
 }

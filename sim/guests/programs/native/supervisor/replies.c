@@ -15,7 +15,8 @@ void add_record(struct message record, const void *bytes) {
   if (end > capacity) reply = resize(reply, capacity = 2 * end);
   memcpy(reply + length, &record, sizeof record);
   if (record.length > 0) memcpy(reply + length + sizeof record, bytes, record.length);
-  if (record.kind == RECORD_CALL) traced_bytes += end - length;
+  if (record.kind == RECORD_CALL || record.kind == RECORD_MARK || record.kind == RECORD_STACK)
+    traced_bytes += end - length;
   length = end;
 }
 

@@ -42,6 +42,9 @@ bool is_machine_up(void);
 void signal_program(int signal, bool skips_shell, int id);
 /* Gives threads turns until all of them wait, or the program has ended. */
 void run_until_idle(uint32_t cpu_limit_ms);
+/* See `../common/marks.h`. */
+void start_marks(const char *wanted, size_t length);
+void survey_threads(uint32_t cpu_limit_ms);
 
 /* pidfds.c */
 void adopt_pidfd(uint32_t slot, int fd);

@@ -1,0 +1,93 @@
+/** Reads the stacks that runtimes print. Each function returns the innermost frame first. */
+import type { RawFrame } from "./dump.ts";
+
+/** No pattern sees a longer line. */
+const MAX_LINE_LENGTH = 2_000;
+
+const linesOf = (text: string): string[] => text.split("\n").filter(({ length }) => length <= MAX_LINE_LENGTH);
+
+function framesIn(lines: readonly string[], pattern: RegExp): RawFrame[] {
+  return lines.flatMap((text) => {
+    const { file, line = "0", name = "" } = pattern.exec(text)?.groups ?? {};
+    return file === undefined ? [] : [{ file, line: Number(line), name }];
+  });
+}
+
+const unescaped = (text: string): string =>
+  text.replace(/\\(x[\da-f]{2}|u[\da-f]{4})/g, (_, code: string) => String.fromCharCode(parseInt(code.slice(1), 16)));
+
+export function pythonFrames(text: string): RawFrame[] {
+  const own = text.split("Current thread").slice(1).at(-1)?.split("\n\n")[0] ?? "";
+  const frames = framesIn(linesOf(own), /^ {2}File "(?<file>.*)", line (?<line>\d+) in (?<name>.*)$/);
+  return frames.map((frame) => ({ ...frame, file: unescaped(frame.file) }));
+}
+
+/** Ruby 3.4 changed the quotes. A method in C has the line of its caller. */
+export function rubyFrames(text: string): RawFrame[] {
+  const frames = framesIn(linesOf(text), /^\tfrom (?<file>.+?):(?<line>\d+):in [`'](?<name>.*)'$/).toReversed();
+  return frames.filter(({ file, line }, at) => file !== frames[at + 1]?.file || line !== frames[at + 1]?.line);
+}
+
+function pathOfUrl(file: string): string {
+  try {
+    return file.startsWith("file://") ? decodeURIComponent(file.slice("file://".length).replace(/\?.*/, "")) : file;
+  } catch {
+    return file;
+  }
+}
+
+export function nodeFrames(text: string): RawFrame[] {
+  const pattern = /^\s+at (?:async )?(?:(?<name>.*?) \()?(?<file>[^()]+):(?<line>\d+):\d+\)?$/;
+  return framesIn(linesOf(text), pattern).map((frame) => ({ ...frame, file: pathOfUrl(frame.file) }));
+}
+
+/** From `[app//shop.Store.put(Store.java:12), …]`. The file gets the folders of its package. */
+export function javaFrames(text: string): RawFrame[] {
+  return linesOf(text.slice(1, -1).replaceAll("), ", ")\n")).flatMap((entry) => {
+    const [, module = "", name, file = "", line = "0"] = /^(.*\/)?([^/(]+)\(([^:]*)(?::(\d+))?\)$/.exec(entry) ?? [];
+    if (name === undefined) return [];
+    const path = line === "0" ? "" : [...name.split(".").slice(0, -2), file].join("/");
+    return [{ file: path, line: Number(line), name, isLibrary: /(^|\/)(java|jdk)\./.test(module) }];
+  });
+}
+
+export interface Goroutine {
+  readonly id: number;
+  /** Such as `chan receive`. */
+  readonly state: string;
+  /** `receiver` is a method's type and the address that it was called on. */
+  readonly frames: readonly (RawFrame & { readonly receiver: string | undefined })[];
+}
+
+function goFrames(lines: readonly string[], root: string | undefined): Goroutine["frames"] {
+  return lines.flatMap((text, at) => {
+    const [, file, line] = /^\t(.+?):(\d+)(?: |$)/.exec(text) ?? [];
+    const [, name, values = ""] = /^(\S.*)\(([^()]*)\)$/.exec(lines[at - 1] ?? "") ?? [];
+    if (file === undefined || name === undefined || name.startsWith("created by ")) return [];
+    const [type, address] = [/^.*\(\*\w+\)/.exec(name)?.[0], /^0x[\da-f]{6,}/.exec(values)?.[0]];
+    const isLibrary = (root !== undefined && file.startsWith(root)) || file.includes("@v") || file.startsWith("<");
+    return [{ file, line: Number(line), name, isLibrary, receiver: type && address && `${type} ${address}` }];
+  });
+}
+
+/** The first is the one that the thread was running. It has the id 0 if that is the scheduler. */
+export function goroutinesIn(text: string): Goroutine[] {
+  const root = /^\t(\/.*\/)runtime\/proc\.go:/m.exec(text)?.[1];
+  return text.split("\n\n").flatMap((block) => {
+    const lines = linesOf(block);
+    const start = lines.findIndex((line) => line.startsWith("goroutine "));
+    const [, id, state = ""] = /^goroutine (\d+) [^[]*\[(.*)\]:$/.exec(lines[start] ?? "") ?? [];
+    return id === undefined ? [] : [{ id: Number(id), state, frames: goFrames(lines.slice(start + 1), root) }];
+  });
+}
+
+/**
+ * `net/http` and other clients write from a goroutine of the connection. The caller then waits in a method of the same
+ * object. Undefined unless exactly one goroutine that `isUser` accepts does.
+ */
+export function callerOf(all: readonly Goroutine[], isUser: (one: Goroutine) => boolean): Goroutine | undefined {
+  const receiver = all[0]?.frames.findLast((frame) => frame.receiver !== undefined)?.receiver;
+  const waiting = all.slice(1).filter(({ frames }) => frames.some((frame) => frame.receiver === receiver));
+  const callers = receiver === undefined ? [] : waiting.filter(isUser);
+  return callers.length === 1 ? callers[0] : undefined;
+}
