@@ -1,5 +1,6 @@
 /** Reruns a failed scenario of services with one change, to test an explanation of its failure. */
 import type { Change, Rerun } from "../explain/data/experiments.ts";
+import type { CodeTracer } from "../runtime/process.ts";
 import type { RunResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { DeploymentOptions } from "../scenario/services/config.ts";
@@ -17,7 +18,8 @@ interface Subject {
 
 export interface Laboratory {
   readonly original: Subject;
-  readonly start: (scenario: Scenario) => Subject;
+  /** With a tracer, the run is the original's, and does not end early. */
+  readonly start: (scenario: Scenario, tracer?: CodeTracer) => Subject;
 }
 
 /** A rerun that takes this many steps more than four times the original's events is given up. */

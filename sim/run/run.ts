@@ -325,7 +325,7 @@ export class Run {
       ...(lost.length > 0 && { lostChanges: lost }),
       ...(this.#sometimes !== undefined && { sometimes: this.#sometimes.results(scenario.sometimes ?? [], values) }),
       violations: this.#violations(),
-      ...(this.#services && { ...this.#services.notes(), services: this.#services.result(this.#verdicts(expectations), { original: this, start: (other) => new Run(other, { history: false, isSearching: true }) }) }),
+      ...(this.#services && { ...this.#services.notes(), services: this.#services.result(this.#verdicts(expectations), { original: this, start: (other, tracer) => new Run(other, { history: false, isSearching: tracer === undefined, tracer }) }) }),
       faults,
       outages: this.#metrics.outages(),
       ...(scenario.random !== undefined && { schedule: scenario.random.schedule }),

@@ -27,6 +27,7 @@ import { rerunOf, type Laboratory } from "./experiments.ts";
 import { FinalReads } from "./final-reads.ts";
 import { judgeJobs } from "./programs.ts";
 import { Lifetimes } from "./lifetimes.ts";
+import { withLines } from "./lines.ts";
 import type { TestAftermath } from "./oversights.ts";
 import { defectsIn, programErrorsOf, withFirstDefect } from "./program-errors.ts";
 import type { RecoveryOvertime } from "./recovery/overtime.ts";
@@ -460,7 +461,7 @@ export class ServicesJudge implements TraceSink {
       const rerun = this.#isComplete ? rerunOf({ name, message }, laboratory) : undefined;
       const story =
         data && storyOf(data.finish(), { name, node, atNs, message: plainText(note.quoted ?? message) }, rerun);
-      const explained = story && { story, relatedLogs: this.#logs.during(story, atNs) };
+      const explained = story && { story: withLines(story, laboratory), relatedLogs: this.#logs.during(story, atNs) };
       return { name, node, atNs, message, stack, logs: this.#logs.before(note), ...explained };
     };
     const failures = failed.map(failureOf);

@@ -12,6 +12,18 @@ const MIN_ACTION = 72;
 const LINES = { named: 10, unnamed: 18 };
 const MAX_ESSENTIAL = 14;
 
+const NO_LINE = {
+  library: "only library code was on the stack",
+  noDebugInfo: "the program has no line information, so build it with `-g` or `debug = true`",
+  unreadable: "the runtime reported no stack",
+  diverged: "the rerun was different",
+} as const;
+
+function missingLines(steps: readonly DataStep[]): string[] {
+  const reasons = steps.flatMap(({ mark, noLine }) => (mark && noLine ? `on ${mark.node}, ${NO_LINE[noLine]}` : []));
+  return reasons.length === 0 ? [] : wrapped(`Steps without a line: ${[...new Set(reasons)].join("; ")}.`);
+}
+
 function wrapped(text: string): string[] {
   const line = leadingWords(text, WIDTH);
   return line.length >= text.length ? [text] : [line, ...wrapped(text.slice(line.length).trimStart())];
@@ -63,5 +75,7 @@ export function storyLines(story: DataStory): string[] {
   const steps = heaviest(story.steps, Math.max(room, Math.min(essential, MAX_ESSENTIAL))).filter(
     ({ weight }) => weight > ROUTINE,
   );
-  return [...head, ...legend, ...rowsOf(story, steps), ...tail].map((line) => line.replace(/\p{Cc}/gu, " "));
+  return [...head, ...legend, ...rowsOf(story, steps), ...missingLines(steps), ...tail].map((line) =>
+    line.replace(/\p{Cc}/gu, " "),
+  );
 }

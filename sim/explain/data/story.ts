@@ -34,6 +34,8 @@ interface StepBase extends Moment {
   readonly frames: readonly string[];
   /** For a real program: where a rerun finds them. */
   readonly mark?: MarkId;
+  /** Why that rerun found none. */
+  readonly noLine?: "library" | "noDebugInfo" | "unreadable" | "diverged";
   /** How many of them are in helpers that send other things too. */
   readonly helpers?: number;
   /** A short report shows the heaviest steps. */
