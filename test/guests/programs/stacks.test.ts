@@ -66,8 +66,21 @@ const runtimes = [
   { name: "Python", file: "client.py", needs: "python3", command: `${PYTHON} src/client.py` },
   { name: "Node.js", file: "client.mjs", needs: "node", command: `${process.execPath} src/client.mjs` },
   { name: "Ruby", file: "client.rb", needs: "ruby", command: "cd /app && ruby src/client.rb", isSlow: true },
-  { name: "Java", file: "Client.java", needs: "javac", build: "javac -d . src/Client.java", command: "java Client", isSlow: true },
-  { name: "Rust", file: "client.rs", needs: "rustc", build: elsewhere("client.rs", "rustc -O -g client.rs"), isSlow: true },
+  {
+    name: "Java",
+    file: "Client.java",
+    needs: "javac",
+    build: "javac -d . src/Client.java",
+    command: "java Client",
+    isSlow: true,
+  },
+  {
+    name: "Rust",
+    file: "client.rs",
+    needs: "rustc",
+    build: elsewhere("client.rs", "rustc -O -g client.rs"),
+    isSlow: true,
+  },
   {
     name: "stripped Go",
     file: "client.go",
@@ -95,7 +108,12 @@ for (const { name, file, needs, build, command = "./client", isSlow } of runtime
     expect(threads.map(innermost)).toContain(lineOf("wait"));
     expect(simulate(folder, command).digests).toEqual(isHooked ? plain.digests : digests);
   };
-  programTest(`a stack in ${name} has the user's line, and leaves the run as it was`, body, [needs], isSlow ? ["slow"] : []);
+  programTest(
+    `a stack in ${name} has the user's line, and leaves the run as it was`,
+    body,
+    [needs],
+    isSlow ? ["slow"] : [],
+  );
 }
 
 programTest("a stack of a program without line information says so", () => {

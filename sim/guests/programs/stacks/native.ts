@@ -12,7 +12,8 @@ interface Place {
 }
 
 const MAX_FRAMES = 128;
-const SYSTEM_LIBRARY = /\/(ld-[^/]*|lib(c|m|pthread|gcc_s|stdc\+\+|c\+\+)([.-][^/]*)?)\.so[^/]*$|\/ld\.so\.preload|\/unlock\.so$/;
+const SYSTEM_LIBRARY =
+  /\/(ld-[^/]*|lib(c|m|pthread|gcc_s|stdc\+\+|c\+\+)([.-][^/]*)?)\.so[^/]*$|\/ld\.so\.preload|\/unlock\.so$/;
 /** The DWARF number of the stack pointer. */
 const STACK_POINTER = process.arch === "arm64" ? 31 : 7;
 /** Above these bits, arm64 may sign a return address. */

@@ -68,8 +68,11 @@ function fits(source: readonly string[], { file, line, name }: RawFrame, runtime
     return declared === file.split("/").slice(0, -1).join(".");
   }
   if (runtime === "go") {
-    const [, declared] = /^func (?:\([^)]*\) )?([^([]+)/.exec(before.findLast((text) => /^(func|var) /.test(text)) ?? "") ?? [];
-    return declared === undefined ? /\.(glob|init)\./.test(name) : wordsIn(name.replace(/^.*\//, "")).includes(declared);
+    const [, declared] =
+      /^func (?:\([^)]*\) )?([^([]+)/.exec(before.findLast((text) => /^(func|var) /.test(text)) ?? "") ?? [];
+    return declared === undefined
+      ? /\.(glob|init)\./.test(name)
+      : wordsIn(name.replace(/^.*\//, "")).includes(declared);
   }
   const own = wordsIn(name.replace(/\{+[^}]*\}+|<[^<>]*>$|\(.*/g, "")).at(-1);
   return own === undefined || before.some((text) => text.includes(own));

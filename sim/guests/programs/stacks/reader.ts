@@ -30,8 +30,7 @@ export interface ThreadStack extends Stack {
 
 const PRINTED = { python: pythonFrames, ruby: rubyFrames, node: nodeFrames, java: javaFrames };
 /** Beyond one of these, the user's line only started the server or the event loop. */
-const SERVER_LOOP =
-  /^(serve_forever|run_forever|run_until_complete|_run_once)$|^tokio::runtime::.*block_on/;
+const SERVER_LOOP = /^(serve_forever|run_forever|run_until_complete|_run_once)$|^tokio::runtime::.*block_on/;
 const SERVER_FILE = /\/(asyncio\/runners\.py|(gunicorn|uvicorn|waitress)\/\w+\.py|celery\/bin\/\w+\.py)$/;
 
 function filesOf({ sandbox, folder, cwd = APP }: Code): ProgramFiles {
@@ -88,7 +87,9 @@ export class StackReader {
     return withMachine(() => {
       const project = (this.#project ??= new Project(filesOf(this.#code)));
       const frames = raw.map((frame) => project.locate(frame, runtime));
-      return frames.some(({ isOwn }) => isOwn) ? { frames, runtime } : { frames, runtime, noLine: whyNot(raw, runtime) };
+      return frames.some(({ isOwn }) => isOwn)
+        ? { frames, runtime }
+        : { frames, runtime, noLine: whyNot(raw, runtime) };
     });
   }
 
