@@ -11,7 +11,7 @@ import { snapshotCounts } from "../../sim/run/snapshots.ts";
 const goals = { celery: 3, rabbitmq: 2 };
 const HUNT_SECONDS = 300;
 /** They share a boot. The first seeds of a hunt have the fewest faults, so these are spread over the others. */
-const SEEDS = [2, 7, 12, 17, 22, 27];
+const SEEDS = [2, 11, 20, 29];
 
 const totalSeconds = (): number => cpuMs().reduce((sum, ms) => sum + ms, 0) / 1000;
 

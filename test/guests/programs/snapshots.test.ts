@@ -1,12 +1,21 @@
 /** A run that branches from a snapshot must equal the same run from nothing, whatever earlier branches have done. */
 import { execSync } from "node:child_process";
-import { cpSync } from "node:fs";
-import { join } from "node:path";
-import { expect } from "vitest";
+import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { expect, onTestFinished } from "vitest";
+import { branchOrRepeat } from "../../../sim/campaign/jobs/branches.ts";
+import { withoutResult } from "../../../sim/campaign/jobs/run-job.ts";
+import { buildFolder } from "../../../sim/guests/programs/build.ts";
+import { findIn } from "../../../sim/guests/programs/search-path.ts";
+import { storedBytes } from "../../../sim/guests/programs/snapshots/store.ts";
+import { endSupervisors } from "../../../sim/guests/programs/supervisor.ts";
+import { snapshotCounts } from "../../../sim/run/snapshots.ts";
+import { splitbrain } from "../../cli/cli.ts";
 import { ROOT } from "../../house/source.ts";
-import { projects } from "../servers/support.ts";
+import { dockerArchive, folder as folderEntry, tarOf } from "../images/assemble.ts";
+import { projects, serverTest, simulator } from "../servers/support.ts";
 import { expectEqualBranches, type Branch } from "./snapshots/branches.ts";
-import { compileC, programTest, PYTHON } from "./support.ts";
+import { compileC, programTest, PYTHON, stubEnv } from "./support.ts";
 
 const project = projects();
 
@@ -33,8 +42,7 @@ const afterBoot = (node = "api"): Branch[] => [{ seed: 1, faults: crash(node) },
 const replies = ({ lines }: { lines: string[] }): string[] => lines.filter((line) => line.startsWith("reply"));
 
 programTest("a C program keeps its files, mappings, locks, pipes, sockets, threads and child in every branch", () => {
-  const folder = folderWith("snapshots");
-  compileC("state.c", folder, "state", "-Wno-unused-result");
+  const folder = withState();
   const { fresh, resumes, declined } = expectEqualBranches(folder, serving("exec ./state"), afterBoot());
   expect([resumes, declined]).toEqual([2, {}]);
   // Process 7 is the first of an instance. It holds both locks, and is the peer of both connections.
@@ -67,3 +75,115 @@ for (const { name, needs, build, command } of runtimes) {
   };
   programTest(`${name} branches as if it had booted again`, body, [needs], ["slow"]);
 }
+
+function withState(test = TEST, ...flags: string[]): string {
+  const folder = folderWith("snapshots", test);
+  compileC("state.c", folder, "state", "-Wno-unused-result", ...flags);
+  return folder;
+}
+
+programTest("an image branches as if it had booted again", async () => {
+  const folder = withState(TEST, "-static");
+  const program = { name: "state", content: readFileSync(join(folder, "state")), mode: 0o755 };
+  const layers = [await tarOf([program, folderEntry("data"), folderEntry("tmp")])];
+  writeFileSync(join(folder, "state.tar"), await dockerArchive({ layers, config: { Entrypoint: ["/state"] } }));
+  stubEnv({ XDG_CACHE_HOME: project(), SPLITBRAIN_NATIVE_BUILD: buildFolder() });
+  const scenario = { ...serving(""), services: { api: { image: "./state.tar" } } };
+  expect(expectEqualBranches(folder, scenario, afterBoot()).resumes).toBe(2);
+});
+
+const SERVERS = `
+  import assert from "node:assert";
+  import pg from "pg";
+  import Redis from "ioredis";
+  const pool = new pg.Pool({ host: "db", user: "postgres" }).on("error", () => {});
+  const redis = new Redis({ host: "cache" }).on("error", () => {});
+  export async function setup() {
+    await pool.query("CREATE TABLE entries (value float)");
+    await client();
+  }
+  export async function client() {
+    await pool.query("INSERT INTO entries VALUES (random())");
+    const { rows } = await pool.query("SELECT value FROM entries");
+    console.log("reply", JSON.stringify(rows), await redis.rpush("entries", rows.length));
+    assert.ok(rows.length > 0);
+  }`;
+
+serverTest("PostgreSQL and Redis branch with open connections, and recover from a crash in a branch", () => {
+  const scenario = { ...serving(""), duration: "6s", services: { db: { postgres: {} }, cache: { redis: {} } } };
+  const faults = [...crash("db"), ...crash("cache")];
+  const branches = [{ seed: 1, faults }, { seed: 2 }, { seed: 3, faults }];
+  expect(expectEqualBranches(project({ "test.js": SERVERS }), scenario, branches).resumes).toBe(4);
+}, { tags: ["slow"] });
+
+const ERLANG = `{ok, L} = gen_tcp:listen(80, [{active, false}]),
+  Serve = fun Serve(N) ->
+    {ok, S} = gen_tcp:accept(L), gen_tcp:recv(S, 0),
+    gen_tcp:send(S, io_lib:format("HTTP/1.0 200 OK~n~n~p ~p ~s", [N, rand:uniform(), os:cmd("date")])),
+    gen_tcp:close(S), Serve(N + 1) end,
+  Serve(0).`.replace("OK~n~n", "OK\\r~n\\r~n");
+
+programTest("Erlang branches as if it had booted again", () => {
+  const env = { ERL_ROOTDIR: process.env["ERL_ROOTDIR"] ?? "/usr/lib/erlang" };
+  const services = { api: { command: [findIn(["erl"]), "-noshell", "-eval", ERLANG], env } };
+  expect(expectEqualBranches(project({ "test.js": TEST }), { ...serving(""), services }, afterBoot()).resumes).toBe(2);
+}, ["erl"], ["slow"]);
+
+function processesWith(word: string): string[] {
+  const hasWord = (id: string): boolean => {
+    try {
+      return readFileSync(`/proc/${id}/cmdline`, "latin1").includes(word);
+    } catch {
+      return false;
+    }
+  };
+  return readdirSync("/proc").filter((id) => /^\d+$/.test(id) && hasWord(id));
+}
+
+programTest("snapshots keep within their limit, and their processes end with the simulator", async () => {
+  const [folder, word] = [withState(), `frozen-${process.pid}`];
+  const branch = () => expectEqualBranches(folder, serving(["./state", word]), [{ seed: 1 }, { seed: 2 }]);
+  stubEnv({ SPLITBRAIN_SNAPSHOTS: "0" });
+  expect(branch().resumes).toBe(0);
+  expect(processesWith(word)).toEqual([]);
+  stubEnv({ SPLITBRAIN_SNAPSHOTS: "2" });
+  for (let count = 0; count < 3; count += 1) expect(branch().resumes).toBe(1);
+  expect(storedBytes()).toBeLessThanOrEqual(2e6);
+  expect([2, 4]).toContain(processesWith(word).length);
+  await endSupervisors();
+  expect(processesWith(word)).toEqual([]);
+  stubEnv({ SPLITBRAIN_SNAPSHOTS: "on" });
+  expect(branch).toThrow("SPLITBRAIN_SNAPSHOTS must be a number of megabytes");
+});
+
+programTest("a failure that occurs only in a branch is reported as such, and does not fail the run", () => {
+  onTestFinished(() => void (snapshotCounts.hasDiverged = false));
+  const folder = project({ "test.js": "export const check = () => true;", state: "stale" });
+  const simulate = simulator(folder);
+  const command = "read state < state; for n in $(seq 30); do date; done; sleep 6; echo $state; sleep 99";
+  const attempt = (seed: number) => () => {
+    const { lines } = simulate({ services: { api: { command } }, test: "./test.js", bootSeed: 1, seed, faults: [{ at: "3s", for: "1s", pause: "api" }] });
+    return withoutResult({ index: 0, seed }, { kind: seed > 1 && lines.includes("stale") ? "fail" : "pass" });
+  };
+  expect(branchOrRepeat(attempt(1), attempt(1), true).kind).toBe("pass");
+  writeFileSync(join(folder, "state"), "fresh");
+  const { kind, findings } = branchOrRepeat(attempt(2), attempt(2), true);
+  expect([kind, findings?.map(({ key }) => key)]).toEqual(["pass", ["unconfirmed branch"]]);
+});
+
+programTest("a hunt finds and shrinks the same failure with and without snapshots, and its file replays", async () => {
+  const test = TEST.replace('assert.notEqual(body, "")', 'assert.ok(!body.includes("rename -1"), "a rename failed")');
+  const cwd = withState(test);
+  writeFileSync(join(cwd, "s.yaml"), JSON.stringify({ version: 1, test: "./test.js", ...serving(["./state"]) }));
+  const hunt = async (megabytes: string, workers: string) => {
+    stubEnv({ SPLITBRAIN_SNAPSHOTS: megabytes });
+    const { stdout } = await splitbrain(["hunt", "s.yaml", "--runs", "40", "--workers", workers, "--json"], { cwd });
+    const { runs, failures } = JSON.parse(stdout);
+    return { runs, file: failures[0].scenario, text: readFileSync(resolve(cwd, failures[0].scenario), "utf8") };
+  };
+  const branched = await hunt("", "2");
+  expect(branched.runs).toBeGreaterThan(1);
+  expect(branched.text).toMatch(/bootSeed"?: ?1\b/);
+  expect(await hunt("0", "2")).toEqual(branched);
+  expect((await splitbrain(["run", branched.file, "--no-trace"], { cwd })).code).toBe(1);
+}, [], ["slow"]);
