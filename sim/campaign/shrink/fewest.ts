@@ -20,16 +20,15 @@ const probed = (count: number, probes: number): number[] => [count - 1, count - 
  */
 export async function fewest<Item>(all: readonly Item[], passes: Test<Item>, parts = Infinity, probes = Infinity): Promise<readonly Item[]> {
   if (all.length === 0) return all;
-  if (await passes([])) return [];
+  if (await passes([], () => [all.slice(Math.ceil(all.length / 2))])) return [];
   let items = all;
   for (let size = Math.ceil(items.length / 2); ; size = Math.ceil(size / 2)) {
     const before = items.length;
     const count = Math.ceil(items.length / size);
     const isProbed = count > PARTS_PER_PROBE * probes;
-    for (const part of isProbed ? probed(count, probes) : []) {
-      const rest = items.toSpliced(part * size, size);
-      if (items.length === before && (await passes(rest))) items = rest;
-    }
+    const rests = (isProbed ? probed(count, probes) : []).map((part) => items.toSpliced(part * size, size));
+    for (const [at, rest] of rests.entries())
+      if (items.length === before && (await passes(rest, () => rests.slice(at + 1)))) items = rest;
     for (let from = 0; from < items.length && (!isProbed || items.length < before); ) {
       const rest = [...items.slice(0, from), ...items.slice(from + size)];
       const later = (): Item[][] =>

@@ -176,6 +176,8 @@ export class Focus {
       callsOf(search.data).length > 1 &&
       search.accepts(this.#fitted(spaced(search.data, 0)));
     await this.#onSuspectsAgain();
+    // Many calls take many runs, so the faults come first, in case time runs out.
+    if (callsOf(search.data).length > RACING_CALLS) await fewerFaults();
     const hasManyCalls = callsOf(search.data).length > 2;
     await fewerCalls();
     const before = faultsOf(search.data).length;

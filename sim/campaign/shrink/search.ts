@@ -17,6 +17,11 @@ export type Attempt = (candidate: string | ScenarioData, cutoff?: Cutoff) => Pro
 /** A longer list is not tried item by item, but in so many parts. */
 const MOST_SINGLE = 100;
 const MOST_PARTS = 24;
+/**
+ * With slow attempts, only a few of many parts are tried, and a list is given up after so many cuts in a row that did not fail.
+ * A bug in every 40th write needs 40 calls, and trying each of them again and again would take minutes.
+ */
+const SLOW = { probes: 4, mostRejections: 28 };
 
 /** The same invariant or expectation with the same symptom: replicas that differ are not a cluster that is down. */
 export function isSameFailure(one: Failure, other: Failure): boolean {
@@ -27,6 +32,8 @@ export interface SearchOptions {
   readonly attempt: Attempt;
   /** How many attempts can run at a time. It changes only how long the search takes. */
   readonly width?: number | undefined;
+  /** True if an attempt takes CPU seconds. Then a list that resists is given up early. */
+  readonly isSlow?: boolean | undefined;
   /** Called with each outcome that the search uses. */
   readonly onOutcome?: ((candidate: ScenarioData, outcome: Outcome) => void) | undefined;
   readonly target: Failure;
@@ -98,6 +105,10 @@ export class Search {
     this.writable = data;
     this.#key = keyOf(data);
     this.#options = options;
+  }
+
+  get isSlow(): boolean {
+    return this.#options.isSlow === true;
   }
 
   get isOver(): boolean {
@@ -180,12 +191,16 @@ export class Search {
   }
 
   /** Takes items out of a list in the data, as many as possible. `seeds`: other seeds that are tried where a large part is taken out. */
-  async reduce<Item>(listOf: (data: ScenarioData) => readonly Item[], withList: (data: ScenarioData, rest: readonly Item[]) => ScenarioData, seeds = 0, { parts, probes }: { readonly parts?: number; readonly probes?: number } = {}): Promise<void> {
+  async reduce<Item>(listOf: (data: ScenarioData) => readonly Item[], withList: (data: ScenarioData, rest: readonly Item[]) => ScenarioData, seeds = 0, { parts, probes = this.isSlow ? SLOW.probes : undefined }: { readonly parts?: number; readonly probes?: number } = {}): Promise<void> {
     const { length } = listOf(this.data);
+    let acceptedAt = this.attempts;
     const passes = async (rest: readonly Item[], next?: () => (readonly Item[])[]): Promise<boolean> => {
+      if (this.isSlow && this.attempts - acceptedAt >= SLOW.mostRejections) return false;
       this.prefetch(() => [rest, ...(next?.() ?? [])].map((one) => withList(this.data, one)));
       const isLarge = listOf(this.data).length - rest.length > length / 6;
-      return this.accepts(withList(this.data, rest), isLarge ? seeds : 0, Math.ceil(this.#failedNs * LATER.factor + LATER.plusNs));
+      const isAccepted = await this.accepts(withList(this.data, rest), isLarge ? seeds : 0, Math.ceil(this.#failedNs * LATER.factor + LATER.plusNs));
+      if (isAccepted) acceptedAt = this.attempts;
+      return isAccepted;
     };
     await fewest(listOf(this.data), passes, parts ?? (length > MOST_SINGLE && probes === undefined ? MOST_PARTS : Infinity), probes);
   }

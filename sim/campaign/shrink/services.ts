@@ -287,6 +287,9 @@ async function searchForCalls(bench: Bench, timed: Bench, cuts: Cuts, focus: Foc
   } else {
     await run(fewerFaults, () => cuts.firstOccurrences(), truncate, singleStrikes, explicitFaults, fewerFaults, script);
     await run(steadyNetwork, fewerCalls, fewerFaults, plainerShutdowns, fewerVictims, plainerWaits);
+    // The passes below take several runs for each call.
+    if (search.isSlow && (scriptOf(search.data)?.length ?? 0) > FEW_CALLS)
+      return run((one) => polish(one, (data) => cuts.fitted(data)));
     await run(() => cuts.shorterFaults(), fewerCalls, clients, shorterPauses, truncate);
     await run(defaultNetwork, rounderTimes, () => cuts.rounderEnd(), inOrder, plainerLists);
   }

@@ -8,6 +8,7 @@
  * input gives the same result on every machine. Passes follow each other, cheap and large cuts first, until none helps.
  */
 import { isMonitoringMetric } from "../../metrics/alerts/metrics.ts";
+import { hasRealPrograms } from "../../run/output-digest.ts";
 import { outsiders } from "../../world/endpoints.ts";
 import type { Failure, Outcome } from "../jobs/job.ts";
 import type { Registry } from "../jobs/run-job.ts";
@@ -113,6 +114,7 @@ export async function shrink(text: string, options: ShrinkOptions): Promise<Shru
   const search: Search = new Search(original, {
     attempt,
     width: trials?.width,
+    isSlow: isServices && hasRealPrograms(scenarioFrom(original, protocols)),
     onOutcome(candidate, outcome) {
       workersCpuMs += outcome.cpuMs ?? 0;
       if (trials !== undefined) observed.set(candidate, observationIn(outcome));

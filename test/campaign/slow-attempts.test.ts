@@ -1,11 +1,12 @@
-/** How the shrinker's search keeps several workers busy. */
+/** How the shrinker spends slow attempts. */
 import { expect, test } from "vitest";
 import type { Outcome } from "../../sim/campaign/jobs/job.ts";
 import { withoutResult } from "../../sim/campaign/jobs/run-job.ts";
-import type { ScenarioData } from "../../sim/campaign/shrink/data.ts";
+import { scriptOf, withScript, type Fields, type ScenarioData } from "../../sim/campaign/shrink/data.ts";
 import { Search } from "../../sim/campaign/shrink/search.ts";
 
 const target = { name: "check", message: "", shape: "check", event: 0 };
+const callsOf = (data: ScenarioData): readonly Fields[] => scriptOf(data) ?? [];
 
 test("an idle worker takes the next candidate, and none is started after one has failed", async () => {
   const running = new Map<unknown, (outcome: Outcome) => void>();
@@ -26,4 +27,19 @@ test("an idle worker takes the next candidate, and none is started after one has
   await end(1, "fail");
   // The order of the candidates decides, and not which worker was faster.
   expect([await accepted, search.data, search.attempts, running.size]).toEqual([true, { seed: 1 }, 1, 0]);
+});
+
+test("with slow attempts, a failure that needs 40 of 48 calls is not proved minimal call by call", async () => {
+  const attempt = (data: string | ScenarioData): Outcome => {
+    const isFailed = callsOf(data as ScenarioData).length >= 40;
+    const outcome = withoutResult({ index: 0, seed: 0 }, { kind: isFailed ? "fail" : "pass" });
+    return { ...outcome, failures: isFailed ? [target] : [] };
+  };
+  const script = Array.from({ length: 48 }, (_, iteration) => ({ iteration }));
+  const [thorough, slow] = [false, true].map(
+    (isSlow) => new Search(withScript({}, script), { attempt, isSlow, target, mostAttempts: 999, mostEvents: 1 }),
+  ) as [Search, Search];
+  for (const search of [thorough, slow]) await search.reduce(callsOf, withScript);
+  expect([thorough, slow].map(({ data }) => callsOf(data).length)).toEqual([40, 40]);
+  expect(slow.attempts).toBeLessThan(0.6 * thorough.attempts);
 });
