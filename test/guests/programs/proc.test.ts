@@ -35,6 +35,15 @@ programTest(
 );
 
 programTest(
+  "ps lists processes in the order of their ids, as on Linux",
+  () => {
+    const ids = outputOf(["sh", "-c", "sleep 9 & sleep 9 & sleep 9 & ps -e -o pid=; true"]);
+    expect(ids).toEqual(["1", "7", "8", "9", "10", "11", "12"]);
+  },
+  ["ps", "python3"],
+);
+
+programTest(
   "ss and lsof name the process that listens on a port",
   () => {
     const ss = outputOf(["ss", "-Htlnp"]).at(-1);

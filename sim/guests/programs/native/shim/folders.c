@@ -58,13 +58,21 @@ static void add_mounts(const struct place *folder) {
   }
 }
 
+static bool is_number(const char *name) { return name[0] >= '0' && name[0] <= '9'; }
+
+/* Linux lists processes, threads and descriptors by their numbers, and `ps` prints them in that order. */
+static int compare_names(const char *one, const char *other, bool is_proc) {
+  int longer = is_proc && is_number(one) && is_number(other) ? (int)strlen(one) - (int)strlen(other) : 0;
+  return longer != 0 ? longer : strcmp(one, other);
+}
+
 /* Shell sort. */
-static void sort(struct dirent64 **entries, size_t count) {
+static void sort(struct dirent64 **entries, size_t count, bool is_proc) {
   for (size_t gap = count / 2; gap > 0; gap = gap == 2 ? 1 : gap * 5 / 11) {
     for (size_t at = gap; at < count; at++) {
       struct dirent64 *entry = entries[at];
       size_t to = at;
-      for (; to >= gap && strcmp(entries[to - gap]->d_name, entry->d_name) > 0; to -= gap)
+      for (; to >= gap && compare_names(entries[to - gap]->d_name, entry->d_name, is_proc) > 0; to -= gap)
         entries[to] = entries[to - gap];
       entries[to] = entry;
     }
@@ -91,7 +99,7 @@ static void index_entries(const struct place *folder, char *start, struct listin
     entry = (struct dirent64 *)start;
     if (is_listed(folder, entry)) entries[count++] = entry;
   }
-  sort(entries, count);
+  sort(entries, count, is_below(folder->path, "/proc"));
   listing->count = 0;
   for (size_t at = 0; at < count; at++) {
     struct dirent64 *previous = listing->count == 0 ? NULL : entries[listing->count - 1];
@@ -146,11 +154,11 @@ bool is_empty_folder(struct place *folder) {
   return true;
 }
 
-static size_t first_index(int fd, long position, const struct listing *listing) {
+static size_t first_index(int fd, long position, const struct listing *listing, bool is_proc) {
   const struct cursor *cursor = &cursors[fd % MAX_CURSORS];
   if (position == 0 || cursor->fd != fd || cursor->position != position) return (size_t)position;
   size_t at = 0;
-  while (at < listing->count && strcmp(listing->entries[at]->d_name, cursor->last_name) <= 0) at++;
+  while (at < listing->count && compare_names(listing->entries[at]->d_name, cursor->last_name, is_proc) <= 0) at++;
   return at;
 }
 
@@ -184,7 +192,8 @@ long sys_getdents(int fd, char *buffer, size_t size) {
   struct listing listing;
   if (error < 0 || (error = list_folder(&folder, NULL, &listing)) < 0) return error;
   mark_accessed(folder.at.node);
-  return copy_entries(fd, &folder, &listing, first_index(fd, position, &listing), (struct iovec){buffer, size});
+  size_t first = first_index(fd, position, &listing, is_below(folder.path, "/proc"));
+  return copy_entries(fd, &folder, &listing, first, (struct iovec){buffer, size});
 }
 
 /* Before glibc 2.28, `readdir` used this on x86-64. Its entries are as long, and have the type in their last byte. */
