@@ -54,6 +54,18 @@ function withoutHarmless(run: WarnedRun): readonly TimedNote[] {
   });
 }
 
+function warningsOfStartup(notes: readonly TimedNote[]): string[] {
+  const unready = notesOf(notes, "unready");
+  // The verdict names a job or a health check that kept the other services from starting.
+  const isBlocked = notes.some(({ type }) => ["failedJob", "unfinishedJob", "neverHealthy"].includes(type));
+  if (unready[0] === undefined || isBlocked) return [];
+  const late = listOf(unready.map(({ node }) => node));
+  const state = `${late} ${byCount(unready.length, "was", "were")} still down or not listening`;
+  if (notes.some((note) => note.type === "loaded" || ("stage" in note && note.stage !== "always")))
+    return [`${state} at ${formatInstant(unready[0].atNs)}, so the test stopped waiting`];
+  return [`${state} when the run ended. A server must listen on 0.0.0.0. If it starts slowly, increase \`duration\``];
+}
+
 export function warningsOf(run: WarnedRun): string[] {
   const { calls, hasOperations, exits, failedRestarts } = run;
   const notes = withoutHarmless(run);
@@ -71,12 +83,9 @@ export function warningsOf(run: WarnedRun): string[] {
     ({ count, place, node, sinceNs }) =>
       `${countOf(count, "promise")} created at ${place} never settled (on ${node}, since ${formatInstant(sinceNs)})`,
   );
-  const unready = notesOf(notes, "unready");
-  const late = listOf(unready.map(({ node }) => node));
-  const state = `${byCount(unready.length, "was", "were")} still down or not listening`;
   return [
     ...failedRestarts.slice(0, MAX_WARNINGS).map(failedRestartText),
-    ...unready.slice(0, 1).map(({ atNs }) => `${late} ${state} at ${formatInstant(atNs)}, so the test stopped waiting`),
+    ...warningsOfStartup(notes),
     ...(crash === undefined
       ? []
       : [`${countOf(crashes.length, "process crash")}; first, ${crash.node} ${exitText(crash)}`]),

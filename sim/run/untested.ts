@@ -27,6 +27,15 @@ function idleVictims({ faults, traffic, services }: TestedRun): UncheckedHarm[] 
   return [{ name: "faults", text: `the faults affected only ${listOf(struck)}, which had no traffic` }];
 }
 
+/** With calls of `client`, `check` may only compare what they have noted. */
+function silentCommands({ notes, traffic, services }: TestedRun): UncheckedHarm[] {
+  const isService = (node: string): boolean => services.some(({ instances }) => instances.includes(node));
+  const hasChecked = notes.some((note) => note.type === "commandEnded" && note.stage === "check");
+  const hasContact = traffic.links.some(({ from }) => !isService(from));
+  if (!hasChecked || hasContact || callsIn(notes).length > 0) return [];
+  return [{ name: "check", text: "no command of the test contacted a service" }];
+}
+
 function unreachedTargets({ notes, traffic }: TestedRun): UncheckedHarm[] {
   const targets = new Set(callsIn(notes).flatMap(({ target, outcome }) => (outcome === "ok" && target) || []));
   const silent = [...targets].filter((node) => traffic.isSilent(node)).sort();
@@ -73,7 +82,7 @@ function evadedInstances({ notes, traffic, services }: TestedRun): UncheckedHarm
 }
 
 export const untestedIn = (run: TestedRun): UncheckedHarm[] =>
-  [evadedInstances, silentOperations, unreachedTargets, idleVictims].flatMap((find) => find(run));
+  [evadedInstances, silentOperations, silentCommands, unreachedTargets, idleVictims].flatMap((find) => find(run));
 
 /** A history in which a handler has dropped every result says nothing about the store. */
 export function judgeMissingResults(notes: readonly TimedNote[], firstFaultNs: number): ExpectationResult | undefined {

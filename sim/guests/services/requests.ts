@@ -54,6 +54,8 @@ export class RequestWatch {
   readonly #lostPeers = new Map<string, Set<string>>();
   /** The processes that a fault ends after the event in progress. */
   readonly #killed = new Set<string>();
+  /** By operation of the workload: the lowest HTTP status that its client has received. */
+  readonly #bestStatuses = new Map<number, number>();
 
   constructor(orchestrator: Orchestrator, services: readonly ServiceConfig[], steps: StepWatch) {
     this.#steps = steps;
@@ -90,10 +92,25 @@ export class RequestWatch {
     const { now } = this.#orchestrator;
     for (const transmission of this.#conversations.onDeliver({ type, from, to, segment: message })) {
       for (const request of this.#requestsOf(transmission)) request.completedNs ??= now;
+      if (!this.#services.has(to)) this.#noteStatuses(transmission);
       const watched = this.#inFlight.get(transmission);
       if (watched === undefined) continue;
       watched.request.arrivedNs = now;
       this.#trigger("received", watched, to);
+    }
+  }
+
+  /** Set if all the HTTP responses to this operation's client were errors. */
+  errorStatusOf(operation: number): number | undefined {
+    const status = this.#bestStatuses.get(operation) ?? 0;
+    return status >= 400 ? status : undefined;
+  }
+
+  #noteStatuses({ answered }: Transmission<string>): void {
+    for (const one of answered) {
+      const operation = this.#byOperation.get(one)?.operation;
+      if (operation === undefined || one.reply?.type !== "status") continue;
+      this.#bestStatuses.set(operation, Math.min(one.reply.status, this.#bestStatuses.get(operation) ?? Infinity));
     }
   }
 

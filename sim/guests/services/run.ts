@@ -216,6 +216,11 @@ export class RunningServices implements ServicesRun {
     this.orchestrator.onEnd(dispose);
   }
 
+  /** Called when the test stops waiting for the services, or when the run ends before that. */
+  noteUnready(): void {
+    for (const [node, { isAwaited }] of this.members) if (isAwaited) this.orchestrator.note({ type: "unready", node });
+  }
+
   /** Whether each service is listening or idle. The wait for a `run` service takes at most a third of the run. */
   get isReady(): boolean {
     const { now } = this.orchestrator;

@@ -106,8 +106,7 @@ export class TestDriver {
     if (this.#exports !== undefined) this.#checkExports(this.#exports);
     if (this.#process !== undefined) return this.#enter(ctx, () => this.#call({ stage: "setup" }));
     if (!this.#run.isReady) return ctx.setTimer(READY, POLL_NS);
-    for (const [node, { isAwaited }] of this.#run.members)
-      if (isAwaited) this.#orchestrator.note({ type: "unready", node });
+    this.#run.noteUnready();
     this.#process = new TestProcess(this.#run, ctx, (report) => this.#onReport(report));
     this.#calls.set(0, { stage: "setup", machine: TEST_MACHINE, startedNs: this.#orchestrator.now });
     this.#enter(ctx, ({ guest }) => guest.boot());
@@ -285,7 +284,8 @@ export class TestDriver {
   #onRunEnd(): void {
     const note = (stage: TestStage, count: number, reason?: string): void =>
       this.#orchestrator.note({ type: "unfinished", node: TEST_MACHINE, stage, count, ...(reason && { reason }) });
-    if (this.#process !== undefined) this.#noteEvidence(this.#process);
+    if (this.#process === undefined) this.#run.noteUnready();
+    else this.#noteEvidence(this.#process);
     for (const stage of STAGES) if (this.#pending(stage).length > 0) note(stage, this.#pending(stage).length);
     if (this.#hasStarted && this.#schedule.attempts === 0) note("check", 0, this.#schedule.whyNotStarted);
   }

@@ -11,8 +11,8 @@ const QUIET_NS = ms(20);
 /** An error explains the end of a process within this time, and with at most so many lines after it. */
 const RECENT = { ns: ms(2_000), lines: 12 };
 const FATAL_SIGNALS = new Set(["SIGSEGV", "SIGABRT", "SIGBUS", "SIGFPE", "SIGILL", "SIGTRAP"]);
-/** Pipelines, timeouts and shutdowns send these all the time. */
-const ROUTINE_SIGNALS = new Set(["SIGPIPE", "SIGTERM", "SIGINT", "SIGHUP", "SIGQUIT"]);
+/** Pipelines, timeouts and shutdowns send these all the time. Erlang ends its resolver's workers with SIGUSR1. */
+const ROUTINE_SIGNALS = new Set(["SIGPIPE", "SIGTERM", "SIGINT", "SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"]);
 /** After these, a runtime kills its own process. */
 const ABORTING = new Set(["assertion", "panic", "sanitizer"]);
 

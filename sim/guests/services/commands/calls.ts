@@ -120,14 +120,17 @@ export class CommandCalls {
     else this.#launcher.machine(call.machine).wake(start);
   }
 
-  #finish(call: Call, { error, tests }: Outcome, { exit, systemCalls }: Ending): void {
+  #finish(call: Call, { error, tests }: Outcome, { exit, systemCalls, operations }: Ending): void {
     const { ctx } = this.#launcher.machine(call.machine);
     const { now } = this.#run.orchestrator;
     this.#calls.delete(call);
     ctx.cancelTimer(TIMEOUT, String(call.operation));
     const isLate = now - call.startedNs >= this.#run.options.timeoutNs;
+    // A test in a JUnit report may expect an error, and a recorded read of a missing key may get a 404.
+    const isUnchecked = error === undefined && tests === undefined && operations === 0;
+    const ignoredStatus = isUnchecked ? this.#run.requests.errorStatusOf(call.invoked.operation) : undefined;
     // A driver that is stopped for `eventually_` has neither failed nor succeeded.
-    if (exit !== undefined || isLate) this.#note(call, error === undefined ? "ok" : "error", error);
+    if (exit !== undefined || isLate) this.#note(call, error === undefined ? "ok" : "error", { error, ignoredStatus });
     if (exit !== undefined && error !== undefined) this.#suspect(call, error);
     if (error === undefined) this.evidence += tests ?? 1;
     const costNs = Math.max(PACE_NS.least, systemCalls * PACE_NS.perSystemCall);
@@ -147,8 +150,8 @@ export class CommandCalls {
   #note(
     { machine: node, startedNs, operation, iteration, random }: Call,
     outcome: CallOutcome,
-    error?: UserError,
+    details?: { readonly error: UserError | undefined; readonly ignoredStatus: number | undefined },
   ): void {
-    this.#run.orchestrator.note({ type: "call", node, startedNs, outcome, error, operation, iteration, random });
+    this.#run.orchestrator.note({ type: "call", node, startedNs, outcome, ...details, operation, iteration, random });
   }
 }

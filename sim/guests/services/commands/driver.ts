@@ -36,6 +36,7 @@ export class CommandDriver {
   readonly #plan: Plan;
   readonly #calls: CommandCalls;
   readonly #schedule: CheckSchedule;
+  #isWaiting = true;
   #hasStarted = false;
   #isEnding = false;
   /** How many segments with data the test had sent at the start of the workload, and at the first attempt of `check`. */
@@ -79,11 +80,12 @@ export class CommandDriver {
   }
 
   #onReady(ctx: ClientCtx): void {
-    const { assertions, members } = this.#run;
+    const { assertions } = this.#run;
     const awaitsSdk = this.#test.template !== undefined && assertions.awaitsSetup === true;
     if (!this.#run.isReady || (awaitsSdk && this.#orchestrator.now < MAX_SETUP_WAIT_NS))
       return ctx.setTimer(READY, POLL_NS);
-    for (const [node, { isAwaited }] of members) if (isAwaited) this.#orchestrator.note({ type: "unready", node });
+    this.#isWaiting = false;
+    this.#run.noteUnready();
     const { setup, drivers, check } = this.#plan;
     const stages = Object.entries({ setup, client: drivers, check }).flatMap(([stage, { length }]) =>
       length > 0 ? (stage as TestStage) : [],
@@ -154,6 +156,7 @@ export class CommandDriver {
 
   #onRunEnd(): void {
     const [orchestrator, node] = [this.#orchestrator, TEST_MACHINE];
+    if (this.#isWaiting) this.#run.noteUnready();
     this.#launcher.onRunEnd();
     this.#calls.onRunEnd();
     orchestrator.note({ type: "asserted", node, count: this.#calls.evidence, caught: [] });
