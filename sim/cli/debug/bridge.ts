@@ -4,7 +4,6 @@
  * sleep and poll. That time passes for it alone.
  */
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { formatInstant } from "../../explain/index.ts";
 import type { Boot } from "../../guests/programs/boot.ts";
@@ -17,8 +16,9 @@ import type { Terminal } from "../output/terminal.ts";
 import { Conversation } from "./conversation.ts";
 import { Inbox } from "./inbox.ts";
 import type { DebugOptions } from "./options.ts";
+import { writePythonScript } from "./python.ts";
 import { endingText, nextTurn, SLICE_STEPS } from "./rerun.ts";
-import { SCRIPT_FILE, type DebugServer } from "./servers.ts";
+import type { DebugServer } from "./servers.ts";
 import type { Target } from "./target.ts";
 
 const LOOPBACK = "127.0.0.1";
@@ -94,13 +94,13 @@ export class Bridge {
 
   #startServer(): void {
     const [target, kind, boot] = [this.#target, this.#kind, this.#program.currentBoot];
-    const { id } = target.choose(this.#options.process, kind.runtime);
+    const chosen = target.choose(this.#options.process, kind.runtime);
     const isUp = (): boolean => boot.streams.ports.includes(kind.port);
     if (isUp()) return;
     const before = boot.tail.lines.at(-1);
     this.#patientUntilNs = boot.aheadNs + PATIENCE_NS;
-    if (kind.script !== undefined) writeFileSync(`${this.#program.sandbox.folder}/${SCRIPT_FILE}`, kind.script);
-    target.act(() => boot.request({ kind: "signal", id: kind.signal, values: [false, id] }));
+    if (kind.script !== undefined) writePythonScript(chosen, this.#program.sandbox.folder, kind.script);
+    target.act(() => boot.request({ kind: "signal", id: kind.signal, values: [false, chosen.id] }));
     const hasFinished = (): boolean => boot.tail.lines.some((line) => kind.lastLine.test(line));
     while (!hasFinished() && target.process === this.#program && this.#runAlone());
     if (isUp()) return;

@@ -11,12 +11,9 @@ export interface DebugServer {
   readonly hint: string;
   /** It starts the server. */
   readonly signal: number;
-  /** What `native/shim/python.c` runs at that signal. */
+  /** Python runs it at that signal. */
   readonly script?: string;
 }
-
-/** In the instance's private folder. */
-export const SCRIPT_FILE = "debugger.py";
 
 const [SIGUSR1, SIGRTMAX] = [10, 64];
 const DEBUGPY_PORT = 5678;

@@ -1,5 +1,5 @@
 /* A program's signal masks and handlers, and the delivery of its pending signals. */
-#include "shim.h"
+#include "python.h"
 #include <sys/eventfd.h>
 #include <sys/signalfd.h>
 
@@ -48,7 +48,8 @@ bool restarts_calls(void) {
 
 static void raise_signal(int signal) {
   struct action *action = &current_process()->actions[signal - 1];
-  if (action->handler == (uintptr_t)SIG_DFL || signal == SIGSYS) release_all_robust_mutexes();
+  if ((action->handler == (uintptr_t)SIG_DFL && !takes_script(signal)) || signal == SIGSYS)
+    release_all_robust_mutexes();
   siginfo_t info = take_signal(signal);
   if (shared->traces_calls) trace_signal(signal);
   if (signal == SIGSYS) info.si_signo = signal = SIGKILL;
