@@ -13,14 +13,13 @@ test("shards and their merge write a page, in which the user's text stays text",
   const cwd = folderWith({
     "api.mjs": `import http from "node:http"; http.createServer((_, response) => response.end("<img src=x>")).listen(80);`,
     "test.mjs": `import assert from "node:assert";
-      export const client = () => fetch("http://api");
+      export const client = () => fetch("http://api", { signal: AbortSignal.timeout(200) });
       export const check = async () => assert.fail(await (await fetch("http://api")).text());`,
-    "s.yaml": "{ version: 1, name: <b>shop</b>, services: { api: { run: api.mjs } }, test: test.mjs, duration: 2s }",
+    "s.yaml": "{ version: 1, name: <b>shop</b>, services: { api: { run: api.mjs } }, test: test.mjs, duration: 4s }",
   });
   const summary = join(cwd, "summary.md");
-  expect((await splitbrain(["hunt", "s.yaml", "--runs", "1", "--workers", "1", "--shard", "1/1"], { cwd })).code).toBe(
-    1,
-  );
+  const hunt = await splitbrain(["hunt", "s.yaml", "--runs", "1", "--workers", "1", "--shard", "1/1"], { cwd });
+  expect(hunt.code, hunt.stdout).toBe(1);
   const env = { GITHUB_STEP_SUMMARY: summary };
   await splitbrain(["merge", ".splitbrain", "--out", "all", "--reporter", "github"], { cwd, env });
   const page = readFileSync(join(cwd, "all/s.hunt.html"), "utf8");

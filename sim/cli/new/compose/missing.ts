@@ -28,7 +28,7 @@ const COMMAND = /(?:"(?:\\[^]|[^"\\])*"|'[^']*'|\\[^]|[<>]&|[^;&|()\n"'\\])+/g;
 export function programsIn(words: readonly string[]): string[] {
   const at = words.findIndex((word) => !BEFORE_COMMAND.has(word) && !/^\w+=/.test(word));
   const [program, flag = "", script] = at < 0 ? [] : words.slice(at);
-  if (program === undefined || BUILT_IN.has(program) || /[$`#<>*]/.test(program)) return [];
+  if (program === undefined || BUILT_IN.has(program) || /^#|[$`<>*]/.test(program)) return [];
   if (!/(^|\/)(ba|a|da)?sh$/.test(program) || !/^-\w*c$/.test(flag) || script === undefined) return [program];
   return [program, ...(script.match(COMMAND) ?? []).flatMap((line) => programsIn(wordsOf(line)))];
 }
