@@ -1,5 +1,5 @@
 /** `splitbrain new example NAME`: a copy of one of the services in sim/guests/servers/examples. */
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { UsageError } from "../exit.ts";
 import { packagePath } from "../package.ts";
@@ -11,17 +11,22 @@ export function exampleFiles(name: string): { readonly name: string; readonly te
   const examples = readdirSync(folder).sort();
   if (!examples.includes(name))
     throw new UsageError(`there is no example '${name}'`, `The examples are ${examples.join(", ")}.`);
-  return readdirSync(join(folder, name), { withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => ({ name: join(name, entry.name), text: readFileSync(join(folder, name, entry.name), "utf8") }));
+  return readdirSync(join(folder, name), { recursive: true, encoding: "utf8" })
+    .filter((path) => !path.includes("node_modules") && statSync(join(folder, name, path)).isFile())
+    .toSorted()
+    .map((path) => ({ name: join(name, path), text: readFileSync(join(folder, name, path), "utf8") }));
 }
 
 export function exampleSteps(paths: readonly string[]): string {
   const folder = dirname(paths[0] as string);
+  const written = ["Wrote:", "", ...paths.map((path) => `  ${path}`), ""];
+  if (paths.includes(join(folder, "compose.yaml"))) {
+    const steps = [`  cd ${shellQuoted(folder)}`, `  ${programName()} new services --from compose.yaml --images`];
+    return [...written, "It is a Compose project. Import it:", "", ...steps].join("\n");
+  }
   const scenario = join(folder, "scenario.yaml");
   const service = /^ +(\w+):/m.exec(readFileSync(scenario, "utf8"))?.[1];
   const hunt = `  ${programName()} hunt ${shellQuoted(scenario)}`;
-  const written = ["Wrote:", "", ...paths.map((path) => `  ${path}`), ""];
   const ofCluster = clusterSteps(folder);
   if (ofCluster !== undefined) return [...written, ofCluster].join("\n");
   return [
