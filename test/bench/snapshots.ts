@@ -37,7 +37,8 @@ async function compare(name: string, file: string, goal?: number): Promise<void>
     branched += branch.seconds / SEEDS.length;
   }
   let runs = 0;
-  for (let spent = 0; (spent += runs % SEEDS_PER_BOOT === 0 ? Math.max(first, fresh) : branched) <= HUNT_SECONDS; ) runs += 1;
+  for (let spent = 0; (spent += runs % SEEDS_PER_BOOT === 0 ? Math.max(first, fresh) : branched) <= HUNT_SECONDS;)
+    runs += 1;
   const ratio = (runs / Math.floor(HUNT_SECONDS / fresh)).toFixed(1);
   console.log(
     `${name}: ${ratio} times the runs in five minutes${goal === undefined ? "" : ` (goal: ${goal})`}. A run takes ` +

@@ -50,4 +50,9 @@ async function followGuide(): Promise<void> {
   expect(readFileSync(join(cwd, ".github/workflows/hunt.yaml"), "utf8")).toContain('scenario: ["services.yaml"]');
 }
 
-programTest("the guide from a Compose file to CI works as described", followGuide, ["pytest", "redis-server"], ["slow"]);
+programTest(
+  "the guide from a Compose file to CI works as described",
+  followGuide,
+  ["pytest", "redis-server"],
+  ["slow"],
+);

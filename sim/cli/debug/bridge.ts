@@ -105,7 +105,10 @@ export class Bridge {
     while (!hasFinished() && target.process === this.#program && this.#runAlone());
     if (isUp()) return;
     const last = boot.tail.lines.at(-1);
-    throw new UsageError(`${kind.title} did not start in ${target.name}${last === before ? "" : `: ${last}`}`, kind.hint);
+    throw new UsageError(
+      `${kind.title} did not start in ${target.name}${last === before ? "" : `: ${last}`}`,
+      kind.hint,
+    );
   }
 
   /** Moves the program's own clocks to its next deadline. Returns false if that is too far away. */

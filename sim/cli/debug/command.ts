@@ -24,10 +24,17 @@ function prepare(target: Target, terminal: Terminal): void {
     if (target.node.isPaused) terminal.say(`note: ${name} is paused. It resumes when the command starts.`);
     return;
   }
-  if (target.bootEmpty()) return terminal.say(`note: ${name} is down. Its files are there, but its program is not running.`);
+  if (target.bootEmpty())
+    return terminal.say(`note: ${name} is down. Its files are there, but its program is not running.`);
   if (target.isFinishedJob)
-    throw new UsageError(`${name} has no files, because this job's result comes from the cache`, "Look at its servers.");
-  throw new UsageError(`${name} has not started by ${formatInstant(rerun.world.now)}`, "Choose a later moment with --at.");
+    throw new UsageError(
+      `${name} has no files, because this job's result comes from the cache`,
+      "Look at its servers.",
+    );
+  throw new UsageError(
+    `${name} has not started by ${formatInstant(rerun.world.now)}`,
+    "Choose a later moment with --at.",
+  );
 }
 
 export class CommandSession {
@@ -106,7 +113,8 @@ export class CommandSession {
         untilNs = rerun.world.now + this.#timeoutNs;
       } else if (execution.isWaitingForInput) await this.#inbox.wait();
       else if (rerun.world.now >= untilNs) return false;
-      else if (!this.#passesBacklog(target, execution)) rerun.step(untilNs, () => isOver() || execution.isWaitingForInput);
+      else if (!this.#passesBacklog(target, execution))
+        rerun.step(untilNs, () => isOver() || execution.isWaitingForInput);
     }
     if (this.#result !== undefined) return true;
     const at = formatInstant(rerun.world.now);

@@ -49,7 +49,7 @@ export class MessageReader {
   add(bytes: Buffer): Message[] {
     const messages: Message[] = [];
     this.#bytes = Buffer.concat([this.#bytes, bytes]);
-    for (let unit; (unit = (this.#isWebSocket ? webSocketFrame : headedUnit)(this.#bytes)) !== undefined; ) {
+    for (let unit; (unit = (this.#isWebSocket ? webSocketFrame : headedUnit)(this.#bytes)) !== undefined;) {
       const { length, payload, isContinued = false } = unit;
       this.#isWebSocket ||= /^upgrade: *websocket/im.test(this.#bytes.toString("latin1", 0, length));
       this.#bytes = this.#bytes.subarray(length);

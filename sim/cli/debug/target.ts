@@ -27,7 +27,10 @@ const MAX_TITLE_LENGTH = 70;
 
 export function titleOf({ realId }: Pick<ProcessEntry, "realId">): string {
   const words = readFileSync(`/proc/${realId}/cmdline`, "utf8");
-  return words.replace(/[\0\s]+/g, " ").trim().slice(0, MAX_TITLE_LENGTH);
+  return words
+    .replace(/[\0\s]+/g, " ")
+    .trim()
+    .slice(0, MAX_TITLE_LENGTH);
 }
 
 export class Target {
@@ -110,7 +113,12 @@ export class Target {
     const all = this.processes();
     const fitting = all.filter(({ executable }) => runtime?.executable.test(basename(executable)) !== false);
     const isBelow = (one: ProcessEntry | undefined, ancestor: number): boolean =>
-      one !== undefined && (one.parent === ancestor || isBelow(all.find((other) => other.id === one.parent), ancestor));
+      one !== undefined &&
+      (one.parent === ancestor ||
+        isBelow(
+          all.find((other) => other.id === one.parent),
+          ancestor,
+        ));
     const chosen = fitting.filter((one) => (id ? one.id === id : !fitting.some((other) => isBelow(other, one.id))));
     if (chosen.length === 1) return chosen[0] as ProcessEntry;
     const what = runtime === undefined ? "process" : `${runtime.title} process`;

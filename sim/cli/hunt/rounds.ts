@@ -5,7 +5,11 @@ import { formatDuration } from "../../scenario/values/quantities.ts";
 import { UsageError } from "../exit.ts";
 
 /** The time after the workload stays as long as it was. */
-export function overridesForRounds({ deployment, random, world }: Scenario, isScripted: boolean, rounds = 1): Override[] {
+export function overridesForRounds(
+  { deployment, random, world }: Scenario,
+  isScripted: boolean,
+  rounds = 1,
+): Override[] {
   if (rounds === 1) return [];
   // A scripted workload or a scenario's own random faults would not fill a longer run.
   if (deployment?.test === undefined || random !== undefined || isScripted)

@@ -21,7 +21,8 @@ function publish(node, id) {
 
 /** The queue gets a replica on each node that has joined by then. */
 export async function setup() {
-  for (const node of ["mq-3", "mq-2", "mq-1"]) while (!(await publish(node, "first").catch(() => false))) await setTimeout(500);
+  for (const node of ["mq-3", "mq-2", "mq-1"])
+    while (!(await publish(node, "first").catch(() => false))) await setTimeout(500);
 }
 
 export async function client({ id, iteration }) {

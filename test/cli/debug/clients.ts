@@ -34,7 +34,7 @@ export class AdapterClient extends Client {
     this.#socket = connect(port, "127.0.0.1").on("error", () => undefined);
     this.#socket.setEncoding("latin1").on("data", (more) => {
       text += more;
-      for (let match; (match = /^Content-Length: (\d+)\r\n\r\n/.exec(text)); ) {
+      for (let match; (match = /^Content-Length: (\d+)\r\n\r\n/.exec(text));) {
         const end = match[0].length + Number(match[1]);
         if (text.length < end) return;
         this.onMessage(text.slice(match[0].length, end));
@@ -64,7 +64,12 @@ export class InspectorClient extends Client {
   static async open(port: number): Promise<InspectorClient> {
     const [{ id }] = (await (await fetch(`http://127.0.0.1:${port}/json/list`)).json()) as Json;
     const key = Buffer.alloc(16).toString("base64");
-    const headers = { Connection: "Upgrade", Upgrade: "websocket", "Sec-WebSocket-Key": key, "Sec-WebSocket-Version": 13 };
+    const headers = {
+      Connection: "Upgrade",
+      Upgrade: "websocket",
+      "Sec-WebSocket-Key": key,
+      "Sec-WebSocket-Version": 13,
+    };
     const [, socket] = await once(get({ host: "127.0.0.1", port, path: `/${id}`, headers }), "upgrade");
     return new InspectorClient(socket);
   }
@@ -74,7 +79,7 @@ export class InspectorClient extends Client {
     let bytes = Buffer.alloc(0);
     this.#socket = socket.on("error", () => undefined);
     socket.on("data", (more: Buffer) => {
-      for (bytes = Buffer.concat([bytes, more]); bytes.length >= 10; ) {
+      for (bytes = Buffer.concat([bytes, more]); bytes.length >= 10;) {
         const short = bytes.readUInt8(1);
         const [start, size] =
           short === 127 ? [10, bytes.readUInt32BE(6)] : short === 126 ? [4, bytes.readUInt16BE(2)] : [2, short];

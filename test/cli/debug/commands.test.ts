@@ -99,7 +99,10 @@ programTest("a moment that the run does not reach, and a missing program, are re
   expect(await errorOf("--at", "99999")).toContain("the run has no event 99999");
   expect(await errorOf("--at", "1s", "--debugpy", "--port", "0")).toContain("app has no Python process");
   expect(await errorOf("--at", "2s", "--inspect", "--port", "0")).toContain("app is not running at 2s");
-  expect(await debug(["--at", "1s", "--quiet", "--", "nope"])).toMatchObject({ code: 127, stderr: "nope: not found\n" });
+  expect(await debug(["--at", "1s", "--quiet", "--", "nope"])).toMatchObject({
+    code: 127,
+    stderr: "nope: not found\n",
+  });
   const broken = await project({ services: { app: { command: ["./missing"] } } }).debug(["--at", "1s"]);
   expect([broken.code, broken.stderr]).toEqual([2, expect.stringContaining("./missing cannot be executed")]);
 });

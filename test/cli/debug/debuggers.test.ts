@@ -98,7 +98,10 @@ programTest(
     const source = { path: join(cwd, "app.py") };
     await client.ask("setBreakpoints", { source, breakpoints: [{ line: 6 }] });
     await client.ask("configurationDone");
-    for (const expected of [[6, "2"], [7, "3"]] as const) {
+    for (const expected of [
+      [6, "2"],
+      [7, "3"],
+    ] as const) {
       const { threadId } = await client.event("stopped");
       const [{ id: frameId, line }] = (await client.ask("stackTrace", { threadId })).stackFrames;
       expect([line, (await client.ask("evaluate", { frameId, expression: "count" })).result]).toEqual(expected);
@@ -149,7 +152,11 @@ test("a masked message in two fragments, with a ping between them, is read howev
 
 test("no bytes make a conversation throw", () => {
   const headed = fc.json().map((text) => Buffer.from(`Content-Length: ${Buffer.byteLength(text)}\r\n\r\n${text}`));
-  const chunk = fc.oneof(fc.constant(UPGRADE), headed, fc.uint8Array().map((bytes) => Buffer.from(bytes)));
+  const chunk = fc.oneof(
+    fc.constant(UPGRADE),
+    headed,
+    fc.uint8Array().map((bytes) => Buffer.from(bytes)),
+  );
   fc.assert(
     fc.property(fc.array(chunk), (chunks) => {
       const conversation = new Conversation();

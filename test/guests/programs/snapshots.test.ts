@@ -38,7 +38,11 @@ function folderWith(fixtures: string, test = TEST): string {
 
 const serving = (command: unknown) => ({ services: { api: { command } }, duration: "3s", workload: { rate: "5/s" } });
 const crash = (node: string, at = "1s") => [{ at, for: "100ms", crash: node }];
-const afterBoot = (node = "api"): Branch[] => [{ seed: 1, faults: crash(node) }, { seed: 2 }, { seed: 3, faults: crash(node) }];
+const afterBoot = (node = "api"): Branch[] => [
+  { seed: 1, faults: crash(node) },
+  { seed: 2 },
+  { seed: 3, faults: crash(node) },
+];
 const replies = ({ lines }: { lines: string[] }): string[] => lines.filter((line) => line.startsWith("reply"));
 
 programTest("a C program keeps its files, mappings, locks, pipes, sockets, threads and child in every branch", () => {
@@ -54,11 +58,19 @@ programTest("a C program keeps its files, mappings, locks, pipes, sockets, threa
   expect(expectEqualBranches(folder, serving("exec ./state"), midway).resumes).toBe(midway.length - 1);
 });
 
-programTest("Python keeps an open SQLite database in every branch", () => {
-  const { fresh, resumes } = expectEqualBranches(folderWith("snapshots"), serving([PYTHON, "ledger.py"]), afterBoot());
-  expect(resumes).toBe(2);
-  expect(replies(fresh[0]!).at(-1)?.match(/\//g)).toHaveLength(replies(fresh[0]!).length);
-}, ["python3"]);
+programTest(
+  "Python keeps an open SQLite database in every branch",
+  () => {
+    const { fresh, resumes } = expectEqualBranches(
+      folderWith("snapshots"),
+      serving([PYTHON, "ledger.py"]),
+      afterBoot(),
+    );
+    expect(resumes).toBe(2);
+    expect(replies(fresh[0]!).at(-1)?.match(/\//g)).toHaveLength(replies(fresh[0]!).length);
+  },
+  ["python3"],
+);
 
 const runtimes = [
   { name: "Node.js", needs: "node", command: [process.execPath, "server.mjs"] },
@@ -109,12 +121,16 @@ const SERVERS = `
     assert.ok(rows.length > 0);
   }`;
 
-serverTest("PostgreSQL and Redis branch with open connections, and recover from a crash in a branch", () => {
-  const scenario = { ...serving(""), duration: "6s", services: { db: { postgres: {} }, cache: { redis: {} } } };
-  const faults = [...crash("db"), ...crash("cache")];
-  const branches = [{ seed: 1, faults }, { seed: 2 }, { seed: 3, faults }];
-  expect(expectEqualBranches(project({ "test.js": SERVERS }), scenario, branches).resumes).toBe(4);
-}, { tags: ["slow"] });
+serverTest(
+  "PostgreSQL and Redis branch with open connections, and recover from a crash in a branch",
+  () => {
+    const scenario = { ...serving(""), duration: "6s", services: { db: { postgres: {} }, cache: { redis: {} } } };
+    const faults = [...crash("db"), ...crash("cache")];
+    const branches = [{ seed: 1, faults }, { seed: 2 }, { seed: 3, faults }];
+    expect(expectEqualBranches(project({ "test.js": SERVERS }), scenario, branches).resumes).toBe(4);
+  },
+  { tags: ["slow"] },
+);
 
 const ERLANG = `{ok, L} = gen_tcp:listen(80, [{active, false}]),
   Serve = fun Serve(N) ->
@@ -123,11 +139,18 @@ const ERLANG = `{ok, L} = gen_tcp:listen(80, [{active, false}]),
     gen_tcp:close(S), Serve(N + 1) end,
   Serve(0).`.replace("OK~n~n", "OK\\r~n\\r~n");
 
-programTest("Erlang branches as if it had booted again", () => {
-  const env = { ERL_ROOTDIR: process.env["ERL_ROOTDIR"] ?? "/usr/lib/erlang" };
-  const services = { api: { command: [findIn(["erl"]), "-noshell", "-eval", ERLANG], env } };
-  expect(expectEqualBranches(project({ "test.js": TEST }), { ...serving(""), services }, afterBoot()).resumes).toBe(2);
-}, ["erl"], ["slow"]);
+programTest(
+  "Erlang branches as if it had booted again",
+  () => {
+    const env = { ERL_ROOTDIR: process.env["ERL_ROOTDIR"] ?? "/usr/lib/erlang" };
+    const services = { api: { command: [findIn(["erl"]), "-noshell", "-eval", ERLANG], env } };
+    expect(expectEqualBranches(project({ "test.js": TEST }), { ...serving(""), services }, afterBoot()).resumes).toBe(
+      2,
+    );
+  },
+  ["erl"],
+  ["slow"],
+);
 
 function processesWith(word: string): string[] {
   const hasWord = (id: string): boolean => {
@@ -162,7 +185,13 @@ programTest("a failure that occurs only in a branch is reported as such, and doe
   const simulate = simulator(folder);
   const command = "read state < state; for n in $(seq 30); do date; done; sleep 6; echo $state; sleep 99";
   const attempt = (seed: number) => () => {
-    const { lines } = simulate({ services: { api: { command } }, test: "./test.js", bootSeed: 1, seed, faults: [{ at: "3s", for: "1s", pause: "api" }] });
+    const { lines } = simulate({
+      services: { api: { command } },
+      test: "./test.js",
+      bootSeed: 1,
+      seed,
+      faults: [{ at: "3s", for: "1s", pause: "api" }],
+    });
     return withoutResult({ index: 0, seed }, { kind: seed > 1 && lines.includes("stale") ? "fail" : "pass" });
   };
   expect(branchOrRepeat(attempt(1), attempt(1), true).kind).toBe("pass");
@@ -171,19 +200,24 @@ programTest("a failure that occurs only in a branch is reported as such, and doe
   expect([kind, findings?.map(({ key }) => key)]).toEqual(["pass", ["unconfirmed branch"]]);
 });
 
-programTest("a hunt finds and shrinks the same failure with and without snapshots, and its file replays", async () => {
-  const test = TEST.replace('assert.notEqual(body, "")', 'assert.ok(!body.includes("rename -1"), "a rename failed")');
-  const cwd = withState(test);
-  writeFileSync(join(cwd, "s.yaml"), JSON.stringify({ version: 1, test: "./test.js", ...serving(["./state"]) }));
-  const hunt = async (megabytes: string, workers: string) => {
-    stubEnv({ SPLITBRAIN_SNAPSHOTS: megabytes });
-    const { stdout } = await splitbrain(["hunt", "s.yaml", "--runs", "40", "--workers", workers, "--json"], { cwd });
-    const { runs, failures } = JSON.parse(stdout);
-    return { runs, file: failures[0].scenario, text: readFileSync(resolve(cwd, failures[0].scenario), "utf8") };
-  };
-  const branched = await hunt("", "2");
-  expect(branched.runs).toBeGreaterThan(1);
-  expect(branched.text).toMatch(/bootSeed"?: ?1\b/);
-  expect(await hunt("0", "2")).toEqual(branched);
-  expect((await splitbrain(["run", branched.file, "--no-trace"], { cwd })).code).toBe(1);
-}, [], ["slow"]);
+programTest(
+  "a hunt finds and shrinks the same failure with and without snapshots, and its file replays",
+  async () => {
+    const test = TEST.replace('assert.notEqual(body, "")', 'assert.ok(!body.includes("rename -1"), "a rename failed")');
+    const cwd = withState(test);
+    writeFileSync(join(cwd, "s.yaml"), JSON.stringify({ version: 1, test: "./test.js", ...serving(["./state"]) }));
+    const hunt = async (megabytes: string, workers: string) => {
+      stubEnv({ SPLITBRAIN_SNAPSHOTS: megabytes });
+      const { stdout } = await splitbrain(["hunt", "s.yaml", "--runs", "40", "--workers", workers, "--json"], { cwd });
+      const { runs, failures } = JSON.parse(stdout);
+      return { runs, file: failures[0].scenario, text: readFileSync(resolve(cwd, failures[0].scenario), "utf8") };
+    };
+    const branched = await hunt("", "2");
+    expect(branched.runs).toBeGreaterThan(1);
+    expect(branched.text).toMatch(/bootSeed"?: ?1\b/);
+    expect(await hunt("0", "2")).toEqual(branched);
+    expect((await splitbrain(["run", branched.file, "--no-trace"], { cwd })).code).toBe(1);
+  },
+  [],
+  ["slow"],
+);

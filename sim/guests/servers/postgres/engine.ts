@@ -79,7 +79,12 @@ export function postgresEngine(initial: Initial, settings: Settings, isReplicate
   const all = Object.entries({ ...defaults, ...(isReplicated && replicationDefaults), ...settings, ...fixed(program) });
   const argv = [program.path, "-D", "/data", ...all.flatMap(([name, value]) => ["-c", `${name}=${value}`])];
   const slots = Number(settings["max_connections"] ?? 100) - Number(settings["superuser_reserved_connections"] ?? 3);
-  const clientEnv = { PATH: clientPath(program), PGHOST: "127.0.0.1", PGUSER: initial.user, PGDATABASE: initial.database };
+  const clientEnv = {
+    PATH: clientPath(program),
+    PGHOST: "127.0.0.1",
+    PGUSER: initial.user,
+    PGDATABASE: initial.database,
+  };
   const launch = { path: program.path, argv, env: ENV, clientEnv, stopSignal: SIGINT };
   return {
     program,

@@ -119,7 +119,14 @@ export function sentinelEngine({ settings = {} }: RedisSpec): Engine {
   const argv = [program.path, `/data/${CONFIG_FILE}`, "--sentinel", "--jemalloc-bg-thread", "no"];
   return {
     program,
-    launch: { path: program.path, argv, env: {}, clientEnv: { PATH: clientPath(program) }, stopSignal: SIGTERM, isStaggered: true },
+    launch: {
+      path: program.path,
+      argv,
+      env: {},
+      clientEnv: { PATH: clientPath(program) },
+      stopSignal: SIGTERM,
+      isStaggered: true,
+    },
     prepare() {},
     observers: (sandbox) => (observed) => {
       writeTopology(observed.instance, sandbox.data, settings);
