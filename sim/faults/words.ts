@@ -26,7 +26,7 @@ const synonyms: { readonly [kind: string]: readonly string[] | undefined } = {
   exec: ["docker exec", "operator command"],
   reset: ["ECONNRESET", "RST", "broken connection"],
   hold: ["slow reply", "late request"],
-  stall: ["slow thread", "race condition"],
+  stall: ["slow thread"],
   random: ["chaos", "nemesis"],
 } satisfies { readonly [Kind in FaultKind | "random"]?: readonly string[] };
 

@@ -31,7 +31,8 @@ describe("the bundled scenarios", () => {
   it("show every kind of fault, each striking somebody", () => {
     const shown = new Set(names.flatMap((name) => resultOf(name).faults.filter(({ did }) => did).map(({ fault }) => fault)));
     // These are for `services`, which no bundled scenario has. test/guests/services runs each.
-    expect(Object.keys(kinds).filter((kind) => !shown.has(kind))).toEqual(["kill", "stop", "deploy", "promote", "exec", "reset", "hold", "stall"]);
+    const ofServices = ["kill", "stop", "deploy", "exec", "reset", "hold", "stall"];
+    expect(Object.keys(kinds).filter((kind) => !shown.has(kind))).toEqual(ofServices);
   });
 
   it.each(names)("%s says what it shows, and its name is a sentence's worth", (name) => {

@@ -62,7 +62,8 @@ describe("the faults of links", () => {
 
   it("who may strike clients says so itself, and the message names them", () => {
     const hints = scenarioHints("crash: c1");
-    expect(hints).toEqual(["only partition, isolate, block, bridge, slow, flaky, duplicate, corrupt, burst and clog can target clients"]);
+    const names = "partition, isolate, block, bridge, slow, flaky, duplicate, corrupt, burst, clog, reset and hold";
+    expect(hints).toEqual([`only ${names} can target clients`]);
   });
 });
 

@@ -155,7 +155,8 @@ describe("faults of links", () => {
   const kinds = Object.values(faults).filter(({ strikesClients }) => strikesClients === true).map(({ kind }) => kind);
 
   test("may strike clients, all of them but the ring and the swizzle", () => {
-    expect(kinds.sort()).toEqual(["block", "bridge", "burst", "clog", "corrupt", "duplicate", "flaky", "isolate", "partition", "slow"]);
+    const ofPackets = ["block", "bridge", "burst", "clog", "corrupt", "duplicate", "flaky", "isolate", "partition"];
+    expect(kinds.sort()).toEqual([...ofPackets, "slow", "hold", "reset"].sort());
   });
 
   test("a client that is named suffers: what c1 asks takes 50 ms longer, and so do the answers", () => {

@@ -172,19 +172,10 @@ function raftSentence(context: BlockContext, inherited: readonly Listed[], raft:
   return prose(`${invariants} are checked too, with the prefix ${code(`${part}/`)}${except}.`);
 }
 
-const STATISTICS = ["count", "p50", "p99", "p999", "max", "last"];
-
-/** Names are written as `expect` takes them, with `*` for the usual statistics. */
 function protocolMetrics(context: BlockContext): string {
   const metrics = fromProtocols(context, (protocol) => protocol.metrics);
-  const hasAll = (statistics: readonly string[]): boolean => STATISTICS.every((one) => statistics.includes(one));
-  const rows = metrics.map(({ name, statistics, summary }) => {
-    const suffixes = hasAll(statistics) ? ["*", ...statistics.filter((one) => !STATISTICS.includes(one))] : statistics;
-    return [codeList(suffixes.map((suffix, index) => `${index === 0 ? name : ""}.${suffix}`)), summary];
-  });
-  const legend = `\n\n\`*\` is any ${link(context, "statistic", "scenarios/reference.md#statistics")}, such as \`p99\`.`;
-  if (rows.length === 0) return "There are no metrics beyond those that every run has.";
-  return table(["Metric", "Meaning"], rows) + (metrics.some(({ statistics }) => hasAll(statistics)) ? legend : "");
+  if (metrics.length === 0) return "There are no metrics beyond those that every run has.";
+  return prose(`${describeCommand(context, "metrics")} defines ${namesOf(metrics)}.`);
 }
 
 /** The latencies of single operations follow a pattern, which the page explains. */

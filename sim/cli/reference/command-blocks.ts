@@ -4,7 +4,7 @@ import { options as shared, type Command } from "../command.ts";
 import { commands } from "../commands/index.ts";
 import { exitCodes } from "../exit.ts";
 import { sentence } from "./entry.ts";
-import { code, codeList, prose, table } from "./markdown.ts";
+import { code, codeList, definitions, prose, table } from "./markdown.ts";
 
 const meanings: { readonly [Name in keyof typeof exitCodes]: string } = {
   pass: "Success. Every expectation held, including any that expect a violation.",
@@ -35,10 +35,10 @@ export function commandsBlock(): string {
   return [
     prose(`${index.join(", ")}.`),
     "Every command accepts these options:",
-    table(["Option", "Meaning"], everywhere),
+    definitions(everywhere),
     "### Shared options",
     "Each command below lists those that it accepts.",
-    table(["Option", "Meaning"], sharedRows),
+    definitions(sharedRows),
     ...sections,
   ].join("\n\n");
 }
@@ -79,7 +79,7 @@ function commandSection(command: Command, sharedRows: readonly Row[]): string {
   return [
     `### ${name}`,
     prose(`${code(`splitbrain ${usage}`)}: ${sentence(summary)}`),
-    table(["Argument", "Meaning"], rows),
+    definitions(rows),
     ...(sharedNames.length === 0 ? [] : [prose(`[Shared options](#shared-options): ${sharedNames.join(", ")}.`)]),
     ...(shown.length === 0 ? [] : [["```text", ...shown, "```"].join("\n")]),
   ].join("\n\n");

@@ -14,8 +14,13 @@ export function table(columns: readonly string[], rows: readonly (readonly strin
   return [columns, columns.map(() => "---"), ...rows].map(line).join("\n");
 }
 
-/** Outside code spans, `<name>` would be taken for an HTML tag and disappear. */
-function cell(text: string): string {
-  const escaped = text.replace(/`[^`]*`|<(?=\w)/g, (match) => (match === "<" ? "\\<" : match));
-  return escaped.replace(/\s+/g, " ").replaceAll("|", "\\|");
+/** Terms with long explanations, which a table would squeeze on a narrow screen. */
+export function definitions(rows: readonly (readonly string[])[]): string {
+  return rows.map(([term, meaning = ""]) => `- ${prose(`${term}: ${inline(meaning)}`, "  ")}`).join("\n");
 }
+
+/** Outside code spans, `<name>` would be taken for an HTML tag and disappear. */
+const inline = (text: string): string =>
+  text.replace(/`[^`]*`|<(?=\w)/g, (match) => (match === "<" ? "\\<" : match)).replace(/\s+/g, " ");
+
+const cell = (text: string): string => inline(text).replaceAll("|", "\\|");

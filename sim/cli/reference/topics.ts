@@ -10,11 +10,11 @@ export interface Topic {
 
 export const topics: readonly Topic[] = [
   {
-    words: ["docker compose", "compose", "docker", "container", "microservices", "integration test"],
+    words: ["docker compose", "docker", "container", "microservices", "integration test"],
     summary:
       "A scenario's `services` are like those of a Compose file, and `compose` runs yours without an engine. " +
       "`splitbrain new services --from compose.yaml --images` writes that scenario.",
-    page: "scenarios/guides/own-service.md",
+    page: "scenarios/guides/compose-to-ci.md",
   },
   {
     words: ["race condition", "race", "lost update", "concurrency bug", "flaky test"],

@@ -114,8 +114,10 @@ export class Project {
   #namesakes(path: string, accepts: (source: readonly string[]) => boolean): Required<Found>[] {
     const names = (this.#index ??= indexOf(this.#files.project)).get(builtin("path").basename(path)) ?? [];
     return names
-      .map((file) => ({ file, source: this.#read(`${this.#files.project}/${file}`) }))
-      .filter(({ source }) => source !== undefined && accepts(source))
+      .flatMap((file) => {
+        const source = this.#read(`${this.#files.project}/${file}`);
+        return source !== undefined && accepts(source) ? { file, source } : [];
+      })
       .toSorted((a, b) => commonEnding(b.file, path) - commonEnding(a.file, path));
   }
 
