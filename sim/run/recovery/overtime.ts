@@ -12,6 +12,7 @@ export const CALLS_AFTER_LIMIT = 5;
 const TICK_NS = ms(50);
 /** Calls keep the workload's pace, within these bounds. */
 const GAP_NS = { min: ms(200), max: seconds(1) };
+const BACKOFF_DIVISOR = 3;
 /** A call hangs if it takes several times as long as any that succeeded. After the limit it gets more time. */
 const HANG = { factor: 3, minNs: seconds(2), afterLimitNs: seconds(10) };
 /** The calls in flight for each client of an open loop, without those that hang. */
@@ -141,9 +142,16 @@ export class RecoveryOvertime implements Overtime, TraceSink {
   #isDue(now: number, inFlight: number): boolean {
     const { clients, think, from, until } = this.#scenario.world.workload;
     const usualNs = (until - from) / Math.max(1, this.#start?.calls ?? 0);
-    const gapNs = Math.min(GAP_NS.max, Math.max(GAP_NS.min, usualNs));
+    const gapNs = Math.max(this.#backoffNs(now), Math.min(GAP_NS.max, Math.max(GAP_NS.min, usualNs)));
     const hasRoom = inFlight < clients * (think === undefined ? MAX_IN_FLIGHT : 1);
     return hasRoom && now - (this.attempts.at(-1)?.fromNs ?? -Infinity) >= gapNs;
+  }
+
+  /** A command's call boots a program, so those calls become rarer until the limit. */
+  #backoffNs(now: number): number {
+    const isCommand = typeof this.#scenario.deployment?.test === "object";
+    const isLate = now >= this.#faults.lastChangeNs + this.settings.withinNs;
+    return isCommand && !isLate ? (now - (this.#start?.atNs ?? now)) / BACKOFF_DIVISOR : 0;
   }
 
   #call(): void {

@@ -25,6 +25,9 @@ interface Suspect {
   readonly evidence: string;
 }
 
+/** Nothing is visibly stuck, so the calls may fail on data that the fault has damaged. */
+const WRONG_REPLIES = "wrong replies";
+
 const endOf = ({ fromNs, untilNs }: FaultResult): number => untilNs ?? fromNs;
 
 function faultText({ fault, nodes, fromNs }: FaultResult): string {
@@ -66,6 +69,14 @@ function lastCall({ overtime: { links }, services }: RecoveryFacts): Link | unde
   return links.filter(({ from, to }) => !isInstance(from) && isInstance(to)).sort((a, b) => b.lastNs - a.lastNs)[0];
 }
 
+/** Whether the instance that the test last called has answered since then. */
+function isAnswering(facts: RecoveryFacts): boolean {
+  const call = lastCall(facts);
+  return facts.overtime.links.some(
+    ({ from, to, lastNs }) => from === call?.to && to === call.from && lastNs >= call.lastNs,
+  );
+}
+
 function failure(facts: RecoveryFacts, faults: readonly FaultResult[]): ExpectationResult {
   const { stalled, settings } = facts.overtime;
   const first = stalled[0] as Attempt;
@@ -75,8 +86,13 @@ function failure(facts: RecoveryFacts, faults: readonly FaultResult[]): Expectat
   const lastNs = (stalled.at(-1) as Attempt).fromNs;
   const calls = `All ${countOf(stalled.length, "call")} from ${formatInstant(first.fromNs)} to ${formatInstant(lastNs)} failed`;
   const limit = `the limit is ${formatDuration(settings.withinNs)} after the last fault`;
-  const detail = `${service} never recovered from ${faultText(fault)}${evidence}. ${calls}; ${limit}.${facts.errorsSince(first.fromNs)}`;
-  return { name: RECOVERS, verdict: "fail", detail, symptom: "stalled", event: first.event, atNs: first.fromNs };
+  const symptom = evidence === "" && isAnswering(facts) ? WRONG_REPLIES : "stalled";
+  const claim =
+    symptom === WRONG_REPLIES
+      ? `${service} responds, but no call has succeeded since ${faultText(fault)}`
+      : `${service} never recovered from ${faultText(fault)}${evidence}`;
+  const detail = `${claim}. ${calls}; ${limit}.${facts.errorsSince(first.fromNs)}`;
+  return { name: RECOVERS, verdict: "fail", detail, symptom, event: first.event, atNs: first.fromNs };
 }
 
 /** A run that cannot show a recovery skips the expectation, because a hunt adds it to runs of every shape. */
@@ -106,9 +122,13 @@ export function judgeRecovery(facts: RecoveryFacts): ExpectationResult | NotAske
   return skipped("the last calls also fail in a run without faults");
 }
 
-/** A failure comes first, because it explains the others. */
+/** A stuck service comes first, because it explains the other failures. With wrong replies, those say more. */
 export function withRecovery(expectations: ExpectationResult[], recovery: ExpectationResult | NotAsked | undefined) {
   if (recovery === undefined || "reason" in recovery) return { expectations, notAsked: recovery ? [recovery] : [] };
   if (recovery.verdict === "pass") return { expectations: [...expectations, recovery], notAsked: [] };
-  return { expectations: [recovery, ...expectations.filter(({ verdict }) => verdict !== "unknown")], notAsked: [] };
+  const others = expectations.filter(({ verdict }) => verdict !== "unknown");
+  return {
+    expectations: recovery.symptom === WRONG_REPLIES ? [...others, recovery] : [recovery, ...others],
+    notAsked: [],
+  };
 }

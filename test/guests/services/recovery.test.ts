@@ -44,6 +44,13 @@ const folder = folders()({
     export const setup = () => void (socket = connect(80, "broker").on("error", () => {}).resume());
     export function client() { if (socket.destroyed) throw new Error("closed"); socket.write("GET /check HTTP/1.1\\r\\nhost: x\\r\\n\\r\\n"); }
     export const check = async () => (await fetch("http://broker/check")).ok;`,
+  "forgetful.cjs": `let count = 0;
+    require("http").createServer(({ url }, response) => response.end(String(url === "/add" ? ++count : count))).listen(80);`,
+  "counts.mjs": `import assert from "node:assert";
+    let added = 0;
+    const get = async (path) => Number(await (await fetch("http://api" + path)).text());
+    export async function client() { if ((await get("/add")) !== ++added) throw new Error("wrong count"); }
+    export const check = async () => assert.equal(await get("/"), added);`,
   "hangs.mjs": `export async function client() { if (!(await fetch("http://broker/")).ok) await new Promise(() => {}); }
     export const check = () => true;`,
   "operations.mjs": `let value = null;
@@ -65,6 +72,14 @@ test("a worker that never reconnects fails five calls after the limit, and is na
   expect(simulate({ ...base, services: worker(), test: "hangs.mjs", expect: within("3s") }).verdicts["recovers"]).toBe(
     "fail",
   );
+});
+
+test("calls that fail on damaged data blame no service, and come after the failed `check`", () => {
+  const [services, faults] = [{ api: { run: "forgetful.cjs" } }, [{ at: "1200ms", for: "100ms", kill: "api" }]];
+  const { expectations } = simulate({ ...base, services, faults, test: "counts.mjs", expect: within("3s") });
+  const failed = expectations.filter(({ verdict }) => verdict === "fail");
+  expect(failed.map(({ name }) => name)).toEqual(["check", "recovers"]);
+  expect(failed[1]?.detail).toMatch(/^api responds, but no call has succeeded since the kill of api at 1\.200s/);
 });
 
 test("without the expectation that run is unknown, and says what to add", () => {
