@@ -14,7 +14,7 @@
  * keyframe, or nothing) with its length in bytes, its events with their length in bytes, and its annotations.
  * A large block is a section of the kind "deflated", which has that content compressed (RFC 1951).
  */
-import { deflateSync, inflateSync } from "fflate";
+import { deflateSync, inflateSync } from "fflate/browser";
 import { Digest } from "../data/digest.ts";
 import { ByteReader, ByteWriter, concatBytes, MalformedError } from "./value.ts";
 

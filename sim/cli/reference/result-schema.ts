@@ -172,6 +172,6 @@ export const resultSchema: object = {
       cost: { ...cost, description: "The cost of the run, if the scenario has prices." },
       files: object({ trace: { type: "string" }, history: { type: "string" }, scenario: { type: "string" }, schedule: { type: "string" } }, ["trace", "history", "scenario", "schedule"]),
     },
-    ["mutant", "outputDigest", "host", "interrupted", "givenUp", "stopped", "unchecked", "work", "unfinished", "notAsked", "warnings", "lostChanges", "notes", "sometimes", "outages", "services", "schedule", "courses", "series", "caveats", "alerts", "slo", "incident", "question", "cured", "cost"],
+    ["mutant", "outputDigest", "cpuTimeMs", "host", "interrupted", "givenUp", "stopped", "unchecked", "work", "unfinished", "notAsked", "warnings", "lostChanges", "notes", "sometimes", "outages", "services", "schedule", "courses", "series", "caveats", "alerts", "slo", "incident", "question", "cured", "cost"],
   ),
 };
