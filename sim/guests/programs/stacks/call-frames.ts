@@ -10,7 +10,7 @@ export interface FrameRules {
   readonly returnRegister: number;
 }
 
-class FrameReader {
+class CallFrameBytes {
   readonly bytes: Buffer;
   at: number;
 
@@ -59,7 +59,7 @@ const PC_RELATIVE = 0x10;
 
 function commonAt(bytes: Buffer, start: number): Common {
   const augmentation = bytes.toString("latin1", start + 9, bytes.indexOf(0, start + 9));
-  const cursor = new FrameReader(bytes, start + 10 + augmentation.length);
+  const cursor = new CallFrameBytes(bytes, start + 10 + augmentation.length);
   const [codeFactor, dataFactor, returnRegister] = [cursor.leb128(), cursor.leb128(true), cursor.leb128()];
   const hasAugmentation = augmentation.startsWith("z");
   const programAt = (hasAugmentation ? cursor.leb128() : 0) + cursor.at;
@@ -85,7 +85,7 @@ class Interpreter {
 
   /** Stops at the row for the instruction at this distance from the function's start. */
   run(program: Buffer, distance: number): void {
-    for (const cursor = new FrameReader(program, 0); cursor.at < program.length && distance >= 0;) {
+    for (const cursor = new CallFrameBytes(program, 0); cursor.at < program.length && distance >= 0;) {
       const code = cursor.fixed(1);
       if (code >> 6 === 1) distance -= (code & 63) * this.#common.codeFactor;
       else if (code >= 2 && code <= 4) distance -= cursor.fixed(2 ** (code - 2)) * this.#common.codeFactor;
@@ -102,7 +102,7 @@ class Interpreter {
   }
 
   /** What needs an expression counts as lost. Compilers use those only for signal frames and realigned stacks. */
-  #execute(code: number, cursor: FrameReader): void {
+  #execute(code: number, cursor: CallFrameBytes): void {
     const { rules } = this;
     const factored = (isSigned: boolean): number => cursor.leb128(isSigned) * this.#common.dataFactor;
     if (code === 0x05 || code === 0x11) rules.saved.set(cursor.leb128(), factored(code === 0x11));
@@ -129,7 +129,7 @@ function findRules({ address, bytes }: Elf["frames"], target: number): FrameRule
     if (distance === 0) continue;
     const common = commons.get(at + 4 - distance) ?? commonAt(bytes, at + 4 - distance);
     commons.set(at + 4 - distance, common);
-    const cursor = new FrameReader(bytes, at + 8);
+    const cursor = new CallFrameBytes(bytes, at + 8);
     const start = cursor.encoded(common.encoding) + (common.encoding & PC_RELATIVE ? address + at + 8 : 0);
     if (target < start || target >= start + cursor.encoded(common.encoding)) continue;
     if (common.hasAugmentation) cursor.skipBlock();
