@@ -43,6 +43,8 @@ export function nodeFrames(text: string): RawFrame[] {
 
 /** From `[app//shop.Store.put(Store.java:12), …]`. The file gets the folders of its package. */
 export function javaFrames(text: string): RawFrame[] {
+  // A compiler's thread cannot call Java, so the JVM prints a crash report.
+  if (!text.startsWith("[")) return [];
   return linesOf(text.slice(1, -1).replaceAll("), ", ")\n")).flatMap((entry) => {
     const [, module = "", name, file = "", line = "0"] = /^(.*\/)?([^/(]+)\(([^:]*)(?::(\d+))?\)$/.exec(entry) ?? [];
     if (name === undefined) return [];

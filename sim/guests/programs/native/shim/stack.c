@@ -1,6 +1,6 @@
 /*
  * Reports a thread's stack from a forked copy of its process, so that nothing in the run changes. The copy shares no
- * memory and no descriptor with the program, and its system calls reach neither the simulation nor any file.
+ * memory and no writable descriptor with the program, and its system calls change neither the simulation nor any file.
  */
 #include "marks.h"
 #include <linux/futex.h>
@@ -14,6 +14,7 @@
 #define MAPS_BYTES (4 << 20)
 #define COPY_SECONDS 20
 #define ATTEMPTS 2
+#define EARLY_FDS 64
 /* A copy that does this many calls is waiting for a thread that it does not have. */
 #define MAX_CALLS_OF_COPY 50000
 
@@ -42,6 +43,7 @@ long dispatch_in_copy(const struct call *call) {
   switch (call->number) {
   case SYS_write: return is_output ? print(&(struct iovec){(void *)a[1], (size_t)a[2]}, 1) : -EBADF;
   case SYS_writev: return is_output ? print((const struct iovec *)a[1], (int)a[2]) : -EBADF;
+  case SYS_pread64: return RAW(pread64, a[0], a[1], a[2], a[3]);
   case SYS_futex:
     /* No other thread could end a wait. */
     if ((a[1] & FUTEX_CMD_MASK) == FUTEX_WAIT || (a[1] & FUTEX_CMD_MASK) == FUTEX_WAIT_BITSET) RAW(exit_group, 1);
@@ -128,13 +130,22 @@ static uintptr_t send_registers(const ucontext_t *context, bool reports) {
 #endif
 }
 
+/* The JVM loads the classes of a stack trace with `pread`, from a file that it opens early. */
+static void close_descriptors(void) {
+  for (int fd = 0; fd < EARLY_FDS; fd++)
+    if ((RAW(fcntl, fd, F_GETFL) & O_ACCMODE) != O_RDONLY) RAW(close, fd);
+  if (RAW(close_range, EARLY_FDS, SHARED_FD, 0) < 0)
+    for (int fd = EARLY_FDS; fd <= SHARED_FD; fd++) RAW(close, fd);
+}
+
 static _Noreturn void run_copy(ucontext_t *context, int attempt) {
   is_in_copy = true;
   RAW(prctl, PR_SET_PDEATHSIG, SIGKILL);
   map_private(SHARED_ADDRESS, sizeof *shared, MAP_FIXED, SHARED_FD);
   shared->may_preempt = false;
-  if (RAW(close_range, 0, SHARED_FD, 0) < 0)
-    for (int fd = 0; fd <= SHARED_FD; fd++) RAW(close, fd);
+  /* A fatal signal is sent on to these ids, and must not end the original. */
+  current_process()->real_id = current_task()->real_id = (int)RAW(getpid);
+  close_descriptors();
   uintptr_t stack_pointer = send_registers(context, attempt == 0);
   visit_mappings(stack_pointer, attempt == 0);
   ask_runtime(context, stack_pointer, attempt);
@@ -164,6 +175,8 @@ void report_stack(void) {
 
 bool answers_survey(void) {
   if (!shared->marks.is_surveying) return false;
+  /* V8 keeps its heap out of forks. The call skips what is not mapped. */
+  RAW(madvise, 0, SHIM_ADDRESS, MADV_DOFORK);
   report_stack();
   notify((struct message){.kind = NOTICE_IDLE}, NULL, -1);
   return true;
