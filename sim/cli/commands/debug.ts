@@ -18,6 +18,7 @@ export const debugCommand: Command = {
       describe: "Stop after this event or at this virtual time, such as 412 or 7.3s",
       defaultDescription: "the failure",
     },
+    stacks: { type: "boolean", describe: "Print the stack of every thread" },
     gdb: { type: "boolean", describe: "Attach gdb, and continue the run" },
     inspect: { type: "boolean", describe: "Start the inspector of Node.js, and wait for a debugger" },
     debugpy: { type: "boolean", describe: "Load debugpy into Python, and wait for a debugger" },
@@ -39,6 +40,7 @@ export const debugCommand: Command = {
   examples: [
     ["$0 debug shop.failure.yaml --on api-1", "Open a shell at the failure"],
     ["$0 debug shop.failure.yaml --at 5.2s --on db -- psql -c 'table orders'", "Run one command"],
+    ["$0 debug shop.failure.yaml --stacks", "Show where every thread is"],
     ["$0 debug shop.failure.yaml --at 412 --on api-1 --debugpy", "Debug Python from event 412 on"],
   ],
 

@@ -15,6 +15,7 @@ import { findGdb, runGdb } from "./gdb.ts";
 import { debugOptionsOf, instancesOf, type DebugOptions } from "./options.ts";
 import { Checksums, failureOf, Rerun } from "./rerun.ts";
 import { debugServers } from "./servers.ts";
+import { printStacks } from "./stacks.ts";
 import { Target } from "./target.ts";
 
 interface Stop {
@@ -65,6 +66,7 @@ interface Session {
 async function openSession(options: DebugOptions, terminal: Terminal): Promise<Session> {
   const { tool, words, timeoutNs } = options;
   if (tool === "command") return new CommandSession(words, timeoutNs, terminal);
+  if (tool === "stacks") return { run: async (...targets) => printStacks(targets, terminal) };
   if (tool === "inspect" || tool === "debugpy") return Bridge.open(debugServers[tool], options, terminal);
   const gdb = findGdb();
   return { run: (target) => runGdb(gdb, target, options, terminal) };
