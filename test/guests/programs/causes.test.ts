@@ -1,0 +1,112 @@
+/** The cause of a failure in real programs, whose bugs are known. */
+import { expect, test } from "vitest";
+import { storyLines } from "../../../sim/explain/data/report.ts";
+import { outcomeOf } from "../../../sim/guests/services/commands/outcome.ts";
+import { run } from "../../../sim/run/run.ts";
+import { project as parser } from "../services/support.ts";
+import { projects } from "../servers/support.ts";
+import { programTest, PYTHON } from "./support.ts";
+
+const project = projects();
+
+/** One thread for each connection. A request is a method and a path. */
+const server = (...body: string[]): string => `
+import _thread, os, socket, sys, time
+def call(line):
+    with socket.create_connection(("store", 80)) as peer:
+        peer.sendall(line.encode() + b" HTTP/1.1\\r\\n\\r\\n")
+        return peer.recv(999).decode().split("\\n")[-1]
+items = open("items").read().split() if os.path.exists("items") else []
+def handle(method, path):
+${body.map((line) => `    ${line}`).join("\n")}
+def serve(peer):
+    text = handle(*peer.recv(999).decode().split()[:2]) or ""
+    peer.sendall(f"HTTP/1.1 200 OK\\r\\nConnection: close\\r\\nContent-Length: {len(text)}\\r\\n\\r\\n{text}".encode())
+    peer.close()
+listener = socket.create_server(("", 80))
+while True: _thread.start_new_thread(serve, (listener.accept()[0],))`;
+
+const files = {
+  "store.py": server(`if method == "POST": items.append(path)`, `return " ".join(items)`),
+  // The first request sleeps longest, and its steps have no value that is its own.
+  "api.py": server(
+    `if method == "GET": return call("GET /")`,
+    `time.sleep(0.3 if path == "/item-0" else 0.05)`,
+    `call("POST /slow" if path == "/item-0" else "POST /fast")`,
+  ),
+  "torn.py": server(
+    `if method == "GET": return " ".join(items)`,
+    "items.append(path)",
+    `with open("items", "w") as file:`,
+    "    time.sleep(0.05)",
+    `    file.write(" ".join(items))`,
+  ),
+  "test.mjs": `import assert from "node:assert";
+    export const client = async ({ iteration }) => (await fetch("http://api/item-" + iteration, { method: "POST" })).text();
+    export const check = async () => assert.ok((await (await fetch("http://api/")).text()).includes("item-0"), "lost");`,
+};
+
+function explained(programs: { readonly [name: string]: string }, faults: readonly object[]) {
+  const services = Object.entries(programs).map(([name, file]) => [name, { command: [PYTHON, "-S", file] }]);
+  const scenario = parser(project(files)).parse({
+    services: Object.fromEntries(services),
+    test: "./test.mjs",
+    duration: "1s",
+    workload: { script: ["100ms", "200ms"].map((at) => ({ at, client: "c1" })), until: "600ms" },
+    faults,
+  });
+  return run(scenario, { explains: true }).result.services!.failures[0]!.story!;
+}
+
+programTest(
+  "a step belongs to the request whose thread took it",
+  () => {
+    const { lanes, steps } = explained({ api: "api.py", store: "store.py" }, []);
+    const owners = steps.flatMap((step) =>
+      step.type === "exchange" && step.text.startsWith("POST") ? `${lanes[step.lane!]!.request}: ${step.text}` : [],
+    );
+    expect(owners).toEqual(["POST /item-1: POST /fast", "POST /item-0: POST /slow"]);
+  },
+  ["python3"],
+);
+
+programTest(
+  "a file that another request had truncated when its process was killed is shown, with no name",
+  () => {
+    const story = explained({ api: "torn.py" }, [{ at: "230ms", for: "100ms", kill: "api" }]);
+    expect(story.pattern).toBeUndefined();
+    expect(storyLines(story).join("\n")).toMatch(/A ·.* write items \/item-0[^]*· B.* truncate items[^]*api is killed/);
+  },
+  ["python3"],
+);
+
+test.each([
+  [
+    "pytest",
+    [
+      ">       assert n == 1, f'{order} was charged {n} times'",
+      "E       AssertionError: order-7 was charged 2 times",
+      "E       assert 2 == 1",
+      "",
+      "tests/test_shop.py:4: AssertionError",
+      "FAILED tests/test_shop.py::test_each_order_is_charged_once - AssertionError: o...",
+    ],
+  ],
+  [
+    "unittest",
+    [
+      "FAIL: test_once (test_shop.Shop.test_once)",
+      "Traceback (most recent call last):",
+      '  File "/app/tests/test_shop.py", line 4, in test_once',
+      "AssertionError: order-7 was charged 2 times",
+    ],
+  ],
+])("the message of %s selects the requests, and the exit code does not", (_, output) => {
+  const exit = { ending: { type: "exit", code: 1 }, reason: "exited with code 1", message: "", stack: "" } as const;
+  const { error } = outcomeOf("./check", { exit, output, xmlFiles: [], systemCalls: 0, operations: 0 });
+  expect([error!.quoted, error!.stack]).toEqual([
+    "AssertionError: order-7 was charged 2 times",
+    "    at tests/test_shop.py:4:1",
+  ]);
+  expect(error!.message).toContain("order-7 was charged 2 times");
+});
