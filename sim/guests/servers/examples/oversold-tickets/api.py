@@ -6,7 +6,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 lock = threading.Lock()
 sales = open("sales.log", "a+")
 sales.seek(0)
-sold = len(sales.readlines())
+sold = sales.read().count("\n")  # A crash may have torn the last line.
 
 
 def sell():
