@@ -15,6 +15,7 @@ import "./style/drawing.css";
 import "./history/history.css";
 import "./style/seen.css";
 import "./style/summary.css";
+import "./style/source.css";
 import "./history/page.css";
 import { countOf } from "../sim/explain/units.ts";
 import type { TraceHeader } from "../sim/trace/event.ts";
@@ -116,7 +117,7 @@ function welcome(...notices: readonly Notice[]): void {
 }
 
 /** Opens a run in a worker of its own, and shows it beside those that are open, unless the reader has gone elsewhere meanwhile. */
-async function load(title: string, originOf: () => Origin | Promise<Origin>, wanted: Wanted, worker = startWorker()): Promise<void> {
+async function load(title: string, originOf: () => Origin | Promise<Origin>, wanted: Wanted, worker = startWorker(), debugTrace?: string): Promise<void> {
   const isShown = besideIn(location.hash) === undefined;
   const address = addressOf(wanted);
   const wantsPlay = new URLSearchParams(location.search).has("play") && !matchMedia("(prefers-reduced-motion)").matches;
@@ -135,7 +136,7 @@ async function load(title: string, originOf: () => Origin | Promise<Origin>, wan
     const { header } = data.story;
     const again = againOf(header, wanted);
     const branch: PageActions["branch"] = ({ name, source }) => void packed(name, source).then((text) => goBeside(address, { type: "scenario", packed: text, seed: undefined }));
-    const more = { branch, ...(trace !== undefined && { saveTrace: () => save(trace, header.scenario, "trace") }), ...(again !== undefined && { runAgain: again }) };
+    const more = { branch, debugTrace, ...(trace !== undefined && { saveTrace: () => save(trace, header.scenario, "trace") }), ...(again !== undefined && { runAgain: again }) };
     const run = new AbortController();
     const all = { ...actions, ...more };
     const blob = origin.type === "open" ? origin.trace : (trace as Blob);
@@ -269,7 +270,7 @@ async function open(wanted: Wanted): Promise<void> {
       const served = await findServed("./trace");
       // A file was opened meanwhile.
       if (page !== asked) return worker.terminate();
-      if (served !== undefined) return load("Reading the trace", async () => ({ type: "open", trace: await served() }), wanted, worker);
+      if (served !== undefined) return load("Reading the trace", async () => ({ type: "open", trace: await served.read() }), wanted, worker, served.debugTrace);
       worker.terminate();
       return welcome();
     }

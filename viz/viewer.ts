@@ -15,10 +15,12 @@ import { Session } from "./model/navigation/session.ts";
 import type { Details, Shown, Want } from "./model/wire.ts";
 import { clientsPanel } from "./panels/clients.ts";
 import { clusterPanel } from "./panels/cluster.ts";
+import { debugPanel } from "./panels/debugCommand.ts";
 import { headerPanel, type PageActions } from "./panels/header.ts";
 import { inspectorPanel } from "./panels/inspector.ts";
 import { ProbabilityPanel } from "./panels/probability.ts";
 import { sequencePanel } from "./panels/sequence.ts";
+import { sourcePanel } from "./panels/source.ts";
 import { statePanel } from "./panels/state.ts";
 import { summaryPanel } from "./panels/summary.ts";
 import { timelinePanel } from "./panels/timeline/timeline.ts";
@@ -99,19 +101,21 @@ export class Viewer implements View {
     this.#askWorker(0);
     const [summary, sequence] = [summaryPanel(this), sequencePanel(this, () => this.#toggleSequence())];
     const [header, cluster, state, transport, timeline, clients, inspector, transcript] = [headerPanel(this, actions, scenarios), clusterPanel(this), statePanel(this), transportPanel(this, actions), timelinePanel(this, sequence && (() => this.#toggleSequence())), clientsPanel(this), inspectorPanel(this), transcriptPanel(this)];
+    const [source, debug] = [sourcePanel(this), debugPanel(this, actions)];
     const probability = new ProbabilityPanel(this, actions.workshop);
     // The timeline first: a canvas that sets a font makes the browser settle the styles that are changed so far.
-    this.#panels = [timeline, clients, header, cluster, transport, probability, ...[summary, sequence].filter((panel) => panel !== undefined)];
+    this.#panels = [timeline, clients, header, cluster, transport, probability, ...[summary, sequence, source, debug].filter((panel) => panel !== undefined)];
     this.#onWindow = [timeline, clients];
     this.#texts = [state, inspector, transcript];
     this.element = h("div", { class: "viewer" }, header.element,
       h("main", { class: sequence === undefined ? "desk" : "desk shows-sequence" },
         sequence?.element,
+        source?.element,
         h("div", { class: "stage" }, cluster.element, state.element),
         transport.element,
         timeline.element,
         clients.element,
-        h("aside", { class: "side", "aria-label": "Details" }, summary?.element, inspector.element, probability.element, transcript.element),
+        h("aside", { class: "side", "aria-label": "Details" }, summary?.element, debug?.element, inspector.element, probability.element, transcript.element),
       ),
     );
     this.#observer = new ResizeObserver(() => this.#resize());

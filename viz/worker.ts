@@ -17,6 +17,8 @@ import { clusterSequenceOf } from "./workerClusterSequence.ts";
 import { dataSequenceOf } from "./workerDataSequence.ts";
 import { Finds } from "./workerFind.ts";
 import { historyOf } from "./workerHistory.ts";
+import { lockWaitsIn } from "./workerLockWaits.ts";
+import type { RunSummary } from "./model/narrative/story.ts";
 import { upgradedResult } from "../sim/run/stored-result.ts";
 import { troublesUnderCuts } from "./workerMissed.ts";
 import { outcomeOfTrace } from "./workerOutcome.ts";
@@ -77,9 +79,15 @@ async function open(file: TraceFile): Promise<RunData> {
   const rows = pages > SHORT ? [] : Array.from({ length: pages }, (_, page) => desk.rows(page));
   const outcome = story.result && outcomeOfTrace(trace.header, story.result);
   const summary = story.result && story.complete ? runSummary(trace, story.result, file instanceof Blob) : undefined;
-  const ofServices = summary?.story ? dataSequenceOf(summary.story) : summary?.account && clusterSequenceOf(summary.account);
+  const ofServices = summary && servicesSequenceOf(trace, summary);
   const diagram = ofServices ?? { sequence: summary && sequenceOf(trace, summary, words) };
   return { ...data, rows, overviews: overviewsOf(trace, desk, { ...data, story }), story: { ...story, outcome, summary, ...diagram, troubles: index.count > MANY ? story.troubles : troublesUnderCuts(trace, desk, story) } };
+}
+
+function servicesSequenceOf(trace: Trace, { story, account, steps }: RunSummary) {
+  if (story === undefined) return account && clusterSequenceOf(account, steps);
+  const failure = steps.at(-1);
+  return dataSequenceOf(story, failure, lockWaitsIn(trace, story, failure?.event ?? 0));
 }
 
 async function begin(ask: Extract<Ask, { type: "open" | "run" }>): Promise<void> {

@@ -1,12 +1,25 @@
 /** A real cluster's failure as a sequence diagram of its clients and instances, without the traffic between those. */
 import type { ClusterAccount, ClusterStep } from "../sim/explain/cluster/account.ts";
 import { outcomeText, requestText, stepText } from "../sim/explain/cluster/words.ts";
+import type { Step } from "../sim/explain/steps/index.ts";
 import type { Lifeline, SequenceRow } from "./model/narrative/story.ts";
 
 /** Of a larger cluster, only the instances that take part have a lifeline. */
 const FEW_NODES = 3;
 
-export function clusterSequenceOf(account: ClusterAccount): { sequence: SequenceRow[]; lifelines: Lifeline[] } {
+/** Steps can share an event, and keep their order then. */
+function numbered(rows: readonly SequenceRow[], steps: readonly Step[]): SequenceRow[] {
+  const positions = steps.map(({ event, timeNs }, position) => {
+    const isSame = (one: Step | SequenceRow): boolean => one.event === event && one.timeNs === timeNs;
+    return rows.filter(isSame).at(-steps.slice(position).filter(isSame).length);
+  });
+  return rows.map((row) => ({ ...row, step: positions.lastIndexOf(row) }));
+}
+
+export function clusterSequenceOf(
+  account: ClusterAccount,
+  steps: readonly Step[] = [],
+): { sequence: SequenceRow[]; lifelines: Lifeline[] } {
   const clients = [...new Set(account.steps.flatMap((step) => (step.type === "call" ? step.client : [])))].sort();
   const used = account.steps.flatMap((step) =>
     step.type === "call" ? step.instances : "node" in step ? step.node : [],
@@ -27,5 +40,6 @@ export function clusterSequenceOf(account: ClusterAccount): { sequence: Sequence
     const type = step.type === "fault" ? "fault" : "note";
     return { type, event, timeNs, from: at, to: at, label: stepText(step, account), change: "" };
   };
-  return { sequence: account.steps.map(rowOf), lifelines: names.map((name) => ({ name, detail: "" })) };
+  const sequence = numbered(account.steps.map(rowOf), steps);
+  return { sequence, lifelines: names.map((name) => ({ name, detail: "" })) };
 }

@@ -4,9 +4,13 @@ import { plainText } from "../scenario/services/describe.ts";
 
 export const MAX_LINE_LENGTH = 300;
 
-/** The first frame outside packages, as `file:line`. */
+/** Each frame as `file:line`. */
+export const placesIn = (stack: string): string[] =>
+  [...stack.matchAll(/^ *at (?:.*? \()?(.+?:\d+):\d+\)?$/gm)].map((match) => match[1] as string);
+
+/** The first frame outside packages. */
 export function placeIn(stack: string): string | undefined {
-  const places = [...stack.matchAll(/^ *at (?:.*? \()?(.+?:\d+):\d+\)?$/gm)].map((match) => match[1] as string);
+  const places = placesIn(stack);
   return places.find((place) => !place.includes("node_modules/")) ?? places[0];
 }
 

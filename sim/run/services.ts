@@ -9,7 +9,7 @@ import type { MetricValues } from "../metrics/index.ts";
 import type { TestStage, UserError } from "../runtime/process.ts";
 import type { ExpectationResult, FaultResult, NotAsked, RunResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
-import type { ServiceConfig } from "../scenario/services/config.ts";
+import { realInstances, type ServiceConfig } from "../scenario/services/config.ts";
 import { plainText } from "../scenario/services/describe.ts";
 import type {
   ProcessExitResult,
@@ -461,12 +461,14 @@ export class ServicesJudge implements TraceSink {
       const rerun = this.#isComplete ? rerunOf({ name, message }, laboratory) : undefined;
       const story =
         data && storyOf(data.finish(), { name, node, atNs, message: plainText(note.quoted ?? message) }, rerun);
-      const explained = story && { story: withLines(story, laboratory), relatedLogs: this.#logs.during(story, atNs) };
+      const located = story && withLines(story, laboratory, stack);
+      const explained = located && { story: located, relatedLogs: this.#logs.during(story, atNs) };
       return { name, node, atNs, message, stack, logs: this.#logs.before(note), ...explained };
     };
-    const failures = failed.map(failureOf);
+    const [failures, programs] = [failed.map(failureOf), realInstances(this.#scenario.deployment)];
     return {
       folder: this.#scenario.deployment?.folder ?? ".",
+      ...(programs.length > 0 && { realInstances: programs }),
       unsettled: [...new Set(this.#notes("unsettled").map(({ place }) => place))],
       exits: this.#exits,
       ...(failedRestarts.length > 0 && { failedRestarts }),

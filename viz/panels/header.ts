@@ -24,6 +24,8 @@ export interface PageActions extends WhatIfActions, EditActions {
   home(): void;
   /** Where the run was made in the page: saves its trace as a file. */
   saveTrace?(): void;
+  /** Where `view` serves the trace: the start of a command that debugs that file. */
+  readonly debugTrace?: string | undefined;
 }
 
 export function brand(home?: () => void): HTMLElement {

@@ -2,8 +2,9 @@
 import { shorten } from "../../sim/explain/shorten.ts";
 import { formatStepTimes } from "../../sim/explain/times.ts";
 import { h, s, setAttribute } from "../dom.ts";
-import type { Lifeline, SequenceRow } from "../model/narrative/story.ts";
+import type { SequenceRow } from "../model/narrative/story.ts";
 import type { Panel, View } from "../view.ts";
+import { laneSequencePanel } from "./laneSequence.ts";
 
 const HEAD = 30;
 /** Left of the lifelines: the time and the step's number. */
@@ -19,8 +20,6 @@ const LETTER = 6.3;
 export function sequencePanel(view: View, onToggle: () => void): Panel | undefined {
   const { sequence: rows, lifelines } = view.run.story;
   if (rows === undefined) return undefined;
-  const picture = s("svg", { role: "img", "aria-label": "Sequence diagram. The transcript lists its events as text." });
-  const box = h("div", { class: "sequence-box", tabindex: 0, role: "group", "aria-label": "Diagram" }, picture);
   const head = h(
     "div",
     { class: "panel-head" },
@@ -28,6 +27,9 @@ export function sequencePanel(view: View, onToggle: () => void): Panel | undefin
     h("p", { class: "panel-caption" }, lifelines ? "What touched the data" : "Each message is shown where it arrives"),
     h("button", { type: "button", class: "link", click: onToggle }, "Show the timeline"),
   );
+  if (lifelines !== undefined) return laneSequencePanel(view, head, lifelines);
+  const picture = s("svg", { role: "img", "aria-label": "Sequence diagram. The transcript lists its events as text." });
+  const box = h("div", { class: "sequence-box", tabindex: 0, role: "group", "aria-label": "Diagram" }, picture);
   let groups: SVGGElement[] = [];
   return {
     element: h("section", { class: "panel sequence", "aria-label": "Sequence" }, head, box),
@@ -36,12 +38,11 @@ export function sequencePanel(view: View, onToggle: () => void): Panel | undefin
       const isFirst = groups.length === 0;
       groups = new Diagram(view, rows, box.clientWidth, box.clientHeight).renderInto(picture);
       // The violation is the last row.
-      if (isFirst && lifelines === undefined) box.scrollTop = box.scrollHeight;
+      if (isFirst) box.scrollTop = box.scrollHeight;
     },
     update() {
       const now = view.session.event;
-      const exact = lifelines ? rows.findLastIndex(({ event }) => event === now) : -1;
-      const current = exact >= 0 ? exact : rows.findLastIndex(({ event, sent }) => event <= now || sent === now);
+      const current = rows.findLastIndex(({ event, sent }) => event <= now || sent === now);
       groups.forEach((group, at) => setAttribute(group, "data-current", at === current ? "" : undefined));
     },
   };
@@ -51,8 +52,6 @@ class Diagram {
   readonly #view: View;
   readonly #rows: readonly SequenceRow[];
   readonly #endpoints: readonly number[];
-  readonly #lifelines: readonly Lifeline[] | undefined;
-  readonly #head: number;
   readonly #width: number;
   readonly #rowHeight: number;
 
@@ -61,28 +60,24 @@ class Diagram {
     this.#view = view;
     this.#rows = rows;
     const used = [...new Set(rows.flatMap(({ from, to }) => [from, to]))].filter((endpoint) => endpoint >= 0);
-    this.#lifelines = run.story.lifelines;
-    this.#head = HEAD + (this.#lifelines ? CHANGE : 0);
-    this.#endpoints =
-      this.#lifelines?.map((_, at) => at) ??
-      used.sort((a, b) => Number(run.isClient(b)) - Number(run.isClient(a)) || a - b);
+    this.#endpoints = used.sort((a, b) => Number(run.isClient(b)) - Number(run.isClient(a)) || a - b);
     this.#width = Math.max(width, GUTTER + LEAST_COLUMN * used.length);
-    const room = height - this.#head - 12 - CHANGE * rows.filter((row) => this.#hasTwoLines(row)).length;
+    const room = height - HEAD - 12 - CHANGE * rows.filter((row) => this.#hasTwoLines(row)).length;
     this.#rowHeight = Math.max(ROW.least, Math.min(ROW.most, Math.floor(room / rows.length)));
   }
 
   /** Returns each row's group. */
   renderInto(picture: SVGSVGElement): SVGGElement[] {
     const times = formatStepTimes(this.#rows.map(({ timeNs }) => timeNs));
-    let top = this.#head;
+    let top = HEAD;
     const groups = this.#rows.map((row, at) => {
       const height = this.#rowHeight + (this.#hasTwoLines(row) ? CHANGE : 0);
       top += height;
       return this.#row(row, at, top - height, height, times[at] === times[at - 1] ? "" : times[at]!);
     });
     const lifelines = this.#endpoints.flatMap((endpoint) => [
-      s("line", { class: "lifeline", x1: this.#x(endpoint), x2: this.#x(endpoint), y1: this.#head - 6, y2: top + 6 }),
-      ...this.#heading(endpoint),
+      s("line", { class: "lifeline", x1: this.#x(endpoint), x2: this.#x(endpoint), y1: HEAD - 6, y2: top + 6 }),
+      s("text", { class: "lifeline-name", x: this.#x(endpoint), y: 16 }, this.#view.run.endpoints[endpoint]),
     ]);
     picture.setAttribute("width", String(this.#width));
     picture.setAttribute("height", String(top + 8));
@@ -90,16 +85,8 @@ class Diagram {
     return groups;
   }
 
-  #heading(endpoint: number): SVGElement[] {
-    const { name = this.#view.run.endpoints[endpoint], detail = "" } = this.#lifelines?.[endpoint] ?? {};
-    const [x, most] = [this.#x(endpoint), Math.floor((this.#width - GUTTER) / this.#endpoints.length / LETTER)];
-    const below = detail === "" ? [] : [s("text", { class: "sequence-change", x, y: 30 }, shorten(detail, most))];
-    return [s("text", { class: "lifeline-name", x, y: 16 }, name), ...below];
-  }
-
-  /** A request's note has its source line below it. */
   #hasTwoLines({ from, to, change }: SequenceRow): boolean {
-    return (from !== to || this.#lifelines !== undefined) && change !== "";
+    return from !== to && change !== "";
   }
 
   #x(endpoint: number): number {
@@ -138,14 +125,7 @@ class Diagram {
   /** A step belongs to the row of its event or its message, or else to the last row before it. */
   #stepsOf(at: number): { readonly number: number; readonly kind: string }[] {
     const steps = this.#view.run.story.summary?.steps ?? [];
-    return steps.flatMap(({ event, kind, timeNs }, position) => {
-      if (this.#lifelines !== undefined) {
-        // Steps can share an event, and keep their order then.
-        const isSame = (one: { event: number; timeNs: number }): boolean =>
-          one.event === event && one.timeNs === timeNs;
-        const rows = [...this.#rows.keys()].filter((one) => isSame(this.#rows[one]!));
-        return rows.at(-steps.slice(position).filter(isSame).length) === at ? [{ number: position + 1, kind }] : [];
-      }
+    return steps.flatMap(({ event, kind }, position) => {
       const own = this.#rows.findIndex((row) => row.event === event || row.sent === event);
       const row = own >= 0 ? own : this.#rows.findLastIndex((one) => one.event <= event);
       return row === at && event <= steps[this.#view.run.story.summary!.focus]!.event
@@ -163,20 +143,17 @@ class Diagram {
     return [
       s("path", { class: "sequence-arrow", d: `M${start} ${y}H${end}${tip}` }),
       this.#text("sequence-label", label, (start + target) / 2, y - 4).element,
-      ...(change === ""
-        ? []
-        : [this.#text("sequence-change", change, this.#lifelines ? (start + target) / 2 : target, y + 14).element]),
+      ...(change === "" ? [] : [this.#text("sequence-change", change, target, y + 14).element]),
     ];
   }
 
   #note({ from, label, change }: SequenceRow, y: number): SVGElement[] {
     // A long note spans several lifelines, so it names its node.
     const subject = `${this.#view.run.endpoints[from] ?? ""} ${label}`.trim();
-    const words = this.#lifelines ? label : change === "" ? subject : `${subject}: ${change}`;
+    const words = change === "" ? subject : `${subject}: ${change}`;
     const { element, x, width } = this.#text("sequence-label", words, this.#x(from), y + 4);
     const frame = { x: x - width / 2 - 8, y: y - 8, width: width + 16, height: 16, rx: 4 };
-    const below = this.#lifelines && change !== "" ? [this.#text("sequence-change", change, x, y + 20).element] : [];
-    return [s("rect", { class: "sequence-note", ...frame }), element, ...below];
+    return [s("rect", { class: "sequence-note", ...frame }), element];
   }
 
   /** Centred on `middle`, but shifted and shortened to stay inside the picture. */

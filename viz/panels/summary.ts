@@ -2,6 +2,7 @@
 import { formatStepTimes } from "../../sim/explain/times.ts";
 import { h, setAttribute, setText, withCode } from "../dom.ts";
 import { isNeutral } from "../model/narrative/outcome.ts";
+import { currentRow } from "../model/narrative/rows.ts";
 import type { RunSummary } from "../model/narrative/story.ts";
 import type { Panel, View } from "../view.ts";
 import { hideCutLine } from "./fitting.ts";
@@ -32,7 +33,9 @@ export function summaryPanel(view: View): Panel | undefined {
   return {
     element,
     update() {
-      const current = summary.steps.findLastIndex(({ event }) => event === view.session.event);
+      const row = view.run.story.sequence?.[currentRow(view.session)];
+      const ofRow = row?.event === view.session.event ? row.step : undefined;
+      const current = ofRow ?? summary.steps.findLastIndex(({ event }) => event === view.session.event);
       buttons.forEach((button, at) => setAttribute(button, "aria-current", at === current ? "step" : undefined));
     },
   };
@@ -44,12 +47,17 @@ function toneOf({ run: { outcome } }: View, { verdict, steps }: RunSummary): str
   return verdict === "pass" && isMixed ? "neutral" : verdict;
 }
 
-function stepButtons({ session }: View, { steps }: RunSummary): HTMLElement[] {
+function stepButtons({ run, session }: View, { steps }: RunSummary): HTMLElement[] {
+  const show = (step: number, event: number): void => {
+    const row = run.story.sequence?.findIndex((one) => one.step === step) ?? -1;
+    if (row >= 0) session.showRow(row);
+    else session.showEvent(event);
+  };
   const times = formatStepTimes(steps.map(({ timeNs }) => timeNs));
   return steps.map(({ event, kind, text }, at) =>
     h(
       "button",
-      { type: "button", class: `step is-${kind}`, click: () => session.showEvent(event) },
+      { type: "button", class: `step is-${kind}`, click: () => show(at, event) },
       h("span", { class: "step-number" }, String(at + 1)),
       h("span", { class: "step-text" }, text),
       h("span", { class: "step-time" }, times[at]),

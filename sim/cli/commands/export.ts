@@ -77,13 +77,16 @@ export const exportCommand: Command = {
     if (written === "interrupted") return exitCodes.interrupted;
     const { countOf, formatBytes } = await import("../../explain/index.ts");
     const { wrap } = await import("../output/terminal.ts");
-    const { file, folder, link, bytes = 0, events, hasTrace = false } = written;
+    const { file, folder, link, bytes = 0, events, hasTrace = false, excerpts = [] } = written;
     const where = (file ?? folder ?? link) as string;
-    const what = {
+    const kind = {
       html: `This file (${formatBytes(bytes)}) works offline in any browser. It ${hasTrace ? "contains" : "simulates"} the run's ${countOf(events, "event")}${hasTrace ? "" : " when opened"}.`,
       site: "Serve this folder from any web server. It opens on this run and includes the bundled scenarios.",
       link: args.isGiven("base") ? "" : "Append this to the URL of a hosted viewer, or pass that URL with --base.",
     }[written.to];
+    const places = new Set(excerpts.map(({ file, firstLine, lastLine }) => `${file}:${firstLine}-${lastLine}`));
+    const code = places.size === 0 ? "" : ` Of your code, it includes only these excerpts: ${[...places].join(", ")}.`;
+    const what = kind + code.replace(/\p{Cc}/gu, " ");
     if (args.flag("json")) terminal.print(JSON.stringify({ version: 1, ...written }, null, 2));
     else
       terminal.print(

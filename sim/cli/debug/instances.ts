@@ -3,9 +3,6 @@ import type { Deployment } from "../../scenario/services/config.ts";
 import { isServer } from "../../scenario/services/kinds.ts";
 import { shellQuoted } from "../program.ts";
 
-export const realInstances = (deployment: Deployment | undefined): string[] =>
-  deployment?.services.flatMap(({ kind, instances }) => (kind === "run" ? [] : instances)) ?? [];
-
 /** The user's own programs come first. Undefined if there is no real program. */
 export function instanceToOffer(deployment: Deployment | undefined): string | undefined {
   const real = deployment?.services.filter(({ kind, isJob }) => kind !== "run" && !isJob) ?? [];

@@ -1,11 +1,11 @@
 /** The command line of `debug`, checked before anything runs. */
 import { didYouMean, oneOf } from "../../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { realInstances } from "../../scenario/services/config.ts";
 import { parseDuration, QuantityError } from "../../scenario/values/quantities.ts";
 import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
 import { momentOf, type Moment } from "../view/moment.ts";
-import { realInstances } from "./instances.ts";
 
 const TOOLS = ["stacks", "gdb", "inspect", "debugpy"] as const;
 export type Tool = (typeof TOOLS)[number] | "command";

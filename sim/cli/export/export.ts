@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { isAsyncNode } from "../../guests/async/protocol.ts";
 import type { CarriedRun } from "../../../viz/model/navigation/carried.ts";
+import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Args } from "../command.ts";
 import type { LoadedScenario } from "../load/load-scenario.ts";
 import { addressIn, momentOf, type Moment } from "../view/moment.ts";
@@ -24,6 +25,8 @@ export interface Exported {
   readonly bytes?: number;
   /** Set if the page holds the run's trace, instead of simulating the run. */
   readonly hasTrace?: boolean;
+  /** The excerpts of the user's code that its trace has, if any. */
+  readonly excerpts?: readonly { readonly file: string; readonly firstLine: number; readonly lastLine: number }[];
   /** Of a site. */
   readonly folder?: string;
   readonly link?: string;
@@ -57,7 +60,10 @@ export async function exportRun(args: Args, terminal: Terminal): Promise<Exporte
     const loaded = isRecordedOnly(args.text("what") as string) ? undefined : await subjectOf(args, true);
     // A browser cannot run real processes, async nodes or services, so it gets the trace instead of the scenario.
     if (loaded === undefined || isAsyncNode(loaded.scenario.protocol)) {
-      const use = async (one: Recording) => write(to, join(folder, one.name), recorded(one, moment, args), one.path);
+      const use = async (one: Recording) => ({
+        ...write(to, join(folder, one.name), recorded(one, moment, args), one.path),
+        ...excerptsIn(one),
+      });
       return await withRecording(args, terminal, use, loaded);
     }
     const checked = await check(loaded, moment, args, terminal);
@@ -91,6 +97,14 @@ async function check(
   const address =
     moment === undefined ? "" : addressIn(moment, { name: what, events, durationNs: virtualTimeNs }).slice(1);
   return { run: carriedRun(loaded, address), digest, events };
+}
+
+function excerptsIn({ trace }: Recording): Pick<Exported, "excerpts"> {
+  const failures = (trace.footer.result as RunResult | null | undefined)?.services?.failures ?? [];
+  const excerpts = failures
+    .flatMap(({ story }) => story?.excerpts ?? [])
+    .map(({ file, firstLine, lines }) => ({ file, firstLine, lastLine: firstLine + lines.length - 1 }));
+  return excerpts.length === 0 ? {} : { excerpts };
 }
 
 function recorded({ trace }: Recording, moment: Moment | undefined, args: Args): Checked {

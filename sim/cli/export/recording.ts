@@ -51,6 +51,12 @@ async function withNewRecording<Result>(args: Args, terminal: Terminal, use: Use
     if (result.interrupted === true) return "interrupted";
     requireWithinBudget(result);
     file.finish();
+    // Only a replay passes its scenario, and only a replay shows the cause with its lines.
+    if (given !== undefined) {
+      const { withStory } = await import("../run/story.ts");
+      const written = { ...result, files: { trace: file.path } };
+      await withStory(written, (write) => runOnce(loaded, args, terminal, { write, explains: true }));
+    }
     return await withFile(file.path, { name: fileName(loaded), scenario: loaded.scenario }, use);
   } finally {
     file.abort();

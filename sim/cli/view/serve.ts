@@ -3,7 +3,9 @@ import { createReadStream, statSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { extname, join, normalize, sep } from "node:path";
 import { pipeline } from "node:stream";
+import { DEBUG_HEADER } from "../../../viz/model/indexing/served.ts";
 import { UsageError } from "../exit.ts";
+import { programName, shellQuoted } from "../program.ts";
 
 const HOST = "127.0.0.1";
 const FIRST_PORT = 4173;
@@ -92,6 +94,7 @@ function answer(request: IncomingMessage, response: ServerResponse, viewer: stri
   if (!/^(127\.0\.0\.1|localhost)(:\d+)?$/.test(request.headers.host ?? "")) return refuse(response, 403);
   const path = pathOf(request.url ?? "/");
   if (path === undefined) return refuse(response, 400);
+  if (path === "/trace" && trace !== undefined) response.setHeader(DEBUG_HEADER, encodeURIComponent(`${programName()} debug ${shellQuoted(trace)}`));
   if (path === "/trace") return trace === undefined ? refuse(response, 404) : sendFile(request, response, trace, "application/octet-stream");
   const file = join(viewer, path === "/" ? "index.html" : path);
   // The path begins at the root and is normalised, so that nothing above the viewer can be named; the check is for certainty.

@@ -12,7 +12,7 @@ const MIN_ACTION = 72;
 const LINES = { named: 10, unnamed: 18 };
 const MAX_ESSENTIAL = 14;
 
-const NO_LINE = {
+export const NO_LINE = {
   library: "only library code was on the stack",
   noDebugInfo: "the program has no line information, so build it with `-g` or `debug = true`",
   unreadable: "the runtime reported no stack",

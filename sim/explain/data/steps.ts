@@ -6,10 +6,8 @@ import type { FailedAssertion } from "./focus.ts";
 import { experimentOf, fixOf, headlineOf } from "./headline.ts";
 import { DataRecorder } from "./recorder.ts";
 import { actionOf } from "./report.ts";
-import { heaviest, storyOf, type DataStep, type DataStory } from "./story.ts";
+import { shownSteps, storyOf, type DataStep, type DataStory } from "./story.ts";
 import { laneLetter, siteOf } from "./words.ts";
-
-const MAX_STEPS = 6;
 
 /** The story that the run stored. Without one, it is found in the events, without lines or a pattern. */
 export function storyIn(
@@ -31,7 +29,7 @@ function stepOf(step: DataStep, story: DataStory): Step {
 
 /** They end with `failure`, but their focus is the step that did the harm. */
 export function stepsOfStory(story: DataStory, failure: Step): Steps & Pick<Summary, "definitions" | "story"> {
-  const shown = heaviest(story.steps, MAX_STEPS);
+  const shown = shownSteps(story);
   const blamed = shown.findLastIndex((step) => step.type === "missing" || ("role" in step && step.role !== undefined));
   const notes = { Cause: headlineOf(story), Experiment: experimentOf(story), "Usual fix": fixOf(story) };
   return {

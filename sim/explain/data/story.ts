@@ -16,6 +16,7 @@ import { Focus, replyValues, treeOf, type FailedAssertion } from "./focus.ts";
 import { matchesIn } from "./patterns/index.ts";
 import type { PatternName, Role } from "./patterns/match.ts";
 import type { Fault, LoggedError, Recording } from "./recorder.ts";
+import type { Excerpt, StepStack } from "./source.ts";
 import { hasGoneWrong, hasMissed, isDuring, LOG_DELAY_NS, spanOf, suspectsOf, type Suspects } from "./suspects.ts";
 
 export interface Lane {
@@ -32,6 +33,8 @@ interface StepBase extends Moment {
   readonly lane?: number;
   /** The user's `file:line`s, the innermost first. */
   readonly frames: readonly string[];
+  /** The same with their functions and source. Earlier versions lack it. */
+  readonly stack?: StepStack;
   /** For a real program: where a rerun finds them. */
   readonly mark?: MarkId;
   /** Why that rerun found none. */
@@ -96,9 +99,13 @@ export interface DataStory {
   readonly items: readonly Pick<Access, "store" | "name">[];
   readonly lanes: readonly Lane[];
   readonly steps: readonly DataStep[];
+  /** Where the test failed. Earlier versions lack it and the excerpts. */
+  readonly assertion?: StepStack;
+  readonly excerpts?: readonly Excerpt[];
 }
 
 const MAX_STEPS = 30;
+const NUMBERED_STEPS = 6;
 const MAX_TEXT = 300;
 const MAX_ERRORS = 2;
 /** The weight of a step that only `explain` shows. */
@@ -414,6 +421,9 @@ export function heaviest(steps: readonly DataStep[], count: number): DataStep[] 
   );
   return steps.filter((step) => kept.has(step));
 }
+
+/** The steps that `explain` and the replay number. */
+export const shownSteps = ({ steps }: DataStory): DataStep[] => heaviest(steps, NUMBERED_STEPS);
 
 /** Undefined if no request or job touched anything that the assertion read. Without `rerun`, no pattern is named. */
 export function storyOf(recording: Recording, failure: FailedAssertion, rerun?: Rerun): DataStory | undefined {

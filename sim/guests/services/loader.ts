@@ -63,6 +63,17 @@ export class Loader implements DeploymentLoader {
     return this.#opened.get(key) as OpenService;
   }
 
+  sourceOf({ folder, services, test, releases }: Deployment, file: string): readonly string[] | undefined {
+    const workspace = this.workspace(folder);
+    const entries = [...services.filter(({ kind }) => kind === "run").map(({ spec }) => spec as string), ...releases];
+    const programs = entries.map((entry) => workspace.program(entry));
+    if (typeof test === "string") programs.push(workspace.testProgram(test));
+    const found = programs
+      .flatMap(({ sources }) => sources.own)
+      .find(({ name, text }) => text !== "" && builtin("querystring").unescape(name) === file);
+    return found?.text.replace(/^\uFEFF/, "").split(/\r\n?|\n/);
+  }
+
   load(deployment: Deployment): CodeFacts {
     const { folder, services, test, releases } = deployment;
     const workspace = this.workspace(folder);

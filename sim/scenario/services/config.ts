@@ -138,6 +138,10 @@ export const folderHint = (folder: string): string | undefined =>
 export const jobsOf = (deployment: Deployment | undefined): string[] =>
   deployment?.services.flatMap(({ isJob, instances }) => (isJob ? instances : [])) ?? [];
 
+/** The instances that have real processes. */
+export const realInstances = (deployment: Deployment | undefined): string[] =>
+  deployment?.services.flatMap(({ kind, instances }) => (kind === "run" ? [] : instances)) ?? [];
+
 /** The service that `workload.service` names, which the test's `operations` and `leader` are about. */
 export interface Cluster {
   readonly instances: readonly string[];
@@ -197,6 +201,8 @@ export interface DeploymentLoader {
   problemWithTemplate(folder: string, path: string): string | undefined;
   /** Bundles the programs. Throws an InputError. */
   load(deployment: Deployment): CodeFacts;
+  /** The lines of a file that was bundled for a `run` service or the test, by its name in stacks. */
+  sourceOf(deployment: Deployment, file: string): readonly string[] | undefined;
 }
 
 export const LOADER = Symbol.for("splitbrain.deploymentLoader");

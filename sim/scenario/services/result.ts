@@ -7,6 +7,8 @@ import type { ProcessEnding, ProgramErrorFacts } from "../../runtime/program-err
 export interface ServicesResult {
   /** Where the paths in stacks start, relative to the scenario's folder. */
   readonly folder: string;
+  /** The instances that `debug` can enter, if there are any. Earlier versions lack it. */
+  readonly realInstances?: readonly string[];
   /** Each time that a process ended by itself. */
   readonly exits: readonly ProcessExitResult[];
   /** The last exit of each process that has crashed in every boot since a fault. */

@@ -9,18 +9,27 @@ export interface ServedTrace {
 /** Where a trace is read from. */
 export type TraceFile = Blob | ServedTrace;
 
+/** In this header `view` sends the start of a command that debugs its trace, URL-encoded. */
+export const DEBUG_HEADER = "splitbrain-debug";
+
+interface Served {
+  read(): Promise<TraceFile>;
+  readonly debugTrace: string | undefined;
+}
+
 /** A trace of fewer bytes is taken whole. */
 const SHORT = 2 ** 23;
 
 /** Undefined where the server has none. Where it gives no pieces, or packs what it gives, the whole is taken. */
-export async function findServed(url: string): Promise<(() => Promise<TraceFile>) | undefined> {
+export async function findServed(url: string): Promise<Served | undefined> {
   const response = await fetch(url).catch(() => undefined);
   if (response === undefined || !response.ok) return undefined;
   const { headers } = response;
   const size = Number(headers.get("content-length"));
   const isInPieces =
     headers.get("accept-ranges") === "bytes" && headers.get("content-encoding") === null && size > SHORT;
-  if (!isInPieces) return () => response.blob();
+  const debugTrace = decodeURIComponent(headers.get(DEBUG_HEADER) ?? "") || undefined;
+  if (!isInPieces) return { read: () => response.blob(), debugTrace };
   await response.body?.cancel();
-  return async () => ({ url: response.url, size });
+  return { read: async () => ({ url: response.url, size }), debugTrace };
 }

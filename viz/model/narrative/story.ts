@@ -2,6 +2,7 @@
  * What a run comes to, beside its events: who played which role when, which faults were under way, what was broken. Small,
  * so it is kept as plain objects.
  */
+import type { StepStack } from "../../../sim/explain/data/source.ts";
 import type { Mentions } from "../../../sim/explain/free-text.ts";
 import type { Summary } from "../../../sim/explain/steps/index.ts";
 import type { Beat } from "./beats.ts";
@@ -78,7 +79,7 @@ export interface RunSummary extends Summary {
 
 /** A message, or a note on a lifeline. A note's endpoints are equal, and -1 if it concerns the whole cluster. */
 export interface SequenceRow {
-  readonly type: "message" | "lost" | "note" | "fault";
+  readonly type: "message" | "lost" | "note" | "fault" | "wait";
   readonly event: number;
   /** The event that sent the message, or the fault that caused the note. */
   readonly sent?: number;
@@ -88,6 +89,17 @@ export interface SequenceRow {
   readonly label: string;
   /** What the event changed in its node's state. */
   readonly change: string;
+  /** Only a row between `lifelines` has the rest. This is its position among the summary's steps, or -1. */
+  readonly step?: number;
+  /** Its first lines in the user's code, as text. */
+  readonly place?: string;
+  readonly stack?: StepStack | undefined;
+  /** The position, among the user's frames, of the first that is not in a shared helper. */
+  readonly site?: number | undefined;
+  /** Why the stack has no line of the user's code. */
+  readonly noLine?: string | undefined;
+  /** The instance that took the step. */
+  readonly instance?: string | undefined;
 }
 
 export interface Lifeline {

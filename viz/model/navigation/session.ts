@@ -29,6 +29,8 @@ export class Session {
   /** Virtual time in nanoseconds; between the current event's and the next one's. */
   timeNs = 0;
   selectedNode: number | undefined;
+  /** The last row of the sequence that was chosen. It counts while its event is the current one. */
+  chosenRow: number | undefined;
   hoveredEvent: number | undefined;
   window: readonly [from: number, to: number];
   axis: Axis;
@@ -81,6 +83,13 @@ export class Session {
     this.playing = false;
     this.goTo(event);
     this.keepInView();
+  }
+
+  /** Pauses at a row of the sequence. */
+  showRow(row: number): void {
+    const event = this.run.story.sequence?.[row]?.event;
+    this.chosenRow = row;
+    if (event !== undefined) this.showEvent(event);
   }
 
   /** Shares its time with nobody from now on. */
