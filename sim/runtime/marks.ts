@@ -1,7 +1,21 @@
 /** Which thread of a real program sent, received or changed a file. Only a run that has a tracer records that. */
 
-/** `lock`: the thread starts to wait for a lock on a file. */
-export type MarkKind = "send" | "receive" | "write" | "read" | "truncate" | "rename" | "remove" | "sync" | "lock";
+/** In the order of `enum mark_kind`. `lock` starts a wait for a lock on a file, and the last two end a wait. */
+export const MARK_KINDS = [
+  "send",
+  "receive",
+  "write",
+  "read",
+  "truncate",
+  "rename",
+  "remove",
+  "sync",
+  "lock",
+  "sleep",
+  "descheduled",
+] as const;
+
+export type MarkKind = (typeof MARK_KINDS)[number];
 
 /** The same in every run of a scenario. */
 export interface MarkId {
@@ -21,7 +35,7 @@ export interface MarkId {
 
 export interface Mark extends MarkId {
   readonly kind: MarkKind;
-  /** How many were sent, received or written. */
+  /** How many were sent, received or written. For a wait, its length in microseconds. */
   readonly bytes: number;
   /** The first kilobyte of a send or a write, with one character for each byte. */
   readonly text: string;

@@ -65,6 +65,9 @@ export interface Wait {
   readonly frames: readonly string[];
   /** The node that ended the wait by refusing or resetting a connection. */
   readonly refusedBy?: number;
+  /** For a real program's thread: the end of its wait, and whether it was ready to run. */
+  readonly mark?: MarkId;
+  readonly isDescheduled?: boolean;
 }
 
 /** A call of the test, a request that a service handles, a broker's message, or one round of a background loop. */

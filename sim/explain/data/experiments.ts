@@ -132,6 +132,7 @@ const DESIGNS: { readonly [name in PatternName]: Design } = {
   retry: withLaterFaults,
   "partial-write": withLaterFaults,
   duplicate: (match, focus) => [...withLaterFaults(match, focus), ...inSequence(match)],
+  overwrite: withLosslessCrashes,
   "unsynced-write": withLosslessCrashes,
   "unsynced-response": withLosslessCrashes,
   "unsynced-rename": withLosslessCrashes,

@@ -117,8 +117,10 @@ const SENTENCES: { readonly [name in PatternName]: (roles: Roles) => string } = 
     `Acknowledged from memory: ${who(response)} responded with success ${at(response)} before it had written to any file or server, and its process then died.`,
   "unsynced-response": ({ response }) =>
     `Acknowledged without an fsync: ${who(response)} responded with success, but a crash then undid changes to files that were not synced.`,
-  "unsynced-rename": ({ response }) =>
-    `Rename lost in a crash: ${who(response)} responded with success, but the crash undid the replacement of a file, because its folder was not synced.`,
+  "unsynced-rename": ({ response, write }) =>
+    `Rename lost in a crash: ${who(response)} responded with success, but the crash undid ${write ? `its rename ${at(write)}` : "the replacement of a file"}, because the folder was not synced.`,
+  overwrite: ({ write }) =>
+    `File rewritten in place: ${who(write)} truncated ${itemOf(write)} ${at(write)}, and ${write.client} crashed before the new contents were synced.`,
   "lost-write": ({ write }) =>
     `Acknowledged write lost: ${write.server} confirmed ${who(write)}'s write ${at(write)}, then crashed, and the assertion did not find it.`,
   "failover-loss": ({ read, otherWrite }) =>
@@ -169,6 +171,7 @@ const FIXES: { readonly [name in PatternName]: { readonly [protocol: string]: st
   "unsynced-write": {
     any: "call fsync on the file, and on its folder after a rename, before you acknowledge the write",
   },
+  overwrite: { any: "write a new file, call fsync on it, rename it over the old one, and call fsync on the folder" },
   "memory-only": { any: "store the change durably before you respond, and load it again on startup" },
   "unsynced-response": { any: "call fsync on the file, and on its folder if the file is new, before you respond" },
   "unsynced-rename": { any: "after the rename, open the file's folder and call fsync on it, before you respond" },

@@ -399,9 +399,17 @@ export class DataRecorder implements TraceSink {
       if (node < 0 || this.#input === undefined || this.#traffic.servers.has(node)) continue;
       if (mark.kind === "receive") this.#onReceive(node, mark);
       const event = { ...this.#input.event, id: this.#lastEvent, node, cause: this.#input.event.id };
+      if (mark.kind === "sleep" || mark.kind === "descheduled") this.#onWait(node, mark, momentOf(event));
       const operation = this.#files.operationOf(mark, momentOf(event));
       if (operation !== undefined) this.#useFile({ event, operation, origin: undefined, mark });
     }
+  }
+
+  #onWait(node: number, mark: Mark, until: Moment): void {
+    const work = this.#works.threads.workOf(node, mark);
+    if (work === undefined || (work.end ?? work.abandoned) !== undefined) return;
+    const from = { ...until, timeNs: Math.max(work.start.timeNs, until.timeNs - 1_000 * mark.bytes) };
+    work.waits.push({ from, until, frames: [], mark, isDescheduled: mark.kind === "descheduled" });
   }
 
   #onReceive(node: number, mark: Mark): void {

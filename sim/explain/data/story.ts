@@ -76,7 +76,7 @@ export interface ExchangeStep extends StepBase {
 export type DataStep =
   | ExchangeStep
   | (StepBase & { readonly type: "response"; readonly reply: Reply; readonly isLost: boolean })
-  | (StepBase & { readonly type: "wait"; readonly untilNs: number })
+  | (StepBase & { readonly type: "wait"; readonly untilNs: number; readonly isDescheduled?: boolean })
   | (StepBase & { readonly type: "refused"; readonly server: string })
   /** Where the lane was when its process died, or when the assertion failed. */
   | (StepBase & { readonly type: "suspended" })
@@ -280,20 +280,24 @@ class Teller {
     const hasData = exchanges.some(({ protocol }) => protocol !== "file");
     // A timeout ends the wait for a reply, which the exchange shows already.
     const sleeps = waits.filter(
-      ({ frames }) => !exchanges.some(({ origin }) => origin?.frames.join() === frames.join()),
+      ({ frames, mark }) =>
+        mark !== undefined || !exchanges.some(({ origin }) => origin?.frames.join() === frames.join()),
     );
     for (const { until, frames, refusedBy } of sleeps)
       if (refusedBy !== undefined)
         steps.push({ type: "refused", ...until, lane, frames, weight: WEIGHT.fault, server: this.name(refusedBy) });
-    for (const { from, until, frames } of sleeps.filter(({ refusedBy }) => refusedBy === undefined)) {
+    for (const { from, until, frames, mark, isDescheduled } of sleeps.filter(
+      ({ refusedBy }) => refusedBy === undefined,
+    )) {
       const weight = hasData || work.kind === "job" ? WEIGHT.context : WEIGHT.related;
+      const span = { event: until.event, timeNs: from.timeNs, untilNs: until.timeNs };
       steps.push({
         type: "wait",
-        event: until.event,
-        timeNs: from.timeNs,
-        untilNs: until.timeNs,
+        ...span,
         lane,
         frames,
+        ...markOf(mark),
+        ...(isDescheduled && { isDescheduled }),
         weight,
       });
     }
@@ -450,7 +454,9 @@ export function storyFrom(focus: Focus, finding: Finding | undefined): DataStory
   // A real program's file operation has the last event before it.
   const orderOf = (step: DataStep): number =>
     step.type === "exchange" ? step.order : step.type === "response" && step.mark ? -1 : Number.MAX_SAFE_INTEGER;
-  steps.sort((a, b) => a.timeNs - b.timeNs || a.event - b.event || orderOf(a) - orderOf(b));
+  const byMark = (a: DataStep, b: DataStep): number =>
+    a.mark && a.mark.node === b.mark?.node && [a.type, b.type].includes("wait") ? a.mark.index - b.mark.index : 0;
+  steps.sort((a, b) => a.timeNs - b.timeNs || byMark(a, b) || a.event - b.event || orderOf(a) - orderOf(b));
   const lanes = works.map((work): Lane => {
     const text = (work.request ?? work.delivery)?.text;
     return {

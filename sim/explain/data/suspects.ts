@@ -4,6 +4,7 @@ import { isWrite, itemOf, overlaps, writesOf, type Access, type Exchange, type W
 import { ancestryOf, replyValues, treeOf, type Focus } from "./focus.ts";
 import type { Match } from "./patterns/match.ts";
 import type { Fault, LoggedError } from "./recorder.ts";
+import { tokensIn } from "./tokens.ts";
 
 export interface Suspects {
   readonly match: Match | undefined;
@@ -204,7 +205,23 @@ function disturbersOf(works: readonly Work[], focus: Focus): Work[] {
   const others = focus.writers.filter((work) => !works.includes(work)).slice(-MAX_CANDIDATES);
   const interrupted = others.findLast((work) => work.interruption && !work.end && changesOf(work).length > 0);
   const replacing = others.findLast((work) => changesOf(work).some(({ verb }) => verb === "set" || verb === "delete"));
-  return [interrupted, replacing].filter((one) => one !== undefined);
+  // A test that read nothing cannot have seen a later change.
+  return [interrupted, focus.items.length > 0 ? replacing : undefined].filter((one) => one !== undefined);
+}
+
+/** The last other work that changed an item at a server while a reply about it was in flight from there to these. */
+function overtakerOf(works: readonly Work[], focus: Focus): Work[] {
+  const idsOf = ({ values }: Exchange): string[] => tokensIn(values).filter((token) => /\d/.test(token));
+  const overtakes = (write: Exchange, { server, text, replied, received }: Exchange): boolean =>
+    write.server === server &&
+    write.text !== text &&
+    (replied?.event ?? Infinity) < (write.applied?.event ?? -1) &&
+    (write.received?.event ?? Infinity) < (received?.event ?? -1);
+  const reads = works.flatMap(({ exchanges }) => exchanges).slice(-MAX_CANDIDATES);
+  const isOvertaking = (write: Exchange): boolean =>
+    reads.some((read) => overtakes(write, read) && idsOf(write).some((id) => idsOf(read).includes(id)));
+  const others = focus.writers.filter((work) => work.kind !== "call" && !works.includes(work)).slice(-MAX_CANDIDATES);
+  return others.filter(({ exchanges }) => exchanges.some(isOvertaking)).slice(-1);
 }
 
 /** `isNarrow` leaves out the work around them, which matters only while the bug has no name. */
@@ -212,7 +229,9 @@ export function suspectsOf(focus: Focus, match: Match | undefined, isNarrow = fa
   const reader = readerOf(focus);
   const isShown = reader === undefined || match?.works.some((work) => ancestryOf(work).includes(reader)) === true;
   const first = match === undefined ? likeliest(focus) : isShown ? match.works : [...match.works, reader];
-  const others = isNarrow ? [] : [...disturbersOf(first, focus), ...(match ? directWriters(focus) : [])];
+  const others = isNarrow
+    ? []
+    : [...disturbersOf(first, focus), ...(match ? directWriters(focus) : overtakerOf(first, focus))];
   const works = [...new Set([...first, ...others])].slice(0, MAX_WORKS + 1);
   const landmarks =
     works

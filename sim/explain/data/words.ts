@@ -71,12 +71,19 @@ function faultText(step: DataStep & { type: "fault" }): string {
   return `fault: ${name} ${nodes.join(", ")}`.trim() + length + loss;
 }
 
+function waitText({ timeNs, untilNs, isDescheduled }: DataStep & { type: "wait" }): string {
+  if (isDescheduled !== true) return `waits ${roughly(untilNs - timeNs)}`;
+  return untilNs > timeNs
+    ? `is descheduled for ${roughly(untilNs - timeNs)}`
+    : "continues after another thread has run";
+}
+
 /** What was done, and what came of it. `withServer` names the receiver of a statement or command too. */
 export function stepParts(step: DataStep, withServer = false): readonly [action: string, outcome: string] {
   if (step.type === "fault") return [faultText(step), ""];
   if (step.type === "leader") return [`${step.node} becomes the leader`, ""];
   if (step.type === "error") return [`${step.node} logs ${step.message}`, ""];
-  if (step.type === "wait") return [`waits ${roughly(step.untilNs - step.timeNs)}`, ""];
+  if (step.type === "wait") return [waitText(step), ""];
   if (step.type === "refused") return [`gets an error, because ${step.server} refuses the connection`, ""];
   if (step.type === "suspended") return ["starts to wait, and gets no further", ""];
   if (step.type === "missing") return [`never completes its next step, such as ${step.text}`, ""];

@@ -1,7 +1,7 @@
 /** Passes one boot's marks to the run's tracer, and finds the sends behind each segment. See `native/common/marks.h`. */
 import type { AnyMessage } from "../../protocol.ts";
 import { withMachine } from "../../run/guard.ts";
-import type { Mark, MarkKind, MarkTracer } from "../../runtime/marks.ts";
+import { MARK_KINDS, type Mark, type MarkKind, type MarkTracer } from "../../runtime/marks.ts";
 import { builtin } from "../async/machine.ts";
 import type { Segment } from "../tcp/connection.ts";
 import { addressText, type Operation, type Report } from "./messages.ts";
@@ -10,8 +10,6 @@ import { HOOK, HOOK_PATH, Notes } from "./stacks/node-hook.ts";
 import { nodeFrames } from "./stacks/printed.ts";
 import { StackReader, type Code } from "./stacks/reader.ts";
 
-/** In the order of `enum mark_kind`. */
-const KINDS: readonly MarkKind[] = ["send", "receive", "write", "read", "truncate", "rename", "remove", "sync", "lock"];
 const HEADER_BYTES = 40;
 /** `MAX_WANTED_STACKS` */
 const MAX_STACKS = 256;
@@ -104,7 +102,7 @@ export class Marks {
 
   #decode({ id: thread, values: [process, index], bytes }: Report): Mark {
     const field = (at: number): number => bytes.readUInt32LE(8 + 4 * at);
-    const [kind, end] = [KINDS[index] as MarkKind, bytes.indexOf(0, HEADER_BYTES)];
+    const [kind, end] = [MARK_KINDS[index] as MarkKind, bytes.indexOf(0, HEADER_BYTES)];
     const id = { node: this.#node, boot: this.#boot, index: field(0), process, thread, call: field(1) };
     const mark = { ...id, atNs: Number(bytes.readBigInt64LE(0)), kind, bytes: field(2) };
     const [path, text] = [bytes.toString("utf8", HEADER_BYTES, end), bytes.toString("latin1", end + 1)];

@@ -41,18 +41,36 @@ const files = {
     "    time.sleep(0.05)",
     `    file.write(" ".join(items))`,
   ),
+  "racy.py": server(
+    `if method == "GET": return " ".join(items)`,
+    "before = list(items)",
+    "time.sleep(0.2)",
+    "items[:] = before + [path]",
+  ),
+  // Its start writes the file again.
+  "rewriting.py": server(
+    `if method == "GET": return " ".join(items)`,
+    `with open("items", "a") as file: file.write(path + " "); file.flush(); os.fsync(file.fileno())`,
+  ).replace(
+    "listener =",
+    `if items:
+    file = open("items", "w"); os.fsync(os.open(".", 0))
+    file.write(" ".join(items)); file.flush(); time.sleep(0.1); os.fsync(file.fileno())
+listener =`,
+  ),
   "test.mjs": `import assert from "node:assert";
-    export const client = async ({ iteration }) => (await fetch("http://api/item-" + iteration, { method: "POST" })).text();
+    let count = 0;
+    export const client = async () => (await fetch("http://api/item-" + count++, { method: "POST" })).text();
     export const check = async () => assert.ok((await (await fetch("http://api/")).text()).includes("item-0"), "lost");`,
 };
 
-function explained(programs: { readonly [name: string]: string }, faults: readonly object[]) {
+function explained(programs: { readonly [name: string]: string }, faults: readonly object[], clients = ["c1", "c1"]) {
   const services = Object.entries(programs).map(([name, file]) => [name, { command: [PYTHON, "-S", file] }]);
   const scenario = parser(project(files)).parse({
     services: Object.fromEntries(services),
     test: "./test.mjs",
     duration: "1s",
-    workload: { script: ["100ms", "200ms"].map((at) => ({ at, client: "c1" })), until: "600ms" },
+    workload: { script: clients.map((client, at) => ({ at: `${at + 1}00ms`, client })), until: "600ms" },
     faults,
   });
   return run(scenario, { explains: true }).result.services!.failures[0]!.story!;
@@ -76,6 +94,29 @@ programTest(
     const story = explained({ api: "torn.py" }, [{ at: "230ms", for: "100ms", kill: "api" }]);
     expect(story.pattern).toBeUndefined();
     expect(storyLines(story).join("\n")).toMatch(/A ·.* write items \/item-0[^]*· B.* truncate items[^]*api is killed/);
+  },
+  ["python3"],
+);
+
+const lineOf = (file: keyof typeof files, text: string): string =>
+  `${file}:${1 + files[file].split("\n").findIndex((line) => line.includes(text))}`;
+
+programTest(
+  "a race in memory shows the line at which both threads slept",
+  () => {
+    const story = explained({ api: "racy.py" }, [], ["c1", "c2"]);
+    expect(storyLines(story).join(" ")).toContain(`A and B were both waiting at ${lineOf("racy.py", "sleep")} `);
+  },
+  ["python3"],
+);
+
+programTest(
+  "a crash while a file is rewritten in place is not called duplicate work",
+  () => {
+    const faults = ["300ms", "400ms"].map((at) => ({ at, for: "10ms", crash: "api" }));
+    const story = explained({ api: "rewriting.py" }, faults);
+    expect(story.pattern).toBe("overwrite");
+    expect(storyLines(story)[0]).toContain(`truncated items at ${lineOf("rewriting.py", `"w"`)},`);
   },
   ["python3"],
 );

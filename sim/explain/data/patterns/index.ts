@@ -23,14 +23,15 @@ const PRECEDENCE: readonly PatternName[] = [
   "write-skew",
   "check-then-act",
   "duplicate",
+  "overwrite",
   "unsynced-write",
+  "unsynced-rename",
   "lost-write",
   "failover-loss",
   "replica-lag",
   "partial-write",
   "memory-only",
   "unsynced-response",
-  "unsynced-rename",
 ];
 /** Pairs are compared, so a long run is searched only in the work that fits the assertion best. */
 const MAX_WORKS = 600;

@@ -28,7 +28,18 @@ export function* unsyncedWrites(work: Work, focus: Focus): Generator<Match> {
   const isLost = (one: Exchange): boolean => lost === undefined || lost.some((path) => namesOf(one).includes(path));
   const unsynced = files.filter((one) => !isSynced(one) && isLost(one));
   const write = unsynced.findLast(({ shape }) => shape === "write") ?? unsynced.at(-1);
-  if (write !== undefined && (work.request?.replied !== undefined || work.kind === "job" || renamed.size > 0))
+  const hasResponded = work.request?.replied !== undefined;
+  const truncation = files.findLast(
+    ({ shape, values: [path], order }) =>
+      shape === "truncate" &&
+      !renamed.has(path) &&
+      unsynced.some((one) => one.values[0] === path && one.order >= order),
+  );
+  if (truncation?.mark !== undefined && !hasResponded)
+    yield { name: "overwrite", works: [work], roles: { write: truncation } };
+  else if (write?.shape === "rename" && write.mark !== undefined && hasResponded)
+    yield { name: "unsynced-rename", works: [work], roles: { write } };
+  else if (write !== undefined && (hasResponded || work.kind === "job" || renamed.size > 0))
     yield { name: "unsynced-write", works: [work], roles: { write } };
 }
 

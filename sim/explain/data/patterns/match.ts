@@ -16,6 +16,7 @@ export type PatternName =
   | "duplicate"
   | "partial-write"
   | "unsynced-write"
+  | "overwrite"
   | "memory-only"
   | "unsynced-response"
   | "unsynced-rename"

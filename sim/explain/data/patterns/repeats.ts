@@ -38,9 +38,14 @@ const MIN_KEY_LENGTH = 6;
 /** How many earlier writes each is compared with. */
 const MAX_EARLIER = 20;
 
+/** Whether it is part of a file's new contents, which replace the old ones. */
+const isRewrite = ({ protocol, values: [path], work }: Exchange): boolean =>
+  protocol === "file" &&
+  work.exchanges.some(({ shape, values }) => /^(truncate|rename)$/.test(shape) && values[0] === path);
+
 /** Even a `set` adds something if its key is new. */
 const addsTo = (first: Exchange, second: Exchange): boolean =>
-  accumulates(second) || !meet(writesOf(first), writesOf(second));
+  !isRewrite(second) && (accumulates(second) || !meet(writesOf(first), writesOf(second)));
 
 /** Whether `write` was sent after the end of the first attempt, but without a confirmation of that. */
 function isUnconfirmed(first: Exchange, write: Exchange): boolean {

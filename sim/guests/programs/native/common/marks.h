@@ -18,6 +18,8 @@ enum mark_kind {
   MARK_REMOVE,
   MARK_SYNC,
   MARK_LOCK,
+  MARK_SLEEP,
+  MARK_DESCHEDULED,
 };
 
 /* In a RECORD_MARK it is followed by a path, a zero byte, and the first bytes of the data or a second path. */

@@ -3,6 +3,9 @@
 
 /* `NOTE_FD` in `../../stacks/node-hook.ts`. No program can have it. */
 #define NOTE_FD 4242
+/* A shorter wait is a runtime's own, or the cost of computing. */
+#define SHORTEST_SLEEP MILLISECOND
+#define SHORTEST_STALL (20 * MILLISECOND)
 
 static struct {
   struct mark header;
@@ -67,6 +70,33 @@ void mark_path(enum mark_kind kind, const char *path, const char *to) {
   size_t length = begin_with_path(path, 0), more = MIN(strlen(target), MARK_BYTES);
   memcpy(record.bytes + length, target, more);
   send_mark(kind, length + more);
+}
+
+struct wait_start start_of_wait(void) {
+  return (struct wait_start){shared->steady, shared->marks.count};
+}
+
+static void mark_wait(enum mark_kind kind, struct wait_start start) {
+  record.header = (struct mark){.bytes = (uint32_t)MIN((shared->steady - start.steady) / 1000, UINT32_MAX)};
+  record.bytes[0] = '\0';
+  send_mark(kind, 1);
+}
+
+void mark_descheduling(struct wait_start start) {
+  if (!shared->marks.is_on) return;
+  if (shared->marks.count != start.marks || shared->steady - start.steady >= SHORTEST_STALL)
+    mark_wait(MARK_DESCHEDULED, start);
+}
+
+void mark_sleep(const struct call *call, struct wait_start start) {
+  if (!shared->marks.is_on || shared->steady - start.steady < SHORTEST_SLEEP) return;
+  bool is_select = call->number == SYS_pselect6;
+#ifdef __x86_64__
+  is_select |= call->number == SYS_select;
+#endif
+  bool is_empty_select = is_select && (int)call->arguments[0] == 0;
+  if (call->number == SYS_nanosleep || call->number == SYS_clock_nanosleep || is_empty_select)
+    mark_wait(MARK_SLEEP, start);
 }
 
 bool intercept(const struct call *call) {

@@ -9,6 +9,15 @@ void mark_transfer(const struct socket *socket, const struct iovec *parts, size_
 void mark_file(enum mark_kind kind, int fd, const struct iovec *parts, size_t count);
 /* The paths are real. `to` is empty unless it is a rename. */
 void mark_path(enum mark_kind kind, const char *path, const char *to);
+/* Where a thread's wait began. Its mark comes when it ends. */
+struct wait_start {
+  int64_t steady;
+  uint32_t marks;
+};
+struct wait_start start_of_wait(void);
+void mark_descheduling(struct wait_start start);
+/* Does nothing unless the call was a sleep. */
+void mark_sleep(const struct call *call, struct wait_start start);
 /* Called first for each system call. Returns whether the call was for us, and is not part of the run. */
 bool intercept(const struct call *call);
 

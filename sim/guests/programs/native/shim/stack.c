@@ -164,6 +164,8 @@ static bool await_copy(long copy) {
 
 void report_stack(void) {
   ucontext_t *context = shared->marks.contexts[shared->current];
+  /* V8 keeps its heap out of forks. The call skips what is not mapped. */
+  RAW(madvise, 0, SHIM_ADDRESS, MADV_DOFORK);
   for (int attempt = 0; context != NULL && attempt < ATTEMPTS; attempt++) {
     /* Its end sends no signal. */
     long copy = RAW(clone, 0);
@@ -175,8 +177,6 @@ void report_stack(void) {
 
 bool answers_survey(void) {
   if (!shared->marks.is_surveying) return false;
-  /* V8 keeps its heap out of forks. The call skips what is not mapped. */
-  RAW(madvise, 0, SHIM_ADDRESS, MADV_DOFORK);
   report_stack();
   notify((struct message){.kind = NOTICE_IDLE}, NULL, -1);
   return true;

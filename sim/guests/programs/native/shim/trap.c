@@ -33,12 +33,16 @@ static void on_system_call(int signal, siginfo_t *info, void *context) {
   task->spins = 0;
   task->blocked = *mask_in(context);
   shared->system_calls++;
+  struct wait_start start = start_of_wait();
   consider_preemption();
   struct call call = original;
   modernize(&call);
   consider_stall(call.number);
+  mark_descheduling(start);
+  start = start_of_wait();
   if (call.number != SYS_nanosleep && call.number != SYS_clock_nanosleep) shared->idle_polls = 0;
   long result = shared->traces_calls ? dispatch_traced(&call) : dispatch(&call);
+  mark_sleep(&call, start);
   if (result == -EPIPE) adopt_sigpipe();
   if (result == -ERESTARTSYS && restarts_calls()) restart_call(&original);
   else set_result(&original, result == -ERESTARTSYS ? -EINTR : result);
