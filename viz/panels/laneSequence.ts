@@ -3,7 +3,7 @@
  * sender's lifeline and the next one, and a note within its own column.
  */
 import { formatStepTimes } from "../../sim/explain/times.ts";
-import { h, isNarrow, setAttribute } from "../dom.ts";
+import { h, setAttribute } from "../dom.ts";
 import { currentRow } from "../model/narrative/rows.ts";
 import type { Lifeline, SequenceRow } from "../model/narrative/story.ts";
 import type { Panel, View } from "../view.ts";
@@ -30,7 +30,7 @@ export function laneSequencePanel(view: View, head: HTMLElement, lifelines: read
   let shown = -1;
   const reveal = (): void => {
     const button = buttons[shown];
-    if (button === undefined || isNarrow()) return;
+    if (button === undefined) return;
     const [highest, lowest] = [button.offsetTop - names.offsetHeight, button.offsetTop + button.offsetHeight];
     box.scrollTop = Math.min(highest, Math.max(box.scrollTop, lowest - box.clientHeight));
   };
@@ -62,11 +62,8 @@ function rowButton({ run, session }: View, row: SequenceRow, at: number, time: s
   const badge = kind !== undefined && h("span", { class: `step-number step-badge is-${kind}` }, String(step + 1));
   const sender = run.story.lifelines?.[from]?.name;
   const title = [sender && `${sender}:`, label, change, place].filter(Boolean).join(" ");
-  const [text, remarks] = [
-    h("span", { class: "flow-label" }, label),
-    [change && h("span", {}, change), place && h("span", { class: "flow-place" }, place)].filter((one) => !!one),
-  ];
-  const below = h("span", { class: "flow-remarks" }, ...remarks.flatMap((one) => [one as HTMLElement, " "]));
+  const text = h("span", { class: "flow-label" }, label);
+  const below = h("span", { class: "flow-remarks" }, change, place && h("span", { class: "flow-place" }, place));
   const parts = from === to ? [note(from, text, below)] : arrow(from, to, text, below);
   return h(
     "button",
