@@ -32,10 +32,11 @@ export function cpuMs(): readonly [own: number, descendants: number] {
   return [(user + system) / 1000, TICK_MS * ticks.reduce((sum, one) => sum + one, 0)];
 }
 
-/** Returns a function that gives the milliseconds used since. */
+/** The function gives the milliseconds used since. Call it before killing a worker, which loses its time. */
 export function startCpuClock(): () => number {
   const [own, descendants] = cpuMs();
-  return () => Math.round(cpuMs().reduce((sum, ms) => sum + ms, -own - descendants));
+  let most = 0;
+  return () => (most = Math.max(most, Math.round(cpuMs().reduce((sum, ms) => sum + ms, -own - descendants))));
 }
 
 /** The words that follow a wall time in a report. */

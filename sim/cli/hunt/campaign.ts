@@ -63,9 +63,9 @@ export async function runCampaign(planned: PlannedHunt, settings: HuntSettings, 
   const release = onInterrupt(() => {
     if (isInterrupted) process.exit(exitCodes.interrupted);
     isInterrupted = true;
-    void executor.close();
+    abandon(executor, cpuClock);
   });
-  const watchdog = abandonLateRuns(executor, clock, settings);
+  const watchdog = abandonLateRuns(() => abandon(executor, cpuClock), clock, settings);
   try {
     if (found !== undefined) await checkSame(found, executor, path);
     const report = await hunt(leanExecutor(executor), {
@@ -116,10 +116,15 @@ function withoutExpect({ text, file }: Pick<CampaignPlan, "text" | "file">): str
 /** Runs that are in progress at the time limit get this long to finish. */
 const GRACE_MS = 10_000;
 
+function abandon(executor: Executor, cpuClock: (() => number) | undefined): void {
+  cpuClock?.();
+  void executor.close();
+}
+
 /** Closes the executor if a run outlasts the time limit, for example in a long consistency check. */
-function abandonLateRuns(executor: Executor, clock: Clock, { timeMs }: HuntSettings): NodeJS.Timeout {
+function abandonLateRuns(close: () => void, clock: Clock, { timeMs }: HuntSettings): NodeJS.Timeout {
   const limitMs = Math.max(timeMs, clock.elapsedMs) + GRACE_MS;
-  return setInterval(() => clock.elapsedMs >= limitMs && void executor.close(), 500).unref();
+  return setInterval(() => clock.elapsedMs >= limitMs && close(), 500).unref();
 }
 
 /** Where a campaign's journal lies, or a shard's. */

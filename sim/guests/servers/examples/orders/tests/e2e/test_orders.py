@@ -12,10 +12,11 @@ def charges():
 
 
 def test_each_order_is_charged_once():
-    orders = [uuid.uuid4().hex[:8] for _ in range(3)]
+    orders = [uuid.uuid4().hex[:8] for _ in range(20)]
     for order in orders:
         urlopen(f"{ORDERS}/{order}", data=b"", timeout=2)
-    time.sleep(1)
+        time.sleep(0.05)
+    time.sleep(0.5)
     counts = charges()
     assert set(orders) <= set(counts)
     for order, count in counts.items():
