@@ -25,6 +25,29 @@ export function gistOf(message: string): string {
   return clause.trim().toLowerCase();
 }
 
+/** Two numbers that pytest, `node:assert`, vitest or Chai compared. */
+const COMPARISON = /(?<![\w.-])(-?\d+(?:\.\d+)?) (?:[!=]==?|to be|to (?:deeply )?equal) \+?(-?\d+(?:\.\d+)?)(?![\w-])/;
+/** vitest writes these in place of a long value. */
+const ELISIONS = new Set(["Array", "Object"]);
+const MAX_WORDS = 100;
+
+/**
+ * The distinct words of a test's message, without ids, numbers and plural endings. `>` or `<` stands for compared numbers,
+ * because `assert 2 == 1` is a duplicate and `assert 0 == 1` is a loss.
+ */
+export function wordsOfMessage(message: string): string[] {
+  const [, left, right] = COMPARISON.exec(message) ?? [];
+  const order = left === undefined ? [] : [Number(left) > Number(right) ? ">" : "<"];
+  const words = (message.match(/[\p{L}\p{N}][\p{L}\p{N}_-]*/gu) ?? [])
+    .filter((word) => !/\p{N}/u.test(word) && !ELISIONS.has(word))
+    .map((word) => word.slice(0, 40).replace(/(?<=..)s$/, ""));
+  return [...new Set([...order, ...words])].slice(0, MAX_WORDS);
+}
+
+/** Whether a word was replaced. A smaller run only drops details, or shows some that were elided. */
+export const isOtherWording = (one: readonly string[], other: readonly string[]): boolean =>
+  one.some((word) => !other.includes(word)) && other.some((word) => !one.includes(word));
+
 export const withoutTimes = (message: string): string => message.replace(/ at \d[\d.]*[mµun]?s\b/g, "");
 
 /** Words and identifiers such as `k1/0000048`. */

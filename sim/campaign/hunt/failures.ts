@@ -1,4 +1,4 @@
-import { gistOf, templateOf } from "../../explain/free-text.ts";
+import { gistOf, templateOf, wordsOfMessage } from "../../explain/free-text.ts";
 import type { ExpectationResult, RunResult, ViolationResult } from "../../scenario/outcome/result.ts";
 import type { Failure } from "../jobs/job.ts";
 
@@ -8,8 +8,13 @@ export function failuresOf(result: RunResult): Failure[] {
   const broken = invariants ? result.violations.map(ofViolation) : [];
   const failed = result.expectations
     .filter(({ name, verdict }) => verdict === "fail" && !(name === "invariants" && broken.length > 0))
-    .map(ofExpectation);
+    .map((one) => ({ ...ofExpectation(one), ...wordsOfTest(result, one.name) }));
   return [...broken, ...failed];
+}
+
+function wordsOfTest({ services }: RunResult, name: string): Pick<Failure, "words"> {
+  const thrown = services?.failures.find((one) => one.name === name);
+  return thrown === undefined ? {} : { words: wordsOfMessage(thrown.message) };
 }
 
 /** A protocol's author wrote the message, so it is all there is to go by. Exceptions differ only after their name. */

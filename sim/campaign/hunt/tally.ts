@@ -1,6 +1,7 @@
 /** What a campaign adds up to, outcome by outcome in the order of their jobs. */
 import { sumOutages, type GradedOutages } from "../jobs/graded-outages.ts";
 import type { Failure, Job, Operations, Outcome, OutcomeKind } from "../jobs/job.ts";
+import { hasOtherMessage } from "../shrink/message.ts";
 import { AssertionTally, type AssertionTotal } from "./assertions.ts";
 import { cannotStart } from "./startup.ts";
 
@@ -13,7 +14,15 @@ export interface FoundFailure extends Failure {
   readonly runs: number;
   /** What else broke in that run, by name. */
   readonly also: readonly string[];
+  /** Later runs that failed at the same assertion with another message, and so may show another bug. */
+  readonly variants?: readonly Variant[] | undefined;
 }
+
+export interface Variant extends Failure {
+  readonly seed: number;
+}
+
+const MAX_VARIANTS = 3;
 
 /** Why some runs came to no verdict, with the first of them and how many there were. */
 export interface MissingVerdict {
@@ -53,6 +62,8 @@ export interface HuntReport {
   readonly assertions?: readonly AssertionTotal[] | undefined;
   /** With services: the runs, counted from 1, that did something which no earlier one had, and how many such things. */
   readonly discoveries?: readonly Discovery[] | undefined;
+  /** With services: in how many runs each expectation failed. */
+  readonly violated?: { readonly [expectation: string]: number } | undefined;
   /** In how many runs each thing was come by. */
   readonly covered: { readonly [what: string]: number };
   readonly withoutVerdict: readonly MissingVerdict[];
@@ -91,6 +102,7 @@ export class Tally {
   readonly #findings = new Map<string, { text: string; seed: number }>();
   readonly #assertions = new AssertionTally();
   readonly #discoveries: Discovery[] = [];
+  readonly #violated = new Map<string, number>();
   #operations: Operations | undefined;
   #outages: GradedOutages | undefined;
   #acted: Acted | undefined;
@@ -123,6 +135,8 @@ export class Tally {
     const isOfServices = outcome.operations?.assertions !== undefined;
     const count = isOfServices ? outcome.covered.filter((one) => !this.#covered.has(one) && BEHAVIOUR.test(one)).length : 0;
     if (count > 0) this.#discoveries.push({ run: this.#runs, count });
+    for (const name of new Set(isOfServices ? outcome.failures.map((one) => one.name) : []))
+      this.#violated.set(name, (this.#violated.get(name) ?? 0) + 1);
     for (const what of outcome.covered) this.#covered.set(what, (this.#covered.get(what) ?? 0) + 1);
     if (outcome.operations !== undefined) this.#operations = sumOf(this.#operations, outcome.operations);
     if (outcome.outages !== undefined) this.#outages = sumOutages(this.#outages, outcome.outages);
@@ -150,6 +164,7 @@ export class Tally {
       ...(this.#findings.size > 0 && { findings: Object.fromEntries(this.#findings) }),
       ...this.#assertions.report(),
       ...(this.#discoveries.length > 0 && { discoveries: [...this.#discoveries] }),
+      ...(this.#violated.size > 0 && { violated: Object.fromEntries(this.#violated) }),
       covered: Object.fromEntries([...this.#covered].sort(byName)),
       withoutVerdict: [...this.#missing.values()],
       ...(this.#unstarted > 0 && { unstarted: this.#unstarted }),
@@ -170,7 +185,7 @@ export class Tally {
     if (first === undefined) return;
     const known = this.#failures.get(first.shape);
     const also = [...new Set(others.map(({ name }) => name))].filter((name) => name !== first.name);
-    this.#failures.set(first.shape, known === undefined ? { ...first, job, digest, ...(outputDigest !== undefined && { outputDigest }), runs: 1, also } : { ...known, runs: known.runs + 1 });
+    this.#failures.set(first.shape, known === undefined ? { ...first, job, digest, ...(outputDigest !== undefined && { outputDigest }), runs: 1, also } : withRun(known, { ...first, seed: job.seed }));
   }
 
   #miss({ kind, seed, message = "", diagnostics }: Outcome): void {
@@ -180,6 +195,12 @@ export class Tally {
     const first = { kind, message, seed, runs: 1, ...(diagnostics !== undefined && { diagnostics }) };
     this.#missing.set(key, known === undefined ? first : { ...known, runs: known.runs + 1 });
   }
+}
+
+function withRun(known: FoundFailure, failure: Variant): FoundFailure {
+  const { variants = [] } = known;
+  const isNew = variants.length < MAX_VARIANTS && [known, ...variants].every((one) => hasOtherMessage(one, failure));
+  return { ...known, runs: known.runs + 1, ...(isNew && { variants: [...variants, failure] }) };
 }
 
 function sumOf(one: Operations = { invoked: 0, answered: 0 }, other: Operations): Operations {

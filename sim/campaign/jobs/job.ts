@@ -135,6 +135,8 @@ export interface Failure {
   readonly shape: string;
   /** What shrinking must preserve besides the name. Journals of earlier versions lack it. */
   readonly symptom?: string | undefined;
+  /** Of a test of services: the words of its own message, which shrinking tries to preserve. */
+  readonly words?: readonly string[] | undefined;
   /** The event that it points to; -1 where there is none. */
   readonly event: number;
 }

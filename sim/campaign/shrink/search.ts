@@ -42,6 +42,8 @@ export interface SearchOptions {
   readonly mostEvents: number;
   /** Asked of what fails the same way: false where that is no wonder, and says nothing of the mistake. */
   readonly isFair?: ((candidate: ScenarioData) => boolean) | undefined;
+  /** Asked last, of a failure that is the same and fair. */
+  readonly allows?: ((failure: Failure) => boolean) | undefined;
   /** The events of runs that were not attempts. They count against `mostEvents` too. */
   readonly otherEvents?: (() => number) | undefined;
   /** Polled before every attempt. */
@@ -94,6 +96,8 @@ export class Search {
   readonly #options: SearchOptions;
   /** Candidates that do not fail the same way. */
   readonly #refuted = new Set<string>();
+  /** Those of them that only `allows` refused. */
+  readonly #refused: string[] = [];
   /** Attempts that were started before the search needed them. */
   readonly #started = new Map<string, Promise<Outcome>>();
   /** Candidates for the next idle cores, the likeliest first. */
@@ -164,6 +168,11 @@ export class Search {
     this.#startAhead();
   }
 
+  /** `allows` has changed, so the candidates that it refused may be tried again. */
+  reconsider(): void {
+    for (const key of this.#refused.splice(0)) this.#refuted.delete(key);
+  }
+
   /** The search has ended, so no further attempt starts. */
   dropAhead(): void {
     this.#ahead = [];
@@ -215,7 +224,10 @@ export class Search {
     this.#started.delete(key);
     this.#options.onOutcome?.(candidate, outcome);
     this.#events += outcome.events;
-    const isSame = outcome.kind === "fail" && outcome.failures.some((failure) => isSameFailure(failure, this.#options.target)) && this.#options.isFair?.(candidate) !== false;
+    const failure = outcome.kind === "fail" ? outcome.failures.find((one) => isSameFailure(one, this.#options.target)) : undefined;
+    const isFair = failure !== undefined && this.#options.isFair?.(candidate) !== false;
+    const isSame = isFair && this.#options.allows?.(failure) !== false;
+    if (isFair && !isSame) this.#refused.push(key);
     this.#options.onAttempt?.(this.attempts, isSame);
     if (!isSame) {
       this.#refuted.add(key);

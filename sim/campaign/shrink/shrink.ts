@@ -23,6 +23,7 @@ import { fairness, keepsFinalReads, keepsGuarantee, needsMutant } from "./fair.t
 import { explicitFaults, fewerVictims, plainerKinds, plainerLists, plainerWaits, singleStrikes } from "./kinds.ts";
 import { fewerDisturbed } from "./gentle.ts";
 import { shorterPeriods, smallerValues } from "./limits.ts";
+import { hasOtherMessage, MessageGuard } from "./message.ts";
 import { isRetryStorm, MAX_STORM_EVENTS, shrinkMonitored } from "./monitoring.ts";
 import { observe, record, type Observation } from "./observe.ts";
 import { fewerOperations } from "./operations.ts";
@@ -108,9 +109,8 @@ export async function shrink(text: string, options: ShrinkOptions): Promise<Shru
     if (!observed.has(data)) observed.set(data, observe(data, target, protocols, (events) => (spent += events)));
     return observed.get(data);
   };
-  const checks = [keepsGuarantee(target, original, protocols[String(original["protocol"])]), fairness(target, original, found, look), needsMutant(original, look)];
-  if (!isServices) checks.push(keepsFinalReads(target, original, protocols[String(original["protocol"])]));
-  if (isServices && ["check", "converged", "writes.lost"].includes(target.name)) checks.push(leavesTimeForCheck(original));
+  const checks = [keepsGuarantee(target, original, protocols[String(original["protocol"])]), fairness(target, original, found, look), needsMutant(original, look), ...keepsEnd(original, options)];
+  const guard = new MessageGuard(target, () => faultsOf(search.data).length + (look(search.data)?.operations.length ?? 0));
   const search: Search = new Search(original, {
     attempt,
     width: trials?.width,
@@ -124,7 +124,8 @@ export async function shrink(text: string, options: ShrinkOptions): Promise<Shru
     target,
     mostAttempts,
     mostEvents: mostEvents ?? (isServices ? maxServicesEvents(found) : isRetryStorm(found) ? MAX_STORM_EVENTS : USUAL_EVENTS),
-    isStopped: isStopped && (() => isStopped(workersCpuMs)),
+    isStopped: () => isStopped?.(workersCpuMs) === true || guard.isHopeless,
+    allows: (failure) => guard.allows(failure),
     otherEvents: () => spent,
     isFair: (candidate) => checks.every((check) => check(candidate)),
     onAttempt: (attempts) => onProgress?.({ attempts, mostAttempts, faults: faultsOf(search.data).length, operations: scriptOf(search.data)?.length }),
@@ -132,7 +133,7 @@ export async function shrink(text: string, options: ShrinkOptions): Promise<Shru
   const expects = (original["expect"] ?? {}) as object;
   const expectation = Object.hasOwn(expects, target.name) ? target.name : "invariants";
   const bench: Bench = { search, observe: look, record: (data) => record(data, protocols), leastNodes: await leastFor(original, attempt), protocol: protocols[String(original["protocol"])], expectation, seeds: 3 };
-  const unfinished = await (isServices ? shrinkServices(bench, target.name) : isMonitoringMetric(expectation) ? shrinkMonitored(bench, protocols) : runPasses(bench));
+  const unfinished = await (isServices ? shrinkKeepingMessage(bench, target.name, guard) : isMonitoringMetric(expectation) ? shrinkMonitored(bench, protocols) : runPasses(bench));
   const stoppedBy = search.limit ?? unfinished ?? undefined;
   search.dropAhead();
   const written = async (data: ScenarioData): Promise<Shrunk> => {
@@ -143,6 +144,20 @@ export async function shrink(text: string, options: ShrinkOptions): Promise<Shru
   // Only this run reads the result as a user will.
   const result = await written(writableOf(bench, (data) => look(data) !== undefined && checks.every((check) => check(data))));
   return result.outcome.failures.some((failure) => isSameFailure(failure, target)) ? result : written(original);
+}
+
+/** The checks that leave the final reads, or `check`, their time. */
+function keepsEnd(original: ScenarioData, { target, protocols }: ShrinkOptions): ((candidate: ScenarioData) => boolean)[] {
+  if (!isDeployment(original)) return [keepsFinalReads(target, original, protocols[String(original["protocol"])])];
+  return ["check", "converged", "writes.lost"].includes(target.name) ? [leavesTimeForCheck(original)] : [];
+}
+
+async function shrinkKeepingMessage(bench: Bench, failed: string, guard: MessageGuard): Promise<Limit | undefined> {
+  const limit = await shrinkServices(bench, failed);
+  if (!guard.relax()) return limit;
+  bench.search.reconsider();
+  bench.search.share = 1;
+  return shrinkServices(bench, failed);
 }
 
 interface FirstLook {
@@ -161,7 +176,8 @@ async function firstLook(data: ScenarioData, attempt: Attempt, { target, protoco
   const whole = withExplicitTimes(data, protocols);
   const plain = withoutExtras(whole, target.name);
   const first = await lookAt(plain);
-  return first.found !== undefined || JSON.stringify(plain) === JSON.stringify(whole) ? first : lookAt(whole);
+  const isChanged = first.outcome?.failures.some((one) => isSameFailure(one, target) && hasOtherMessage(one, target)) === true;
+  return (first.found !== undefined && !isChanged) || JSON.stringify(plain) === JSON.stringify(whole) ? first : lookAt(whole);
 }
 
 function finalForm(data: ScenarioData, seen: Observation | undefined, { target, protocols }: ShrinkOptions): Pick<Shrunk, "text" | "faults" | "operations" | "pins"> {

@@ -18,6 +18,8 @@ export interface GivenFile {
 export class FailureFile {
   readonly name: string;
   readonly path: string;
+  /** For the scenario as it was found, if the shrunk one fails with another message. */
+  readonly originalPath: string;
   /** Differs from `name` if a failure of another scenario has that. */
   readonly usualName: string;
   readonly #found: Scenario;
@@ -32,6 +34,7 @@ export class FailureFile {
     const origin = given?.origin ?? `Found by \`splitbrain hunt\` with seed ${seed}`;
     this.name = name;
     this.path = join(folder, `${name}.yaml`);
+    this.originalPath = join(folder, `${name.replace(/\.failure$/, "")}-original.failure.yaml`);
     this.#found = found;
     this.#loaded = loaded;
     this.#folder = folder;
@@ -39,13 +42,13 @@ export class FailureFile {
   }
 
   /** Returns the file's text. Throws a UsageError if it cannot be written. */
-  write(source: string, versions: readonly string[] = []): string {
+  write(source: string, versions: readonly string[] = [], path = this.path): string {
     const [found, { digests, folder }] = [this.#found, this.#loaded];
     const servers =
       versions.length === 0 ? "" : `# Servers: ${versions.join(", ")}. Another version may give a different run.\n`;
     const scenario = explicitText({ ...found, source: withDigests(source, found.file, digests) }, folder, this.#folder);
     const text = this.#heading + servers + scenario;
-    writeWhole(this.path, text, "the failure's scenario");
+    writeWhole(path, text, "the failure's scenario");
     return text;
   }
 

@@ -1,8 +1,10 @@
 /** What a hunt leaves of each failure: a scenario that fails the same way, its trace, and its history. */
 import { failuresOf } from "../../campaign/hunt/failures.ts";
 import { reseededRuns, simultaneousRuns, type FaultFree, type FaultFreeRun } from "../../campaign/hunt/fault-free.ts";
+import type { Failure } from "../../campaign/jobs/job.ts";
 import { scenarioOf } from "../../campaign/jobs/run-job.ts";
 import { readData, writeData } from "../../campaign/shrink/data.ts";
+import { hasOtherMessage } from "../../campaign/shrink/message.ts";
 import { isSameFailure } from "../../campaign/shrink/shrink.ts";
 import type { Trials } from "../../campaign/shrink/trial.ts";
 import { exceedsGuarantees } from "../../campaign/swarm/guarantees.ts";
@@ -40,6 +42,8 @@ export interface WrittenFailure extends FoundFailure {
   readonly beyondGuarantees?: true | undefined;
   readonly details?: readonly string[] | undefined;
   readonly debugOn?: string | undefined;
+  /** Set if the shrunk run fails with another message. */
+  readonly original?: { readonly message: string; readonly scenario: string } | undefined;
   readonly lostChanges?: RunResult["lostChanges"];
   /** Set if it also occurs without any fault. */
   readonly faultFree?: FaultFree | undefined;
@@ -132,7 +136,15 @@ async function writeResult(writing: Writing, shrunk: ShrinkResult, rerun: Rerun 
   const message = `${again?.message ?? failure.message}${hint}${rerun?.mismatch === undefined ? "" : ` Warning: ${mismatchText(rerun.mismatch)}`}`;
   const faultFree = again === undefined ? undefined : await (inWorkers ?? faultFreeHere(runs, again, mostEvents));
   const operations = result.metrics["operations.invoked"] ?? 0;
-  return { ...known, lostChanges: result.lostChanges, debugOn: instanceToOffer(scenario.deployment), faultFree, message, trace, history, operations, isReproduced: again !== undefined, ...(shrunk.stopped && { shrinkingStopped: shrunk.stopped }), ...(result.services && { details: detailLines(result, failure.name) }), ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };
+  const original = again && keptOriginal(writing, again, rerun);
+  return { ...known, original, lostChanges: result.lostChanges, debugOn: instanceToOffer(scenario.deployment), faultFree, message, trace, history, operations, isReproduced: again !== undefined, ...(shrunk.stopped && { shrinkingStopped: shrunk.stopped }), ...(result.services && { details: detailLines(result, failure.name) }), ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };
+}
+
+/** The shrunk run may show a second bug, and then the first must not be lost. */
+function keptOriginal({ failure, found, file }: Writing, shrunk: Failure, rerun: Rerun | undefined): WrittenFailure["original"] {
+  if (!hasOtherMessage(shrunk, failure)) return undefined;
+  file.write(found.source, rerun?.versions, file.originalPath);
+  return { message: failure.message, scenario: file.originalPath };
 }
 
 /** The whole workload has more chances to race than the few operations that are left of it. */

@@ -1,7 +1,7 @@
 /** A hunt's result as JUnit's XML, which most services that run tests read: a case a distinct failure, and one for all the rest. */
 import { countOf } from "../../explain/index.ts";
 import { missingSentence } from "./missing.ts";
-import { continuation } from "./report.ts";
+import { continuation, otherMessages } from "./report.ts";
 import { shellQuoted } from "../program.ts";
 import { whyUntested, type HuntResult } from "./result.ts";
 import { testSuites, type TestCase } from "../output/junit.ts";
@@ -11,8 +11,9 @@ export function formatJunit(result: HuntResult): string {
   const { scenario, protocol, mutant, runs, failures, withoutVerdict, wallTimeMs, missing = [], audit = [] } = result;
   const className = `splitbrain.${bareName(protocol)}`;
   const seconds = wallTimeMs / 1000;
+  const others = failures.map((failure) => ["", ...otherMessages(failure)].join("\n"));
   const cases = [
-    ...failures.map(({ name, seed, message, scenario: file, trace, shrinkingStopped }): TestCase => ({ className, name: `${name} (seed ${seed})`, failure: { type: name, message, text: file === "" ? message : `${message}\nsplitbrain run ${shellQuoted(file)}${trace === "" ? "" : `\nsplitbrain view ${shellQuoted(trace)}`}${continuation(file, shrinkingStopped)}` } })),
+    ...failures.map(({ name, seed, message, scenario: file, trace, shrinkingStopped }, at): TestCase => ({ className, name: `${name} (seed ${seed})`, failure: { type: name, message, text: file === "" ? message : `${message}\nsplitbrain run ${shellQuoted(file)}${trace === "" ? "" : `\nsplitbrain view ${shellQuoted(trace)}`}${continuation(file, shrinkingStopped)}${others[at]}` } })),
     ...withoutVerdict.map(({ kind, seed, runs: count, message }): TestCase => ({ className, name: `${kind} (seed ${seed}, ${countOf(count, "run")})`, error: { type: kind, message } })),
     ...missing.map((part): TestCase => ({ className, name: `shard ${part.shard}`, error: { type: "missing", message: missingSentence(part), text: part.command } })),
     ...(failures.length > 0 ? [] : whyUntested(result)).map((message): TestCase => ({ className, name: "nothing was tested", error: { type: "unknown", message } })),

@@ -73,10 +73,20 @@ function failures(result: HuntResult, style: ReportStyle): string {
   return blocks.length === 0 ? "" : section(blocks.length === 1 ? "Failure" : "Failures (the first of each kind)", [blocks.join("\n\n")], style);
 }
 
+/** One assertion can catch several bugs. */
+export function otherMessages({ original, variants = [] }: HuntFailure): string[] {
+  const changed = "Shrinking changed the message, so this may be a second bug.";
+  return [
+    ...(original === undefined ? [] : [`${changed} The run that was found is in ${original.scenario}, and failed with: ${original.message}`]),
+    ...variants.map(({ seed, message }) => `Seed ${seed} failed there with another message, so it may be another bug: ${message}`),
+  ];
+}
+
 export function failureNotes(failure: HuntFailure): string[] {
   const { message, also, reproduced } = failure;
   return [
     message,
+    ...otherMessages(failure),
     ...(failure.lostChanges ?? []).map((lost) => `${lostChangeText(lost)}.`),
     ...(failure.faultFree === undefined ? [] : [faultFreeText(failure.faultFree)]),
     ...(also.length > 0 ? [`The original run also violated: ${also.join(", ")}.`] : []),

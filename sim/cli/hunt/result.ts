@@ -82,6 +82,7 @@ export interface HuntResult {
   readonly expected?: readonly string[] | undefined;
   /** Set if the runs were generated: in how many of them each expectation was checked. */
   readonly checked?: { readonly [expectation: string]: number } | undefined;
+  readonly violated?: HuntCampaign["report"]["violated"];
   /** What the runs did not vary or never used, by dimension. */
   readonly untested?: readonly Untested[] | undefined;
   /** Expectations of the scenario that were not asked under random faults. */
@@ -113,6 +114,10 @@ export interface HuntFailure {
   readonly seed: number;
   readonly name: string;
   readonly message: string;
+  /** Set if `message`, which is the shrunk run's, differs from the found run's: that message, and its scenario's file. */
+  readonly original?: WrittenFailure["original"];
+  /** Later runs that failed at the same assertion with other messages. */
+  readonly variants?: readonly { readonly seed: number; readonly message: string }[] | undefined;
   /** What else broke in that run. */
   readonly also: readonly string[];
   /** How many runs failed like this. */
@@ -227,7 +232,7 @@ export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenera
     rulesNeverReached: [],
     phases: coveredBy(report, "fault"),
     ...(protocol === SERVICES && { statements: statementCoverage(report.covered) }),
-    ...(protocol === SERVICES && { targets: targetCoverage(report.covered), discoveries: report.discoveries }),
+    ...(protocol === SERVICES && { targets: targetCoverage(report.covered), discoveries: report.discoveries, violated: report.violated }),
     ...(report.assertions !== undefined && { assertions: report.assertions }),
     ...(report.acted !== undefined && { acted: report.acted }),
     ...(isGenerated && generatedChecks(report)),
@@ -267,9 +272,10 @@ function reachedBy({ sometimes = [], protocol }: Scenario, report: HuntCampaign[
   return { reached, neverReached, ...(own.length > 0 && { sometimesNeverReached: own }) };
 }
 
-export function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, unconfirmed, details, shrinkingStopped, lostChanges, faultFree, shrinkingAttempts, debugOn }: WrittenFailure): HuntFailure {
+export function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, unconfirmed, details, shrinkingStopped, lostChanges, faultFree, shrinkingAttempts, debugOn, original, variants }: WrittenFailure): HuntFailure {
+  const others = { ...(original && { original }), ...(variants && { variants: variants.map((one) => ({ seed: one.seed, message: one.message })) }) };
   const causes = { ...(lostChanges && { lostChanges }), ...(faultFree && { faultFree }), ...(shrinkingAttempts && { shrinkingAttempts }) };
-  return { seed: job.seed, name, message, ...causes, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), ...(details && { details }), ...(debugOn && { debugOn }), reproduced: isReproduced, ...(shrinkingStopped && { shrinkingStopped }), ...(recordedOnly && { recordedOnly }), ...(unconfirmed && { unconfirmed }) };
+  return { seed: job.seed, name, message, ...others, ...causes, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), ...(details && { details }), ...(debugOn && { debugOn }), reproduced: isReproduced, ...(shrinkingStopped && { shrinkingStopped }), ...(recordedOnly && { recordedOnly }), ...(unconfirmed && { unconfirmed }) };
 }
 
 /** Some generated runs complete no operation, or exhaust the checker's budget. This share of them is tolerated. */

@@ -1,0 +1,56 @@
+/** One assertion that catches two bugs: shrinking must not replace one with the other in silence. */
+import { expect, test } from "vitest";
+import { Tally } from "../../sim/campaign/hunt/tally.ts";
+import { withoutResult } from "../../sim/campaign/jobs/run-job.ts";
+import { isOtherWording, wordsOfMessage } from "../../sim/explain/free-text.ts";
+import { folderWith } from "../guests/compose/support.ts";
+import { splitbrain } from "./cli.ts";
+
+test.each([
+  ["task 8e1a6598-3028-497b is missing", "task 8e1a6598-3028-497b is started", true],
+  ["task 8e1a6598-3028-497b is missing", "task f00d-1 is missing", false],
+  ["assert 2 == 1", "assert 0 == 1", true],
+  ["expected 57 to be 58", "expected +0 to be 1", false],
+  ["3 orders were lost: o1, o2, o3", "1 order were lost: o1", false],
+  ["expected [ Array(12) ] to deeply equal []", "expected [ { status: 'paid' } ] to deeply equal []", false],
+  ["Left contains 3 more items", "Left contains one more item", false],
+])("%s / %s: another message is %s", (one, other, expected) => {
+  expect(isOtherWording(wordsOfMessage(one), wordsOfMessage(other))).toBe(expected);
+});
+
+/** The check fails with any number of calls, but says "missing" only from `calls` on. */
+async function shrunk(calls: number) {
+  const cwd = folderWith({
+    "api.mjs": `import http from "node:http"; http.createServer((_, response) => response.end()).listen(80);`,
+    "test.mjs": `import assert from "node:assert";
+      let count = 0;
+      export async function client() { await fetch("http://api"); count += 1; }
+      export const check = () => assert.ok(count === 0, "task " + count + (count < ${calls} ? " is started" : " is missing"));`,
+    "s.yaml": `{ version: 1, services: { api: { run: api.mjs } }, test: test.mjs, duration: 2s, workload: { rate: 30/s } }`,
+  });
+  const { stdout } = await splitbrain(["shrink", "s.yaml", "--workers", "1", "--json"], { cwd });
+  return { cwd, ...JSON.parse(stdout) };
+}
+
+test("shrinking keeps the message", async () => {
+  const { message, operations, original } = await shrunk(3);
+  expect([message, operations, original]).toEqual([expect.stringContaining("task 3 is missing"), 3, undefined]);
+});
+
+test("if the message keeps the scenario large, it changes, and the original is quoted and still runs", async () => {
+  const { cwd, message, operations, original } = await shrunk(20);
+  expect([message, operations]).toEqual([expect.stringContaining("task 1 is started"), 1]);
+  expect(original.message).toContain("is missing");
+  const rerun = await splitbrain(["run", original.scenario, "--no-trace"], { cwd });
+  expect(rerun).toMatchObject({ code: 1, stdout: expect.stringMatching(/is\s+missing/) });
+});
+
+test("a hunt that keeps going lists each other message of one assertion once", () => {
+  const tally = new Tally();
+  for (const [seed, message] of ["t1 is missing", "t2 is started", "t3 is missing", "t4 is started"].entries()) {
+    const job = { index: seed, seed };
+    const failure = { name: "check", message, shape: "check: (a.py:1)", words: wordsOfMessage(message), event: 0 };
+    tally.add({ ...withoutResult(job, { kind: "fail" }), failures: [failure] }, job);
+  }
+  expect(tally.report().failures).toMatchObject([{ runs: 4, variants: [{ seed: 1, message: "t2 is started" }] }]);
+});
