@@ -12,14 +12,19 @@ export function statementsOf(
 ): StatementResult[] {
   const senders = new Map(services.flatMap(({ name, instances }) => instances.map((node) => [node, name] as const)));
   const found = new Map<string, StatementResult>();
-  for (const { from, statements, isBefore, isAfter } of requests) {
+  // Some statements, such as a broker's acknowledgement, never get a reply.
+  const answered = new Set(requests.flatMap(({ statements, isAnswered }) => (isAnswered ? statements : [])));
+  for (const { from, statements, isBefore, isAfter, isAbandoned, isAnswered, faults = [] } of requests) {
     const service = senders.get(from);
     if (service === undefined) continue;
     for (const statement of statements) {
       const key = `${service} ${statement}`;
       const known = found.get(key);
-      const interruptedBefore = isBefore ?? known?.interruptedBefore ?? false;
-      const interruptedAfter = isAfter ?? known?.interruptedAfter ?? false;
+      const isOpen = isAbandoned === true && isAnswered !== true;
+      const lacksReply = isOpen && answered.has(statement);
+      const wasLast = isOpen && !lacksReply && faults.some(({ step }) => step !== "sending");
+      const interruptedBefore = isBefore ?? (lacksReply || known?.interruptedBefore === true);
+      const interruptedAfter = isAfter ?? (wasLast || known?.interruptedAfter === true);
       found.set(key, { service, statement, interruptedBefore, interruptedAfter });
     }
   }

@@ -144,6 +144,10 @@ export interface RequestRecord {
   /** Set if it was lost or delayed before it could take effect, or if its reply was. */
   readonly isBefore?: true;
   readonly isAfter?: true;
+  /** Set if it arrived and had no reply when its sender or its receiver ended. */
+  readonly isAbandoned?: true;
+  /** Set if its reply was sent. */
+  readonly isAnswered?: true;
   /** The longer of these two delays. For a lost message, it lasts until the end of the run. */
   readonly delayNs?: number;
 }

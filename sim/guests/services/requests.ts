@@ -67,6 +67,7 @@ export class RequestWatch {
 
   onBoot(node: string): void {
     this.#killed.delete(node);
+    this.#abandon((one) => one === node);
     if (this.#orchestrator.hasStarted) this.#recoveries.set(node, []);
     this.#lostPeers.set(node, new Set());
   }
@@ -111,6 +112,13 @@ export class RequestWatch {
       const operation = this.#byOperation.get(one)?.operation;
       if (operation === undefined || one.reply?.type !== "status") continue;
       this.#bestStatuses.set(operation, Math.min(one.reply.status, this.#bestStatuses.get(operation) ?? Infinity));
+    }
+  }
+
+  #abandon(hasEnded: (node: string) => boolean): void {
+    for (const request of this.#requests) {
+      const isOpen = request.arrivedNs !== undefined && request.repliedNs === undefined;
+      if (isOpen && (hasEnded(request.from) || hasEnded(request.to))) request.isAbandoned = true;
     }
   }
 
@@ -170,7 +178,9 @@ export class RequestWatch {
 
   #noteRequests(): void {
     const { now } = this.#orchestrator;
+    this.#abandon((node) => !this.#isUp(node));
     const requests = this.#requests.map(({ arrivedNs, repliedNs, completedNs, ...request }): RequestRecord => {
+      if (repliedNs !== undefined) request.isAnswered = true;
       const delays = [(arrivedNs ?? now) - request.sentNs, (completedNs ?? now) - (repliedNs ?? Infinity)];
       const [isBefore, isAfter] = delays.map((one) => one >= LATE_NS);
       if (!isBefore && !isAfter) return request;

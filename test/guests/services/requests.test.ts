@@ -21,6 +21,8 @@ const { simulate, mistakes, parse, protocol } = project(
         if (method === "POST") console.log(url, log.push(url));
         response.end(JSON.stringify(log));
       }).listen(80);`,
+    "slow.mjs": `import http from "node:http";
+      http.createServer((_, response) => setTimeout(() => response.end("[]"), 100)).listen(80);`,
     "api.mjs": `import http from "node:http";
       const post = (path) => fetch("http://store" + path, { method: "POST" }).then((one) => one.text());
       if (process.env.RECOVERS) for (const path of ["/scan", "/scan", "/take", "/put"]) await post(path);
@@ -109,6 +111,20 @@ test("a trigger that no message can match is refused", () => {
   expect(errorsOf("received(HTTPResponse)")).toEqual([]);
   expect(errorsOf("received(SqlQuery)")).toEqual([expect.stringMatching(/no message of type `SqlQuery`.*SQLQuery/)]);
   expect(errorsOf("sending(FIN)")).toEqual(["`sending` needs a type of request, and `FIN` is not one"]);
+});
+
+test("a statement is interrupted if its receiver ends before it replies, or its sender at one that has no reply", () => {
+  const interrupted = (scenario: object): string[] =>
+    statementsCovered(simulate(scenario).services?.statements ?? []).filter((key) => !key.startsWith("statement"));
+  const script = ["1s", "2s"].map((at) => ({ at, client: "c1", iteration: 3 }));
+  const slow = { ...transfer, services: { ...services, store: { run: "slow.mjs" } }, workload: { script } };
+  expect(interrupted({ ...slow, faults: [] })).toEqual([]);
+  const kill = { at: "2050ms", for: "100ms", kill: "store" };
+  expect(interrupted({ ...slow, faults: [kill] })).toEqual(["before api POST /debit/?"]);
+  const queue = { services: { broker: { run: "broker.mjs" }, consumer: { run: "consumer.mjs" } }, duration: "3s" };
+  expect(interrupted({ ...queue, faults: [{ ...kill, kill: "consumer" }] })).toEqual([]);
+  const atAck = { when: "sent(NATS PUB $JS.ACK)", for: "10s", kill: "emitter" };
+  expect(interrupted({ ...queue, faults: [atAck] })).toEqual([expect.stringMatching(/^after consumer PUB \$JS.ACK/)]);
 });
 
 test("statements lose their values, and handshakes have none", () => {
