@@ -152,6 +152,24 @@ function missing(name: string, label: string, isBuilt: boolean): ProgramError {
   return new ProgramError(`${state} on this machine`, advice + (isBuilt ? "" : serverHint(name)));
 }
 
+/** Also if one name has a default that the other leaves out, such as `:latest`. */
+export function isSameImage(one: ImageSource, other: ImageSource): boolean {
+  const [a, b] = [one, other].map((source) => {
+    const label = labelOf(source);
+    return source.image === undefined || isImagePath(label) ? label : qualified(label);
+  });
+  return a === b;
+}
+
+/** Throws the ProgramError of `findImage` for an image that is missing, and exports nothing. */
+export function requireImage(source: ImageSource, folder: string, options: ImageOptions): void {
+  requirePlatform("`image`");
+  const [name, { build }] = [nameOf(source, folder), source];
+  if (isImagePath(name) || (build === undefined ? options.pull : options.build) || aliasOf(name) !== undefined) return;
+  if (installedTools().every((tool) => localId(tool, name) === undefined))
+    throw missing(name, labelOf(source), build !== undefined);
+}
+
 /** `folder` is where paths start. Throws a ProgramError. */
 export function findImage(source: ImageSource, folder: string, options: ImageOptions): string {
   requirePlatform("`image`");

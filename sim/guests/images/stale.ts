@@ -8,8 +8,13 @@ import { nameOf, resolvePath, type ImageSource } from "./find.ts";
 const IGNORED = /^\.|^(node_modules|__pycache__|venv)$|\.(sim\.[cm]?[jt]s|ya?ml|md)$/;
 const MAX_FILES = 20_000;
 
-/** A file of the build context that changed after the image was built. */
-export function newerSource(source: ImageSource, folder: string, digest: string): string | undefined {
+/** A file of the build context that changed after the image was built, and that `matters`. */
+export function newerSource(
+  source: ImageSource,
+  folder: string,
+  digest: string,
+  matters = (_path: string): boolean => true,
+): string | undefined {
   if (source.build === undefined) return undefined;
   const createdMs = Date.parse(String(cachedImage(digest)?.configuration["created"])) || 0;
   const builtMs = Math.max(createdMs, aliasOf(nameOf(source, folder))?.builtMs ?? 0);
@@ -17,7 +22,7 @@ export function newerSource(source: ImageSource, folder: string, digest: string)
   for (let at = 0; at < Math.min(paths.length, MAX_FILES); at += 1) {
     const path = paths[at] as string;
     const status = statusOf(path);
-    if (status?.isFile() === true && status.mtimeMs > builtMs) return path;
+    if (status?.isFile() === true && status.mtimeMs > builtMs && matters(path)) return path;
     if (status?.isDirectory() === true) for (const name of namesIn(path)) paths.push(`${path}/${name}`);
   }
   return undefined;

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { buildInputs } from "../../../sim/cli/images/inputs.ts";
 import { findImage, ONLY_LOCAL, type ImageOptions, type ImageSource } from "../../../sim/guests/images/find.ts";
 import { newerSource } from "../../../sim/guests/images/stale.ts";
 import type { ProgramError } from "../../../sim/guests/programs/errors.ts";
@@ -20,6 +21,7 @@ here=\${0%/*}
 echo "\${0##*/} $*" >> "$here/calls"
 [ -e "$here/broken-$1" ] && echo "$1 is broken" >&2 && exit 1
 case "$*" in
+  *inspect*absent*) exit 1;;
   *inspect*) [ -e "$here/present" ] && echo sha256:${id};;
   pull*|build*|bud*) : > "$here/present";;
   save*) while [ "$1" != --output ]; do shift; done; /bin/cp "$here/image.tar" "$2";;
@@ -90,6 +92,34 @@ programTest("--build builds each time, without pulling, and a later change of th
   expect(newerSource(source, folder, `sha256:${id}`)).toBeUndefined();
   utimesSync(join(folder, "Api"), new Date(Date.now() + 60_000), new Date(Date.now() + 60_000));
   expect(newerSource(source, folder, `sha256:${id}`)).toBe(join(folder, "Api"));
+});
+
+test.each([
+  ["app/main.py", ["app", "app"], false],
+  ["app/main.py", ["app", "other"], true],
+  ["app/main.py", ["ap"], true],
+  ["Dockerfile", ["."], true],
+  ["requirements.txt", ["."], true],
+  ["e2e/test_tasks.py", ["app"], false],
+  ["app/logs/a.log", ["other"], false],
+  ["app/kept.log", ["other"], true],
+])("whether %s needs a build if services mount %j: %s", (path, mounted, expected) => {
+  const folder = emptyFolder();
+  writeFileSync(join(folder, "Dockerfile"), "FROM a\nCOPY --chown=1 require*.txt /\nCOPY ./app/ /app\n");
+  writeFileSync(join(folder, ".dockerignore"), "**/*.log\r\n!app/kept.log\r\n");
+  const users = mounted.map((from) => ({ mounts: [{ from, to: "/app", readOnly: false }], volumes: [] }));
+  const build = { context: ".", dockerfile: "Dockerfile", args: {} };
+  expect(buildInputs(build, users, folder)(join(folder, path))).toBe(expected);
+});
+
+programTest("a missing image is reported before any other is exported, with the way to leave it out", async () => {
+  const { folder, env, calls, mark } = machineWith("buildah");
+  mark("present");
+  writeFileSync(join(folder, "compose.yaml"), "services: { web: { image: web }, dashboard: { image: absent } }");
+  writeFileSync(join(folder, "s.yaml"), "{ version: 1, compose: ., duration: 1s }");
+  const { code, stderr } = await splitbrain(["run", "s.yaml"], { cwd: folder, env });
+  expect([code, calls(/ push /)]).toEqual([2, []]);
+  expect(stderr.replace(/\s+/g, " ")).toMatch(/absent is not on this machine.*add dashboard to `compose.without`/);
 });
 
 programTest("`images` shows the cache, and clears it", async () => {

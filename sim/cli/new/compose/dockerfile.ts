@@ -65,6 +65,16 @@ export function imageOf(dockerfile: string, build: Build): Image {
   return image;
 }
 
+/** The patterns of all that any stage takes from the context. Where that is not certain, `.` stands for everything. */
+export function copiedSources(dockerfile: string): string[] {
+  return instructionsOf(dockerfile).flatMap(([keyword, rest]) => {
+    if (keyword === "RUN" && rest.includes("type=bind")) return ".";
+    if (!/^(COPY|ADD)$/.test(keyword) || /(^| )--from=/.test(rest)) return [];
+    const operands = rest.replace(/^(--\S+\s+)*/, "");
+    return (jsonList(operands) ?? wordsOf(operands)).slice(0, -1).map((name) => (/[$[]/.test(name) ? "." : name));
+  });
+}
+
 function instructionsOf(dockerfile: string): [keyword: string, rest: string][] {
   const joined = dockerfile
     .replaceAll("\r\n", "\n")
