@@ -38,7 +38,7 @@ test("a kept failure fails until the bug is fixed, also if a change only moves t
   expect(await command("regressions")).toMatchObject({ code: 2, stderr: expect.stringContaining("splitbrain keep") });
   expect((await command("keep", "found/s-seed1.failure.yaml", "lost", "--out", "tests/kept")).code).toBe(0);
   expect(readFileSync(join(cwd, "tests/kept/lost.yaml"), "utf8")).not.toContain("hunter2");
-  const run = () => command("regressions", "tests/kept");
+  const run = () => command("regressions", "tests/kept", "--workers", "1");
   expect(await run()).toMatchObject({ code: 1, stdout: expect.stringContaining("the write was lost") });
 
   writeFileSync(join(cwd, "api.mjs"), api(20));

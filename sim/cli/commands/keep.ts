@@ -1,5 +1,6 @@
 /** `splitbrain keep` and `splitbrain regressions`: failures as regression tests. */
 import { budgetOptions, imageOptions, options, type Command } from "../command.ts";
+import { withPipedProgress } from "../hunt/piped-progress.ts";
 
 export const keepCommand: Command = {
   name: "keep",
@@ -34,14 +35,21 @@ export const regressionsCommand: Command = {
       describe: "How many variations of each failure to run",
       defaultDescription: "6",
     },
+    workers: {
+      type: "string",
+      requiresArg: true,
+      describe: "Number of worker processes",
+      defaultDescription: "one per core",
+    },
     ...imageOptions,
     out: options.out,
     ...budgetOptions,
     json: options.json,
+    quiet: { ...options.quiet, describe: "Print no progress" },
   },
   examples: [["$0 regressions --nearby 20", "Check more thoroughly that the fixes hold"]],
 
   async run(args, terminal) {
-    return (await import("../regressions/run.ts")).runRegressions(args, terminal);
+    return (await import("../regressions/run.ts")).runRegressions(args, withPipedProgress(terminal));
   },
 };

@@ -16,6 +16,12 @@ export const shrinkCommand: Command = {
       describe: "Stop after this much wall time",
       defaultDescription: "no limit",
     },
+    workers: {
+      type: "string",
+      requiresArg: true,
+      describe: "Number of worker processes for services",
+      defaultDescription: "one per core",
+    },
     seed: options.seed,
     mutant: options.mutant,
     set: options.set,

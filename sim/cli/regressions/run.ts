@@ -1,11 +1,11 @@
 /** Runs each kept failure as it is, and then its variations until one fails. */
 import { readdirSync, statSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { worst, type VerdictKind } from "../../check/verdict.ts";
+import { worst } from "../../check/verdict.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
-import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Args } from "../command.ts";
 import { exitCodeOf, exitCodes, UsageError } from "../exit.ts";
+import { huntSettings } from "../hunt/options.ts";
 import { loadSource, type LoadedScenario } from "../load/load-scenario.ts";
 import { readScenario } from "../load/scenario-source.ts";
 import { DEFAULT_FOLDER, prepareFolder } from "../output/output.ts";
@@ -15,6 +15,7 @@ import { explicitText, loadOptionsOf, simulate } from "../run/scenario.ts";
 import { KEPT_FOLDER } from "./keep.ts";
 import { variationOf } from "./nearby.ts";
 import { keptLines, summaryLine, type Attempt, type Kept } from "./report.ts";
+import { runVariations } from "./variations.ts";
 
 const DEFAULT_NEARBY = 6;
 const MAX_NEARBY = 1_000;
@@ -32,38 +33,30 @@ function filesOf(paths: readonly string[]): string[] {
   });
 }
 
-function attemptOf({ seed, verdict, expectations, unchecked, givenUp }: RunResult, shiftNs: number): Attempt {
+function attemptOf({ seed, verdict, expectations, unchecked, givenUp }: RunResult): Attempt {
   const findings = expectations.flatMap((one) => (one.verdict === verdict ? `${one.name}: ${one.detail}` : []));
   const detail = verdict === "pass" ? undefined : (givenUp ?? findings[0]);
-  return { seed, shiftNs, verdict, ...(detail !== undefined && { detail }), ...(unchecked && { unchecked }) };
+  return { seed, shiftNs: 0, verdict, ...(detail !== undefined && { detail }), ...(unchecked && { unchecked }) };
 }
 
-/** Undefined if it was interrupted. */
-async function runKept(file: string, nearby: number, args: Args): Promise<Kept | undefined> {
+/** Undefined if it was interrupted. `terminal` takes the progress. */
+async function runKept(file: string, nearby: number, args: Args, terminal: Terminal): Promise<Kept | undefined> {
   const [source, options, budget] = [readScenario(file), loadOptionsOf(args), budgetOf(args)];
+  const settings = { ...huntSettings(args), mostEvents: budget.mostEvents };
   const loaded = await loadSource(source, options);
-  const attempts: Attempt[] = [];
-  for (let number = 0; number <= nearby; number += 1) {
-    const { shiftNs = 0, ...changes } = number === 0 ? {} : variationOf(loaded.scenario, number);
-    // The images are there by now, and the faults that `random` stood for are written out.
-    const varied = (): Promise<LoadedScenario> =>
-      loadSource({ ...source, text: loaded.scenario.source }, { ...options, images: undefined, ...changes });
-    const one = number === 0 ? loaded : await varied().catch(skipInvalid);
-    if (one === undefined) continue;
-    const { result } = await simulate(one.scenario, {}, budget, undefined);
-    if (result.interrupted === true) return undefined;
-    attempts.push(attemptOf(result, shiftNs));
-    if (result.verdict === "fail")
-      return { file, verdict: "fail", attempts, rerun: number === 0 ? file : saved(one, file, args) };
-  }
+  const { result } = await simulate(loaded.scenario, {}, budget, terminal);
+  if (result.interrupted === true) return undefined;
+  const isDone = result.verdict === "fail" || nearby === 0;
+  const others = isDone ? [] : await runVariations(loaded, nearby, settings, (text) => terminal.progress(text));
+  if (others === undefined) return undefined;
+  const attempts = [attemptOf(result), ...others.map(({ number: _, ...attempt }) => attempt)];
+  const failed = others.find(({ verdict }) => verdict === "fail");
   // A variation may have too little time for a verdict, which says nothing about the bug.
-  return { file, verdict: attempts[0]?.verdict as VerdictKind, attempts, rerun: file };
-}
-
-/** A moved fault may no longer fit into the run. */
-function skipInvalid(error: unknown): undefined {
-  if (error instanceof InputError) return undefined;
-  throw error;
+  if (failed === undefined) return { file, verdict: result.verdict, attempts, rerun: file };
+  const { seed, overrides } = variationOf(loaded.scenario, failed.number);
+  const changes = { images: undefined, seed, overrides };
+  const varied = await loadSource({ ...source, text: loaded.scenario.source }, { ...options, ...changes });
+  return { file, verdict: "fail", attempts, rerun: saved(varied, file, args) };
 }
 
 function saved({ scenario, folder: from }: LoadedScenario, file: string, args: Args): string {
@@ -78,8 +71,13 @@ export async function runRegressions(args: Args, terminal: Terminal): Promise<nu
   const nearby = args.whole("nearby", 0, MAX_NEARBY) ?? DEFAULT_NEARBY;
   const paths = args.texts("paths");
   const all: Kept[] = [];
-  for (const file of filesOf(paths.length > 0 ? paths : [KEPT_FOLDER])) {
-    const kept = await runKept(file, nearby, args);
+  const files = filesOf(paths.length > 0 ? paths : [KEPT_FOLDER]);
+  for (const [at, file] of files.entries()) {
+    const progress = (text: string): void =>
+      terminal.progress(
+        text === "" || args.flag("quiet") ? "" : `  ${file} (${at + 1} of ${files.length}): ${text.trim()}`,
+      );
+    const kept = await runKept(file, nearby, args, { ...terminal, progress }).finally(() => progress(""));
     if (kept === undefined) return exitCodes.interrupted;
     all.push(kept);
     if (!args.flag("json")) terminal.print(keptLines(kept, terminal).join("\n"));
