@@ -9,12 +9,13 @@ import { findIn } from "../../../guests/programs/search-path.ts";
 import { KEPT_FOLDER } from "../../regressions/keep.ts";
 import { programsIn } from "../compose/missing.ts";
 import { namesIn, SKIPPED } from "../compose/suites.ts";
+import { isPythonProgram, pythonOf, type Python } from "./python.ts";
 
 export interface Needs {
   /** Paths from the project's folder. */
   readonly scenarios: readonly string[];
   readonly debianPackages: readonly string[];
-  readonly requirements: readonly string[];
+  readonly python: Python | undefined;
   /** The folders with a package.json, other than the project's own. */
   readonly nodeFolders: readonly string[];
   readonly hasImages: boolean;
@@ -81,8 +82,11 @@ export function needsOf(root: string): Needs {
   const programs = commands.flatMap((one) =>
     programsIn(Array.isArray(one) ? listOf(one).map(String) : ["sh", "-c", String(one)]),
   );
-  const others = [...new Set(programs)].filter((one) => !one.includes("/") && !ON_RUNNERS.test(one));
-  const packages = others.map(packageOf);
+  const others = [...new Set(programs)].filter(
+    (one) => !one.includes("/") && !ON_RUNNERS.test(one) && !isPythonProgram(one),
+  );
+  // One of Debian's Python programs would not see the packages that pip installs.
+  const packages = others.map(packageOf).map((name) => (name?.startsWith("python") === true ? undefined : name));
   const starts = found.map(([path, data]) => posix.join(dirname(path), textOf(data["folder"]) ?? "."));
   const folders = [...new Set([".", ...starts])];
   const named = (name: string): string[] => folders.filter((folder) => isFile(join(root, folder, name)));
@@ -92,8 +96,12 @@ export function needsOf(root: string): Needs {
     debianPackages: [
       ...new Set([...(isReal ? ["gcc", "libc6-dev"] : []), ...servers, ...packages.flatMap((one) => one ?? [])]),
     ],
-    requirements:
-      commands.length === 0 ? [] : named("requirements.txt").map((folder) => posix.join(folder, "requirements.txt")),
+    python: pythonOf(
+      root,
+      folders,
+      commands.map((one) => [one].flat().join(" ")),
+      programs,
+    ),
     nodeFolders: named("package.json").filter((folder) => folder !== "."),
     hasImages,
     unknown: others.filter((_, at) => packages[at] === undefined),

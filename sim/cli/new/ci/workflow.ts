@@ -6,14 +6,13 @@ import { shellQuoted } from "../../program.ts";
 import { KEPT_FOLDER } from "../../regressions/keep.ts";
 import { manifestIn, namesIn } from "../compose/suites.ts";
 import { needsOf, type Needs } from "./needs.ts";
+import { step } from "./python.ts";
 
 export interface ProjectWorkflow {
   readonly text: string;
   /** What the user must still do. */
   readonly notes: readonly string[];
 }
-
-const step = (command: string): string => `- run: ${JSON.stringify(command)}`;
 
 /** Splitbrain is not in the npm registry, so the project must have it as a dependency or as a tarball. */
 function installation(root: string): { command: string; notes: string[] } {
@@ -29,23 +28,16 @@ function installation(root: string): { command: string; notes: string[] } {
   };
 }
 
-function setupSteps(
-  root: string,
-  { debianPackages, requirements, nodeFolders, hasImages }: Needs,
-  install: string,
-): string {
+function setupSteps(root: string, { debianPackages, python, nodeFolders, hasImages }: Needs, install: string): string {
   const example = [".env.example", ".env.sample"].find((name) => isFile(join(root, name)));
   const apt = `sudo apt-get update && sudo apt-get install --yes --no-install-recommends ${debianPackages.join(" ")}`;
-  const python = ["- uses: actions/setup-python@v5", '  with: { python-version: "3.12" }'];
   const key = "splitbrain-${{ hashFiles('**/*compose*.y*ml', '**/Dockerfile*') }}";
   const lines = [
     "- uses: actions/checkout@v4",
     "- uses: actions/setup-node@v4",
     "  with: { node-version: 22 }",
     ...(debianPackages.length > 0 ? [step(apt)] : []),
-    ...(requirements.length > 0
-      ? [...python, ...requirements.map((path) => step(`pip install -r ${shellQuoted(path)}`))]
-      : []),
+    ...(python?.steps ?? []),
     step(install),
     ...nodeFolders.map((folder) => step(`npm install --prefix ${shellQuoted(folder)}`)),
     ...(example === undefined ? [] : [step(`test -e .env || cp ${example} .env`)]),
@@ -113,6 +105,6 @@ export function projectWorkflow(root: string, name: string): ProjectWorkflow | u
   const missing = unknown.length === 0 ? [] : [`Check that a step installs ${unknown.join(", ")}.`];
   return {
     text: textOf(name, scenarios, setupSteps(root, needs, command), hasImages ? " --pull --build" : ""),
-    notes: [`It hunts ${scenarios.join(", ")}.`, ...notes, ...missing],
+    notes: [`It hunts ${scenarios.join(", ")}.`, ...notes, ...missing, ...(needs.python?.notes ?? [])],
   };
 }
