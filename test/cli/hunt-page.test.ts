@@ -26,7 +26,11 @@ test("shards and their merge write a page, in which the user's text stays text",
   expect(page).toContain("&#60;img src=x&#62;");
   expect(page).not.toMatch(/<(img|b>|script)/);
   expect(existsSync(join(cwd, "all", /href="([^"]+)"/.exec(page)?.[1] ?? "none"))).toBe(true);
+  expect(page).toMatch(/check<\/td>.*failed in 1 run<[^]*held in 1 run</);
+  expect(page).toContain("not the attempts to shrink");
   expect(readFileSync(summary, "utf8")).toMatch(/^ {4}check \(seed 1\)$/m);
+  // Outside a code block, Markdown takes a tag for HTML unless a backslash precedes it.
+  expect(readFileSync(summary, "utf8").replace(/^ {4}.*/gm, "")).not.toMatch(/(?<!\\)</);
 });
 
 test.each([
@@ -53,6 +57,22 @@ test("`new ci` hunts the project's scenarios, and installs what they need", asyn
   const commands = (job: any): string => job.steps.map(({ run }: any) => run).join("\n");
   expect(commands(jobs.hunt)).toMatch(/gcc libc6-dev redis-server[^]*pip install[^]*--time "\$TIME".*--pull --build/);
   expect(commands(jobs.regressions)).toContain("splitbrain regressions --pull --build");
+});
+
+test.each([
+  ["pytest -q e2e", { "requirements.txt": "" }, "python -m pip install -r requirements.txt pytest"],
+  [
+    "python3 -m pytest",
+    { "tests/requirements-dev.txt": "" },
+    "python -m pip install -r tests/requirements-dev.txt pytest",
+  ],
+  [".venv/bin/pytest", {}, ".venv/bin/python -m pip install pytest"],
+])("`new ci` installs all that `%s` needs for one Python", async (client, files, install) => {
+  const cwd = folderWith({ ...files, "s.yaml": JSON.stringify({ version: 1, compose: ".", test: { client } }) });
+  await splitbrain(["new", "ci"], { cwd });
+  const { jobs } = parse(readFileSync(join(cwd, ".github/workflows/hunt.yaml"), "utf8"));
+  const commands: string[] = jobs.hunt.steps.flatMap(({ run }: { run?: string }) => run ?? []);
+  expect(commands.filter((one) => /pytest|pip/.test(one))).toEqual([install]);
 });
 
 test("packages for another platform are named as the cause", () => {

@@ -1,8 +1,8 @@
 /** A hunt's result as workflow commands, which GitHub shows as annotations, and as Markdown for the page of a run. */
 import { countOf, formatCount, formatDuration, formatRatio } from "../../explain/index.ts";
-import { command, tableCell } from "../output/github.ts";
+import { codeCell, command, tableCell } from "../output/github.ts";
 import { missingSentence } from "./missing.ts";
-import { continuation } from "./report.ts";
+import { continuation, otherMessages } from "./report.ts";
 import { shellQuoted } from "../program.ts";
 import { whyUntested, type HuntFailure, type HuntResult } from "./result.ts";
 import { auditWarnings, markdownTable } from "./mutants-report.ts";
@@ -23,16 +23,17 @@ function sentence({ scenario, verdict, runs, events, virtualTimeNs, failures, fa
 }
 
 export function githubSummary(result: HuntResult): string {
-  const head = `### splitbrain hunt\n\n${sentence(result)}`;
+  const head = `### splitbrain hunt\n\n${tableCell(sentence(result))}`;
   // Mutants are gone through where the campaign itself did not fail.
   if (result.failures.length === 0) return result.audit === undefined ? head : `${head}\n\n${markdownTable(result.audit)}`;
-  const rows = result.failures.map(({ name, seed, message, scenario, runs }) => `| ${tableCell(name)} | ${seed} | ${runs} | ${tableCell(message)} | \`${tableCell(scenario)}\` |`);
+  const rows = result.failures.map(({ name, seed, message, scenario, runs }) => `| ${tableCell(name)} | ${seed} | ${runs} | ${tableCell(message)} | ${codeCell(scenario)} |`);
   return [head, "", "| failure | first seed | runs | message | scenario |", "| --- | --- | --- | --- | --- |", ...rows,
     ...result.failures.flatMap(causeLines)].join("\n");
 }
 
 /** Indented, so that Markdown takes all of it as code, whatever it contains. */
-function causeLines({ name, seed, details = [] }: HuntFailure): string[] {
-  const lines = [`${name} (seed ${seed})`, ...details].join("\n").split(/\r\n?|\n/);
+function causeLines(failure: HuntFailure): string[] {
+  const { name, seed, details = [] } = failure;
+  const lines = [`${name} (seed ${seed})`, ...otherMessages(failure), ...details].join("\n").split(/\r\n?|\n/);
   return details.length === 0 ? [] : ["", "The cause:", "", ...lines.map((line) => `    ${line}`)];
 }

@@ -109,8 +109,8 @@ export function mutantsMarkdown(result: MutantsResult): string {
 export function markdownTable(mutants: readonly AuditedMutant[]): string {
   const rows = mutants.map(({ name, by, caught, runs, events, acted }) => {
     const missed = acted === undefined ? "**not caught**" : `**not caught**; ${actedText(acted, runs)}`;
-    const what = caught === null ? "skipped" : by === undefined ? missed : `${by.kind} ${by.name}`;
-    return `| ${tableCell(name)} | ${tableCell(what)} | ${by?.seed ?? ""} | ${runs} | ${events} |`;
+    const what = caught === null ? "skipped" : by === undefined ? missed : tableCell(`${by.kind} ${by.name}`);
+    return `| ${tableCell(name)} | ${what} | ${by?.seed ?? ""} | ${runs} | ${events} |`;
   });
   return ["| mutant | caught by | seed | runs | events |", "| --- | --- | --- | --- | --- |", ...rows].join("\n");
 }

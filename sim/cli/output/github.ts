@@ -8,7 +8,12 @@ export function command(level: string, file: string | undefined, title: string, 
   return `::${level} ${properties.join(",")}::${escape(message)}`;
 }
 
-/** A text in a cell of a table. */
+/** A text on one line, as in a cell of a table. Nothing in it becomes HTML, a link, a formula or emphasis. */
 export function tableCell(text: string): string {
-  return text.replace(/\s+/g, " ").replaceAll("|", "\\|");
+  return text.replace(/\s+/g, " ").replace(/[\\|<&`*~$[]|(?<![\p{L}\d])_|_(?![\p{L}\d])/gu, "\\$&");
+}
+
+/** A code span in a cell of a table. */
+export function codeCell(text: string): string {
+  return text.includes("`") || text === "" ? tableCell(text) : `\`${text.replace(/\s+/g, " ").replaceAll("|", "\\|")}\``;
 }

@@ -45,6 +45,7 @@ const STYLE = `
 body { margin: 0; background: var(--page); color: var(--text); font: 16px/1.5 system-ui, sans-serif; }
 main { max-width: 64rem; margin: auto; padding: 1.5rem 1rem 4rem; overflow-wrap: anywhere; }
 h1 { font-size: 1.5rem; margin: 0; } h2 { font-size: 1.15rem; margin: 2rem 0 .25rem; } h3 { font-size: 1rem; margin: 0; }
+.part { font-size: 1.3rem; border-top: 1px solid var(--line); padding-top: 1rem; }
 p { margin: .4rem 0; } a { color: var(--link); } code, pre { font: .85rem/1.45 ui-monospace, monospace; }
 pre { background: var(--box); padding: .75rem; border-radius: 6px; margin: .5rem 0; } pre, .scroll { overflow-x: auto; }
 article { border: 1px solid var(--line); border-left: 4px solid var(--fail); border-radius: 6px; padding: .75rem 1rem;

@@ -28,9 +28,16 @@ ${notes.map((note) => markup`<p>${note}</p>`)}${warnings.map((one) => markup`<p>
 }
 
 function failureOf(failure: HuntFailure, replay: string | undefined): Content {
-  const { name, seed, runs, details = [], scenario, trace, recordedOnly } = failure;
+  const { name, seed, runs, details = [], scenario, trace, recordedOnly, debugOn, shrinkingStopped } = failure;
   const view = trace === "" ? [] : [`view ${shellQuoted(trace)}`];
-  const commands = [`run ${shellQuoted(scenario)}`, ...view, `keep ${shellQuoted(scenario)}`];
+  const file = shellQuoted(scenario);
+  const commands = [
+    `run ${file}`,
+    ...view,
+    ...(debugOn === undefined ? [] : [`debug ${file} --on ${shellQuoted(debugOn)}`]),
+    ...(shrinkingStopped === undefined ? [] : [`shrink ${file}`]),
+    `keep ${file}`,
+  ];
   return markup`<article><h3>${name} <span class="dim">in ${countOf(runs, "run")}, first with seed ${seed}</span></h3>
 ${failureNotes(failure).map((note) => markup`<p>${note}</p>`)}
 ${details.length > 0 && markup`<pre tabindex="0">${details.join("\n")}</pre>`}
@@ -38,7 +45,16 @@ ${replay !== undefined && markup`<p><a href="./${encodeURIComponent(replay)}">Op
 ${recordedOnly !== true && markup`<pre tabindex="0">${commands.map((one) => `splitbrain ${one}`).join("\n")}</pre>`}</article>`;
 }
 
-function assertionsOf({ assertions = [], checked = {}, runs }: HuntResult): Content {
+function expectationOf(decided: number, failed: number, runs: number): Content {
+  const parts = [
+    ...(failed > 0 ? [`failed in ${countOf(failed, "run")}`] : []),
+    ...(decided > failed ? [`held in ${countOf(decided - failed, "run")}`] : []),
+    ...(runs > decided ? [`undecided in ${countOf(runs - decided, "run")}`] : []),
+  ];
+  return markup`<span class="${failed > 0 ? "fail" : "pass"}">${parts.join("; ")}</span>`;
+}
+
+function assertionsOf({ assertions = [], checked = {}, violated = {}, runs }: HuntResult): Content {
   const named = assertions.map((one) => [
     one.name,
     one.kind,
@@ -47,7 +63,7 @@ function assertionsOf({ assertions = [], checked = {}, runs }: HuntResult): Cont
   const own = Object.entries(checked).map(([name, count]) => [
     name,
     "expectation",
-    `decided in ${count} of ${runs} runs`,
+    expectationOf(count, violated[name] ?? 0, runs),
   ]);
   return table(["Name", "Kind", "Result"], [...named, ...own]);
 }
@@ -88,9 +104,17 @@ function neverReachedOf({
     ...services
       .filter((name) => !targets.some(({ service }) => service === name))
       .map((name) => `No fault named ${name}.`),
-    ...(spared === 0 ? [] : [`No fault interrupted ${spared} of the ${countOf(statements.length, "statement")}.`]),
+    ...(spared === 0 ? [] : [`Statements that no fault interrupted: ${spared} of ${statements.length}.`]),
   ];
   return items.length > 0 && markup`<ul>${items.map((item) => markup`<li>${item}</li>`)}</ul>`;
+}
+
+/** Shrinking replaces faults with simpler ones, so a cause may show a fault that no table has. */
+function scopeOf({ runs, failures, ended }: HuntResult): string {
+  const scope = `This part counts the hunt's ${countOf(runs, "run")}`;
+  if (failures.length === 0) return `${scope}.`;
+  const more = ended === "failure" ? " The hunt stopped at its first failure; --keep-going covers more." : "";
+  return `${scope}, and not the attempts to shrink a failure. A cause above may therefore have other faults.${more}`;
 }
 
 /** `replays` has the name of each failure's exported replay, which is beside the page. */
@@ -109,6 +133,7 @@ export function huntPage(result: HuntResult, replays: readonly (string | undefin
       result.failures.map((failure, at) => failureOf(failure, replays[at])),
     ),
     section("Runs without a verdict", table(["Runs", "First seed", "Reason"], undecided)),
+    markup`<h2 class="part">Coverage</h2><p class="dim">${scopeOf(result)}</p>`,
     section("Never reached", neverReachedOf(result)),
     section("Assertions", assertionsOf(result)),
     section(
