@@ -26,7 +26,6 @@ export const blocks: { readonly [kind: string]: (context: BlockContext) => strin
   invariants: invariantsBlock,
   metrics: (context) => (context.names.length === 0 ? commonMetrics(context) : protocolMetrics(context)),
   mutants: mutantsBlock,
-  scenarios: scenariosBlock,
   protocols: protocolsBlock,
   keys: keysBlock,
   "fault-keys": () => parameterTable(faultReference().common),
@@ -127,11 +126,6 @@ function mutantsBlock(context: BlockContext): string {
   const mutants = fromProtocols(context, (protocol) => protocol.mutants);
   if (mutants.length === 0) return "There are no mutants.";
   return prose(`${describeCommand(context, "mutants")} explains ${namesOf(mutants)}.`);
-}
-
-function scenariosBlock(context: BlockContext): string {
-  if (protocolsIn(context).every(({ scenarios }) => scenarios.length === 0)) return "There are no bundled scenarios.";
-  return prose(`${describeCommand(context, "scenarios")} lists them.`);
 }
 
 function invariantsBlock(context: BlockContext): string {
