@@ -27,26 +27,37 @@ export function gistOf(message: string): string {
 
 /** Two numbers that pytest, `node:assert`, vitest or Chai compared. */
 const COMPARISON = /(?<![\w.-])(-?\d+(?:\.\d+)?) (?:[!=]==?|to be|to (?:deeply )?equal) \+?(-?\d+(?:\.\d+)?)(?![\w-])/;
-/** vitest writes these in place of a long value. */
-const ELISIONS = new Set(["Array", "Object"]);
+/** vitest writes the first two in place of a long value, and pytest spells out 1. */
+const NO_WORDS = new Set(["Array", "Object", "one"]);
+/** With the dots beside it, if it was truncated. */
+const WORD = /(?:\.{3}|…)?[\p{L}\p{N}][\p{L}\p{N}_-]*(?:\.{3}|…)?/gu;
 const MAX_WORDS = 100;
 
+export type WordCounts = readonly (readonly [word: string, count: number])[];
+
 /**
- * The distinct words of a test's message, without ids, numbers and plural endings. `>` or `<` stands for compared numbers,
+ * The words of a test's message, without ids, numbers and plural endings. `>` or `<` stands for compared numbers,
  * because `assert 2 == 1` is a duplicate and `assert 0 == 1` is a loss.
  */
-export function wordsOfMessage(message: string): string[] {
+export function wordsOfMessage(message: string): WordCounts {
   const [, left, right] = COMPARISON.exec(message) ?? [];
-  const order = left === undefined ? [] : [Number(left) > Number(right) ? ">" : "<"];
-  const words = (message.match(/[\p{L}\p{N}][\p{L}\p{N}_-]*/gu) ?? [])
-    .filter((word) => !/\p{N}/u.test(word) && !ELISIONS.has(word))
-    .map((word) => word.slice(0, 40).replace(/(?<=..)s$/, ""));
-  return [...new Set([...order, ...words])].slice(0, MAX_WORDS);
+  const counts = new Map(left === undefined ? [] : [[Number(left) > Number(right) ? ">" : "<", 1]]);
+  for (const text of message.match(WORD) ?? []) {
+    const word = text.slice(0, 40).replace(/(?<=..)s$/, "");
+    if (!/[\p{N}.…]/u.test(text) && !NO_WORDS.has(text)) counts.set(word, (counts.get(word) ?? 0) + 1);
+  }
+  return [...counts].slice(0, MAX_WORDS);
 }
 
-/** Whether a word was replaced. A smaller run only drops details, or shows some that were elided. */
-export const isOtherWording = (one: readonly string[], other: readonly string[]): boolean =>
-  one.some((word) => !other.includes(word)) && other.some((word) => !one.includes(word));
+/** A word is gone, and another one has become more frequent. */
+function isReplacedIn(before: WordCounts, after: WordCounts): boolean {
+  const [earlier, later] = [new Map(before), new Map(after)];
+  return before.some(([word]) => !later.has(word)) && after.some(([word, count]) => count > (earlier.get(word) ?? 0));
+}
+
+/** A smaller run only drops details, or shows some that were elided. It replaces no word. */
+export const isOtherWording = (one: WordCounts, other: WordCounts): boolean =>
+  isReplacedIn(one, other) || isReplacedIn(other, one);
 
 export const withoutTimes = (message: string): string => message.replace(/ at \d[\d.]*[mµun]?s\b/g, "");
 

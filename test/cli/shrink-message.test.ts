@@ -9,11 +9,14 @@ import { splitbrain } from "./cli.ts";
 test.each([
   ["task 8e1a6598-3028-497b is missing", "task 8e1a6598-3028-497b is started", true],
   ["task 8e1a6598-3028-497b is missing", "task f00d-1 is missing", false],
+  ["test_tasks failed: task 1 is missing", "test_tasks failed: task 1 is failed", true],
+  ["test_tasks failed: task 1 is failed", "test_tasks failed: task 1 is missing", true],
+  ["assert ['paid', 'paid', 'pa...id'] == []", "assert ['paid'] == []", false],
   ["assert 2 == 1", "assert 0 == 1", true],
   ["expected 57 to be 58", "expected +0 to be 1", false],
   ["3 orders were lost: o1, o2, o3", "1 order were lost: o1", false],
   ["expected [ Array(12) ] to deeply equal []", "expected [ { status: 'paid' } ] to deeply equal []", false],
-  ["Left contains 3 more items", "Left contains one more item", false],
+  ["[a, a, a] Left contains 3 more items", "[a] Left contains one more item", false],
 ])("%s / %s: another message is %s", (one, other, expected) => {
   expect(isOtherWording(wordsOfMessage(one), wordsOfMessage(other))).toBe(expected);
 });

@@ -1,4 +1,5 @@
 /** What a campaign is made of, as plain data that goes to workers and files: its plan, its jobs, and their outcomes. */
+import type { WordCounts } from "../../explain/free-text.ts";
 import type { Finding } from "../../run/findings.ts";
 import type { AssertionCount } from "../../runtime/assertions.ts";
 import type { GradedOutages } from "./graded-outages.ts";
@@ -136,7 +137,7 @@ export interface Failure {
   /** What shrinking must preserve besides the name. Journals of earlier versions lack it. */
   readonly symptom?: string | undefined;
   /** Of a test of services: the words of its own message, which shrinking tries to preserve. */
-  readonly words?: readonly string[] | undefined;
+  readonly words?: WordCounts | undefined;
   /** The event that it points to; -1 where there is none. */
   readonly event: number;
 }
