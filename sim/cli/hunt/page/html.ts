@@ -31,6 +31,10 @@ export function table(heads: readonly string[], rows: readonly (readonly Content
   return rows.length > 0 && markup`<div class="scroll" tabindex="0"><table><tr>${head}</tr>${body}</table></div>`;
 }
 
+/** Long lines wrap with an indent, so that the place in the code at their end stays in view. */
+export const listing = (lines: readonly string[]): Content =>
+  lines.length > 0 && markup`<pre>${lines.map((line) => markup`<span>${line}\n</span>`)}</pre>`;
+
 /** Nothing if it has no content. */
 export function section(title: string, content: Content, lead?: string): Content {
   const intro = lead !== undefined && markup`<p class="dim">${lead}</p>`;
@@ -47,7 +51,8 @@ main { max-width: 64rem; margin: auto; padding: 1.5rem 1rem 4rem; overflow-wrap:
 h1 { font-size: 1.5rem; margin: 0; } h2 { font-size: 1.15rem; margin: 2rem 0 .25rem; } h3 { font-size: 1rem; margin: 0; }
 .part { font-size: 1.3rem; border-top: 1px solid var(--line); padding-top: 1rem; }
 p { margin: .4rem 0; } a { color: var(--link); } code, pre { font: .85rem/1.45 ui-monospace, monospace; }
-pre { background: var(--box); padding: .75rem; border-radius: 6px; margin: .5rem 0; } pre, .scroll { overflow-x: auto; }
+pre { background: var(--box); padding: .75rem; border-radius: 6px; margin: .5rem 0; } .scroll { overflow-x: auto; }
+pre span { display: block; white-space: pre-wrap; padding-left: min(14ch, 12vw); text-indent: calc(-1 * min(14ch, 12vw)); }
 article { border: 1px solid var(--line); border-left: 4px solid var(--fail); border-radius: 6px; padding: .75rem 1rem;
   margin: .75rem 0; }
 table { border-collapse: collapse; overflow-wrap: normal; } th { color: var(--dim); font-weight: 500; }
@@ -55,7 +60,9 @@ th, td { text-align: left; vertical-align: top; padding: .25rem 1.25rem .25rem 0
 .verdict { font-size: 1.2rem; font-weight: 600; } .dim { color: var(--dim); }
 .pass { color: var(--pass); } .fail { color: var(--fail); } .unknown { color: var(--unknown); }
 svg { width: 100%; max-width: 40rem; } svg text { fill: var(--dim); font-size: 12px; }
-svg path { fill: none; stroke: var(--link); stroke-width: 2; } svg .axis { stroke: var(--line); stroke-width: 1; }`;
+svg path { fill: none; stroke: var(--link); stroke-width: 2; } svg .axis { stroke: var(--line); stroke-width: 1; }
+@media (max-width: 30rem) { table { font-size: .875rem; } th, td { padding-right: .6rem; } pre { font-size: .75rem; }
+  article { padding: .5rem; } svg text { font-size: 20px; } }`;
 
 /** It runs no script, and loads nothing. */
 export const pageText = (title: string, body: Content): string =>

@@ -7,7 +7,7 @@ import { markup, type Content } from "./html.ts";
 const MIN_RUNS = 10;
 /** The end of a hunt is this share of its runs. */
 const END_SHARE = 0.25;
-const CHART = { left: 40, right: 620, top: 10, bottom: 130 };
+const CHART = { left: 50, right: 620, top: 14, bottom: 130 };
 
 export function progressSentence({ runs, discoveries = [] }: HuntResult): string {
   const last = discoveries.at(-1)?.run ?? 0;
@@ -31,6 +31,6 @@ export function progressChart({ runs, discoveries = [] }: HuntResult): Content {
   return markup`<svg viewBox="0 0 640 155" role="img" aria-label="${`${total} behaviours in ${runs} runs`}">
 <path class="axis" d="M${left} ${top}V${bottom}H${right}"/><path d="M${left} ${bottom}${steps}H${right}"/>
 <text x="${left - 6}" y="${top + 4}" text-anchor="end">${formatCount(total)}</text>
-<text x="${left - 6}" y="${bottom}" text-anchor="end">0</text><text x="${left}" y="148">run 1</text>
-<text x="${right}" y="148" text-anchor="end">run ${formatCount(runs)}</text></svg>`;
+<text x="${left - 6}" y="${bottom}" text-anchor="end">0</text><text x="${left}" y="150">run 1</text>
+<text x="${right}" y="150" text-anchor="end">run ${formatCount(runs)}</text></svg>`;
 }

@@ -5,7 +5,7 @@ import { countsText } from "../assertions.ts";
 import { missingSentence } from "../missing.ts";
 import { failureNotes, verdictSentence } from "../report.ts";
 import { whyUntested, type HuntFailure, type HuntResult } from "../result.ts";
-import { markup, pageText, section, table, type Content } from "./html.ts";
+import { listing, markup, pageText, section, table, type Content } from "./html.ts";
 import { progressChart, progressSentence } from "./progress.ts";
 
 const STATUS_CLASSES = { held: "pass", violated: "fail", unreached: "unknown", neverTrue: "unknown" };
@@ -40,9 +40,9 @@ function failureOf(failure: HuntFailure, replay: string | undefined): Content {
   ];
   return markup`<article><h3>${name} <span class="dim">in ${countOf(runs, "run")}, first with seed ${seed}</span></h3>
 ${failureNotes(failure).map((note) => markup`<p>${note}</p>`)}
-${details.length > 0 && markup`<pre tabindex="0">${details.join("\n")}</pre>`}
+${listing(details)}
 ${replay !== undefined && markup`<p><a href="./${encodeURIComponent(replay)}">Open the replay</a></p>`}
-${recordedOnly !== true && markup`<pre tabindex="0">${commands.map((one) => `splitbrain ${one}`).join("\n")}</pre>`}</article>`;
+${recordedOnly !== true && listing(commands.map((one) => `splitbrain ${one}`))}</article>`;
 }
 
 function expectationOf(decided: number, failed: number, runs: number): Content {
@@ -98,9 +98,10 @@ function neverReachedOf({
   statements = [],
 }: HuntResult): Content {
   const unmet = assertions.filter(({ status }) => status === "unreached" || status === "neverTrue");
+  const isNeverTrue = (name: string): boolean => unmet.some((one) => one.name === name && one.status === "neverTrue");
   const spared = statements.filter(({ before, after }) => before + after === 0).length;
   const items = [
-    ...[...new Set([...unmet.map(({ name }) => name), ...neverReached])].map((name) => `No run reached “${name}”.`),
+    ...[...new Set([...unmet.map(({ name }) => name), ...neverReached])].map((name) => isNeverTrue(name) ? `“${name}” was never true.` : `No run reached “${name}”.`),
     ...services
       .filter((name) => !targets.some(({ service }) => service === name))
       .map((name) => `No fault named ${name}.`),
@@ -125,7 +126,7 @@ export function huntPage(result: HuntResult, replays: readonly (string | undefin
     message || kind,
   ]);
   const progress = result.discoveries && [markup`<p>${progressSentence(result)}</p>`, progressChart(result)];
-  const newMeans = "A statement, its first interruption, a `sometimes`, an event or a warning that no earlier run had.";
+  const newMeans = "A statement, its first interruption, a condition, an event or a warning that no earlier run had.";
   return pageText(`${result.verdict.toUpperCase()}: ${result.scenario}`, [
     head(result),
     section(
@@ -146,6 +147,6 @@ export function huntPage(result: HuntResult, replays: readonly (string | undefin
       statementsOf(result),
       "The runs that sent each statement, and in which a fault interrupted it.",
     ),
-    section("New behaviour", progress, newMeans.replaceAll("`", "")),
+    section("New behaviour", progress, newMeans),
   ]);
 }
