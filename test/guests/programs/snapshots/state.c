@@ -20,7 +20,7 @@
 #define MAP(flags, fd) mmap(NULL, 8192, PROT_READ | PROT_WRITE, flags, fd, 0)
 
 static int journal, twin, unnamed, relinked, memory, locked, events, counter, queue[2], pair[2], orders[2], results[2];
-static int listener, client, accepted, pidfd;
+static int listener, client, accepted, pidfd, drained[2];
 static int *anonymous, *mapped, *unforked, *wiped;
 static sem_t *semaphore, asked, answered;
 static DIR *folder;
@@ -89,7 +89,11 @@ static void open_channels(void) {
   events = epoll_create1(0);
   epoll_ctl(events, EPOLL_CTL_ADD, counter, &(struct epoll_event){EPOLLIN | EPOLLET, {.u32 = 1}});
   epoll_ctl(events, EPOLL_CTL_ADD, queue[0], &(struct epoll_event){EPOLLIN | EPOLLONESHOT, {.u32 = 2}});
-  epoll_wait(events, (struct epoll_event[2]){0}, 2, 0);
+  pipe(drained);
+  write(drained[1], "d", 1);
+  epoll_ctl(events, EPOLL_CTL_ADD, drained[0], &(struct epoll_event){EPOLLIN | EPOLLONESHOT, {.u32 = 3}});
+  epoll_wait(events, (struct epoll_event[3]){0}, 3, 0);
+  read(drained[0], (char[1]){0}, 1);
 }
 
 static void show_file(FILE *out, int fd, char letter) {
@@ -126,7 +130,10 @@ static void show_channels(FILE *out, char letter) {
   read(queue[0], &piped, 1);
   write(pair[0], &letter, 1);
   read(pair[1], &paired, 1);
+  write(drained[1], &letter, 1);
   fprintf(out, "%c %c %d ", piped, paired, epoll_wait(events, ready, 2, 0));
+  read(drained[0], &piped, 1);
+  fputc(piped, out);
   eventfd_write(counter, 1);
   eventfd_read(counter, &taken);
   fprintf(out, "%d %d; ", epoll_wait(events, ready, 2, 0), (int)taken);

@@ -31,6 +31,10 @@ static bool is_ready(int fd, short events) { return poll(&(struct pollfd){fd, ev
 /* EPOLLONESHOT has fired. */
 static bool is_disarmed(const struct interest *interest) { return (interest->events & EPOLLERR) == 0; }
 
+static bool is_empty_pipe(const struct object *object) {
+  return object->kind == PIPE && (object->flags & O_ACCMODE) == O_RDONLY && !is_ready(object->fd, POLLIN);
+}
+
 void describe_epoll(const struct object *epoll) {
   /* The kernel shows neither the order of ready events nor which edges it has reported. */
   if (is_ready(epoll->fd, POLLIN)) decline("an epoll instance with events");
@@ -47,7 +51,8 @@ void describe_epoll(const struct object *epoll) {
     if (is_ours && (is_disarmed(&interest) || (owner == NULL && data >> 32 != TOKEN_TAG))) continue;
     interest.object = target_of(&interest, inode, owner);
     /* Only an event disarms an entry. */
-    if (is_disarmed(&interest) && !is_ready(now->objects[interest.object].fd, POLLIN | POLLOUT))
+    const struct object *target = &now->objects[interest.object];
+    if (is_disarmed(&interest) && !is_ready(target->fd, POLLIN | POLLOUT) && !is_empty_pipe(target))
       decline("a disarmed entry of an epoll instance");
     *ADD(interests) = interest;
   }
@@ -65,14 +70,37 @@ static void add_again(const struct interest *interest) {
   must(result, "epoll_ctl");
 }
 
-/* Adding an entry reports an edge that the program has seen already. Instances are nested once those are gone. */
-void restore_interests(void) {
+static void take_events(const struct object *epoll) {
   static struct epoll_event events[DESCRIPTOR_LIMIT];
+  epoll_wait(epoll->fd, events, COUNT(events), 0);
+}
+
+/* A byte that passes through the pipe fires the entry. Erlang has such entries for its child processes. */
+static void disarm_on_empty_pipe(const struct interest *interest) {
+  int reader = now->objects[interest->object].fd;
+  int writer = (int)must(open(link_of(reader), O_WRONLY | O_NONBLOCK | O_CLOEXEC), "a pipe");
+  char byte = 0;
+  bool is_written = write(writer, &byte, 1) == 1;
+  close(writer);
+  take_events(&now->objects[interest->epoll]);
+  if (!is_written || read(reader, &byte, 1) != 1) decline("an entry of an epoll instance that cannot be disarmed");
+}
+
+/*
+ * Adding an entry reports an edge that the program has seen already. Disarmed entries come first, so that their events
+ * fire no others. Instances are nested once the events are gone.
+ */
+void restore_interests(void) {
+  FOR(interest, interests) {
+    if (!is_disarmed(interest) || now->objects[interest->object].kind == EPOLL) continue;
+    add_again(interest);
+    if (is_empty_pipe(&now->objects[interest->object])) disarm_on_empty_pipe(interest);
+  }
   FOR(interest, interests)
-  if (now->objects[interest->object].kind != EPOLL) add_again(interest);
+  if (!is_disarmed(interest) && now->objects[interest->object].kind != EPOLL) add_again(interest);
   FOR(object, objects) {
     if (object->kind != EPOLL) continue;
-    epoll_wait(object->fd, events, COUNT(events), 0);
+    take_events(object);
     if (is_ready(object->fd, POLLIN)) decline("a restored epoll instance has events");
   }
   FOR(interest, interests)
