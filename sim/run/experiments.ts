@@ -6,6 +6,7 @@ import type { Scenario } from "../scenario/scenario.ts";
 import type { DeploymentOptions } from "../scenario/services/config.ts";
 import type { TestFailure } from "../scenario/services/result.ts";
 import type { FaultConfig } from "../world/config.ts";
+import { EXPLAINING, withSnapshots } from "./snapshots.ts";
 
 /** As much of `Run` as an experiment needs. */
 interface Subject {
@@ -54,7 +55,7 @@ function changed(scenario: Scenario, change: Change, positions: readonly number[
 
 export function rerunOf(failure: Pick<TestFailure, "name" | "message">, { original, start }: Laboratory): Rerun {
   const { positions } = original.world.schedules;
-  return (change) => {
+  const rerun: Rerun = (change) => {
     const other = start(changed(original.scenario, change, positions));
     const isTooLong = other.advance(EXTRA_STEPS + 4 * original.events);
     const { services, expectations } = other.finish().result;
@@ -68,4 +69,5 @@ export function rerunOf(failure: Pick<TestFailure, "name" | "message">, { origin
     const isDecided = expectations.every(({ name, verdict }) => name !== failure.name || verdict === "pass");
     return hasFaults && isDecided ? "passed" : "unknown";
   };
+  return (change) => withSnapshots(EXPLAINING, () => rerun(change));
 }

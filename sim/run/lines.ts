@@ -5,6 +5,7 @@ import { loaderOf, realInstances } from "../scenario/services/config.ts";
 import { placesIn } from "./error-summary.ts";
 import { Excerpts, MAX_FRAMES } from "./excerpts.ts";
 import type { Laboratory } from "./experiments.ts";
+import { EXPLAINING, withSnapshots } from "./snapshots.ts";
 
 /** A rerun looks this often whether it has seen enough. */
 const SLICE = 50;
@@ -22,7 +23,9 @@ interface Capture {
   readonly stacks: Map<string, Stack>;
 }
 
-function capture(laboratory: Laboratory, wishes: MarkTracer, isDone: (seen: Capture) => boolean): Capture {
+const capture: typeof captureOnce = (...given) => withSnapshots(EXPLAINING, () => captureOnce(...given));
+
+function captureOnce(laboratory: Laboratory, wishes: MarkTracer, isDone: (seen: Capture) => boolean): Capture {
   const seen: Capture = { marks: new Map(), stacks: new Map() };
   const { scenario, events } = laboratory.original;
   const run = laboratory.start(scenario, {
@@ -49,8 +52,8 @@ function stacksOf({ steps }: DataStory, laboratory: Laboratory): Map<DataStep, S
   const marked = steps.flatMap((step) => (step.mark && step.frames.length === 0 ? { step, mark: step.mark } : []));
   const wanted = marked.map(({ mark }) => mark);
   if (wanted.length === 0) return new Map();
-  const stacksWanted = (node: string, boot: number): number[] =>
-    wanted.filter((mark) => mark.node === node && mark.boot === boot).map(({ index }) => index);
+  const stacksWanted = (node: string, boot: number): MarkId[] =>
+    wanted.filter((mark) => mark.node === node && mark.boot === boot);
   const exact = capture(laboratory, { stacksWanted }, ({ marks }) => wanted.every((mark) => marks.has(keyOf(mark))));
   const ofNode = wanted.filter((mark) => exact.stacks.get(keyOf(mark))?.runtime === "node");
   const hooksNode = (node: string): boolean => ofNode.some((mark) => mark.node === node);

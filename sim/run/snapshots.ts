@@ -1,11 +1,18 @@
-/** Lets runs of real programs resume from snapshots. Any run outside `withSnapshots` boots from nothing. */
+/** Lets runs of real programs resume from snapshots. By default a run boots from nothing. */
 
 export interface SnapshotUse {
   /** Whether later runs may also share what follows the setup, as attempts to shrink do. */
   readonly keepsBranches: boolean;
   /** Fewer system calls than this are repeated sooner than they are saved. */
   readonly minCalls?: number;
+  /** Programs report marks even to a run without a tracer, so that it can share the snapshots of a run with one. */
+  readonly hasMarks?: boolean;
+  /** The run boots from nothing, and only leaves snapshots for later ones. */
+  readonly isFresh?: boolean;
 }
+
+/** For the reruns of a failure that is being explained. */
+export const EXPLAINING: SnapshotUse = { keepsBranches: true, hasMarks: true };
 
 /** What this process has done. */
 export const snapshotCounts = {
@@ -21,20 +28,30 @@ export const snapshotCounts = {
 
 let use: SnapshotUse | undefined;
 
-export const snapshotUse = (): SnapshotUse | undefined => (snapshotCounts.hasDiverged ? undefined : use);
+/** A run that records marks explains a failure, so reruns will follow it. */
+export function snapshotUse(recordsMarks: boolean): SnapshotUse | undefined {
+  if (snapshotCounts.hasDiverged) return undefined;
+  return use ?? (recordsMarks ? { ...EXPLAINING, isFresh: true } : undefined);
+}
+
+/** Applies to the instances that start until the result is called. */
+export function useSnapshots(wanted: SnapshotUse): () => void {
+  const before = use;
+  use = wanted;
+  return () => void (use = before);
+}
 
 /** `act` must be synchronous. If an instance diverges, it is called again without snapshots. */
 export function withSnapshots<Result>(wanted: SnapshotUse, act: () => Result): Result {
   if (snapshotCounts.hasDiverged) return act();
-  const before = use;
-  use = wanted;
+  const restore = useSnapshots(wanted);
   try {
     const result = act();
     if (!snapshotCounts.hasDiverged) return result;
   } catch (error) {
     if (!snapshotCounts.hasDiverged) throw error;
   } finally {
-    use = before;
+    restore();
   }
   return act();
 }

@@ -82,8 +82,8 @@ export interface MarkTracer {
   onMark?(mark: Mark): void;
   /** `segment` is the data of a coming event, and has bytes of these sends. */
   onSegment?(segment: object, marks: readonly Mark[]): void;
-  /** The indexes of the marks whose stacks `onStack` gets. */
-  stacksWanted?(node: string, boot: number): readonly number[];
+  /** The marks whose stacks `onStack` gets. */
+  stacksWanted?(node: string, boot: number): readonly Pick<MarkId, "index" | "atNs">[];
   /**
    * Whether Node.js loads a hook that follows asynchronous calls, and reports a stack for each mark that it can. The
    * hook may change the run. A later stack for a mark replaces an earlier one.

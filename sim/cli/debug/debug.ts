@@ -4,6 +4,7 @@ import { isForbidden } from "../../runtime/forbidden.ts";
 import type { Args } from "../command.ts";
 import { exitCodes } from "../exit.ts";
 import type { LoadedScenario } from "../load/load-scenario.ts";
+import { withSnapshotsAsync } from "../load/snapshots.ts";
 import { mustBeRunOf, requireWithinBudget, runOnce, subjectOf } from "../load/subject.ts";
 import { isTraceFile } from "../load/trace-file.ts";
 import type { Terminal } from "../output/terminal.ts";
@@ -27,19 +28,21 @@ interface Stop {
 }
 
 /** Only a complete run shows which failure counts, and whether it still is the run in a trace. */
+const needsCompleteRun = (moment: Moment | undefined, args: Args): boolean =>
+  moment === undefined || isTraceFile(args.text("what") as string);
+
 async function findStop(
   loaded: LoadedScenario,
   moment: Moment | undefined,
   args: Args,
   terminal: Terminal,
 ): Promise<Stop | "interrupted"> {
-  const what = args.text("what") as string;
-  if (moment !== undefined && !isTraceFile(what)) return { moment, why: "asked" };
+  if (!needsCompleteRun(moment, args)) return { moment, why: "asked" };
   const checksums = new Checksums();
   const { result } = await runOnce(loaded, args, terminal, { sinks: [checksums], history: false });
   requireWithinBudget(result);
   if (result.interrupted === true) return "interrupted";
-  mustBeRunOf(what, result.digest);
+  mustBeRunOf(args.text("what") as string, result.digest);
   const why = moment !== undefined ? "asked" : result.verdict === "fail" ? "failure" : "noFailure";
   return { moment: moment ?? failureOf(result), why, checksums: checksums.all };
 }
@@ -79,15 +82,25 @@ export async function debug(args: Args, terminal: Terminal): Promise<number> {
   const names = instancesOf(loaded.scenario, args.text("on"), options.tool === "stacks");
   const session = await openSession(options, terminal);
   let rerun: Rerun | undefined;
-  try {
+  const reach = async (): Promise<[Stop, Target[]] | undefined> => {
+    rerun?.close();
     const stop = await findStop(loaded, options.moment, args, terminal);
-    if (stop === "interrupted") return exitCodes.interrupted;
+    if (stop === "interrupted") return undefined;
     const stopped = (rerun = new Rerun(loaded.scenario));
     // A failure that is found when the run is judged belongs to an event after its end.
     if (!(await stopped.advanceTo(stop.moment, terminal)) && stop.why === "asked")
       throw stopped.endedBefore(stop.moment as Moment);
-    announce(stopped, stop, args, terminal);
-    return await session.run(...names.map((name) => new Target(stopped, name)));
+    const targets = names.map((name) => new Target(stopped, name));
+    for (const target of targets) target.catchUp();
+    return [stop, targets];
+  };
+  try {
+    const hasFirstRun = needsCompleteRun(options.moment, args);
+    const reached = await (hasFirstRun ? withSnapshotsAsync({ keepsBranches: true }, reach) : reach());
+    if (reached === undefined) return exitCodes.interrupted;
+    const [stop, targets] = reached;
+    announce(rerun as Rerun, stop, args, terminal);
+    return await session.run(...targets);
   } catch (error) {
     throw isForbidden(error) && loaded.module !== undefined ? loaded.module.locate(error) : error;
   } finally {

@@ -4,6 +4,7 @@ import { basename } from "node:path";
 import { formatInstant } from "../../explain/index.ts";
 import { imageFor } from "../../guests/images/service.ts";
 import type { Boot } from "../../guests/programs/boot.ts";
+import { existingHost, locate } from "../../guests/programs/host.ts";
 import { ProgramProcess } from "../../guests/programs/process.ts";
 import { INSPECT, planEmptyBoot, planInspection } from "../../guests/services/inspection.ts";
 import { runningServicesOf } from "../../guests/services/protocol.ts";
@@ -70,6 +71,15 @@ export class Target {
     const image = this.rerun.world.supervisor.deployedOn(this.name);
     if (container === undefined) return "/";
     return imageFor(image === undefined ? container : { image }, this.#services.workspace).root;
+  }
+
+  /** A rerun may have been answered from the first run. This brings the real processes and files to the present. */
+  catchUp(): void {
+    try {
+      existingHost(this.#services, this.name)?.sandbox.supervisor.leave();
+    } catch (error) {
+      throw locate(this.#member.service, error);
+    }
   }
 
   /** Runs a handler of the instance now, whether or not it is paused or busy. */

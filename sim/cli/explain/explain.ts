@@ -2,8 +2,10 @@
 import type { VerdictKind } from "../../check/verdict.ts";
 import type { Chance } from "../../explain/chances.ts";
 import { turnsBefore } from "../../explain/reading.ts";
+import { EXPLAINING } from "../../run/snapshots.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Args } from "../command.ts";
+import { withSnapshotsAsync } from "../load/snapshots.ts";
 import { mustBeRunOf, requireWithinBudget, runOnce } from "../load/subject.ts";
 import type { LoadedScenario } from "../load/load-scenario.ts";
 import { withPipedProgress } from "../hunt/piped-progress.ts";
@@ -34,8 +36,10 @@ interface Tried {
   readonly chances: readonly Chance[];
 }
 
-/** Throws an error for the user where there is nothing to explain. */
-export async function explain(args: Args, effort: Effort, terminal: Terminal): Promise<Explained | "interrupted"> {
+/** Throws an error for the user where there is nothing to explain. Only its first run boots real programs. */
+export const explain: typeof explainOnce = (...given) => withSnapshotsAsync(EXPLAINING, () => explainOnce(...given));
+
+async function explainOnce(args: Args, effort: Effort, terminal: Terminal): Promise<Explained | "interrupted"> {
   const read = await evidenceOf(args, terminal);
   if (read === "interrupted") return read;
   try {

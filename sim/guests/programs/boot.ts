@@ -174,6 +174,7 @@ export class Boot {
       this.#operations.push({ kind: "watch" });
     }
     const operations = this.#takeOperations();
+    if (this.#world.marks !== undefined) operations.push(...this.#world.marks.takeWanted(this.#world.steadyNs()));
     const { reports, deadlineNs, systemCalls, missingCalls } = this.#sandbox.supervisor.request(
       operations,
       this.#moment(),

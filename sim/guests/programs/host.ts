@@ -96,9 +96,9 @@ export const existingHost = (run: ServicesRun, name: string): Host | undefined =
 
 /** The commands of a test share a folder, so none of them is a function of its own requests. */
 function branchingOf({ run, ctx, call }: Instance): Branching | undefined {
-  const [use, { orchestrator }] = [snapshotUse(), ctx.machine];
-  if (use === undefined || call !== undefined || orchestrator?.tracer !== undefined || limitBytes() === 0)
-    return undefined;
+  const { orchestrator } = ctx.machine;
+  const use = snapshotUse(orchestrator?.tracer?.onMark !== undefined);
+  if (use === undefined || call !== undefined || limitBytes() === 0) return undefined;
   beginRun(run);
   return { ...use, hasStarted: () => orchestrator?.hasStarted !== false };
 }

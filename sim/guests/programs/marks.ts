@@ -9,10 +9,20 @@ import { DumpReader, partOf } from "./stacks/dump.ts";
 import { HOOK, HOOK_PATH, Notes } from "./stacks/node-hook.ts";
 import { nodeFrames } from "./stacks/printed.ts";
 import { StackReader, type Code } from "./stacks/reader.ts";
+import type { Surroundings } from "./surroundings.ts";
 
 const HEADER_BYTES = 40;
 /** `MAX_WANTED_STACKS` */
 const MAX_STACKS = 256;
+/** A program's clock is ahead of its request by less than this. */
+const LEAD_NS = 1e6;
+
+/** For a run that only shares its snapshots with one that reads marks. */
+export const unreadMarks: NonNullable<Surroundings["marks"]> = {
+  start: () => ({ kind: "marks" }),
+  takeWanted: () => [],
+  onReport() {},
+};
 
 interface Outbox {
   readonly id: number;
@@ -44,6 +54,8 @@ export class Marks {
   /** By the local port, the peer and its port. */
   readonly #outboxes = new Map<string, Outbox>();
   #last: Mark | undefined;
+  /** The marks whose stacks have yet to be requested. */
+  #wanted: ReturnType<NonNullable<MarkTracer["stacksWanted"]>> = [];
 
   constructor(tracer: MarkTracer, node: string, code: Code, nameOf: (address: string) => string | undefined) {
     this.#tracer = tracer;
@@ -56,10 +68,23 @@ export class Marks {
 
   /** Returns the operation that follows the program's start. */
   start(): Operation {
-    if (this.#tracer.hooksNode?.(this.#node) === true)
-      withMachine(() => builtin("fs").writeFileSync(`${this.#code.sandbox.folder}/disk${HOOK_PATH}`, HOOK));
-    const wanted = this.#tracer.stacksWanted?.(this.#node, this.#boot).slice(0, MAX_STACKS) ?? [];
-    return { kind: "marks", data: Buffer.from(Uint32Array.from(wanted).buffer) };
+    const { supervisor, folder } = this.#code.sandbox;
+    if (this.#tracer.hooksNode?.(this.#node) === true) {
+      supervisor.leave();
+      withMachine(() => builtin("fs").writeFileSync(`${folder}/disk${HOOK_PATH}`, HOOK));
+    }
+    this.#wanted = this.#tracer.stacksWanted?.(this.#node, this.#boot).slice(0, MAX_STACKS) ?? [];
+    return { kind: "marks" };
+  }
+
+  /** Stacks are requested as late as possible, so that until then a rerun is answered from an earlier run. */
+  takeWanted(steadyNs: number): Operation[] {
+    if (!this.#wanted.some(({ atNs }) => atNs - steadyNs <= LEAD_NS)) return [];
+    const indexes = Uint32Array.from(this.#wanted, ({ index }) => index);
+    this.#wanted = [];
+    // Reading a stack needs the instance's real files.
+    this.#code.sandbox.supervisor.leave();
+    return [{ kind: "marks", data: Buffer.from(indexes.buffer) }];
   }
 
   environment(env: { readonly [name: string]: string }): { readonly [name: string]: string } {

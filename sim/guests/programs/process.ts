@@ -12,7 +12,7 @@ import { Channel, channelVariables } from "./channel.ts";
 import { crashOf } from "./exit.ts";
 import { HEALTH_TIMER, HealthWatch, type HealthPlan } from "./health.ts";
 import { locate, type Host } from "./host.ts";
-import { Marks } from "./marks.ts";
+import { Marks, unreadMarks } from "./marks.ts";
 import { suspectCall } from "./missing-calls.ts";
 import { signalName } from "./refusals.ts";
 import type { Sandbox } from "./sandbox.ts";
@@ -339,7 +339,7 @@ export class ProgramProcess implements ServiceProcess {
       cpuLimitMs: cpuLimitMs(),
       onInput: onInput && ((path) => this.#host.sandbox.sourceOf(path).forEach(onInput)),
       onStdout,
-      marks: this.#marks,
+      marks: this.#marks ?? (observe === undefined && this.sandbox.supervisor.hasMarks ? unreadMarks : undefined),
       onChannel: (report) => this.#channel?.onReport(report),
       steadyNs: () => machine.steadyNow,
       moment: () => ({

@@ -35,7 +35,9 @@ export interface Surroundings {
   /** Gets what the program writes to the channel for assertions. */
   readonly onChannel?: ((report: Report) => void) | undefined;
   /** Set if the run records marks. */
-  readonly marks?: { start(): Operation; onReport(report: Report): void } | undefined;
+  readonly marks?:
+    | { start(): Operation; takeWanted(steadyNs: number): Operation[]; onReport(report: Report): void }
+    | undefined;
   /** Set if the files that the program reads are to be reported, by their real paths. */
   readonly onInput?: ((path: string) => void) | undefined;
 }

@@ -7,8 +7,10 @@ import { ProgramProcess } from "../../../sim/guests/programs/process.ts";
 import { Loader } from "../../../sim/guests/services/loader.ts";
 import { servicesProtocol } from "../../../sim/guests/services/protocol.ts";
 import { Run } from "../../../sim/run/run.ts";
+import { EXPLAINING, withSnapshots } from "../../../sim/run/snapshots.ts";
 import type { Mark, MarkTracer, Stack } from "../../../sim/runtime/marks.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
+import { isNightly } from "../../cases.ts";
 import { ROOT } from "../../house/source.ts";
 import { projects } from "../servers/support.ts";
 import { programTest, PYTHON } from "./support.ts";
@@ -30,11 +32,15 @@ function prepared(build: string | undefined): string {
   return folder;
 }
 
+/** Runs of one protocol can share snapshots. */
+const protocols = new Map<string, ReturnType<typeof servicesProtocol>>();
+
 /** With a tracer, it also takes every thread's stack shortly before the end. */
 function simulate(folder: string, command: string, tracer?: MarkTracer) {
   const services = { one: { command }, peer: { run: "./peer.js" } };
   const text = JSON.stringify({ version: 1, name: "test", duration: "3s", services });
-  const protocol = servicesProtocol(new Loader(folder));
+  const protocol = protocols.get(folder) ?? servicesProtocol(new Loader(folder));
+  protocols.set(folder, protocol);
   const scenario = parseScenario(text, { file: "test", protocols: () => protocol, protocolNames: [] });
   const boot = vi.spyOn(ProgramProcess.prototype, "boot");
   onTestFinished(() => boot.mockRestore());
@@ -51,13 +57,18 @@ function traced(folder: string, command: string, isHooked = false) {
   const isOfInterest = ({ kind, path, peer }: Mark) => KINDS.includes(kind) && (path?.startsWith("/data/") ?? peer);
   const plain = simulate(folder, command, { onMark: (mark) => void marks.push(mark) });
   const wanted = marks.filter(isOfInterest);
-  const outcome = simulate(folder, command, {
+  const tracer: MarkTracer = {
     onMark() {},
     onSegment: (_, sends) => void carried.push(...sends),
-    stacksWanted: () => (isHooked ? [] : wanted.map(({ index }) => index)),
+    stacksWanted: () => (isHooked ? [] : wanted),
     hooksNode: () => isHooked,
     onStack: (mark, stack) => void (isOfInterest(mark) && stacks.set(mark.kind, stack)),
-  });
+  };
+  const rerun = (one: MarkTracer) =>
+    withSnapshots({ ...EXPLAINING, minCalls: 1 }, () => simulate(folder, command, one));
+  // It leaves a snapshot just before the first stack, so the stacks are those of resumed processes.
+  if (isNightly && !isHooked) rerun({ onMark() {}, stacksWanted: () => wanted });
+  const outcome = rerun(tracer);
   return { ...outcome, plain, wanted, stacks, carried };
 }
 

@@ -34,6 +34,11 @@ interface Step {
 /** A save costs about as much as this many system calls. A boot is shared by more runs than any later point. */
 const MIN_CALLS = { boot: 300, branch: 3_000 };
 const CALLS_PER_REQUEST = 5;
+/**
+ * A first run also saves after this much work, in case a later save declines or a rerun stops midway. It waits for a
+ * series of light requests, because a busy program would soon copy most of its pages.
+ */
+const CHECKPOINT = { calls: 50_000, lightRequests: 8, lightCalls: 200 };
 /** Beyond this, only the latest run's steps are kept, and a longer run is not recorded to its end. */
 const MAX_TREE_BYTES = 64e6;
 const BYTES_PER_OBJECT = 250;
@@ -50,6 +55,13 @@ function* lineageOf(step: Step | undefined): Generator<Step> {
   for (; step !== undefined; step = step.parent) yield step;
 }
 
+/** The earliest is shared by the most runs, so it is dropped last. */
+function touchSnapshots(last: Step): void {
+  for (const step of lineageOf(last)) if (isSaved(step)) step.snapshot?.touch();
+}
+
+const isPowerOfTwo = (count: number): boolean => (count & (count - 1)) === 0;
+
 export class RequestTree {
   readonly #supervisor = new Supervisor();
   readonly folder = this.#supervisor.folder;
@@ -63,9 +75,17 @@ export class RequestTree {
   /** Where the real processes are, if that is in the tree. */
   #live: Step | undefined;
   #latest = this.#root;
+  /** The cost up to the live processes' latest snapshot, and how many light requests they have had in a row. */
+  #savedCost = 0;
+  #lightRequests = 0;
 
   get isUsable(): boolean {
     return this.#supervisor.isUsable;
+  }
+
+  /** Whether programs report marks even if the run has no use for them. */
+  get hasMarks(): boolean {
+    return this.#branching?.hasMarks === true;
   }
 
   close(): void {
@@ -75,6 +95,7 @@ export class RequestTree {
 
   /** Starts a run at the root. `reset` brings the real instance there, and is called only if that is needed. */
   begin(branching: Branching, reset: () => void): void {
+    if (branching.isFresh === true) this.#keepOnly(this.#root);
     if (this.#bytes > MAX_TREE_BYTES) this.#keepOnly(this.#latest);
     [this.#branching, this.#reset, this.#isPastSetup] = [branching, reset, false];
     [this.#at, this.#live] = [this.#root, undefined];
@@ -135,7 +156,15 @@ export class RequestTree {
     parent.children.push(step);
     this.#bytes += step.bytes - parent.bytes;
     this.#at = this.#live = this.#latest = step;
+    this.#considerCheckpoint(step, step.cost - parent.cost);
     return result;
+  }
+
+  /** After each decline it waits twice as long. */
+  #considerCheckpoint(step: Step, calls: number): void {
+    const isDue = step.cost - this.#savedCost >= CHECKPOINT.calls && calls < CHECKPOINT.lightCalls;
+    const count = (this.#lightRequests = isDue ? this.#lightRequests + 1 : 0);
+    if (count >= CHECKPOINT.lightRequests && isPowerOfTwo(count)) this.#save(step);
   }
 
   #perform({ key, perform }: Pick<Step, "key" | "perform">): unknown {
@@ -160,7 +189,7 @@ export class RequestTree {
     const path: Step[] = [];
     let from = target;
     for (; from !== this.#live && !isSaved(from) && from.parent !== undefined; from = from.parent) path.push(from);
-    for (const step of lineageOf(from)) if (isSaved(step)) step.snapshot?.touch();
+    touchSnapshots(from);
     if (from !== this.#live && !this.#restore(from)) return this.#catchUp(target);
     this.#repeat(path, this.#isWorthSaving(target));
     this.#live = target;
@@ -168,6 +197,7 @@ export class RequestTree {
 
   #restore(step: Step): boolean {
     this.#live = undefined;
+    this.#savedCost = step.cost;
     if (step.parent === undefined) this.#reset();
     else step.isDeclined = step.snapshot?.resume() !== true;
     return step.isDeclined !== true;
@@ -186,7 +216,7 @@ export class RequestTree {
         snapshotCounts.hasDiverged = true;
         throw new ProgramError("it answered the same input differently than in an earlier run");
       }
-      const isTried = distance === 0 ? saves : triesEarlier && (distance & (distance - 1)) === 0;
+      const isTried = distance === 0 ? saves : triesEarlier && isPowerOfTwo(distance);
       if (!isTried || !this.#save(step)) continue;
       saved?.drop();
       saved = step.snapshot;
@@ -206,7 +236,12 @@ export class RequestTree {
     if (step.isDeclined === true) return false;
     step.snapshot = Snapshot.save(this.#supervisor);
     step.isDeclined = step.snapshot === undefined;
-    return !step.isDeclined;
+    if (step.isDeclined) return false;
+    this.#savedCost = step.cost;
+    // All runs of a hunt depart at the end of the setup, so only the latest snapshot before that is of use.
+    if (this.#branching?.keepsBranches === false) for (const one of lineageOf(step.parent)) one.snapshot?.drop();
+    touchSnapshots(step);
+    return true;
   }
 }
 

@@ -33,6 +33,8 @@ export function expectEqualBranches(folder: string, common: object, branches: re
   const use = { keepsBranches: branches.some(({ luck }) => luck !== undefined), minCalls: 1 };
   const simulate = simulator(folder);
   snapshotCounts.declined.clear();
+  // An earlier test may have run a program that is not deterministic.
+  snapshotCounts.hasDiverged = false;
   const before = snapshotCounts.resumes;
   const branched = scenarios.map((one) => withSnapshots(use, () => observed(simulate, one))).slice(firstCompared);
   const resumes = snapshotCounts.resumes - before;

@@ -39,7 +39,7 @@ enum operation {
   OP_SAVE,         /* snapshot. Replies with RECORD_RESULT: whether it declined; kilobytes; the reason */
   OP_RESUME,       /* the same */
   OP_DROP,         /* the same */
-  OP_MARKS,        /* ; ; the marks whose stacks are wanted. The program that was just started reports marks. */
+  OP_MARKS,        /* ; ; the marks whose stacks are wanted. From now on the program reports marks. */
   OP_STACKS,       /* Each thread reports its stack. */
   OP_FLIP,         /* seed. Corrupts one bit of a file. */
   OP_FLUSH,        /* Makes all changes to files durable. */

@@ -94,6 +94,7 @@ static void reset_machine(const struct message *operation, const char *host_name
   shared->reports_file_steps = false;
   shared->pause_end = -SECOND;
   shared->traces_calls = shared->marks.is_on = false;
+  shared->marks.count = 0;
 }
 
 static void set_limits(struct limit limits[RESOURCES]) {
@@ -279,7 +280,6 @@ void run_until_idle(uint32_t cpu_limit_ms) {
 void start_marks(const char *wanted, size_t length) {
   struct marks *marks = &shared->marks;
   marks->is_on = true;
-  marks->count = 0;
   marks->wanted_count = (uint32_t)(MIN(length, sizeof marks->wanted) / sizeof *marks->wanted);
   memcpy(marks->wanted, wanted, marks->wanted_count * sizeof *marks->wanted);
 }
