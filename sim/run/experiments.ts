@@ -7,12 +7,16 @@ import type { DeploymentOptions } from "../scenario/services/config.ts";
 import type { TestFailure } from "../scenario/services/result.ts";
 import type { FaultConfig } from "../world/config.ts";
 import { EXPLAINING, withSnapshots } from "./snapshots.ts";
+import { advanceToEnd } from "./to-end.ts";
 
 /** As much of `Run` as an experiment needs. */
 interface Subject {
   readonly scenario: Scenario;
   readonly events: number;
-  readonly world: { readonly schedules: { readonly positions: readonly number[] } };
+  readonly world: {
+    readonly schedules: { readonly positions: readonly number[] };
+    readonly postponement: { readonly delayNs: number; readonly isWaiting: boolean };
+  };
   advance(maxSteps: number): boolean;
   finish(): { readonly result: RunResult };
 }
@@ -38,26 +42,36 @@ function postponed(fault: FaultConfig, ns: number): FaultConfig {
   return { ...fault, start: { ...start, after: shifted(start.after, ns), between } };
 }
 
-/** `check` and the end wait as long as the change delays anything. */
-function changed(scenario: Scenario, change: Change, positions: readonly number[]): Scenario {
+function advanced(fault: FaultConfig, node: string, atNs: number): FaultConfig {
+  const params = { ...fault.params, value: { type: "node", node }, amid: undefined };
+  return { ...fault, params, start: { type: "at", at: [atNs, atNs] } };
+}
+
+/** `check` and the end wait as long as the change delays anything, and the end `extraNs` longer. */
+function changed({ scenario, world: { schedules, postponement } }: Subject, change: Change, extraNs: number): Scenario {
+  const { positions } = schedules;
   const { world } = scenario;
   const { delayNs, hold } = change;
   const has = (faults: readonly number[] = [], position = -1): boolean =>
     faults.some((fault) => positions[fault] === position);
   const faults = world.faults.map((fault, at) => {
     if (has(change.lossless, at)) return { ...fault, params: { ...fault.params, lose: "nothing" } };
+    if (change.advanced !== undefined && has([change.advanced.fault], at))
+      return advanced(fault, change.advanced.node, Math.max(0, change.advanced.atNs - postponement.delayNs));
     return has(change.postponed, at) ? postponed(fault, delayNs) : fault;
   });
   const old = world.options as unknown as DeploymentOptions;
-  const options = { ...old, checkFromNs: old.checkFromNs + delayNs, durationNs: old.durationNs + delayNs };
-  return { ...scenario, world: { ...world, faults, options, withheld: hold, duration: world.duration + delayNs } };
+  const addedNs = delayNs + extraNs;
+  const options = { ...old, checkFromNs: old.checkFromNs + delayNs, durationNs: old.durationNs + addedNs };
+  return { ...scenario, world: { ...world, faults, options, withheld: hold, duration: world.duration + addedNs } };
 }
 
 export function rerunOf(failure: Pick<TestFailure, "name" | "message">, { original, start }: Laboratory): Rerun {
   const { positions } = original.world.schedules;
+  let extraNs = 0;
   const rerun: Rerun = (change) => {
-    const other = start(changed(original.scenario, change, positions));
-    const isTooLong = other.advance(EXTRA_STEPS + 4 * original.events);
+    const other = start(changed(original, change, extraNs));
+    const isTooLong = advanceToEnd(other, EXTRA_STEPS + 4 * original.events);
     const { services, expectations } = other.finish().result;
     if (isTooLong) return "unknown";
     const failures = services?.failures ?? [];
@@ -67,7 +81,10 @@ export function rerunOf(failure: Pick<TestFailure, "name" | "message">, { origin
     const hasFaults =
       needed.length === 0 || needed.some((position) => other.world.schedules.positions.includes(position as number));
     const isDecided = expectations.every(({ name, verdict }) => name !== failure.name || verdict === "pass");
-    return hasFaults && isDecided ? "passed" : "unknown";
+    if (isDecided || extraNs > 0) return hasFaults && isDecided ? "passed" : "unknown";
+    // A shrunk run ends just after its failure, and a test that passes may need longer. The control gets as long.
+    extraNs = original.scenario.world.duration;
+    return rerun(change);
   };
   return (change) => withSnapshots(EXPLAINING, () => rerun(change));
 }

@@ -4,6 +4,7 @@ import { promisesUnder } from "../../scenario/protocol/promises.ts";
 import type { ServicesResult } from "../../scenario/services/result.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { Run, type RunOptions } from "../../run/run.ts";
+import { advanceToEnd } from "../../run/to-end.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { ELECTED } from "../../trace/service-names.ts";
 import { outsiders } from "../../world/endpoints.ts";
@@ -138,7 +139,7 @@ const MOST_STEPS = 5_000_000;
 /** Undefined where the run does not fail in this way. */
 export function observe(text: string | ScenarioData, target: Failure, protocols: Registry, onRun?: (events: number) => void): Observation | undefined {
   const observed = observedRun(readData(text), protocols);
-  observed.run.advance(MOST_STEPS);
+  advanceToEnd(observed.run, MOST_STEPS);
   const { result } = observed.run.finish();
   onRun?.(result.events);
   return observationOf(observed, result, target);
@@ -187,7 +188,7 @@ export function record(data: ScenarioData, protocols: Registry): Recording {
   const recording = new Recording();
   const scenario = { ...scenarioFrom(data, protocols), expect: [], promised: undefined, invariants: "off" } as const;
   const run = new Run(scenario, { history: false, lean: true, onSample: recording.listener });
-  run.advance(MOST_STEPS);
+  advanceToEnd(run, MOST_STEPS);
   if (scenario.deployment !== undefined) run.finish(); // Releases its servers.
   return recording;
 }

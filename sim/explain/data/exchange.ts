@@ -86,6 +86,8 @@ export interface Work {
   readonly request?: Exchange;
   /** For a job that a broker's message started. */
   readonly delivery?: Pick<Operation, "text" | "values" | "receipt">;
+  /** For a round: the whole loop, which lasts as long as its process. */
+  readonly loop?: Work;
   readonly exchanges: Exchange[];
   /** The timers and failed connections that it awaited. Only a traced run has them. */
   readonly waits: Wait[];

@@ -1,4 +1,5 @@
 /** The reruns that test a pattern. It is named only if the run passes without it, and a control still fails. */
+import { endpointName } from "../names.ts";
 import { itemOf, overlaps, writesOf, type Exchange, type Work } from "./exchange.ts";
 import { ancestryOf, treeOf, type Focus } from "./focus.ts";
 import type { Match, PatternName } from "./patterns/match.ts";
@@ -22,6 +23,8 @@ export interface Change {
   readonly postponed?: readonly number[];
   /** Crashes that keep all that was written. */
   readonly lossless?: readonly number[];
+  /** A crash or kill that comes at this time instead. */
+  readonly advanced?: { readonly fault: number; readonly node: string; readonly atNs: number };
 }
 
 /** `other`: it failed with another message. `unknown`: it had no verdict, or the change could not be made. */
@@ -42,9 +45,11 @@ export interface Finding {
   readonly experiment?: Experiment;
 }
 
-/** Real programs make each rerun expensive. A control comes on top of these. */
+/** Real programs make each rerun expensive. Controls come on top of these. */
 const MAX_TRIALS = 3;
 const MARGIN_NS = 50e6;
+/** A message that is sent this long before some work begins has not yet left. */
+const LEAD_NS = 2e6;
 /** How long work may take to finish, if no work of its kind ever did. */
 const USUAL_LENGTH_NS = 1e9;
 
@@ -167,6 +172,19 @@ function controlOf({ works }: Match, delayNs: number, focus: Focus): Change | un
   };
 }
 
+/** A crash between two steps is not the cause if the same failure follows a crash before both. */
+function failsWithoutSteps({ name, works }: Match, focus: Focus, rerun: Rerun): boolean {
+  const { start, node, exchanges } = works[0] as Work;
+  const used = [node, ...exchanges.map(({ server }) => server)].map((one) => endpointName(one, focus.recording.names));
+  const crash = faultsOn(works, focus).find(
+    ({ fault, losesData, from, nodes }) =>
+      fault >= 0 && losesData !== undefined && from.timeNs >= start.timeNs && used.includes(nodes.join()),
+  );
+  if (crash === undefined || (name !== "partial-write" && name !== "duplicate")) return false;
+  const advanced = { fault: crash.fault, node: crash.nodes.join(), atNs: start.timeNs - LEAD_NS };
+  return rerun({ delayNs: 0, advanced }) === "same";
+}
+
 /** Whether its steps use what the assertion read. The write that one of two writes lacks may only lead to that. */
 function touchesAssertion({ name, works }: Match, focus: Focus): boolean {
   const steps = works
@@ -188,6 +206,8 @@ export function testMatches(matches: readonly Match[], focus: Focus, rerun: Reru
       if (!outcomes.has(key) && outcomes.size < MAX_TRIALS) outcomes.set(key, (rerun as Rerun)(change));
       isRefuted = outcomes.get(key) === "same";
       if (outcomes.get(key) !== "passed") continue;
+      isRefuted = type === "postponed" && failsWithoutSteps(match, focus, rerun as Rerun);
+      if (isRefuted) break;
       const { delayNs } = change;
       const control = type === "lossless" ? undefined : controlOf(match, delayNs, focus);
       const isSupported = type === "lossless" || (control && ["same", "other"].includes((rerun as Rerun)(control)));

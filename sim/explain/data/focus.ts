@@ -1,7 +1,7 @@
 /** What a failed assertion read, and the work that wrote it. */
 import { isWrite, itemOf, type Access, type Exchange, type Work } from "./exchange.ts";
 import { serviceOf, type Recording } from "./recorder.ts";
-import { tokensIn } from "./tokens.ts";
+import { isIdentifier, tokensIn } from "./tokens.ts";
 
 /** As `ServicesResult.failures` has it. */
 export interface FailedAssertion {
@@ -66,11 +66,14 @@ export class Focus {
   readonly #items: ReadonlySet<string>;
   /** The values in the assertion's message that tell work apart, each with a weight. */
   readonly #clues = new Map<string, number>();
+  /** The first identifiers in the message, which usually say what is wrong. */
+  readonly #subjects: string[] = [];
   readonly #tokens = new Map<Work, ReadonlySet<string>>();
   /** The assertion's message. */
   readonly #words: readonly string[];
   /** The words with which the message selects rows, such as `sku` in "SKU 8". */
   readonly #labels = new Set<string>();
+  #shapesOfSubjects: Set<string> | undefined;
   #authors: Map<string, Work | undefined> | undefined;
 
   constructor(recording: Recording, failure: FailedAssertion) {
@@ -167,6 +170,7 @@ export class Focus {
       const count = works.filter((work) => this.#tokensOf(work).has(token)).length;
       const weight = /^\d{1,3}$/.test(token) ? 1 : /\d/.test(token) ? IDENTIFIER : 0.5;
       if (count > 0) this.#clues.set(token, weight * (1 + 1 / count + 1 / (10 + at)));
+      if (count > 0 && weight === IDENTIFIER && this.#subjects.length < MAX_SUBJECTS) this.#subjects.push(token);
     }
   }
 
@@ -185,6 +189,30 @@ export class Focus {
     return tokensIn(values).some((token) => (this.#clues.get(token) ?? 0) >= IDENTIFIER);
   }
 
+  /** Those of the message's first identifiers that it sends or receives. */
+  subjectsOf(exchange: Exchange): string[] {
+    const tokens = this.#subjects.length === 0 ? [] : tokensOf(exchange);
+    return this.#subjects.filter((one) => tokens.includes(one));
+  }
+
+  /** True if steps of its kind send one of those identifiers, and it sends another. */
+  isAboutOthers(exchange: Exchange): boolean {
+    const sends = ({ values }: Exchange): boolean => tokensIn(values).some((one) => this.#subjects.includes(one));
+    this.#shapesOfSubjects ??= new Set(
+      this.works.flatMap(({ exchanges }) => exchanges.filter(sends).map(({ shape }) => shape)),
+    );
+    const hasOwn = exchange.protocol !== "file" && tokensIn(exchange.values).some(isIdentifier);
+    return hasOwn && this.#shapesOfSubjects.has(exchange.shape) && this.subjectsOf(exchange).length === 0;
+  }
+
+  /** Of `items`, those that were read for the message's identifiers, if any were. */
+  get namedItems(): Focus["items"] {
+    const named = this.reads.filter((one) => this.subjectsOf(one).length > 0).flatMap((one) => this.#innermost(one));
+    const isCatalog = ({ store, name }: Focus["items"][number]): boolean => store === "table" && name.startsWith("pg_");
+    const items = this.items.filter((item) => named.some((one) => itemOf(one) === itemOf(item)));
+    return (items.length > 0 ? items : this.items).filter((item) => !isCatalog(item));
+  }
+
   mentions(values: readonly string[]): boolean {
     return tokensIn(values).some((token) => (this.#clues.get(token) ?? 0) >= 1);
   }
@@ -201,3 +229,4 @@ export class Focus {
 
 /** The weight of a clue such as `order-7`. */
 const IDENTIFIER = 4;
+const MAX_SUBJECTS = 2;

@@ -384,6 +384,8 @@ export class DataRecorder implements TraceSink {
   #useFile(output: Output): void {
     const exchange = this.#send(output, output.event.node);
     exchange.arrived = exchange.received = exchange.sent;
+    // Each machine has its own files.
+    for (const { where } of exchange.accesses) Object.assign(where, { node: String(exchange.client) });
     // A program reads and writes a file in pieces, of which the first stands for all.
     const { exchanges } = exchange.work;
     const previous = exchanges.at(-2);

@@ -1,6 +1,7 @@
 /** A service's failure as lines of text: a sentence, the interleaving with a column for each request, and the fix. */
 import { leadingWords, shorten } from "../shorten.ts";
 import { formatInstant } from "../times.ts";
+import { codeLines } from "./code.ts";
 import { experimentOf, fixOf, headlineOf } from "./headline.ts";
 import { ESSENTIAL, heaviest, ROUTINE, type DataStep, type DataStory } from "./story.ts";
 import { framesText, laneLetter, laneText, stepParts } from "./words.ts";
@@ -63,18 +64,31 @@ function rowsOf(story: DataStory, steps: readonly DataStep[]): string[] {
   });
 }
 
-/** They leave out the least important steps. */
-export function storyLines(story: DataStory): string[] {
+/** The steps leave out the least important. */
+function partsOf(story: DataStory): { head: string[]; steps: DataStep[]; tail: string[] } {
   const fix = fixOf(story);
   const head = wrapped(headlineOf(story));
-  const lanes = legendOf(story);
-  const legend = (lanes.join("   ").length < WIDTH ? [lanes.join("   ")] : lanes).map((line) => `  ${line}`);
   const tail = [experimentOf(story) ?? [], fix === undefined ? [] : `Usual fix: ${fix}`].flat();
   const room = (story.pattern === undefined ? LINES.unnamed : LINES.named) - head.length - 1 - tail.length;
   const essential = story.steps.filter(({ weight }) => weight >= ESSENTIAL).length;
   const steps = heaviest(story.steps, Math.max(room, Math.min(essential, MAX_ESSENTIAL))).filter(
     ({ weight }) => weight > ROUTINE,
   );
+  return { head, steps, tail };
+}
+
+/** The code of the steps that `storyLines` shows. For a pattern, only of those that make it. */
+export function storyCode(story: DataStory | undefined): string[] {
+  if (story === undefined) return [];
+  const steps = partsOf(story).steps.filter(({ lane, type }) => lane !== undefined || type === "error");
+  const ranked = steps.toSorted((a, b) => b.weight - a.weight);
+  return codeLines(story, story.pattern === undefined ? ranked : ranked.filter(({ weight }) => weight >= ESSENTIAL));
+}
+
+export function storyLines(story: DataStory): string[] {
+  const { head, steps, tail } = partsOf(story);
+  const lanes = legendOf(story);
+  const legend = (lanes.join("   ").length < WIDTH ? [lanes.join("   ")] : lanes).map((line) => `  ${line}`);
   return [...head, ...legend, ...rowsOf(story, steps), ...missingLines(steps), ...tail].map((line) =>
     line.replace(/\p{Cc}/gu, " "),
   );

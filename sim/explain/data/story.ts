@@ -184,9 +184,27 @@ class Teller {
     this.#helpers = helpersIn(focus.recording);
     this.#roles = new Map(Object.entries(this.#suspects.match?.roles ?? {}).map(([role, one]) => [one, role as Role]));
     const firstOf = (work: Work): number =>
-      (work.exchanges.find((one) => this.#roles.has(one))?.replied ?? work.start).event;
+      Math.min(
+        (work.exchanges.find((one) => this.#roles.has(one))?.replied ?? work.start).event,
+        ...this.#landmarksIn(work).map(({ sent }) => sent.event),
+      );
     const { works, landmarks } = this.#suspects;
-    this.works = [...new Set([...works, ...landmarks.map(({ work }) => work)])].sort((a, b) => firstOf(a) - firstOf(b));
+    this.works = [...new Set([...works, ...landmarks.values()])].sort((a, b) => firstOf(a) - firstOf(b));
+  }
+
+  #landmarksIn(lane: Work): Exchange[] {
+    return [...this.#suspects.landmarks].flatMap(([step, work]) => (work === lane ? step : []));
+  }
+
+  laneOf(work: Work): Lane {
+    const text = (work.request ?? work.delivery)?.text;
+    const times = [...spanOf(work), ...this.#landmarksIn(work).map(({ sent }) => sent.timeNs)];
+    return {
+      kind: work.kind,
+      node: this.name(work.node),
+      ...(text && { request: abridge(text, 80) }),
+      spanNs: [Math.min(...times), Math.max(...times)],
+    };
   }
 
   name(node: number): string {
@@ -220,14 +238,22 @@ class Teller {
     );
   }
 
+  /** A job has handled the item that the assertion names, and goes on to another. */
+  #isPastSubject({ work, order }: Exchange): boolean {
+    const last = work.kind === "job" && work.exchanges.findLast((one) => this.#focus.subjectsOf(one).length > 0);
+    const next = last && work.exchanges.find((one) => one.order > last.order && this.#focus.isAboutOthers(one));
+    return next ? order >= next.order : false;
+  }
+
   #weightOf(exchange: Exchange): number {
     const { accesses, protocol, work, reply, receipt, isPoll } = exchange;
     const focus = this.#focus;
     if (this.#roles.has(exchange)) return WEIGHT.role;
-    if (this.#suspects.landmarks.includes(exchange) || this.#isTelling(exchange)) return WEIGHT.fault;
+    if (this.#suspects.landmarks.has(exchange) || this.#isTelling(exchange)) return WEIGHT.fault;
     if (focus.writes(exchange) && (focus.names(exchange) || hasGoneWrong(exchange))) return WEIGHT.fault;
     // When a message is acknowledged decides whether it is lost or repeated.
     if (receipt !== undefined || exchange.shape.startsWith("OffsetCommit")) return WEIGHT.fault;
+    if (this.#isPastSubject(exchange)) return WEIGHT.routine;
     if (accesses.length === 0 && (protocol !== "sql" || work.exchanges.length === 1)) return 0;
     if (hasGoneWrong(exchange) && isPoll !== true) return WEIGHT.related;
     const isEmpty = reply?.type !== "rows" && replyValues(exchange).every((one) => /^(\[\])?$/.test(one));
@@ -274,9 +300,10 @@ class Teller {
 
   laneSteps(work: Work, lane: number): DataStep[] {
     const { exchanges, waits, request } = work;
-    const { works, landmarks } = this.#suspects;
-    if (!works.includes(work)) return landmarks.map((one) => this.#exchangeStep(one, lane, this.#weightOf(one)));
-    const steps: DataStep[] = exchanges.map((one) => this.#exchangeStep(one, lane, this.#weightOf(one)));
+    const isWhole = this.#suspects.works.includes(work);
+    const shown = new Set([...(isWhole ? exchanges : []), ...this.#landmarksIn(work)]);
+    const steps: DataStep[] = [...shown].map((one) => this.#exchangeStep(one, lane, this.#weightOf(one)));
+    if (!isWhole) return steps;
     const hasData = exchanges.some(({ protocol }) => protocol !== "file");
     // A timeout ends the wait for a reply, which the exchange shows already.
     const sleeps = waits.filter(
@@ -321,6 +348,7 @@ class Teller {
   missingSteps(steps: readonly DataStep[]): DataStep[] {
     const { missing, works: [work] = [] } = this.#suspects.match ?? {};
     if (missing === undefined || work === undefined) return [];
+    if (this.pattern === undefined && work.exchanges.some(({ shape }) => shape === missing.shape)) return [];
     const lane = this.works.indexOf(work);
     const last = steps
       .filter((step) => step.lane === lane)
@@ -405,11 +433,15 @@ class Teller {
     const answered = reads.filter(
       (one) => one.reply !== undefined && one.accesses.length > 0 && this.#focus.touches(one),
     );
-    const named = answered.filter((one) => this.#focus.isMentioned(one));
-    const shown = named.length > 0 ? named : answered;
+    const named = answered.filter((one) => this.#focus.subjectsOf(one).length > 0);
+    const mentioned = answered.filter((one) => this.#focus.isMentioned(one));
+    const shown = [named, mentioned].find(({ length }) => length > 0) ?? answered;
     const isRelay = ({ handler }: Exchange): boolean => handler?.exchanges.some((one) => shown.includes(one)) === true;
     return shown
       .filter((one) => !isRelay(one))
+      .filter(
+        (one, at, all) => !all.slice(at + 1).some(({ text, server }) => text === one.text && server === one.server),
+      )
       .slice(-2)
       .map((one) => this.#exchangeStep(one, undefined, WEIGHT.related));
   }
@@ -457,15 +489,7 @@ export function storyFrom(focus: Focus, finding: Finding | undefined): DataStory
   const byMark = (a: DataStep, b: DataStep): number =>
     a.mark && a.mark.node === b.mark?.node && [a.type, b.type].includes("wait") ? a.mark.index - b.mark.index : 0;
   steps.sort((a, b) => a.timeNs - b.timeNs || byMark(a, b) || a.event - b.event || orderOf(a) - orderOf(b));
-  const lanes = works.map((work): Lane => {
-    const text = (work.request ?? work.delivery)?.text;
-    return {
-      kind: work.kind,
-      node: teller.name(work.node),
-      ...(text && { request: abridge(text, 80) }),
-      spanNs: spanOf(work),
-    };
-  });
+  const lanes = works.map((work) => teller.laneOf(work));
   const named = pattern && finding?.experiment && { pattern, experiment: finding.experiment };
-  return { ...named, items: focus.items.slice(0, 4), lanes, steps: heaviest(steps, MAX_STEPS) };
+  return { ...named, items: focus.namedItems.slice(0, 4), lanes, steps: heaviest(steps, MAX_STEPS) };
 }

@@ -5,17 +5,19 @@ import { ancestryOf, replyValues, treeOf, type Focus } from "./focus.ts";
 import type { Match } from "./patterns/match.ts";
 import type { Fault, LoggedError } from "./recorder.ts";
 import { tokensIn } from "./tokens.ts";
+import { trailOf } from "./trails.ts";
 
 export interface Suspects {
   readonly match: Match | undefined;
   readonly works: readonly Work[];
-  /** Steps of one other work that show what a restart changed. They have a lane to themselves. */
-  readonly landmarks: readonly Exchange[];
+  /** Steps that show what became of the data. Each has the work whose lane shows it. */
+  readonly landmarks: ReadonlyMap<Exchange, Work>;
   readonly faults: readonly Fault[];
 }
 
 const MAX_WORKS = 3;
 const MAX_LANDMARKS = 3;
+const MAX_LANES = 6;
 const MAX_CANDIDATES = 200;
 
 const spans = new WeakMap<Work, readonly [number, number]>();
@@ -195,7 +197,8 @@ function lastWriteBefore({ node, start, exchanges }: Work, focus: Focus): Exchan
 
 /** Other work that changed what these wrote: the last that a crash interrupted, and the last that replaced or removed it. */
 function disturbersOf(works: readonly Work[], focus: Focus): Work[] {
-  const written = works.flatMap(({ exchanges }) => exchanges.filter((one) => one.applied !== undefined));
+  const all = works.flatMap(({ exchanges }) => exchanges.filter((one) => one.applied !== undefined));
+  const written = all.some((one) => focus.names(one)) ? all.filter((one) => focus.names(one)) : all;
   const changesOf = (work: Work): Access[] =>
     work.exchanges.flatMap((later) =>
       (later.applied === undefined ? [] : writesOf(later)).filter((access) =>
@@ -233,12 +236,31 @@ export function suspectsOf(focus: Focus, match: Match | undefined, isNarrow = fa
     ? []
     : [...disturbersOf(first, focus), ...(match ? directWriters(focus) : overtakerOf(first, focus))];
   const works = [...new Set([...first, ...others])].slice(0, MAX_WORKS + 1);
-  const landmarks =
+  const ofRestart =
     works
       .map((work) => {
-        const steps = isNarrow && work.kind !== "job" ? [] : recoveryOf(work, focus);
-        return steps.length > 0 || isNarrow ? steps : [lastWriteBefore(work, focus) ?? []].flat();
+        if (!isNarrow) return [...recoveryOf(work, focus), lastWriteBefore(work, focus) ?? []].flat();
+        const isOfFiles = match?.roles.write?.protocol === "file";
+        return work.kind === "job" ? recoveryOf(work, focus).filter((one) => isOfFiles || one.protocol !== "file") : [];
       })
       .find(({ length }) => length > 0) ?? [];
-  return { match, works, landmarks, faults: faultsOn([...works, ...landmarks.map(({ work }) => work)], focus) };
+  const landmarks = withLanes([...(isNarrow ? [] : trailOf(works, focus)), ...ofRestart], works);
+  return {
+    match,
+    works,
+    landmarks,
+    faults: faultsOn([...works, ...[...landmarks.keys()].map(({ work }) => work)], focus),
+  };
+}
+
+/** The rounds of one loop share a lane. Steps that would need too many lanes are left out. */
+function withLanes(steps: readonly Exchange[], works: readonly Work[]): Map<Exchange, Work> {
+  const [lanes, placed] = [[...works], new Map<Exchange, Work>()];
+  for (const step of steps) {
+    const { work } = step;
+    const lane = lanes.includes(work) ? work : (lanes.find(({ loop }) => loop && loop === work.loop) ?? work);
+    if (!lanes.includes(lane) && lanes.length < MAX_LANES) lanes.push(lane);
+    if (lanes.includes(lane)) placed.set(step, lane);
+  }
+  return placed;
 }

@@ -1,6 +1,6 @@
 /** A verdict other than pass as the message of an exception, for a test runner to show. */
 import { accountLines } from "../../explain/cluster/words.ts";
-import { storyLines } from "../../explain/data/report.ts";
+import { storyCode, storyLines } from "../../explain/data/report.ts";
 import { countOf, formatDuration, formatInstant } from "../../explain/index.ts";
 import {
   exitLines,
@@ -42,6 +42,7 @@ export function detailLines({ services, faults }: RunResult, name: string): stri
   const isOfCluster = account !== undefined || steps.some(({ type }) => type === "leader");
   const hasLogs = failure !== undefined && failure.story?.pattern === undefined && !isOfCluster;
   const sections = [
+    ...section("Code", storyCode(failure?.story)),
     ...section("What happened", account === undefined ? [] : accountLines(account)),
     ...section("Faults", account !== undefined || (isOfCluster && faults.length <= 2) ? [] : faultLines(faults)),
     ...section("Errors inside programs", services === undefined ? [] : programErrorLines(services, MAX_ERRORS)),

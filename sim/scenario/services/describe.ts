@@ -1,6 +1,6 @@
 /** A test's failures and the exits of processes as lines of text, for the command line and for the library's errors. */
 import { accountLines } from "../../explain/cluster/words.ts";
-import { storyLines } from "../../explain/data/report.ts";
+import { storyCode, storyLines } from "../../explain/data/report.ts";
 import { countOf, formatCount, formatInstant } from "../../explain/index.ts";
 import { errorText } from "../../runtime/program-error.ts";
 import type { LogLine, ProcessExitResult, ServicesResult, TestFailure } from "./result.ts";
@@ -46,7 +46,9 @@ export const relatedLines = (failure: TestFailure | undefined): string[] =>
 export function lastLines({ logs, relatedLogs = [] }: TestFailure): string[] {
   const isShown = ({ node, atNs, text }: LogLine): boolean =>
     relatedLogs.some((one) => one.node === node && one.atNs === atNs && one.text === text);
-  return logLines({ logs: logs.filter((line) => !isShown(line)) });
+  const isRepeated = ({ node, text }: LogLine, at: number): boolean =>
+    logs[at + 1]?.node === node && logs[at + 1]?.text === text;
+  return logLines({ logs: logs.filter((line, at) => !isShown(line) && !isRepeated(line, at)) });
 }
 
 /** Exits with the same cause share one stack. */
@@ -87,6 +89,7 @@ export function servicesSections(result: ServicesResult | undefined): [title: st
   return [
     ...failures.map((failure): [string, string[]] => [`Failure in ${failure.name}`, errorLines(failure)]),
     ["Cause", story === undefined ? [] : storyLines(story).map((line) => `  ${line}`)],
+    ["Code", storyCode(story)],
     ["What happened", account === undefined ? [] : accountLines(account)],
     ["Errors inside programs", programErrorLines(result)],
     [RELATED_LOGS, relatedLines(failures[0])],

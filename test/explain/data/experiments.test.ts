@@ -39,3 +39,36 @@ test.each([
   expect(text).not.toMatch(/Lost update|Usual fix|rerun/);
   expect(text.match(/UPDATE stock/g)).toHaveLength(2);
 });
+
+function halfDoneWith(outcomes: readonly ReturnType<Rerun>[]) {
+  const s = new Script();
+  const [whole, half] = [s.work(), s.work()];
+  s.sql(whole, "INSERT INTO orders VALUES ('order-1')");
+  s.sql(whole, "INSERT INTO mails VALUES ('order-1')");
+  s.sql(half, "INSERT INTO orders VALUES ('order-2')");
+  s.kill("app");
+  const changes: Change[] = [];
+  const failure = s.failure("order-2 has no mail", (check) =>
+    s.sql(check, "SELECT * FROM mails", rows("id", "order-1")),
+  );
+  return { story: storyOf(...failure, (change) => outcomes[changes.push(change) - 1]!)!, changes, half };
+}
+
+test("a crash between two writes is blamed only if a crash before both does not fail in the same way", () => {
+  const { story, changes, half } = halfDoneWith(["passed", "passed", "same"]);
+  expect(story.pattern).toBe("partial-write");
+  expect(changes[1]!.advanced!.atNs).toBeLessThan(half.start.timeNs);
+  expect(halfDoneWith(["passed", "same"]).story.pattern).toBeUndefined();
+});
+
+test("without a name, the steps include all that handled the item in the message, and the locks of its jobs", () => {
+  const s = new Script();
+  const leader = s.work("job");
+  s.sql(leader, "SELECT pg_try_advisory_lock(7)", rows("ok", "t"));
+  for (const id of ["order-1", "order-2"]) s.redis(s.work(), `RPUSH jobs ${id}`, "1");
+  for (const id of ["order-1", "order-2"]) s.sql(s.work("job"), `UPDATE orders SET paid = 0 WHERE id = '${id}'`);
+  const read = "SELECT paid FROM orders";
+  const story = storyOf(...s.failure("order-2 is unpaid", (check) => s.sql(check, read, rows("paid", "0"))))!;
+  expect(storyLines(story).join("\n")).toMatch(/advisory_lock[^]*RPUSH jobs order-2[^]*WHERE id = 'order-2'/);
+  expect(storyLines(story).join("\n")).not.toContain("order-1");
+});

@@ -1,6 +1,6 @@
 /** The cause of a failure in real programs, whose bugs are known. */
 import { expect, test } from "vitest";
-import { storyLines } from "../../../sim/explain/data/report.ts";
+import { storyCode, storyLines } from "../../../sim/explain/data/report.ts";
 import { outcomeOf } from "../../../sim/guests/services/commands/outcome.ts";
 import { run } from "../../../sim/run/run.ts";
 import { project as parser } from "../services/support.ts";
@@ -58,6 +58,17 @@ const files = {
     file.write(" ".join(items)); file.flush(); time.sleep(0.1); os.fsync(file.fileno())
 listener =`,
   ),
+  // Each start seals the log, and so replaces the one that the last start sealed.
+  "sealing.py": server(
+    `if method == "GET": return " ".join(items)`,
+    `with open("log", "a") as file: file.write(path + " "); file.flush(); os.fsync(file.fileno())`,
+  ).replace(
+    "listener =",
+    `open("log", "a").close()
+items = [one for name in ("sealed", "log") if os.path.exists(name) for one in open(name).read().split()]
+os.rename("log", "sealed")
+listener =`,
+  ),
   "test.mjs": `import assert from "node:assert";
     let count = 0;
     export const client = async () => (await fetch("http://api/item-" + count++, { method: "POST" })).text();
@@ -65,7 +76,10 @@ listener =`,
 };
 
 function explained(programs: { readonly [name: string]: string }, faults: readonly object[], clients = ["c1", "c1"]) {
-  const services = Object.entries(programs).map(([name, file]) => [name, { command: [PYTHON, "-S", file] }]);
+  const services = Object.entries(programs).map(([name, file], at, all) => [
+    name,
+    { command: [PYTHON, "-S", file], ...(name === "late" && { after: all[at - 1]![0] }) },
+  ]);
   const scenario = parser(project(files)).parse({
     services: Object.fromEntries(services),
     test: "./test.mjs",
@@ -117,6 +131,27 @@ programTest(
     const story = explained({ api: "rewriting.py" }, faults);
     expect(story.pattern).toBe("overwrite");
     expect(storyLines(story)[0]).toContain(`truncated items at ${lineOf("rewriting.py", `"w"`)},`);
+  },
+  ["python3"],
+);
+
+programTest(
+  "a stack that has to wait for a service still gets its experiment",
+  () => {
+    const faults = ["300ms", "400ms"].map((at) => ({ at, for: "10ms", crash: "api" }));
+    expect(explained({ api: "rewriting.py", late: "store.py" }, faults).pattern).toBe("overwrite");
+  },
+  ["python3"],
+);
+
+programTest(
+  "the steps follow a file through restarts and renames, and the report prints their code",
+  () => {
+    const faults = ["300ms", "400ms", "500ms"].map((at) => ({ at, for: "10ms", kill: "api" }));
+    const story = explained({ api: "sealing.py" }, faults);
+    const line = lineOf("sealing.py", "os.rename");
+    expect(storyLines(story).filter((text) => text.endsWith(`rename log sealed  [${line}]`)).length).toBeGreaterThan(1);
+    expect(storyCode(story)).toContain(`  > ${line.split(":")[1]}  os.rename("log", "sealed")`);
   },
   ["python3"],
 );

@@ -74,6 +74,7 @@ export function matchesIn(focus: Focus): Match[] {
     ]),
   ].filter(({ works, roles }) => {
     const exchanges = Object.values(roles);
+    if (exchanges.length > 0 && exchanges.every((one) => focus.isAboutOthers(one))) return false;
     return focus.mayConcern(...works) && exchanges.every(isInTime) && !focus.areOtherRows(exchanges);
   });
   const scoreOf = ({ name, works, roles }: Match): number =>

@@ -1,4 +1,5 @@
 /** Patterns in which a confirmed write is missing afterwards. */
+import type { LostFile } from "../../../trace/lost-files.ts";
 import { endpointName } from "../../names.ts";
 import { writesOf, type Exchange, type Work } from "../exchange.ts";
 import { shortPath } from "../files.ts";
@@ -7,18 +8,23 @@ import { tokensIn } from "../tokens.ts";
 import { MAX_ELEMENTS } from "../../../wire/redis/decoder.ts";
 import { applied, appliedAt, isEmpty, isRange, meet, readAt, selects, type Match } from "./match.ts";
 
+const filesOn = (node: number, { recording }: Focus): Exchange[] =>
+  recording.works.flatMap(({ exchanges }) => exchanges).filter((one) => one.protocol === "file" && one.client === node);
+
+/** An fsync makes that file's data durable, and all earlier changes of names. */
+function syncedBefore(event: number, steps: readonly Exchange[]): (change: Exchange) => boolean {
+  const syncs = steps.filter(({ shape, sent }) => shape === "fsync" && sent.event <= event);
+  return ({ shape, values: [path], order }) =>
+    syncs.some((one) => one.order > order && (shape !== "write" || one.values[0] === path));
+}
+
 /** A file was written and never synced before a crash that lost such writes. */
 export function* unsyncedWrites(work: Work, focus: Focus): Generator<Match> {
   const crash = focus.recording.faults.findLast(({ from }) => from.event <= (work.interruption?.event ?? -1));
   if (crash?.losesData !== true) return;
-  const syncs = focus.recording.works
-    .flatMap(({ exchanges }) => exchanges)
-    .filter(({ shape, client, sent }) => shape === "fsync" && client === work.node && sent.event <= crash.from.event);
+  const isSynced = syncedBefore(crash.from.event, filesOn(work.node, focus));
   const files = applied(work).filter((one) => one.protocol === "file" && focus.touches(one));
   const renamed = new Set(files.filter(({ shape }) => shape === "rename").map(({ values }) => values[0]));
-  // An fsync makes that file's data durable, and all earlier changes of names.
-  const isSynced = ({ shape, values: [path], order }: Exchange): boolean =>
-    syncs.some((one) => one.order > order && (shape !== "write" || one.values[0] === path));
   // Of a real program we know which files the crash changed, perhaps under the name that a rename gave them.
   const lost = crash.lostFiles?.map(({ path }) => shortPath(path));
   const namesOf = ({ values: [path], order }: Exchange): (string | undefined)[] => [
@@ -49,6 +55,15 @@ export function* unsyncedResponses(work: Work, focus: Focus): Generator<Match> {
   if (request?.applied === undefined || interruption === undefined || !focus.touches(request)) return;
   const { lostFiles = [] } = focus.recording.faults.findLast(({ from }) => from.event <= interruption.event) ?? {};
   if (lostFiles.length === 0 || interruption.timeNs > focus.failure.atNs) return;
+  // The crash may have undone only a later request's changes. Those through a mapping are not recorded.
+  const steps = filesOn(work.node, focus);
+  const isSynced = syncedBefore(interruption.event, steps);
+  const mayBeOwn = ({ path }: LostFile): boolean => {
+    const changes = steps.filter((one) => one.applied && one.values.includes(shortPath(path)));
+    return changes.length === 0 || changes.some((one) => appliedAt(one) <= appliedAt(request) && !isSynced(one));
+  };
+  const isDurable = applied(work).some(({ protocol }) => protocol === "file") && !lostFiles.some(mayBeOwn);
+  if (isDurable) return;
   const isRename = lostFiles[0]?.lost === "replacement";
   yield { name: isRename ? "unsynced-rename" : "unsynced-response", works: [work], roles: {} };
 }

@@ -48,6 +48,8 @@ export function* partialWrites(work: Work, focus: Focus): Generator<Match> {
   const isCutShort = isUnconfirmed || (status ?? 0) >= 500 || (missing !== undefined && wasKept(work, missing, focus));
   if (failed === undefined && !isCutShort) return;
   const second = failed ?? missing;
+  // Replacing a file by a rename is one atomic write.
+  if (write?.protocol === "file" && second?.shape === "rename" && second.values[0] === write.values[0]) return;
   if (second === undefined || ![write, second].some((one) => one !== undefined && isAbout(one, focus))) return;
   const end = work.exchanges.find(({ receipt, isPushed }) => receipt !== undefined && isPushed !== true);
   const roles = { ...(write && { write }), ...(end && { end }), ...(failed && { failed }) };

@@ -1,5 +1,6 @@
 /** Patterns in which a write takes effect twice. */
 import { writesOf, type Exchange, type Work } from "../exchange.ts";
+import { shortPath } from "../files.ts";
 import { ancestryOf, treeOf, type Focus } from "../focus.ts";
 import { tokensIn } from "../tokens.ts";
 import { hasChanged } from "../../../wire/sql/transaction.ts";
@@ -47,13 +48,40 @@ const isRewrite = ({ protocol, values: [path], work }: Exchange): boolean =>
 const addsTo = (first: Exchange, second: Exchange): boolean =>
   !isRewrite(second) && (accumulates(second) || !meet(writesOf(first), writesOf(second)));
 
+/** Another machine has its own files, and a crash or a replacement of the file undoes the first write. */
+function areBothKept(first: Exchange, second: Exchange, { recording }: Focus): boolean {
+  if (first.protocol !== "file") return true;
+  const [path] = first.values;
+  const isBetween = (event: number): boolean => first.sent.event <= event && event <= second.sent.event;
+  const isLost = recording.faults.some(
+    ({ from, lostFiles = [] }) => isBetween(from.event) && lostFiles.some((one) => shortPath(one.path) === path),
+  );
+  const replaces = ({ client, shape, values, order }: Exchange): boolean =>
+    client === first.client &&
+    /^(truncate|rename|remove)$/.test(shape) &&
+    values.includes(path as string) &&
+    first.order < order &&
+    order < second.order;
+  return first.client === second.client && !isLost && !recording.works.some((work) => work.exchanges.some(replaces));
+}
+
+const hasFailed = ({ reply }: Exchange): boolean => reply?.type === "status" && reply.status >= 500;
+
+/** One process sends the same request to several instances, and the first confirms it. */
+const isReplication = (first: Exchange, write: Exchange): boolean =>
+  first.client === write.client &&
+  first.server !== write.server &&
+  ((first.commit ?? first) as Exchange).received !== undefined &&
+  !hasFailed(first);
+
 /** Whether `write` was sent after the end of the first attempt, but without a confirmation of that. */
 function isUnconfirmed(first: Exchange, write: Exchange): boolean {
-  const { sent, received, reply } = (first.commit ?? first) as Exchange;
-  const hasFailed = reply?.type === "status" && reply.status >= 500;
-  // The same request to several instances, each of which confirms it, is replication.
-  if (first.server !== write.server && received !== undefined && !hasFailed) return false;
-  return sent.timeNs < write.sent.timeNs && ((received?.event ?? Infinity) > write.sent.event || hasFailed);
+  const { sent, received } = (first.commit ?? first) as Exchange;
+  return (
+    !isReplication(first, write) &&
+    sent.timeNs < write.sent.timeNs &&
+    ((received?.event ?? Infinity) > write.sent.event || hasFailed(first))
+  );
 }
 
 export function* retries(work: Work, focus: Focus): Generator<Match> {
@@ -65,7 +93,7 @@ export function* retries(work: Work, focus: Focus): Generator<Match> {
     if (first === undefined || !isUnconfirmed(first, write)) continue;
     const earlier = effectsOf(first, focus);
     const isRepeated = (effect: Exchange): boolean =>
-      earlier.some((one) => one.shape === effect.shape && addsTo(one, effect));
+      earlier.some((one) => one.shape === effect.shape && addsTo(one, effect) && areBothKept(one, effect, focus));
     if (!effectsOf(write, focus).some(isRepeated)) continue;
     const handlers = [first, write].flatMap(({ handler }) => (handler?.exchanges.length ? [handler] : []));
     yield { name: "retry", works: [work, ...handlers], roles: { otherWrite: first, write } };
@@ -117,6 +145,7 @@ export function* duplicates(works: readonly Work[], focus: Focus): Generator<Mat
         .slice(Math.max(0, at - MAX_EARLIER), at)
         .find((one) => one.work !== write.work && addsTo(one, write) && isSameWrite(one, write, focus));
       if (first === undefined || !isSameItem(token, first, write, focus)) continue;
+      if (!areBothKept(first, write, focus) || isReplication(first, write)) continue;
       // Of two writes that are not equal, only the identifier shows that they mean the same.
       if (first.values.join() !== write.values.join() && !tokensIn(write.values).includes(token)) continue;
       const missing = first.work.kind === "job" ? missingStep(first.work, first, focus) : undefined;

@@ -60,6 +60,7 @@ long sys_preadv(int fd, struct iovec *parts, int count, int64_t offset) {
   long error = RAW(fstat, fd, &status);
   if (error == 0 && is_random_device(&status)) return sys_readv(fd, parts, count);
   if (error == 0 && S_ISREG(status.st_mode)) before_read(fd, &status);
+  if (error == 0 && S_ISREG(status.st_mode)) mark_file(MARK_READ, fd, NULL, 0);
   return RAW(preadv, fd, parts, count, offset);
 }
 
