@@ -1,6 +1,7 @@
 /** The viewer's server: the built viewer and one trace, on the loopback interface unless the user names another address. */
 import { createReadStream, statSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { isIP, isIPv6 } from "node:net";
 import { extname, join, normalize, sep } from "node:path";
 import { pipeline } from "node:stream";
 import { DEBUG_HEADER } from "../../../viz/model/indexing/served.ts";
@@ -40,23 +41,34 @@ export interface ServeOptions {
   readonly trace: () => string | undefined;
   /** Undefined: the first free one from 4173 on. */
   readonly port: number | undefined;
-  /** In a container, a published port reaches no loopback address. Requests must still name localhost. */
+  /** In a container, a published port reaches no loopback address. Requests must name it or localhost. */
   readonly address?: string | undefined;
 }
 
 /** Serves until it is closed. Throws a UsageError where the port cannot be had. */
-export async function serve({ viewer, trace, port, address = HOST }: ServeOptions): Promise<ViewServer> {
-  const server = createServer((request, response) => answer(request, response, viewer, trace()));
+export async function serve({ viewer, trace, port, address: given = HOST }: ServeOptions): Promise<ViewServer> {
+  const address = given === "localhost" ? HOST : given;
+  const host = hostOf(address);
+  const server = createServer((request, response) => answer(request, response, viewer, trace(), host));
   const bound = port === undefined ? await listenOnFree(server, address) : await listenOn(server, port, address);
   if (bound === undefined) throw new UsageError(portTaken(port), "Choose another with --port, or omit --port to use the first free one.");
   return {
-    url: `http://${HOST}:${bound}/`,
+    url: `http://${host}:${bound}/`,
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve());
         server.closeAllConnections();
       }),
   };
+}
+
+/** As a browser on this machine names the server. */
+function hostOf(address: string): string {
+  const url = `http://${isIPv6(address) ? `[${address}]` : address}`;
+  if (isIP(address) === 0 || !URL.canParse(url))
+    throw new UsageError(`--listen takes an IP address, not '${address}'`, "In a container, use 0.0.0.0.");
+  const { hostname } = new URL(url);
+  return ["0.0.0.0", "[::]"].includes(hostname) ? HOST : hostname;
 }
 
 function portTaken(port: number | undefined): string {
@@ -88,10 +100,10 @@ function listenOn(server: Server, port: number, host: string): Promise<number | 
   });
 }
 
-function answer(request: IncomingMessage, response: ServerResponse, viewer: string, trace: string | undefined): void {
+function answer(request: IncomingMessage, response: ServerResponse, viewer: string, trace: string | undefined, host: string): void {
   if (request.method !== "GET" && request.method !== "HEAD") return refuse(response, 405);
   // A page elsewhere could let a name of its own point here, and read the trace through it.
-  if (!/^(127\.0\.0\.1|localhost)(:\d+)?$/.test(request.headers.host ?? "")) return refuse(response, 403);
+  if (![HOST, "localhost", host].includes((request.headers.host ?? "").replace(/:\d+$/, ""))) return refuse(response, 403);
   const path = pathOf(request.url ?? "/");
   if (path === undefined) return refuse(response, 400);
   if (path === "/trace" && trace !== undefined) response.setHeader(DEBUG_HEADER, encodeURIComponent(`${programName()} debug ${shellQuoted(trace)}`));
