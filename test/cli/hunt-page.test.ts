@@ -75,6 +75,17 @@ test.each([
   expect(commands.filter((one) => /pytest|pip/.test(one))).toEqual([install]);
 });
 
+test("the dev container of a Python project without a package.json gets Splitbrain, pytest and Docker", async () => {
+  const scenario = "{ version: 1, compose: ., test: { client: pytest } }";
+  const cwd = folderWith({ "s.yaml": scenario, "splitbrain-1.0.0.tgz": "" });
+  await splitbrain(["new", "devcontainer"], { cwd });
+  const { postCreateCommand, features } = JSON.parse(
+    readFileSync(join(cwd, ".devcontainer/devcontainer.json"), "utf8"),
+  );
+  expect(postCreateCommand).toMatch(/^npm install --no-save .\/splitbrain-1.0.0.tgz && .*pip install .*pytest$/);
+  expect(Object.keys(features).join()).toContain("docker-outside-of-docker");
+});
+
 test("packages for another platform are named as the cause", () => {
   const manifestWith = (name: string) =>
     join(folderWith({ [`@esbuild/${name}/package.json`]: "" }), "esbuild/package.json");

@@ -41,13 +41,13 @@ export const newCommand: Command = {
     const name = checkedName(args.text("name") ?? usualNames[kind]);
     const folder = args.text("out") ?? ".";
     const workflow = kind === "ci" ? (await import("../new/ci/workflow.ts")).projectWorkflow(folder, name) : undefined;
-    const files = (await filesOf(kind, name)).map((file) => ({ ...file, text: workflow?.text ?? file.text }));
+    const files = (await filesOf(kind, name, folder)).map((file) => ({ ...file, text: workflow?.text ?? file.text }));
     const paths = await writeNewFiles(folder, files);
     if (args.flag("json")) terminal.print(JSON.stringify({ version: 1, files: paths }, null, 2));
     else if (workflow !== undefined && !args.flag("quiet"))
       terminal.print([`Wrote ${paths[0]}.`, ...workflow.notes].map((one) => paragraph(one, terminal.columns)).join("\n"));
     else if (kind === "devcontainer" && !args.flag("quiet"))
-      terminal.print((await import("../new/devcontainer.ts")).devcontainerSteps(paths[0] as string));
+      terminal.print((await import("../new/devcontainer.ts")).devcontainerSteps(paths[0] as string, folder).map((one) => (one.startsWith(" ") ? one : paragraph(one, terminal.columns))).join("\n\n"));
     else if (kind === "example" && !args.flag("quiet")) terminal.print((await import("../new/example.ts")).exampleSteps(paths));
     else if (!args.flag("quiet")) terminal.print(kind === "services" ? servicesSteps(paths, await missingPackages(folder, ["vitest"])) : nextSteps(kind, paths, hasTest(kind) ? await missingPackages(folder, kind === "node" ? ["vitest"] : ["vitest", "fast-check"]) : []));
     return exitCodes.pass;
@@ -72,13 +72,13 @@ const hasTest = (kind: Kind): boolean => kind === "node" || kind === "protocol" 
 const usualNames: { readonly [K in Kind]: string } = { services: "shop", example: "lost-update", node: "my-node", protocol: "my-protocol", system: "my-system", scenario: "my-scenario", ci: "hunt",
   devcontainer: "devcontainer" };
 
-async function filesOf(kind: Kind, name: string): Promise<NewFile[]> {
+async function filesOf(kind: Kind, name: string, folder: string): Promise<NewFile[]> {
   const fill = (template: string): string => template.replaceAll("NAME", name);
   if (kind === "ci") {
     const { workflowPath, workflowTemplate } = await import("../new/workflow.ts");
     return [{ name: fill(workflowPath), text: fill(workflowTemplate) }];
   }
-  if (kind === "devcontainer") return [(await import("../new/devcontainer.ts")).devcontainerFile];
+  if (kind === "devcontainer") return [(await import("../new/devcontainer.ts")).devcontainerFile(folder)];
   if (kind === "example") return (await import("../new/example.ts")).exampleFiles(name);
   if (kind === "services") {
     const { servicesTemplates } = await import("../new/services.ts");

@@ -1,6 +1,6 @@
 /** The Python that a project's commands need. All packages go into one interpreter, with pip. */
 import { basename, join, posix } from "node:path";
-import { isFile } from "../../../guests/compose/files.ts";
+import { isFile, readSource } from "../../../guests/compose/files.ts";
 import { shellQuoted } from "../../program.ts";
 import { namesIn } from "../compose/suites.ts";
 
@@ -20,6 +20,8 @@ const TEST_FOLDERS = ["tests", "test", "e2e", "tests/e2e"];
 export interface Python {
   /** Lines of the workflow. */
   readonly steps: readonly string[];
+  /** The arguments of `pip install`. It may be empty. */
+  readonly packages: string;
   readonly notes: readonly string[];
 }
 
@@ -36,6 +38,12 @@ function requirementsIn(root: string, folders: readonly string[]): string[] {
   );
 }
 
+/** Without the patch number, because runners lack old ones. */
+function versionOf(root: string): string {
+  const path = join(root, ".python-version");
+  return /^3\.\d+/.exec(isFile(path) ? readSource(path).text : "")?.[0] ?? "3.12";
+}
+
 /** `commands` are those that run outside images, and `programs` what they start. Undefined if they need no Python. */
 export function pythonOf(
   root: string,
@@ -49,19 +57,17 @@ export function pythonOf(
   const wanted = [...requirements.map((path) => `-r ${shellQuoted(path)}`), ...new Set(tools)].join(" ");
   const venv = programs.map((one) => IN_VENV.exec(one)?.[1]).find((one) => one !== undefined);
   if (wanted === "" && venv === undefined && !programs.some(isPythonProgram)) return undefined;
-  const version = isFile(join(root, ".python-version"))
-    ? "python-version-file: .python-version"
-    : 'python-version: "3.12"';
   const pip = `${venv === undefined ? "python" : `${venv}/bin/python`} -m pip install ${wanted}`;
   const elsewhere = programs.filter((one) => isPythonProgram(one) && one.startsWith("/") && !IN_VENV.test(one));
   const manifest = ["pyproject.toml", "Pipfile"].find((name) => isFile(join(root, name)));
   return {
     steps: [
       "- uses: actions/setup-python@v5",
-      `  with: { ${version} }`,
+      `  with: { python-version: "${versionOf(root)}" }`,
       ...(venv === undefined ? [] : [step(`python -m venv ${venv}`)]),
       ...(wanted === "" ? [] : [step(pip)]),
     ],
+    packages: wanted,
     notes: [
       ...[...new Set(wanted === "" ? [] : elsewhere)].map(
         (one) =>

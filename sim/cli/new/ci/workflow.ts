@@ -1,10 +1,9 @@
 /** A GitHub Actions workflow for a project's own scenarios. */
 import { join } from "node:path";
 import { isFile } from "../../../guests/compose/files.ts";
-import { fieldsOf } from "../../../guests/compose/values.ts";
 import { shellQuoted } from "../../program.ts";
 import { KEPT_FOLDER } from "../../regressions/keep.ts";
-import { manifestIn, namesIn } from "../compose/suites.ts";
+import { installation } from "./installation.ts";
 import { needsOf, type Needs } from "./needs.ts";
 import { step } from "./python.ts";
 
@@ -12,20 +11,6 @@ export interface ProjectWorkflow {
   readonly text: string;
   /** What the user must still do. */
   readonly notes: readonly string[];
-}
-
-/** Splitbrain is not in the npm registry, so the project must have it as a dependency or as a tarball. */
-function installation(root: string): { command: string; notes: string[] } {
-  const { dependencies, devDependencies } = manifestIn(root);
-  const own = isFile(join(root, "package-lock.json")) ? "npm ci" : "npm install";
-  if ("splitbrain" in { ...fieldsOf(dependencies), ...fieldsOf(devDependencies) }) return { command: own, notes: [] };
-  const tarball = namesIn(root).findLast((name) => /^splitbrain-[\w.-]+\.tgz$/.test(name));
-  const note =
-    "Run `npm pack` in Splitbrain's checkout, and commit the tarball in this folder. The workflow installs it.";
-  return {
-    command: `npm install --no-save ./${tarball ?? "splitbrain-*.tgz"}`,
-    notes: tarball === undefined ? [note] : [],
-  };
 }
 
 function setupSteps(root: string, { debianPackages, python, nodeFolders, hasImages }: Needs, install: string): string {
