@@ -24,6 +24,16 @@ static void *rounding(void *unused) { return (void)unused, (void *)(long)fegetro
 static void *raise_flag(void *unused) { return usleep(20000), flag = 1, unused; }
 static void *sleep_long(void *unused) { return sleep(1000), unused; }
 
+/* Ruby's threads end in this way. */
+static void *drop_signal_stack(void *result) {
+  stack_t stack = {.ss_size = 65536};
+  stack.ss_sp = mmap(NULL, stack.ss_size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  CHECK(sigaltstack(&stack, NULL) == 0);
+  CHECK(mprotect(stack.ss_sp, stack.ss_size, PROT_NONE) == 0);
+  CHECK(usleep(100) == 0);
+  return result;
+}
+
 int main(void) {
   pthread_t threads[8];
   void *result;
@@ -34,6 +44,9 @@ int main(void) {
 
   fesetround(FE_UPWARD), pthread_create(threads, NULL, rounding, NULL);
   CHECK(pthread_join(threads[0], &result) == 0 && result == (void *)FE_UPWARD);
+
+  pthread_create(threads, NULL, drop_signal_stack, NULL);
+  CHECK(pthread_join(threads[0], NULL) == 0);
 
   pthread_cond_t never = PTHREAD_COND_INITIALIZER;
   struct timespec until;

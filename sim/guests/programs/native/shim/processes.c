@@ -52,6 +52,11 @@ static stack_t signal_stack_for(long flags) {
   return (stack_t){.ss_sp = (void *)address, .ss_size = BYTES};
 }
 
+static void begin_with_signal_stack(struct task *task) {
+  trap_on_signal_stack();
+  begin(task);
+}
+
 long sys_clone(const struct call *call, long flags, char *stack, int *parent_id, int *child_id, long tls) {
   if (flags & ~ALLOWED) return -EPERM;
   if (flags & CLONE_PIDFD && flags & (CLONE_THREAD | CLONE_PARENT_SETTID | CLONE_DETACHED)) return -EINVAL;
@@ -77,8 +82,9 @@ long sys_clone(const struct call *call, long flags, char *stack, int *parent_id,
   /* The supervisor is the real parent, so it sees every exit, and no real SIGCHLD arrives out of turn. */
   long real_flags = (flags & ~(long)EMULATED) | (is_thread ? 0 : CLONE_PARENT);
   stack_t signal_stack = signal_stack_for(flags);
+  void (*start)(struct task *) = signal_stack.ss_size == 0 ? begin : begin_with_signal_stack;
   long real_id =
-      stack == NULL ? RAW(clone, real_flags) : clone_onto(call, real_flags, stack, signal_stack, tls, begin, task);
+      stack == NULL ? RAW(clone, real_flags) : clone_onto(call, real_flags, stack, signal_stack, tls, start, task);
   if (require(real_id, "clone") == 0) {
     begin(task);
     if (flags & CLONE_CHILD_SETTID) *child_id = id;

@@ -111,6 +111,7 @@ long sys_sched_yield(void);
 
 /* trap.c, filter.c, dispatch.c */
 void install_handlers(void);
+void trap_on_signal_stack(void);
 void install_filter(void);
 long dispatch(struct call *call);
 

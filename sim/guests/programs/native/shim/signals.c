@@ -88,6 +88,13 @@ long end_wait(uint64_t mask, long result) {
   return result == -ERESTARTSYS ? -EINTR : result;
 }
 
+/* Whether a program wants even ordinary signals on a signal stack. The C library asks that for its own, from 32 on. */
+static bool needs_signal_stack(int signal, const struct action *action) {
+  bool is_fault = signal == SIGSEGV || signal == SIGBUS || signal == SIGILL || signal == SIGFPE || signal == SIGTRAP ||
+                  signal == SIGABRT;
+  return !is_fault && signal < 32 && action->handler > (uintptr_t)SIG_IGN && (action->flags & SA_ONSTACK) != 0;
+}
+
 long sys_sigaction(int signal, const struct action *action, struct action *before) {
   if (!is_signal(signal)) return -EINVAL;
   struct action *stored = &current_process()->actions[signal - 1], previous = *stored;
@@ -99,6 +106,7 @@ long sys_sigaction(int signal, const struct action *action, struct action *befor
     real.flags |= SA_RESTORER;
     long result = signal == SIGSYS || signal == SIGSEGV ? 0 : RAW(rt_sigaction, signal, &real, NULL, sizeof real.mask);
     if (result < 0) return result;
+    if (needs_signal_stack(signal, action)) trap_on_signal_stack();
     *stored = *action;
     stored->mask &= ~(SIGNAL_BIT(SIGKILL) | SIGNAL_BIT(SIGSTOP));
     if (disposition_of(current_process(), signal) == SIGNAL_IGNORED)

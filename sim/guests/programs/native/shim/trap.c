@@ -50,9 +50,8 @@ static void on_system_call(int signal, siginfo_t *info, void *context) {
   raise_signals();
 }
 
-static void handle(int signal, uintptr_t handler, uint64_t mask) {
-  /* Go's stacks are too small for a signal frame, so it gives each thread a signal stack. */
-  struct action action = {handler, SA_SIGINFO | SA_ONSTACK | SA_NODEFER | SA_RESTART | SA_RESTORER,
+static void handle(int signal, uintptr_t handler, uint64_t mask, uint64_t flags) {
+  struct action action = {handler, SA_SIGINFO | SA_NODEFER | SA_RESTART | SA_RESTORER | flags,
                           (uintptr_t)return_from_signal, mask};
   require(RAW(rt_sigaction, signal, &action, NULL, sizeof mask), "sigaction");
 }
@@ -63,7 +62,7 @@ static void on_fault(int signal, siginfo_t *info, void *context) {
   struct action *stored = &current_process()->actions[signal - 1], action = *stored;
   if (action.handler == (uintptr_t)SIG_DFL || action.handler == (uintptr_t)SIG_IGN) {
     release_all_robust_mutexes();
-    handle(signal, (uintptr_t)SIG_DFL, 0);
+    handle(signal, (uintptr_t)SIG_DFL, 0, 0);
     RAW(tkill, current_task()->real_id, signal);
     return;
   }
@@ -73,6 +72,12 @@ static void on_fault(int signal, siginfo_t *info, void *context) {
 }
 
 void install_handlers(void) {
-  handle(SIGSYS, (uintptr_t)on_system_call, ~NEVER_BLOCKED);
-  handle(SIGSEGV, (uintptr_t)on_fault, 0);
+  handle(SIGSYS, (uintptr_t)on_system_call, ~NEVER_BLOCKED, 0);
+  handle(SIGSEGV, (uintptr_t)on_fault, 0, SA_ONSTACK);
 }
+
+/*
+ * Go's stacks are too small for a signal frame, so it gives each thread a signal stack. One that is only meant for
+ * faults may be gone at a thread's last calls: Ruby frees it without telling the kernel.
+ */
+void trap_on_signal_stack(void) { handle(SIGSYS, (uintptr_t)on_system_call, ~NEVER_BLOCKED, SA_ONSTACK); }
