@@ -29,11 +29,29 @@ export function bootOf(plan: CampaignPlan, seed: number): Override[] {
   return plan.sharesBoots === true ? [{ path: "bootSeed", value: String(bootSeed) }] : [];
 }
 
+/** For each hunt, the shapes of the failures that have occurred without a snapshot in this process. */
+const confirmed = new WeakMap<object, Set<string>>();
+
 /**
  * `search` may use snapshots. If it fails or throws, the result is that of `repeat`, which uses none. `isFinal` says
- * that the two are the same run, so a search that booted from nothing is not repeated.
+ * that the two are the same run. Then a search that booted from nothing is not repeated, and neither is a further
+ * failure of a confirmed shape, because a hunt reports only the first.
  */
-export function branchOrRepeat(search: () => Result, repeat: () => Result, isFinal: boolean): Result {
+export function branchOrRepeat(search: () => Result, repeat: () => Result, isFinal: boolean, hunt = {}): Result {
+  const shapes = confirmed.get(hunt) ?? new Set();
+  const isConfirmed = ({ failures }: Result): boolean =>
+    failures.length > 0 && failures.every(({ shape }) => shapes.has(shape));
+  const result = decide(search, repeat, (branch, hasResumed) => isFinal && (!hasResumed || isConfirmed(branch)));
+  for (const { shape } of result.failures) shapes.add(shape);
+  confirmed.set(hunt, shapes);
+  return result;
+}
+
+function decide(
+  search: () => Result,
+  repeat: () => Result,
+  isEnough: (branch: Result, hasResumed: boolean) => boolean,
+): Result {
   const before = snapshotCounts.recalled;
   let branch: Result;
   try {
@@ -42,7 +60,7 @@ export function branchOrRepeat(search: () => Result, repeat: () => Result, isFin
     if (snapshotCounts.recalled === before) throw error;
     return repeat();
   }
-  if (branch.kind !== "fail" || (isFinal && snapshotCounts.recalled === before)) return branch;
+  if (branch.kind !== "fail" || isEnough(branch, snapshotCounts.recalled > before)) return branch;
   const fresh = repeat();
   if (fresh.kind === "fail" || snapshotCounts.recalled === before) return fresh;
   snapshotCounts.hasDiverged = true;

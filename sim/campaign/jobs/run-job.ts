@@ -109,7 +109,7 @@ function search(plan: CampaignPlan, job: Job, means: Means): Omit<Outcome, "inde
   if (early?.kind === "pass") return early;
   const scenario = recall(plan, job, means.protocols, scenarioOf);
   if (scenario.world.bootSeed !== undefined)
-    return branchOrRepeat(() => outcomeOf(plan, scenario, means, options), () => outcomeOf(plan, scenario, means, { ...FULL, findsHarm }), !isLean || isSameWhenLean(scenario));
+    return branchOrRepeat(() => outcomeOf(plan, scenario, means, options), () => outcomeOf(plan, scenario, means, { ...FULL, findsHarm }), !isLean || isSameWhenLean(scenario), plan);
   const outcome = outcomeOf(plan, scenario, means, options);
   return outcome.kind === "fail" && isLean && !isSameWhenLean(scenario) ? outcomeOf(plan, scenario, means, FULL) : outcome;
 }

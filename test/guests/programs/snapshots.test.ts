@@ -2,7 +2,7 @@
 import { execSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { expect, onTestFinished } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { branchOrRepeat } from "../../../sim/campaign/jobs/branches.ts";
 import { withoutResult } from "../../../sim/campaign/jobs/run-job.ts";
 import { buildFolder } from "../../../sim/guests/programs/build.ts";
@@ -198,6 +198,29 @@ programTest("a failure that occurs only in a branch is reported as such, and doe
   writeFileSync(join(folder, "state"), "fresh");
   const { kind, findings } = branchOrRepeat(attempt(2), attempt(2), true);
   expect([kind, findings?.map(({ key }) => key)]).toEqual(["pass", ["unconfirmed branch"]]);
+});
+
+test("only the first failure of each shape in a hunt is repeated", () => {
+  const failing = (shape: string) => ({
+    ...withoutResult({ index: 0, seed: 1 }, { kind: "fail" }),
+    failures: [{ name: "check", message: shape, shape, event: -1 }],
+  });
+  const repeated: string[] = [];
+  const attempt = (shape: string, hunt: object): void => {
+    const search = () => {
+      snapshotCounts.recalled += 1;
+      return failing(shape);
+    };
+    const repeat = () => {
+      repeated.push(shape);
+      return failing(shape);
+    };
+    branchOrRepeat(search, repeat, true, hunt);
+  };
+  const hunt = {};
+  for (const shape of ["lost", "lost", "twice", "lost"]) attempt(shape, hunt);
+  attempt("lost", {});
+  expect(repeated).toEqual(["lost", "twice", "lost"]);
 });
 
 programTest(
