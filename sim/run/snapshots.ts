@@ -35,7 +35,7 @@ export function snapshotUse(recordsMarks: boolean): SnapshotUse | undefined {
 }
 
 /** Applies to the instances that start until the result is called. */
-export function useSnapshots(wanted: SnapshotUse): () => void {
+export function useSnapshots(wanted: SnapshotUse | undefined): () => void {
   const before = use;
   use = wanted;
   return () => void (use = before);

@@ -38,7 +38,7 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
     is: /^sim\/guests\/compose\//,
     may: ["sim/guests/async", "sim/guests/programs", "sim/scenario", "sim/input"],
   },
-  { floor: "sim/guests/services", is: /^sim\/guests\/services\//, may: ["sim/explain/units.ts", "sim/guests/contract", "sim/guests/images", "sim/guests/compose", "sim/guests/async", "sim/guests/programs", "sim/guests/servers", "sim/run", "types:sim/trace", "sim/kernel", "sim/protocol.ts", "sim/runtime", "sim/scenario", "sim/input"] },
+  { floor: "sim/guests/services", is: /^sim\/guests\/services\//, may: ["sim/explain/units.ts", "sim/guests/contract", "sim/guests/images", "sim/guests/compose", "sim/guests/async", "sim/guests/programs", "sim/guests/servers", "sim/run", "types:sim/trace", "sim/kernel", "sim/protocol.ts", "sim/runtime", "sim/scenario", "sim/input", "sim/version.ts"] },
   {
     floor: "sim/guests/programs",
     is: /^sim\/guests\/programs\//,

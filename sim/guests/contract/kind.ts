@@ -72,6 +72,8 @@ export interface ServicesRun {
   readonly releases: readonly string[];
   /** The folder with a server's data as the cached jobs left it. */
   dataAfterJobs(instance: string): string | undefined;
+  /** The folder with the result of an image's cached first boot. Undefined during that boot. */
+  readonly firstBootOf?: ((service: ServiceConfig, fingerprint: string) => string) | undefined;
   /** Set while a job's result is being cached. It is called with each real file that the job looks at. */
   inputsOf(instance: string): ((path: string) => void) | undefined;
   /** Calls `dispose` when the run has finished. */

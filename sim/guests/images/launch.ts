@@ -17,6 +17,8 @@ type Variables = Launch["env"];
 const DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 const SIGTERM = 15;
 const MUSL_LOADERS = ["/lib/ld-musl-x86_64.so.1", "/lib/ld-musl-aarch64.so.1"];
+const INIT_FOLDER = "/docker-entrypoint-initdb.d";
+const SHELLS = ["sh", "bash"];
 const MAX_USER_FILE_BYTES = 1 << 24;
 
 /** An image as one service runs it. */
@@ -62,6 +64,16 @@ export class Release {
     const { entrypoint, command } = this.#container;
     const { settings } = this;
     return [...(entrypoint ?? settings.entrypoint), ...(command ?? (entrypoint === undefined ? settings.command : []))];
+  }
+
+  /**
+   * Whether it follows the convention of the official images of databases: the entry script initializes the data unless
+   * that exists, and only then does the server listen for other machines.
+   */
+  get initializesOnce(): boolean {
+    const [script, program] = this.words.map((word) => builtin("path").basename(word));
+    if (this.#container.entrypoint !== undefined || script !== "docker-entrypoint.sh") return false;
+    return !SHELLS.includes(program ?? "") && statusOf(resolveIn(this.root.folder, INIT_FOLDER)) !== undefined;
   }
 
   /** A test's command is run as `docker exec` would run it, without the entry point. */

@@ -11,6 +11,7 @@ import type { Image } from "../programs/sandbox.ts";
 import type { Instance, OpenService, ProjectFolder, ServiceKind } from "../contract/kind.ts";
 import { cachedImage, isCached, type CachedImage } from "./cache.ts";
 import { findImage, labelOf, ONLY_LOCAL, type ImageSource } from "./find.ts";
+import { afterFirstBoot } from "./first-boot.ts";
 import { Release } from "./launch.ts";
 
 /** A queue's worker gets the digest from the hunt, and must find the same image on its own machine. */
@@ -30,7 +31,9 @@ class ImageService implements OpenService {
   readonly #env: ServiceConfig["env"];
   /** By what `deploy` installs, and by `undefined` for the service's own image. */
   readonly #releases = new Map<string | undefined, Release>();
-  #firstDisk: Image | undefined;
+  /** Without and with the files of a cached first boot. */
+  #plainDisk: Image | undefined;
+  #bootedDisk: Image | undefined;
 
   constructor(service: ServiceConfig, workspace: ProjectFolder) {
     this.#service = service;
@@ -62,12 +65,24 @@ class ImageService implements OpenService {
     const words = call === undefined ? [...release.words, ...args] : release.wordsOfTest(call.command);
     const machine = { ...machineVariables(instance), HOSTNAME: this.#container.hostname ?? ctx.self };
     const launch = release.launch(words, machine, this.#env);
-    const host = hostOf(instance, (this.#firstDisk ??= this.#diskOf(this.#release(undefined))));
+    const host = hostOf(instance, this.#firstDisk(instance));
     host.install(release.root, orchestrator?.deploysOn(ctx.self) ?? 0);
     // A job or a test often shares its image with a server, whose check and port it does not have.
     if (call !== undefined || this.#service.isJob) return new ProgramProcess(instance, host, { launch });
     const health = healthPlan(healthcheck, release.settings.healthcheck);
     return new ProgramProcess(instance, host, { launch, health, exposesPort: release.settings.exposesPort });
+  }
+
+  /** The members of a cluster may need each other for their first boot. */
+  #firstDisk({ run: { firstBootOf }, call }: Instance): Image {
+    const [service, release] = [this.#service, this.#release(undefined)];
+    const plain = (this.#plainDisk ??= this.#diskOf(release));
+    const isAlone = call === undefined && !service.isJob && service.instances.join() === service.name;
+    if (firstBootOf === undefined || !isAlone) return plain;
+    return (this.#bootedDisk ??= withMachine(() => {
+      const fingerprint = JSON.stringify([this.#workspace.digestOf(this.#container), this.#env]);
+      return release.initializesOnce ? afterFirstBoot(plain, firstBootOf(service, fingerprint)) : plain;
+    }));
   }
 
   #release(deployed: string | undefined): Release {

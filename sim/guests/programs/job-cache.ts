@@ -21,7 +21,7 @@ const MAX_ENTRIES = 24;
 function stateOf(path: string, project: string): unknown {
   const status = statusOf(path);
   if (status?.isDirectory() !== true) return status?.isFile() === true ? [status.size, status.mtimeMs] : 0;
-  return isBelow(path, project)
+  return project === "/" || isBelow(path, project)
     ? builtin("fs")
         .readdirSync(path)
         .filter((name) => !name.startsWith("."))

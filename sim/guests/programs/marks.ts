@@ -68,10 +68,10 @@ export class Marks {
 
   /** Returns the operation that follows the program's start. */
   start(): Operation {
-    const { supervisor, folder } = this.#code.sandbox;
+    const { supervisor, disk } = this.#code.sandbox;
     if (this.#tracer.hooksNode?.(this.#node) === true) {
       supervisor.leave();
-      withMachine(() => builtin("fs").writeFileSync(`${folder}/disk${HOOK_PATH}`, HOOK));
+      withMachine(() => builtin("fs").writeFileSync(disk + HOOK_PATH, HOOK));
     }
     this.#wanted = this.#tracer.stacksWanted?.(this.#node, this.#boot).slice(0, MAX_STACKS) ?? [];
     return { kind: "marks" };

@@ -5,7 +5,7 @@ const operations = [
   "describe", "isolate", "owners", "user", "mirror", "map", "start", "kill", "lose", "signal", "accept", "connected",
   "fail", "data", "end", "acknowledged", "datagram", "unreachable", "synced", "stdin", "save", "resume", "drop",
   "marks", "stacks", "flip", "flush", "watch", "stall", "trace",
-  "probe", "killProbe", "probeInput", "processes",
+  "probe", "killProbe", "probeInput", "processes", "ownersOf", "hidesFiles",
 ] as const;
 // oxfmt-ignore
 const records = [

@@ -56,7 +56,8 @@ export class Sandbox {
   readonly folder = this.supervisor.folder;
   /** Whether namespaces back up the shim's own checks. */
   readonly hasNamespaces: boolean;
-  readonly #disk = `${this.folder}/disk`;
+  /** The real folder of the private layer. While runs branch, it may be behind or ahead of the run. */
+  readonly disk = `${this.folder}/disk`;
   readonly #machine = `${this.folder}/machine`;
   readonly #image: Image;
   readonly #firstLayout: Layout;
@@ -83,12 +84,12 @@ export class Sandbox {
   /** The real path of /data. The instance is not saved in the rest of this run, which `withData` allows. */
   get data(): string {
     this.supervisor.leave();
-    return `${this.#disk}/data`;
+    return `${this.disk}/data`;
   }
 
   /** `act` gets the real path of /data, unless an earlier run has its result. `key` must determine what it does. */
   withData<Result>(key: string, act: (data: string) => Result): Result {
-    return this.supervisor.step(key, () => act(`${this.#disk}/data`));
+    return this.supervisor.step(key, () => act(`${this.disk}/data`));
   }
 
   /** Starts a run that may share its beginning with earlier ones. */
@@ -115,18 +116,18 @@ export class Sandbox {
     this.supervisor.leave();
     this.supervisor.request([{ kind: "kill" }, { kind: "lose", values: [0, true] }]);
     removeAllBut(
-      this.#disk,
-      volumesOf(this.#layout).map(({ path }) => this.#disk + path),
+      this.disk,
+      volumesOf(this.#layout).map(({ path }) => this.disk + path),
     );
     this.#layout = layoutOf(this.#machine, { ...this.#image, root }, this.#layout);
-    writeSkeleton(this.#disk, this.#layout);
+    writeSkeleton(this.disk, this.#layout);
     this.supervisor.request(operationsFor(this.#layout));
   }
 
   /** As a restarted container, it starts with no shared memory. */
   clearSharedMemory(): void {
     const { readdirSync, rmSync } = builtin("fs");
-    const folder = this.#disk + SHARED_MEMORY;
+    const folder = this.disk + SHARED_MEMORY;
     this.supervisor.step("clear shared memory", () => {
       for (const name of readdirSync(folder)) rmSync(`${folder}/${name}`, { recursive: true });
     });
@@ -164,9 +165,9 @@ export class Sandbox {
     if (runsUsersCode(image)) copyFileSync(`${buildFolder()}/unlock.so`, this.#machine + PRELOADED);
     else this.#write({ "etc/ld.so.preload": "" });
     if (image.links !== undefined) writeLinks(this.#machine, image.links);
-    writeSkeleton(this.#disk, this.#layout);
+    writeSkeleton(this.disk, this.#layout);
     this.supervisor.request(operationsFor(this.#layout));
     image.prepare?.(this);
-    renameSync(this.#disk, `${this.folder}/template`);
+    renameSync(this.disk, `${this.folder}/template`);
   }
 }

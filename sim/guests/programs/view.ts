@@ -42,6 +42,8 @@ export interface View {
   /** Real paths that the program needs, such as the folders on its PATH. */
   readonly installed: readonly string[];
   readonly root?: Root;
+  /** With a root, the owners of the files with which the private layer starts. */
+  readonly entries?: readonly RootEntry[];
   readonly mounts?: readonly Mount[];
   /** Further folders that exist and are writable, without a root. Each hides the machine's. */
   readonly volumes?: readonly string[];
@@ -282,5 +284,6 @@ export const volumesOf = ({ layers }: Layout): Layer[] => layers.filter(({ flags
 export function layoutOf(machine: string, view: View, earlier?: Layout): Layout {
   if (view.root === undefined) return machineLayout(machine, view);
   const root = { ...view.root, folder: builtin("fs").realpathSync(view.root.folder) };
-  return imageLayout(machine, root, view.mounts ?? [], earlier);
+  const layout = imageLayout(machine, root, view.mounts ?? [], earlier);
+  return earlier === undefined ? { ...layout, entries: [...layout.entries, ...(view.entries ?? [])] } : layout;
 }

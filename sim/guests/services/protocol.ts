@@ -12,6 +12,7 @@ import type { Crash, GuestCtx, GuestState } from "../async/guest.ts";
 import { markAsync, socketWords } from "../async/protocol.ts";
 import { refuseSegment } from "../async/sockets.ts";
 import { CommandDriver } from "./commands/driver.ts";
+import { resultOfFirstBoot } from "./first-boots.ts";
 import { emptyBootOf, INSPECT, inspect } from "./inspection.ts";
 import { resultOfJobs, type JobSetUp } from "./jobs.ts";
 import type { ServiceProcess } from "../contract/kind.ts";
@@ -59,12 +60,17 @@ function runOf(loader: Loader, ctx: GuestCtx, jobSetUp?: JobSetUp): RunningServi
     const run = new RunningServices(options, orchestrator, loader.workspace(options.deployment.folder));
     runs.set(orchestrator, run);
     if (jobSetUp !== undefined) [run.jobSetUp, jobSetUp.run] = [jobSetUp, run];
-    else if (options.deployment.services.some(({ isJob }) => isJob))
-      run.jobResult = withMachine(() =>
-        resultOfJobs(options.deployment, loader, (setUp) => servicesProtocol(loader, setUp)),
-      );
+    else useCaches(loader, run);
   }
   return runs.get(orchestrator) as RunningServices;
+}
+
+function useCaches(loader: Loader, run: RunningServices): void {
+  const { deployment } = run.options;
+  const protocolFor = (setUp: JobSetUp): AnyProtocol => servicesProtocol(loader, setUp);
+  run.firstBootOf = (service, fingerprint) => resultOfFirstBoot(run, service, fingerprint, protocolFor);
+  if (deployment.services.some(({ isJob }) => isJob))
+    run.jobResult = withMachine(() => resultOfJobs(deployment, loader, protocolFor));
 }
 
 function processOf(loader: Loader, run: RunningServices, state: GuestState, ctx: GuestCtx): ServiceProcess {

@@ -99,6 +99,7 @@ export class RunningServices implements ServicesRun {
   jobResult: JobResult | undefined;
   /** Set if this is the run in which they do. */
   jobSetUp: JobSetUp | undefined;
+  firstBootOf: ServicesRun["firstBootOf"];
 
   constructor(options: DeploymentOptions, orchestrator: Orchestrator, workspace: Workspace) {
     this.options = options;
@@ -147,7 +148,8 @@ export class RunningServices implements ServicesRun {
   }
 
   inputsOf(instance: string): ((path: string) => void) | undefined {
-    const inputs = this.members.get(instance)?.service.isJob === true ? this.jobSetUp?.inputs : undefined;
+    const service = this.members.get(instance)?.service;
+    const inputs = service === undefined || isServer(service) ? undefined : this.jobSetUp?.inputs;
     return inputs && ((path) => void inputs.add(path));
   }
 

@@ -50,6 +50,8 @@ enum operation {
   OP_KILL_PROBE,   /* probe; signal, whether its whole session gets it */
   OP_PROBE_INPUT,  /* probe; ; data, or none at its end */
   OP_PROCESSES,    /* Replies with RECORD_PROCESS for each. No thread gets a turn. */
+  OP_OWNERS_OF,    /* ; ; real paths. Replies with RECORD_RESULT for each: whether it was seen; user, group, mode */
+  OP_HIDES_FILES,  /* Replies with RECORD_RESULT: whether a file of the lower layer was removed or renamed */
 };
 
 enum record {

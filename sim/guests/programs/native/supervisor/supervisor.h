@@ -172,6 +172,8 @@ void close_inherited_descriptors(void);
 /* tree.c */
 void set_mounts(char *texts, const char *end);
 void set_owners(char *texts, const char *end);
+void report_owners(char *texts, const char *end);
+bool hides_lower_files(void);
 void set_first_user(char *texts, const char *end);
 /* Forgets all changes, because the private layer has been restored. */
 void forget_tree(void);

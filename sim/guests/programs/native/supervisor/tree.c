@@ -71,6 +71,22 @@ void set_owners(char *texts, const char *end) {
   }
 }
 
+void report_owners(char *texts, const char *end) {
+  while (texts < end) {
+    struct stat status;
+    check(lstat(take_text(&texts), &status), "lstat");
+    const struct node *node = known_node(status.st_dev, status.st_ino);
+    if (node == NULL) add_record((struct message){.kind = RECORD_RESULT}, NULL);
+    else add_record((struct message){RECORD_RESULT, true, 0, {node->user, node->group, node->mode & ALLPERMS}}, NULL);
+  }
+}
+
+bool hides_lower_files(void) {
+  for (const struct name *name = TREE->names + 1; name <= TREE->names + TREE->name_count; name++)
+    if (name->is_hidden) return true;
+  return false;
+}
+
 void set_first_user(char *texts, const char *end) {
   take_path(&texts, TREE->first_folder, sizeof TREE->first_folder);
   uint32_t user = take_number(&texts), group = take_number(&texts);
