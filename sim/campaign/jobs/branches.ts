@@ -32,37 +32,38 @@ export function bootOf(plan: CampaignPlan, seed: number): Override[] {
 /** For each hunt, the shapes of the failures that have occurred without a snapshot in this process. */
 const confirmed = new WeakMap<object, Set<string>>();
 
+/** `result` is undefined if it threw after it had resumed. */
+function branchOf(act: () => Result): { result: Result | undefined; hasResumed: boolean } {
+  const before = snapshotCounts.recalled;
+  try {
+    const result = withSnapshots({ keepsBranches: false }, act);
+    return { result, hasResumed: snapshotCounts.recalled > before };
+  } catch (error) {
+    if (snapshotCounts.recalled === before) throw error;
+    return { result: undefined, hasResumed: true };
+  }
+}
+
 /**
- * `search` may use snapshots. If it fails or throws, the result is that of `repeat`, which uses none. `isFinal` says
- * that the two are the same run. Then a search that booted from nothing is not repeated, and neither is a further
- * failure of a confirmed shape, because a hunt reports only the first.
+ * `search` uses snapshots. If it fails or throws, the result is that of `repeat`, which is the same run if `isFinal`.
+ * Otherwise the search may fail alone, because it skips attempts of `check`. A hunt reports the first failure of each
+ * shape, so that one comes from a run without snapshots.
  */
 export function branchOrRepeat(search: () => Result, repeat: () => Result, isFinal: boolean, hunt = {}): Result {
   const shapes = confirmed.get(hunt) ?? new Set();
-  const isConfirmed = ({ failures }: Result): boolean =>
-    failures.length > 0 && failures.every(({ shape }) => shapes.has(shape));
-  const result = decide(search, repeat, (branch, hasResumed) => isFinal && (!hasResumed || isConfirmed(branch)));
-  for (const { shape } of result.failures) shapes.add(shape);
-  confirmed.set(hunt, shapes);
-  return result;
-}
-
-function decide(
-  search: () => Result,
-  repeat: () => Result,
-  isEnough: (branch: Result, hasResumed: boolean) => boolean,
-): Result {
-  const before = snapshotCounts.recalled;
-  let branch: Result;
-  try {
-    branch = withSnapshots({ keepsBranches: false }, search);
-  } catch (error) {
-    if (snapshotCounts.recalled === before) throw error;
-    return repeat();
+  const isSettled = (one: Result | undefined): one is Result =>
+    one !== undefined &&
+    (one.kind !== "fail" || (one.failures.length > 0 && one.failures.every(({ shape }) => shapes.has(shape))));
+  const { result: branch, hasResumed } = branchOf(search);
+  if (isSettled(branch)) {
+    const full = branch.kind !== "fail" || isFinal ? branch : branchOf(repeat).result;
+    if (isSettled(full)) return full;
   }
-  if (branch.kind !== "fail" || isEnough(branch, snapshotCounts.recalled > before)) return branch;
-  const fresh = repeat();
-  if (fresh.kind === "fail" || snapshotCounts.recalled === before) return fresh;
+  const fresh = branch !== undefined && isFinal && !hasResumed ? branch : repeat();
+  for (const { shape } of fresh.failures) shapes.add(shape);
+  confirmed.set(hunt, shapes);
+  if (branch === undefined || fresh.kind === "fail" || !hasResumed) return fresh;
+  if (!isFinal && search().kind === "fail") return fresh;
   snapshotCounts.hasDiverged = true;
   const covered = [...fresh.covered, `finding ${UNCONFIRMED.key}`].sort();
   return { ...fresh, covered, findings: [...(fresh.findings ?? []), UNCONFIRMED] };

@@ -9,7 +9,7 @@ import { buildFolder } from "../../../sim/guests/programs/build.ts";
 import { findIn } from "../../../sim/guests/programs/search-path.ts";
 import { storedBytes } from "../../../sim/guests/programs/snapshots/store.ts";
 import { endSupervisors } from "../../../sim/guests/programs/supervisor.ts";
-import { snapshotCounts } from "../../../sim/run/snapshots.ts";
+import { snapshotCounts, snapshotUse } from "../../../sim/run/snapshots.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { ROOT } from "../../house/source.ts";
 import { dockerArchive, folder as folderEntry, tarOf } from "../images/assemble.ts";
@@ -200,27 +200,35 @@ programTest("a failure that occurs only in a branch is reported as such, and doe
   expect([kind, findings?.map(({ key }) => key)]).toEqual(["pass", ["unconfirmed branch"]]);
 });
 
-test("only the first failure of each shape in a hunt is repeated", () => {
-  const failing = (shape: string) => ({
-    ...withoutResult({ index: 0, seed: 1 }, { kind: "fail" }),
-    failures: [{ name: "check", message: shape, shape, event: -1 }],
-  });
-  const repeated: string[] = [];
-  const attempt = (shape: string, hunt: object): void => {
-    const search = () => {
-      snapshotCounts.recalled += 1;
-      return failing(shape);
-    };
-    const repeat = () => {
-      repeated.push(shape);
-      return failing(shape);
-    };
-    branchOrRepeat(search, repeat, true, hunt);
-  };
+/** A run that ends with a failure of this shape, or passes without one. It notes how it was started. */
+const fakeRun = (log: string[], name: string, shape?: string) => () => {
+  const resumes = snapshotUse(false) !== undefined;
+  log.push(`${name} ${resumes ? "resumed" : "fresh"}`);
+  snapshotCounts.recalled += Number(resumes);
+  const failures = shape === undefined ? [] : [{ name: "check", message: shape, shape, event: -1 }];
+  return { ...withoutResult({ index: 0, seed: 1 }, { kind: shape === undefined ? "pass" : "fail" }), failures };
+};
+
+test("only the first failure of each shape in a hunt is repeated from nothing", () => {
+  snapshotCounts.hasDiverged = false;
   const hunt = {};
-  for (const shape of ["lost", "lost", "twice", "lost"]) attempt(shape, hunt);
-  attempt("lost", {});
-  expect(repeated).toEqual(["lost", "twice", "lost"]);
+  const runsFor = (shape: string, isFinal: boolean, fullShape = shape): string => {
+    const log: string[] = [];
+    branchOrRepeat(fakeRun(log, "search", shape), fakeRun(log, "full", fullShape), isFinal, hunt);
+    return log.join(", ");
+  };
+  expect(runsFor("lost", true)).toBe("search resumed, full fresh");
+  expect(runsFor("lost", true)).toBe("search resumed");
+  expect(runsFor("lost", false)).toBe("search resumed, full resumed");
+  expect(runsFor("lost", false, "twice")).toBe("search resumed, full resumed, full fresh");
+});
+
+test("a search that also fails from nothing, unlike the full run, is not blamed on a snapshot", () => {
+  snapshotCounts.hasDiverged = false;
+  const log: string[] = [];
+  const { kind, findings } = branchOrRepeat(fakeRun(log, "search", "idle"), fakeRun(log, "full"), false);
+  expect(log).toEqual(["search resumed", "full fresh", "search fresh"]);
+  expect([kind, findings, snapshotCounts.hasDiverged]).toEqual(["pass", undefined, false]);
 });
 
 programTest(
