@@ -11,6 +11,8 @@ const MAX_KEPT_LINES = 100_000;
 const OF_TRACEBACK = /^(\s|-{10}|Traceback \(|During handling of|The above exception|goroutine \d|Caused by: |$)/;
 /** The story shows each response already. */
 const OF_ACCESS_LOG = /"[A-Z]+ \S+ HTTP\/\d\.\d" [1-4]\d\d\b/;
+/** The retries of `check` would fill the last lines with these. */
+const OF_SUCCESS = /"GET \S+ HTTP\/\d\.\d" 2\d\d\b/;
 
 const isDuring = ({ node, atNs }: Pick<LogLine, "node" | "atNs">, { lanes }: DataStory): boolean =>
   lanes.some(
@@ -34,7 +36,7 @@ export class LogLines {
   }
 
   add(line: LogLine): void {
-    this.#last.push(line);
+    if (!OF_SUCCESS.test(line.text)) this.#last.push(line);
     if (this.#last.length > 2 * LAST_LINES) this.#last = this.#last.slice(-LAST_LINES);
     if (this.#all !== undefined && this.#all.length < MAX_KEPT_LINES) this.#all.push(line);
   }

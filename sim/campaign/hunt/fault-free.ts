@@ -3,6 +3,7 @@ import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import type { Failure } from "../jobs/job.ts";
+import { hasOtherMessage } from "../shrink/message.ts";
 import { isSameFailure } from "../shrink/search.ts";
 import { failuresOf } from "./failures.ts";
 
@@ -70,8 +71,11 @@ export async function firstFailing(
   return undefined;
 }
 
+export const isAlike = (one: Failure, other: Failure): boolean =>
+  isSameFailure(one, other) && !hasOtherMessage(one, other);
+
 export const failsAlike = (result: RunResult, failure: Failure): boolean =>
-  failuresOf(result).some((one) => isSameFailure(one, failure));
+  failuresOf(result).some((one) => isAlike(one, failure));
 
 export const faultFreeText = ({ seed, simultaneous }: FaultFree): string =>
   simultaneous

@@ -1,10 +1,15 @@
 /** The runs that a failure gets besides shrinking. Workers and Ctrl-C are served meanwhile. */
-import { failsAlike, firstFailing, type FaultFree, type FaultFreeRun } from "../../campaign/hunt/fault-free.ts";
+import {
+  failsAlike,
+  firstFailing,
+  isAlike,
+  type FaultFree,
+  type FaultFreeRun,
+} from "../../campaign/hunt/fault-free.ts";
 import type { FoundFailure } from "../../campaign/hunt/tally.ts";
 import type { Failure, Outcome } from "../../campaign/jobs/job.ts";
 import { readData, scriptOf, timeOf, timeText, without, withScript } from "../../campaign/shrink/data.ts";
 import type { ScenarioData } from "../../campaign/shrink/data.ts";
-import { isSameFailure } from "../../campaign/shrink/search.ts";
 import type { Trials } from "../../campaign/shrink/trial.ts";
 import { hasRealPrograms } from "../../run/output-digest.ts";
 import { Run } from "../../run/run.ts";
@@ -80,6 +85,6 @@ export function faultFreeIn(
       started.push(outcome);
     }
     const { failures, events } = await (started[at] as Promise<Outcome>);
-    return { isFailed: failures.some((one) => isSameFailure(one, target)), events };
+    return { isFailed: failures.some((one) => isAlike(one, target)), events };
   });
 }

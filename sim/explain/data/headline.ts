@@ -215,9 +215,8 @@ export function headlineOf(story: DataStory): string {
     .map((step) => [step.type === "exchange" ? step.role : step.type, step] as const);
   if (pattern !== undefined) return SENTENCES[pattern](Object.fromEntries(roles) as Roles);
   const read = listOf(items.map(({ store, name }) => `${STORES[store]} ${shorten(name, 40)}`));
-  return items.length === 0
-    ? (overlapText(story) ?? "These steps led up to the failure.")
-    : `The test used ${read} before it failed. ${overlapText(story) ?? "These steps led up to that."}`;
+  const used = items.length === 0 ? "" : ` The test's last requests used ${read}.`;
+  return `${overlapText(story) ?? "These steps led up to the failure."}${used}`;
 }
 
 const CHANGES: { readonly [type in Experiment["type"]]: string } = {

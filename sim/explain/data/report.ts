@@ -21,7 +21,10 @@ export const NO_LINE = {
 } as const;
 
 function missingLines(steps: readonly DataStep[]): string[] {
-  const reasons = steps.flatMap(({ mark, noLine }) => (mark && noLine ? `on ${mark.node}, ${NO_LINE[noLine]}` : []));
+  const lacking = steps.filter(({ mark, noLine }) => mark && noLine);
+  if (lacking.length > 0 && lacking.every(({ type, noLine }) => type === "response" && noLine === "library"))
+    return ["A response has no line if a library sends it after the handler has returned."];
+  const reasons = lacking.flatMap(({ mark, noLine }) => (mark && noLine ? `on ${mark.node}, ${NO_LINE[noLine]}` : []));
   return reasons.length === 0 ? [] : wrapped(`Steps without a line: ${[...new Set(reasons)].join("; ")}.`);
 }
 

@@ -129,8 +129,8 @@ function fateOf(exchange: Exchange): ExchangeStep["fate"] {
   const { arrived, replied, received, applied, isRolledBack, reply, isOneWay } = exchange;
   if (arrived === undefined) return "undelivered";
   if (isRolledBack === true) return "rolledBack";
-  if (replied === undefined && applied !== undefined) return "unconfirmed";
-  if (replied === undefined) return isOneWay === true ? undefined : "unanswered";
+  if (replied === undefined && isOneWay === true) return undefined;
+  if (replied === undefined) return applied === undefined ? "unanswered" : "unconfirmed";
   const hasChanged = writesOf(exchange).length > 0 && reply !== undefined && "count" in reply && reply.count !== 0;
   if (hasChanged && applied === undefined) return "uncommitted";
   return received === undefined ? "replyLost" : undefined;
@@ -382,8 +382,10 @@ class Teller {
         ({ timeNs }) =>
           earlier.length <= 2 || (fault.from.timeNs <= timeNs && timeNs <= (fault.until?.timeNs ?? Infinity)),
       );
+    // After shrinking, each of a few faults is needed.
+    const areFew = this.pattern === undefined && earlier.length <= 3;
     const faults = recording.faults.filter(
-      (one) => this.#suspects.faults.includes(one) || (earlier.includes(one) && isOfFailover(one)),
+      (one) => this.#suspects.faults.includes(one) || (earlier.includes(one) && (areFew || isOfFailover(one))),
     );
     return faults.slice(-4).map(({ name, nodes, data, from, until, losesData, lostFiles }, at, { length }) => {
       const optional = {
@@ -395,7 +397,7 @@ class Teller {
         type: "fault",
         ...from,
         frames: [],
-        weight: at >= length - 2 || lostFiles?.length ? WEIGHT.fault : WEIGHT.context,
+        weight: areFew || at >= length - 2 || lostFiles?.length ? WEIGHT.fault : WEIGHT.context,
         name,
         nodes,
         ...(data && { data }),
