@@ -5,7 +5,7 @@ import { countOf, formatCount } from "../explain/units.ts";
 import type { Oversights } from "../runtime/process.ts";
 import type { UncheckedHarm } from "../scenario/outcome/result.ts";
 import type { ProgramErrorResult } from "../scenario/services/result.ts";
-import type { Call, Stall } from "./test-calls.ts";
+import type { Call, Stall, StuckInstance } from "./test-calls.ts";
 
 export interface TestAftermath extends Partial<Oversights> {
   /** Whether the test sent any data during the workload. */
@@ -19,6 +19,7 @@ export interface TestAftermath extends Partial<Oversights> {
   readonly errors: readonly ProgramErrorResult[];
   readonly untested: readonly UncheckedHarm[];
   readonly stall: Stall | undefined;
+  readonly stuck: readonly StuckInstance[];
   /** The process of each crash that neither startup nor a fault explains. */
   readonly crashed: readonly string[];
   /** The processes that have crashed in every boot since a fault. */
@@ -72,8 +73,13 @@ export function oversights({
   ];
 }
 
+const stuckText = ({ instance, count, fromNs, untilNs }: StuckInstance): string =>
+  `${instance} served none of its last ${countOf(count, "call")}, from ${formatInstant(fromNs)} to ${formatInstant(untilNs)}`;
+
 /** A hunt leaves out the harm named `availability`, which is what a slow recovery from its faults can explain. */
-export function failedCalls({ calls, failures, stall }: TestAftermath): UncheckedHarm[] {
+export function failedCalls({ calls, failures, stall, stuck, unableToStart }: TestAftermath): UncheckedHarm[] {
+  const running = stuck.filter(({ instance }) => !unableToStart.includes(instance));
+  if (running.length > 0) return named("progress", ...running.map(stuckText));
   if (stall !== undefined) {
     const text = `none of the last ${countOf(stall.count, "call")} succeeded, from ${formatInstant(stall.fromNs)} on`;
     return named(stall.outlastsRecovery ? "progress" : "availability", text);

@@ -7,6 +7,7 @@ import { storyOf } from "../explain/data/story.ts";
 import { countOf, formatCount, formatDuration, formatInstant, listOf } from "../explain/index.ts";
 import type { MetricValues } from "../metrics/index.ts";
 import type { TestStage, UserError } from "../runtime/process.ts";
+import { FINAL } from "../runtime/program.ts";
 import type { ExpectationResult, FaultResult, NotAsked, RunResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { realInstances, type ServiceConfig } from "../scenario/services/config.ts";
@@ -111,12 +112,13 @@ export class ServicesJudge implements TraceSink {
   finish(faults: readonly FaultResult[], delayNs: number): void {
     // An operation is over at its timeout, whatever the test's code does after that.
     const timeoutNs = this.finalReads === undefined ? Infinity : this.#scenario.world.workload.timeout;
-    const calls = this.#notes("call").map(
-      ({ startedNs: fromNs, atNs, outcome, error, ignoredStatus, hasReturnedFalse }): Call =>
-        atNs - fromNs >= timeoutNs
-          ? { fromNs, untilNs: fromNs + timeoutNs, outcome: "error", error: { message: "a timeout", stack: "" } }
-          : { fromNs, untilNs: atNs, outcome, error, ignoredStatus, hasReturnedFalse },
-    );
+    const calls = this.#notes("call").map((note): Call => {
+      const { startedNs: fromNs, atNs, node, target, outcome, error, ignoredStatus, hasReturnedFalse } = note;
+      const call = { fromNs, target, isFinal: node.startsWith(FINAL) };
+      return atNs - fromNs >= timeoutNs
+        ? { ...call, untilNs: fromNs + timeoutNs, outcome: "error", error: { message: "a timeout", stack: "" } }
+        : { ...call, untilNs: atNs, outcome, error, ignoredStatus, hasReturnedFalse };
+    });
     this.#calls = new TestCalls(calls, faults, this.#lifetimes.downtimes, this.#waitsForRecovery);
     this.#faults = faults;
     this.#delayNs = delayNs;
@@ -259,6 +261,7 @@ export class ServicesJudge implements TraceSink {
         services: this.#services,
       }),
       stall: this.#calls.stall,
+      stuck: this.#calls.stuck,
       crashed: crashes.map(({ node }) => node),
       unableToStart: this.#failedRestarts.map(({ node }) => node),
     };

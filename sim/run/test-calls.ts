@@ -15,6 +15,15 @@ export interface Call extends Span {
   /** Set if it returned, although it got only HTTP errors and asserted nothing. */
   readonly ignoredStatus?: number | undefined;
   readonly hasReturnedFalse?: boolean | undefined;
+  /** Of `operations`: the instance that it went to, and whether it is a final read. */
+  readonly target?: string | undefined;
+  readonly isFinal?: boolean | undefined;
+}
+
+/** An instance that has served calls, and its failures since the last fault. */
+export interface StuckInstance extends Span {
+  readonly instance: string;
+  readonly count: number;
 }
 
 /** The calls after the last one that succeeded. */
@@ -32,6 +41,8 @@ const MIN_FAILURES = 3;
 
 /** Fewer failures at the end, or those of a shorter time, do not show that the system has stopped. */
 const STALL = { calls: 5, ns: seconds(1) };
+/** One instance of a cluster can take many seconds to rejoin, while the others serve. */
+const STUCK_NS = seconds(20);
 
 const overlap = (a: Span, b: Span): boolean => a.fromNs <= b.untilNs && b.fromNs <= a.untilNs;
 const hasFailed = ({ outcome }: Call): boolean => outcome === "error" || outcome === "pending";
@@ -39,18 +50,40 @@ const hasFailed = ({ outcome }: Call): boolean => outcome === "error" || outcome
 const isTooYoung = ({ outcome, fromNs, untilNs }: Call): boolean =>
   outcome === "pending" && untilNs - fromNs < RECOVERY_NS;
 
+/** The calls to each instance, in the order of their starts. Those of `client` name no instance, and are one group. */
+function byTarget(calls: readonly Call[]): Call[][] {
+  const sorted = calls.toSorted((a, b) => a.fromNs - b.fromNs);
+  return [...new Set(calls.map(({ target }) => target))].map((one) => sorted.filter(({ target }) => target === one));
+}
+
+/** When the first call from `ns` on started that succeeded. In a cluster, the latest of its failing instances counts. */
+function servedAgainNs(groups: readonly (readonly Call[])[], ns: number): number {
+  const firsts = groups.flatMap((calls) => {
+    const later = calls.filter(({ fromNs }) => fromNs >= ns);
+    const at = later.findIndex(({ outcome }) => outcome === "ok");
+    return at < 0 ? [] : [{ ns: (later[at] as Call).fromNs, wasFailing: at > 0 }];
+  });
+  const earliestNs = firsts.length === 0 ? 0 : Math.min(...firsts.map((one) => one.ns));
+  return Math.max(earliestNs, ...firsts.flatMap((one) => (one.wasFailing ? one.ns : [])));
+}
+
+/** A drain retries until the run ends, so one instance could outnumber all other calls. */
+const retriesIn = (calls: readonly Call[]): Call[] => calls.filter((one) => one.isFinal && hasFailed(one)).slice(1);
+
 export class TestCalls {
   readonly all: readonly Call[];
   /** Those that overlap neither a fault nor the recovery from one. */
   readonly faultFree: readonly Call[];
   readonly firstFaultNs: number;
   readonly #faults: readonly Span[];
+  readonly #byTarget: readonly (readonly Call[])[];
+  readonly #undisturbed: ReadonlySet<Call>;
   /** Until when a fault that ends at this time explains failures. */
   readonly #recoveredNs: (untilNs: number) => number;
 
   /**
    * `downtimes`: when processes were down, for any reason.
-   * `waitsForRecovery`: `recovers` judges how long a recovery takes, so a fault explains all until a call succeeds again.
+   * `waitsForRecovery`: `recovers` judges how long a recovery takes, so a fault explains all until calls succeed again.
    */
   constructor(
     all: readonly Call[],
@@ -63,13 +96,30 @@ export class TestCalls {
       .filter(({ did, fault }) => did && fault !== "heal")
       .map(({ fault, fromNs, untilNs }) => ({ fromNs, untilNs: untilNs ?? (stays(fault) ? Infinity : fromNs) }));
     this.firstFaultNs = this.#faults[0]?.fromNs ?? Infinity;
-    const successesNs = all.flatMap(({ outcome, fromNs }) => (outcome === "ok" ? fromNs : [])).sort((a, b) => a - b);
-    this.#recoveredNs = (untilNs) =>
-      Math.max(untilNs + RECOVERY_NS, waitsForRecovery ? (successesNs.find((ns) => ns >= untilNs) ?? 0) - 1 : 0);
+    this.#byTarget = byTarget(all);
+    const known = new Map<number, number>();
+    this.#recoveredNs = (untilNs) => {
+      if (waitsForRecovery && !known.has(untilNs)) known.set(untilNs, servedAgainNs(this.#byTarget, untilNs) - 1);
+      return Math.max(untilNs + RECOVERY_NS, known.get(untilNs) ?? 0);
+    };
     const disturbances = [...this.#faults, ...downtimes.filter(({ fromNs }) => fromNs >= this.firstFaultNs)].map(
       ({ fromNs, untilNs }) => ({ fromNs, untilNs: this.#recoveredNs(untilNs) }),
     );
-    this.faultFree = all.filter((call) => !disturbances.some((one) => overlap(call, one)));
+    this.#undisturbed = new Set(all.filter((call) => !disturbances.some((one) => overlap(call, one))));
+    const retries = new Set(this.#byTarget.flatMap(retriesIn));
+    this.faultFree = [...this.#undisturbed].filter((call) => !retries.has(call));
+  }
+
+  get stuck(): StuckInstance[] {
+    const endNs = Math.max(0, ...this.#faults.map(({ untilNs }) => untilNs));
+    return this.#byTarget.flatMap((calls) => {
+      const [instance, served] = [calls[0]?.target, calls.findLastIndex((call) => !hasFailed(call))];
+      const failed = calls.slice(served + 1).filter((call) => call.fromNs >= endNs);
+      const [fromNs = 0, untilNs = 0] = [failed[0]?.fromNs, failed.at(-1)?.fromNs];
+      const isLong = failed.filter((call) => this.#undisturbed.has(call)).length >= STALL.calls;
+      if (instance === undefined || served < 0 || !isLong || untilNs - fromNs < STUCK_NS) return [];
+      return [{ instance, count: failed.length, fromNs, untilNs }];
+    });
   }
 
   /** Whether a fault was active during this time. */
@@ -109,7 +159,7 @@ export class TestCalls {
     const failed = calls.slice(calls.findLastIndex((call) => !hasFailed(call)) + 1);
     const [fromNs = 0, lastNs = 0] = [failed[0]?.fromNs, failed.at(-1)?.fromNs];
     if (failed.length < STALL.calls || lastNs - fromNs < STALL.ns) return undefined;
-    const unexplained = this.faultFreeFailures.filter((call) => call.fromNs >= fromNs);
+    const unexplained = failed.filter((call) => this.#undisturbed.has(call));
     return { count: failed.length, fromNs, outlastsRecovery: unexplained.length >= MIN_FAILURES };
   }
 

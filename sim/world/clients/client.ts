@@ -1,5 +1,6 @@
 import { sampler } from "../../kernel/distribution.ts";
 import type { Stream } from "../../kernel/stream.ts";
+import { ms } from "../../kernel/time.ts";
 import type { ClientId, ClientSide, Completion, Generator, Operation, Reply, Request, Value } from "../../protocol.ts";
 import { type EventKind, VERSION } from "../../trace/event.ts";
 import { Arrivals } from "./arrivals.ts";
@@ -24,6 +25,9 @@ import { valueMaker } from "./values.ts";
 import type { World } from "../world.ts";
 
 export type ClientWorld = Pick<World, "config" | "nameOf" | "nextOperation" | "nextProcess" | "nextValue" | "node" | "now" | "post" | "postponement" | "protocol" | "recorder" | "schedule" | "schedules" | "serving" | "simulated" | "streams" | "topology" | "watch">;
+
+/** A real server that refuses connections fails a call at once, so a drain would retry thousands of times. */
+const DRAIN_RETRY_NS = ms(100);
 
 /** The streams of one client, each for one decision. */
 interface ClientStreams {
@@ -379,7 +383,8 @@ export class Client {
   }
 
   #lookOn(look: LastLook, pending: PendingOperation, kind: "ok" | "fail" | "info", value: Value): void {
-    if (look.goOn(pending, kind, value)) this.#world.schedule(LEAST_PAUSE, { type: "arrival", client: this.index });
+    const isRetry = kind === "info" && this.#workload.servers !== undefined && this.#workload.final?.drains === true;
+    if (look.goOn(pending, kind, value)) this.#world.schedule(isRetry ? DRAIN_RETRY_NS : LEAST_PAUSE, { type: "arrival", client: this.index });
   }
 
   /** For whoever keeps the history, and no part of the run. */
