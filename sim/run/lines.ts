@@ -1,4 +1,5 @@
 /** Finds the user's lines behind the steps of real programs, in a rerun that takes a stack at each step's mark. */
+import { withTrueLanes } from "../explain/data/roots.ts";
 import type { DataStep, DataStory } from "../explain/data/story.ts";
 import type { Mark, MarkId, MarkTracer, Stack, StackFrame } from "../runtime/marks.ts";
 import { loaderOf, realInstances } from "../scenario/services/config.ts";
@@ -114,5 +115,5 @@ export function withLines(story: DataStory, laboratory: Laboratory, assertionSta
   const steps = story.steps
     .map((step) => (stacks.has(step) ? located(step, stacks.get(step)) : step))
     .map((step, at, all) => ({ ...withHelpers(step, all), stack: excerpts.stackOf(frames[at] ?? []) }));
-  return { ...story, steps, assertion: excerpts.stackOf(asserted), excerpts: excerpts.all };
+  return withTrueLanes({ ...story, steps, assertion: excerpts.stackOf(asserted), excerpts: excerpts.all });
 }

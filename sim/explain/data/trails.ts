@@ -66,6 +66,15 @@ function ofLocks(works: readonly Work[], steps: readonly Exchange[]): Exchange[]
   );
 }
 
+/** The first request with each idempotency key that these sent. It decides what a repeat does. */
+function ofKeys(works: readonly Work[], steps: readonly Exchange[]): Exchange[] {
+  const keys = new Set(
+    works.flatMap(({ exchanges }) => exchanges.flatMap(({ idempotencyKey }) => idempotencyKey || [])),
+  );
+  const keyed = steps.filter(({ idempotencyKey = "", arrived }) => keys.has(idempotencyKey) && arrived !== undefined);
+  return firstOfEach(keyed, ({ idempotencyKey = "" }) => idempotencyKey).slice(-KEPT.first);
+}
+
 /** The most telling come first. */
 export function trailOf(works: readonly Work[], focus: Focus): Exchange[] {
   const steps = focus.works
@@ -74,5 +83,7 @@ export function trailOf(works: readonly Work[], focus: Focus): Exchange[] {
     .sort(byOrder);
   const named = ofIdentifiers(steps, focus);
   const sent = named.filter(({ protocol }) => protocol !== "file");
-  return [...new Set([...ofLocks(works, steps), ...sent, ...ofFiles(works, steps, focus), ...named])];
+  return [
+    ...new Set([...ofLocks(works, steps), ...ofKeys(works, steps), ...sent, ...ofFiles(works, steps, focus), ...named]),
+  ];
 }

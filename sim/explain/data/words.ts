@@ -92,7 +92,8 @@ export function stepParts(step: DataStep, withServer = false): readonly [action:
   const isNamed = /^(http|grpc|tcp)$/.test(protocol) || (withServer && protocol !== "file");
   const unseen = step.unseenLane === undefined ? "" : `before ${laneLetter(step.unseenLane)} committed`;
   const doubt = step.isGuessed === true ? "its request is inferred" : "";
-  const remarks = [fateText(step), unseen, doubt, servedAt === undefined ? "" : `from ${servedAt}`]
+  const key = step.idempotencyKey === undefined ? "" : `Idempotency-Key ${step.idempotencyKey}`;
+  const remarks = [key, fateText(step), unseen, doubt, servedAt === undefined ? "" : `from ${servedAt}`]
     .filter(Boolean)
     .join(", ");
   const result = reply === undefined ? "" : shorten(replyText(reply), 70);

@@ -43,12 +43,14 @@ export const relatedLines = (failure: TestFailure | undefined): string[] =>
   logLines({ logs: failure?.relatedLogs ?? [] });
 
 /** Without those that `relatedLines` has. */
-export function lastLines({ logs, relatedLogs = [] }: TestFailure): string[] {
+export function lastLines({ logs, relatedLogs = [], story }: TestFailure): string[] {
+  // Earlier lines are mostly banners from the start.
+  const fromNs = story?.steps[0]?.timeNs ?? 0;
   const isShown = ({ node, atNs, text }: LogLine): boolean =>
     relatedLogs.some((one) => one.node === node && one.atNs === atNs && one.text === text);
   const isRepeated = ({ node, text }: LogLine, at: number): boolean =>
     logs[at + 1]?.node === node && logs[at + 1]?.text === text;
-  return logLines({ logs: logs.filter((line, at) => !isShown(line) && !isRepeated(line, at)) });
+  return logLines({ logs: logs.filter((line, at) => line.atNs >= fromNs && !isShown(line) && !isRepeated(line, at)) });
 }
 
 /** Exits with the same cause share one stack. */

@@ -211,3 +211,17 @@ test("a request whose handler wrote has taken effect, whatever its status", () =
   s.sql(request.handler, "INSERT INTO mirror VALUES (1)");
   expect(tableOf(s, "log").pattern).toBeUndefined();
 });
+
+test("a write without a reply is not missing if a later attempt repeats it", () => {
+  const explain = (isRepeated: boolean) => {
+    const s = new Script();
+    const first = s.work("job");
+    s.redis(first, "RPOP jobs", "pay-1");
+    const lost = s.redis(first, "SET seen:pay-1 1 NX");
+    Object.assign(lost, { reply: undefined, replied: undefined, received: undefined, applied: undefined });
+    s.kill("db");
+    if (isRepeated) s.redis(s.work("job"), "SET seen:pay-1 1 NX", null);
+    return s.fail("pay-1 has no receipt", (check) => s.redis(check, "GET seen:pay-1", "1")).pattern;
+  };
+  expect([explain(false), explain(true)]).toEqual(["partial-write", undefined]);
+});

@@ -43,6 +43,14 @@ export function* partialWrites(work: Work, focus: Focus): Generator<Match> {
   const failed = work.exchanges.find(
     (one) => hasFailed(one) && !isRepaired(one) && one.sent.event >= (write?.sent.event ?? 0),
   );
+  // A write that another attempt has repeated is not missing.
+  const isRepeat = ({ text, order, reply }: Exchange): boolean =>
+    text === failed?.text && order > failed.order && reply !== undefined && reply.type !== "error";
+  if (
+    failed?.protocol !== "file" &&
+    focus.works.some(({ exchanges }) => exchanges.some((one) => isRepeat(one) && !isLost(one)))
+  )
+    return;
   const isUnconfirmed = write !== undefined && ((write.commit ?? write) as Exchange).received === undefined;
   const missing = failed === undefined ? missingStep(work, write, focus) : undefined;
   const isCutShort = isUnconfirmed || (status ?? 0) >= 500 || (missing !== undefined && wasKept(work, missing, focus));
