@@ -1,7 +1,7 @@
 /** A service's failure as a sequence diagram, with a lifeline for each request and the data between them. */
 import { NO_LINE } from "../sim/explain/data/report.ts";
 import { heaviest, shownSteps, type DataStep, type DataStory } from "../sim/explain/data/story.ts";
-import { framesText, laneLetter, stepParts } from "../sim/explain/data/words.ts";
+import { framesText, readerOf, laneLetter, stepParts } from "../sim/explain/data/words.ts";
 import type { Step } from "../sim/explain/steps/index.ts";
 import type { Lifeline, SequenceRow } from "./model/narrative/story.ts";
 import type { LockWait } from "./workerLockWaits.ts";
@@ -68,7 +68,7 @@ function rowOf(step: DataStep, { lanes }: DataStory, columns: Columns): Sequence
     timeNs,
     from,
     to: target ?? from,
-    label: lane === undefined && step.type === "exchange" ? `the test reads ${text}` : text,
+    label: readerOf(step) + text,
     change: outcome,
     place: framesText(step, true),
     stack,

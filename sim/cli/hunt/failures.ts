@@ -137,7 +137,7 @@ async function writeResult(writing: Writing, shrunk: ShrinkResult, rerun: Rerun 
   const faultFree = again === undefined ? undefined : await (inWorkers ?? faultFreeHere(runs, again, mostEvents));
   const operations = result.metrics["operations.invoked"] ?? 0;
   const original = again && keptOriginal(writing, again, rerun);
-  return { ...known, original, lostChanges: result.lostChanges, debugOn: instanceToOffer(scenario.deployment), faultFree, message, trace, history, operations, isReproduced: again !== undefined, ...(shrunk.stopped && { shrinkingStopped: shrunk.stopped }), ...(result.services && { details: detailLines(result, failure.name) }), ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };
+  return { ...known, original, lostChanges: result.lostChanges, debugOn: instanceToOffer(scenario.deployment, result.services), faultFree, message, trace, history, operations, isReproduced: again !== undefined, ...(shrunk.stopped && { shrinkingStopped: shrunk.stopped }), ...(result.services && { details: detailLines(result, failure.name) }), ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };
 }
 
 /** The shrunk run may show a second bug, and then the first must not be lost. */

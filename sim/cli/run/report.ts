@@ -186,8 +186,8 @@ function timelineLines({ moments, leftOut }: ReportInput, { paint, columns }: Re
 }
 
 /** Paths and commands are never wrapped: they are there to be copied. */
-function fileLines({ scenario, result: { digest, files, verdict }, rerunWords }: ReportInput, { paint, program }: ReportStyle): string[] {
-  const instance = verdict === "fail" ? instanceToOffer(scenario.deployment) : undefined;
+function fileLines({ scenario, result: { digest, files, verdict, services }, rerunWords }: ReportInput, { paint, program }: ReportStyle): string[] {
+  const instance = verdict === "fail" ? instanceToOffer(scenario.deployment, services) : undefined;
   const [file, ...flags] = rerunWords ?? [];
   const debug = instance && file && [debugCommandLine(program, file, instance), ...flags.map(shellQuoted)].join(" ");
   const shown = files.trace ?? files.scenario;

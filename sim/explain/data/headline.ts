@@ -155,7 +155,7 @@ const FIXES: { readonly [name in PatternName]: { readonly [protocol: string]: st
     sql: "use SERIALIZABLE and retry, or first lock a row that both transactions read, with FOR UPDATE",
     any: ATOMIC,
   },
-  "stale-cache": { any: "fill the cache only if its version is unchanged, or let entries expire soon" },
+  "stale-cache": { any: "fill the cache only if its version is unchanged; a short expiry only limits the damage" },
   "expired-lock": { any: "let the store check the lock's token, or a fencing token, in the same step as the write" },
   "shared-transaction": { any: "take one connection from the pool for the whole transaction, from BEGIN to COMMIT" },
   "outside-transaction": { any: "send the statement on the transaction's connection, and not through the pool" },
@@ -231,7 +231,7 @@ export function experimentOf({ experiment }: DataStory): string | undefined {
   if (experiment === undefined) return undefined;
   const { type, delayNs } = experiment;
   const control =
-    type === "lossless" ? "" : `, but not if an unrelated message is delayed as much (${roughly(delayNs)})`;
+    type === "lossless" ? "" : `. It still fails if an unrelated message is delayed as much (${roughly(delayNs)})`;
   return `A rerun passes if ${CHANGES[type]}${control}.`;
 }
 

@@ -4,7 +4,7 @@ import { formatInstant } from "../times.ts";
 import { codeLines } from "./code.ts";
 import { experimentOf, fixOf, headlineOf } from "./headline.ts";
 import { ESSENTIAL, heaviest, ROUTINE, type DataStep, type DataStory } from "./story.ts";
-import { framesText, laneLetter, laneText, stepParts } from "./words.ts";
+import { framesText, laneLetter, laneText, readerOf, stepParts } from "./words.ts";
 
 /** Like stack frames and commands, these lines do not follow the terminal's width: a statement needs the room. */
 const WIDTH = 116;
@@ -51,7 +51,7 @@ export function gutterOf(step: DataStep, { lanes }: DataStory): string {
 
 export function actionOf(step: DataStep, story: DataStory): readonly [action: string, outcome: string] {
   const [action, outcome] = stepParts(step, hasReplicas(story));
-  return [step.type === "exchange" && step.lane === undefined ? `the test reads ${action}` : action, outcome];
+  return [readerOf(step) + action, outcome];
 }
 
 function rowsOf(story: DataStory, steps: readonly DataStep[]): string[] {
@@ -74,10 +74,15 @@ function partsOf(story: DataStory): { head: string[]; steps: DataStep[]; tail: s
   const tail = [experimentOf(story) ?? [], fix === undefined ? [] : `Usual fix: ${fix}`].flat();
   const room = (story.pattern === undefined ? LINES.unnamed : LINES.named) - head.length - 1 - tail.length;
   const essential = story.steps.filter(({ weight }) => weight >= ESSENTIAL).length;
-  const steps = heaviest(story.steps, Math.max(room, Math.min(essential, MAX_ESSENTIAL))).filter(
+  const kept = heaviest(story.steps, Math.max(room, Math.min(essential, MAX_ESSENTIAL))).filter(
     ({ weight }) => weight > ROUTINE,
   );
-  return { head, steps, tail };
+  // Each lane of the legend has a step.
+  const added = story.lanes.flatMap((_, at) => {
+    const own = story.steps.filter(({ lane }) => lane === at);
+    return own.some((step) => kept.includes(step)) ? [] : heaviest(own, 1);
+  });
+  return { head, steps: story.steps.filter((step) => kept.includes(step) || added.includes(step)), tail };
 }
 
 /** The code of the steps that `storyLines` shows. For a pattern, only of those that make it. */

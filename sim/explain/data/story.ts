@@ -13,6 +13,7 @@ import {
 } from "./exchange.ts";
 import { testMatches, type Experiment, type Finding, type Rerun } from "./experiments.ts";
 import { Focus, replyValues, treeOf, type FailedAssertion } from "./focus.ts";
+import { helpersIn } from "./helpers.ts";
 import { matchesIn } from "./patterns/index.ts";
 import type { PatternName, Role } from "./patterns/match.ts";
 import type { Fault, LoggedError, Recording } from "./recorder.ts";
@@ -67,6 +68,8 @@ export interface ExchangeStep extends StepBase {
   readonly isVariant?: boolean;
   /** It may be of another request that was waiting at the time. */
   readonly isGuessed?: boolean;
+  /** A service read it while it served the test's request. */
+  readonly isIndirect?: boolean;
   /** For a query: a lane whose write to that table was not committed yet. */
   readonly unseenLane?: number;
   /** The line that responded, in the service that it reached. */
@@ -140,31 +143,6 @@ function markOf(mark: MarkId | undefined): Pick<StepBase, "mark"> {
   if (mark === undefined) return {};
   const { node, boot, index, process, thread, call, atNs } = mark;
   return { mark: { node, boot, index, process, thread, call, atNs } };
-}
-
-const fileOf = (frame: string): string => frame.replace(/:\d+$/, "");
-
-/** The lines that send different things for different callers. */
-function helpersIn({ works }: Recording): Set<string> {
-  const uses = new Map<string, { shapes: Set<string>; callers: Set<string> }>();
-  for (const { shape, origin } of works.flatMap(({ exchanges }) => exchanges))
-    for (const [at, frame] of (origin?.frames ?? []).entries()) {
-      const use = uses.get(frame) ?? { shapes: new Set(), callers: new Set() };
-      uses.set(frame, use);
-      use.shapes.add(shape);
-      use.callers.add(origin?.frames[at + 1] ?? "");
-    }
-  const helpers = new Set(
-    [...uses].flatMap(([frame, { shapes, callers }]) => (shapes.size > 1 && callers.size > 1 ? [frame] : [])),
-  );
-  // In a short run, a helper that wraps another in its file may have only one caller.
-  for (const inner of helpers)
-    for (const frame of uses.get(inner)?.callers ?? []) {
-      const isSite = (caller: string): boolean =>
-        fileOf(caller) !== fileOf(frame) && uses.get(caller)?.shapes.size === 1;
-      if (fileOf(frame) === fileOf(inner) && [...(uses.get(frame)?.callers ?? [""])].every(isSite)) helpers.add(frame);
-    }
-  return helpers;
 }
 
 class Teller {
@@ -293,6 +271,7 @@ class Teller {
       ...(idempotencyKey && { idempotencyKey: abridge(idempotencyKey, 60) }),
       ...(isVariant && { isVariant }),
       ...(exchange.isGuessed === true && lane !== undefined && { isGuessed: true }),
+      ...(lane === undefined && exchange.work.kind === "request" && { isIndirect: true }),
       ...(unseenLane >= 0 && { unseenLane }),
       ...(servedAt !== undefined && { servedAt }),
     };

@@ -101,6 +101,12 @@ export function stepParts(step: DataStep, withServer = false): readonly [action:
   return [isNamed ? `${server}: ${text}` : text, outcome];
 }
 
+/** What precedes a step that the assertion saw. Empty for any other. */
+export function readerOf(step: DataStep): string {
+  if (step.type !== "exchange" || step.lane !== undefined) return "";
+  return step.isIndirect === true ? `for the test, ${step.client} reads ` : "the test reads ";
+}
+
 /** The first line that is not in a shared helper. */
 export const siteOf = ({ frames, helpers = 0 }: DataStep): string | undefined => frames[helpers];
 
