@@ -5,6 +5,7 @@ import type { DataStep, DataStory } from "./story.ts";
 /** The lines before and after a step's. */
 const CONTEXT = 2;
 const MAX_LINES = 24;
+const MAX_DECISION = 8;
 const WIDTH = 116;
 
 interface Row {
@@ -27,25 +28,64 @@ function fileLines(rows: readonly Row[]): string[] {
     .map((text) => (text.length > WIDTH ? `${text.slice(0, WIDTH - 1)}…` : text));
 }
 
+/** Some lines of one excerpt, and those of them that are on a step's stack. */
+interface Passage {
+  readonly excerpt: number | undefined;
+  readonly from: number;
+  readonly to: number;
+  readonly sites: readonly number[];
+}
+
+const around = ({ excerpt, line }: OwnFrame): Passage => ({
+  excerpt,
+  from: line - CONTEXT,
+  to: line + CONTEXT,
+  sites: [line],
+});
+
+/** Between a read and the next step, in the function that leads to both, the program decides what to do. */
+function decisionAfter(read: DataStep, steps: readonly DataStep[]): Passage[] {
+  const next = steps.slice(steps.indexOf(read) + 1).find(({ lane }) => lane === read.lane);
+  const [first = [], second = []] = [read, next].map((step) => step?.stack?.filter(isOwnFrame).toReversed());
+  const at = first.findIndex(({ line }, depth) => line !== second[depth]?.line);
+  const [one, other] = [first[at], second[at]];
+  if (one === undefined || other === undefined || one.excerpt !== other.excerpt || one.name !== other.name) return [];
+  const isNear = one.line < other.line && other.line - one.line <= MAX_DECISION;
+  return isNear ? [{ excerpt: one.excerpt, from: one.line, to: other.line, sites: [one.line, other.line] }] : [];
+}
+
+const isSync = (step: DataStep): boolean =>
+  step.type === "exchange" && step.protocol === "file" && step.text.startsWith("fsync ") && !step.role;
+
+/** The most telling come first. A sync is usually routine. */
+function passagesOf(story: DataStory, steps: readonly DataStep[]): Passage[] {
+  const main = steps.filter((step) => !isSync(step));
+  const reads = main.filter((step) => step.type === "exchange" && step.access?.verb === "read");
+  const decisions = reads.flatMap((read) => decisionAfter(read, story.steps));
+  return [
+    ...decisions.slice(0, 1),
+    ...framesAt(0, main).map(around),
+    ...decisions.slice(1),
+    ...[...framesAt(0, steps.filter(isSync)), ...framesAt(1, main)].map(around),
+  ];
+}
+
 /** `steps` has the most important first. Empty if the run stored no source. */
-export function codeLines({ excerpts = [] }: DataStory, steps: readonly DataStep[]): string[] {
+export function codeLines(story: DataStory, steps: readonly DataStep[]): string[] {
   const rows = new Map<string, Row>();
-  for (const { excerpt = -1, line: site } of [...framesAt(0, steps), ...framesAt(1, steps)]) {
-    const { file = "", firstLine = 0, lines = [] } = excerpts[excerpt] ?? {};
-    const around = lines.flatMap((code, at): [string, Row][] => {
-      const [line, text] = [
-        firstLine + at,
-        code
-          .replaceAll("\t", "  ")
-          .replace(/\p{Cc}/gu, " ")
-          .trimEnd(),
-      ];
-      const isNew = Math.abs(line - site) <= CONTEXT && text !== "" && !rows.has(`${excerpt} ${line}`);
+  for (const { excerpt = -1, from, to, sites } of passagesOf(story, steps)) {
+    const { file = "", firstLine = 0, lines = [] } = story.excerpts?.[excerpt] ?? {};
+    const added = lines.flatMap((code, at): [string, Row][] => {
+      const line = firstLine + at;
+      const text = code
+        .replaceAll("\t", "  ")
+        .replace(/\p{Cc}/gu, " ")
+        .trimEnd();
+      const isNew = from <= line && line <= to && text !== "" && !rows.has(`${excerpt} ${line}`);
       return isNew ? [[`${excerpt} ${line}`, { file, line, text, isStep: false }]] : [];
     });
-    if (rows.size + around.length <= MAX_LINES) for (const [key, row] of around) rows.set(key, row);
-    const row = rows.get(`${excerpt} ${site}`);
-    if (row !== undefined) row.isStep = true;
+    if (rows.size + added.length <= MAX_LINES) for (const [key, row] of added) rows.set(key, row);
+    for (const row of sites.flatMap((site) => rows.get(`${excerpt} ${site}`) ?? [])) row.isStep = true;
   }
   const all = [...rows.values()];
   return [...new Set(all.map(({ file }) => file))].flatMap((file) => [

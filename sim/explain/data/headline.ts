@@ -97,7 +97,7 @@ const SENTENCES: { readonly [name in PatternName]: (roles: Roles) => string } = 
   "check-then-insert": ({ read, write, otherRead, otherWrite }) =>
     `Check-then-insert: ${both(write, otherWrite)} both found nothing in ${itemOf(read)} ${at(otherRead, read)}, then both added to it ${at(otherWrite, write)}.`,
   "check-then-act": (roles) => `Check-then-act race: ${raceText(roles, "changed")}`,
-  "write-skew": (roles) => `Write skew: ${raceText(roles, "wrote to")} Neither saw the other's row.`,
+  "write-skew": (roles) => `Write skew: ${raceText(roles, "wrote to")} Neither saw the other's write.`,
   "stale-cache": ({ read, write, otherWrite, invalidation }) =>
     `Stale cache fill: ${who(read)} read ${readText(read)} ${at(read)}. ${who(otherWrite)} changed it ${at(otherWrite)} and the cache ${at(invalidation)}, and then ${who(write)} cached its old value ${at(write)}.`,
   "expired-lock": ({ lock, otherLock, write }) =>
@@ -111,8 +111,10 @@ const SENTENCES: { readonly [name in PatternName]: (roles: Roles) => string } = 
   retry: retryText,
   duplicate: duplicateText,
   "partial-write": partialText,
-  "unsynced-write": ({ write }) =>
-    `Missing fsync: ${who(write)} changed ${itemOf(write)} ${at(write)}, and nothing synced that before ${write.client} crashed.`,
+  "unsynced-write": ({ write, sync }) =>
+    sync === undefined
+      ? `Missing fsync: ${who(write)} changed ${itemOf(write)} ${at(write)}, and nothing synced that before ${write.client} crashed.`
+      : `Write after the last fsync: ${who(write)} changed ${itemOf(write)} ${at(write)} after an fsync had begun ${at(sync)}, and no other followed before ${write.client} crashed.`,
   "memory-only": ({ response }) =>
     `Acknowledged from memory: ${who(response)} responded with success ${at(response)} before it had written to any file or server, and its process then died.`,
   "unsynced-response": ({ response }) =>
@@ -169,7 +171,7 @@ const FIXES: { readonly [name in PatternName]: { readonly [protocol: string]: st
     any: "commit both together, in a transaction or through an outbox, or keep the job and make it safe to repeat",
   },
   "unsynced-write": {
-    any: "call fsync on the file, and on its folder after a rename, before you acknowledge the write",
+    any: "call fsync on the file after the write, and on its folder after a rename, before you acknowledge it",
   },
   overwrite: { any: "write a new file, call fsync on it, rename it over the old one, and call fsync on the folder" },
   "memory-only": { any: "store the change durably before you respond, and load it again on startup" },

@@ -247,6 +247,8 @@ class Teller {
     const [servedAt, unseenLane] = [replyOrigin?.frames[0], this.#unseenLane(exchange)];
     const isSentAndForgotten = exchange.isOneWay === true && replied === undefined;
     const executed = /^(http|grpc|tcp)$/.test(protocol) ? arrived : isSentAndForgotten ? sent : (replied ?? arrived);
+    // A request that wakes a flusher looks like the author of its sync, unless threads tell them apart.
+    const isOfOtherGoroutine = role === "sync" && exchange.origin === undefined && exchange.work.kind === "request";
     const isRepeat = role === "write" && (this.pattern === "retry" || this.pattern === "duplicate");
     const isVariant = isRepeat && exchange.values.join() !== this.#suspects.match?.roles.otherWrite?.values.join();
     return {
@@ -270,7 +272,7 @@ class Teller {
       ...(lockNs !== undefined && { lockNs }),
       ...(idempotencyKey && { idempotencyKey: abridge(idempotencyKey, 60) }),
       ...(isVariant && { isVariant }),
-      ...(exchange.isGuessed === true && lane !== undefined && { isGuessed: true }),
+      ...((exchange.isGuessed === true || isOfOtherGoroutine) && lane !== undefined && { isGuessed: true }),
       ...(lane === undefined && exchange.work.kind === "request" && { isIndirect: true }),
       ...(unseenLane >= 0 && { unseenLane }),
       ...(servedAt !== undefined && { servedAt }),
@@ -469,7 +471,14 @@ export function storyFrom(focus: Focus, finding: Finding | undefined): DataStory
     step.type === "exchange" ? step.order : step.type === "response" && step.mark ? -1 : Number.MAX_SAFE_INTEGER;
   const byMark = (a: DataStep, b: DataStep): number =>
     a.mark && a.mark.node === b.mark?.node && [a.type, b.type].includes("wait") ? a.mark.index - b.mark.index : 0;
-  steps.sort((a, b) => a.timeNs - b.timeNs || byMark(a, b) || a.event - b.event || orderOf(a) - orderOf(b));
+  // Redis answers a blocked read just before the write that ends its wait.
+  const waited = (step: DataStep): number =>
+    Number(step.type === "exchange" && step.protocol === "redis" && /^B[LRZ]|\bBLOCK \d/.test(step.text));
+  const byWait = (a: DataStep, b: DataStep): number =>
+    "server" in a && "server" in b && a.server === b.server && a.lane !== b.lane ? waited(a) - waited(b) : 0;
+  steps.sort(
+    (a, b) => a.timeNs - b.timeNs || byWait(a, b) || byMark(a, b) || a.event - b.event || orderOf(a) - orderOf(b),
+  );
   const lanes = works.map((work) => teller.laneOf(work));
   const named = pattern && finding?.experiment && { pattern, experiment: finding.experiment };
   return { ...named, items: focus.namedItems.slice(0, 4), lanes, steps: heaviest(steps, MAX_STEPS) };

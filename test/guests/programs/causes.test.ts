@@ -69,6 +69,12 @@ items = [one for name in ("sealed", "log") if os.path.exists(name) for one in op
 os.rename("log", "sealed")
 listener =`,
   ),
+  "early.py": server(
+    `if method == "GET": return " ".join(items)`,
+    `with open("items", "a") as file:`,
+    "    os.fsync(file.fileno())",
+    `    file.write(path + " ")`,
+  ),
   "test.mjs": `import assert from "node:assert";
     let count = 0;
     export const client = async () => (await fetch("http://api/item-" + count++, { method: "POST" })).text();
@@ -131,6 +137,15 @@ programTest(
     const story = explained({ api: "rewriting.py" }, faults);
     expect(story.pattern).toBe("overwrite");
     expect(storyLines(story)[0]).toContain(`truncated items at ${lineOf("rewriting.py", `"w"`)},`);
+  },
+  ["python3"],
+);
+
+programTest(
+  "a sync that came before the write is shown, and is not called missing",
+  () => {
+    const story = explained({ api: "early.py" }, [{ at: "300ms", for: "10ms", crash: "api" }], ["c1"]);
+    expect(storyLines(story).join(" ")).toContain(`after an fsync had begun at ${lineOf("early.py", "fsync")},`);
   },
   ["python3"],
 );

@@ -46,7 +46,26 @@ export function* unsyncedWrites(work: Work, focus: Focus): Generator<Match> {
   else if (write?.shape === "rename" && write.mark !== undefined && hasResponded)
     yield { name: "unsynced-rename", works: [work], roles: { write } };
   else if (write !== undefined && (hasResponded || work.kind === "job" || renamed.size > 0))
-    yield { name: "unsynced-write", works: [work], roles: { write } };
+    yield withLastSync(write, focus);
+}
+
+/** An fsync this long before a write may have been taken to cover it. */
+const RECENT_SYNC_NS = 100e6;
+
+function withLastSync(write: Exchange, focus: Focus): Match {
+  const { work, values, order, sent } = write;
+  const sync = filesOn(work.node, focus)
+    .filter((one) => one.shape === "fsync" && one.values[0] === values[0] && one.order < order)
+    .sort((a, b) => a.order - b.order)
+    .at(-1);
+  // A service syncs its file at its start, whether or not it syncs its writes.
+  const isOfWrites = (one: Exchange): boolean =>
+    focus.works.some(
+      (other) => other.kind === "request" && other.node === work.node && other.start.event <= one.sent.event,
+    );
+  if (sync === undefined || sent.timeNs - sync.sent.timeNs > RECENT_SYNC_NS || !isOfWrites(sync))
+    return { name: "unsynced-write", works: [work], roles: { write } };
+  return { name: "unsynced-write", works: [...new Set([work, sync.work])], roles: { write, sync } };
 }
 
 /** A real program confirmed a change, and a crash then changed its files. The experiment shows whether that mattered. */

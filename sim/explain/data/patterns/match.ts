@@ -46,6 +46,7 @@ export type Role =
   | "cursor"
   | "watch"
   | "guard"
+  | "sync"
   | "end";
 
 export const applied = (work: Work): Exchange[] => work.exchanges.filter((one) => one.applied !== undefined);
