@@ -46,7 +46,8 @@ export async function verify(scenario: string | URL, options: VerifyOptions = {}
   if (failure === undefined && hunt.verdict !== "pass") throw new ScenarioError(describeUndecided(hunt));
   if (failure === undefined) return passed(hunt.runs, hunt.warnings, hunt.unchecked);
   const { original } = failure;
-  const before = original === undefined ? "" : ` Before that, ${original.scenario} failed otherwise: ${original.message}`;
+  const before =
+    original === undefined ? "" : ` Before that, ${original.scenario} failed otherwise: ${original.message}`;
   const found = `Found with seed ${failure.seed}, and shrunk.${before}`;
   await verifyRun([failure.scenario], flags({ out }), found);
   throw new ScenarioError(`${failure.name}: ${failure.message}\n\nIt failed with seed ${failure.seed}, but not again.`);

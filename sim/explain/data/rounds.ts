@@ -13,7 +13,7 @@ function headOf(exchanges: readonly Exchange[], least: number): string | undefin
   return [...counts].find(([, count]) => count >= least)?.[0];
 }
 
-/** A round with a step this often has a loop of its own, as a leader's does after it has taken its lock. */
+/** A round with a step this often has an inner loop, as a leader's does after it has taken its lock. */
 const INNER_ROUNDS = 8;
 
 export const roundsOf = (work: Work): Work[] => split(work, 2).flatMap((round) => split(round, INNER_ROUNDS));

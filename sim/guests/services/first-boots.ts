@@ -1,5 +1,5 @@
 /**
- * Runs the first boot of a database's image in a simulation of its own, and caches its files. That simulation has a
+ * Runs the first boot of a database's image in a separate simulation, and caches its files. That simulation has a
  * fixed seed, and every run starts from its result, so a run is the same whether or not the cache had it.
  */
 import { seconds } from "../../kernel/time.ts";

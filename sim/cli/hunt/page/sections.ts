@@ -101,7 +101,9 @@ function neverReachedOf({
   const isNeverTrue = (name: string): boolean => unmet.some((one) => one.name === name && one.status === "neverTrue");
   const spared = statements.filter(({ before, after }) => before + after === 0).length;
   const items = [
-    ...[...new Set([...unmet.map(({ name }) => name), ...neverReached])].map((name) => isNeverTrue(name) ? `“${name}” was never true.` : `No run reached “${name}”.`),
+    ...[...new Set([...unmet.map(({ name }) => name), ...neverReached])].map((name) =>
+      isNeverTrue(name) ? `“${name}” was never true.` : `No run reached “${name}”.`,
+    ),
     ...services
       .filter((name) => !targets.some(({ service }) => service === name))
       .map((name) => `No fault named ${name}.`),
