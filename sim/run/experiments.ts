@@ -14,10 +14,11 @@ interface Subject {
   readonly scenario: Scenario;
   readonly events: number;
   readonly world: {
+    readonly now: number;
     readonly schedules: { readonly positions: readonly number[] };
     readonly postponement: { readonly delayNs: number; readonly isWaiting: boolean };
   };
-  advance(maxSteps: number): boolean;
+  advance(maxSteps: number, untilNs?: number): boolean;
   finish(): { readonly result: RunResult };
 }
 

@@ -7,6 +7,7 @@ import { placesIn } from "./error-summary.ts";
 import { Excerpts, MAX_FRAMES } from "./excerpts.ts";
 import type { Laboratory } from "./experiments.ts";
 import { EXPLAINING, withSnapshots } from "./snapshots.ts";
+import { withStuckThreads } from "./stuck-threads.ts";
 
 /** A rerun looks this often whether it has seen enough. */
 const SLICE = 50;
@@ -94,9 +95,10 @@ function framesAt(places: readonly string[], sourceOf: SourceOf): StackFrame[] {
 }
 
 /** Also stores each step's stack and the source around it, and the same for the assertion, whose stack is given. */
-export function withLines(story: DataStory, laboratory: Laboratory, assertionStack: string): DataStory {
+export function withLines(given: DataStory, laboratory: Laboratory, assertionStack = ""): DataStory {
+  const { story, stacks: ofThreads } = withStuckThreads(given, laboratory);
   const { deployment, protocol } = laboratory.original.scenario;
-  const stacks = stacksOf(story, laboratory);
+  const stacks = new Map([...stacksOf(story, laboratory), ...ofThreads]);
   const takenAt = (step: DataStep): readonly StackFrame[] | undefined => {
     const stack = stacks.get(step);
     return stack === "diverged" ? undefined : stack?.frames;

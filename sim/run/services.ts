@@ -3,7 +3,7 @@ import { weigh, type Evidence } from "../check/evidence.ts";
 import { ClusterRecorder } from "../explain/cluster/recorder.ts";
 import { gistOf } from "../explain/free-text.ts";
 import { DataRecorder } from "../explain/data/recorder.ts";
-import { storyOf } from "../explain/data/story.ts";
+import { storyOf } from "../explain/data/cause.ts";
 import { countOf, formatCount, formatDuration, formatInstant, listOf } from "../explain/index.ts";
 import type { MetricValues } from "../metrics/index.ts";
 import type { TestStage, UserError } from "../runtime/process.ts";
@@ -35,6 +35,7 @@ import type { RecoveryOvertime } from "./recovery/overtime.ts";
 import { judgeRecovery } from "./recovery/verdict.ts";
 import { byRelevance, LogLines } from "./log-lines.ts";
 import { notesOf, warningsOf, type NoteOf } from "./services-warnings.ts";
+import { stallOf } from "./stall.ts";
 import { statementsOf } from "./statements.ts";
 import { commonErrors, TestCalls, type Call } from "./test-calls.ts";
 import { failsRun, judgeCommands, warningsOfCommands, type CommandsRun, type Rerun } from "./test-commands.ts";
@@ -469,15 +470,20 @@ export class ServicesJudge implements TraceSink {
       return { name, node, atNs, message, stack, logs: this.#logs.before(note), ...explained };
     };
     const [failures, programs] = [failed.map(failureOf), realInstances(this.#scenario.deployment)];
+    const pendingCalls = this.#calls.all.filter(({ outcome }) => outcome === "pending").length;
+    const needsStall = data !== undefined && failures.length === 0 && this.#isComplete;
+    const stall = needsStall ? stallOf(data.finish(), verdicts, pendingCalls, laboratory) : undefined;
     return {
       folder: this.#scenario.deployment?.folder ?? ".",
       ...(programs.length > 0 && { realInstances: programs }),
       unsettled: [...new Set(this.#notes("unsettled").map(({ place }) => place))],
       exits: this.#exits,
       ...(failedRestarts.length > 0 && { failedRestarts }),
-      ...(this.#errors.length > 0 && { programErrors: byRelevance(this.#errors, failures[0]?.story) }),
+      ...(this.#errors.length > 0 && { programErrors: byRelevance(this.#errors, (failures[0] ?? stall)?.story) }),
       failures,
       ...(account && { account }),
+      ...(pendingCalls > 0 && { pendingCalls }),
+      ...(stall && { stall }),
       errors: commonErrors(this.#calls.all).map((error) => ({ message: summaryOf(error), count: error.count })),
       delayNs: this.#delayNs,
       ...namedAssertions(this.#allNotes()),

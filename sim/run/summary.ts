@@ -81,11 +81,16 @@ export function summaryOf(trace: Searchable, result: RunResult, options: Summary
 }
 
 function servicesSteps(trace: Searchable, result: RunResult, subject: Subject) {
-  const { account, failures } = result.services ?? {};
+  const { account, failures, stall } = result.services ?? {};
   if (account?.name === subject.name) {
     const { atNs: timeNs = result.virtualTimeNs } = result.expectations.find(({ name }) => name === subject.name) ?? {};
     const [event, text] = [subject.event ?? result.events - 1, phraseOf(subject.message)];
     return { ...stepsOfAccount(account, { event, timeNs, kind: "harm", text }), account };
+  }
+  if (stall !== undefined && (stall.name === subject.name || subject.kind === "none")) {
+    const [event, timeNs] = [result.events - 1, result.virtualTimeNs];
+    const text = phraseOf(result.expectations.find(({ name }) => name === stall.name)?.detail ?? "");
+    return stepsOfStory(stall.story, { event, timeNs, kind: "harm", text });
   }
   const failure = failures?.find(({ name }) => name === subject.name);
   const story = storyIn(trace, failure);

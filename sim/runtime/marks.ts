@@ -77,7 +77,15 @@ export interface Stack {
   readonly noLine?: NoLine | undefined;
 }
 
+/** The stack of one of a program's threads. For Go it is that of a goroutine, with its id. */
+export interface ThreadFrames extends Stack {
+  readonly process: number;
+  readonly thread: number;
+}
+
 export interface MarkTracer {
+  /** `stacks` takes those of all the boot's threads between two events, and does not change the run. */
+  onBoot?(node: string, stacks: () => readonly ThreadFrames[]): void;
   /** Called within a handler, so it precedes the events of that handler's sends. */
   onMark?(mark: Mark): void;
   /** `segment` is the data of a coming event, and has bytes of these sends. */

@@ -88,6 +88,8 @@ const services = object({
   failedRestarts: { ...listOf(exit), description: "The last exit of each process that could not start after a fault." },
   programErrors: { ...listOf(programError), description: "Signals, tracebacks, panics and failed assertions inside programs, by their place in the code." },
   account: { type: "object", description: "The faults, leaders and operations that led to a cluster's failure." },
+  pendingCalls: count,
+  stall: { ...object({ name: text, story }), description: "The requests that hang or keep failing." },
   failures: listOf(object({ name: text, ...userError, logs: listOf(object({ node: text, atNs: count, text })), story }, ["story"])),
   unsettled: { ...listOf(text), description: "Where promises were created that never settled." },
   errors: listOf(object({ message: text, count })),
@@ -97,7 +99,8 @@ const services = object({
   caught: { ...listOf(text), description: "Where assertions failed that the test caught." },
   faultFreeCalls: count,
   faultsDuringCalls: count,
-}, ["failedRestarts", "programErrors", "account", "delayNs", "assertions", "namedAssertions", "caught", "faultFreeCalls", "faultsDuringCalls"]);
+}, ["failedRestarts", "programErrors", "account", "stall", "pendingCalls",
+  "delayNs", "assertions", "namedAssertions", "caught", "faultFreeCalls", "faultsDuringCalls"]);
 
 const cost = object({
   currency: { type: "string" },

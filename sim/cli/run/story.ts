@@ -1,5 +1,6 @@
-/** Tracing the code of services is slow, so `run` does it only in a second run, once their test has failed. */
+/** Tracing the code of services is slow, so `run` does it only in a second run, once their test has failed or hung. */
 import type { RunOptions, RunOutcome } from "../../run/run.ts";
+import { stalledIn } from "../../run/stall.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { TraceFile } from "../../trace/file.node.ts";
 
@@ -12,7 +13,8 @@ export async function withStory(
   rerun: (write: RunOptions["write"]) => Promise<RunOutcome>,
 ): Promise<RunResult> {
   const { services, events, interrupted, givenUp, digest, files } = result;
-  if (!services?.failures.length || events > MAX_EVENTS || interrupted === true || givenUp !== undefined) return result;
+  if (!services?.failures.length && stalledIn(result.expectations, services?.pendingCalls) === undefined) return result;
+  if (services === undefined || events > MAX_EVENTS || interrupted === true || givenUp !== undefined) return result;
   if (services.account !== undefined) return result;
   const file = typeof files?.trace === "string" ? new TraceFile(files.trace) : undefined;
   try {

@@ -1,10 +1,14 @@
 /** The user's code around a story's most important steps, as lines of text. */
+import { shorten } from "../shorten.ts";
 import { isOwnFrame, type OwnFrame } from "./source.ts";
 import type { DataStep, DataStory } from "./story.ts";
 
 /** The lines before and after a step's. */
 const CONTEXT = 2;
-const MAX_LINES = 24;
+/** The same, once every step has its lines. */
+const WIDE_CONTEXT = 5;
+const MAX_LINES = 30;
+const MAX_SCRIPTS = 2;
 const MAX_DECISION = 8;
 const WIDTH = 116;
 
@@ -36,12 +40,8 @@ interface Passage {
   readonly sites: readonly number[];
 }
 
-const around = ({ excerpt, line }: OwnFrame): Passage => ({
-  excerpt,
-  from: line - CONTEXT,
-  to: line + CONTEXT,
-  sites: [line],
-});
+const around = (frames: readonly OwnFrame[], context = CONTEXT): Passage[] =>
+  frames.map(({ excerpt, line }) => ({ excerpt, from: line - context, to: line + context, sites: [line] }));
 
 /** Between a read and the next step, in the function that leads to both, the program decides what to do. */
 function decisionAfter(read: DataStep, steps: readonly DataStep[]): Passage[] {
@@ -64,10 +64,30 @@ function passagesOf(story: DataStory, steps: readonly DataStep[]): Passage[] {
   const decisions = reads.flatMap((read) => decisionAfter(read, story.steps));
   return [
     ...decisions.slice(0, 1),
-    ...framesAt(0, main).map(around),
+    ...around(framesAt(0, main)),
     ...decisions.slice(1),
-    ...[...framesAt(0, steps.filter(isSync)), ...framesAt(1, main)].map(around),
+    ...around([...framesAt(0, steps.filter(isSync)), ...framesAt(1, main)]),
+    ...around(framesAt(0, main), WIDE_CONTEXT),
   ];
+}
+
+const printable = (code: string): string =>
+  code
+    .replaceAll("\t", "  ")
+    .replace(/\p{Cc}/gu, " ")
+    .trimEnd();
+
+/** As they were sent to the server. */
+function scriptLines(steps: readonly DataStep[]): string[] {
+  const scripts = steps.flatMap((step) => (step.type === "exchange" && step.script?.trim() ? step : []));
+  const distinct = scripts.filter(({ script }, at) => scripts.findIndex((one) => one.script === script) === at);
+  return distinct.slice(0, MAX_SCRIPTS).flatMap(({ script = "", text: command }) => {
+    const rows = script
+      .split("\n")
+      .map((code, at) => ({ file: "", line: at + 1, text: printable(code), isStep: false }));
+    const title = `  the Lua script of ${printable(shorten(command, 60))}`;
+    return [title, ...fileLines(rows.filter(({ text }) => text !== "").slice(0, MAX_LINES))];
+  });
 }
 
 /** `steps` has the most important first. Empty if the run stored no source. */
@@ -77,10 +97,7 @@ export function codeLines(story: DataStory, steps: readonly DataStep[]): string[
     const { file = "", firstLine = 0, lines = [] } = story.excerpts?.[excerpt] ?? {};
     const added = lines.flatMap((code, at): [string, Row][] => {
       const line = firstLine + at;
-      const text = code
-        .replaceAll("\t", "  ")
-        .replace(/\p{Cc}/gu, " ")
-        .trimEnd();
+      const text = printable(code);
       const isNew = from <= line && line <= to && text !== "" && !rows.has(`${excerpt} ${line}`);
       return isNew ? [[`${excerpt} ${line}`, { file, line, text, isStep: false }]] : [];
     });
@@ -88,8 +105,9 @@ export function codeLines(story: DataStory, steps: readonly DataStep[]): string[
     for (const row of sites.flatMap((site) => rows.get(`${excerpt} ${site}`) ?? [])) row.isStep = true;
   }
   const all = [...rows.values()];
-  return [...new Set(all.map(({ file }) => file))].flatMap((file) => [
+  const files = [...new Set(all.map(({ file }) => file))].flatMap((file) => [
     `  ${file}`,
     ...fileLines(all.filter((row) => row.file === file)),
   ]);
+  return [...files, ...scriptLines(steps)];
 }

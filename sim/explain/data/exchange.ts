@@ -84,6 +84,8 @@ export interface Work {
   readonly operation?: number;
   /** For a request. */
   readonly request?: Exchange;
+  /** For a request to a real program: the id of the thread that serves only it. */
+  thread?: number;
   /** For a job that a broker's message started. */
   readonly delivery?: Pick<Operation, "text" | "values" | "receipt">;
   /** For a round: the whole loop, which lasts as long as its process. */

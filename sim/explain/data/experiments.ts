@@ -43,6 +43,8 @@ export interface Finding {
   readonly match: Match;
   /** Unset if no experiment supports the match. Its steps may still be the best to show. */
   readonly experiment?: Experiment;
+  /** Set if other work has the same race, so that a rerun without this one still fails. */
+  readonly repeats?: number;
 }
 
 /** Real programs make each rerun expensive. Controls come on top of these. */
@@ -193,11 +195,18 @@ function touchesAssertion({ name, works }: Match, focus: Focus): boolean {
   return name === "partial-write" || steps.some((one) => focus.touches(one));
 }
 
+/** How much other work lost an update of what the assertion read. Each such loss is wrong, whatever a rerun shows. */
+function repeatsOf({ name, works }: Match, all: readonly Match[], focus: Focus): number {
+  const losses = all.filter((one) => one.name === "lost-update" && focus.touches(one.roles.write as Exchange));
+  const others = losses.flatMap(({ works: [late] }) => (works.includes(late as Work) ? [] : [late]));
+  return name === "lost-update" ? new Set(others).size : 0;
+}
+
 /** `matches` has the likeliest first. Undefined if there is none, or if each was shown to make no difference. */
 export function testMatches(matches: readonly Match[], focus: Focus, rerun: Rerun | undefined): Finding | undefined {
   const candidates = matches.filter(({ name }, at) => matches.findIndex((one) => one.name === name) === at);
   const outcomes = new Map<string, ReturnType<Rerun>>();
-  const open: Match[] = [];
+  const open: Finding[] = [];
   for (const match of candidates) {
     let isRefuted = false;
     const isTestable = rerun !== undefined && touchesAssertion(match, focus);
@@ -213,7 +222,9 @@ export function testMatches(matches: readonly Match[], focus: Focus, rerun: Reru
       const isSupported = type === "lossless" || (control && ["same", "other"].includes((rerun as Rerun)(control)));
       return { match, ...(isSupported === true && { experiment: { type, delayNs } }) };
     }
-    if (!isRefuted) open.push(match);
+    const repeats = repeatsOf(match, matches, focus);
+    if (repeats > 0) open.push({ match, repeats });
+    else if (!isRefuted) open.push({ match });
   }
-  return open[0] && { match: open[0] };
+  return open[0];
 }

@@ -14,8 +14,8 @@ const VERBS: { readonly [op: string]: Access["verb"] } = {
   lock: "read",
 };
 
-/** Neither holds a service's data. */
-const OF_SYSTEM = /^\/(proc|sys|dev)\/|\.pyc(\.\d+)?$|\/hsperfdata_/;
+/** None of these holds a service's data. */
+const OF_SYSTEM = /^\/(proc|sys|dev)\/|\.pyc(\.\d+)?$|\/hsperfdata_|\/wgunicorn-/;
 const MAX_CONTENT = 80;
 
 export const shortPath = (path: string): string => path.replace(/^\/app\//, "");

@@ -1,5 +1,6 @@
 /** A pattern in one sentence, and its usual fix in another. */
 import { shorten } from "../shorten.ts";
+import { countOf } from "../units.ts";
 import { listOf } from "../value.ts";
 import type { Experiment } from "./experiments.ts";
 import type { PatternName, Role } from "./patterns/match.ts";
@@ -211,11 +212,13 @@ function overlapText({ steps, lanes, items }: DataStory): string | undefined {
 }
 
 export function headlineOf(story: DataStory): string {
-  const { pattern, steps, items } = story;
+  const { pattern, steps, items, hang } = story;
   const roles = steps
     .toSorted((a, b) => a.weight - b.weight)
     .map((step) => [step.type === "exchange" ? step.role : step.type, step] as const);
   if (pattern !== undefined) return SENTENCES[pattern](Object.fromEntries(roles) as Roles);
+  if (hang !== undefined)
+    return `${hang.node} is running and no fault is active, but ${countOf(hang.requests, "request")} to it got no response.`;
   const read = listOf(items.map(({ store, name }) => `${STORES[store]} ${shorten(name, 40)}`));
   const used = items.length === 0 ? "" : ` The test's last requests used ${read}.`;
   return `${overlapText(story) ?? "These steps led up to the failure."}${used}`;
@@ -228,8 +231,10 @@ const CHANGES: { readonly [type in Experiment["type"]]: string } = {
   lossless: "the crash keeps all that was written to files",
 };
 
-/** Undefined unless an experiment supports the pattern. */
-export function experimentOf({ experiment }: DataStory): string | undefined {
+/** The experiment that supports the pattern, or why there is none. */
+export function experimentOf({ experiment, repeats }: DataStory): string | undefined {
+  if (repeats !== undefined)
+    return `${countOf(repeats, "other request")} overlapped in the same way, so a rerun cannot test these alone. \`splitbrain shrink\` leaves one pair.`;
   if (experiment === undefined) return undefined;
   const { type, delayNs } = experiment;
   const control =

@@ -54,6 +54,8 @@ export interface Recording {
   readonly errors: readonly LoggedError[];
   /** `A B` for each two servers of which the first sent something to the second. */
   readonly links: ReadonlySet<string>;
+  /** The id of the last event up to that time. */
+  lastEventAt(timeNs: number): number;
 }
 
 export { serviceOf } from "../services/traffic.ts";
@@ -93,6 +95,8 @@ export class DataRecorder implements TraceSink {
   readonly #senders = new Map<string, MarkId>();
   /** The last of each conversation. */
   readonly #handlers = new WeakMap<object, Work>();
+  /** The last event of each instant. */
+  readonly #instants: Moment[] = [];
   #lastEvent = 0;
   #exchanges = 0;
   #recording: Recording | undefined;
@@ -186,10 +190,13 @@ export class DataRecorder implements TraceSink {
     if (kind === "duplicate" && this.#inFlight.has(event.of))
       this.#inFlight.set(event.message, this.#inFlight.get(event.of)!);
     this.#lastEvent = event.id;
+    if (this.#instants.at(-1)?.timeNs === event.time) this.#instants.pop();
+    this.#instants.push(momentOf(event));
   }
 
   finish(): Recording {
     this.#takeMarks();
+    this.#works.threads.assign();
     return (this.#recording ??= {
       names: this.#names,
       works: this.#works.all.flatMap(roundsOf),
@@ -197,6 +204,7 @@ export class DataRecorder implements TraceSink {
       elections: this.#elections,
       errors: this.#errors,
       links: this.#links,
+      lastEventAt: (ns) => this.#instants.findLast(({ timeNs }) => timeNs <= ns)?.event ?? 0,
     });
   }
 

@@ -71,7 +71,10 @@ function rowsOf(story: DataStory, steps: readonly DataStep[]): string[] {
 function partsOf(story: DataStory): { head: string[]; steps: DataStep[]; tail: string[] } {
   const fix = fixOf(story);
   const head = wrapped(headlineOf(story));
-  const tail = [experimentOf(story) ?? [], fix === undefined ? [] : `Usual fix: ${fix}`].flat();
+  const tail = [
+    wrapped(experimentOf(story) ?? "").filter(Boolean),
+    fix === undefined ? [] : `Usual fix: ${fix}`,
+  ].flat();
   const room = (story.pattern === undefined ? LINES.unnamed : LINES.named) - head.length - 1 - tail.length;
   const essential = story.steps.filter(({ weight }) => weight >= ESSENTIAL).length;
   const kept = heaviest(story.steps, Math.max(room, Math.min(essential, MAX_ESSENTIAL))).filter(
@@ -88,7 +91,7 @@ function partsOf(story: DataStory): { head: string[]; steps: DataStep[]; tail: s
 /** The code of the steps that `storyLines` shows. For a pattern, only of those that make it. */
 export function storyCode(story: DataStory | undefined): string[] {
   if (story === undefined) return [];
-  const steps = partsOf(story).steps.filter(({ lane, type }) => lane !== undefined || type === "error");
+  const steps = partsOf(story).steps.filter(({ lane, type }) => lane !== undefined || /^(error|stuck)$/.test(type));
   const ranked = steps.toSorted((a, b) => b.weight - a.weight);
   return codeLines(story, story.pattern === undefined ? ranked : ranked.filter(({ weight }) => weight >= ESSENTIAL));
 }

@@ -2,11 +2,12 @@
 import type { Searchable } from "../../trace/lookup.ts";
 import { shorten } from "../shorten.ts";
 import type { Step, Steps, Summary } from "../steps/index.ts";
+import { storyOf } from "./cause.ts";
 import type { FailedAssertion } from "./focus.ts";
 import { experimentOf, fixOf, headlineOf } from "./headline.ts";
 import { DataRecorder } from "./recorder.ts";
 import { actionOf } from "./report.ts";
-import { shownSteps, storyOf, type DataStep, type DataStory } from "./story.ts";
+import { shownSteps, type DataStep, type DataStory } from "./story.ts";
 import { laneLetter, siteOf } from "./words.ts";
 
 /** The story that the run stored. Without one, it is found in the events, without lines or a pattern. */

@@ -13,6 +13,8 @@ export interface Suspects {
   /** Steps that show what became of the data. Each has the work whose lane shows it. */
   readonly landmarks: ReadonlyMap<Exchange, Work>;
   readonly faults: readonly Fault[];
+  /** The match is enough to show the bug. */
+  readonly isNarrow?: boolean;
 }
 
 const MAX_WORKS = 3;
@@ -249,6 +251,7 @@ export function suspectsOf(focus: Focus, match: Match | undefined, isNarrow = fa
     match,
     works,
     landmarks,
+    isNarrow,
     faults: faultsOn([...works, ...[...landmarks.keys()].map(({ work }) => work)], focus),
   };
 }

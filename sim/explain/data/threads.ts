@@ -31,6 +31,12 @@ export class Threads {
     if (threadOf(sender) !== threadOf(receiver)) this.#multiplexed.add(node);
   }
 
+  /** Gives each request the thread that has read none after it. */
+  assign(): void {
+    for (const [node, requests] of this.#requests)
+      for (const [key, work] of this.#multiplexed.has(node) ? [] : requests) work.thread = Number(key.split("/")[1]);
+  }
+
   onCrash(node: number): void {
     this.#requests.delete(node);
   }

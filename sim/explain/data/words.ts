@@ -78,6 +78,14 @@ function waitText({ timeNs, untilNs, isDescheduled }: DataStep & { type: "wait" 
     : "continues after another thread has run";
 }
 
+function stuckText({ node, timeNs, sinceNs = timeNs, threads, call }: DataStep & { type: "stuck" }): string {
+  const where = call === undefined ? "" : ` in ${shorten(call, 50)}`;
+  if (threads === undefined)
+    return `has not responded after ${roughly(timeNs - sinceNs)}${where && `, and is${where}`}`;
+  const subject = countOf(threads.count, threads.areGoroutines ? "goroutine" : "thread");
+  return `${subject} of ${node} ${threads.count === 1 ? "waits" : "wait"}${where}`;
+}
+
 /** What was done, and what came of it. `withServer` names the receiver of a statement or command too. */
 export function stepParts(step: DataStep, withServer = false): readonly [action: string, outcome: string] {
   if (step.type === "fault") return [faultText(step), ""];
@@ -85,6 +93,7 @@ export function stepParts(step: DataStep, withServer = false): readonly [action:
   if (step.type === "error") return [`${step.node} logs ${step.message}`, ""];
   if (step.type === "wait") return [waitText(step), ""];
   if (step.type === "refused") return [`gets an error, because ${step.server} refuses the connection`, ""];
+  if (step.type === "stuck") return [stuckText(step), ""];
   if (step.type === "suspended") return ["starts to wait, and gets no further", ""];
   if (step.type === "missing") return [`never completes its next step, such as ${step.text}`, ""];
   if (step.type === "response") return [`responds ${replyText(step.reply)}`, step.isLost ? "(never received)" : ""];

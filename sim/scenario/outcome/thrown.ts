@@ -37,12 +37,13 @@ const section = (title: string, lines: readonly string[]): string[] =>
 export function detailLines({ services, faults }: RunResult, name: string): string[] {
   const failure = services?.failures.find((one) => one.name === name);
   const account = services?.account?.name === name ? services.account : undefined;
-  const steps = failure?.story?.steps ?? [];
+  const story = failure?.story ?? (services?.stall?.name === name ? services.stall.story : undefined);
+  const steps = story?.steps ?? [];
   // The story of a failover has its faults, and a cluster's last log lines are rarely about the failure.
   const isOfCluster = account !== undefined || steps.some(({ type }) => type === "leader");
   const hasLogs = failure !== undefined && failure.story?.pattern === undefined && !isOfCluster;
   const sections = [
-    ...section("Code", storyCode(failure?.story)),
+    ...section("Code", storyCode(story)),
     ...section("What happened", account === undefined ? [] : accountLines(account)),
     ...section("Faults", account !== undefined || (isOfCluster && faults.length <= 2) ? [] : faultLines(faults)),
     ...section("Errors inside programs", services === undefined ? [] : programErrorLines(services, MAX_ERRORS)),
@@ -51,7 +52,7 @@ export function detailLines({ services, faults }: RunResult, name: string): stri
   ];
   return [
     ...frameLines(failure?.stack ?? "").map((frame) => frame.slice(2)),
-    ...(failure?.story === undefined ? [] : storyLines(failure.story)),
+    ...(story === undefined ? [] : storyLines(story)),
     ...sections.flatMap((text) => text.split("\n")),
   ];
 }
@@ -62,12 +63,12 @@ export function describeFailure(result: RunResult, command: string, folder: stri
   const [failure] = services?.failures ?? [];
   const open = expectations.filter((one) => one.verdict === verdict).map(({ name, detail }) => `${name}: ${detail}`);
   const headline = verdict === "fail" ? open.join("\n") : `The verdict is unknown. ${open.join("\n")}`;
-  const faults = faultLines(result.faults);
+  const [faults, story] = [faultLines(result.faults), (failure ?? services?.stall)?.story];
   const where = failure && `The test failed in ${failure.name} at ${formatInstant(failure.atNs)}.`;
   const parts = [
     failure?.message.trimEnd() ?? headline,
     [where, origin, faults.length === 0 ? "No fault was injected." : undefined].filter(Boolean).join(" "),
-    ...(failure?.story === undefined ? [] : [storyLines(failure.story).join("\n")]),
+    ...(story === undefined ? [] : [storyLines(story).join("\n")]),
     ...section("What happened", services?.account === undefined ? [] : accountLines(services.account)),
     ...section("Faults", faults),
     ...section("Errors inside programs", services === undefined ? [] : programErrorLines(services)),

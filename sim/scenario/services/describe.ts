@@ -87,7 +87,7 @@ export function programErrorLines({ programErrors = [], failures }: ServicesResu
 export function servicesSections(result: ServicesResult | undefined): [title: string, lines: string[]][] {
   if (result === undefined) return [];
   const { failures, errors, account } = result;
-  const story = failures[0]?.story;
+  const story = (failures[0] ?? result.stall)?.story;
   return [
     ...failures.map((failure): [string, string[]] => [`Failure in ${failure.name}`, errorLines(failure)]),
     ["Cause", story === undefined ? [] : storyLines(story).map((line) => `  ${line}`)],

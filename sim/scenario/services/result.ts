@@ -19,6 +19,10 @@ export interface ServicesResult {
   readonly failures: readonly TestFailure[];
   /** For a failure of `operations`, or of calls in a protocol that is not decoded. Its failures then have no story. */
   readonly account?: ClusterAccount;
+  /** The calls of `client` that never returned. */
+  readonly pendingCalls?: number;
+  /** The requests that hang or keep failing, and the expectation that they affect. Only a run that `explains` has it. */
+  readonly stall?: { readonly name: string; readonly story: DataStory };
   /** Where promises were created that never settled. */
   readonly unsettled: readonly string[];
   /** The errors that calls of `client` threw, other than failed assertions, the most frequent first. */

@@ -61,6 +61,11 @@ function maskedOf(name: string, words: readonly string[]): string | undefined {
   return abridge([name.replace("EVALSHA", "EVAL"), ...masked].join(" "), MAX_STATEMENT);
 }
 
+function scriptOf(name: string, [first = "", second = ""]: readonly string[]): Pick<Operation, "script"> {
+  if (name.startsWith("EVAL")) return { script: name.startsWith("EVALSHA") ? { digest: first } : { text: first } };
+  return name === "SCRIPT" && first.toUpperCase() === "LOAD" ? { script: { text: second } } : {};
+}
+
 function operationOf(command: RedisValue): Operation {
   const [first = "", ...words] = Array.isArray(command.content)
     ? command.content.map(textOf)
@@ -91,6 +96,7 @@ function operationOf(command: RedisValue): Operation {
     })),
     values,
     ...(lockNs !== undefined && { lockNs }),
+    ...scriptOf(name, words),
   };
 }
 

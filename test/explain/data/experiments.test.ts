@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import type { Change, Rerun } from "../../../sim/explain/data/experiments.ts";
 import { storyLines } from "../../../sim/explain/data/report.ts";
-import { storyOf } from "../../../sim/explain/data/story.ts";
+import { storyOf } from "../../../sim/explain/data/cause.ts";
 import { rows, Script } from "./recording.ts";
 
 function raceWith(outcomes: readonly ReturnType<Rerun>[] | undefined) {
@@ -71,4 +71,18 @@ test("without a name, the steps include all that handled the item in the message
   const story = storyOf(...s.failure("order-2 is unpaid", (check) => s.sql(check, read, rows("paid", "0"))))!;
   expect(storyLines(story).join("\n")).toMatch(/advisory_lock[^]*RPUSH jobs order-2[^]*WHERE id = 'order-2'/);
   expect(storyLines(story).join("\n")).not.toContain("order-1");
+});
+
+test("a run that loses several updates shows one pair, although a rerun without that pair fails too", () => {
+  const s = new Script();
+  for (const n of [9, 8, 7]) {
+    const works = [s.work(), s.work()];
+    for (const work of works) s.sql(work, "SELECT n FROM stock WHERE id = 1", rows("n", `${n}`));
+    for (const work of works) s.sql(work, `UPDATE stock SET n = ${n - 1} WHERE id = 1`);
+  }
+  const failure = s.failure("wrong", (check) => s.sql(check, "SELECT n FROM stock", rows("n", "6")));
+  const story = storyOf(...failure, () => "same")!;
+  const writes = story.steps.flatMap((step) => ("text" in step && step.text.startsWith("UPDATE") ? step.text : []));
+  expect([story.pattern, story.repeats, writes]).toEqual([undefined, 2, [writes[0], writes[0]]]);
+  expect(storyLines(story).join(" ")).toContain("`splitbrain shrink`");
 });

@@ -7,7 +7,7 @@ import type { Fault, Recording } from "../../../sim/explain/data/recorder.ts";
 import { RedisDecoder } from "../../../sim/wire/redis/decoder.ts";
 import { storyLines } from "../../../sim/explain/data/report.ts";
 import { sqlOperation } from "../../../sim/wire/sql/statements.ts";
-import { storyFrom } from "../../../sim/explain/data/story.ts";
+import { storyFrom } from "../../../sim/explain/data/cause.ts";
 import { Transaction } from "../../../sim/wire/sql/transaction.ts";
 
 const names = { nodes: ["app", "db", "other"], clients: ["test"] };
@@ -102,6 +102,7 @@ export class Script {
       elections: this.#elections,
       errors: [],
       links: this.links,
+      lastEventAt: () => check.end!.event,
     };
     return [recording, { name: "check", node: "test", atNs: check.end.timeNs, message }] as const;
   }

@@ -75,13 +75,20 @@ listener =`,
     "    os.fsync(file.fileno())",
     `    file.write(path + " ")`,
   ),
+  // Each request takes the other's second lock first.
+  "deadlock.py": server(
+    `first, second = locks if path == "/item-0" else locks[::-1]`,
+    "with first:",
+    "    time.sleep(0.15)",
+    "    with second: pass",
+  ).replace("listener =", "locks = [_thread.allocate_lock(), _thread.allocate_lock()]\nlistener ="),
   "test.mjs": `import assert from "node:assert";
     let count = 0;
     export const client = async () => (await fetch("http://api/item-" + count++, { method: "POST" })).text();
     export const check = async () => assert.ok((await (await fetch("http://api/")).text()).includes("item-0"), "lost");`,
 };
 
-function explained(programs: { readonly [name: string]: string }, faults: readonly object[], clients = ["c1", "c1"]) {
+function resultOf(programs: { readonly [name: string]: string }, faults: readonly object[], clients = ["c1", "c1"]) {
   const services = Object.entries(programs).map(([name, file], at, all) => [
     name,
     { command: [PYTHON, "-S", file], ...(name === "late" && { after: all[at - 1]![0] }) },
@@ -93,8 +100,10 @@ function explained(programs: { readonly [name: string]: string }, faults: readon
     workload: { script: clients.map((client, at) => ({ at: `${at + 1}00ms`, client })), until: "600ms" },
     faults,
   });
-  return run(scenario, { explains: true }).result.services!.failures[0]!.story!;
+  return run(scenario, { explains: true }).result.services!;
 }
+
+const explained = (...given: Parameters<typeof resultOf>) => resultOf(...given).failures[0]!.story!;
 
 programTest(
   "a step belongs to the request whose thread took it",
@@ -167,6 +176,21 @@ programTest(
     const line = lineOf("sealing.py", "os.rename");
     expect(storyLines(story).filter((text) => text.endsWith(`rename log sealed  [${line}]`)).length).toBeGreaterThan(1);
     expect(storyCode(story)).toContain(`  > ${line.split(":")[1]}  os.rename("log", "sealed")`);
+  },
+  ["python3"],
+);
+
+programTest(
+  "a deadlock shows the lock for which each thread waits, although no assertion fails",
+  () => {
+    const { story } = resultOf({ api: "deadlock.py" }, [], ["c1", "c2", "c3"]).stall!;
+    const stuck = story.steps.flatMap((step) => (step.type === "stuck" ? [[step.lane, step.frames[0]]] : []));
+    const [outer, inner] = [lineOf("deadlock.py", "with first"), lineOf("deadlock.py", "with second")];
+    expect(stuck).toEqual([
+      [0, inner],
+      [1, inner],
+      [undefined, outer],
+    ]);
   },
   ["python3"],
 );

@@ -1,0 +1,27 @@
+/** Explains a run in which no assertion failed, but a service never recovered or calls never returned. */
+import { storyOfStall } from "../explain/data/cause.ts";
+import type { Recording } from "../explain/data/recorder.ts";
+import type { ExpectationResult } from "../scenario/outcome/result.ts";
+import { RECOVERS } from "../scenario/services/config.ts";
+import type { ServicesResult } from "../scenario/services/result.ts";
+import type { Verdicts } from "./cluster-account.ts";
+import type { Laboratory } from "./experiments.ts";
+import { withLines } from "./lines.ts";
+
+/** The expectation that a stall has failed, or left undecided. */
+export function stalledIn(expectations: readonly ExpectationResult[], pendingCalls = 0): ExpectationResult | undefined {
+  const unrecovered = expectations.find(({ name, verdict }) => name === RECOVERS && verdict === "fail");
+  const hasFailed = expectations.some(({ verdict }) => verdict === "fail");
+  return unrecovered ?? expectations.find(({ verdict }) => verdict === "unknown" && pendingCalls > 0 && !hasFailed);
+}
+
+export function stallOf(
+  recording: Recording,
+  { expectations, endNs }: Verdicts,
+  pendingCalls: number,
+  laboratory: Laboratory,
+): ServicesResult["stall"] {
+  const subject = stalledIn(expectations, pendingCalls);
+  const story = subject && storyOfStall(recording, endNs, subject.verdict === "fail" ? subject.atNs : undefined);
+  return subject && story && { name: subject.name, story: withLines(story, laboratory) };
+}
