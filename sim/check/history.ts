@@ -13,6 +13,8 @@ export interface Notes {
   readonly keepsPositions?: boolean;
   /** Of a poll: the partitions that a rebalance moved while it ran. */
   readonly rebalanced?: readonly string[];
+  /** Of an `info` with `mayConsume`: the message that it returned after its timeout, or null if that is unknown. */
+  readonly consumed?: unknown;
 }
 
 /** One line of a history in JSON Lines. */
@@ -34,6 +36,8 @@ export interface HistoryEvent {
   readonly event?: number;
   /** Of an `ok`: the version of what was read or written, as the protocol reports it; of a transaction one for each step. */
   readonly version?: Version | readonly Version[];
+  /** Of a dequeue's `info`: it may have removed a message for good. `value` is that message, if it is known. */
+  readonly mayConsume?: true;
   readonly notes?: Notes;
 }
 
@@ -130,6 +134,6 @@ export function isOperations(history: readonly HistoryEvent[] | readonly Operati
 
 /** One line of a history in JSON Lines, without its line break. */
 export function formatHistory(event: HistoryEvent): string {
-  const { process, client, type, f, key, value, time, error, version } = event;
-  return jsonText({ process, client, type, f, key, value: value === undefined ? null : value, time, ...(error === undefined ? {} : { error }), ...(version === undefined ? {} : { version }) });
+  const { process, client, type, f, key, value, time, error, version, mayConsume } = event;
+  return jsonText({ process, client, type, f, key, value: value === undefined ? null : value, time, ...(error === undefined ? {} : { error }), ...(version === undefined ? {} : { version }), ...(mayConsume && { mayConsume }) });
 }

@@ -85,6 +85,7 @@ export class Pairing {
       returnEvent: ended === undefined ? -1 : (ended.event ?? -1),
     };
     if ((event.notes ?? ended?.notes) !== undefined) operation.notes = ended?.notes?.isFinal === true ? ended.notes : { ...ended?.notes, ...event.notes };
+    if (completion?.type === "info" && completion.mayConsume === true) operation.notes = { consumed: completion.value ?? null };
     this.#operations[slot] = operation;
   }
 }

@@ -30,6 +30,8 @@ export class HistoryColumns {
   /** What was asked for as events is kept as such, and in no column. */
   readonly #made: HistoryEvent[] = [];
   readonly #texts: string[] = [""];
+  /** By the id of a dequeue's `info`: the message that it has removed, or null if it may have removed one. */
+  readonly consumed = new Map<number, unknown>();
   readonly #numbers = new Map<string, number>([["", NONE]]);
 
   add({ type, process, client, f, key, value, time, error, event = -1 }: HistoryEvent): void {
@@ -90,8 +92,12 @@ export class HistoryColumns {
     const version = block.versions?.[row];
     if (version !== undefined) return { process, client, type, f, key, value, time, event, version };
     const error = block.errors[row] as number;
-    if (error === NONE) return { process, client, type, f, key, value, time, event };
-    return { process, client, type, f, key, value, time, error: this.#texts[error] as string, event };
+    const ended =
+      error === NONE
+        ? { process, client, type, f, key, value, time, event }
+        : { process, client, type, f, key, value, time, error: this.#texts[error] as string, event };
+    if (type !== "info" || !this.consumed.has(event)) return ended;
+    return { ...ended, value: this.consumed.get(event), mayConsume: true };
   }
 
   #numberOf(text: string): number {

@@ -4,7 +4,7 @@ import type { FaultCost } from "../metrics/index.ts";
 import { type Annotation, type TraceEvent, type TraceSink, VERSION } from "../trace/event.ts";
 import { stays } from "../world/faults/index.ts";
 import { sessionName } from "../runtime/program.ts";
-import { COMMAND_CALL, TEST_MACHINE } from "../trace/service-names.ts";
+import { COMMAND_CALL, DEQUEUED, TEST_MACHINE } from "../trace/service-names.ts";
 import { HistoryColumns } from "./history-columns.ts";
 import type { FaultResult } from "../scenario/outcome/result.ts";
 
@@ -17,6 +17,8 @@ export class HistoryLog implements TraceSink, Iterable<HistoryEvent> {
   readonly #clients: readonly string[];
   /** Each client's present session, which a program that has crashed begins anew. */
   readonly #sessions: string[];
+  /** By operation: the `info` of a test's dequeue, whose code goes on after the timeout. */
+  readonly #dequeues = new Map<number, number>();
 
   /** Clients are the endpoints from number `nodes` on. */
   constructor(nodes: number, clients: readonly string[]) {
@@ -41,12 +43,28 @@ export class HistoryLog implements TraceSink, Iterable<HistoryEvent> {
   event(event: TraceEvent): void {
     const type = event.kind;
     if (type === "boot" && event.node >= this.#nodes) return this.#beginSession(event);
+    if (type === "emit" && event.name === DEQUEUED) return this.#onDequeued(event);
     if (type !== "invoke" && type !== "ok" && type !== "fail" && type !== "info") return;
     const { process, name: f, key, data: value, time, reason, id } = event;
     if (f === COMMAND_CALL.f && key === COMMAND_CALL.key && this.#clients.includes(TEST_MACHINE)) return;
+    if (type === "info" && f === "dequeue" && this.#clients.includes(TEST_MACHINE)) this.#onUnknownDequeue(event);
     const client = this.#sessions[event.node - this.#nodes] ?? "";
     if (reason === "") this.#columns.add({ process, client, type, f, key, value, time, event: id });
     else this.#columns.add({ process, client, type, f, key, value, time, error: reason, event: id });
+  }
+
+  /** A protocol redelivers what a client did not receive. A test's `dequeue` may have acknowledged it already. */
+  #onUnknownDequeue({ operation, id }: TraceEvent): void {
+    this.#dequeues.set(operation, id);
+    this.#columns.consumed.set(id, null);
+  }
+
+  #onDequeued({ data }: TraceEvent): void {
+    const { operation, value } = data as { readonly operation: number; readonly value: unknown };
+    const id = this.#dequeues.get(operation);
+    if (id === undefined) return;
+    if (value === null) this.#columns.consumed.delete(id);
+    else this.#columns.consumed.set(id, value);
   }
 
   #beginSession({ node, incarnation }: TraceEvent): void {

@@ -31,10 +31,15 @@ function lostCommits(commits: readonly Operation[], all: readonly Operation[], s
   return commits.filter(({ input }) => stepsOf(input, "append").some(isLost)).length;
 }
 
-function lossOf({ model, operations, writesLost, settledNs }: DataAtEnd): [lost: number, of: number, noun: string] {
+type Loss = [lost: number, of: number, noun: string, isLowerBound?: boolean];
+
+function lossOf({ model, operations, writesLost, settledNs }: DataAtEnd): Loss {
   const all = operations();
   const acknowledged = all.filter(({ outcome }) => outcome === "ok");
-  if (model === "bag") return [lostFromBag(all), acknowledged.filter(({ f }) => f === "enqueue").length, "message"];
+  if (model === "bag") {
+    const { lost, uncertain } = lostFromBag(all);
+    return [lost, acknowledged.filter(({ f }) => f === "enqueue").length, "message", uncertain > 0];
+  }
   if (model !== "list-append") return [writesLost ?? 0, acknowledged.filter(({ f }) => !isReadOnly(f)).length, "write"];
   const commits = acknowledged.filter(({ input }) => stepsOf(input, "append").length > 0);
   return [lostCommits(commits, all, settledNs), commits.length, "commit"];
@@ -45,10 +50,10 @@ export function withLossCount(results: readonly ExpectationResult[], data: DataA
     ({ name, verdict, symptom }) =>
       verdict === "fail" && symptom !== "absent" && (isLevel(name) || name === "writes.lost"),
   );
-  const [lost, of, noun] = failed === undefined ? [0, 0, ""] : lossOf(data);
+  const [lost, of, noun, isLowerBound = false]: Loss = failed === undefined ? [0, 0, ""] : lossOf(data);
   if (lost === 0) return results;
   // Of a register, only the loss of its last write can be seen.
-  const bound = data.model === "kv" || data.model === "register" ? "At least " : "";
+  const bound = isLowerBound || data.model === "kv" || data.model === "register" ? "At least " : "";
   const count = `${bound}${formatCount(lost)} of ${countOf(of, `acknowledged ${noun}`)} ${byCount(lost, "was", "were")} lost.`;
   return results.map((one) => (one === failed ? { ...one, detail: `${count} ${one.detail}` } : one));
 }

@@ -6,6 +6,8 @@ export const TEST_MACHINE = "test";
 export const LEADER_TIMER = "leader";
 /** The event of an instance that the test's `leader` has newly named. Protocols that elect a leader emit the same. */
 export const ELECTED = "election.won";
+/** The event of a dequeue that timed out or threw, once it is known what it took: its `operation`, and `value` or null. */
+export const DEQUEUED = "test.dequeued";
 
 /** A call of a test's `client` command. It is not part of the history, which has what the command itself records. */
 export const COMMAND_CALL = { f: "call", key: "command", value: null } as const;

@@ -7,7 +7,7 @@ import type { StrangeFields } from "./strange-fields.ts";
 import { isTime, type Times } from "./times.ts";
 
 /** What an event may have. */
-export const FIELDS: readonly string[] = ["process", "client", "type", "f", "key", "value", "time", "error", "event", "version"];
+export const FIELDS: readonly string[] = ["process", "client", "type", "f", "key", "value", "time", "error", "event", "version", "mayConsume"];
 
 const TYPES: readonly unknown[] = ["invoke", "ok", "fail", "info"];
 
@@ -23,7 +23,7 @@ export interface Misplaced {
  */
 export function eventOf(value: unknown, names: Names, times: Times): HistoryEvent | undefined {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return undefined;
-  const { process, client, type, f, key, value: argument, time, error, event, version } = value as { readonly [field: string]: unknown };
+  const { process, client, type, f, key, value: argument, time, error, event, version, mayConsume } = value as { readonly [field: string]: unknown };
   if (!isCount(process) || !TYPES.includes(type) || typeof f !== "string" || f === "") return undefined;
   if (client !== undefined && client !== null && !isKey(client)) return undefined;
   if (key !== undefined && key !== null && !isKey(key)) return undefined;
@@ -31,6 +31,7 @@ export function eventOf(value: unknown, names: Names, times: Times): HistoryEven
   if (error !== undefined && error !== null && typeof error !== "string") return undefined;
   if (event !== undefined && !isCount(event)) return undefined;
   if (version !== undefined && version !== null && unfitVersion(f, argument, version) !== undefined) return undefined;
+  if (!isFlag(mayConsume)) return undefined;
   return {
     process,
     client: names.share(String(client ?? process)),
@@ -42,6 +43,7 @@ export function eventOf(value: unknown, names: Names, times: Times): HistoryEven
     ...(typeof error === "string" ? { error } : {}),
     ...(event === undefined ? {} : { event }),
     ...(version === undefined || version === null ? {} : { version: version as Version | readonly Version[] }),
+    ...(mayConsume === true && { mayConsume }),
   };
 }
 
@@ -76,11 +78,16 @@ export function misplacedIn(value: unknown, places: Placed, strange: StrangeFiel
   expect("event", event === undefined || isCount(event), "a non-negative integer");
   const wanted = version === undefined || version === null ? undefined : unfitVersion(f, argument, version);
   expect("version", wanted === undefined, wanted ?? "");
+  expect("mayConsume", isFlag(fields["mayConsume"]), "true or false");
   return mistakes;
 }
 
 function isKey(value: unknown): boolean {
   return typeof value === "string" || typeof value === "number" || typeof value === "bigint";
+}
+
+function isFlag(value: unknown): boolean {
+  return value === undefined || value === null || typeof value === "boolean";
 }
 
 function isCount(value: unknown): value is number {

@@ -4,6 +4,9 @@
  *
  * What was not delivered is lost only if the queue was drained. A consumer that finds nothing after all else shows that it was; if some
  * consumer was not answered, only one that began after it. Many harnesses do not record that anybody found nothing: they are taken to have drained it before the history ends.
+ *
+ * total-queue assumes that a message is redelivered if its dequeue did not complete. A dequeue that acknowledges the message itself
+ * breaks that assumption, and the history marks it with `mayConsume`. Each of those can explain one missing message of its queue.
  */
 import { UNKNOWN } from "../beginnings.ts";
 import { CheckError } from "../check-error.ts";
@@ -47,31 +50,68 @@ export function judgeBag(operations: readonly Operation[], lines?: readonly numb
     };
   const missing = messages.flatMap(undelivered);
   if (missing.length === 0) return { ...base, ...summary(messages) };
-  const drains = new Map([...new Set(missing.map(({ key }) => key))].map((key) => [key, drainOf(key, operations)]));
-  const lost = missing.find((put) => isDrained(put, drains.get(put.key)!));
-  if (lost === undefined)
+  const gaps = gapsOf(missing, operations);
+  if (gaps.length === 0)
     return {
       ...base,
       verdict: "unknown",
       detail: `${count(missing.length, "acknowledged message")} had not been delivered when the history ended, and may still be queued or in flight: no later consumer found the queue empty`,
     };
-  const { last } = drains.get(lost.key)!;
+  const gap = gaps.find((one) => lostIn(one) > 0);
+  if (gap === undefined) return { ...base, verdict: "unknown", detail: ambiguity(gaps) };
+  const [lost, { last }] = [gap.puts[0]!, gap.drain];
   const detail = `lost: ${words.hadDone(lost)}, but ${shown(lost.input)} was never delivered${last === undefined ? "" : `, although ${words.did(last)}`}`;
   return {
     ...base,
     verdict: "fail",
-    detail,
+    detail: `${detail}${unexplained(gap)}`,
     anomalies: ["lost"],
     failure: failureAt(last === undefined ? [lost] : [lost, last]),
     ...(last === undefined && { hint: TAKEN_AS_DRAINED }),
   };
 }
 
-/** How many acknowledged messages were never delivered, although their queue was drained. */
-export function lostFromBag(operations: readonly Operation[]): number {
-  const missing = messagesOf(operations, []).flatMap(undelivered);
+/** How many acknowledged messages were certainly never delivered, and how many more may not have been. */
+export function lostFromBag(operations: readonly Operation[]): { readonly lost: number; readonly uncertain: number } {
+  const gaps = gapsOf(messagesOf(operations, []).flatMap(undelivered), operations);
+  const lost = gaps.reduce((sum, gap) => sum + lostIn(gap), 0);
+  return { lost, uncertain: gaps.flatMap(({ puts }) => puts).length - lost };
+}
+
+/** The messages that are missing from one queue, although it was drained. */
+interface Gap {
+  readonly puts: readonly Operation[];
+  readonly drain: Drain;
+}
+
+/** In the order of their first messages in `missing`. */
+function gapsOf(missing: readonly Operation[], operations: readonly Operation[]): Gap[] {
   const drains = new Map([...new Set(missing.map(({ key }) => key))].map((key) => [key, drainOf(key, operations)]));
-  return missing.filter((put) => isDrained(put, drains.get(put.key)!)).length;
+  const gaps = new Map<string, Gap & { readonly puts: Operation[] }>();
+  for (const put of missing) {
+    const gap = gaps.get(put.key) ?? { puts: [], drain: drains.get(put.key)! };
+    if (!isDrained(put, gap.drain)) continue;
+    gap.puts.push(put);
+    gaps.set(put.key, gap);
+  }
+  return [...gaps.values()];
+}
+
+const lostIn = ({ puts, drain }: Gap): number => Math.max(0, puts.length - drain.unknown);
+
+function ambiguity(gaps: readonly Gap[]): string {
+  const puts = gaps.flatMap((gap) => gap.puts);
+  const unknown = gaps.reduce((sum, { drain }) => sum + drain.unknown, 0);
+  const [messages, them] =
+    puts.length === 1
+      ? [`the acknowledged message ${shown(puts[0]!.input)} was`, "it"]
+      : [`${count(puts.length, "acknowledged message")} were`, "them"];
+  return `${messages} never delivered, but ${count(unknown, "dequeue")} with an unknown outcome may have removed ${them}. To decide that, let \`dequeue\` return a message even if its acknowledgement fails, and \`fail()\` if it removed none`;
+}
+
+function unexplained({ puts, drain: { unknown } }: Gap): string {
+  if (unknown === 0) return "";
+  return `; ${count(puts.length, "message")} are missing, and ${count(unknown, "dequeue")} with an unknown outcome cannot have removed them all`;
 }
 
 const TAKEN_AS_DRAINED =
@@ -101,12 +141,15 @@ function messagesOf(operations: readonly Operation[], atFirst: readonly unknown[
   for (const operation of operations) {
     if (operation.f === "enqueue") of(operation.key, operation.input).puts.push(operation);
     else if (isDelivery(operation)) of(operation.key, operation.output).deliveries.push(operation);
+    else if (isLateDelivery(operation)) of(operation.key, operation.notes?.consumed).deliveries.push(operation);
   }
   return [...messages.values()];
 }
 
 const isDelivery = ({ f, outcome, output }: Operation): boolean =>
   f === "dequeue" && outcome === "ok" && (output ?? null) !== null;
+
+const isLateDelivery = ({ f, notes }: Operation): boolean => f === "dequeue" && (notes?.consumed ?? null) !== null;
 
 /** The first delivery that had ended before anybody enqueued its message. */
 function unexpected(messages: readonly Message[]): Operation | undefined {
@@ -133,6 +176,8 @@ interface Drain {
   readonly isTakenForGranted: boolean;
   /** When the last dequeue ended. A message enqueued after that cannot have been drained. */
   readonly ended: number;
+  /** How many dequeues may have removed a message without returning it. */
+  readonly unknown: number;
 }
 
 function drainOf(key: string, operations: readonly Operation[]): Drain {
@@ -149,8 +194,11 @@ function drainOf(key: string, operations: readonly Operation[]): Drain {
   const final = takes.at(-1);
   // A run of ours records who found nothing; and it ends when its time is over, drained or not.
   const isOurs = final !== undefined && final.invokeEvent >= 0;
+  // With a separate `ack`, a dequeue removes nothing.
+  const hasAcks = operations.some((one) => one.f === "ack" && one.key === key);
   return {
     last,
+    unknown: hasAcks ? 0 : takes.filter(({ notes }) => notes?.consumed === null).length,
     ended: takes.reduce(
       (latest, { outcome, returned }) => (outcome === "ok" ? Math.max(latest, returned) : latest),
       -1,

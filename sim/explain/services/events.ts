@@ -9,6 +9,13 @@ const session = ({ client, process }: Fields): string => `${client} (process ${p
 const sentences: { readonly [event: string]: readonly [string, (server: string, fields: Fields) => string] } = {
   "test.setup": ["passed", (_, { passed }) => `the test's setup ${passed ? "completes" : "fails"}`],
   "test.check": ["passed", (_, { passed }) => `the test's check ${passed ? "passes" : "fails"}`],
+  "test.dequeued": [
+    "value",
+    (client, { value = null }) =>
+      value === null
+        ? `${client}'s failed dequeue took no message`
+        : `${client}'s dequeue returns ${JSON.stringify(value)} after its timeout`,
+  ],
   "process.killed": ["signal", (node, { process, signal }) => `${node}: ${signal} kills the process ${process}`],
   "process.error": [
     "kind",

@@ -72,6 +72,8 @@ export interface ServiceEntries {
   call(call: number, stage: TestFunction, machine: string, argumentJson: string): void;
   /** The machine of the test's call that is running; undefined outside one. */
   machine(): string | undefined;
+  /** The number of that call. */
+  runningCall(): number | undefined;
   /** How often `always` has been evaluated. */
   evaluations(): number;
   /** How often each named `always` and `sometimes` held and failed, as JSON. */

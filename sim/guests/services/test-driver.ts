@@ -3,6 +3,7 @@ import { ms, NS_PER_MS, seconds } from "../../kernel/time.ts";
 import type { AnyMessage, Completion, Operation } from "../../protocol.ts";
 import type { CallOutcome, Orchestrator, Oversights, TestStage, UserError } from "../../runtime/process.ts";
 import { LEADER_TIMER, TEST_MACHINE } from "../../scenario/services/config.ts";
+import { DEQUEUED } from "../../trace/service-names.ts";
 import { UnsupportedError } from "../async/guest.ts";
 import type { ServiceReport, TestError, TestOutcome } from "../async/service-bridge.ts";
 import { CHECK, CheckSchedule } from "./check-schedule.ts";
@@ -153,7 +154,7 @@ export class TestDriver {
     const call = this.#calls.get(number) as Call;
     const { stage } = call;
     this.#calls.delete(number);
-    if (stage === "client") return this.#onClientSettled(call, outcome);
+    if (stage === "client") return this.#onClientSettled(number, call, outcome);
     if (stage === "leader") return this.#onLeader(call, outcome);
     const [node, assertions] = [TEST_MACHINE, this.#newAssertions()];
     if (error === undefined) this.#orchestrator.note({ type: "passed", stage, node, assertions });
@@ -240,14 +241,26 @@ export class TestDriver {
     this.#orchestrator.note({ type: "call", node: machine, startedNs, outcome, error, ignoredStatus, ...chosen });
   }
 
-  #onClientSettled(call: Call, outcome: TestOutcome): void {
+  #onClientSettled(number: number, call: Call, outcome: TestOutcome): void {
     const [{ machine, operation, iteration }, { error }] = [call, outcome];
     const isOperation = operation?.node !== undefined;
     const isFailure = error !== undefined && error.kind !== "other";
     if (isFailure) this.#fail("client", machine, error, isOperation ? `a ${operation.f}` : `iteration ${iteration}`);
     this.#noteCall(call, error === undefined ? "ok" : isFailure ? "failed" : "error", outcome);
     this.#process?.on(machine, (ctx) => ctx.complete(operation as Operation, completionOf(outcome, isOperation)));
+    if (isOperation && operation.f === "dequeue") this.#noteDequeued(number, call, outcome);
     this.#schedule.onCallEnd();
+  }
+
+  /** A dequeue that timed out or threw may have removed a message, unless it returned after all, or sent nothing. */
+  #noteDequeued(number: number, { machine, operation, startedNs, sentBefore }: Call, outcome: TestOutcome): void {
+    const process = this.#process as TestProcess;
+    const isKnown =
+      outcome.error === undefined
+        ? this.#orchestrator.now - startedNs >= this.#run.options.timeoutNs
+        : sentBefore === process.sent || process.hasOnlyConnected(number);
+    const fields = { operation: (operation as Operation).operation, value: outcome.result ?? null };
+    if (isKnown) process.on(machine, (ctx) => ctx.emit(DEQUEUED, fields));
   }
 
   #fail(stage: TestStage, node: string, { message, stack }: UserError, call?: string): void {

@@ -28,6 +28,10 @@ export class TestProcess {
   readonly #queued = new Map<string, Action[]>();
   /** The machine of each local port. */
   readonly #owners = new Map<number, string>();
+  /** The call that opened each local port. */
+  readonly #openers = new Map<number, number | undefined>();
+  /** For each call that has opened a connection or sent data: whether it has sent data. */
+  readonly #hasSent = new Map<number | undefined, boolean>();
   readonly #syncs: number[] = [];
   /** The context of the event in progress. */
   #ctx: ClientCtx;
@@ -79,9 +83,25 @@ export class TestProcess {
     else if (name !== WAKE) this.guest.onTimer();
   }
 
+  /** Whether the call tried to connect, and neither it nor its connections sent any data. */
+  hasOnlyConnected(call: number): boolean {
+    return this.#hasSent.get(call) === false;
+  }
+
+  #count(type: string, port: number): void {
+    if (type === "SYN" && !this.#openers.has(port)) {
+      const call = this.guest.entries.service.runningCall();
+      this.#openers.set(port, call);
+      if (!this.#hasSent.has(call)) this.#hasSent.set(call, false);
+    }
+    if (WITHOUT_DATA.has(type)) return;
+    this.sent += 1;
+    this.#hasSent.set(this.guest.entries.service.runningCall(), true).set(this.#openers.get(port), true);
+  }
+
   #send(to: string, message: AnyMessage): void {
     const { fromPort } = message as AnyMessage & { readonly fromPort: number };
-    if (!WITHOUT_DATA.has(message.type)) this.sent += 1;
+    this.#count(message.type, fromPort);
     const isNew = message.type === "SYN" || message.type === "UDP";
     if (isNew && !this.#owners.has(fromPort))
       this.#owners.set(fromPort, this.guest.entries.service.machine() ?? this.#ctx.self);

@@ -122,3 +122,30 @@ test("a run of the simulator may end before its queue is drained", () => {
   });
   expect(expectations.find(({ name }) => name === "delivered")?.verdict).toBe("unknown");
 });
+
+test("a dequeue with an unknown outcome explains a missing message only if it may consume from that queue", () => {
+  const verdictWith = (...between: readonly object[]): string => {
+    const events = [
+      { process: 0, type: "invoke", f: "enqueue", key: "a", value: 1 },
+      { process: 0, type: "ok" },
+      ...between.map((event) => ({ process: 1, ...event })),
+      { process: 2, type: "invoke", f: "dequeue", key: "a" },
+      { process: 2, type: "ok", value: null },
+    ];
+    const { history } = readHistory(events.map((event) => JSON.stringify(event)).join("\n"));
+    const verdict = check(history, { model: "bag" });
+    expect(verifyBag(verdict, operationsOf(history)).outcome).not.toBe("wrong");
+    return verdict.verdict;
+  };
+  const take = (key: string, end: object): object[] => [
+    { type: "invoke", f: "dequeue", key },
+    { type: "info", ...end },
+  ];
+  const ack = [{ type: "invoke", f: "ack", key: "a", value: 7 }, { type: "ok" }];
+  expect(verdictWith(...take("a", {}))).toBe("fail");
+  expect(verdictWith(...take("a", { mayConsume: true }))).toBe("unknown");
+  expect(verdictWith(...take("a", { mayConsume: true, value: 1 }))).toBe("pass");
+  expect(verdictWith(...take("b", { mayConsume: true }))).toBe("fail");
+  expect(verdictWith(...ack, ...take("a", { mayConsume: true }))).toBe("fail");
+  expect(() => verdictWith(...take("a", { mayConsume: "yes" }))).toThrow('"mayConsume": expected true or false');
+});

@@ -2,7 +2,7 @@
 import type { ServiceEntries } from "../../service-bridge.ts";
 import { counts, named } from "./assert.ts";
 import { terminate } from "./life-cycle.ts";
-import { currentMachine } from "./machine.ts";
+import { currentCall, currentMachine } from "./machine.ts";
 import { oversights } from "./oversights.ts";
 import { outputOrigin } from "./origins.ts";
 import { unsettled } from "./places.ts";
@@ -17,6 +17,7 @@ export const serviceEntries: ServiceEntries = {
   isListening: () => transports.tcp !== undefined && tcp().listeners.size > 0,
   call: callTest,
   machine: currentMachine,
+  runningCall: currentCall,
   evaluations: () => counts.evaluations,
   named: () => JSON.stringify([...named.values()]),
   assertions: () => tally.assertions + counts.evaluations,

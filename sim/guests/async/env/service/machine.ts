@@ -2,9 +2,15 @@
 import { current } from "../scheduling/tasks.ts";
 
 const KEY = {};
+const CALL = {};
 
 export const currentMachine = (): string | undefined => current.scope?.get(KEY) as string | undefined;
 
-export function enterMachine(machine: string): void {
-  current.scope = new Map([[KEY, machine]]);
+export const currentCall = (): number | undefined => current.scope?.get(CALL) as number | undefined;
+
+export function enterCall(call: number, machine: string): void {
+  current.scope = new Map<object, unknown>([
+    [KEY, machine],
+    [CALL, call],
+  ]);
 }

@@ -4,7 +4,7 @@ import { framesOf, host } from "../host.ts";
 import { extracted } from "../library/format.ts";
 import { loadModule } from "../modules.ts";
 import { queueIo, steadyNs } from "../scheduling/loop.ts";
-import { enterMachine } from "./machine.ts";
+import { enterCall } from "./machine.ts";
 import { beginTask } from "./origins.ts";
 import { ignoredStatusOf, watchCall } from "./oversights.ts";
 import { isFromPackage } from "./places.ts";
@@ -59,7 +59,7 @@ export async function loadTest(load: () => unknown): Promise<void> {
 
 export function callTest(call: number, stage: TestFunction, machine: string, argumentJson: string): void {
   queueIo(() => {
-    enterMachine(machine);
+    enterCall(call, machine);
     const isCall = stage === "client" || stage === "operation";
     if (isCall) callCounts.set(machine, (callCounts.get(machine) ?? 0) + 1);
     beginTask(isCall ? `${machine}#${callCounts.get(machine)}` : stage);
