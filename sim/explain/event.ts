@@ -25,7 +25,7 @@ export function describeEvent(event: TraceEvent, names: Names, words: Words = {}
     case "boot":
       return event.incarnation > 1 ? `${who} boots for the ${ordinal(event.incarnation)} time` : `${who} boots`;
     case "crash":
-      return `${who} ${crashPhrase(event.reason, event.name)}`;
+      return `${who} ${crashPhrase(event.reason, event.name, names.protocol)}`;
     case "pause":
       return `${who} pauses`;
     case "resume":

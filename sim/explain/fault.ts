@@ -1,5 +1,6 @@
 /** Faults as phrases: whom they struck, and what that means. */
 import { LEAVES } from "../trace/event.ts";
+import { SERVICES } from "../trace/service-names.ts";
 import { crashReasonOf } from "./free-text.ts";
 import { faultRecord, hasEffect } from "../faults/kinds.ts";
 import { diskPhrase } from "./disks.ts";
@@ -92,9 +93,11 @@ function crashFaultPhrase(struck: string, data: FaultData, isOne: boolean): stri
 }
 
 /** A crash event after its node's name: by itself, with the error; by a fault, with its timing and what was lost. */
-export function crashPhrase(reason: string, lose?: string): string {
+export function crashPhrase(reason: string, lose?: string, protocol?: string): string {
   const why = crashReasonOf(reason);
   if (reason === LEAVES) return "leaves the cluster";
+  // Only the process has ended. For a service, a crash is that of its machine.
+  if (protocol === SERVICES && why.type === "plain" && lose === "nothing") return "is killed";
   if (why.type === "exit") return reason;
   if (why.type === "error") return `crashes: ${reason}`;
   if (why.type === "effects") return `crashes during a handler, after ${why.applied} of ${why.of} effects${lossPhrase(lose)}`;

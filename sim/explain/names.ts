@@ -2,6 +2,7 @@
 export interface Names {
   readonly nodes: readonly string[];
   readonly clients: readonly string[];
+  readonly protocol?: string | undefined;
   /** The protocol's `drawn`, as a trace's header has it. */
   readonly drawn?: { readonly term?: unknown } | undefined;
 }

@@ -81,6 +81,7 @@ export class HistoryLog implements TraceSink, Iterable<HistoryEvent> {
 interface FaultData {
   readonly name?: string;
   readonly nodes: readonly string[];
+  readonly groups?: readonly (readonly string[])[];
   readonly did: boolean;
   /** Of a crash that lies in wait: for the middle of what. */
   readonly amid?: string;
@@ -110,10 +111,11 @@ export class FaultLog implements TraceSink {
 
   event(event: TraceEvent): void {
     if (event.kind === "fault") {
-      const { name, nodes, did: found, amid, command } = event.data as FaultData;
+      const { name, nodes, groups, did: found, amid, command } = event.data as FaultData;
+      const to = event.name === "block" ? groups?.[1] : undefined;
       const did = found && amid === undefined;
       if (did) this.lastChangeNs = event.time;
-      this.#results.set(event.fault, { name: name ?? event.name, fault: event.name, fromNs: event.time, untilNs: null, nodes, did, ...(command !== undefined && { command }) });
+      this.#results.set(event.fault, { name: name ?? event.name, fault: event.name, fromNs: event.time, untilNs: null, nodes, ...(to && { to }), did, ...(command !== undefined && { command }) });
     } else if (event.kind === "crash" && event.fault >= 0) {
       const begun = this.#results.get(event.fault); // One that lay in wait has struck.
       if (begun !== undefined) this.#results.set(event.fault, { ...begun, did: true });

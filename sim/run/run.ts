@@ -326,7 +326,7 @@ export class Run {
       ...(this.#sometimes !== undefined && { sometimes: this.#sometimes.results(scenario.sometimes ?? [], values) }),
       violations: this.#violations(),
       ...(this.#services && { ...this.#services.notes(), services: this.#services.result(this.#verdicts(expectations), { original: this, start: (other, tracer) => new Run(other, { history: false, isSearching: tracer === undefined, tracer }) }) }),
-      faults,
+      ...this.#overtime?.result, faults,
       outages: this.#metrics.outages(),
       ...(scenario.random !== undefined && { schedule: scenario.random.schedule }),
       metrics: metricsJson(values),

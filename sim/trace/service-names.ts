@@ -1,5 +1,7 @@
 /** Names that the traces of services contain, and that the replay looks for. */
 
+/** The name of the protocol that runs services. */
+export const SERVICES = "services";
 /** The machine that runs the test's `setup` and `check`. */
 export const TEST_MACHINE = "test";
 /** The timer on that machine that calls the test's `leader`. */

@@ -109,6 +109,10 @@ describe("the report of a hunt that passed", () => {
     expect(text).not.toMatch(/afterPreVotes|election\.won|term\.lost/);
   });
 
+  it("says why `recovers` was not checked in every run", () => {
+    expect(words({ ...passed, expected: ["recovers"], checked: { recovers: 999 } })).toContain("Checked: recovers (in 999 of 1,000 runs; the rest had no fault, or could not show a recovery).");
+  });
+
   it("has at most ten lines, and counts what it has no room to name", () => {
     expect(formatHunt({ ...passed, untested }, style).split("\n").length).toBeLessThanOrEqual(10);
     const [, named = "", more] = /faults \((.*?) and (\d+) more\)/.exec(words({ ...passed, untested })) ?? [];

@@ -146,3 +146,9 @@ test("a transcript is a line an event, with its exact time", () => {
     ["          1s  c1 invokes write k3 = 17", "1.000000001s  n3 timer election", "      1.204s  n1→n2 AppendEntries dropped: packet loss", "              … and 1 more", ""].join("\n"),
   );
 });
+
+test("a service whose machine stays up is killed, and does not crash", () => {
+  const ended = (lose: string): string =>
+    describeEvent(Object.assign(new TraceEvent(), { kind: "crash", node: 0, name: lose }), { ...names, protocol: "services" });
+  expect([ended("nothing"), ended("unsynced")]).toEqual(["n1 is killed", "n1 crashes (unsynced writes are lost)"]);
+});

@@ -28,7 +28,8 @@ export function faultRow(event: TraceEvent, names: Names): ListRow | undefined {
   const isFault = (kind === "fault" || kind === "faultEnd") && name !== "crash" && name !== "kill";
   if (!isFault && kind !== "crash" && !(kind === "boot" && incarnation > 1)) return undefined;
   const who = isFault ? "fault" : endpointName(event.node, names);
-  const text = kind === "boot" ? "restarts" : isFault ? faultPhrase(event, names) : crashPhrase(event.reason, name);
+  const ending = (): string => crashPhrase(event.reason, name, names.protocol);
+  const text = kind === "boot" ? "restarts" : isFault ? faultPhrase(event, names) : ending();
   return { event: id, kind: "fault", who, text, result: "", isFailed: false };
 }
 

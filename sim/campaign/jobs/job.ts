@@ -80,6 +80,8 @@ export interface Operations {
   /** With `services`: the test's assertions that held, and the faults that were active while a call was in flight. */
   readonly assertions?: number | undefined;
   readonly faultsDuringCalls?: number | undefined;
+  /** Those of `invoked` that only waited for a recovery. */
+  readonly recoveryCalls?: number | undefined;
 }
 
 /**

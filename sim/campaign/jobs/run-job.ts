@@ -175,12 +175,12 @@ function openText({ expectations }: RunResult): string {
   return expectations.filter(({ verdict }) => verdict === "unknown").map(({ name, detail }) => `${name}: ${detail}`).join(" ");
 }
 
-function operationsOf({ metrics, services }: RunResult): Operations {
+function operationsOf({ metrics, services, recoveryCalls }: RunResult): Operations {
   const invoked = metrics["operations.invoked"] ?? 0;
   // A call of `client` that throws may never have reached a service.
   if (services !== undefined) {
     const { assertions, faultsDuringCalls } = services;
-    return { invoked, answered: metrics["operations.ok"] ?? 0, assertions, faultsDuringCalls };
+    return { invoked, answered: metrics["operations.ok"] ?? 0, assertions, faultsDuringCalls, ...(recoveryCalls && { recoveryCalls }) };
   }
   return { invoked, answered: invoked - (metrics["operations.info"] ?? 0) };
 }

@@ -38,6 +38,8 @@ export interface Observation {
   readonly elections?: readonly { readonly atNs: number; readonly node: string }[];
   readonly alerts?: AlertGrades | undefined;
   readonly services?: ServicesResult | undefined;
+  /** So many of the last operations only waited for a recovery. */
+  readonly recoveryCalls?: number | undefined;
   readonly evidence?: Evidence | undefined;
 }
 
@@ -180,7 +182,7 @@ export function observationOf({ run, observer, evidence }: ObservedRun, result: 
   const forGood = result.faults.filter(({ did, fault, nodes, untilNs }) => (did || nodes.length > 0) && (fault === "leave" || (untilNs === null && stays(fault))));
   const isPromised = options[target.name] === true || Object.hasOwn(promisesUnder(scenario.protocol, options), target.name);
   return { failedNs, message: failure.message, nodes, operations, faults: observer.faults, disturbed: observer.disturbed, forGood, isPromised, events: result.events,
-    elections: observer.elections, alerts: result.alerts, services: result.services, evidence: evidence?.finish(run, result, failure.name) };
+    elections: observer.elections, alerts: result.alerts, services: result.services, recoveryCalls: result.recoveryCalls, evidence: evidence?.finish(run, result, failure.name) };
 }
 
 /** Runs a candidate to record its samples, and checks nothing. */

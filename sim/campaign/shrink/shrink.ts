@@ -181,7 +181,7 @@ async function firstLook(data: ScenarioData, attempt: Attempt, { target, protoco
 }
 
 function finalForm(data: ScenarioData, seen: Observation | undefined, { target, protocols }: ShrinkOptions): Pick<Shrunk, "text" | "faults" | "operations" | "pins"> {
-  const operations = seen?.operations.length ?? 0;
+  const operations = (seen?.operations.length ?? 0) - (seen?.recoveryCalls ?? 0);
   const named = described(withKnownEndpoints(data, protocols), target, seen, operations);
   return { text: writeData(named), faults: faultsOf(named).length, operations, pins: pinsOf(named).length };
 }

@@ -2,7 +2,7 @@
 import type { Operations } from "../../campaign/jobs/job.ts";
 import type { Untested } from "../../campaign/swarm/untested.ts";
 import { countOf, formatCount, formatRatio } from "../../explain/index.ts";
-import { SERVICES } from "../../scenario/services/config.ts";
+import { RECOVERS, SERVICES } from "../../scenario/services/config.ts";
 import { paragraph } from "../output/terminal.ts";
 import type { ReportStyle } from "../run/report.ts";
 import { actedText } from "./mutants-report.ts";
@@ -48,8 +48,11 @@ export function testEvidence({ invoked = 0, assertions = 0, faultsDuringCalls }:
 /** The expectations, each with its number of runs unless all runs checked it. */
 export function checkedText({ expected = [], checked, runs, warnings }: HuntResult): string {
   if (warnings?.includes(ONLY_EXCEPTIONS) === true) return "only that no handler throws";
-  const withRuns = (name: string, count = runs): string =>
-    count === runs ? name : `${name} (${countOf(count, "run")})`;
+  const withRuns = (name: string, count = runs): string => {
+    if (count === runs) return name;
+    if (name !== RECOVERS) return `${name} (${countOf(count, "run")})`;
+    return `${name} (in ${formatCount(count)} of ${countOf(runs, "run")}; the rest had no fault, or could not show a recovery)`;
+  };
   return expected.map((name) => withRuns(name, checked?.[name])).join(", ");
 }
 

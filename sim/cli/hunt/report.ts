@@ -122,12 +122,13 @@ export const continuation = (scenario: string, stopped: HuntFailure["shrinkingSt
 /** More operations than a person wants to read. */
 const MANY_OPERATIONS = 20;
 
-function sizeSentence({ faults: faultCount, operations, shrinkingStopped, unconfirmed }: HuntFailure): string {
+function sizeSentence({ faults: faultCount, operations, shrinkingStopped, unconfirmed, details }: HuntFailure): string {
   const size = `${countOf(faultCount, "fault")}${unconfirmed && operations === 0 ? "" : ` and ${countOf(operations, "operation")}`}`;
   if (unconfirmed) return `Shrinking was interrupted at ${size}, and the file has not been run since. The first command below does that and writes its trace, and the second continues shrinking.`;
   if (shrinkingStopped !== undefined) return `Shrinking stopped early at ${size}, because ${STOPS[shrinkingStopped]}. The last command below continues it.`;
   const hint = " No attempt with fewer operations or lower options failed the same way. If the bug depends on a constant in the code, make it an option.";
-  return `Shrunk to ${size}.${operations > MANY_OPERATIONS ? hint : ""}`;
+  // Only services have details, and they have no options.
+  return `Shrunk to ${size}.${operations > MANY_OPERATIONS && details === undefined ? hint : ""}`;
 }
 
 const RECORDED_ONLY = "This is the failure as the journal recorded it. This build cannot repeat the run, so no scenario or trace was written.";

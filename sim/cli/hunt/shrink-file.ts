@@ -95,7 +95,10 @@ function failureOf({ scenario, registry }: LoadedScenario, { mostEvents, stallMs
     throw new UsageError(`cannot shrink ${scenario.file} with seed ${job.seed}: ${why}`, hint);
   }
   const also = failures.filter((other) => other !== target).map(({ name }) => name);
-  const before: Size = { faults: scenario.world.faults.length, operations: operations?.invoked ?? 0 };
+  const before: Size = {
+    faults: scenario.world.faults.length,
+    operations: (operations?.invoked ?? 0) - (operations?.recoveryCalls ?? 0),
+  };
   return { plan, before, failure: { ...target, job, digest, also, runs: 1 } };
 }
 

@@ -1,7 +1,7 @@
 /** The parts of a run's report about costs: what each fault cost its clients, and the bill by the scenario's prices. */
 import { formatDuration, formatMoney, formatTimeColumn, NOTHING } from "../../explain/index.ts";
 import type { CostLine } from "../../metrics/index.ts";
-import type { FaultResult, RunResult } from "../../scenario/outcome/result.ts";
+import { targetsOf, type FaultResult, type RunResult } from "../../scenario/outcome/result.ts";
 import type { ReportStyle } from "./report.ts";
 import { alignRows, fitRows, paragraph, width, type Paint } from "../output/terminal.ts";
 
@@ -34,9 +34,9 @@ function dearest(faults: readonly FaultResult[]): FaultResult[] {
   return byCost.slice(0, MOST_FAULTS).sort((a, b) => a.fromNs - b.fromNs);
 }
 
-function faultRow({ name, fault, nodes, command, untilNs, detectionNs, unavailableNs, recoveryNs }: FaultResult, start: string, room: number, all: readonly FaultResult[]): string[] {
+function faultRow({ name, fault, nodes, to, command, untilNs, detectionNs, unavailableNs, recoveryNs }: FaultResult, start: string, room: number, all: readonly FaultResult[]): string[] {
   // A command's `nodes` only received it.
-  const subject = command === undefined ? nodes.join(", ") : argumentText(command);
+  const subject = command === undefined ? targetsOf({ nodes, to }) : argumentText(command);
   const whole = name === fault ? `${name} ${subject}`.trimEnd() : name;
   const called = width(whole) <= room ? whole : `${[...whole].slice(0, room - 1).join("").trimEnd()}…`;
   // A fault's effects are measured only until the next fault starts, so then its recovery is unknown.

@@ -2,8 +2,7 @@
 import { ms, NS_PER_MS, seconds } from "../../kernel/time.ts";
 import type { AnyMessage, Completion, Operation } from "../../protocol.ts";
 import type { CallOutcome, Orchestrator, Oversights, TestStage, UserError } from "../../runtime/process.ts";
-import { LEADER_TIMER, TEST_MACHINE } from "../../scenario/services/config.ts";
-import { DEQUEUED } from "../../trace/service-names.ts";
+import { DEQUEUED, LEADER_TIMER, TEST_MACHINE } from "../../scenario/services/config.ts";
 import { UnsupportedError } from "../async/guest.ts";
 import type { ServiceReport, TestError, TestOutcome } from "../async/service-bridge.ts";
 import { CHECK, CheckSchedule } from "./check-schedule.ts";

@@ -1,5 +1,6 @@
 /** Keeps calling services whose calls still fail after the last fault, until one succeeds or the limit has passed. */
 import { ms, seconds } from "../../kernel/time.ts";
+import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import type { Overtime } from "../../world/node/supervisor.ts";
@@ -94,6 +95,10 @@ export class RecoveryOvertime implements Overtime, TraceSink {
   /** The calls that were made after the workload. */
   get added(): readonly Attempt[] {
     return this.attempts.slice(this.#start?.calls ?? Infinity);
+  }
+
+  get result(): Pick<RunResult, "recoveryCalls"> {
+    return this.added.length === 0 ? {} : { recoveryCalls: this.added.length };
   }
 
   /** The instances that have exited, and have `restart: no`. */

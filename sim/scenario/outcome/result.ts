@@ -57,6 +57,8 @@ export interface RunResult {
   readonly violations: readonly ViolationResult[];
   /** Set if the scenario has `services`. */
   readonly services?: ServicesResult | undefined;
+  /** How many of the operations were added after the workload, to wait for a recovery. */
+  readonly recoveryCalls?: number;
   readonly faults: readonly FaultResult[];
   /** In order of time, including partial ones. Results of earlier versions lack them. */
   readonly outages?: readonly Outage[] | undefined;
@@ -146,6 +148,8 @@ export interface FaultResult {
   /** Null where it lasted to the end of the run. */
   readonly untilNs: number | null;
   readonly nodes: readonly string[];
+  /** Of a `block`: the receivers. `nodes` are the senders. */
+  readonly to?: readonly string[];
   /** False where it found nobody to strike, or changed nothing. */
   readonly did: boolean;
   /** Of a command: what it was given. `nodes` says who was asked first. */
@@ -159,3 +163,7 @@ export interface FaultResult {
   /** From its beginning until that was over for good; 0 where clients always got answers, null where it was not over. */
   readonly recoveryNs: number | null;
 }
+
+/** `api-1, api-2`, or for a `block`, `api-1 → db`. */
+export const targetsOf = ({ nodes, to }: Pick<FaultResult, "nodes" | "to">): string =>
+  `${nodes.join(", ")}${to === undefined ? "" : ` → ${to.join(", ")}`}`;

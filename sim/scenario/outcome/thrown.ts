@@ -10,7 +10,7 @@ import {
   RELATED_LOGS,
   relatedLines,
 } from "../services/describe.ts";
-import type { FaultResult, RunResult } from "./result.ts";
+import { targetsOf, type FaultResult, type RunResult } from "./result.ts";
 
 export interface Described {
   readonly message: string;
@@ -23,9 +23,9 @@ const MAX_ERRORS = 3;
 
 function faultLines(faults: readonly FaultResult[]): string[] {
   const struck = faults.filter(({ did }) => did);
-  const lines = struck.slice(0, MAX_FAULTS).map(({ fault, nodes, fromNs, untilNs }) => {
+  const lines = struck.slice(0, MAX_FAULTS).map(({ fault, nodes, to, fromNs, untilNs }) => {
     const length = untilNs === null || untilNs === fromNs ? "" : ` for ${formatDuration(untilNs - fromNs)}`;
-    return `  ${formatInstant(fromNs).padStart(8)}  ${fault} ${nodes.join(", ")}${length}`;
+    return `  ${formatInstant(fromNs).padStart(8)}  ${fault} ${targetsOf({ nodes, to })}${length}`;
   });
   return struck.length > MAX_FAULTS ? [...lines, `  … and ${struck.length - MAX_FAULTS} more`] : lines;
 }

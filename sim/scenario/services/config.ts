@@ -4,10 +4,8 @@ import { TEST_MACHINE } from "../../trace/service-names.ts";
 import type { Composed, ComposeRequest } from "./composed.ts";
 import type { TestCommands } from "./test-commands.ts";
 
-export { ELECTED, LEADER_TIMER, TEST_MACHINE } from "../../trace/service-names.ts";
+export { DEQUEUED, ELECTED, LEADER_TIMER, SERVICES, TEST_MACHINE } from "../../trace/service-names.ts";
 
-/** The name of the protocol that runs services. */
-export const SERVICES = "services";
 /** No service may have one of these names. */
 export const RESERVED_NAMES: readonly string[] = [TEST_MACHINE, "localhost", "operator", "emitter"];
 /** The workload's one operation: a call of the test's `client`. */

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { detailLines } from "../../../sim/scenario/outcome/thrown.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folders } from "../async/support.ts";
 import { project } from "./support.ts";
@@ -94,6 +95,19 @@ test("a worker that reconnects after 10 s passes plainly, and `check` keeps its 
   expect(Math.floor(result.virtualTimeNs / 1e9)).toBe(13);
 });
 
+test("the calls that wait for a recovery are counted apart from the workload's", () => {
+  const { metrics, recoveryCalls = 0 } = simulate({ ...base, services: worker(), expect: within("2s") });
+  const own = simulate({ ...base, services: worker() }).metrics["operations.invoked"] as number;
+  expect([recoveryCalls >= 5, metrics["operations.invoked"]]).toEqual([true, own + recoveryCalls]);
+});
+
+test("a hunt's list of faults has the direction of a block", () => {
+  const faults = [{ at: "1s", for: "1s", block: { from: "worker", to: "broker" } }];
+  expect(detailLines(simulate({ ...base, services: worker(), faults }), "check").join("\n")).toContain(
+    "block worker → broker for 1s",
+  );
+});
+
 test("final reads wait for the recovery", () => {
   const workload = { ...base.workload, service: "broker", keys: { count: 1 }, operations: { read: 50, write: 50 } };
   const expected = { recovers: true, converged: true, linearizable: true };
@@ -128,7 +142,9 @@ test(
   { tags: ["slow"], timeout: 300_000 },
   async () => {
     const hunt = await splitbrain(["hunt", "s.yaml", "--workers", "1", "--json"], { cwd: folder });
-    const [{ name, scenario, faults }] = JSON.parse(hunt.stdout).failures;
+    const [{ name, scenario, faults, operations }] = JSON.parse(hunt.stdout).failures;
+    // The whole workload has 2 calls a second for 4 s. Over a hundred more wait for the recovery.
+    expect(operations).toBeLessThanOrEqual(8);
     expect([name, faults]).toEqual(["recovers", 1]);
     expect(readFileSync(join(folder, scenario), "utf8")).toMatch(/within: (60s|1m)/);
     const codeWith = async (...set: string[]) =>
