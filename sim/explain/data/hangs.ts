@@ -53,8 +53,8 @@ function keepsLock(one: Exchange): boolean {
   return / for (no key )?update\b/.test(one.shape) && !one.work.exchanges.some(isEnd);
 }
 
-/** The last work that kept a lock on rows for which a statement of the request waits. */
-function lockHolderOf(request: Work, works: readonly Work[]): Work | undefined {
+/** The last statement that kept a lock on rows for which the request waits. */
+function blockerOf(request: Work, works: readonly Work[]): Exchange | undefined {
   const waiting = request.exchanges.find(({ arrived, replied }) => arrived !== undefined && replied === undefined);
   if (waiting === undefined) return undefined;
   const blocks = (one: Exchange): boolean =>
@@ -62,7 +62,7 @@ function lockHolderOf(request: Work, works: readonly Work[]): Work | undefined {
     one.order < waiting.order &&
     keepsLock(one) &&
     one.accesses.some((held) => waiting.accesses.some((wanted) => overlaps(held, wanted)));
-  return works.findLast((work) => work !== request && work.exchanges.some(blocks));
+  return works.flatMap((work) => (work === request ? [] : work.exchanges)).findLast(blocks);
 }
 
 function hasFailed({ request, exchanges, abandoned }: Work): boolean {
@@ -79,10 +79,10 @@ function leakerBefore({ node, start }: Work, works: readonly Work[]): Work | und
     .findLast(hasFailed);
 }
 
-const asSuspects = (works: readonly Work[], focus: Focus): Suspects => ({
+const asSuspects = (works: readonly Work[], focus: Focus, steps: readonly Exchange[] = []): Suspects => ({
   match: undefined,
   works,
-  landmarks: new Map(),
+  landmarks: new Map(steps.map((one) => [one, one.work])),
   faults: faultsOn(works, focus),
 });
 
@@ -90,9 +90,10 @@ const asSuspects = (works: readonly Work[], focus: Focus): Suspects => ({
 export function suspectsOfHang({ requests }: Hang, focus: Focus): Suspects {
   const isBegun = ({ exchanges, waits, thread }: Work): boolean => exchanges.length + waits.length > 0 || !!thread;
   const waiters = requests.filter((work, at) => at === 0 || isBegun(work)).slice(0, MAX_WAITERS);
-  const holders = waiters.flatMap((request) => lockHolderOf(request, focus.works) ?? []);
+  const blockers = waiters.flatMap((request) => blockerOf(request, focus.works) ?? []);
+  const holders = blockers.map(({ work }) => work);
   const leaker = holders.length > 0 ? undefined : leakerBefore(waiters[0] as Work, focus.works);
-  return asSuspects([...new Set([...holders, ...(leaker ? [leaker] : []), ...waiters])], focus);
+  return asSuspects([...new Set([...holders, ...(leaker ? [leaker] : []), ...waiters])], focus, blockers);
 }
 
 /** For a service that responds with errors for good: the first and the last request that failed since `fromNs`. */
