@@ -6,6 +6,7 @@ export const MARK_KINDS = [
   "receive",
   "write",
   "read",
+  "create",
   "truncate",
   "rename",
   "remove",

@@ -15,7 +15,7 @@ const VERBS: { readonly [op: string]: Access["verb"] } = {
 };
 
 /** None of these holds a service's data. */
-const OF_SYSTEM = /^\/(proc|sys|dev)\/|\.pyc(\.\d+)?$|\/hsperfdata_|\/wgunicorn-/;
+const OF_SYSTEM = /^\/(proc|sys|dev)\/|\/__pycache__|\.pyc(\.\d+)?$|\/hsperfdata_|\/wgunicorn-/;
 const MAX_CONTENT = 80;
 
 export const shortPath = (path: string): string => path.replace(/^\/app\//, "");

@@ -398,6 +398,10 @@ export class DataRecorder implements TraceSink {
     const { exchanges } = exchange.work;
     const previous = exchanges.at(-2);
     const isPiece = previous?.shape === exchange.shape && previous.values[0] === exchange.values[0];
+    // The first write says as much as the creation.
+    const isFirst =
+      previous?.shape === "create" && exchange.shape === "write" && previous.values[0] === exchange.values[0];
+    if (isFirst && output.mark !== undefined) exchanges.splice(-2, 1);
     if (isPiece && output.mark !== undefined && previous.sent.timeNs === exchange.sent.timeNs) exchanges.pop();
   }
 

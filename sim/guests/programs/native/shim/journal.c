@@ -40,7 +40,10 @@ static long hold(const char *real) {
 
 long require_space(const char *real) { return shared->is_disk_full && !is_in_memory(real) ? -ENOSPC : 0; }
 
-void journal_creation(const char *real) { record(NAME_CREATED, real, "", -1); }
+void journal_creation(const char *real) {
+  record(NAME_CREATED, real, "", -1);
+  mark_path(MARK_CREATE, real, "");
+}
 
 long journaled_unlink(const char *real, int flags) {
   long removed = hold(real);
