@@ -3,6 +3,7 @@ import { programLimits } from "../../run/program-limits.ts";
 import { builtin } from "../async/machine.ts";
 import { buildFolder } from "./build.ts";
 import { ProgramError } from "./errors.ts";
+import { letInterruptsKill } from "./interrupts.ts";
 import { decodeRecord, decodeReply, encodeRequest, endOfRecord, kindOfRecord } from "./messages.ts";
 import type { Encoded, Moment, Operation, Reply, Report } from "./messages.ts";
 
@@ -62,7 +63,8 @@ export class Supervisor {
   readonly #requests: number;
   readonly #fs = builtin("fs");
   readonly #reply: Encoded = { buffer: Buffer.allocUnsafe(65_536), length: 0 };
-  readonly #interruptListeners: (() => void)[] = [];
+  /** Set while a long request lets Ctrl-C end this process. */
+  #restoreInterrupts: (() => void) | undefined;
   #state: "idle" | "busy" | "closed" = "idle";
 
   constructor() {
@@ -98,7 +100,8 @@ export class Supervisor {
     try {
       return this.#readReply();
     } finally {
-      for (let listener; (listener = this.#interruptListeners.shift());) process.on("SIGINT", listener);
+      this.#restoreInterrupts?.();
+      this.#restoreInterrupts = undefined;
     }
   }
 
@@ -114,13 +117,6 @@ export class Supervisor {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EPIPE") throw error; // The read reports why it has exited.
     }
-  }
-
-  /** No listener can run while this process waits, so Ctrl-C must end it. A hunt's worker is ended by its parent. */
-  #letInterruptKill(): void {
-    if (process.send !== undefined) return;
-    this.#interruptListeners.push(...(process.rawListeners("SIGINT") as (() => void)[]));
-    process.removeAllListeners("SIGINT");
   }
 
   #readReply(): Reply {
@@ -139,7 +135,7 @@ export class Supervisor {
         this.close();
         throw new ProgramError(`its supervisor failed: ${String(report.bytes)}`);
       }
-      if (kind === "busy") this.#letInterruptKill();
+      if (kind === "busy") this.#restoreInterrupts ??= letInterruptsKill(["SIGINT"]);
       else reports.push(report);
     }
   }

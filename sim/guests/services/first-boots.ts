@@ -18,6 +18,7 @@ import { builtin } from "../async/machine.ts";
 import { saveFirstBoot } from "../images/first-boot.ts";
 import { buildFolder } from "../programs/build.ts";
 import { existingHost, type Host } from "../programs/host.ts";
+import { interruptibly } from "../programs/interrupts.ts";
 import { findJobResult, storeJobResult, type JobResult } from "../programs/job-cache.ts";
 import { isBelow } from "../programs/search-path.ts";
 import type { JobSetUp } from "./jobs.ts";
@@ -69,7 +70,8 @@ export function resultOfFirstBoot(
     const run = new Run(scenarioOf(alone, deployment.folder, protocolFor(setUp)), { history: false, lean: true });
     const services = setUp.run as RunningServices;
     try {
-      const isUsable = startAndStop(run, services, name) && !others.some((host) => setUp.hosts.has(host.toLowerCase()));
+      const hasStopped = interruptibly(() => startAndStop(run, services, name));
+      const isUsable = hasStopped && !others.some((host) => setUp.hosts.has(host.toLowerCase()));
       const inputs = [...setUp.inputs].filter((path) => mounts.some((mount) => isBelow(path, mount)));
       return storeJobResult(key, "/", inputs, {}, (folder) => {
         if (isUsable) saveFirstBoot((existingHost(services, name) as Host).sandbox, folder);

@@ -12,6 +12,7 @@ import { isServer } from "../../scenario/services/kinds.ts";
 import { hostNamesOf, startsFromOneCopy, withoutReplicas } from "../../scenario/services/replication.ts";
 import type { Annotation } from "../../trace/event.ts";
 import { builtin } from "../async/machine.ts";
+import { interruptibly } from "../programs/interrupts.ts";
 import { findJobResult, storeJobResult, type JobResult } from "../programs/job-cache.ts";
 import type { Loader } from "./loader.ts";
 import type { RunningServices } from "./run.ts";
@@ -81,11 +82,9 @@ function runJobs(
   const services = setUp.run as RunningServices;
   const jobs = [...services.members].filter(([, { service }]) => service.isJob);
   try {
-    advanceUntil(
-      run,
-      STEPS,
-      () => jobs.every(([, { job }]) => job === "finished") || jobs.some(([, { job }]) => job === "failed"),
-    );
+    const isOver = (): boolean =>
+      jobs.every(([, { job }]) => job === "finished") || jobs.some(([, { job }]) => job === "failed");
+    interruptibly(() => advanceUntil(run, STEPS, isOver));
     if (jobs.some(([, { job }]) => job !== "finished") || others.some((host) => setUp.hosts.has(host)))
       return undefined;
     // The last line says that the job has exited.

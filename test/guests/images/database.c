@@ -22,6 +22,7 @@ static void initialize(void) {
   int file = open("/data/db", O_WRONLY | O_CREAT, 0640);
   dprintf(file, "%s %u %ld", schema, id, (long)time(NULL));
   if (fchown(file, 70, 71) < 0 || symlink("/data/db", "/outside") < 0) exit(2);
+  while (strcmp(quirk, "dawdles") == 0) usleep(10);
   if (strcmp(quirk, "removes") == 0) unlink("/shipped");
   if (strcmp(quirk, "looks-up") == 0) res_query("other", ns_c_in, ns_t_a, (unsigned char[512]){0}, 512);
 }

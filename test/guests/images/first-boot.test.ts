@@ -6,6 +6,7 @@ import { afterAll, expect, onTestFinished, vi } from "vitest";
 import { buildFolder } from "../../../sim/guests/programs/build.ts";
 import { cacheFolder } from "../../../sim/guests/programs/cache.ts";
 import { ProgramProcess } from "../../../sim/guests/programs/process.ts";
+import { outcomeOf, start } from "../../cli/cli.ts";
 import { compileC, programTest, stubEnv } from "../programs/support.ts";
 import { simulator } from "../servers/support.ts";
 import { dockerArchive, folder, tarOf } from "./assemble.ts";
@@ -38,13 +39,13 @@ function simulate(keys: object = {}, scenario: object = {}, others: object = {})
   return { digest, lines: lines.filter((line) => !line.startsWith("db ")), boots: boot.mock.calls.length };
 }
 
-function imageTest(name: string, body: () => void): void {
+function imageTest(name: string, body: () => void | Promise<void>): void {
   programTest(name, async () => {
     stubEnv({ SPLITBRAIN_NATIVE_BUILD: buildFolder(), XDG_CACHE_HOME: top });
     if (!existsSync(join(project, "db.tar"))) await writeImage();
     rmSync(join(project, "init/schema"), { force: true });
     clearCache();
-    body();
+    await body();
   });
 }
 
@@ -85,4 +86,19 @@ imageTest("a first boot that cannot be cached is part of the run, and is tried a
     expect([cold.boots, simulate({ command }, {}, { other })]).toEqual([3, { ...cold, boots: 2 }]);
   }
   expect(simulate({ count: 2 }).lines.filter((line) => line === "initializing")).toHaveLength(2);
+});
+
+imageTest("Ctrl-C ends a first boot that would take hours, and nothing of it is kept", async () => {
+  const temporary = mkdtempSync(join(top, "tmp-"));
+  const services = { db: { image: "./db.tar", command: "dawdles" } };
+  writeFileSync(join(project, "s.yaml"), JSON.stringify({ version: 1, services, duration: "1s" }));
+  const child = start(["run", "s.yaml"], { cwd: project, env: { TMPDIR: temporary } });
+  const outcome = outcomeOf(child);
+  const isBooting = () => readdirSync(temporary).some((name) => existsSync(join(temporary, name, "disk/data/db")));
+  await vi.waitUntil(isBooting, { timeout: 60_000 });
+  child.kill("SIGINT");
+  await outcome;
+  expect(child.signalCode).toBe("SIGINT");
+  await vi.waitUntil(() => !isBooting(), { timeout: 60_000 });
+  expect(readdirSync(cacheFolder()).filter((name) => name.startsWith("jobs-"))).toEqual([]);
 });
