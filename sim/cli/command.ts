@@ -13,6 +13,8 @@ export interface Command {
   /** The options that `--help` shows first. */
   readonly common?: readonly string[];
   readonly examples?: readonly (readonly [command: string, meaning: string])[];
+  /** Advice for an option that it does not have. */
+  readonly unknownOptionHint?: string;
   /** Does it, and tells the exit code. */
   run(args: Args, terminal: Terminal): Promise<number>;
 }

@@ -87,7 +87,8 @@ function checkArguments(values: { readonly [name: string]: unknown }, command: C
     if (expected.has(name)) continue;
     const given = name.length === 1 ? `-${name}` : `--${name}`;
     const suggestion = didYouMean(given, known.map((option) => `--${option}`));
-    throw new UsageError(`${command.name} has no option ${given}${suggestion}`, `\`splitbrain ${command.name} --help\` lists its options.`);
+    const hints = [command.unknownOptionHint ?? [], `\`splitbrain ${command.name} --help\` lists its options.`];
+    throw new UsageError(`${command.name} has no option ${given}${suggestion}`, hints.flat().join("\n"));
   }
   const surplus = (values["_"] as readonly unknown[]).slice(1);
   if (surplus.length > 0) throw new UsageError(`unexpected argument '${String(surplus[0])}' for ${command.name}`, `Usage: splitbrain ${command.usage}`);

@@ -26,6 +26,7 @@ import { clusterAccount, mayHaveAccount, type Verdicts } from "./cluster-account
 import { MAX_LINE_LENGTH, placeIn, summaryOf } from "./error-summary.ts";
 import { rerunOf, type Laboratory } from "./experiments.ts";
 import { FinalReads } from "./final-reads.ts";
+import { hangOf } from "./hang.ts";
 import { judgeJobs } from "./programs.ts";
 import { Lifetimes } from "./lifetimes.ts";
 import { withLines } from "./lines.ts";
@@ -473,9 +474,10 @@ export class ServicesJudge implements TraceSink {
     const pendingCalls = this.#calls.all.filter(({ outcome }) => outcome === "pending").length;
     const needsStall = data !== undefined && failures.length === 0 && this.#isComplete;
     const stall = needsStall ? stallOf(data.finish(), verdicts, pendingCalls, laboratory) : undefined;
+    const facts = { ...verdicts, ...this.#run, calls: this.#calls, traffic: this.traffic, failures, failedRestarts };
     return {
       folder: this.#scenario.deployment?.folder ?? ".",
-      ...(programs.length > 0 && { realInstances: programs }),
+      ...(programs.length > 0 && { realInstances: programs, ...(this.#isComplete && hangOf(facts)) }),
       unsettled: [...new Set(this.#notes("unsettled").map(({ place }) => place))],
       exits: this.#exits,
       ...(failedRestarts.length > 0 && { failedRestarts }),

@@ -47,7 +47,7 @@ const STUCK_NS = seconds(20);
 const overlap = (a: Span, b: Span): boolean => a.fromNs <= b.untilNs && b.fromNs <= a.untilNs;
 const hasFailed = ({ outcome }: Call): boolean => outcome === "error" || outcome === "pending";
 /** A call that started just before the end of the run is pending through no fault of the system. */
-const isTooYoung = ({ outcome, fromNs, untilNs }: Call): boolean =>
+export const isTooYoung = ({ outcome, fromNs, untilNs }: Call): boolean =>
   outcome === "pending" && untilNs - fromNs < RECOVERY_NS;
 
 /** The calls to each instance, in the order of their starts. Those of `client` name no instance, and are one group. */

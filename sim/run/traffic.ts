@@ -3,6 +3,7 @@ import type { Scenario } from "../scenario/scenario.ts";
 import type { DeploymentOptions } from "../scenario/services/config.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import { outsiders } from "../world/endpoints.ts";
+import { Silences } from "./silences.ts";
 
 export interface Link {
   readonly from: string;
@@ -27,16 +28,20 @@ export class Traffic {
   readonly late: Segment[] = [];
   /** The machines that have accepted a connection. */
   readonly listeners = new Set<string>();
+  readonly silences: Silences;
   readonly #names: readonly string[];
   readonly #links = new Map<number, Link>();
   readonly #lateFromNs: number;
 
   constructor({ world }: Scenario) {
     this.#names = [...world.nodes, ...outsiders(world)];
+    this.silences = new Silences(this.#names, world.nodes.length);
     this.#lateFromNs = (world.options as unknown as DeploymentOptions).checkFromNs;
   }
 
-  event({ kind, name, node, peer, time }: TraceEvent): void {
+  event(event: TraceEvent): void {
+    const { kind, name, node, peer, time } = event;
+    this.silences.event(event);
     if (kind === "send" && name === "SYN-ACK") this.listeners.add(this.#names[node] as string);
     if (kind !== "send" || WITHOUT_DATA.has(name)) return;
     const key = node * this.#names.length + peer;

@@ -16,7 +16,7 @@ export const debugCommand: Command = {
     at: {
       ...text,
       describe: "Stop after this event or at this virtual time, such as 412 or 7.3s",
-      defaultDescription: "the failure",
+      defaultDescription: "the failure or hang; for a debugger, the start of the workload",
     },
     stacks: { type: "boolean", describe: "Print the stack of every thread" },
     gdb: { type: "boolean", describe: "Attach gdb, and continue the run" },
@@ -37,11 +37,12 @@ export const debugCommand: Command = {
     quiet: { ...options.quiet, describe: "Do not print where the run has stopped" },
   },
   common: ["on", "at"],
+  unknownOptionHint: "Put `--` before a command that has options, or before those of gdb: `debug FILE -- ls -l`.",
   examples: [
     ["$0 debug shop.failure.yaml --on api-1", "Open a shell at the failure"],
     ["$0 debug shop.failure.yaml --at 5.2s --on db -- psql -c 'table orders'", "Run one command"],
     ["$0 debug shop.failure.yaml --stacks", "Show where every thread is"],
-    ["$0 debug shop.failure.yaml --at 412 --on api-1 --debugpy", "Debug Python from event 412 on"],
+    ["$0 debug shop.failure.yaml --on api-1 --debugpy", "Debug Python from the first request on"],
   ],
 
   async run(args, terminal) {

@@ -59,20 +59,18 @@ export const explainCommand: Command = {
     const { explain } = await import("../explain/explain.ts");
     const told = await explain(args, effort, terminal);
     if (told === "interrupted") return exitCodes.interrupted;
-    const { postMortem, verdict } = told;
+    const { postMortem, verdict, debug } = told;
     if (args.flag("json")) terminal.print(JSON.stringify(postMortem, null, 2));
     else if (args.flag("quiet")) terminal.print(postMortem.summary.join(" "));
     else {
       const { formatPostMortem } = await import("../explain/format.ts");
       const { programName } = await import("../program.ts");
       const format = (args.text("format") ?? "text") as "text" | "markdown" | "html";
-      terminal.print(
-        formatPostMortem(postMortem, format, {
-          paint: terminal.paint,
-          columns: terminal.columns,
-          program: programName(),
-        }),
-      );
+      const { debugCommands, rerunWordsOf } = await import("../debug/offer.ts");
+      const style = { paint: terminal.paint, columns: terminal.columns, program: programName() };
+      const words = rerunWordsOf(args.text("what") as string, args, postMortem.trace);
+      const commands = debugCommands(style.program, words, debug).map(([, command]) => command);
+      terminal.print(formatPostMortem(postMortem, format, style, commands));
     }
     return exitCodeOf(verdict);
   },

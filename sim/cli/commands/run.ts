@@ -40,8 +40,8 @@ export const runCommand: Command = {
       const { formatReport, formatVerdictLine } = await import("../run/report.ts");
       const { programName } = await import("../program.ts");
       const { paint, columns } = terminal;
-      const flags = ["seed", "set"].flatMap((name) => args.texts(name).flatMap((value) => [`--${name}`, value]));
-      const rerunWords = args.text("scenario") === "-" ? undefined : [...args.texts("scenario"), ...flags];
+      const { rerunWordsOf } = await import("../debug/offer.ts");
+      const rerunWords = rerunWordsOf(args.text("scenario") as string, args, result.files.trace);
       terminal.print(args.flag("quiet") ? formatVerdictLine(outcome, paint) : formatReport({ ...outcome, rerunWords }, { paint, columns, program: programName() }));
     }
     return result.interrupted === true ? exitCodes.interrupted : exitCodeOf(result.verdict);

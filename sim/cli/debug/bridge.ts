@@ -76,7 +76,9 @@ export class Bridge {
     this.#startServer();
     const { port } = this.#server.address() as AddressInfo;
     this.#terminal.say(`${this.#kind.title} of ${target.name} is listening on ${LOOPBACK}:${port}.`);
-    this.#terminal.say("Attach, and set a breakpoint under /app. The run then continues. Press Ctrl-C to stop.");
+    const { workingFolder } = this.#program;
+    const place = workingFolder === "/" ? "" : ` under ${workingFolder}`;
+    this.#terminal.say(`Attach, and set a breakpoint${place}. The run then continues. Press Ctrl-C to stop.`);
     const release = onInterrupt(() => this.#end());
     try {
       while (!this.#isOver && target.process === this.#program) await this.#turn();

@@ -24,8 +24,9 @@ function prepare(target: Target, terminal: Terminal): void {
     if (target.node.isPaused) terminal.say(`note: ${name} is paused. It resumes when the command starts.`);
     return;
   }
+  const { whyDown } = target;
   if (target.bootEmpty())
-    return terminal.say(`note: ${name} is down. Its files are there, but its program is not running.`);
+    return terminal.say(`note: ${name} is down${whyDown}. Its files are there, but its program is not running.`);
   if (target.isFinishedJob)
     throw new UsageError(
       `${name} has no files, because this job's result comes from the cache`,

@@ -50,6 +50,8 @@ function argumentsFor(chosen: ProcessEntry, target: Target, marker: string): str
     "catch signal SIGSEGV",
     "condition $bpnum $_siginfo.si_code > 0 && $_siginfo.si_code != 128",
     `set substitute-path /app ${quoted(target.project)}`,
+    // An image was built elsewhere, so gdb can find its sources only by their names.
+    `directory ${quoted(target.project)}`,
     `shell touch ${shellQuoted(marker)}`,
   ];
   const commands = [...before.flatMap((one) => ["-iex", one]), ...after.flatMap((one) => ["-ex", one])];

@@ -1,5 +1,7 @@
 /** Runs a scenario to a moment, and from there on if a debugger asks for that. */
 import { formatInstant } from "../../explain/index.ts";
+import { runningServicesOf } from "../../guests/services/protocol.ts";
+import { ms } from "../../protocol.ts";
 import { withoutMachine } from "../../run/guard.ts";
 import { Run } from "../../run/run.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
@@ -14,6 +16,10 @@ import type { Moment } from "../view/moment.ts";
 
 /** Between two slices, signals and input are heard. */
 export const SLICE_STEPS = 200;
+
+/** Computing takes little virtual time, so only a program that sleeps or waits takes longer. */
+const LOADING_NS = ms(100);
+const READY_POLL_NS = ms(10);
 
 export const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
@@ -34,13 +40,6 @@ export interface FaultInEffect {
   readonly nodes: readonly string[];
 }
 
-/** The moment of the first failure. Undefined if the run has none, or it belongs to the run as a whole. */
-export function failureOf({ expectations }: RunResult): Moment | undefined {
-  const { event, atNs } = expectations.find(({ verdict }) => verdict === "fail") ?? {};
-  if (event !== undefined) return { event };
-  return atNs === undefined ? undefined : { timeNs: atNs };
-}
-
 /** The network, the disks and the services' own timers go on. The test, the faults and restarts do not. */
 function isHeldBack(event: WorldEvent, world: World): boolean {
   if (event.type === "timer") return world.isClient(event.node);
@@ -53,6 +52,8 @@ export class Rerun {
   readonly run: Run;
   readonly world: World;
   readonly #faults = new Map<number, FaultInEffect>();
+  /** By node: the event of its last boot. */
+  readonly lastBoots = new Map<number, number>();
   #lastEvent = Infinity;
   #isFinished = false;
 
@@ -65,16 +66,31 @@ export class Rerun {
     return [...this.#faults.values()];
   }
 
-  /** Without a moment it runs to the end. Returns false if the run ends before the moment. */
-  async advanceTo(moment: Moment | undefined, terminal: Terminal): Promise<boolean> {
+  /** Whether the instance is listening, or has had the time to load its program. */
+  isReady(name: string): boolean {
+    const { process, startedNs = Infinity } = runningServicesOf(this.world.supervisor)?.members.get(name) ?? {};
+    return process?.isListening === true || this.world.now >= startedNs + LOADING_NS;
+  }
+
+  /**
+   * Without a moment it runs to the end. Returns false if the run ends before the moment. It stops earlier once the
+   * instance `awaited` is ready.
+   */
+  async advanceTo(moment: Moment | undefined, terminal: Terminal, awaited?: string): Promise<boolean> {
     const { run, world } = this;
     const untilNs = moment !== undefined && "timeNs" in moment ? moment.timeNs : Infinity;
     this.#lastEvent = moment !== undefined && "event" in moment ? moment.event : Infinity;
     const hasArrived = (): boolean =>
-      world.events > this.#lastEvent || (world.now >= untilNs && world.nextEventAt > untilNs);
+      world.events > this.#lastEvent ||
+      (world.now >= untilNs && world.nextEventAt > untilNs) ||
+      (awaited !== undefined && this.isReady(awaited));
+    const advance = (): boolean =>
+      awaited === undefined
+        ? run.advance(SLICE_STEPS, untilNs)
+        : run.advance(1, Math.min(untilNs, world.now + READY_POLL_NS));
     const progress = new Progress(run, terminal);
     try {
-      while (!hasArrived() && run.advance(SLICE_STEPS, untilNs)) {
+      while (!hasArrived() && advance()) {
         progress.show();
         await nextTurn();
       }
@@ -119,8 +135,9 @@ export class Rerun {
     if (!this.#isFinished) withoutMachine(() => this.world.supervisor.finish());
   }
 
-  #onEvent({ id, kind, fault, name, data }: TraceEvent): void {
+  #onEvent({ id, kind, node, fault, name, data }: TraceEvent): void {
     if (id === this.#lastEvent) this.world.interrupt();
+    if (kind === "boot") this.lastBoots.set(node, id);
     if (kind === "faultEnd") this.#faults.delete(fault);
     if (kind !== "fault") return;
     const { nodes, did } = data as { nodes: readonly string[]; did: boolean };

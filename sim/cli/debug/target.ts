@@ -9,6 +9,7 @@ import { ProgramProcess } from "../../guests/programs/process.ts";
 import { INSPECT, planEmptyBoot, planInspection } from "../../guests/services/inspection.ts";
 import { runningServicesOf } from "../../guests/services/protocol.ts";
 import type { Member, RunningServices } from "../../guests/services/run.ts";
+import { exitText } from "../../run/findings.ts";
 import { withoutMachine } from "../../run/guard.ts";
 import { originAt } from "../../runtime/host.ts";
 import type { SimulatedNode } from "../../world/node/simulated-node.ts";
@@ -54,6 +55,14 @@ export class Target {
   get process(): ProgramProcess | undefined {
     const { process } = this.#member;
     return process instanceof ProgramProcess && process.crash === undefined ? process : undefined;
+  }
+
+  /** For one that is down: how its process ended by itself, as the end of a sentence. Empty if a fault ended it. */
+  get whyDown(): string {
+    const { world, lastBoots } = this.rerun;
+    const exit = world.supervisor.notes.findLast(({ type, node }) => type === "exit" && node === this.name);
+    const bootEvent = lastBoots.get(world.endpoint(this.name)) ?? 0;
+    return exit?.type === "exit" && exit.event >= bootEvent ? `: it ${exitText(exit)}` : "";
   }
 
   get isFinishedJob(): boolean {
@@ -107,7 +116,7 @@ export class Target {
   requireProgram(): ProgramProcess {
     if (this.process?.hasStarted === true) return this.process;
     throw new UsageError(
-      `${this.name} is not running at ${formatInstant(this.rerun.world.now)}`,
+      `${this.name} is not running at ${formatInstant(this.rerun.world.now)}${this.whyDown}`,
       "Choose another moment with --at. Without a debugger, a shell shows the files of an instance that is down.",
     );
   }
@@ -133,7 +142,8 @@ export class Target {
     if (chosen.length === 1) return chosen[0] as ProcessEntry;
     const what = runtime === undefined ? "process" : `${runtime.title} process`;
     const list = (fitting.length > 0 ? fitting : all).map((one) => `\n${one.id}  ${titleOf(one)}`).join("");
-    if (fitting.length === 0) throw new UsageError(`${this.name} has no ${what}`, `Its processes are:${list}`);
+    if (fitting.length === 0)
+      throw new UsageError(`${this.name} has no ${what}`, `If it starts later, pass --at. Its processes are:${list}`);
     const problem = id === undefined ? `has more than one ${what}` : `has no ${what} ${id}`;
     throw new UsageError(`${this.name} ${problem}`, `Pass --process with one of these ids:${list}`);
   }

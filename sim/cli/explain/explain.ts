@@ -5,6 +5,7 @@ import { turnsBefore } from "../../explain/reading.ts";
 import { EXPLAINING } from "../../run/snapshots.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Args } from "../command.ts";
+import { debugOfferOf, type DebugOffer } from "../debug/offer.ts";
 import { withSnapshotsAsync } from "../load/snapshots.ts";
 import { mustBeRunOf, requireWithinBudget, runOnce } from "../load/subject.ts";
 import type { LoadedScenario } from "../load/load-scenario.ts";
@@ -23,6 +24,7 @@ export interface Explained {
   readonly postMortem: PostMortem;
   /** Of the run. */
   readonly verdict: VerdictKind;
+  readonly debug: DebugOffer;
 }
 
 /** How many runs may be made besides: to find what would have helped, and from each moment with other luck. */
@@ -56,7 +58,8 @@ async function explainOnce(args: Args, effort: Effort, terminal: Terminal): Prom
     if (tried === "interrupted") return tried;
     const rerun = isRepeatable && typeof loaded !== "string" ? new Rerun(loaded, args, terminal) : undefined;
     const postMortem = await postMortemOf(evidence, trouble, tried.remedies, tried.chances, rerun);
-    return rerun?.isInterrupted === true ? "interrupted" : { postMortem, verdict: result.verdict };
+    const debug = debugOfferOf(typeof loaded === "string" ? undefined : loaded.scenario.deployment, result);
+    return rerun?.isInterrupted === true ? "interrupted" : { postMortem, verdict: result.verdict, debug };
   } finally {
     read.close();
   }

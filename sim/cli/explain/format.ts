@@ -30,11 +30,21 @@ interface Section {
   readonly note?: string | undefined;
 }
 
-export function formatPostMortem(told: PostMortem, format: Format, style: Style): string {
+/** `debug` are the commands that enter its real programs. */
+export function formatPostMortem(
+  told: PostMortem,
+  format: Format,
+  style: Style,
+  debug: readonly string[] = [],
+): string {
   const sections = sectionsOf(told).filter(({ rows, note }) => rows.length > 0 || note !== undefined);
   const replay = `${style.program} view ${shellQuoted(told.trace)}${told.trouble?.event === undefined ? "" : ` --at ${told.trouble.event}`}`;
+  const commands = [
+    { heading: "Replay", lines: [replay] },
+    { heading: "Debug", lines: debug },
+  ].filter(({ lines }) => lines.length > 0);
   return { text: asText, markdown: asMarkdown, html: asPage }[format](
-    { title: `Post-mortem: ${told.scenario}`, facts: factsOf(told), summary: summaryOf(told), sections, replay },
+    { title: `Post-mortem: ${told.scenario}`, facts: factsOf(told), summary: summaryOf(told), sections, commands },
     style,
   );
 }
@@ -181,10 +191,8 @@ function sectionsOf({
       heading: "What would have helped",
       columns: ["Outcome", "Change"],
       rows: remedies.map(({ what, outcome, detail }) => [outcomes[outcome], `${what}: ${detail}`]),
-      note:
-        trouble === null || note === undefined
-          ? undefined
-          : `${remedies.length === 0 ? "No change was tried: " : ""}${note}.`,
+      // Without any remedy, the summary says why.
+      note: trouble === null || note === undefined || remedies.length === 0 ? undefined : `${note}.`,
     },
   ];
 }
@@ -194,10 +202,10 @@ interface Page {
   readonly facts: string;
   readonly summary: string;
   readonly sections: readonly Section[];
-  readonly replay: string;
+  readonly commands: readonly { readonly heading: string; readonly lines: readonly string[] }[];
 }
 
-function asText({ title, facts, summary, sections, replay }: Page, { paint, columns }: Style): string {
+function asText({ title, facts, summary, sections, commands }: Page, { paint, columns }: Style): string {
   const parts = sections.map(({ heading, rows, sources = [], note }) => {
     const lines = fitRows(
       rows.flatMap(([first, ...rest], at) => [
@@ -216,11 +224,13 @@ function asText({ title, facts, summary, sections, replay }: Page, { paint, colu
     `${paint.bold(wrap(title, columns))}\n${paint.dim(wrap(facts, columns))}`,
     wrap(summary, columns),
     ...parts,
-    `${paint.bold(paint.cyan("Replay"))}\n  ${paint.bold(replay)}`,
+    ...commands.map(({ heading, lines }) =>
+      [paint.bold(paint.cyan(heading)), ...lines.map((line) => `  ${paint.bold(line)}`)].join("\n"),
+    ),
   ].join("\n\n");
 }
 
-function asMarkdown({ title, facts, summary, sections, replay }: Page): string {
+function asMarkdown({ title, facts, summary, sections, commands }: Page): string {
   const cell = (text: string): string =>
     text
       .replace(/[\\`*_<>[\]|#]/g, "\\$&")
@@ -234,16 +244,15 @@ function asMarkdown({ title, facts, summary, sections, replay }: Page): string {
         : [row(columns), row(columns.map(() => "---")), ...rows.map((cells) => row(cells.map(cell))), ""];
     return [`## ${heading}`, "", ...table, ...(note === undefined ? [] : [cell(note), ""])].join("\n").trimEnd();
   });
-  return [`# ${cell(title)}`, cell(facts), cell(summary), ...parts, `## Replay\n\n\`\`\`sh\n${replay}\n\`\`\``].join(
-    "\n\n",
-  );
+  const blocks = commands.map(({ heading, lines }) => [`## ${heading}`, "", "```sh", ...lines, "```"].join("\n"));
+  return [`# ${cell(title)}`, cell(facts), cell(summary), ...parts, ...blocks].join("\n\n");
 }
 
 const CSS = `body{font:16px/1.5 system-ui,sans-serif;max-width:60rem;margin:2rem auto;padding:0 1rem;color:#1f2328;background:#fff}h1{font-size:1.6rem;margin-bottom:0}h2{font-size:1.15rem;margin-top:2rem}.facts{color:#59636e;margin-top:.25rem}
 table{border-collapse:collapse;width:100%}th{text-align:left;font-weight:600;color:#59636e}td,th{padding:.35rem .75rem .35rem 0;border-bottom:1px solid #d1d9e0;vertical-align:top}td:not(:last-child):nth-child(-n+2){white-space:nowrap}code{background:#f0f2f5;padding:.2rem .4rem;border-radius:4px}
 @media(max-width:40rem){td:not(:last-child):nth-child(-n+2){white-space:normal}}@media(prefers-color-scheme:dark){body{color:#e6e8eb;background:#14171a}.facts,th{color:#9aa4af}td,th{border-color:#343a41}code{background:#23282d}}`;
 
-function asPage({ title, facts, summary, sections, replay }: Page): string {
+function asPage({ title, facts, summary, sections, commands }: Page): string {
   const text = (value: string): string =>
     value.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;").replaceAll('"', "&quot;");
   const cells = (tag: string, row: readonly string[]): string =>
@@ -255,6 +264,10 @@ function asPage({ title, facts, summary, sections, replay }: Page): string {
         : `<table><thead>${cells("th", columns)}</thead><tbody>\n${rows.map((row) => cells("td", row)).join("\n")}\n</tbody></table>`;
     return `<h2>${text(heading)}</h2>\n${table}${note === undefined ? "" : `<p>${text(note)}</p>`}`;
   });
+  const blocks = commands.flatMap(({ heading, lines }) => [
+    `<h2>${heading}</h2>`,
+    ...lines.map((line) => `<p><code>${text(line)}</code></p>`),
+  ]);
   return withPolicy(`<!doctype html>
 <html lang="en">
 <head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1"><meta name="color-scheme" content="light dark"><title>${text(title)}</title><style>${CSS}</style></head>
@@ -264,8 +277,7 @@ function asPage({ title, facts, summary, sections, replay }: Page): string {
 <p class="facts">${text(facts)}</p>
 <p>${text(summary)}</p>
 ${parts.join("\n")}
-<h2>Replay</h2>
-<p><code>${text(replay)}</code></p>
+${blocks.join("\n")}
 </main>
 </body>
 </html>`);

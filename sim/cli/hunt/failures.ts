@@ -17,7 +17,7 @@ import { Run } from "../../run/run.ts";
 import type { Rerun } from "../../run/servers.ts";
 import { detailLines } from "../../scenario/outcome/thrown.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { instanceToOffer } from "../debug/instances.ts";
+import { debugOfferOf } from "../debug/offer.ts";
 import { FailureFile, type GivenFile } from "./failure-file.ts";
 import type { HuntSettings } from "./options.ts";
 import type { PlannedHunt } from "./plan.ts";
@@ -42,6 +42,7 @@ export interface WrittenFailure extends FoundFailure {
   readonly beyondGuarantees?: true | undefined;
   readonly details?: readonly string[] | undefined;
   readonly debugOn?: string | undefined;
+  readonly hangs?: true | undefined;
   /** Set if the shrunk run fails with another message. */
   readonly original?: { readonly message: string; readonly scenario: string } | undefined;
   readonly lostChanges?: RunResult["lostChanges"];
@@ -137,7 +138,7 @@ async function writeResult(writing: Writing, shrunk: ShrinkResult, rerun: Rerun 
   const faultFree = again === undefined ? undefined : await (inWorkers ?? faultFreeHere(runs, again, mostEvents));
   const operations = result.metrics["operations.invoked"] ?? 0;
   const original = again && keptOriginal(writing, again, rerun);
-  return { ...known, original, lostChanges: result.lostChanges, debugOn: instanceToOffer(scenario.deployment, result.services), faultFree, message, trace, history, operations, isReproduced: again !== undefined, ...(shrunk.stopped && { shrinkingStopped: shrunk.stopped }), ...(result.services && { details: detailLines(result, failure.name) }), ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };
+  return { ...known, original, lostChanges: result.lostChanges, ...debugOfferOf(scenario.deployment, result), faultFree, message, trace, history, operations, isReproduced: again !== undefined, ...(shrunk.stopped && { shrinkingStopped: shrunk.stopped }), ...(result.services && { details: detailLines(result, failure.name) }), ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };
 }
 
 /** The shrunk run may show a second bug, and then the first must not be lost. */

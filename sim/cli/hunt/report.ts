@@ -4,7 +4,7 @@ import { faultFreeText } from "../../campaign/hunt/fault-free.ts";
 import { lostChangeText } from "../../explain/lost-changes.ts";
 import { uncheckedText } from "../../explain/unchecked.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
-import { debugCommandLine } from "../debug/instances.ts";
+import { debugCommands } from "../debug/offer.ts";
 import { shellQuoted } from "../program.ts";
 import type { ReportStyle } from "../run/report.ts";
 import { assertionLines } from "./assertions.ts";
@@ -109,7 +109,7 @@ export function failureLines(failure: HuntFailure, frequency: string, { paint, c
     // Commands are never wrapped, so that they can be copied.
     ...(failure.recordedOnly === true ? [] : [`    rerun   ${program} run ${shellQuoted(scenario)}`]),
     ...(trace === "" ? [] : [`    replay  ${paint.bold(`${program} view ${shellQuoted(trace)}`)}`]),
-    ...(failure.debugOn === undefined ? [] : [`    debug   ${debugCommandLine(program, scenario, failure.debugOn)}`]),
+    ...debugCommands(program, [scenario], failure).map(([label, command]) => `    ${label.padEnd(8)}${command}`),
     ...(failure.shrinkingStopped === undefined || !reproduced ? [] : [`    shrink  ${program} shrink ${shellQuoted(scenario)}`]),
   ];
 }

@@ -135,6 +135,8 @@ export interface HuntFailure {
   readonly details?: readonly string[] | undefined;
   /** With real programs: an instance for `splitbrain debug --on`. */
   readonly debugOn?: string | undefined;
+  /** Set if `splitbrain debug --stacks` has a hang to show. */
+  readonly hangs?: true | undefined;
   /** The crashes of the shrunk run that lost changes which were not persisted. */
   readonly lostChanges?: WrittenFailure["lostChanges"];
   /** Set if it also occurs without any fault. */
@@ -272,10 +274,10 @@ function reachedBy({ sometimes = [], protocol }: Scenario, report: HuntCampaign[
   return { reached, neverReached, ...(own.length > 0 && { sometimesNeverReached: own }) };
 }
 
-export function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, unconfirmed, details, shrinkingStopped, lostChanges, faultFree, shrinkingAttempts, debugOn, original, variants }: WrittenFailure): HuntFailure {
+export function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, unconfirmed, details, shrinkingStopped, lostChanges, faultFree, shrinkingAttempts, debugOn, hangs, original, variants }: WrittenFailure): HuntFailure {
   const others = { ...(original && { original }), ...(variants && { variants: variants.map((one) => ({ seed: one.seed, message: one.message })) }) };
   const causes = { ...(lostChanges && { lostChanges }), ...(faultFree && { faultFree }), ...(shrinkingAttempts && { shrinkingAttempts }) };
-  return { seed: job.seed, name, message, ...others, ...causes, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), ...(details && { details }), ...(debugOn && { debugOn }), reproduced: isReproduced, ...(shrinkingStopped && { shrinkingStopped }), ...(recordedOnly && { recordedOnly }), ...(unconfirmed && { unconfirmed }) };
+  return { seed: job.seed, name, message, ...others, ...causes, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), ...(details && { details }), ...(debugOn && { debugOn }), ...(hangs && { hangs }), reproduced: isReproduced, ...(shrinkingStopped && { shrinkingStopped }), ...(recordedOnly && { recordedOnly }), ...(unconfirmed && { unconfirmed }) };
 }
 
 /** Some generated runs complete no operation, or exhaust the checker's budget. This share of them is tolerated. */

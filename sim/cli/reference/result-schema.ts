@@ -99,7 +99,8 @@ const services = object({
   caught: { ...listOf(text), description: "Where assertions failed that the test caught." },
   faultFreeCalls: count,
   faultsDuringCalls: count,
-}, ["failedRestarts", "programErrors", "account", "stall", "pendingCalls",
+  hangAtNs: nanoseconds("With real programs: a time at which the test, or the start of a service, had been waiting for long."),
+}, ["failedRestarts", "programErrors", "account", "stall", "pendingCalls", "hangAtNs",
   "delayNs", "assertions", "namedAssertions", "caught", "faultFreeCalls", "faultsDuringCalls"]);
 
 const cost = object({

@@ -13,7 +13,7 @@ import { protocolMetricLines } from "./protocol-metrics.ts";
 import { abortedText, expectationLines, marksOf, paintVerdict, verdictSentence } from "./verdict.ts";
 import { shellQuoted } from "../program.ts";
 import { alignRows, fitRows, paragraph, type Paint } from "../output/terminal.ts";
-import { debugCommandLine, instanceToOffer } from "../debug/instances.ts";
+import { debugCommands, debugOfferOf } from "../debug/offer.ts";
 import { cpuText } from "../cpu-time.ts";
 
 export interface ReportInput {
@@ -186,11 +186,10 @@ function timelineLines({ moments, leftOut }: ReportInput, { paint, columns }: Re
 }
 
 /** Paths and commands are never wrapped: they are there to be copied. */
-function fileLines({ scenario, result: { digest, files, verdict, services }, rerunWords }: ReportInput, { paint, program }: ReportStyle): string[] {
-  const instance = verdict === "fail" ? instanceToOffer(scenario.deployment, services) : undefined;
-  const [file, ...flags] = rerunWords ?? [];
-  const debug = instance && file && [debugCommandLine(program, file, instance), ...flags.map(shellQuoted)].join(" ");
+function fileLines({ scenario, result, rerunWords }: ReportInput, { paint, program }: ReportStyle): string[] {
+  const { digest, files } = result;
+  const debug = debugCommands(program, rerunWords, debugOfferOf(scenario.deployment, result));
   const shown = files.trace ?? files.scenario;
-  const rows = [["digest", digest], ["trace", files.trace], ["history", files.history], ["faults", files.schedule], ["replay", shown && paint.bold(`${program} view ${shellQuoted(shown)}`)], ["debug", debug]];
+  const rows = [["digest", digest], ["trace", files.trace], ["history", files.history], ["faults", files.schedule], ["replay", shown && paint.bold(`${program} view ${shellQuoted(shown)}`)], ...debug];
   return alignRows(rows.flatMap(([name, value]) => (value === undefined ? [] : [[`  ${name as string}`, value]])));
 }

@@ -20,6 +20,7 @@ import { StackReader, type Code, type ThreadStack } from "./stacks/reader.ts";
 import { cpuLimitMs } from "./supervisor.ts";
 import type { Observer, Surroundings, Warning } from "./surroundings.ts";
 import { ErrorWatch } from "./tracebacks/watch.ts";
+import { APP } from "./view.ts";
 
 type Fields = { readonly [name: string]: Value };
 
@@ -144,6 +145,11 @@ export class ProgramProcess implements ServiceProcess {
 
   get sandbox(): Sandbox {
     return this.#host.sandbox;
+  }
+
+  /** The first process's, when it started. */
+  get workingFolder(): string {
+    return this.#behaviour.launch.cwd ?? APP;
   }
 
   get #code(): Code {

@@ -9,6 +9,8 @@ export interface ServicesResult {
   readonly folder: string;
   /** The instances that `debug` can enter, if there are any. Earlier versions lack it. */
   readonly realInstances?: readonly string[];
+  /** With real programs: a time at which the test, or the start of a service, had been waiting for long. */
+  readonly hangAtNs?: number;
   /** Each time that a process ended by itself. */
   readonly exits: readonly ProcessExitResult[];
   /** The last exit of each process that has crashed in every boot since a fault. */

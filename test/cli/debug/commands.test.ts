@@ -117,6 +117,7 @@ test.each([
   [["--port", "1"], "--port applies only to --inspect or --debugpy"],
   [["--inspect", "--port", "70000"], "--port takes a whole number from 0 to 65535"],
   [["--debugpy", "--", "ls"], "--debugpy takes no command"],
+  [["ls", "-l"], "Put `--` before a command that has options"],
   [["--timeout", "0s"], "--timeout takes a virtual time"],
 ])("debug %j is refused", async (words, message) => {
   const services = { api: { command: "true", count: 2 }, job: { command: "true" }, web: { run: "./web.js" } };

@@ -23,8 +23,8 @@ const caller = {
     echo '{"always": "it responds", "holds": '$ok'}' >> $SPLITBRAIN_ASSERTIONS; done`,
 };
 
-async function attach(cwd: string, option: string) {
-  const child = start(["debug", "s.yaml", "--at", "2.5s", "--on", "app", option, "--port", "0"], { cwd });
+async function attach(cwd: string, option: string, moment = ["--at", "2.5s"]) {
+  const child = start(["debug", "s.yaml", ...moment, "--on", "app", option, "--port", "0"], { cwd });
   const outcome = outcomeOf(child);
   const text = await printed(child, "stderr", /127\.0\.0\.1:\d+\./);
   return { port: Number(/127\.0\.0\.1:(\d+)/.exec(text)?.[1]), outcome };
@@ -72,6 +72,29 @@ programTest(
     expect((await outcome).stderr).toContain("The run has ended at 6s: pass");
   },
   ["curl"],
+);
+
+programTest(
+  "without --at and without a test, the inspector starts once the instance listens, and sees the first request",
+  async () => {
+    const source = [
+      "let count = 0;",
+      "require('http').createServer((_, response) =>",
+      "response.end(`${++count}`)).listen(80);",
+    ];
+    const cwd = project({ app: { command: "node app.js" }, caller }, { "app.js": source });
+    const { port, outcome } = await attach(cwd, "--inspect", []);
+    const client = await InspectorClient.open(port);
+    await client.ask("Debugger.enable");
+    await client.ask("Debugger.setBreakpointByUrl", { url: "file:///app/app.js", lineNumber: 2 });
+    const { callFrameId } = (await client.next(({ method }) => method === "Debugger.paused")).params.callFrames[0];
+    const { result } = await client.ask("Debugger.evaluateOnCallFrame", { callFrameId, expression: "count" });
+    expect(result.value).toBe(0);
+    await client.ask("Debugger.disable");
+    expect((await outcome).stderr).toContain("Stopped after its startup");
+  },
+  ["curl"],
+  ["slow"],
 );
 
 const PYTHON_SERVER = [

@@ -1,5 +1,7 @@
 /** `explain` and `debug` must show the same with snapshots as from nothing. */
+import { once } from "node:events";
 import fs, { writeFileSync } from "node:fs";
+import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, vi } from "vitest";
 import { encodeRequest } from "../../../sim/guests/programs/messages.ts";
@@ -8,6 +10,7 @@ import { run } from "../../../sim/run/run.ts";
 import { rerunWithServers } from "../../../sim/run/servers.ts";
 import { snapshotCounts } from "../../../sim/run/snapshots.ts";
 import { splitbrain } from "../../cli/cli.ts";
+import { AdapterClient, InspectorClient } from "../../cli/debug/clients.ts";
 import { projects } from "../servers/support.ts";
 import { project as parser } from "../services/support.ts";
 import { programTest, PYTHON } from "./support.ts";
@@ -27,6 +30,9 @@ def serve(peer):
     peer.close()
 listener = socket.create_server(("", 80))
 while True: _thread.start_new_thread(serve, (listener.accept()[0],))`;
+
+/** debugpy follows only the threads of `threading`. */
+const THREAD = "threading.Thread(target=serve, args=(listener.accept()[0],)).start()";
 
 const TEST = `import assert from "node:assert";
   let count = 0;
@@ -123,5 +129,63 @@ programTest(
     expect(stdout).toMatch(/<signal handler called>[^]*accept[^]*Py_BytesMain/);
   },
   ["python3", "gdb"],
+  ["slow"],
+);
+
+/** Starts a debugger's session in this process, and waits until an instance has resumed. */
+async function resumedSession(cwd: string, option: string) {
+  const probe = createServer().listen(0, "127.0.0.1");
+  await once(probe, "listening");
+  const { port } = probe.address() as AddressInfo;
+  await once(probe.close(), "close");
+  const resumes = countResumes();
+  const words = ["debug", "s.yaml", option, "--port", String(port)];
+  const outcome = splitbrain(words, { cwd, env: { SPLITBRAIN_SNAPSHOTS: "" } });
+  await vi.waitUntil(() => resumes() > 0, { timeout: 60_000 });
+  return { port, outcome };
+}
+
+programTest(
+  "debugpy loads into a resumed process, and stops at the first request",
+  async () => {
+    const cwd = prepared();
+    writeFileSync(join(cwd, "api.py"), API.replace("_thread,", "threading,").replace(/_thread\.start.*/, THREAD));
+    const { port, outcome } = await resumedSession(cwd, "--debugpy");
+    const client = new AdapterClient(port);
+    await client.ask("initialize", { adapterID: "debugpy", pathFormat: "path", linesStartAt1: true });
+    void client.ask("attach", { justMyCode: false });
+    await client.event("initialized");
+    const source = { path: "/app/api.py" };
+    await client.ask("setBreakpoints", { source, breakpoints: [{ line: 5 }] });
+    await client.ask("configurationDone");
+    const { threadId } = await client.event("stopped");
+    const [{ id: frameId }] = (await client.ask("stackTrace", { threadId })).stackFrames;
+    expect((await client.ask("evaluate", { frameId, expression: "path" })).result).toBe("'/item-0'");
+    await client.ask("setBreakpoints", { source, breakpoints: [] });
+    await client.ask("continue", { threadId });
+    expect((await outcome).stderr).toContain("The run has ended at 1s");
+  },
+  ["python3"],
+  ["slow"],
+);
+
+programTest(
+  "the inspector starts in a resumed process, and stops at the first request",
+  async () => {
+    const cwd = prepared();
+    const services = { api: { command: "node api.js" } };
+    writeFileSync(join(cwd, "s.yaml"), JSON.stringify({ version: 1, ...scenario, services }));
+    writeFileSync(join(cwd, "api.js"), "require('http').createServer((request, reply) =>\nreply.end()).listen(80);");
+    const { port, outcome } = await resumedSession(cwd, "--inspect");
+    const client = await InspectorClient.open(port);
+    await client.ask("Debugger.enable");
+    await client.ask("Debugger.setBreakpointByUrl", { url: "file:///app/api.js", lineNumber: 1 });
+    const { callFrameId } = (await client.next(({ method }) => method === "Debugger.paused")).params.callFrames[0];
+    const { result } = await client.ask("Debugger.evaluateOnCallFrame", { callFrameId, expression: "request.url" });
+    expect(result.value).toBe("/item-0");
+    await client.ask("Debugger.disable");
+    expect((await outcome).stderr).toContain("The run has ended at 1s: fail");
+  },
+  [],
   ["slow"],
 );

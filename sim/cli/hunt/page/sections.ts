@@ -28,13 +28,14 @@ ${notes.map((note) => markup`<p>${note}</p>`)}${warnings.map((one) => markup`<p>
 }
 
 function failureOf(failure: HuntFailure, replay: string | undefined): Content {
-  const { name, seed, runs, details = [], scenario, trace, recordedOnly, debugOn, shrinkingStopped } = failure;
+  const { name, seed, runs, details = [], scenario, trace, recordedOnly, debugOn, hangs, shrinkingStopped } = failure;
   const view = trace === "" ? [] : [`view ${shellQuoted(trace)}`];
   const file = shellQuoted(scenario);
   const commands = [
     `run ${file}`,
     ...view,
     ...(debugOn === undefined ? [] : [`debug ${file} --on ${shellQuoted(debugOn)}`]),
+    ...(hangs === true ? [`debug ${file} --stacks`] : []),
     ...(shrinkingStopped === undefined ? [] : [`shrink ${file}`]),
     `keep ${file}`,
   ];
