@@ -493,7 +493,7 @@ export class ServicesJudge implements TraceSink {
       caught: [...new Set(this.#caught.map(({ stack }) => placeIn(stack) ?? "an unknown place"))],
       faultFreeCalls: this.#calls.faultFree.length - this.#calls.faultFreeFailures.length,
       faultsDuringCalls: this.#calls.faultsDuringCalls,
-      statements: statementsOf(this.#notes("requests")[0]?.requests ?? [], this.#scenario.deployment?.services ?? []),
+      statements: statementsOf(this.#notes("requests")[0]?.requests ?? [], this.#scenario, this.#delayNs),
     };
   }
 }

@@ -1,15 +1,17 @@
 /** The distinct statements that a run's services sent, and whether a fault interrupted them. */
 import type { RequestRecord } from "../runtime/process.ts";
-import type { ServiceConfig } from "../scenario/services/config.ts";
+import type { Scenario } from "../scenario/scenario.ts";
+import type { DeploymentOptions } from "../scenario/services/config.ts";
 import type { StatementResult } from "../scenario/services/result.ts";
 
 /** Keys that are built from names, such as `user:alice`, can make any number of statements. */
 const MAX_STATEMENTS = 100;
 
-export function statementsOf(
-  requests: readonly RequestRecord[],
-  services: readonly ServiceConfig[],
-): StatementResult[] {
+/** No fault starts after `check`, so its own statements are no gap. `delayNs` is that of a late `setup`. */
+export function statementsOf(all: readonly RequestRecord[], scenario: Scenario, delayNs: number): StatementResult[] {
+  const services = scenario.deployment?.services ?? [];
+  const checkFromNs = (scenario.world.options as unknown as DeploymentOptions).checkFromNs + delayNs;
+  const requests = all.filter(({ sentNs, operation }) => sentNs <= checkFromNs || operation >= 0);
   const senders = new Map(services.flatMap(({ name, instances }) => instances.map((node) => [node, name] as const)));
   const found = new Map<string, StatementResult>();
   // Some statements, such as a broker's acknowledgement, never get a reply.
