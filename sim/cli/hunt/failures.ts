@@ -136,7 +136,7 @@ async function writeResult(writing: Writing, shrunk: ShrinkResult, rerun: Rerun 
   const hint = (await needsRetries(scenario, result, failure, mostEvents)) ? ` ${RETRIES}` : "";
   const message = `${again?.message ?? failure.message}${hint}${rerun?.mismatch === undefined ? "" : ` Warning: ${mismatchText(rerun.mismatch)}`}`;
   const faultFree = again === undefined ? undefined : await (inWorkers ?? faultFreeHere(runs, again, mostEvents));
-  const operations = result.metrics["operations.invoked"] ?? 0;
+  const operations = (result.metrics["operations.invoked"] ?? 0) - (result.recoveryCalls ?? 0);
   const original = again && keptOriginal(writing, again, rerun);
   return { ...known, original, lostChanges: result.lostChanges, ...debugOfferOf(scenario.deployment, result), faultFree, message, trace, history, operations, isReproduced: again !== undefined, ...(shrunk.stopped && { shrinkingStopped: shrunk.stopped }), ...(result.services && { details: detailLines(result, failure.name) }), ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };
 }
