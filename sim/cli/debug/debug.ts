@@ -1,4 +1,5 @@
 /** `splitbrain debug`: finds the moment, runs to it, and hands the instance to a command or a debugger. */
+import { carriers } from "../../run/program-limits.ts";
 import { isForbidden } from "../../runtime/forbidden.ts";
 import type { Args } from "../command.ts";
 import { exitCodes } from "../exit.ts";
@@ -35,6 +36,7 @@ async function openSession(options: DebugOptions, terminal: Terminal): Promise<S
 export async function debug(args: Args, terminal: Terminal): Promise<number> {
   const options = debugOptionsOf(args);
   budgetOf(args);
+  carriers.areAllowed = options.tool !== "gdb";
   const loaded = await subjectOf(args);
   const names = instancesOf(loaded.scenario, args.text("on"), options.tool === "stacks");
   const session = await openSession(options, terminal);

@@ -1,6 +1,7 @@
 /** One boot of a real program. After each input it lets the program and its sockets run until both wait. */
 import type { AnyMessage } from "../../protocol.ts";
 import { callListenerOf, type CallListener } from "../../run/call-trace.ts";
+import { carriers } from "../../run/program-limits.ts";
 import { FILE_STEPS, type FileStep } from "../../scenario/services/steps.ts";
 import type { Segment } from "../tcp/connection.ts";
 import { Datagrams, type Datagram } from "./datagrams.ts";
@@ -101,7 +102,7 @@ export class Boot {
     this.#operations.push(firstUserOf(this.#launch), {
       kind: "start",
       id: addressNumber(address),
-      values: [1 + argv.length, mayPreempt, onInput !== undefined, onStdout !== undefined],
+      values: [1 + argv.length, mayPreempt, onInput !== undefined, onStdout !== undefined, carriers.areAllowed],
       data,
     });
     if (this.#world.marks !== undefined) this.#operations.push(this.#world.marks.start());

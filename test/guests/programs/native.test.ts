@@ -2,12 +2,14 @@
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect } from "vitest";
+import { expect, onTestFinished } from "vitest";
 import { compile } from "../../../sim/guests/programs/build.ts";
+import { carriers } from "../../../sim/run/program-limits.ts";
 import { emptyFolder } from "../../cli/cli.ts";
 import { isNightly } from "../../cases.ts";
 import { ROOT } from "../../house/source.ts";
-import { projects } from "../servers/support.ts";
+import { projects, simulator } from "../servers/support.ts";
+import { observed } from "./snapshots/branches.ts";
 import { compileC, programTest, runCommand, stubEnv } from "./support.ts";
 
 const project = projects();
@@ -28,6 +30,17 @@ for (const name of names) {
     for (const seed of seeds) expect(runCommand(built(name), [`./${name}`], { seed }).output).toEqual(["passed"]);
   });
 }
+
+programTest("a run is the same whether or not real threads carry each other's code", () => {
+  onTestFinished(() => void (carriers.areAllowed = true));
+  for (const name of ["carriers", "threads"]) {
+    const runWith = (areAllowed: boolean) => {
+      carriers.areAllowed = areAllowed;
+      return observed(simulator(built(name)), { services: { one: { command: [`./${name}`], restart: "no" } } });
+    };
+    expect(runWith(true)).toEqual(runWith(false));
+  }
+});
 
 programTest("a static executable runs too", () => {
   const folder = project();

@@ -26,6 +26,8 @@ struct process *find_process(int id);
 struct task *pick_task(const struct task *excluded);
 /* Sets where a real thread may run. 0 is the caller. */
 void confine_thread(int real_id, int processor);
+/* All of `give_turn` but the wake-up. */
+void prepare_turn(struct task *task);
 /* After this the caller must not touch shared memory. */
 void give_turn(struct task *task);
 /* It has expired this many times. */

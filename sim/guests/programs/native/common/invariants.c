@@ -7,7 +7,7 @@ static void check_tasks(void) {
     ASSERT(task->id > 0 && task->id <= shared->last_id);
     ASSERT(task->process >= 0 && task->process < shared->process_count);
     ASSERT(process_of(task)->state == PROCESS_ALIVE);
-    ASSERT(task->turn == 0);
+    ASSERT(task->turn == 0 && task->carrier == 0);
     ASSERT(task->wait != WAIT_FUTEX || task->futex != 0);
   }
 }

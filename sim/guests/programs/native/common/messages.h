@@ -22,7 +22,8 @@ enum operation {
   OP_USER,     /* ; ; for the next start: working folder, user, group, further groups */
   OP_MIRROR,   /* ; ; source and target */
   OP_MAP,      /* ; ; for each mount: path, source, flags, user, group and device */
-  OP_START,    /* address; number of arguments, may preempt, reports inputs, has pipes; name, arguments, environment */
+  OP_START,    /* address; number of arguments, may preempt, reports inputs, has pipes, has carriers;
+                  name, arguments, environment */
   OP_KILL,
   OP_LOSE,   /* enum crash; unused, whether all changes are kept */
   OP_SIGNAL, /* signal; whether a waiting shell is skipped, a process other than the first */

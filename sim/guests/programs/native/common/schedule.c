@@ -57,10 +57,14 @@ void confine_thread(int real_id, int processor) {
   RAW(sched_setaffinity, real_id, sizeof one, processor == ANY_PROCESSOR ? shared->allowed_processors : one);
 }
 
-void give_turn(struct task *task) {
+void prepare_turn(struct task *task) {
   ASSERT(task->id != 0 && task->turn == 0);
   if (task->processor != shared->processor) confine_thread(task->real_id, task->processor = shared->processor);
   shared->current = (int)(task - shared->tasks);
+}
+
+void give_turn(struct task *task) {
+  prepare_turn(task);
   __atomic_store_n(&task->turn, 1, __ATOMIC_RELEASE);
   RAW(futex, &task->turn, FUTEX_WAKE, 1);
 }

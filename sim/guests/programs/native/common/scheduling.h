@@ -5,6 +5,9 @@
  * shim on a real futex, its `turn`. When no thread can run, the supervisor has the turn, and when it has answered the
  * simulator's request, nothing of the instance runs. So the real kernel's scheduler never has a choice to make.
  *
+ * CARRIERS. Within a process, the real thread that has the turn usually continues the next thread itself, which saves
+ * a switch in the kernel and changes no order (`shim/carriers.c`).
+ *
  * WAITING. The shim never lets a call block in the kernel. It tries the call without blocking, records what the thread
  * waits for, and calls `park`. That picks the next thread and hands it the turn directly (`shim/turns.c`). A thread
  * becomes runnable again through

@@ -6,6 +6,7 @@
 #include "tree.h"
 #include "attributes.h"
 #include "mailbox.h"
+#include <signal.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -162,6 +163,14 @@ struct task {
   void *robust_list;
   /* Set while it waits after a command of a snapshot. */
   void *parked;
+  /* See `shim/carriers.c`. Its stack pointer, while it waits and any real thread of its process may continue it. */
+  void *saved_stack;
+  /* 1 more than the slot of the thread whose real thread runs it, or 0 if that is its own. */
+  int carrier;
+  /* Either keeps it on its own real thread. */
+  bool is_pinned, may_have_real_signal;
+  /* As of its latest call. */
+  stack_t signal_stack;
   int64_t cpu_time, started;
   struct task_attributes attributes;
   /* The call that it is in, until the trace has shown it. */
@@ -209,6 +218,8 @@ struct shared {
   bool reports_file_steps;
   bool may_preempt, is_disk_full, reports_inputs, has_filter, has_moved_folder;
   bool traces_calls;
+  /* See `shim/carriers.c`. */
+  bool has_carriers;
   int supervisor_id, real_user, last_id;
   /* The kernel's page size, which on arm64 may be a multiple of PAGE. */
   uintptr_t page_bytes;
@@ -262,6 +273,10 @@ extern struct shared *shared;
 static inline struct task *current_task(void) { return &shared->tasks[shared->current]; }
 static inline struct process *process_of(const struct task *task) { return &shared->processes[task->process]; }
 static inline struct process *current_process(void) { return process_of(current_task()); }
+static inline struct task *carrier_of(struct task *task) {
+  int carrier = task->carrier;
+  return carrier == 0 ? task : &shared->tasks[carrier - 1];
+}
 static inline bool belongs_to(const struct task *task, const struct process *process) {
   return task->id != 0 && process_of(task) == process;
 }

@@ -1,6 +1,7 @@
 /* Changes to the contents of files. See `../common/disk.h`. */
-#include "resources.h"
+#include "carriers.h"
 #include "marks.h"
+#include "resources.h"
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -53,6 +54,7 @@ static struct file *track_file(int fd, const struct stat *status) {
 void ask_supervisor(enum file_notice notice, const struct file *file, struct range range) {
   struct task *self = current_task();
   uint32_t slot = file == NULL ? MAX_FILES : (uint32_t)(file - shared->disk.files);
+  leave_carrier();
   notify((struct message){NOTICE_FILE, slot, sizeof range, {notice}}, &range, -1);
   await_turn(self);
 }

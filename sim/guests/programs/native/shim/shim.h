@@ -86,6 +86,8 @@ long write_channel(int fd, const struct iovec *parts, int count);
 uint32_t await_word(uint32_t *word);
 /* Carries out the supervisor's commands until the thread has the turn. */
 void obey(struct task *self);
+/* Whether a signal is pending in the kernel for this real thread. */
+bool has_real_signal(void);
 /* For the result of SO_PEERCRED. */
 void correct_peer(int fd, void *credentials, size_t size);
 
@@ -110,6 +112,8 @@ void consider_stall(long number);
 long sys_sched_yield(void);
 
 /* trap.c, filter.c, dispatch.c */
+/* For a write that has failed with EPIPE. */
+void adopt_sigpipe(void);
 void install_handlers(void);
 void trap_on_signal_stack(void);
 void install_filter(void);

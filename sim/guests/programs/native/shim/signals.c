@@ -1,4 +1,5 @@
 /* A program's signal masks and handlers, and the delivery of its pending signals. */
+#include "carriers.h"
 #include "python.h"
 #include <sys/eventfd.h>
 #include <sys/signalfd.h>
@@ -54,6 +55,10 @@ static void raise_signal(int signal) {
   if (shared->traces_calls) trace_signal(signal);
   if (signal == SIGSYS) info.si_signo = signal = SIGKILL;
   if (action->flags & SA_RESETHAND && signal != SIGSEGV) action->handler = (uintptr_t)SIG_DFL;
+  leave_carrier();
+  /* The real thread may still have the signal stack of a thread that it carried. */
+  RAW(sigaltstack, &current_task()->signal_stack, NULL);
+  current_task()->may_have_real_signal = true;
   require(RAW(rt_tgsigqueueinfo, current_process()->real_id, current_task()->real_id, signal, &info),
           "raising a signal");
 }
@@ -75,9 +80,11 @@ uint64_t begin_wait(const uint64_t *mask) {
 
 void run_handlers(void) {
   uint64_t mask = current_task()->blocked, all;
+  bool was_pinned = pin();
   raise_signals();
   RAW(rt_sigprocmask, SIG_SETMASK, &mask, &all, sizeof all);
   RAW(rt_sigprocmask, SIG_SETMASK, &all, NULL, sizeof all);
+  unpin(was_pinned);
   current_task()->blocked = mask;
 }
 

@@ -8,6 +8,12 @@ uint32_t await_word(uint32_t *word) {
   return value;
 }
 
+bool has_real_signal(void) {
+  uint64_t pending = 0;
+  RAW(rt_sigpending, &pending, sizeof pending);
+  return pending != 0;
+}
+
 void correct_peer(int fd, void *credentials, size_t size) {
   struct stat status;
   if (shared->restored_peer_count == 0 || size < sizeof(int) || RAW(fstat, fd, &status) < 0) return;
@@ -135,12 +141,6 @@ static void freeze(void) {
   if (child != 0) return;
   stay_frozen(&MAILBOX->frozen[MAILBOX->values[0]]);
   answer(RAW(getpid));
-}
-
-static bool has_real_signal(void) {
-  uint64_t pending = 0;
-  RAW(rt_sigpending, &pending, sizeof pending);
-  return pending != 0;
 }
 
 __attribute__((noinline)) static void carry_out(const struct task *self) {

@@ -29,6 +29,8 @@ static void reset_process(void) {
   end_threads(process, task);
   task->id = process->id;
   task->real_id = process->real_id;
+  task->is_pinned = false;
+  task->may_have_real_signal = true;
   task->id_to_clear = task->robust_list = NULL;
   process->attributes.is_undumpable = false;
   process->executions++;

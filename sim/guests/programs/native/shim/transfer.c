@@ -78,6 +78,7 @@ long sys_writev(int fd, struct iovec *parts, int count, int64_t offset) {
   while (done > 0 && (size_t)done < total_length(parts, (size_t)count) && (RAW(fcntl, fd, F_GETFL) & O_NONBLOCK) == 0) {
     struct iovec rest = rest_of(parts, (size_t)count, (size_t)done);
     long more = transfer(SYS_writev, fd, &rest, 1);
+    if (more == -EPIPE) adopt_sigpipe();
     if (more <= 0) break;
     done += more;
   }

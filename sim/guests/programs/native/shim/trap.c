@@ -1,4 +1,5 @@
 /* The two signal handlers through which a program enters the shim. */
+#include "carriers.h"
 #include "marks.h"
 
 #define CALLS_PER_TURN_CHECK 64
@@ -6,7 +7,7 @@
 static uint64_t *mask_in(ucontext_t *context) { return (uint64_t *)(void *)&context->uc_sigmask; }
 
 /* The kernel sends this one itself. A program that blocks it, and takes it with `sigwait`, must find it pending. */
-static void adopt_sigpipe(void) {
+void adopt_sigpipe(void) {
   uint64_t wanted = SIGNAL_BIT(SIGPIPE);
   if (RAW(rt_sigtimedwait, &wanted, NULL, &(struct timespec){0}, sizeof wanted) == SIGPIPE)
     sys_tkill(current_task()->id, SIGPIPE);
@@ -16,6 +17,7 @@ static void adopt_sigpipe(void) {
 static void on_spin(ucontext_t *context) {
   struct task *task = current_task();
   task->blocked = *mask_in(context);
+  note_signal_stack(context);
   pause_computing(MILLISECOND << task->spins++);
   raise_signals();
 }
@@ -29,9 +31,10 @@ static void on_system_call(int signal, siginfo_t *info, void *context) {
   struct task *task = current_task();
   ASSERT(task->id != 0 && task->turn == 0);
   /* A thread that ran out of turn would go on doing so, so it is enough to look now and then. */
-  ASSERT(shared->system_calls % CALLS_PER_TURN_CHECK != 0 || task->real_id == RAW(gettid));
+  ASSERT(shared->system_calls % CALLS_PER_TURN_CHECK != 0 || carrier_of(task)->real_id == RAW(gettid));
   task->spins = 0;
   task->blocked = *mask_in(context);
+  note_signal_stack(context);
   shared->system_calls++;
   struct wait_start start = start_of_wait();
   consider_preemption();
@@ -41,7 +44,9 @@ static void on_system_call(int signal, siginfo_t *info, void *context) {
   mark_descheduling(start);
   start = start_of_wait();
   if (call.number != SYS_nanosleep && call.number != SYS_clock_nanosleep) shared->idle_polls = 0;
+  bool needs_pin = !runs_on_any_thread(call.number), was_pinned = needs_pin && pin();
   long result = shared->traces_calls ? dispatch_traced(&call) : dispatch(&call);
+  if (needs_pin) unpin(was_pinned);
   mark_sleep(&call, start);
   if (result == -EPIPE) adopt_sigpipe();
   if (result == -ERESTARTSYS && restarts_calls()) restart_call(&original);
@@ -63,7 +68,7 @@ static void on_fault(int signal, siginfo_t *info, void *context) {
   if (action.handler == (uintptr_t)SIG_DFL || action.handler == (uintptr_t)SIG_IGN) {
     release_all_robust_mutexes();
     handle(signal, (uintptr_t)SIG_DFL, 0, 0);
-    RAW(tkill, current_task()->real_id, signal);
+    RAW(tkill, carrier_of(current_task())->real_id, signal);
     return;
   }
   if (action.flags & SA_RESETHAND) stored->handler = (uintptr_t)SIG_DFL;

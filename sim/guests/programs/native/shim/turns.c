@@ -1,5 +1,6 @@
 /* Passes the turn between threads. The supervisor gets it when none of them can run. */
 #include "../common/scheduling.h"
+#include "carriers.h"
 #include "marks.h"
 
 void await_turn(struct task *task) {
@@ -9,12 +10,22 @@ void await_turn(struct task *task) {
   ASSERT(task == current_task());
 }
 
-static void switch_to(struct task *next) {
+static void pass_turn(struct task *next) {
   struct task *self = current_task();
-  if (next != self && shared->traces_calls) trace_unfinished();
-  if (next == NULL) notify((struct message){.kind = NOTICE_IDLE}, NULL, -1);
-  else if (next != self) give_turn(next);
-  if (next != self) await_turn(self);
+  if (shared->traces_calls) trace_unfinished();
+  if (may_be_carried()) {
+    if (hand_over(next) == COMMAND_TURN) obey(self);
+    if (!answers_survey()) return;
+  } else {
+    ASSERT(self->carrier == 0);
+    if (next == NULL) notify((struct message){.kind = NOTICE_IDLE}, NULL, -1);
+    else give_turn(next);
+  }
+  await_turn(self);
+}
+
+static void switch_to(struct task *next) {
+  if (next != current_task()) pass_turn(next);
   if (!current_process()->has_events) return;
   current_process()->has_events = false;
   update_timer_fds();

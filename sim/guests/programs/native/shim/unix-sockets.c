@@ -224,7 +224,9 @@ long send_unix(int fd, struct msghdr message, int flags) {
   if (error < 0) return error;
   /* Only a datagram goes where its address says. */
   bool has_name = message.msg_name != NULL && message.msg_namelen != 0 && option_at(fd, SO_TYPE) == SOCK_DGRAM;
-  return has_name ? send_to_name(fd, message, flags) : RAW(sendmsg, fd, &message, flags | MSG_DONTWAIT);
+  long result = has_name ? send_to_name(fd, message, flags) : RAW(sendmsg, fd, &message, flags | MSG_DONTWAIT);
+  if (result == -EPIPE) adopt_sigpipe();
+  return result;
 }
 
 /* The kernel's timestamps are of the real clock, so they become the time of the read. */

@@ -2,6 +2,7 @@
 #include "supervisor.h"
 #include <poll.h>
 #include <signal.h>
+#include <sys/auxv.h>
 #include <sys/epoll.h>
 #include <sys/resource.h>
 #include <sys/signalfd.h>
@@ -75,11 +76,22 @@ static _Noreturn void execute_shim(const int streams[3], char **arguments, char 
   _exit(70);
 }
 
+/* Whether the processor and the kernel let a thread change its TLS base without a system call. */
+static bool can_change_tls(void) {
+#ifdef __x86_64__
+  enum { HAS_FSGSBASE = 1 << 1 };
+  return (getauxval(AT_HWCAP2) & HAS_FSGSBASE) != 0;
+#else
+  return false;
+#endif
+}
+
 static void reset_machine(const struct message *operation, const char *host_name) {
   snprintf(shared->host_name, sizeof shared->host_name, "%s", host_name);
   shared->address = operation->id;
   shared->may_preempt = operation->values[1];
   shared->reports_inputs = operation->values[2];
+  shared->has_carriers = operation->values[4] && can_change_tls();
   shared->boot_seed = next_random(&shared->random);
   /* A restarted program uses other ports. */
   shared->network.last_port = (uint32_t)random_below(1 << 16);

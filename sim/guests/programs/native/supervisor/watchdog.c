@@ -36,9 +36,11 @@ static int64_t cpu_time(void) {
   return total;
 }
 
+static pid_t running_thread(void) { return carrier_of(current_task())->real_id; }
+
 static void read_task_file(const char *name, char *text, size_t size) {
   char path[64];
-  snprintf(path, sizeof path, "/proc/%d/task/%d/%s", current_process()->real_id, current_task()->real_id, name);
+  snprintf(path, sizeof path, "/proc/%d/task/%d/%s", current_process()->real_id, running_thread(), name);
   int fd = open(path, O_RDONLY | O_CLOEXEC);
   ssize_t length = fd < 0 ? 0 : read(fd, text, size - 1);
   text[MAX(length, 0)] = '\0';
@@ -71,7 +73,7 @@ void look_for_spin(struct watchdog *watchdog) {
   watchdog->system_calls = shared->system_calls;
   if (quick_looks_left > 0) quick_looks_left--;
   if (has_called || current_task()->spins >= MAX_SPINS || is_asleep()) return;
-  if (interrupt_spin(current_task()->real_id)) quick_looks_left = QUICK_LOOKS;
+  if (interrupt_spin(running_thread())) quick_looks_left = QUICK_LOOKS;
 }
 
 bool finds_stall(struct watchdog *watchdog, uint32_t cpu_limit_ms) {
