@@ -3,6 +3,11 @@
 export interface SnapshotUse {
   /** Whether later runs may also share what follows the setup, as attempts to shrink do. */
   readonly keepsBranches: boolean;
+  /**
+   * For a search that is likely to be repeated in full. The `search` is saved where it begins to skip attempts of
+   * `check`, and its `repeat` resumes from there. Without this, both start at the end of the setup.
+   */
+  readonly pairing?: "search" | "repeat";
   /** Fewer system calls than this are repeated sooner than they are saved. */
   readonly minCalls?: number;
   /** Programs report marks even to a run without a tracer, so that it can share the snapshots of a run with one. */

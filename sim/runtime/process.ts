@@ -90,6 +90,8 @@ export interface Orchestrator {
   holdClient(client: string, untilNs: number): void;
   /** Set in a run that only has to show whether the test fails. */
   readonly isSearching: boolean;
+  /** Set once a search has skipped attempts of `check`. Up to there it equals the full run. */
+  hasSkippedChecks: boolean;
   /** The test has passed. A run that is only searching ends here. */
   conclude(): void;
   /** Records a finding for the run's report. It is not part of the digest. */

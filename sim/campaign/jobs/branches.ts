@@ -1,6 +1,6 @@
 /** The runs of a hunt share their boots, and resume from a snapshot of them. A snapshot never decides a failure. */
 import type { Finding } from "../../run/findings.ts";
-import { snapshotCounts, withSnapshots } from "../../run/snapshots.ts";
+import { snapshotCounts, withSnapshots, type SnapshotUse } from "../../run/snapshots.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { CampaignPlan, Outcome } from "./job.ts";
@@ -33,10 +33,13 @@ export function bootOf(plan: CampaignPlan, seed: number): Override[] {
 const confirmed = new WeakMap<object, Set<string>>();
 
 /** `result` is undefined if it threw after it had resumed. */
-function branchOf(act: () => Result): { result: Result | undefined; hasResumed: boolean } {
+function branchOf(
+  act: () => Result,
+  pairing?: SnapshotUse["pairing"],
+): { result: Result | undefined; hasResumed: boolean } {
   const before = snapshotCounts.recalled;
   try {
-    const result = withSnapshots({ keepsBranches: false }, act);
+    const result = withSnapshots({ keepsBranches: false, ...(pairing && { pairing }) }, act);
     return { result, hasResumed: snapshotCounts.recalled > before };
   } catch (error) {
     if (snapshotCounts.recalled === before) throw error;
@@ -54,9 +57,11 @@ export function branchOrRepeat(search: () => Result, repeat: () => Result, isFin
   const isSettled = (one: Result | undefined): one is Result =>
     one !== undefined &&
     (one.kind !== "fail" || (one.failures.length > 0 && one.failures.every(({ shape }) => shapes.has(shape))));
-  const { result: branch, hasResumed } = branchOf(search);
+  // Only a failure of a known shape is repeated from a snapshot.
+  const isPaired = !isFinal && shapes.size > 0;
+  const { result: branch, hasResumed } = branchOf(search, isPaired ? "search" : undefined);
   if (isSettled(branch)) {
-    const full = branch.kind !== "fail" || isFinal ? branch : branchOf(repeat).result;
+    const full = branch.kind !== "fail" || isFinal ? branch : branchOf(repeat, "repeat").result;
     if (isSettled(full)) return full;
   }
   const fresh = branch !== undefined && isFinal && !hasResumed ? branch : repeat();

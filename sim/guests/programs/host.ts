@@ -100,7 +100,8 @@ function branchingOf({ run, ctx, call }: Instance): Branching | undefined {
   const use = snapshotUse(orchestrator?.tracer?.onMark !== undefined);
   if (use === undefined || call !== undefined || limitBytes() === 0) return undefined;
   beginRun(run);
-  return { ...use, hasStarted: () => orchestrator?.hasStarted !== false };
+  const hasSkippedChecks = (): boolean => orchestrator?.hasSkippedChecks === true;
+  return { ...use, hasStarted: () => orchestrator?.hasStarted !== false, hasSkippedChecks };
 }
 
 export function hostOf(instance: Instance, image: Image): Host {

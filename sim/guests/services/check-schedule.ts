@@ -79,6 +79,7 @@ export class CheckSchedule {
     this.#lastFailure = { message: error?.message, repeats: isSame ? this.#lastFailure.repeats + 1 : 0 };
     const usualNs = Math.min(RETRY_NS.max, RETRY_NS.first * 2 ** (this.attempts - 1));
     if (!isSearching || this.#lastFailure.repeats < STABLE_REPEATS) return usualNs;
+    this.#run.orchestrator.hasSkippedChecks = true;
     return Math.max(RETRY_NS.max, this.#run.options.durationNs + delayNs - RETRY_NS.max - now);
   }
 

@@ -68,6 +68,7 @@ export class Supervisor implements Orchestrator {
   serving: Orchestrator["serving"] = { operation: -1, attempt: 0 };
   readonly tracer: CodeTracer | undefined;
   isSearching = false;
+  hasSkippedChecks = false;
   /** Set once a run that is only searching has nothing left to find. */
   hasConcluded = false;
   /** Set once a debugging session has stopped the run. It then has no end and no triggers, and skips these events. */

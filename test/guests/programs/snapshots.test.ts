@@ -2,13 +2,13 @@
 import { execSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { branchOrRepeat } from "../../../sim/campaign/jobs/branches.ts";
 import { withoutResult } from "../../../sim/campaign/jobs/run-job.ts";
 import { buildFolder } from "../../../sim/guests/programs/build.ts";
 import { findIn } from "../../../sim/guests/programs/search-path.ts";
 import { storedBytes } from "../../../sim/guests/programs/snapshots/store.ts";
-import { endSupervisors } from "../../../sim/guests/programs/supervisor.ts";
+import { endSupervisors, Supervisor } from "../../../sim/guests/programs/supervisor.ts";
 import { snapshotCounts, snapshotUse } from "../../../sim/run/snapshots.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { ROOT } from "../../house/source.ts";
@@ -221,6 +221,31 @@ test("only the first failure of each shape in a hunt is repeated from nothing", 
   expect(runsFor("lost", true)).toBe("search resumed");
   expect(runsFor("lost", false)).toBe("search resumed, full resumed");
   expect(runsFor("lost", false, "twice")).toBe("search resumed, full resumed, full fresh");
+});
+
+programTest("the full repeat of a known failure does not run the search's restart again", () => {
+  snapshotCounts.hasDiverged = false;
+  const simulate = simulator(withState(`${TEST} export const check = async () => assert.fail("always");`));
+  const command = "for n in $(seq 3000); do echo; done > /dev/null; exec ./state";
+  const scenario = { ...serving(command), duration: "8s", workload: { rate: "5/s", until: "2s" }, test: "./test.js" };
+  const attempt = (seed: number, isSearching: boolean) => () => {
+    const { digest, lines } = simulate({ ...scenario, bootSeed: 1, seed, faults: crash("api") }, isSearching);
+    const failures = [{ name: "check", message: lines.join(), shape: "always", event: -1 }];
+    return { ...withoutResult({ index: 0, seed }, { kind: "fail" }), digest, failures };
+  };
+  const hunt = {};
+  branchOrRepeat(attempt(1, true), attempt(1, false), false, hunt);
+  const send = Supervisor.prototype.send;
+  let boots = 0;
+  const spy = vi.spyOn(Supervisor.prototype, "send").mockImplementation(function (this: Supervisor, request) {
+    boots += Number(request.buffer.subarray(0, request.length).includes(command));
+    return send.call(this, request);
+  });
+  onTestFinished(() => spy.mockRestore());
+  const outcomes = [2, 3].map((seed) => branchOrRepeat(attempt(seed, true), attempt(seed, false), false, hunt));
+  expect([boots, snapshotCounts.hasDiverged]).toEqual([2, false]);
+  expect(outcomes).toEqual([2, 3].map((seed) => attempt(seed, false)()));
+  expect(outcomes[0]?.digest).not.toBe(attempt(2, true)().digest);
 });
 
 test("a search that also fails from nothing, unlike the full run, is not blamed on a snapshot", () => {

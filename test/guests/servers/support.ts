@@ -46,7 +46,7 @@ export function installPackages(folder: string): void {
 /** Returns a function that runs a scenario in a folder. `events` has one line for each message and emitted event. */
 export function simulator(folder: string) {
   const protocol = servicesProtocol(new Loader(folder));
-  return (scenario: object) => {
+  return (scenario: object, isSearching = false) => {
     const text = JSON.stringify({ version: 1, name: "test", duration: "10s", ...scenario });
     const parsed = parseScenario(text, { file: "test", protocols: () => protocol, protocolNames: [] });
     const names = { nodes: parsed.world.nodes, clients: outsiders(parsed.world) };
@@ -56,7 +56,7 @@ export function simulator(folder: string) {
       annotation: (annotation: any) =>
         void (annotation.type === "log" && annotation.level !== "debug" && lines.push(annotation.text)),
     };
-    const { result } = run(parsed, { sinks: [sink] });
+    const { result } = run(parsed, { sinks: [sink], isSearching });
     const problems = result.expectations.flatMap(({ verdict, detail }) => (verdict === "pass" ? [] : [detail]));
     return { ...result, lines, events, problems };
   };

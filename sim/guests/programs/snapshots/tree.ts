@@ -13,6 +13,7 @@ import { Snapshot, snapshotsOf } from "./store.ts";
 export interface Branching extends SnapshotUse {
   /** Whether the test's setup has ended. */
   hasStarted(): boolean;
+  hasSkippedChecks(): boolean;
 }
 
 interface Step {
@@ -117,7 +118,7 @@ export class RequestTree {
 
   /** Returns when every thread of the program waits. */
   request(operations: readonly Operation[], moment: Moment = START, limitMs = cpuLimitMs()): Reply {
-    this.#noticeSetup();
+    this.#noticeProgress();
     if (this.#at === undefined) return this.#supervisor.request(operations, moment, limitMs);
     const { buffer, length } = encodeRequest(operations, moment, limitMs);
     return this.#take(this.#at, buffer.toString("latin1", 0, length), undefined) as Reply;
@@ -125,15 +126,23 @@ export class RequestTree {
 
   /** For the simulator's own access to the instance's files. `key` must determine what `perform` does. */
   step<Result>(key: string, perform: () => Result): Result {
-    this.#noticeSetup();
+    this.#noticeProgress();
     return (this.#at === undefined ? perform() : this.#take(this.#at, key, perform)) as Result;
   }
 
-  #noticeSetup(): void {
-    const at = this.#at;
-    if (at === undefined || this.#isPastSetup || this.#branching?.hasStarted() !== true) return;
+  /** Whether no later run returns to where this one is now. */
+  get #isOnSideBranch(): boolean {
+    return this.#isPastSetup && this.#branching?.keepsBranches === false;
+  }
+
+  #noticeProgress(): void {
+    const [at, branching] = [this.#at, this.#branching];
+    if (at === undefined || branching === undefined) return;
+    if (this.#isPastSetup ? branching.pairing !== "search" || !branching.hasSkippedChecks() : !branching.hasStarted())
+      return;
     if (at === this.#live && this.#isWorthSaving(at)) this.#save(at);
-    if (!this.#branching.keepsBranches) this.leave();
+    if (this.#isPastSetup || (!branching.keepsBranches && branching.pairing === undefined)) this.leave();
+    else if (at !== this.#live && branching.pairing === "search") this.#catchUp(at);
     this.#isPastSetup = true;
   }
 
@@ -144,7 +153,11 @@ export class RequestTree {
       this.#at = known;
       return known.result;
     }
-    // A hunt does not return to an earlier boot.
+    if (this.#isPastSetup && this.#branching?.pairing === "repeat") {
+      this.leave();
+      return this.#perform({ key, perform });
+    }
+    // A hunt does not return to an earlier boot, or to an earlier search.
     if (this.#branching?.keepsBranches === false && parent.children.length > 0) this.#keepOnly(parent);
     this.#at = undefined;
     this.#catchUp(parent);
@@ -156,7 +169,7 @@ export class RequestTree {
     parent.children.push(step);
     this.#bytes += step.bytes - parent.bytes;
     this.#at = this.#live = this.#latest = step;
-    this.#considerCheckpoint(step, step.cost - parent.cost);
+    if (!this.#isOnSideBranch) this.#considerCheckpoint(step, step.cost - parent.cost);
     return result;
   }
 
@@ -191,7 +204,7 @@ export class RequestTree {
     for (; from !== this.#live && !isSaved(from) && from.parent !== undefined; from = from.parent) path.push(from);
     touchSnapshots(from);
     if (from !== this.#live && !this.#restore(from)) return this.#catchUp(target);
-    this.#repeat(path, this.#isWorthSaving(target));
+    this.#repeat(path, !this.#isOnSideBranch && this.#isWorthSaving(target));
     this.#live = target;
   }
 
@@ -239,7 +252,8 @@ export class RequestTree {
     if (step.isDeclined) return false;
     this.#savedCost = step.cost;
     // All runs of a hunt depart at the end of the setup, so only the latest snapshot before that is of use.
-    if (this.#branching?.keepsBranches === false) for (const one of lineageOf(step.parent)) one.snapshot?.drop();
+    if (this.#branching?.keepsBranches === false && !this.#isPastSetup)
+      for (const one of lineageOf(step.parent)) one.snapshot?.drop();
     touchSnapshots(step);
     return true;
   }
