@@ -5,6 +5,7 @@ import type { Laboratory } from "./experiments.ts";
 import { EXPLAINING, withSnapshots } from "./snapshots.ts";
 
 type StuckStep = DataStep & { type: "stuck" };
+type Hang = NonNullable<DataStory["hang"]>;
 
 const SLICE = 200;
 const MAX_GROUPS = 3;
@@ -13,7 +14,7 @@ const placeOf = ({ frames }: ThreadFrames): string =>
   frames.flatMap(({ file, line, isOwn }) => (isOwn ? `${file}:${line}` : [])).join(" ");
 
 /** The threads in the user's code that are not where they were while the process was idle. */
-function movedThreads({ original, start }: Laboratory, node: string, idleNs: number, atNs: number): ThreadFrames[] {
+function movedThreads({ original, start }: Laboratory, { node, idleNs }: Hang, atNs: number): ThreadFrames[] {
   let takeStacks = (): readonly ThreadFrames[] => [];
   const run = start(original.scenario, {
     onOutput() {},
@@ -27,7 +28,7 @@ function movedThreads({ original, start }: Laboratory, node: string, idleNs: num
     return takeStacks().filter((one) => placeOf(one) !== "");
   };
   const keyOf = (one: ThreadFrames): string => `${one.process} ${one.thread} ${placeOf(one)}`;
-  const idle = new Set(before(idleNs).map(keyOf));
+  const idle = new Set(idleNs === undefined ? [] : before(idleNs).map(keyOf));
   const moved = before(atNs).filter((one) => !idle.has(keyOf(one)));
   run.finish();
   return moved;
@@ -46,8 +47,8 @@ export function withStuckThreads(story: DataStory, laboratory: Laboratory) {
   const stacks = new Map<DataStep, ThreadFrames>();
   const last = story.steps.findLast((step) => step.type === "stuck");
   if (story.hang === undefined || last === undefined) return { story, stacks };
-  const { node, idleNs } = story.hang;
-  const others = new Set(withSnapshots(EXPLAINING, () => movedThreads(laboratory, node, idleNs, last.timeNs)));
+  const { hang } = story;
+  const others = new Set(withSnapshots(EXPLAINING, () => movedThreads(laboratory, hang, last.timeNs)));
   const located = (step: StuckStep, thread: ThreadFrames): DataStep => {
     const copy = { ...step, ...callOf(thread) };
     stacks.set(copy, thread);
@@ -68,7 +69,10 @@ export function withStuckThreads(story: DataStory, laboratory: Laboratory) {
     .map((group) => {
       const [{ event, timeNs }, first] = [last, group[0] as ThreadFrames];
       const threads = { count: group.length, areGoroutines: first.runtime === "go" };
-      return located({ type: "stuck", event, timeNs, node, threads, frames: [], weight: ESSENTIAL }, first);
+      return located({ type: "stuck", event, timeNs, node: hang.node, threads, frames: [], weight: ESSENTIAL }, first);
     });
-  return { story: { ...story, steps: steps.toSpliced(story.steps.indexOf(last) + 1, 0, ...added) }, stacks };
+  // Its threads say more than the instance's own step.
+  const replaced = Number(last.lane === undefined && added.length > 0);
+  const at = story.steps.indexOf(last) + 1 - replaced;
+  return { story: { ...story, steps: steps.toSpliced(at, replaced, ...added) }, stacks };
 }

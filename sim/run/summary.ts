@@ -17,6 +17,7 @@ import { isProgram, ownOperationsOf } from "../runtime/program.ts";
 import { isLevel } from "../scenario/format/index.ts";
 import { formatCompared } from "../scenario/outcome/expectations.ts";
 import type { ExpectationResult, RunResult } from "../scenario/outcome/result.ts";
+import { storyFor } from "../scenario/services/describe.ts";
 import type { Searchable } from "../trace/lookup.ts";
 import { missedWriteIn, type MissedWrite } from "./missed-write.ts";
 
@@ -87,10 +88,12 @@ function servicesSteps(trace: Searchable, result: RunResult, subject: Subject) {
     const [event, text] = [subject.event ?? result.events - 1, phraseOf(subject.message)];
     return { ...stepsOfAccount(account, { event, timeNs, kind: "harm", text }), account };
   }
-  if (stall !== undefined && (stall.name === subject.name || subject.kind === "none")) {
+  const stalled = subject.kind === "none" ? stall?.name : subject.name;
+  const ofStall = result.services && stalled !== undefined ? storyFor(result.services, stalled) : undefined;
+  if (ofStall !== undefined && failures?.some(({ name }) => name === stalled) !== true) {
     const [event, timeNs] = [result.events - 1, result.virtualTimeNs];
-    const text = phraseOf(result.expectations.find(({ name }) => name === stall.name)?.detail ?? "");
-    return stepsOfStory(stall.story, { event, timeNs, kind: "harm", text });
+    const text = phraseOf(result.expectations.find(({ name }) => name === stalled)?.detail ?? "");
+    return stepsOfStory(ofStall, { event, timeNs, kind: "harm", text });
   }
   const failure = failures?.find(({ name }) => name === subject.name);
   const story = storyIn(trace, failure);

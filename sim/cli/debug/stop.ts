@@ -2,6 +2,7 @@
 import { formatInstant } from "../../explain/index.ts";
 import { exitText } from "../../run/findings.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
+import { RECOVERS } from "../../scenario/services/config.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
@@ -55,8 +56,11 @@ function defaultStop(tool: Tool, result: RunResult, { workloadEvent }: RunLog): 
       return { why: "workload", moment: { event: workloadEvent } };
     return { why: "ready", moment: failure };
   }
-  if (hangAtNs !== undefined && (tool === "stacks" || result.verdict !== "fail"))
+  // `recovers` fails at the first call that failed, which may be during the fault.
+  const isUnrecovered = failureIn(result)?.name === RECOVERS;
+  if (hangAtNs !== undefined && (tool === "stacks" || result.verdict !== "fail" || isUnrecovered))
     return { why: "hang", moment: { timeNs: hangAtNs } };
+  if (isUnrecovered) return { why: "end", moment: undefined };
   return { why: result.verdict === "fail" ? "failure" : "end", moment: failure };
 }
 

@@ -1,46 +1,81 @@
 /** Finds the story of a failure: by a pattern, by the requests that hang, or by the data that the assertion read. */
-import { testMatches, type Finding, type Rerun } from "./experiments.ts";
-import { Focus, type FailedAssertion } from "./focus.ts";
+import type { Work } from "./exchange.ts";
+import { testMatches, testOverlap, type Finding, type Rerun } from "./experiments.ts";
+import { ancestryOf, Focus, type FailedAssertion } from "./focus.ts";
 import { hangOf, suspectsOfErrors, suspectsOfHang, type Hang } from "./hangs.ts";
 import { matchesIn } from "./patterns/index.ts";
 import type { Recording } from "./recorder.ts";
+import { withoutEmptyLanes } from "./roots.ts";
 import { heaviest, type DataStep, type DataStory } from "./story.ts";
-import { suspectsOf } from "./suspects.ts";
+import { areConcurrent, suspectsOf } from "./suspects.ts";
 import { Teller } from "./teller.ts";
 
 const MAX_STEPS = 30;
+const MAX_REPEATS = 2;
 
 /** Undefined if no request or job touched anything that the assertion read. Without `rerun`, no pattern is named. */
 export function storyOf(recording: Recording, failure: FailedAssertion, rerun?: Rerun): DataStory | undefined {
   const focus = new Focus(recording, failure);
-  return storyFrom(focus, testMatches(matchesIn(focus), focus, rerun));
+  return storyFrom(focus, testMatches(matchesIn(focus), focus, rerun), rerun);
 }
 
-export function storyFrom(focus: Focus, finding: Finding | undefined): DataStory | undefined {
+export function storyFrom(focus: Focus, finding: Finding | undefined, rerun?: Rerun): DataStory | undefined {
   const pattern = finding?.experiment && finding.match.name;
   const hang = pattern === undefined ? hangOf(focus) : undefined;
   // If the test's request is the only one that hangs, other requests' data may say why.
-  const isQueued = hang !== undefined && hang.requests.length > 1;
+  if (hang !== undefined && hang.requests.length !== 1) return storyOfHang(hang, focus);
   const isNarrow = pattern !== undefined || finding?.repeats !== undefined;
-  const suspects = isQueued ? suspectsOfHang(hang, focus) : suspectsOf(focus, finding?.match, isNarrow);
-  const story = told(new Teller(focus, suspects, pattern), focus, hang);
-  if (story === undefined || finding === undefined || isQueued) return story;
+  const teller = new Teller(focus, suspectsOf(focus, finding?.match, isNarrow), pattern);
+  const story = told(teller, focus, hang);
+  if (story === undefined) return undefined;
+  if (finding === undefined) return withoutEmptyLanes(rerun ? withOverlap(story, teller.works, focus, rerun) : story);
   const { experiment, repeats } = finding;
-  return pattern && experiment ? { pattern, experiment, ...story } : { ...story, ...(repeats && { repeats }) };
+  if (pattern && experiment) return { pattern, experiment, ...story };
+  return withoutEmptyLanes({ ...story, ...(repeats && { repeats }) });
+}
+
+/** Tests the first two requests that overlap. */
+function withOverlap(story: DataStory, works: readonly Work[], focus: Focus, rerun: Rerun): DataStory {
+  const requests = works.filter(({ kind }, at) => kind === "request" && story.steps.some(({ lane }) => lane === at));
+  const areRivals = (a: Work, b: Work): boolean => areConcurrent(a, b) && ancestryOf(a).at(-1) !== ancestryOf(b).at(-1);
+  const pairs = requests.flatMap((a, at) => requests.slice(at + 1).flatMap((b) => (areRivals(a, b) ? [[a, b]] : [])));
+  const experiment = pairs[0] && testOverlap(pairs[0], focus, rerun);
+  if (experiment === undefined) return story;
+  const isRacing = (at: number): boolean => pairs[0]?.includes(works[at] as Work) === true;
+  return {
+    ...story,
+    experiment,
+    lanes: story.lanes.map((lane, at) => ({ ...lane, ...(isRacing(at) && { isRacing: true }) })),
+  };
+}
+
+function storyOfHang(hang: Hang, focus: Focus): DataStory | undefined {
+  const story = told(new Teller(focus, suspectsOfHang(hang, focus)), focus, hang);
+  return story && withoutEmptyLanes(story);
 }
 
 /** For calls that stopped succeeding, with no assertion to go by. `errorsFromNs` is when they began to fail. */
 export function storyOfStall(recording: Recording, endNs: number, errorsFromNs?: number): DataStory | undefined {
   const focus = new Focus(recording, { name: "", node: "", atNs: endNs, message: "" });
   const hang = hangOf(focus);
-  if (hang !== undefined) return told(new Teller(focus, suspectsOfHang(hang, focus)), focus, hang);
+  if (hang !== undefined) return storyOfHang(hang, focus);
   return errorsFromNs === undefined ? undefined : told(new Teller(focus, suspectsOfErrors(errorsFromNs, focus)), focus);
+}
+
+/** A request that hangs may be in a loop, of which the first rounds say enough. */
+function withoutRepeats(steps: readonly DataStep[]): DataStep[] {
+  const counts = new Map<string, number>();
+  return steps.filter((step) => {
+    const key = `${step.lane} ${"text" in step ? step.text : step.type}`;
+    return (counts.set(key, (counts.get(key) ?? 0) + 1).get(key) as number) <= MAX_REPEATS;
+  });
 }
 
 function told(teller: Teller, focus: Focus, hang?: Hang): DataStory | undefined {
   const [{ failure }, { works }] = [focus, teller];
   const stuck = hang === undefined ? [] : teller.stuckSteps(hang);
-  const own = [...works.flatMap((work, lane) => teller.laneSteps(work, lane)), ...stuck].filter(
+  const taken = works.flatMap((work, lane) => teller.laneSteps(work, lane));
+  const own = [...(hang === undefined ? taken : withoutRepeats(taken)), ...stuck].filter(
     ({ weight, timeNs }) => weight > 0 && timeNs <= failure.atNs,
   );
   if (own.length === 0) return undefined;
@@ -68,6 +103,5 @@ function told(teller: Teller, focus: Focus, hang?: Hang): DataStory | undefined 
   const lanes = works.map((work) => teller.laneOf(work));
   const story = { items: focus.namedItems.slice(0, 4), lanes, steps: heaviest(steps, MAX_STEPS) };
   if (hang === undefined || stuck.length === 0) return story;
-  const { requests, idleNs } = hang;
-  return { ...story, hang: { node: teller.name(requests[0]?.node ?? 0), requests: requests.length, idleNs } };
+  return { ...story, hang: { ...hang, node: teller.name(hang.node), requests: hang.requests.length } };
 }

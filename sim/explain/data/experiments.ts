@@ -66,7 +66,7 @@ function holdOf({ client, server, connection, sent, applied, isPushed }: Exchang
 const isSent = ({ protocol }: Exchange): boolean => protocol !== "file";
 
 /** The work that began later waits until the other has ended. */
-function inSequence({ works }: Match): Trial[] {
+function inSequence({ works }: Pick<Match, "works">): Trial[] {
   const firsts = works.flatMap((work) => work.request ?? work.exchanges.find(isSent) ?? []);
   const [early, late] = firsts.toSorted((a, b) => (a.arrived ?? a.sent).event - (b.arrived ?? b.sent).event);
   if (early === undefined || late === undefined) return [];
@@ -150,7 +150,7 @@ const DESIGNS: { readonly [name in PatternName]: Design } = {
 };
 
 /** The nearest call that has nothing to do with the steps; or else a request of `check`, or the test's last reply. */
-function controlOf({ works }: Match, delayNs: number, focus: Focus): Change | undefined {
+function controlOf({ works }: Pick<Match, "works">, delayNs: number, focus: Focus): Change | undefined {
   const roots = works.map((work) => ancestryOf(work).at(-1) as Work);
   const used = works.flatMap(({ exchanges }) => exchanges.flatMap(({ accesses }) => accesses));
   const read = new Set(focus.items.map(itemOf));
@@ -193,6 +193,15 @@ function touchesAssertion({ name, works }: Match, focus: Focus): boolean {
     .flatMap(treeOf)
     .flatMap(({ exchanges, request }) => [...exchanges, ...(request ? [request] : [])]);
   return name === "partial-write" || steps.some((one) => focus.touches(one));
+}
+
+/** For two requests that fit no pattern: whether the failure needs them to overlap. */
+export function testOverlap(works: readonly Work[], focus: Focus, rerun: Rerun): Experiment | undefined {
+  const [trial] = inSequence({ works });
+  if (trial === undefined) return undefined;
+  const { type, ...change } = trial;
+  const control = rerun(change) === "passed" ? controlOf({ works }, change.delayNs, focus) : undefined;
+  return control && ["same", "other"].includes(rerun(control)) ? { type, delayNs: change.delayNs } : undefined;
 }
 
 /** How much other work lost an update of what the assertion read. Each such loss is wrong, whatever a rerun shows. */

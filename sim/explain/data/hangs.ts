@@ -1,15 +1,19 @@
 /** The requests that a running service leaves without a response, and the work that may have kept what they wait for. */
 import { faultRecord } from "../../faults/kinds.ts";
+import { endpointName } from "../names.ts";
 import { overlaps, writesOf, type Exchange, type Work } from "./exchange.ts";
 import { treeOf, type Focus } from "./focus.ts";
 import type { Fault } from "./recorder.ts";
 import { faultsOn, hasGoneWrong, type Suspects } from "./suspects.ts";
 
 export interface Hang {
-  /** All of one instance, the oldest first. */
+  readonly node: number;
+  /** The oldest first. Empty if none has reached it since it restarted. */
   readonly requests: readonly Work[];
-  /** When that process got its first request. Its threads were idle until then. */
-  readonly idleNs: number;
+  /** When its process got its first request. Its threads were idle until then. */
+  readonly idleNs?: number;
+  /** Without requests: when the fault that ended its process was over. */
+  readonly restartNs?: number;
 }
 
 /** A younger request may only be slow. */
@@ -27,21 +31,39 @@ function lasts(name: string): boolean {
   return isMomentary !== true && effect !== "repair" && name !== "deploy";
 }
 
-/** Undefined while a fault is active, which explains the wait. A proxy only waits for the service behind it. */
-export function hangOf({ recording, failure: { atNs }, failed }: Focus): Hang | undefined {
-  const { faults, works } = recording;
+/** A proxy only waits for the service behind it, so this follows the oldest request of each to the next. */
+function waitingRequests({ recording: { works }, failure: { atNs }, failed }: Focus): Hang | undefined {
+  const isOpen = (work: Work): boolean => work.kind === "request" && work.start.timeNs < atNs && endOf(work) > atNs;
+  const open = works.filter(isOpen);
+  const oldestOn = (work: Work | undefined): Work | undefined => open.find(({ node }) => node === work?.node);
+  const outer = oldestOn(open.findLast((work) => failed === undefined || treeOf(failed).includes(work)));
+  const oldest = oldestOn(outer && treeOf(outer).findLast(isOpen));
+  if (oldest === undefined || atNs - oldest.start.timeNs < LEAST_WAIT_NS) return undefined;
+  const { node, interruption } = oldest;
+  const first = works.find(
+    (work) => work.kind === "request" && work.node === node && work.interruption?.event === interruption?.event,
+  );
+  return { node, requests: open.filter((work) => work.node === node), idleNs: (first ?? oldest).start.timeNs };
+}
+
+/** An instance that served requests until a fault ended its process, and has refused connections ever since. */
+function silentRestart({ recording, failure: { atNs }, failed, reads }: Focus): Hang | undefined {
+  const { works, faults, names, resets } = recording;
+  const last = works.findLast(({ kind, start }) => kind === "request" && start.timeNs <= atNs);
+  if (last?.interruption === undefined || reads.some(({ received }) => received !== undefined)) return undefined;
+  const name = endpointName(last.node, names);
+  const { until } = faults.findLast(({ losesData, nodes }) => losesData !== undefined && nodes.includes(name)) ?? {};
+  const fromNs = Math.max((until?.timeNs ?? Infinity) + LEAST_WAIT_NS, failed?.start.timeNs ?? 0);
+  if (until === undefined || !resets?.get(last.node)?.some((ns) => fromNs <= ns && ns <= atNs)) return undefined;
+  return { node: last.node, requests: [], restartNs: until.timeNs };
+}
+
+/** Undefined while a fault is active, which explains the wait. */
+export function hangOf(focus: Focus): Hang | undefined {
+  const { atNs } = focus.failure;
   const isActive = ({ name, from, until }: Fault): boolean =>
     from.timeNs <= atNs && (until === undefined ? lasts(name) : atNs < until.timeNs);
-  if (faults.some(isActive)) return undefined;
-  const isOpen = (work: Work): boolean => work.kind === "request" && work.start.timeNs < atNs && endOf(work) > atNs;
-  const open = works.filter((work) => isOpen(work) && !treeOf(work).slice(1).some(isOpen));
-  const latest = open.findLast((work) => failed === undefined || treeOf(failed).includes(work));
-  const requests = open.filter(({ node }) => node === latest?.node);
-  const [oldest] = requests;
-  if (oldest === undefined || atNs - oldest.start.timeNs < LEAST_WAIT_NS) return undefined;
-  const isOfProcess = ({ kind, node, interruption }: Work): boolean =>
-    kind === "request" && node === oldest.node && interruption?.event === oldest.interruption?.event;
-  return { requests, idleNs: (works.find(isOfProcess) ?? oldest).start.timeNs };
+  return focus.recording.faults.some(isActive) ? undefined : (waitingRequests(focus) ?? silentRestart(focus));
 }
 
 /** Whether it locked rows in a transaction that never ended. */
@@ -86,8 +108,22 @@ const asSuspects = (works: readonly Work[], focus: Focus, steps: readonly Exchan
   faults: faultsOn(works, focus),
 });
 
+/** What the last process left in its files, at its start and at its end, and what the next one did. */
+function aroundRestart({ node, restartNs = 0 }: Hang, { works }: Focus): Work[] {
+  const own = works.filter((work) => work.node === node && work.exchanges.length > 0);
+  const isWrite = ({ protocol, applied }: Exchange): boolean => protocol === "file" && applied !== undefined;
+  const writers = own.filter(({ start, exchanges }) => start.timeNs < restartNs && exchanges.some(isWrite));
+  const start = writers.find(
+    ({ kind, interruption }) => kind === "job" && interruption?.event === writers.at(-1)?.interruption?.event,
+  );
+  const next = own.find((work) => work.start.timeNs >= restartNs);
+  return [...new Set([start, writers.at(-1), next].filter((one) => one !== undefined))];
+}
+
 /** Later requests only queue behind the first ones. */
-export function suspectsOfHang({ requests }: Hang, focus: Focus): Suspects {
+export function suspectsOfHang(hang: Hang, focus: Focus): Suspects {
+  const { requests } = hang;
+  if (requests.length === 0) return asSuspects(aroundRestart(hang, focus), focus);
   const isBegun = ({ exchanges, waits, thread }: Work): boolean => exchanges.length + waits.length > 0 || !!thread;
   const waiters = requests.filter((work, at) => at === 0 || isBegun(work)).slice(0, MAX_WAITERS);
   const blockers = waiters.flatMap((request) => blockerOf(request, focus.works) ?? []);

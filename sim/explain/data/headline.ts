@@ -1,5 +1,6 @@
 /** A pattern in one sentence, and its usual fix in another. */
 import { shorten } from "../shorten.ts";
+import { formatInstant } from "../times.ts";
 import { countOf } from "../units.ts";
 import { listOf } from "../value.ts";
 import type { Experiment } from "./experiments.ts";
@@ -196,7 +197,8 @@ function overlapText({ steps, lanes, items }: DataStory): string | undefined {
   if (items.some(({ store }) => store !== "service")) return undefined;
   const isEarly = (step: DataStep, at: number): boolean =>
     !steps.slice(0, at).some(({ type, lane }) => type === "response" && lane === step.lane);
-  const pauses = steps.filter(isEarly).flatMap((step): { step: DataStep; fromNs: number; untilNs: number }[] => {
+  const racing = steps.filter((step, at) => isEarly(step, at) && lanes[step.lane ?? -1]?.isRacing === true);
+  const pauses = racing.flatMap((step): { step: DataStep; fromNs: number; untilNs: number }[] => {
     if (step.type === "wait") return [{ step, fromNs: step.timeNs, untilNs: step.untilNs }];
     return step.type === "exchange" ? [{ step, fromNs: step.sentNs, untilNs: step.receivedNs ?? step.timeNs }] : [];
   });
@@ -217,11 +219,13 @@ export function headlineOf(story: DataStory): string {
     .toSorted((a, b) => a.weight - b.weight)
     .map((step) => [step.type === "exchange" ? step.role : step.type, step] as const);
   if (pattern !== undefined) return SENTENCES[pattern](Object.fromEntries(roles) as Roles);
+  if (hang?.restartNs !== undefined)
+    return `No request has reached ${hang.node} since its restart at ${formatInstant(hang.restartNs)}.`;
   if (hang !== undefined)
     return `${hang.node} is running and no fault is active, but ${countOf(hang.requests, "request")} to it got no response.`;
   const read = listOf(items.map(({ store, name }) => `${STORES[store]} ${shorten(name, 40)}`));
   const used = items.length === 0 ? "" : ` The test's last requests used ${read}.`;
-  return `${overlapText(story) ?? "These steps led up to the failure."}${used}`;
+  return `${overlapText(story) ?? "These steps preceded the failure."}${used}`;
 }
 
 const CHANGES: { readonly [type in Experiment["type"]]: string } = {
@@ -232,14 +236,15 @@ const CHANGES: { readonly [type in Experiment["type"]]: string } = {
 };
 
 /** The experiment that supports the pattern, or why there is none. */
-export function experimentOf({ experiment, repeats }: DataStory): string | undefined {
+export function experimentOf({ experiment, repeats, lanes }: DataStory): string | undefined {
   if (repeats !== undefined)
     return `${countOf(repeats, "other request")} overlapped in the same way, so a rerun cannot test these alone. \`splitbrain shrink\` leaves one pair.`;
   if (experiment === undefined) return undefined;
   const { type, delayNs } = experiment;
   const control =
     type === "lossless" ? "" : `. It still fails if an unrelated message is delayed as much (${roughly(delayNs)})`;
-  return `A rerun passes if ${CHANGES[type]}${control}.`;
+  const racing = lanes.flatMap(({ isRacing }, at) => (isRacing === true ? laneLetter(at) : []));
+  return `A rerun passes if ${racing.length > 0 ? `${listOf(racing)} run in sequence` : CHANGES[type]}${control}.`;
 }
 
 /** Undefined without a pattern. */

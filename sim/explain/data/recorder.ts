@@ -54,6 +54,8 @@ export interface Recording {
   readonly errors: readonly LoggedError[];
   /** `A B` for each two servers of which the first sent something to the second. */
   readonly links: ReadonlySet<string>;
+  /** By node: each time that it refused or reset a connection. */
+  readonly resets?: ReadonlyMap<number, readonly number[]>;
   /** The id of the last event up to that time. */
   lastEventAt(timeNs: number): number;
 }
@@ -82,6 +84,7 @@ export class DataRecorder implements TraceSink {
   readonly #origins = new WeakMap<object, Origin>();
   readonly #counts = new Map<string, number>();
   readonly #links = new Set<string>();
+  readonly #resets = new Map<number, number[]>();
   /** The last event that ran a process's code, the replies that it brought, and the tasks that it resumed. */
   #input:
     | { readonly event: TraceEvent; replies: readonly Exchange[]; readonly resumed: Map<string, Origin> }
@@ -204,6 +207,7 @@ export class DataRecorder implements TraceSink {
       elections: this.#elections,
       errors: this.#errors,
       links: this.#links,
+      resets: this.#resets,
       lastEventAt: (ns) => this.#instants.findLast(({ timeNs }) => timeNs <= ns)?.event ?? 0,
     });
   }
@@ -281,6 +285,8 @@ export class DataRecorder implements TraceSink {
   #onSend(event: TraceEvent): void {
     const { node, peer, name, data: segment } = event;
     if (!isSegment(segment) || name === "ACK") return;
+    if (name === "RST" && !this.#resets.has(node)) this.#resets.set(node, []);
+    if (name === "RST") this.#resets.get(node)?.push(event.time);
     const { servers, sent } = this.#traffic;
     if (servers.has(node) && servers.has(peer)) this.#links.add(`${node} ${peer}`);
     if (sent === undefined) return;

@@ -29,6 +29,9 @@ function renumbered(story: DataStory): DataStory {
   return { ...story, steps, lanes: used.map((lane) => story.lanes[lane] as Lane) };
 }
 
+export const withoutEmptyLanes = (story: DataStory): DataStory =>
+  story.lanes.every((_, at) => story.steps.some(({ lane }) => lane === at)) ? story : renumbered(story);
+
 /** A pattern's sentence depends on its lanes, so those stay. */
 export function withTrueLanes(story: DataStory): DataStory {
   const roots = story.pattern === undefined ? backgroundRoots(story) : new Set();

@@ -1,6 +1,7 @@
 /** A service's failure as plain data: a lane for each request, and their steps in order. A result and a trace store it. */
 import type { Access, MarkId, Moment, Operation, Reply, Work } from "./exchange.ts";
 import type { Experiment } from "./experiments.ts";
+import type { Hang } from "./hangs.ts";
 import type { PatternName, Role } from "./patterns/match.ts";
 import type { Fault } from "./recorder.ts";
 import type { Excerpt, StepStack } from "./source.ts";
@@ -12,6 +13,8 @@ export interface Lane {
   readonly request?: string;
   /** From its start to its last step. Earlier versions lack it. */
   readonly spanNs?: readonly [number, number];
+  /** Without a pattern: it is one of the two that the story's experiment ran in sequence. */
+  readonly isRacing?: boolean;
 }
 
 export interface StepBase extends Moment {
@@ -74,6 +77,7 @@ export type DataStep =
   | (StepBase & {
       readonly type: "stuck";
       readonly node: string;
+      /** When its request arrived. With neither this nor `threads`, it is the instance that serves nothing. */
       readonly sinceNs?: number;
       /** The id of the thread that serves the request. */
       readonly thread?: number;
@@ -98,8 +102,8 @@ export interface DataStory {
   readonly experiment?: Experiment;
   /** Without a pattern: how many other requests take the same steps, which one experiment cannot all change. */
   readonly repeats?: number;
-  /** How many requests an instance has left without a response, and until when its threads were idle. */
-  readonly hang?: { readonly node: string; readonly requests: number; readonly idleNs: number };
+  /** An instance that does not respond, and how many requests wait there. */
+  readonly hang?: { readonly node: string; readonly requests: number } & Pick<Hang, "idleNs" | "restartNs">;
   /** The tables, keys and services that the assertion read. */
   readonly items: readonly Pick<Access, "store" | "name">[];
   readonly lanes: readonly Lane[];

@@ -44,7 +44,7 @@ export function isDuring({ node, timeNs }: LoggedError, work: Work): boolean {
   return node === work.node && fromNs <= timeNs && timeNs <= untilNs + LOG_DELAY_NS;
 }
 
-function areConcurrent(a: Work, b: Work): boolean {
+export function areConcurrent(a: Work, b: Work): boolean {
   const [[fromA, untilA], [fromB, untilB]] = [spanOf(a), spanOf(b)];
   return fromA <= untilB && fromB <= untilA;
 }

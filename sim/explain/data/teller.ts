@@ -225,9 +225,10 @@ export class Teller {
   }
 
   /** Each request that is still without a response at the failure. A rerun adds where its thread is. */
-  stuckSteps({ requests }: Hang): DataStep[] {
+  stuckSteps({ requests, node: instance }: Hang): DataStep[] {
     const { recording, failure } = this.#focus;
     const at = { event: recording.lastEventAt(failure.atNs), timeNs: failure.atNs, frames: [], weight: WEIGHT.fault };
+    if (requests.length === 0) return [{ type: "stuck", ...at, node: this.name(instance) }];
     return this.works.flatMap((work, lane): DataStep[] => {
       const { start, node, thread } = work;
       const step = { ...at, lane, node: this.name(node), sinceNs: start.timeNs, ...(thread && { thread }) };

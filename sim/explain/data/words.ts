@@ -78,10 +78,11 @@ function waitText({ timeNs, untilNs, isDescheduled }: DataStep & { type: "wait" 
     : "continues after another thread has run";
 }
 
-function stuckText({ node, timeNs, sinceNs = timeNs, threads, call }: DataStep & { type: "stuck" }): string {
+function stuckText({ node, timeNs, sinceNs, threads, call }: DataStep & { type: "stuck" }): string {
   const where = call === undefined ? "" : ` in ${shorten(call, 50)}`;
-  if (threads === undefined)
+  if (sinceNs !== undefined)
     return `has not responded after ${roughly(timeNs - sinceNs)}${where && `, and is${where}`}`;
+  if (threads === undefined) return `${node} still gets no request`;
   const subject = countOf(threads.count, threads.areGoroutines ? "goroutine" : "thread");
   return `${subject} of ${node} ${threads.count === 1 ? "waits" : "wait"}${where}`;
 }

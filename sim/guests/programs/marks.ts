@@ -64,10 +64,6 @@ export class Marks {
     this.#stacks = new StackReader(code);
     this.#boot = nextBoot(tracer, node);
     this.#nameOf = nameOf;
-    tracer.onBoot?.(node, () => {
-      code.sandbox.supervisor.leave();
-      return this.#stacks.allThreads();
-    });
   }
 
   /** Returns the operation that follows the program's start. */

@@ -72,6 +72,7 @@ function copyOf(packet: AnyMessage): AnyMessage {
 
 export class ProgramProcess implements ServiceProcess {
   crash: Crash | undefined;
+  #hasEnded = false;
   readonly #instance: Instance;
   readonly #ctx: GuestCtx;
   readonly #host: Host;
@@ -123,6 +124,7 @@ export class ProgramProcess implements ServiceProcess {
     const { tracer } = this.#orchestrator;
     if (observe === undefined && tracer?.onMark !== undefined)
       this.#marks = new Marks(tracer, instance.ctx.self, this.#code, (address) => this.#names.get(address));
+    tracer?.onBoot?.(instance.ctx.self, () => this.#stacksIfRunning());
     const own = { ...launch.env, ...call?.env, ...(this.#channel && channelVariables) };
     const env = this.#marks?.environment(own) ?? own;
     this.#boot = new Boot(host.sandbox, { ...launch, env }, this.#surroundings());
@@ -160,6 +162,13 @@ export class ProgramProcess implements ServiceProcess {
   /** Every thread's stack. Taking them does not change the run. */
   stacks(): ThreadStack[] {
     return new StackReader(this.#code).allThreads();
+  }
+
+  #stacksIfRunning(): ThreadStack[] {
+    if (!this.hasStarted || this.crash !== undefined || this.#hasEnded) return [];
+    // Reading a stack needs the instance's real files.
+    this.#host.sandbox.supervisor.leave();
+    return this.stacks();
   }
 
   get systemCalls(): number {
@@ -288,6 +297,7 @@ export class ProgramProcess implements ServiceProcess {
 
   /** The threads stay parked until the next boot, or the end of the run, kills them. */
   close(): readonly Packet[] {
+    this.#hasEnded = true;
     this.#channel?.close(this.crash === undefined);
     this.#errors?.close();
     this.#host.onEnded(this.#ctx.machine.steadyNow, this.crash !== undefined);

@@ -9,6 +9,7 @@ import {
   programErrorLines,
   RELATED_LOGS,
   relatedLines,
+  storyFor,
 } from "../services/describe.ts";
 import { targetsOf, type FaultResult, type RunResult } from "./result.ts";
 
@@ -37,7 +38,7 @@ const section = (title: string, lines: readonly string[]): string[] =>
 export function detailLines({ services, faults }: RunResult, name: string): string[] {
   const failure = services?.failures.find((one) => one.name === name);
   const account = services?.account?.name === name ? services.account : undefined;
-  const story = failure?.story ?? (services?.stall?.name === name ? services.stall.story : undefined);
+  const story = services && storyFor(services, name);
   const steps = story?.steps ?? [];
   // The story of a failover has its faults, and a cluster's last log lines are rarely about the failure.
   const isOfCluster = account !== undefined || steps.some(({ type }) => type === "leader");

@@ -1,8 +1,10 @@
 /** A test's failures and the exits of processes as lines of text, for the command line and for the library's errors. */
 import { accountLines } from "../../explain/cluster/words.ts";
 import { storyCode, storyLines } from "../../explain/data/report.ts";
+import type { DataStory } from "../../explain/data/story.ts";
 import { countOf, formatCount, formatInstant } from "../../explain/index.ts";
 import { errorText } from "../../runtime/program-error.ts";
+import { RECOVERS } from "./config.ts";
 import type { LogLine, ProcessExitResult, ServicesResult, TestFailure } from "./result.ts";
 
 const MAX_FRAMES = 6;
@@ -82,6 +84,12 @@ export function programErrorLines({ programErrors = [], failures }: ServicesResu
     ];
   });
   return all.length > most ? [...lines, `  … and ${formatCount(all.length - most)} more`] : lines;
+}
+
+/** A test that fails because a service never recovered has the story of both. */
+export function storyFor({ failures, stall }: ServicesResult, name: string): DataStory | undefined {
+  const own = [...failures, ...(stall ? [stall] : [])].find((one) => one.name === name);
+  return (own ?? (name === RECOVERS ? failures[0] : undefined))?.story;
 }
 
 export function servicesSections(result: ServicesResult | undefined): [title: string, lines: string[]][] {

@@ -82,6 +82,12 @@ listener =`,
     "    time.sleep(0.15)",
     "    with second: pass",
   ).replace("listener =", "locks = [_thread.allocate_lock(), _thread.allocate_lock()]\nlistener ="),
+  "locked.py": server("pass").replace(
+    "listener =",
+    `while os.path.exists("lock"): time.sleep(0.2)
+open("lock", "x").close()
+listener =`,
+  ),
   "test.mjs": `import assert from "node:assert";
     let count = 0;
     export const client = async () => (await fetch("http://api/item-" + count++, { method: "POST" })).text();
@@ -190,6 +196,19 @@ programTest(
       [0, inner],
       [1, inner],
       [undefined, outer],
+    ]);
+  },
+  ["python3"],
+);
+
+programTest(
+  "a stale lock file shows where it was created, and where the next process waits",
+  () => {
+    const { steps } = explained({ api: "locked.py" }, [{ at: "150ms", for: "10ms", kill: "api" }]);
+    expect(steps.map(({ type, frames }) => [type, frames[0]])).toEqual([
+      ["exchange", lineOf("locked.py", `"x"`)],
+      ["fault", undefined],
+      ["stuck", lineOf("locked.py", "time.sleep")],
     ]);
   },
   ["python3"],

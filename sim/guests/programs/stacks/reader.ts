@@ -74,7 +74,7 @@ export class StackReader {
       if (runtime !== "go") {
         const stack = this.located(this.#framesOf(dump), runtime);
         const shown = stack.frames.length > 0 ? stack : this.located(this.#framesOf(dump, "native"), "native");
-        return [{ process, thread, name, ...shown }];
+        return [{ process, thread, name, ...shown, frames: atMonitor(shown) }];
       }
       // Each thread prints all goroutines.
       return goroutinesIn(dump.text)
@@ -97,6 +97,17 @@ export class StackReader {
     if (runtime === "native" || runtime === "go") return withMachine(() => this.#native.framesOf(dump));
     return PRINTED[runtime](dump.text);
   }
+}
+
+/** For a thread that waits for a monitor, the JVM reports the first line inside the block. */
+function atMonitor({ frames, runtime }: Stack): Stack["frames"] {
+  const [top, ...callers] = frames;
+  if (runtime !== "java" || top?.source === undefined) return frames;
+  const isCode = (text: string): boolean => !/^\s*(\/\/.*|\{)?\s*$/.test(text);
+  const previous = top.source.slice(0, top.line - 1).findLastIndex(isCode) + 1;
+  const line = [top.line, previous].find((one) => /\bsynchronized\b/.test(top.source?.[one - 1] ?? ""));
+  const monitor = { file: "", line: 0, name: "monitorenter", isOwn: false };
+  return line === undefined ? frames : [monitor, { ...top, line }, ...callers];
 }
 
 function untilServerLoop(frames: readonly RawFrame[]): readonly RawFrame[] {
