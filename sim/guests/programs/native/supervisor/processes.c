@@ -76,11 +76,16 @@ static _Noreturn void execute_shim(const int streams[3], char **arguments, char 
   _exit(70);
 }
 
-/* Whether the processor and the kernel let a thread change its TLS base without a system call. */
-static bool can_change_tls(void) {
+/*
+ * A carrier must be able to change its TLS base without a system call, and to load any thread's registers. The kernel
+ * makes room for AMX's tiles only in the real threads that have used them.
+ */
+static bool supports_carriers(void) {
 #ifdef __x86_64__
-  enum { HAS_FSGSBASE = 1 << 1 };
-  return (getauxval(AT_HWCAP2) & HAS_FSGSBASE) != 0;
+  enum { HAS_FSGSBASE = 1 << 1, GET_SUPPORTED_STATES = 0x1021, HAS_TILES = 1 << 18 };
+  uint64_t states = 0;
+  RAW(arch_prctl, GET_SUPPORTED_STATES, &states);
+  return (getauxval(AT_HWCAP2) & HAS_FSGSBASE) != 0 && (states & HAS_TILES) == 0;
 #else
   return false;
 #endif
@@ -91,7 +96,7 @@ static void reset_machine(const struct message *operation, const char *host_name
   shared->address = operation->id;
   shared->may_preempt = operation->values[1];
   shared->reports_inputs = operation->values[2];
-  shared->has_carriers = operation->values[4] && can_change_tls();
+  shared->has_carriers = operation->values[4] && supports_carriers();
   shared->boot_seed = next_random(&shared->random);
   /* A restarted program uses other ports. */
   shared->network.last_port = (uint32_t)random_below(1 << 16);
