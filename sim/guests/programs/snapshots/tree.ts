@@ -130,7 +130,7 @@ export class RequestTree {
     return (this.#at === undefined ? perform() : this.#take(this.#at, key, perform)) as Result;
   }
 
-  /** Whether no later run returns to where this one is now. */
+  /** Whether the run is past the part that the runs of a hunt share. */
   get #isOnSideBranch(): boolean {
     return this.#isPastSetup && this.#branching?.keepsBranches === false;
   }
@@ -138,12 +138,22 @@ export class RequestTree {
   #noticeProgress(): void {
     const [at, branching] = [this.#at, this.#branching];
     if (at === undefined || branching === undefined) return;
-    if (this.#isPastSetup ? branching.pairing !== "search" || !branching.hasSkippedChecks() : !branching.hasStarted())
-      return;
-    if (at === this.#live && this.#isWorthSaving(at)) this.#save(at);
-    if (this.#isPastSetup || (!branching.keepsBranches && branching.pairing === undefined)) this.leave();
-    else if (at !== this.#live && branching.pairing === "search") this.#catchUp(at);
+    if (!this.#isPastSetup && branching.hasStarted()) this.#endSetup(at, branching);
+    if (this.#at === undefined || branching.pairing !== "search" || !branching.hasSkippedChecks()) return;
+    this.#saveIfLive(at);
+    this.leave();
+  }
+
+  #endSetup(at: Step, { keepsBranches, pairing }: Branching): void {
+    this.#saveIfLive(at);
+    // This saves the boot if it has no snapshot yet, as `leave` does.
+    if (pairing === "search") this.#catchUp(at);
+    else if (!keepsBranches && pairing === undefined) this.leave();
     this.#isPastSetup = true;
+  }
+
+  #saveIfLive(step: Step): void {
+    if (step === this.#live && this.#isWorthSaving(step)) this.#save(step);
   }
 
   #take(parent: Step, key: string, perform: Step["perform"]): unknown {
