@@ -73,6 +73,25 @@ diskTest("an O_DSYNC write syncs only its own pages", () => {
   expect(afterCrash(script)).toEqual(["file = o*8191 n"]);
 });
 
+diskTest("a direct write is in the disk's cache, which the sync of any file flushes", () => {
+  const script = `import fcntl
+    for name in ("early", "late", "plain", "set"): put(name, b"o" * 4096, sync=os.fsync)
+    page = mmap.mmap(-1, 4096); page.write(b"n" * 4096)
+    early, late = (os.open(name, os.O_WRONLY | os.O_DIRECT) for name in ("early", "late"))
+    plain, changed = os.open("plain", os.O_WRONLY | os.O_DIRECT), os.open("set", os.O_WRONLY)
+    fcntl.fcntl(plain, fcntl.F_SETFL, 0); fcntl.fcntl(changed, fcntl.F_SETFL, os.O_DIRECT)
+    print(*[fcntl.fcntl(fd, fcntl.F_GETFL) & (os.O_DIRECT | os.O_NOATIME) == os.O_DIRECT for fd in (early, plain)])
+    for fd in (early, plain, changed): os.write(fd, page)
+    os.fdatasync(late); os.write(late, page)`;
+  expect(afterCrash(script)).toEqual([
+    "True False",
+    "early = n*4096",
+    "late = o*4096",
+    "plain = o*4096",
+    "set = n*4096",
+  ]);
+});
+
 diskTest("a failed sync drops its pages until they are written again, and each open file reports it once", () => {
   const script = `put("file", b"o" * 8192, sync=os.fsync); time.sleep(1)
     one, other = os.open("file", os.O_RDWR), os.open("file", os.O_RDWR)

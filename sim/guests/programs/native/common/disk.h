@@ -3,6 +3,7 @@
  * noted how to undo it. A sync frees those notes, and a crash applies them.
  *
  * - Data is in the page cache until a sync covers it, or until it is 30 to 35 s old. Each write has undo records.
+ * - A write with O_DIRECT is in the disk's own cache, which a sync of any file flushes.
  * - Names and sizes are in one journal, which is committed in order: by a sync of any file or folder, or after 5 s.
  *   Linux may also commit at any other moment, so an early commit is always correct.
  */
@@ -35,6 +36,8 @@ struct file {
   /* The commit of `grown_order` makes `grown_size` durable, and that of `flush_order` all earlier writes. 0 is none. */
   int64_t grown_size;
   uint64_t grown_order, flush_order;
+  /* Its last direct write that no sync has flushed, or 0. */
+  uint64_t direct_order;
 };
 
 /* What a write replaced within one page. The old bytes are in `undo_pages`, unless it was beyond the file's end. */

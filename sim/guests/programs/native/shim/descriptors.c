@@ -61,7 +61,8 @@ long sys_fcntl(const struct call *call) {
   case F_OFD_GETLK:
   case F_OFD_SETLK:
   case F_OFD_SETLKW: return lock_records(fd, (int)call->arguments[1], (struct flock *)argument);
-  case F_SETFL: return RAW(fcntl, fd, F_SETFL, argument & ~(O_ASYNC | O_DIRECT));
+  case F_GETFL: return get_status_flags(fd);
+  case F_SETFL: return set_status_flags(fd, argument);
   /* These would make the kernel send real signals. nginx sets an owner, but also polls the descriptor. */
   case F_SETOWN:
   case F_SETOWN_EX:

@@ -107,6 +107,18 @@ static void truncate_undos(struct file *file, int64_t size) {
   file->disk_size = MIN(file->disk_size, size);
 }
 
+long get_status_flags(int fd) {
+  long flags = RAW(fcntl, fd, F_GETFL);
+  return flags >= 0 && flags & DIRECT_MARK ? (flags & ~DIRECT_MARK) | O_DIRECT : flags;
+}
+
+long set_status_flags(int fd, long flags) {
+  long plain = flags & ~(O_ASYNC | O_DIRECT | DIRECT_MARK);
+  /* Only the real owner may set the mark, but the program can write to no other file. */
+  if (flags & O_DIRECT && RAW(fcntl, fd, F_SETFL, plain | DIRECT_MARK) == 0) return 0;
+  return RAW(fcntl, fd, F_SETFL, plain);
+}
+
 long write_file(int fd, const struct stat *status, struct iovec *parts, int count, int64_t offset, int more_flags) {
   if (is_channel(fd, status)) return write_channel(fd, parts, count);
   if (is_comm(fd, status)) return write_comm(fd, parts, count);
@@ -127,6 +139,7 @@ long write_file(int fd, const struct stat *status, struct iovec *parts, int coun
   if (length > 0 && lacks_space(fd, status, range)) return -ENOSPC;
   struct file *file = length > 0 ? track_file(fd, status) : NULL;
   if (file != NULL) save_undos(file, fd, flags, range, status->st_size);
+  if (file != NULL && flags & DIRECT_MARK) file->direct_order = shared->last_order;
   long written = RAW(pwritev2, fd, parts, count, offset, 0, more_flags & O_APPEND ? RWF_APPEND : 0);
   if (file != NULL && written < (long)length)
     truncate_undos(file, written > 0 ? MAX(status->st_size, range.start + written) : status->st_size);

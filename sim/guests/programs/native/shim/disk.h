@@ -1,7 +1,13 @@
 /* The shim's side of the disk, and its calls on files and pipes. */
 #pragma once
 
+/* Not every file system allows O_DIRECT, so the real open file has this flag in its place. */
+#define DIRECT_MARK O_NOATIME
+
 /* disk.c */
+/* F_GETFL and F_SETFL, which translate that flag. */
+long get_status_flags(int fd);
+long set_status_flags(int fd, long flags);
 /* Whether a real path is in /dev/shm, or is no file of the instance at all, such as that of a memfd. */
 bool is_in_memory(const char *real);
 bool is_always_durable(const char *real);

@@ -3,7 +3,7 @@
 #include <sys/inotify.h>
 
 #define PATH_ONLY_FLAGS (O_PATH | O_CLOEXEC | O_DIRECTORY | O_NOFOLLOW)
-/* Direct writes are not durable either, and not every file system allows them. The others are ours to carry out. */
+/* These are ours to carry out. */
 #define WITHHELD_FLAGS (O_DIRECT | O_NOATIME | O_CREAT | O_EXCL | O_TRUNC)
 
 static struct place place;
@@ -76,8 +76,7 @@ static long create_unnamed_file(int flags, uint32_t mode) {
   return fd;
 }
 
-long sys_openat(int folder, const char *path, int flags, int mode) {
-  if (flags & O_PATH) flags &= PATH_ONLY_FLAGS;
+static long open_path(int folder, const char *path, int flags, int mode) {
   if (flags & O_CREAT && flags & O_DIRECTORY) return -EINVAL;
   bool is_exclusive = flags & O_CREAT && flags & O_EXCL;
   int lookup = (flags & O_CREAT ? CREATES_FILE : 0) | (flags & O_NOFOLLOW || is_exclusive ? AT_SYMLINK_NOFOLLOW : 0);
@@ -87,6 +86,13 @@ long sys_openat(int folder, const char *path, int flags, int mode) {
   if (place.at.node == NULL) return flags & O_CREAT ? within_limit(create_file(flags, file_mode)) : -ENOENT;
   if (is_exclusive) return -EEXIST;
   return within_limit((flags & O_TMPFILE) == O_TMPFILE ? create_unnamed_file(flags, file_mode) : open_existing(flags));
+}
+
+long sys_openat(int folder, const char *path, int flags, int mode) {
+  if (flags & O_PATH) flags &= PATH_ONLY_FLAGS;
+  long fd = open_path(folder, path, flags, mode);
+  if (fd >= 0 && flags & O_DIRECT) set_status_flags((int)fd, flags);
+  return fd;
 }
 
 long sys_truncate(const char *path, int64_t size) {

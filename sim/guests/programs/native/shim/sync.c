@@ -24,6 +24,20 @@ static void settle_pages(struct file *file, struct range range, uint64_t order, 
   else if (own_wait()->sync_drops_pages) drop_pages(file, range, order);
 }
 
+/*
+ * Each sync flushes the disk's cache. InnoDB relies on that: after a kill, it does not sync the pages that its previous
+ * process wrote. The file's earlier buffered writes and the journal go along, as they may at any time.
+ */
+static void flush_direct_writes(uint64_t order) {
+  EACH_FILE(file) {
+    if (file->direct_order == 0) continue;
+    uint64_t last = MIN(file->direct_order, order);
+    commit_journal(last);
+    forget_undos(file, WHOLE_FILE, last, -1);
+    if (file->direct_order <= order) file->direct_order = 0;
+  }
+}
+
 /* `file` may be NULL. A sync of data alone leaves the journal as it is, if it only overwrites blocks. */
 static long sync_file(struct file *file, struct range range, bool is_data_only) {
   scan_mappings(file, range);
@@ -34,9 +48,9 @@ static long sync_file(struct file *file, struct range range, bool is_data_only) 
       is_dirty = true;
       commits = commits || allocates(undo);
     }
-  if (!is_dirty && !has_uncommitted_changes()) return 0;
   uint64_t order = shared->last_order;
-  long error = await_disk();
+  long error = is_dirty || has_uncommitted_changes() ? await_disk() : 0;
+  if (error == 0) flush_direct_writes(order);
   if (error == 0 && (commits || !is_dirty)) commit_journal(order);
   if (file != NULL) settle_pages(file, range, order, error);
   return error;
@@ -60,8 +74,10 @@ void skip_earlier_errors(int fd) {
 static long sync_folder(void) {
   uint64_t order = shared->last_order;
   long error = await_disk();
-  if (error == 0) commit_journal(order);
-  return error;
+  if (error < 0) return error;
+  commit_journal(order);
+  flush_direct_writes(order);
+  return 0;
 }
 
 static long sync_descriptor(int fd, struct range range, bool is_data_only) {
