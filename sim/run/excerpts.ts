@@ -3,7 +3,7 @@ import type { Excerpt, LibraryFrames, OwnFrame, StepStack } from "../explain/dat
 import type { StackFrame } from "../runtime/marks.ts";
 
 /** The lines before and after a frame's. */
-const CONTEXT = 6;
+const [BEFORE, AFTER] = [6, 10];
 const MAX_LINE_LENGTH = 200;
 const MAX_NAME_LENGTH = 120;
 export const MAX_FRAMES = 8;
@@ -29,7 +29,7 @@ function rangesOf({ source, lines }: File): [first: number, last: number][] {
   const end = source.at(-1) === "" ? source.length - 1 : source.length;
   const ranges: [number, number][] = [];
   for (const line of [...lines].toSorted((a, b) => a - b)) {
-    const [first, last, previous] = [Math.max(1, line - CONTEXT), Math.min(end, line + CONTEXT), ranges.at(-1)];
+    const [first, last, previous] = [Math.max(1, line - BEFORE), Math.min(end, line + AFTER), ranges.at(-1)];
     if (line < 1 || line > end) continue;
     if (previous !== undefined && first <= previous[1] + 1) previous[1] = last;
     else ranges.push([first, last]);

@@ -1,5 +1,5 @@
 /** Finds the user's lines behind the steps of real programs, in a rerun that takes a stack at each step's mark. */
-import { withTrueLanes } from "../explain/data/roots.ts";
+import { withoutEmptyLanes, withTrueLanes } from "../explain/data/roots.ts";
 import type { DataStep, DataStory } from "../explain/data/story.ts";
 import type { Mark, MarkId, MarkTracer, Stack, StackFrame } from "../runtime/marks.ts";
 import { loaderOf, realInstances } from "../scenario/services/config.ts";
@@ -117,5 +117,8 @@ export function withLines(given: DataStory, laboratory: Laboratory, assertionSta
   const steps = story.steps
     .map((step) => (stacks.has(step) ? located(step, stacks.get(step)) : step))
     .map((step, at, all) => ({ ...withHelpers(step, all), stack: excerpts.stackOf(frames[at] ?? []) }));
-  return withTrueLanes({ ...story, steps, assertion: excerpts.stackOf(asserted), excerpts: excerpts.all });
+  // A runtime's own threads wait all the time.
+  const kept = steps.filter(({ type, noLine }) => type !== "wait" || noLine !== "library");
+  const whole = withTrueLanes({ ...story, steps: kept, assertion: excerpts.stackOf(asserted), excerpts: excerpts.all });
+  return kept.length < steps.length ? withoutEmptyLanes(whole) : whole;
 }

@@ -4,6 +4,7 @@
 export const MARK_KINDS = [
   "send",
   "receive",
+  "connect",
   "write",
   "read",
   "create",

@@ -11,10 +11,10 @@ const own = (line: number, source?: string[]): StackFrame => ({ file: "a.py", li
 const library = (name: string): StackFrame => ({ file: "/usr/lib/x.py", line: 1, name, isOwn: false, source: ["x"] });
 const rangesOf = ({ all }: Excerpts) => all.map(({ firstLine, lines }) => [firstLine, lines[0], lines.at(-1)]);
 
-test("excerpts have six lines around each frame, are joined where they touch, and end with the file", () => {
+test("excerpts have six lines before and ten after a frame, are joined where they touch, and end with the file", () => {
   const source = [...numbered(100), ""];
   expect(rangesOf(new Excerpts([[own(2, source), own(15, source)], [own(98, [...source])]]))).toEqual([
-    [1, "line 1", "line 21"],
+    [1, "line 1", "line 25"],
     [92, "line 92", "line 100"],
   ]);
 });

@@ -10,6 +10,7 @@ const WIDE_CONTEXT = 5;
 const MAX_LINES = 30;
 const MAX_SCRIPTS = 2;
 const MAX_DECISION = 8;
+const MAX_REST = 10;
 const WIDTH = 116;
 
 interface Row {
@@ -25,7 +26,7 @@ const framesAt = (depth: number, steps: readonly DataStep[]): OwnFrame[] =>
 
 function fileLines(rows: readonly Row[]): string[] {
   const width = String(Math.max(...rows.map(({ line }) => line))).length;
-  const indent = Math.min(...rows.map(({ text }) => text.length - text.trimStart().length));
+  const indent = Math.min(...rows.map(({ text }) => indentOf(text)));
   return rows
     .toSorted((a, b) => a.line - b.line)
     .map(({ line, isStep, text }) => `  ${isStep ? ">" : " "} ${String(line).padStart(width)}  ${text.slice(indent)}`)
@@ -54,6 +55,16 @@ function decisionAfter(read: DataStep, steps: readonly DataStep[]): Passage[] {
   return isNear ? [{ excerpt: one.excerpt, from: one.line, to: other.line, sites: [one.line, other.line] }] : [];
 }
 
+const indentOf = (text: string): number => text.length - text.trimStart().length;
+
+/** Where no step follows a read nearby, the rest of its block shows what becomes of the data. */
+function restOfBlock({ excerpt, line }: OwnFrame, { excerpts }: DataStory): Passage {
+  const { firstLine = line, lines = [] } = excerpts?.[excerpt ?? -1] ?? {};
+  const [own = "", ...later] = lines.slice(line - firstLine, line - firstLine + 1 + MAX_REST);
+  const end = later.findIndex((text) => text.trim() !== "" && indentOf(text) < indentOf(own));
+  return { excerpt, from: line, to: line + (end < 0 ? later.length : end), sites: [line] };
+}
+
 const isSync = (step: DataStep): boolean =>
   step.type === "exchange" && step.protocol === "file" && step.text.startsWith("fsync ") && !step.role;
 
@@ -66,6 +77,7 @@ function passagesOf(story: DataStory, steps: readonly DataStep[]): Passage[] {
     ...decisions.slice(0, 1),
     ...around(framesAt(0, main)),
     ...decisions.slice(1),
+    ...framesAt(0, reads).map((frame) => restOfBlock(frame, story)),
     ...around([...framesAt(0, steps.filter(isSync)), ...framesAt(1, main)]),
     ...around(framesAt(0, main), WIDE_CONTEXT),
   ];

@@ -33,6 +33,8 @@ export interface Mark extends MarkId {
   readonly text: string;
   readonly path?: string;
   readonly to?: string;
+  readonly port?: number;
+  readonly peer?: string | undefined;
   readonly connection?: number | undefined;
 }
 
@@ -65,6 +67,8 @@ export interface Wait {
   readonly frames: readonly string[];
   /** The node that ended the wait by refusing or resetting a connection. */
   readonly refusedBy?: number;
+  /** For a real program: the node to which it began a connection that was not established in time. */
+  readonly unreached?: number;
   /** For a real program's thread: the end of its wait, and whether it was ready to run. */
   readonly mark?: MarkId;
   readonly isDescheduled?: boolean;

@@ -19,6 +19,7 @@ import {
   type Work,
 } from "./exchange.ts";
 import { PostgresDecoder } from "../../wire/postgres/decoder.ts";
+import { Attempts } from "./attempts.ts";
 import { fileOperation, MarkedFiles } from "./files.ts";
 import { roundsOf } from "./rounds.ts";
 import { momentOf, Works, type Output } from "./works.ts";
@@ -77,6 +78,7 @@ export class DataRecorder implements TraceSink {
   /** The nodes that run real programs. */
   readonly #programs = new Set<number>();
   readonly #traffic: Traffic;
+  readonly #attempts: Attempts;
   /** How many HTTP requests of each have reached the server. */
   readonly #served = new WeakMap<object, number>();
   readonly #inFlight = new Map<number, { readonly isRequest: boolean; readonly work: Work | undefined }>();
@@ -107,6 +109,7 @@ export class DataRecorder implements TraceSink {
   constructor(names: Names) {
     this.#names = names;
     this.#traffic = new Traffic(names);
+    this.#attempts = new Attempts(names);
     this.#works = new Works(names.nodes.length);
   }
 
@@ -285,6 +288,7 @@ export class DataRecorder implements TraceSink {
   #onSend(event: TraceEvent): void {
     const { node, peer, name, data: segment } = event;
     if (!isSegment(segment) || name === "ACK") return;
+    if (name === "SYN-ACK") this.#attempts.onAccepted(event, segment.port);
     if (name === "RST" && !this.#resets.has(node)) this.#resets.set(node, []);
     if (name === "RST") this.#resets.get(node)?.push(event.time);
     const { servers, sent } = this.#traffic;
@@ -337,6 +341,7 @@ export class DataRecorder implements TraceSink {
   }
 
   #onDeliver(event: TraceEvent): void {
+    this.#attempts.onDeliver(event);
     const seen = this.#inFlight.get(event.message);
     if (seen === undefined) return;
     const replies: Exchange[] = [];
@@ -419,6 +424,7 @@ export class DataRecorder implements TraceSink {
       if (node < 0 || this.#input === undefined || this.#traffic.servers.has(node)) continue;
       if (mark.kind === "receive") this.#onReceive(node, mark);
       const event = { ...this.#input.event, id: this.#lastEvent, node, cause: this.#input.event.id };
+      if (mark.kind === "connect") this.#attempts.onMark(mark, this.#works.threads.workOf(node, mark), momentOf(event));
       if (mark.kind === "sleep" || mark.kind === "descheduled") this.#onWait(node, mark, momentOf(event));
       const operation = this.#files.operationOf(mark, momentOf(event));
       if (operation !== undefined) this.#useFile({ event, operation, origin: undefined, mark });

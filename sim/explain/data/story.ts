@@ -70,7 +70,8 @@ export type DataStep =
   | ExchangeStep
   | (StepBase & { readonly type: "response"; readonly reply: Reply; readonly isLost: boolean })
   | (StepBase & { readonly type: "wait"; readonly untilNs: number; readonly isDescheduled?: boolean })
-  | (StepBase & { readonly type: "refused"; readonly server: string })
+  /** `isAttempt`: a connection that was not established, whether it was refused or got no answer. */
+  | (StepBase & { readonly type: "refused"; readonly server: string; readonly isAttempt?: boolean })
   /** Where the lane was when its process died, or when the assertion failed. */
   | (StepBase & { readonly type: "suspended" })
   /** A request that has no response at the failure; or, without a lane, other threads that wait in the user's code. */

@@ -1,7 +1,7 @@
 /** Turns the requests and jobs that a failure is about into lanes and steps, and weighs each step. */
 import { endpointName } from "../names.ts";
 import { abridge } from "../../wire/bytes.ts";
-import { writesOf, type Exchange, type MarkId, type Moment, type Reply, type Work } from "./exchange.ts";
+import { writesOf, type Exchange, type MarkId, type Moment, type Reply, type Wait, type Work } from "./exchange.ts";
 import { replyValues, treeOf, type Focus } from "./focus.ts";
 import type { Hang } from "./hangs.ts";
 import { helpersIn } from "./helpers.ts";
@@ -178,6 +178,17 @@ export class Teller {
     };
   }
 
+  #waitStep(wait: Wait, lane: number, weight: number): DataStep {
+    const { from, until, frames, mark, isDescheduled, refusedBy, unreached } = wait;
+    const [place, server] = [{ lane, frames, ...markOf(mark) }, refusedBy ?? unreached];
+    if (server !== undefined) {
+      const facts = { server: this.name(server), ...(unreached !== undefined && { isAttempt: true }) };
+      return { type: "refused", ...until, ...place, weight: WEIGHT.fault, ...facts };
+    }
+    const span = { event: until.event, timeNs: from.timeNs, untilNs: until.timeNs };
+    return { type: "wait", ...span, ...place, ...(isDescheduled && { isDescheduled }), weight };
+  }
+
   laneSteps(work: Work, lane: number): DataStep[] {
     const { exchanges, waits, request } = work;
     const isWhole = this.#suspects.works.includes(work);
@@ -190,24 +201,8 @@ export class Teller {
       ({ frames, mark }) =>
         mark !== undefined || !exchanges.some(({ origin }) => origin?.frames.join() === frames.join()),
     );
-    for (const { until, frames, refusedBy } of sleeps)
-      if (refusedBy !== undefined)
-        steps.push({ type: "refused", ...until, lane, frames, weight: WEIGHT.fault, server: this.name(refusedBy) });
-    for (const { from, until, frames, mark, isDescheduled } of sleeps.filter(
-      ({ refusedBy }) => refusedBy === undefined,
-    )) {
-      const weight = hasData || work.kind === "job" ? WEIGHT.context : WEIGHT.related;
-      const span = { event: until.event, timeNs: from.timeNs, untilNs: until.timeNs };
-      steps.push({
-        type: "wait",
-        ...span,
-        lane,
-        frames,
-        ...markOf(mark),
-        ...(isDescheduled && { isDescheduled }),
-        weight,
-      });
-    }
+    const waitWeight = hasData || work.kind === "job" ? WEIGHT.context : WEIGHT.related;
+    steps.push(...sleeps.map((wait) => this.#waitStep(wait, lane, waitWeight)));
     const { suspended } = work;
     const isAtExchange = exchanges.at(-1)?.origin?.frames[0] === suspended?.frames[0];
     if (suspended !== undefined && work.end === undefined && !isAtExchange)

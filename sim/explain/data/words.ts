@@ -93,6 +93,8 @@ export function stepParts(step: DataStep, withServer = false): readonly [action:
   if (step.type === "leader") return [`${step.node} becomes the leader`, ""];
   if (step.type === "error") return [`${step.node} logs ${step.message}`, ""];
   if (step.type === "wait") return [waitText(step), ""];
+  if (step.type === "refused" && step.isAttempt === true)
+    return [`tries to connect to ${step.server}`, "(no connection)"];
   if (step.type === "refused") return [`gets an error, because ${step.server} refuses the connection`, ""];
   if (step.type === "stuck") return [stuckText(step), ""];
   if (step.type === "suspended") return ["starts to wait, and gets no further", ""];

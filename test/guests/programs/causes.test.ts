@@ -82,6 +82,13 @@ listener =`,
     "    time.sleep(0.15)",
     "    with second: pass",
   ).replace("listener =", "locks = [_thread.allocate_lock(), _thread.allocate_lock()]\nlistener ="),
+  "unreachable.py": server(
+    `if method == "GET": return " ".join(items)`,
+    `try: call("POST /saved")`,
+    "except OSError: pass",
+    "gate = _thread.allocate_lock(); gate.acquire()",
+    "gate.acquire(timeout=0.05)",
+  ),
   "locked.py": server("pass").replace(
     "listener =",
     `while os.path.exists("lock"): time.sleep(0.2)
@@ -210,6 +217,22 @@ programTest(
       ["fault", undefined],
       ["stuck", lineOf("locked.py", "time.sleep")],
     ]);
+  },
+  ["python3"],
+);
+
+programTest(
+  "a connection that fails and a wait for a mutex are steps, and a connection that succeeds is none",
+  () => {
+    const faults = [{ at: "50ms", for: "100ms", kill: "store" }];
+    const { steps, lanes } = explained({ api: "unreachable.py", store: "store.py" }, faults);
+    const linesOf = (request: string) =>
+      steps.flatMap(({ lane, type, frames }) => (lanes[lane ?? -1]?.request === request ? [[type, frames[0]]] : []));
+    expect(linesOf("POST /item-0").slice(0, 2)).toEqual([
+      ["refused", lineOf("unreachable.py", "create_connection")],
+      ["wait", lineOf("unreachable.py", "timeout=")],
+    ]);
+    expect(steps.filter(({ type }) => type === "refused")).toHaveLength(1);
   },
   ["python3"],
 );

@@ -55,7 +55,10 @@ export class StackReader {
 
   /** The code on whose behalf the thread made its system call. */
   atMark(dump: Dump): Stack {
-    if (dump.runtime !== "go") return this.located(untilServerLoop(this.#framesOf(dump)), dump.runtime);
+    if (dump.runtime !== "go") {
+      const stack = this.located(untilServerLoop(this.#framesOf(dump)), dump.runtime);
+      return { ...stack, frames: atMonitor(stack) };
+    }
     const all = goroutinesIn(dump.text);
     const [own, isUser] = [all[0]?.frames ?? [], (one: Goroutine) => !this.located(one.frames, "go").noLine];
     const stack = this.located(own, "go");

@@ -11,6 +11,7 @@
 enum mark_kind {
   MARK_SEND,
   MARK_RECEIVE,
+  MARK_CONNECT,
   MARK_WRITE,
   MARK_READ,
   MARK_CREATE,

@@ -1,5 +1,6 @@
 /* Reports which thread sends, receives or changes a file. See `../common/marks.h`. */
 #include "marks.h"
+#include <linux/futex.h>
 
 /* `NOTE_FD` in `../../stacks/node-hook.ts`. No program can have it. */
 #define NOTE_FD 4242
@@ -35,12 +36,22 @@ static size_t copy_start(char *to, const struct iovec *parts, size_t skip, size_
   return done;
 }
 
-void mark_transfer(const struct socket *socket, const struct iovec *parts, size_t skip, size_t count) {
-  if (!shared->marks.is_on || count == 0) return;
+static void begin_with_socket(const struct socket *socket, size_t count) {
   record.header = (struct mark){.bytes = (uint32_t)count, .socket = socket->id, .port = socket->local.port};
   record.header.peer_address = socket->peer.address;
   record.header.peer_port = socket->peer.port;
   record.bytes[0] = '\0';
+}
+
+void mark_connection(const struct socket *socket) {
+  if (!shared->marks.is_on) return;
+  begin_with_socket(socket, 0);
+  send_mark(MARK_CONNECT, 1);
+}
+
+void mark_transfer(const struct socket *socket, const struct iovec *parts, size_t skip, size_t count) {
+  if (!shared->marks.is_on || count == 0) return;
+  begin_with_socket(socket, count);
   send_mark(parts == NULL ? MARK_RECEIVE : MARK_SEND, 1 + copy_start(record.bytes + 1, parts, skip, count));
 }
 
@@ -95,7 +106,10 @@ void mark_sleep(const struct call *call, struct wait_start start) {
   is_select |= call->number == SYS_select;
 #endif
   bool is_empty_select = is_select && (int)call->arguments[0] == 0;
-  if (call->number == SYS_nanosleep || call->number == SYS_clock_nanosleep || is_empty_select)
+  int command = (int)call->arguments[1] & FUTEX_CMD_MASK;
+  bool is_blocked = call->number == SYS_futex && (command == FUTEX_WAIT || command == FUTEX_WAIT_BITSET) &&
+                    shared->steady - start.steady >= SHORTEST_STALL;
+  if (call->number == SYS_nanosleep || call->number == SYS_clock_nanosleep || is_empty_select || is_blocked)
     mark_wait(MARK_SLEEP, start);
 }
 

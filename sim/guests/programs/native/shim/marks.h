@@ -5,6 +5,8 @@
 /* marks.c; each does nothing unless marks are on. */
 /* `parts` is NULL for a receive. */
 void mark_transfer(const struct socket *socket, const struct iovec *parts, size_t skip, size_t count);
+/* For a stream whose SYN is about to leave. */
+void mark_connection(const struct socket *socket);
 /* `parts` is NULL unless it is a write. */
 void mark_file(enum mark_kind kind, int fd, const struct iovec *parts, size_t count);
 /* The paths are real. `to` is empty unless it is a rename. */
@@ -16,7 +18,7 @@ struct wait_start {
 };
 struct wait_start start_of_wait(void);
 void mark_descheduling(struct wait_start start);
-/* Does nothing unless the call was a sleep. */
+/* Does nothing unless the call was a sleep, or a long wait for a mutex or a condition. */
 void mark_sleep(const struct call *call, struct wait_start start);
 /* Called first for each system call. Returns whether the call was for us, and is not part of the run. */
 bool intercept(const struct call *call);

@@ -1,4 +1,5 @@
 /* Creating, binding and connecting Internet sockets. No real one is ever created. */
+#include "marks.h"
 #include "shim.h"
 #include <linux/netlink.h>
 #include <sys/ioctl.h>
@@ -157,6 +158,7 @@ static long connect_stream(int fd, struct socket *socket, const void *address, s
   bool is_first = socket->phase == PHASE_UNCONNECTED;
   long error = is_first ? start_connecting(socket, address, length) : 0;
   if (error < 0) return error;
+  if (is_first) mark_connection(socket);
   if (is_first && RAW(fcntl, fd, F_GETFL) & O_NONBLOCK) return -EINPROGRESS;
   for (struct blocking call = {fd, 0, socket}; socket->state == TCP_SYN_SENT;) {
     error = await_socket(&call, EPOLLOUT);
