@@ -77,7 +77,7 @@ function located(step: DataStep, stack: Stack | "diverged" | undefined): DataSte
 /** The innermost lines that another kind of operation shares, on behalf of another caller, are in a helper. */
 function withHelpers(step: DataStep, steps: readonly DataStep[]): DataStep {
   const kindOf = (one: DataStep): string | undefined =>
-    one.type === "exchange" && one.mark ? one.text.split(" ", 1)[0] : undefined;
+    (one.type === "exchange" || one.type === "missing") && one.mark ? one.text.split(" ", 1)[0] : undefined;
   if (kindOf(step) === undefined) return step;
   const shared = steps
     .filter((other) => "access" in other && kindOf(other) !== undefined && kindOf(other) !== kindOf(step))

@@ -36,7 +36,7 @@ import type { RecoveryOvertime } from "./recovery/overtime.ts";
 import { judgeRecovery } from "./recovery/verdict.ts";
 import { byRelevance, LogLines } from "./log-lines.ts";
 import { notesOf, warningsOf, type NoteOf } from "./services-warnings.ts";
-import { stallOf } from "./stall.ts";
+import { explainsStall, stallOf } from "./stall.ts";
 import { statementsOf } from "./statements.ts";
 import { commonErrors, TestCalls, type Call } from "./test-calls.ts";
 import { failsRun, judgeCommands, warningsOfCommands, type CommandsRun, type Rerun } from "./test-commands.ts";
@@ -472,7 +472,7 @@ export class ServicesJudge implements TraceSink {
     };
     const [failures, programs] = [failed.map(failureOf), realInstances(this.#scenario.deployment)];
     const pendingCalls = this.#calls.all.filter(({ outcome }) => outcome === "pending").length;
-    const needsStall = data !== undefined && failures.length === 0 && this.#isComplete;
+    const needsStall = data !== undefined && this.#isComplete && !explainsStall(failures[0], verdicts);
     const stall = needsStall ? stallOf(data.finish(), verdicts, pendingCalls, laboratory) : undefined;
     const facts = { ...verdicts, ...this.#run, calls: this.#calls, traffic: this.traffic, failures, failedRestarts };
     return {
@@ -481,7 +481,7 @@ export class ServicesJudge implements TraceSink {
       unsettled: [...new Set(this.#notes("unsettled").map(({ place }) => place))],
       exits: this.#exits,
       ...(failedRestarts.length > 0 && { failedRestarts }),
-      ...(this.#errors.length > 0 && { programErrors: byRelevance(this.#errors, (failures[0] ?? stall)?.story) }),
+      ...(this.#errors.length > 0 && { programErrors: byRelevance(this.#errors, (stall ?? failures[0])?.story) }),
       failures,
       ...(account && { account }),
       ...(pendingCalls > 0 && { pendingCalls }),

@@ -3,7 +3,7 @@ import { storyOfStall } from "../explain/data/cause.ts";
 import type { Recording } from "../explain/data/recorder.ts";
 import type { ExpectationResult } from "../scenario/outcome/result.ts";
 import { RECOVERS } from "../scenario/services/config.ts";
-import type { ServicesResult } from "../scenario/services/result.ts";
+import type { ServicesResult, TestFailure } from "../scenario/services/result.ts";
 import type { Verdicts } from "./cluster-account.ts";
 import type { Laboratory } from "./experiments.ts";
 import { withLines } from "./lines.ts";
@@ -13,6 +13,12 @@ export function stalledIn(expectations: readonly ExpectationResult[], pendingCal
   const unrecovered = expectations.find(({ name, verdict }) => name === RECOVERS && verdict === "fail");
   const hasFailed = expectations.some(({ verdict }) => verdict === "fail");
   return unrecovered ?? expectations.find(({ verdict }) => verdict === "unknown" && pendingCalls > 0 && !hasFailed);
+}
+
+/** A `check` that fails long after a service got stuck shows only the last requests, and not the first that failed. */
+export function explainsStall(failure: TestFailure | undefined, { expectations }: Verdicts): boolean {
+  const isStuck = stalledIn(expectations)?.symptom === "stalled";
+  return failure !== undefined && (!isStuck || (failure.story?.pattern ?? failure.story?.hang) !== undefined);
 }
 
 export function stallOf(

@@ -77,8 +77,8 @@ const crossedLabels = (page: Page): Promise<(string | null)[]> =>
 
 browserTest("the source pane follows the step and its frames, and shows code as text", async (page) => {
   const { printed } = await open(page, { run: "./api.js" });
-  expect(printed).toContain("only these excerpts: api.js:1-17, test.js:1-3.");
-  expect(await page.locator(".source-extent").textContent()).toContain("20 lines of api.js and test.js");
+  expect(printed).toContain("only these excerpts: api.js:1-21, test.js:1-3.");
+  expect(await page.locator(".source-extent").textContent()).toContain("24 lines of api.js and test.js");
   expect(await lineAfter(page, ".flow-row", "write n")).toBe(`  fs.writeFileSync("n", String(n)); ${MARKUP}`);
   expect(await lineAfter(page, ".source-frame", "api.js:10")).toContain("save(n + 1)");
   expect(await lineAfter(page, ".step", "AssertionError")).toContain("assert.equal");

@@ -49,7 +49,7 @@ export interface ExchangeStep extends StepBase {
   readonly receivedNs?: number;
   /** When its transaction committed, if that was later. */
   readonly committedNs?: number;
-  readonly fate?: "undelivered" | "unanswered" | "unconfirmed" | "replyLost" | "rolledBack" | "uncommitted";
+  readonly fate?: "pending" | "undelivered" | "unanswered" | "unconfirmed" | "replyLost" | "rolledBack" | "uncommitted";
   readonly lockNs?: number;
   readonly idempotencyKey?: string;
   /** The Lua script that it runs, if that is short. */

@@ -37,6 +37,13 @@ function fateOf(exchange: Exchange): ExchangeStep["fate"] {
   return received === undefined ? "replyLost" : undefined;
 }
 
+/** A step that was sent before the failure, and executed after it, is shown where it was sent. */
+function asOfFailure(step: ExchangeStep, { sent, isPushed }: Exchange, atNs: number): ExchangeStep {
+  if (step.timeNs <= atNs || isPushed === true) return step;
+  const { reply: _reply, receivedNs: _received, committedNs: _committed, servedAt: _served, ...known } = step;
+  return { ...known, ...sent, fate: "pending" };
+}
+
 function markOf(mark: MarkId | undefined): Pick<StepBase, "mark"> {
   if (mark === undefined) return {};
   const { node, boot, index, process, thread, call, atNs } = mark;
@@ -193,7 +200,9 @@ export class Teller {
     const { exchanges, waits, request } = work;
     const isWhole = this.#suspects.works.includes(work);
     const shown = new Set([...(isWhole ? exchanges : []), ...this.#landmarksIn(work)]);
-    const steps: DataStep[] = [...shown].map((one) => this.#exchangeStep(one, lane, this.#weightOf(one)));
+    const steps: DataStep[] = [...shown].map((one) =>
+      asOfFailure(this.#exchangeStep(one, lane, this.#weightOf(one)), one, this.#focus.failure.atNs),
+    );
     if (!isWhole) return steps;
     const hasData = exchanges.some(({ protocol }) => protocol !== "file");
     // A timeout ends the wait for a reply, which the exchange shows already.

@@ -29,6 +29,7 @@ export function replyText(reply: Reply): string {
 }
 
 const FATES = {
+  pending: "no reply before the failure",
   undelivered: "never arrived",
   unanswered: "no reply",
   unconfirmed: "committed, but no reply was sent",

@@ -64,7 +64,7 @@ export function describeFailure(result: RunResult, command: string, folder: stri
   const [failure] = services?.failures ?? [];
   const open = expectations.filter((one) => one.verdict === verdict).map(({ name, detail }) => `${name}: ${detail}`);
   const headline = verdict === "fail" ? open.join("\n") : `The verdict is unknown. ${open.join("\n")}`;
-  const [faults, story] = [faultLines(result.faults), (failure ?? services?.stall)?.story];
+  const [faults, story] = [faultLines(result.faults), (services?.stall ?? failure)?.story];
   const where = failure && `The test failed in ${failure.name} at ${formatInstant(failure.atNs)}.`;
   const parts = [
     failure?.message.trimEnd() ?? headline,

@@ -95,7 +95,7 @@ export function storyFor({ failures, stall }: ServicesResult, name: string): Dat
 export function servicesSections(result: ServicesResult | undefined): [title: string, lines: string[]][] {
   if (result === undefined) return [];
   const { failures, errors, account } = result;
-  const story = (failures[0] ?? result.stall)?.story;
+  const story = (result.stall ?? failures[0])?.story;
   return [
     ...failures.map((failure): [string, string[]] => [`Failure in ${failure.name}`, errorLines(failure)]),
     ["Cause", story === undefined ? [] : storyLines(story).map((line) => `  ${line}`)],

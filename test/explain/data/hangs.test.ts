@@ -45,3 +45,13 @@ test.each(["EVAL return(redis.call('decr',KEYS[1])) 1 stock", "EVALSHA abc 1 sto
     expect(storyCode(story).at(-1)).toBe("    1  return(redis.call('decr',KEYS[1]))");
   },
 );
+
+test("a statement that was still in flight at the failure is shown where it was sent, without its later reply", () => {
+  const s = new Script();
+  const write = s.sql(s.work(), "UPDATE stock SET n = 8 WHERE id = 1");
+  const failure = s.failure("wrong", (check) => s.sql(check, "SELECT n FROM stock"));
+  write.arrived = write.replied = write.received = write.applied = { event: 99, timeNs: END_NS };
+  const [step] = storyOf(...failure)!.steps;
+  expect(step).toMatchObject({ text: write.text, timeNs: write.sent.timeNs, fate: "pending" });
+  expect(step).not.toHaveProperty("reply");
+});
