@@ -69,10 +69,14 @@ export function withStuckThreads(story: DataStory, laboratory: Laboratory) {
     .map((group) => {
       const [{ event, timeNs }, first] = [last, group[0] as ThreadFrames];
       const threads = { count: group.length, areGoroutines: first.runtime === "go" };
-      return located({ type: "stuck", event, timeNs, node: hang.node, threads, frames: [], weight: ESSENTIAL }, first);
+      const lane = last.sinceNs === undefined && last.lane !== undefined && { lane: last.lane };
+      return located(
+        { type: "stuck", ...lane, event, timeNs, node: hang.node, threads, frames: [], weight: ESSENTIAL },
+        first,
+      );
     });
   // Its threads say more than the instance's own step.
-  const replaced = Number(last.lane === undefined && added.length > 0);
+  const replaced = Number(last.sinceNs === undefined && added.length > 0);
   const at = story.steps.indexOf(last) + 1 - replaced;
   return { story: { ...story, steps: steps.toSpliced(at, replaced, ...added) }, stacks };
 }

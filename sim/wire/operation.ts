@@ -61,7 +61,7 @@ export interface Operation {
   /** For a command that takes a lock: how long that lasts. */
   readonly lockNs?: number;
   readonly idempotencyKey?: string;
-  /** The Lua script that a Redis command runs or loads, or else the digest by which it names one. */
+  /** The Lua script that EVAL runs or SCRIPT LOAD loads, or the digest that EVALSHA names. */
   readonly script?: { readonly text?: string; readonly digest?: string };
   reply?: Reply;
   /** The reply as lists show it. */

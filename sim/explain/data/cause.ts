@@ -51,7 +51,10 @@ function withOverlap(story: DataStory, works: readonly Work[], focus: Focus, rer
 
 function storyOfHang(hang: Hang, focus: Focus): DataStory | undefined {
   const story = told(new Teller(focus, suspectsOfHang(hang, focus)), focus, hang);
-  return story && withoutEmptyLanes(story);
+  if (story?.hang === undefined || story.lanes.length > 0) return story && withoutEmptyLanes(story);
+  // A process that has done nothing since its start still needs a column.
+  const steps = story.steps.map((step) => (step.type === "stuck" ? { ...step, lane: 0 } : step));
+  return { ...story, steps, lanes: [{ kind: "job", node: story.hang.node }] };
 }
 
 /** For calls that stopped succeeding, with no assertion to go by. `errorsFromNs` is when they began to fail. */

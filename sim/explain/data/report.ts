@@ -21,8 +21,8 @@ export const NO_LINE = {
 } as const;
 
 function missingLines(steps: readonly DataStep[]): string[] {
-  const stuck = steps.filter(({ type }) => type === "stuck");
-  if (stuck.some(({ lane }) => lane !== undefined) && steps.every(({ frames }) => frames.length === 0))
+  const isWaiting = steps.some((step) => step.type === "stuck" && step.sinceNs !== undefined);
+  if (isWaiting && steps.every(({ frames }) => frames.length === 0))
     return ["No stack has a line of your code: an event loop has no thread for a request, and C and Rust need `-g`."];
   const lacking = steps.filter(({ mark, noLine }) => mark && noLine);
   if (lacking.length > 0 && lacking.every(({ type, noLine }) => type === "response" && noLine === "library"))
@@ -48,8 +48,7 @@ export function hasReplicas({ steps }: DataStory): boolean {
 /** `A ·` or `· B`. */
 export function gutterOf(step: DataStep, { lanes }: DataStory): string {
   const width = 2 * lanes.length - 1;
-  if (step.type === "fault" || step.type === "leader" || step.type === "error" || lanes.length === 0)
-    return "!".padEnd(width);
+  if (step.type === "fault" || step.type === "leader" || step.type === "error") return "!".padEnd(width);
   return lanes.map((_, at) => (at === step.lane ? laneLetter(at) : "·")).join(" ");
 }
 
@@ -103,9 +102,7 @@ export function storyCode(story: DataStory | undefined): string[] {
 export function storyLines(story: DataStory): string[] {
   const { head, steps, tail } = partsOf(story);
   const lanes = legendOf(story);
-  const legend = (lanes.join("   ").length < WIDTH ? [lanes.join("   ")] : lanes)
-    .filter(Boolean)
-    .map((line) => `  ${line}`);
+  const legend = (lanes.join("   ").length < WIDTH ? [lanes.join("   ")] : lanes).map((line) => `  ${line}`);
   return [...head, ...legend, ...rowsOf(story, steps), ...missingLines(steps), ...tail].map((line) =>
     line.replace(/\p{Cc}/gu, " "),
   );
