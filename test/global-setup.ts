@@ -3,10 +3,7 @@ import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 
 export default function setup(): void {
-  // Whoever runs one folder of other tests need not wait for a build, nor have everything in a state that builds.
-  const chosen = process.argv.filter((word) => /^(\.\/)?test\/(?!vitest\.config)/.test(word));
-  const needsBuild = chosen.length === 0 || chosen.some((path) => /cli|viz|bench|campaign|real|readme|outside/.test(path));
-  if (!needsBuild) return;
+  if (process.env["SPLITBRAIN_TEST_BUILD"] === "0") return;
   const build = fileURLToPath(new URL("../sim/cli/build.mjs", import.meta.url));
   // The types are left to the test of the package, which needs them and nothing else does.
   const { status } = spawnSync(process.execPath, [build, "--without-types"], { stdio: ["ignore", "ignore", "inherit"] });
