@@ -1,7 +1,7 @@
 /** `verify`: a scenario as one assertion in an ordinary test. It runs the command line, and so uses all cores. */
 import type { HuntResult } from "./cli/hunt/result.ts";
 import { uncheckedText } from "./explain/unchecked.ts";
-import { builtin } from "./guests/async/machine.ts";
+import { builtin } from "./guests/common/machine.ts";
 import type { RunResult } from "./scenario/outcome/result.ts";
 import { describeFailure, describeUndecided, type Described } from "./scenario/outcome/thrown.ts";
 

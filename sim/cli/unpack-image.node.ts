@@ -2,9 +2,9 @@
  * `node unpack-image.js ARCHIVE CACHE [LABEL]` unpacks an image and prints an `Unpacked`. It is a process of its own
  * because the tar parser is asynchronous, and a run is not. With a label it shows its progress.
  */
-import type { Unpacked } from "../guests/images/description.ts";
-import { Refusal } from "../guests/images/unpack/refusal.ts";
-import { unpackImage } from "../guests/images/unpack/unpack.node.ts";
+import type { Unpacked } from "../services/images/description.ts";
+import { Refusal } from "../services/images/unpack/refusal.ts";
+import { unpackImage } from "../services/images/unpack/unpack.node.ts";
 
 const [archive = "", cache = "", label] = process.argv.slice(2);
 

@@ -11,7 +11,7 @@ export const programLimits = {
 
 /**
  * Whether one real thread of a program may run the code of another, which is faster and does not change the run. A
- * debugger would show the wrong threads. See `../guests/programs/native/shim/carriers.c`.
+ * debugger would show the wrong threads. See `../guests/programs/native/shim/threads/carriers.c`.
  */
 export const carriers = { areAllowed: true };
 

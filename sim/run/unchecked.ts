@@ -20,8 +20,8 @@ import type { Scenario } from "../scenario/scenario.ts";
 import { DEFECTS } from "../scenario/services/config.ts";
 import { parseDuration } from "../scenario/values/quantities.ts";
 import type { Ending } from "./calm.ts";
-import { failedCalls, oversights, type TestAftermath } from "./oversights.ts";
-import { uncheckedDefects } from "./program-errors.ts";
+import { failedCalls, oversights, type TestAftermath } from "../services/verdict/oversights.ts";
+import { uncheckedDefects } from "../services/verdict/program-errors.ts";
 import { hasMissedAllFaults } from "./unfired.ts";
 import type { WorkDone } from "./work.ts";
 

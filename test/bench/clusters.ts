@@ -2,8 +2,8 @@
 import { copyFileSync, readFileSync } from "node:fs";
 import { expectManyRuns } from "../../sim/cli/run/engine.ts";
 import { cpuMs } from "../../sim/cli/cpu-time.ts";
-import { Loader } from "../../sim/guests/services/loader.ts";
-import { servicesProtocol } from "../../sim/guests/services/protocol.ts";
+import { Loader } from "../../sim/services/host/loader.ts";
+import { servicesProtocol } from "../../sim/services/host/protocol.ts";
 import { run } from "../../sim/run/run.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { median } from "./median.ts";
@@ -28,7 +28,7 @@ export function printClusters(root: string): void {
   expectManyRuns();
   copyFileSync(`${root}.dist/node-environment.js`, `${root}.dist/bench/node-environment.js`);
   for (const [name, goal] of Object.entries(goals)) {
-    const folder = `${root}sim/guests/servers/examples/${name}`;
+    const folder = `${root}sim/services/servers/examples/${name}`;
     const [text, protocol] = [readFileSync(`${folder}/scenario.yaml`, "utf8"), servicesProtocol(new Loader(folder))];
     const measure = (seed: number): { rate: number; share: number; oursMs: number } => {
       const [before, supervisorsBefore] = [cpuMs(), supervisorsMs()];

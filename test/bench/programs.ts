@@ -6,8 +6,8 @@ import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { setTimeout } from "node:timers/promises";
 import { cpuMs } from "../../sim/cli/cpu-time.ts";
-import { Loader } from "../../sim/guests/services/loader.ts";
-import { servicesProtocol } from "../../sim/guests/services/protocol.ts";
+import { Loader } from "../../sim/services/host/loader.ts";
+import { servicesProtocol } from "../../sim/services/host/protocol.ts";
 import { run } from "../../sim/run/run.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 

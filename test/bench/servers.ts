@@ -1,8 +1,8 @@
 /** Runs per CPU minute of a two-second scenario with PostgreSQL, counting the simulator and all server processes. */
 import { copyFileSync, readFileSync } from "node:fs";
 import { cpuMs } from "../../sim/cli/cpu-time.ts";
-import { Loader } from "../../sim/guests/services/loader.ts";
-import { servicesProtocol } from "../../sim/guests/services/protocol.ts";
+import { Loader } from "../../sim/services/host/loader.ts";
+import { servicesProtocol } from "../../sim/services/host/protocol.ts";
 import { run } from "../../sim/run/run.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 
@@ -28,7 +28,7 @@ function printBatch(first: number, transactionsIn: (seed: number) => number): vo
 
 export function printServers(root: string): void {
   copyFileSync(`${root}.dist/node-environment.js`, `${root}.dist/bench/node-environment.js`);
-  const folder = `${root}sim/guests/servers/examples/lost-update`;
+  const folder = `${root}sim/services/servers/examples/lost-update`;
   const [text, protocol] = [readFileSync(`${folder}/scenario.yaml`, "utf8"), servicesProtocol(new Loader(folder))];
   const transactionsIn = (seed: number): number => {
     const scenario = parseScenario(text, { file: "-", protocols: () => protocol, protocolNames: [], seed, overrides });

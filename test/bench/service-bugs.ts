@@ -12,7 +12,7 @@ const OTHER_RUNS = 2;
 
 export function printServiceBugs(root: string, chosen: readonly string[]): void {
   const rows = (chosen.length > 0 ? chosen : [...EXAMPLES, ...OTHERS]).flatMap((name) => {
-    const folder = EXAMPLES.includes(name) ? "sim/guests/servers/examples" : "test/bench/service-bugs";
+    const folder = EXAMPLES.includes(name) ? "sim/services/servers/examples" : "test/bench/service-bugs";
     const hunt = [
       "hunt",
       `${root}${folder}/${name}/scenario.yaml`,

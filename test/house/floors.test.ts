@@ -30,22 +30,23 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
     is: /^sim\/run\//,
     may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check", "sim/metrics", "sim/explain", "sim/scenario", "sim/version.ts"],
   },
+  { floor: "sim/guests/common", is: /^sim\/guests\/common\//, may: ["sim/run"] },
   { floor: "sim/guests/tcp", is: /^sim\/guests\/tcp\//, may: ["sim/explain/units.ts"] },
-  { floor: "sim/guests/async", is: /^sim\/guests\/async\//, may: ["sim/guests/tcp", "sim/guests/maelstrom", "sim/kernel", "sim/data", "sim/protocol.ts", "sim/runtime", "types:sim/check", "sim/explain/units.ts", "sim/scenario", "sim/run"] },
+  { floor: "sim/guests/async", is: /^sim\/guests\/async\//, may: ["sim/guests/common", "sim/guests/tcp", "sim/guests/maelstrom", "sim/kernel", "sim/data", "sim/protocol.ts", "sim/runtime", "types:sim/check", "sim/explain/units.ts", "sim/scenario", "sim/run"] },
   { floor: "sim/guests/contract", is: /^sim\/guests\/contract\//, may: ["types:sim/guests/async", "types:sim/protocol.ts", "types:sim/runtime", "types:sim/scenario"] },
   {
-    floor: "sim/guests/compose",
-    is: /^sim\/guests\/compose\//,
-    may: ["sim/guests/async", "sim/guests/programs", "sim/scenario", "sim/input"],
+    floor: "sim/services/compose",
+    is: /^sim\/services\/compose\//,
+    may: ["sim/guests/common", "sim/guests/async", "sim/guests/programs", "sim/scenario", "sim/input"],
   },
-  { floor: "sim/guests/services", is: /^sim\/guests\/services\//, may: ["sim/explain/units.ts", "sim/guests/contract", "sim/guests/images", "sim/guests/compose", "sim/guests/async", "sim/guests/programs", "sim/guests/servers", "sim/run", "types:sim/trace", "sim/kernel", "sim/protocol.ts", "sim/runtime", "sim/scenario", "sim/input", "sim/version.ts"] },
+  { floor: "sim/services/host", is: /^sim\/services\/host\//, may: ["sim/explain/units.ts", "sim/guests/contract", "sim/services/images", "sim/services/compose", "sim/guests/common", "sim/guests/async", "sim/guests/programs", "sim/services/servers", "sim/run", "types:sim/trace", "sim/kernel", "sim/protocol.ts", "sim/runtime", "sim/scenario", "sim/input", "sim/version.ts"] },
   {
     floor: "sim/guests/programs",
     is: /^sim\/guests\/programs\//,
-    may: ["sim/guests/tcp", "sim/guests/maelstrom", "sim/guests/async", "sim/guests/contract", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain/units.ts", "sim/scenario"],
+    may: ["sim/guests/tcp", "sim/guests/maelstrom", "sim/guests/common", "sim/guests/async", "sim/guests/contract", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain/units.ts", "sim/scenario"],
   },
-  { floor: "sim/guests/images", is: /^sim\/guests\/images\//, may: ["sim/guests/programs", "sim/guests/async", "sim/guests/contract", "sim/run", "sim/scenario"] },
-  { floor: "sim/guests/servers", is: /^sim\/guests\/servers\//, may: ["sim/guests/programs", "sim/guests/tcp", "sim/guests/async", "sim/guests/contract", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain/units.ts", "sim/scenario", "sim/input"] },
+  { floor: "sim/services/images", is: /^sim\/services\/images\//, may: ["sim/guests/programs", "sim/guests/common", "sim/guests/async", "sim/guests/contract", "sim/run", "sim/scenario"] },
+  { floor: "sim/services/servers", is: /^sim\/services\/servers\//, may: ["sim/guests/programs", "sim/guests/tcp", "sim/guests/common", "sim/guests/async", "sim/guests/contract", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain/units.ts", "sim/scenario", "sim/input"] },
   { floor: "sim/assert.ts", is: /^sim\/assert\.ts$/, may: [] },
   { floor: "sim/export", is: /^sim\/export\//, may: ["sim/data", "sim/trace", "sim/runtime", "sim/metrics", "sim/explain", "sim/run", "types:sim/scenario"] },
   { floor: "sim/input", is: /^sim\/input\//, may: ["sim/check", "sim/scenario"] },
@@ -57,7 +58,12 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
   {
     floor: "sim/explore",
     is: /^sim\/explore\//,
-    may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/runtime", "sim/world", "sim/check", "sim/explain", "sim/scenario", "sim/run", "sim/guests/async", "sim/campaign"],
+    may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/runtime", "sim/world", "sim/check", "sim/explain", "sim/scenario", "sim/run", "sim/guests/common", "sim/guests/async", "sim/campaign"],
+  },
+  {
+    floor: "sim/services",
+    is: /^sim\/services\//,
+    may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check", "sim/metrics", "sim/explain", "sim/scenario", "sim/run", "sim/campaign"],
   },
   { floor: "sim/cli", is: /^sim\/cli\//, may: ["sim", "protocols", "protocols/index.ts", "viz", "viz/worker.ts"] },
   { floor: "sim/index.ts", is: /^sim\/(index|library|verify)\.ts$/, may: ["sim", "protocols", "protocols/index.ts"] },
@@ -77,8 +83,9 @@ function isAllowed({ from, to, typesOnly }: Import): boolean {
   if (other === undefined) return true; // A package, or a file that is not code.
   if (own.floor === "protocols" && other.floor === "protocols") return from.split("/")[1] === to.split("/")[1] || /^protocols\/[^/]+\/index\.ts$/.test(to);
   if (own.floor === other.floor) return true;
+  if (other.floor === "sim/services" && /^sim\/(explain|run|campaign|services)\//.test(from)) return true;
   if (other.floor === "sim/faults") return !/^(protocols|sim\/(kernel|data|protocol|trace|runtime))\b/.test(from);
-  if (other.floor === "sim/wire") return /^(viz|sim\/(explain|scenario|run|guests|export|campaign|cli))\b/.test(from);
+  if (other.floor === "sim/wire") return /^(viz|sim\/(explain|scenario|run|guests|services|export|campaign|cli))\b/.test(from);
   if (from.startsWith("viz/") && other.floor === "sim/cli") return false;
   const names = other.floor.startsWith("sim/") ? ["sim", other.floor] : [other.floor];
   if (other.floor === "sim/explain/units.ts" && own.floor === "sim/explain") return true;
@@ -99,7 +106,7 @@ test("imports run down the floors of the house only", () => {
 });
 
 test("no floor of the guests may import one that may import it, not even its types", () => {
-  const guests = floors.filter(({ floor }) => floor.startsWith("sim/guests/"));
+  const guests = floors.filter(({ floor }) => /^sim\/(guests|services\/(host|servers|images|compose))/.test(floor));
   const importsOfFloor = (name: string) =>
     guests.find(({ floor }) => floor === name)?.may.map((one) => one.replace("types:", "")) ?? [];
   for (const { floor } of guests) {
@@ -111,7 +118,7 @@ test("no floor of the guests may import one that may import it, not even its typ
 
 test("no two classes that run services share a name", () => {
   const names = files
-    .filter((file) => /^sim\/(wire|guests\/(services|programs|servers|images|compose|tcp))\//.test(file))
+    .filter((file) => /^sim\/(wire|guests\/(programs|tcp)|services\/(host|servers|images|compose))\//.test(file))
     .flatMap((file) => codeOf(file).match(/(?<=^(export )?(abstract )?class )\w+/gm) ?? []);
   expect(names).toContain("ProgramProcess");
   expect(names.filter((name, index) => names.indexOf(name) < index)).toEqual([]);

@@ -1,7 +1,7 @@
 /** What a trace stores for the source pane, and the rows that the pane follows. */
 import { expect, test } from "vitest";
 import type { DataStep, DataStory } from "../../sim/explain/data/story.ts";
-import { Excerpts } from "../../sim/run/excerpts.ts";
+import { Excerpts } from "../../sim/services/cause/reruns/excerpts.ts";
 import type { StackFrame } from "../../sim/runtime/marks.ts";
 import { dataSequenceOf } from "../../viz/workerDataSequence.ts";
 

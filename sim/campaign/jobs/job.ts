@@ -1,15 +1,15 @@
 /** What a campaign is made of, as plain data that goes to workers and files: its plan, its jobs, and their outcomes. */
 import type { WordCounts } from "../../explain/free-text.ts";
-import type { Finding } from "../../run/findings.ts";
+import type { Finding } from "../../services/verdict/findings.ts";
 import type { AssertionCount } from "../../runtime/assertions.ts";
 import type { GradedOutages } from "./graded-outages.ts";
 import type { VerdictKind } from "../../check/verdict.ts";
 import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { SwarmSettings } from "../swarm/plan.ts";
-import type { ClusterPlan } from "../hunt/cluster.ts";
-import type { SearchPlan } from "../hunt/search/search.ts";
-import type { Trial } from "../shrink/trial.ts";
+import type { ClusterPlan } from "../../services/hunt/cluster.ts";
+import type { SearchPlan } from "../../services/hunt/search.ts";
+import type { Trial } from "../../services/shrink/trial.ts";
 import type { Variation } from "../hunt/variation.ts";
 
 /** What all runs of a campaign share. */

@@ -15,7 +15,7 @@ import type { Failure } from "../jobs/job.ts";
 import type { Registry } from "../jobs/run-job.ts";
 import { scenarioFrom } from "./candidate.ts";
 import { faultsOf, readData, type ScenarioData } from "./data.ts";
-import { EvidenceRecorder, type Evidence } from "./evidence.ts";
+import { EvidenceRecorder, type Evidence } from "../../services/shrink/evidence.ts";
 import { Recording } from "./record.ts";
 import { isSameFailure } from "./search.ts";
 import { failuresOf } from "../hunt/failures.ts";

@@ -1,4 +1,4 @@
-/** Prepares a script for `native/shim/python.c`, which runs it inside a Python process at the next SIGRTMAX. */
+/** Prepares a script for `native/shim/inspect/python.c`, which runs it inside a Python process at the next SIGRTMAX. */
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { UsageError } from "../exit.ts";

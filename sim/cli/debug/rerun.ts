@@ -1,6 +1,6 @@
 /** Runs a scenario to a moment, and from there on if a debugger asks for that. */
 import { formatInstant } from "../../explain/index.ts";
-import { runningServicesOf } from "../../guests/services/protocol.ts";
+import { runningServicesOf } from "../../services/host/protocol.ts";
 import { ms } from "../../protocol.ts";
 import { withoutMachine } from "../../run/guard.ts";
 import { Run } from "../../run/run.ts";

@@ -1,6 +1,6 @@
 /** Chooses where `debug` stops a run, and says so. */
 import { formatInstant } from "../../explain/index.ts";
-import { exitText } from "../../run/findings.ts";
+import { exitText } from "../../services/verdict/findings.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { RECOVERS } from "../../scenario/services/config.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";

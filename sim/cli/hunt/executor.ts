@@ -4,7 +4,7 @@ import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 import { checkNamespaces } from "../../guests/programs/sandbox.ts";
 import { startsServers } from "../../campaign/jobs/servers.ts";
 import { poolExecutor } from "../../campaign/workers/pool.ts";
-import { forQueue, isDeployment } from "../../guests/services/module.ts";
+import { forQueue, isDeployment } from "../../services/host/module.ts";
 import type { HuntSettings } from "./options.ts";
 import { packagePath } from "../package.ts";
 import { programState } from "../program-state.ts";

@@ -1,7 +1,7 @@
 /** From the journal of a shard back to the plan of its hunt, on a machine that may have neither the scenario nor its module. */
 import { existsSync } from "node:fs";
 import { bundleFile, isNodeBundle } from "../../guests/async/bundle.ts";
-import { isDeployment } from "../../guests/services/module.ts";
+import { isDeployment } from "../../services/host/module.ts";
 import { resolve } from "node:path";
 import type { CampaignPlan, PlannedModule } from "../../campaign/jobs/job.ts";
 import { journalHeader } from "../../campaign/journal/journal.ts";

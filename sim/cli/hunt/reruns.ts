@@ -10,10 +10,10 @@ import type { FoundFailure } from "../../campaign/hunt/tally.ts";
 import type { Failure, Outcome } from "../../campaign/jobs/job.ts";
 import { readData, scriptOf, timeOf, timeText, without, withScript } from "../../campaign/shrink/data.ts";
 import type { ScenarioData } from "../../campaign/shrink/data.ts";
-import type { Trials } from "../../campaign/shrink/trial.ts";
-import { hasRealPrograms } from "../../run/output-digest.ts";
+import type { Trials } from "../../services/shrink/trial.ts";
+import { hasRealPrograms } from "../../services/verdict/output-digest.ts";
 import { Run } from "../../run/run.ts";
-import { startRerun, type Rerun } from "../../run/servers.ts";
+import { startRerun, type Rerun } from "../../services/cause/reruns/servers.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 
 /** Steps between two turns of the event loop. */

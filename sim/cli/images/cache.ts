@@ -1,8 +1,8 @@
 /** Prints the cache of images, and clears it. */
 import { countOf } from "../../explain/index.ts";
 import { formatBytes } from "../../explain/units.ts";
-import { displayPath } from "../../guests/async/machine.ts";
-import { clearImages, imageCache, listImages } from "../../guests/images/cache.ts";
+import { displayPath } from "../../guests/common/machine.ts";
+import { clearImages, imageCache, listImages } from "../../services/images/cache.ts";
 import { ProgramError } from "../../guests/programs/errors.ts";
 import { plainText } from "../../scenario/services/describe.ts";
 import type { Args } from "../command.ts";

@@ -1,7 +1,7 @@
 /** Which files of a build's context need a new build to take effect. */
 import { basename, join, posix, relative, resolve, sep } from "node:path";
-import { isFile, readSource } from "../../guests/compose/files.ts";
-import { resolvePath } from "../../guests/images/find.ts";
+import { isFile, readSource } from "../../services/compose/files.ts";
+import { resolvePath } from "../../services/images/find.ts";
 import type { Build, Container } from "../../scenario/services/config.ts";
 import { copiedSources } from "../new/compose/dockerfile.ts";
 

@@ -1,9 +1,9 @@
 /** Gets a scenario's images before it runs, so that progress is shown once, and workers find them in the cache. */
-import { displayPath } from "../../guests/async/machine.ts";
-import { isSameImage, labelOf, requireImage, type ImageOptions, type ImageSource } from "../../guests/images/find.ts";
-import { newerSource } from "../../guests/images/stale.ts";
+import { displayPath } from "../../guests/common/machine.ts";
+import { isSameImage, labelOf, requireImage, type ImageOptions, type ImageSource } from "../../services/images/find.ts";
+import { newerSource } from "../../services/images/stale.ts";
 import { ProgramError } from "../../guests/programs/errors.ts";
-import type { Loader } from "../../guests/services/loader.ts";
+import type { Loader } from "../../services/host/loader.ts";
 import { InputError, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { loaderOf, type Container, type Deployment, type ServiceConfig } from "../../scenario/services/config.ts";

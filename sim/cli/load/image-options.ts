@@ -1,5 +1,5 @@
 /** What `--pull` and `--build` allow. */
-import type { ImageOptions } from "../../guests/images/find.ts";
+import type { ImageOptions } from "../../services/images/find.ts";
 import type { Args } from "../command.ts";
 
 export const imageOptionsOf = (args: Args): ImageOptions => ({

@@ -2,7 +2,7 @@
 import { isMap, visit, type Node } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
 import type { Registry } from "../../campaign/jobs/run-job.ts";
-import type { ImageOptions } from "../../guests/images/find.ts";
+import type { ImageOptions } from "../../services/images/find.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { InputError, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
@@ -77,7 +77,7 @@ async function load(source: ScenarioSource, { seed, mutant, overrides, say, imag
 }
 
 async function loadServices({ folder }: ScenarioSource): Promise<ProtocolModule> {
-  const [{ openServices }, { Loader }] = await Promise.all([import("./services.ts"), import("../../guests/services/loader.ts")]);
+  const [{ openServices }, { Loader }] = await Promise.all([import("./services.ts"), import("../../services/host/loader.ts")]);
   return openServices(new Loader(folder));
 }
 

@@ -16,9 +16,9 @@ import { isForbidden, PROMISE, type ForbiddenError } from "../../runtime/forbidd
 import { tellPlacesBy } from "../../runtime/thrown.ts";
 import { moduleExtensions } from "../../input/module-name.ts";
 import { bundleNode, encodingProblem, isNodeBundle } from "../../guests/async/bundle.ts";
-import { restarting } from "../../guests/async/restart-esbuild.ts";
+import { restarting } from "../../guests/common/restart-esbuild.ts";
 import { definesNode, openNodeModule } from "./async-node.ts";
-import { isDeployment, loaderFrom } from "../../guests/services/module.ts";
+import { isDeployment, loaderFrom } from "../../services/host/module.ts";
 import { openServices } from "./services.ts";
 import type { SourceFile } from "./outside-state.ts";
 import { displayPath } from "./scenario-source.ts";

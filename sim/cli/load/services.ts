@@ -1,8 +1,8 @@
 /** A scenario's `services`, loaded as a protocol module. */
 import { UnsupportedError } from "../../guests/async/guest.ts";
-import type { Loader } from "../../guests/services/loader.ts";
-import { moduleOf } from "../../guests/services/module.ts";
-import { servicesProtocol } from "../../guests/services/protocol.ts";
+import type { Loader } from "../../services/host/loader.ts";
+import { moduleOf } from "../../services/host/module.ts";
+import { servicesProtocol } from "../../services/host/protocol.ts";
 import { InternalError } from "../../runtime/forbidden.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { ProtocolModule } from "./module.node.ts";

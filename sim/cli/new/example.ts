@@ -1,4 +1,4 @@
-/** `splitbrain new example NAME`: a copy of one of the services in sim/guests/servers/examples. */
+/** `splitbrain new example NAME`: a copy of one of the services in sim/services/servers/examples. */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { UsageError } from "../exit.ts";
@@ -7,7 +7,7 @@ import { programName, shellQuoted } from "../program.ts";
 import { clusterSteps } from "./cluster-examples.ts";
 
 export function exampleFiles(name: string): { readonly name: string; readonly text: string }[] {
-  const folder = packagePath("sim/guests/servers/examples");
+  const folder = packagePath("sim/services/servers/examples");
   const examples = readdirSync(folder).sort();
   if (!examples.includes(name))
     throw new UsageError(`there is no example '${name}'`, `The examples are ${examples.join(", ")}.`);

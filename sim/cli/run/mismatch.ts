@@ -1,8 +1,8 @@
 /** The warning about a run with real programs that did not repeat. */
 import { formatCount } from "../../explain/units.ts";
 import { formatCall } from "../../guests/programs/traced-calls.ts";
-import type { Divergence, Step } from "../../run/divergence.ts";
-import type { Mismatch } from "../../run/servers.ts";
+import type { Divergence, Step } from "../../services/cause/reruns/divergence.ts";
+import type { Mismatch } from "../../services/cause/reruns/servers.ts";
 
 const MAX_LENGTH = 200;
 const CAUSES =

@@ -2,7 +2,7 @@
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { ELECTED } from "../../trace/service-names.ts";
 import type { Moment } from "../data/exchange.ts";
-import { momentOf } from "../data/works.ts";
+import { momentOf } from "../../services/cause/data/works.ts";
 import type { FaultData } from "../fault.ts";
 import { endpointName, type Names } from "../names.ts";
 import { isSegment } from "../../wire/segments.ts";

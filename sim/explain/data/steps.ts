@@ -2,10 +2,10 @@
 import type { Searchable } from "../../trace/lookup.ts";
 import { shorten } from "../shorten.ts";
 import type { Step, Steps, Summary } from "../steps/index.ts";
-import { storyOf } from "./cause.ts";
-import type { FailedAssertion } from "./focus.ts";
+import { storyOf } from "../../services/cause/data/cause.ts";
+import type { FailedAssertion } from "../../services/cause/data/focus.ts";
 import { experimentOf, fixOf, headlineOf } from "./headline.ts";
-import { DataRecorder } from "./recorder.ts";
+import { DataRecorder } from "../../services/cause/data/recorder.ts";
 import { actionOf } from "./report.ts";
 import { shownSteps, type DataStep, type DataStory } from "./story.ts";
 import { laneLetter, siteOf } from "./words.ts";

@@ -1,9 +1,9 @@
 /** A service's failure as plain data: a lane for each request, and their steps in order. A result and a trace store it. */
 import type { Access, MarkId, Moment, Operation, Reply, Work } from "./exchange.ts";
-import type { Experiment } from "./experiments.ts";
-import type { Hang } from "./hangs.ts";
+import type { Experiment } from "../../services/cause/data/experiments.ts";
+import type { Hang } from "../../services/cause/data/hangs.ts";
 import type { PatternName, Role } from "./patterns/match.ts";
-import type { Fault } from "./recorder.ts";
+import type { Fault } from "../../services/cause/data/recorder.ts";
 import type { Excerpt, StepStack } from "./source.ts";
 
 export interface Lane {

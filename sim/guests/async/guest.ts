@@ -11,7 +11,7 @@ import type { NodeBundle } from "./bundle.ts";
 import { computationsFor } from "./computations.ts";
 import { openContext, type Context } from "./contexts.ts";
 import { environmentScript, type Script } from "./environment.ts";
-import { builtin, withTimeLimit } from "./machine.ts";
+import { builtin, withTimeLimit } from "../common/machine.ts";
 import type { ServiceReport } from "./service-bridge.ts";
 import { SocketTable } from "./sockets.ts";
 import { Sources } from "./sources.ts";

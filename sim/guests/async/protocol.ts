@@ -11,7 +11,7 @@ import { workloads } from "../maelstrom/workloads/index.ts";
 import { timerKinds } from "./bridge.ts";
 import type { NodeBundle } from "./bundle.ts";
 import { Guest, Program, type Crash, type GuestCtx, type GuestState } from "./guest.ts";
-import { builtin } from "./machine.ts";
+import { builtin } from "../common/machine.ts";
 import { handlerParts, type NodeDeclaration } from "./node.ts";
 import { probe } from "./probe.ts";
 import { refuseSegment } from "./sockets.ts";

@@ -3,7 +3,7 @@ import { restoreMachine } from "../../run/guard.ts";
 import { wallLimitMs } from "../../run/program-limits.ts";
 import { Run, run, type RunOptions, type RunOutcome } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { withTimeLimit } from "./machine.ts";
+import { withTimeLimit } from "../common/machine.ts";
 import { isAsyncNode } from "./protocol.ts";
 
 const STEPS = 1_000;

@@ -1,5 +1,5 @@
 /** Compiles `native/` on first use. */
-import { builtin } from "../async/machine.ts";
+import { builtin } from "../common/machine.ts";
 import { cacheFolder, ensureEntry, shortHash } from "./cache.ts";
 import { ProgramError } from "./errors.ts";
 import { findIn } from "./search-path.ts";
@@ -14,8 +14,8 @@ const SHIM_ADDRESS = "0x5a0000000000";
 
 /** By `process.arch`. GCC's atomics for arm64 would call a library that the shim does not have. */
 const processors: { readonly [arch: string]: { readonly file: string; readonly flags: string[] } } = {
-  x64: { file: "shim/x86-64.c", flags: [] },
-  arm64: { file: "shim/arm64.c", flags: ["-mno-outline-atomics"] },
+  x64: { file: "shim/arch/x86-64.c", flags: [] },
+  arm64: { file: "shim/arch/arm64.c", flags: ["-mno-outline-atomics"] },
 };
 
 export type Target = "shim" | "vdso.so" | "unlock.so" | "supervisor";
@@ -50,7 +50,8 @@ function sourceFolder(): string {
 
 const filesIn = (folder: string): string[] =>
   builtin("fs")
-    .readdirSync(`${sourceFolder()}/${folder}`)
+    .readdirSync(`${sourceFolder()}/${folder}`, { recursive: true, encoding: "utf8" })
+    .filter((name) => /\.\w+$/.test(name))
     .toSorted()
     .map((name) => `${folder}/${name}`);
 
@@ -82,7 +83,7 @@ let version: string | undefined;
 export function buildFolder(): string {
   const named = process.env["SPLITBRAIN_NATIVE_BUILD"];
   if (named) return named;
-  const files = filesIn(".").flatMap(filesIn);
+  const files = filesIn(".");
   version ??= shortHash(files.map((file) => builtin("fs").readFileSync(`${sourceFolder()}/${file}`, "utf8")).join(""));
   const folder = `${cacheFolder()}/${process.arch}-${version}`;
   ensureEntry(folder, compile);

@@ -1,4 +1,4 @@
-/** The simulator's end of `native/shim/assertions.c`, for one boot. It joins each process's writes into lines. */
+/** The simulator's end of `native/shim/inspect/assertions.c`, for one boot. It joins each process's writes into lines. */
 import type { AssertionSink, Instance } from "../contract/kind.ts";
 import type { Boot } from "./boot.ts";
 import type { Report } from "./messages.ts";

@@ -2,7 +2,7 @@
 import { withMachine } from "../../run/guard.ts";
 import { programLimits } from "../../run/program-limits.ts";
 import type { Command, ServiceConfig } from "../../scenario/services/config.ts";
-import { builtin } from "../async/machine.ts";
+import { builtin } from "../common/machine.ts";
 import type { Instance, ServiceKind } from "../contract/kind.ts";
 import { addressFor } from "../tcp/addresses.ts";
 import type { Launch } from "./boot.ts";

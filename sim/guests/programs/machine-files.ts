@@ -14,7 +14,7 @@ const memory = (fields: { readonly [name: string]: number }): string[] =>
 
 const COUNTERS = "packets errs drop fifo";
 
-/** These are the same for every instance. Paths are relative to the root. `native/shim/proc.c` adds to /proc. */
+/** These are the same for every instance. Paths are relative to the root. `native/shim/proc/proc.c` adds to /proc. */
 export const commonFiles: { readonly [path: string]: string } = {
   "etc/resolv.conf": lines(`nameserver ${DNS_ADDRESS}`, "options ndots:0"),
   "etc/nsswitch.conf": lines(

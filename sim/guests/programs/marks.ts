@@ -2,7 +2,7 @@
 import type { AnyMessage } from "../../protocol.ts";
 import { withMachine } from "../../run/guard.ts";
 import { MARK_KINDS, type Mark, type MarkKind, type MarkTracer } from "../../runtime/marks.ts";
-import { builtin } from "../async/machine.ts";
+import { builtin } from "../common/machine.ts";
 import type { Segment } from "../tcp/connection.ts";
 import { addressText, type Operation, type Report } from "./messages.ts";
 import { DumpReader, partOf } from "./stacks/dump.ts";

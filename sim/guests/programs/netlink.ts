@@ -3,7 +3,7 @@ import { LOOPBACK } from "../tcp/addresses.ts";
 
 const types = { done: 3, newLink: 16, getLink: 18, newAddress: 20, getAddress: 22 };
 const MULTIPART = 2;
-/** `NETLINK_PORT` in `native/shim/sockets.c`. */
+/** `NETLINK_PORT` in `native/shim/network/sockets.c`. */
 const PORT = 1;
 const AF_INET = 2;
 const UP_AND_RUNNING = 0x41;

@@ -1,6 +1,6 @@
-/** Decodes the record of `native/shim/trace.c`, and words it. */
+/** Decodes the record of `native/shim/inspect/trace.c`, and words it. */
 import type { TracedCall } from "../../run/call-trace.ts";
-import { builtin } from "../async/machine.ts";
+import { builtin } from "../common/machine.ts";
 import type { Report } from "./messages.ts";
 import { signalName } from "./refusals.ts";
 

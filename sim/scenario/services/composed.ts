@@ -1,4 +1,4 @@
-/** What a scenario asks of a Compose project, and what `sim/guests/compose` makes of the project's files. */
+/** What a scenario asks of a Compose project, and what `sim/services/compose` makes of the project's files. */
 import type { Diagnostic } from "../reading/diagnostics.ts";
 import type { Source } from "../reading/document.ts";
 

@@ -1,4 +1,4 @@
-/** The kinds of service, by the key that selects each. `sim/guests/services/kinds.ts` runs them. */
+/** The kinds of service, by the key that selects each. `sim/services/host/kinds.ts` runs them. */
 import type { FileShape } from "../reading/shape.ts";
 import { serverKinds, UNSIMULATED_DAMAGE } from "./servers.ts";
 

@@ -1,4 +1,4 @@
-/** The format of `postgres`, `redis` and `mariadb`, the services that are real servers. `sim/guests/servers` runs them. */
+/** The format of `postgres`, `redis` and `mariadb`, the services that are real servers. `sim/services/servers` runs them. */
 import type { FileShape } from "../reading/shape.ts";
 import type { ServiceKindFormat } from "./kinds.ts";
 

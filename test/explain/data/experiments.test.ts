@@ -1,8 +1,8 @@
 /** A match gets its name from two reruns, and from nothing else. */
 import { expect, test } from "vitest";
-import type { Change, Rerun } from "../../../sim/explain/data/experiments.ts";
+import type { Change, Rerun } from "../../../sim/services/cause/data/experiments.ts";
 import { storyLines } from "../../../sim/explain/data/report.ts";
-import { storyOf } from "../../../sim/explain/data/cause.ts";
+import { storyOf } from "../../../sim/services/cause/data/cause.ts";
 import { rows, Script } from "./recording.ts";
 
 function raceWith(outcomes: readonly ReturnType<Rerun>[] | undefined) {

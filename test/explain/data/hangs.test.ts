@@ -1,6 +1,6 @@
 /** The cause of a run in which requests get no response, and the scripts that a cause prints. */
 import { expect, test } from "vitest";
-import { storyOf, storyOfStall } from "../../../sim/explain/data/cause.ts";
+import { storyOf, storyOfStall } from "../../../sim/services/cause/data/cause.ts";
 import { storyCode } from "../../../sim/explain/data/report.ts";
 import { Script } from "./recording.ts";
 

@@ -1,6 +1,6 @@
 /** The sessions of real clients with their brokers, as the jobs of a service. */
 import { expect, test } from "vitest";
-import { DataRecorder } from "../../../sim/explain/data/recorder.ts";
+import { DataRecorder } from "../../../sim/services/cause/data/recorder.ts";
 import { TraceEvent } from "../../../sim/trace/event.ts";
 import { piecesOf, type Client } from "../../wire/support.ts";
 

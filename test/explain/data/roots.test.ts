@@ -1,6 +1,6 @@
 /** Lanes that stacks correct. */
 import { expect, test } from "vitest";
-import { withTrueLanes } from "../../../sim/explain/data/roots.ts";
+import { withTrueLanes } from "../../../sim/services/cause/data/roots.ts";
 import type { DataStory } from "../../../sim/explain/data/story.ts";
 
 /** Lanes 0 and 1 are requests, and 2 is background work. A step is its lane, its boot and its outermost line. */

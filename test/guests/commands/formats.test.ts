@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { readRecord } from "../../../sim/guests/contract/records.ts";
-import { markedIn } from "../../../sim/guests/services/code-facts.ts";
-import { readJunit } from "../../../sim/guests/services/commands/junit.ts";
+import { markedIn } from "../../../sim/services/host/code-facts.ts";
+import { readJunit } from "../../../sim/services/host/commands/junit.ts";
 import { cases } from "../../cases.ts";
 
 const written = (name: string): string => readFileSync(new URL(`written/${name}`, import.meta.url), "utf8");

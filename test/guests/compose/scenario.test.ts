@@ -2,10 +2,10 @@
 import { join } from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { parseDotEnv } from "../../../sim/guests/compose/dotenv.ts";
-import { composed } from "../../../sim/guests/compose/services.ts";
-import { Loader } from "../../../sim/guests/services/loader.ts";
-import { servicesProtocol } from "../../../sim/guests/services/protocol.ts";
+import { parseDotEnv } from "../../../sim/services/compose/dotenv.ts";
+import { composed } from "../../../sim/services/compose/services.ts";
+import { Loader } from "../../../sim/services/host/loader.ts";
+import { servicesProtocol } from "../../../sim/services/host/protocol.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import { InputError } from "../../../sim/scenario/reading/diagnostics.ts";
 import { Source } from "../../../sim/scenario/reading/document.ts";

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { onTestFinished } from "vitest";
-import { environmentOf, readProject, resolved } from "../../../sim/guests/compose/project.ts";
+import { environmentOf, readProject, resolved } from "../../../sim/services/compose/project.ts";
 
 export type Files = { readonly [path: string]: string | Uint8Array };
 

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { userOf } from "../../../sim/guests/images/users.ts";
+import { userOf } from "../../../sim/services/images/users.ts";
 import { parseImageName, signalNumber } from "../../../sim/scenario/services/image-names.ts";
 import { splitWords } from "../../../sim/scenario/values/words.ts";
 import { cases } from "../../cases.ts";

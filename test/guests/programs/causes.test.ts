@@ -1,7 +1,7 @@
 /** The cause of a failure in real programs, whose bugs are known. */
 import { expect, test } from "vitest";
 import { storyCode, storyLines } from "../../../sim/explain/data/report.ts";
-import { outcomeOf } from "../../../sim/guests/services/commands/outcome.ts";
+import { outcomeOf } from "../../../sim/services/host/commands/outcome.ts";
 import { run } from "../../../sim/run/run.ts";
 import { project as parser } from "../services/support.ts";
 import { projects } from "../servers/support.ts";

@@ -8,7 +8,7 @@ import { startsServers } from "../../../sim/campaign/jobs/servers.ts";
 import type { CampaignPlan } from "../../../sim/campaign/jobs/job.ts";
 import { buildFolder } from "../../../sim/guests/programs/build.ts";
 import { cacheFolder } from "../../../sim/guests/programs/cache.ts";
-import { findProgram } from "../../../sim/guests/servers/programs.ts";
+import { findProgram } from "../../../sim/services/servers/programs.ts";
 import { emptyFolder, printed, splitbrain, start } from "../../cli/cli.ts";
 import { withChangingFile } from "../programs/changing-file.ts";
 import { projects, serverTest, simulator } from "./support.ts";

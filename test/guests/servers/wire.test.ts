@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { serialize } from "pg-protocol";
 import { expect, test } from "vitest";
 import { describeServerTraffic } from "../../../sim/wire/describe.ts";
-import { splitScript } from "../../../sim/guests/servers/postgres/script.ts";
+import { splitScript } from "../../../sim/services/servers/postgres/script.ts";
 import { cases } from "../../cases.ts";
 
 const toPostgres = (...messages: Buffer[]) =>

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { parseEnv } from "node:util";
 import { expect, test } from "vitest";
-import { readEnvFile } from "../../../sim/guests/services/env-file.ts";
+import { readEnvFile } from "../../../sim/services/host/env-file.ts";
 import { folders } from "../async/support.ts";
 
 const folderWith = folders();

@@ -2,7 +2,7 @@
 import { readdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { withoutIds } from "../../../sim/run/test-calls.ts";
+import { withoutIds } from "../../../sim/services/verdict/test-calls.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { ROOT } from "../../house/source.ts";
 import { folders } from "../async/support.ts";

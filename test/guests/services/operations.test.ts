@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { clusterFaults, clusterPlan, type ClusterPlan } from "../../../sim/campaign/hunt/cluster.ts";
+import { clusterFaults, clusterPlan, type ClusterPlan } from "../../../sim/services/hunt/cluster.ts";
 import { accountLines } from "../../../sim/explain/cluster/words.ts";
 import { run } from "../../../sim/run/run.ts";
 import { outsiders } from "../../../sim/world/endpoints.ts";

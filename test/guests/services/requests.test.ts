@@ -1,12 +1,12 @@
 /** Faults that wait for a service's request, the statements that a run interrupts, and shrinking by evidence. */
 import { expect, test } from "vitest";
 import { failuresOf } from "../../../sim/campaign/hunt/failures.ts";
-import { statementCoverage, statementsCovered } from "../../../sim/campaign/hunt/statements.ts";
+import { statementCoverage, statementsCovered } from "../../../sim/services/hunt/statements.ts";
 import { readData } from "../../../sim/campaign/shrink/data.ts";
 import { shrink } from "../../../sim/campaign/shrink/shrink.ts";
-import { localTrials } from "../../../sim/campaign/shrink/trial.ts";
-import { message } from "../../../sim/guests/servers/postgres/messages.ts";
-import { command } from "../../../sim/guests/servers/redis/commands.ts";
+import { localTrials } from "../../../sim/services/shrink/trial.ts";
+import { message } from "../../../sim/services/servers/postgres/messages.ts";
+import { command } from "../../../sim/services/servers/redis/commands.ts";
 import { PostgresDecoder } from "../../../sim/wire/postgres/decoder.ts";
 import { RedisDecoder } from "../../../sim/wire/redis/decoder.ts";
 import { run } from "../../../sim/run/run.ts";

@@ -1,8 +1,8 @@
 /** The cause of a failed test, on services whose bugs are on known lines. */
 import { expect, test } from "vitest";
 import { parse as parseYaml } from "yaml";
-import { involvedIn } from "../../../sim/explain/data/involved.ts";
-import { DataRecorder } from "../../../sim/explain/data/recorder.ts";
+import { involvedIn } from "../../../sim/services/cause/data/involved.ts";
+import { DataRecorder } from "../../../sim/services/cause/data/recorder.ts";
 import { storyLines } from "../../../sim/explain/data/report.ts";
 import { run } from "../../../sim/run/run.ts";
 import { changedServices } from "../../../viz/workerChangedServices.ts";

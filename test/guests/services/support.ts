@@ -1,5 +1,5 @@
-import { Loader } from "../../../sim/guests/services/loader.ts";
-import { servicesProtocol } from "../../../sim/guests/services/protocol.ts";
+import { Loader } from "../../../sim/services/host/loader.ts";
+import { servicesProtocol } from "../../../sim/services/host/protocol.ts";
 import { run } from "../../../sim/run/run.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import { InputError } from "../../../sim/scenario/reading/diagnostics.ts";

@@ -10,9 +10,9 @@ import { expect } from "vitest";
 import { parse } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
 import type { Fields } from "../../../sim/campaign/swarm/data.ts";
-import { findProgram } from "../../../sim/guests/servers/programs.ts";
-import { Loader } from "../../../sim/guests/services/loader.ts";
-import { servicesProtocol } from "../../../sim/guests/services/protocol.ts";
+import { findProgram } from "../../../sim/services/servers/programs.ts";
+import { Loader } from "../../../sim/services/host/loader.ts";
+import { servicesProtocol } from "../../../sim/services/host/protocol.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
 import { run } from "../../../sim/run/run.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
@@ -57,7 +57,7 @@ function measure(scenario: Fields, protocol: AnyProtocol, { line, event }: Pair[
 
 function exampleFolder({ example, program }: Pair): { readonly folder: string; readonly scenario: Fields } {
   const folder = join(project(), example);
-  cpSync(join(ROOT, "sim/guests/servers/examples", example), folder, { recursive: true });
+  cpSync(join(ROOT, "sim/services/servers/examples", example), folder, { recursive: true });
   const operations = join(ROOT, `test/outside/namesakes/${example}.js`);
   if (existsSync(operations)) cpSync(operations, join(folder, "test.js"));
   if (program === "mongod") installPackages(folder);

@@ -2,7 +2,7 @@
 import type { Fields } from "../../../sim/campaign/swarm/data.ts";
 
 export interface Pair {
-  /** A folder of sim/guests/servers/examples. A module of the same name in this folder replaces its test. */
+  /** A folder of sim/services/servers/examples. A module of the same name in this folder replaces its test. */
   readonly example: string;
   readonly program: "etcd" | "postgres" | "redis" | "mongod";
   readonly protocol: "raft" | "primary-backup" | "replica-set";

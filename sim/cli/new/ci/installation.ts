@@ -1,7 +1,7 @@
 /** How a fresh machine gets Splitbrain for a project. */
 import { join } from "node:path";
-import { isFile } from "../../../guests/compose/files.ts";
-import { fieldsOf } from "../../../guests/compose/values.ts";
+import { isFile } from "../../../services/compose/files.ts";
+import { fieldsOf } from "../../../services/compose/values.ts";
 import { manifestIn, namesIn } from "../compose/suites.ts";
 
 /** Splitbrain is not in the npm registry, so the project must have it as a dependency or as a tarball. */

@@ -1,6 +1,6 @@
 /** The Python that a project's commands need. All packages go into one interpreter, with pip. */
 import { basename, join, posix } from "node:path";
-import { isFile, readSource } from "../../../guests/compose/files.ts";
+import { isFile, readSource } from "../../../services/compose/files.ts";
 import { shellQuoted } from "../../program.ts";
 import { namesIn } from "../compose/suites.ts";
 

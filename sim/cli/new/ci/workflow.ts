@@ -1,6 +1,6 @@
 /** A GitHub Actions workflow for a project's own scenarios. */
 import { join } from "node:path";
-import { isFile } from "../../../guests/compose/files.ts";
+import { isFile } from "../../../services/compose/files.ts";
 import { shellQuoted } from "../../program.ts";
 import { KEPT_FOLDER } from "../../regressions/keep.ts";
 import { installation } from "./installation.ts";

@@ -1,10 +1,10 @@
 /** One Compose service together with its image: what Docker would start. */
 import { join, posix, resolve } from "node:path";
-import { builderOf } from "../../../guests/compose/container.ts";
-import { isFile, isFolder, readSource } from "../../../guests/compose/files.ts";
-import { envFilesOf, resolved, type Project, type Service } from "../../../guests/compose/project.ts";
-import { volumesOf } from "../../../guests/compose/storage.ts";
-import { commandOf, fieldsOf, textOf, type Variables } from "../../../guests/compose/values.ts";
+import { builderOf } from "../../../services/compose/container.ts";
+import { isFile, isFolder, readSource } from "../../../services/compose/files.ts";
+import { envFilesOf, resolved, type Project, type Service } from "../../../services/compose/project.ts";
+import { volumesOf } from "../../../services/compose/storage.ts";
+import { commandOf, fieldsOf, textOf, type Variables } from "../../../services/compose/values.ts";
 import { imageOf, publicImage, type Image, type Mount } from "./dockerfile.ts";
 
 export interface Container {

@@ -1,8 +1,8 @@
 /** What a Dockerfile says about how its image starts. Nothing is built. */
 import { basename, join, posix } from "node:path";
-import { isFolder } from "../../../guests/compose/files.ts";
-import { interpolated } from "../../../guests/compose/interpolate.ts";
-import { wordsOf, type Variables } from "../../../guests/compose/values.ts";
+import { isFolder } from "../../../services/compose/files.ts";
+import { interpolated } from "../../../services/compose/interpolate.ts";
+import { wordsOf, type Variables } from "../../../services/compose/values.ts";
 
 /** A file or folder of the project, and where the container has it. */
 export interface Mount {

@@ -1,5 +1,5 @@
 /** Where a first test can call each service. */
-import { fieldsOf, listOf, textOf } from "../../../guests/compose/values.ts";
+import { fieldsOf, listOf, textOf } from "../../../services/compose/values.ts";
 import { imageName, type Container } from "./container.ts";
 
 export interface Endpoint {

@@ -1,7 +1,7 @@
 /** An import with `--images`: a scenario that refers to the Compose files. */
-import { sentenceOf, translate } from "../../../guests/compose/services.ts";
-import type { Project } from "../../../guests/compose/project.ts";
-import { listOf } from "../../../guests/compose/values.ts";
+import { sentenceOf, translate } from "../../../services/compose/services.ts";
+import type { Project } from "../../../services/compose/project.ts";
+import { listOf } from "../../../services/compose/values.ts";
 import { containerOf } from "./container.ts";
 import { notesOnVariables } from "./installed.ts";
 import { pathsFrom, type Plan } from "./mapped.ts";

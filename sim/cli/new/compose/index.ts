@@ -1,9 +1,9 @@
 /** `splitbrain new services --from compose.yaml`: a scenario and a first test for an existing project. */
 import { basename, dirname, resolve } from "node:path";
 import { Document, isMap, isScalar, visit } from "yaml";
-import { kindAt } from "../../../guests/compose/files.ts";
-import { filesIn, readProject, USUAL_FILES } from "../../../guests/compose/project.ts";
-import { isJob, validName } from "../../../guests/compose/relations.ts";
+import { kindAt } from "../../../services/compose/files.ts";
+import { filesIn, readProject, USUAL_FILES } from "../../../services/compose/project.ts";
+import { isJob, validName } from "../../../services/compose/relations.ts";
 import { UsageError } from "../../exit.ts";
 import { paragraph, wrap } from "../../output/terminal.ts";
 import { programName, shellQuoted } from "../../program.ts";

@@ -1,8 +1,8 @@
 /** An import without `--images`: the project's code runs on the programs that this machine has. */
-import type { Project } from "../../../guests/compose/project.ts";
-import { isFile, isFolder } from "../../../guests/compose/files.ts";
-import { validName } from "../../../guests/compose/relations.ts";
-import { listOf } from "../../../guests/compose/values.ts";
+import type { Project } from "../../../services/compose/project.ts";
+import { isFile, isFolder } from "../../../services/compose/files.ts";
+import { validName } from "../../../services/compose/relations.ts";
+import { listOf } from "../../../services/compose/values.ts";
 import { dirname, join, relative, sep } from "node:path";
 import { UsageError } from "../../exit.ts";
 import { containerOf } from "./container.ts";

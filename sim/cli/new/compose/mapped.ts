@@ -1,6 +1,6 @@
 /** What a Compose project and its services become in a scenario. */
 import { join, relative, sep } from "node:path";
-import type { Fields } from "../../../guests/compose/values.ts";
+import type { Fields } from "../../../services/compose/values.ts";
 import type { Container } from "./container.ts";
 
 export interface Mapped {

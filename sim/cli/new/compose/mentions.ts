@@ -1,8 +1,8 @@
 /** Whether a service's own files say that it listens. Compose files often publish a port that nothing uses. */
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { kindAt } from "../../../guests/compose/files.ts";
-import { environmentOf } from "../../../guests/compose/project.ts";
+import { kindAt } from "../../../services/compose/files.ts";
+import { environmentOf } from "../../../services/compose/project.ts";
 import type { Container } from "./container.ts";
 import { namesIn, SKIPPED } from "./suites.ts";
 

@@ -1,6 +1,6 @@
 /** The programs that a command starts and this machine lacks. */
-import { isFile } from "../../../guests/compose/files.ts";
-import { wordsOf } from "../../../guests/compose/values.ts";
+import { isFile } from "../../../services/compose/files.ts";
+import { wordsOf } from "../../../services/compose/values.ts";
 import { findIn } from "../../../guests/programs/search-path.ts";
 
 /** The word after one of these starts a command. */

@@ -1,9 +1,9 @@
 /** Maps a container that runs the project's own code to a `command`. */
 import { dirname, join, posix } from "node:path";
-import { isFile, isFolder } from "../../../guests/compose/files.ts";
-import { envFileVariables } from "../../../guests/compose/project.ts";
-import { fieldsOf, type Variables } from "../../../guests/compose/values.ts";
-import { readEnvFile } from "../../../guests/services/env-file.ts";
+import { isFile, isFolder } from "../../../services/compose/files.ts";
+import { envFileVariables } from "../../../services/compose/project.ts";
+import { fieldsOf, type Variables } from "../../../services/compose/values.ts";
+import { readEnvFile } from "../../../services/host/env-file.ts";
 import { shellQuoted } from "../../program.ts";
 import { imageName, sourceOf, type Container } from "./container.ts";
 import type { Mapped, Paths } from "./mapped.ts";

@@ -1,11 +1,11 @@
 /** Maps the images of PostgreSQL, Redis and MariaDB to the installed servers. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { isFile, isFolder } from "../../../guests/compose/files.ts";
-import { environmentOf } from "../../../guests/compose/project.ts";
-import { wordsOf, type Variables } from "../../../guests/compose/values.ts";
+import { isFile, isFolder } from "../../../services/compose/files.ts";
+import { environmentOf } from "../../../services/compose/project.ts";
+import { wordsOf, type Variables } from "../../../services/compose/values.ts";
 import { ProgramError } from "../../../guests/programs/errors.ts";
-import { findProgram, type Product } from "../../../guests/servers/programs.ts";
+import { findProgram, type Product } from "../../../services/servers/programs.ts";
 import { imageName, type Container } from "./container.ts";
 import type { Mapped, Paths } from "./mapped.ts";
 

@@ -1,5 +1,5 @@
 /** Maps a Compose project to services that run installed programs. */
-import { countOf, dependenciesOf, hostsOf, isJob, validName } from "../../../guests/compose/relations.ts";
+import { countOf, dependenciesOf, hostsOf, isJob, validName } from "../../../services/compose/relations.ts";
 import type { Container } from "./container.ts";
 import type { Mapped, Paths } from "./mapped.ts";
 import { programOf } from "./programs.ts";

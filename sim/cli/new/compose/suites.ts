@@ -1,8 +1,8 @@
 /** Finds a project's own end-to-end tests, by the usual names of their folders and scripts. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { isFolder } from "../../../guests/compose/files.ts";
-import { fieldsOf, type Fields } from "../../../guests/compose/values.ts";
+import { isFolder } from "../../../services/compose/files.ts";
+import { fieldsOf, type Fields } from "../../../services/compose/values.ts";
 import { shellQuoted } from "../../program.ts";
 
 const END_TO_END = /(^|[:_-])(e2e|end[_-]?to[_-]?end|integration|acceptance|smoke|system|functional)($|[:_-])/i;

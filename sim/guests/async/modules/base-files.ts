@@ -4,7 +4,7 @@
  */
 import { withMachine } from "../../../run/guard.ts";
 import type { BaseKind } from "../bridge.ts";
-import { builtin } from "../machine.ts";
+import { builtin } from "../../common/machine.ts";
 import { isInPackage, type Layout } from "./layout.ts";
 
 const SOURCE = /\.[cm]?[jt]sx?$|^package\.json$/;

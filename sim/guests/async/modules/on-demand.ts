@@ -2,7 +2,7 @@
 import { withMachine } from "../../../run/guard.ts";
 import { InputError } from "../../../scenario/reading/diagnostics.ts";
 import { BUNDLE_FILE } from "../bridge.ts";
-import { builtin } from "../machine.ts";
+import { builtin } from "../../common/machine.ts";
 import type { Section, Sources } from "../sources.ts";
 import { compile } from "./compile.ts";
 import { reachable, resolveFile } from "./graph.ts";

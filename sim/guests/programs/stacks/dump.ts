@@ -1,4 +1,4 @@
-/** Collects the records in which `native/shim/stack.c` reports a thread's stack. */
+/** Collects the records in which `native/shim/inspect/stack.c` reports a thread's stack. */
 import type { Stack } from "../../../runtime/marks.ts";
 import type { Report } from "../messages.ts";
 

@@ -5,7 +5,7 @@
 import type { Mark } from "../../../runtime/marks.ts";
 
 export const HOOK_PATH = "/.splitbrain-hook.cjs";
-/** As in `native/shim/marks.c`. */
+/** As in `native/shim/inspect/marks.c`. */
 const NOTE_FD = 4242;
 
 /** One line of JSON. `key` says which marks it is for. With `corrects`, it is for those of an earlier note instead. */

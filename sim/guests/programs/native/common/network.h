@@ -50,7 +50,7 @@ enum { INPUT_SHUT = 1, OUTPUT_SHUT = 2, BOTH_SHUT = 3 };
 /* Values of `partner` that are no slot. */
 enum { NO_PARTNER = -1, CLOSED_PARTNER = -2 };
 
-/* The options that take effect. `shim/socket-options.c` lists the others after them. */
+/* The options that take effect. `shim/network/socket-options.c` lists the others after them. */
 enum option {
   REUSE_ADDRESS,
   REUSE_PORT,

@@ -6,13 +6,13 @@
  * simulator's request, nothing of the instance runs. So the real kernel's scheduler never has a choice to make.
  *
  * CARRIERS. Within a process, the real thread that has the turn usually continues the next thread itself, which saves
- * a switch in the kernel and changes no order (`shim/carriers.c`).
+ * a switch in the kernel and changes no order (`shim/threads/carriers.c`).
  *
  * WAITING. The shim never lets a call block in the kernel. It tries the call without blocking, records what the thread
- * waits for, and calls `park`. That picks the next thread and hands it the turn directly (`shim/turns.c`). A thread
+ * waits for, and calls `park`. That picks the next thread and hands it the turn directly (`shim/threads/turns.c`). A thread
  * becomes runnable again through
  *   - its deadline or a timer (`expire_deadlines`),
- *   - another thread: a futex, a signal, the end of a child (`shim/futex.c`, `pending.c`),
+ *   - another thread: a futex, a signal, the end of a child (`shim/threads/futex.c`, `pending.c`),
  *   - a descriptor, which `pick_task` polls, or
  *   - the simulator: a packet, a finished sync, a signal (`supervisor/main.c`).
  * A wake-up may be spurious, so every wait is a loop that tests its condition again.

@@ -101,7 +101,7 @@ struct process {
   bool is_stopped, is_subreaper;
   /* The thread whose end sends it `death_signal`, unless that is 0. */
   int parent_task, death_signal;
-  /* In virtual time; see `shim/clocks.c`. */
+  /* In virtual time; see `shim/threads/clocks.c`. */
   int64_t cpu_time, children_cpu_time;
   /* On the steady clock. */
   int64_t started;
@@ -163,7 +163,7 @@ struct task {
   void *robust_list;
   /* Set while it waits after a command of a snapshot. */
   void *parked;
-  /* See `shim/carriers.c`. Its stack pointer, while it waits and any real thread of its process may continue it. */
+  /* See `shim/threads/carriers.c`. Its stack pointer, while it waits and any real thread of its process may continue it. */
   void *saved_stack;
   /* 1 more than the slot of the thread whose real thread runs it, or 0 if that is its own. */
   int carrier;
@@ -218,7 +218,7 @@ struct shared {
   bool reports_file_steps;
   bool may_preempt, is_disk_full, reports_inputs, has_filter, has_moved_folder;
   bool traces_calls;
-  /* See `shim/carriers.c`. */
+  /* See `shim/threads/carriers.c`. */
   bool has_carriers;
   int supervisor_id, real_user, last_id;
   /* The kernel's page size, which on arm64 may be a multiple of PAGE. */

@@ -1,5 +1,5 @@
 /* Carries out a system call as its row in `calls.def` says. None reaches the kernel unnoticed. */
-#include "resources.h"
+#include "process/resources.h"
 #include "shim.h"
 #include <sched.h>
 #include <sys/ipc.h>

@@ -8,7 +8,7 @@
 #pragma once
 #include "../common/clock.h"
 #include "../common/common.h"
-#include "files.h"
+#include "files/files.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -274,7 +274,7 @@ long sys_preadv(int fd, struct iovec *parts, int count, int64_t offset);
 /* At the file's position if `offset` is -1. */
 long sys_writev(int fd, struct iovec *parts, int count, int64_t offset);
 
-#include "network.h"
+#include "network/network.h"
 
 /* proc.c, proc-process.c */
 /* For a path in /proc: its mode, 0 if it is not generated, or -ENOENT. */
@@ -289,7 +289,7 @@ void name_task(struct task *task, const char *name, size_t length);
 /* Makes the kernel read `cmdline` and `environ` from the program's stack, where a program may set its title. */
 void show_arguments(const long *stack);
 
-#include "disk.h"
+#include "files/disk.h"
 
 /* machine.c */
 void fill_random(void *bytes, size_t count);

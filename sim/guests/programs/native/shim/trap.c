@@ -1,6 +1,6 @@
 /* The two signal handlers through which a program enters the shim. */
-#include "carriers.h"
-#include "marks.h"
+#include "threads/carriers.h"
+#include "inspect/marks.h"
 
 #define CALLS_PER_TURN_CHECK 64
 

@@ -1,4 +1,4 @@
-/* Unix sockets: the programs' own, and the tokens of their simulated sockets. `../shim/unix-names.c` explains names. */
+/* Unix sockets: the programs' own, and the tokens of their simulated sockets. `../shim/network/unix-names.c` explains names. */
 #include "snapshot.h"
 #include <linux/netlink.h>
 #include <linux/rtnetlink.h>

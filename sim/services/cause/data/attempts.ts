@@ -1,0 +1,43 @@
+/** The connections that a real program's requests begin. Each is one of the request's waits until it is established. */
+import type { TraceEvent } from "../../../trace/event.ts";
+import type { Names } from "../../../explain/names.ts";
+import type { Mark, Moment, Wait, Work } from "../../../explain/data/exchange.ts";
+
+/** A loop of retries needs no more to be seen. */
+const MAX_FAILURES = 2;
+
+type Attempt = readonly [Work, Wait];
+
+export class Attempts {
+  readonly #names: Names;
+  /** By node and local port. */
+  readonly #open = new Map<string, Attempt>();
+  /** By the message that accepts each. */
+  readonly #accepted = new Map<number, Attempt>();
+
+  constructor(names: Names) {
+    this.#names = names;
+  }
+
+  /** `work` is the request that the thread read last. */
+  onMark(mark: Mark, work: Work | undefined, at: Moment): void {
+    const unreached = this.#names.nodes.indexOf(mark.peer ?? "");
+    if (work === undefined || (work.end ?? work.abandoned) !== undefined || unreached < 0) return;
+    if (work.waits.filter((one) => one.unreached !== undefined).length >= MAX_FAILURES) return;
+    const wait = { from: at, until: at, frames: [], mark, unreached };
+    work.waits.push(wait);
+    this.#open.set(`${work.node} ${mark.port}`, [work, wait]);
+  }
+
+  /** For a SYN-ACK that is sent to `port`. */
+  onAccepted({ peer, message }: TraceEvent, port: number): void {
+    const attempt = this.#open.get(`${peer} ${port}`);
+    if (attempt !== undefined) this.#accepted.set(message, attempt);
+  }
+
+  onDeliver({ message }: TraceEvent): void {
+    const [work, wait] = this.#accepted.get(message) ?? [];
+    if (work === undefined || wait === undefined || work.end !== undefined || !work.waits.includes(wait)) return;
+    work.waits.splice(work.waits.indexOf(wait), 1);
+  }
+}

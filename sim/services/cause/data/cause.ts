@@ -1,0 +1,110 @@
+/** Finds the story of a failure: by a pattern, by the requests that hang, or by the data that the assertion read. */
+import type { Work } from "../../../explain/data/exchange.ts";
+import { testMatches, testOverlap, type Finding, type Rerun } from "./experiments.ts";
+import { ancestryOf, Focus, type FailedAssertion } from "./focus.ts";
+import { hangOf, suspectsOfErrors, suspectsOfHang, type Hang } from "./hangs.ts";
+import { matchesIn } from "./patterns/index.ts";
+import type { Recording } from "./recorder.ts";
+import { withoutEmptyLanes } from "./roots.ts";
+import { heaviest, type DataStep, type DataStory } from "../../../explain/data/story.ts";
+import { areConcurrent, suspectsOf } from "./suspects.ts";
+import { Teller } from "./teller.ts";
+
+const MAX_STEPS = 30;
+const MAX_REPEATS = 2;
+
+/** Undefined if no request or job touched anything that the assertion read. Without `rerun`, no pattern is named. */
+export function storyOf(recording: Recording, failure: FailedAssertion, rerun?: Rerun): DataStory | undefined {
+  const focus = new Focus(recording, failure);
+  return storyFrom(focus, testMatches(matchesIn(focus), focus, rerun), rerun);
+}
+
+export function storyFrom(focus: Focus, finding: Finding | undefined, rerun?: Rerun): DataStory | undefined {
+  const pattern = finding?.experiment && finding.match.name;
+  const hang = pattern === undefined ? hangOf(focus) : undefined;
+  // If the test's request is the only one that hangs, other requests' data may say why.
+  if (hang !== undefined && hang.requests.length !== 1) return storyOfHang(hang, focus);
+  const isNarrow = pattern !== undefined || finding?.repeats !== undefined;
+  const teller = new Teller(focus, suspectsOf(focus, finding?.match, isNarrow), pattern);
+  const story = told(teller, focus, hang);
+  if (story === undefined) return undefined;
+  if (finding === undefined) return withoutEmptyLanes(rerun ? withOverlap(story, teller.works, focus, rerun) : story);
+  const { experiment, repeats } = finding;
+  if (pattern && experiment) return { pattern, experiment, ...story };
+  return withoutEmptyLanes({ ...story, ...(repeats && { repeats }) });
+}
+
+/** Tests the first two requests that overlap. */
+function withOverlap(story: DataStory, works: readonly Work[], focus: Focus, rerun: Rerun): DataStory {
+  const requests = works.filter(({ kind }, at) => kind === "request" && story.steps.some(({ lane }) => lane === at));
+  const areRivals = (a: Work, b: Work): boolean => areConcurrent(a, b) && ancestryOf(a).at(-1) !== ancestryOf(b).at(-1);
+  const pairs = requests.flatMap((a, at) => requests.slice(at + 1).flatMap((b) => (areRivals(a, b) ? [[a, b]] : [])));
+  const experiment = pairs[0] && testOverlap(pairs[0], focus, rerun);
+  if (experiment === undefined) return story;
+  const isRacing = (at: number): boolean => pairs[0]?.includes(works[at] as Work) === true;
+  return {
+    ...story,
+    experiment,
+    lanes: story.lanes.map((lane, at) => ({ ...lane, ...(isRacing(at) && { isRacing: true }) })),
+  };
+}
+
+function storyOfHang(hang: Hang, focus: Focus): DataStory | undefined {
+  const story = told(new Teller(focus, suspectsOfHang(hang, focus)), focus, hang);
+  if (story?.hang === undefined || story.lanes.length > 0) return story && withoutEmptyLanes(story);
+  // A process that has done nothing since its start still needs a column.
+  const steps = story.steps.map((step) => (step.type === "stuck" ? { ...step, lane: 0 } : step));
+  return { ...story, steps, lanes: [{ kind: "job", node: story.hang.node }] };
+}
+
+/** For calls that stopped succeeding, with no assertion to go by. `errorsFromNs` is when they began to fail. */
+export function storyOfStall(recording: Recording, endNs: number, errorsFromNs?: number): DataStory | undefined {
+  const focus = new Focus(recording, { name: "", node: "", atNs: endNs, message: "" });
+  const hang = hangOf(focus);
+  if (hang !== undefined) return storyOfHang(hang, focus);
+  return errorsFromNs === undefined ? undefined : told(new Teller(focus, suspectsOfErrors(errorsFromNs, focus)), focus);
+}
+
+/** A request that hangs may be in a loop, of which the first rounds say enough. */
+function withoutRepeats(steps: readonly DataStep[]): DataStep[] {
+  const counts = new Map<string, number>();
+  return steps.filter((step) => {
+    const key = `${step.lane} ${"text" in step ? step.text : step.type}`;
+    return (counts.set(key, (counts.get(key) ?? 0) + 1).get(key) as number) <= MAX_REPEATS;
+  });
+}
+
+function told(teller: Teller, focus: Focus, hang?: Hang): DataStory | undefined {
+  const [{ failure }, { works }] = [focus, teller];
+  const stuck = hang === undefined ? [] : teller.stuckSteps(hang);
+  const taken = works.flatMap((work, lane) => teller.laneSteps(work, lane));
+  const own = [...(hang === undefined ? taken : withoutRepeats(taken)), ...stuck].filter(
+    ({ weight, timeNs }) => weight > 0 && timeNs <= failure.atNs,
+  );
+  if (own.length === 0) return undefined;
+  const steps = [
+    ...own,
+    ...teller.faultSteps(),
+    ...teller.leaderSteps(),
+    ...teller.errorSteps(),
+    ...teller.missingSteps(own),
+    ...teller.readSteps(),
+  ];
+  // A real program's file operation has the last event before it.
+  const orderOf = (step: DataStep): number =>
+    step.type === "exchange" ? step.order : step.type === "response" && step.mark ? -1 : Number.MAX_SAFE_INTEGER;
+  const byMark = (a: DataStep, b: DataStep): number =>
+    a.mark && a.mark.node === b.mark?.node && [a.type, b.type].includes("wait") ? a.mark.index - b.mark.index : 0;
+  // Redis answers a blocked read just before the write that ends its wait.
+  const waited = (step: DataStep): number =>
+    Number(step.type === "exchange" && step.protocol === "redis" && /^B[LRZ]|\bBLOCK \d/.test(step.text));
+  const byWait = (a: DataStep, b: DataStep): number =>
+    "server" in a && "server" in b && a.server === b.server && a.lane !== b.lane ? waited(a) - waited(b) : 0;
+  steps.sort(
+    (a, b) => a.timeNs - b.timeNs || byWait(a, b) || byMark(a, b) || a.event - b.event || orderOf(a) - orderOf(b),
+  );
+  const lanes = works.map((work) => teller.laneOf(work));
+  const story = { items: focus.namedItems.slice(0, 4), lanes, steps: heaviest(steps, MAX_STEPS) };
+  if (hang === undefined || stuck.length === 0) return story;
+  return { ...story, hang: { ...hang, node: teller.name(hang.node), requests: hang.requests.length } };
+}

@@ -1,0 +1,239 @@
+/** The reruns that test a pattern. It is named only if the run passes without it, and a control still fails. */
+import { endpointName } from "../../../explain/names.ts";
+import { itemOf, overlaps, writesOf, type Exchange, type Work } from "../../../explain/data/exchange.ts";
+import { ancestryOf, treeOf, type Focus } from "./focus.ts";
+import type { Match, PatternName } from "../../../explain/data/patterns/match.ts";
+import type { Fault } from "./recorder.ts";
+import { faultsOn, spanOf } from "./suspects.ts";
+
+/** From this event on, what one machine sends another arrives no earlier than `untilNs`. */
+export interface Hold {
+  readonly from?: number | undefined;
+  readonly to: number;
+  /** Unset for all connections. */
+  readonly connection?: number | undefined;
+  readonly event: number;
+  readonly untilNs: number;
+}
+
+/** How a rerun differs. Each lasts `delayNs` longer. Faults are given by the `fault` of their events. */
+export interface Change {
+  readonly delayNs: number;
+  readonly hold?: Hold;
+  readonly postponed?: readonly number[];
+  /** Crashes that keep all that was written. */
+  readonly lossless?: readonly number[];
+  /** A crash or kill that comes at this time instead. */
+  readonly advanced?: { readonly fault: number; readonly node: string; readonly atNs: number };
+}
+
+/** `other`: it failed with another message. `unknown`: it had no verdict, or the change could not be made. */
+export type Rerun = (change: Change) => "passed" | "same" | "other" | "unknown";
+
+/** The experiment that supports a story's pattern. */
+export interface Experiment {
+  readonly type: "sequence" | "postponed" | "lossless" | "withheld";
+  /** The control delayed an unrelated request as much. A lossless crash delays nothing, and needs no control. */
+  readonly delayNs: number;
+}
+
+type Trial = Experiment & Change;
+
+export interface Finding {
+  readonly match: Match;
+  /** Unset if no experiment supports the match. Its steps may still be the best to show. */
+  readonly experiment?: Experiment;
+  /** Set if other work has the same race, so that a rerun without this one still fails. */
+  readonly repeats?: number;
+}
+
+/** Real programs make each rerun expensive. Controls come on top of these. */
+const MAX_TRIALS = 3;
+const MARGIN_NS = 50e6;
+/** A message that is sent this long before some work begins has not yet left. */
+const LEAD_NS = 2e6;
+/** How long work may take to finish, if no work of its kind ever did. */
+const USUAL_LENGTH_NS = 1e9;
+
+const endOf = (work: Work): number => Math.max(...treeOf(work).map((one) => spanOf(one)[1]));
+
+/** A pushed message was sent by its server, when it was `applied`. */
+function holdOf({ client, server, connection, sent, applied, isPushed }: Exchange, untilNs: number): Hold {
+  if (isPushed === true) return { from: server, to: client, connection, event: (applied ?? sent).event, untilNs };
+  return { from: client, to: server, connection, event: sent.event, untilNs };
+}
+
+const isSent = ({ protocol }: Exchange): boolean => protocol !== "file";
+
+/** The work that began later waits until the other has ended. */
+function inSequence({ works }: Pick<Match, "works">): Trial[] {
+  const firsts = works.flatMap((work) => work.request ?? work.exchanges.find(isSent) ?? []);
+  const [early, late] = firsts.toSorted((a, b) => (a.arrived ?? a.sent).event - (b.arrived ?? b.sent).event);
+  if (early === undefined || late === undefined) return [];
+  const endNs = endOf(works.find(({ request }) => request === early) ?? early.work);
+  const delayNs = endNs + MARGIN_NS - late.sent.timeNs;
+  if (delayNs <= MARGIN_NS) return [];
+  return [{ type: "sequence", delayNs, hold: holdOf(late, endNs + MARGIN_NS) }];
+}
+
+function usualLengthOf(work: Work, focus: Focus): number {
+  const shapeOf = ({ request, exchanges }: Work): string | undefined => (request ?? exchanges[0])?.shape;
+  const isPeer = (other: Work): boolean =>
+    shapeOf(other) === shapeOf(work) && other.exchanges.length > work.exchanges.length;
+  const lengths = focus.works.filter(isPeer).map((other) => endOf(other) - other.start.timeNs);
+  return lengths.length === 0 ? USUAL_LENGTH_NS : Math.min(USUAL_LENGTH_NS, 2 * Math.min(...lengths) + MARGIN_NS);
+}
+
+/** The faults that interrupted the steps come after them. They may then meet other work, so a second trial waits for all. */
+function withLaterFaults({ name, works, roles }: Match, focus: Focus): Trial[] {
+  const [work] = works as [Work];
+  const isRepeat = name === "retry" || name === "duplicate";
+  const lastNs = isRepeat ? (roles.write as Exchange).sent.timeNs : (work.interruption?.timeNs ?? endOf(work));
+  const faults = faultsOn(works, focus).filter(({ fault, from }) => fault >= 0 && from.timeNs <= lastNs);
+  if (faults.length === 0) return [];
+  const firstNs = Math.min(...faults.map(({ from }) => from.timeNs));
+  const soonNs = Math.max(0, work.start.timeNs - firstNs) + usualLengthOf(work, focus);
+  const lateNs = focus.writers.reduce((last, one) => Math.max(last, one.start.timeNs), 0) - firstNs + USUAL_LENGTH_NS;
+  const postponed = faults.map(({ fault }) => fault);
+  return [soonNs, ...(lateNs > soonNs ? [lateNs] : [])].map((delayNs) => ({ type: "postponed", delayNs, postponed }));
+}
+
+function withLosslessCrashes({ works }: Match, focus: Focus): Trial[] {
+  const lossless = faultsOn(works, focus).flatMap(({ fault, losesData }) => (losesData === true ? [fault] : []));
+  return lossless.length === 0 ? [] : [{ type: "lossless", delayNs: 0, lossless }];
+}
+
+const writeOf = ({ works, roles }: Match): Exchange | undefined => roles.write ?? roles.otherWrite ?? works[0]?.request;
+
+/** The server gets none of the writes that it would lose until the fault has begun. */
+function withoutWrites(match: Match, focus: Focus, all: readonly Match[]): Trial[] {
+  const { server, sent } = writeOf(match) as Exchange;
+  const alike = all.flatMap((one) => (one.name === match.name && writeOf(one)) || []);
+  const first = alike.reduce((a, b) => (b.server === server && b.sent.event < a.sent.event ? b : a), writeOf(match)!);
+  const isLater = ({ from, until }: Fault): boolean => (until ?? from).timeNs >= sent.timeNs;
+  const fault = faultsOn(match.works, focus).find(isLater);
+  if (fault === undefined) return [];
+  const untilNs = Math.max(fault.from.timeNs, sent.timeNs) + MARGIN_NS;
+  const hold = { to: server, event: first.sent.event, untilNs };
+  return [{ type: "withheld", delayNs: untilNs - first.sent.timeNs, hold }];
+}
+
+/** The replica is asked later. */
+function withLaterRead({ roles: { read } }: Match): Trial[] {
+  const untilNs = (read as Exchange).sent.timeNs + USUAL_LENGTH_NS;
+  return [{ type: "sequence", delayNs: USUAL_LENGTH_NS, hold: holdOf(read as Exchange, untilNs) }];
+}
+
+type Design = (match: Match, focus: Focus, all: readonly Match[]) => Trial[];
+
+const DESIGNS: { readonly [name in PatternName]: Design } = {
+  "expired-lock": inSequence,
+  "shared-transaction": inSequence,
+  "skipped-row": inSequence,
+  "lost-update": inSequence,
+  "check-then-insert": inSequence,
+  "check-then-act": inSequence,
+  "write-skew": inSequence,
+  "stale-cache": inSequence,
+  "outside-transaction": withLaterFaults,
+  retry: withLaterFaults,
+  "partial-write": withLaterFaults,
+  duplicate: (match, focus) => [...withLaterFaults(match, focus), ...inSequence(match)],
+  overwrite: withLosslessCrashes,
+  "unsynced-write": withLosslessCrashes,
+  "unsynced-response": withLosslessCrashes,
+  "unsynced-rename": withLosslessCrashes,
+  "memory-only": withoutWrites,
+  "lost-write": withoutWrites,
+  "failover-loss": withoutWrites,
+  "replica-lag": withLaterRead,
+};
+
+/** The nearest call that has nothing to do with the steps; or else a request of `check`, or the test's last reply. */
+function controlOf({ works }: Pick<Match, "works">, delayNs: number, focus: Focus): Change | undefined {
+  const roots = works.map((work) => ancestryOf(work).at(-1) as Work);
+  const used = works.flatMap(({ exchanges }) => exchanges.flatMap(({ accesses }) => accesses));
+  const read = new Set(focus.items.map(itemOf));
+  const matters = (one: Exchange): boolean =>
+    writesOf(one).some((write) => read.has(itemOf(write)) || used.some((other) => overlaps(write, other)));
+  const isUnrelated = (call: Work): boolean =>
+    !roots.includes(call) && call !== focus.failed && !treeOf(call).some(({ exchanges }) => exchanges.some(matters));
+  const distanceOf = ({ sent }: Exchange): number => Math.abs(sent.timeNs - (works[0] as Work).start.timeNs);
+  const [nearest] = focus.works
+    .flatMap((work) => (work.kind === "call" && isUnrelated(work) ? work.exchanges.slice(0, 1) : []))
+    .sort((a, b) => distanceOf(a) - distanceOf(b));
+  const request = nearest ?? focus.recording.works.find(({ kind }) => kind === "check")?.exchanges.find(isSent);
+  if (request !== undefined) return { delayNs, hold: holdOf(request, request.sent.timeNs + delayNs) };
+  const calls = focus.works.filter(({ kind }) => kind === "call");
+  const last = [...calls, ...(focus.failed ? [focus.failed] : [])].flatMap(({ exchanges }) => exchanges).at(-1);
+  if (last?.replied === undefined) return undefined;
+  const { client, server, connection, replied } = last;
+  return {
+    delayNs,
+    hold: { from: server, to: client, connection, event: replied.event, untilNs: replied.timeNs + delayNs },
+  };
+}
+
+/** A crash between two steps is not the cause if the same failure follows a crash before both. */
+function failsWithoutSteps({ name, works }: Match, focus: Focus, rerun: Rerun): boolean {
+  const { start, node, exchanges } = works[0] as Work;
+  const used = [node, ...exchanges.map(({ server }) => server)].map((one) => endpointName(one, focus.recording.names));
+  const crash = faultsOn(works, focus).find(
+    ({ fault, losesData, from, nodes }) =>
+      fault >= 0 && losesData !== undefined && from.timeNs >= start.timeNs && used.includes(nodes.join()),
+  );
+  if (crash === undefined || (name !== "partial-write" && name !== "duplicate")) return false;
+  const advanced = { fault: crash.fault, node: crash.nodes.join(), atNs: start.timeNs - LEAD_NS };
+  return rerun({ delayNs: 0, advanced }) === "same";
+}
+
+/** Whether its steps use what the assertion read. The write that one of two writes lacks may only lead to that. */
+function touchesAssertion({ name, works }: Match, focus: Focus): boolean {
+  const steps = works
+    .flatMap(treeOf)
+    .flatMap(({ exchanges, request }) => [...exchanges, ...(request ? [request] : [])]);
+  return name === "partial-write" || steps.some((one) => focus.touches(one));
+}
+
+/** For two requests that fit no pattern: whether the failure needs them to overlap. */
+export function testOverlap(works: readonly Work[], focus: Focus, rerun: Rerun): Experiment | undefined {
+  const [trial] = inSequence({ works });
+  if (trial === undefined) return undefined;
+  const { type, ...change } = trial;
+  const control = rerun(change) === "passed" ? controlOf({ works }, change.delayNs, focus) : undefined;
+  return control && ["same", "other"].includes(rerun(control)) ? { type, delayNs: change.delayNs } : undefined;
+}
+
+/** How much other work lost an update of what the assertion read. Each such loss is wrong, whatever a rerun shows. */
+function repeatsOf({ name, works }: Match, all: readonly Match[], focus: Focus): number {
+  const losses = all.filter((one) => one.name === "lost-update" && focus.touches(one.roles.write as Exchange));
+  const others = losses.flatMap(({ works: [late] }) => (works.includes(late as Work) ? [] : [late]));
+  return name === "lost-update" ? new Set(others).size : 0;
+}
+
+/** `matches` has the likeliest first. Undefined if there is none, or if each was shown to make no difference. */
+export function testMatches(matches: readonly Match[], focus: Focus, rerun: Rerun | undefined): Finding | undefined {
+  const candidates = matches.filter(({ name }, at) => matches.findIndex((one) => one.name === name) === at);
+  const outcomes = new Map<string, ReturnType<Rerun>>();
+  const open: Finding[] = [];
+  for (const match of candidates) {
+    let isRefuted = false;
+    const isTestable = rerun !== undefined && touchesAssertion(match, focus);
+    for (const { type, ...change } of isTestable ? DESIGNS[match.name](match, focus, matches) : []) {
+      const key = JSON.stringify(change);
+      if (!outcomes.has(key) && outcomes.size < MAX_TRIALS) outcomes.set(key, (rerun as Rerun)(change));
+      isRefuted = outcomes.get(key) === "same";
+      if (outcomes.get(key) !== "passed") continue;
+      isRefuted = type === "postponed" && failsWithoutSteps(match, focus, rerun as Rerun);
+      if (isRefuted) break;
+      const { delayNs } = change;
+      const control = type === "lossless" ? undefined : controlOf(match, delayNs, focus);
+      const isSupported = type === "lossless" || (control && ["same", "other"].includes((rerun as Rerun)(control)));
+      return { match, ...(isSupported === true && { experiment: { type, delayNs } }) };
+    }
+    const repeats = repeatsOf(match, matches, focus);
+    if (repeats > 0) open.push({ match, repeats });
+    else if (!isRefuted) open.push({ match });
+  }
+  return open[0];
+}

@@ -1,0 +1,141 @@
+/** The requests that a running service leaves without a response, and the work that may have kept what they wait for. */
+import { faultRecord } from "../../../faults/kinds.ts";
+import { endpointName } from "../../../explain/names.ts";
+import { overlaps, writesOf, type Exchange, type Work } from "../../../explain/data/exchange.ts";
+import { treeOf, type Focus } from "./focus.ts";
+import type { Fault } from "./recorder.ts";
+import { faultsOn, hasGoneWrong, type Suspects } from "./suspects.ts";
+
+export interface Hang {
+  readonly node: number;
+  /** The oldest first. Empty if none has reached it since it restarted. */
+  readonly requests: readonly Work[];
+  /** When its process got its first request. Its threads were idle until then. */
+  readonly idleNs?: number;
+  /** Without requests: when the fault that ended its process was over. */
+  readonly restartNs?: number;
+}
+
+/** A younger request may only be slow. */
+const LEAST_WAIT_NS = 500e6;
+const MAX_WAITERS = 2;
+/** So many requests before the first that hangs are searched for one that may have kept a lock. */
+const MAX_PREDECESSORS = 3;
+
+const endOf = ({ end, abandoned, interruption }: Work): number =>
+  Math.min(...[end, abandoned, interruption].map((moment) => moment?.timeNs ?? Infinity));
+
+/** For a fault that no event ends. */
+function lasts(name: string): boolean {
+  const { isMomentary, effect } = faultRecord(name) ?? {};
+  return isMomentary !== true && effect !== "repair" && name !== "deploy";
+}
+
+/** A proxy only waits for the service behind it, so this follows the oldest request of each to the next. */
+function waitingRequests({ recording: { works }, failure: { atNs }, failed }: Focus): Hang | undefined {
+  const isOpen = (work: Work): boolean => work.kind === "request" && work.start.timeNs < atNs && endOf(work) > atNs;
+  const open = works.filter(isOpen);
+  const oldestOn = (work: Work | undefined): Work | undefined => open.find(({ node }) => node === work?.node);
+  const outer = oldestOn(open.findLast((work) => failed === undefined || treeOf(failed).includes(work)));
+  const oldest = oldestOn(outer && treeOf(outer).findLast(isOpen));
+  if (oldest === undefined || atNs - oldest.start.timeNs < LEAST_WAIT_NS) return undefined;
+  const { node, interruption } = oldest;
+  const first = works.find(
+    (work) => work.kind === "request" && work.node === node && work.interruption?.event === interruption?.event,
+  );
+  return { node, requests: open.filter((work) => work.node === node), idleNs: (first ?? oldest).start.timeNs };
+}
+
+/** An instance that served requests until a fault ended its process, and has refused connections ever since. */
+function silentRestart({ recording, failure: { atNs }, failed, reads }: Focus): Hang | undefined {
+  const { works, faults, names, resets } = recording;
+  const last = works.findLast(({ kind, start }) => kind === "request" && start.timeNs <= atNs);
+  if (last?.interruption === undefined || reads.some(({ received }) => received !== undefined)) return undefined;
+  const name = endpointName(last.node, names);
+  const { until } = faults.findLast(({ losesData, nodes }) => losesData !== undefined && nodes.includes(name)) ?? {};
+  const fromNs = Math.max((until?.timeNs ?? Infinity) + LEAST_WAIT_NS, failed?.start.timeNs ?? 0);
+  if (until === undefined || !resets?.get(last.node)?.some((ns) => fromNs <= ns && ns <= atNs)) return undefined;
+  return { node: last.node, requests: [], restartNs: until.timeNs };
+}
+
+/** Undefined while a fault is active, which explains the wait. */
+export function hangOf(focus: Focus): Hang | undefined {
+  const { atNs } = focus.failure;
+  const isActive = ({ name, from, until }: Fault): boolean =>
+    from.timeNs <= atNs && (until === undefined ? lasts(name) : atNs < until.timeNs);
+  return focus.recording.faults.some(isActive) ? undefined : (waitingRequests(focus) ?? silentRestart(focus));
+}
+
+/** Whether it locked rows in a transaction that never ended. */
+function keepsLock(one: Exchange): boolean {
+  if (one.protocol !== "sql" || one.replied === undefined || one.reply?.type === "error") return false;
+  if (writesOf(one).length > 0) return one.applied === undefined && one.isRolledBack !== true;
+  const isEnd = ({ order, shape, replied }: Exchange): boolean =>
+    order > one.order && replied !== undefined && /^(commit|rollback)\b/.test(shape);
+  return / for (no key )?update\b/.test(one.shape) && !one.work.exchanges.some(isEnd);
+}
+
+/** The last statement that kept a lock on rows for which the request waits. */
+function blockerOf(request: Work, works: readonly Work[]): Exchange | undefined {
+  const waiting = request.exchanges.find(({ arrived, replied }) => arrived !== undefined && replied === undefined);
+  if (waiting === undefined) return undefined;
+  const blocks = (one: Exchange): boolean =>
+    one.server === waiting.server &&
+    one.order < waiting.order &&
+    keepsLock(one) &&
+    one.accesses.some((held) => waiting.accesses.some((wanted) => overlaps(held, wanted)));
+  return works.flatMap((work) => (work === request ? [] : work.exchanges)).findLast(blocks);
+}
+
+function hasFailed({ request, exchanges, abandoned }: Work): boolean {
+  const isRefused = request?.reply?.type === "status" && request.reply.status >= 400;
+  return isRefused || abandoned !== undefined || exchanges.some(hasGoneWrong);
+}
+
+/** An error path often forgets to release a lock, or to return a connection to its pool. */
+function leakerBefore({ node, start }: Work, works: readonly Work[]): Work | undefined {
+  return works
+    .filter((work) => work.kind === "request" && work.node === node && work.start.event < start.event)
+    .filter(({ end, abandoned }) => (end ?? abandoned) !== undefined)
+    .slice(-MAX_PREDECESSORS)
+    .findLast(hasFailed);
+}
+
+const asSuspects = (works: readonly Work[], focus: Focus, steps: readonly Exchange[] = []): Suspects => ({
+  match: undefined,
+  works,
+  landmarks: new Map(steps.map((one) => [one, one.work])),
+  faults: faultsOn(works, focus),
+});
+
+/** What the last process left in its files, at its start and at its end, and what the next one did. */
+function aroundRestart({ node, restartNs = 0 }: Hang, { works }: Focus): Work[] {
+  const own = works.filter((work) => work.node === node && work.exchanges.length > 0);
+  const isWrite = ({ protocol, applied }: Exchange): boolean => protocol === "file" && applied !== undefined;
+  const writers = own.filter(({ start, exchanges }) => start.timeNs < restartNs && exchanges.some(isWrite));
+  const start = writers.find(
+    ({ kind, interruption }) => kind === "job" && interruption?.event === writers.at(-1)?.interruption?.event,
+  );
+  const next = own.find((work) => work.start.timeNs >= restartNs);
+  return [...new Set([start, writers.at(-1), next].filter((one) => one !== undefined))];
+}
+
+/** Later requests only queue behind the first ones. */
+export function suspectsOfHang(hang: Hang, focus: Focus): Suspects {
+  const { requests } = hang;
+  if (requests.length === 0) return asSuspects(aroundRestart(hang, focus), focus);
+  const isBegun = ({ exchanges, waits, thread }: Work): boolean => exchanges.length + waits.length > 0 || !!thread;
+  const waiters = requests.filter((work, at) => at === 0 || isBegun(work)).slice(0, MAX_WAITERS);
+  const blockers = waiters.flatMap((request) => blockerOf(request, focus.works) ?? []);
+  const holders = blockers.map(({ work }) => work);
+  const leaker = holders.length > 0 ? undefined : leakerBefore(waiters[0] as Work, focus.works);
+  return asSuspects([...new Set([...holders, ...(leaker ? [leaker] : []), ...waiters])], focus, blockers);
+}
+
+/** For a service that responds with errors for good: the first and the last request that failed since `fromNs`. */
+export function suspectsOfErrors(fromNs: number, focus: Focus): Suspects {
+  const isFailure = (work: Work): boolean =>
+    work.request !== undefined && endOf(work) >= fromNs && endOf(work) < Infinity && hasFailed(work);
+  const failures = focus.works.filter((work) => isFailure(work) && !treeOf(work).slice(1).some(isFailure));
+  return asSuspects([...new Set([...failures.slice(0, 1), ...failures.slice(-1)])], focus);
+}

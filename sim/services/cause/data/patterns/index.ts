@@ -1,0 +1,87 @@
+/** Known kinds of bugs. A match has all the conditions of one, and an experiment decides whether it is named. */
+import type { Exchange, Work } from "../../../../explain/data/exchange.ts";
+import { ancestryOf, type Focus } from "../focus.ts";
+import { memoryOnly, missedWrites, unsyncedResponses, unsyncedWrites } from "./losses.ts";
+import { applied, appliedAt, type Match, type PatternName } from "../../../../explain/data/patterns/match.ts";
+import { partialWrites } from "./partial.ts";
+import { expiredLocks, races, staleFills } from "./races.ts";
+import { duplicates, retries } from "./repeats.ts";
+import { outsideTransactions, sharedTransactions, skippedRows } from "./transactions.ts";
+
+const endOf = (work: Work): number => Math.max(work.start.event, ...applied(work).map(appliedAt));
+
+/** Of two matches that fit the assertion equally well, the one that explains the other comes first. */
+const PRECEDENCE: readonly PatternName[] = [
+  "expired-lock",
+  "shared-transaction",
+  "outside-transaction",
+  "skipped-row",
+  "retry",
+  "stale-cache",
+  "check-then-insert",
+  "lost-update",
+  "write-skew",
+  "check-then-act",
+  "duplicate",
+  "overwrite",
+  "unsynced-write",
+  "unsynced-rename",
+  "lost-write",
+  "failover-loss",
+  "replica-lag",
+  "partial-write",
+  "memory-only",
+  "unsynced-response",
+];
+/** Pairs are compared, so a long run is searched only in the work that fits the assertion best. */
+const MAX_WORKS = 600;
+
+/** The likeliest comes first. */
+export function matchesIn(focus: Focus): Match[] {
+  const ranked = (works: readonly Work[]): Work[] =>
+    works
+      .map((work) => ({ work, relevance: focus.relevanceOf(work) }))
+      .sort((a, b) => b.relevance - a.relevance)
+      .slice(0, MAX_WORKS)
+      .map(({ work }) => work);
+  const family = [...new Set(focus.writers.flatMap(ancestryOf))].filter(({ exchanges }) => exchanges.length > 0);
+  const writers = ranked(family.filter((work) => applied(work).length > 0));
+  const ends = new Map(writers.map((work) => [work, endOf(work)]));
+  const rivals = (late: Work): Work[] =>
+    writers.filter((one) => one !== late && one.start.event < ends.get(late)! && late.start.event < ends.get(one)!);
+  const isInTime = ({ sent, arrived, replied }: Exchange): boolean =>
+    (replied ?? arrived ?? sent).timeNs <= focus.failure.atNs;
+  const matches = [
+    ...writers.flatMap((late) =>
+      rivals(late).flatMap((early) => [
+        ...expiredLocks(late, early, focus),
+        ...races(late, early, focus),
+        ...staleFills(late, early),
+      ]),
+    ),
+    ...ranked(family).flatMap((work) => [...retries(work, focus)]),
+    ...ranked(family).flatMap((work) => [...sharedTransactions(work, focus), ...outsideTransactions(work, focus)]),
+    ...skippedRows(focus),
+    ...duplicates(writers, focus),
+    ...writers.flatMap((work) => [...missedWrites(work, focus)]),
+    ...ranked(
+      focus.works.filter(({ kind, exchanges, request }) => kind !== "call" && (exchanges.length > 0 || request)),
+    ).flatMap((work) => [
+      ...partialWrites(work, focus),
+      ...unsyncedWrites(work, focus),
+      ...unsyncedResponses(work, focus),
+      ...memoryOnly(work, focus),
+    ]),
+  ].filter(({ works, roles }) => {
+    const exchanges = Object.values(roles);
+    if (exchanges.length > 0 && exchanges.every((one) => focus.isAboutOthers(one))) return false;
+    return focus.mayConcern(...works) && exchanges.every(isInTime) && !focus.areOtherRows(exchanges);
+  });
+  const scoreOf = ({ name, works, roles }: Match): number =>
+    focus.relevanceOf(...works) +
+    (works.some((work) => focus.failed !== undefined && ancestryOf(work).includes(focus.failed)) ? 2 : 0) +
+    (roles.write !== undefined && focus.touches(roles.write) ? 0.05 : 0) -
+    PRECEDENCE.indexOf(name) / 4;
+  const scores = new Map(matches.map((match) => [match, scoreOf(match)]));
+  return matches.sort((a, b) => scores.get(b)! - scores.get(a)!);
+}

@@ -1,0 +1,448 @@
+/** Follows a run of services, and records each statement, command, request and file operation with the work that sent it. */
+import type { TraceEvent, TraceSink } from "../../../trace/event.ts";
+import { lostFileOf, type LostFile } from "../../../trace/lost-files.ts";
+import { ELECTED } from "../../../trace/service-names.ts";
+import type { FaultData } from "../../../explain/fault.ts";
+import { endpointName, type Names } from "../../../explain/names.ts";
+import { FilePaths, journalEntryOf } from "../../../explain/services/files.ts";
+import { describePayload, isSegment } from "../../../wire/segments.ts";
+import type { Conversation } from "../../../wire/conversations.ts";
+import { Traffic } from "../../../explain/services/traffic.ts";
+import {
+  writesOf,
+  type Exchange,
+  type Mark,
+  type MarkId,
+  type Moment,
+  type Operation,
+  type Origin,
+  type Work,
+} from "../../../explain/data/exchange.ts";
+import { PostgresDecoder } from "../../../wire/postgres/decoder.ts";
+import { Attempts } from "./attempts.ts";
+import { fileOperation, MarkedFiles } from "./files.ts";
+import { roundsOf } from "./rounds.ts";
+import { momentOf, Works, type Output } from "./works.ts";
+
+export interface Fault {
+  /** Its position in the result's `faults`; -1 for a process that crashed by itself. */
+  readonly fault: number;
+  readonly name: string;
+  readonly nodes: readonly string[];
+  readonly data?: FaultData;
+  readonly from: Moment;
+  until?: Moment;
+  /** For a crash: whether the disk lost what was not synced. */
+  losesData?: boolean;
+  /** The files of a real program that it changed. */
+  lostFiles?: LostFile[];
+}
+
+export interface LoggedError extends Moment {
+  readonly node: number;
+  readonly message: string;
+  /** As `file:line`. */
+  readonly place: string | undefined;
+}
+
+export interface Recording {
+  readonly names: Names;
+  readonly works: readonly Work[];
+  readonly faults: readonly Fault[];
+  /** Each time that an instance of a cluster became its leader. */
+  readonly elections: readonly (Moment & { readonly node: number })[];
+  /** What went wrong inside programs, such as a logged traceback. */
+  readonly errors: readonly LoggedError[];
+  /** `A B` for each two servers of which the first sent something to the second. */
+  readonly links: ReadonlySet<string>;
+  /** By node: each time that it refused or reset a connection. */
+  readonly resets?: ReadonlyMap<number, readonly number[]>;
+  /** The id of the last event up to that time. */
+  lastEventAt(timeNs: number): number;
+}
+
+export { serviceOf } from "../../../explain/services/traffic.ts";
+
+const isShown = ({ isSetup }: Operation): boolean => isSetup !== true;
+
+/** Each request that is shown became an exchange when it was sent. */
+const exchangesIn = (operations: readonly Operation[]): Exchange[] => operations.filter(isShown) as Exchange[];
+
+export class DataRecorder implements TraceSink {
+  readonly takesAnnotations = false;
+  readonly #names: Names;
+  readonly #works: Works;
+  readonly #faults: Fault[] = [];
+  readonly #elections: (Moment & { node: number })[] = [];
+  readonly #errors: LoggedError[] = [];
+  /** The nodes that run real programs. */
+  readonly #programs = new Set<number>();
+  readonly #traffic: Traffic;
+  readonly #attempts: Attempts;
+  /** How many HTTP requests of each have reached the server. */
+  readonly #served = new WeakMap<object, number>();
+  readonly #inFlight = new Map<number, { readonly isRequest: boolean; readonly work: Work | undefined }>();
+  readonly #paths = new FilePaths();
+  readonly #origins = new WeakMap<object, Origin>();
+  readonly #counts = new Map<string, number>();
+  readonly #links = new Set<string>();
+  readonly #resets = new Map<number, number[]>();
+  /** The last event that ran a process's code, the replies that it brought, and the tasks that it resumed. */
+  #input:
+    | { readonly event: TraceEvent; replies: readonly Exchange[]; readonly resumed: Map<string, Origin> }
+    | undefined;
+  /** The marks of the handler in progress that are not recorded yet, and the sends behind each segment. */
+  readonly #marks: Mark[] = [];
+  readonly #sends = new WeakMap<object, readonly Mark[]>();
+  readonly #files = new MarkedFiles();
+  /** By node and connection: the requests that no thread has read yet, and the thread that sent the last request. */
+  readonly #unread = new Map<string, Work[]>();
+  readonly #senders = new Map<string, MarkId>();
+  /** The last of each conversation. */
+  readonly #handlers = new WeakMap<object, Work>();
+  /** The last event of each instant. */
+  readonly #instants: Moment[] = [];
+  #lastEvent = 0;
+  #exchanges = 0;
+  #recording: Recording | undefined;
+
+  constructor(names: Names) {
+    this.#names = names;
+    this.#traffic = new Traffic(names);
+    this.#attempts = new Attempts(names);
+    this.#works = new Works(names.nodes.length);
+  }
+
+  /** `output` is the data of a coming event. */
+  onOutput(output: object, origin: Origin): void {
+    this.#origins.set(output, origin);
+  }
+
+  onMark(mark: Mark): void {
+    if (mark.kind !== "send") this.#marks.push(mark);
+  }
+
+  /** `segment` is the data of a coming event. */
+  onSegment(segment: object, marks: readonly Mark[]): void {
+    this.#sends.set(segment, marks);
+  }
+
+  /** Code that uses callbacks resumes nothing, so its next step shows that its timer has fired. */
+  onReach({ task, frames }: Origin): void {
+    const { event } = this.#input ?? {};
+    const work = event && this.#works.known(task, event.node);
+    if (event === undefined || work === undefined) return;
+    const { suspended } = work;
+    if (suspended !== undefined && event.kind === "timer" && suspended.at.timeNs < event.time && !work.end)
+      work.waits.push({ from: suspended.at, until: momentOf(event), frames: suspended.frames });
+    work.suspended = { at: momentOf(event), frames };
+  }
+
+  /** The event in progress resumes code that has waited at `origin`. Callers follow their callees, and add nothing. */
+  onResume(origin: Origin, waitedNs: number): void {
+    const { event, resumed } = this.#input ?? {};
+    if (event === undefined || resumed === undefined || waitedNs === 0 || resumed.has(origin.task)) return;
+    resumed.set(origin.task, origin);
+    Object.assign(this.#works.known(origin.task, event.node) ?? {}, { suspended: undefined });
+    const isRefusal = event.kind === "deliver" && event.name === "RST";
+    if (origin.frames.length === 0 || !(event.kind === "timer" || isRefusal)) return;
+    const from = { event: event.id, timeNs: event.time - waitedNs };
+    const wait = { from, until: momentOf(event), frames: origin.frames, ...(isRefusal && { refusedBy: event.peer }) };
+    this.#works.named(origin.task, event).waits.push(wait);
+  }
+
+  /** A pool or an offline queue sends a statement from another's callback, but the reply resumes the code that asked. */
+  #attributeReplies(): void {
+    if (this.#input === undefined) return;
+    const { event, replies, resumed } = this.#input;
+    const waiters = [...resumed.values()];
+    for (const [at, exchange] of replies.entries()) {
+      const { origin, protocol } = exchange;
+      const own = resumed.get(origin?.task ?? "");
+      // One segment has one origin, but a client may batch the commands of several requests.
+      const isBatch = replies.length > 1 && replies.length === waiters.length;
+      const waiter = isBatch ? waiters[at] : (own ?? (replies.length === 1 ? waiters[0] : undefined));
+      const isDoubtful = isBatch || origin?.isBorrowed === true || (protocol === "sql" && own === undefined);
+      if (waiter !== undefined && isDoubtful) this.#works.reassign(exchange, waiter, event);
+    }
+  }
+
+  event(event: TraceEvent): void {
+    const { kind, name } = event;
+    if (
+      kind === "deliver" ||
+      kind === "timer" ||
+      kind === "invoke" ||
+      kind === "synced" ||
+      kind === "boot" ||
+      kind === "crash"
+    ) {
+      this.#takeMarks();
+      this.#attributeReplies();
+      this.#input = { event: { ...event }, replies: [], resumed: new Map() };
+    }
+    this.#traffic.event(event);
+    if (kind === "send") this.#onSend(event);
+    else if (kind === "deliver") this.#onDeliver(event);
+    else if (kind === "timer" && name === "execve" && event.node < this.#names.nodes.length)
+      this.#programs.add(event.node);
+    else if (kind === "write") this.#onFile(event);
+    else if (kind === "emit") this.#onEmit(event);
+    else if (kind === "crash") this.#onCrash(event);
+    else if (kind === "damage") this.#onDamage(event);
+    else if (kind === "fault" || kind === "faultEnd") this.#onFault(event);
+    else if (kind === "timer" && name === "wake") this.#works.continues(event.id, this.#works.causeOf(event));
+    else if (event.node >= this.#names.nodes.length) this.#onTest(event);
+    if (kind === "duplicate" && this.#inFlight.has(event.of))
+      this.#inFlight.set(event.message, this.#inFlight.get(event.of)!);
+    this.#lastEvent = event.id;
+    if (this.#instants.at(-1)?.timeNs === event.time) this.#instants.pop();
+    this.#instants.push(momentOf(event));
+  }
+
+  finish(): Recording {
+    this.#takeMarks();
+    this.#works.threads.assign();
+    return (this.#recording ??= {
+      names: this.#names,
+      works: this.#works.all.flatMap(roundsOf),
+      faults: this.#faults,
+      elections: this.#elections,
+      errors: this.#errors,
+      links: this.#links,
+      resets: this.#resets,
+      lastEventAt: (ns) => this.#instants.findLast(({ timeNs }) => timeNs <= ns)?.event ?? 0,
+    });
+  }
+
+  #next(name: string): string {
+    this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
+    return `${name}#${this.#counts.get(name)}`;
+  }
+
+  #onTest(event: TraceEvent): void {
+    const { kind, name, operation, node } = event;
+    const open = [...this.#works.openOn(node)];
+    if (kind === "invoke")
+      this.#works.begin(this.#next(endpointName(node, this.#names)), event, { kind: "call", operation });
+    if (kind === "ok" || kind === "fail" || kind === "info")
+      for (const work of open) if (work.operation === operation) this.#works.end(work, momentOf(event));
+    const stage = kind !== "timer" ? undefined : name === "check" ? "check" : name === "ready" ? "setup" : undefined;
+    if (stage === undefined) return;
+    // The timer of `check` also fires while it has to wait.
+    for (const work of open)
+      if (work.kind === stage && work.exchanges.length === 0) this.#works.openOn(node).delete(work);
+    this.#works.begin(stage, event, { kind: stage });
+  }
+
+  #onEmit(event: TraceEvent): void {
+    const { name, node, data } = event;
+    if (name === ELECTED) this.#elections.push({ ...momentOf(event), node });
+    const { message, place } = Object(data);
+    if (name === "process.error" && typeof message === "string")
+      this.#errors.push({ ...momentOf(event), node, message, place });
+    if (name === "test.check" || name === "test.setup")
+      for (const work of this.#works.openOn(node))
+        if (`test.${work.kind}` === name) this.#works.end(work, momentOf(event));
+    if (name !== "postgres.commit") return;
+    for (const { server, decoder } of this.#traffic.conversations)
+      if (server === node && decoder instanceof PostgresDecoder && decoder.process === Object(data).process)
+        decoder.onCommit(momentOf(event));
+  }
+
+  #onFault(event: TraceEvent): void {
+    const { nodes = [], did = true } = Object(event.data) as { nodes?: string[]; did?: boolean };
+    const begun = this.#faults.findLast(({ fault }) => fault === event.fault);
+    if (event.kind === "faultEnd" && begun !== undefined) begun.until = momentOf(event);
+    if (event.kind === "fault" && did)
+      this.#faults.push({
+        fault: event.fault,
+        name: event.name,
+        nodes,
+        data: event.data as FaultData,
+        from: momentOf(event),
+      });
+  }
+
+  #onCrash(event: TraceEvent): void {
+    const [node, from] = [endpointName(event.node, this.#names), momentOf(event)];
+    const hasWork = this.#works.hasWorkOn(event.node);
+    this.#works.onCrash(event);
+    const fault = this.#faults.findLast((one) => one.fault === event.fault && event.fault >= 0);
+    if (fault === undefined && hasWork)
+      this.#faults.push({ fault: -1, name: "exit", nodes: [node], from, until: from });
+    if (fault === undefined) return;
+    fault.losesData = event.name !== "nothing";
+    // Each file that a real program loses has an event, unless the whole disk is gone.
+    const isProgram = this.#programs.has(event.node) || this.#traffic.servers.has(event.node);
+    if (isProgram && event.name !== "disk") fault.lostFiles ??= [];
+  }
+
+  #onDamage(event: TraceEvent): void {
+    const file = lostFileOf(event);
+    const fault = this.#faults.findLast((one) => one.fault === event.fault);
+    if (file === undefined || fault === undefined) return;
+    if (!(fault.lostFiles ??= []).some(({ path }) => path === file.path)) fault.lostFiles.push(file);
+  }
+
+  #onSend(event: TraceEvent): void {
+    const { node, peer, name, data: segment } = event;
+    if (!isSegment(segment) || name === "ACK") return;
+    if (name === "SYN-ACK") this.#attempts.onAccepted(event, segment.port);
+    if (name === "RST" && !this.#resets.has(node)) this.#resets.set(node, []);
+    if (name === "RST") this.#resets.get(node)?.push(event.time);
+    const { servers, sent } = this.#traffic;
+    if (servers.has(node) && servers.has(peer)) this.#links.add(`${node} ${peer}`);
+    if (sent === undefined) return;
+    const { conversation, isRequest, isRepeated, transmission } = sent;
+    // The handshake continues the work that connects.
+    const work = isRequest ? this.#works.causeOf(event) : this.#inFlight.get(this.#input?.event.message ?? -1)?.work;
+    this.#inFlight.set(event.message, { isRequest, work });
+    const handler = !isRequest && (name === "FIN" || name === "RST") && this.#handlers.get(conversation);
+    if (handler && (handler.end ?? handler.interruption) === undefined) handler.abandoned ??= momentOf(event);
+    if (transmission === undefined || isRepeated) return;
+    const [origin, marks = []] = [this.#origins.get(segment), this.#sends.get(segment)];
+    if (marks[0] !== undefined) this.#takeMarks(marks[0].index);
+    for (const one of exchangesIn(transmission.answered)) this.#onReply(one, origin, marks[0]);
+    const started = transmission.started.filter(isShown);
+    for (const [at, operation] of started.entries()) {
+      const mark = marks[marks.length === started.length ? at : 0];
+      if (isRequest) this.#send({ event, operation, origin, mark, connection: conversation }, peer);
+      else operation.applied = momentOf(event);
+      Object.assign(operation, { connection: segment.id });
+      if (isRequest && mark !== undefined) this.#senders.set(`${node} ${segment.id}`, mark);
+    }
+  }
+
+  #send(output: Output, server: number): Exchange {
+    const { event, operation, mark } = output;
+    const work = this.#works.ownerOf(output);
+    const isByThread = mark !== undefined && this.#works.threads.workOf(event.node, mark) === work;
+    const origin = isByThread ? { task: "", frames: [], atNs: mark.atNs } : output.origin;
+    return Object.assign(this.#add(operation, event, work, server), {
+      origin,
+      mark,
+      isGuessed: this.#works.guessed.has(operation),
+    });
+  }
+
+  #add(operation: Operation, event: TraceEvent, work: Work, server: number): Exchange {
+    const ends = { client: event.node, server, order: (this.#exchanges += 1) };
+    const exchange = Object.assign(operation, ends, { sent: momentOf(event), work });
+    work.exchanges.push(exchange);
+    return exchange;
+  }
+
+  #onReply(exchange: Exchange, replyOrigin: Origin | undefined, replyMark: MarkId | undefined): void {
+    const { handler, replied } = Object.assign(exchange, { replyOrigin, replyMark });
+    if (handler === undefined) return;
+    if (replyMark !== undefined) this.#works.threads.onResponse(replyMark, handler);
+    this.#works.end(handler, replied as Moment);
+  }
+
+  #onDeliver(event: TraceEvent): void {
+    this.#attempts.onDeliver(event);
+    const seen = this.#inFlight.get(event.message);
+    if (seen === undefined) return;
+    const replies: Exchange[] = [];
+    const jobs: Work[] = [];
+    for (const transmission of this.#traffic.readable) {
+      const { conversation, isRequest, started, answered } = transmission;
+      replies.push(...exchangesIn(answered));
+      for (const one of started.filter(isShown))
+        if (isRequest) this.#onArrival(one as Exchange, conversation, event);
+        else jobs.push(this.#onPush(one, conversation, event));
+    }
+    for (const exchange of replies) {
+      exchange.received = momentOf(event);
+      const { isPoll, reply, text, client } = exchange;
+      if (isPoll !== true || reply?.type !== "value" || !reply.value || client >= this.#names.nodes.length) continue;
+      jobs.push(this.#works.deliver({ text: `${text.split(" ")[0]} ${reply.value}`, values: [reply.value] }, event));
+      this.#works.move(exchange, jobs.at(-1) as Work);
+    }
+    if (seen.isRequest) return;
+    this.#works.continues(event.id, jobs[0] ?? replies.at(-1)?.work ?? seen.work);
+    if (this.#input !== undefined) this.#input.replies = replies;
+  }
+
+  #onArrival(exchange: Exchange, conversation: Conversation<number>, event: TraceEvent): void {
+    exchange.arrived = momentOf(event);
+    // A broker confirms no such message.
+    if (exchange.isOneWay === true && writesOf(exchange).some(({ store }) => store === "queue"))
+      exchange.applied = exchange.arrived;
+    if (exchange.protocol !== "http" && exchange.protocol !== "grpc") return;
+    // The later messages of a stream.
+    if (exchange.isOneWay === true) return;
+    const count = (this.#served.get(conversation) ?? 0) + 1;
+    this.#served.set(conversation, count);
+    const task = `${conversation.clientPort}#${count}`;
+    exchange.handler = this.#works.begin(task, event, { kind: "request", request: exchange });
+    this.#handlers.set(conversation, exchange.handler);
+    if (!this.#programs.has(event.node)) return;
+    const key = `${event.node} ${exchange.connection}`;
+    this.#unread.set(key, [...(this.#unread.get(key) ?? []).slice(-1), exchange.handler]);
+  }
+
+  #onPush(operation: Operation, { server }: Conversation<number>, event: TraceEvent): Work {
+    const at = momentOf(event);
+    const work = operation.accesses.length > 0 ? this.#works.deliver(operation, event) : this.#works.named("", event);
+    const exchange = this.#add(operation, event, work, server);
+    return Object.assign(exchange, { arrived: at, replied: at, received: at }).work;
+  }
+
+  #onFile(event: TraceEvent): void {
+    this.#paths.event(event);
+    const entry = journalEntryOf(this.#paths.withPath(event));
+    if (entry?.path === undefined) return;
+    const content = entry.op === "write" ? describePayload(entry) : "";
+    const operation = fileOperation({ ...entry, path: entry.path }, content, momentOf(event));
+    if (operation)
+      this.#useFile({ event, operation, origin: this.#origins.get(event.data as object), mark: undefined });
+  }
+
+  #useFile(output: Output): void {
+    const exchange = this.#send(output, output.event.node);
+    exchange.arrived = exchange.received = exchange.sent;
+    // Each machine has its own files.
+    for (const { where } of exchange.accesses) Object.assign(where, { node: String(exchange.client) });
+    // A program reads and writes a file in pieces, of which the first stands for all.
+    const { exchanges } = exchange.work;
+    const previous = exchanges.at(-2);
+    const isPiece = previous?.shape === exchange.shape && previous.values[0] === exchange.values[0];
+    // The first write says as much as the creation.
+    const isFirst =
+      previous?.shape === "create" && exchange.shape === "write" && previous.values[0] === exchange.values[0];
+    if (isFirst && output.mark !== undefined) exchanges.splice(-2, 1);
+    if (isPiece && output.mark !== undefined && previous.sent.timeNs === exchange.sent.timeNs) exchanges.pop();
+  }
+
+  /** Marks come before the events of their handler, so each waits for the sends that preceded it. */
+  #takeMarks(beforeIndex = Infinity): void {
+    const count = this.#marks.findIndex(({ index }) => index >= beforeIndex);
+    for (const mark of this.#marks.splice(0, count < 0 ? Infinity : count)) {
+      const node = this.#names.nodes.indexOf(mark.node);
+      if (node < 0 || this.#input === undefined || this.#traffic.servers.has(node)) continue;
+      if (mark.kind === "receive") this.#onReceive(node, mark);
+      const event = { ...this.#input.event, id: this.#lastEvent, node, cause: this.#input.event.id };
+      if (mark.kind === "connect") this.#attempts.onMark(mark, this.#works.threads.workOf(node, mark), momentOf(event));
+      if (mark.kind === "sleep" || mark.kind === "descheduled") this.#onWait(node, mark, momentOf(event));
+      const operation = this.#files.operationOf(mark, momentOf(event));
+      if (operation !== undefined) this.#useFile({ event, operation, origin: undefined, mark });
+    }
+  }
+
+  #onWait(node: number, mark: Mark, until: Moment): void {
+    const work = this.#works.threads.workOf(node, mark);
+    if (work === undefined || (work.end ?? work.abandoned) !== undefined) return;
+    const from = { ...until, timeNs: Math.max(work.start.timeNs, until.timeNs - 1_000 * mark.bytes) };
+    work.waits.push({ from, until, frames: [], mark, isDescheduled: mark.kind === "descheduled" });
+  }
+
+  #onReceive(node: number, mark: Mark): void {
+    const key = `${node} ${mark.connection}`;
+    for (const work of this.#unread.get(key) ?? []) this.#works.threads.onRequest(mark, work);
+    this.#unread.delete(key);
+    const sender = this.#senders.get(key);
+    if (sender !== undefined) this.#works.threads.onReply(node, sender, mark);
+  }
+}

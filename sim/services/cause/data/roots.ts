@@ -1,0 +1,52 @@
+/** Corrects lanes once stacks are known. Goroutines share threads, so background work can look like a request's step. */
+import type { DataStep, DataStory, Lane } from "../../../explain/data/story.ts";
+
+/** The outermost line of the user's code, on its instance. */
+const rootOf = ({ mark, frames }: DataStep): string | undefined =>
+  mark === undefined || frames.length === 0 ? undefined : `${mark.node} ${frames.at(-1)}`;
+
+/** The roots of background work on each instance whose requests are seen to have another. */
+function backgroundRoots({ steps, lanes }: DataStory): Set<string> {
+  const stepsOf = (kind: Lane["kind"]): DataStep[] =>
+    steps.filter((step) => lanes[step.lane ?? -1]?.kind === kind && rootOf(step) !== undefined);
+  const roots = new Set(stepsOf("job").map(rootOf));
+  const own = stepsOf("request").filter((step) => !roots.has(rootOf(step)));
+  const known = stepsOf("job").filter((step) => own.some(({ mark }) => mark?.node === step.mark?.node));
+  return new Set(known.flatMap((step) => rootOf(step) ?? []));
+}
+
+/** Leaves out the lanes without steps, and puts the others in the order of their first. */
+function renumbered(story: DataStory): DataStory {
+  const used = [...new Set(story.steps.flatMap(({ lane }) => lane ?? []))];
+  const steps = story.steps.map((step) => {
+    const unseen = step.type === "exchange" && step.unseenLane !== undefined;
+    return {
+      ...step,
+      ...(step.lane !== undefined && { lane: used.indexOf(step.lane) }),
+      ...(unseen && { unseenLane: used.includes(step.unseenLane) ? used.indexOf(step.unseenLane) : undefined }),
+    } as DataStep;
+  });
+  return { ...story, steps, lanes: used.map((lane) => story.lanes[lane] as Lane) };
+}
+
+export const withoutEmptyLanes = (story: DataStory): DataStory =>
+  story.lanes.every((_, at) => story.steps.some(({ lane }) => lane === at)) ? story : renumbered(story);
+
+/** A pattern's sentence depends on its lanes, so those stay. */
+export function withTrueLanes(story: DataStory): DataStory {
+  const roots = story.pattern === undefined ? backgroundRoots(story) : new Set();
+  const isMisplaced = (step: DataStep): boolean =>
+    step.type === "exchange" && story.lanes[step.lane ?? -1]?.kind === "request" && roots.has(rootOf(step));
+  if (!story.steps.some(isMisplaced)) return story;
+  const lanes = [...story.lanes];
+  const keyOf = (step: DataStep): string => `${step.mark?.boot} ${rootOf(step)}`;
+  const jobs = new Map(
+    story.steps.flatMap((step) => (lanes[step.lane ?? -1]?.kind === "job" ? [[keyOf(step), step.lane] as const] : [])),
+  );
+  const steps = story.steps.map((step) => {
+    if (!isMisplaced(step)) return step;
+    if (!jobs.has(keyOf(step))) jobs.set(keyOf(step), lanes.push({ kind: "job", node: step.mark?.node ?? "" }) - 1);
+    return { ...step, lane: jobs.get(keyOf(step)) as number };
+  });
+  return renumbered({ ...story, steps, lanes });
+}

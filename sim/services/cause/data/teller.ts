@@ -1,0 +1,346 @@
+/** Turns the requests and jobs that a failure is about into lanes and steps, and weighs each step. */
+import { endpointName } from "../../../explain/names.ts";
+import { abridge } from "../../../wire/bytes.ts";
+import { writesOf, type Exchange, type MarkId, type Moment, type Reply, type Wait, type Work } from "../../../explain/data/exchange.ts";
+import { replyValues, treeOf, type Focus } from "./focus.ts";
+import type { Hang } from "./hangs.ts";
+import { helpersIn } from "./helpers.ts";
+import type { PatternName, Role } from "../../../explain/data/patterns/match.ts";
+import type { Fault, LoggedError, Recording } from "./recorder.ts";
+import { scriptOf } from "./scripts.ts";
+import { ESSENTIAL, ROUTINE, type DataStep, type ExchangeStep, type Lane, type StepBase } from "../../../explain/data/story.ts";
+import { hasGoneWrong, hasMissed, isDuring, LOG_DELAY_NS, spanOf, type Suspects } from "./suspects.ts";
+
+const MAX_TEXT = 300;
+const MAX_ERRORS = 2;
+/** The steps of a pattern; faults and errors; the assertion's data and what went wrong; other steps; polls. */
+const WEIGHT = { role: 100, fault: ESSENTIAL, related: 55, context: 35, routine: ROUTINE } as const;
+
+/** A framework's error page says nothing in its first line. */
+function shortReply(reply: Reply, focus: Focus): Reply {
+  if (reply.type === "value") return { ...reply, value: reply.value && abridge(reply.value, MAX_TEXT) };
+  if (reply.type === "status") return { ...reply, body: /^\s*</.test(reply.body) ? "" : abridge(reply.body, MAX_TEXT) };
+  if (reply.type !== "rows") return reply;
+  const named = reply.rows.filter((row) => focus.mentions(row.map(String)));
+  const rows = (named.length > 0 ? named : reply.rows).slice(0, 3);
+  return { ...reply, rows: rows.map((row) => row.slice(0, 12).map((cell) => cell && abridge(cell, 60))) };
+}
+
+function fateOf(exchange: Exchange): ExchangeStep["fate"] {
+  const { arrived, replied, received, applied, isRolledBack, reply, isOneWay } = exchange;
+  if (arrived === undefined) return "undelivered";
+  if (isRolledBack === true) return "rolledBack";
+  if (replied === undefined && isOneWay === true) return undefined;
+  if (replied === undefined) return applied === undefined ? "unanswered" : "unconfirmed";
+  const hasChanged = writesOf(exchange).length > 0 && reply !== undefined && "count" in reply && reply.count !== 0;
+  if (hasChanged && applied === undefined) return "uncommitted";
+  return received === undefined ? "replyLost" : undefined;
+}
+
+/** A step that was sent before the failure, and executed after it, is shown where it was sent. */
+function asOfFailure(step: ExchangeStep, { sent, isPushed }: Exchange, atNs: number): ExchangeStep {
+  if (step.timeNs <= atNs || isPushed === true) return step;
+  const { reply: _reply, receivedNs: _received, committedNs: _committed, servedAt: _served, ...known } = step;
+  return { ...known, ...sent, fate: "pending" };
+}
+
+function markOf(mark: MarkId | undefined): Pick<StepBase, "mark"> {
+  if (mark === undefined) return {};
+  const { node, boot, index, process, thread, call, atNs } = mark;
+  return { mark: { node, boot, index, process, thread, call, atNs } };
+}
+
+export class Teller {
+  readonly #focus: Focus;
+  readonly #suspects: Suspects;
+  readonly #helpers: Set<string>;
+  readonly #roles: Map<Exchange, Role>;
+  readonly works: readonly Work[];
+
+  /** Set if an experiment supports it. */
+  readonly pattern: PatternName | undefined;
+
+  constructor(focus: Focus, suspects: Suspects, pattern?: PatternName) {
+    this.#focus = focus;
+    this.pattern = pattern;
+    this.#suspects = suspects;
+    this.#helpers = helpersIn(focus.recording);
+    this.#roles = new Map(Object.entries(this.#suspects.match?.roles ?? {}).map(([role, one]) => [one, role as Role]));
+    const firstOf = (work: Work): number =>
+      Math.min(
+        (work.exchanges.find((one) => this.#roles.has(one))?.replied ?? work.start).event,
+        ...this.#landmarksIn(work).map(({ sent }) => sent.event),
+      );
+    const { works, landmarks } = this.#suspects;
+    this.works = [...new Set([...works, ...landmarks.values()])].sort((a, b) => firstOf(a) - firstOf(b));
+  }
+
+  #landmarksIn(lane: Work): Exchange[] {
+    return [...this.#suspects.landmarks].flatMap(([step, work]) => (work === lane ? step : []));
+  }
+
+  laneOf(work: Work): Lane {
+    const text = (work.request ?? work.delivery)?.text;
+    const times = [...spanOf(work), ...this.#landmarksIn(work).map(({ sent }) => sent.timeNs)];
+    return {
+      kind: work.kind,
+      node: this.name(work.node),
+      ...(text && { request: abridge(text, 80) }),
+      spanNs: [Math.min(...times), Math.max(...times)],
+    };
+  }
+
+  name(node: number): string {
+    return endpointName(node, this.#focus.recording.names);
+  }
+
+  #place({ origin, mark }: Exchange): Pick<StepBase, "frames" | "helpers" | "mark"> {
+    const frames = origin?.frames ?? [];
+    return {
+      frames,
+      ...markOf(mark),
+      helpers: Math.max(
+        0,
+        frames.findIndex((frame) => !this.#helpers.has(frame)),
+      ),
+    };
+  }
+
+  #unseenLane(exchange: Exchange): number {
+    return this.works.findIndex((work) => work !== exchange.work && hasMissed(exchange, work));
+  }
+
+  /** A query that missed a write, or a row that both sides of a write skew read, and so could have locked. */
+  #isTelling(exchange: Exchange): boolean {
+    const { work, order, reply, text, protocol } = exchange;
+    if (protocol !== "sql" || reply?.type !== "rows") return false;
+    const isEarly = work.exchanges.some((one) => one.order > order && this.#roles.has(one));
+    const isShared = this.works.some((other) => other !== work && other.exchanges.some((one) => one.text === text));
+    return (
+      this.#unseenLane(exchange) >= 0 || (this.pattern === "write-skew" && isEarly && isShared && reply.count === 1)
+    );
+  }
+
+  /** A job has handled the item that the assertion names, and goes on to another. */
+  #isPastSubject({ work, order }: Exchange): boolean {
+    const last = work.kind === "job" && work.exchanges.findLast((one) => this.#focus.subjectsOf(one).length > 0);
+    const next = last && work.exchanges.find((one) => one.order > last.order && this.#focus.isAboutOthers(one));
+    return next ? order >= next.order : false;
+  }
+
+  #weightOf(exchange: Exchange): number {
+    const { accesses, protocol, work, reply, receipt, isPoll } = exchange;
+    const focus = this.#focus;
+    if (this.#roles.has(exchange)) return WEIGHT.role;
+    if (this.#suspects.landmarks.has(exchange) || this.#isTelling(exchange)) return WEIGHT.fault;
+    if (focus.writes(exchange) && (focus.names(exchange) || hasGoneWrong(exchange))) return WEIGHT.fault;
+    // When a message is acknowledged decides whether it is lost or repeated.
+    if (receipt !== undefined || exchange.shape.startsWith("OffsetCommit")) return WEIGHT.fault;
+    if (this.#isPastSubject(exchange)) return WEIGHT.routine;
+    if (accesses.length === 0 && (protocol !== "sql" || work.exchanges.length === 1)) return 0;
+    if (hasGoneWrong(exchange) && isPoll !== true) return WEIGHT.related;
+    const isEmpty = reply?.type !== "rows" && replyValues(exchange).every((one) => /^(\[\])?$/.test(one));
+    const isTake = reply?.type === "value" && accesses.some(({ verb }) => verb === "take" || verb === "change");
+    if (isEmpty && (isTake || isPoll === true) && !focus.isMentioned(exchange)) return WEIGHT.routine;
+    return focus.touches(exchange) || focus.isMentioned(exchange) ? WEIGHT.related : WEIGHT.context;
+  }
+
+  #exchangeStep(exchange: Exchange, lane: number | undefined, weight: number): ExchangeStep {
+    const { protocol, text, accesses, reply, sent, arrived, replied, received, lockNs, idempotencyKey, replyOrigin } =
+      exchange;
+    const [role, fate, access] = [this.#roles.get(exchange), fateOf(exchange), writesOf(exchange)[0] ?? accesses[0]];
+    const [servedAt, unseenLane] = [replyOrigin?.frames[0], this.#unseenLane(exchange)];
+    const isSentAndForgotten = exchange.isOneWay === true && replied === undefined;
+    const executed = /^(http|grpc|tcp)$/.test(protocol) ? arrived : isSentAndForgotten ? sent : (replied ?? arrived);
+    // A request that wakes a flusher looks like the author of its sync, unless threads tell them apart.
+    const isOfOtherGoroutine = role === "sync" && exchange.origin === undefined && exchange.work.kind === "request";
+    const isRepeat = role === "write" && (this.pattern === "retry" || this.pattern === "duplicate");
+    const isVariant = isRepeat && exchange.values.join() !== this.#suspects.match?.roles.otherWrite?.values.join();
+    return {
+      type: "exchange",
+      ...(executed ?? sent),
+      ...(lane !== undefined && { lane }),
+      ...this.#place(exchange),
+      weight,
+      protocol,
+      text: abridge(text, MAX_TEXT),
+      client: this.name(exchange.client),
+      server: this.name(exchange.server),
+      order: exchange.order,
+      sentNs: sent.timeNs,
+      ...(role && this.pattern && { role }),
+      ...(access && { access }),
+      ...(reply && { reply: shortReply(reply, this.#focus) }),
+      ...(received && { receivedNs: received.timeNs }),
+      ...(exchange.commit && exchange.applied && { committedNs: exchange.applied.timeNs }),
+      ...(fate && { fate }),
+      ...(lockNs !== undefined && { lockNs }),
+      ...(idempotencyKey && { idempotencyKey: abridge(idempotencyKey, 60) }),
+      ...(isVariant && { isVariant }),
+      ...scriptOf(exchange, this.#focus.recording),
+      ...((exchange.isGuessed === true || isOfOtherGoroutine) && lane !== undefined && { isGuessed: true }),
+      ...(lane === undefined && exchange.work.kind === "request" && { isIndirect: true }),
+      ...(unseenLane >= 0 && { unseenLane }),
+      ...(servedAt !== undefined && { servedAt }),
+    };
+  }
+
+  #waitStep(wait: Wait, lane: number, weight: number): DataStep {
+    const { from, until, frames, mark, isDescheduled, refusedBy, unreached } = wait;
+    const [place, server] = [{ lane, frames, ...markOf(mark) }, refusedBy ?? unreached];
+    if (server !== undefined) {
+      const facts = { server: this.name(server), ...(unreached !== undefined && { isAttempt: true }) };
+      return { type: "refused", ...until, ...place, weight: WEIGHT.fault, ...facts };
+    }
+    const span = { event: until.event, timeNs: from.timeNs, untilNs: until.timeNs };
+    return { type: "wait", ...span, ...place, ...(isDescheduled && { isDescheduled }), weight };
+  }
+
+  laneSteps(work: Work, lane: number): DataStep[] {
+    const { exchanges, waits, request } = work;
+    const isWhole = this.#suspects.works.includes(work);
+    const shown = new Set([...(isWhole ? exchanges : []), ...this.#landmarksIn(work)]);
+    const steps: DataStep[] = [...shown].map((one) =>
+      asOfFailure(this.#exchangeStep(one, lane, this.#weightOf(one)), one, this.#focus.failure.atNs),
+    );
+    if (!isWhole) return steps;
+    const hasData = exchanges.some(({ protocol }) => protocol !== "file");
+    // A timeout ends the wait for a reply, which the exchange shows already.
+    const sleeps = waits.filter(
+      ({ frames, mark }) =>
+        mark !== undefined || !exchanges.some(({ origin }) => origin?.frames.join() === frames.join()),
+    );
+    const waitWeight = hasData || work.kind === "job" ? WEIGHT.context : WEIGHT.related;
+    steps.push(...sleeps.map((wait) => this.#waitStep(wait, lane, waitWeight)));
+    const { suspended } = work;
+    const isAtExchange = exchanges.at(-1)?.origin?.frames[0] === suspended?.frames[0];
+    if (suspended !== undefined && work.end === undefined && !isAtExchange)
+      steps.push({ type: "suspended", ...suspended.at, lane, frames: suspended.frames, weight: WEIGHT.related });
+    if (request?.replied === undefined || request.reply === undefined) return steps;
+    const isBlamed =
+      /^(memory-only|unsynced-response|unsynced-rename)$/.test(this.pattern ?? "") && work === this.#suspects.works[0];
+    // Its caller's step shows the response.
+    if (this.works.includes(request.work) && !isBlamed) return steps;
+    const isTelling = !hasData || hasGoneWrong(request) || this.pattern === "partial-write";
+    const weight = isBlamed ? WEIGHT.role : isTelling ? WEIGHT.related : WEIGHT.context;
+    const [reply, frames] = [shortReply(request.reply, this.#focus), request.replyOrigin?.frames ?? []];
+    const place = { ...request.replied, lane, frames, ...markOf(request.replyMark) };
+    return [...steps, { type: "response", ...place, weight, reply, isLost: !request.received }];
+  }
+
+  /** Each request that is still without a response at the failure. A rerun adds where its thread is. */
+  stuckSteps({ requests, node: instance }: Hang): DataStep[] {
+    const { recording, failure } = this.#focus;
+    const at = { event: recording.lastEventAt(failure.atNs), timeNs: failure.atNs, frames: [], weight: WEIGHT.fault };
+    if (requests.length === 0) return [{ type: "stuck", ...at, node: this.name(instance) }];
+    return this.works.flatMap((work, lane): DataStep[] => {
+      const { start, node, thread } = work;
+      const step = { ...at, lane, node: this.name(node), sinceNs: start.timeNs, ...(thread && { thread }) };
+      return requests.includes(work) ? [{ type: "stuck", ...step }] : [];
+    });
+  }
+
+  /** It follows all that its lane did, and the crash that kept it from happening. */
+  missingSteps(steps: readonly DataStep[]): DataStep[] {
+    const { missing, works: [work] = [] } = this.#suspects.match ?? {};
+    if (missing === undefined || work === undefined) return [];
+    if (this.pattern === undefined && work.exchanges.some(({ shape }) => shape === missing.shape)) return [];
+    const lane = this.works.indexOf(work);
+    const last = steps
+      .filter((step) => step.lane === lane)
+      .reduce((a: Moment, b) => (b.timeNs > a.timeNs ? b : a), work.start);
+    const { event, timeNs } =
+      work.interruption !== undefined && (work.kind === "job" || !work.end || work.exchanges.length === 0)
+        ? work.interruption
+        : last;
+    const [text, server] = [abridge(missing.text, MAX_TEXT), this.name(missing.server)];
+    return [{ type: "missing", event, timeNs, lane, ...this.#place(missing), weight: WEIGHT.role, text, server }];
+  }
+
+  /** The last changes of leader before the failure. */
+  get #failovers(): Recording["elections"] {
+    const { recording, failure } = this.#focus;
+    const changes = recording.elections.filter(({ node }, at, all) => at > 0 && all[at - 1]?.node !== node);
+    return changes.filter(({ timeNs }) => timeNs <= failure.atNs).slice(-2);
+  }
+
+  leaderSteps(): DataStep[] {
+    const weight = WEIGHT.fault;
+    return this.#failovers.map((one) => ({ type: "leader", ...one, node: this.name(one.node), frames: [], weight }));
+  }
+
+  faultSteps(): DataStep[] {
+    const { recording, failure } = this.#focus;
+    const earlier = recording.faults.filter(({ from }) => from.timeNs <= failure.atNs);
+    // The fault that caused a failover need not have met any request.
+    const isOfFailover = (fault: Fault): boolean =>
+      this.#failovers.some(
+        ({ timeNs }) =>
+          earlier.length <= 2 || (fault.from.timeNs <= timeNs && timeNs <= (fault.until?.timeNs ?? Infinity)),
+      );
+    // After shrinking, each of a few faults is needed.
+    const areFew = this.#suspects.isNarrow !== true && earlier.length <= 3;
+    const faults = recording.faults.filter(
+      (one) => this.#suspects.faults.includes(one) || (earlier.includes(one) && (areFew || isOfFailover(one))),
+    );
+    return faults.slice(-4).map(({ name, nodes, data, from, until, losesData, lostFiles }, at, { length }) => {
+      const optional = {
+        ...(until && { untilNs: until.timeNs }),
+        ...(losesData !== undefined && { losesData }),
+        ...(lostFiles && { lostFiles }),
+      };
+      return {
+        type: "fault",
+        ...from,
+        frames: [],
+        weight: areFew || at >= length - 2 || lostFiles?.length ? WEIGHT.fault : WEIGHT.context,
+        name,
+        nodes,
+        ...(data && { data }),
+        ...optional,
+      };
+    });
+  }
+
+  /** What their programs logged while the lanes ran. It may be another request's, so it has no lane. */
+  errorSteps(): DataStep[] {
+    const { recording, failure } = this.#focus;
+    // An error may also have ended the loop that a job is a round of.
+    const mayEnd = ({ node, timeNs }: LoggedError, work: Work): boolean =>
+      this.pattern === undefined && work.kind === "job" && work.node === node && work.start.timeNs <= timeNs;
+    const during = recording.errors.filter(
+      (error) =>
+        error.timeNs <= failure.atNs + LOG_DELAY_NS &&
+        this.works.some((work) => isDuring(error, work) || mayEnd(error, work)),
+    );
+    const distinct = new Map(during.toReversed().map((error) => [`${error.place} ${error.message}`, error]));
+    return [...distinct.values()].slice(-MAX_ERRORS).map(({ node, message, place, ...at }) => ({
+      type: "error",
+      ...at,
+      node: this.name(node),
+      message: abridge(message, MAX_TEXT),
+      frames: place === undefined ? [] : [place],
+      weight: WEIGHT.fault,
+    }));
+  }
+
+  /** What the assertion saw, unless a lane shows that. */
+  readSteps(): DataStep[] {
+    const { failed, reads } = this.#focus;
+    if (failed === undefined || treeOf(failed).some((work) => this.works.includes(work))) return [];
+    const answered = reads.filter(
+      (one) => one.reply !== undefined && one.accesses.length > 0 && this.#focus.touches(one),
+    );
+    const named = answered.filter((one) => this.#focus.subjectsOf(one).length > 0);
+    const mentioned = answered.filter((one) => this.#focus.isMentioned(one));
+    const shown = [named, mentioned].find(({ length }) => length > 0) ?? answered;
+    const isRelay = ({ handler }: Exchange): boolean => handler?.exchanges.some((one) => shown.includes(one)) === true;
+    return shown
+      .filter((one) => !isRelay(one))
+      .filter(
+        (one, at, all) => !all.slice(at + 1).some(({ text, server }) => text === one.text && server === one.server),
+      )
+      .slice(-2)
+      .map((one) => this.#exchangeStep(one, undefined, WEIGHT.related));
+  }
+}

@@ -1,0 +1,269 @@
+/**
+ * Decides which call, request or job an output belongs to. The simulated Node.js reports that. For a real program it is
+ * the request that its thread serves, or else the one whose values it has, or else the one that its cause continues.
+ */
+import type { TraceEvent } from "../../../trace/event.ts";
+import { Deliveries } from "./deliveries.ts";
+import type { Exchange, MarkId, Moment, Operation, Origin, Work } from "../../../explain/data/exchange.ts";
+import { isMainThread, threadOf, Threads } from "./threads.ts";
+import { isIdentifier, tokensIn } from "./tokens.ts";
+
+export const momentOf = ({ id, time }: TraceEvent): Moment => ({ event: id, timeNs: time });
+
+/** All clients share the test's process. */
+const TEST = -1;
+/** Each output is compared with the inputs of so many requests and messages. */
+const MAX_RIVALS = 50;
+
+const isBusy = ({ exchanges }: Work): boolean => {
+  const last = exchanges.at(-1);
+  return last !== undefined && last.received === undefined && last.isOneWay !== true;
+};
+const lastActive = ({ exchanges, start }: Work): number => (exchanges.at(-1)?.received ?? start).event;
+
+const inputs = new WeakMap<readonly string[], readonly string[]>();
+
+/** The tokens with a digit in the request or message that started it. */
+function inputOf({ request, delivery }: Work): readonly string[] {
+  const { values } = request ?? delivery ?? {};
+  if (values === undefined) return [];
+  if (!inputs.has(values))
+    inputs.set(
+      values,
+      tokensIn(values).filter((token) => /\d/.test(token)),
+    );
+  return inputs.get(values) as readonly string[];
+}
+
+/** The only work whose input has most of these tokens. */
+function soleOwner(tokens: readonly string[], works: readonly Work[]): Work | undefined {
+  const counts = works.map((work) => inputOf(work).filter((token) => tokens.includes(token)).length);
+  const most = Math.max(1, ...counts);
+  return counts.filter((count) => count === most).length === 1 ? works[counts.indexOf(most)] : undefined;
+}
+
+/** A lookup of a name, or a switch between threads, takes no longer than this. */
+const BRIEF_PAUSE_NS = 5e6;
+
+/** Requests run the same code: one that has not taken this step goes on, and the one that has slept for longest. */
+function nextToStep(idle: readonly Work[], { shape }: Operation, nowNs: number): Work | undefined {
+  const countOf = ({ exchanges }: Work): number => exchanges.filter((one) => one.shape === shape).length;
+  const least = Math.min(...idle.map(countOf));
+  const behind = idle.filter((work) => countOf(work) === least);
+  const isNew = ({ exchanges, start }: Work): boolean =>
+    exchanges.length === 0 && nowNs - start.timeNs <= BRIEF_PAUSE_NS;
+  return behind.find(isNew) ?? behind[0];
+}
+
+interface Session {
+  last: Work;
+  /** The statements of its open transaction. */
+  transaction: Operation[] | undefined;
+}
+
+export interface Output {
+  readonly event: TraceEvent;
+  readonly operation: Operation;
+  readonly origin: Origin | undefined;
+  readonly mark: MarkId | undefined;
+  /** Unset for a file operation. */
+  readonly connection?: object;
+}
+
+export class Works {
+  readonly all: Work[] = [];
+  readonly threads = new Threads();
+  /** The steps that several requests could have taken, for all that the run shows. */
+  readonly guessed = new WeakSet<Operation>();
+  readonly #nodeCount: number;
+  /** By process, and then by `Origin.task`. */
+  readonly #tasks = new Map<number, Map<string, Work>>();
+  readonly #open = new Map<number, Set<Work>>();
+  readonly #deliveries = new Map<number, Deliveries>();
+  /** The work that each event continues. */
+  readonly #owners = new Map<number, Work>();
+  readonly #sessions = new WeakMap<object, Session>();
+
+  constructor(nodeCount: number) {
+    this.#nodeCount = nodeCount;
+  }
+
+  #processOf(node: number): number {
+    return node < this.#nodeCount ? node : TEST;
+  }
+
+  #tasksOn(node: number): Map<string, Work> {
+    const process = this.#processOf(node);
+    if (!this.#tasks.has(process)) this.#tasks.set(process, new Map());
+    return this.#tasks.get(process) as Map<string, Work>;
+  }
+
+  openOn(node: number): Set<Work> {
+    const process = this.#processOf(node);
+    if (!this.#open.has(process)) this.#open.set(process, new Set());
+    return this.#open.get(process) as Set<Work>;
+  }
+
+  begin(task: string, event: TraceEvent, facts: Pick<Work, "kind" | "operation" | "request">): Work {
+    const work: Work = { ...facts, node: event.node, start: momentOf(event), exchanges: [], waits: [] };
+    this.all.push(work);
+    this.#tasksOn(event.node).set(task, work);
+    if (work.kind !== "job") this.openOn(event.node).add(work);
+    this.#owners.set(event.id, work);
+    return work;
+  }
+
+  /** A broker's message starts a job in a service. The test's own work goes on. */
+  deliver(delivery: NonNullable<Work["delivery"]>, event: TraceEvent): Work {
+    const { node } = event;
+    if (node >= this.#nodeCount) return this.#idleOn(node)[0] ?? [...this.openOn(node)][0] ?? this.named("", event);
+    const work: Work = { kind: "job", delivery, node, start: momentOf(event), exchanges: [], waits: [] };
+    if (!this.#deliveries.has(node)) this.#deliveries.set(node, new Deliveries());
+    this.#deliveries.get(node)?.add(work);
+    this.all.push(work);
+    return work;
+  }
+
+  hasWorkOn(node: number): boolean {
+    return this.openOn(node).size > 0 || this.#deliveries.has(node);
+  }
+
+  end(work: Work, at: Moment): void {
+    work.end ??= at;
+    this.openOn(work.node).delete(work);
+  }
+
+  onCrash(event: TraceEvent): void {
+    const { node } = event;
+    const works = [...this.#tasksOn(node).values(), ...(this.#deliveries.get(node)?.recent ?? [])];
+    for (const work of works) work.interruption ??= momentOf(event);
+    this.#tasksOn(node).clear();
+    this.openOn(node).clear();
+    this.#deliveries.delete(node);
+    this.threads.onCrash(node);
+  }
+
+  continues(event: number, work: Work | undefined): void {
+    if (work !== undefined) this.#owners.set(event, work);
+  }
+
+  /** The work of the event's cause, if that is in the same process. */
+  causeOf({ cause, node }: TraceEvent): Work | undefined {
+    const work = this.#owners.get(cause);
+    return work !== undefined && this.#processOf(work.node) === this.#processOf(node) ? work : undefined;
+  }
+
+  ownerOf(output: Output): Work {
+    const { event, operation, connection } = output;
+    const session = connection && this.#sessions.get(connection);
+    const work = this.#find(output, session);
+    if (work.delivery !== undefined) this.#deliveries.get(event.node)?.onStep(work, operation);
+    if (connection === undefined) return work;
+    const { shape } = operation;
+    const transaction = /^(begin|start transaction)\b/.test(shape) ? [] : session?.transaction;
+    transaction?.push(operation);
+    const isOver = /^(commit|rollback)\b(?! (\w+ )?to )/.test(shape);
+    this.#sessions.set(connection, { last: work, transaction: isOver ? undefined : transaction });
+    return work;
+  }
+
+  #find(output: Output, session: Session | undefined): Work {
+    const { event, operation, origin, mark } = output;
+    const deliveries = this.#deliveries.get(event.node);
+    const known = origin === undefined ? this.#ownerByThread(output) : this.known(origin.task, event.node);
+    if (known !== undefined && known.kind !== "job") return known;
+    const acknowledged = deliveries?.acknowledgedBy(operation);
+    if (acknowledged !== undefined) return acknowledged;
+    const isInService = event.node < this.#nodeCount;
+    const task =
+      origin?.task ?? (isInService && this.threads.isBackground(event.node, mark) ? threadOf(mark) : undefined);
+    if (operation.isPoll === true && isInService) return this.named(task ?? "", event);
+    const named = this.#ownerByValues(output, origin !== undefined);
+    if (named !== undefined && origin === undefined)
+      for (const one of session?.transaction ?? []) this.move(one as Exchange, named);
+    if (named !== undefined) return named;
+    const guess = task === undefined ? this.#guess(output, session) : this.#continued(output, session);
+    return (deliveries === undefined ? guess : deliveries.ownerOf(operation, guess)) ?? this.named(task ?? "", event);
+  }
+
+  #ownerByThread(output: Output): Work | undefined {
+    const { event, mark } = output;
+    const work = this.threads.workOf(event.node, mark);
+    if (work === undefined || mark === undefined) return undefined;
+    if (work.end !== undefined && work.end.timeNs < event.time && isMainThread(mark)) return undefined;
+    // Until two requests meet in one thread, goroutines look like threads.
+    const cause = this.causeOf(event);
+    if (cause?.kind !== "request" || cause === work) return work;
+    return isBusy(work) || this.#ownerByValues(output, false) === cause ? cause : work;
+  }
+
+  /** For a step that no request's own code took: the message, or the request that a thread for I/O sends it for. */
+  #continued({ event, origin }: Output, session: Session | undefined): Work | undefined {
+    const work = session?.transaction === undefined ? this.causeOf(event) : session.last;
+    const isForRequest = origin === undefined && work?.kind === "request" && work.end === undefined;
+    return isForRequest || work?.delivery !== undefined ? work : undefined;
+  }
+
+  known(task: string, node: number): Work | undefined {
+    return this.#tasksOn(node).get(task);
+  }
+
+  named(task: string, event: TraceEvent): Work {
+    return this.known(task, event.node) ?? this.begin(task, event, { kind: "job" });
+  }
+
+  /** Those that have waited for longest come first. Each of a test's commands has its own machine. */
+  #idleOn(node: number): Work[] {
+    const idle = [...this.openOn(node)].filter((work) => !isBusy(work) && work.abandoned === undefined);
+    return idle.sort((a, b) => Number(b.node === node) - Number(a.node === node) || lastActive(a) - lastActive(b));
+  }
+
+  /** A pool or a lock lets one request's event continue another. `isBackground`: it is no step of a request. */
+  #ownerByValues({ event, operation }: Output, isBackground: boolean): Work | undefined {
+    const identifiers = tokensIn(operation.values).filter(isIdentifier);
+    if (identifiers.length === 0) return undefined;
+    const cause = this.causeOf(event);
+    const isActive = cause !== undefined && cause.end === undefined && (!isBackground || cause.delivery !== undefined);
+    const own = isActive ? inputOf(cause).filter(isIdentifier) : undefined;
+    if (own?.length === 0) return undefined;
+    const jobs = this.#deliveries.get(event.node)?.recent ?? [];
+    // A request that awaits a reply takes its next step only at a timeout.
+    const requests = isBackground ? [] : isActive ? this.#idleOn(event.node) : [...this.openOn(event.node)];
+    const rivals = [...requests, ...jobs].slice(0, MAX_RIVALS);
+    return own?.some((one) => identifiers.includes(one)) === true ? cause : soleOwner(identifiers, rivals);
+  }
+
+  #guess({ event, operation }: Output, session: Session | undefined): Work | undefined {
+    const [cause, open] = [this.causeOf(event), this.openOn(event.node)];
+    const idle = this.#idleOn(event.node).slice(0, MAX_RIVALS);
+    const { last, transaction } = session ?? {};
+    if (transaction !== undefined && last !== undefined && (open.has(last) || last.delivery)) return last;
+    // A request that has responded passes its lock or its pooled connection on to one that waits.
+    if (cause !== undefined) return cause.end === undefined ? cause : (idle[0] ?? cause);
+    const numbered = soleOwner(tokensIn(operation.values), idle);
+    if (numbered !== undefined) return numbered;
+    // After a sleep, the loop that used this connection goes on.
+    const isLoop = last?.kind === "job" && last.delivery === undefined && last.interruption === undefined;
+    if (isLoop && this.#deliveries.get(event.node)?.hasWaiting !== true) return last;
+    const rivals = idle.filter(({ node }) => node === idle[0]?.node);
+    if (rivals.length > 1) this.guessed.add(operation);
+    return nextToStep(rivals, operation, event.time) ?? [...open][0];
+  }
+
+  move(exchange: Exchange, work: Work): void {
+    if (exchange.work === work) return;
+    const { exchanges } = exchange.work;
+    exchanges.splice(exchanges.lastIndexOf(exchange), 1);
+    exchange.work = work;
+    work.exchanges.push(exchange);
+    work.exchanges.sort((a, b) => a.sent.event - b.sent.event);
+  }
+
+  /** Gives an exchange to the work that its reply resumed. A pool often sends a statement from another's callback. */
+  reassign(exchange: Exchange, origin: Origin, event: TraceEvent): void {
+    exchange.origin = origin;
+    const isOfMessage =
+      exchange.work.delivery !== undefined && (this.known(origin.task, event.node)?.kind ?? "job") === "job";
+    if (!isOfMessage) this.move(exchange, this.named(origin.task, event));
+  }
+}

@@ -1,0 +1,54 @@
+/** Decides whether a failed run of services gets the account of a cluster, in place of that of its statements. */
+import { accountOf, type ClusterAccount } from "../../../explain/cluster/account.ts";
+import type { ClusterRecorder } from "../../../explain/cluster/recorder.ts";
+import { isLevel } from "../../../scenario/format/index.ts";
+import type { ExpectationResult } from "../../../scenario/outcome/result.ts";
+import type { Scenario } from "../../../scenario/scenario.ts";
+import type { TimedNote } from "../../../world/node/supervisor.ts";
+
+export interface Verdicts {
+  readonly expectations: readonly ExpectationResult[];
+  /** The events that invoked the operations of a violated level's counterexample. */
+  readonly counterexample: (level: string) => readonly number[];
+  readonly endNs: number;
+}
+
+const ABOUT_DATA = ["client", "check", "always", "converged", "writes.lost"];
+
+export const mayHaveAccount = ({ deployment }: Scenario): boolean =>
+  deployment?.test !== undefined &&
+  (deployment.cluster !== undefined || deployment.services.some(({ kind }) => kind === "command"));
+
+/** Whether the test talks only to real programs, and its traffic would explain nothing. A cluster's own requests do not. */
+function isOpaque({ calls, protocols }: ClusterRecorder, { deployment }: Scenario): boolean {
+  const { cluster, services = [] } = deployment ?? {};
+  if (cluster?.hasOperations === true) return true;
+  const programs = services.flatMap(({ kind, instances }) => (kind === "command" ? instances : []));
+  const peers = [...calls.values()].flatMap((call) => call.peers);
+  if (peers.length === 0 || protocols.has("database") || !peers.every((one) => programs.includes(one))) return false;
+  // With no application in front of a broker's replicas, the failure is their own.
+  const isLegible =
+    protocols.has("http") || (protocols.has("decoded") && (services.length > 1 || programs.length === 1));
+  return !isLegible || peers.every((one) => cluster?.instances.includes(one));
+}
+
+export function clusterAccount(
+  recorder: ClusterRecorder,
+  scenario: Scenario,
+  notes: readonly TimedNote[],
+  { expectations, counterexample, endNs }: Verdicts,
+): ClusterAccount | undefined {
+  const failed = expectations.filter(({ verdict, symptom }) => verdict === "fail" && symptom !== "absent");
+  const first = failed.find(({ name }) => isLevel(name) || ABOUT_DATA.includes(name));
+  if (first === undefined || !isOpaque(recorder, scenario)) return undefined;
+  const { name, atNs = endNs, event, key } = first;
+  const calls = notes.filter((note) => note.type === "call");
+  const thrown = notes.findLast((note) => note.type === "failed" && note.stage === name && note.atNs === atNs);
+  const operation = calls.find((call) => name === "client" && call.outcome === "failed")?.operation;
+  const failure =
+    thrown?.type === "failed"
+      ? { name, atNs, message: thrown.message, operation }
+      : { name, atNs, event, key, invocations: isLevel(name) ? counterexample(name) : [] };
+  const facts = new Map(calls.map((call) => [call.operation ?? -1, call]));
+  return accountOf(recorder, failure, scenario.world.nodes, facts);
+}

@@ -1,0 +1,67 @@
+/** Runs a scenario twice, and finds the first system call or line of output in which the runs differ. */
+import type { Scenario } from "../../../scenario/scenario.ts";
+import type { Annotation } from "../../../trace/event.ts";
+import { outsiders } from "../../../world/endpoints.ts";
+import { traceCalls, type TracedCall } from "../../../run/call-trace.ts";
+import { run } from "../../../run/run.ts";
+
+export type Step = { readonly instance: string } & ({ readonly call: TracedCall } | { readonly line: string });
+
+export type Divergence =
+  /** A step is undefined if that run had ended. */
+  | { readonly kind: "found"; readonly first: Step | undefined; readonly second: Step | undefined }
+  | { readonly kind: "none" }
+  | { readonly kind: "beyondLimit"; readonly limit: number };
+
+/** The first run's steps are kept, at about 150 bytes each. */
+const MAX_STEPS = 2_000_000;
+const STEPS_PER_CHUNK = 4096;
+
+function record(scenario: Scenario, onStep: (step: Step) => void): void {
+  const names = [...scenario.world.nodes, ...outsiders(scenario.world)];
+  const annotation = (one: Annotation): void => {
+    if (one.type === "log") onStep({ instance: names[one.node] ?? "", line: one.text });
+  };
+  // A server's set-up is traced too, but only a run that finds no prepared disk has one.
+  const stop = traceCalls((instance) => (names.includes(instance) ? (call) => onStep({ instance, call }) : undefined));
+  try {
+    run(scenario, { history: false, sinks: [{ event() {}, annotation, takesAnnotations: "lines" }] });
+  } finally {
+    stop();
+  }
+}
+
+/** A queue of lines. It joins them into long strings, which take less memory. */
+class Lines {
+  readonly #chunks: string[] = [];
+  #newest: string[] = [];
+  /** In reverse order. */
+  #oldest: string[] = [];
+
+  push(line: string): void {
+    if (this.#newest.push(line) === STEPS_PER_CHUNK) this.#chunks.push(this.#newest.splice(0).join("\n"));
+  }
+
+  shift(): string | undefined {
+    if (this.#oldest.length === 0)
+      this.#oldest = (this.#chunks.shift()?.split("\n") ?? this.#newest.splice(0)).toReversed();
+    return this.#oldest.pop();
+  }
+}
+
+export function findDivergence(scenario: Scenario): Divergence {
+  const expected = new Lines();
+  let [kept, compared] = [0, 0];
+  record(scenario, (step) => void ((kept += 1) <= MAX_STEPS && expected.push(JSON.stringify(step))));
+
+  let found: Divergence | undefined;
+  const compare = (second: Step | undefined): void => {
+    if (found !== undefined) return;
+    if ((compared += 1) > MAX_STEPS) return void (found = { kind: "beyondLimit", limit: MAX_STEPS });
+    const first = expected.shift();
+    if (first !== JSON.stringify(second)) found = { kind: "found", first: first && JSON.parse(first), second };
+  };
+  record(scenario, compare);
+  compare(undefined);
+  return found ?? { kind: "none" };
+}

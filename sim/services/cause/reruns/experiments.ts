@@ -1,0 +1,91 @@
+/** Reruns a failed scenario of services with one change, to test an explanation of its failure. */
+import type { Change, Rerun } from "../data/experiments.ts";
+import type { CodeTracer } from "../../../runtime/process.ts";
+import type { RunResult } from "../../../scenario/outcome/result.ts";
+import type { Scenario } from "../../../scenario/scenario.ts";
+import type { DeploymentOptions } from "../../../scenario/services/config.ts";
+import type { TestFailure } from "../../../scenario/services/result.ts";
+import type { FaultConfig } from "../../../world/config.ts";
+import { EXPLAINING, withSnapshots } from "../../../run/snapshots.ts";
+import { advanceToEnd } from "../../../run/to-end.ts";
+
+/** As much of `Run` as an experiment needs. */
+interface Subject {
+  readonly scenario: Scenario;
+  readonly events: number;
+  readonly world: {
+    readonly now: number;
+    readonly schedules: { readonly positions: readonly number[] };
+    readonly postponement: { readonly delayNs: number; readonly isWaiting: boolean };
+  };
+  advance(maxSteps: number, untilNs?: number): boolean;
+  finish(): { readonly result: RunResult };
+}
+
+export interface Laboratory {
+  readonly original: Subject;
+  /** With a tracer, the run is the original's, and does not end early. */
+  readonly start: (scenario: Scenario, tracer?: CodeTracer) => Subject;
+}
+
+/** A rerun that takes this many steps more than four times the original's events is given up. */
+const EXTRA_STEPS = 100_000;
+
+type Range = readonly [number, number];
+
+const shifted = ([from, until]: Range, ns: number): Range => [from + ns, until + ns];
+
+function postponed(fault: FaultConfig, ns: number): FaultConfig {
+  const { start } = fault;
+  if (start.type === "at") return { ...fault, start: { ...start, at: shifted(start.at, ns) } };
+  if (start.type === "every") return { ...fault, start: { ...start, between: shifted(start.between, ns) } };
+  const between = start.between && ([start.between[0], start.between[1] + ns] as const);
+  return { ...fault, start: { ...start, after: shifted(start.after, ns), between } };
+}
+
+function advanced(fault: FaultConfig, node: string, atNs: number): FaultConfig {
+  const params = { ...fault.params, value: { type: "node", node }, amid: undefined };
+  return { ...fault, params, start: { type: "at", at: [atNs, atNs] } };
+}
+
+/** `check` and the end wait as long as the change delays anything, and the end `extraNs` longer. */
+function changed({ scenario, world: { schedules, postponement } }: Subject, change: Change, extraNs: number): Scenario {
+  const { positions } = schedules;
+  const { world } = scenario;
+  const { delayNs, hold } = change;
+  const has = (faults: readonly number[] = [], position = -1): boolean =>
+    faults.some((fault) => positions[fault] === position);
+  const faults = world.faults.map((fault, at) => {
+    if (has(change.lossless, at)) return { ...fault, params: { ...fault.params, lose: "nothing" } };
+    if (change.advanced !== undefined && has([change.advanced.fault], at))
+      return advanced(fault, change.advanced.node, Math.max(0, change.advanced.atNs - postponement.delayNs));
+    return has(change.postponed, at) ? postponed(fault, delayNs) : fault;
+  });
+  const old = world.options as unknown as DeploymentOptions;
+  const addedNs = delayNs + extraNs;
+  const options = { ...old, checkFromNs: old.checkFromNs + delayNs, durationNs: old.durationNs + addedNs };
+  return { ...scenario, world: { ...world, faults, options, withheld: hold, duration: world.duration + addedNs } };
+}
+
+export function rerunOf(failure: Pick<TestFailure, "name" | "message">, { original, start }: Laboratory): Rerun {
+  const { positions } = original.world.schedules;
+  let extraNs = 0;
+  const rerun: Rerun = (change) => {
+    const other = start(changed(original, change, extraNs));
+    const isTooLong = advanceToEnd(other, EXTRA_STEPS + 4 * original.events);
+    const { services, expectations } = other.finish().result;
+    if (isTooLong) return "unknown";
+    const failures = services?.failures ?? [];
+    if (failures.length > 0) return failures.some(({ message }) => message === failure.message) ? "same" : "other";
+    // A pass shows nothing if the faults that were changed never came.
+    const needed = [...(change.postponed ?? []), ...(change.lossless ?? [])].map((fault) => positions[fault]);
+    const hasFaults =
+      needed.length === 0 || needed.some((position) => other.world.schedules.positions.includes(position as number));
+    const isDecided = expectations.every(({ name, verdict }) => name !== failure.name || verdict === "pass");
+    if (isDecided || extraNs > 0) return hasFaults && isDecided ? "passed" : "unknown";
+    // A shrunk run ends just after its failure, and a test that passes may need longer. The control gets as long.
+    extraNs = original.scenario.world.duration;
+    return rerun(change);
+  };
+  return (change) => withSnapshots(EXPLAINING, () => rerun(change));
+}

@@ -1,0 +1,75 @@
+/** The programs' output that a failure's report shows: what was logged during its steps, and the last lines. */
+import type { DataStory } from "../../../explain/data/story.ts";
+import { LOG_DELAY_NS } from "../data/suspects.ts";
+import type { LogLine, ProgramErrorResult } from "../../../scenario/services/result.ts";
+import type { TimedNote } from "../../../world/node/supervisor.ts";
+
+const LAST_LINES = 10;
+const MAX_RELATED_LINES = 8;
+const MAX_KEPT_LINES = 100_000;
+/** A part of a traceback, which the report shows in its own form. */
+const OF_TRACEBACK = /^(\s|-{10}|Traceback \(|During handling of|The above exception|goroutine \d|Caused by: |$)/;
+/** The story shows each response already. */
+const OF_ACCESS_LOG = /"[A-Z]+ \S+ HTTP\/\d\.\d" [1-4]\d\d\b/;
+/** The retries of `check` would fill the last lines with these. */
+const OF_SUCCESS = /"GET \S+ HTTP\/\d\.\d" 2\d\d\b/;
+
+const isDuring = ({ node, atNs }: Pick<LogLine, "node" | "atNs">, { lanes }: DataStory): boolean =>
+  lanes.some(
+    (lane) =>
+      lane.node === node &&
+      lane.spanNs !== undefined &&
+      lane.spanNs[0] <= atNs &&
+      atNs <= lane.spanNs[1] + LOG_DELAY_NS,
+  );
+
+export class LogLines {
+  /** Older lines are dropped, except those that precede a failure. */
+  #last: LogLine[] = [];
+  readonly #all: LogLine[] | undefined;
+  readonly #before = new Map<TimedNote, readonly LogLine[]>();
+  #seenNotes = 0;
+
+  /** `keepsAll`: a failure is to be explained. */
+  constructor(keepsAll: boolean) {
+    this.#all = keepsAll ? [] : undefined;
+  }
+
+  add(line: LogLine): void {
+    if (!OF_SUCCESS.test(line.text)) this.#last.push(line);
+    if (this.#last.length > 2 * LAST_LINES) this.#last = this.#last.slice(-LAST_LINES);
+    if (this.#all !== undefined && this.#all.length < MAX_KEPT_LINES) this.#all.push(line);
+  }
+
+  /** Keeps the last lines for each failure that is new among the notes. */
+  keepBefore(notes: readonly TimedNote[]): void {
+    for (; this.#seenNotes < notes.length; this.#seenNotes += 1) {
+      const note = notes[this.#seenNotes] as TimedNote;
+      if (note.type === "failed") this.#before.set(note, this.#last.slice(-LAST_LINES));
+    }
+  }
+
+  before(failure: TimedNote): readonly LogLine[] {
+    return this.#before.get(failure) ?? [];
+  }
+
+  /** What the instances of a story's requests logged while those ran. */
+  during(story: DataStory, failedNs: number): LogLine[] {
+    const errors = story.steps.flatMap((step) => (step.type === "error" ? [step.message] : []));
+    return (this.#all ?? [])
+      .filter((line) => line.atNs <= failedNs && isDuring(line, story))
+      .filter(({ text }) => !OF_TRACEBACK.test(text) && !OF_ACCESS_LOG.test(text) && !errors.includes(text))
+      .slice(-MAX_RELATED_LINES);
+  }
+}
+
+/** Those that a story has as steps come first, after the defects. */
+export function byRelevance(
+  errors: readonly ProgramErrorResult[],
+  story: DataStory | undefined,
+): readonly ProgramErrorResult[] {
+  const places = story?.steps.flatMap(({ type, frames }) => (type === "error" ? frames : [])) ?? [];
+  const rankOf = ({ defects, place = "" }: ProgramErrorResult): number =>
+    defects > 0 ? 0 : places.includes(place) ? 1 : 2;
+  return errors.toSorted((a, b) => rankOf(a) - rankOf(b));
+}

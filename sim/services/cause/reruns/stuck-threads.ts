@@ -1,0 +1,82 @@
+/** Finds where the threads of a service that hangs are waiting, in a rerun that takes all their stacks twice. */
+import { ESSENTIAL, type DataStep, type DataStory } from "../../../explain/data/story.ts";
+import type { ThreadFrames } from "../../../runtime/marks.ts";
+import type { Laboratory } from "./experiments.ts";
+import { EXPLAINING, withSnapshots } from "../../../run/snapshots.ts";
+
+type StuckStep = DataStep & { type: "stuck" };
+type Hang = NonNullable<DataStory["hang"]>;
+
+const SLICE = 200;
+const MAX_GROUPS = 3;
+
+const placeOf = ({ frames }: ThreadFrames): string =>
+  frames.flatMap(({ file, line, isOwn }) => (isOwn ? `${file}:${line}` : [])).join(" ");
+
+/** The threads in the user's code that are not where they were while the process was idle. */
+function movedThreads({ original, start }: Laboratory, { node, idleNs }: Hang, atNs: number): ThreadFrames[] {
+  let takeStacks = (): readonly ThreadFrames[] => [];
+  const run = start(original.scenario, {
+    onOutput() {},
+    onMark() {},
+    onBoot(name, stacks) {
+      if (name === node) takeStacks = stacks;
+    },
+  });
+  const before = (ns: number): readonly ThreadFrames[] => {
+    while (run.world.now < ns - 1) if (!run.advance(SLICE, ns - 1)) return [];
+    return takeStacks().filter((one) => placeOf(one) !== "");
+  };
+  const keyOf = (one: ThreadFrames): string => `${one.process} ${one.thread} ${placeOf(one)}`;
+  const idle = new Set(idleNs === undefined ? [] : before(idleNs).map(keyOf));
+  const moved = before(atNs).filter((one) => !idle.has(keyOf(one)));
+  run.finish();
+  return moved;
+}
+
+/** The library's function that the user's innermost line has called. */
+function callOf({ frames, runtime }: ThreadFrames): Pick<StuckStep, "call"> {
+  const { name, file = "" } = frames[frames.findIndex(({ isOwn }) => isOwn) - 1] ?? {};
+  if (!name) return {};
+  const module = runtime === "python" ? /(\w+)(\/__init__)?\.py$/.exec(file)?.[1] : undefined;
+  return { call: module === undefined ? name.replace(/^(__GI_)?_+|@.*$/g, "") : `${module}.${name}` };
+}
+
+/** Adds a step for each group of threads that no lane accounts for, and returns the stack of each step that has one. */
+export function withStuckThreads(story: DataStory, laboratory: Laboratory) {
+  const stacks = new Map<DataStep, ThreadFrames>();
+  const last = story.steps.findLast((step) => step.type === "stuck");
+  if (story.hang === undefined || last === undefined) return { story, stacks };
+  const { hang } = story;
+  const others = new Set(withSnapshots(EXPLAINING, () => movedThreads(laboratory, hang, last.timeNs)));
+  const located = (step: StuckStep, thread: ThreadFrames): DataStep => {
+    const copy = { ...step, ...callOf(thread) };
+    stacks.set(copy, thread);
+    return copy;
+  };
+  const steps = story.steps.map((step) => {
+    if (step.type !== "stuck" || step.thread === undefined) return step;
+    // A goroutine's id is not that of a thread.
+    const own = [...others].find(({ thread, runtime }) => thread === step.thread && runtime !== "go");
+    return own !== undefined && others.delete(own) ? located(step, own) : step;
+  });
+  const groups = new Map<string, ThreadFrames[]>();
+  for (const one of others) groups.set(placeOf(one), [...(groups.get(placeOf(one)) ?? []), one]);
+  // The few threads that hold something say more than the many that queue for it.
+  const added = [...groups.values()]
+    .toSorted((a, b) => a.length - b.length)
+    .slice(0, MAX_GROUPS)
+    .map((group) => {
+      const [{ event, timeNs }, first] = [last, group[0] as ThreadFrames];
+      const threads = { count: group.length, areGoroutines: first.runtime === "go" };
+      const lane = last.sinceNs === undefined && last.lane !== undefined && { lane: last.lane };
+      return located(
+        { type: "stuck", ...lane, event, timeNs, node: hang.node, threads, frames: [], weight: ESSENTIAL },
+        first,
+      );
+    });
+  // Its threads say more than the instance's own step.
+  const replaced = Number(last.sinceNs === undefined && added.length > 0);
+  const at = story.steps.indexOf(last) + 1 - replaced;
+  return { story: { ...story, steps: steps.toSpliced(at, replaced, ...added) }, stacks };
+}

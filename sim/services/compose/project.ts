@@ -1,0 +1,147 @@
+/** A Compose project as `docker compose config` shows it. The shell's variables are not read, so that runs repeat. */
+import { inputError, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
+import { builtin, displayPath } from "../../guests/common/machine.ts";
+import { parseDotEnv, parseRawEnv } from "./dotenv.ts";
+import { hostPath, isFile, isFolder, problemAt, readSource, type Place } from "./files.ts";
+import type { VariableProblem } from "./interpolate.ts";
+import type { EnvFile } from "./long-form.ts";
+import { ModelLoader, variablesOf } from "./model.ts";
+import { fieldsOf, listOf, pairsOf, textOf, type Fields, type Variables } from "./values.ts";
+
+export interface Selection {
+  /** Absolute paths of files, or of one folder. */
+  readonly paths: readonly string[];
+  /** By default, those of COMPOSE_PROFILES. */
+  readonly profiles?: readonly string[] | undefined;
+  /** They take the place of the shell's variables. */
+  readonly variables?: Variables | undefined;
+}
+
+export interface Service {
+  readonly name: string;
+  /** In long form. */
+  readonly fields: Fields;
+  /** Those that its file can refer to. */
+  readonly variables: Variables;
+  /** The place of one of its keys, or else of its name. */
+  readonly placeOf: (key?: string) => Place;
+}
+
+export interface Project {
+  readonly name: string;
+  readonly folder: string;
+  readonly files: readonly string[];
+  readonly hasDotEnv: boolean;
+  readonly services: ReadonlyMap<string, Service>;
+  /** Those whose profiles are not active. */
+  readonly inactive: ReadonlyMap<string, Service>;
+  /** The top-level `volumes`, `secrets` and `configs`. */
+  readonly definitions: Fields;
+  /** The variables that are empty because nothing sets them. */
+  readonly unset: readonly string[];
+  /** References to variables for which Compose refuses the project. */
+  readonly problems: readonly Diagnostic[];
+}
+
+/** In the order in which Compose looks for them. */
+export const USUAL_FILES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
+const OVERRIDE_FILES = ["compose", "docker-compose"].flatMap((name) => [
+  `${name}.override.yml`,
+  `${name}.override.yaml`,
+]);
+
+/** The files that `docker compose` reads in a folder, without `-f`. */
+export function filesIn(folder: string): string[] {
+  const listed = variablesOf([hostPath(folder, ".env")].filter(isFile), {})["COMPOSE_FILE"];
+  if (listed !== undefined && listed !== "") return listed.split(":").map((name) => hostPath(folder, name));
+  const [main, override] = [USUAL_FILES, OVERRIDE_FILES].map((names) =>
+    names.map((name) => hostPath(folder, name)).find(isFile),
+  );
+  if (main === undefined) throw inputError(displayPath(folder), `this folder has none of ${USUAL_FILES.join(", ")}`);
+  return override === undefined ? [main] : [main, override];
+}
+
+const projectName = (text: string): string =>
+  text
+    .toLowerCase()
+    .replace(/[^a-z\d_-]/g, "")
+    .replace(/^[_-]+/, "");
+
+/** Throws an InputError if the files cannot be read or merged. */
+export function readProject({ paths, profiles, variables: given = {} }: Selection): Project {
+  const { basename, dirname } = builtin("path");
+  const files = paths.flatMap((path) => (isFolder(path) ? filesIn(path) : path));
+  const folder = dirname(files[0] as string);
+  const dotEnv = [hostPath(folder, ".env")].filter(isFile);
+  const variables = variablesOf(dotEnv, { PWD: folder, ...given });
+  const load = (name: string) => loadModel(files, folder, { ...variables, COMPOSE_PROJECT_NAME: name });
+  // The files may refer to the name that they set.
+  const usual = projectName(variables["COMPOSE_PROJECT_NAME"] || basename(folder));
+  const first = load(usual);
+  const name = variables["COMPOSE_PROJECT_NAME"] ? usual : projectName(textOf(first.model["name"]) || usual);
+  const { model, loader, unset, problems } = name === usual ? first : load(name);
+  const all = Object.entries(fieldsOf(model["services"])).map(([key, fields]) => serviceOf(key, fields, loader));
+  if (all.length === 0)
+    throw inputError(displayPath(files[0] as string), "this file has no `services`", "Compose's format 1 is not read");
+  const active = profiles ?? variables["COMPOSE_PROFILES"]?.split(",").map((one) => one.trim()) ?? [];
+  const isActive = ({ fields }: Service): boolean => {
+    const own = listOf(fields["profiles"]).map(String);
+    return own.length === 0 || active.includes("*") || own.some((profile) => active.includes(profile));
+  };
+  const byName = (services: Service[]): Map<string, Service> => new Map(services.map((one) => [one.name, one]));
+  const [services, inactive] = [byName(all.filter(isActive)), byName(all.filter((one) => !isActive(one)))];
+  return { name, folder, files, hasDotEnv: dotEnv.length > 0, services, inactive, definitions: model, unset, problems };
+}
+
+function loadModel(files: readonly string[], folder: string, variables: Variables) {
+  const unset = new Set<string>();
+  const problems = new Map<string, Diagnostic>();
+  const loader = new ModelLoader((problem, place) => {
+    if (problem.kind !== "malformed") unset.add(problem.name);
+    if (problem.kind !== "unset") problems.set(`${place.source.file}:${place.from}`, worded(problem, place));
+  });
+  const model = loader.load(files, { folder, variables });
+  return { model, loader, unset: [...unset], problems: [...problems.values()] };
+}
+
+function worded(problem: Exclude<VariableProblem, { kind: "unset" }>, place: Place): Diagnostic {
+  if (problem.kind === "malformed")
+    return problemAt(place, "this `${…}` is not valid in a Compose file", "write `$$` for a dollar sign");
+  const message = `the variable ${problem.name} is required${problem.reason === "" ? "" : `: ${problem.reason}`}`;
+  return problemAt(place, message, "set it in .env or in `compose.env`; your shell's variables are not read");
+}
+
+function serviceOf(name: string, fields: unknown, { places, scopes }: ModelLoader): Service {
+  const placeOf = (key?: string): Place =>
+    (places.get(`services.${name}.${key}`) ?? places.get(`services.${name}`) ?? places.get("services")) as Place;
+  return { name, fields: fieldsOf(fields), variables: scopes.get(name)?.variables ?? {}, placeOf };
+}
+
+export const envFilesOf = ({ fields }: Service): EnvFile[] => listOf(fields["env_file"]) as EnvFile[];
+
+/** The values of `environment` or `build.args`. A name without a value takes the project's, or is unset. */
+export function resolved(pairs: unknown, { variables }: Service): Variables {
+  return Object.fromEntries(
+    Object.entries(pairsOf(pairs)).flatMap(([name, value]) => {
+      if (value !== null) return [[name, value]];
+      return Object.hasOwn(variables, name) ? [[name, variables[name] as string]] : [];
+    }),
+  );
+}
+
+/** The variables of a service's `env_file`, without those that `environment` names. Missing files are skipped. */
+export function envFileVariables(service: Service): Variables {
+  const written = service.fields["environment"];
+  let found: Variables = {};
+  for (const { path, format } of envFilesOf(service).filter((one) => isFile(one.path))) {
+    const outer = { ...resolved(written, service), ...service.variables };
+    const source = readSource(path);
+    found = { ...found, ...(format === "raw" ? parseRawEnv(source, outer) : parseDotEnv(source, outer, found)) };
+  }
+  return Object.fromEntries(Object.entries(found).filter(([name]) => !Object.hasOwn(fieldsOf(written), name)));
+}
+
+export const environmentOf = (service: Service): Variables => ({
+  ...envFileVariables(service),
+  ...resolved(service.fields["environment"], service),
+});

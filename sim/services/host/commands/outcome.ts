@@ -1,0 +1,100 @@
+/** Decides what a command's exit, its JUnit reports and its output show. */
+import { countOf } from "../../../explain/units.ts";
+import type { UserError } from "../../../runtime/process.ts";
+import type { Command } from "../../../scenario/services/config.ts";
+import { builtin } from "../../../guests/common/machine.ts";
+import { OutputTail } from "../../../guests/programs/output-tail.ts";
+import { withColumn } from "../assertion-log.ts";
+import { placeInText, readJunit, type FailedTest, type JunitReport } from "./junit.ts";
+import type { Ending } from "./running-command.ts";
+
+export interface Outcome {
+  /** Undefined if it passed. */
+  readonly error: UserError | undefined;
+  /** How many tests its JUnit reports show to have run. Undefined if it wrote none. */
+  readonly tests: number | undefined;
+}
+
+const MAX_REPORT_BYTES = 50e6;
+const MAX_COMMAND_LENGTH = 60;
+const MAX_OTHER_NAMES = 3;
+/** How pytest, unittest, `go test`, TAP, Cargo and RSpec name a failed test in their output. */
+const FAILED_TEST = /^(FAILED |ERROR |FAIL: |ERROR: \w+ \(|\s*--- FAIL: |not ok \d|test .* \.\.\. FAILED$|rspec \.\/)/;
+
+/** The message of a failure in pytest or unittest. */
+const ASSERTION = /^(E {2,}\S|AssertionError\b)/;
+
+export function commandText(command: Command): string {
+  const text = (typeof command === "string" ? command : command.join(" ")).trim().replace(/\s+/g, " ");
+  return text.length > MAX_COMMAND_LENGTH ? `${text.slice(0, MAX_COMMAND_LENGTH)}…` : text;
+}
+
+function textOf(path: string): string {
+  const { lstatSync, readFileSync } = builtin("fs");
+  const status = lstatSync(path, { throwIfNoEntry: false });
+  if (status?.isFile() !== true || status.size > MAX_REPORT_BYTES) return "";
+  const bytes = readFileSync(path);
+  const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
+  return new TextDecoder(encoding).decode(bytes);
+}
+
+/** A report may also be printed, as `node --test --test-reporter=junit` does. */
+function reportsOf({ xmlFiles, output }: Ending): JunitReport[] {
+  const first = output.findIndex((line) => /^(<\?xml.*\?>)?<testsuites?\b/.test(line));
+  const last = output.findLastIndex((line) => /<\/testsuites?>$/.test(line));
+  const printed = first < 0 ? "" : output.slice(first, last + 1).join("\n");
+  const written = xmlFiles.flatMap((path) => readJunit(textOf(path)) ?? []);
+  return written.length > 0 ? written : [readJunit(printed)].filter((one) => one !== undefined);
+}
+
+const frameAt = (place: string | undefined): string => (place === undefined ? "" : `    at ${withColumn(place)}`);
+
+function errorOfTests([first, ...others]: readonly [FailedTest, ...FailedTest[]]): UserError {
+  const names = others.slice(0, MAX_OTHER_NAMES).map(({ name }) => name);
+  const rest = `${names.join(", ")}${others.length > names.length ? ", …" : ""}`;
+  const more = others.length === 0 ? "" : `\n${countOf(others.length, "more test")} failed: ${rest}`;
+  return {
+    message: `${first.name} failed${first.message && ": "}${first.message}${more}`,
+    quoted: first.message,
+    stack: frameAt(first.place),
+  };
+}
+
+/** The line that names a failed test, or else the one that most likely says why the command failed. */
+function causeIn(output: readonly string[]): UserError {
+  const at = output.findIndex((line) => FAILED_TEST.test(line));
+  const tail = new OutputTail();
+  for (const line of output) tail.add(line);
+  if (at < 0) return { message: tail.likeliestCause, quoted: tail.likeliestCause, stack: "" };
+  // Go prints the test's message after its name.
+  const lines = output.slice(at, /^\s+\S+\.go:\d+: /.test(output[at + 1] ?? "") ? at + 2 : at + 1);
+  const named = lines.map((line) => line.trim()).join(" ");
+  // pytest cuts its summary at the terminal's width, and unittest's has no message.
+  const reason = output.findIndex((line) => ASSERTION.test(line));
+  const quoted = output[reason]?.replace(/^E +/, "");
+  const isPartial = quoted !== undefined && lines.length === 1 && !named.includes(quoted);
+  const message = isPartial ? `${named.replace(/ - .*/, "")}: ${quoted}` : named;
+  const place = placeInText(lines.join("\n")) ?? (reason < 0 ? undefined : placeAround(output, reason));
+  return { message, quoted: quoted ?? named, stack: frameAt(place) };
+}
+
+/** pytest prints the place after the assertion's message, and Python's traceback has it before. */
+function placeAround(output: readonly string[], at: number): string | undefined {
+  const after = output.slice(at).map((line) => /^(?:\/app\/)?(\S+\.py:\d+): \w+$/.exec(line)?.[1]);
+  const before = output.slice(0, at).map((line) => /^ +File "(?:\/app\/)?([^/"][^"]*)", line (\d+)/.exec(line));
+  return output[at]?.startsWith("E ") === true ? after.find(Boolean) : before.findLast(Boolean)?.slice(1).join(":");
+}
+
+/** A failed test in a report counts even after an exit with 0, which `pytest | tee log` always has. */
+export function outcomeOf(command: Command, ending: Ending): Outcome {
+  const { exit, output } = ending;
+  const name = `\`${commandText(command)}\``;
+  if (exit === undefined) return { error: { message: `${name} was killed`, stack: "" }, tests: undefined };
+  const reports = reportsOf(ending);
+  const tests = reports.length === 0 ? undefined : reports.reduce((sum, report) => sum + report.tests, 0);
+  const [first, ...others] = reports.flatMap(({ failures }) => failures);
+  if (first !== undefined) return { error: errorOfTests([first, ...others]), tests };
+  if (exit.ending.type === "exit" && exit.ending.code === 0) return { error: undefined, tests };
+  const { message, ...rest } = causeIn(output);
+  return { error: { message: `${name} ${exit.reason}${message && ": "}${message}`, ...rest }, tests };
+}

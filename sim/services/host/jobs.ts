@@ -1,0 +1,140 @@
+/**
+ * Runs the jobs that need only servers in a simulation of their own, and caches the servers' data afterwards. Every run
+ * starts from that data, until a file that a job looked at changes.
+ */
+import { seconds } from "../../kernel/time.ts";
+import type { AnyProtocol } from "../../protocol.ts";
+import { Run } from "../../run/run.ts";
+import { SIGTERM } from "../../runtime/process.ts";
+import { parseScenario } from "../../scenario/parse.ts";
+import type { Deployment, ServiceConfig } from "../../scenario/services/config.ts";
+import { isServer } from "../../scenario/services/kinds.ts";
+import { hostNamesOf, startsFromOneCopy, withoutReplicas } from "../../scenario/services/replication.ts";
+import type { Annotation } from "../../trace/event.ts";
+import { builtin } from "../../guests/common/machine.ts";
+import { interruptibly } from "../../guests/programs/interrupts.ts";
+import { findJobResult, storeJobResult, type JobResult } from "../../guests/programs/job-cache.ts";
+import type { Loader } from "./loader.ts";
+import type { RunningServices } from "./run.ts";
+
+/** What the simulation of the jobs reports back. */
+export interface JobSetUp {
+  readonly inputs: Set<string>;
+  /** The host names that were looked up, in lower case. */
+  readonly hosts: Set<string>;
+  run?: RunningServices;
+}
+
+const JOB_LIMIT_NS = seconds(600);
+const STEPS = 50;
+const KEPT_LINES = 100;
+
+/** The jobs that wait only for servers and for each other. One in an image is part of every run. */
+function earlyJobs({ services }: Deployment): ServiceConfig[] {
+  const isEarly = (service: ServiceConfig): boolean =>
+    isServer(service) ||
+    (service.isJob &&
+      service.container === undefined &&
+      services.filter(({ name }) => service.after.includes(name)).every(isEarly));
+  return services.filter((service) => service.isJob && isEarly(service));
+}
+
+function fileOf(service: ServiceConfig): object {
+  const { kind, spec, instances, isJob, env, after, args, envFile, files, hosts, volumes = [] } = service;
+  const lists = Object.entries({ env, after, args, envFile, files, hosts, volumes }).filter(
+    ([, one]) => Object.keys(one).length > 0,
+  );
+  // `replicaLag` has been converted, and only matters in a crash.
+  const value = kind === "redis" ? { ...(spec as object), replicaLag: undefined } : spec;
+  return { [kind]: value, count: instances.length, ...Object.fromEntries(lists), ...(isJob && { once: true }) };
+}
+
+/** False if the time is up first. */
+function advanceUntil(run: Run, steps: number, isDone: () => boolean): boolean {
+  while (!isDone()) if (!run.advance(steps)) return false;
+  return true;
+}
+
+/** Stops each server cleanly, and copies its data before it restarts. */
+function copyServers(run: Run, { members, orchestrator }: RunningServices, folder: string): void {
+  for (const [name, { service, process }] of members) {
+    if (!isServer(service)) continue;
+    orchestrator.setTimer(name, SIGTERM, 0);
+    advanceUntil(run, 1, () => process?.crash !== undefined);
+    builtin("fs").cpSync(process?.dataFolder as string, `${folder}/${name}`, { recursive: true });
+  }
+}
+
+function runJobs(
+  key: string,
+  text: string,
+  protocol: AnyProtocol,
+  setUp: JobSetUp,
+  others: readonly string[],
+): JobResult | undefined {
+  const scenario = parseScenario(text, { file: "jobs", protocols: () => protocol, protocolNames: [] });
+  const output: { [instance: string]: string[] } = {};
+  const annotation = (one: Annotation): void => {
+    if (one.type === "log" && one.level !== "debug")
+      (output[scenario.world.nodes[one.node] as string] ??= []).push(one.text);
+  };
+  const run = new Run(scenario, { history: false, sinks: [{ event() {}, annotation }] });
+  const services = setUp.run as RunningServices;
+  const jobs = [...services.members].filter(([, { service }]) => service.isJob);
+  try {
+    const isOver = (): boolean =>
+      jobs.every(([, { job }]) => job === "finished") || jobs.some(([, { job }]) => job === "failed");
+    interruptibly(() => advanceUntil(run, STEPS, isOver));
+    if (jobs.some(([, { job }]) => job !== "finished") || others.some((host) => setUp.hosts.has(host)))
+      return undefined;
+    // The last line says that the job has exited.
+    const lines = Object.fromEntries(jobs.map(([name]) => [name, output[name]?.slice(-KEPT_LINES - 1, -1) ?? []]));
+    return storeJobResult(key, services.workspace.folder, [...setUp.inputs], lines, (folder) =>
+      copyServers(run, services, folder),
+    );
+  } finally {
+    run.world.supervisor.finish();
+  }
+}
+
+/**
+ * Undefined if there is no such job, or if one fails or reaches for another service. They are then part of every run,
+ * whose report shows what went wrong.
+ */
+export function resultOfJobs(
+  deployment: Deployment,
+  loader: Loader,
+  protocolFor: (setUp: JobSetUp) => AnyProtocol,
+): JobResult | undefined {
+  const jobs = earlyJobs(deployment);
+  const included = deployment.services
+    .map((service) => (startsFromOneCopy(service) ? withoutReplicas(service) : service))
+    .filter((service) => (isServer(service) && service.replication === undefined) || jobs.includes(service));
+  if (jobs.length === 0 || included.some((service) => isServer(service) && service.after.length > 0)) return undefined;
+  const isMissing = (name: string): boolean => !included.some((service) => service.name === name);
+  if (jobs.some(({ after }) => after.some(isMissing))) return undefined;
+  const services = Object.fromEntries(included.map((service) => [service.name, fileOf(service)]));
+  const text = JSON.stringify({
+    version: 1,
+    name: "jobs",
+    folder: deployment.folder,
+    duration: `${JOB_LIMIT_NS}ns`,
+    services,
+  });
+  const own = included.flatMap(hostNamesOf);
+  const others = deployment.services
+    .flatMap(hostNamesOf)
+    .filter((host) => !own.includes(host))
+    .map((host) => host.toLowerCase());
+  const workspace = loader.workspace(deployment.folder);
+  const known = JSON.stringify([workspace.folder, text, others]);
+  if (!loader.jobResults.has(known)) {
+    const key = known + included.map((service) => loader.open(service, workspace).fingerprint()).join();
+    const setUp: JobSetUp = { inputs: new Set(), hosts: new Set() };
+    loader.jobResults.set(
+      known,
+      findJobResult(key, workspace.folder) ?? runJobs(key, text, protocolFor(setUp), setUp, others),
+    );
+  }
+  return loader.jobResults.get(known);
+}

@@ -1,0 +1,93 @@
+/** Finds, bundles and opens what a scenario's services name. Its caches last as long as the scenario's protocol. */
+import type { CodeFacts, Deployment, DeploymentLoader, ServiceConfig } from "../../scenario/services/config.ts";
+import type { TestInterface } from "../../scenario/services/config.ts";
+import type { Composed, ComposeRequest } from "../../scenario/services/composed.ts";
+import { serviceOfTest } from "../../scenario/services/test-commands.ts";
+import { builtin } from "../../guests/common/machine.ts";
+import { composed } from "../compose/services.ts";
+import type { JobResult } from "../../guests/programs/job-cache.ts";
+import { factsOf } from "./code-facts.ts";
+import { problemWithTemplate } from "./commands/template.ts";
+import { declaredIn, runsCommands } from "./declared.ts";
+import type { OpenService, ServiceKind } from "../../guests/contract/kind.ts";
+import { kinds } from "./kinds.ts";
+import { testInterfaceOf } from "./test-interface.ts";
+import { Workspace, type Cache } from "./workspace.ts";
+
+export class Loader implements DeploymentLoader {
+  /** The scenario's folder. */
+  readonly base: string;
+  readonly cache: Cache;
+  readonly jobResults = new Map<string, JobResult | undefined>();
+  readonly #workspaces = new Map<string, Workspace>();
+  readonly #composed = new Map<string, Composed>();
+  readonly #opened = new Map<string, OpenService>();
+
+  constructor(
+    base: string,
+    cache: Cache = { bundles: new Map(), envFiles: new Map(), files: new Set(), images: new Map() },
+  ) {
+    this.base = base;
+    this.cache = cache;
+  }
+
+  workspace(folder: string): Workspace {
+    if (!this.#workspaces.has(folder))
+      this.#workspaces.set(folder, new Workspace(builtin("path").resolve(this.base, folder), this.cache));
+    return this.#workspaces.get(folder) as Workspace;
+  }
+
+  problemWith(folder: string, path: string, mayBeFolder: boolean): string | undefined {
+    return this.workspace(folder).problemWith(path, mayBeFolder);
+  }
+
+  problemWithTemplate(folder: string, path: string): string | undefined {
+    return problemWithTemplate(this.workspace(folder).resolve(path), path);
+  }
+
+  interfaceOf(folder: string, test: string, isAsked: boolean): TestInterface | undefined {
+    const workspace = this.workspace(folder);
+    if (workspace.problemWith(test, false) !== undefined) return undefined;
+    return testInterfaceOf(workspace.testProgram(test), isAsked);
+  }
+
+  compose(folder: string, request: ComposeRequest): Composed {
+    const key = JSON.stringify([folder, request]);
+    if (!this.#composed.has(key)) this.#composed.set(key, composed(request, this.workspace(folder).folder));
+    return this.#composed.get(key) as Composed;
+  }
+
+  open(service: ServiceConfig, workspace: Workspace): OpenService {
+    const key = JSON.stringify([workspace.folder, { ...service, place: undefined }]);
+    if (!this.#opened.has(key)) this.#opened.set(key, (kinds[service.kind] as ServiceKind).open(service, workspace));
+    return this.#opened.get(key) as OpenService;
+  }
+
+  sourceOf({ folder, services, test, releases }: Deployment, file: string): readonly string[] | undefined {
+    const workspace = this.workspace(folder);
+    const entries = [...services.filter(({ kind }) => kind === "run").map(({ spec }) => spec as string), ...releases];
+    const programs = entries.map((entry) => workspace.program(entry));
+    if (typeof test === "string") programs.push(workspace.testProgram(test));
+    const found = programs
+      .flatMap(({ sources }) => sources.own)
+      .find(({ name, text }) => text !== "" && builtin("querystring").unescape(name) === file);
+    return found?.text.replace(/^\uFEFF/, "").split(/\r\n?|\n/);
+  }
+
+  load(deployment: Deployment): CodeFacts {
+    const { folder, services, test, releases } = deployment;
+    const workspace = this.workspace(folder);
+    for (const service of services) this.open(service, workspace);
+    if (typeof test === "object") this.open(serviceOfTest(test), workspace);
+    const declared = runsCommands(deployment) ? declaredIn(workspace) : undefined;
+    const programs = services.filter(({ kind }) => kind === "run").map(({ spec }) => spec as string);
+    const facts = [...programs, ...releases].map((entry) => factsOf(workspace.program(entry)));
+    const tested = typeof test === "string" ? factsOf(workspace.testProgram(test)).sometimes : [];
+    return {
+      faultPoints: [...new Set([...facts, declared].flatMap((one) => one?.faultPoints ?? []))],
+      hasHiddenFaultPoints: declared?.usesChannel === true || services.some(({ container }) => container !== undefined),
+      sometimes: [...new Set([...facts.flatMap(({ sometimes }) => sometimes), ...tested])],
+      usesDisk: facts.some(({ usesDisk }) => usesDisk) || services.some(({ kind }) => kind === "command"),
+    };
+  }
+}

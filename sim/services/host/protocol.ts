@@ -1,0 +1,210 @@
+/** Presents a scenario's services and test to the runtime as one protocol. The scenario arrives as its options. */
+import { ms } from "../../kernel/time.ts";
+import type { AnyMessage, AnyProtocol, ClientProgram, Operation, Value } from "../../protocol.ts";
+import { withMachine } from "../../run/guard.ts";
+import { forAnyMessage } from "../../runtime/any-message.ts";
+import { ACTION, SIGTERM, SOCKETS, type Orchestrator, type SocketLayer } from "../../runtime/process.ts";
+import { isSuccess } from "../../runtime/program-error.ts";
+import { ProcessExit } from "../../runtime/thrown.ts";
+import { CALL, ELECTED, LOADER, SERVICES, type DeploymentOptions } from "../../scenario/services/config.ts";
+import { commandsOf } from "../../scenario/services/test-commands.ts";
+import type { Crash, GuestCtx, GuestState } from "../../guests/async/guest.ts";
+import { markAsync, socketWords } from "../../guests/async/protocol.ts";
+import { refuseSegment } from "../../guests/async/sockets.ts";
+import { CommandDriver } from "./commands/driver.ts";
+import { resultOfFirstBoot } from "./first-boots.ts";
+import { emptyBootOf, INSPECT, inspect } from "./inspection.ts";
+import { resultOfJobs, type JobSetUp } from "./jobs.ts";
+import type { ServiceProcess } from "../../guests/contract/kind.ts";
+import { ROLE, type Role } from "./leader.ts";
+import type { Loader } from "./loader.ts";
+import { RunningServices, type Member } from "./run.ts";
+import { FinishedJob, Waiting } from "./stand-ins.ts";
+import { TestDriver } from "./test-driver.ts";
+import type { ClientCtx } from "./test-process.ts";
+
+/** The runtime discards the effects of a handler that throws. A process's last output counts, so a timer ends it. */
+const EXIT = "(exit)";
+/** An instance looks this often whether the services in its `after` are ready. */
+const AFTER = { timer: "(after)", intervalNs: ms(10) };
+
+const runs = new WeakMap<Orchestrator, RunningServices>();
+const tests = new WeakMap<RunningServices, TestDriver | CommandDriver>();
+const members = new WeakMap<object, Member>();
+
+export const runningServicesOf = (orchestrator: Orchestrator): RunningServices | undefined => runs.get(orchestrator);
+
+export function servicesProtocol(loader: Loader, jobSetUp?: JobSetUp): AnyProtocol {
+  const protocol = {
+    name: SERVICES,
+    words: socketWords,
+    boot: (): GuestState => ({ shown: {}, syncs: 0 }),
+    onStart: (state: GuestState, ctx: GuestCtx) => start(loader, state, ctx, jobSetUp),
+    durable: ["syncs"],
+    inspect: ({ shown, role }: WithRole) => (role === undefined ? shown : { ...shown, role }),
+    onMessage: forAnyMessage(onMessage),
+    onRequest: {},
+    onTimer: new Proxy({}, { get: (_, name) => timerHandler(loader, name) }),
+    onSynced: (state: GuestState, token: Value, ctx: GuestCtx) => enter(state, ctx, (one) => one.onSynced(token)),
+    client: clientProgram(loader),
+    [SOCKETS]: sockets,
+    [LOADER]: loader,
+  };
+  return markAsync(protocol as AnyProtocol);
+}
+
+function runOf(loader: Loader, ctx: GuestCtx, jobSetUp?: JobSetUp): RunningServices {
+  const orchestrator = ctx.machine.orchestrator as Orchestrator;
+  if (!runs.has(orchestrator)) {
+    const options = ctx.options as DeploymentOptions;
+    const run = new RunningServices(options, orchestrator, loader.workspace(options.deployment.folder));
+    runs.set(orchestrator, run);
+    if (jobSetUp !== undefined) [run.jobSetUp, jobSetUp.run] = [jobSetUp, run];
+    else useCaches(loader, run);
+  }
+  return runs.get(orchestrator) as RunningServices;
+}
+
+function useCaches(loader: Loader, run: RunningServices): void {
+  const { deployment } = run.options;
+  const protocolFor = (setUp: JobSetUp): AnyProtocol => servicesProtocol(loader, setUp);
+  run.firstBootOf = (service, fingerprint) => resultOfFirstBoot(run, service, fingerprint, protocolFor);
+  if (deployment.services.some(({ isJob }) => isJob))
+    run.jobResult = withMachine(() => resultOfJobs(deployment, loader, protocolFor));
+}
+
+function processOf(loader: Loader, run: RunningServices, state: GuestState, ctx: GuestCtx): ServiceProcess {
+  const member = run.members.get(ctx.self) as Member;
+  const { service } = member;
+  const empty = emptyBootOf(member, { service, ctx, state, run });
+  if (empty !== undefined) return empty;
+  const output = member.job === "finished" ? [] : run.jobResult?.output[ctx.self];
+  if (output !== undefined) return new FinishedJob(ctx, output);
+  if (member.startedNs === undefined && !run.mayStart(member)) {
+    ctx.setTimer(AFTER.timer, AFTER.intervalNs);
+    return new Waiting(ctx);
+  }
+  member.startedNs ??= run.orchestrator.now;
+  return loader.open(service, run.workspace).start({ service, ctx, state, run });
+}
+
+function start(loader: Loader, state: GuestState, ctx: GuestCtx, jobSetUp?: JobSetUp): void {
+  const run = runOf(loader, ctx, jobSetUp);
+  const member = run.members.get(ctx.self) as Member;
+  members.set(state, member);
+  run.requests.onBoot(ctx.self);
+  run.steps.onBoot(ctx.self);
+  member.process = processOf(loader, run, state, ctx);
+  member.bootedNs = member.activeNs = run.orchestrator.now;
+  member.isTerminating = member.hasExitedForGood = false;
+  enter(state, ctx, (process) => process.boot());
+}
+
+function onMessage(state: GuestState, message: AnyMessage, from: string, ctx: GuestCtx): void {
+  const orchestrator = ctx.machine.orchestrator as Orchestrator;
+  (members.get(state) as Member).activeNs = orchestrator.now;
+  runs.get(orchestrator)?.requests.onReceive(ctx.self, from, message);
+  enter(state, ctx, (process) => process.onMessage(message, from));
+}
+
+/** A kind of service names its own timers. */
+function timerHandler(loader: Loader, name: string | symbol): unknown {
+  if (typeof name === "symbol") return undefined;
+  if (name === EXIT) return exit;
+  if (name === ROLE) return showRole;
+  if (name === INSPECT)
+    return (state: GuestState, ctx: GuestCtx) => enter(state, ctx, () => inspect(members.get(state) as Member));
+  if (name === ACTION) return onAction;
+  if (name === AFTER.timer) return (state: GuestState, ctx: GuestCtx) => start(loader, state, ctx);
+  return (state: GuestState, ctx: GuestCtx, key: string): void => {
+    if (name === SIGTERM) (members.get(state) as Member).isTerminating = true;
+    enter(state, ctx, (process) => (name === SIGTERM ? process.terminate() : process.onTimer(name, key)));
+  };
+}
+
+function onAction(state: GuestState, ctx: GuestCtx, key: string): void {
+  enter(state, ctx, (process) => process.onAction?.((ctx.machine.orchestrator as Orchestrator).actionOf(key)));
+}
+
+type WithRole = GuestState & { role?: Role | undefined };
+
+function showRole(state: WithRole, ctx: GuestCtx): void {
+  const run = runs.get(ctx.machine.orchestrator as Orchestrator) as RunningServices;
+  const before = state.role;
+  const leadership = tests.get(run)?.leadership;
+  state.role = leadership?.roleOf(ctx.self);
+  if (state.role === before) return;
+  if (state.role === "leader") ctx.emit(ELECTED);
+  else if (before === "leader" && leadership?.leader === undefined) ctx.emit("leader.stepped-down");
+}
+
+function enter(state: GuestState, ctx: GuestCtx, act: (process: ServiceProcess) => void): void {
+  const process = members.get(state)?.process as ServiceProcess;
+  if (process.crash !== undefined) return;
+  act(process);
+  const crash = process.crash as Crash | undefined;
+  if (crash === undefined) return;
+  ctx.log(isClean(crash) ? "info" : "error", `${ctx.self} ${crash.message}\n${crash.stack}`.trimEnd());
+  ctx.emit("process.exited", { reason: crash.reason, ending: crash.ending });
+  ctx.setTimer(EXIT, 0);
+}
+
+const isClean = ({ ending, isRequested }: Crash): boolean =>
+  isSuccess(ending) || isRequested === true || (ending.type === "signal" && ending.signal === "SIGTERM");
+
+function exit(state: GuestState, ctx: GuestCtx): never {
+  const member = members.get(state) as Member;
+  const { service, isTerminating } = member;
+  const crash = member.process?.crash as Crash;
+  const orchestrator = ctx.machine.orchestrator as Orchestrator;
+  // A clean exit is normal after SIGTERM, and for a job that runs once.
+  const restarts = service.restart && !(service.mayFinish === true && isSuccess(crash.ending));
+  const isCrash = !isClean(crash) || (!isTerminating && restarts);
+  const { ending, message, stack, gist, place } = crash;
+  orchestrator.note({ type: "exit", node: ctx.self, ending, message, stack, gist, place, isCrash });
+  if (service.isJob && !isTerminating) member.job = isSuccess(ending) ? "finished" : "failed";
+  if (member.job === "failed") orchestrator.note({ type: "failedJob", node: ctx.self, message, stack });
+  member.hasExitedForGood = !isTerminating && !restarts;
+  const restart = isTerminating ? 0 : restarts ? member.nextRestartDelay(orchestrator.now) : "never";
+  throw new ProcessExit(crash.reason, crash.message, restart);
+}
+
+const sockets: SocketLayer = {
+  close(state) {
+    const member = members.get(state);
+    const packets = member?.process?.close() ?? [];
+    if (member !== undefined) member.process = undefined;
+    return packets;
+  },
+  refuse: refuseSegment,
+  answerPaused: (state, message, from) => members.get(state)?.process?.answerPaused?.(message, from) ?? [],
+};
+
+function clientProgram(loader: Loader): ClientProgram {
+  const testOf = (ctx: ClientCtx): TestDriver | CommandDriver => {
+    const run = runOf(loader, ctx);
+    const commands = commandsOf(run.options.deployment);
+    const driver =
+      tests.get(run) ?? (commands ? new CommandDriver(run, commands, loader, ctx.machine) : new TestDriver(run));
+    tests.set(run, driver);
+    return driver;
+  };
+  const onTimer = (name: string) => [
+    name,
+    (_: object, ctx: ClientCtx, key: string) => testOf(ctx).onTimer(ctx, name, key),
+  ];
+  return {
+    boot(ctx: ClientCtx) {
+      testOf(ctx).onBoot(ctx);
+      return {};
+    },
+    onOperation: {
+      [CALL]: (_: object, operation: Operation, ctx: ClientCtx) => testOf(ctx).onOperation(ctx, operation),
+    },
+    onMessage: forAnyMessage((_: object, message: AnyMessage, from: string, ctx: ClientCtx) =>
+      testOf(ctx).onMessage(ctx, message, from),
+    ),
+    onTimer: Object.fromEntries([...TestDriver.timers, ...CommandDriver.timers].map(onTimer)),
+    generator: () => (operation: Operation) => ({ f: operation.f, key: "", value: null }),
+  } as unknown as ClientProgram;
+}

@@ -1,0 +1,231 @@
+/** What the services of one run share: their names, their processes, and the delays of their restarts. */
+import { ms, seconds } from "../../kernel/time.ts";
+import type { Orchestrator } from "../../runtime/process.ts";
+import {
+  TEST_MACHINE,
+  type Condition,
+  type DeploymentOptions,
+  type ServiceConfig,
+} from "../../scenario/services/config.ts";
+import { isServer } from "../../scenario/services/kinds.ts";
+import { hasPrimary } from "../../scenario/services/replication.ts";
+import type { JobResult } from "../../guests/programs/job-cache.ts";
+import { AssertionLog } from "./assertion-log.ts";
+import { factsOf, type Marks } from "./code-facts.ts";
+import { declaredIn, runsCommands } from "./declared.ts";
+import type { JobSetUp } from "./jobs.ts";
+import type { ServiceProcess, ServicesRun } from "../../guests/contract/kind.ts";
+import { RequestWatch } from "./requests.ts";
+import { StepWatch } from "./steps.ts";
+import type { Workspace } from "./workspace.ts";
+
+/** As Docker's: the delay doubles with each exit, and is reset once a process has run for a while. */
+const RESTART = { firstNs: ms(100), maxNs: seconds(5), resetAfterNs: seconds(10) };
+/** A process that does not listen is idle once it has received nothing for this long. */
+const QUIET_NS = ms(200);
+/** The longest that a test waits for a process that looks like a server, and for a busy one that does not. */
+const MAX_WAIT_NS = { server: seconds(10), image: seconds(30), other: seconds(1) };
+
+/** One node, over all its boots. */
+export class Member {
+  readonly service: ServiceConfig;
+  process: ServiceProcess | undefined;
+  bootedNs = 0;
+  activeNs = 0;
+  isTerminating = false;
+  hasExitedForGood = false;
+  /** When the services in its `after` were first ready. */
+  startedNs: number | undefined;
+  job: "finished" | "failed" | undefined;
+  /** Set once a boot has had a health check. */
+  #hasHealthCheck = false;
+  #delayNs = RESTART.firstNs;
+
+  /** It starts with a `join`, so nothing waits for it. */
+  readonly isLate: boolean;
+
+  constructor(service: ServiceConfig, isLate = false) {
+    this.service = service;
+    this.isLate = isLate;
+  }
+
+  nextRestartDelay(nowNs: number): number {
+    const delayNs = nowNs - this.bootedNs >= RESTART.resetAfterNs ? RESTART.firstNs : this.#delayNs;
+    this.#delayNs = Math.min(RESTART.maxNs, 2 * delayNs);
+    return delayNs;
+  }
+
+  /** It looks like a server, or is down, and does not listen. */
+  get isAwaited(): boolean {
+    if (this.isLate || this.process?.health !== undefined) return false;
+    return !this.hasExitedForGood && this.process?.isListening !== true && this.process?.mayListen !== false;
+  }
+
+  isReady(nowNs: number, patienceNs: number): boolean {
+    const { process } = this;
+    if (this.isLate) return true;
+    if (this.service.isJob || this.startedNs === undefined) return this.job === "finished";
+    if (process?.health !== undefined) return process.health.state !== "starting";
+    if (this.hasExitedForGood || process?.isListening === true) return true;
+    const mayListen = process?.mayListen !== false;
+    if (!mayListen && nowNs - this.activeNs >= QUIET_NS) return true;
+    const limitNs = MAX_WAIT_NS[mayListen ? (this.service.container ? "image" : "server") : "other"];
+    return nowNs - this.startedNs >= (this.service.kind === "command" ? limitNs : Math.min(patienceNs, limitNs));
+  }
+
+  /** Without a condition, it must be ready. */
+  hasReached(condition: Condition | undefined, nowNs: number): boolean {
+    if (this.isLate) return true;
+    if (condition === "started") return this.startedNs !== undefined;
+    this.#hasHealthCheck ||= this.process?.health !== undefined;
+    if (condition !== "healthy" || !this.#hasHealthCheck || this.service.isJob) return this.isReady(nowNs, Infinity);
+    return this.process?.health?.state === "healthy";
+  }
+}
+
+export class RunningServices implements ServicesRun {
+  readonly options: DeploymentOptions;
+  readonly orchestrator: Orchestrator;
+  readonly workspace: Workspace;
+  readonly requests: RequestWatch;
+  readonly steps: StepWatch;
+  readonly assertions: AssertionLog;
+  readonly members = new Map<string, Member>();
+  readonly #hosts = new Map<string, readonly string[]>();
+  /** The test's machines, as they boot. */
+  readonly #clients = new Set<string>();
+
+  /** Set if the jobs that need only servers have already run. */
+  jobResult: JobResult | undefined;
+  /** Set if this is the run in which they do. */
+  jobSetUp: JobSetUp | undefined;
+  firstBootOf: ServicesRun["firstBootOf"];
+
+  constructor(options: DeploymentOptions, orchestrator: Orchestrator, workspace: Workspace) {
+    this.options = options;
+    this.orchestrator = orchestrator;
+    this.workspace = workspace;
+    this.steps = new StepWatch(orchestrator, options.deployment.services);
+    this.requests = new RequestWatch(orchestrator, options.deployment.services, this.steps);
+    this.assertions = new AssertionLog(orchestrator);
+    for (const service of options.deployment.services) {
+      for (const name of service.instances) this.members.set(name, new Member(service, orchestrator.isAway(name)));
+      for (const host of [service.name, ...service.hosts]) this.#hosts.set(host.toLowerCase(), service.instances);
+    }
+    orchestrator.onEnd(() => this.members.forEach(({ process }) => process?.onRunEnd?.()));
+    orchestrator.onEnd(() => this.#noteUnfinishedJobs());
+    orchestrator.onEnd(() => this.#noteBlockedServices());
+    orchestrator.onEnd(() => this.assertions.finish(this.#declared));
+  }
+
+  get releases(): readonly string[] {
+    return this.options.deployment.commandReleases ?? [];
+  }
+
+  /** Whether a service's own code can fail the run at any time. */
+  get callsAlways(): boolean {
+    const { services, releases } = this.options.deployment;
+    if (this.assertions.isInUse || (runsCommands(this.options.deployment) && declaredIn(this.workspace).usesChannel))
+      return true;
+    return services.some(
+      ({ kind, spec, files }) =>
+        kind === "run" && (releases.length > 0 || factsOf(this.workspace.program(spec as string, files)).callsAlways),
+    );
+  }
+
+  get #declared(): Marks[] {
+    const { workspace, options } = this;
+    const { services, test } = options.deployment;
+    const programs = [
+      ...services.flatMap(({ kind, spec, files }) => (kind === "run" ? workspace.program(spec as string, files) : [])),
+      ...(typeof test === "string" ? [workspace.testProgram(test)] : []),
+    ];
+    return [...programs.map(factsOf), ...(runsCommands(options.deployment) ? [declaredIn(workspace)] : [])];
+  }
+
+  dataAfterJobs(instance: string): string | undefined {
+    return this.jobResult && `${this.jobResult.folder}/${instance}`;
+  }
+
+  inputsOf(instance: string): ((path: string) => void) | undefined {
+    const service = this.members.get(instance)?.service;
+    const inputs = service === undefined || isServer(service) ? undefined : this.jobSetUp?.inputs;
+    return inputs && ((path) => void inputs.add(path));
+  }
+
+  /** Whether the services in its `after` are ready. A job also waits for the servers. */
+  mayStart({ service }: Member): boolean {
+    const isNeeded = (other: ServiceConfig): boolean =>
+      service.after.includes(other.name) || (service.isJob && isServer(other) && other.after.length === 0);
+    const { now } = this.orchestrator;
+    return [...this.members.values()].every(
+      (one) => !isNeeded(one.service) || one.hasReached(service.conditions?.[one.service.name], now),
+    );
+  }
+
+  get isStarting(): boolean {
+    const isWaiting = ({ startedNs, isLate }: Member): boolean => startedNs === undefined && !isLate;
+    return !this.orchestrator.hasStarted || [...this.members.values()].some(isWaiting);
+  }
+
+  /** The services that never started because one that they wait for never became healthy. */
+  #noteBlockedServices(): void {
+    const waiting = [...this.members.values()].flatMap(({ service, startedNs }) =>
+      startedNs === undefined ? service : [],
+    );
+    for (const [node, member] of this.members) {
+      const blocked = waiting.filter(({ conditions }) => conditions?.[member.service.name] === "healthy");
+      if (blocked.length === 0 || member.startedNs === undefined || member.hasReached("healthy", this.orchestrator.now))
+        continue;
+      const services = [...new Set(blocked.map(({ name }) => name))];
+      this.orchestrator.note({ type: "neverHealthy", node, services, failure: member.process?.health?.failure });
+    }
+  }
+
+  #noteUnfinishedJobs(): void {
+    for (const [node, { service, startedNs, job }] of this.members)
+      if (service.isJob && startedNs !== undefined && job === undefined)
+        this.orchestrator.note({ type: "unfinishedJob", node });
+  }
+
+  addClient(name: string): void {
+    this.#clients.add(name);
+  }
+
+  hasMachine(name: string): boolean {
+    return this.members.has(name) || this.#clients.has(name) || (name === TEST_MACHINE && this.#clients.size > 0);
+  }
+
+  /** As in Docker's DNS, instances that are down are left out, unless all are. */
+  resolve(host: string): readonly string[] {
+    this.jobSetUp?.hosts.add(host.toLowerCase());
+    const instances = this.#hosts.get(host.toLowerCase().replace(/\.$/, "")) ?? [];
+    const running = instances.filter((name) => this.orchestrator.isUp(name));
+    return running.length > 0 ? running : instances;
+  }
+
+  pointHost(host: string, instances: readonly string[]): void {
+    this.#hosts.set(host.toLowerCase(), instances);
+  }
+
+  showsLeader(instance: string): boolean {
+    const { cluster, services } = this.options.deployment;
+    const leading = cluster?.hasPrimary === true ? cluster : services.find(hasPrimary);
+    return cluster?.hasLeader !== true && leading?.instances.includes(instance) === true;
+  }
+
+  onEnd(dispose: () => void): void {
+    this.orchestrator.onEnd(dispose);
+  }
+
+  /** Called when the test stops waiting for the services, or when the run ends before that. */
+  noteUnready(): void {
+    for (const [node, { isAwaited }] of this.members) if (isAwaited) this.orchestrator.note({ type: "unready", node });
+  }
+
+  /** Whether each service is listening or idle. The wait for a `run` service takes at most a third of the run. */
+  get isReady(): boolean {
+    const { now } = this.orchestrator;
+    return [...this.members.values()].every((member) => member.isReady(now, this.options.durationNs / 3));
+  }
+}

@@ -1,0 +1,304 @@
+/** Decides when the test's `setup`, `client` and `check` are called, and records how each call ends. */
+import { ms, NS_PER_MS, seconds } from "../../kernel/time.ts";
+import type { AnyMessage, Completion, Operation } from "../../protocol.ts";
+import type { CallOutcome, Orchestrator, Oversights, TestStage, UserError } from "../../runtime/process.ts";
+import { DEQUEUED, LEADER_TIMER, TEST_MACHINE } from "../../scenario/services/config.ts";
+import { UnsupportedError } from "../../guests/async/guest.ts";
+import type { ServiceReport, TestError, TestOutcome } from "../../guests/async/service-bridge.ts";
+import { CHECK, CheckSchedule } from "./check-schedule.ts";
+import { factsOf } from "./code-facts.ts";
+import { problemWithExports, withoutUnrelated, type Exports } from "./exports.ts";
+import { noteFindings } from "./findings.ts";
+import { LeaderWatch } from "./leader.ts";
+import type { RunningServices } from "./run.ts";
+import { checkedAgainstSource } from "./source-oversights.ts";
+import { TestProcess, type ClientCtx } from "./test-process.ts";
+
+const STAGES = ["setup", "client", "check"] as const;
+const READY = "ready";
+/** The longest that the workload waits for a first leader. */
+const FIRST_LEADER_NS = seconds(30);
+const POLL_NS = ms(10);
+
+interface Call {
+  readonly stage: TestStage | "leader";
+  readonly machine: string;
+  readonly startedNs: number;
+  /** `node` is set if the test exports `operations`. */
+  readonly operation?: Operation & { readonly node?: string };
+  /** How many messages with data the test had sent before it. */
+  readonly sentBefore?: number | undefined;
+  readonly iteration?: number;
+  readonly random?: number[];
+}
+
+/** An operation that throws may have taken effect. A call of `client` has no effect that a checker looks at. */
+function completionOf({ error, result, refusal }: TestOutcome, isOperation: boolean): Completion {
+  if (refusal !== undefined) return { type: "fail", error: refusal };
+  if (error === undefined) return { type: "ok", ...(result !== undefined && { value: result }) };
+  // An engine's own errors read differently in each version of Node.js, and the reason is part of the digest.
+  const reason = error.message.replace(/^((?:Type|Range|Reference|Syntax)Error): (?!fetch failed).*/s, "$1");
+  return { type: isOperation ? "info" : "fail", error: reason };
+}
+
+export class TestDriver {
+  static readonly timers = [READY, CHECK, LEADER_TIMER, ...TestProcess.timers];
+  /** Undefined unless the test exports `leader`. */
+  readonly leadership: LeaderWatch | undefined;
+  readonly #run: RunningServices;
+  readonly #orchestrator: Orchestrator;
+  readonly #schedule: CheckSchedule;
+  readonly #calls = new Map<number, Call>();
+  /** By client: how many calls it has made, and the next `iteration`. */
+  readonly #progress = new Map<string, { readonly calls: number; readonly next: number }>();
+  #process: TestProcess | undefined;
+  #exports: Exports | undefined;
+  #lastCall = 0;
+  #hasStarted = false;
+  #setupEndNs = 0;
+  #hasFoundLeader = false;
+  #leaderError: UserError | undefined;
+  /** The assertions that were evaluated outside `setup` and `check`, and all up to the last start or end of those. */
+  readonly #assertions = { ofClients: 0, seen: 0 };
+  /** How many messages the test had sent at the start of the workload, and at the first attempt of `check`. */
+  readonly #sent: { atStart?: number | undefined; atCheck?: number | undefined } = {};
+
+  constructor(run: RunningServices) {
+    this.#run = run;
+    this.#orchestrator = run.orchestrator;
+    this.#schedule = new CheckSchedule(run, () => this.#pending("client").map(({ startedNs }) => startedNs));
+    const { cluster } = run.options.deployment;
+    this.leadership = cluster?.hasLeader === true ? new LeaderWatch(run, cluster.instances) : undefined;
+    run.onEnd(() => this.#onRunEnd());
+  }
+
+  onBoot(ctx: ClientCtx): void {
+    this.#run.addClient(ctx.self);
+    if (ctx.self === TEST_MACHINE) ctx.setTimer(READY, ms(1));
+  }
+
+  onTimer(ctx: ClientCtx, name: string): void {
+    if (name === READY) return this.#onReady(ctx);
+    if (name === LEADER_TIMER) return this.#enter(ctx, () => this.#askLeader());
+    this.#enter(ctx, (process) => (name === CHECK ? this.#tryCheck() : process.onTimer(name)));
+  }
+
+  onMessage(ctx: ClientCtx, message: AnyMessage, from: string): void {
+    this.#run.requests.onReceive(ctx.self, from, message);
+    this.#enter(ctx, ({ guest }) => guest.onMessage(message, from));
+  }
+
+  onOperation(ctx: ClientCtx, operation: NonNullable<Call["operation"]>): void {
+    const { calls = 0, next = 0 } = this.#progress.get(ctx.self) ?? {};
+    const { iteration = next, random = [] } = this.#orchestrator.pinsOf(ctx.self, calls) ?? {};
+    this.#progress.set(ctx.self, { calls: calls + 1, next: iteration + 1 });
+    const timeoutMs = this.#run.options.timeoutNs / NS_PER_MS;
+    const argument =
+      operation.node === undefined
+        ? { id: Number(ctx.self.slice(1)), iteration }
+        : { ...operation, client: ctx.self, attempt: 1, timeoutMs };
+    const call = { stage: "client", machine: ctx.self, operation, iteration, sentBefore: this.#process?.sent } as const;
+    this.#enter(ctx, () => this.#call({ ...call, random: [...random] }, argument));
+  }
+
+  /** The module is loaded this late because its top level may connect to a service. */
+  #onReady(ctx: ClientCtx): void {
+    if (this.#exports !== undefined) this.#checkExports(this.#exports);
+    if (this.#process !== undefined) return this.#enter(ctx, () => this.#call({ stage: "setup" }));
+    if (!this.#run.isReady) return ctx.setTimer(READY, POLL_NS);
+    this.#run.noteUnready();
+    this.#process = new TestProcess(this.#run, ctx, (report) => this.#onReport(report));
+    this.#calls.set(0, { stage: "setup", machine: TEST_MACHINE, startedNs: this.#orchestrator.now });
+    this.#enter(ctx, ({ guest }) => guest.boot());
+  }
+
+  #enter(ctx: ClientCtx, act: (process: TestProcess) => void): void {
+    const process = this.#process;
+    process?.enter(ctx);
+    if (process === undefined || process.guest.crash !== undefined) return;
+    act(process);
+    const { crash } = process.guest as TestProcess["guest"];
+    if (crash !== undefined) this.#fail("client", ctx.self, { ...crash, message: `the test ${crash.message}` });
+  }
+
+  #checkExports(exports: Exports): void {
+    const problem = problemWithExports(exports, this.#run.options.deployment.cluster);
+    if (problem === undefined) return;
+    const { workspace, options } = this.#run;
+    const { sources } = workspace.testProgram(options.deployment.test as string);
+    throw new UnsupportedError(sources.diagnostic("", ...problem));
+  }
+
+  #call(call: Pick<Call, "stage"> & Partial<Call>, argument = {}): void {
+    this.#calls.set((this.#lastCall += 1), { machine: TEST_MACHINE, ...call, startedNs: this.#orchestrator.now });
+    const stage = call.operation?.node === undefined ? call.stage : "operation";
+    this.#process?.call(this.#lastCall, stage, argument, call.random);
+  }
+
+  #onReport(report: ServiceReport): void {
+    const node = TEST_MACHINE;
+    if (report.type === "settled") return this.#onSettled(report.call, report);
+    if (report.type === "violated")
+      return this.#orchestrator.note({ ...report.error, type: "failed", stage: "always", node });
+    if (report.type === "uncaught" && report.error.kind !== "other") return this.#fail("client", node, report.error);
+    if (report.type === "uncaught") return this.#orchestrator.note({ ...report.error, type: "uncaught", node });
+    this.#calls.delete(0);
+    this.#exports = withoutUnrelated(report.exports, this.#run.options.deployment.cluster);
+    this.#orchestrator.note({ type: "loaded", stages: STAGES.filter((stage) => stage in report.exports), node });
+    this.#orchestrator.setTimer(node, READY, 0);
+  }
+
+  #onSettled(number: number, outcome: TestOutcome): void {
+    const { error } = outcome;
+    const call = this.#calls.get(number) as Call;
+    const { stage } = call;
+    this.#calls.delete(number);
+    if (stage === "client") return this.#onClientSettled(number, call, outcome);
+    if (stage === "leader") return this.#onLeader(call, outcome);
+    const [node, assertions] = [TEST_MACHINE, this.#newAssertions()];
+    if (error === undefined) this.#orchestrator.note({ type: "passed", stage, node, assertions });
+    else {
+      const facts = { isOrdinary: error.kind === "other", racing: error.kind === "bug" ? 0 : this.#schedule.racing };
+      this.#orchestrator.note({ type: "failed", stage, node, message: error.message, stack: error.stack, ...facts });
+    }
+    this.#process?.on(TEST_MACHINE, (ctx) => ctx.emit(`test.${stage}`, { passed: error === undefined }));
+    if (stage === "setup") return error === undefined ? this.#afterSetup() : undefined;
+    // A retry could only hide an error in the test's own code.
+    this.#schedule.onAttemptEnd(error, error?.kind === "bug");
+  }
+
+  /** How many assertions the test has evaluated since this was last called. */
+  #newAssertions(): number {
+    const { seen } = this.#assertions;
+    this.#assertions.seen = this.#process?.guest.entries.service.assertions() ?? 0;
+    return Math.max(0, this.#assertions.seen - seen);
+  }
+
+  #afterSetup(): void {
+    this.#setupEndNs = this.#orchestrator.now;
+    if (this.leadership === undefined) this.#start();
+    else this.#orchestrator.setTimer(TEST_MACHINE, LEADER_TIMER, 0);
+  }
+
+  /** Calls may overlap, because one that asks a paused instance never returns. */
+  #askLeader(): void {
+    const patienceNs = Math.min(FIRST_LEADER_NS, this.#run.options.durationNs / 3);
+    if (!this.#hasStarted && this.#orchestrator.now - this.#setupEndNs >= patienceNs) this.#start();
+    this.#orchestrator.setTimer(TEST_MACHINE, LEADER_TIMER, (this.leadership as LeaderWatch).nextPollNs());
+    this.#call({ stage: "leader" }, { nodes: this.#run.options.deployment.cluster?.instances });
+  }
+
+  #onLeader({ startedNs }: Call, { error, result }: TestOutcome): void {
+    const { instances = [], isGuessed = false } = this.#run.options.deployment.cluster ?? {};
+    const leader = instances.find((name) => name === result);
+    const isMisused = (leader === undefined && Boolean(result)) || (error !== undefined && error.kind !== "other");
+    if (isGuessed && isMisused && !this.#hasFoundLeader) return this.#stopAskingLeader();
+    if (leader === undefined && Boolean(result)) {
+      const message = `\`leader\` returned ${JSON.stringify(result)}, but must return one of ${instances.join(", ")}, or nothing`;
+      this.#fail("client", TEST_MACHINE, { message, stack: "" });
+    }
+    if (error !== undefined && error.kind !== "other") this.#fail("client", TEST_MACHINE, error);
+    this.#leaderError = error;
+    this.#hasFoundLeader ||= leader !== undefined;
+    // An error says only that the test could not ask.
+    if (error === undefined) this.leadership?.onResult(leader, startedNs);
+    if (!this.#hasStarted && leader !== undefined) this.#start();
+  }
+
+  /** The export has turned out to be an unrelated helper. */
+  #stopAskingLeader(): void {
+    this.#orchestrator.cancelTimer(TEST_MACHINE, LEADER_TIMER);
+    if (!this.#hasStarted) this.#start();
+  }
+
+  #start(): void {
+    const exports = this.#exports as Exports;
+    this.#hasStarted = true;
+    this.#sent.atStart = this.#process?.sent;
+    this.#orchestrator.start("client" in exports || "operations" in exports);
+    if ("check" in exports) this.#schedule.plan();
+  }
+
+  #noteCall(
+    { machine, startedNs, operation, iteration, sentBefore, random = [] }: Call,
+    outcome: CallOutcome,
+    { error, ignoredStatus, hasReturnedFalse, result, refusal }: TestOutcome = {},
+  ): void {
+    const { workspace, options } = this.#run;
+    const { usesIteration, usesRandom } = factsOf(workspace.testProgram(options.deployment.test as string));
+    const inputs = { ...(usesIteration && { iteration }), ...(usesRandom && random.length > 0 && { random }) };
+    const [isSilent, hasNoResult] = [sentBefore === this.#process?.sent, result === undefined];
+    const ofOperation = operation?.node !== undefined &&
+      refusal === undefined && { f: operation.f, isSilent, hasNoResult };
+    const chosen = {
+      operation: operation?.operation,
+      target: operation?.node,
+      hasReturnedFalse,
+      ...ofOperation,
+      ...inputs,
+    };
+    this.#orchestrator.note({ type: "call", node: machine, startedNs, outcome, error, ignoredStatus, ...chosen });
+  }
+
+  #onClientSettled(number: number, call: Call, outcome: TestOutcome): void {
+    const [{ machine, operation, iteration }, { error }] = [call, outcome];
+    const isOperation = operation?.node !== undefined;
+    const isFailure = error !== undefined && error.kind !== "other";
+    if (isFailure) this.#fail("client", machine, error, isOperation ? `a ${operation.f}` : `iteration ${iteration}`);
+    this.#noteCall(call, error === undefined ? "ok" : isFailure ? "failed" : "error", outcome);
+    this.#process?.on(machine, (ctx) => ctx.complete(operation as Operation, completionOf(outcome, isOperation)));
+    if (isOperation && operation.f === "dequeue") this.#noteDequeued(number, call, outcome);
+    this.#schedule.onCallEnd();
+  }
+
+  /** A dequeue that timed out or threw may have removed a message, unless it returned after all, or sent nothing. */
+  #noteDequeued(number: number, { machine, operation, startedNs, sentBefore }: Call, outcome: TestOutcome): void {
+    const process = this.#process as TestProcess;
+    const isKnown =
+      outcome.error === undefined
+        ? this.#orchestrator.now - startedNs >= this.#run.options.timeoutNs
+        : sentBefore === process.sent || process.hasOnlyConnected(number);
+    const fields = { operation: (operation as Operation).operation, value: outcome.result ?? null };
+    if (isKnown) process.on(machine, (ctx) => ctx.emit(DEQUEUED, fields));
+  }
+
+  #fail(stage: TestStage, node: string, { message, stack }: UserError, call?: string): void {
+    this.#orchestrator.note({ type: "failed", stage, node, message, stack, ...(call !== undefined && { call }) });
+  }
+
+  #pending(stage: TestStage): Call[] {
+    return [...this.#calls.values()].filter((call) => call.stage === stage);
+  }
+
+  #tryCheck(): void {
+    if (!this.#schedule.begin()) return;
+    this.#sent.atCheck ??= this.#process?.sent;
+    this.#assertions.ofClients += this.#newAssertions();
+    this.#call({ stage: "check" });
+  }
+
+  #noteEvidence({ guest, sent }: TestProcess): void {
+    noteFindings(guest, TEST_MACHINE, this.#orchestrator);
+    for (const call of this.#pending("client")) this.#noteCall(call, "pending");
+    if (this.leadership !== undefined && this.#hasStarted && !this.#hasFoundLeader)
+      this.#orchestrator.note({ type: "leaderless", node: TEST_MACHINE, error: this.#leaderError });
+    const count = this.#assertions.ofClients + (this.#pending("check").length > 0 ? 0 : this.#newAssertions());
+    const caught = JSON.parse(guest.entries.service.caught()) as TestError[];
+    const program = this.#run.workspace.testProgram(this.#run.options.deployment.test as string);
+    const { canThrow } = factsOf(program);
+    this.#orchestrator.note({ type: "asserted", node: TEST_MACHINE, count, caught, canThrow });
+    const found = JSON.parse(guest.entries.service.oversights()) as Oversights;
+    const oversights = checkedAgainstSource(found, this.#exports ?? {}, program.sources.own);
+    const hasSent = (this.#sent.atCheck ?? sent) > (this.#sent.atStart ?? 0);
+    this.#orchestrator.note({ type: "overlooked", node: TEST_MACHINE, hasSent, ...oversights });
+  }
+
+  #onRunEnd(): void {
+    const note = (stage: TestStage, count: number, reason?: string): void =>
+      this.#orchestrator.note({ type: "unfinished", node: TEST_MACHINE, stage, count, ...(reason && { reason }) });
+    if (this.#process === undefined) this.#run.noteUnready();
+    else this.#noteEvidence(this.#process);
+    for (const stage of STAGES) if (this.#pending(stage).length > 0) note(stage, this.#pending(stage).length);
+    if (this.#hasStarted && this.#schedule.attempts === 0) note("check", 0, this.#schedule.whyNotStarted);
+  }
+}

@@ -1,0 +1,134 @@
+/** Hunts in a cluster of services with the fault patterns of `hunt PROTOCOL`, slowed down to a real system's timeouts. */
+import { hasEffect } from "../../faults/kinds.ts";
+import { Stream } from "../../kernel/stream.ts";
+import { NS_PER_MS } from "../../kernel/time.ts";
+import { Dice } from "../../scenario/random/dice.ts";
+import { drawable } from "../../scenario/random/kinds.ts";
+import type { Scene } from "../../scenario/random/victims.ts";
+import type { Override } from "../../scenario/reading/overrides.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { ELECTED } from "../../scenario/services/config.ts";
+import { clusterKinds, namesOf, stopsClock } from "../../scenario/services/random.ts";
+import { omit, scaleTimes, type Fields } from "../../campaign/swarm/data.ts";
+import { PATTERNS } from "../../campaign/swarm/faults/faults.ts";
+import { anyTarget, fault, type Pattern, type Stage } from "../../campaign/swarm/faults/patterns.ts";
+import { DEFAULT_TIMESCALE_MS } from "../../campaign/swarm/options.ts";
+
+export interface ClusterPlan {
+  readonly instances: readonly string[];
+  readonly hasLeader: boolean;
+  /** Whether the scenario has other nodes, which `all` and `majority` would count. */
+  readonly hasOthers: boolean;
+  readonly clients: number;
+  readonly kinds: readonly string[];
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** The position of the `random` item that the hunt has added to `faults`. */
+  readonly position: number;
+}
+
+const probabilities = {
+  /** That a run keeps the `random` item, which also targets the other services and their fault points. */
+  randomItem: 0.2,
+  /** That a run's main pattern is `oneFailover`. A hunt of a real cluster has dozens of runs, not thousands. */
+  oneFailover: 0.3,
+  secondPattern: 0.4,
+  /** That a run kills processes where a pattern crashes their machines. */
+  kills: 0.25,
+};
+/** How long a cluster may take to replace its leader. It is not known, so runs try each that fits. */
+const TIMESCALES_MS = [300, 1_000, 1_000, 2_000, 2_000, 4_000, 8_000];
+/** A window must have room for this many of them. */
+const MIN_TIMESCALES = 4;
+const MAX_ATTEMPTS = 8;
+
+/**
+ * Undefined unless the scenario has a cluster. `scenario` is the user's, without random faults.
+ * `workload` is that of the hunt's runs, which may have several rounds.
+ */
+export function clusterPlan(
+  { deployment, world, expect }: Scenario,
+  workload = world.workload,
+): ClusterPlan | undefined {
+  const { instances = [], hasLeader = false, hasPrimary = false } = deployment?.cluster ?? {};
+  const service = deployment?.services.find((one) => one.instances.includes(instances[0] as string));
+  if (service === undefined || instances.length < 2) return undefined;
+  const { from, until, clients } = workload;
+  const calmNs = expect.flatMap((one) => (one.type === "progress" ? [one.within] : []))[0] ?? (until - from) / 5;
+  return {
+    instances,
+    hasLeader: hasLeader || hasPrimary,
+    hasOthers: world.nodes.length > instances.length,
+    clients,
+    kinds: clusterKinds(service),
+    fromMs: Math.ceil(from / NS_PER_MS),
+    untilMs: Math.floor((until - calmNs) / NS_PER_MS),
+    position: world.faults.length,
+  };
+}
+
+/** The faults of a seed's run, in place of the `random` item. */
+export function clusterFaults(plan: ClusterPlan | undefined, seed: number): Override[] {
+  if (plan === undefined) return [];
+  const dice = new Dice(new Stream(`${seed}/campaign/cluster`));
+  const fitting = TIMESCALES_MS.filter((one) => MIN_TIMESCALES * one <= plan.untilMs - plan.fromMs);
+  if (fitting.length === 0 || dice.chance(probabilities.randomItem)) return [];
+  const scale = dice.pick(fitting) / DEFAULT_TIMESCALE_MS;
+  const stage = stageOf(plan, scale, dice);
+  const isKilling = dice.chance(probabilities.kills);
+  const patterns = PATTERNS.map(([item, weight]) => ({ item, weight }));
+  const generate = (pattern = dice.weigh(patterns)): Fields[] =>
+    pattern(stage).flatMap((item) => adapted(item, plan, isKilling, stage));
+  const items = dice.chance(probabilities.secondPattern) ? generate() : [];
+  const before = items.length;
+  if (dice.chance(probabilities.oneFailover)) items.push(...generate(oneFailover));
+  for (let attempt = 0; attempt < MAX_ATTEMPTS && items.length === before; attempt += 1) items.push(...generate());
+  return scaleTimes(items, scale).map((item, at) => ({
+    path: `faults.${plan.position + at}`,
+    value: JSON.stringify(item),
+  }));
+}
+
+/** The leader is away for most of the window, so it is replaced even if the run's timescale is much too short. */
+const oneFailover: Pattern = (stage) => {
+  const { leaders, dice, from, until } = stage;
+  const start = from + (until - from) * dice.between(0, 0.25);
+  const kind = dice.pick(["isolate", "isolate", "isolate", "pause", "crash"]);
+  return fault(stage, start, (until - start) * dice.between(0.5, 1), { [kind]: leaders[0] ?? anyTarget(stage) });
+};
+
+function stageOf(plan: ClusterPlan, scale: number, dice: Dice): Stage {
+  const { instances: nodes, hasLeader } = plan;
+  const events = hasLeader ? [ELECTED] : [];
+  const scene: Scene = {
+    nodes,
+    zones: [],
+    events,
+    hasLeader,
+    hasServiceTime: false,
+    hasChecksum: true,
+    haltsOnDamage: false,
+  };
+  return {
+    scene,
+    events,
+    clients: Array.from({ length: plan.clients }, (_, at) => `c${at + 1}`),
+    leaders: hasLeader ? ["leader"] : [],
+    kinds: plan.kinds.filter((kind) => kind in drawable && drawable[kind]?.lacks?.(scene) === undefined),
+    from: Math.ceil(plan.fromMs / scale),
+    until: Math.floor(plan.untilMs / scale) - 1,
+    dice,
+  };
+}
+
+/** A process has no handlers for a crash to wait for, and the cluster may be only some of the nodes. */
+function adapted(item: Fields, plan: ClusterPlan, isKilling: boolean, { kinds, dice }: Stage): Fields[] {
+  const kind = kinds.find((one) => one in item);
+  if (kind === undefined || stopsClock(item)) return [];
+  const value = item[kind];
+  const isRelative = plan.hasOthers && ["all", "majority", "minority", "random"].includes(value as string);
+  const target = isRelative && kind !== "ring" ? namesOf(value, plan.instances, dice) : value;
+  if (Array.isArray(target) && target.length === 0) return [];
+  if (isKilling && hasEffect(kind, "shutdown")) return [{ ...omit(item, [kind, "amid", "lose"]), kill: target }];
+  return [{ ...omit(item, ["amid"]), [kind]: target }];
+}

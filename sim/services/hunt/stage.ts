@@ -1,0 +1,69 @@
+/** What the fault patterns of services are generated for. Times are in whole milliseconds. */
+import type { Dice } from "../../scenario/random/dice.ts";
+import { time, type Fields } from "../../campaign/swarm/data.ts";
+
+/** The instances of a scenario, without its jobs. */
+export interface Targets {
+  readonly all: readonly string[];
+  /** Those that may lose their memory, which `reliable` forbids. */
+  readonly mortal: readonly string[];
+  /** Those of them that run the user's code, and not a built-in server. */
+  readonly own: readonly string[];
+  /** Those of them that are real programs. */
+  readonly programs: readonly string[];
+  /** The cluster's, if the scenario has one. */
+  readonly members: readonly string[];
+  readonly hasLeader: boolean;
+}
+
+export interface Stage extends Targets {
+  readonly from: number;
+  readonly until: number;
+  readonly dice: Dice;
+}
+
+export type Pattern = (stage: Stage) => Fields[];
+
+const SHORTEST = 10;
+
+/** A fault at a fixed time, truncated to the window. */
+export function timed({ until }: Stage, at: number, length: number, item: Fields): Fields[] {
+  const [start, end] = [Math.floor(at), Math.floor(Math.min(until, at + length))];
+  return end - start < SHORTEST ? [] : [{ at: time(start), for: time(end - start), ...item }];
+}
+
+export interface Trigger {
+  readonly when: string;
+  readonly from: number;
+  readonly nth?: number;
+  readonly after?: number;
+}
+
+/** A fault that waits for an event. It lasts at most half of what is left of the window. `length` is 0 for an instant. */
+export function triggered({ until }: Stage, trigger: Trigger, length: number, item: Fields): Fields[] {
+  const { when, nth = 1, after = 0 } = trigger;
+  const from = Math.floor(trigger.from);
+  const room = Math.floor((until - from) / 2);
+  if (room < SHORTEST + after) return [];
+  return [
+    {
+      when,
+      ...(nth > 1 && { nth }),
+      ...(after > 0 && { after: time(after) }),
+      between: [time(from), time(until)],
+      ...(length > 0 && { for: time(Math.max(SHORTEST, Math.min(room, Math.floor(length)))) }),
+      ...item,
+    },
+  ];
+}
+
+/** At most `most` times through the window, about `gap` apart. */
+export function starts({ from, until, dice }: Stage, gap: number, most: number): number[] {
+  const count = Math.max(1, Math.min(most, Math.floor((until - from) / gap)));
+  return Array.from(
+    { length: count },
+    (_, at) => from + Math.floor(((at + dice.between(0, 0.5)) * (until - from)) / count),
+  );
+}
+
+export const oneOrList = (names: readonly string[]): unknown => (names.length === 1 ? names[0] : names);

@@ -1,0 +1,126 @@
+/** Unpacked images by their digests, and the names under which they were found. */
+import { builtin } from "../../guests/common/machine.ts";
+import { cacheFolder, shortHash } from "../../guests/programs/cache.ts";
+import { ProgramError } from "../../guests/programs/errors.ts";
+import { statusOf } from "../../guests/programs/search-path.ts";
+import type { Description, Unpacked } from "./description.ts";
+
+export interface CachedImage extends Description {
+  /** The real folder of its files. It is never written. */
+  readonly root: string;
+}
+
+/** How a name or a path was last resolved. */
+export interface Alias {
+  readonly name: string;
+  /** It changes when the name gets another image: a tool's id of it, or a file's size and time. */
+  readonly version: string;
+  readonly digest: string;
+  /** When `--build` last ran. An image that it leaves unchanged keeps its creation time. */
+  readonly builtMs?: number;
+}
+
+const DIGEST = /^sha256:([\da-f]{64})$/;
+
+export function imageCache(): string {
+  const folder = `${cacheFolder()}/images`;
+  builtin("fs").mkdirSync(`${folder}/names`, { recursive: true });
+  return folder;
+}
+
+function readJson<T>(path: string): T | undefined {
+  try {
+    return JSON.parse(builtin("fs").readFileSync(path, "utf8")) as T;
+  } catch {
+    return undefined;
+  }
+}
+
+const folderOf = (digest: string): string => `${imageCache()}/${DIGEST.exec(digest)?.[1] ?? "none"}`;
+
+export const isCached = (digest: string): boolean => statusOf(`${folderOf(digest)}/image.json`) !== undefined;
+
+export function cachedImage(digest: string): CachedImage | undefined {
+  const description = readJson<Description>(`${folderOf(digest)}/image.json`);
+  return description && { ...description, root: `${folderOf(digest)}/root` };
+}
+
+const aliasFile = (name: string): string => `${imageCache()}/names/${shortHash(name)}`;
+
+/** Undefined unless its image is in the cache. */
+export function aliasOf(name: string): Alias | undefined {
+  const alias = readJson<Alias>(aliasFile(name));
+  return alias !== undefined && isCached(alias.digest) ? alias : undefined;
+}
+
+export function storeAlias(alias: Alias): void {
+  builtin("fs").writeFileSync(aliasFile(alias.name), JSON.stringify(alias));
+}
+
+function unpackerPath(): string {
+  const file = builtin("url").fileURLToPath(import.meta.url);
+  const root = file.slice(0, file.lastIndexOf(file.endsWith(".ts") ? "/sim/services/" : "/.dist/"));
+  return `${root}/.dist/unpack-image.js`;
+}
+
+/** Returns the digest. `label` is the image as the scenario names it. */
+export function unpack(archive: string, label: string, showsProgress: boolean): string {
+  const { stdout, signal } = builtin("child_process").spawnSync(
+    process.execPath,
+    [unpackerPath(), archive, imageCache(), ...(showsProgress ? [label] : [])],
+    { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] },
+  );
+  const outcome: Unpacked = stdout ? JSON.parse(stdout) : { problem: `it was ended by ${signal ?? "an error"}` };
+  if ("digest" in outcome) return outcome.digest;
+  if (outcome.isRefused) throw new ProgramError(`the image ${label} is refused: ${outcome.problem}`);
+  const hint = `The cache is ${imageCache()}. \`splitbrain images --clear\` empties it.`;
+  throw new ProgramError(`the image ${label} cannot be unpacked: ${outcome.problem}`, hint);
+}
+
+function isRunning(id: number): boolean {
+  return statusOf(`/proc/${id}`) !== undefined;
+}
+
+/** Calls `act` with an empty folder in the cache. It also removes those that interrupted processes have left. */
+export function withDraft<T>(act: (folder: string) => T): T {
+  const { mkdtempSync, readdirSync, rmSync } = builtin("fs");
+  const cache = imageCache();
+  for (const name of readdirSync(cache)) {
+    const [, id] = /^draft-(\d+)-/.exec(name) ?? [];
+    if (id !== undefined && !isRunning(Number(id))) rmSync(`${cache}/${name}`, { recursive: true, force: true });
+  }
+  const draft = mkdtempSync(`${cache}/draft-${process.pid}-`);
+  try {
+    return act(draft);
+  } finally {
+    rmSync(draft, { recursive: true, force: true });
+  }
+}
+
+export interface Listed {
+  readonly digest: string;
+  readonly bytes: number;
+  /** None once each of its names has another image. */
+  readonly names: readonly string[];
+}
+
+export function listImages(): Listed[] {
+  const { readdirSync } = builtin("fs");
+  const cache = imageCache();
+  const aliases = readdirSync(`${cache}/names`).flatMap((name) => readJson<Alias>(`${cache}/names/${name}`) ?? []);
+  const images = readdirSync(cache).flatMap((name) => cachedImage(`sha256:${name}`) ?? []);
+  return images.map(({ digest, bytes }) => {
+    const names = aliases.filter((alias) => alias.digest === digest).map(({ name }) => name);
+    return { digest, bytes, names: names.toSorted() };
+  });
+}
+
+/** Each image is renamed first, so that an interruption leaves no image with some of its files. */
+export function clearImages(): void {
+  const { readdirSync, renameSync } = builtin("fs");
+  const cache = imageCache();
+  withDraft((draft) => {
+    for (const name of readdirSync(cache))
+      if (!name.startsWith("draft-")) renameSync(`${cache}/${name}`, `${draft}/${name}`);
+  });
+}

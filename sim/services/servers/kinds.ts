@@ -1,0 +1,125 @@
+/** The servers as kinds of service. Nothing starts before the first boot, so a trace opens without a server. */
+import { wholeText } from "../../input/decode.ts";
+import { withMachine } from "../../run/guard.ts";
+import { programLimits } from "../../run/program-limits.ts";
+import { inputError } from "../../scenario/reading/diagnostics.ts";
+import type { ServiceConfig } from "../../scenario/services/config.ts";
+import { isSentinel, startsFromOneCopy } from "../../scenario/services/replication.ts";
+import {
+  SERVER_STARTED,
+  type MariadbSpec,
+  type PostgresSpec,
+  type RedisSpec,
+} from "../../scenario/services/servers.ts";
+import { builtin, displayPath } from "../../guests/common/machine.ts";
+import { shortHash } from "../../guests/programs/cache.ts";
+import { hostOf, locate, requirePermission, type Host } from "../../guests/programs/host.ts";
+import { ProgramProcess, type Observed } from "../../guests/programs/process.ts";
+import type { Image, Sandbox } from "../../guests/programs/sandbox.ts";
+import type { Observer } from "../../guests/programs/surroundings.ts";
+import type { Instance, OpenService, ProjectFolder, ServiceKind } from "../../guests/contract/kind.ts";
+import type { Engine } from "./engine.ts";
+import { mariadbEngine } from "./mariadb/engine.ts";
+import { postgresEngine } from "./postgres/engine.ts";
+import { SUPERUSER, type InitFile } from "./postgres/init.ts";
+import { redisEngine, sentinelEngine } from "./redis/engine.ts";
+
+/** By configuration, so that scenarios with the same one share prepared servers. */
+const engines = new Map<string, Engine>();
+const images = new Map<string, Image>();
+const observers = new WeakMap<Host, (observed: Observed) => Observer>();
+
+/** `afterJobs` is a folder with the server's data as the scenario's jobs left it. */
+function imageOf(key: string, engine: Engine, afterJobs: string | undefined): Image {
+  let source = afterJobs;
+  const prepare = (sandbox: Sandbox): void => {
+    const { cpSync, existsSync } = builtin("fs");
+    if (source !== undefined && existsSync(source)) return cpSync(source, sandbox.data, { recursive: true });
+    engine.prepare(sandbox);
+    // Further instances copy the result, for as long as this sandbox exists.
+    source = `${sandbox.folder}/template/data`;
+  };
+  const image = images.get(key + afterJobs) ?? { project: undefined, installed: [engine.program.path], prepare };
+  images.set(key + afterJobs, image);
+  return image;
+}
+
+function dataAfterJobs({ service, run, ctx }: Instance): string | undefined {
+  if (service.replication === undefined) return run.dataAfterJobs(ctx.self);
+  return startsFromOneCopy(service) ? run.dataAfterJobs(service.name) : undefined;
+}
+
+function startServer(key: string, engine: Engine, instance: Instance): ProgramProcess {
+  const host = hostOf(instance, imageOf(key, engine, dataAfterJobs(instance)));
+  const observe = observers.get(host) ?? engine.observers(host.sandbox);
+  observers.set(host, observe);
+  instance.ctx.emit(SERVER_STARTED, { version: engine.program.version });
+  return new (engine.Process ?? ProgramProcess)(instance, host, { launch: engine.launch, observe });
+}
+
+function openServer(service: ServiceConfig, configuration: unknown, create: () => Engine): OpenService {
+  const { SPLITBRAIN_POSTGRES, SPLITBRAIN_REDIS, SPLITBRAIN_MARIADB } = process.env;
+  const key = shortHash(JSON.stringify([configuration, SPLITBRAIN_POSTGRES, SPLITBRAIN_REDIS, SPLITBRAIN_MARIADB]));
+  const withEngine = <Result>(act: (engine: Engine) => Result): Result => {
+    try {
+      requirePermission();
+      if (!engines.has(key)) engines.set(key, withMachine(create));
+      return act(engines.get(key) as Engine);
+    } catch (error) {
+      throw locate(service, error);
+    }
+  };
+  programLimits.isInUse = true;
+  return {
+    start: (instance) => withEngine((engine) => startServer(key, engine, instance)),
+    fingerprint: () => withEngine(({ program, launch }) => JSON.stringify([key, program.build, launch])),
+  };
+}
+
+/** A folder stands for the `.sql` files in and below it, in the order of their names, with numbers by value. */
+function readInit(path: string, workspace: ProjectFolder): InitFile[] {
+  const { readFileSync, readdirSync, statSync } = builtin("fs");
+  const absolute = workspace.resolve(path);
+  const read = (one: string): InitFile => ({
+    file: displayPath(one),
+    text: wholeText([readFileSync(one)], displayPath(one)),
+  });
+  if (!statSync(absolute).isDirectory()) return [read(absolute)];
+  const all = readdirSync(absolute, { recursive: true, encoding: "utf8" });
+  const names = all.filter((name) => /\.sql$/i.test(name) && !/(^|[/._-])(down|undo)\.sql$/i.test(name));
+  if (names.length === 0) throw inputError(displayPath(absolute), "this `init` folder has no .sql file");
+  const sortKey = (name: string): string => name.replace(/\d+/g, (digits) => digits.padStart(20, "0"));
+  return names.sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1)).map((name) => read(`${absolute}/${name}`));
+}
+
+export const postgres: ServiceKind = {
+  open(service, workspace) {
+    const { spec, env } = service;
+    const { init = [], settings = {}, ...named } = spec as PostgresSpec;
+    // As in the Docker image.
+    const user = named.user ?? env["POSTGRES_USER"] ?? SUPERUSER;
+    const database = named.database ?? env["POSTGRES_DB"] ?? user;
+    const initial = { user, database, files: init.flatMap((path) => readInit(path, workspace)) };
+    const isReplicated = service.replication !== undefined;
+    const configuration = ["postgres", initial, settings, isReplicated];
+    return openServer(service, configuration, () => postgresEngine(initial, settings, isReplicated));
+  },
+};
+
+export const redis: ServiceKind = {
+  open(service) {
+    const spec = service.spec as RedisSpec;
+    if (isSentinel(service)) return openServer(service, ["sentinel", spec], () => sentinelEngine(spec));
+    return openServer(service, ["redis", spec], () => redisEngine(spec));
+  },
+};
+
+export const mariadb: ServiceKind = {
+  open(service, workspace) {
+    const { init = [], settings = {}, ...named } = service.spec as MariadbSpec;
+    // As in the Docker image.
+    const database = named.database ?? service.env["MARIADB_DATABASE"] ?? service.env["MYSQL_DATABASE"] ?? "test";
+    const files = init.flatMap((path) => readInit(path, workspace));
+    return openServer(service, ["mariadb", database, files, settings], () => mariadbEngine(database, files, settings));
+  },
+};

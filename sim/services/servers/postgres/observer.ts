@@ -1,0 +1,157 @@
+/** Follows each connection's statements, and emits commits, errors and lock waits. */
+import type { Operation } from "../../../wire/operation.ts";
+import { PostgresDecoder } from "../../../wire/postgres/decoder.ts";
+import { describeStatement } from "../../../wire/postgres/messages.ts";
+import type { Observed } from "../../../guests/programs/process.ts";
+import type { Observer } from "../../../guests/programs/surroundings.ts";
+import { describeLock, LockMonitor, type LockRow } from "./lock-monitor.ts";
+
+interface Session {
+  readonly client: string;
+  readonly decoder: PostgresDecoder;
+  hasWritten: boolean;
+  hasFailed: boolean;
+  /** A COMMIT of the current statements has ended a transaction that wrote. Another one may have begun since. */
+  hasCommitted: boolean;
+  /** The last lock wait that was emitted for its statement. */
+  wait: string;
+}
+
+/**
+ * The tags of commands that change nothing, or no row. A function in a SELECT may still write, which its sync shows,
+ * and so may a WITH clause.
+ */
+const READING_TAG =
+  /^(SELECT|SHOW|SET|RESET|BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|FETCH|MOVE|DECLARE|CLOSE|EXPLAIN|PREPARE|DEALLOCATE|DISCARD|LISTEN|UNLISTEN|LOCK|COPY|DO|CALL|CHECKPOINT)\b|\d* 0$/;
+const WRITING_TEXT =
+  /^\s*(WITH\b.*\b(INSERT\s+INTO|UPDATE\s+\S+\s+SET|DELETE\s+FROM)\b|COPY\b.*\bFROM\s+STDIN|CREATE\b)/is;
+
+const textOf = (statements: readonly Operation[] = []): string =>
+  describeStatement(statements.map(({ summary }) => summary).join("; "));
+
+const isRunning = ({ decoder }: Session): boolean => decoder.batches.length > 0;
+
+export class PostgresObserver implements Observer {
+  lastRequest = "";
+  readonly #observed: Observed;
+  readonly #sessions = new Map<number, Session>();
+  readonly #monitors = new Map<string, LockMonitor>();
+  readonly #slots: number;
+  #mayHaveNewWaits = false;
+
+  /** `slots`: how many connections the server accepts from a user who is no superuser. */
+  constructor(observed: Observed, slots: number) {
+    this.#slots = slots;
+    this.#observed = observed;
+  }
+
+  onOpen(connection: number, address: string): void {
+    const decoder = new PostgresDecoder({
+      onExecute: ({ summary = "" }) => this.#emit("postgres.execute", session, { statement: summary }),
+      onComplete: (tag) => onComplete(session, tag),
+      onError: (code, message) => {
+        session.hasFailed = true;
+        this.#emit("postgres.error", session, { code, message });
+      },
+      onReady: (statements, status) => this.#onReady(session, statements, status),
+    });
+    const flags = { hasWritten: false, hasFailed: false, hasCommitted: false };
+    const session: Session = { client: this.#observed.nameOf(address), decoder, wait: "", ...flags };
+    this.#sessions.set(connection, session);
+    this.#freeSlots();
+  }
+
+  /** Near the limit, our connections last only for one question, so that they take no client's slot. */
+  #freeSlots(): void {
+    if (this.#sessions.size + this.#monitors.size < this.#slots) return;
+    for (const monitor of this.#monitors.values()) monitor.closeWhenAnswered();
+  }
+
+  /** Our connection leaves a database with its last client, so that the database can be dropped. */
+  onClose(connection: number): void {
+    const { database } = (this.#sessions.get(connection) as Session).decoder;
+    this.#sessions.delete(connection);
+    this.#mayHaveNewWaits = true;
+    if ([...this.#sessions.values()].some((session) => session.decoder.database === database)) return;
+    this.#monitors.get(database)?.close();
+  }
+
+  onInput(connection: number, bytes: Buffer): void {
+    const session = this.#sessions.get(connection) as Session;
+    for (const { summary = "" } of session.decoder.onRequest(bytes.toString("latin1"))) {
+      this.lastRequest = summary;
+      session.hasWritten ||= WRITING_TEXT.test(summary);
+    }
+  }
+
+  onOutput(connection: number, bytes: Buffer): void {
+    const at = { event: -1, timeNs: this.#observed.instance.ctx.machine.steadyNow };
+    this.#sessions.get(connection)?.decoder.onReply(bytes.toString("latin1"), at);
+  }
+
+  onSync(process: number): void {
+    for (const session of this.#sessions.values())
+      session.hasWritten ||= session.decoder.process === process && isRunning(session);
+  }
+
+  onIdle(): void {
+    const syncing = this.#observed.boot.syncingThreads;
+    const running = [...this.#sessions.values()].filter((one) => isRunning(one) && !syncing.has(one.decoder.process));
+    const unexplained = this.#mayHaveNewWaits ? running : running.filter(({ wait }) => wait === "");
+    this.#mayHaveNewWaits = false;
+    for (const database of new Set(unexplained.map(({ decoder }) => decoder.database))) {
+      const sessions = unexplained.filter((one) => one.decoder.database === database);
+      for (const session of sessions) session.wait ||= "no lock";
+      this.#monitorOf(database).ask((rows) => {
+        for (const session of sessions.filter(isRunning))
+          this.#onWait(
+            session,
+            rows.find(([pid]) => Number(pid) === session.decoder.process),
+          );
+      });
+    }
+    this.#freeSlots();
+  }
+
+  #onReady(session: Session, statements: readonly Operation[] | undefined, status: string): void {
+    const hasCommitted = session.hasCommitted || (session.hasWritten && !session.hasFailed && status === "I");
+    session.hasCommitted = false;
+    if (hasCommitted && statements !== undefined)
+      this.#emit("postgres.commit", session, { statement: textOf(statements) });
+    // The end of a transaction passes its locks on, so the remaining waiters may wait for another session.
+    this.#mayHaveNewWaits ||= status !== "T" || hasCommitted;
+    Object.assign(session, { hasWritten: session.hasWritten && status !== "I", hasFailed: false, wait: "" });
+  }
+
+  #onWait(session: Session, row: LockRow | undefined): void {
+    const before = session.wait;
+    session.wait = row?.join() ?? "no lock";
+    if (row === undefined || session.wait === before) return;
+    const holders = [...new Set((row[3] ?? "").split(" "))].map((pid) => {
+      const holder = [...this.#sessions.values()].find((one) => one.decoder.process === Number(pid));
+      return `${holder?.client ?? "a closed connection"} (process ${pid})`;
+    });
+    const fields = {
+      lock: describeLock(row),
+      blockedBy: holders.join(", "),
+      statement: textOf(session.decoder.batches[0]),
+    };
+    this.#emit("postgres.lock.wait", session, fields);
+  }
+
+  #monitorOf(database: string): LockMonitor {
+    if (this.#monitors.get(database)?.isOpen !== true)
+      this.#monitors.set(database, new LockMonitor(this.#observed.boot, database));
+    return this.#monitors.get(database) as LockMonitor;
+  }
+
+  #emit(event: string, { client, decoder }: Session, fields: { readonly [name: string]: string }): void {
+    this.#observed.emit(event, { client, process: decoder.process, ...fields });
+  }
+}
+
+function onComplete(session: Session, tag: string): void {
+  if (!READING_TAG.test(tag)) session.hasWritten = true;
+  if (tag.startsWith("ROLLBACK")) session.hasFailed = true;
+  if (tag.startsWith("COMMIT") && session.hasWritten) Object.assign(session, { hasCommitted: true, hasWritten: false });
+}

@@ -1,0 +1,136 @@
+/** How Redis is set up and started. */
+import { readValue } from "../../../wire/redis/values.ts";
+import { seconds } from "../../../protocol.ts";
+import { SENTINEL_SETTINGS, type RedisSpec } from "../../../scenario/services/servers.ts";
+import { builtin } from "../../../guests/common/machine.ts";
+import { ProgramError } from "../../../guests/programs/errors.ts";
+import { EPOCH_SECONDS } from "../../../guests/programs/messages.ts";
+import type { Observed } from "../../../guests/programs/process.ts";
+import { refuseSettings, unobserved, type Engine, type Settings } from "../engine.ts";
+import { clientPath, findProgram, type Installation } from "../programs.ts";
+import { requireVirtualTime, SetUp } from "../set-up.ts";
+import { AofGrowth } from "./aof-growth.ts";
+import { command } from "./commands.ts";
+import { RedisMember } from "./member.ts";
+import { RedisObserver } from "./observer.ts";
+import { CONFIG_FILE, PORT, writeTopology } from "./topology.ts";
+import { WriteLog } from "./write-log.ts";
+
+const SIGTERM = 15;
+
+/** A scenario may change these. `../README.md` lists them. */
+const defaults: Settings = {
+  appendonly: "yes",
+  appendfsync: "always",
+  // The file only grows, so that its size shows each write.
+  "auto-aof-rewrite-percentage": 0,
+  "protected-mode": "no",
+  "jemalloc-bg-thread": "no",
+};
+const stock: Settings = { appendonly: "no", appendfsync: "everysec" };
+
+const fixed: Settings = { port: PORT, dir: "/data" };
+
+const RESERVED =
+  /^(port|bind|tls-.*|dir|unixsocket.*|append(filename|dirname)|daemonize|supervised|include|.*file(name)?|replicaof|slaveof|cluster-(enabled|port|announce-.*)|sentinel|enable-protected-configs)$/i;
+
+function checkClock(server: SetUp, program: Installation, password: unknown): void {
+  const send = (...words: string[]): string =>
+    String(server.send(command(...words), (reply) => readValue(reply.toString("latin1")) !== undefined));
+  server.connect(PORT);
+  if (password !== undefined) send("AUTH", String(password));
+  send("BLPOP", "key", "2");
+  const isOnTime = server.nowNs >= seconds(2) && server.nowNs <= seconds(3.5);
+  requireVirtualTime(program, isOnTime && send("TIME").includes(`${EPOCH_SECONDS + Math.floor(server.nowNs / 1e9)}\r`));
+}
+
+/** Stock Redis would have lost writes in this restart. Killing only the process loses none once there is an append-only file. */
+function noteDurability({ instance, crashedAtNs }: Observed, settings: Settings): void {
+  const relevant = crashedAtNs === undefined ? ["appendonly"] : ["appendonly", "appendfsync"];
+  const changed = relevant.filter((name) => settings[name] === undefined);
+  // A scenario that sets `appendfsync` has chosen an append-only file, and how much a crash may lose.
+  if (changed.length === 0 || settings["appendfsync"] !== undefined) return;
+  const values = changed.map((name) => ({ name, ours: String(defaults[name]), stock: String(stock[name]) }));
+  instance.ctx.machine.orchestrator?.note({ type: "keptByDefault", node: instance.ctx.self, settings: values });
+}
+
+/** Stock Redis delays a full sync by 5 seconds, and declares a cluster's node failed after 15. */
+function replicationDefaults({ settings, cluster }: RedisSpec): Settings {
+  const password = settings?.["requirepass"];
+  return {
+    "repl-diskless-sync-delay": 0,
+    ...(password !== undefined && { masterauth: password }),
+    ...(cluster !== undefined && { "cluster-node-timeout": 3_000 }),
+  };
+}
+
+const isForSentinels = (name: string): boolean => SENTINEL_SETTINGS.includes(name);
+
+/** With `replicaLag`, a crash is a failover to a replica that lags by so much. */
+export function redisEngine(spec: RedisSpec): Engine {
+  const { replicaLag: replicaLagNs, replicas = 0, cluster } = spec;
+  const settings = Object.fromEntries(
+    Object.entries(spec.settings ?? {}).filter(([name]) => !isForSentinels(name) || !spec.sentinels),
+  );
+  const isReplicated = replicas > 0 || cluster !== undefined;
+  refuseSettings(settings, RESERVED);
+  const text = (value: unknown): string =>
+    String(value)
+      .replace(/^true$/, "yes")
+      .replace(/^false$/, "no");
+  const all = { ...defaults, ...(isReplicated && replicationDefaults(spec)), ...settings, ...fixed };
+  if (replicaLagNs !== undefined && text(all["appendonly"]) !== "yes")
+    throw new ProgramError("`replicaLag` needs the setting `appendonly`, because that file stands in for the replica");
+  const program = findProgram("redis");
+  const argv = [program.path, ...Object.entries(all).flatMap(([name, value]) => [`--${name}`, text(value)])];
+  const password = settings["requirepass"];
+  const clientEnv = { PATH: clientPath(program), ...(password !== undefined && { REDISCLI_AUTH: String(password) }) };
+  const launch = { path: program.path, argv, env: {}, clientEnv, stopSignal: SIGTERM };
+  // Arguments override the file, which holds only what a failover changes.
+  const member = [`/data/${CONFIG_FILE}`, ...argv.slice(1), "--cluster-enabled", text(cluster !== undefined)];
+  return {
+    program,
+    launch: isReplicated ? { ...launch, argv: [program.path, ...member], isStaggered: cluster !== undefined } : launch,
+    Process: isReplicated ? RedisMember : undefined,
+    prepare(sandbox) {
+      const server = new SetUp(sandbox, launch, program.version);
+      checkClock(server, program, settings["requirepass"]);
+      server.stop();
+      builtin("fs").rmSync(`${sandbox.data}/dump.rdb`, { force: true });
+    },
+    observers(sandbox) {
+      const log = new WriteLog(sandbox);
+      return (observed) => {
+        const { crashedAtNs } = observed;
+        if (replicaLagNs !== undefined && crashedAtNs !== undefined)
+          observed.emit("redis.failover", { lostWrites: log.discardAfter(crashedAtNs - replicaLagNs) });
+        else if (log.hasWrites && !observed.wasStopped) noteDurability(observed, settings);
+        log.onBoot();
+        return new RedisObserver(observed, isReplicated ? new AofGrowth(sandbox.data) : log);
+      };
+    },
+  };
+}
+
+export function sentinelEngine({ settings = {} }: RedisSpec): Engine {
+  const wrong = Object.keys(settings).find((name) => isForSentinels(name) && !/^[1-9]\d*$/.test(settings[name] ?? ""));
+  if (wrong !== undefined) throw new ProgramError(`the setting \`${wrong}\` must be a positive integer`);
+  const program = findProgram("redis");
+  const argv = [program.path, `/data/${CONFIG_FILE}`, "--sentinel", "--jemalloc-bg-thread", "no"];
+  return {
+    program,
+    launch: {
+      path: program.path,
+      argv,
+      env: {},
+      clientEnv: { PATH: clientPath(program) },
+      stopSignal: SIGTERM,
+      isStaggered: true,
+    },
+    prepare() {},
+    observers: (sandbox) => (observed) => {
+      writeTopology(observed.instance, sandbox.data, settings);
+      return unobserved;
+    },
+  };
+}

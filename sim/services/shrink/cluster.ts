@@ -1,0 +1,198 @@
+/**
+ * Shrinks a real cluster's failure to the operations that its account names. A run takes CPU seconds, and any change
+ * reorders the servers' threads from there on. So it guesses the result, and repeats a guess that may only have been unlucky.
+ */
+import { hasEffect } from "../../faults/kinds.ts";
+import { scripted } from "../../campaign/shrink/cut.ts";
+import { faultsOf, renamed, scriptOf, timeOf, timeText, withFaults, withScript } from "../../campaign/shrink/data.ts";
+import type { Fields, ScenarioData } from "../../campaign/shrink/data.ts";
+import type { Focus } from "./focus.ts";
+import { asItStruck, kindOf } from "../../campaign/shrink/kinds.ts";
+import type { Observation } from "../../campaign/shrink/observe.ts";
+import type { Bench } from "../../campaign/shrink/pass.ts";
+import { polish } from "./polish.ts";
+import { endOf, MS, roundUp, startOf, STEP_NS } from "./service-times.ts";
+
+type Change = (data: ScenarioData) => ScenarioData;
+
+/** The items of a script and of `faults`, each with a plain `at`. */
+interface Guess {
+  readonly calls: readonly Fields[];
+  readonly faults: readonly Fields[];
+}
+
+/** A fault may have caused what happens this long after its end, and may meet an operation this long after its start. */
+const [AFTERMATH_NS, REACH_NS] = [3_000 * MS, 1_000 * MS];
+/** Time for an operation that precedes the faults to be replicated. */
+const LEAD_NS = 500 * MS;
+const MAX_SUSPECTS = 6;
+/** A longer script is cut sooner by bisecting the run. */
+const MAX_NEIGHBOURS = 48;
+/** Each of these delays gives the same guess another schedule, and leaves the startup and the first leader as they were. */
+const DELAYS_NS = [0, 10 * MS, 20 * MS];
+const [MAX_GUESSES, POLISH_ATTEMPTS] = [9, 4];
+
+const callsOf = (data: ScenarioData): readonly Fields[] => scriptOf(data) ?? [];
+const toMs = (ns: number): string => timeText(Math.max(0, Math.round(ns / MS)) * MS);
+const moved = (items: readonly Fields[], byNs: number): Fields[] =>
+  items.map((one) => ({ ...one, at: toMs(startOf(one) + byNs) }));
+const lastsUntil = (fault: Fields): number => (fault["for"] === undefined ? Infinity : endOf(fault));
+
+function suspectsIn({ services, evidence, elections = [] }: Observation): readonly number[] {
+  const calls = services?.account?.steps.filter((step) => step.type === "call");
+  if (calls === undefined) return elections.length > 1 ? (evidence?.suspects ?? []) : [];
+  const named = calls.filter(({ isSuspect }) => isSuspect);
+  return (named.length > 1 ? named : calls).map(({ operation }) => operation);
+}
+
+class Guesses {
+  readonly #seen: Observation;
+  readonly #script: readonly Fields[];
+  readonly #faults: readonly Fields[];
+  readonly #calls: readonly Fields[];
+
+  constructor(data: ScenarioData, seen: Observation, pinsOf: Focus["pinsOf"]) {
+    const suspects = suspectsIn(seen);
+    this.#seen = seen;
+    this.#script = callsOf(scripted(data, seen)).map((call, nth) => {
+      const { id, to } = seen.operations[nth] ?? {};
+      const own = seen.evidence?.calls.find(({ operation }) => operation === id);
+      return to === "" ? { at: call["at"], client: call["client"], ...pinsOf(own) } : call;
+    });
+    this.#calls = this.#script.filter((_, nth) => suspects.includes(seen.operations[nth]?.id ?? -1));
+    this.#faults = faultsOf(data)
+      .flatMap((fault, at) =>
+        (seen.faults[at] ?? []).map((one) => ({ ...asItStruck(fault, one, seen.nodes), at: timeText(one.fromNs) })),
+      )
+      .sort((a, b) => startOf(a) - startOf(b));
+  }
+
+  /** The likeliest first. */
+  all(): Guess[] {
+    const calls = this.#calls;
+    if (calls.length === 0 || calls.length > MAX_SUSPECTS) return [];
+    const within = (afterNs: number): Fields[] =>
+      this.#faults.filter(
+        (fault) =>
+          startOf(fault) <= startOf(calls.at(-1)!) + REACH_NS && lastsUntil(fault) + afterNs >= startOf(calls[0]!),
+      );
+    const [active, near] = [within(0), within(AFTERMATH_NS)];
+    const inPlace = { calls: [...this.#before({ calls, faults: this.#faults }), ...calls], faults: this.#faults };
+    const excerpts = [active, near].flatMap((faults) => (faults.length === 0 ? [] : this.#early({ calls, faults })));
+    // An isolation in place of a fault that loses state would show another bug.
+    const mayLoseState = near.some((fault) => hasEffect(kindOf(fault), "shutdown", "diskDamage"));
+    const plain = mayLoseState ? [] : [...this.#failover(), ...this.#isolation()];
+    // Which packets are lost changes with every operation that is removed.
+    const isRandom = active.some((fault) => kindOf(fault) === "flaky");
+    const all = isRandom || active.length !== 1 ? [...plain, ...excerpts] : excerpts.toSpliced(1, 0, ...plain);
+    return [...new Map([...all, inPlace].map((one) => [JSON.stringify(one), one])).values()];
+  }
+
+  /** The suspects with the other operations on their keys, first only those nearby. The faults stay where they are. */
+  withNeighbours(): Guess[] {
+    const [script, calls] = [this.#script, this.#calls];
+    if (!calls.some((call) => "to" in call)) return [];
+    const keysOf = (call: Fields): readonly string[] => {
+      const { key = "", steps } = this.#seen.operations[script.indexOf(call)] ?? {};
+      return steps?.map((step) => step.slice(step.indexOf(" ") + 1)) ?? [key];
+    };
+    const keys = new Set(calls.flatMap(keysOf));
+    const [fromNs, untilNs] = [startOf(calls[0]!) - LEAD_NS, startOf(calls.at(-1)!)];
+    const earlier = script.filter((call) => startOf(call) <= untilNs && keysOf(call).some((key) => keys.has(key)));
+    return [earlier.filter((call) => startOf(call) >= fromNs), earlier]
+      .filter(({ length }) => length <= MAX_NEIGHBOURS)
+      .map((some) => ({ calls: some, faults: this.#faults }));
+  }
+
+  /** A call of `client` that succeeded earlier. A log often must not be empty, and the file needs one to pass after a fix. */
+  #before({ calls, faults }: Guess): Fields[] {
+    const firstNs = Math.min(...[...calls, ...faults].map(startOf));
+    if (calls.some((call) => "to" in call || startOf(call) < Math.min(...faults.map(startOf)))) return [];
+    return this.#script.filter((call, nth) => startOf(call) < firstNs && this.#seen.operations[nth]?.isOk).slice(0, 1);
+  }
+
+  /** At the start of the workload, where the first leader takes the place of the one that led at the time. */
+  #early(guess: Guess): Guess {
+    const fromNs = Math.min(...[...guess.calls, ...guess.faults].map(startOf));
+    const { elections = [] } = this.#seen;
+    const [first, then] = [elections[0]?.node, elections.findLast(({ atNs }) => atNs <= fromNs)?.node];
+    const swapped = (name: string): string => (name === then ? first : name === first ? then : name) ?? name;
+    const before = this.#before(guess).map((call) => ({ ...call, at: timeText(STEP_NS) }));
+    const early = (items: readonly Fields[]): Fields[] =>
+      moved(renamed(items, swapped) as Fields[], STEP_NS + before.length * LEAD_NS - fromNs);
+    return { calls: [...before, ...early(guess.calls)], faults: early(guess.faults) };
+  }
+
+  /** Whatever deposed the leader, an isolation does too. The first operation goes to it then, and the others to its successor. */
+  #failover(): Guess[] {
+    const [first, ...others] = this.#calls as [Fields, ...Fields[]];
+    const { elections = [] } = this.#seen;
+    const distance = (at: number): number => Math.abs((elections[at]?.atNs ?? 0) - startOf(first));
+    const changes = [...elections.keys()].filter((at) => at > 0 && elections[at]?.node !== elections[at - 1]?.node);
+    const [at = 0] = changes.sort((a, b) => distance(a) - distance(b));
+    const [old, { atNs = 0 } = {}] = [elections[at - 1]?.node, elections[at]];
+    const cause = this.#faults.findLast((fault) => startOf(fault) < atNs - REACH_NS) ?? this.#faults[0];
+    if (old === undefined || cause === undefined || (first["to"] ?? old) !== old) return [];
+    const [fromNs, electionNs] = [startOf(cause), roundUp(Math.max(REACH_NS, atNs - startOf(cause)) + REACH_NS)];
+    const calls = [
+      { ...first, at: toMs(fromNs + STEP_NS) },
+      ...others.map((call, nth) => ({ ...call, at: toMs(fromNs + electionNs + nth * LEAD_NS) })),
+    ];
+    // Clients may learn of the new leader much later than `leader` does.
+    const fault = { at: toMs(fromNs), for: timeText(2 * electionNs + others.length * LEAD_NS), isolate: old };
+    return [this.#early({ calls, faults: [fault] })];
+  }
+
+  /** An instance that missed an update behaves the same if it is isolated, whichever fault delayed that update. */
+  #isolation(): Guess[] {
+    const calls = this.#calls;
+    const { to: reader } = calls.at(-1) as Fields;
+    const write = calls.findLast(({ to }) => to !== reader);
+    if (reader === undefined || write === undefined || this.#faults.length === 0) return [];
+    const spaced = calls.map((call, nth) => ({ ...call, at: toMs(startOf(calls[0]!) + nth * LEAD_NS) }));
+    const fromNs = startOf(spaced[calls.indexOf(write)]!) - STEP_NS;
+    const fault = {
+      at: timeText(Math.max(0, fromNs)),
+      for: toMs(startOf(spaced.at(-1)!) + LEAD_NS - fromNs),
+      isolate: reader,
+    };
+    return [this.#early({ calls: spaced, faults: [fault] })];
+  }
+}
+
+function scenarioOf(data: ScenarioData, { calls, faults }: Guess, delayNs: number): ScenarioData {
+  const script = moved(calls, delayNs);
+  const { from: _, ...rest } = data.workload ?? {};
+  const workload = { ...rest, script, until: timeText(roundUp(Math.max(...script.map(startOf)))) };
+  return withFaults({ ...data, workload }, moved(faults, delayNs));
+}
+
+/** Ends each fault soon after the last call that it covers, which also makes later attempts cheaper. */
+const shorterFaults: Change = (data) => {
+  const shorter = (fault: Fields): Fields => {
+    const covered = callsOf(data)
+      .map(startOf)
+      .filter((ns) => ns >= startOf(fault) && ns <= endOf(fault));
+    const lengthNs = roundUp(Math.max(...covered) + LEAD_NS - startOf(fault));
+    const isLong = covered.length > 0 && lengthNs + REACH_NS < (timeOf(fault["for"]) ?? 0);
+    return isLong ? { ...fault, for: timeText(lengthNs) } : fault;
+  };
+  return withFaults(data, faultsOf(data).map(shorter));
+};
+
+/** False if no guess fails the same way. `bench` observes in the scenario's times, and `fitted` sets a duration. */
+export async function shrinkCluster(bench: Bench, focus: Focus, fitted: Change): Promise<boolean> {
+  const { search, observe } = bench;
+  const seen = observe(search.data);
+  if (seen === undefined) return false;
+  const [guesses, base] = [new Guesses(search.data, seen, focus.pinsOf), scripted(search.data, seen)];
+  const likeliest = DELAYS_NS.flatMap((ns) => guesses.all().map((guess) => scenarioOf(base, guess, ns)));
+  const wider = guesses.withNeighbours().map((guess) => scenarioOf(base, guess, 0));
+  if (!(await search.acceptsOne([...likeliest.slice(0, MAX_GUESSES), ...wider].map(fitted)))) return false;
+  if (faultsOf(search.data).length > 1) await search.reduce(faultsOf, (data, rest) => fitted(withFaults(data, rest)));
+  await search.accepts(fitted(shorterFaults(search.data)));
+  if (callsOf(search.data).length > 3 || faultsOf(search.data).length === 0)
+    await search.reduce(callsOf, (data, rest) => (rest.length === 0 ? data : withScript(data, rest)));
+  await polish(bench, fitted, POLISH_ATTEMPTS);
+  return true;
+}

@@ -1,0 +1,111 @@
+/**
+ * A run has many interrupted requests, but few kinds of them. An episode repeats one kind alone: one call, one fault at
+ * one of its statements, and two calls that arrive meanwhile. One attempt tries all episodes, one after another.
+ */
+import { hasEffect } from "../../faults/kinds.ts";
+import type { RequestRecord } from "../../runtime/process.ts";
+import { triggerText } from "../../scenario/services/triggers.ts";
+import { faultsOf, timeText, without, withFaults, type Fields, type ScenarioData } from "../../campaign/shrink/data.ts";
+import type { Call, Evidence } from "./evidence.ts";
+import { kindOf } from "../../campaign/shrink/kinds.ts";
+import type { Observation } from "../../campaign/shrink/observe.ts";
+import { MS, roundUp, STEP_NS } from "./service-times.ts";
+
+export interface Episode {
+  readonly calls: readonly Call[];
+  readonly fault: Fields;
+  readonly lengthNs: number;
+}
+
+interface Interruption {
+  readonly request: RequestRecord;
+  readonly fault: Fields;
+  readonly lengthNs: number;
+}
+
+const MAX_EPISODES = 16;
+const DELAY_NS = { min: 300 * MS, max: 3_000 * MS };
+const DOWNTIME_NS = 100 * MS;
+/** For retransmissions and restarts, before the next episode. */
+const RECOVERY_NS = 2_000 * MS;
+/** When the other calls start, as a share of the fault's length. */
+const MEANWHILE = [0.5, 0.75];
+
+/** The simplest faults that do to a request what the run's faults did. */
+function interruptionsOf(request: RequestRecord, wasKilled: boolean, { services }: Evidence): Interruption[] {
+  const { type, from, to, isBefore, isAfter, delayNs = 0 } = request;
+  const at = (step: "sent" | "received"): string => triggerText({ step, type, statement: request.statements[0] });
+  const lengthNs = Math.min(DELAY_NS.max, Math.max(DELAY_NS.min, roundUp(delayNs) - 2 * STEP_NS));
+  const block = (step: "sent" | "received", peer: string): Interruption => {
+    const fault = { when: at(step), block: { from: "emitter", to: services[peer] ?? peer } };
+    return { request, fault, lengthNs };
+  };
+  return [
+    ...(wasKilled ? [{ request, fault: { when: at("sent"), kill: "emitter" }, lengthNs: DOWNTIME_NS }] : []),
+    ...(isBefore === true && from in services ? [block("sent", to)] : []),
+    ...(isAfter === true && !wasKilled ? [block("received", from)] : []),
+  ];
+}
+
+/** For each process that a fault ended, the last request of each call that it was serving. */
+function lastBeforeKills(data: ScenarioData, { faults }: Observation, evidence: Evidence): Set<RequestRecord> {
+  const kills = faultsOf(data).flatMap((fault, at) => (hasEffect(kindOf(fault), "shutdown") ? (faults[at] ?? []) : []));
+  const last = kills.flatMap(({ nodes, fromNs }) => {
+    const active = evidence.calls.filter((call) => call.fromNs <= fromNs && fromNs <= call.untilNs);
+    const sent = evidence.requests.filter(({ from, sentNs, faults: started }) => {
+      const wasWithheld = sentNs === fromNs && started?.some(({ step }) => step === "sending") === true;
+      return nodes.includes(from) && sentNs <= fromNs && !wasWithheld;
+    });
+    return [sent.at(-1), ...active.map((call) => sent.findLast(({ operation }) => operation === call.operation))];
+  });
+  return new Set(last.filter((one) => one !== undefined));
+}
+
+/** Those of the suspects come first. The times in `seen` are the scenario's. */
+export function episodesOf(data: ScenarioData, seen: Observation, evidence: Evidence): Episode[] {
+  const { calls, requests, suspects } = evidence;
+  const killed = lastBeforeKills(data, seen, evidence);
+  const rank = ({ request }: Interruption): number => Number(suspects.includes(request.operation));
+  const all = requests
+    .flatMap((request) => interruptionsOf(request, killed.has(request), evidence))
+    .sort((a, b) => rank(b) - rank(a) || b.lengthNs - a.lengthNs);
+  const kindIn = ({ fault }: Interruption): string => `${String(fault["when"])} ${kindOf(fault)}`;
+  const kinds = [...new Set(all.map(kindIn))].slice(0, MAX_EPISODES);
+  const unused = new Set(calls);
+  const take = (wanted: (call: Call) => boolean): Call[] => {
+    const call = [...unused].find(wanted);
+    return call !== undefined && unused.delete(call) ? [call] : [];
+  };
+  return kinds.flatMap((kind) => {
+    const { request, fault, lengthNs } = all.find((one) => kindIn(one) === kind) as Interruption;
+    const senders = requests.filter(({ statements }) => statements[0] === request.statements[0]);
+    const sends = (call: Call): boolean => senders.some(({ operation }) => operation === call.operation);
+    const next = (): Call[] => take(request.operation < 0 ? () => true : sends);
+    const own = take(({ operation }) => operation === request.operation);
+    const first = own.length > 0 ? own : next();
+    const others = "kill" in fault ? [] : MEANWHILE.flatMap(next);
+    return first.length === 0 ? [] : [{ calls: [...first, ...others], fault, lengthNs }];
+  });
+}
+
+/** Its `duration` is left to the caller. */
+export function withEpisodes(
+  data: ScenarioData,
+  episodes: readonly Episode[],
+  pinsOf: (call: Call) => Fields,
+): ScenarioData {
+  const [script, faults]: [Fields[], Fields[]] = [[], []];
+  let [startNs, lastNs] = [STEP_NS, 0];
+  for (const { calls, fault, lengthNs } of episodes) {
+    const endNs = startNs + lengthNs + RECOVERY_NS;
+    for (const [nth, call] of calls.entries()) {
+      lastNs = startNs + lengthNs * (MEANWHILE[nth - 1] ?? 0);
+      script.push({ at: timeText(lastNs), client: call.client, ...pinsOf(call) });
+    }
+    const between = [timeText(startNs), timeText(endNs)];
+    faults.push({ when: fault["when"], between, for: timeText(lengthNs), ...fault });
+    startNs = endNs;
+  }
+  const rest = without(data.workload ?? {}, "rate", "think", "bursts", "arrivals", "from");
+  return withFaults({ ...data, workload: { ...rest, until: timeText(roundUp(lastNs)), script } }, faults);
+}

@@ -1,0 +1,98 @@
+/** What a failing run of a test's `client` shows about its calls. Times are the scenario's, before any postponement. */
+import type { Work } from "../../explain/data/exchange.ts";
+import { tokensOf } from "../cause/data/focus.ts";
+import { involvedIn } from "../cause/data/involved.ts";
+import { DataRecorder, type Recording } from "../cause/data/recorder.ts";
+import type { Run } from "../../run/run.ts";
+import type { RequestRecord } from "../../runtime/process.ts";
+import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { TraceEvent, TraceSink } from "../../trace/event.ts";
+import { outsiders } from "../../world/endpoints.ts";
+
+export interface Call {
+  readonly operation: number;
+  readonly client: string;
+  readonly fromNs: number;
+  readonly untilNs: number;
+  readonly iteration?: number | undefined;
+  readonly random?: readonly number[] | undefined;
+}
+
+export interface Emission {
+  readonly event: string;
+  readonly operation: number;
+  readonly atNs: number;
+  /** Of a log line, a sync or a rename: the positions of the faults that it started. */
+  readonly faults?: readonly number[];
+}
+
+export interface Evidence {
+  /** In order of their start. */
+  readonly calls: readonly Call[];
+  readonly requests: readonly RequestRecord[];
+  /** The events that faults wait for. */
+  readonly emissions: readonly Emission[];
+  /** The service of each instance. */
+  readonly services: { readonly [instance: string]: string };
+  /** The calls that explain the failure, and all that wrote what the failed assertion read. */
+  readonly suspects: readonly number[];
+  readonly touching: readonly number[];
+  /** The faults that affected the suspects, by the `fault` of their events. */
+  readonly faults: readonly number[];
+}
+
+/** A job stands for all calls that filled its queue, which may be many more. */
+const MAX_SUSPECTS = 3;
+
+export class EvidenceRecorder {
+  readonly sinks: readonly TraceSink[];
+  readonly #data: DataRecorder;
+  readonly #emissions: Emission[] = [];
+
+  constructor({ world }: Scenario) {
+    const awaited = new Set(world.faults.flatMap(({ start }) => (start.type === "when" ? [start.event] : [])));
+    const event = ({ kind, name, operation, time }: TraceEvent): void => {
+      if (kind === "emit" && awaited.has(name)) this.#emissions.push({ event: name, operation, atNs: time });
+    };
+    this.#data = new DataRecorder({ nodes: world.nodes, clients: outsiders(world) });
+    this.sinks = [this.#data, { takesAnnotations: false, event }];
+  }
+
+  finish({ world, scenario }: Run, { services }: RunResult, failed: string): Evidence {
+    const { notes, delayNs } = world.supervisor;
+    const failure = services?.failures.find(({ name }) => name === failed);
+    const recording = this.#data.finish();
+    const { suspects, touching } = failure === undefined ? NOBODY : involvedIn(recording, failure);
+    const named = callsNamedIn(failure?.message ?? "", recording);
+    const isVague = suspects.calls.length === 0 || suspects.calls.length > Math.max(MAX_SUSPECTS, named.length);
+    const calls = notes.flatMap((note): Call[] => {
+      if (note.type !== "call") return [];
+      const { operation = -1, node: client, startedNs, atNs, iteration, random } = note;
+      return [{ operation, client, fromNs: startedNs - delayNs, untilNs: atNs - delayNs, iteration, random }];
+    });
+    const requests = notes.flatMap((note) => (note.type === "requests" ? note.requests : []));
+    const steps = notes.flatMap((note) => (note.type === "steps" ? note.steps : []));
+    const all = scenario.deployment?.services ?? [];
+    return {
+      calls: calls.sort((a, b) => a.operation - b.operation),
+      requests: requests.map((one) => ({ ...one, sentNs: one.sentNs - delayNs })),
+      emissions: [...this.#emissions, ...steps].map((one) => ({ ...one, atNs: one.atNs - delayNs })),
+      services: Object.fromEntries(all.flatMap(({ name, instances }) => instances.map((one) => [one, name]))),
+      suspects: (isVague && named.length > 0 ? named : suspects.calls).map(({ operation = -1 }) => operation),
+      touching: touching.calls.map(({ operation }) => operation),
+      faults: suspects.faults,
+    };
+  }
+}
+
+/** The calls that sent an identifier in the user's message, such as `job-7`. Nothing may have written a lost job. */
+function callsNamedIn(message: string, { works }: Recording): readonly Work[] {
+  const words = new Set(
+    message.split(/[^\p{L}\d_.@-]+|\.(?!\S)/u).filter((word) => /\d/.test(word) && /\D/.test(word)),
+  );
+  const isNamed = (work: Work): boolean => work.exchanges.flatMap(tokensOf).some((token) => words.has(token));
+  return works.filter((work) => work.kind === "call" && isNamed(work));
+}
+
+const NOBODY = { suspects: { calls: [], faults: [] }, touching: { calls: [], faults: [] } };

@@ -1,0 +1,187 @@
+/** Shrinks a test's calls by evidence: it tries those that the failed assertion is about, before any search. */
+import { faultsOf, scriptOf, timeOf, timeText, without, withFaults, withScript } from "../../campaign/shrink/data.ts";
+import type { Fields, ScenarioData } from "../../campaign/shrink/data.ts";
+import { episodesOf, withEpisodes, type Episode } from "./episodes.ts";
+import type { Call, Evidence } from "./evidence.ts";
+import { Excerpts, type Choice } from "./excerpt.ts";
+import type { Bench } from "../../campaign/shrink/pass.ts";
+import { MS, roundUp, STEP_NS } from "./service-times.ts";
+
+/** A job or a retry that a call has started may go on for this long. */
+const REACH_NS = { near: 1_000 * MS, far: 5_000 * MS };
+/** More calls than this are not worth an attempt before the run has been truncated. */
+const MAX_SUSPECTS = 32;
+const RACING_CALLS = 12;
+/** A script with more calls gets a second guess before it is cut piece by piece. */
+const FEW_CALLS = 4;
+const OTHER_SEEDS = [1, 2];
+const LAST_CALLS = [1, 3, 8, 24];
+
+const callsOf = (data: ScenarioData): readonly Fields[] => scriptOf(data) ?? [];
+const among = ({ calls }: Evidence, operations: readonly number[]): Call[] =>
+  calls.filter(({ operation }) => operations.includes(operation));
+const closest = (evidence: Evidence): Choice[] => [{ calls: among(evidence, evidence.suspects), faults: "tied" }];
+
+export const hasPins = (data: ScenarioData): boolean => callsOf(data).some((call) => "iteration" in call);
+
+/** Without faults, and with the calls `gapNs` apart. With equal latencies, calls that start together run in lockstep. */
+function spaced(data: ScenarioData, gapNs: number): ScenarioData {
+  const script = callsOf(data).map((call, nth) => ({ ...call, at: timeText(STEP_NS + nth * gapNs) }));
+  const until = timeText(roundUp(timeOf(script.at(-1)?.at) ?? 0));
+  const network = { ...(data["network"] as Fields | undefined), latency: "1ms" };
+  return { ...without(data, "faults"), network, workload: { ...data.workload, until, script } };
+}
+
+export class Focus {
+  readonly #bench: Bench;
+  readonly #fitted: (data: ScenarioData) => ScenarioData;
+  /** False for a test that fails merely because iterations are missing. */
+  #mayPinIterations = true;
+  #hasCheckedPins = false;
+
+  /** `bench` observes in the scenario's times, and `fitted` sets a candidate's duration. */
+  constructor(bench: Bench, fitted: (data: ScenarioData) => ScenarioData) {
+    this.#bench = bench;
+    this.#fitted = fitted;
+  }
+
+  /** The keys of a script that make a call do what it did, whatever came before it. */
+  readonly pinsOf = (call: Call | undefined): Fields => ({
+    ...(call?.iteration !== undefined && this.#mayPinIterations && { iteration: call.iteration }),
+    ...(call?.random !== undefined && { random: call.random.map((one) => Math.floor(one * 1e4) / 1e4) }),
+  });
+
+  /** Tries the calls that explain the failure, then each kind of interruption, then all that wrote the same data. */
+  async onSuspects(): Promise<boolean> {
+    if ((await this.#tries(closest, true)) || (await this.#onRace()) || (await this.#onEpisodes())) return true;
+    return this.#tries((evidence) => {
+      const [own, writers] = [among(evidence, evidence.suspects), among(evidence, evidence.touching)];
+      return [
+        { calls: own, faults: "tied", reachNs: REACH_NS.near },
+        { calls: own, faults: "timed", reachNs: REACH_NS.far },
+        { calls: writers, faults: "timed", reachNs: REACH_NS.near },
+      ];
+    });
+  }
+
+  /** The calls around the suspects, all at once and without faults. Such a run shows more clearly which of them race. */
+  async #onRace(): Promise<boolean> {
+    const { search, observe } = this.#bench;
+    const seen = observe(search.data);
+    const { calls = [], suspects = [] } = seen?.evidence ?? {};
+    if (seen?.evidence === undefined || calls.length <= suspects.length) return false;
+    const first = Math.max(0, calls.findIndex(({ operation }) => suspects.includes(operation)) - RACING_CALLS / 2);
+    const choice = { calls: calls.slice(first, first + RACING_CALLS), faults: "none" } as const;
+    const excerpt = (): ScenarioData => new Excerpts(search.data, seen, seen.evidence!).of(choice, this.pinsOf);
+    await this.#checkPins([excerpt()]);
+    if (!(await search.accepts(this.#fitted(spaced(excerpt(), 0))))) return false;
+    await this.#tries(closest, true);
+    return true;
+  }
+
+  /** If all episodes together fail, it bisects for the one that does. */
+  async #onEpisodes(): Promise<boolean> {
+    const { search, observe } = this.#bench;
+    const { data } = search;
+    const seen = observe(data);
+    let episodes = seen?.evidence === undefined ? [] : episodesOf(data, seen, seen.evidence);
+    const scenarioOf = (some: readonly Episode[]): ScenarioData => this.#fitted(withEpisodes(data, some, this.pinsOf));
+    if (episodes.length === 0) return false;
+    await this.#checkPins([scenarioOf(episodes)]);
+    if (!(await search.accepts(scenarioOf(episodes)))) return false;
+    while (episodes.length > 1) {
+      const halves = [episodes.slice(0, episodes.length >> 1), episodes.slice(episodes.length >> 1)];
+      const candidates = halves.map(scenarioOf);
+      if (!(await search.acceptsOne(candidates))) break;
+      episodes = halves[candidates.indexOf(search.data)] as Episode[];
+    }
+    return true;
+  }
+
+  /** Once the run has been cut right after the damage, its last calls did it. */
+  async onLastCalls(): Promise<void> {
+    await this.#tries(({ calls, suspects }) =>
+      LAST_CALLS.flatMap((count): Choice[] => {
+        const last = calls.filter((call, nth) => nth >= calls.length - count || suspects.includes(call.operation));
+        return [
+          { calls: last, faults: "tied", reachNs: REACH_NS.near },
+          { calls: last, faults: "timed", reachNs: REACH_NS.far },
+        ];
+      }),
+    );
+  }
+
+  async #tries(choicesIn: (evidence: Evidence) => readonly Choice[], mayRace = false): Promise<boolean> {
+    const { search, observe } = this.#bench;
+    const seen = observe(search.data);
+    if (seen?.evidence === undefined) return false;
+    const excerpts = new Excerpts(search.data, seen, seen.evidence);
+    const choices = choicesIn(seen.evidence).filter(({ calls }) => calls.length > 0 && calls.length <= MAX_SUSPECTS);
+    const candidates = (): ScenarioData[] => {
+      const all = choices.map((choice) => excerpts.of(choice, this.pinsOf));
+      const races = all.slice(0, 1).flatMap((one) => (mayRace && callsOf(one).length > 1 ? [spaced(one, 0)] : []));
+      return [...races, ...all].map(this.#fitted);
+    };
+    await this.#checkPins(candidates());
+    return search.acceptsOne(candidates());
+  }
+
+  /** The control experiment: calls that fail one after another, without faults, may only be missing the others. */
+  async #checkPins(candidates: readonly ScenarioData[]): Promise<void> {
+    const { search } = this.#bench;
+    const [first] = candidates;
+    if (first === undefined || this.#hasCheckedPins || !hasPins(first) || faultsOf(search.data).length === 0) return;
+    const control = this.#fitted(spaced(first, REACH_NS.near));
+    search.prefetch(() => [control, ...candidates]);
+    this.#hasCheckedPins = true;
+    this.#mayPinIterations = !(await search.wouldAccept(control));
+  }
+
+  /**
+   * Delta debugging takes several runs for each call, and every cut reorders a real program's threads, so a race that
+   * two calls can show survives few cuts. The suspects alone make a short run, which is tried in place and with other seeds.
+   */
+  async #onSuspectsAgain(): Promise<void> {
+    const { search, observe } = this.#bench;
+    const [{ data }, seen] = [search, observe(search.data)];
+    if (seen?.evidence === undefined || callsOf(data).length <= FEW_CALLS) return;
+    const { calls, suspects, touching } = seen.evidence;
+    const isCut = ({ length }: readonly unknown[]): boolean => length > 0 && length < callsOf(data).length;
+    const inPlace = [suspects, [...suspects, ...touching]]
+      .map((some) => callsOf(data).filter((_, nth) => some.includes(calls[nth]?.operation ?? -1)))
+      .filter(isCut)
+      .map((script) => withScript(data, script));
+    const excerpts = closest(seen.evidence)
+      .filter((choice) => isCut(choice.calls))
+      .map((choice) => new Excerpts(data, seen, seen.evidence!).of(choice, this.pinsOf))
+      .flatMap((one) => (callsOf(one).length > 1 ? [spaced(one, 0), one] : [one]));
+    const reseeded = OTHER_SEEDS.flatMap((by) =>
+      excerpts.map((one) => ({ ...one, seed: Number(one["seed"] ?? 1) + by })),
+    );
+    await search.acceptsOne([...inPlace.slice(0, 1), ...reseeded.map(this.#fitted), ...inPlace.slice(1)]);
+  }
+
+  /** Removes what is left over. A fault that only makes calls overlap goes, and the calls start together. */
+  async reduce(): Promise<void> {
+    const { search, observe } = this.#bench;
+    const fewerCalls = (): Promise<void> =>
+      search.reduce(callsOf, (data, rest) => (rest.length === 0 ? data : withScript(data, rest)));
+    const fewerFaults = async (): Promise<void> => {
+      const started = faultsOf(search.data).filter((_, at) => observe(search.data)?.faults[at]?.length !== 0);
+      if (started.length < faultsOf(search.data).length) await search.accepts(withFaults(search.data, started));
+      await search.reduce(faultsOf, (data, rest) => this.#fitted(withFaults(data, rest)));
+    };
+    const withoutFaults = async (): Promise<boolean> =>
+      faultsOf(search.data).length > 0 &&
+      callsOf(search.data).length > 1 &&
+      search.accepts(this.#fitted(spaced(search.data, 0)));
+    await this.#onSuspectsAgain();
+    // Many calls take many runs, so the faults come first, in case time runs out.
+    if (callsOf(search.data).length > RACING_CALLS) await fewerFaults();
+    const hasManyCalls = callsOf(search.data).length > 2;
+    await fewerCalls();
+    const before = faultsOf(search.data).length;
+    if (!(await withoutFaults())) await fewerFaults();
+    if (hasManyCalls && faultsOf(search.data).length < before) await fewerCalls();
+  }
+}

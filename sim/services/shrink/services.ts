@@ -1,0 +1,351 @@
+/**
+ * Shrinks a scenario with `services`. Its runs are slow, so it first makes the cuts that leave the rest of a run as it
+ * was. The services stay as they are, and `check` keeps all its time: with less, any test could fail.
+ */
+import { isReadOnly } from "../../metrics/operations.ts";
+import { isLevel } from "../../scenario/format/index.ts";
+import { commandsOf } from "../../scenario/services/test-commands.ts";
+import { RECOVERS } from "../../scenario/services/config.ts";
+import { scenarioFrom } from "../../campaign/shrink/candidate.ts";
+import { shrinkCluster } from "./cluster.ts";
+import { fewerClients, scripted } from "../../campaign/shrink/cut.ts";
+import { faultsOf, scriptOf, timeOf, timeText, without, withFaults, withScript } from "../../campaign/shrink/data.ts";
+import type { Fields, ScenarioData } from "../../campaign/shrink/data.ts";
+import type { Registry } from "../../campaign/jobs/run-job.ts";
+import { Focus, hasPins } from "./focus.ts";
+import { explicitFaults, fewerVictims, plainerLists, plainerWaits, singleStrikes } from "../../campaign/shrink/kinds.ts";
+import type { Observation } from "../../campaign/shrink/observe.ts";
+import type { Bench, Pass } from "../../campaign/shrink/pass.ts";
+import { asKill, polish } from "./polish.ts";
+import type { Limit } from "../../campaign/shrink/search.ts";
+import {
+  durationOf,
+  endOf,
+  latestOf,
+  MS,
+  roundUp,
+  settledNs,
+  startOf,
+  STEP_NS,
+  untilOf,
+  windowOf,
+} from "./service-times.ts";
+import { inOrder, rounderTimes, shorterPauses } from "../../campaign/shrink/times.ts";
+
+/** The events of all attempts together. One run of a real cluster has tens of thousands. */
+export const maxServicesEvents = ({ operations }: Observation): number =>
+  operations.some(({ to }) => to !== "") ? 1_000_000 : 500_000;
+/** With this few calls, other seeds are cheap enough to try. */
+const FEW_CALLS = 12;
+
+/** A script that is longer was not found by evidence, and needs all the passes. */
+const MAX_FOCUSED = 48;
+
+/** A call that is added for evidence comes this long after the last fault, or before everything else. */
+const [RECOVERY_NS, LEAD_NS] = [3_000 * MS, 1_000 * MS];
+
+/** The same scenario with its duration and the workload's end written out, which later cuts must not change by default. */
+export function withExplicitTimes(data: ScenarioData, protocols: Registry): ScenarioData {
+  const { world, deployment } = scenarioFrom(data, protocols);
+  const { duration, workload } = world;
+  if (data["test"] === undefined) return { ...data, duration: timeText(duration) };
+  // A script replaces the rate, which let a client's commands overlap.
+  const test = commandsOf(deployment)?.overlap === true ? { ...(data["test"] as Fields), overlap: true } : data["test"];
+  return {
+    ...data,
+    test,
+    duration: timeText(duration),
+    workload: { ...data.workload, until: timeText(workload.until) },
+  };
+}
+
+class Cuts {
+  readonly #bench: Bench;
+  /** The time between the end of the workload and the faults, and the end of the run. */
+  readonly #quietNs: number;
+
+  constructor(bench: Bench, quietNs: number) {
+    this.#bench = bench;
+    this.#quietNs = quietNs;
+  }
+
+  /** Ends the run when the quiet time has passed. */
+  fitted(data: ScenarioData): ScenarioData {
+    return { ...data, duration: timeText(Math.max(STEP_NS, settledNs(data) + this.#quietNs)) };
+  }
+
+  /** Without the calls and faults that start at `endNs` or later. Up to then the run is unchanged. */
+  before(data: ScenarioData, endNs: number): ScenarioData {
+    const faults = faultsOf(data).filter((fault) => startOf(fault) < endNs);
+    const cut = withFaults(
+      data,
+      faults.map((fault) => withWindowUntil(fault, endNs)),
+    );
+    if (data["test"] === undefined) return { ...cut, duration: timeText(Math.max(endNs, ...faults.map(endOf)) + MS) };
+    const script = scriptOf(data)?.filter(({ at }) => (timeOf(at) ?? 0) < endNs);
+    const until = timeText(Math.min(endNs, untilOf(data)));
+    return this.fitted({ ...cut, workload: { ...data.workload, until, ...(script && { script }) } });
+  }
+
+  /** Bisects for the earliest end, until only `slack` calls are in doubt. */
+  async truncate(slack = -1): Promise<void> {
+    const { search, observe } = this.#bench;
+    const { failedNs = Infinity, evidence } = observe(search.data) ?? {};
+    const middleOf = (from: number, until: number): number => roundUp((from + until) / 2 - STEP_NS);
+    const inDoubt = (): number => evidence?.calls.filter(({ fromNs }) => fromNs >= low && fromNs < high).length ?? 0;
+    let [low, high] = [0, roundUp(Math.min(failedNs, settledNs(search.data)))];
+    const isUseful = slack < 0 || high < settledNs(search.data);
+    if (isUseful && !(await search.accepts(this.before(search.data, high)))) high = roundUp(settledNs(search.data));
+    while (high - low > STEP_NS && inDoubt() > slack && !search.isOver) {
+      const middle = middleOf(low, high);
+      search.prefetch(() => [middle, middleOf(middle, high)].map((endNs) => this.before(search.data, endNs)));
+      if (await search.accepts(this.before(search.data, middle))) high = middle;
+      else low = middle;
+    }
+  }
+
+  async rounderEnd(): Promise<void> {
+    const { search } = this.#bench;
+    if (search.data["test"] === undefined) return;
+    const until = timeText(roundUp(untilOf(search.data) - 1));
+    const data = this.fitted({ ...search.data, workload: { ...search.data.workload, until } });
+    await search.accepts({ ...data, duration: timeText(roundUp(durationOf(data) - 1)) });
+  }
+
+  async fewerFaults(): Promise<void> {
+    await this.#bench.search.reduce(faultsOf, (data, rest) => this.#refitted(withFaults(data, rest)));
+  }
+
+  #refitted(data: ScenarioData): ScenarioData {
+    return data["test"] === undefined ? data : this.fitted(data);
+  }
+
+  /** Shortens each fault. It never removes `for`, because no system outlasts a permanent fault. */
+  async shorterFaults(): Promise<void> {
+    const { search } = this.#bench;
+    for (let at = 0; at < faultsOf(search.data).length; at += 1) {
+      const lasting = (lengthNs: number): ScenarioData => {
+        const faults = faultsOf(search.data);
+        return this.#refitted(withFaults(search.data, faults.with(at, { ...faults[at], for: timeText(lengthNs) })));
+      };
+      const lengthNs = timeOf(faultsOf(search.data)[at]?.["for"]) ?? 0;
+      await search.acceptsOne(
+        [10, 100, 500, 1_000, 2_000].filter((ms) => ms * MS < lengthNs).map((ms) => lasting(ms * MS)),
+      );
+    }
+  }
+
+  /** A fault at a fault point usually does the same harm at its first occurrence. */
+  async firstOccurrences(): Promise<void> {
+    const { search } = this.#bench;
+    for (let at = 0; at < faultsOf(search.data).length; at += 1) {
+      const fault = faultsOf(search.data)[at] as Fields;
+      if (fault["when"] === undefined) continue;
+      const plain = faultsOf(search.data).with(at, without(fault, "nth", "between"));
+      await search.accepts(this.#refitted(withFaults(search.data, plain)));
+    }
+  }
+}
+
+function withWindowUntil(fault: Fields, endNs: number): Fields {
+  const [from, until] = windowOf(fault);
+  const lastNs = endNs + latestOf(fault["after"]) + latestOf(fault["for"]);
+  return (timeOf(until) ?? 0) > lastNs ? { ...fault, between: [from, timeText(lastNs)] } : fault;
+}
+
+async function asCalls({ search, observe }: Bench, focus: Focus): Promise<void> {
+  const seen = observe(search.data);
+  if (seen === undefined || scriptOf(search.data) !== undefined || search.data["test"] === undefined) return;
+  const calls = (delayNs: number): ScenarioData => {
+    const data = scripted(search.data, seen, delayNs);
+    if (seen.operations.some(({ to }) => to !== "")) return data;
+    const script = (scriptOf(data) ?? []).map(({ at, client }, nth) => ({
+      at,
+      client,
+      ...focus.pinsOf(seen.evidence?.calls[nth]),
+    }));
+    return withScript(data, script);
+  };
+  await search.acceptsOne([calls(0), calls(1)]);
+}
+
+/** With one latency for all messages, removing a call does not change how long the others take. */
+const steadyNetwork: Pass = async ({ search }) => {
+  const plain = without(search.data, "network", "clocks", "cpu", "disk");
+  if (scriptOf(search.data) !== undefined) await search.accepts({ ...plain, network: { latency: "1ms" } });
+};
+
+/** After truncation, the calls that matter are usually the last ones. */
+const fewerCalls: Pass = async ({ search, seeds }) => {
+  const callsOf = (data: ScenarioData): readonly Fields[] => scriptOf(data) ?? [];
+  const counts = [1, 2, 4, 8].filter((count) => 2 * count <= callsOf(search.data).length);
+  await search.acceptsOne(
+    counts.map((count) => withScript(search.data, callsOf(search.data).slice(-count))),
+    1,
+  );
+  await search.reduce(callsOf, withScript, callsOf(search.data).length <= FEW_CALLS ? seeds : 0);
+};
+
+const plainerShutdowns: Pass = async ({ search }) => {
+  for (let at = 0; at < faultsOf(search.data).length; at += 1) {
+    const faults = faultsOf(search.data);
+    await search.accepts(withFaults(search.data, faults.with(at, asKill(faults[at] as Fields))));
+  }
+};
+
+const defaultNetwork: Pass = async ({ search }) => void (await search.accepts(without(search.data, "network")));
+
+/** Whether a candidate leaves `check` as much time as the original did. */
+export function leavesTimeForCheck(original: ScenarioData): (candidate: ScenarioData) => boolean {
+  const quietNs = durationOf(original) - settledNs(original);
+  return (candidate) => durationOf(candidate) - settledNs(candidate) >= quietNs;
+}
+
+/** With the scenario's own times, which a late `setup` has postponed. */
+function withoutDelay(seen: Observation | undefined): Observation | undefined {
+  if (seen === undefined) return undefined;
+  const delayNs = seen.services?.delayNs ?? 0;
+  const faults = seen.faults.map((all) =>
+    all.map((one) => ({ ...one, fromNs: one.fromNs - delayNs, untilNs: one.untilNs && one.untilNs - delayNs })),
+  );
+  const operations = seen.operations.map((one) => ({ ...one, atNs: one.atNs - delayNs }));
+  const elections = seen.elections?.map((one) => ({ ...one, atNs: one.atNs - delayNs })) ?? [];
+  return { ...seen, failedNs: seen.failedNs - delayNs, faults, operations, elections };
+}
+
+/**
+ * Lets the file pass once the bug is fixed. That takes a call that no fault can make fail, and the time that `check` had.
+ * `cuts` has that time.
+ */
+async function keepEvidence({ search, observe }: Bench, cuts: Cuts, call: Fields): Promise<void> {
+  if (search.data["test"] === undefined) return;
+  const script = scriptOf(search.data);
+  const calls = observe(search.data)?.services?.faultFreeCalls;
+  if (script !== undefined && calls === 0) {
+    const atNs = roundUp(settledNs(search.data)) + RECOVERY_NS;
+    const clients = Math.max(1, Number(search.data.workload?.["clients"] ?? 1));
+    const workload = { ...search.data.workload, clients, until: timeText(atNs + STEP_NS) };
+    const last = Math.max(...script.map(({ iteration = -1 }) => Number(iteration)));
+    const added = { ...call, ...(last >= 0 && { iteration: last + 1 }) };
+    const later = withScript({ ...search.data, workload }, [...script, { at: timeText(atNs), ...added }]);
+    // If a later call hides the failure, an earlier one may not.
+    await search.acceptsOne([cuts.fitted(later), cuts.fitted(withEarlierCall(search.data, clients, added))]);
+  }
+  const fitted = cuts.fitted(search.data);
+  if (durationOf(fitted) > durationOf(search.data)) await search.accepts(fitted);
+}
+
+/** A call of `client`, or an update of a key that the workload does not use. Undefined if the run had no calls. */
+function harmlessCall(operations: Observation["operations"]): Fields | undefined {
+  const { f, steps, to } = operations.find((one) => !isReadOnly(one.f)) ?? operations[0] ?? {};
+  if (f === undefined) return undefined;
+  return { client: "c1", ...(to !== "" && { [f]: steps?.map((step) => step.replace(/ .*/, " k0")) ?? "k0", to }) };
+}
+
+function withEarlierCall(data: ScenarioData, clients: number, first: Fields): ScenarioData {
+  const later = (time: unknown): string => timeText((timeOf(time) ?? 0) + LEAD_NS);
+  const faults = faultsOf(data).map((fault) => {
+    if (fault["at"] !== undefined) return { ...fault, at: later(fault["at"]) };
+    const window = fault["between"] === undefined ? [0, timeText(settledNs(data))] : windowOf(fault);
+    return { ...fault, between: window.map(later) };
+  });
+  const script = (scriptOf(data) ?? []).map((call) => ({ ...call, at: later(call["at"]) }));
+  const workload = { ...data.workload, clients, until: later(data.workload?.["until"]) };
+  return withScript(withFaults({ ...data, workload }, faults), [
+    { at: timeText(timeOf(data.workload?.["from"]) ?? 0), ...first },
+    ...script,
+  ]);
+}
+
+/** For a failure that names no few operations of a cluster. `timed` observes every fault by its times. */
+async function searchForCalls(bench: Bench, timed: Bench, cuts: Cuts, focus: Focus): Promise<void> {
+  const { search } = bench;
+  // A fault that waits for a fault point stays as it is, because that says more than a time.
+  const observe: Bench["observe"] = (data) => {
+    const seen = timed.observe(data);
+    return seen && { ...seen, faults: seen.faults.map((all, at) => (faultsOf(data)[at]?.["when"] ? [] : all)) };
+  };
+  const run = async (...passes: readonly Pass[]): Promise<void> => {
+    for (const pass of passes) if (!search.isOver) await pass({ ...bench, observe, seeds: 2 });
+  };
+  const [truncate, fewerFaults] = [() => cuts.truncate(), () => cuts.fewerFaults()];
+  const script: Pass = (one) => asCalls(one, focus);
+  const clients: Pass = async (one) => (hasPins(search.data) ? undefined : fewerClients(one));
+  const hasCalls = (bench.observe(search.data)?.evidence?.calls.length ?? 0) > 0;
+  if (hasCalls && !(await focus.onSuspects()))
+    await run(
+      () => cuts.truncate(2),
+      () => focus.onLastCalls(),
+      script,
+    );
+  if (hasCalls && (scriptOf(search.data)?.length ?? Infinity) <= MAX_FOCUSED) {
+    await run(
+      () => focus.reduce(),
+      fewerVictims,
+      (one) => polish(one, (data) => cuts.fitted(data)),
+    );
+  } else {
+    await run(fewerFaults, () => cuts.firstOccurrences(), truncate, singleStrikes, explicitFaults, fewerFaults, script);
+    await run(steadyNetwork, fewerCalls, fewerFaults, plainerShutdowns, fewerVictims, plainerWaits);
+    // The passes below take several runs for each call.
+    if (search.isSlow && (scriptOf(search.data)?.length ?? 0) > FEW_CALLS)
+      return run((one) => polish(one, (data) => cuts.fitted(data)));
+    await run(() => cuts.shorterFaults(), fewerCalls, clients, shorterPauses, truncate);
+    await run(defaultNetwork, rounderTimes, () => cuts.rounderEnd(), inOrder, plainerLists);
+  }
+}
+
+/** The workload stays as it is, because the calls after it take its pace. It only ends sooner. */
+async function shrinkStall(bench: Bench, cuts: Cuts): Promise<void> {
+  const { search } = bench;
+  const timed: Bench = { ...bench, observe: (data) => withoutDelay(bench.observe(data)), seeds: 1 };
+  const earlierEnd: Pass = async () => {
+    const stalledNs = timed.observe(search.data)?.failedNs ?? Infinity;
+    if (stalledNs < untilOf(search.data)) await search.accepts(cuts.before(search.data, roundUp(stalledNs) + LEAD_NS));
+  };
+  const fewerFaults: Pass = () => cuts.fewerFaults();
+  const passes = [earlierEnd, fewerFaults, singleStrikes, explicitFaults, fewerFaults, plainerShutdowns, fewerVictims];
+  for (const pass of [...passes, () => cuts.shorterFaults(), earlierEnd, rounderTimes, inOrder, plainerLists])
+    if (!search.isOver) await pass(timed);
+}
+
+/** The calls that wait for a recovery would only lengthen any other failure. */
+function withoutRecovery(data: ScenarioData): ScenarioData {
+  const expect = without((data["expect"] ?? {}) as Fields, RECOVERS);
+  return Object.keys(expect).length === 0 ? without(data, "expect") : { ...data, expect };
+}
+
+const withoutReports = (data: ScenarioData): ScenarioData =>
+  without(data, "sometimes", "question", "incident", "cost", "experiment");
+
+/** Without what rarely matters to the failure of this name. */
+export function withoutExtras(data: ScenarioData, failed: string): ScenarioData {
+  const isRecoveryExtra = failed !== RECOVERS && RECOVERS in Object(data["expect"]);
+  return withoutReports(isRecoveryExtra ? withoutRecovery(data) : data);
+}
+
+export async function shrinkServices(bench: Bench, failed: string): Promise<Limit | undefined> {
+  const { search } = bench;
+  const quietNs = Math.max(0, durationOf(search.data) - settledNs(search.data));
+  const short = new Cuts(bench, Math.min(quietNs, 5_000 * MS));
+  if (failed === RECOVERS) {
+    await search.accepts(withoutReports(search.data));
+    await shrinkStall(bench, new Cuts(bench, quietNs));
+    return search.limit;
+  }
+  // A consistency level may or may not need the final reads to fail.
+  const needsEnd = isLevel(failed)
+    ? !(await search.accepts(short.fitted(search.data)))
+    : !["setup", "client", "always"].includes(failed);
+  const cuts = needsEnd ? new Cuts(bench, quietNs) : short;
+  const call = harmlessCall(bench.observe(search.data)?.operations ?? []);
+  const timed: Bench = { ...bench, observe: (data) => withoutDelay(bench.observe(data)) };
+  const fitted = (data: ScenarioData): ScenarioData => cuts.fitted(data);
+  const focus = new Focus(timed, fitted);
+  await search.accepts(withoutReports(search.data));
+  if (!(await shrinkCluster(timed, focus, fitted))) await searchForCalls(bench, timed, cuts, focus);
+  const { limit } = search;
+  search.share = Infinity;
+  if (call !== undefined && failed !== "setup") await keepEvidence(bench, new Cuts(bench, quietNs), call);
+  return limit;
+}

@@ -1,0 +1,44 @@
+/** What a hunt counts across its runs of services, although it fails none of them. */
+import type { ProcessExitResult, ServicesResult } from "../../scenario/services/result.ts";
+import { summaryOf } from "./error-summary.ts";
+import { errorKey, programErrorText } from "./program-errors.ts";
+import { withoutIds } from "./test-calls.ts";
+
+export interface Finding {
+  /** The same in all runs that had it. */
+  readonly key: string;
+  /** As it was in this run. */
+  readonly text: string;
+}
+
+/** How a process ended, on one line. Of a real program's output it has only the line that most likely says why. */
+export const exitText = ({ message, stack, gist }: Pick<ProcessExitResult, "message" | "stack" | "gist">): string =>
+  summaryOf({ message: gist ?? message, stack });
+
+/** A log line has times, ports, addresses and hexadecimal ids. */
+const masked = (exit: ProcessExitResult): string =>
+  exit.gist === undefined
+    ? exitText({ ...exit, message: withoutIds(exit.message) })
+    : exitText({ ...exit, gist: exit.gist.replace(/\b[\w.:-]*\d[\w.:-]*/g, "N") });
+
+export const failedRestartText = (exit: ProcessExitResult): string =>
+  `${exit.node} could not start again after a fault: it ${exitText(exit)}`;
+
+export function findingsOf(result: ServicesResult): Finding[] {
+  const { exits, unsettled, caught = [], failedRestarts = [], programErrors = [] } = result;
+  const errors = programErrors.filter(({ defects, kind, isExit }) => (defects > 0 || kind === "bug") && !isExit);
+  const serviceOf = ({ node }: ProcessExitResult): string => node.replace(/-\d+$/, "");
+  const keyOf = (exit: ProcessExitResult): string => `${serviceOf(exit)} ${masked(exit)}`;
+  const crashes = exits.filter((exit) => exit.isCrash && !failedRestarts.some((one) => keyOf(one) === keyOf(exit)));
+  const plain = [
+    ...unsettled.map((place) => `a promise created at ${place} never settled`),
+    ...caught.map((place) => `the test caught a failed assertion at ${place}`),
+  ];
+  const all = [
+    ...failedRestarts.map((exit) => ({ key: `${keyOf(exit)}, at every start`, text: failedRestartText(exit) })),
+    ...errors.map((error) => ({ key: errorKey(error), text: programErrorText(error) })),
+    ...crashes.map((exit) => ({ key: keyOf(exit), text: `${exit.node} ${exitText(exit)}` })),
+    ...plain.map((text) => ({ key: text, text })),
+  ];
+  return all.filter(({ key }, at) => all.findIndex((one) => one.key === key) === at);
+}

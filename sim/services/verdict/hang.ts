@@ -1,0 +1,70 @@
+/** Finds a moment at which a run of services is stuck, so that `debug --stacks` can show where its threads wait. */
+import type { ExpectationResult } from "../../scenario/outcome/result.ts";
+import { RECOVERS } from "../../scenario/services/config.ts";
+import type { TimedNote } from "../../world/node/supervisor.ts";
+import { LONG_WAIT_NS } from "./silences.ts";
+import { isTooYoung, type Call, type TestCalls } from "./test-calls.ts";
+import type { Traffic } from "./traffic.ts";
+
+export interface HangFacts {
+  readonly expectations: readonly ExpectationResult[];
+  readonly endNs: number;
+  readonly notes: readonly TimedNote[];
+  readonly calls: TestCalls;
+  readonly traffic: Pick<Traffic, "links" | "listeners" | "silences">;
+  /** The failures of the test that count. */
+  readonly failures: readonly { readonly node: string; readonly atNs: number }[];
+  readonly failedRestarts: readonly unknown[];
+}
+
+const neverReturned = (call: Call): boolean => call.outcome === "pending" && !isTooYoung(call);
+const timedOut = ({ outcome, fromNs, untilNs }: Call): boolean =>
+  outcome === "error" && untilNs - fromNs >= LONG_WAIT_NS;
+
+/** The last moment at which one of them was still waiting. */
+const lastWaitNs = (calls: readonly Call[]): number | undefined =>
+  calls.reduce<number | undefined>((ns, { untilNs }) => Math.max(ns ?? 0, untilNs), undefined);
+
+const hasCrash = (notes: readonly TimedNote[]): boolean =>
+  notes.some((note) => note.type === "failedJob" || (note.type === "exit" && note.isCrash));
+
+/** A program that is stuck before it listens looks like an idle worker, so the test starts, and is refused. */
+function hasNeverListened({ calls, notes, traffic: { links, listeners } }: HangFacts): boolean {
+  if (calls.all.some(({ outcome }) => outcome === "ok") || hasCrash(notes)) return false;
+  if (notes.some(({ type }) => type === "refusedPort")) return false;
+  return links.some(({ to, openedNs }) => openedNs < calls.firstFaultNs && !listeners.has(to));
+}
+
+/** Whether a job, a start, `setup` or `check` was still in progress when the run ended. */
+function hasUnfinishedStage(notes: readonly TimedNote[]): boolean {
+  const hasLoaded = notes.some(({ type }) => type === "loaded");
+  // Then the start did not hang, but failed.
+  if (!hasLoaded && hasCrash(notes)) return false;
+  return notes.some((note) => {
+    if (note.type === "unfinished") return note.stage !== "client" && note.count > 0;
+    return note.type === "unfinishedJob" || note.type === "neverHealthy" || (note.type === "unready" && !hasLoaded);
+  });
+}
+
+/** Undefined if nothing hangs. Calls that a fault made wait count only if they are why the run did not pass. */
+function hangAtNs(facts: HangFacts): number | undefined {
+  const { expectations, endNs, notes, calls, traffic, failures } = facts;
+  // A process that crashes in every boot explains what does not finish, and leaves no threads to look at.
+  if (facts.failedRestarts.length > 0 || expectations.some(({ name }) => name === "startup")) return undefined;
+  const timeout = failures.find(({ node, atNs }) => traffic.silences.isWaiting(node, atNs));
+  if (timeout !== undefined) return timeout.atNs;
+  const open = expectations.filter(({ verdict }) => verdict !== "pass");
+  if (open.length === 0) return lastWaitNs(calls.faultFree.filter(neverReturned));
+  if (hasNeverListened(facts)) return endNs;
+  const hasWaited = (call: Call): boolean => neverReturned(call) || timedOut(call);
+  if (open.some(({ name, symptom }) => name === RECOVERS && symptom === "stalled"))
+    return lastWaitNs(calls.all.filter((one) => hasWaited(one) && one.fromNs >= (open[0]?.atNs ?? 0))) ?? endNs;
+  if (open.some(({ verdict }) => verdict === "fail")) return lastWaitNs(calls.faultFree.filter(hasWaited));
+  if (hasUnfinishedStage(notes) || calls.all.some(neverReturned)) return endNs;
+  return lastWaitNs(calls.faultFree.filter(timedOut));
+}
+
+export function hangOf(facts: HangFacts): { readonly hangAtNs: number } | undefined {
+  const atNs = hangAtNs(facts);
+  return atNs === undefined ? undefined : { hangAtNs: atNs };
+}

@@ -1,0 +1,75 @@
+/** Groups the errors inside a run's programs by their place in the code, and decides which of them are defects. */
+import { countOf, formatInstant } from "../../explain/index.ts";
+import { errorText, type ProgramErrorKind } from "../../runtime/program-error.ts";
+import type { ExpectationResult, UncheckedHarm } from "../../scenario/outcome/result.ts";
+import { DEFECTS, type ServiceConfig } from "../../scenario/services/config.ts";
+import type { ProgramErrorResult } from "../../scenario/services/result.ts";
+import type { TimedNote } from "../../world/node/supervisor.ts";
+import { withoutIds } from "./test-calls.ts";
+
+/** No fault excuses these. */
+const ALWAYS_DEFECTS: readonly ProgramErrorKind[] = ["signal", "sanitizer", "assertion", "panic", "thread"];
+
+/** The same in every run that has this error. */
+export const errorKey = ({ service, kind, place, message }: ProgramErrorResult): string =>
+  `${service} ${kind} ${place === undefined ? withoutIds(message) : `${place} ${message.split(/[\s:]/)[0]}`}`;
+
+/** Defects come first, and otherwise the earliest. `isCalmAt` is false during a fault, and just after one. */
+export function programErrorsOf(
+  notes: readonly TimedNote[],
+  services: readonly ServiceConfig[],
+  isCalmAt: (ns: number) => boolean,
+): ProgramErrorResult[] {
+  const groups = new Map<string, ProgramErrorResult>();
+  const exits = notes.filter((note) => note.type === "exit");
+  for (const note of notes) {
+    if (note.type !== "error") continue;
+    const { node, kind, message, stack, place, event, sinceNs: atNs } = note;
+    const service = services.find(({ instances }) => instances.includes(node))?.name;
+    if (service === undefined) continue;
+    const defects = Number(ALWAYS_DEFECTS.includes(kind) || (kind === "bug" && isCalmAt(atNs)));
+    const isExit = place !== undefined && exits.some((exit) => exit.node === node && exit.place === place);
+    const one = {
+      service,
+      node,
+      atNs,
+      event,
+      kind,
+      message,
+      stack,
+      ...(place && { place }),
+      count: 1,
+      defects,
+      isExit,
+    };
+    const known = groups.get(errorKey(one)) ?? { ...one, count: 0, defects: 0 };
+    const shown = known.defects === 0 && defects > 0 ? one : known;
+    groups.set(errorKey(one), { ...shown, count: known.count + 1, defects: known.defects + defects });
+  }
+  const rank = ({ defects, kind }: ProgramErrorResult): number => (defects > 0 ? 0 : kind === "bug" ? 1 : 2);
+  return [...groups.values()].sort((a, b) => rank(a) - rank(b) || a.atNs - b.atNs);
+}
+
+export const defectsIn = (errors: readonly ProgramErrorResult[]): number =>
+  errors.reduce((sum, { defects }) => sum + defects, 0);
+
+export function programErrorText(error: ProgramErrorResult): string {
+  const { node, kind } = error;
+  if (kind === "signal" || kind === "killed") return `on ${node}, ${errorText(error)}`;
+  return `${kind === "thread" ? `a thread of ${node} died of` : `${node} logged`} ${errorText(error)}`;
+}
+
+export function uncheckedDefects(errors: readonly ProgramErrorResult[]): UncheckedHarm[] {
+  // An uncaught exception that ends an instance is among its crashes.
+  const [first, ...others] = errors.filter(({ defects, kind, isExit }) => defects > 0 && !(isExit && kind === "bug"));
+  const more = others.length === 0 ? "" : `, and there were defects in ${countOf(others.length, "other place")}`;
+  return first === undefined ? [] : [{ name: DEFECTS, text: programErrorText(first) + more }];
+}
+
+/** A failed limit on defects names the first one. Its place tells a hunt's failures apart. */
+export function withFirstDefect(result: ExpectationResult, [first]: readonly ProgramErrorResult[]): ExpectationResult {
+  if (result.name !== DEFECTS || result.verdict !== "fail" || !first?.defects) return result;
+  const { event, atNs, place, service, kind } = first;
+  const detail = `${result.detail} At ${formatInstant(atNs)}, ${programErrorText(first)}.`;
+  return { ...result, detail, event, atNs, ...(place === undefined ? { symptom: `${service} ${kind}` } : { place }) };
+}

@@ -1,0 +1,34 @@
+/** The distinct statements that a run's services sent, and whether a fault interrupted them. */
+import type { RequestRecord } from "../../runtime/process.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { DeploymentOptions } from "../../scenario/services/config.ts";
+import type { StatementResult } from "../../scenario/services/result.ts";
+
+/** Keys that are built from names, such as `user:alice`, can make any number of statements. */
+const MAX_STATEMENTS = 100;
+
+/** No fault starts after `check`, so its own statements are no gap. `delayNs` is that of a late `setup`. */
+export function statementsOf(all: readonly RequestRecord[], scenario: Scenario, delayNs: number): StatementResult[] {
+  const services = scenario.deployment?.services ?? [];
+  const checkFromNs = (scenario.world.options as unknown as DeploymentOptions).checkFromNs + delayNs;
+  const requests = all.filter(({ sentNs, operation }) => sentNs <= checkFromNs || operation >= 0);
+  const senders = new Map(services.flatMap(({ name, instances }) => instances.map((node) => [node, name] as const)));
+  const found = new Map<string, StatementResult>();
+  // Some statements, such as a broker's acknowledgement, never get a reply.
+  const answered = new Set(requests.flatMap(({ statements, isAnswered }) => (isAnswered ? statements : [])));
+  for (const { from, statements, isBefore, isAfter, isAbandoned, isAnswered, faults = [] } of requests) {
+    const service = senders.get(from);
+    if (service === undefined) continue;
+    for (const statement of statements) {
+      const key = `${service} ${statement}`;
+      const known = found.get(key);
+      const isOpen = isAbandoned === true && isAnswered !== true;
+      const lacksReply = isOpen && answered.has(statement);
+      const wasLast = isOpen && !lacksReply && faults.some(({ step }) => step !== "sending");
+      const interruptedBefore = isBefore ?? (lacksReply || known?.interruptedBefore === true);
+      const interruptedAfter = isAfter ?? (wasLast || known?.interruptedAfter === true);
+      found.set(key, { service, statement, interruptedBefore, interruptedAfter });
+    }
+  }
+  return [...found.values()].slice(0, MAX_STATEMENTS);
+}

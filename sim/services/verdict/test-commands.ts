@@ -1,0 +1,148 @@
+/** What differs in the verdict on a test that is made of commands. It refines the results of `client` and `check`. */
+import { countOf, formatCount, formatInstant } from "../../explain/index.ts";
+import type { ExpectationResult, RunResult } from "../../scenario/outcome/result.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { commandsOf } from "../../scenario/services/test-commands.ts";
+import type { TimedNote } from "../../world/node/supervisor.ts";
+import { summaryOf } from "./error-summary.ts";
+
+type Ended = Extract<TimedNote, { readonly type: "commandEnded" }>;
+
+export interface CommandsRun {
+  readonly scenario: Scenario;
+  readonly notes: readonly TimedNote[];
+  readonly firstFaultNs: number;
+}
+
+export type Rerun = (scenario: Scenario) => Pick<RunResult, "expectations">;
+
+/** The name of the result that says that a suite cannot be repeated. */
+const REPEAT = "repeat";
+
+const endedIn = (notes: readonly TimedNote[], ...stages: Ended["stage"][]): Ended[] =>
+  notes.filter((note): note is Ended => note.type === "commandEnded" && stages.includes(note.stage));
+
+const hasSent = ({ notes }: CommandsRun): boolean => notes.some((note) => note.type === "overlooked" && note.hasSent);
+
+/** One more run of `client` takes the place of `check`. */
+function isSuite({ scenario }: CommandsRun): boolean {
+  const { client, check } = commandsOf(scenario.deployment) ?? {};
+  return client !== undefined && check === undefined;
+}
+
+const isTemplate = ({ scenario }: CommandsRun): boolean => commandsOf(scenario.deployment)?.template !== undefined;
+
+/**
+ * Whether a failed command fails the run, which the driver cannot know when it reports one. It must not have met a
+ * fault. Unless it is a template's, it must also have run alone, or else no run of it has passed.
+ */
+export function failsRun(
+  { stage, atNs }: { readonly stage: string; readonly atNs: number },
+  run: CommandsRun,
+): boolean {
+  const { scenario, notes, firstFaultNs } = run;
+  if (stage !== "client" || commandsOf(scenario.deployment) === undefined) return true;
+  if (atNs >= firstFaultNs) return false;
+  if (isTemplate(run)) return true;
+  const runs = isSuite(run) ? endedIn(notes, "client", "check") : endedIn(notes, "client");
+  const hasOverlapped = runs.filter(({ startedNs }) => startedNs < atNs).length > 1;
+  return (isSuite(run) && !hasOverlapped) || runs.every(({ error }) => error !== undefined);
+}
+
+function unrepeatable({ notes, firstFaultNs }: CommandsRun): ExpectationResult | undefined {
+  const runs = endedIn(notes, "client", "check").filter(({ atNs }) => atNs < firstFaultNs);
+  const failed = runs.find(({ error }) => error !== undefined);
+  if (failed?.error === undefined || runs.every(({ error }) => error !== undefined)) return undefined;
+  const detail =
+    `\`client\` can pass, but it fails when it is repeated, even without faults: ${summaryOf(failed.error)}, in ` +
+    `iteration ${failed.iteration} of ${failed.node}. Make it repeatable, for example with SPLITBRAIN_ITERATION in the ` +
+    "names that it creates.";
+  return { name: REPEAT, verdict: "unknown", detail };
+}
+
+/** A failure after faults shows nothing if repeating the suite is enough to cause one. */
+function problemWithRepeats(
+  results: readonly ExpectationResult[],
+  run: CommandsRun,
+  rerun: Rerun,
+): ExpectationResult | undefined {
+  const { scenario } = run;
+  const withoutFaults = { ...scenario, world: { ...scenario.world, faults: [] } };
+  const verdictOf = (name: string) => results.find((one) => one.name === name)?.verdict;
+  if (!isSuite(run) || verdictOf("client") === "fail") return undefined;
+  const isInDoubt = verdictOf("check") === "fail" && run.firstFaultNs !== Infinity;
+  return (
+    unrepeatable(run) ?? (isInDoubt ? rerun(withoutFaults).expectations.find(({ name }) => name === REPEAT) : undefined)
+  );
+}
+
+function judgeCheck(result: ExpectationResult, run: CommandsRun): ExpectationResult {
+  const { notes } = run;
+  const attempts = notes.filter((note) => (note.type === "passed" || note.type === "failed") && note.stage === "check");
+  const [first, last, ended] = [attempts[0], attempts.at(-1), endedIn(notes, "check").at(-1)];
+  const who = isSuite(run) ? "The last run of `client`" : ended === undefined ? "It" : `\`${ended.command}\``;
+  const unknown = (detail: string): ExpectationResult => ({ ...result, verdict: "unknown", detail });
+  if (
+    last === undefined &&
+    notes.some((note) => note.type === "unfinished" && note.stage === "check" && note.count > 0)
+  )
+    return unknown(`${who} had not ended when the run did. Increase \`duration\`, or lower \`workload.until\`.`);
+  if (last?.type !== "passed" || ended === undefined) return result;
+  if (last.assertions === 0) return unknown(`${who} exited with 0, but its JUnit report shows that no test ran.`);
+  const what = ended.tests === undefined ? "exited with 0" : `passed ${countOf(ended.tests, "test")}`;
+  const attempt = attempts.length > 1 ? `, in attempt ${formatCount(attempts.length)}` : "";
+  const earlier = first?.type === "failed" ? ` Attempt 1 failed with ${summaryOf(first)}.` : "";
+  return { ...result, detail: `${who} ${what} at ${formatInstant(last.atNs)}${attempt}.${earlier}` };
+}
+
+/** Nothing if the calls say nothing, and another result does. */
+function judgeClient(result: ExpectationResult, run: CommandsRun): ExpectationResult[] {
+  const calls = run.notes.filter((note) => note.type === "call");
+  const succeeded = calls.filter(({ outcome }) => outcome === "ok").length;
+  const share = `${formatCount(succeeded)} of ${countOf(calls.length, "call")} succeeded`;
+  // Drivers that ran until `eventually_` stopped them have neither failed nor succeeded.
+  if (calls.length === 0 && isTemplate(run) && hasSent(run)) return [];
+  // A suite may be so long that faults affect each of its calls. Its last run shows that it works.
+  const hasPassedLast = isSuite(run) && endedIn(run.notes, "check").some(({ error }) => error === undefined);
+  const isExplained = hasPassedLast && succeeded === 0 && calls.length > 0 && run.firstFaultNs !== Infinity;
+  if (result.verdict !== "pass" && !(result.verdict === "unknown" && isExplained)) return [result];
+  const tests = endedIn(run.notes, "client").reduce((sum, one) => sum + (one.error ? 0 : (one.tests ?? 0)), 0);
+  const more = tests === 0 ? "" : `, and ${countOf(tests, "test")} passed in them`;
+  return [{ ...result, verdict: "pass", detail: `${share}${more}.` }];
+}
+
+export function judgeCommands(
+  results: readonly ExpectationResult[],
+  run: CommandsRun,
+  rerun: Rerun,
+): readonly ExpectationResult[] {
+  if (commandsOf(run.scenario.deployment) === undefined) return results;
+  if (results.length === 0 && run.scenario.expect.every(({ type }) => type === "invariants"))
+    return [{ name: "test", verdict: "unknown", detail: "It has no `client` and no `check`, so nothing was checked." }];
+  const problem = problemWithRepeats(results, run, rerun);
+  if (problem !== undefined) return [problem, ...results.filter(({ name }) => name !== "client" && name !== "check")];
+  const hasFailedAtOnce = results.some(({ name, verdict }) => name === "client" && verdict === "fail");
+  return results.flatMap((result) => {
+    if (result.name === "client") return judgeClient(result, run);
+    if (result.name !== "check") return result;
+    return isSuite(run) && hasFailedAtOnce ? [] : judgeCheck(result, run);
+  });
+}
+
+export function warningsOfCommands(run: CommandsRun): string[] {
+  const ended = endedIn(run.notes, "setup", "client", "check", "anytime");
+  const operations = ended.reduce((sum, one) => sum + one.operations, 0);
+  const isHistoryChecked = run.scenario.expect.some(({ type }) => type === "consistency");
+  const unchecked = `the test recorded ${countOf(operations, "operation")}, but no consistency level checks them; add, for example, \`expect: { linearizable: true }\``;
+  const failed = isTemplate(run) ? endedIn(run.notes, "client", "anytime").flatMap(({ error }) => error ?? []) : [];
+  const count = countOf(failed.length, "command");
+  return [
+    ...(operations > 0 && !isHistoryChecked ? [unchecked] : []),
+    ...failed
+      .slice(0, 1)
+      .map(
+        (first) =>
+          `${count} of the template failed, which Antithesis reports even during a fault; first, ${summaryOf(first)}`,
+      ),
+  ];
+}

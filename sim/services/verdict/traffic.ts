@@ -1,0 +1,66 @@
+/** Which machines of a run of services talked to which, and when. */
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { DeploymentOptions } from "../../scenario/services/config.ts";
+import type { TraceEvent } from "../../trace/event.ts";
+import { outsiders } from "../../world/endpoints.ts";
+import { Silences } from "./silences.ts";
+
+export interface Link {
+  readonly from: string;
+  readonly to: string;
+  /** When `from` first opened a connection; Infinity if it only answered. */
+  openedNs: number;
+  /** When it last sent data or tried to connect. */
+  lastNs: number;
+}
+
+export interface Segment {
+  readonly from: string;
+  readonly to: string;
+  readonly atNs: number;
+}
+
+/** A kernel sends these, even for a program that is stuck. */
+const WITHOUT_DATA = new Set(["SYN-ACK", "ACK", "FIN", "RST"]);
+
+export class Traffic {
+  /** The segments with data from the earliest start of `check` on. */
+  readonly late: Segment[] = [];
+  /** The machines that have accepted a connection. */
+  readonly listeners = new Set<string>();
+  readonly silences: Silences;
+  readonly #names: readonly string[];
+  readonly #links = new Map<number, Link>();
+  readonly #lateFromNs: number;
+
+  constructor({ world }: Scenario) {
+    this.#names = [...world.nodes, ...outsiders(world)];
+    this.silences = new Silences(this.#names, world.nodes.length);
+    this.#lateFromNs = (world.options as unknown as DeploymentOptions).checkFromNs;
+  }
+
+  event(event: TraceEvent): void {
+    const { kind, name, node, peer, time } = event;
+    this.silences.event(event);
+    if (kind === "send" && name === "SYN-ACK") this.listeners.add(this.#names[node] as string);
+    if (kind !== "send" || WITHOUT_DATA.has(name)) return;
+    const key = node * this.#names.length + peer;
+    let link = this.#links.get(key);
+    if (link === undefined) {
+      link = { from: this.#names[node] as string, to: this.#names[peer] as string, openedNs: Infinity, lastNs: time };
+      this.#links.set(key, link);
+    }
+    link.lastNs = time;
+    if (name === "SYN") link.openedNs = Math.min(link.openedNs, time);
+    else if (time >= this.#lateFromNs) this.late.push({ from: link.from, to: link.to, atNs: time });
+  }
+
+  get links(): readonly Readonly<Link>[] {
+    return [...this.#links.values()];
+  }
+
+  /** Whether it neither sent anything nor was sent anything. */
+  isSilent(name: string): boolean {
+    return !this.links.some(({ from, to }) => from === name || to === name);
+  }
+}
