@@ -4,6 +4,7 @@ import "./style/page.css";
 import "./style/panels.css";
 import "./style/partitions.css";
 import "./style/workflows.css";
+import "./style/graph.css";
 import "./style/overviews.css";
 import "./style/timeline.css";
 import "./style/compare.css";

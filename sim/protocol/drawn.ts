@@ -10,6 +10,7 @@ export interface Drawn {
   readonly log?: DrawnLog;
   readonly queue?: DrawnQueue;
   readonly partitions?: DrawnPartitions;
+  readonly graph?: DrawnGraph;
   /** A table with a row of steps for each workflow. `field` is a log of entries like those of `protocols/workflow`. */
   readonly workflows?: { readonly field: string };
   /** Fields that are written below a node, each with its name. */
@@ -70,6 +71,23 @@ export interface DrawnPartitions {
   readonly groups?: string;
   /** The field with the committed offsets, by group and then by partition. */
   readonly offsets?: string;
+}
+
+/** A directed graph, such as a block tree or the dependencies of commands. It may have cycles. */
+export interface DrawnGraph {
+  /** The field with the vertices: a record or a map by id. */
+  readonly field: string;
+  /** A vertex's field with the id that it points to, or a list of ids. */
+  readonly edges: string;
+  /** A vertex's field with a short text. Default: its id. */
+  readonly label?: string;
+  /** A vertex's field with its status, and the values of that field from the first to the final one. */
+  readonly status?: string;
+  readonly stages?: readonly string[];
+  /** A vertex's numeric field by which the newest are selected. Default: the order of insertion. */
+  readonly order?: string;
+  /** The name of the tab. Default: Graph. */
+  readonly title?: string;
 }
 
 /** What waits to be done, and who is at it. */

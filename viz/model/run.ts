@@ -5,6 +5,7 @@
  */
 import { drawnIn } from "../drawing/drawing.ts";
 import { CLIENTS_TAB, PARTITIONS_TAB } from "../drawing/partitions.ts";
+import { GRAPH_TAB } from "../drawing/graph.ts";
 import { WORKFLOWS_TAB } from "../drawing/workflows.ts";
 import { ALERTS_TAB, REQUESTS_TAB, TRANSACTIONS_TAB, ANOMALY_TAB, type Overviews } from "../overviews/data.ts";
 import type { ClientLane } from "./indexing/clientLanes.ts";
@@ -76,9 +77,10 @@ export class Run {
     this.#roles = new Roles(data.story);
     this.count = data.time.length;
     this.nodes = data.story.header.nodes;
-    const { partitions, workflows } = drawnIn(data.story.header) ?? {};
+    const { partitions, workflows, graph } = drawnIn(data.story.header) ?? {};
     const { anomaly, requests, transactions } = (this.overviews = data.overviews ?? {});
-    const tabs = { [ALERTS_TAB]: data.story.result?.alerts, [ANOMALY_TAB]: anomaly, [PARTITIONS_TAB]: partitions, [WORKFLOWS_TAB]: workflows, [REQUESTS_TAB]: requests, [TRANSACTIONS_TAB]: transactions, [CLIENTS_TAB]: data.hasClientState };
+    const tabs = { [ALERTS_TAB]: data.story.result?.alerts, [ANOMALY_TAB]: anomaly, [PARTITIONS_TAB]: partitions, [WORKFLOWS_TAB]: workflows,
+      [GRAPH_TAB]: graph, [REQUESTS_TAB]: requests, [TRANSACTIONS_TAB]: transactions, [CLIENTS_TAB]: data.hasClientState };
     this.overviewTabs = Object.entries(tabs).flatMap(([tab, contents]) => (contents ? [tab] : []));
     this.clientLanes = data.clientLanes ?? [];
     this.partitionLeaders = data.partitionLeaders ?? [];

@@ -1,6 +1,7 @@
 /** What the page and its worker say to each other. Everything here survives a structured clone. */
 import type { Mentions } from "../../sim/explain/free-text.ts";
 import type { PartitionOverview } from "../drawing/partitions.ts";
+import type { Graph } from "../drawing/graph.ts";
 import type { WorkflowOverview } from "../drawing/workflows.ts";
 import type { EventKind, TraceEvent } from "../../sim/trace/event.ts";
 import type { Compared } from "../compare/data.ts";
@@ -118,6 +119,7 @@ export interface Shown {
   readonly drawing?: Drawing | undefined;
   /** These only while their tab is open. `clients` is in the order of the header's clients. */
   readonly partitions?: PartitionOverview;
+  readonly graph?: Graph;
   readonly workflows?: WorkflowOverview;
   readonly clients?: readonly (readonly FieldShown[])[];
 }

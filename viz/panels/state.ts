@@ -1,6 +1,7 @@
 /** What the nodes show, side by side: their logs, their records, or all their fields. */
 import { h, setAttribute } from "../dom.ts";
 import { drawnIn } from "../drawing/drawing.ts";
+import { GRAPH_TAB } from "../drawing/graph.ts";
 import { CLIENTS_TAB, PARTITIONS_TAB } from "../drawing/partitions.ts";
 import { WORKFLOWS_TAB } from "../drawing/workflows.ts";
 import { isMembership } from "../model/layout/membership.ts";
@@ -10,6 +11,7 @@ import { AlertTable } from "./alertTable.ts";
 import { AnomalyTable } from "./anomalyTable.ts";
 import { ClientTable } from "./clientTable.ts";
 import { FieldTable } from "./fieldTable.ts";
+import { GraphTable, graphTitle } from "./graphTable.ts";
 import { ListTable } from "./listTable.ts";
 import { LogTable } from "./logTable.ts";
 import { MemberMatrix } from "./memberMatrix.ts";
@@ -27,6 +29,7 @@ const overviews = new Map<string, (view: View) => StateTable>([
   [ANOMALY_TAB, (view) => new AnomalyTable(view, view.run.overviews.anomaly!)],
   [PARTITIONS_TAB, (view) => new PartitionTable(view)],
   [WORKFLOWS_TAB, (view) => new WorkflowTable(view)],
+  [GRAPH_TAB, (view) => new GraphTable(view)],
   [REQUESTS_TAB, (view) => new ListTable(view, "Requests", view.run.overviews.requests!)],
   [TRANSACTIONS_TAB, (view) => new ListTable(view, "Transactions", view.run.overviews.transactions!)],
   [CLIENTS_TAB, (view) => new ClientTable(view)],
@@ -54,7 +57,8 @@ class StatePanel implements Panel {
     if (names.length > (hasOverview ? 1 : MOST_FIELD_TABS)) this.#menu = fieldMenu(view, names.splice(hasOverview ? 0 : 2) as string[]);
     this.#tabs = [...overviewTabs, ...names, undefined].map((field) => ({
       field,
-      button: h("button", { type: "button", role: "tab", click: () => view.session.setTab(field) }, field === undefined ? "All fields" : titleOf(field.replace(/^\((.*)\)$/, "$1"))),
+      button: h("button", { type: "button", role: "tab", click: () => view.session.setTab(field) },
+        field === undefined ? "All fields" : field === GRAPH_TAB ? graphTitle(view) : titleOf(field.replace(/^\((.*)\)$/, "$1"))),
     }));
     this.element = h("section", { class: "panel state", "aria-label": "Node state" },
       h("div", { class: "panel-head" }, h("h2", {}, "State"), h("div", { class: "segmented", role: "tablist" }, ...this.#tabs.map((tab) => tab.button)), this.#menu),

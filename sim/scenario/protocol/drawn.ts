@@ -13,7 +13,7 @@ type Kind = "shown" | "shown, several" | "texts" | "inner" | "inner, or true" | 
 type KindsOf<What> = { readonly [Name in keyof Required<What>]: Kind };
 
 const kinds: {
-  readonly [What in "replicas" | "log" | "queue" | "partitions" | "workflows" | "links" | "roles"]: KindsOf<
+  readonly [What in "replicas" | "log" | "queue" | "partitions" | "graph" | "workflows" | "links" | "roles"]: KindsOf<
     NonNullable<Drawn[What]>
   >;
 } = {
@@ -29,6 +29,15 @@ const kinds: {
     coordinator: "text",
     groups: "shown",
     offsets: "shown",
+  },
+  graph: {
+    field: "shown",
+    edges: "inner",
+    label: "inner",
+    status: "inner",
+    stages: "texts",
+    order: "inner",
+    title: "text",
   },
   workflows: { field: "shown" },
   links: { field: "shown", without: "shown" },
@@ -149,10 +158,12 @@ export function checkShown({ protocol, protocolName }: Scenario, show: () => rea
 
 /** What a copy or a lease never has, though it is to be drawn by that: a warning each, when a run is over and there are some to look at. */
 export function neverDrawn({ protocol: { drawn } }: Scenario, show: () => readonly object[]): string[] {
-  if (drawn === undefined || (drawn.replicas === undefined && drawn.queue?.leases === undefined)) return [];
+  if (drawn === undefined || (drawn.replicas ?? drawn.queue?.leases ?? drawn.graph) === undefined) return [];
   const shown = show() as readonly Fields[];
   const { replicas: { field = [], value, version } = {}, queue: { leases = [], holder, until, ended } = {} } = drawn;
+  const { field: vertices = [], edges, label, status, order } = drawn.graph ?? {};
   const groups = [
+    { what: "graph", fields: [vertices].flat(), names: { edges, label, status, order } },
     { what: "replicas", fields: [field].flat(), names: { value, version } },
     { what: "queue", fields: [leases].flat(), names: { holder, until, ended } },
   ];

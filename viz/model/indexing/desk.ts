@@ -8,6 +8,7 @@ import { eventSchema, TraceEvent } from "../../../sim/trace/event.ts";
 import { EventLookup } from "../../../sim/trace/lookup.ts";
 import { drawingOf, drawnIn } from "../../drawing/drawing.ts";
 import { sizeOf } from "../../drawing/fields.ts";
+import { GRAPH_TAB, graphOf } from "../../drawing/graph.ts";
 import { CLIENTS_TAB, overviewOf, PARTITIONS_TAB } from "../../drawing/partitions.ts";
 import { JOURNAL_TAIL, workflowsIn, WORKFLOWS_TAB } from "../../drawing/workflows.ts";
 import { partingOf } from "../narrative/divergence.ts";
@@ -112,10 +113,16 @@ export class Desk {
   }
 
   #overview(
-    { field, event }: Want,
+    { field, event, node }: Want,
     nodes: readonly (readonly FieldAt[])[],
-  ): Pick<Shown, "partitions" | "clients" | "workflows"> {
+  ): Pick<Shown, "partitions" | "clients" | "workflows" | "graph"> {
     const { header } = this.#trace;
+    const graph = field === GRAPH_TAB ? drawnIn(header)?.graph : undefined;
+    if (graph !== undefined) {
+      const all = nodes.map((of, at) => [header.nodes[at]!, of.find((one) => one.field === graph.field)?.value] as const);
+      const selected = all[node ?? -1];
+      return { graph: graphOf(graph, selected === undefined ? all : [selected]) };
+    }
     if (field === CLIENTS_TAB)
       return {
         clients: header.clients.map((_, at) => this.#index.fields.nodeAt(event, nodes.length + at).map(inFull)),

@@ -1,0 +1,115 @@
+/** Reads a graph, such as a block tree or a dependency graph, from what nodes show, and places it on a grid. */
+import type { DrawnGraph } from "../../sim/protocol/drawn.ts";
+import { isRecord, numberIn } from "./fields.ts";
+
+export const GRAPH_TAB = "(graph)";
+
+/** The newest vertices are chosen for each node, so that the short branch of a fork stays in view. */
+const MAX_PER_NODE = 40;
+const MAX_VERTICES = 120;
+
+export interface Vertex {
+  readonly id: string;
+  readonly label: string;
+  /** The furthest status on any node, its position in `stages` (-1 if not listed), and the nodes that have it. */
+  readonly status: string;
+  readonly stage: number;
+  readonly nodes: readonly string[];
+  readonly edges: readonly string[];
+}
+
+export interface PlacedVertex extends Vertex {
+  readonly column: number;
+  readonly row: number;
+}
+
+export interface Graph {
+  /** Edges lead to earlier columns, except within a cycle. */
+  readonly vertices: readonly PlacedVertex[];
+  /** The strongly connected components of several vertices. Each takes adjacent rows of one column. */
+  readonly cycles: readonly { readonly column: number; readonly row: number; readonly rows: number }[];
+  readonly omitted: number;
+}
+
+type Records = readonly (readonly [node: string, vertices: { readonly [id: string]: unknown }])[];
+
+const fieldOf = (vertex: unknown, name: string | undefined): unknown =>
+  name !== undefined && isRecord(vertex) ? vertex[name] : undefined;
+
+const textOf = (value: unknown): string | undefined =>
+  ["string", "number", "boolean"].includes(typeof value) ? String(value) : undefined;
+
+/** Merges the nodes' values of the graph's field. */
+export function graphOf(drawn: DrawnGraph, shown: readonly (readonly [node: string, value: unknown])[]): Graph {
+  const records: Records = shown.flatMap(([node, value]) => (isRecord(value) ? [[node, value] as const] : []));
+  const ids = newestIds(records, drawn.order);
+  const total = new Set(records.flatMap(([, vertices]) => Object.keys(vertices))).size;
+  return { ...place([...ids].map((id) => merge(id, ids, records, drawn))), omitted: total - ids.size };
+}
+
+/** Oldest first. */
+function newestIds(records: Records, order: string | undefined): Set<string> {
+  const newest = records.flatMap(([, vertices]) =>
+    Object.entries(vertices)
+      .map(([id, vertex], position) => ({ id, rank: numberIn(fieldOf(vertex, order)) ?? position }))
+      .toSorted((a, b) => a.rank - b.rank)
+      .slice(-MAX_PER_NODE),
+  );
+  const ids = new Set(newest.toSorted((a, b) => a.rank - b.rank).map(({ id }) => id));
+  return new Set([...ids].slice(-MAX_VERTICES));
+}
+
+function merge(id: string, ids: ReadonlySet<string>, records: Records, drawn: DrawnGraph): Vertex {
+  const copies = records
+    .filter(([, vertices]) => Object.hasOwn(vertices, id))
+    .map(([node, vertices]) => {
+      const status = textOf(fieldOf(vertices[id], drawn.status)) ?? "";
+      return { node, vertex: vertices[id], status, stage: [drawn.stages].flat().indexOf(status) };
+    });
+  const { vertex, status, stage } = copies.reduce((best, copy) => (copy.stage > best.stage ? copy : best));
+  const targets = [fieldOf(vertex, drawn.edges)].flat().flatMap((target) => textOf(target) ?? []);
+  return {
+    id,
+    label: textOf(fieldOf(vertex, drawn.label)) ?? id,
+    status,
+    stage,
+    nodes: copies.filter((copy) => copy.status === status).map(({ node }) => node),
+    edges: [...new Set(targets)].filter((target) => target !== id && ids.has(target)),
+  };
+}
+
+/** Each component comes after those that it has edges to, because it reaches more vertices than they do. */
+function componentsOf(vertices: readonly Vertex[]): Vertex[][] {
+  const edges = new Map(vertices.map((vertex) => [vertex.id, vertex.edges]));
+  const closures = vertices.map((vertex) => {
+    const reached = new Set([vertex.id]);
+    for (const id of reached) for (const target of edges.get(id)!) reached.add(target);
+    return { vertex, reached };
+  });
+  return closures
+    .toSorted((a, b) => a.reached.size - b.reached.size)
+    .flatMap(({ vertex, reached }) => {
+      const members = closures.filter((other) => reached.has(other.vertex.id) && other.reached.has(vertex.id));
+      return members[0]!.vertex === vertex ? [members.map((member) => member.vertex)] : [];
+    });
+}
+
+/** A branch keeps its row. */
+function place(vertices: readonly Vertex[]): Omit<Graph, "omitted"> {
+  const placed = new Map<string, PlacedVertex>();
+  const taken = new Set<string>();
+  const cycles: Graph["cycles"][number][] = [];
+  for (const members of componentsOf(vertices)) {
+    const targets = members.flatMap(({ edges }) => edges.flatMap((id) => placed.get(id) ?? []));
+    const [nearest] = targets.toSorted((a, b) => b.column - a.column || a.row - b.row);
+    const column = nearest === undefined ? 0 : nearest.column + 1;
+    let row = nearest?.row ?? 0;
+    while (members.some((_, at) => taken.has(`${column} ${row + at}`))) row += 1;
+    for (const [at, member] of members.entries()) {
+      placed.set(member.id, { ...member, column, row: row + at });
+      taken.add(`${column} ${row + at}`);
+    }
+    if (members.length > 1) cycles.push({ column, row, rows: members.length });
+  }
+  return { vertices: [...placed.values()], cycles };
+}
