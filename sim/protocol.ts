@@ -2,6 +2,7 @@
  * The one interface between a protocol and the world. A protocol is plain data and handlers; the world owns the state,
  * calls one handler at a time, and applies the effects that the handler asked for, in order, when it has returned.
  */
+import type { Quorums } from "./protocol/quorums.ts";
 import type { TimelineEntry } from "./protocol/timeline.ts";
 import type { Log } from "./data/log.ts";
 import type { SortedMap } from "./data/sorted-map.ts";
@@ -423,6 +424,7 @@ export interface Protocol<
   readonly copes?: readonly ("join" | "leave")[];
   /** Whether it has work without clients under these options, as with a schedule. Its backlog and delays then need no operations as evidence. */
   hasOwnLoad?(options: Options): boolean;
+  readonly quorums?: Quorums<Shown, Options>;
   /** The work that it accepts and does later, by its name in the plural: see {@link Work}. */
   readonly work?: { readonly [name: string]: Work<Options> };
   /** What a run has left undone, as a sentence, if `work` cannot express it. It counts like overdue work. */

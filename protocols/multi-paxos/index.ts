@@ -4,7 +4,7 @@
  */
 import { defineProtocol } from "../../sim/protocol.ts";
 import { mayAccept, onAccept, onHeartbeat, onPrepare, onReject, saveAcceptor } from "./acceptor.ts";
-import { options, validate, type Options, type OwnVote, type Rules, type Timer } from "./context.ts";
+import { options, quorumsOf, validate, type Options, type OwnVote, type Rules, type Timer } from "./context.ts";
 import {
   countPromise,
   countVote,
@@ -32,6 +32,7 @@ export const multiPaxos = defineProtocol<State, Message, Timer, Options, Rules, 
   options,
   aliases: { Q1: "phase1Quorum", Q2: "phase2Quorum" },
   validate,
+  quorums: (_, voters, chosen) => [{ voters, size: quorumsOf(chosen, voters.length).phase2 }],
   rules: {
     nextBallot,
     mayAccept,

@@ -174,6 +174,7 @@ const core = {
   onSynced,
   recovery: (chosen) => chosen.recovery,
   durable,
+  quorums: ({ voters, oldVoters }, nodes) => [{ voters: voters ?? nodes }, ...(oldVoters ? [{ voters: oldVoters }] : [])],
   drawn: { log: { field: "log", safe: "commitIndex" }, notes: ["joint", "voters", "snapshot"] },
   client: { target: "sticky" },
   events: {

@@ -10,6 +10,7 @@ import { fieldOf, StartedIntervals, type Emitted } from "./kinds/intervals.ts";
 import { countsItems, hasSum, isMeasured, kindOf, unitOf } from "./kinds/kind.ts";
 import { labelOf, LABELS, readLabelled, seriesName } from "./labels.ts";
 import type { MetricInfo, MetricUnit, MetricMoment, MetricValues } from "./metric.ts";
+import { Presence } from "./presence.ts";
 
 export type DeclaredMetrics = { readonly [name: string]: EventMetric };
 
@@ -142,6 +143,7 @@ const FINE = 1_000_000;
 const MOST_SERIES = 500;
 
 export class Declared {
+  presence: Presence;
   readonly #metrics: DeclaredMetrics;
   readonly #partNs: number;
   readonly #nodes: readonly string[];
@@ -160,7 +162,9 @@ export class Declared {
     durationNs: number,
     nodes: readonly string[],
     clients?: readonly string[],
+    founders?: number,
   ) {
+    this.presence = new Presence(nodes, founders);
     this.#metrics = metrics;
     this.#nodes = nodes;
     this.#absences = new Absences(nodes, clients);
@@ -257,6 +261,7 @@ export class Declared {
   /** What has become of a node: it has started or stopped, or a fault strikes it, or does no more. */
   follow(kind: "boot" | "crash" | "fault" | "faultEnd", event: TraceEvent): void {
     this.#absences[kind](event);
+    this.presence.follow(event);
     if (kind !== "crash") return;
     for (const [observer, memory] of this.#memories) this.#observe(event, (at) => observer.onCrash?.(memory, at));
   }
@@ -264,8 +269,9 @@ export class Declared {
   #add(figure: Figure, metric: EventMetric, event: Emitted, value: unknown): void {
     const { everywhere, detects } = metric;
     figure.count += 1;
+    figure.presentSum += this.presence.count;
     const data = event.data as { readonly [field: string]: unknown } | null | undefined;
-    if (everywhere !== undefined) figure.reach(textOf(data?.[everywhere]), event.node);
+    if (everywhere !== undefined) figure.reach(textOf(data?.[everywhere]), event.node, event.time);
     if (!isMeasured(metric)) return this.#follow(figure, event.time, (before) => before + 1);
     if (detects === undefined) return this.#measure(figure, metric, event, value);
     const node = textOf(data?.[detects]);
@@ -337,8 +343,8 @@ export class Declared {
   #report(values: MetricValues, name: string, figure: Figure, metric: EventMetric): void {
     const { perNode, everywhere, detects } = metric;
     values[`${name}.count`] = countsItems(metric) ? figure.sum : figure.count;
-    if (perNode === true) values[`${name}.perNode`] = figure.count / this.#nodes.length;
-    if (everywhere !== undefined) values[`${name}.residue`] = figure.residue(this.#nodes.length);
+    if (perNode === true) values[`${name}.perNode`] = figure.perNode;
+    if (everywhere !== undefined) values[`${name}.residue`] = figure.residue(this.presence);
     if (detects !== undefined) values[`${name}.falseAlarms`] = figure.falseAlarms;
     if (!isMeasured(metric)) return;
     const isGauge = kindOf(metric) === "gauge";
@@ -437,6 +443,7 @@ export class Declared {
 
   copy(): Declared {
     const copy = new Declared(this.#metrics, this.#partNs * PARTS, this.#nodes);
+    copy.presence = this.presence.copy();
     copy.#absences = this.#absences.copy();
     for (const [name, figure] of this.#figures) copy.#figures.set(name, figure.copy());
     for (const [observer, memory] of this.#memories) copy.#memories.set(observer, structuredClone(memory));

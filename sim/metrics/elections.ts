@@ -3,10 +3,9 @@
  * `leader.stepped-down`. The time that Ongaro and Ousterhout plot in Figure 16 of “In search of an understandable
  * consensus algorithm” (USENIX ATC 2014) goes on to the new leader's first heartbeat: one message more.
  *
- * It begins with the run, and with the loss of a leader: when it crashes, pauses or steps down, or when so many nodes
- * are paused, have called an election or have lost a message to or from it that it reaches no majority. A leader that
- * goes on, or reaches a majority again, needs no election, so its absence counts only in the maximum. Where a leader is replaced that was
- * not lost, because messages are slow, the time begins when its successor calls the election.
+ * It begins with the run, and with the loss of a leader: when it crashes, pauses or steps down, or no longer reaches a
+ * quorum. A leader that resumes, or reaches a quorum again, needs no election, so its absence counts only in the
+ * maximum. If a leader is replaced because messages are slow, the time begins when its successor calls the election.
  */
 import type { TraceEvent } from "../trace/event.ts";
 import { Histogram } from "./histogram.ts";
@@ -28,165 +27,81 @@ export const electionMetrics: Readonly<Record<string, MetricInfo>> = {
   "election.time": time("the most recent election"),
   "election.time.p50": time("the median"),
   "election.time.p99": time("the 99th percentile"),
-  "election.time.max": { unit: "duration", summary: "The longest time without a leader that reaches a majority, including one that lasts until the end of the run." },
+  "election.time.max": { unit: "duration", summary: "The longest time without a leader that reaches a quorum, including one that lasts until the end of the run." },
 };
 
-/** What the elections of all parts add up to. */
-export class ElectionTotals {
+/** The elections of one group of nodes that has one leader at a time. */
+export class Elections {
+  /** The winner of the last election; -1 before the first. */
+  leader = -1;
+  /** False once it has crashed or stepped down. */
+  isLeading = false;
+  /** Since when there is no leader that reaches a quorum. */
+  lostAtNs: number | undefined = 0;
   started = 0;
   lastWon: MetricMoment | undefined;
   lastNs: number | null = null;
   times = new Histogram();
-  /** The longest absence of a leader that then went on. */
+  /** The longest absence of a leader that then continued. */
   absenceNs = 0;
+  /** The nodes that have called an election and not heard from the leader since. */
+  candidates = new Set<number>();
+  /** By node: when it last called an election. */
+  calledAtNs = new Map<number, number>();
 
-  /** `openNs`: how long each group that has no leader has been without one. */
-  report(values: MetricValues, openNs: readonly number[]): void {
-    const times = this.times.copy();
-    for (const ns of openNs) if (ns > (this.times.percentile(500) ?? 0)) times.add(ns);
-    const [p50, p99] = times.percentiles(500, 990) as [number | null, number | null];
-    values["elections.started"] = this.started;
-    values["leader.changes"] = this.times.count;
-    values["election.time"] = openNs.length > 0 ? Math.max(...openNs) : this.lastNs;
-    values["election.time.p50"] = p50;
-    values["election.time.p99"] = p99;
-    values["election.time.max"] = times.max === null ? null : Math.max(times.max, this.absenceNs);
+  start({ node, time }: TraceEvent): void {
+    this.started += 1;
+    this.calledAtNs.set(node, time);
+    if (node !== this.leader) this.candidates.add(node);
   }
 
-  copy(): ElectionTotals {
-    return Object.assign(new ElectionTotals(), this, { times: this.times.copy() });
+  win({ id, node, time }: TraceEvent): void {
+    this.lastWon = { event: id, timeNs: time };
+    this.lastNs = time - Math.min(this.lostAtNs ?? time, this.calledAtNs.get(node) ?? time);
+    this.times.add(this.lastNs);
+    this.leader = node;
+    this.isLeading = true;
+    this.lostAtNs = undefined;
+    this.candidates.clear();
+    this.calledAtNs.delete(node);
+  }
+
+  lose({ node }: TraceEvent): void {
+    if (node === this.leader) this.isLeading = false;
+  }
+
+  update(hasLeader: boolean, nowNs: number): void {
+    if (hasLeader) this.absenceNs = Math.max(this.absenceNs, nowNs - (this.lostAtNs ?? nowNs));
+    this.lostAtNs = hasLeader ? undefined : (this.lostAtNs ?? nowNs);
+  }
+
+  copy(): Elections {
+    const nodes = { candidates: new Set(this.candidates), calledAtNs: new Map(this.calledAtNs) };
+    return Object.assign(new Elections(), this, nodes, { times: this.times.copy() });
   }
 }
 
-const NEVER = -1;
-/** The directions in which a node can be cut off, as bits. */
-const [FROM_LEADER, TO_LEADER] = [1, 2];
+/** How long each group that has no leader has been without one. */
+export const openElections = (groups: readonly Elections[], nowNs: number): number[] =>
+  groups.flatMap(({ lostAtNs }) => (lostAtNs === undefined ? [] : [nowNs - lostAtNs]));
 
-/** The elections of one group of nodes that has one leader at a time. */
-export class Elections {
-  readonly #nodes: number;
-  /** The nodes that belong to the group. */
-  readonly #voters: readonly number[];
-  readonly #totals: ElectionTotals;
-  #leader = NEVER;
-  /** Since when there is no leader: because it is down or has stepped down, pauses, or is cut off. -1 where it is not. */
-  #goneAt = 0;
-  #pausedAt = NEVER;
-  #cutOffAt = NEVER;
-  /** By node: when it last called an election, and in which directions it is cut off from the leader. */
-  #calledAt: Float64Array;
-  #hasMissed: Uint8Array;
-  #missing = 0;
+export const lastElected = (groups: readonly Elections[]): Elections | undefined =>
+  groups.toSorted((a, b) => (b.lastWon?.event ?? -1) - (a.lastWon?.event ?? -1))[0];
 
-  constructor(nodes: number, voters: readonly number[], totals: ElectionTotals) {
-    this.#voters = voters;
-    this.#totals = totals;
-    this.#nodes = nodes;
-    this.#calledAt = new Float64Array(nodes).fill(NEVER);
-    this.#hasMissed = new Uint8Array(nodes);
-  }
-
-  /** Who won the last election; -1 before the first. */
-  get leader(): number {
-    return this.#leader;
-  }
-
-  start(event: TraceEvent): void {
-    this.#totals.started += 1;
-    this.#calledAt[event.node] = event.time;
-    this.#miss(event.node, event.time);
-  }
-
-  pause(event: TraceEvent): void {
-    if (event.node === this.#leader && this.#pausedAt === NEVER) this.#pausedAt = event.time;
-    this.#miss(event.node, event.time);
-  }
-
-  resume(event: TraceEvent): void {
-    if (event.node !== this.#leader) return;
-    this.#noteAbsence(event.time);
-    this.#pausedAt = NEVER;
-  }
-
-  /** A message from node to node has arrived. Cheap while the leader is heard. */
-  deliver(event: TraceEvent): void {
-    if (this.#missing === 0 || (event.peer !== this.#leader && event.node !== this.#leader)) return;
-    const [node, direction] = event.peer === this.#leader ? [event.node, FROM_LEADER] : [event.peer, TO_LEADER];
-    const missed = this.#hasMissed[node] ?? 0;
-    this.#hasMissed[node] = missed & ~direction;
-    if (missed !== direction) return;
-    this.#missing -= 1;
-    if (this.#isInMinority()) return;
-    this.#noteAbsence(event.time);
-    this.#cutOffAt = NEVER;
-  }
-
-  /** How long there has been no leader; undefined if there is one. */
-  leaderlessNs(nowNs: number): number | undefined {
-    const lost = [this.#goneAt, this.#pausedAt, this.#cutOffAt].filter((at) => at !== NEVER);
-    return lost.length === 0 ? undefined : nowNs - Math.min(...lost);
-  }
-
-  #noteAbsence(nowNs: number): void {
-    this.#totals.absenceNs = Math.max(this.#totals.absenceNs, this.leaderlessNs(nowNs) ?? 0);
-  }
-
-  /** A message from node to node was lost; `node` is where it was to go. */
-  drop(event: TraceEvent): void {
-    if (event.peer === this.#leader && event.reason !== "loss") this.#miss(event.node, event.time);
-    if (event.node === this.#leader && event.reason === "cut") this.#miss(event.peer, event.time, TO_LEADER);
-  }
-
-  /** A node is cut off from the leader, until a message in that direction is handled. */
-  #miss(node: number, nowNs: number, direction = FROM_LEADER): void {
-    if (this.#leader === NEVER || node === this.#leader || !this.#voters.includes(node)) return;
-    const missed = this.#hasMissed[node] ?? 0;
-    this.#hasMissed[node] = missed | direction;
-    if (missed !== 0) return;
-    this.#missing += 1;
-    if (this.#isInMinority() && this.#cutOffAt === NEVER) this.#cutOffAt = nowNs;
-  }
-
-  copy(totals: ElectionTotals): Elections {
-    const copy = new Elections(this.#nodes, this.#voters, totals);
-    copy.#leader = this.#leader;
-    copy.#goneAt = this.#goneAt;
-    copy.#pausedAt = this.#pausedAt;
-    copy.#cutOffAt = this.#cutOffAt;
-    copy.#calledAt = this.#calledAt.slice();
-    copy.#hasMissed = this.#hasMissed.slice();
-    copy.#missing = this.#missing;
-    return copy;
-  }
-
-  win(event: TraceEvent, paused: readonly number[]): void {
-    const totals = this.#totals;
-    totals.lastWon = { event: event.id, timeNs: event.time };
-    totals.lastNs = event.time - this.#lostAt(event);
-    totals.times.add(totals.lastNs);
-    this.#leader = event.node;
-    this.#goneAt = NEVER;
-    this.#pausedAt = NEVER;
-    this.#cutOffAt = NEVER;
-    this.#hasMissed.fill(0);
-    this.#calledAt[event.node] = NEVER;
-    this.#missing = 0;
-    for (const node of paused) this.#miss(node, event.time);
-  }
-
-  /** Since when there has been no leader, where one is elected now. */
-  #lostAt(won: TraceEvent): number {
-    const leaderlessNs = this.leaderlessNs(won.time);
-    const calledAt = this.#calledAt[won.node] ?? NEVER;
-    return Math.min(won.time - (leaderlessNs ?? 0), calledAt === NEVER ? won.time : calledAt);
-  }
-
-  lose(event: TraceEvent): void {
-    if (event.node === this.#leader && this.#goneAt === NEVER) this.#goneAt = event.time;
-  }
-
-  /** The leader itself and those who hear it are no majority. */
-  #isInMinority(): boolean {
-    return this.#voters.length - this.#missing <= this.#voters.length / 2;
-  }
+/** The metrics of these groups together. An open election counts with its length so far. */
+export function electionValues(groups: readonly Elections[], nowNs: number): MetricValues {
+  const times = new Histogram();
+  for (const group of groups) times.merge(group.times);
+  const won = times.count;
+  const openNs = openElections(groups, nowNs);
+  for (const ns of openNs) times.add(ns);
+  const [p50 = null, p99 = null] = times.percentiles(500, 990);
+  return {
+    "elections.started": groups.reduce((sum, { started }) => sum + started, 0),
+    "leader.changes": won,
+    "election.time": openNs.length > 0 ? Math.max(...openNs) : (lastElected(groups)?.lastNs ?? null),
+    "election.time.p50": p50,
+    "election.time.p99": p99,
+    "election.time.max": times.max === null ? null : Math.max(times.max, ...groups.map(({ absenceNs }) => absenceNs)),
+  };
 }

@@ -2,8 +2,7 @@
 import type { Evidence } from "../check/evidence.ts";
 import { formatInstant } from "../explain/times.ts";
 import { countOf, formatCount, formatDuration } from "../explain/units.ts";
-import type { OpenIntervals } from "./kinds/figure.ts";
-import { isOverdue, openText, type Claim, type RunEnd } from "./kinds/gaps.ts";
+import type { Claim, RunEnd } from "./kinds/gaps.ts";
 import type { MetricInfo } from "./metric.ts";
 import type { Tally } from "./operations.ts";
 import { lengthOf, MIN_PARTIAL_NS, type Outage } from "./outages/outage.ts";
@@ -48,12 +47,6 @@ function withoutWork({ work }: MetricInfo, { end, tallies }: Observed): string |
   if (work !== undefined && end.work?.includes(work) === false) return `the scenario has no ${work} to process`;
   const isIdle = end.servesClients && total(tallies.values(), "invoked") === 0;
   return end.undone ?? (isIdle ? "no client invoked an operation" : undefined);
-}
-
-/** For a metric that measures intervals, some of which may be open. */
-export function intervalEvidence(count: number, open: OpenIntervals | undefined, { isUpperBound }: Claim): Evidence {
-  const text = open !== undefined && isOverdue(open) ? openText(open) : undefined;
-  return { count, noun: "interval", [isUpperBound ? "gap" : "note"]: text };
 }
 
 function defaultEvidence({ isUpperBound }: Claim, info: MetricInfo, { tallies, events }: Observed): Evidence {

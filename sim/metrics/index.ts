@@ -91,6 +91,8 @@ export const formatMeasured = (name: string, value: number | null): string => fo
 export interface MetricsConfig {
   /** How many nodes there are: endpoints from this number on are clients. */
   readonly nodes: number;
+  /** How many of them are there from the start. Default: all. */
+  readonly founders?: number | undefined;
   /** How many clients follow them; what stands behind those is neither. Left out: all that follow. */
   readonly clients?: number | undefined;
   /** The clients are programs, which exchange the protocol's own messages with the nodes. */
@@ -164,11 +166,11 @@ export class Metrics implements TraceSink {
     this.#processes = config.hasPrograms === true ? this.#outside : config.nodes;
     this.#outages = new OutageTracker(config.outages);
     this.#traffic = new Traffic(config.zones ?? []);
-    this.#elections = new Leaderships(config.nodes, config.partNodes);
+    this.#elections = new Leaderships(config.nodes, config.partNodes, config.founders);
     const { partNodes = {} } = config;
     if (Object.keys(partNodes).length > 0) this.#parts = new PartMetrics(config.nodes, partNodes);
     const names = config.names ?? Array.from({ length: config.nodes }, (_, index) => `n${index + 1}`);
-    this.#declared = new Declared(config.declared, config.durationNs ?? config.untilNs, names, config.clientNames);
+    this.#declared = new Declared(config.declared, config.durationNs ?? config.untilNs, names, config.clientNames, config.founders);
     this.#faults = new FaultCosts([...names, ...(config.clientNames ?? [])]);
   }
 
@@ -234,11 +236,11 @@ export class Metrics implements TraceSink {
     this.#disks.report(values, answered);
     this.#inbox.report(values);
     this.#links.report(values);
-    this.#elections.report(values, nowNs);
+    Object.assign(values, this.#elections.values(nowNs));
     this.#cluster.report(values);
     this.#faults.report(values, this.#outages, this.outages());
     this.#declared.report(values);
-    this.#parts?.report(values, nowNs);
+    this.#parts?.report(values, this.#elections, nowNs);
     reportCost(values, this.cost());
     for (const [name, value] of this.#extra) values[name] = value;
     return values;
@@ -251,7 +253,7 @@ export class Metrics implements TraceSink {
 
   /** What a metric examined, and what it could not see. `own`: from a sampler outside this fold. */
   evidence(claim: Claim, end: RunEnd, own?: Evidence): Evidence {
-    const ofElections = claim.metric.startsWith("election.time") ? this.#elections.evidence(claim, this.#nowNs) : this.#parts?.evidence(claim, this.#nowNs);
+    const ofElections = this.#elections.evidence(claim, this.#nowNs);
     const info = metricInfo(claim.metric) ?? { unit: "number", summary: "" };
     return metricEvidence(claim, info, this.observed(end), own ?? ofElections ?? this.#declared.evidence(claim, end));
   }
@@ -259,6 +261,10 @@ export class Metrics implements TraceSink {
   observed(end: RunEnd): Observed {
     const { tallies } = this;
     return { tallies, outages: this.outages(), events: this.#events, lastOperationNs: this.#lastOperationNs, end };
+  }
+
+  get elections(): Leaderships {
+    return this.#elections;
   }
 
   /** The workload's operations, by name. */
@@ -295,7 +301,7 @@ export class Metrics implements TraceSink {
   cost(): Cost | undefined {
     const { crossZone, crossRegion } = this.#traffic;
     const quantities = {
-      nodeNs: this.#config.nodes * this.#nowNs,
+      nodeNs: this.#declared.presence.nodeNs(0, this.#nowNs),
       requests: this.#operations.requests,
       syncs: this.#disks.syncs,
       bytesAcrossZones: crossZone - crossRegion,
@@ -359,7 +365,6 @@ export class Metrics implements TraceSink {
   #drop(event: TraceEvent): void {
     this.#faults.observe(event);
     this.#messages.drop(event, this.#isBetweenProcesses(event));
-    if (this.#isBetweenNodes(event)) this.#elections.drop(event);
   }
 
   #operation(event: TraceEvent): void {
@@ -405,16 +410,16 @@ export class Metrics implements TraceSink {
       case "end":
         return this.#declared.end(event);
       case "boot":
+        this.#elections.follow(event);
         return this.#declared.follow("boot", event);
       case "crash":
         this.#declared.follow("crash", event);
         if (event.reason !== LEAVES && event.node < this.#config.nodes) this.#cluster.crashes += 1;
         this.#faults.crash(event, this.#outages, this.#elections.leaders);
-        return this.#elections.follow("lose", event);
+        return this.#elections.follow(event);
       case "pause":
-        return this.#elections.follow("pause", event);
       case "resume":
-        return this.#elections.follow("resume", event);
+        return this.#elections.follow(event);
       case "damage":
         if (event.reason !== BY_CRASH) this.#disks.damaged += 1;
         return;

@@ -1,8 +1,8 @@
 /** The elections of a whole system: those of the protocol itself, and those of each of its parts. */
 import type { Evidence } from "../check/evidence.ts";
+import { formatDuration } from "../explain/units.ts";
 import type { TraceEvent } from "../trace/event.ts";
-import { Elections, ElectionTotals } from "./elections.ts";
-import { intervalEvidence } from "./evidence.ts";
+import { Elections, electionValues, lastElected, openElections } from "./elections.ts";
 import type { Claim } from "./kinds/gaps.ts";
 import type { MetricMoment, MetricValues } from "./metric.ts";
 
@@ -15,24 +15,41 @@ export const withinPart = (name: string): string => name.slice(name.lastIndexOf(
 /** The numbers of the nodes that run each part. */
 export type PartNodes = { readonly [part: string]: readonly number[] };
 
-/** Each part has its own leader and its own majority. The metrics add them up. */
+/** What the network and the protocol know now. Nodes are numbers. */
+export interface ClusterView {
+  /** Why the voters are not known. A clause. */
+  problem?: string;
+  /** Whether a message in this direction can arrive. */
+  isOpen(from: number, to: number): boolean;
+  /** The leader needs all of these. Without a size, it needs a majority of the voters. */
+  quorums(part: string, leader: number): readonly { voters: readonly number[]; size?: number | undefined }[];
+}
+
+const NEVER_NS = Number.MAX_SAFE_INTEGER;
+
+/** Each part has its own leader and its own quorum. The metrics add them up. */
 export class Leaderships {
+  /** Without it, as in a fold over a trace, every link is open and every node votes. */
+  view: ClusterView | undefined;
   readonly #nodes: number;
   readonly #partNodes: PartNodes;
-  #totals = new ElectionTotals();
   /** By part, from its first election on. */
   #groups = new Map<string, Elections>();
-  /** A delivery matters only after a node has missed its leader, and finding its group is slow. */
-  #hasDropped = false;
-  #paused: readonly number[] = [];
+  /** The nodes that are down or paused, or have not joined. */
+  #stopped = new Set<number>();
+  /** A delivery matters only to a candidate, and finding its group is slow. */
+  #hasCandidates = false;
+  /** The parts whose leader misses a node, so that a change of voters can matter. */
+  #degraded = new Set<string>();
 
-  constructor(nodes: number, partNodes: PartNodes = {}) {
+  constructor(nodes: number, partNodes: PartNodes = {}, founders = nodes) {
     this.#nodes = nodes;
     this.#partNodes = partNodes;
+    for (let node = founders; node < nodes; node += 1) this.#stopped.add(node);
   }
 
   get lastWon(): MetricMoment | undefined {
-    return this.#totals.lastWon;
+    return lastElected(this.#groupsOf())?.lastWon;
   }
 
   /** The node that won the last election, by part. */
@@ -44,68 +61,88 @@ export class Leaderships {
 
   emit(event: TraceEvent): void {
     if (event.node >= this.#nodes) return;
-    if (event.name.endsWith("election.started")) this.#start(event);
-    else if (event.name.endsWith("election.won")) this.#groupFor(event, "election.won")?.win(event, this.#paused);
-    else if (event.name.endsWith("leader.stepped-down")) this.#groupFor(event, "leader.stepped-down")?.lose(event);
-    else if (event.name.endsWith("primary.stepped-down")) this.#groupOfMessage(event)?.lose(event);
+    const [part, name] = [partOf(event.name), withinPart(event.name)];
+    if (name === "election.started") this.#groupFor(part).start(event);
+    else if (name === "election.won") this.#groupFor(part).win(event);
+    else if (name === "leader.stepped-down") this.#groupFor(part).lose(event);
+    else if (name === "primary.stepped-down") this.#groups.get(part)?.lose(event);
+    else if (!this.#degraded.has(part) || event.node !== this.#groups.get(part)?.leader) return;
+    this.#reviewPart(part, event.time);
   }
 
-  #start(event: TraceEvent): void {
-    const group = this.#groupFor(event, "election.started");
-    this.#hasDropped ||= group !== undefined && group.leader >= 0;
-    group?.start(event);
+  /** A node booted, crashed, paused or resumed, which affects every part. */
+  follow(event: TraceEvent): void {
+    const { kind, node, time } = event;
+    if (kind === "boot" || kind === "resume") this.#stopped.delete(node);
+    else this.#stopped.add(node);
+    if (kind === "crash") for (const group of this.#groups.values()) group.lose(event);
+    this.review(time);
   }
 
-  /** A node crashed, paused or resumed, which affects every part that it leads. */
-  follow(change: "lose" | "pause" | "resume", event: TraceEvent): void {
-    this.#paused = this.#paused.filter((node) => node !== event.node).concat(change === "pause" ? event.node : []);
-    this.#hasDropped ||= change === "pause";
-    for (const group of this.#groups.values()) group[change](event);
+  deliver({ name, node, peer, time }: TraceEvent): void {
+    if (!this.#hasCandidates) return;
+    const group = this.#groups.get(partOf(name));
+    if (group?.leader === peer && group.candidates.delete(node)) this.#reviewPart(partOf(name), time);
   }
 
-  deliver(event: TraceEvent): void {
-    if (this.#hasDropped) this.#groupOfMessage(event)?.deliver(event);
+  /** To be called whenever links may have changed. */
+  review(nowNs: number): void {
+    for (const part of this.#groups.keys()) this.#reviewPart(part, nowNs);
   }
 
-  drop(event: TraceEvent): void {
-    this.#hasDropped = true;
-    this.#groupOfMessage(event)?.drop(event);
+  #reviewPart(part: string, nowNs: number): void {
+    const group = this.#groups.get(part);
+    group?.update(group.isLeading && !this.#stopped.has(group.leader) && this.#hasQuorum(part, group), nowNs);
+    this.#hasCandidates = this.#groupsOf().some(({ isLeading, candidates }) => isLeading && candidates.size > 0);
   }
 
-  report(values: MetricValues, nowNs: number): void {
-    this.#totals.report(values, this.#openNs(nowNs));
+  #hasQuorum(part: string, { leader, candidates }: Elections): boolean {
+    const { view } = this;
+    const isLinked = (node: number): boolean =>
+      view === undefined || node === leader || (view.isOpen(leader, node) && view.isOpen(node, leader));
+    const nodes = Object.hasOwn(this.#partNodes, part) ? this.#partNodes[part]! : [...Array(this.#nodes).keys()];
+    const reached = new Set(nodes.filter((node) => !this.#stopped.has(node) && !candidates.has(node) && isLinked(node)));
+    if (reached.size < nodes.length) this.#degraded.add(part);
+    else this.#degraded.delete(part);
+    return (view?.quorums(part, leader) ?? [{ voters: nodes }]).every(
+      ({ voters, size = Math.floor(voters.length / 2) + 1 }) => voters.filter((one) => reached.has(one)).length >= size,
+    );
   }
 
-  evidence(claim: Claim, nowNs: number): Evidence {
-    const [openNs, { times }] = [this.#openNs(nowNs), this.#totals];
-    const open = { count: openNs.length, longestNs: Math.max(0, ...openNs), closedNs: times.max };
-    return intervalEvidence(times.count + open.count, open, claim);
+  /** Of one part, or of the whole system. */
+  values(nowNs: number, part?: string): MetricValues {
+    return electionValues(this.#groupsOf(part), nowNs);
   }
 
-  #openNs(nowNs: number): number[] {
-    return [...this.#groups.values()].flatMap((group) => group.leaderlessNs(nowNs) ?? []);
+  /** Undefined unless the claim is about the time without a leader, as `shard-2.election.time.max` is. */
+  evidence({ metric, limit, isUpperBound }: Claim, nowNs: number): Evidence | undefined {
+    const [, part, name] = /^(?:([^.]+)\.)?(election\.time(?:\.\w+)?)$/.exec(metric) ?? [];
+    if (name === undefined) return undefined;
+    const openNs = openElections(this.#groupsOf(part), nowNs);
+    const values = this.values(nowNs, part);
+    const examined = { count: (values["leader.changes"] ?? 0) + openNs.length, noun: "interval", gap: this.view?.problem };
+    const worstNs = this.values(NEVER_NS, part)[name] ?? null;
+    if (worstNs === null || worstNs === values[name]) return examined;
+    const text = `an election was still open after ${formatDuration(Math.max(...openNs))} when the run ended`;
+    return { ...examined, isLowerBound: true, [isUpperBound && worstNs >= limit ? "gap" : "note"]: text };
   }
 
   copy(): Leaderships {
     const copy = new Leaderships(this.#nodes, this.#partNodes);
-    copy.#paused = this.#paused;
-    copy.#totals = this.#totals.copy();
-    copy.#hasDropped = this.#hasDropped;
-    for (const [part, group] of this.#groups) copy.#groups.set(part, group.copy(copy.#totals));
+    copy.view = this.view;
+    copy.#stopped = new Set(this.#stopped);
+    copy.#degraded = new Set(this.#degraded);
+    copy.#hasCandidates = this.#hasCandidates;
+    for (const [part, group] of this.#groups) copy.#groups.set(part, group.copy());
     return copy;
   }
 
-  #groupOfMessage({ name }: TraceEvent): Elections | undefined {
-    return this.#groups.get(name.includes("/") ? partOf(name) : "");
+  #groupsOf(part?: string): Elections[] {
+    return part === undefined ? [...this.#groups.values()] : [this.#groups.get(part) ?? []].flat();
   }
 
-  #groupFor({ name }: TraceEvent, expected: string): Elections | undefined {
-    if (withinPart(name) !== expected) return undefined;
-    const part = partOf(name);
-    const own = Object.hasOwn(this.#partNodes, part) ? this.#partNodes[part] : undefined;
-    const voters = own ?? Array.from({ length: this.#nodes }, (_, node) => node);
-    const group = this.#groups.get(part) ?? new Elections(this.#nodes, voters, this.#totals);
-    this.#groups.set(part, group);
-    return group;
+  #groupFor(part: string): Elections {
+    if (!this.#groups.has(part)) this.#groups.set(part, new Elections());
+    return this.#groups.get(part)!;
   }
 }

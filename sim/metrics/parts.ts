@@ -1,9 +1,7 @@
 /** The election and message metrics of each part of a protocol, such as `shard-2.leader.changes`. */
-import type { Evidence } from "../check/evidence.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import { electionMetrics } from "./elections.ts";
-import type { Claim } from "./kinds/gaps.ts";
-import { Leaderships, partOf, type PartNodes } from "./leaderships.ts";
+import { partOf, type Leaderships, type PartNodes } from "./leaderships.ts";
 import type { MetricInfo, MetricValues } from "./metric.ts";
 
 const perPart: Readonly<Record<string, MetricInfo>> = {
@@ -35,7 +33,6 @@ export function partInfo(name: string): MetricInfo | undefined {
 }
 
 interface Counts {
-  readonly elections: Leaderships;
   sent: number;
   bytes: number;
 }
@@ -46,42 +43,27 @@ export class PartMetrics {
 
   constructor(nodes: number, partNodes: PartNodes) {
     this.#nodes = nodes;
-    for (const part of Object.keys(partNodes))
-      this.#parts.set(part, { elections: new Leaderships(nodes, partNodes), sent: 0, bytes: 0 });
+    for (const part of Object.keys(partNodes)) this.#parts.set(part, { sent: 0, bytes: 0 });
   }
 
   event(event: TraceEvent): void {
-    const { kind } = event;
-    if (event.node >= this.#nodes) return;
-    if (kind === "crash" || kind === "pause" || kind === "resume") {
-      for (const { elections } of this.#parts.values()) elections.follow(kind === "crash" ? "lose" : kind, event);
-      return;
-    }
-    if (kind !== "send" && kind !== "emit" && kind !== "deliver" && kind !== "drop") return;
+    if (event.kind !== "send" || event.node >= this.#nodes) return;
     const counts = this.#parts.get(partOf(event.name));
     if (counts === undefined) return;
-    if (kind !== "send") return counts.elections[kind](event);
     counts.sent += 1;
     counts.bytes += event.bytes;
   }
 
-  /** Undefined unless the claim is about a part's time without a leader. */
-  evidence(claim: Claim, nowNs: number): Evidence | undefined {
-    const part = /^([^.]+)\.election\.time/.exec(claim.metric)?.[1];
-    return this.#parts.get(part ?? "")?.elections.evidence(claim, nowNs);
-  }
-
-  report(values: MetricValues, nowNs: number): void {
-    for (const [part, { elections, sent, bytes }] of this.#parts) {
-      const own: MetricValues = { "messages.sent": sent, "messages.bytes": bytes };
-      elections.report(own, nowNs);
+  report(values: MetricValues, elections: Leaderships, nowNs: number): void {
+    for (const [part, { sent, bytes }] of this.#parts) {
+      const own: MetricValues = { ...elections.values(nowNs, part), "messages.sent": sent, "messages.bytes": bytes };
       for (const name in perPart) values[`${part}.${name}`] = own[name] ?? null;
     }
   }
 
   copy(): PartMetrics {
     const copy = new PartMetrics(this.#nodes, {});
-    for (const [part, counts] of this.#parts) copy.#parts.set(part, { ...counts, elections: counts.elections.copy() });
+    for (const [part, counts] of this.#parts) copy.#parts.set(part, { ...counts });
     return copy;
   }
 }

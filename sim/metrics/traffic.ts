@@ -60,8 +60,8 @@ function borderOf(from: string, to: string): number {
   return regionOf(from) === regionOf(to) ? BETWEEN_ZONES : BETWEEN_REGIONS;
 }
 
-/** The zone `eu-a` lies in the region `eu`; a zone whose name says no region is one of its own. */
-function regionOf(zone: string): string {
-  const dash = zone.lastIndexOf("-");
+/** The zone `eu-west-a` lies in the region `eu`; a zone whose name says no region is one of its own. */
+export function regionOf(zone: string): string {
+  const dash = zone.indexOf("-");
   return dash < 0 ? zone : zone.slice(0, dash);
 }

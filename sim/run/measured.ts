@@ -14,6 +14,7 @@ export function metricsOf(
   const numberOf = (node: string): number => config.nodes.indexOf(node);
   return new Metrics({
     nodes: config.nodes.length,
+    founders: config.nodes.length - (config.newcomers ?? 0),
     names: config.nodes,
     clientNames: outsiders(config),
     clients: config.workload.clients,

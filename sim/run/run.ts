@@ -25,6 +25,7 @@ import { checkShown, neverDrawn } from "../scenario/protocol/drawn.ts";
 import { judgeGivenUp } from "./given-up.ts";
 import { judge, verdictOf, type Facts } from "../scenario/outcome/expectations.ts";
 import { lastOperationNs, notAskedAtEnd, type Ending } from "./calm.ts";
+import { watchLeaders } from "./cluster-view.ts";
 import { convergenceOf, type ConvergenceCheck } from "./convergence.ts";
 import { FaultLog, HistoryLog } from "./logs.ts";
 import { alertEvidence } from "./alert-evidence.ts";
@@ -189,6 +190,7 @@ export class Run {
     this.world = withoutMachine(() => new World(config, protocol, { sinks, ...watched, onSample: options.onSample, tracer: options.tracer ?? this.#services?.data, onMeasure, strict: options.strict !== false, createNode: options.host?.createNode, invariants: scenario.invariants === "on" }));
     this.world.supervisor.isSearching = options.isSearching === true && checksOnlyTest(scenario);
     if (this.#services) this.#overtime?.attach(this.world, this.#services.traffic);
+    if (!skipsRoutine) watchLeaders(this.#metrics.elections, this.world, scenario);
     checkShown(scenario, () => shownBy(this.world));
   }
 

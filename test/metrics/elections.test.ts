@@ -7,8 +7,6 @@ const started = (node: number, time: number): Partial<TraceEvent> => ({ kind: "e
 const won = (node: number, time: number): Partial<TraceEvent> => ({ kind: "emit", name: "election.won", node, time });
 const steppedDown = (node: number, time: number): Partial<TraceEvent> => ({ kind: "emit", name: "leader.stepped-down", node, time });
 const crash = (node: number, time: number): Partial<TraceEvent> => ({ kind: "crash", node, time });
-/** A message of a leader is lost on its way to each of these. */
-const dropped = (leader: number, to: readonly number[], time: number, reason = "cut"): Partial<TraceEvent>[] => to.map((node) => ({ kind: "drop", node, peer: leader, time, reason }));
 const heard = (leader: number, by: readonly number[], time: number): Partial<TraceEvent>[] => by.map((node) => ({ kind: "deliver", node, peer: leader, time }));
 
 function measured(...events: Partial<TraceEvent>[]): MetricValues {
@@ -43,15 +41,14 @@ describe("the time to elect", () => {
     expect(measured(won(0, 100), pause(1000), resume(1100), pause(5000), won(1, 5250))["election.time"]).toBe(250);
   });
 
-  test("begins with the message by which the leader lost its majority, not with the first that is lost", () => {
-    const events = [won(0, 100), ...dropped(0, [1], 900), ...dropped(0, [2], 1000), ...dropped(0, [3], 1010), won(4, 1200)];
-    expect(measured(...events)["election.time"]).toBe(190);
+  test("begins with the crash by which the leader lost its majority, not with the first", () => {
+    expect(measured(won(0, 100), crash(1, 900), crash(2, 1000), crash(3, 1010), crash(4, 1200))["election.time"]).toBe(190);
   });
 
-  test("begins anew where the leader was heard by a majority again, and a message lost by chance means nothing", () => {
-    const cutOff = dropped(0, [1, 2, 3, 4], 1000);
-    const events = [won(0, 100), ...cutOff, ...heard(0, [1, 2, 3], 1100), ...dropped(0, [1, 2, 3], 1500, "loss"), ...dropped(0, [2, 3], 2000), won(4, 2160)];
-    expect(measured(...events)["election.time"]).toBe(160);
+  test("begins again if candidates heard from the leader in between", () => {
+    const called = (time: number): Partial<TraceEvent>[] => [1, 2, 3].map((node) => started(node, time));
+    const events = [won(0, 100), ...called(1000), ...heard(0, [1, 2, 3], 1300), ...called(2000), won(4, 2160)];
+    expect(measured(...events)).toMatchObject({ "election.time": 160, "election.time.max": 300 });
   });
 
   test("begins with the successor's call where the leader was only slow, and steps down afterwards", () => {
@@ -59,7 +56,7 @@ describe("the time to elect", () => {
   });
 
   test("of 100 elections that took 1 … 100, the median is 50, p99 99 and the longest 100", () => {
-    const events = Array.from({ length: 100 }, (_, n) => [crash(0, 1000 * n), won(0, 1000 * n + n + 1)]).flat();
+    const events = Array.from({ length: 100 }, (_, n) => [crash(0, 1000 * n), { kind: "boot" as const, node: 0, time: 1000 * n }, won(0, 1000 * n + n + 1)]).flat();
     // The first of them begins with the run, at the same instant as its crash.
     expect(measured(...events)).toMatchObject({ "election.time.p50": 50, "election.time.p99": 99, "election.time.max": 100, "leader.changes": 100 });
   });

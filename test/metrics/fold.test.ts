@@ -33,7 +33,7 @@ describe("the fold", () => {
     const { nodes, zones } = trace.header;
     const fold = new Metrics({ nodes: nodes.length, fromNs: 0, untilNs: 3_000_000_000, zones, prices: scenario.prices });
     trace.forEach(fold);
-    for (const name of ["convergence.time", "recovery.time"]) fold.set(name, result.metrics[`${name}Ns`] as number | null);
+    for (const name of ["convergence.time", "recovery.time", ...Object.keys(metrics).filter((one) => one.startsWith("election.time"))]) fold.set(name, result.metrics[`${name}Ns`] as number | null);
     for (const name of ["writes.lost", "follower.lag.p50", "follower.lag.p99", "follower.lag.max", "log.entries.max"])
       fold.set(name, result.metrics[name] as number | null);
     expect(metricsJson(fold.values())).toEqual(result.metrics);

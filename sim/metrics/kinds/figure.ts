@@ -1,6 +1,7 @@
 /** What has been measured of one of a protocol's metrics, overall or for one label. */
 import { Histogram } from "../histogram.ts";
 import type { MetricMoment } from "../metric.ts";
+import type { Presence } from "../presence.ts";
 import { Cadence } from "./cadence.ts";
 
 /** The intervals that had not ended when the run did. */
@@ -14,6 +15,8 @@ export interface OpenIntervals {
 export class Figure {
   count = 0;
   sum = 0;
+  /** The number of nodes in the cluster, summed over the events. */
+  presentSum = 0;
   last: number | null = null;
   greatest: number | null = null;
   at: MetricMoment | undefined;
@@ -26,8 +29,8 @@ export class Figure {
   open: OpenIntervals | undefined;
   /** Of a gauge that each node has for itself: the last sample, by endpoint. */
   latest = new Map<number, { readonly timeNs: number; readonly value: number }>();
-  /** By what is to happen everywhere: the nodes at which it has. */
-  reached = new Map<string, Set<number>>();
+  /** By what is to happen everywhere: when it first did, and the nodes at which it has. */
+  reached = new Map<string, { readonly firstNs: number; readonly nodes: Set<number> }>();
   /** By the value of the next label. */
   series = new Map<string, Figure>();
   /** Of a metric's overall figure: how many series there are below it, and whether more were left out. */
@@ -35,7 +38,7 @@ export class Figure {
   isTruncated = false;
 
   copy(): Figure {
-    const reached = new Map([...this.reached].map(([what, nodes]) => [what, new Set(nodes)]));
+    const reached = new Map([...this.reached].map(([what, one]) => [what, { ...one, nodes: new Set(one.nodes) }]));
     const series = new Map([...this.series].map(([label, figure]) => [label, figure.copy()]));
     const copies = { values: this.values.copy(), course: this.course.slice(), cadence: this.cadence.copy() };
     return Object.assign(new Figure(), this, copies, { reached, series, latest: new Map(this.latest) });
@@ -60,16 +63,23 @@ export class Figure {
     return Math.max(...[...this.latest.values()].filter(({ timeNs }) => timeNs >= sinceNs).map(({ value }) => value));
   }
 
-  reach(what: string, node: number): void {
-    const nodes = this.reached.get(what);
-    if (nodes === undefined) this.reached.set(what, new Set([node]));
-    else nodes.add(node);
+  /** Events per node, by the cluster's mean size at those events. */
+  get perNode(): number {
+    return this.presentSum === 0 ? 0 : this.count / (this.presentSum / this.count);
   }
 
-  /** The share of nodes at which it never happened; null where there is nothing that could have. */
-  residue(nodes: number): number | null {
-    let missing = 0;
-    for (const at of this.reached.values()) missing += 1 - at.size / nodes;
-    return this.reached.size === 0 ? null : missing / this.reached.size;
+  reach(what: string, node: number, timeNs: number): void {
+    const known = this.reached.get(what);
+    if (known === undefined) this.reached.set(what, { firstNs: timeNs, nodes: new Set([node]) });
+    else known.nodes.add(node);
+  }
+
+  /** The share of nodes at which it never happened, among those present ever since it first did. */
+  residue(presence: Presence): number | null {
+    const shares = [...this.reached.values()].flatMap(({ firstNs, nodes }) => {
+      const present = presence.since(firstNs);
+      return present.length === 0 ? [] : [1 - present.filter((node) => nodes.has(node)).length / present.length];
+    });
+    return shares.length === 0 ? null : shares.reduce((sum, share) => sum + share) / shares.length;
   }
 }

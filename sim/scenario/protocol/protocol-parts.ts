@@ -140,6 +140,7 @@ const parts: { readonly [Name in keyof Required<AnyProtocol>]: Part } = {
   rules: { check: isRecord, must: "an object of functions" },
   work: { check: isTableOfRecords, must: 'an object of kinds of work by name: work: { jobs: { noun: "job", … } }' },
   unfinished: { check: isFunction, must: "a function of the metrics that returns a sentence or undefined" },
+  quorums: { check: isFunction, must: "a function that returns a list of { voters, size }" },
   hasOwnLoad: { check: isFunction, must: "a function of the options that returns true or false" },
   copes: {
     check: (value) => Array.isArray(value) && value.every((item) => item === "join" || item === "leave"),

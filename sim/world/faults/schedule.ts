@@ -58,6 +58,8 @@ export class Schedules {
   readonly #awaited: ReadonlySet<string>;
   /** Undefined unless a fault waits for such a change. */
   unpersisted: UnpersistedChanges | undefined;
+  /** Called after a fault has begun, taken a step or ended. */
+  onChange: (() => void) | undefined;
 
   constructor(world: ScheduleWorld) {
     this.#world = world;
@@ -137,7 +139,7 @@ export class Schedules {
     const underway = this.#underway.get(id);
     if (underway === undefined) return; // It was healed.
     const definition = definitionOf(underway.config);
-    this.#world.inEvent(underway.began, () => definition.step?.(this.#world, underway.fault, underway.struck, step));
+    this.#apply(underway.began, () => definition.step?.(this.#world, underway.fault, underway.struck, step));
   }
 
   onEnd(id: number): void {
@@ -148,7 +150,7 @@ export class Schedules {
     const cause = this.#world.cause >= 0 ? this.#world.cause : underway.began;
     const isUnanswered = definitionOf(underway.config).isAnswered === true;
     const event = this.#record("faultEnd", underway, cause, isUnanswered ? { answer: null } : undefined);
-    this.#world.inEvent(event, () => definitionOf(underway.config).end(this.#world, underway.fault, underway.struck));
+    this.#apply(event, () => definitionOf(underway.config).end(this.#world, underway.fault, underway.struck));
   }
 
   /** A command has been answered, in this event. */
@@ -174,7 +176,7 @@ export class Schedules {
     const open = underway.open - 1;
     if (open === 0) return this.onEnd(id);
     this.#underway.set(id, { ...underway, open });
-    this.#world.inEvent(underway.began, () => definitionOf(underway.config).end(this.#world, underway.fault, { nodes: [node], did: true }));
+    this.#apply(underway.began, () => definitionOf(underway.config).end(this.#world, underway.fault, { nodes: [node], did: true }));
   }
 
   /** Whom the faults under way have struck, with the nodes that are down because a handler threw; or whom those of one name or kind have. */
@@ -214,12 +216,17 @@ export class Schedules {
     const struck = definition.choose(this.#world, fault);
     const began = this.#record("fault", { fault, config, struck }, cause);
     if (struck.did) this.targets.set(index, [...new Set([...(this.targets.get(index) ?? []), ...struck.nodes])]);
-    this.#world.inEvent(began, () => definition.begin(this.#world, fault, struck));
+    this.#apply(began, () => definition.begin(this.#world, fault, struck));
     if ((definition.instant === true && definition.endsAtOnce !== true) || (definition.isAnswered === true && !struck.did)) return;
     const isWaiting = definition.liesInWait?.(fault.params) === true;
     const end = lasts >= 0 && !isWaiting ? this.#world.schedule(lasts, { type: "faultEnd", fault: fault.id }) : 0;
     this.#underway.set(fault.id, { fault, struck, config, lasts, open: struck.nodes.length, began, end });
     if (lasts < 0 && definition.endsAtOnce === true) this.onEnd(fault.id);
+  }
+
+  #apply(event: number, change: () => void): void {
+    this.#world.inEvent(event, change);
+    this.onChange?.();
   }
 
   /** An event outside of the window of a fault that waits for it is none of its. */

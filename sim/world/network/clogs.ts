@@ -64,13 +64,13 @@ export class Clogs {
     this.#filters = this.#filters.filter((filter) => filter.holder !== holder);
     this.#held = [...this.#filtered.filter((one) => one.holder === holder).map(({ flight }) => flight), ...this.#held];
     this.#filtered = this.#filtered.filter((one) => one.holder !== holder);
-    return this.#held.some((flight) => !this.#isClogged(flight));
+    return this.#held.some((flight) => !this.isClogged(flight));
   }
 
   /** Keeps a message that is due now, and says whether it has: where its direction is clogged, or others wait in it to go on first. */
   hold(flight: Flight, post: Duplicator): boolean {
     if (this.#holders.size === 0 && this.#held.length === 0 && this.#filters.length === 0) return false;
-    if (!this.#isClogged(flight) && !this.#isWaitedIn(flight)) return this.#holdIfFiltered(flight, post);
+    if (!this.isClogged(flight) && !this.#isWaitedIn(flight)) return this.#holdIfFiltered(flight, post);
     this.#held.push(flight);
     return true;
   }
@@ -91,8 +91,8 @@ export class Clogs {
 
   /** Takes out what may go on, oldest first. */
   release(): Flight[] {
-    const free = this.#held.filter((flight) => !this.#isClogged(flight));
-    this.#held = this.#held.filter((flight) => this.#isClogged(flight));
+    const free = this.#held.filter((flight) => !this.isClogged(flight));
+    this.#held = this.#held.filter((flight) => this.isClogged(flight));
     return free;
   }
 
@@ -114,7 +114,7 @@ export class Clogs {
     return copy;
   }
 
-  #isClogged({ from, to }: Flight): boolean {
+  isClogged({ from, to }: Pick<Flight, "from" | "to">): boolean {
     return this.#holders.has(this.#direction(from, to));
   }
 

@@ -122,6 +122,20 @@ export class Network {
     return this.#cuts.get(this.#direction(from, to))?.[0] ?? -1;
   }
 
+  /** False if this direction is partitioned, or loses every message. */
+  canDeliver(from: number, to: number): boolean {
+    if (this.cutBy(from, to) >= 0) return false;
+    const direction = this.#direction(from, to);
+    const { loss, corrupt, checksum } = this.#links[direction]?.config ?? this.#world.network;
+    const losesAll = ({ type, rate }: Suffered): boolean =>
+      rate === 1 && (type === "loss" || (type === "corrupt" && checksum));
+    return loss < 1 && !(corrupt === 1 && checksum) && this.#troubles.get(direction)?.some(losesAll) !== true;
+  }
+
+  wasUsed(from: number, to: number): boolean {
+    return this.#links[this.#direction(from, to)] !== undefined;
+  }
+
   cut(fault: number, from: number, to: number): void {
     if (this.#areClients(from, to)) return;
     const direction = this.#direction(from, to);

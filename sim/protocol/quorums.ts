@@ -1,0 +1,11 @@
+/** A set of nodes, of which a leader must reach `size`, counting itself if it is one. Default: a majority. */
+export interface Quorum {
+  readonly voters: readonly string[];
+  readonly size?: number;
+}
+
+/**
+ * The quorums that a leader needs now, all of them. `leader` is what its `inspect` shows, and `nodes` are the initial
+ * nodes. Without this function, it needs a majority of those.
+ */
+export type Quorums<Shown, Options> = (leader: Shown, nodes: readonly string[], options: Options) => readonly Quorum[];
