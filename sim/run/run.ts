@@ -266,7 +266,7 @@ export class Run {
     if (notAsked.length === 0 && this.scenario.invariants === "on") withoutMachine(() => this.world.watch.onEnd(this.world.events - 1, this.world.now));
     withoutMachine(() => this.world.finish(interrupted ? "interrupted" : this.#isStopped ? "stop" : "duration"));
     for (const node of this.world.nodes) node.seal();
-    this.#services?.finish(this.#faults.results(() => NO_COST), this.world.postponement.delayNs);
+    this.#services?.finish(this.#faults.results(() => NO_COST), this.world.postponement.delayNs, this.#overtime?.added[0]?.fromNs);
     const result = withNotes(this.#judge(interrupted, notAsked), this.scenario);
     this.#encoder.finish(result, !interrupted);
     const levels = Object.fromEntries((this.#options.levels ?? []).map((level) => [level, interrupted ? "unknown" : this.#levels.of(level).verdict]));

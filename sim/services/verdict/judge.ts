@@ -111,12 +111,13 @@ export class ServicesJudge implements TraceSink {
   }
 
   /** Called before anything is judged. */
-  finish(faults: readonly FaultResult[], delayNs: number): void {
+  finish(faults: readonly FaultResult[], delayNs: number, addedFromNs = Infinity): void {
     // An operation is over at its timeout, whatever the test's code does after that.
     const timeoutNs = this.finalReads === undefined ? Infinity : this.#scenario.world.workload.timeout;
     const calls = this.#notes("call").map((note): Call => {
       const { startedNs: fromNs, atNs, node, target, outcome, error, ignoredStatus, hasReturnedFalse } = note;
-      const call = { fromNs, target, isFinal: node.startsWith(FINAL) };
+      const isFinal = node.startsWith(FINAL);
+      const call = { fromNs, target, isFinal, isAdded: !isFinal && fromNs >= addedFromNs };
       return atNs - fromNs >= timeoutNs
         ? { ...call, untilNs: fromNs + timeoutNs, outcome: "error", error: { message: "a timeout", stack: "" } }
         : { ...call, untilNs: atNs, outcome, error, ignoredStatus, hasReturnedFalse };

@@ -18,6 +18,8 @@ export interface Call extends Span {
   /** Of `operations`: the instance that it went to, and whether it is a final read. */
   readonly target?: string | undefined;
   readonly isFinal?: boolean | undefined;
+  /** It was made after the workload, to wait for a recovery. Its failure is evidence only for `recovers`. */
+  readonly isAdded?: boolean | undefined;
 }
 
 /** An instance that has served calls, and its failures since the last fault. */
@@ -107,7 +109,7 @@ export class TestCalls {
     );
     this.#undisturbed = new Set(all.filter((call) => !disturbances.some((one) => overlap(call, one))));
     const retries = new Set(this.#byTarget.flatMap(retriesIn));
-    this.faultFree = [...this.#undisturbed].filter((call) => !retries.has(call));
+    this.faultFree = [...this.#undisturbed].filter((call) => !retries.has(call) && !call.isAdded);
   }
 
   get stuck(): StuckInstance[] {
@@ -156,7 +158,7 @@ export class TestCalls {
 
   get stall(): Stall | undefined {
     const calls = this.all.filter((call) => !isTooYoung(call)).sort((a, b) => a.fromNs - b.fromNs);
-    const failed = calls.slice(calls.findLastIndex((call) => !hasFailed(call)) + 1);
+    const failed = calls.slice(calls.findLastIndex((call) => !hasFailed(call)) + 1).filter(({ isAdded }) => !isAdded);
     const [fromNs = 0, lastNs = 0] = [failed[0]?.fromNs, failed.at(-1)?.fromNs];
     if (failed.length < STALL.calls || lastNs - fromNs < STALL.ns) return undefined;
     const unexplained = failed.filter((call) => this.#undisturbed.has(call));
