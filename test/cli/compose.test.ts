@@ -7,7 +7,7 @@ import { importCompose } from "../../sim/cli/new/compose/index.ts";
 import { interpolated } from "../../sim/services/compose/interpolate.ts";
 import { wordsOf } from "../../sim/services/compose/values.ts";
 import { folderWith, type Files } from "../guests/compose/support.ts";
-import { programTest } from "../programs.ts";
+import { programTest } from "../guests/programs/support.ts";
 import { splitbrain } from "./cli.ts";
 
 function imported(files: Files, path = "compose.yaml", hasImages = false) {
@@ -153,7 +153,7 @@ test.each([
   ["services: { a: { extends: b }, b: { extends: a } }", "a → b → a"],
 ])("%s is an input error", (text, message) => expect(() => imported({ "compose.yaml": text })).toThrow(message));
 
-programTest(["gcc"], "the scenario runs as it is written, and does not pass if the service is broken", async () => {
+programTest("the scenario runs as it is written, and does not pass if the service is broken", async () => {
   const server = (status: number): string =>
     `require("http").createServer((_, r) => r.writeHead(${status}).end()).listen(process.env.PORT);`;
   const cwd = folderWith({

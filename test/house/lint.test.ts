@@ -93,9 +93,9 @@ test("new is what was not there at the beginning, under whatever name, committed
   });
 });
 
-test("new files of the project pass the linter", () => {
+test("new files of the project pass the linter", ({ skip }) => {
+  const hasHistory = run("git", ["cat-file", "-e", "2f4653b^{commit}"], ROOT).code === 0;
+  if (!hasHistory) skip("needs a full git clone, whose history says which files are new");
   const { code, stdout, stderr } = lint(ROOT, []);
-  // Without the history nothing can be said; .ci/run has it, and calls the linter too.
-  if (code === 2 && stderr.startsWith("error: ")) return;
-  expect(`${stdout}${stderr}`.replace(/^Found 0 warnings and 0 errors\.\nFinished .*\n$/, "")).toBe("");
+  expect(code, stdout + stderr).toBe(0);
 });

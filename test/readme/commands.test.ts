@@ -23,20 +23,15 @@ function isRunnable(line: string): boolean {
   return program === "splitbrain" && command !== "view" && command !== "worker" && !hasPlaceholder;
 }
 
-/** Enough to show that a command is accepted and starts its runs. It then exits with 3, for "no verdict". */
-const EVENT_LIMIT = ["--run-events", "1000"];
-
 /**
- * A shorter form of a command that is to pass and whose output is not quoted, or undefined if it has none. The nightly
- * runs the command as it is written, and other tests run the bundled scenarios to their end.
+ * The same command with fewer runs, if it is to pass and its output is not quoted. Each run goes to its end, so the
+ * command must still exit with 0. The nightly runs it as it is written.
  */
-function shortened([command = "", ...rest]: readonly string[]): string[] | undefined {
-  const isBundledRun = command === "run" && /^[\w-]+\/[\w-]+$/.test(rest[0] ?? "") && !rest.includes("--host");
-  if (isBundledRun) return [command, ...rest, ...EVENT_LIMIT];
+function shortened([command = "", ...rest]: readonly string[]): string[] {
   if (command === "explain" && rest.length === 1) return [command, ...rest, "--runs", "2"];
-  if (command !== "hunt" && command !== "sweep") return undefined;
+  if (command !== "hunt" && command !== "sweep") return [command, ...rest];
   const others = rest.filter((word, index) => word !== "--runs" && rest[index - 1] !== "--runs");
-  return [command, ...others, "--runs", "1", ...EVENT_LIMIT];
+  return [command, ...others, "--runs", command === "hunt" ? "2" : "1"];
 }
 
 /** On a busy machine, a short run on real processes may answer no request, and exit 3. Only that outcome is repeated. */
@@ -52,12 +47,11 @@ async function runBlock(block: string, cwd: string, mayShorten: boolean): Promis
   for (const line of linesOf(block).filter(isRunnable)) {
     const expected = Number(/# exits (\d+)/.exec(line)?.[1] ?? 0);
     const written = wordsOf(line).slice(1);
-    const short = mayShorten && expected === 0 ? shortened(written) : undefined;
-    const args = short ?? written;
+    const args = mayShorten && expected === 0 ? shortened(written) : written;
     const { code, stdout, stderr } = await (args.includes("--host")
       ? runOnProcesses(args, cwd)
       : splitbrain(args, { cwd }));
-    expect.soft(short === undefined ? [expected] : [0, 3], `${line}\n${stdout}${stderr}`).toContain(code);
+    expect.soft(code, `${line}\n${stdout}${stderr}`).toBe(expected);
     output += stdout + stderr;
   }
   return output;
@@ -84,7 +78,8 @@ test("a quotation with a wrong number or order is detected", () => {
 
 test("every command starts with splitbrain, except the README's npm commands", () => {
   const others = userPages.flatMap((page) => {
-    const allowed = page === "README.md" ? /^(npx splitbrain|npm (install|run|test|pack)) / : /^(npx )?splitbrain /;
+    const allowed =
+      page === "README.md" ? /^(npx splitbrain|npm (install|run|start|test|pack)) / : /^(npx )?splitbrain /;
     return commandsOf(page).flatMap((line) => (allowed.test(line) ? [] : [`${page}: ${line}`]));
   });
   expect(others).toEqual([]);
@@ -94,7 +89,7 @@ test("every command starts with splitbrain, except the README's npm commands", (
 });
 
 // A `text` block quotes the last `sh` block, unless a block in another language lies between them.
-// An `sh` block with `slow` in a comment runs only in the nightly.
+// An `sh` block with `slow` in a comment runs only in the nightly, except in the README.
 // A `yaml` or `yml` block whose first line is `# NAME.yaml` or `# NAME.yml` is saved under that name for the commands after it.
 test.each(userPages.filter((page) => commandsOf(page).some(isRunnable)))(
   "the commands in %s work as described",
@@ -105,14 +100,15 @@ test.each(userPages.filter((page) => commandsOf(page).some(isRunnable)))(
     if (page === "README.md") symlinkSync(join(ROOT, "node_modules"), join(cwd, "node_modules"));
     let output: string | undefined;
     const blocks = blocksOf(page);
+    const runsAll = isNightly || page === "README.md";
     const readsOwnFiles = commandsOf(page).some((line) => isRunnable(line) && /\.splitbrain|--resume|merge/.test(line));
     for (const [index, { language, text }] of blocks.entries()) {
-      const mayShorten = !isNightly && !readsOwnFiles && blocks[index + 1]?.language !== "text";
+      const mayShorten = !runsAll && !readsOwnFiles && blocks[index + 1]?.language !== "text";
       const file = /^ya?ml$/.test(language) ? /^# ([\w-]+\.ya?ml)\n/.exec(text)?.[1] : undefined;
       if (file !== undefined) writeFileSync(join(cwd, file), text);
       if (language !== "text")
         output =
-          language === "sh" && (isNightly || !/#.*\bslow\b/.test(text))
+          language === "sh" && (runsAll || !/#.*\bslow\b/.test(text))
             ? await runBlock(text, cwd, mayShorten)
             : undefined;
       else if (output !== undefined) expect.soft(misquoted(text, output), output).toEqual([]);

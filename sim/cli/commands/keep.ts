@@ -14,7 +14,7 @@ export const keepCommand: Command = {
     out: { ...options.out, describe: "Folder for kept failures", defaultDescription: "regressions" },
     json: options.json,
   },
-  examples: [["$0 keep .splitbrain/shop-seed1.failure.yaml double-charge", "Write regressions/double-charge.yaml"]],
+  examples: [["$0 keep .splitbrain/shop-seed3.failure.yaml double-charge", "Write regressions/double-charge.yaml"]],
 
   async run(args, terminal) {
     return (await import("../regressions/keep.ts")).keep(args, terminal);

@@ -1,8 +1,7 @@
 import { execFileSync } from "node:child_process";
-import { builtinModules } from "node:module";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { ROOT } from "../../house/source.ts";
+import { read, ROOT } from "../../house/source.ts";
 import { folders, load, moduleOf, simulate, simulateProject } from "./support.ts";
 
 const folderWith = folders();
@@ -164,16 +163,10 @@ test("decorator metadata without a compiler is refused with advice", () => {
   expect(() => load(join(folder, "node.ts"))).toThrow(/service\.ts:2:1: .*emitDecoratorMetadata/);
 });
 
-test.runIf(process.version.startsWith("v20."))("every function of Node.js's modules is simulated or refused", () => {
-  // Undocumented ones, and those of a process that was forked, as this one is.
-  const others = /^(_|assert$|binding$|context$|createTask$|lchmod|send$|disconnect$)/;
-  const members = builtinModules
-    .filter((name) => !/^(_|sys$|domain$|repl$|punycode$|wasi$|trace_events$)/.test(name))
-    .flatMap((name) =>
-      Object.entries(Object.getOwnPropertyDescriptors(process.getBuiltinModule(name)))
-        .filter(([key, { value, enumerable }]) => enumerable && typeof value === "function" && !others.test(key))
-        .map(([key]) => [name, key]),
-    );
+// The simulated version is 20 on every host, so the list is a recorded one.
+test("every function of Node.js 20's modules is simulated or refused", () => {
+  const names = read("test/guests/async/node-20-functions.txt").replace(/^#.*/, "").trim().split(/\s+/);
+  const members = names.map((name) => name.split("."));
   const source = moduleOf(`for (const [name, key] of ${JSON.stringify(members)})
     if (typeof process.getBuiltinModule(name)[key] !== "function") console.log(name + "." + key);`);
   expect(members.length).toBeGreaterThan(600);
