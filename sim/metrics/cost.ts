@@ -42,8 +42,8 @@ export type CostItem = keyof typeof costItems;
 const items = Object.keys(costItems) as CostItem[];
 
 export const costMetrics: Readonly<Record<string, MetricInfo>> = {
-  "cost.total": { unit: "money", summary: "The cost of the run at the scenario's prices." },
-  ...described("cost", "The cost of the run"),
+  "cost.total": { unit: "money", summary: "The cost of the measurement window at the scenario's prices." },
+  ...described("cost", "The cost of the measurement window"),
   "cost.perMillionOperations": { unit: "money", summary: "The cost of a million completed operations, extrapolated from this run." },
   ...described("cost.perMillionOperations", "The cost per million operations"),
 };

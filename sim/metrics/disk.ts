@@ -4,6 +4,7 @@
  */
 import type { MetricInfo, MetricValues } from "./metric.ts";
 import { ratio } from "./metric.ts";
+import type { Usage } from "./window.ts";
 
 export const diskMetrics = {
   syncs: { unit: "count", summary: "Disk syncs (fsync) completed on all nodes." },
@@ -22,11 +23,11 @@ export class Disks {
   damaged = 0;
   found = 0;
 
-  report(values: MetricValues, answered: number): void {
+  report(values: MetricValues, used: Usage): void {
     values["syncs"] = this.syncs;
-    values["syncs.perOperation"] = ratio(this.syncs, answered);
+    values["syncs.perOperation"] = ratio(used.syncs, used.completed);
     values["bytes.written"] = this.bytes;
-    values["bytes.written.perOperation"] = ratio(this.bytes, answered);
+    values["bytes.written.perOperation"] = ratio(used.bytesWritten, used.completed);
     values["disk.errors"] = this.errors;
     values["disk.damaged"] = this.damaged;
     values["disk.found"] = this.found;

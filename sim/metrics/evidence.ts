@@ -1,11 +1,12 @@
 /** The evidence behind any metric: what it examined, and what it could not see. Times are nanoseconds. */
 import type { Evidence } from "../check/evidence.ts";
 import { formatInstant } from "../explain/times.ts";
-import { countOf, formatCount, formatDuration } from "../explain/units.ts";
+import { formatCount, formatDuration } from "../explain/units.ts";
 import type { Claim, RunEnd } from "./kinds/gaps.ts";
 import type { MetricInfo } from "./metric.ts";
 import type { Tally } from "./operations.ts";
 import { lengthOf, MIN_PARTIAL_NS, type Outage } from "./outages/outage.ts";
+import { splitSlice } from "./slices.ts";
 
 /** What a run's metrics know about their own limits. */
 export interface Observed {
@@ -24,13 +25,29 @@ export function metricEvidence(claim: Claim, info: MetricInfo, observed: Observe
   if (info.samplesOf !== undefined) return { ...evidence, warning: samplesText(claim.metric, info.samplesOf) };
   if (info.kind === "availability" && !claim.isUpperBound) return { ...evidence, gap: withoutClients(observed) };
   if (!claim.isUpperBound || evidence.gap !== undefined) return evidence;
-  if (info.kind === "latency") return { ...evidence, gap: censored(info, observed) ?? withoutLoad(observed) };
+  if (info.kind === "latency") return { ...evidence, gap: withoutLoad(observed) };
   if (info.kind === "outage") {
     const gap = unfinished(info, observed) ?? withoutClients(observed);
     return { ...evidence, gap, warning: info.scope === "all" ? partial(claim, observed) : undefined };
   }
   const load = info.needsLoad === true && observed.end.servesClients ? withoutLoad(observed) : undefined;
   return { ...evidence, gap: load ?? (countsBadEvents(claim, info) ? withoutWork(info, observed) : undefined) };
+}
+
+/** With fewer than 100 samples, the 99th percentile is just the maximum, and usually too low. */
+export function tooFewSamples(name: string, count: number): string | undefined {
+  const needed = SAMPLES_NEEDED.get(splitSlice(name).metric.split(".").at(-1)!) ?? 0;
+  if (count === 0 || count >= needed) return undefined;
+  return `${name} needs at least ${formatCount(needed)} operations, but has only ${formatCount(count)}`;
+}
+
+const SAMPLES_NEEDED = new Map(Object.entries({ p95: 20, p99: 100, p999: 1_000 }));
+
+/** `untilNs`: the end of the slice's period, if it has one. What happens after that does not concern it. */
+export function sliceEvidence(count: number, untilNs: number | undefined, { endNs }: RunEnd, whole: Evidence): Evidence {
+  if (untilNs === undefined) return { count, noun: "operation", gap: whole.gap };
+  const gap = endNs < untilNs ? `the run ended at ${formatInstant(endNs)}, before the slice did` : undefined;
+  return { count, noun: "operation", gap };
 }
 
 const samplesText = (metric: string, gauge: string): string =>
@@ -75,16 +92,8 @@ function talliesOf({ operation }: MetricInfo, tallies: Observed["tallies"]): Tal
 const total = (tallies: Iterable<Tally>, field: Exclude<keyof Tally, "lastRefusals">): number =>
   [...tallies].reduce((sum, tally) => sum + tally[field], 0);
 
-/** Latency covers completed operations. A percentile is unknown if it falls among those that timed out. */
-function censored(info: MetricInfo, { tallies }: Observed): string | undefined {
-  const own = talliesOf(info, tallies);
-  const [completed, timedOut] = [total(own, "completed"), total(own, "timedOut")];
-  const quantile = info.quantile ?? 1;
-  if (completed >= quantile * (completed + timedOut)) return undefined;
-  return `it leaves out ${formatCount(timedOut)} of ${countOf(completed + timedOut, "operation")}, which never completed`;
-}
-
-const openOutage = ({ outages }: Observed): Outage | undefined => outages.findLast(({ isOpen }) => isOpen);
+const openOutage = ({ outages }: Pick<Observed, "outages">): Outage | undefined =>
+  outages.findLast(({ isOpen }) => isOpen);
 
 /** A backlog or a delay says nothing about a system that is not serving. */
 function withoutLoad(observed: Observed): string | undefined {
@@ -101,7 +110,7 @@ export function withoutClients({ tallies, lastOperationNs, end }: Observed): str
   return isIdle ? `no client started an operation after ${formatInstant(lastOperationNs)}` : undefined;
 }
 
-function unfinished({ scope }: MetricInfo, observed: Observed): string | undefined {
+export function unfinished({ scope }: MetricInfo, observed: Pick<Observed, "outages">): string | undefined {
   const outage = openOutage(observed);
   if (outage === undefined) return undefined;
   const isCovered = scope === undefined || outage.scope === "all" || outage.scope === scope;

@@ -77,7 +77,12 @@ export class Histogram {
   /** Several percentiles, for which the numbers are put in order once. */
   percentiles(...perMilles: readonly number[]): (number | null)[] {
     if (this.count === 0) return perMilles.map(() => null);
-    const ranks = perMilles.map((perMille) => Math.max(1, Math.ceil((perMille * this.count) / 1000)));
+    return this.atRanks(perMilles.map((perMille) => Math.max(1, Math.ceil((perMille * this.count) / 1000))));
+  }
+
+  /** Ranks go from 1 to `count`. */
+  atRanks(ranks: readonly number[]): number[] {
+    if (ranks.length === 0) return [];
     const sorted = this.#values?.slice(0, this.count).sort();
     if (sorted !== undefined) return ranks.map((rank) => sorted[rank - 1] as number);
     const buckets = this.#bucketed();

@@ -2,93 +2,44 @@
  * Folds over the event stream: the figures of a run, a file a family. The same fold works online and from a trace file.
  */
 import type { Evidence } from "../check/evidence.ts";
-import { formatMetric, type SummedUnit } from "../explain/units.ts";
 import { PassingMap } from "../data/passing-map.ts";
-import type { AnyProtocol } from "../protocol.ts";
 import { LEAVES, type TraceEvent, type TraceSink } from "../trace/event.ts";
 import { BY_CRASH } from "../trace/lost-files.ts";
 import { longPollOf } from "../trace/outage.ts";
-import { alertMetrics } from "./alerts/metrics.ts";
-import { Cluster, clusterMetrics } from "./cluster.ts";
-import { convergenceMetrics } from "./convergence.ts";
-import { costMetrics, costOf, reportCost, type Cost, type Prices } from "./cost.ts";
-import { Declared, declaredInfo, declaredInfos, type Course, type DeclaredMetrics, type Series } from "./declared.ts";
-import { diskMetrics, Disks } from "./disk.ts";
-import { electionMetrics } from "./elections.ts";
-import { metricEvidence, type Observed } from "./evidence.ts";
-import { FaultCosts, faultMetrics, type FaultCost } from "./faults.ts";
-import { Inbox, inboxMetrics } from "./inbox.ts";
+import type { LowerBounds, Sample } from "./bounds.ts";
+import { metricInfo, metrics } from "./catalogue.ts";
+import { ClientMetrics, type ClientsConfig } from "./clients.ts";
+import { Cluster } from "./cluster.ts";
+import { costOf, reportCost, type Cost, type Prices } from "./cost.ts";
+import { Declared, type Course, type DeclaredMetrics, type Series } from "./declared.ts";
+import { Disks } from "./disk.ts";
+import { metricEvidence, unfinished, type Observed } from "./evidence.ts";
+import { FaultCosts, type FaultCost } from "./faults.ts";
+import { Inbox } from "./inbox.ts";
 import type { Claim, RunEnd } from "./kinds/gaps.ts";
-import { Latency, latencyInfo, latencyMetrics } from "./latency.ts";
 import { Leaderships, type PartNodes } from "./leaderships.ts";
-import { linkMetrics, LinkQueues } from "./link.ts";
-import { lostMetrics } from "./lost.ts";
-import { messageMetrics, Messages } from "./messages.ts";
-import { ofKind, type Invocation, type MetricInfo, type MetricMoment, type MetricUnit, type MetricValues } from "./metric.ts";
-import { isAnswer, operationMetrics, Operations, type Tally } from "./operations.ts";
-import { availabilityMetrics, availabilityValues, outageMoment } from "./outages/metrics.ts";
+import { LinkQueues } from "./link.ts";
+import { Messages } from "./messages.ts";
+import { type Invocation, type MetricMoment, type MetricValues } from "./metric.ts";
+import { isAnswer, Operations, type Tally } from "./operations.ts";
+import { availabilityValues, outageMoment } from "./outages/metrics.ts";
 import type { Outage } from "./outages/outage.ts";
-import { OutageTracker, type OutageOptions } from "./outages/tracker.ts";
-import { partInfo, partInfos, PartMetrics } from "./parts.ts";
-import { progressMetrics } from "./progress.ts";
-import { replicationMetrics } from "./replication.ts";
-import { Staleness, stalenessMetrics } from "./staleness.ts";
-import { Traffic, trafficMetrics } from "./traffic.ts";
-import { workInfo, workInfos } from "./work/balance.ts";
+import { OutageTracker } from "./outages/tracker.ts";
+import { PartMetrics } from "./parts.ts";
+import { splitSlice, type SliceResult } from "./slices.ts";
+import { Traffic } from "./traffic.ts";
+import { UsageMeter, type Span, type Usage } from "./window.ts";
 
+export * from "./catalogue.ts";
 export type { Cost, CostLine, Prices } from "./cost.ts";
 export { declaredInfos, declareMetrics, DECLARED_METRIC, labelledInfo, type Course, type Series } from "./declared.ts";
 export { PART_METRIC, partInfos } from "./parts.ts";
 export type { FaultCost } from "./faults.ts";
 export type { MetricInfo, MetricMoment, MetricUnit, MetricValues } from "./metric.ts";
 
-/** Every metric by the name that it has in expectations, in the order of reports. */
-export const metrics: Readonly<Record<string, MetricInfo>> = {
-  ...ofKind("operations", operationMetrics),
-  ...ofKind("outage", availabilityMetrics),
-  ...ofKind("durability", lostMetrics),
-  ...latencyMetrics,
-  ...ofKind("staleness", stalenessMetrics),
-  ...messageMetrics,
-  ...trafficMetrics,
-  ...diskMetrics,
-  ...inboxMetrics,
-  ...linkMetrics,
-  ...electionMetrics,
-  ...replicationMetrics,
-  ...clusterMetrics,
-  ...faultMetrics,
-  ...convergenceMetrics,
-  ...progressMetrics,
-  ...costMetrics,
-  ...alertMetrics,
-};
+const ofOutages = Object.entries(metrics).filter(([, { kind }]) => kind === "outage");
 
-/**
- * What a name means: one of {@link metrics}, the latency of an operation of a protocol's own model (`latency.append.p99`), or a
- * metric that a protocol declares.
- */
-export function metricInfo(name: string): MetricInfo | undefined {
-  return Object.hasOwn(metrics, name) ? metrics[name] : (latencyInfo(name) ?? declaredInfo(name) ?? workInfo(name) ?? partInfo(name));
-}
-
-/** Every metric that a scenario of this protocol may name, without labels. */
-export function metricsFor({ parts, metrics: declared, work }: Partial<AnyProtocol> = {}): Record<string, MetricInfo> {
-  return { ...metrics, ...partInfos(parts), ...declaredInfos(declared), ...workInfos(work) };
-}
-
-export type ShownUnit = MetricUnit | SummedUnit;
-
-/** The unit in which a metric is printed; undefined for an unknown name. */
-export function shownUnit(name: string): ShownUnit | undefined {
-  const { unit, per } = metricInfo(name) ?? {};
-  return per === undefined ? unit : `${per}-seconds`;
-}
-
-/** A metric's value in its unit. */
-export const formatMeasured = (name: string, value: number | null): string => formatMetric(value, shownUnit(name) ?? "number");
-
-export interface MetricsConfig {
+export interface MetricsConfig extends ClientsConfig {
   /** How many nodes there are: endpoints from this number on are clients. */
   readonly nodes: number;
   /** How many of them are there from the start. Default: all. */
@@ -103,9 +54,8 @@ export interface MetricsConfig {
   /** The nodes' names; n1, n2, … unless it is said. */
   readonly names?: readonly string[] | undefined;
   readonly clientNames?: readonly string[] | undefined;
-  /** When the workload begins and ends, in nanoseconds. */
-  readonly fromNs: number;
-  readonly untilNs: number;
+  /** By how much a late setup has postponed the workload. */
+  readonly delayNs?: (() => number) | undefined;
   /** The zone of each endpoint, "" for one in none; left out where there are no zones. */
   readonly zones?: readonly string[] | undefined;
   readonly prices?: Prices | undefined;
@@ -115,7 +65,6 @@ export interface MetricsConfig {
   readonly refusals?: { readonly [reason: string]: unknown } | undefined;
   /** How long the run is to last; for the course of declared metrics. */
   readonly durationNs?: number | undefined;
-  readonly outages?: OutageOptions | undefined;
   /** Counts operations and nothing else, for a run whose other metrics are not read. */
   readonly operationsOnly?: boolean | undefined;
   /** Leaves out messages, timers and syncs, and with them the metrics of traffic, disks and elections. */
@@ -123,9 +72,8 @@ export interface MetricsConfig {
 }
 
 /**
- * Counts a run. Every event of every run passes here, so it keeps to counters and allocates nothing per message. What it
- * remembers does not grow with the run: what is pending, a histogram for each thing that is timed, a number of writes a
- * key, and the cost of each fault.
+ * Counts a run. Every event of every run passes here, so it keeps to counters and allocates nothing per message. It
+ * remembers what is pending, a histogram for each thing that is timed, each update, and the cost of each fault.
  */
 export class Metrics implements TraceSink {
   readonly takesRoutine: boolean;
@@ -142,11 +90,11 @@ export class Metrics implements TraceSink {
   #operations = new Operations();
   /** By the operation's number. */
   #pending = new PassingMap<Invocation>();
-  #latency = new Latency();
+  #clients: ClientMetrics;
+  #meter: UsageMeter;
   #outages: OutageTracker;
   /** Cached until the next event. */
   #outageList: readonly Outage[] | undefined;
-  #staleness = new Staleness();
   #messages = new Messages();
   #traffic: Traffic;
   #disks = new Disks();
@@ -158,12 +106,15 @@ export class Metrics implements TraceSink {
   #faults: FaultCosts;
   #declared: Declared;
   #extra = new Map<string, number | null>();
+  #extraBounds: LowerBounds = {};
 
   constructor(config: MetricsConfig) {
     this.#config = config;
     this.takesRoutine = config.operationsOnly !== true && config.skipsRoutine !== true;
     this.#outside = config.clients === undefined ? Infinity : config.nodes + config.clients;
     this.#processes = config.hasPrograms === true ? this.#outside : config.nodes;
+    this.#clients = new ClientMetrics(config);
+    this.#meter = new UsageMeter(this.#clients.window(Infinity));
     this.#outages = new OutageTracker(config.outages);
     this.#traffic = new Traffic(config.zones ?? []);
     this.#elections = new Leaderships(config.nodes, config.partNodes, config.founders);
@@ -178,6 +129,7 @@ export class Metrics implements TraceSink {
     this.#nowNs = event.time;
     this.#events += 1;
     this.#outageList = undefined;
+    if (event.time >= this.#meter.nextNs) this.#meter.advance(event.time, this.#totals());
     if (event.kind === "invoke" && event.node >= this.#outside) this.#lastLook = Math.min(this.#lastLook, event.operation);
     if (event.operation >= this.#lastLook) return;
     if (this.#config.operationsOnly === true && !isOperation(event)) return;
@@ -213,27 +165,36 @@ export class Metrics implements TraceSink {
     }
   }
 
-  /** A metric that is not counted from events. Throws a RangeError on a name that is not in {@link metrics}. */
-  set(name: string, value: number | null): void {
+  /**
+   * A metric that is not counted from events. Throws a RangeError on a name that is not in {@link metrics}.
+   * `whyLowerBound`: a clause, if what the value measures had not finished.
+   */
+  set(name: string, value: number | null, whyLowerBound?: string): void {
     if (!Object.hasOwn(metrics, name)) throw new RangeError(`unknown metric ${name}`);
     this.#extra.set(name, value);
+    if (whyLowerBound !== undefined) this.#extraBounds[name] = whyLowerBound;
   }
 
   /** Everything counted so far, by the names of {@link metrics}: durations in nanoseconds, null where nothing was measured. */
   values(): MetricValues {
+    return this.figures().values;
+  }
+
+  /** The same, and which of the values are only lower bounds. */
+  figures(): { readonly values: MetricValues; readonly bounds: LowerBounds } {
+    const bounds = { ...this.#extraBounds };
     const values: MetricValues = {};
     for (const name in metrics) values[name] = null;
     const nowNs = this.#nowNs;
-    const { answered } = this.#operations;
-    this.#operations.report(values, Math.min(nowNs, this.#config.untilNs) - this.#config.fromNs);
+    const used = this.#meter.used(this.#totals());
+    this.#operations.report(values);
     // A client program retries with messages of its own, which cannot be told from first attempts.
     if (this.#config.hasPrograms === true) for (const name of ["retries", "redirects", "hedges"]) values[`operations.${name}`] = null;
-    Object.assign(values, availabilityValues(this.#outages, this.outages(), answered, nowNs));
-    this.#latency.report(values);
-    this.#staleness.report(values);
-    this.#messages.report(values, answered);
-    this.#traffic.report(values, answered);
-    this.#disks.report(values, answered);
+    Object.assign(values, availabilityValues(this.#outages, this.outages(), nowNs));
+    this.#clients.report(values, bounds, nowNs);
+    this.#messages.report(values, used);
+    this.#traffic.report(values, used);
+    this.#disks.report(values, used);
     this.#inbox.report(values);
     this.#links.report(values);
     Object.assign(values, this.#elections.values(nowNs));
@@ -243,7 +204,22 @@ export class Metrics implements TraceSink {
     this.#parts?.report(values, this.#elections, nowNs);
     reportCost(values, this.cost());
     for (const [name, value] of this.#extra) values[name] = value;
-    return values;
+    for (const [name, info] of ofOutages) {
+      const reason = values[name] ? unfinished(info, { outages: this.outages() }) : undefined;
+      if (reason !== undefined) bounds[name] = reason;
+    }
+    return { values, bounds };
+  }
+
+  /** The measurement window, and those of the slices. */
+  windows(): { readonly window: Span; readonly slices?: readonly SliceResult[] } {
+    const slices = this.#clients.slices(this.#nowNs);
+    return { window: this.#clients.window(this.#nowNs), ...(slices.length > 0 && { slices }) };
+  }
+
+  /** The measurements behind a latency or a staleness. */
+  sampleOf(metric: string): Sample | undefined {
+    return this.#clients.sampleOf(metric);
   }
 
   /** In order of time, including the one in progress. */
@@ -255,7 +231,8 @@ export class Metrics implements TraceSink {
   evidence(claim: Claim, end: RunEnd, own?: Evidence): Evidence {
     const ofElections = this.#elections.evidence(claim, this.#nowNs);
     const info = metricInfo(claim.metric) ?? { unit: "number", summary: "" };
-    return metricEvidence(claim, info, this.observed(end), own ?? ofElections ?? this.#declared.evidence(claim, end));
+    const known = own ?? ofElections ?? this.#declared.evidence(claim, end);
+    return this.#clients.qualify(metricEvidence(claim, info, this.observed(end), known), claim, end);
   }
 
   observed(end: RunEnd): Observed {
@@ -299,25 +276,27 @@ export class Metrics implements TraceSink {
 
   /** What the run has cost so far; undefined without prices. */
   cost(): Cost | undefined {
+    const { crossZone, crossRegion, completed, ...used } = this.#meter.used(this.#totals());
+    const { fromNs, untilNs } = this.#meter.span(this.#nowNs);
+    const traffic = { bytesAcrossZones: crossZone - crossRegion, bytesAcrossRegions: crossRegion };
+    const nodeNs = this.#declared.presence.nodeNs(fromNs, untilNs);
+    return costOf(this.#config.prices, { ...used, ...traffic, nodeNs }, completed);
+  }
+
+  #totals(): Usage {
+    const { answered: completed, requests } = this.#operations;
+    const { sent: messages, bytes: bytesSent } = this.#messages;
     const { crossZone, crossRegion } = this.#traffic;
-    const quantities = {
-      nodeNs: this.#declared.presence.nodeNs(0, this.#nowNs),
-      requests: this.#operations.requests,
-      syncs: this.#disks.syncs,
-      bytesAcrossZones: crossZone - crossRegion,
-      bytesAcrossRegions: crossRegion,
-      bytesWritten: this.#disks.bytes,
-    };
-    return costOf(this.#config.prices, quantities, this.#operations.answered);
+    const { syncs, bytes: bytesWritten } = this.#disks;
+    return { completed, requests, messages, bytesSent, crossZone, crossRegion, syncs, bytesWritten };
   }
 
   /** The event that shows best why a metric is as it is, where one event does. */
   momentOf(name: string): MetricMoment | undefined {
-    if (name === "availability" || name === "operations.fail" || name === "operations.info") return this.#operations.firstRefused;
+    if (name === "operations.fail" || name === "operations.info") return this.#operations.firstRefused;
     if (name.startsWith("unavailable.")) return outageMoment(name, this.#outages, this.#nowNs);
     if (name === "leader.changes" || name === "election.time") return this.#elections.lastWon;
-    if (name.startsWith("staleness.")) return this.#staleness.worst;
-    return name.startsWith("latency.") ? this.#latency.slowest(name) : this.#declared.momentOf(name);
+    return this.#clients.figuresOf(name)?.momentOf(splitSlice(name).metric) ?? this.#declared.momentOf(name);
   }
 
   /** As it is now, independent of what comes. */
@@ -329,9 +308,9 @@ export class Metrics implements TraceSink {
     copy.#lastLook = this.#lastLook;
     copy.#operations = this.#operations.copy();
     copy.#pending = new PassingMap(this.#pending);
-    copy.#latency = this.#latency.copy();
+    copy.#clients = this.#clients.copy();
+    copy.#meter = this.#meter.copy();
     copy.#outages = this.#outages.copy();
-    copy.#staleness = this.#staleness.copy();
     copy.#messages = this.#messages.copy();
     copy.#traffic = this.#traffic.copy();
     copy.#disks = this.#disks.copy();
@@ -343,6 +322,7 @@ export class Metrics implements TraceSink {
     copy.#faults = this.#faults.copy();
     copy.#declared = this.#declared.copy();
     copy.#extra = new Map(this.#extra);
+    copy.#extraBounds = { ...this.#extraBounds };
     return copy;
   }
 
@@ -375,27 +355,35 @@ export class Metrics implements TraceSink {
     this.#pending.delete(event.operation);
     if (!isAnswer(event, this.#config.refusals)) {
       this.#operations.refuse(event);
+      if (invocation !== undefined) this.#clients.fail(event, invocation);
       return this.#outages.fail(event, invocation?.timeNs ?? event.time);
     }
     this.#operations.answer(event);
-    if (invocation !== undefined) {
-      this.#latency.answer(event, event.time - invocation.timeNs);
-      if (event.kind === "ok") this.#staleness.complete(event, invocation);
-    }
+    this.#meter.extendTo(event.time);
+    if (invocation !== undefined) this.#clients.complete(event, invocation);
     this.#outages.succeed(event, invocation?.timeNs ?? event.time);
   }
 
   #invoke(event: TraceEvent): void {
+    if (this.#operations.invoked === 0) this.#postpone(this.#config.delayNs?.() ?? 0);
     this.#operations.invoked += 1;
     this.#operations.tally(event.name).invoked += 1;
     this.#pending.set(event.operation, { event: event.id, timeNs: event.time });
-    this.#staleness.invoke(event);
+    this.#clients.invoke(event);
     this.#outages.invoke(event);
+  }
+
+  #postpone(delayNs: number): void {
+    if (delayNs === 0) return;
+    this.#clients.delayNs = delayNs;
+    this.#meter = new UsageMeter(this.#clients.window(Infinity));
   }
 
   #startPoll(event: TraceEvent): void {
     const poll = longPollOf(event);
-    if (poll === undefined || this.#pending.get(poll.operation) === undefined) return;
+    const invocation = poll && this.#pending.get(poll.operation);
+    if (poll === undefined || invocation === undefined) return;
+    this.#pending.set(poll.operation, { ...invocation, dueNs: poll.dueNs });
     this.#outages.startPoll(event.node, poll);
   }
 
@@ -408,6 +396,7 @@ export class Metrics implements TraceSink {
         this.#declared.emit(event);
         return this.#faults.emit(event);
       case "end":
+        this.#clients.end();
         return this.#declared.end(event);
       case "boot":
         this.#elections.follow(event);
@@ -435,6 +424,7 @@ export class Metrics implements TraceSink {
         this.#declared.follow("fault", event);
         this.#cluster.fault(event);
         this.#outages.fault();
+        this.#clients.fault();
         return this.#faults.begin(event, this.#outages, this.#elections.leaders);
       case "faultEnd":
         this.#declared.follow("faultEnd", event);
@@ -452,10 +442,3 @@ export class Metrics implements TraceSink {
 }
 
 const isOperation = ({ kind }: TraceEvent): boolean => kind === "invoke" || kind === "ok" || kind === "fail" || kind === "info";
-
-/** As `run --json` prints them: durations are numbers of nanoseconds under a name that ends in `Ns`. */
-export function metricsJson(values: MetricValues): MetricValues {
-  const json: MetricValues = {};
-  for (const name in values) json[metricInfo(name)?.unit === "duration" ? `${name}Ns` : name] = values[name] ?? null;
-  return json;
-}

@@ -1,6 +1,8 @@
-/** How long operations took that were answered (ok, or a comparison that was false), over all and by kind. */
+/** How long operations took, over all and by kind. One that timed out or hangs took at least as long as it waited. */
+import { countOf, formatCount } from "../explain/units.ts";
 import type { TraceEvent } from "../trace/event.ts";
-import { Histogram } from "./histogram.ts";
+import { Sample, type LowerBounds } from "./bounds.ts";
+import type { Interrupted } from "./hung.ts";
 import type { MetricInfo, MetricMoment, MetricValues } from "./metric.ts";
 
 const statistics = {
@@ -12,7 +14,7 @@ const statistics = {
   mean: "the mean",
 } as const;
 
-const QUANTILES = { p50: 0.5, mean: 0.5, p95: 0.95, p99: 0.99, p999: 0.999, max: 1 };
+const QUANTILES = { p50: 0.5, mean: 1, p95: 0.95, p99: 0.99, p999: 0.999, max: 1 };
 
 /** The kinds of operations that always have their rows; others get them when they occur. */
 const usualKinds = ["read", "write", "cas"];
@@ -30,7 +32,7 @@ function describeAll(): Record<string, MetricInfo> {
 function describe(prefix: string, statistic: keyof typeof statistics): MetricInfo {
   const of = prefix === "latency" ? "operations" : `${prefix.slice("latency.".length)} operations`;
   const about = { quantile: QUANTILES[statistic], ...(prefix !== "latency" && { operation: prefix.slice("latency.".length) }) };
-  return { unit: "duration", kind: "latency", ...about, isHarmful: true, summary: `Latency of completed ${of}, from invocation to response: ${statistics[statistic]}.` };
+  return { unit: "duration", kind: "latency", ...about, isHarmful: true, summary: `Latency of ${of}, from invocation to response: ${statistics[statistic]}. Errors are left out, and timeouts count as lower bounds.` };
 }
 
 /** `latency.append.p99`, for an operation of a protocol's own model; undefined where the name is not of that form. */
@@ -40,14 +42,17 @@ export function latencyInfo(name: string): MetricInfo | undefined {
   return describe(parts[1] as string, parts[2] as keyof typeof statistics);
 }
 
-/** The answered operations of one kind, or of all. */
+/** The operations of one kind, or of all. */
 class Kind {
-  took = new Histogram();
+  took = new Sample();
   slowest: MetricMoment | undefined;
+  slowestNs = -1;
 
-  add(tookNs: number, event: TraceEvent): void {
-    if (tookNs > (this.took.max ?? -1)) this.slowest = { event: event.id, timeNs: event.time };
-    this.took.add(tookNs);
+  add(part: "finished" | "unfinished", tookNs: number, event: number, timeNs: number): void {
+    this.took[part].add(tookNs);
+    if (tookNs <= this.slowestNs) return;
+    this.slowestNs = tookNs;
+    this.slowest = { event, timeNs };
   }
 
   copy(): Kind {
@@ -59,23 +64,29 @@ export class Latency {
   #all = new Kind();
   #kinds = new Map<string, Kind>();
 
-  answer(event: TraceEvent, tookNs: number): void {
-    let kind = this.#kinds.get(event.name);
-    if (kind === undefined) this.#kinds.set(event.name, (kind = new Kind()));
-    kind.add(tookNs, event);
-    this.#all.add(tookNs, event);
+  answer({ name, id, time }: TraceEvent, tookNs: number): void {
+    this.#kind(name).add("finished", tookNs, id, time);
+    this.#all.add("finished", tookNs, id, time);
   }
 
-  /** The answer that took longest, among the operations that a metric is about. */
+  /** An operation got no response. */
+  abandon({ name, waitedNs, event, timeNs }: Interrupted): void {
+    this.#kind(name).add("unfinished", waitedNs, event, timeNs);
+    this.#all.add("unfinished", waitedNs, event, timeNs);
+  }
+
+  /** The operation that took longest, among those that a metric is about. */
   slowest(metric: string): MetricMoment | undefined {
-    const parts = metric.split(".");
-    return parts.length > 2 ? this.#kinds.get(parts.slice(1, -1).join("."))?.slowest : this.#all.slowest;
+    return this.#about(metric)?.slowest;
   }
 
-  report(values: MetricValues): void {
-    for (const f of usualKinds) reportOne(values, `latency.${f}`, new Histogram());
-    for (const [f, kind] of this.#kinds) reportOne(values, `latency.${f}`, kind.took);
-    reportOne(values, "latency", this.#all.took);
+  sampleOf(metric: string): Sample | undefined {
+    return this.#about(metric)?.took;
+  }
+
+  report(values: MetricValues, bounds: LowerBounds): void {
+    for (const [f, kind] of this.#kinds) reportOne(values, bounds, `latency.${f}`, kind.took);
+    reportOne(values, bounds, "latency", this.#all.took);
   }
 
   copy(): Latency {
@@ -84,14 +95,25 @@ export class Latency {
     for (const [f, kind] of this.#kinds) copy.#kinds.set(f, kind.copy());
     return copy;
   }
+
+  #kind(name: string): Kind {
+    let kind = this.#kinds.get(name);
+    if (kind === undefined) this.#kinds.set(name, (kind = new Kind()));
+    return kind;
+  }
+
+  #about(metric: string): Kind | undefined {
+    const parts = metric.split(".");
+    return parts.length > 2 ? this.#kinds.get(parts.slice(1, -1).join(".")) : this.#all;
+  }
 }
 
-function reportOne(values: MetricValues, prefix: string, took: Histogram): void {
-  const [p50, p95, p99, p999] = took.percentiles(500, 950, 990, 999) as [number, number, number, number];
-  values[`${prefix}.p50`] = p50;
-  values[`${prefix}.p95`] = p95;
-  values[`${prefix}.p99`] = p99;
-  values[`${prefix}.p999`] = p999;
-  values[`${prefix}.max`] = took.max;
-  values[`${prefix}.mean`] = took.mean === null ? null : Math.round(took.mean);
+function reportOne(values: MetricValues, bounds: LowerBounds, prefix: string, took: Sample): void {
+  let reason: string | undefined;
+  for (const [statistic, { value, isLowerBound }] of Object.entries(took.statistics() ?? {})) {
+    values[`${prefix}.${statistic}`] = value;
+    if (!isLowerBound) continue;
+    reason ??= `${formatCount(took.unfinished.count)} of ${countOf(took.count, "operation")} never completed`;
+    bounds[`${prefix}.${statistic}`] = reason;
+  }
 }

@@ -6,6 +6,7 @@
 import type { TraceEvent } from "../trace/event.ts";
 import type { MetricInfo, MetricValues } from "./metric.ts";
 import { ratio } from "./metric.ts";
+import type { Usage } from "./window.ts";
 
 /** Why messages are lost, in the trace's words. */
 const reasons = {
@@ -53,16 +54,16 @@ export class Messages {
     if (Object.hasOwn(this.#dropped, reason)) this.#dropped[reason] += 1;
   }
 
-  report(values: MetricValues, answered: number): void {
+  report(values: MetricValues, used: Usage): void {
     values["messages.sent"] = this.sent;
     values["messages.delivered"] = this.delivered;
     values["messages.dropped"] = this.#droppedInAll;
     for (const reason in this.#dropped) values[`messages.dropped.${reason}`] = this.#dropped[reason as Reason];
     values["messages.shed"] = this.#shed;
     values["messages.duplicated"] = this.duplicated;
-    values["messages.perOperation"] = ratio(this.sent, answered);
+    values["messages.perOperation"] = ratio(used.messages, used.completed);
     values["bytes.sent"] = this.bytes;
-    values["bytes.perOperation"] = ratio(this.bytes, answered);
+    values["bytes.perOperation"] = ratio(used.bytesSent, used.completed);
   }
 
   copy(): Messages {

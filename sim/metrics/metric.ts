@@ -74,4 +74,6 @@ export interface Invocation {
   /** The id of its event. */
   readonly event: number;
   readonly timeNs: number;
+  /** For a long poll: until when it may block. */
+  readonly dueNs?: number;
 }

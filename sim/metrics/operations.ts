@@ -25,10 +25,8 @@ export const operationMetrics = {
   "operations.retries": { unit: "count", summary: "Requests that clients retried after no response, or after a redirect without a target. Not measured for client programs." },
   "operations.redirects": { unit: "count", summary: "Requests that clients sent to follow a redirect. Not measured for client programs." },
   "operations.hedges": { unit: "count", summary: "Hedged requests: sent to a second node while the first request was still in flight. Not measured for client programs." },
-  "operations.perSecond": { unit: "number", isWelcome: true, summary: "Throughput: completed operations (ok, mismatch or refused) per second of the workload." },
+  "operations.perSecond": { unit: "number", isWelcome: true, summary: "Throughput: completed operations (ok, mismatch or refused) per second of the measurement window." },
 } as const satisfies Record<string, MetricInfo>;
-
-const NS_PER_S = 1_000_000_000;
 
 /** Whether an operation's end is an answer: it happened, its comparison was false, or it was refused for a reason that the protocol declares. */
 export function isAnswer({ kind, reason }: TraceEvent, refusals: { readonly [reason: string]: unknown } = {}): boolean {
@@ -105,8 +103,7 @@ export class Operations {
     this.firstRefused ??= { event: event.id, timeNs: event.time };
   }
 
-  /** `windowNs`: how long the workload has run. */
-  report(values: MetricValues, windowNs: number): void {
+  report(values: MetricValues): void {
     values["operations.invoked"] = this.invoked;
     values["operations.ok"] = this.ok;
     values["operations.mismatch"] = this.mismatch;
@@ -117,7 +114,6 @@ export class Operations {
     values["operations.retries"] = this.retries;
     values["operations.redirects"] = this.redirects;
     values["operations.hedges"] = this.hedges;
-    values["operations.perSecond"] = windowNs > 0 ? this.answered / (windowNs / NS_PER_S) : null;
   }
 
   copy(): Operations {

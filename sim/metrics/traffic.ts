@@ -5,6 +5,7 @@
 import type { TraceEvent } from "../trace/event.ts";
 import type { MetricInfo, MetricValues } from "./metric.ts";
 import { ratio } from "./metric.ts";
+import type { Usage } from "./window.ts";
 
 export const trafficMetrics = {
   "bytes.crossZone": { unit: "bytes", summary: "Bytes sent between zones, including traffic between regions and traffic of clients that are placed in a zone." },
@@ -42,12 +43,12 @@ export class Traffic {
     if (border === BETWEEN_REGIONS) this.crossRegion += event.bytes;
   }
 
-  report(values: MetricValues, answered: number): void {
+  report(values: MetricValues, used: Usage): void {
     const isMeasured = this.isMeasured;
     values["bytes.crossZone"] = isMeasured ? this.crossZone : null;
-    values["bytes.crossZone.perOperation"] = isMeasured ? ratio(this.crossZone, answered) : null;
+    values["bytes.crossZone.perOperation"] = isMeasured ? ratio(used.crossZone, used.completed) : null;
     values["bytes.crossRegion"] = isMeasured ? this.crossRegion : null;
-    values["bytes.crossRegion.perOperation"] = isMeasured ? ratio(this.crossRegion, answered) : null;
+    values["bytes.crossRegion.perOperation"] = isMeasured ? ratio(used.crossRegion, used.completed) : null;
   }
 
   copy(): Traffic {

@@ -6,9 +6,10 @@ import type { Scenario } from "../scenario/scenario.ts";
 import { outsiders } from "../world/endpoints.ts";
 
 export function metricsOf(
-  { world: config, protocol, prices, monitoring }: Scenario,
+  { world: config, protocol, prices, monitoring, slices, warmupNs, model }: Scenario,
   operationsOnly: boolean,
   skipsRoutine: boolean,
+  delayNs?: () => number,
 ): Metrics {
   const parts = operationsOnly ? {} : nodesByPart(protocol, config.nodes);
   const numberOf = (node: string): number => config.nodes.indexOf(node);
@@ -20,6 +21,11 @@ export function metricsOf(
     clients: config.workload.clients,
     fromNs: config.workload.from,
     untilNs: config.workload.until,
+    warmupNs,
+    delayNs,
+    slices: operationsOnly ? undefined : slices,
+    model: typeof model === "string" && !operationsOnly ? model : undefined,
+    repeatsValues: config.workload.values?.distinct !== undefined,
     zones: config.zones,
     prices,
     declared: operationsOnly ? undefined : protocol.metrics,

@@ -7,6 +7,7 @@ import { Progress } from "../check/progress.ts";
 import { transactionModels } from "../check/transactional.ts";
 import type { Verdict, VerdictKind } from "../check/verdict.ts";
 import { formatInstant, formatTime } from "../explain/index.ts";
+import type { LowerBounds, Sample } from "../metrics/bounds.ts";
 import { metricsJson, type Metrics } from "../metrics/index.ts";
 import type { RunEnd } from "../metrics/kinds/gaps.ts";
 import { ReplicationSampler } from "../metrics/replication.ts";
@@ -85,6 +86,8 @@ export interface RunOptions {
   readonly budget?: number | undefined;
   /** Levels of consistency to judge, whether or not the scenario expects them. */
   readonly levels?: readonly string[] | undefined;
+  /** Metrics for which the result's `caveats` say what they leave out. */
+  readonly measure?: readonly string[] | undefined;
   /** True: `convergence.time` is measured whatever it costs, as it is when the scenario expects convergence. */
   readonly measuresConvergence?: boolean | undefined;
   /** Unless the verdict reads metrics: counts only operations, writes no trace, and has a checksum for a digest, except with `services`. */
@@ -115,6 +118,8 @@ export interface RunOutcome {
   readonly events: Iterable<HistoryEvent>;
   /** Of the levels that were asked for. */
   readonly levels: { readonly [level: string]: VerdictKind };
+  /** The measurements behind a latency or a staleness, such as `latency.read.p99@eu`. */
+  sampleOf(metric: string): Sample | undefined;
 }
 
 /** A run under way: a scenario's world, with those who watch it. */
@@ -158,7 +163,8 @@ export class Run {
     // Services keep their digest, by which the repeat of a failure shows that real programs are deterministic.
     const isLean = skipsRoutine && scenario.deployment === undefined;
     this.#encoder = isLean ? new Checksum() : new TraceEncoder({ ...headerOf(scenario), ...(options.host && { host: "real" }) }, options.write);
-    this.#metrics = metricsOf(scenario, isLean && options.findsHarm !== true, skipsRoutine);
+    const delayNs = (): number => (this.world as World | undefined)?.postponement.delayNs ?? 0;
+    this.#metrics = metricsOf(scenario, isLean && options.findsHarm !== true, skipsRoutine, delayNs);
     const asked = expectationsOf(scenario);
     const levels = [...asked.flatMap((one) => (one.type === "consistency" ? [one.level] : [])), ...(options.levels ?? [])];
     this.#levels = new LevelVerdicts(levels, (level) => this.#check(level));
@@ -272,7 +278,8 @@ export class Run {
     const levels = Object.fromEntries((this.#options.levels ?? []).map((level) => [level, interrupted ? "unknown" : this.#levels.of(level).verdict]));
     this.#operations = undefined;
     const seen = this.#options.history === false ? undefined : this.#history;
-    return { result, levels, events: seen ?? [], get history() { return seen?.events ?? []; } };
+    const sampleOf = this.#metrics.sampleOf.bind(this.#metrics);
+    return { result, levels, sampleOf, events: seen ?? [], get history() { return seen?.events ?? []; } };
   }
 
   get #ending(): Ending {
@@ -297,10 +304,11 @@ export class Run {
     this.#setFinalMetrics(settledNs);
     const faults = this.#faults.results((fault) => this.#metrics.faultCost(fault));
     const monitored = this.#monitor?.finish(endNs, faults, this.#metrics.outages(), this.#rerun);
-    const measured = { ...this.#metrics.values(), ...this.#replication.values(), ...monitored?.values };
+    const { values: counted, bounds } = this.#metrics.figures();
+    const measured = { ...counted, ...this.#replication.values(), ...monitored?.values };
     const work = this.#work.finish(this.#runEnd, measured);
     const { values } = work;
-    const facts = this.#facts(settledNs, work, monitored?.result.alerts);
+    const facts = this.#facts(settledNs, work, monitored?.result.alerts, bounds);
     const { expectations, notAsked } = this.#judgeExpectations(this.#ending.settledNs, facts, work);
     const lost = verdictOf(expectations) === "fail" ? lostChanges(world, scenario) : [];
     const warnings = [...expectations.flatMap(({ warning }) => warning ?? []), ...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...(this.#services?.warnings() ?? missingHandlers(world.supervisor.notes)), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...lost.map(lostChangeText), ...(interrupted ? [] : [...ignoredFaults(world, scenario), ...unfiredFaults(world.schedules.unstarted, scenario, endNs)]), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
@@ -331,8 +339,7 @@ export class Run {
       ...this.#overtime?.result, faults,
       outages: this.#metrics.outages(),
       ...(scenario.random !== undefined && { schedule: scenario.random.schedule }),
-      metrics: metricsJson(values),
-      ...caveatsOf(scenario, facts), ...this.#timeSeries(), ...monitored?.result,
+      ...this.#figures(facts), ...this.#timeSeries(), ...monitored?.result,
       cost: this.#metrics.cost(),
       files: {},
     };
@@ -344,7 +351,7 @@ export class Run {
     return { expectations, counterexample, endNs: this.world.now };
   }
 
-  #facts(settledNs: number, { values, undone, balances }: WorkDone, alerts: RunResult["alerts"]): Facts {
+  #facts(settledNs: number, { values, undone, balances }: WorkDone, alerts: RunResult["alerts"], lowerBounds: LowerBounds): Facts {
     const { scenario, world } = this;
     const [endNs, end] = [world.now, { ...this.#runEnd, undone, work: balances.map(({ name }) => name) }];
     return {
@@ -354,6 +361,7 @@ export class Run {
       convergence: (withinNs) => this.#services?.finalReads?.verdict() ?? this.#judgeConvergence(settledNs, withinNs),
       progress: (withinNs) => this.#progress.verdict(withinNs, endNs, (endpoint) => world.nameOf(endpoint), formatInstant),
       metrics: values,
+      lowerBounds,
       evidenceOf: (claim) => alertEvidence(claim.metric, alerts) ?? this.#metrics.evidence(claim, end, this.#replication.evidence(claim, end)),
       momentOf: (metric) => alertMoment(metric, alerts) ?? this.#metrics.momentOf(metric),
     };
@@ -386,6 +394,16 @@ export class Run {
       const other = new Run(scenario, { sinks: [sink], history: false });
       other.advance(Math.max(MOST_RERUN_STEPS, 4 * this.events), this.world.now);
       return other.finish().result;
+    };
+  }
+
+  #figures(facts: Facts): Pick<RunResult, "metrics" | "lowerBounds" | "window" | "slices" | "caveats"> {
+    const { metrics, lowerBounds = {} } = facts;
+    return {
+      metrics: metricsJson(metrics),
+      ...(Object.keys(lowerBounds).length > 0 && { lowerBounds }),
+      ...this.#metrics.windows(),
+      ...caveatsOf(this.scenario, facts, this.#options.measure),
     };
   }
 

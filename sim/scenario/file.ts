@@ -49,6 +49,7 @@ export interface WorkloadFile {
   readonly inTurn?: boolean;
   readonly crossShard?: number;
   readonly from?: number;
+  readonly warmup?: number;
   readonly until?: number;
   readonly final?: { readonly after?: number };
   readonly timeout?: number;
@@ -148,6 +149,9 @@ export interface ScenarioFile {
   readonly slo?: { readonly objective?: number; readonly latency?: number; readonly freshness?: { readonly metric?: string; readonly within?: number } };
   /** Not a key: `alerts`, `monitoring` and `slo` together, once they have been checked. */
   readonly monitoringConfig?: MonitoringConfig | undefined;
+  readonly slices?: {
+    readonly [name: string]: { readonly clients?: readonly End[]; readonly between?: readonly [number, number] } | undefined;
+  };
   readonly sometimes?: readonly (string | { readonly [metric: string]: Comparison | undefined } | undefined)[];
   readonly stop?: StopFile;
   readonly incident?: IncidentFile;

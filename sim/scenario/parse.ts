@@ -49,6 +49,7 @@ import { withOperations, withTestInterface } from "./services/operations.ts";
 import { withDeployment, withServices } from "./services/read.ts";
 import { checkSelected, type Cast } from "./values/selectors.ts";
 import { checkProgress, checkSettled } from "./outcome/settling.ts";
+import { checkSlices, slicesOf } from "./outcome/slices.ts";
 import { checkSometimes, sometimesOf } from "./outcome/sometimes.ts";
 import { slipsOrElse, withSlips } from "./reading/slips.ts";
 import type { Spot } from "./reading/spot.ts";
@@ -242,6 +243,7 @@ function checkWhole(file: ScenarioFile, protocol: AnyProtocol | undefined, reade
   checkSettings(reader, "question.change");
   checkQuestion(file, protocol, reader);
   checkExperiment(file, reader);
+  checkSlices(file, clients, reader);
 }
 
 /** What selectors may name beside nodes and zones. */
@@ -290,6 +292,9 @@ function scenario(file: ScenarioFile, protocol: AnyProtocol, reader: Reader, con
     mutant,
     model: modelOfHistory(file, protocol),
     ...(file.deployment === undefined ? { world } : { world: withDeployment(world, file.deployment, reader), deployment: file.deployment }),
+    slices: slicesOf(file, places, world.workload.clients),
+    warmupNs: file.workload?.warmup,
+    hasDefaultRetry: reader.at("workload.retry.after") === undefined,
     prices: pricesOf(file, reader),
     expect: expectations(file, reader),
     ...(reader.at("expect") === undefined && { promised: promisesFor(file, protocol) }),

@@ -1,4 +1,5 @@
 /** A scenario file's contents, checked: what `run` takes. */
+import type { Slice } from "../metrics/slices.ts";
 import type { Model } from "../check/index.ts";
 import type { MonitoringConfig } from "../metrics/alerts/config.ts";
 import type { Prices } from "../metrics/index.ts";
@@ -32,6 +33,10 @@ export interface Scenario {
   readonly random?: RandomSchedule | undefined;
   /** Good or rare things that a campaign must have reached in some run. */
   readonly sometimes?: readonly Sometimes[] | undefined;
+  readonly slices?: readonly Slice[] | undefined;
+  readonly warmupNs?: number | undefined;
+  /** The file leaves `workload.retry.after` at its default. */
+  readonly hasDefaultRetry?: boolean | undefined;
   /** Its alerts and SLO. */
   readonly monitoring?: MonitoringConfig | undefined;
   /** The public outage that it stands for. */

@@ -194,8 +194,8 @@ describe("latency", () => {
     });
   });
 
-  test("what was refused or is unknown has no latency", () => {
-    expect(measured(byTime([...operation(0, 0, 7, "info"), ...operation(1, 0, 9, "fail", { reason: "overloaded" })]))["latency.max"]).toBeNull();
+  test("an error has no latency, and a timeout counts with its wait", () => {
+    expect(measured(byTime([...operation(0, 0, 7, "info"), ...operation(1, 0, 9, "fail", { reason: "overloaded" })]))["latency.max"]).toBe(7);
   });
 
   test("an answer whose invocation is missing, in a trace read from its middle, is left out", () => {

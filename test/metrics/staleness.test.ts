@@ -1,7 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Metrics, type MetricValues } from "../../sim/metrics/index.ts";
-import { REMEMBERED } from "../../sim/metrics/staleness.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";
 import { byTime } from "./events.ts";
 
@@ -76,11 +75,10 @@ describe("staleness", () => {
     expect(of(w1)).toMatchObject({ "staleness.share": null, "staleness.time.p50": null });
   });
 
-  test(`of a value older than all writes that are remembered is that of the oldest of them, at least ${REMEMBERED} versions`, () => {
-    const writes = Array.from({ length: 10 * REMEMBERED }, (_, n): Op => ({ f: "write", value: n, from: 10 * n, until: 10 * n + 5 }));
-    const versions = of(...writes, { f: "read", value: 0, from: 1e6, until: 1e6 + 1 })["staleness.versions.max"] as number;
-    expect(versions).toBeGreaterThanOrEqual(REMEMBERED);
-    expect(versions).toBeLessThanOrEqual(2 * REMEMBERED);
+  test("has no cap: a read of the first of 5,000 writes has missed 4,999, the first of which completed at 15", () => {
+    const writes = Array.from({ length: 5_000 }, (_, n): Op => ({ f: "write", value: n, from: 10 * n, until: 10 * n + 5 }));
+    const values = of(...writes, { f: "read", value: 0, from: 1e6, until: 1e6 + 1 });
+    expect(values).toMatchObject({ "staleness.versions.max": 4_999, "staleness.time.max": 1e6 - 15 });
   });
 
   test("property: it is what the definition says, read by read, over all pairs of writes", () => {

@@ -167,6 +167,13 @@ export const resultSchema: object = {
       metrics: { type: "object", additionalProperties: { type: ["number", "null"] }, description: "Metrics by name. Durations are in nanoseconds, and their names end in Ns. Null means not measured." },
       courses: { type: "object", additionalProperties: object({ everyNs: { type: "integer" }, unit: { type: "string" }, values: { type: "array", items: { type: ["number", "null"] } }, staleSinceNs: { type: "integer" }, open: count }, ["staleSinceNs", "open"]), description: "A time series for each metric that the protocol declares: the maximum, or the number of events, in each interval of `everyNs`." },
       series: { type: "array", items: object({ metric: { type: "string" }, labels: { type: "object", additionalProperties: { type: "string" } }, everyNs: { type: "integer" }, unit: { type: "string" }, values: { type: "array", items: { type: ["number", "null"] } } }), description: "The same for each combination of labels, of the metrics that have labels." },
+      lowerBounds: {
+        type: "object",
+        additionalProperties: text,
+        description: "By metric whose value is only a lower bound, named as in `expect`: the reason.",
+      },
+      window: { ...object({ fromNs: count, untilNs: count }), description: "The period that rates and costs cover." },
+      slices: listOf(object({ name: text, region: text, fromNs: count, untilNs: count }, ["region"])),
       caveats: { type: "object", additionalProperties: object({ text: { type: "string" }, isLowerBound: { type: "boolean" } }), description: "By metric that the question's answer quotes: what its figure leaves out." },
       alerts: alertsSchema,
       slo: sloSchema,
@@ -176,6 +183,6 @@ export const resultSchema: object = {
       cost: { ...cost, description: "The cost of the run, if the scenario has prices." },
       files: object({ trace: { type: "string" }, history: { type: "string" }, scenario: { type: "string" }, schedule: { type: "string" } }, ["trace", "history", "scenario", "schedule"]),
     },
-    ["mutant", "outputDigest", "cpuTimeMs", "host", "interrupted", "givenUp", "stopped", "unchecked", "work", "unfinished", "notAsked", "warnings", "lostChanges", "notes", "sometimes", "outages", "services", "schedule", "courses", "series", "caveats", "alerts", "slo", "incident", "question", "cured", "cost"],
+    ["mutant", "outputDigest", "cpuTimeMs", "host", "interrupted", "givenUp", "stopped", "unchecked", "work", "unfinished", "notAsked", "warnings", "lostChanges", "notes", "sometimes", "outages", "services", "schedule", "courses", "series", "lowerBounds", "window", "slices", "caveats", "alerts", "slo", "incident", "question", "cured", "cost"],
   ),
 };

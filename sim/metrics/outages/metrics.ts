@@ -1,5 +1,5 @@
 /** Availability and outages as metrics. */
-import { ratio, type MetricInfo, type MetricMoment, type MetricValues } from "../metric.ts";
+import type { MetricInfo, MetricMoment, MetricValues } from "../metric.ts";
 import { lengthOf, type Outage } from "./outage.ts";
 import type { OutageTracker } from "./tracker.ts";
 
@@ -38,11 +38,9 @@ const SCOPES = new Map<string, Parameters<OutageTracker["clockOf"]>[0]>([
 export function availabilityValues(
   tracker: OutageTracker,
   outages: readonly Outage[],
-  answered: number,
   nowNs: number,
 ): MetricValues {
   const values: MetricValues = {
-    availability: ratio(answered, tracker.invoked),
     "unavailable.total": tracker.invoked === 0 ? null : outages.reduce((sum, outage) => sum + lengthOf(outage), 0),
   };
   for (const [name, scope] of SCOPES) values[name] = tracker.clockOf(scope, nowNs)?.longestNs(nowNs) ?? null;

@@ -64,7 +64,7 @@ function exceptions({ from = [], to = [], messages, ...link }: NonNullable<Netwo
   return [whole, { from: allFrom, to: allTo, link: link.latency === undefined ? {} : { latency: link.latency }, messages }];
 }
 
-function isAt(end: End, index: number, { names, nodes, zones }: Places): boolean {
+export function isAt(end: End, index: number, { names, nodes, zones }: Places): boolean {
   if (end.type === "name") return names[index] === end.name;
   return end.type === "all" ? index < nodes : isWithin(zones[index] as string, end.zone);
 }

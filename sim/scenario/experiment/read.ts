@@ -1,6 +1,7 @@
 /** Readers of what only an experiment has. */
 import { isMap, isScalar, isSeq } from "yaml";
 import { metricInfo, metrics } from "../../metrics/index.ts";
+import { splitSlice } from "../../metrics/slices.ts";
 import { didYouMean } from "../reading/diagnostics.ts";
 import { MOST_CELLS } from "../format/experiment.ts";
 import { isLevel, levels } from "../format/expect.ts";
@@ -24,8 +25,9 @@ export function readMetric({ served, orLevel }: ShapeOf<"metric">, spot: Spot, r
   const name = textOf(spot);
   if (orLevel === true && name !== undefined && isLevel(name)) return name;
   if (name === undefined) return reader.report(spot, `expected a metric name such as latency.p99, found ${found(spot)}`);
-  const operation = /^latency\.([^.]+)\.[^.]+$/.exec(name)?.[1];
+  const operation = /^latency\.([^.]+)\.[^.]+$/.exec(splitSlice(name).metric)?.[1];
   if (metricInfo(name) === undefined) return reader.report(spot, `unknown metric ${quote(name)}${didYouMean(name, [...Object.keys(metrics), ...(orLevel === true ? Object.keys(levels) : [])])}`, "run `splitbrain list metrics` to see them all");
+  reader.metrics.push({ spot, name });
   if (operation === undefined || served === undefined || served.includes(operation)) return name;
   return reader.report(spot, `the protocol does not support the operation ${quote(operation)}${didYouMean(operation, served)}`);
 }

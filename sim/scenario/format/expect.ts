@@ -4,6 +4,7 @@ import { seconds } from "../../kernel/time.ts";
 import { DECLARED_METRIC, labelledInfo, metricsFor, PART_METRIC, type MetricInfo } from "../../metrics/index.ts";
 import { WORK_METRIC } from "../../metrics/work/balance.ts";
 import { latencyInfo } from "../../metrics/latency.ts";
+import { SLICED_METRIC, splitSlice } from "../../metrics/slices.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { operationsOf } from "../workload/operations.ts";
 import type { FieldsShape, FileShape } from "../reading/shape.ts";
@@ -96,13 +97,18 @@ export function metricFields(protocol: AnyProtocol | undefined): Required<Pick<F
     fields[metric] = { type: "comparison", unit: info.unit, summary: info.summary };
   }
   const served = protocol === undefined ? undefined : operationsOf(protocol);
+  const slicedMetric = (name: string): FileShape | undefined => {
+    const { metric, slice } = splitSlice(name);
+    const whole = Object.hasOwn(fields, metric) ? fields[metric] : operationMetric(metric, served);
+    return slice !== undefined && whole?.type === "comparison" ? { ...whole, metric: name } : undefined;
+  };
   return {
     fields,
     others: {
       pattern: OPERATION_METRIC,
       shape: { type: "comparison", unit: "duration" },
-      shapeOf: (name) => operationMetric(name, served) ?? labelledMetric(name, protocol),
-      more: { [DECLARED_METRIC]: { type: "text" }, [PART_METRIC]: { type: "text" }, [WORK_METRIC]: { type: "text" } }, // Which unit it has only its protocol knows.
+      shapeOf: (name) => operationMetric(name, served) ?? labelledMetric(name, protocol) ?? slicedMetric(name),
+      more: { [SLICED_METRIC]: { type: "text" }, [DECLARED_METRIC]: { type: "text" }, [PART_METRIC]: { type: "text" }, [WORK_METRIC]: { type: "text" } }, // Which unit it has only its protocol knows.
     },
   };
 }

@@ -16,6 +16,7 @@ import { network } from "./network.ts";
 import { question } from "./question.ts";
 import { declaredParts } from "../../protocol/parts.ts";
 import { servicesFields } from "./services.ts";
+import { slices } from "./slices.ts";
 import { sometimes } from "./sometimes.ts";
 import { timing } from "./timing.ts";
 import { workload } from "./workload.ts";
@@ -94,6 +95,7 @@ function buildShape(protocol: AnyProtocol | undefined, protocolNames: readonly s
       disk,
       cpu: cpu(protocol),
       workload: workload(protocol),
+      slices,
       cost,
       faults: { type: "list", of: faultItem(protocol), summary: "The faults to inject, in any order." },
       timing,

@@ -5,13 +5,20 @@ import { metricsIn } from "./answer-template.ts";
 import type { Facts } from "./expectations.ts";
 import type { RunResult } from "./result.ts";
 
-export function caveatsOf({ question, quoted }: Scenario, facts: Facts): Pick<RunResult, "caveats"> {
-  const caveats = (quoted ?? metricsIn(question?.answer ?? "")).flatMap((metric) => {
+export function caveatsOf(
+  { question, quoted }: Scenario,
+  facts: Facts,
+  measured: readonly string[] = [],
+): Pick<RunResult, "caveats"> {
+  const caveats = [...(quoted ?? metricsIn(question?.answer ?? "")), ...measured].flatMap((metric) => {
     const limit = facts.metrics[metric] ?? null;
     // Bad events that were counted did happen. Only their absence needs evidence.
     if (limit === null || (limit > 0 && metricInfo(metric)?.kind === "events" && metric.endsWith(".count"))) return [];
-    const { gap, note, isLowerBound = false } = facts.evidenceOf({ metric, limit, isUpperBound: true });
-    const text = gap ?? (isLowerBound ? note : undefined);
+    const bound = facts.lowerBounds?.[metric];
+    const evidence = facts.evidenceOf({ metric, limit, isUpperBound: true });
+    const isLowerBound = bound !== undefined || evidence.isLowerBound === true;
+    const remark = isLowerBound ? evidence.note : measured.includes(metric) ? evidence.warning : undefined;
+    const text = bound ?? evidence.gap ?? remark;
     return text === undefined ? [] : [[metric, { text, isLowerBound }] as const];
   });
   return caveats.length === 0 ? {} : { caveats: Object.fromEntries(caveats) };

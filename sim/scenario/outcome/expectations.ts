@@ -3,8 +3,10 @@ import { weigh, type Evidence } from "../../check/evidence.ts";
 import { worst, type Verdict, type VerdictKind } from "../../check/verdict.ts";
 import { formatInstant } from "../../explain/times.ts";
 import { formatTime } from "../../explain/units.ts";
+import { decides, type LowerBounds } from "../../metrics/bounds.ts";
 import { formatMeasured, metricInfo, type MetricMoment, type MetricValues } from "../../metrics/index.ts";
 import type { Claim } from "../../metrics/kinds/gaps.ts";
+import { splitSlice } from "../../metrics/slices.ts";
 import type { Violation } from "../../trace/event.ts";
 import { demandsHarm } from "./harm.ts";
 import type { ExpectationResult } from "./result.ts";
@@ -22,6 +24,7 @@ export interface Facts {
   /** Whether the clients got on in time after the last fault. */
   progress(withinNs: number): Verdict;
   readonly metrics: MetricValues;
+  readonly lowerBounds?: LowerBounds;
   /** What a metric examined, and what it could not see. */
   evidenceOf(claim: Claim): Evidence;
   /** The event that shows best why a metric is as it is. */
@@ -109,15 +112,21 @@ function judgeMetric(expectation: MetricExpectation, facts: Facts): ExpectationR
   const name = expectation.metric;
   const value = facts.metrics[name] ?? null;
   if (value === null) {
-    const advice = metricInfo(name)?.ifUnmeasured;
+    const { slice } = splitSlice(name);
+    const isEmpty = slice !== undefined && !facts.metrics[`operations.invoked@${slice}`];
+    const advice = isEmpty ? `The slice ${slice} has no operations.` : metricInfo(name)?.ifUnmeasured;
     const detail = `Not measured: this run produced no data for ${name}.${advice === undefined ? "" : ` ${advice}`}`;
     return { name, verdict: "unknown", detail };
   }
 
   const { text: wanted, comparison, value: limit } = expectation;
   const evidence = facts.evidenceOf({ metric: name, limit, isUpperBound: comparison !== "!=" && !comparison.startsWith(">") && !demandsHarm(expectation) });
-  const { verdict, reason } = weigh(!compare(value, comparison, limit), evidence);
-  const shown = formatCompared(name, value, limit);
+  const bound = facts.lowerBounds?.[name];
+  const { verdict, reason } =
+    bound === undefined || decides(value, comparison, limit)
+      ? weigh(!compare(value, comparison, limit), evidence)
+      : weigh(false, { ...evidence, gap: bound });
+  const shown = `${formatCompared(name, value, limit)}${bound === undefined ? "" : " or more"}`;
   const was = `Measured ${shown}`;
   const judged = { name, verdict, limit: { comparison, value: limit, text: wanted }, examined: examinedOf(evidence) };
   const startsWithName = (text: string): boolean => name.startsWith(`${text.split(" ")[0]}.`);
@@ -126,7 +135,7 @@ function judgeMetric(expectation: MetricExpectation, facts: Facts): ExpectationR
   if (verdict === "unknown") return { ...judged, detail: `${was} (expected ${wanted}), but ${reason}.` };
   const [moment, isOfSamples] = [facts.momentOf?.(name), metricInfo(name)?.samplesOf !== undefined];
   const notes = `${isOfSamples ? ` ${evidence.warning}.` : ""}${moment?.note === undefined ? "" : ` ${moment.note}`}`;
-  const rest = `, but expected ${wanted}.${remark(evidence.gap)}${notes}`;
+  const rest = `, but expected ${wanted}.${remark(bound ?? evidence.gap)}${notes}`;
   const result: ExpectationResult = { ...judged, detail: was + rest, finding: `${name} is ${shown}${rest}` };
   return moment === undefined ? result : { ...result, event: moment.event, atNs: moment.timeNs };
 }

@@ -1,5 +1,6 @@
 /** Scenarios that answer a question with figures from their run, and from a second run with changed settings. */
 import { labelledInfo, metricInfo, metricsFor } from "../../metrics/index.ts";
+import { splitSlice } from "../../metrics/slices.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { fill, formatted, isWellFormed, metricsIn, placeholdersIn, valueOf } from "./answer-template.ts";
 import { didYouMean } from "../reading/diagnostics.ts";
@@ -31,7 +32,8 @@ function checkTemplate(template: string, path: string, protocol: AnyProtocol, re
     reader.report(at, "an answer must quote at least one metric", "write the metric's name in braces: {latency.p99}");
   const known = Object.keys(metricsFor(protocol));
   for (const placeholder of placeholders) {
-    const { text, metric } = placeholder;
+    const [{ text }, { metric }] = [placeholder, splitSlice(placeholder.metric)];
+    reader.metrics.push({ spot: at, name: placeholder.metric });
     const isKnown = known.includes(metric) || labelledInfo(metric, protocol.metrics) !== undefined;
     if (!isKnown && !(metric.startsWith("latency.") && metricInfo(metric) !== undefined))
       reader.report(at, `unknown metric '${metric}'${didYouMean(metric, known)}`, "see `splitbrain list metrics`");

@@ -6,6 +6,8 @@ import type { AlertGrades } from "../../metrics/alerts/grade.ts";
 import type { SloResult } from "../../metrics/alerts/metrics.ts";
 import type { Cost, Course, Series } from "../../metrics/index.ts";
 import type { Outage } from "../../metrics/outages/outage.ts";
+import type { SliceResult } from "../../metrics/slices.ts";
+import type { Span } from "../../metrics/window.ts";
 import type { WorkBalance } from "../../metrics/work/balance.ts";
 import type { ServicesResult } from "../services/result.ts";
 
@@ -66,7 +68,13 @@ export interface RunResult {
   readonly schedule?: readonly object[] | undefined;
   /** By name; durations in nanoseconds under a name that ends in `Ns`; null where nothing was measured. */
   readonly metrics: { readonly [name: string]: number | null };
-  /** By metric that a question's answer quotes: what its figure leaves out. */
+  /** By metric whose value is only a lower bound, named as in `expect`: the reason, as a clause. */
+  readonly lowerBounds?: { readonly [name: string]: string } | undefined;
+  /** What rates and costs cover: the workload, without its warm-up. Results of earlier versions lack it. */
+  readonly window?: Span | undefined;
+  /** Their figures are among the metrics, as in `availability@europe` and `latency.p50@europeNs`. */
+  readonly slices?: readonly SliceResult[] | undefined;
+  /** By metric that a question's answer quotes or a sweep measures: what its figure leaves out. */
   readonly caveats?: { readonly [name: string]: { readonly text: string; readonly isLowerBound: boolean } } | undefined;
   /** Of each metric that the protocol declares: how it went over the run, the greatest of each part. */
   readonly courses?: { readonly [name: string]: Course } | undefined;

@@ -213,6 +213,7 @@ const unitParsers: { readonly [unit in MetricUnit]: (text: Piece) => number } = 
 };
 
 function readComparison(shape: ShapeOf<"comparison">, spot: Spot, reader: Reader): Comparison | undefined {
+  if (shape.metric !== undefined) reader.metrics.push({ spot: reader.keyAt(spot.path) ?? spot, name: shape.metric });
   const example = unitExamples[shape.unit];
   return fromText(spot, reader, `a comparison such as "${example}"`, (text) => {
     const match = /^(<=|>=|==|!=|<|>)/.exec(text.text);

@@ -26,6 +26,8 @@ export class Reader {
   /** Shown in the report of the run; they do not reject the scenario. */
   readonly warnings: string[] = [];
   readonly selected: Selected[] = [];
+  /** The metrics that the file names, to be checked against its slices once those are known. */
+  readonly metrics: { readonly spot: Spot; readonly name: string }[] = [];
   /** The zone of each node; none where nodes stand in no zones. */
   readonly zones: string[] = [];
   readonly #readers: Readers;

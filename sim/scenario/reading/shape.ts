@@ -88,7 +88,7 @@ type OwnShape = { readonly summary?: string } & (
   /** A protocol's event, by name; of these, where they are known. `noun`: what messages call it. */
   | { readonly type: "event"; readonly of?: readonly string[]; readonly others?: RegExp; readonly noun?: string }
   /** `">= 95%"` */
-  | { readonly type: "comparison"; readonly unit: MetricUnit }
+  | { readonly type: "comparison"; readonly unit: MetricUnit; readonly metric?: string }
   /** `1Gbps`, `10MiB/s`, held in bytes a second. */
   | { readonly type: "bandwidth" }
   /** `64KiB`, held in bytes. */

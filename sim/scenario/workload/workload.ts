@@ -79,6 +79,11 @@ export function checkWorkload(file: ScenarioFile, protocol: AnyProtocol, reader:
     const why = `the final reads need the last ${formatDuration(quietFor(file))} of the run, which lasts only ${formatDuration(file.duration as number)}`;
     reader.report(reader.spotOf("workload.final"), why, "increase `duration`, or set `workload.until`");
   }
+  const warmup = file.workload?.warmup ?? 0;
+  if (until !== undefined && from !== undefined && from < until && from + warmup >= until) {
+    const why = `the warm-up leaves nothing to measure: the workload lasts only ${formatDuration(until - from)}`;
+    reader.report(reader.spotOf("workload.warmup"), why);
+  }
   // Where `converged` leaves no time at all, that is the mistake, and checkSettled reports it.
   if (until === undefined || from === undefined || from < until || until <= 0) return;
   const why = `the workload is empty: it would start at ${formatDuration(from)} and end at ${formatDuration(until)}`;

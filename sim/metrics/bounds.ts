@@ -1,0 +1,75 @@
+/** "At least this much": the value of something that had not finished when it was measured. */
+import { Histogram, type HistogramJson } from "./histogram.ts";
+
+/** By metric whose value is only a lower bound: the reason, as a clause. */
+export type LowerBounds = Record<string, string>;
+
+export interface Measurement {
+  readonly value: number;
+  readonly isLowerBound: boolean;
+}
+
+/** Whether every value from `bound` upwards compares with the limit as `bound` does. */
+export function decides(bound: number, comparison: "<" | "<=" | ">" | ">=" | "==" | "!=", limit: number): boolean {
+  return comparison === "<" || comparison === ">=" ? bound >= limit : bound > limit;
+}
+
+const PER_MILLE = { p50: 500, p95: 950, p99: 990, p999: 999 } as const;
+
+export type Statistic = keyof typeof PER_MILLE | "max" | "mean";
+
+export interface SampleJson {
+  readonly finished: HistogramJson;
+  readonly unfinished: HistogramJson;
+}
+
+/** Measurements of one quantity. The unfinished ones are lower bounds, and rank after all that finished. */
+export class Sample {
+  readonly finished: Histogram;
+  readonly unfinished: Histogram;
+
+  constructor(finished = new Histogram(), unfinished = new Histogram()) {
+    this.finished = finished;
+    this.unfinished = unfinished;
+  }
+
+  static from({ finished, unfinished }: SampleJson): Sample {
+    return new Sample(Histogram.from(finished), Histogram.from(unfinished));
+  }
+
+  get count(): number {
+    return this.finished.count + this.unfinished.count;
+  }
+
+  /** Undefined if the sample is empty. */
+  statistic(name: Statistic): Measurement | undefined {
+    return this.statistics()?.[name];
+  }
+
+  statistics(): Record<Statistic, Measurement> | undefined {
+    const { finished, unfinished, count } = this;
+    if (count === 0) return undefined;
+    const isLowerBound = unfinished.count > 0;
+    const all = isLowerBound ? finished.copy() : finished;
+    all.merge(unfinished);
+    const ranks = Object.values(PER_MILLE).map((perMille) => Math.ceil((perMille * count) / 1000));
+    const exact = finished.atRanks(ranks.filter((rank) => rank <= finished.count));
+    const values = [...exact, ...all.atRanks(ranks.slice(exact.length))];
+    const at = (index: number): Measurement => ({ value: values[index]!, isLowerBound: index >= exact.length });
+    const max = { value: all.max!, isLowerBound };
+    return { p50: at(0), p95: at(1), p99: at(2), p999: at(3), max, mean: { ...max, value: Math.round(all.mean!) } };
+  }
+
+  merge(other: Sample): void {
+    this.finished.merge(other.finished);
+    this.unfinished.merge(other.unfinished);
+  }
+
+  copy(): Sample {
+    return new Sample(this.finished.copy(), this.unfinished.copy());
+  }
+
+  toJSON(): SampleJson {
+    return { finished: this.finished.toJSON(), unfinished: this.unfinished.toJSON() };
+  }
+}

@@ -1,0 +1,181 @@
+/** Latency, availability, throughput and staleness, of the whole workload and of each slice. Times are nanoseconds. */
+import type { Evidence } from "../check/evidence.ts";
+import { countOf } from "../explain/units.ts";
+import type { TraceEvent } from "../trace/event.ts";
+import { Sample, type LowerBounds } from "./bounds.ts";
+import { sliceEvidence, tooFewSamples } from "./evidence.ts";
+import { HungOperations, type Interrupted } from "./hung.ts";
+import type { Claim, RunEnd } from "./kinds/gaps.ts";
+import type { OutageOptions } from "./outages/tracker.ts";
+import type { Invocation, MetricValues } from "./metric.ts";
+import { SliceFigures, splitSlice, type Slice, type SliceResult } from "./slices.ts";
+import { Updates, type UpdatesConfig } from "./staleness/updates.ts";
+import { clip, shift, type Span } from "./window.ts";
+
+/** The span is that of the workload. */
+export interface ClientsConfig extends Span, UpdatesConfig {
+  readonly warmupNs?: number | undefined;
+  readonly outages?: OutageOptions | undefined;
+  readonly slices?: readonly Slice[] | undefined;
+}
+
+/** As a share of the window. A longer wait for the first response is an outage, which must lower the throughput. */
+const MAX_LEAD_IN = 0.1;
+
+export class ClientMetrics {
+  /** How much later the workload runs than the scenario says. */
+  delayNs = 0;
+  /** Known once the run has ended. */
+  hung: readonly Interrupted[] = [];
+  readonly #config: ClientsConfig;
+  readonly #window: Span;
+  /** The whole workload comes first. */
+  #figures: SliceFigures[];
+  #updates: Updates;
+  #hung = new HungOperations();
+  /**
+   * Without a warm-up, nothing can complete at the start of the window. Responses are counted for that much longer, or
+   * a system that keeps up with 100 operations a second would measure 99.
+   */
+  #leadInNs: number | undefined;
+
+  constructor(config: ClientsConfig) {
+    const { fromNs, untilNs, warmupNs = 0, slices = [] } = config;
+    this.#config = config;
+    this.#window = { fromNs: fromNs + warmupNs, untilNs };
+    this.#figures = [{ name: "" }, ...slices].map((slice) => new SliceFigures(slice));
+    this.#updates = new Updates(config);
+    if (warmupNs > 0) this.#leadInNs = 0;
+  }
+
+  invoke(event: TraceEvent): void {
+    this.#updates.invoke(event);
+    for (const figures of this.#figures) if (this.#covers(figures, event.node, event.time)) figures.invoked += 1;
+  }
+
+  complete(event: TraceEvent, invocation: Invocation): void {
+    const [tookNs, atNs] = [event.time - invocation.timeNs, event.time - this.delayNs];
+    const { fromNs, untilNs } = this.#window;
+    const lag = this.#updates.end(event, invocation);
+    this.#leadInNs ??= Math.max(0, Math.min(atNs - fromNs, MAX_LEAD_IN * (untilNs - fromNs)));
+    this.#hung.complete(event.name, tookNs);
+    for (const figures of this.#figures) {
+      const { between } = figures.slice;
+      const isInWindow = between
+        ? atNs >= between.fromNs && atNs < Math.min(between.untilNs, untilNs)
+        : atNs >= fromNs && atNs < untilNs + this.#leadInNs;
+      if (isInWindow && figures.hasClient(event.node)) figures.served += 1;
+      if (!this.#covers(figures, event.node, invocation.timeNs)) continue;
+      figures.completed += 1;
+      figures.latency.answer(event, tookNs);
+      if (lag !== undefined) figures.staleness.add(lag, event);
+    }
+  }
+
+  /** An operation has failed, or its outcome is unknown. */
+  fail(event: TraceEvent, invocation: Invocation): void {
+    const { name, node: client, time } = event;
+    const { timeNs, dueNs = timeNs } = invocation;
+    const operation = { name, client, event: invocation.event, timeNs, waitedNs: time - timeNs, lateNs: time - dueNs };
+    this.#updates.end(event, invocation);
+    for (const figures of this.#figures)
+      if (this.#covers(figures, client, timeNs)) figures.firstFailure ??= { event: event.id, timeNs: time };
+    if (event.reason === "end of run") this.#hung.interrupt(operation);
+    else if (event.kind === "info") this.#abandon(operation);
+  }
+
+  fault(): void {
+    this.#hung.fault();
+  }
+
+  end(): void {
+    this.hung = this.#hung.finish();
+    for (const operation of this.hung) this.#abandon(operation);
+  }
+
+  /** The window as far as the run has come; with `between`, that of a slice. */
+  window(nowNs: number, between = this.#window): Span {
+    return clip(shift(clip(between, this.#config), this.delayNs), { fromNs: 0, untilNs: nowNs });
+  }
+
+  slices(nowNs: number): SliceResult[] {
+    return (this.#config.slices ?? []).map(({ name, region, between }) => ({
+      name,
+      ...(region !== undefined && { region }),
+      ...this.window(nowNs, between),
+    }));
+  }
+
+  /** Those of the slice that a metric names, or of the whole workload. */
+  figuresOf(metric: string): SliceFigures | undefined {
+    const { slice: name = "" } = splitSlice(metric);
+    return this.#figures.find(({ slice }) => slice.name === name);
+  }
+
+  sampleOf(name: string): Sample | undefined {
+    const sample = this.figuresOf(name)?.sampleOf(splitSlice(name).metric);
+    if (sample === undefined || !name.startsWith("staleness.")) return sample;
+    if (!this.#updates.isMeasured) return undefined;
+    return this.#updates.ambiguity === undefined ? sample : new Sample(undefined, sample.finished);
+  }
+
+  /** Narrows the evidence of the whole run to a claim's slice, and adds what its operations leave open. */
+  qualify(whole: Evidence, { metric, isUpperBound }: Claim, end: RunEnd): Evidence {
+    if (metric.startsWith("slo.") && isUpperBound !== (metric === "slo.attainment")) {
+      // Those past the SLO's latency are known to be bad.
+      const { length } = this.hung.filter(({ lateNs }) => lateNs <= (this.#config.outages?.slowNs ?? Infinity));
+      if (length > 0) return { ...whole, gap: `it leaves out ${countOf(length, "operation")} that never completed` };
+    }
+    const { slice, invoked = 0 } = this.figuresOf(metric) ?? {};
+    const untilNs = slice?.between && Math.min(slice.between.untilNs, this.#window.untilNs) + this.delayNs;
+    const evidence = slice?.name === "" ? whole : sliceEvidence(invoked, untilNs, end, whole);
+    const warning = isUpperBound ? tooFewSamples(metric, this.sampleOf(metric)?.count ?? 0) : undefined;
+    return warning === undefined ? evidence : { ...evidence, warning };
+  }
+
+  /** A slice reports only what it measured, so one without operations has no values. */
+  report(values: MetricValues, bounds: LowerBounds, nowNs: number): void {
+    const [whole, ...slices] = this.#figures;
+    this.#report(whole!, values, bounds, nowNs);
+    for (const figures of slices.filter(({ invoked }) => invoked > 0)) {
+      const own: MetricValues = { "operations.invoked": figures.invoked };
+      const ownBounds: LowerBounds = {};
+      const { name } = figures.slice;
+      this.#report(figures, own, ownBounds, nowNs);
+      for (const [metric, value] of Object.entries(own)) if (value !== null) values[`${metric}@${name}`] = value;
+      for (const [metric, reason] of Object.entries(ownBounds)) bounds[`${metric}@${name}`] = reason;
+    }
+  }
+
+  copy(): ClientMetrics {
+    const copy = Object.assign(new ClientMetrics(this.#config), this);
+    copy.#figures = this.#figures.map((figures) => figures.copy());
+    copy.#updates = this.#updates.copy();
+    copy.#hung = this.#hung.copy();
+    copy.#leadInNs = this.#leadInNs;
+    return copy;
+  }
+
+  #report(figures: SliceFigures, values: MetricValues, bounds: LowerBounds, nowNs: number): void {
+    figures.report(values, bounds, this.window(nowNs, figures.slice.between));
+    if (!this.#updates.isMeasured) return;
+    const { ambiguity } = this.#updates;
+    for (const [metric, value] of Object.entries(figures.staleness.values())) {
+      values[metric] = value;
+      if (value !== null && ambiguity !== undefined) bounds[metric] = ambiguity;
+    }
+  }
+
+  #abandon(operation: Interrupted): void {
+    for (const figures of this.#figures)
+      if (this.#covers(figures, operation.client, operation.timeNs)) figures.latency.abandon(operation);
+  }
+
+  #covers(figures: SliceFigures, client: number, invokedNs: number): boolean {
+    const { between } = figures.slice;
+    const atNs = invokedNs - this.delayNs;
+    if (!figures.hasClient(client)) return false;
+    if (between !== undefined) return atNs >= between.fromNs && atNs < between.untilNs;
+    return !this.#config.warmupNs || atNs >= this.#window.fromNs;
+  }
+}

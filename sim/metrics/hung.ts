@@ -1,0 +1,71 @@
+/** Tells the operations that hang at the end of a run from those that are merely in flight. Times are nanoseconds. */
+import { Histogram } from "./histogram.ts";
+import { MIN_OUTAGE_NS, MIN_PARTIAL_NS } from "./outages/outage.ts";
+
+/** An operation that the end of the run interrupted. */
+export interface Interrupted {
+  readonly name: string;
+  readonly client: number;
+  /** Its invocation. */
+  readonly event: number;
+  readonly timeNs: number;
+  readonly waitedNs: number;
+  /** The same without the time that a long poll may block. */
+  readonly lateNs: number;
+}
+
+/** Fewer operations show neither a usual latency nor a backlog. */
+const MIN_OPERATIONS = 10;
+const BACKLOG_SHARE = 0.01;
+
+export class HungOperations {
+  /** By name of operation, as is the next. */
+  #latencies = new Map<string, Histogram>();
+  #slowestBeforeFaults: ReadonlyMap<string, number> | undefined;
+  #interrupted: Interrupted[] = [];
+
+  complete(name: string, tookNs: number): void {
+    let latencies = this.#latencies.get(name);
+    if (latencies === undefined) this.#latencies.set(name, (latencies = new Histogram()));
+    latencies.add(tookNs);
+  }
+
+  fault(): void {
+    this.#slowestBeforeFaults ??= new Map(
+      [...this.#latencies].filter(([, { count }]) => count >= MIN_OPERATIONS).map(([name, { max }]) => [name, max!]),
+    );
+  }
+
+  interrupt(operation: Interrupted): void {
+    this.#interrupted.push(operation);
+  }
+
+  /** Call it once, when the run has ended. */
+  finish(): Interrupted[] {
+    const all = this.#interrupted.splice(0).filter(({ lateNs }) => lateNs > 0);
+    const limits = new Map<string, number>();
+    for (const { name } of all) if (!limits.has(name)) limits.set(name, this.#limitNs(name, all));
+    return all.filter(({ name, lateNs }) => lateNs > limits.get(name)!);
+  }
+
+  copy(): HungOperations {
+    const copy = new HungOperations();
+    copy.#latencies = new Map(Array.from(this.#latencies, ([name, latencies]) => [name, latencies.copy()]));
+    copy.#slowestBeforeFaults = this.#slowestBeforeFaults;
+    copy.#interrupted = this.#interrupted.slice();
+    return copy;
+  }
+
+  /** The longest wait of an operation that is merely in flight. */
+  #limitNs(name: string, interrupted: readonly Interrupted[]): number {
+    const late = interrupted.filter((one) => one.name === name && one.lateNs > MIN_OUTAGE_NS);
+    if (late.length === 0) return MIN_OUTAGE_NS;
+    const latencies = this.#latencies.get(name) ?? new Histogram();
+    if (latencies.count < MIN_OPERATIONS) return Math.max(MIN_PARTIAL_NS, 2 * (latencies.max ?? 0));
+    const p90 = latencies.percentile(900)!;
+    // In a growing queue, no operation has waited much longer than the last one served, but all of them will.
+    const queued = late.filter(({ lateNs }) => lateNs > p90).length;
+    if (queued >= Math.max(MIN_OPERATIONS, BACKLOG_SHARE * latencies.count)) return 0;
+    return Math.max(MIN_OUTAGE_NS, 2 * p90, 2 * (this.#slowestBeforeFaults?.get(name) ?? latencies.max!));
+  }
+}

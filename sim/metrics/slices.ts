@@ -1,0 +1,74 @@
+/** Slices: the operations of some clients, or of a period. `latency.p50@europe` is a metric of the slice `europe`. */
+import type { LowerBounds, Sample } from "./bounds.ts";
+import { Latency, latencyInfo } from "./latency.ts";
+import { ratio, type MetricMoment, type MetricValues } from "./metric.ts";
+import { Staleness, stalenessMetrics } from "./staleness.ts";
+import type { Span } from "./window.ts";
+
+export interface Slice {
+  readonly name: string;
+  /** Set if the scenario does not declare this slice, because it comes from a region of the clients. */
+  readonly region?: string;
+  /** By endpoint. Default: all. */
+  readonly clients?: readonly number[];
+  /** The times of invocation, without the end. Default: everything after the warm-up. */
+  readonly between?: Span;
+}
+
+export interface SliceResult extends Span, Pick<Slice, "name" | "region"> {}
+
+export const SLICED_METRIC = "^[^@()]+@[^@()]+$";
+
+export function splitSlice(name: string): { readonly metric: string; readonly slice?: string } {
+  const at = name.indexOf("@");
+  // A label, as in `lag(a@b).max`, may contain anything.
+  return at < 0 || name.includes("(") ? { metric: name } : { metric: name.slice(0, at), slice: name.slice(at + 1) };
+}
+
+export const isSliceable = (metric: string): boolean =>
+  /^(availability|operations\.(invoked|perSecond)|latency\.(p\d+|max|mean))$/.test(metric) ||
+  Object.hasOwn(stalenessMetrics, metric) ||
+  latencyInfo(metric) !== undefined;
+
+/** What has been measured of one slice, or of the whole workload. */
+export class SliceFigures {
+  readonly slice: Slice;
+  invoked = 0;
+  completed = 0;
+  /** The operations that completed within the slice's window, whenever they were invoked. */
+  served = 0;
+  latency = new Latency();
+  staleness = new Staleness();
+  firstFailure: MetricMoment | undefined;
+  readonly #clients: ReadonlySet<number> | undefined;
+
+  constructor(slice: Slice) {
+    this.slice = slice;
+    this.#clients = slice.clients && new Set(slice.clients);
+  }
+
+  hasClient(endpoint: number): boolean {
+    return this.#clients?.has(endpoint) ?? true;
+  }
+
+  report(values: MetricValues, bounds: LowerBounds, { fromNs, untilNs }: Span): void {
+    values["availability"] = ratio(this.completed, this.invoked);
+    values["operations.perSecond"] = ratio(this.served, (untilNs - fromNs) / 1e9);
+    this.latency.report(values, bounds);
+  }
+
+  sampleOf(metric: string): Sample | undefined {
+    return metric.startsWith("latency.") ? this.latency.sampleOf(metric) : this.staleness.sampleOf(metric);
+  }
+
+  momentOf(metric: string): MetricMoment | undefined {
+    if (metric.startsWith("latency.")) return this.latency.slowest(metric);
+    if (metric.startsWith("staleness.")) return this.staleness.worst;
+    return metric === "availability" ? this.firstFailure : undefined;
+  }
+
+  copy(): SliceFigures {
+    const copies = { latency: this.latency.copy(), staleness: this.staleness.copy() };
+    return Object.assign(new SliceFigures(this.slice), this, copies);
+  }
+}

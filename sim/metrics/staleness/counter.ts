@@ -1,0 +1,65 @@
+/**
+ * A counter's read is stale if the updates acknowledged before it, plus any of those in progress, cannot give its sum.
+ * A sum does not show which updates it lacks, so the read is taken to have missed the latest ones.
+ */
+import type { TraceEvent } from "../../trace/event.ts";
+import type { Invocation } from "../metric.ts";
+import { countBelow, FRESH, type KeyHistory, type Lag } from "./history.ts";
+
+/** The increments, or the decrements. */
+interface Direction {
+  /** The total of those that have started and not failed. */
+  started: number;
+  /** By acknowledgement: its event, its time, and the total up to it. */
+  readonly events: number[];
+  readonly times: number[];
+  readonly totals: number[];
+}
+
+const direction = (): Direction => ({ started: 0, events: [], times: [], totals: [] });
+
+export class CounterHistory implements KeyHistory {
+  #up = direction();
+  #down = direction();
+
+  /** Whether missed updates can cancel each other out. */
+  get goesBothWays(): boolean {
+    return this.#up.started > 0 && this.#down.started > 0;
+  }
+
+  begin(name: string, argument: unknown): number {
+    const amount = (typeof argument === "number" ? argument : 1) * (name === "decrement" ? -1 : 1);
+    (amount < 0 ? this.#down : this.#up).started += Math.abs(amount);
+    return amount;
+  }
+
+  end(amount: number, { kind, id, time }: TraceEvent): void {
+    const own = amount < 0 ? this.#down : this.#up;
+    if (kind !== "ok") own.started -= Math.abs(amount);
+    if (kind !== "ok" || amount === 0) return;
+    own.events.push(id);
+    own.times.push(time);
+    own.totals.push((own.totals.at(-1) ?? 0) + Math.abs(amount));
+  }
+
+  lagOf(result: unknown, read: Invocation): Lag | undefined {
+    const sum = result ?? 0;
+    if (typeof sum !== "number") return undefined;
+    const [up, down] = [this.#up, this.#down];
+    return missed(up, down.started + sum, read) ?? missed(down, up.started - sum, read) ?? FRESH;
+  }
+
+  copy(): CounterHistory {
+    const copy = new CounterHistory();
+    copy.#up = structuredClone(this.#up);
+    copy.#down = structuredClone(this.#down);
+    return copy;
+  }
+}
+
+/** `seen`: the most of this direction's total that the read can include. */
+function missed({ events, times, totals }: Direction, seen: number, read: Invocation): Lag | undefined {
+  const first = countBelow(totals, seen + 1);
+  const versions = countBelow(events, read.event) - first;
+  return versions > 0 ? { versions, ns: read.timeNs - times[first]! } : undefined;
+}

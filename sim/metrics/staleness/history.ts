@@ -1,0 +1,44 @@
+/** What staleness needs to know about the updates of one key, whatever its data type. */
+import { digestOf } from "../../data/hash.ts";
+import type { TraceEvent } from "../../trace/event.ts";
+import type { Invocation } from "../metric.ts";
+
+/** How stale a read is: the acknowledged updates that it missed, and the age of the first one when the read began. */
+export interface Lag {
+  readonly versions: number;
+  readonly ns: number;
+}
+
+export const FRESH: Lag = { versions: 0, ns: 0 };
+
+export interface KeyHistory {
+  /** An update starts. Returns what `end` needs to know about it. */
+  begin(name: string, argument: unknown): unknown;
+  /** It succeeded or failed. One with an unknown outcome never ends, because it may take effect at any time. */
+  end(update: unknown, event: TraceEvent, invocation: Invocation): void;
+  /** Undefined if no updates explain the result. */
+  lagOf(result: unknown, read: Invocation): Lag | undefined;
+  copy(): KeyHistory;
+}
+
+/** How many numbers of an ascending list are below a limit. */
+export function countBelow(sorted: readonly number[], limit: number): number {
+  if (sorted.length === 0 || sorted[sorted.length - 1]! < limit) return sorted.length;
+  let low = 0;
+  for (let high = sorted.length; low < high; ) {
+    const middle = (low + high) >> 1;
+    if (sorted[middle]! < limit) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+const LONGEST_KEPT = 16;
+
+/** A small stand-in for a value, which `===` can compare. */
+export function identityOf(value: unknown): unknown {
+  const isLarge = typeof value === "string" ? value.length > LONGEST_KEPT : typeof value === "object" && value !== null;
+  if (!isLarge) return value ?? null;
+  const { high, low } = digestOf(0, value);
+  return (high >>> 11) * 4_294_967_296 + (low >>> 0);
+}

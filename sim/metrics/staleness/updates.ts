@@ -1,0 +1,80 @@
+/** Follows the updates of every key, and says how stale each read is. It keeps four numbers for each update. */
+import { PassingMap } from "../../data/passing-map.ts";
+import type { TraceEvent } from "../../trace/event.ts";
+import type { Invocation } from "../metric.ts";
+import { CounterHistory } from "./counter.ts";
+import { FRESH, type KeyHistory, type Lag } from "./history.ts";
+import { RegisterHistory } from "./register.ts";
+import { SetHistory } from "./set.ts";
+
+export interface UpdatesConfig {
+  /** The name of the history's model. All but `counter` and `set` are treated as registers. */
+  readonly model?: string | undefined;
+  /** The workload writes the same values again and again. */
+  readonly repeatsValues?: boolean | undefined;
+}
+
+const TYPES = {
+  register: { updates: ["write", "cas", "delete"], History: RegisterHistory },
+  counter: { updates: ["add", "increment", "decrement"], History: CounterHistory },
+  set: { updates: ["add", "remove"], History: SetHistory },
+};
+
+export class Updates {
+  readonly #config: UpdatesConfig;
+  readonly #type: { readonly updates: readonly string[]; readonly History: new () => KeyHistory };
+  #keys = new Map<string, KeyHistory>();
+  /** By operation. */
+  #pending = new PassingMap<{ readonly key: string; readonly update: unknown }>();
+  /** Reads of a written value, reads that match no write, such as a list of siblings, and stale reads. */
+  #reads = { matched: 0, unmatched: 0, stale: 0 };
+
+  constructor(config: UpdatesConfig) {
+    this.#config = config;
+    this.#type = TYPES[config.model === "counter" || config.model === "set" ? config.model : "register"];
+  }
+
+  get isMeasured(): boolean {
+    return this.#keys.size > 0 && (this.#reads.matched > 0 || this.#reads.unmatched === 0);
+  }
+
+  /** Why reads may be staler than their results show, as a clause. A run without a stale read has no such doubt. */
+  get ambiguity(): string | undefined {
+    if (this.#reads.stale === 0) return undefined;
+    if (this.#type !== TYPES.counter)
+      return this.#config.repeatsValues ? "values repeat, so a stale read can look like a newer one" : undefined;
+    const cancels = [...this.#keys.values()].some((one) => one instanceof CounterHistory && one.goesBothWays);
+    return cancels ? "missed increments and decrements can cancel each other out" : undefined;
+  }
+
+  invoke({ name, key, data, operation }: TraceEvent): void {
+    if (!this.#type.updates.includes(name)) return;
+    let history = this.#keys.get(key);
+    if (history === undefined) this.#keys.set(key, (history = new this.#type.History()));
+    this.#pending.set(operation, { key, update: history.begin(name, data) });
+  }
+
+  /** An operation has ended in any way. Returns the lag of a successful read. */
+  end(event: TraceEvent, invocation: Invocation): Lag | undefined {
+    if (event.name === "read") return event.kind === "ok" ? this.#read(event, invocation) : undefined;
+    const pending = this.#pending.get(event.operation);
+    this.#pending.delete(event.operation);
+    if (pending && event.kind !== "info") this.#keys.get(pending.key)!.end(pending.update, event, invocation);
+    return undefined;
+  }
+
+  copy(): Updates {
+    const copy = new Updates(this.#config);
+    copy.#keys = new Map(Array.from(this.#keys, ([key, history]) => [key, history.copy()]));
+    copy.#pending = new PassingMap(this.#pending);
+    copy.#reads = { ...this.#reads };
+    return copy;
+  }
+
+  #read({ key, data }: TraceEvent, invocation: Invocation): Lag {
+    const lag = this.#keys.get(key)?.lagOf(data, invocation);
+    if (data !== null) this.#reads[lag === undefined ? "unmatched" : "matched"] += 1;
+    if (lag !== undefined && lag.versions > 0) this.#reads.stale += 1;
+    return lag ?? FRESH;
+  }
+}

@@ -1,0 +1,66 @@
+/** A scenario's slices: those that it declares, and those of its clients' regions. */
+import { isSliceable, splitSlice, type Slice } from "../../metrics/slices.ts";
+import { regionOf } from "../../metrics/traffic.ts";
+import { isAt, placesOf, type Places } from "../cluster/network.ts";
+import type { ScenarioFile } from "../file.ts";
+import { didYouMean } from "../reading/diagnostics.ts";
+import type { Reader } from "../reading/reader.ts";
+import type { End } from "../values/ends.ts";
+import { quote } from "../values/quantities.ts";
+
+const NAME = /^[A-Za-z][\w-]*$/;
+/** Every operation is compared with every slice. */
+const MOST_SLICES = 100;
+
+const endpointsOf = ({ nodes }: Places, clients: number): number[] =>
+  Array.from({ length: clients }, (_, index) => nodes + index);
+
+const selects = (end: End, client: number, places: Places): boolean => end.type === "all" || isAt(end, client, places);
+
+/** The regions come first. A slice of all clients is followed by its part in each region, such as `during.eu`. */
+export function slicesOf({ slices = {} }: ScenarioFile, places: Places, count: number): Slice[] {
+  const all = endpointsOf(places, count);
+  const byRegion = new Map<string, number[]>();
+  for (const client of all) {
+    const region = regionOf(places.zones[client]!);
+    if (region !== "") (byRegion.get(region) ?? byRegion.set(region, []).get(region)!).push(client);
+  }
+  const regions = Array.from(byRegion, ([region, clients]) => ({ name: region, region, clients }));
+  const declared = Object.entries(slices).flatMap(([name, { clients, between } = {}]): Slice[] => {
+    const period = between && { between: { fromNs: between[0], untilNs: between[1] } };
+    if (clients === undefined)
+      return [{ name, ...period }, ...regions.map((one) => ({ ...one, ...period, name: `${name}.${one.name}` }))];
+    return [{ name, ...period, clients: all.filter((client) => clients.some((end) => selects(end, client, places))) }];
+  });
+  return [...regions.filter(({ name }) => !Object.hasOwn(slices, name)), ...declared];
+}
+
+export function checkSlices(file: ScenarioFile, clients: number | undefined, reader: Reader): void {
+  const declared = Object.entries(file.slices ?? {});
+  const named = reader.metrics.filter(({ name }) => splitSlice(name).slice !== undefined);
+  if (clients === undefined || declared.length + named.length === 0) return;
+  if (declared.length > MOST_SLICES)
+    return reader.report(reader.spotOf("slices"), `there are ${declared.length} slices; the limit is ${MOST_SLICES}`);
+  for (const [name, slice] of declared) {
+    const path = `slices.${name}`;
+    // In a result, `Ns` at the end of a metric's name marks a duration.
+    if (!NAME.test(name) || name.endsWith("Ns")) {
+      const rule = "start with a letter, then use letters, digits, - and _, and do not end with Ns";
+      reader.report(reader.keyAt(path) ?? reader.spotOf(path), `${quote(name)} is not a valid slice name: ${rule}`);
+    }
+    for (const end of slice?.clients ?? [])
+      if (end.type === "name" && file.nodes?.includes(end.name) === true)
+        reader.report(reader.spotOf(`${path}.clients`), `a slice selects clients, but ${quote(end.name)} is a node`);
+  }
+  const known = slicesOf(file, placesOf(file, clients, reader), clients).map(({ name }) => name);
+  for (const { name, spot } of named) {
+    const { metric, slice = "" } = splitSlice(name);
+    if (!isSliceable(metric)) {
+      const sliceable = "latency.*, staleness.*, availability, operations.perSecond and operations.invoked";
+      reader.report(spot, `${metric} cannot be measured for a slice`, `slices have ${sliceable}`);
+    } else if (!known.includes(slice)) {
+      const hint = "declare it under `slices`, or place clients in a region of that name with `workload.at`";
+      reader.report(spot, `there is no slice ${quote(slice)}${didYouMean(slice, known)}`, hint);
+    }
+  }
+}
