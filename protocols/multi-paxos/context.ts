@@ -102,7 +102,7 @@ export interface Rules {
   isChosenValue(accepted: Proposal, ballot: number): boolean;
   confirmedRound(state: State, ctx: PaxosCtx): number;
   hasRecovered(state: State): boolean;
-  earlierReply(state: State, command: Command): Reply | undefined;
+  earlierReply(this: void, state: State, command: Command): Reply | undefined;
 }
 
 export type Timer = "election" | "heartbeat";

@@ -17,12 +17,15 @@ import {
 } from "./election.ts";
 import { invariants } from "./invariants.ts";
 import { countAcceptance, onAccepted, onHeartbeatTimeout, onRequest } from "./leader.ts";
-import { applyNext, earlierReply, isChosenValue, onCatchUp, onChosen } from "./learner.ts";
+import { applyNext, isChosenValue, onCatchUp, onChosen } from "./learner.ts";
+import { earlierReply } from "./machine.ts";
 import { words, type Message } from "./messages.ts";
 import { mutants } from "./mutants.ts";
 import { confirmedRound, hasRecovered, onHeartbeatReply } from "./reads.ts";
 import { boot, durable, inspect, type Shown, type State } from "./state.ts";
 import { swarm } from "./swarm.ts";
+
+export * from "./machine.ts";
 
 export const multiPaxos = defineProtocol<State, Message, Timer, Options, Rules, Shown>({
   name: "multi-paxos",

@@ -1,9 +1,7 @@
 import { equal, SortedMap } from "../../sim/protocol.ts";
 import type { Invariant, NodeId, View } from "../../sim/protocol.ts";
-import type { Command, Proposal, Shown } from "./state.ts";
-
-const describe = (command: Command | null): string =>
-  command === null ? "a no-op" : `${command.client}'s ${command.f} (sequence number ${command.sequence})`;
+import { describeCommand as describe } from "./machine.ts";
+import type { Proposal, Shown } from "./state.ts";
 
 /** The proposals that the node has just accepted, or found on its disk. */
 function newlyAccepted(node: NodeId, view: View<Shown>): (readonly [slot: number, proposal: Proposal])[] {

@@ -2,7 +2,8 @@
 import type { NodeId, Request } from "../../sim/protocol.ts";
 import { accept } from "./acceptor.ts";
 import { quorums, type OwnVote, type PaxosCtx } from "./context.ts";
-import { isQuery, learn } from "./learner.ts";
+import { learn } from "./learner.ts";
+import { commandOf, isQuery } from "./machine.ts";
 import type { Accepted } from "./messages.ts";
 import { answerReads, queueRead, startRound } from "./reads.ts";
 import type { Command, State } from "./state.ts";
@@ -10,8 +11,7 @@ import type { Command, State } from "./state.ts";
 export function onRequest(state: State, request: Request, ctx: PaxosCtx): void {
   if (state.role !== "leader") return ctx.reply(request, { type: "redirect", to: state.leader ?? undefined });
   if (ctx.options.reads === "readIndex" && isQuery(request)) return queueRead(state, request, ctx);
-  const { f, key, value, client, sequence, firstOpen } = request;
-  const command = { f, key, value, client, sequence, firstOpen };
+  const command = commandOf(request);
   const earlier = ctx.rules.earlierReply(state, command);
   if (earlier === undefined) propose(state, command, request, ctx);
   else ctx.reply(request, earlier);

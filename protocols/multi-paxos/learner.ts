@@ -1,11 +1,9 @@
 /** The learner: extends the log with chosen values, and applies them in slot order. */
-import type { NodeId, Reply, Request } from "../../sim/protocol.ts";
-import { keyValueStore } from "../raft/index.ts";
+import type { NodeId, Reply } from "../../sim/protocol.ts";
 import type { PaxosCtx } from "./context.ts";
+import { applyOnce } from "./machine.ts";
 import type { CatchUp, Chosen } from "./messages.ts";
-import type { Command, Proposal, State } from "./state.ts";
-
-type Operation = Pick<Request, "f" | "key" | "value">;
+import type { Proposal, State } from "./state.ts";
 
 /** Appends the value of the next slot and applies it. Returns the reply for its client, if that still waits. */
 export function learn(state: State, proposal: Proposal, ctx: PaxosCtx): Reply | undefined {
@@ -51,31 +49,5 @@ export function onChosen(state: State, m: Chosen, from: NodeId, ctx: PaxosCtx): 
 /** Applies the next slot of the log. A command that was chosen for several slots takes effect in the first. */
 export function applyNext(state: State, ctx: PaxosCtx): Reply | undefined {
   const { command } = state.log.at(state.applied++) as Proposal;
-  if (command === null) return undefined;
-  const session = state.sessions.get(command.client);
-  const firstOpen = Math.max(session?.firstOpen ?? 1, command.firstOpen);
-  if (command.sequence < firstOpen) return undefined;
-  const reply = ctx.rules.earlierReply(state, command) ?? execute(state, command);
-  const open = Object.entries(session?.replies ?? {}).filter(([sequence]) => Number(sequence) >= firstOpen);
-  const replies = { ...Object.fromEntries(open), [command.sequence]: reply };
-  state.sessions = state.sessions.set(command.client, { firstOpen, replies });
-  return reply;
-}
-
-export const earlierReply = (state: State, { client, sequence }: Command): Reply | undefined =>
-  state.sessions.get(client)?.replies[sequence];
-
-export const isQuery = (operation: Operation): boolean =>
-  operation.f === "read" || (operation.f === "txn" && keyValueStore.readOnly?.(operation) === true);
-
-export const query = (state: State, operation: Operation): Reply =>
-  keyValueStore.queries![operation.f]!(state, operation, { index: state.applied, options: {} });
-
-/** The state machine is Raft's, so that the two protocols can be compared. */
-function execute(state: State, command: Command): Reply {
-  if (isQuery(command)) return query(state, command);
-  const isLeader = state.role === "leader";
-  const isProposer = isLeader && state.applied > state.lastRecovered;
-  const ctx = { index: state.applied, options: {}, isLeader, isProposer, emit() {} };
-  return keyValueStore.apply[command.f]!(state, command, ctx) ?? { type: "ok" };
+  return command === null ? undefined : applyOnce(state, command, state.applied, ctx.rules.earlierReply);
 }

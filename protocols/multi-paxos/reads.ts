@@ -1,7 +1,7 @@
 /** Linearizable reads without a slot: a heartbeat round shows that no later ballot had won when the read arrived. */
 import type { NodeId, Request } from "../../sim/protocol.ts";
 import { quorums, type PaxosCtx } from "./context.ts";
-import { query } from "./learner.ts";
+import { query } from "./machine.ts";
 import type { HeartbeatReply } from "./messages.ts";
 import type { State } from "./state.ts";
 

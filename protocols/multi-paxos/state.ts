@@ -1,10 +1,9 @@
 /** Every node is an acceptor, a learner and, at times, the proposer. */
 import { Log, SortedMap } from "../../sim/protocol.ts";
-import type { ClientId, NodeId, Reply, Request } from "../../sim/protocol.ts";
-import { keyValueStore } from "../raft/index.ts";
+import type { NodeId, Request } from "../../sim/protocol.ts";
+import { bootMachine, type Command, type Machine } from "./machine.ts";
 
-/** A client's operation, with the session that identifies its retries. */
-export type Command = Pick<Request, "f" | "key" | "value" | "client" | "sequence" | "firstOpen">;
+export type { Command };
 
 /** A value for one slot. `term` is its ballot, under the name that the replay knows. A null command is a no-op. */
 export interface Proposal {
@@ -26,13 +25,7 @@ export interface PendingRead {
   readonly round: number;
 }
 
-export interface Session {
-  /** The lowest sequence number that the client still waits for. */
-  readonly firstOpen: number;
-  readonly replies: { readonly [sequence: number]: Reply };
-}
-
-export interface State {
+export interface State extends Machine {
   // Durable.
   /** The acceptor ignores ballots below this one. */
   promised: number;
@@ -45,8 +38,6 @@ export interface State {
   role: "follower" | "candidate" | "leader";
   leader: NodeId | null;
   applied: number;
-  kv: ReturnType<typeof keyValueStore.boot>["kv"];
-  sessions: SortedMap<ClientId, Session>;
 
   // On a candidate or leader, whose ballot is `promised`.
   /** The acceptors that have promised. */
@@ -92,8 +83,7 @@ export const boot = (): State => ({
   role: "follower",
   leader: null,
   applied: 0,
-  kv: SortedMap.of(),
-  sessions: SortedMap.of(),
+  ...bootMachine(),
   ...idleProposer(),
 });
 
