@@ -4,11 +4,13 @@
  */
 import type { Arbitrary } from "fast-check";
 import { protocols } from "../protocols/index.ts";
-import { scenarios as scenariosFor, type DrawnScenario, type ScenariosOptions } from "./campaign/arbitraries/scenarios.ts";
+import { scenarios as scenariosFor, scenarioText as textFor } from "./campaign/arbitraries/scenarios.ts";
+import type { DrawnScenario, ScenariosOptions } from "./campaign/arbitraries/scenarios.ts";
+import type { ScenarioObject } from "./scenario/object.ts";
 import type { AnyProtocol } from "./protocol.ts";
 import { didYouMean } from "./scenario/reading/diagnostics.ts";
 
-export { scenarioText, type DrawnScenario, type ScenariosOptions } from "./campaign/arbitraries/scenarios.ts";
+export type { DrawnScenario, ScenariosOptions } from "./campaign/arbitraries/scenarios.ts";
 export * from "./library.ts";
 export { ScenarioError, verify, type Verified, type VerifyOptions } from "./verify.ts";
 
@@ -19,8 +21,11 @@ export { ScenarioError, verify, type Verified, type VerifyOptions } from "./veri
  *     fc.assert(fc.property(scenarios(protocol), (scenario) => run(scenario).verdict === "pass"));
  */
 export function scenarios(protocol: AnyProtocol | string, options: ScenariosOptions = {}): Arbitrary<DrawnScenario> {
-  if (typeof protocol !== "string") return scenariosFor(protocol, options);
+  if (typeof protocol !== "string") return scenariosFor(protocol, options, Object.values(protocols));
   const known: AnyProtocol | undefined = Object.hasOwn(protocols, protocol) ? (protocols as { readonly [name: string]: AnyProtocol })[protocol] : undefined;
   if (known === undefined) throw new RangeError(`there is no protocol '${protocol}'${didYouMean(protocol, Object.keys(protocols))}`);
   return scenariosFor(known, options);
 }
+
+/** A scenario as the text of a file for `splitbrain run`. Its protocol and its invariants appear by name. */
+export const scenarioText = (scenario: ScenarioObject): string => textFor(scenario, Object.values(protocols));

@@ -4,7 +4,7 @@ import { type Model, type ModelDefinition, noteModel } from "./check/index.ts";
 import type { HistoryEvent } from "./check/history.ts";
 import { Exploration, type ExploreSettings } from "./explore/exploration.ts";
 import { confirmed, type ExploreResult } from "./explore/result.ts";
-import type { AnyProtocol } from "./protocol.ts";
+import type { AnyProtocol, Invariant } from "./protocol.ts";
 import { bundledScenarios } from "./scenario/bundled.ts";
 import { closest, inputError } from "./scenario/reading/diagnostics.ts";
 import { asModel, withModel } from "./scenario/protocol/own-model.ts";
@@ -17,10 +17,16 @@ import { withCure } from "./scenario/outcome/incident.ts";
 import { withAnswer } from "./scenario/outcome/question.ts";
 import { unrepeatable } from "./run/repeatable.ts";
 import { runWithTimeLimit as runScenario } from "./guests/async/time-limit.ts";
+import { evidenceWarnings } from "./run/own-invariants.ts";
+import { attachInvariants, invariantsProblem } from "./scenario/protocol/own-invariants.ts";
 
 export { protocols } from "../protocols/index.ts";
 export { keyValueStore, raftWith } from "../protocols/raft/index.ts";
 export type { ApplyCtx, Command, Query, QueryCtx, RaftShown, StateMachine } from "../protocols/raft/index.ts";
+export type { LwwRegisterShown } from "../protocols/lww-register/index.ts";
+export type { MultiPaxosShown } from "../protocols/multi-paxos/index.ts";
+export type { QuorumStoreShown } from "../protocols/quorum-store/index.ts";
+export { defineInvariant, type InvariantContext } from "./protocol/define-invariant.ts";
 export { check, defineModel, ModelError } from "./check/index.ts";
 export type { Model, ModelDefinition } from "./check/index.ts";
 export type { HistoryEvent, Operation, OperationType } from "./check/history.ts";
@@ -44,6 +50,8 @@ export interface RunOptions {
   readonly protocols?: { readonly [name: string]: AnyProtocol };
   /** The model of one's own that the scenario names by its path. */
   readonly model?: Model | ModelDefinition<any>;
+  /** Checked in addition to the protocol's invariants. They replace those that the scenario has or names. */
+  readonly invariants?: readonly Invariant[];
   /** Overrides the scenario's. */
   readonly seed?: number;
   /** Runs the protocol with one of its mutants in place. */
@@ -71,11 +79,19 @@ export function run(scenario: string | ScenarioObject, options: RunOptions = {})
   const warning = given && unrepeatable(parsed, given, result.digest);
   // In a test nobody reads the result's warnings.
   if (warning !== undefined) console.warn(`splitbrain: ${warning}`);
+  warnOnce((result.ownInvariants ?? []).flatMap(evidenceWarnings));
   const { incident, question } = parsed;
   const compared = incident === undefined ? result : withCure(result, incident, runScenario(incident.cured, { history: false }).result);
   const whole = question === undefined ? compared : withAnswer(compared, question, question.changed && runScenario(question.changed).result);
   const { files: _files, wallTimeMs: _wallTimeMs, ...value } = whole;
   return { ...value, ...(warning !== undefined && { warnings: [...(value.warnings ?? []), warning] }), history };
+}
+
+const warned = new Set<string>();
+
+function warnOnce(warnings: readonly string[]): void {
+  for (const warning of warnings) if (!warned.has(warning)) console.warn(`splitbrain: in a run, ${warning}`);
+  for (const warning of warnings) warned.add(warning);
 }
 
 export interface ExploreOptions extends Omit<RunOptions, "seed">, ExploreSettings {}
@@ -98,7 +114,12 @@ function parserFor(scenario: string | ScenarioObject, options: RunOptions): (oth
   const { text, named, model } = typeof scenario === "string" ? { text: textOf(scenario), named: {} } : textOfObject(scenario);
   const overrides: Override[] = Object.entries(options.set ?? {}).map(([path, value]) => ({ path, value }));
   const own = model ?? (options.model && asModel(options.model));
-  const known = withModel({ ...protocols, ...options.protocols, ...named }, own);
+  const invariants = options.invariants ?? (typeof scenario === "string" ? undefined : scenario.invariants);
+  const problem = invariants && invariantsProblem(invariants);
+  if (problem !== undefined) throw inputError("invariants", problem);
+  if (options.invariants !== undefined)
+    overrides.push({ path: "invariants", value: JSON.stringify(options.invariants.map(({ name }) => name)) });
+  const known = attachInvariants(withModel({ ...protocols, ...options.protocols, ...named }, own), invariants);
   return (other) =>
     parseScenario(other ?? text, {
       file: "scenario",

@@ -1,8 +1,9 @@
 /** Protocols and models of the user's own that came with the page. Only the worker imports this. */
 import { protocols } from "../protocols/index.ts";
 import * as library from "../sim/library.ts";
-import type { AnyProtocol } from "../sim/protocol.ts";
+import type { AnyProtocol, Invariant } from "../sim/protocol.ts";
 import { withoutMachine } from "../sim/run/guard.ts";
+import { attachInvariants } from "../sim/scenario/protocol/own-invariants.ts";
 import { asModel, isOwnModel, withModel } from "../sim/scenario/protocol/own-model.ts";
 import { MODULES, type CarriedModule } from "./model/navigation/carried.ts";
 
@@ -15,7 +16,9 @@ export function registryWith(modules: readonly CarriedModule[]): { readonly [nam
     .filter(({ kind }) => kind === "protocol")
     .map((module) => [module.name, exported(module, isProtocol) as AnyProtocol] as const);
   const model = modules.find(({ kind }) => kind === "model");
-  const known = { ...protocols, ...Object.fromEntries(own) };
+  const invariants = modules.find(({ kind }) => kind === "invariants");
+  const list = invariants && (exported(invariants, Array.isArray) as Invariant[]);
+  const known = attachInvariants({ ...protocols, ...Object.fromEntries(own) }, list);
   return withModel(known, model && asModel(exported(model, isModel) as Parameters<typeof asModel>[0]));
 }
 

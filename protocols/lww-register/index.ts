@@ -11,6 +11,8 @@ import { acknowledge, confidants, hasGap, isNewer, knownTo, matches, news, onCas
 import { boot, options } from "./state.ts";
 import type { Gossip, Options, Rules, State } from "./state.ts";
 
+export type { Shown as LwwRegisterShown };
+
 export const rules: Rules = { isNewer, matches, knownTo, news, confidants, received, hasGap, acknowledge };
 
 export const lwwRegister = defineProtocol<State, Gossip, "gossip", Options, Rules, Shown>({

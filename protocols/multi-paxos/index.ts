@@ -26,6 +26,7 @@ import { boot, durable, inspect, type Shown, type State } from "./state.ts";
 import { swarm } from "./swarm.ts";
 
 export * from "./machine.ts";
+export type { Shown as MultiPaxosShown };
 
 export const multiPaxos = defineProtocol<State, Message, Timer, Options, Rules, Shown>({
   name: "multi-paxos",

@@ -28,6 +28,8 @@ import { lastWriterSwarm, siblingSwarm } from "./swarm.ts";
 import { isTombstone } from "./tombstones.ts";
 import { onWrite } from "./writes.ts";
 
+export type { Shown as QuorumStoreShown };
+
 const rules: StampRules = {
   ...commonRules,
   written: lastWriter.written,

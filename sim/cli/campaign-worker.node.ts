@@ -1,18 +1,17 @@
 /** What a campaign's worker loads: the protocols that are built in, and the way to open modules of the user's own. */
 import { protocols } from "../../protocols/index.ts";
 import { makeWorker } from "../campaign/workers/worker.ts";
-import { InternalError, isForbidden } from "../runtime/forbidden.ts";
+import { InternalError } from "../runtime/forbidden.ts";
 import { endSupervisors } from "../guests/programs/supervisor.ts";
 import { programLimits } from "../run/program-limits.ts";
-import { openModelModule } from "./check/model-module.node.ts";
-import { registryOf } from "./load/load-scenario.ts";
-import { openProtocolModule } from "./load/module.node.ts";
+import { located, registryOf } from "./load/load-scenario.ts";
+import { openModules } from "./load/open-modules.ts";
 
-const work = makeWorker({ protocols }, async ({ module, model }) => {
-  const opened = { module: module && (await openProtocolModule(module)), model: model && (await openModelModule(model)) };
+const work = makeWorker({ protocols }, async (modules) => {
+  const opened = await openModules(modules);
   return {
     protocols: registryOf(opened),
-    locate: (error) => (isForbidden(error) && !(error instanceof InternalError) ? opened.module?.locate(error).diagnostics : undefined),
+    locate: (error) => (error instanceof InternalError ? undefined : located(error, opened)?.diagnostics),
   };
 });
 

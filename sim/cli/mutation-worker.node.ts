@@ -5,9 +5,8 @@ import type { MutationJob, MutationOutcome } from "../campaign/mutation/analysis
 import { Switchboard, SWITCHBOARD } from "../campaign/mutation/switchboard.ts";
 import { makeWorker, type Task } from "../campaign/workers/worker.ts";
 import { InputError } from "../scenario/reading/diagnostics.ts";
-import { openModelModule } from "./check/model-module.node.ts";
 import { registryOf } from "./load/load-scenario.ts";
-import { openProtocolModule } from "./load/module.node.ts";
+import { openModules } from "./load/open-modules.ts";
 
 const switchboard = new Switchboard();
 Object.assign(globalThis, { [SWITCHBOARD]: switchboard });
@@ -15,14 +14,13 @@ Object.assign(globalThis, { [SWITCHBOARD]: switchboard });
 let job: MutationJob;
 
 const runTask = makeWorker({ protocols }, async (modules) => {
-  const module = modules.module && (await openProtocolModule(modules.module));
-  const model = modules.model && (await openModelModule(modules.model));
+  const { module, ...others } = await openModules(modules);
   return {
     // Read once per run. The module is evaluated again, because a mutation can be in its top level or pollute its caches.
     get protocols() {
       switchboard.reset(job.mutations, job.active);
       return registryOf({
-        model,
+        ...others,
         module: module && { ...module, protocol: switchboard.withOriginalChecks(module.renew()) },
       });
     },

@@ -53,7 +53,7 @@ function localStep({ topology }: Setup, { invocation, outcome }: Move): Fields {
 }
 
 export function counterexampleText({ scenario, workload, levels, stuck }: Setup, schedule: readonly Fields[]): string {
-  const { protocol, model, options, nodes, roles, workload: stated = {} } = readData(scenario.source);
+  const { protocol, model, invariants, options, nodes, roles, workload: stated = {} } = readData(scenario.source);
   // A script becomes a mix of the same operations, which decides the model of the history.
   const scripted = workload.script?.map(({ f }) => [f, 1] as const);
   const clients = {
@@ -66,6 +66,7 @@ export function counterexampleText({ scenario, workload, levels, stuck }: Setup,
     name: `A counterexample for ${scenario.protocolName}`,
     protocol,
     model,
+    invariants,
     options,
     nodes,
     roles,

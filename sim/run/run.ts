@@ -59,6 +59,7 @@ import { uncheckedHarm, type Aftermath } from "./unchecked.ts";
 import { WipeWatch } from "./wipes.ts";
 import { judgeWork, RunWork, workResult, type WorkDone } from "./work.ts";
 import { headerOf } from "./header.ts";
+import { withOwnInvariants } from "./own-invariants.ts";
 
 /** Bounds the fault-free control of a monitored run, in case only a fault ended a livelock. */
 const MOST_RERUN_STEPS = 10_000_000;
@@ -273,7 +274,7 @@ export class Run {
     withoutMachine(() => this.world.finish(interrupted ? "interrupted" : this.#isStopped ? "stop" : "duration"));
     for (const node of this.world.nodes) node.seal();
     this.#services?.finish(this.#faults.results(() => NO_COST), this.world.postponement.delayNs, this.#overtime?.added[0]?.fromNs);
-    const result = withNotes(this.#judge(interrupted, notAsked), this.scenario);
+    const result = withNotes(withOwnInvariants(this.#judge(interrupted, notAsked), this.world.watch.evidence), this.scenario);
     this.#encoder.finish(result, !interrupted);
     const levels = Object.fromEntries((this.#options.levels ?? []).map((level) => [level, interrupted ? "unknown" : this.#levels.of(level).verdict]));
     this.#operations = undefined;

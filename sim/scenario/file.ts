@@ -121,6 +121,8 @@ export interface ScenarioFile {
   readonly codeFacts?: CodeFacts | undefined;
   /** One that there is, or the path of one's own, which the protocol has in the place of its model. */
   readonly model?: string;
+  /** The path of a module, or the names of invariants. */
+  readonly invariants?: readonly (string | undefined)[];
   readonly options?: { readonly [name: string]: unknown };
   readonly nodes?: readonly string[];
   readonly roles?: RolesFile;

@@ -1,12 +1,14 @@
 /** A scenario as a value: what the YAML would say, with the protocol by its name or itself, and so a model of one's own. */
 import type { Model, ModelDefinition } from "../check/index.ts";
-import type { AnyProtocol } from "../protocol.ts";
+import type { AnyProtocol, Invariant } from "../protocol.ts";
 import { asModel } from "./protocol/own-model.ts";
 
 export interface ScenarioObject {
   readonly protocol: string | AnyProtocol;
   /** What the clients' history means, where that is not the protocol's model. */
   readonly model?: string | Model | ModelDefinition<any>;
+  /** Checked in addition to the protocol's invariants. */
+  readonly invariants?: readonly Invariant[];
   readonly [key: string]: unknown;
 }
 
@@ -28,6 +30,11 @@ export function textOfObject({ model, ...rest }: ScenarioObject): ObjectText {
   return { text: toText({ ...scenario, protocol: protocol.name }), named: { [protocol.name]: protocol }, ...own };
 }
 
-function toText(scenario: object): string {
-  return JSON.stringify({ version: 1, ...scenario }, null, 2);
+function toText(scenario: Partial<ScenarioObject>): string {
+  return JSON.stringify({ version: 1, ...scenario, invariants: invariantNames(scenario) }, null, 2);
+}
+
+/** A text cannot hold functions, so it names the invariants. An object that was read from a text stays as it is. */
+export function invariantNames({ invariants }: Partial<ScenarioObject>): unknown {
+  return Array.isArray(invariants) ? invariants.map((one) => one?.name ?? one) : invariants;
 }

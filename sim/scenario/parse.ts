@@ -57,6 +57,7 @@ import { embedTables, type Files } from "./values/tables.ts";
 import { modelOfHistory } from "./workload/transactions.ts";
 import { checkOptions } from "./protocol/validate.ts";
 import { checkWorkload, clientsOf, workloadConfig } from "./workload/workload.ts";
+import { checkOwnInvariants, withScenarioInvariants } from "./protocol/own-invariants.ts";
 
 export interface ParseContext {
   /** As the user named it; `-` for standard input. */
@@ -128,9 +129,12 @@ function mistakesOfOthers(text: string, context: ParseContext): Diagnostic[] {
 /** Puts a cell's values in their places, and reads the whole. */
 function readCell(document: ScenarioDocument, paths: readonly VariedPath[], cell: Cell, context: ParseContext, mistakes: readonly Diagnostic[] = []): Omit<ReadText, "paths"> {
   const reader = new Reader(document, readers);
+  const invariants = String(document.yaml.get("invariants"));
   reader.diagnostics.push(...mistakes, ...applyCell(document, paths, cell, context.overrides ?? []));
   const root = reader.root();
   if (!isMap(root.node)) throw new InputError(slipsOrElse(root.source, [notAScenario(root)]));
+  if (String(root.node.get("invariants")) !== invariants)
+    reader.report(reader.below(root, root.node.get("invariants", true), "invariants"), "`invariants` cannot be varied");
   const protocolName = protocolNameOf(root.node);
   const declared = protocolName === undefined ? undefined : context.protocols(protocolName);
   reader.diagnostics.push(...embedProperties(document, declared, context.files));
@@ -226,6 +230,7 @@ function checkWhole(file: ScenarioFile, protocol: AnyProtocol | undefined, reade
   checkLimits(file, reader);
   if (protocol === undefined) return;
   checkOptions(file, protocol, reader, bundled.some((one) => one === protocol || (one.instances !== undefined && one.boot === protocol.boot)));
+  checkOwnInvariants(file, protocol, reader);
   checkUpgrades(file, protocol, reader);
   checkMessages(file, protocol, reader);
   checkFaultMessages(file, protocol, reader);
@@ -287,7 +292,7 @@ function scenario(file: ScenarioFile, protocol: AnyProtocol, reader: Reader, con
   return {
     name: file.name ?? baseName(context.file),
     description: file.description as string,
-    protocol: mutant === undefined ? protocol : withMutant(protocol, mutant),
+    protocol: withScenarioInvariants(mutant === undefined ? protocol : withMutant(protocol, mutant), file),
     protocolName: file.protocol ?? SERVICES,
     mutant,
     model: modelOfHistory(file, protocol),

@@ -120,6 +120,18 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
     expect({ status, stdout }).toEqual({ status: 0, stdout: "" });
   });
 
+  it("has declarations that pass a strict check, and that reject a misspelt field of a node's state", () => {
+    const fields = { Raft: "commitIndex", MultiPaxos: "lastSlot", QuorumStore: "hints", LwwRegister: "registers" };
+    const uses = Object.entries(fields).map(
+      ([name, field]) => `sb.defineInvariant<sb.${name}Shown>("x", (node) => node.${field} === node.commitIdx);`,
+    );
+    writeFileSync(join(home, "typed.mts"), ['import * as sb from "splitbrain";', ...uses].join("\n"));
+    const flags = ["--ignoreConfig", "--strict", "--noEmit", "--module", "nodenext", "typed.mts"];
+    const { stdout } = inHome(process.execPath, checkoutProgram("typescript", "tsc"), ...flags);
+    const error = expect.stringMatching(/^typed.mts.*Property 'commitIdx' does not exist/);
+    expect(stdout.trim().split("\n")).toEqual(uses.map(() => error));
+  });
+
   it("serves the viewer with a trace", async () => {
     const child = startProgram(installedProgram, ["view", "mine.yaml", "--port", "0"], home);
     const url = /http:\S+\//.exec(await printed(child, "stdout", /http:\S+\//))?.[0] as string;

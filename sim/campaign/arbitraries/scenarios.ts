@@ -8,14 +8,15 @@
  * that `splitbrain run` fails on in the same way, with what does not hold as a comment. fast-check's seed and path give it again.
  */
 import fc from "fast-check";
-import type { AnyProtocol } from "../../protocol.ts";
+import type { AnyProtocol, Invariant } from "../../protocol.ts";
 import { run } from "../../run/run.ts";
-import { textOfObject, type ScenarioObject } from "../../scenario/object.ts";
+import { invariantNames, textOfObject, type ScenarioObject } from "../../scenario/object.ts";
 import { parseScenario } from "../../scenario/parse.ts";
 import { failuresOf } from "../hunt/failures.ts";
 import { failsAlike, faultFreeText, MAX_FAULT_FREE_EVENTS, reseededRuns } from "../hunt/fault-free.ts";
 import { writeData } from "../shrink/data.ts";
 import { Recipes, type Recipe } from "./recipes.ts";
+import { attachInvariants, invariantsProblem } from "../../scenario/protocol/own-invariants.ts";
 
 /** What scenarios are drawn from; what is left out is drawn freely. */
 export interface ScenariosOptions {
@@ -31,6 +32,8 @@ export interface ScenariosOptions {
   readonly options?: { readonly [option: string]: readonly unknown[] };
   /** What must hold, as a scenario's `expect` says it. Default: what the protocol promises, beside its invariants. */
   readonly expect?: { readonly [name: string]: unknown };
+  /** Your own invariants, which each scenario checks in addition to the protocol's. */
+  readonly invariants?: readonly Invariant[];
   /** Parts of the scenario as they are to be, in place of drawn ones: `{ network: { latency: "1ms" }, workload: { clients: 2 } }`. */
   readonly fixed?: { readonly [part in "network" | "clocks" | "disk" | "cpu" | "workload"]?: object };
 }
@@ -51,19 +54,29 @@ export interface DrawnScenario extends ScenarioObject {
 const MAX_SEED = 2 ** 31 - 1;
 
 /** Scenarios for a protocol, from the generator of `splitbrain hunt`. Throws a RangeError where the options allow none. */
-export function scenarios(protocol: AnyProtocol, options: ScenariosOptions = {}): fc.Arbitrary<DrawnScenario> {
-  return new Scenarios(protocol, new Recipes(protocol, options));
+export function scenarios(
+  protocol: AnyProtocol,
+  options: ScenariosOptions = {},
+  bundled: readonly AnyProtocol[] = [],
+): fc.Arbitrary<DrawnScenario> {
+  const { invariants } = options;
+  const problem = invariants && invariantsProblem(invariants);
+  if (problem !== undefined) throw new RangeError(`in \`invariants\`, ${problem}`);
+  const print = namesakeOf(protocol, bundled) === undefined ? scenarioText : modifiedText(protocol);
+  return new Scenarios({ protocol, ...(invariants && { invariants }) }, new Recipes(protocol, options), print);
 }
 
 /** Each value has its recipe as its context. It is shrunk by generating it again from a simpler recipe. */
 class Scenarios extends fc.Arbitrary<DrawnScenario> {
-  readonly #protocol: AnyProtocol;
+  readonly #common: ScenarioObject;
   readonly #recipes: Recipes;
+  readonly #print: (scenario: ScenarioObject) => string;
 
-  constructor(protocol: AnyProtocol, recipes: Recipes) {
+  constructor(common: ScenarioObject, recipes: Recipes, print: (scenario: ScenarioObject) => string) {
     super();
-    this.#protocol = protocol;
+    this.#common = common;
     this.#recipes = recipes;
+    this.#print = print;
   }
 
   generate(random: fc.Random): fc.Value<DrawnScenario> {
@@ -79,9 +92,9 @@ class Scenarios extends fc.Arbitrary<DrawnScenario> {
   }
 
   #valueOf(recipe: Recipe): fc.Value<DrawnScenario> {
-    const scenario = { ...recipe.data, protocol: this.#protocol } as DrawnScenario;
+    const scenario = { ...recipe.data, ...this.#common } as DrawnScenario;
     // Where fast-check prints a value, it asks this of it.
-    Object.defineProperty(scenario, fc.toStringMethod, { value: () => `\n${reasonsIn(scenario)}${scenarioText(scenario)}` });
+    Object.defineProperty(scenario, fc.toStringMethod, { value: () => `\n${reasonsIn(scenario)}${this.#print(scenario)}` });
     return new fc.Value(scenario, recipe);
   }
 }
@@ -90,7 +103,8 @@ class Scenarios extends fc.Arbitrary<DrawnScenario> {
 function reasonsIn(scenario: DrawnScenario): string {
   try {
     const { text, named } = textOfObject(scenario);
-    const parsed = parseScenario(text, { file: "-", protocols: (name) => named[name], protocolNames: Object.keys(named) });
+    const known = attachInvariants(named, scenario.invariants);
+    const parsed = parseScenario(text, { file: "-", protocols: (name) => known[name], protocolNames: Object.keys(named) });
     const { result } = run(parsed);
     const broken = result.expectations.filter(({ verdict }) => verdict !== "pass");
     const [failure] = failuresOf(result);
@@ -107,7 +121,22 @@ function reasonsIn(scenario: DrawnScenario): string {
 }
 
 /** A scenario's object as the text of a scenario file, which `splitbrain run` reads. A protocol that it holds goes by its name. */
-export function scenarioText(scenario: ScenarioObject): string {
+export function scenarioText(scenario: ScenarioObject, bundled: readonly AnyProtocol[] = []): string {
   const { protocol } = scenario;
-  return writeData({ version: 1, ...scenario, protocol: typeof protocol === "string" ? protocol : protocol.name });
+  if (typeof protocol === "string") return writeData({ version: 1, ...scenario, invariants: invariantNames(scenario) });
+  const usual = namesakeOf(protocol, bundled)?.invariants?.map(({ name }) => name);
+  const added = (protocol.invariants ?? []).filter(({ name }) => usual?.includes(name) === false);
+  const names = [...added, ...(scenario.invariants ?? [])].map(({ name }) => name);
+  return writeData({ version: 1, ...scenario, protocol: protocol.name, ...(names.length > 0 && { invariants: names }) });
+}
+
+/** The bundled protocol that the command line would run in place of this one. */
+function namesakeOf(protocol: AnyProtocol, bundled: readonly AnyProtocol[]): AnyProtocol | undefined {
+  return bundled.find((one) => one.name === protocol.name && one !== protocol);
+}
+
+/** A counterexample for a modified Raft must not run, and pass, on the bundled one. */
+function modifiedText({ name }: AnyProtocol): (scenario: ScenarioObject) => string {
+  const advice = `# This is not the bundled ${name}. Set \`protocol\` to the path of a module that exports yours.\n`;
+  return (scenario) => advice + scenarioText({ ...scenario, protocol: `./modified-${name}.ts` });
 }

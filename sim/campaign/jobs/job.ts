@@ -40,6 +40,7 @@ export interface CampaignPlan {
   readonly module?: PlannedModule | undefined;
   /** Where the scenario has a model of the user's own. */
   readonly model?: PlannedModule | undefined;
+  readonly invariants?: PlannedModule | undefined;
 }
 
 /** A module as one text, so that a worker needs neither its files nor what bundles them. */

@@ -29,6 +29,7 @@ import { variedBy } from "../hunt/variation.ts";
 import { quickScenario, statedIn, swarmScenario } from "../swarm/plan.ts";
 import { usageOf } from "../swarm/untested.ts";
 import { placeOf, Whereabouts } from "./whereabouts.ts";
+import { invariantsCovered } from "../../run/own-invariants.ts";
 
 /** The protocols that a plan's scenario may name. */
 export type Registry = Readonly<Record<string, AnyProtocol>>;
@@ -101,7 +102,7 @@ export function runJob(plan: CampaignPlan, job: Job, means: Means): Outcome {
 function search(plan: CampaignPlan, job: Job, means: Means): Omit<Outcome, "index" | "seed"> {
   const isLean = job.lean === true && plan.measure === undefined && job.seed % FULL_EVERY !== 1;
   // A user's module is always frozen: it may modify a sent message on a path that only one run reaches.
-  const lean = { lean: true, strict: plan.module !== undefined, isSearching: true };
+  const lean = { lean: true, strict: (plan.module ?? plan.invariants) !== undefined, isSearching: true };
   const findsHarm = job.lean === true && plan.swarm === undefined && plan.measure === undefined;
   const options = { ...(isLean ? lean : FULL), findsHarm };
   const quick = quickScenario(plan, job, means.protocols);
@@ -139,7 +140,7 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
     failures,
     faults: coverage.faults,
     ...(hadOnlyFixedFaults(scenario, result.faults, result.services?.delayNs) && { onlyFixedFaults: true }),
-    covered: [...coverage.covered, ...(result.services === undefined ? [] : servicesCovered(result, result.services, scenario)), ...(plan.swarm === undefined ? [] : usageOf(scenario)), ...(result.sometimes ?? []).flatMap(({ name, reached }) => (reached ? [`reached ${name}`] : []))].sort(),
+    covered: [...coverage.covered, ...invariantsCovered(result), ...(result.services === undefined ? [] : servicesCovered(result, result.services, scenario)), ...(plan.swarm === undefined ? [] : usageOf(scenario)), ...(result.sometimes ?? []).flatMap(({ name, reached }) => (reached ? [`reached ${name}`] : []))].sort(),
     metrics: { ...Object.fromEntries(counted), ...heldIn(levels) },
     operations: operationsOf(result),
     ...(unfinished !== undefined && { unfinished }),

@@ -22,9 +22,10 @@ export interface JournalHeader {
   readonly program: string;
   readonly firstSeed: number;
   /** Modules as their names and digests of their texts. */
-  readonly plan: Omit<CampaignPlan, "module" | "model"> & { readonly module?: NamedModule | undefined };
+  readonly plan: Omit<CampaignPlan, "module" | "model" | "invariants"> & { readonly module?: NamedModule | undefined };
   /** Of the scenario's own model. */
   readonly model?: NamedModule | undefined;
+  readonly invariants?: NamedModule | undefined;
   /** What steers the search, where something does, with its settings. */
   readonly steering?: string | undefined;
   /** Which part of the campaign it is, where it is not the whole. */
@@ -63,9 +64,10 @@ export class JournalError extends Error {
 }
 
 export function journalHeader(program: string, plan: CampaignPlan, firstSeed: number, steering?: string): JournalHeader {
-  const { module, model, ...rest } = plan;
+  const { module, model, invariants, ...rest } = plan;
   const named = (one: PlannedModule): NamedModule => ({ name: one.name, digest: digestOf(one.text) });
-  return { journal: JOURNAL_VERSION, program, firstSeed, plan: { ...rest, module: module && named(module) }, ...(model !== undefined && { model: named(model) }), ...(steering !== undefined && { steering }) };
+  return { journal: JOURNAL_VERSION, program, firstSeed, plan: { ...rest, module: module && named(module) }, ...(model !== undefined && { model: named(model) }),
+    ...(invariants !== undefined && { invariants: named(invariants) }), ...(steering !== undefined && { steering }) };
 }
 
 /** One line of a journal, its newline included. */
@@ -141,6 +143,7 @@ export function differencesOf(journal: JournalHeader, ours: JournalHeader): stri
     [journal.plan.mutant !== plan.mutant, `the mutant (${journal.plan.mutant ?? "none"} and ${plan.mutant ?? "none"})`],
     [differs(journal.plan.module, plan.module), "the protocol module"],
     [differs(journal.model, ours.model), "the model module"],
+    [differs(journal.invariants, ours.invariants), "the module of invariants"],
     [journal.firstSeed !== ours.firstSeed, `the first seed (${journal.firstSeed} and ${ours.firstSeed})`],
     [journal.plan.budget !== plan.budget, "--budget"],
     [journal.plan.mostEvents !== plan.mostEvents, "--run-events"],

@@ -33,6 +33,7 @@ export interface ShardHeader extends Shard {
   readonly module?: PlannedModule | undefined;
   /** The same of the scenario's own model. */
   readonly model?: PlannedModule | undefined;
+  readonly invariants?: PlannedModule | undefined;
 }
 
 /** A campaign that is not spread is its only shard. */

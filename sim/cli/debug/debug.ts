@@ -1,6 +1,5 @@
 /** `splitbrain debug`: finds the moment, runs to it, and hands the instance to a command or a debugger. */
 import { carriers } from "../../run/program-limits.ts";
-import { isForbidden } from "../../runtime/forbidden.ts";
 import type { Args } from "../command.ts";
 import { exitCodes } from "../exit.ts";
 import { withSnapshotsAsync } from "../load/snapshots.ts";
@@ -17,6 +16,7 @@ import { debugServers } from "./servers.ts";
 import { printStacks } from "./stacks.ts";
 import { announce, findStop, needsCompleteRun, type Stop } from "./stop.ts";
 import { Target } from "./target.ts";
+import { located } from "../load/load-scenario.ts";
 
 /** It is opened before the run, so that a missing program or a port in use is reported at once. */
 interface Session {
@@ -62,7 +62,7 @@ export async function debug(args: Args, terminal: Terminal): Promise<number> {
     announce(rerun as Rerun, stop, names[0] as string, args.flag("quiet"), terminal);
     return await session.run(...targets);
   } catch (error) {
-    throw isForbidden(error) && loaded.module !== undefined ? loaded.module.locate(error) : error;
+    throw located(error, loaded) ?? error;
   } finally {
     session.close?.();
     rerun?.close();

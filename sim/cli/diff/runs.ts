@@ -7,11 +7,10 @@ import type { Words } from "../../explain/index.ts";
 import { Run } from "../../run/run.ts";
 import type { TraceHeader } from "../../trace/event.ts";
 import { openTraceFile, TraceFile, type OpenTraceFile } from "../../trace/file.node.ts";
-import { isForbidden } from "../../runtime/forbidden.ts";
 import { protocols } from "../../../protocols/index.ts";
 import type { Args } from "../command.ts";
 import type { ScenarioSide, Side, Sides } from "./sides.ts";
-import { loadScenario, loadSource, type LoadedScenario } from "../load/load-scenario.ts";
+import { located, loadScenario, loadSource, type LoadedScenario } from "../load/load-scenario.ts";
 import { DEFAULT_FOLDER, prepareFolder } from "../output/output.ts";
 import { Progress } from "../output/progress.ts";
 import { advance, fileName, notesOption } from "../run/scenario.ts";
@@ -146,7 +145,7 @@ function freeName(folder: string, side: "a" | "b", loaded: LoadedScenario, taken
 }
 
 /** Runs a scenario into a trace; false where it was interrupted, and nothing is left of it. */
-async function runTo(path: string, { scenario, module }: LoadedScenario, args: Args, terminal: Terminal): Promise<boolean> {
+async function runTo(path: string, { scenario, ...loaded }: LoadedScenario, args: Args, terminal: Terminal): Promise<boolean> {
   const file = new TraceFile(path);
   try {
     const whereabouts = Whereabouts.of(scenario);
@@ -160,7 +159,6 @@ async function runTo(path: string, { scenario, module }: LoadedScenario, args: A
     return !isInterrupted;
   } catch (error) {
     file.abort();
-    if (isForbidden(error) && module !== undefined) throw module.locate(error);
-    throw error;
+    throw located(error, loaded) ?? error;
   }
 }

@@ -8,12 +8,11 @@ import { ExploreError } from "../../explore/refusal.ts";
 import { confirmed, type ExploreResult } from "../../explore/result.ts";
 import type { Mutant } from "../../protocol.ts";
 import { Run } from "../../run/run.ts";
-import { isForbidden } from "../../runtime/forbidden.ts";
 import { MAX_BOUND } from "../../scenario/format/explore.ts";
 import type { Args } from "../command.ts";
 import { exitCodeOf, exitCodes, UsageError } from "../exit.ts";
 import { loadWithEnoughNodes, namesProtocol, protocolSource } from "../hunt/swarm.ts";
-import { loadSource, type LoadedScenario } from "../load/load-scenario.ts";
+import { located, loadSource, type LoadedScenario } from "../load/load-scenario.ts";
 import { readScenario, slugOf } from "../load/scenario-source.ts";
 import { DEFAULT_FOLDER, prepareFolder, RunFiles, writeWhole } from "../output/output.ts";
 import type { Terminal } from "../output/terminal.ts";
@@ -51,7 +50,7 @@ export async function explore(args: Args, terminal: Terminal): Promise<number> {
     return ended.interrupted === true ? exitCodes.interrupted : exitCodeOf(report.verdict);
   } catch (error) {
     if (error instanceof ExploreError) throw new UsageError(error.message, error.hint);
-    throw isForbidden(error) && loaded.module !== undefined ? loaded.module.locate(error) : error;
+    throw located(error, loaded) ?? error;
   } finally {
     removeFolder();
   }

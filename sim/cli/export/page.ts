@@ -24,10 +24,12 @@ const text = await new Response(bytes.stream().pipeThrough(new DecompressionStre
 document.body.append(Object.assign(document.createElement("script"), { type: "module", text }));
 `;
 
-export function carriedRun({ scenario, module, model }: LoadedScenario, moment: string): CarriedRun {
+export function carriedRun({ scenario, module, model, invariants }: LoadedScenario, moment: string): CarriedRun {
   const modules: CarriedModule[] = [];
   if (module !== undefined) modules.push({ kind: "protocol", name: module.bundled.name, text: module.bundled.text });
   if (model !== undefined) modules.push({ kind: "model", name: model.bundled.name, text: model.bundled.text });
+  if (invariants !== undefined)
+    modules.push({ kind: "invariants", name: invariants.bundled.name, text: invariants.bundled.text });
   return { scenario: scenario.name, source: scenario.source, seed: scenario.world.seed, moment, modules };
 }
 

@@ -143,7 +143,8 @@ function headerOf(planned: PlannedHunt, settings: HuntSettings): JournalHeader {
 /** What whoever merges the shards needs to report as this machine would. */
 function shardHeaderOf(shard: Shard, { plan, slug, leftOut, notAsked, loaded }: PlannedHunt, { runs, keepGoing, command }: HuntSettings): ShardHeader {
   const folder = relative(process.cwd(), loaded.folder);
-  return { ...shard, state: programState(), runs: runs === Infinity ? null : runs, keepGoing, slug, leftOut, ...(notAsked.length > 0 && { notAsked }), folder: folder === "" ? "." : folder, command, module: plan.module, ...(plan.model !== undefined && { model: plan.model }) };
+  return { ...shard, state: programState(), runs: runs === Infinity ? null : runs, keepGoing, slug, leftOut, ...(notAsked.length > 0 && { notAsked }), folder: folder === "" ? "." : folder, command, module: plan.module, ...(plan.model !== undefined && { model: plan.model }),
+    ...(plan.invariants !== undefined && { invariants: plan.invariants }) };
 }
 
 function endOf(report: HuntReport, runs: number, { keepGoing }: HuntSettings): HuntCampaign["ended"] {

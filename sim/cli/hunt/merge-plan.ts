@@ -9,29 +9,17 @@ import type { MergedShards } from "../../campaign/journal/merge.ts";
 import { commonScenario, type Registry } from "../../campaign/jobs/run-job.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
 import type { PlannedHunt } from "./plan.ts";
-import type { ModelModule } from "../check/model-module.node.ts";
 import { registryOf } from "../load/load-scenario.ts";
-import type { ProtocolModule } from "../load/module.node.ts";
 import { writeWhole } from "../output/output.ts";
 
 /** What the shards were planned by. */
-export async function planOfShards({ header, campaign }: { readonly header: MergedShards["header"]; readonly campaign: Pick<MergedShards["campaign"], "module" | "model" | "folder" | "slug" | "leftOut" | "notAsked"> }): Promise<PlannedHunt> {
-  const { module, model, folder, slug, leftOut, notAsked = [] } = campaign;
-  const plan: CampaignPlan = { ...header.plan, module, model };
-  const opened = { module: module && (await open(module)), model: model && (await openModel(model)) };
+export async function planOfShards({ header, campaign }: { readonly header: MergedShards["header"]; readonly campaign: Pick<MergedShards["campaign"], "module" | "model" | "invariants" | "folder" | "slug" | "leftOut" | "notAsked"> }): Promise<PlannedHunt> {
+  const { module, model, invariants, folder, slug, leftOut, notAsked = [] } = campaign;
+  const plan: CampaignPlan = { ...header.plan, module, model, invariants };
+  const opened = await (await import("../load/open-modules.ts")).openModules(plan);
   const registry = registryOf(opened);
   const scenario = commonScenario(plan, header.firstSeed, registry);
   return { plan, firstSeed: header.firstSeed, scenario, loaded: { scenario, ...opened, registry, slug, folder: resolve(folder) }, registry, leftOut, notAsked, unmet: { needs: {}, asks: [] }, slug };
-}
-
-async function open(module: PlannedModule): Promise<ProtocolModule> {
-  const { openProtocolModule } = await import("../load/module.node.ts");
-  return openProtocolModule(module);
-}
-
-async function openModel(module: PlannedModule): Promise<ModelModule> {
-  const { openModelModule } = await import("../check/model-module.node.ts");
-  return openModelModule(module);
 }
 
 /**
@@ -39,7 +27,7 @@ async function openModel(module: PlannedModule): Promise<ModelModule> {
  * not here, or is another by now, the module is written beside it.
  */
 export async function planForFiles(given: PlannedHunt, folder: string): Promise<PlannedHunt> {
-  const planned = withModelFile(given, folder);
+  const planned = withFile("invariants", withFile("model", given, folder), folder);
   const { plan, loaded, registry, slug } = planned;
   const { module } = plan;
   if (module === undefined || isDeployment(module) || (await isHere(module, loaded.folder, planned))) return planned;
@@ -52,15 +40,16 @@ export async function planForFiles(given: PlannedHunt, folder: string): Promise<
   return { ...planned, plan: renamed, loaded: { ...loaded, folder: resolve(folder) }, registry: { ...registry, [name]: registry[module.name] as Registry[string] } };
 }
 
-/** The same for the scenario's own model, which is named from wherever it lies. */
-function withModelFile(planned: PlannedHunt, folder: string): PlannedHunt {
+/** The same for the scenario's own model or invariants, which are named from wherever they lie. */
+function withFile(key: "model" | "invariants", planned: PlannedHunt, folder: string): PlannedHunt {
   const { plan, loaded, slug } = planned;
-  if (plan.model === undefined) return planned;
-  const there = resolve(loaded.folder, plan.model.name);
-  const path = existsSync(there) ? there : resolve(folder, `${slug}.model.mjs`);
-  if (path !== there) writeWhole(path, asModule(plan.model), "the model's module");
+  const module = plan[key];
+  if (module === undefined) return planned;
+  const there = resolve(loaded.folder, module.name);
+  const path = existsSync(there) ? there : resolve(folder, `${slug}.${key}.mjs`);
+  if (path !== there) writeWhole(path, asModule(module), `the module of the ${key}`);
   const document = new ScenarioDocument(plan.text, plan.file);
-  document.yaml.set("model", path);
+  document.yaml.set(key, path);
   return { ...planned, plan: { ...plan, text: document.yaml.toString({ lineWidth: 0 }) } };
 }
 
@@ -82,6 +71,6 @@ const module = { exports: {} };
 ${text}
 })(module, module.exports, () => splitbrain);
 const made = module.exports;
-export default made.default ?? [made, ...Object.values(made)].find((one) => one?.onMessage !== undefined || one?.onRequest !== undefined || one?.next !== undefined || one?.specify !== undefined);
+export default made.default ?? [made, ...Object.values(made)].find((one) => (one === made && Array.isArray(one)) || one?.onMessage !== undefined || one?.onRequest !== undefined || one?.next !== undefined || one?.specify !== undefined);
 `;
 }

@@ -17,7 +17,7 @@ import type { NotAsked } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { embedTables } from "../../scenario/values/tables.ts";
 import { UsageError } from "../exit.ts";
-import { loadSource, type LoadedScenario, type LoadOptions } from "../load/load-scenario.ts";
+import { plannedModules, loadSource, type LoadedScenario, type LoadOptions } from "../load/load-scenario.ts";
 import { readBeside, readScenario, slugOf } from "../load/scenario-source.ts";
 import { expectManyRuns } from "../run/engine.ts";
 import { overridesForRounds } from "./rounds.ts";
@@ -64,7 +64,7 @@ export async function planHunt(name: string, target: HuntTarget): Promise<Planne
   if (target.defaultOptions === true) throw new UsageError("--default-options needs a protocol, or a scenario and --vary", "Without --vary, a hunt does not change a scenario's options.");
   const source = readScenario(name);
   const loaded = await loadSource(source, target);
-  const { scenario, module, model, registry } = loaded;
+  const { scenario, registry } = loaded;
   // Of an experiment, its first cell is hunted in.
   const document = new ScenarioDocument(scenario.experiment?.text ?? source.text, source.file);
   applyOverrides(document, target.overrides);
@@ -82,8 +82,7 @@ export async function planHunt(name: string, target: HuntTarget): Promise<Planne
     overrides: asOverrides(unmet, scenario),
     mostEvents: target.mostEvents,
     budget: target.budget,
-    module: module?.bundled,
-    ...(model !== undefined && { model: model.bundled }),
+    ...plannedModules(loaded),
     ...(sharesBoots(scenario) && { sharesBoots: true }),
   };
   const firstSeed = scenario.world.seed;

@@ -24,6 +24,7 @@ import type { WrittenFailure } from "./failures.ts";
 import type { MissingPart } from "./missing.ts";
 import type { PlannedHunt } from "./plan.ts";
 import type { ShrinkStop } from "./shrink.ts";
+import { huntedInvariantWarnings } from "../../run/own-invariants.ts";
 
 export interface HuntResult {
   readonly version: 1;
@@ -169,7 +170,8 @@ export function huntResult({ plan, scenario, firstSeed, leftOut, notAsked, unmet
   const known = Object.keys(scenario.protocol.events ?? {});
   const expected = recorded.expected ?? scenario.expect.map(expectationName);
   const isUnchecked = recorded.verdict === "pass" && scenario.deployment === undefined && (scenario.protocol.invariants ?? []).length === 0 && expected.every((name) => name === "invariants");
-  const warnings = [...(isUnchecked ? [ONLY_EXCEPTIONS] : []), ...(scenario.warnings ?? []), ...(recorded.warnings ?? []), ...findingWarnings(report)];
+  const warnings = [...(isUnchecked ? [ONLY_EXCEPTIONS] : []), ...(scenario.warnings ?? []), ...(recorded.warnings ?? []), ...findingWarnings(report),
+    ...huntedInvariantWarnings(report.covered)];
   return {
     ...recorded,
     momentsNeverSeen: known.filter((event) => recorded.moments[event] === undefined),

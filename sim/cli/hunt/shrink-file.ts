@@ -8,7 +8,7 @@ import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { onInterrupt } from "../interrupt.ts";
-import { loadScenario, type LoadedScenario } from "../load/load-scenario.ts";
+import { plannedModules, loadScenario, type LoadedScenario } from "../load/load-scenario.ts";
 import { slugOf } from "../load/scenario-source.ts";
 import { DEFAULT_FOLDER, prepareFolder } from "../output/output.ts";
 import type { Terminal } from "../output/terminal.ts";
@@ -49,7 +49,7 @@ export async function shrinkScenario(args: Args, terminal: Terminal): Promise<nu
   const stop = (): ShrinkStop | undefined =>
     isInterrupted ? "interrupted" : performance.now() >= deadlineMs ? "time" : undefined;
   const workers = new ShrinkWorkers(
-    { ...plan, module: loaded.module?.bundled, model: loaded.model?.bundled },
+    { ...plan, ...plannedModules(loaded) },
     settings,
   );
   try {

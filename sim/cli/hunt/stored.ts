@@ -109,7 +109,8 @@ async function planOfWhole(header: JournalHeader, slug: string): Promise<Planned
     name === SERVICES ? (await load()).module : loadProtocolModule({ name, folder, complain });
   const module = named && (await open(named.name))?.bundled;
   const model = header.model && (await load()).model?.bundled;
-  return planOfShards({ header, campaign: { module, model, folder, slug, leftOut: [] } });
+  const invariants = header.invariants && (await load()).invariants?.bundled;
+  return planOfShards({ header, campaign: { module, model, invariants, folder, slug, leftOut: [] } });
 }
 
 /** Leaves out what depends on today's protocol, such as the rules that never ran. */

@@ -20,7 +20,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { limitsMonitoring } from "../../campaign/hunt/storm.ts";
 import { embedTables } from "../../scenario/values/tables.ts";
 import { UsageError } from "../exit.ts";
-import { loadSource, type LoadedScenario, type LoadOptions } from "../load/load-scenario.ts";
+import { plannedModules, loadSource, type LoadedScenario, type LoadOptions } from "../load/load-scenario.ts";
 import { readBeside, readScenario, slugOf, type ScenarioSource } from "../load/scenario-source.ts";
 import type { HuntTarget, PlannedHunt } from "./plan.ts";
 
@@ -35,7 +35,7 @@ export const namesProtocol = (name: string): boolean =>
 export async function planSwarm(name: string, target: HuntTarget): Promise<PlannedHunt> {
   const source = namesProtocol(name) ? protocolSource(name) : readScenario(name);
   const loaded = await loadWithEnoughNodes(source, target, namesProtocol(name));
-  const { scenario, module, model, registry } = loaded;
+  const { scenario, registry } = loaded;
   const protocol = registry[scenario.protocolName] as AnyProtocol;
   if (scenario.deployment !== undefined)
     throw new UsageError(
@@ -60,8 +60,7 @@ export async function planSwarm(name: string, target: HuntTarget): Promise<Plann
     swarm: { profile: profileOf(protocol), ...(target.defaultOptions === true && { defaultOptions: true }) },
     mostEvents: target.mostEvents,
     budget: target.budget ?? DEFAULT_BUDGET,
-    module: module?.bundled,
-    ...(model !== undefined && { model: model.bundled }),
+    ...plannedModules(loaded),
   };
   const firstSeed = scenario.world.seed;
   const first = { ...firstScenario(plan, firstSeed, registry), warnings: scenario.warnings };

@@ -18,6 +18,10 @@ import type { ModuleReference, ProtocolModule } from "./module.node.ts";
 import { notAScenario } from "../../input/kinds.ts";
 import { isModuleName } from "../../input/module-name.ts";
 import { readBeside, readScenario, type ScenarioSource } from "./scenario-source.ts";
+import { isForbidden } from "../../runtime/forbidden.ts";
+import { attachInvariants } from "../../scenario/protocol/own-invariants.ts";
+import type { CampaignPlan } from "../../campaign/jobs/job.ts";
+import type { InvariantsModule } from "./invariants-module.node.ts";
 
 export interface LoadOptions {
   readonly seed: number | undefined;
@@ -35,6 +39,7 @@ export interface LoadedScenario {
   readonly module: ProtocolModule | undefined;
   /** Where it has a model of the user's own. */
   readonly model?: ModelModule | undefined;
+  readonly invariants?: InvariantsModule | undefined;
   readonly registry: Registry;
   /** The same scenario with its protocol's module evaluated again; undefined for a bundled protocol. */
   readonly renew?: (() => Scenario) | undefined;
@@ -44,6 +49,19 @@ export interface LoadedScenario {
   /** Set if it has images, and `images` was given. */
   readonly digests?: Digests | undefined;
 }
+
+export type OwnModules = Pick<LoadedScenario, "module" | "model" | "invariants">;
+
+/** The user's modules as a plan carries them to its workers. */
+export const plannedModules = ({ module, model, invariants }: OwnModules): Pick<CampaignPlan, keyof OwnModules> => ({
+  module: module?.bundled,
+  ...(model !== undefined && { model: model.bundled }),
+  ...(invariants !== undefined && { invariants: invariants.bundled }),
+});
+
+/** A forbidden call, such as `Date.now()`, as an input error at its line. Undefined for any other error. */
+export const located = (error: unknown, { module, invariants }: OwnModules): InputError | undefined =>
+  isForbidden(error) ? (invariants?.locate(error) ?? module?.locate(error)) : undefined;
 
 /** Throws an InputError with every mistake, the module's among them, or a UsageError where there is no such scenario. */
 export async function loadScenario(name: string, options: LoadOptions): Promise<LoadedScenario> {
@@ -62,18 +80,29 @@ export async function loadSource(source: ScenarioSource, options: LoadOptions): 
 async function load(source: ScenarioSource, { seed, mutant, overrides, say, images }: LoadOptions): Promise<LoadedScenario> {
   const context: ParseContext = { file: source.file, protocols: lookup(protocols), protocolNames: Object.keys(protocols), bundled: Object.values(protocols), overrides, seed, mutant, files: (name) => readBeside(source, name) };
   const named = protocolsOf(source.text, overrides);
-  const [protocolName, modelName] = [named.find(isModuleName), modelIn(source, overrides)];
+  const [protocolName, modelName] = [named.find(isModuleName), moduleIn("model", source, overrides)];
   const ofProtocol = protocolName === undefined ? undefined : referenceTo(protocolName, source, overrides);
   const module = named.includes(SERVICES) ? await loadServices(source) : ofProtocol && (await loadModule(ofProtocol, source, context));
   const model = modelName === undefined ? undefined : await loadModel(referenceTo(modelName, source, overrides));
-  const registry = registryOf({ module, model });
-  const scenario = parseScenario(source.text, { ...context, protocols: lookup(registry) });
-  const renew = module && (() => parseScenario(source.text, { ...context, protocols: lookup(registryOf({ module: { ...module, protocol: module.renew() }, model })) }));
-  const loaded = { module, model, registry, renew, slug: source.slug, folder: source.folder };
+  const invariants = await loadInvariants(source, overrides);
+  const registry = registryOf({ module, model, invariants });
+  const parsed = parseScenario(source.text, { ...context, protocols: lookup(registry) });
+  const scenario = withWarnings(parsed, invariants?.warnings ?? []);
+  const renew = module && (() => parseScenario(source.text, { ...context, protocols: lookup(registryOf({ module: { ...module, protocol: module.renew() }, model, invariants })) }));
+  const loaded = { module, model, invariants, registry, renew, slug: source.slug, folder: source.folder };
   if (scenario.deployment !== undefined && images !== undefined) return { ...loaded, ...(await import("../images/provide.ts")).provideImages(scenario, images) };
   if (module === undefined || scenario.protocolName !== protocolName) return { ...loaded, scenario };
   const warning = await (await import("./outside-state.ts")).outsideState(scenario, module.files, module.renew, say);
-  return { ...loaded, scenario: warning === undefined ? scenario : { ...scenario, warnings: [...(scenario.warnings ?? []), warning] } };
+  return { ...loaded, scenario: withWarnings(scenario, warning === undefined ? [] : [warning]) };
+}
+
+const withWarnings = (scenario: Scenario, more: readonly string[]): Scenario =>
+  more.length === 0 ? scenario : { ...scenario, warnings: [...(scenario.warnings ?? []), ...more] };
+
+async function loadInvariants(source: ScenarioSource, overrides: readonly Override[]) {
+  const name = moduleIn("invariants", source, overrides);
+  if (name === undefined) return undefined;
+  return (await import("./invariants-module.node.ts")).loadInvariantsModule(referenceTo(name, source, overrides));
 }
 
 async function loadServices({ folder }: ScenarioSource): Promise<ProtocolModule> {
@@ -84,17 +113,17 @@ async function loadServices({ folder }: ScenarioSource): Promise<ProtocolModule>
 const lookup = (known: Registry) => (name: string): AnyProtocol | undefined => (Object.hasOwn(known, name) ? known[name] : undefined);
 
 /** The protocols that a scenario may name: those that are built in, and its own module's; all with its own model, if it has one. */
-export function registryOf({ module, model }: Pick<LoadedScenario, "module" | "model">): Registry {
+export function registryOf({ module, model, invariants }: OwnModules): Registry {
   const known = module === undefined ? protocols : { ...protocols, [module.bundled.name]: module.protocol };
-  return withModel(known, model?.model);
+  return attachInvariants(withModel(known, model?.model), invariants?.list);
 }
 
-/** The model's module that the scenario names, after overrides; undefined where it names none. */
-function modelIn(source: ScenarioSource, overrides: readonly Override[]): string | undefined {
-  if (!/\bmodel\b/.test(source.text) && !overrides.some(({ path }) => path === "model")) return undefined;
+/** The module that a key of the scenario names, after overrides; undefined where it names none. */
+function moduleIn(key: string, source: ScenarioSource, overrides: readonly Override[]): string | undefined {
+  if (!source.text.includes(key) && !overrides.some(({ path }) => path === key)) return undefined;
   const document = new ScenarioDocument(source.text, source.file);
   applyOverrides(document, overrides);
-  const name: unknown = isMap(document.root) ? document.yaml.get("model") : undefined;
+  const name: unknown = isMap(document.root) ? document.yaml.get(key) : undefined;
   return typeof name === "string" && isModuleName(name) ? name : undefined;
 }
 

@@ -65,7 +65,7 @@ export async function openProtocolModule(bundled: PlannedModule): Promise<Protoc
   return { protocol: protocolOf(loaded, bundle), bundled, files: ownFiles(bundle), renew, locate: (error) => new InputError([forbidden(error, bundle)]) };
 }
 
-function ownFiles({ map }: Bundle): SourceFile[] {
+export function ownFiles({ map }: Bundle): SourceFile[] {
   const { sources, sourcesContent = [] } = map.payload as { readonly sources: readonly string[]; readonly sourcesContent?: readonly (string | null)[] };
   return sources.flatMap((name, at) => (name.includes("node_modules/") ? [] : [{ name: basename(name), text: sourcesContent[at] ?? "" }]));
 }
@@ -86,15 +86,15 @@ export async function loadBundle(bundled: Omit<PlannedModule, "name">, kind: Mod
   return { bundle, exports: evaluate(bundle, library, kind) };
 }
 
-function missingFile(path: string, { name, complain }: ModuleReference): Diagnostic {
+export function missingFile(path: string, { name, complain }: ModuleReference, what = "protocol module"): Diagnostic {
   const folder = dirname(path);
   const others = existsSync(folder) ? readdirSync(folder).filter((other) => moduleExtensions.includes(extname(other))) : [];
   const prefix = name.slice(0, name.length - basename(name).length);
-  return complain(`there is no protocol module \`${name}\`${didYouMean(name, others.map((other) => prefix + other))}`, `Looked for ${displayPath(path)}.`);
+  return complain(`there is no ${what} \`${name}\`${didYouMean(name, others.map((other) => prefix + other))}`, `Looked for ${displayPath(path)}.`);
 }
 
 /** What a module of the user's own may be, as messages name it. */
-export type ModuleKind = "protocol" | "model";
+export type ModuleKind = "protocol" | "model" | "module of invariants";
 
 /** A module and what it imports, as one text, with the way back to its lines. */
 export interface Bundle {
@@ -187,10 +187,10 @@ export function describeError(error: unknown): string {
   return error instanceof Error ? `${error.name}: ${error.message}` : String(error);
 }
 
-function forbidden(error: ForbiddenError, bundle: Bundle, kind: ModuleKind = "protocol"): Diagnostic {
+export function forbidden(error: ForbiddenError, bundle: Bundle, kind: ModuleKind = "protocol"): Diagnostic {
   const who = error.handler === undefined ? `a ${kind}` : `\`${error.handler}\``;
   const what = error.what === PROMISE ? `${who} creates ${PROMISE}, but handlers must be synchronous` : error.what.startsWith("ctx.") ? `${who} calls ${error.what}` : `a ${kind} cannot call \`${error.what}\``;
-  return diagnosticAt(frameOf(error, bundle), bundle, what, error.cure);
+  return diagnosticAt(frameOf(error, bundle), bundle, what, kind === "module of invariants" ? undefined : error.cure);
 }
 
 export interface Place {
@@ -262,7 +262,7 @@ function looksLikeProtocol(value: unknown): boolean {
 }
 
 /** Where the module exports: the place for what is wrong with the protocol as a whole. */
-function exportPlace(bundle: Bundle): Place {
+export function exportPlace(bundle: Bundle): Place {
   const lines = (sourceOf(bundle.path, bundle) ?? "").split(/\r?\n/);
   const find = (pattern: RegExp): number => lines.findIndex((line) => pattern.test(line));
   const found = [find(/^\s*export default\b/), find(/\bdefineProtocol\s*[(<]/), find(/^\s*export\b/)].find((index) => index >= 0) ?? 0;

@@ -145,7 +145,7 @@ const IS_PRIMITIVE =
 const DECLARED = /^(?:export\s+)?(let|var|const)\s+([\w$]+)/gm;
 
 /** What stands at the beginning of a line, and is changed somewhere: `votedFor (election.ts:7)`. */
-function variablesIn({ name: file, text }: SourceFile): string[] {
+export function variablesIn({ name: file, text }: SourceFile): string[] {
   return [...text.matchAll(DECLARED)].flatMap(({ 0: declaration, 1: kind, 2: name = "", index }) => {
     const rest = text.slice(index + declaration.length);
     if (kind === "const" && IS_PRIMITIVE.test(rest)) return [];

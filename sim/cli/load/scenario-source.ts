@@ -67,6 +67,11 @@ export function readBeside(source: ScenarioSource, name: string): string | undef
   return statSync(path, { throwIfNoEntry: false })?.isFile() === true ? readText(path, name) : undefined;
 }
 
+/** Beside the scenario, or else in the current folder, so that `--set invariants=./mine.ts` works for any scenario. */
+export function invariantsPath(folder: string, name: string): string {
+  return [resolve(folder, name), resolve(name)].find((path) => existsSync(path)) ?? resolve(folder, name);
+}
+
 /** `, did you mean …?`: the nearest whole name, else the one whose last part is nearest. */
 function suggest(name: string, bundled: readonly string[]): string {
   const lastPart = (scenario: string): string => scenario.slice(scenario.lastIndexOf("/") + 1);

@@ -9,10 +9,9 @@ import type { RunResult } from "../../scenario/outcome/result.ts";
 import { Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
 import type { TraceHeader } from "../../trace/event.ts";
 import { openTraceFile } from "../../trace/file.node.ts";
-import { isForbidden } from "../../runtime/forbidden.ts";
 import type { Args } from "../command.ts";
 import { AbortedError, UsageError } from "../exit.ts";
-import { loadScenario, loadSource, type LoadedScenario } from "./load-scenario.ts";
+import { located, loadScenario, loadSource, type LoadedScenario } from "./load-scenario.ts";
 import { isModuleName } from "../../input/module-name.ts";
 import { Progress } from "../output/progress.ts";
 import { budgetOf } from "../run/budget.ts";
@@ -60,7 +59,8 @@ async function scenarioIn(path: string, args: Args, mayHaveCommands: boolean): P
 
 /** The folder in which to rerun a trace's scenario. Throws an InputError if its services' files are not there. */
 export function folderOfTrace({ protocol, source }: TraceHeader, path: string): string {
-  if (protocol !== SERVICES) return folderOf(protocol, path);
+  if (isModuleName(protocol)) return folderOf(protocol, path);
+  if (protocol !== SERVICES) return folderOf(String(readData(source)["invariants"] ?? protocol), path);
   const entry = entryIn(source, path);
   const folder = folderOf(entry, path);
   if (existsSync(resolve(folder, entry))) return folder;
@@ -134,7 +134,7 @@ export function requireWithinBudget(result: RunResult, run = "the run"): void {
 
 /** Runs it to its end, with progress and within the budget, and writes no files. A run that was interrupted or given up says so in its result. */
 export async function runOnce(
-  { scenario, module }: LoadedScenario,
+  { scenario, ...loaded }: LoadedScenario,
   args: Args,
   terminal: Terminal,
   { sinks = [], ...options }: RunOptions = {},
@@ -150,6 +150,6 @@ export async function runOnce(
     );
     return run.finish();
   } catch (error) {
-    throw isForbidden(error) && module !== undefined ? module.locate(error) : error;
+    throw located(error, loaded) ?? error;
   }
 }

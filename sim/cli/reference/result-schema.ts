@@ -160,6 +160,16 @@ export const resultSchema: object = {
       },
       sometimes: { type: "array", items: object({ name: { type: "string" }, reached: { type: "boolean" } }), description: "The scenario's `sometimes` conditions, and whether this run reached each. They do not affect the verdict." },
       violations: { type: "array", items: violation },
+      ownInvariants: {
+        type: "array",
+        items: object({
+          name: { type: "string" },
+          evaluations: count,
+          fields: { type: "array", items: { type: "string" } },
+          missingFields: { type: "array", items: { type: "string" } },
+        }),
+        description: "For each of the scenario's own invariants: the fields that it read, and those that were never present.",
+      },
       faults: { type: "array", items: fault },
       services,
       outages: { type: "array", items: outage },
@@ -183,6 +193,6 @@ export const resultSchema: object = {
       cost: { ...cost, description: "The cost of the run, if the scenario has prices." },
       files: object({ trace: { type: "string" }, history: { type: "string" }, scenario: { type: "string" }, schedule: { type: "string" } }, ["trace", "history", "scenario", "schedule"]),
     },
-    ["mutant", "outputDigest", "cpuTimeMs", "host", "interrupted", "givenUp", "stopped", "unchecked", "work", "unfinished", "notAsked", "warnings", "lostChanges", "notes", "sometimes", "outages", "services", "schedule", "courses", "series", "lowerBounds", "window", "slices", "caveats", "alerts", "slo", "incident", "question", "cured", "cost"],
+    ["mutant", "outputDigest", "cpuTimeMs", "host", "interrupted", "givenUp", "stopped", "unchecked", "work", "unfinished", "notAsked", "warnings", "lostChanges", "ownInvariants", "notes", "sometimes", "outages", "services", "schedule", "courses", "series", "lowerBounds", "window", "slices", "caveats", "alerts", "slo", "incident", "question", "cured", "cost"],
   ),
 };

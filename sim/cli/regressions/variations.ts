@@ -3,7 +3,7 @@ import type { Outcome } from "../../campaign/jobs/job.ts";
 import { ShrinkWorkers } from "../hunt/executor.ts";
 import type { HuntSettings } from "../hunt/options.ts";
 import { onInterrupt } from "../interrupt.ts";
-import type { LoadedScenario } from "../load/load-scenario.ts";
+import { plannedModules, type LoadedScenario } from "../load/load-scenario.ts";
 import { variationOf } from "./nearby.ts";
 import type { Attempt } from "./report.ts";
 
@@ -22,7 +22,7 @@ function attemptOf({ seed, kind, failures: [failure], message }: Outcome, shiftN
 
 /** In their order, up to the first that fails. Undefined if it was interrupted. */
 export async function runVariations(
-  { scenario, module, model }: LoadedScenario,
+  { scenario, ...own }: LoadedScenario,
   count: number,
   settings: HuntSettings,
   show: (text: string) => void,
@@ -30,7 +30,7 @@ export async function runVariations(
   const { mostEvents, workers } = settings;
   // The faults that `random` stood for are written out in the source.
   const plan = { text: scenario.source, file: scenario.file, overrides: [], mostEvents };
-  const modules = { module: module?.bundled, model: model?.bundled };
+  const modules = plannedModules(own);
   const executor = new ShrinkWorkers({ ...plan, ...modules }, { ...settings, workers: Math.min(workers, count) }).get();
   const release = onInterrupt(() => void executor.close());
   const variations = Array.from({ length: count }, (_, at) => variationOf(scenario, at + 1));

@@ -17,16 +17,15 @@ import { Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
 import { hasRealPrograms } from "../../services/verdict/output-digest.ts";
 import { rerunWithServers } from "../../services/cause/reruns/servers.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { isForbidden } from "../../runtime/forbidden.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { onInterrupt } from "../interrupt.ts";
-import { loadScenario, type LoadedScenario, type LoadOptions } from "../load/load-scenario.ts";
+import { located, loadScenario, type LoadedScenario, type LoadOptions } from "../load/load-scenario.ts";
 import { LogPrinter } from "../output/log-printer.ts";
 import { isModuleName } from "../../input/module-name.ts";
 import { DEFAULT_FOLDER, prepareFolder, RunFiles, type Texts } from "../output/output.ts";
 import { Progress } from "../output/progress.ts";
-import { slugOf } from "../load/scenario-source.ts";
+import { invariantsPath, slugOf } from "../load/scenario-source.ts";
 import { budgetOf, Spending, type Budget } from "./budget.ts";
 import { withCallTrace } from "./calls.ts";
 import { withStory } from "./story.ts";
@@ -64,8 +63,7 @@ export async function runScenario(name: string, args: Args, terminal: Terminal):
     return await withSecondRuns(withRerun(outcome), runOther);
   } catch (error) {
     removeFolder();
-    if (isForbidden(error) && loaded.module !== undefined) throw loaded.module.locate(error);
-    throw error;
+    throw located(error, loaded) ?? error;
   }
 }
 
@@ -151,10 +149,11 @@ function textsOf({ scenario, folder: from }: LoadedScenario, folder: string, has
 /** A scenario's text as a file in a folder: modules of the user's own, named from another, are named from there. */
 export function explicitText({ source, file }: Pick<Scenario, "source" | "file">, from: string, folder: string): string {
   const document = new ScenarioDocument(source, file);
-  const modules = ["protocol", "model"].map((key) => [key, document.yaml.get(key)] as const).filter((entry): entry is [string, string] => typeof entry[1] === "string" && isModuleName(entry[1]));
+  const modules = ["protocol", "model", "invariants"].map((key) => [key, document.yaml.get(key)] as const).filter((entry): entry is [string, string] => typeof entry[1] === "string" && isModuleName(entry[1]));
   if (hasServices(document.yaml)) modules.push(["folder", String(document.yaml.get("folder") ?? ".")]);
   if (modules.length === 0) return source;
-  for (const [key, name] of modules) document.yaml.set(key, relativeModule(resolve(from, name), folder));
+  for (const [key, name] of modules)
+    document.yaml.set(key, relativeModule((key === "invariants" ? invariantsPath : resolve)(from, name), folder));
   return document.yaml.toString({ lineWidth: 0 });
 }
 

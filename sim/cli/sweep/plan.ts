@@ -13,7 +13,7 @@ import { didYouMean } from "../../scenario/reading/diagnostics.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Experiment, Scenario } from "../../scenario/scenario.ts";
 import { UsageError } from "../exit.ts";
-import { loadSource, type LoadedScenario, type LoadOptions } from "../load/load-scenario.ts";
+import { plannedModules, loadSource, type LoadedScenario, type LoadOptions } from "../load/load-scenario.ts";
 import { packagePath } from "../package.ts";
 import { displayPath, readScenario, slugOf } from "../load/scenario-source.ts";
 import { readText } from "../load/text-file.ts";
@@ -66,7 +66,7 @@ export async function planSweep(name: string, target: SweepTarget): Promise<Plan
   let loaded = await loadSource(source, target);
   // A scenario without the key is an experiment with one cell.
   if (loaded.scenario.experiment === undefined) loaded = await loadSource(source, { ...target, overrides: [...overrides, { path: "experiment.repeat", value: String(USUAL_REPEAT) }] });
-  const { scenario, module, model, registry } = loaded;
+  const { scenario, registry } = loaded;
   const experiment = scenario.experiment as Experiment;
   refuseFixed(experiment, overrides);
 
@@ -82,8 +82,7 @@ export async function planSweep(name: string, target: SweepTarget): Promise<Plan
     mostEvents: target.mostEvents,
     budget: target.budget,
     measure: measure.map(resultName),
-    module: module?.bundled,
-    ...(model !== undefined && { model: model.bundled }),
+    ...plannedModules(loaded),
   };
   const firstSeed = scenario.world.seed;
   // What is right value by value may still be wrong in combination.

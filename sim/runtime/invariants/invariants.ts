@@ -6,6 +6,7 @@ import { ShownTracker } from "../../trace/tracker.ts";
 import { breachOf, dispatch, type Occasion } from "./dispatch.ts";
 import { bitOf, FieldFilter } from "./field-filter.ts";
 import { copyMemory } from "./memory.ts";
+import { addedInvariants, Evidence, type InvariantEvidence } from "./evidence.ts";
 
 export interface CheckedNode {
   readonly index: number;
@@ -19,6 +20,7 @@ export interface CheckedNode {
 interface Evaluated {
   readonly invariant: Invariant;
   memory: unknown;
+  readonly evidence: Evidence<Shown> | undefined;
 }
 
 const CHANGE: Occasion = { type: "change" };
@@ -57,7 +59,12 @@ export class Invariants {
     const names = nodes.map((node) => node.id);
     this.#nodeCount = nodes.length;
     this.#onViolation = onViolation;
-    this.#all = invariants.map((invariant) => ({ invariant, memory: invariant.begin(names) }));
+    this.#view = this.#makeView(nodes, clients);
+    this.#all = invariants.map((invariant) => ({
+      invariant,
+      memory: invariant.begin(names),
+      evidence: addedInvariants.has(invariant) ? new Evidence(this.#view) : undefined,
+    }));
     this.#ofChanges = this.#all.filter(({ invariant }) => invariant.onChange !== undefined);
     this.#ofReplies = this.#all.filter(({ invariant }) => invariant.onReply !== undefined);
     this.#ofClients = this.#all.filter(({ invariant }) => invariant.onClientChange !== undefined);
@@ -70,7 +77,10 @@ export class Invariants {
     );
     this.#trackers = [...nodes, ...clients].map(() => new ShownTracker());
     this.#incarnations = this.#trackers.map(() => 0);
-    this.#view = this.#makeView(nodes, clients);
+  }
+
+  get evidence(): InvariantEvidence[] {
+    return this.#all.flatMap(({ invariant, evidence }) => evidence?.of(invariant.name) ?? []);
   }
 
   /** Most lookups are for the node that changed, so those skip the map. */
@@ -126,17 +136,18 @@ export class Invariants {
   }
 
   checkEnd(event: number, time: number): void {
-    for (const one of this.#all) this.#check(one, undefined, { type: "end" }, event, time);
+    for (const one of this.#all)
+      if (one.invariant.onEnd !== undefined) this.#check(one, undefined, { type: "end" }, event, time);
   }
 
   #check(
-    { invariant, memory }: Evaluated,
+    { invariant, memory, evidence }: Evaluated,
     node: NodeId | undefined,
     occasion: Occasion,
     event: number,
     time: number,
   ): void {
-    const breach = dispatch(invariant, memory, node, occasion, this.#view);
+    const breach = dispatch(invariant, memory, node, occasion, evidence?.begin() ?? this.#view);
     if (breach === undefined) return;
     try {
       this.report(invariant.name, breach, event, time);
@@ -169,6 +180,7 @@ export class Invariants {
     this.#trackers.forEach((tracker, index) => (copy.#trackers[index] = tracker.copy()));
     this.#incarnations.forEach((incarnation, index) => (copy.#incarnations[index] = incarnation));
     this.#all.forEach(({ memory }, index) => ((copy.#all[index] as Evaluated).memory = copyMemory(memory)));
+    this.#all.forEach(({ evidence }, index) => evidence && copy.#all[index]?.evidence?.continueFrom(evidence));
     copy.#filter.continueFrom(this.#filter);
     copy.violations.push(...this.violations);
     for (const reported of this.#reported) copy.#reported.add(reported);

@@ -49,6 +49,14 @@ function optionPaths(protocol: AnyProtocol): { [name: string]: string } {
   return Object.fromEntries([...Object.entries(aliasesOf(protocol)), ...own].map(([name, option]) => [name, `options.${option}`]));
 }
 
+const invariants: FileShape = {
+  type: "oneOrMany",
+  of: { type: "text" },
+  summary:
+    "The path of a module whose default export is a list of your own invariants, which are added to the protocol's." +
+    " A counterexample from fast-check lists their names instead.",
+};
+
 /** A hunt reads a scenario for each run, and a shape lists every metric of its protocol several times. */
 const shapes = new WeakMap<AnyProtocol, { readonly key: string; readonly shape: FieldsShape }>();
 
@@ -75,6 +83,7 @@ function buildShape(protocol: AnyProtocol | undefined, protocolNames: readonly s
         " Required unless there are `services` or `compose`." },
       ...servicesFields,
       model: { type: "model", names: Object.keys({ ...models, ...transactionModels }), isOwn: typeof protocol?.model === "object", summary: "The data type that the history is checked against: a name from `splitbrain list models`, or the path of your own module. Default: the protocol's model." },
+      invariants,
       options: protocol === undefined ? { type: "anything", summary: "The protocol's options. See `splitbrain describe PROTOCOL`." } : optionsShape(protocol),
       nodes: { type: "nodes", default: 3, max: MOST_NODES, summary: "A node count (named n1, n2, …), a list of names, or counts by zone: { eu: 3, us: 2 } (eu-1, …) or { eu: { a: 2, b: 1 } } (eu-a-1, …)." },
       roles: { type: "roles", of: protocol && Object.keys(protocol.roles ?? {}), max: MOST_NODES, summary: "Node counts by role, used instead of `nodes` if the protocol has roles: { controller: 3, broker: { eu: 2, us: 1 } } (controller-1, …)." },

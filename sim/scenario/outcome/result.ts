@@ -10,6 +10,7 @@ import type { SliceResult } from "../../metrics/slices.ts";
 import type { Span } from "../../metrics/window.ts";
 import type { WorkBalance } from "../../metrics/work/balance.ts";
 import type { ServicesResult } from "../services/result.ts";
+import type { InvariantEvidence } from "../../runtime/invariants/evidence.ts";
 
 export const RESULT_REVISION = 2;
 
@@ -57,6 +58,8 @@ export interface RunResult {
   /** Limits of the protocol's model that affect this run. */
   readonly notes?: readonly string[] | undefined;
   readonly violations: readonly ViolationResult[];
+  /** What each of the scenario's own invariants examined. */
+  readonly ownInvariants?: readonly InvariantEvidence[] | undefined;
   /** Set if the scenario has `services`. */
   readonly services?: ServicesResult | undefined;
   /** How many of the operations were added after the workload, to wait for a recovery. */

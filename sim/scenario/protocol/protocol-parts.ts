@@ -39,7 +39,7 @@ const isRecord = (value: unknown): value is Fields =>
 const isTable: Check = (value) => isRecord(value) && Object.values(value).every(isFunction);
 const isTextList: Check = (value) => Array.isArray(value) && value.every((item) => typeof item === "string");
 const isText: Check = (value) => typeof value === "string";
-const isInvariant: Check = (value) =>
+export const isInvariant: Check = (value) =>
   isRecord(value) &&
   typeof value["name"] === "string" &&
   isFunction(value["begin"]) &&
@@ -202,7 +202,7 @@ const parts: { readonly [Name in keyof Required<AnyProtocol>]: Part } = {
   wireVersion: { check: (value) => typeof value === "number", must: "a number" },
 };
 
-const ofInvariant: { readonly [Name in keyof Required<Invariant>]: true } = {
+export const ofInvariant: { readonly [Name in keyof Required<Invariant>]: true } = {
   name: true,
   summary: true,
   begin: true,

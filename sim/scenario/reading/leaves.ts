@@ -133,7 +133,7 @@ function readText(_shape: ShapeOf<"text">, spot: Spot, reader: Reader): string |
   return reader.report(spot, `expected text, found ${found(spot)}`, cure);
 }
 
-const isModule = (name: string): boolean => /[/\\]|\.[cm]?[jt]s$/.test(name);
+export const isModule = (name: string): boolean => /[/\\]|\.[cm]?[jt]s$/.test(name);
 
 function readProtocol(shape: ShapeOf<"protocol">, spot: Spot, reader: Reader): string | undefined {
   const name = readText({ type: "text" }, spot, reader);

@@ -50,7 +50,7 @@ export interface ServiceFile extends ContainerFile {
 /** Calls per second, unless the workload sets `rate`, `think` or `script`. */
 const DEFAULT_RATE = 10;
 
-const unusedKeys = ["protocol", "nodes", "roles", "model", "options", "explore", "schedule"];
+const unusedKeys = ["protocol", "nodes", "roles", "model", "options", "invariants", "explore", "schedule"];
 const unusedWorkloadKeys = ["keys", "values", "txn", "crossShard", "final", "retry", "hedge", "target"];
 const keysOfOperations = ["model", "keys", "values", "txn", "final", "target"];
 

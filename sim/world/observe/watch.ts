@@ -69,6 +69,10 @@ export class Watch {
     return trackers[index]!;
   }
 
+  get evidence(): Invariants["evidence"] {
+    return this.#invariants.evidence;
+  }
+
   get violations(): readonly Violation[] {
     return this.#invariants.violations;
   }

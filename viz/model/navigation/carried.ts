@@ -6,7 +6,7 @@ import { unpack, unpackBytes } from "./origin.ts";
 
 /** A protocol or a model of the user's own, bundled into one text that takes `module`, `exports` and `require`. */
 export interface CarriedModule {
-  readonly kind: "protocol" | "model";
+  readonly kind: "protocol" | "model" | "invariants";
   /** As the scenario names it: `./my-protocol.ts`. */
   readonly name: string;
   readonly text: string;
