@@ -24,6 +24,7 @@ import { changed, replaced, type Upgrade } from "./protocol/version.ts";
 
 export { equal } from "./data/equal.ts";
 export { Log } from "./data/log.ts";
+export { changedEntries, recordValues } from "./data/noted-record.ts";
 export { SortedMap, type MapChange } from "./data/sorted-map.ts";
 export { ms, seconds, us } from "./kernel/time.ts";
 export * from "./protocol/client.ts";

@@ -103,6 +103,10 @@ const ofLog = (count: number): number =>
     diary(count),
   ) / 100;
 
+/** About the same number of events at both sizes. */
+export const largeClusterRow = (): GrowRow =>
+  row("raft, by nodes", "2", [5, 500], (nodes) => costOf(scenarioOf("raft", nodes, nodes === 5 ? 2_000 : 20, 10)), 5);
+
 const rows: readonly (() => GrowRow)[] = [
   () => row("lww-register, by keys", "3", KEYS, byKeys("lww-register"), ROUNDS),
   () => row("raft, by keys", "3", KEYS, byKeys("raft"), ROUNDS),
@@ -115,6 +119,7 @@ const rows: readonly (() => GrowRow)[] = [
       (nodes) => costOf(scenarioOf("raft", nodes, nodes === 9 ? 1_000 : 100, 10)),
       ROUNDS,
     ),
+  largeClusterRow,
   () => row("a log, by entries", "", [10_000, 100_000, 1_000_000], ofLog, 3),
 ];
 
