@@ -13,7 +13,7 @@ import { printTransactions } from "./check-txn.ts";
 import { busyness, campaignRows } from "./campaign.ts";
 import { commitRows } from "./commits.ts";
 import { printExplore } from "./explore.ts";
-import { growRows, printGrowRow } from "./grow.ts";
+import { growRows, largeClusterRow, printGrowRow } from "./grow.ts";
 import { busyWords, longTrace, measureReplay } from "./frames.ts";
 import { holdModel, holdTable } from "./hold.ts";
 import { printHunts } from "./hunts.ts";
@@ -30,6 +30,7 @@ import { printServiceBugs } from "./service-bugs.ts";
 import { printShrink } from "./shrink.ts";
 import { longScenario, modes, modeWords, runOnce, steadyRaft, steadyScenario, type Mode } from "./steady.ts";
 import { wholeRows } from "./whole.ts";
+import { printWatch } from "./watch.ts";
 
 const figure = (value: number): string => Math.round(value).toLocaleString("en-GB");
 const ratio = (value: number): string => value.toFixed(2);
@@ -74,9 +75,9 @@ function printGrown(): void {
   for (const { protocol, events, peakMiB, liveMiB } of rows) row(`${protocol === "raft" ? "raft, whose log grows" : "a protocol that keeps no log"}, ${figure(events)} events`, ratio(peakMiB), ratio(liveMiB));
 }
 
-function printGrow(): void {
+function printGrow(rows = growRows(fileURLToPath(import.meta.url))): void {
   console.log("\nProcessor time of an event as a run grows, over that at the first size; with trace, invariants and convergence\n");
-  for (const { what, sizes, ratios, goal } of growRows(fileURLToPath(import.meta.url))) row(what, ...sizes.map((size, at) => `${figure(size)}: ${ratio(ratios[at] as number)}`), goal === "" ? "" : `goal: ${goal}`);
+  for (const { what, sizes, ratios, goal } of rows) row(what, ...sizes.map((size, at) => `${figure(size)}: ${ratio(ratios[at] as number)}`), goal === "" ? "" : `goal: ${goal}`);
 }
 
 async function printBefore(): Promise<void> {
@@ -183,6 +184,8 @@ else if (process.argv[2] === "clusters") printClusters(fileURLToPath(new URL("..
 else if (process.argv[2] === "hunts") await printHunts(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
 else if (process.argv[2] === "explore") printExplore();
 else if (process.argv[2] === "grow") printGrow();
+else if (process.argv[2] === "nodes") printGrow([largeClusterRow()]);
+else if (process.argv[2] === "watch") await printWatch(fileURLToPath(new URL("../..", import.meta.url)));
 else if (process.argv[2] === "--grow") printGrowRow(Number(process.argv[3]));
 else if (process.argv[2] === "before") await printBefore();
 else if (process.argv[2] === "whole") printWhole();
@@ -210,6 +213,7 @@ else {
   printGrow();
   await printBefore();
   printWhole();
+  await printWatch(fileURLToPath(new URL("../..", import.meta.url)));
   printCheck();
   printSessions(100_000);
   await printCampaign();

@@ -1,7 +1,8 @@
 /** `splitbrain run`: one run, with its report, verdict and trace. */
-import type { Command } from "../command.ts";
+import type { Args, Command } from "../command.ts";
 import { budgetOptions, imageOptions, options, ranWithLargerHeap } from "../command.ts";
 import { exitCodeOf, exitCodes } from "../exit.ts";
+import type { Terminal } from "../output/terminal.ts";
 
 export const runCommand: Command = {
   name: "run",
@@ -12,6 +13,7 @@ export const runCommand: Command = {
     seed: options.seed,
     mutant: options.mutant,
     set: options.set,
+    watch: options.watch,
     ...imageOptions,
     host: { type: "string", choices: ["simulated", "real"], defaultDescription: "simulated", describe: "Where nodes run: in the simulator, or as one process each, with TCP on loopback, files and wall clocks" },
     out: options.out,
@@ -32,18 +34,24 @@ export const runCommand: Command = {
   async run(args, terminal) {
     const elsewhere = await ranWithLargerHeap(args);
     if (elsewhere !== undefined) return elsewhere;
-    const { runScenario } = await import("../run/scenario.ts");
-    const outcome = await runScenario(args.text("scenario") as string, args, terminal);
-    const { result } = outcome;
-    if (args.flag("json")) terminal.print(JSON.stringify(result, null, 2));
-    else {
-      const { formatReport, formatVerdictLine } = await import("../run/report.ts");
-      const { programName } = await import("../program.ts");
-      const { paint, columns } = terminal;
-      const { rerunWordsOf } = await import("../debug/offer.ts");
-      const rerunWords = rerunWordsOf(args.text("scenario") as string, args, result.files.trace);
-      terminal.print(args.flag("quiet") ? formatVerdictLine(outcome, paint) : formatReport({ ...outcome, rerunWords }, { paint, columns, program: programName() }));
-    }
-    return result.interrupted === true ? exitCodes.interrupted : exitCodeOf(result.verdict);
+    const once = (): Promise<number> => runAndReport(args, terminal);
+    if (!args.flag("watch")) return once();
+    return (await import("../run/watch.ts")).watch(args.text("scenario"), args, terminal, once);
   },
 };
+
+async function runAndReport(args: Args, terminal: Terminal): Promise<number> {
+  const { runScenario } = await import("../run/scenario.ts");
+  const outcome = await runScenario(args.text("scenario") as string, args, terminal);
+  const { result } = outcome;
+  if (args.flag("json")) terminal.print(JSON.stringify(result, null, 2));
+  else {
+    const { formatReport, formatVerdictLine } = await import("../run/report.ts");
+    const { programName } = await import("../program.ts");
+    const { paint, columns } = terminal;
+    const { rerunWordsOf } = await import("../debug/offer.ts");
+    const rerunWords = rerunWordsOf(args.text("scenario") as string, args, result.files.trace);
+    terminal.print(args.flag("quiet") ? formatVerdictLine(outcome, paint) : formatReport({ ...outcome, rerunWords }, { paint, columns, program: programName() }));
+  }
+  return result.interrupted === true ? exitCodes.interrupted : exitCodeOf(result.verdict);
+}

@@ -27,6 +27,7 @@ export const viewCommand: Command = {
     seed: options.seed,
     mutant: options.mutant,
     set: options.set,
+    watch: options.watch,
     ...imageOptions,
     out: options.out,
     ...budgetOptions,
@@ -44,6 +45,7 @@ export const viewCommand: Command = {
   async run(args, terminal) {
     const elsewhere = await ranWithLargerHeap(args);
     if (elsewhere !== undefined) return elsewhere;
+    if (args.flag("watch")) return viewAndWatch(args, terminal);
     const { onInterrupt } = await import("../interrupt.ts");
     const ended = new Promise<void>((resolve) => onInterrupt(resolve));
     const port = args.whole("port", 0, 65535);
@@ -79,6 +81,30 @@ export const viewCommand: Command = {
     }
   },
 };
+
+async function viewAndWatch(args: Args, terminal: Terminal): Promise<number> {
+  const { pictureOf } = await import("../view/picture.ts");
+  if (pictureOf(args) !== undefined) throw new UsageError("--watch cannot be used with --screenshot");
+  const { addressAt, momentOf } = await import("../view/moment.ts");
+  const { viewerFolder } = await import("../package.ts");
+  const { serve } = await import("../view/serve.ts");
+  const { watch } = await import("../run/watch.ts");
+  const moment = momentOf(args.text("at"));
+  const status = { revision: 0, isStale: false };
+  let trace: string | undefined;
+  const where = { port: args.whole("port", 0, 65535), address: args.text("listen") };
+  const server = await serve({ viewer: viewerFolder(), trace: () => trace, watch: status, ...where });
+  const code = await watch(args.text("what"), args, terminal, async () => {
+    const found = await traceOf(args, terminal).finally(() => (status.isStale = true));
+    if (found === "interrupted" || found === undefined) return exitCodes.interrupted;
+    const url = trace === undefined && `${server.url}${moment === undefined ? "" : addressAt(moment, found.path)}`;
+    [trace, status.revision, status.isStale] = [found.path, Date.now(), false];
+    if (url !== false) announce(url, found, args, terminal);
+    if (url !== false && mayOpen(args, terminal)) await openBrowser(url, terminal);
+    return exitCodes.pass;
+  }).finally(() => server.close());
+  return code === exitCodes.interrupted ? exitCodes.pass : code;
+}
 
 interface Found {
   readonly path: string;
@@ -116,7 +142,7 @@ function announce(url: string, found: Found | undefined, args: Args, terminal: T
   if (args.flag("quiet")) return terminal.print(url);
   terminal.print(`${found === undefined ? "There is no trace yet. You can run the bundled scenarios in the viewer." : `Showing ${found.path}`}`);
   if (cutShort !== undefined) terminal.print(`${cutShort} The replay shows the intact part.`);
-  terminal.print(`\n  ${terminal.paint.bold(url)}\n\nPress Ctrl-C to stop.`);
+  terminal.print(`\n  ${terminal.paint.bold(url)}${args.flag("watch") ? "" : "\n\nPress Ctrl-C to stop."}`);
 }
 
 /** A browser is opened for a person: on a terminal, with a screen to show it on. */

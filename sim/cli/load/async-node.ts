@@ -7,6 +7,7 @@ import { openNode } from "../../guests/async/define.ts";
 import { UnsupportedError } from "../../guests/async/guest.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { ProtocolModule } from "./module.node.ts";
+import { isCollectingInputs, noteInput } from "./inputs.ts";
 
 const CALL = /^(?!\s*(\/\/|\/?\*)).*\bdefineNode\s*(?:[(<]|as\b)/m;
 const IMPORT = /^\s*(?:export|import)\s(?!type\b)[^;]*?\bfrom\s*["'](\.[^"']+)["']/gm;
@@ -20,8 +21,14 @@ export function definesNode(path: string, seen = new Set<string>()): boolean {
   return isNodeBundle({ text }) || CALL.test(text) || others.some((other) => definesNode(other, seen));
 }
 
+function noteSources({ path, map }: PlannedModule): void {
+  const { sections = [] } = JSON.parse(map) as { sections?: { map: { sources: string[] } }[] };
+  for (const source of sections.flatMap((section) => section.map.sources)) noteInput(resolve(dirname(path), source));
+}
+
 /** Throws an InputError. */
 export function openNodeModule(bundled: PlannedModule): ProtocolModule {
+  if (isCollectingInputs()) noteSources(bundled);
   const { protocol, program } = openNode(bundled);
   return {
     protocol,

@@ -1,4 +1,5 @@
 /** From a scenario's name on the command line to a checked scenario, with the protocol module that it may name. */
+import { resolve } from "node:path";
 import { isMap, visit, type Node } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
 import type { Registry } from "../../campaign/jobs/run-job.ts";
@@ -22,6 +23,7 @@ import { isForbidden } from "../../runtime/forbidden.ts";
 import { attachInvariants } from "../../scenario/protocol/own-invariants.ts";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 import type { InvariantsModule } from "./invariants-module.node.ts";
+import { noteInput } from "./inputs.ts";
 
 export interface LoadOptions {
   readonly seed: number | undefined;
@@ -161,6 +163,7 @@ function otherMistakes({ complain }: ModuleReference, source: ScenarioSource, co
 
 /** Where the scenario names a module, after overrides. */
 function referenceTo(name: string, source: ScenarioSource, overrides: readonly Override[]): ModuleReference {
+  noteInput(resolve(source.folder, name));
   const document = new ScenarioDocument(source.text, source.file);
   applyOverrides(document, overrides);
   let value: Node | undefined;

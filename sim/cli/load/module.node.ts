@@ -22,6 +22,7 @@ import { isDeployment, loaderFrom } from "../../services/host/module.ts";
 import { openServices } from "./services.ts";
 import type { SourceFile } from "./outside-state.ts";
 import { displayPath } from "./scenario-source.ts";
+import { isCollectingInputs, noteInput } from "./inputs.ts";
 
 /** Where the scenario names the module, for a mistake that is the scenario's. */
 export interface ModuleReference {
@@ -142,6 +143,7 @@ export async function bundleModule(path: string, kind: ModuleKind = "protocol", 
 const resolvePlugin = (kind: ModuleKind): Plugin => ({
   name: "splitbrain",
   setup(build) {
+    if (isCollectingInputs()) build.onLoad({ filter: /.*/ }, ({ path }) => void noteInput(path));
     build.onResolve({ filter: /^splitbrain$/ }, ({ path }) => ({ path, external: true }));
     build.onResolve({ filter: /.*/ }, ({ path }) => {
       if (!isBuiltin(path)) return undefined;

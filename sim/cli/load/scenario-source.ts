@@ -8,6 +8,7 @@ import { UsageError } from "../exit.ts";
 import { packagePath } from "../package.ts";
 import { moduleDefining } from "./protocol-by-name.ts";
 import { readText } from "./text-file.ts";
+import { noteInput } from "./inputs.ts";
 
 export interface ScenarioSource {
   readonly text: string;
@@ -45,6 +46,7 @@ export function readScenario(name: string): ScenarioSource {
 }
 
 function readFile(path: string, file: string, slug: string): ScenarioSource {
+  noteInput(path);
   const folder = dirname(resolve(path));
   return { text: asFile(readText(path, file), folder), file, folder, slug };
 }
@@ -64,6 +66,7 @@ function asFile(text: string, folder: string): string {
 /** A file that the scenario names; undefined where there is none. Throws an InputError where it is no text. */
 export function readBeside(source: ScenarioSource, name: string): string | undefined {
   const path = resolve(source.folder, name);
+  noteInput(path);
   return statSync(path, { throwIfNoEntry: false })?.isFile() === true ? readText(path, name) : undefined;
 }
 

@@ -7,6 +7,7 @@ import { pipeline } from "node:stream";
 import { DEBUG_HEADER } from "../../../viz/model/indexing/served.ts";
 import { UsageError } from "../exit.ts";
 import { programName, shellQuoted } from "../program.ts";
+import { watchedText, type WatchStatus } from "./reload.ts";
 
 const HOST = "127.0.0.1";
 const FIRST_PORT = 4173;
@@ -43,13 +44,14 @@ export interface ServeOptions {
   readonly port: number | undefined;
   /** In a container, a published port reaches no loopback address. Requests must name it or localhost. */
   readonly address?: string | undefined;
+  readonly watch?: WatchStatus | undefined;
 }
 
 /** Serves until it is closed. Throws a UsageError where the port cannot be had. */
-export async function serve({ viewer, trace, port, address: given = HOST }: ServeOptions): Promise<ViewServer> {
+export async function serve({ viewer, trace, watch, port, address: given = HOST }: ServeOptions): Promise<ViewServer> {
   const address = given === "localhost" ? HOST : given;
   const host = hostOf(address);
-  const server = createServer((request, response) => answer(request, response, viewer, trace(), host));
+  const server = createServer((request, response) => answer(request, response, viewer, trace(), host, watch));
   const bound = port === undefined ? await listenOnFree(server, address) : await listenOn(server, port, address);
   if (bound === undefined) throw new UsageError(portTaken(port), "Choose another with --port, or omit --port to use the first free one.");
   return {
@@ -100,7 +102,8 @@ function listenOn(server: Server, port: number, host: string): Promise<number | 
   });
 }
 
-function answer(request: IncomingMessage, response: ServerResponse, viewer: string, trace: string | undefined, host: string): void {
+function answer(request: IncomingMessage, response: ServerResponse, viewer: string, trace: string | undefined, host: string,
+  watch?: WatchStatus): void {
   if (request.method !== "GET" && request.method !== "HEAD") return refuse(response, 405);
   // A page elsewhere could let a name of its own point here, and read the trace through it.
   if (![HOST, "localhost", host].includes((request.headers.host ?? "").replace(/:\d+$/, ""))) return refuse(response, 403);
@@ -108,7 +111,11 @@ function answer(request: IncomingMessage, response: ServerResponse, viewer: stri
   if (path === undefined) return refuse(response, 400);
   if (path === "/trace" && trace !== undefined) response.setHeader(DEBUG_HEADER, encodeURIComponent(`${programName()} debug ${shellQuoted(trace)}`));
   if (path === "/trace") return trace === undefined ? refuse(response, 404) : sendFile(request, response, trace, "application/octet-stream");
-  const file = join(viewer, path === "/" ? "index.html" : path);
+  const name = path === "/" ? "/index.html" : path;
+  const text = watch && watchedText(name, viewer, watch);
+  if (text !== undefined)
+    return void response.writeHead(200, { "content-type": types[extname(name)], "cache-control": "no-store" }).end(text);
+  const file = join(viewer, name);
   // The path begins at the root and is normalised, so that nothing above the viewer can be named; the check is for certainty.
   if (!file.startsWith(viewer + sep)) return refuse(response, 403);
   sendFile(request, response, file, types[extname(file)] ?? "application/octet-stream");
