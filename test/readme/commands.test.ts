@@ -16,6 +16,8 @@ const wordsOf = (line: string): string[] =>
     .trim()
     .split(/\s+/);
 
+const moduleName = (block: string): string | undefined => /^\/\/ ([\w-]+\.ts)\n/.exec(block)?.[1];
+
 /** `view` and `worker` run until they are stopped, and have their own tests. */
 function isRunnable(line: string): boolean {
   const [program, command, ...rest] = wordsOf(line);
@@ -91,6 +93,7 @@ test("every command starts with splitbrain, except the README's npm commands", (
 // A `text` block quotes the last `sh` block, unless a block in another language lies between them.
 // An `sh` block with `slow` in a comment runs only in the nightly, except in the README.
 // A `yaml` or `yml` block whose first line is `# NAME.yaml` or `# NAME.yml` is saved under that name for the commands after it.
+// So is a block whose first line is `// NAME.ts`.
 test.each(userPages.filter((page) => commandsOf(page).some(isRunnable)))(
   "the commands in %s work as described",
   { timeout: 600_000 },
@@ -104,7 +107,7 @@ test.each(userPages.filter((page) => commandsOf(page).some(isRunnable)))(
     const readsOwnFiles = commandsOf(page).some((line) => isRunnable(line) && /\.splitbrain|--resume|merge/.test(line));
     for (const [index, { language, text }] of blocks.entries()) {
       const mayShorten = !runsAll && !readsOwnFiles && blocks[index + 1]?.language !== "text";
-      const file = /^ya?ml$/.test(language) ? /^# ([\w-]+\.ya?ml)\n/.exec(text)?.[1] : undefined;
+      const file = /^ya?ml$/.test(language) ? /^# ([\w-]+\.ya?ml)\n/.exec(text)?.[1] : moduleName(text);
       if (file !== undefined) writeFileSync(join(cwd, file), text);
       if (language !== "text")
         output =
