@@ -6,6 +6,7 @@ import { chain } from "./chain/index.ts";
 import { counter } from "./counter/index.ts";
 import { crdts } from "./crdt/index.ts";
 import { dnsPlans } from "./dns-plans/index.ts";
+import { epaxos } from "./epaxos/index.ts";
 import { twoPhaseCommit } from "./two-phase-commit/index.ts";
 import { gossipPlumtree, gossipRumours, gossipSwim } from "./gossip/index.ts";
 import { kafka } from "./kafka/index.ts";
@@ -17,6 +18,7 @@ import { quorumStore, quorumStoreSiblings } from "./quorum-store/index.ts";
 import { raft } from "./raft/index.ts";
 import { replicaSet } from "./replica-set/index.ts";
 import { shardedTransactions } from "./sharded-transactions/index.ts";
+import { viewstamped } from "./viewstamped/index.ts";
 import { workQueue } from "./work-queue/index.ts";
 import { workflow } from "./workflow/index.ts";
 
@@ -35,6 +37,8 @@ export const protocols: Readonly<Record<string, AnyProtocol>> = {
   "quorum-store": quorumStore,
   "quorum-store-siblings": quorumStoreSiblings,
   "multi-paxos": multiPaxos,
+  epaxos,
+  viewstamped,
   outbox,
   "outbox-saga": saga,
   "primary-backup": primaryBackup,

@@ -9,6 +9,8 @@ import { thumbnail } from "./thumbnail.ts";
 const families: { readonly [folder: string]: string } = {
   raft: "Raft",
   "multi-paxos": "Multi-Paxos",
+  epaxos: "EPaxos",
+  viewstamped: "Viewstamped Replication",
   "sharded-transactions": "Sharded transactions",
   "primary-backup": "Primary-backup replication",
   chain: "Chain replication",

@@ -1,0 +1,32 @@
+/** Fetches missed commits in batches, which is quicker and cheaper than recovering each instance. */
+import type { NodeId } from "../../sim/protocol.ts";
+import { onCommit } from "./commit.ts";
+import type { EPaxosCtx } from "./context.ts";
+import { includes } from "./dependencies.ts";
+import { commitOf, discover } from "./instances.ts";
+import type { CatchUp, Heartbeat } from "./messages.ts";
+import type { State } from "./state.ts";
+
+export function onHeartbeatTimeout(state: State, ctx: EPaxosCtx): void {
+  const offset = 1 + (state.heartbeats++ % ctx.peers.length);
+  sendHeartbeat(state, ctx.nodes[(ctx.nodes.indexOf(ctx.self) + offset) % ctx.nodes.length]!, ctx);
+  state.knownAtHeartbeat = state.known;
+  ctx.setTimer("heartbeat", ctx.options.heartbeat);
+}
+
+function sendHeartbeat({ open, known, knownAtHeartbeat }: State, to: NodeId, ctx: EPaxosCtx): void {
+  const missing = [...open.keys()].filter((id) => includes(knownAtHeartbeat, id)).slice(0, ctx.options.maxEntries);
+  ctx.send(to, { type: "Heartbeat", known, missing });
+}
+
+export function onHeartbeat(state: State, { known, missing }: Heartbeat, from: NodeId, ctx: EPaxosCtx): void {
+  discover(state, known, ctx);
+  const commits = missing.flatMap((id) => commitOf(state, id) ?? []);
+  if (commits.length > 0) ctx.send(from, { type: "CatchUp", commits });
+}
+
+export function onCatchUp(state: State, { commits }: CatchUp, from: NodeId, ctx: EPaxosCtx): void {
+  const news = commits.filter(({ id }) => state.open.has(id));
+  for (const commit of news) onCommit(state, commit, from, ctx);
+  if (news.length > ctx.options.maxEntries / 2) sendHeartbeat(state, from, ctx);
+}

@@ -1,0 +1,132 @@
+/** The commit protocol (Figure 3): one round trip if a fast quorum knows of no further conflict, and otherwise two. */
+import { equal } from "../../sim/protocol.ts";
+import type { NodeId, Request } from "../../sim/protocol.ts";
+import { commandOf } from "../multi-paxos/index.ts";
+import { quorums, type EPaxosCtx } from "./context.ts";
+import { conflictsIn, idOf, union, type Deps, type Id } from "./dependencies.ts";
+import { executeAfter } from "./execution.ts";
+import { roundOf, startRound, update } from "./instances.ts";
+import type { Accept, AcceptOK, Commit, PreAccept, PreAcceptOK } from "./messages.ts";
+import { resumeWaiting } from "./recovery.ts";
+import { instanceOf, type Decision, type Instance, type State, type Submission } from "./state.ts";
+
+export type Path = "fast" | "slow" | "recovered";
+
+const nextId = ({ known }: State, { self }: EPaxosCtx): Id => idOf(self, (known[self] ?? 0) + 1);
+
+/** A node without a quorum takes no more commands, because each would have to be recovered later. */
+export function onRequest(state: State, request: Request, ctx: EPaxosCtx): void {
+  if (state.isStalled) return ctx.reply(request, { type: "redirect" });
+  const first = nextId(state, ctx);
+  ctx.emit("command.proposed", { command: first });
+  submit(state, { request, first }, ctx);
+}
+
+/** Lines 8–10. */
+function submit(state: State, submission: Submission, ctx: EPaxosCtx): void {
+  const id = nextId(state, ctx);
+  const command = commandOf(submission.request);
+  const deps = conflictsIn(state.byKey, command);
+  state.submissions = state.submissions.set(id, submission);
+  update(state, id, { phase: "preaccepted", command, deps, proposal: { command, deps } }, ctx);
+  startRound(state, id, { step: "preaccept", replies: {} }, ctx);
+  onPreAcceptOK(state, { type: "PreAcceptOK", id, deps }, ctx.self, ctx);
+}
+
+/** Lines 11–18. A retransmission gets the same vote. */
+export function onPreAccept(state: State, { id, command, deps }: PreAccept, from: NodeId, ctx: EPaxosCtx): void {
+  const { ballot, phase } = instanceOf(state, id);
+  if (ballot > 0 || phase === "accepted") return;
+  if (phase === "initial") {
+    const vote = union(deps, conflictsIn(state.byKey, command));
+    update(state, id, { phase: "preaccepted", command, deps: vote, proposal: { command, deps } }, ctx);
+    ctx.rules.saveVote(ctx);
+    executeAfter(state, id, ctx);
+  }
+  ctx.send(from, { type: "PreAcceptOK", id, deps: instanceOf(state, id).deps });
+}
+
+export const saveVote = (ctx: EPaxosCtx): void => ctx.persist();
+
+/** Lines 19–25. One differing vote ends the fast path: waiting for distant nodes can cost more than a second round. */
+export function onPreAcceptOK(state: State, { id, deps }: PreAcceptOK, from: NodeId, ctx: EPaxosCtx): void {
+  const round = state.rounds.get(id);
+  if (round?.step !== "preaccept" || round.replies[from] !== undefined) return;
+  const replies = { ...round.replies, [from]: deps };
+  state.rounds = state.rounds.set(id, { ...round, replies });
+  const votes = Object.values(replies);
+  const { slow } = quorums(ctx);
+  if (votes.length < slow) return;
+  if (!votes.every((vote) => equal(vote, instanceOf(state, id).deps))) takeSlowPath(state, ctx, id);
+  else if (ctx.rules.isFastQuorum(votes.length, ctx)) decide(state, id, "fast", ctx);
+  else if (votes.length === slow) ctx.setTimer("fastPath", ctx.options.fastPathTimeout, id);
+}
+
+export const isFastQuorum = (votes: number, ctx: EPaxosCtx): boolean => votes >= quorums(ctx).fast;
+export const mergeVotes = (votes: readonly Deps[]): Deps => votes.reduce(union);
+
+export function takeSlowPath(state: State, ctx: EPaxosCtx, id: Id): void {
+  const round = state.rounds.get(id);
+  if (round?.step !== "preaccept") return;
+  const deps = ctx.rules.mergeVotes(Object.values(round.replies));
+  ctx.emit("slow-path.started", { instance: id });
+  startAccept(state, id, { command: instanceOf(state, id).command, deps }, ctx);
+}
+
+export function startAccept(state: State, id: Id, { command, deps }: Decision, ctx: EPaxosCtx): void {
+  const { ballot } = instanceOf(state, id);
+  update(state, id, { phase: "accepted", acceptedBallot: ballot, command, deps }, ctx);
+  startRound(state, id, { step: "accept", replies: {} }, ctx);
+  onAcceptOK(state, { type: "AcceptOK", id, ballot }, ctx.self, ctx);
+}
+
+/** Lines 26–33. */
+export function onAccept(state: State, { id, ballot, command, deps }: Accept, from: NodeId, ctx: EPaxosCtx): void {
+  const instance = instanceOf(state, id);
+  if (!ctx.rules.mayAccept(instance, ballot)) return;
+  if (instance.phase !== "accepted" || instance.acceptedBallot !== ballot)
+    update(state, id, { phase: "accepted", ballot, acceptedBallot: ballot, command, deps }, ctx);
+  ctx.persist();
+  ctx.send(from, { type: "AcceptOK", id, ballot });
+}
+
+export const mayAccept = (instance: Instance, ballot: number): boolean => ballot >= instance.ballot;
+
+/** Lines 34–36. */
+export function onAcceptOK(state: State, m: AcceptOK, from: NodeId, ctx: EPaxosCtx): void {
+  const round = roundOf(state, m);
+  if (round?.step !== "accept") return;
+  const replies = { ...round.replies, [from]: true as const };
+  state.rounds = state.rounds.set(m.id, { ...round, replies });
+  if (Object.keys(replies).length >= quorums(ctx).slow) decide(state, m.id, m.ballot === 0 ? "slow" : "recovered", ctx);
+}
+
+function decide(state: State, id: Id, path: Path, ctx: EPaxosCtx): void {
+  const { command, deps, ballot } = instanceOf(state, id);
+  update(state, id, { phase: "committed" }, ctx);
+  // Recovery discards a command if its coordinator does not remember a fast commit.
+  if (path === "fast") ctx.persist();
+  if (path === "recovered") ctx.emit("recovery.completed", { instance: id, ballot, isNoOp: command === null });
+  for (const peer of ctx.peers) ctx.send(peer, { type: "Commit", id, command, deps });
+  afterCommit(state, id, path, ctx);
+}
+
+/** Lines 37–42. It needs no sync, because a node that forgets the outcome learns it again. */
+export function onCommit(state: State, { id, command, deps }: Commit, _from: NodeId, ctx: EPaxosCtx): void {
+  if (instanceOf(state, id).phase === "committed") return;
+  update(state, id, { phase: "committed", command, deps }, ctx);
+  afterCommit(state, id, "recovered", ctx);
+}
+
+/** `path` matters only on the coordinator, which proposes its command again if recovery has chosen a no-op. */
+function afterCommit(state: State, id: Id, path: Path, ctx: EPaxosCtx): void {
+  const submission = state.submissions.get(id);
+  if (submission !== undefined) {
+    const { first } = submission;
+    state.isStalled = false;
+    if (instanceOf(state, id).command === null) submit(state, submission, ctx);
+    else ctx.emit("command.committed", { command: first, path: first === id ? path : "recovered" });
+  }
+  executeAfter(state, id, ctx);
+  resumeWaiting(state, ctx);
+}

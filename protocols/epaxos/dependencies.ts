@@ -1,0 +1,67 @@
+/** Which commands conflict, and dependency sets whose size does not grow with the history. */
+import type { NodeId, SortedMap, Step } from "../../sim/protocol.ts";
+import type { Command } from "../multi-paxos/index.ts";
+
+/** `n2.7` is the seventh instance that n2 coordinates. */
+export type Id = string;
+
+export const idOf = (coordinator: NodeId, number: number): Id => `${coordinator}.${number}`;
+export const coordinatorOf = (id: Id): NodeId => id.slice(0, id.lastIndexOf("."));
+export const numberOf = (id: Id): number => Number(id.slice(id.lastIndexOf(".") + 1));
+
+/** `{ n2: 7 }` stands for all conflicting commands among n2.1 to n2.7. */
+export type Deps = { readonly [coordinator: NodeId]: number };
+
+export const includes = (deps: Deps, id: Id): boolean => numberOf(id) <= (deps[coordinatorOf(id)] ?? 0);
+export const idsOf = (deps: Deps): Id[] => Object.entries(deps).map(([node, number]) => idOf(node, number));
+export const describeDeps = (deps: Deps): string => `{${idsOf(deps).sort().join(", ")}}`;
+export const upTo = (id: Id): Deps => ({ [coordinatorOf(id)]: numberOf(id) });
+
+export function union(a: Deps, b: Deps): Deps {
+  let all = a;
+  for (const node in b) if (b[node]! > (a[node] ?? 0)) all = { ...all, [node]: b[node]! };
+  return all;
+}
+
+export function difference(a: Deps, b: Deps): Id[] {
+  const ids: Id[] = [];
+  for (const node in a) for (let number = (b[node] ?? 0) + 1; number <= a[node]!; number += 1) ids.push(idOf(node, number));
+  return ids;
+}
+
+export interface Access {
+  readonly key: string;
+  readonly isWrite: boolean;
+}
+
+export function accessesOf({ f, key, value }: Command): Access[] {
+  if (f !== "txn") return [{ key, isWrite: f !== "read" }];
+  return (value as readonly Step[]).map((step) => ({ key: step[1], isWrite: step[0] !== "r" }));
+}
+
+export function conflict(a: Command, b: Command): boolean {
+  const others = accessesOf(b);
+  return accessesOf(a).some((one) => others.some(({ key, isWrite }) => key === one.key && (isWrite || one.isWrite)));
+}
+
+/** Whether everything that conflicts with `b` also conflicts with `a`. */
+export function covers(a: Command, b: Command): boolean {
+  const own = accessesOf(a);
+  return accessesOf(b).every((one) => own.some(({ key, isWrite }) => key === one.key && (isWrite || !one.isWrite)));
+}
+
+/** By key, the latest instances that use it. One that becomes a no-op stays, because recovery relies on past votes. */
+export type KeyIndex = SortedMap<string, { readonly all: Deps; readonly writes: Deps }>;
+
+export function withCommand(index: KeyIndex, id: Id, command: Command): KeyIndex {
+  return accessesOf(command).reduce((next, { key, isWrite }) => {
+    const { all, writes } = next.get(key) ?? { all: {}, writes: {} };
+    if (includes(isWrite ? writes : all, id)) return next;
+    return next.set(key, { all: union(all, upTo(id)), writes: isWrite ? union(writes, upTo(id)) : writes });
+  }, index);
+}
+
+export const conflictsIn = (index: KeyIndex, command: Command): Deps =>
+  accessesOf(command)
+    .map(({ key, isWrite }) => index.get(key)?.[isWrite ? "all" : "writes"] ?? {})
+    .reduce(union, {});

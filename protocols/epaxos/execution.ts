@@ -1,0 +1,115 @@
+/** Executes a command once all that it reaches in the dependency graph is committed: dependencies first, cycles by id. */
+import type { NodeId, Reply } from "../../sim/protocol.ts";
+import { applyOnce, isQuery, query, type Command } from "../multi-paxos/index.ts";
+import type { EPaxosCtx } from "./context.ts";
+import { accessesOf, conflict, coordinatorOf, covers, idOf, numberOf, type Id } from "./dependencies.ts";
+import { showVertex, trimGraph } from "./graph.ts";
+import { instanceOf, type State } from "./state.ts";
+
+/** The node has learned an instance's command or outcome. Tries that instance, and those that waited for it. */
+export function executeAfter(state: State, learned: Id, ctx: EPaxosCtx): void {
+  const ready: Id[] = [];
+  state.pending.forEach((blocker, id) => {
+    if (blocker === null || blocker === learned) ready.push(id);
+  });
+  for (const id of ready) state.pending = state.pending.set(id, null);
+  executeAll(state, ready, ctx);
+}
+
+export function executeAll(state: State, ids: readonly Id[], ctx: EPaxosCtx): void {
+  for (const id of inOrder(ids)) if (state.pending.get(id) === null) search(state, id, ctx);
+}
+
+export const inOrder = (ids: readonly Id[]): Id[] =>
+  [...ids].sort((a, b) => numberOf(a) - numberOf(b) || (a < b ? -1 : 1));
+
+/** Tarjan's algorithm for strongly connected components, without recursion because a backlog can be deep. */
+function search(state: State, root: Id, ctx: EPaxosCtx): void {
+  const stack: Id[] = [];
+  const positions = new Map<Id, number>();
+  const path: { readonly position: number; lowest: number; readonly edges: Iterator<Id, undefined> }[] = [];
+  const enter = (id: Id): void => {
+    const position = stack.push(id) - 1;
+    positions.set(id, position);
+    path.push({ position, lowest: position, edges: edgesOf(state, id) });
+  };
+  enter(root);
+  for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {
+    const next = top.edges.next().value;
+    if (next === undefined) {
+      path.pop();
+      if (top.lowest === top.position) executeComponent(state, stack.splice(top.position), ctx);
+      else path.at(-1)!.lowest = Math.min(path.at(-1)!.lowest, top.lowest);
+    } else if (positions.has(next)) top.lowest = Math.min(top.lowest, positions.get(next)!);
+    else if (state.pending.get(next) === null) enter(next);
+    else return block(state, stack, state.pending.get(next) ?? next, ctx);
+  }
+}
+
+function block(state: State, ids: readonly Id[], blocker: Id, ctx: EPaxosCtx): void {
+  for (const id of ids) state.pending = state.pending.set(id, blocker);
+  if (!state.graph.has(blocker)) showVertex(state, blocker, "initial", ctx.now);
+}
+
+/** The dependencies that are not executed yet. */
+function* edgesOf(state: State, id: Id): Generator<Id, undefined> {
+  const { command, deps } = instanceOf(state, id);
+  if (command === null) return;
+  for (const [node, latest] of Object.entries(deps)) {
+    yield* conflictsUpTo(state, command, node, latest);
+    // After reordering, an instance can depend on a later one of its coordinator, which leads back only to itself.
+    if (node === coordinatorOf(id) && latest >= numberOf(id)) yield* conflictsUpTo(state, command, node, numberOf(id) - 1);
+  }
+}
+
+/** An instance whose command has not arrived may conflict. */
+function* conflictsUpTo(state: State, command: Command, node: NodeId, latest: number): Generator<Id> {
+  for (let number = latest; number > (state.executed[node] ?? 0); number -= 1) {
+    const id = idOf(node, number);
+    const other = instanceOf(state, id);
+    if (other.phase !== "committed") {
+      if (other.proposal === null || conflict(command, other.proposal.command)) yield id;
+    } else if (other.command !== null && conflict(command, other.command)) {
+      if (state.pending.has(id)) yield id;
+      if (covers(other.command, command)) return; // It depends on the rest, because its coordinator knew them.
+    }
+  }
+}
+
+function executeComponent(state: State, ids: readonly Id[], ctx: EPaxosCtx): void {
+  if (ids.length > 1) ctx.sometimes("cycle.executed");
+  for (const id of ctx.rules.orderCycle(ids)) {
+    const { command } = instanceOf(state, id);
+    const submission = state.submissions.get(id);
+    markExecuted(state, id, ctx);
+    if (command === null) continue;
+    const reply = apply(state, command, ctx);
+    if (submission === undefined) continue;
+    ctx.emit("command.executed", { command: submission.first, component: ids.length });
+    if (reply !== undefined) ctx.reply(submission.request, reply);
+  }
+}
+
+function markExecuted(state: State, id: Id, ctx: EPaxosCtx): void {
+  state.pending = state.pending.delete(id);
+  state.submissions = state.submissions.delete(id);
+  showVertex(state, id, "executed", ctx.now);
+  const node = coordinatorOf(id);
+  for (let number = (state.executed[node] ?? 0) + 1; ; number += 1) {
+    const next = idOf(node, number);
+    if (instanceOf(state, next).phase !== "committed" || state.pending.has(next)) return;
+    state.executed = { ...state.executed, [node]: number };
+    trimGraph(state, next);
+  }
+}
+
+/** Nodes agree only on the order of conflicting commands, so a version counts by key and not by position in a log. */
+function apply(state: State, command: Command, ctx: EPaxosCtx): Reply | undefined {
+  if (isQuery(command)) return query(state, command);
+  const version = 1 + Math.max(...accessesOf(command).map(({ key }) => state.kv.get(key)?.version ?? 0));
+  return applyOnce(state, { ...command, client: ctx.rules.sessionOf(command) }, version);
+}
+
+/** A session drops the commands that its client has given up on. All nodes drop the same ones only if they conflict. */
+export const sessionOf = (command: Command): string =>
+  `${command.client}/${accessesOf(command).find(({ isWrite }) => isWrite)!.key}`;

@@ -1,0 +1,21 @@
+/** The recent part of the dependency graph, for the replay. The protocol never reads it. */
+import type { Command } from "../multi-paxos/index.ts";
+import { coordinatorOf, idOf, idsOf, numberOf, type Id } from "./dependencies.ts";
+import { instanceOf, type State, type Vertex } from "./state.ts";
+
+const KEPT_PER_COORDINATOR = 12;
+
+export const labelOf = (command: Command | null): string =>
+  command === null ? "no-op" : `${command.f} ${command.key}`.trim();
+
+export function showVertex(state: State, id: Id, status: Vertex["status"], now: number): void {
+  const { command, deps } = instanceOf(state, id);
+  const label = status === "initial" ? "unknown" : labelOf(command);
+  const seenAt = state.graph.get(id)?.seenAt ?? now;
+  state.graph = state.graph.set(id, { label, status, deps: idsOf(deps).filter((other) => other !== id), seenAt });
+}
+
+/** All instances of the coordinator up to this one are executed. */
+export function trimGraph(state: State, id: Id): void {
+  state.graph = state.graph.delete(idOf(coordinatorOf(id), numberOf(id) - KEPT_PER_COORDINATOR));
+}

@@ -1,0 +1,96 @@
+/**
+ * EPaxos* (Ryabinin, Gotsman and Sutra, "Making Democracy Work: Fixing and Simplifying Egalitarian Paxos", 2025).
+ * Figures and lines are cited as in its TLA+ specification.
+ */
+import { defineProtocol } from "../../sim/protocol.ts";
+import { onCatchUp, onHeartbeat, onHeartbeatTimeout } from "./catch-up.ts";
+import * as commit from "./commit.ts";
+import { options, validate, type Options, type Rules, type Timer } from "./context.ts";
+import { executeAll, inOrder, sessionOf } from "./execution.ts";
+import { track, transmit, unlessCommitted } from "./instances.ts";
+import { invariants } from "./invariants.ts";
+import { words, type Message } from "./messages.ts";
+import { events, limits, metrics } from "./metrics.ts";
+import { mutants } from "./mutants.ts";
+import * as recovery from "./recovery.ts";
+import { boot, inspect, type Shown, type State } from "./state.ts";
+import { swarm } from "./swarm.ts";
+
+export const epaxos = defineProtocol<State, Message, Timer, Options, Rules, Shown>({
+  name: "epaxos",
+  summary:
+    "Leaderless consensus (EPaxos*) for a linearizable key-value store: any node commits a command in one round trip, or in two after a conflict.",
+  resembles: ["Egalitarian Paxos"],
+  options,
+  validate,
+  rules: {
+    saveVote: commit.saveVote,
+    isFastQuorum: commit.isFastQuorum,
+    mergeVotes: commit.mergeVotes,
+    mayAccept: commit.mayAccept,
+    ballotOfVote: recovery.ballotOfVote,
+    mayHaveBeenFast: recovery.mayHaveBeenFast,
+    rivalsOf: recovery.rivalsOf,
+    excludesRivals: recovery.excludesRivals,
+    orderCycle: inOrder,
+    sessionOf,
+  },
+  boot,
+  onStart(state, ctx) {
+    const ids = [...state.instances.keys()];
+    for (const id of ids) track(state, id, ctx);
+    executeAll(state, ids, ctx);
+    if (ctx.peers.length > 0) ctx.setTimer("heartbeat", ctx.options.heartbeat);
+  },
+  onMessage: {
+    PreAccept: unlessCommitted(commit.onPreAccept),
+    PreAcceptOK: commit.onPreAcceptOK,
+    Accept: unlessCommitted(commit.onAccept),
+    AcceptOK: commit.onAcceptOK,
+    Commit: commit.onCommit,
+    Recover: unlessCommitted(recovery.onRecover),
+    RecoverOK: recovery.onRecoverOK,
+    Validate: unlessCommitted(recovery.onValidate),
+    ValidateOK: recovery.onValidateOK,
+    Waiting: recovery.onWaiting,
+    Heartbeat: onHeartbeat,
+    CatchUp: onCatchUp,
+  },
+  onTimer: {
+    fastPath: commit.takeSlowPath,
+    retransmit: transmit,
+    recover: recovery.startRecovery,
+    heartbeat: onHeartbeatTimeout,
+  },
+  onRequest: { read: commit.onRequest, write: commit.onRequest, cas: commit.onRequest, txn: commit.onRequest },
+  recovery: "halt",
+  durable: ["instances"],
+  inspect,
+  drawn: {
+    fields: ["uncommitted", "blocked"],
+  },
+  replicated: (state) => state.kv,
+  logged: ({ instances }) => [...instances.values()].flatMap(({ command }) => command ?? []),
+  model: "kv",
+  transactions: ["list-append", "rw-register"],
+  promises: { linearizable: true, progress: { within: "3s" } },
+  invariants,
+  events,
+  metrics,
+  limits,
+  timeline: {
+    "recovery.completed": {
+      text: ({ instance, ballot, isNoOp }, { source }) =>
+        `${source} recovers ${instance} ${isNoOp ? "as a no-op" : "with its command"} in ballot ${ballot}`,
+    },
+  },
+  sometimes: {
+    "cycle.executed": "A node executed commands that depend on each other.",
+    "validation.passed": "Recovery kept a proposal that may have taken the fast path.",
+    "validation.conflicted": "Recovery found a conflicting command that such a proposal omits.",
+    "recovery.waited": "A recovery had to wait for conflicting commands to commit.",
+  },
+  words,
+  mutants,
+  swarm,
+});

@@ -1,0 +1,90 @@
+/** What the paper leaves to reliable links and a failure detector: retransmission, and timers that start recovery. */
+import type { NodeId } from "../../sim/protocol.ts";
+import type { EPaxosCtx } from "./context.ts";
+import { difference, union, upTo, withCommand, type Deps, type Id } from "./dependencies.ts";
+import { showVertex } from "./graph.ts";
+import type { Commit, Message } from "./messages.ts";
+import { instanceOf, type Instance, type Round, type State } from "./state.ts";
+
+/** Changes an instance. That is progress, so its recovery is postponed. */
+export function update(state: State, id: Id, change: Partial<Instance>, ctx: EPaxosCtx): void {
+  const before = instanceOf(state, id);
+  const instance = { ...before, ...change };
+  state.instances = state.instances.set(id, instance);
+  if (instance.phase === "committed" || instance.ballot > before.ballot) endRound(state, id, ctx);
+  if (instance.phase === "committed") {
+    state.open = state.open.delete(id);
+    ctx.cancelTimer("recover", id);
+  } else if (state.open.has(id)) ctx.setTimer("recover", ctx.options.recoveryTimeout, id);
+  track(state, id, ctx);
+}
+
+/** Derives the volatile state from an instance that has changed, or was read from disk. */
+export function track(state: State, id: Id, ctx: EPaxosCtx): void {
+  const { phase, command, proposal, deps } = instanceOf(state, id);
+  const payload = command ?? proposal?.command;
+  if (payload !== undefined) state.byKey = withCommand(state.byKey, id, payload);
+  if (phase === "committed") state.pending = state.pending.set(id, null);
+  discover(state, union(deps, upTo(id)), ctx);
+  showVertex(state, id, phase, ctx.now);
+}
+
+/** These instances exist, so execution may come to wait for them. */
+export function discover(state: State, existing: Deps, ctx: EPaxosCtx): void {
+  for (const id of difference(existing, state.known)) {
+    if (instanceOf(state, id).phase === "committed") continue;
+    state.open = state.open.set(id, true);
+    ctx.setTimer("recover", ctx.options.recoveryTimeout, id);
+  }
+  state.known = union(state.known, existing);
+}
+
+export function commitOf(state: State, id: Id): Commit | undefined {
+  const { phase, command, deps } = instanceOf(state, id);
+  return phase === "committed" ? { type: "Commit", id, command, deps } : undefined;
+}
+
+/** A node that knows an instance's outcome replies with that, whatever the request and its ballot. */
+export function unlessCommitted<M extends { readonly id: Id }>(
+  handler: (state: State, m: M, from: NodeId, ctx: EPaxosCtx) => void,
+): typeof handler {
+  return (state, m, from, ctx) => {
+    const commit = commitOf(state, m.id);
+    if (commit === undefined) handler(state, m, from, ctx);
+    else ctx.send(from, commit);
+  };
+}
+
+/** The node's own vote is on disk before any request leaves, so it may count at once. */
+export function startRound(state: State, id: Id, round: Round, ctx: EPaxosCtx): void {
+  state.rounds = state.rounds.set(id, round);
+  ctx.persist();
+  transmit(state, ctx, id);
+}
+
+export function transmit(state: State, ctx: EPaxosCtx, id: Id): void {
+  const round = state.rounds.get(id)!;
+  const message = requestOf(id, round, instanceOf(state, id));
+  for (const node of round.step === "validate" ? round.quorum : ctx.peers)
+    if (node !== ctx.self && (round.step === "wait" || round.replies[node] === undefined)) ctx.send(node, message);
+  ctx.setTimer("retransmit", ctx.options.retransmitTimeout, id);
+}
+
+function requestOf(id: Id, round: Round, { ballot, command, deps, proposal }: Instance): Message {
+  if (round.step === "preaccept") return { type: "PreAccept", id, ...proposal! };
+  if (round.step === "accept") return { type: "Accept", id, ballot, command, deps };
+  if (round.step === "recover") return { type: "Recover", id, ballot };
+  if (round.step === "validate") return { type: "Validate", id, ballot, ...round.proposal };
+  return { type: "Waiting", id, support: round.support };
+}
+
+/** The round that a reply belongs to, unless a higher ballot has ended it. */
+export const roundOf = (state: State, { id, ballot }: { id: Id; ballot: number }): Round | undefined =>
+  ballot === instanceOf(state, id).ballot ? state.rounds.get(id) : undefined;
+
+function endRound(state: State, id: Id, ctx: EPaxosCtx): void {
+  if (!state.rounds.has(id)) return;
+  state.rounds = state.rounds.delete(id);
+  ctx.cancelTimer("retransmit", id);
+  ctx.cancelTimer("fastPath", id);
+}

@@ -1,0 +1,67 @@
+/** These compare the nodes' latest states, because a crash may undo a fast commit that no other node has heard of. */
+import { equal, SortedMap } from "../../sim/protocol.ts";
+import type { Invariant, NodeId, View } from "../../sim/protocol.ts";
+import { describeCommand } from "../multi-paxos/index.ts";
+import { conflict, conflictsIn, describeDeps, difference, includes, withCommand } from "./dependencies.ts";
+import type { Id, KeyIndex } from "./dependencies.ts";
+import type { Decision, Shown } from "./state.ts";
+
+function newlyCommitted(node: NodeId, view: View<Shown>): (readonly [Id, Decision])[] {
+  const changes = view.shown(node)!.instances.changes(view.before(node)?.instances ?? SortedMap.of());
+  return changes.flatMap(({ key, after }) => (after?.phase === "committed" ? [[key, after] as const] : []));
+}
+
+function findCommit(id: Id, view: View<Shown>, matches: (value: Decision) => boolean): [NodeId, Decision] | undefined {
+  for (const node of view.nodes) {
+    const instance = view.shown(node)?.instances.get(id);
+    if (instance?.phase === "committed" && matches(instance)) return [node, instance];
+  }
+  return undefined;
+}
+
+const describe = ({ command, deps }: Decision): string =>
+  describeCommand(command) + (command === null ? "" : ` with dependencies ${describeDeps(deps)}`);
+
+const agreement: Invariant<Shown, null> = {
+  name: "agreement",
+  summary: "All nodes commit the same command and the same dependencies for an instance.",
+  fields: ["instances"],
+  begin: () => null,
+  onChange(_, node, view) {
+    for (const [id, own] of newlyCommitted(node, view)) {
+      const found = findCommit(id, view, ({ command, deps }) => !equal(command, own.command) || !equal(deps, own.deps));
+      if (found === undefined) continue;
+      const [other, value] = found;
+      const message = `${node} committed ${id} as ${describe(own)}, but ${other} had committed it as ${describe(value)}`;
+      return { message, nodes: [other, node] };
+    }
+    return undefined;
+  },
+};
+
+const visibility: Invariant<Shown, { readonly checked: Set<Id>; byKey: KeyIndex }> = {
+  name: "visibility",
+  summary: "Of two committed commands that conflict, at least one depends on the other.",
+  fields: ["instances"],
+  begin: () => ({ checked: new Set(), byKey: SortedMap.of() }),
+  memoryKey: ({ checked }) => checked,
+  onChange(memory, node, view) {
+    for (const [id, { command, deps }] of newlyCommitted(node, view)) {
+      if (command === null || memory.checked.has(id)) continue;
+      const omitted = difference(conflictsIn(memory.byKey, command), deps).filter((other) => other !== id);
+      memory.checked.add(id);
+      memory.byKey = withCommand(memory.byKey, id, command);
+      const isUnordered = (other: Decision): boolean =>
+        other.command !== null && conflict(command, other.command) && !includes(other.deps, id);
+      for (const rival of omitted) {
+        const [other] = findCommit(rival, view, isUnordered) ?? [];
+        if (other === undefined) continue;
+        const message = `${node} committed ${id} and ${other} committed ${rival}, which conflict, but neither depends on the other`;
+        return { message, nodes: [...new Set([other, node])] };
+      }
+    }
+    return undefined;
+  },
+};
+
+export const invariants = [agreement, visibility];

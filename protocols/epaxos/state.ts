@@ -1,0 +1,122 @@
+/** Each command is decided in its own instance of consensus, which the node that received it coordinates. */
+import { SortedMap } from "../../sim/protocol.ts";
+import type { NodeId, Request } from "../../sim/protocol.ts";
+import { bootMachine, type Command, type Machine } from "../multi-paxos/index.ts";
+import type { Deps, Id, KeyIndex } from "./dependencies.ts";
+
+/** What an instance decides. A null command is a no-op. */
+export interface Decision {
+  readonly command: Command | null;
+  readonly deps: Deps;
+}
+
+/** What the coordinator first proposed, which is all that the fast path can commit. */
+export interface Proposal extends Decision {
+  readonly command: Command;
+}
+
+export interface Instance extends Decision {
+  readonly phase: "initial" | "preaccepted" | "accepted" | "committed";
+  /** The promised ballot. 0 belongs to the coordinator. */
+  readonly ballot: number;
+  /** The ballot of the latest Accept. `acceptedBallot <= ballot`. */
+  readonly acceptedBallot: number;
+  readonly proposal: Proposal | null;
+}
+
+export const NO_OP: Decision = Object.freeze({ command: null, deps: Object.freeze({}) });
+const UNKNOWN: Instance = Object.freeze({ phase: "initial", ballot: 0, acceptedBallot: 0, ...NO_OP, proposal: null });
+
+export type Replies<Reply> = { readonly [node: NodeId]: Reply };
+
+/** A conflicting command that is not among a proposal's dependencies, and is not known to depend on it. */
+export interface Rival {
+  readonly id: Id;
+  readonly isCommitted: boolean;
+}
+
+/** The recovery of a proposal that may have taken the fast path. */
+export interface Validation {
+  readonly step: "validate" | "wait";
+  readonly proposal: Proposal;
+  /** The nodes that replied to Recover first (Q). */
+  readonly quorum: readonly NodeId[];
+  /** How many of them voted for the proposal unchanged (the size of Rmax). */
+  readonly support: number;
+  readonly replies: Replies<readonly Rival[]>;
+  /** The value that a RecoverOK from outside the quorum has shown to be safe. */
+  readonly late: Decision | null;
+}
+
+/** What this node waits for while it owns an instance's promised ballot. */
+export type Round =
+  | { readonly step: "preaccept"; readonly replies: Replies<Deps> }
+  | { readonly step: "accept"; readonly replies: Replies<true> }
+  | { readonly step: "recover"; readonly replies: Replies<Instance> }
+  | Validation;
+
+export interface Submission {
+  readonly request: Request;
+  /** The first instance that it was proposed in, which names it in events. */
+  readonly first: Id;
+}
+
+/** An instance as the replay renders it. */
+export interface Vertex {
+  readonly label: string;
+  readonly status: Instance["phase"] | "executed";
+  readonly deps: readonly Id[];
+  readonly seenAt: number;
+}
+
+export interface State extends Machine {
+  /** The only durable field. */
+  instances: SortedMap<Id, Instance>;
+  byKey: KeyIndex;
+  /** By coordinator, the latest instance that is known to exist. */
+  known: Deps;
+  knownAtHeartbeat: Deps;
+  heartbeats: number;
+  /** The known instances that are not committed here. Each has a recovery timer. */
+  open: SortedMap<Id, true>;
+  rounds: SortedMap<Id, Round>;
+  /** The instances with so many votes for their proposal that no rival can have taken the fast path. */
+  wellSupported: SortedMap<Id, true>;
+  /** The committed instances that are not executed, each with an open one that it waits for, or null if not tried. */
+  pending: SortedMap<Id, Id | null>;
+  /** By coordinator, the instance up to which all are executed. */
+  executed: Deps;
+  submissions: SortedMap<Id, Submission>;
+  /** A command of this node has timed out, and none has committed since. */
+  isStalled: boolean;
+  graph: SortedMap<Id, Vertex>;
+}
+
+export const boot = (): State => ({
+  instances: SortedMap.of(),
+  byKey: SortedMap.of(),
+  known: {},
+  knownAtHeartbeat: {},
+  heartbeats: 0,
+  open: SortedMap.of(),
+  rounds: SortedMap.of(),
+  wellSupported: SortedMap.of(),
+  pending: SortedMap.of(),
+  executed: {},
+  submissions: SortedMap.of(),
+  isStalled: false,
+  graph: SortedMap.of(),
+  ...bootMachine(),
+});
+
+export const instanceOf = ({ instances }: State, id: Id): Instance => instances.get(id) ?? UNKNOWN;
+
+export interface Shown extends Pick<State, "instances" | "graph"> {
+  readonly uncommitted: number;
+  /** Committed, but waiting for a dependency. */
+  readonly blocked: number;
+}
+
+export function inspect({ open, pending, instances, graph }: State): Shown {
+  return { uncommitted: open.size, blocked: pending.size, instances, graph };
+}

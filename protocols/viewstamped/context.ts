@@ -1,0 +1,59 @@
+/** The options, and the rules that mutants replace. */
+import { ms } from "../../sim/protocol.ts";
+import type { Cluster, Ctx, NodeId, OptionProblem, OptionShapes, Reply } from "../../sim/protocol.ts";
+import type { Command } from "../multi-paxos/index.ts";
+import type { DoViewChange, Message } from "./messages.ts";
+import type { State } from "./state.ts";
+
+export interface Options {
+  readonly viewChangeTimeout: readonly [number, number];
+  readonly heartbeat: number;
+}
+
+export const options: OptionShapes<Options> = {
+  viewChangeTimeout: {
+    type: "durationRange",
+    min: ms(1),
+    default: [ms(150), ms(300)],
+    summary: "How long a node waits without hearing from a primary before it moves to the next view. Sampled each time.",
+  },
+  heartbeat: {
+    type: "duration",
+    min: ms(1),
+    default: ms(50),
+    summary: "How often the primary sends Commit, and other nodes retransmit during a view change or a recovery.",
+  },
+};
+
+export function validate(_: Options, { nodes, joining }: Cluster): OptionProblem[] {
+  const error = (message: string): OptionProblem[] => [{ option: "", severity: "error", message }];
+  if (joining.length > 0) return error(`${joining[0]!.name} cannot join, because viewstamped has a fixed membership`);
+  if (nodes.length >= 3) return [];
+  return error("viewstamped needs at least 3 nodes, because a node recovers from a majority that does not include it");
+}
+
+export interface Rules {
+  /** How many backups must have an operation before it commits. */
+  backupsNeeded(ctx: ViewCtx): number;
+  /** Of two logs, the one that the new view starts with. */
+  preferred(this: void, a: DoViewChange, b: DoViewChange): DoViewChange;
+  /** Whether the node may replace its log with one of this view. */
+  isNewView(state: State, view: number): boolean;
+  /** Starts the state transfer into a view whose StartView the node has missed. */
+  requestView(state: State, view: number, ctx: ViewCtx): void;
+  mustRecover(state: State): boolean;
+  isOwnNonce(state: State, nonce: number): boolean;
+  earlierReply(this: void, state: State, command: Command): Reply | undefined;
+}
+
+export type Timer = "viewChange" | "heartbeat";
+export type ViewCtx = Ctx<Message, Timer, Options, Rules>;
+
+/** f + 1 of 2f + 1 nodes. */
+export const quorumOf = (nodes: readonly NodeId[]): number => Math.floor(nodes.length / 2) + 1;
+
+export const primaryOf = (view: number, { nodes }: ViewCtx): NodeId => nodes[(view - 1) % nodes.length]!;
+
+export function broadcast(message: Message, ctx: ViewCtx): void {
+  for (const peer of ctx.peers) ctx.send(peer, message);
+}

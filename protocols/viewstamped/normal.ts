@@ -1,0 +1,56 @@
+/** Normal operation: the primary orders requests, and commits each once f backups have it in memory. */
+import type { NodeId, Request } from "../../sim/protocol.ts";
+import { commandOf } from "../multi-paxos/index.ts";
+import { broadcast, primaryOf, quorumOf, type ViewCtx } from "./context.ts";
+import type { Commit, Prepare, PrepareOk } from "./messages.ts";
+import { acknowledge, executeUpTo, extendLog } from "./replica.ts";
+import { isNormalIn, type State } from "./state.ts";
+import { getState } from "./state-transfer.ts";
+
+export function onRequest(state: State, request: Request, ctx: ViewCtx): void {
+  const { view, status, commit } = state;
+  if (!state.isPrimary)
+    return ctx.reply(request, { type: "redirect", to: status === "normal" ? primaryOf(view, ctx) : undefined });
+  const earlier = ctx.rules.earlierReply(state, request);
+  if (earlier !== undefined) return ctx.reply(request, earlier);
+  const entry = { term: view, command: commandOf(request) };
+  state.log = state.log.append(entry);
+  state.requests = state.requests.set(state.log.length, request);
+  broadcast({ type: "Prepare", view, op: state.log.length, entry, commit }, ctx);
+}
+
+export function onPrepare(state: State, { view, op, entry, commit }: Prepare, _from: NodeId, ctx: ViewCtx): void {
+  if (!hearPrimary(state, view, ctx)) return;
+  if (isNormalIn(state, view)) extendLog(state, { after: op - 1, entries: [entry], commit }, ctx);
+  else if (state.requestedView < view) ctx.rules.requestView(state, view, ctx);
+}
+
+export function onPrepareOk(state: State, { view, op }: PrepareOk, from: NodeId, ctx: ViewCtx): void {
+  if (!state.isPrimary || view !== state.view) return;
+  state.acknowledged[from] = Math.max(op, state.acknowledged[from] ?? 0);
+  const descending = Object.values(state.acknowledged).sort((a, b) => b - a);
+  executeUpTo(state, descending[ctx.rules.backupsNeeded(ctx) - 1] ?? 0, ctx);
+}
+
+export const backupsNeeded = ({ nodes }: ViewCtx): number => quorumOf(nodes) - 1;
+
+export function sendCommit(state: State, ctx: ViewCtx): void {
+  broadcast({ type: "Commit", view: state.view, op: state.opAtHeartbeat, commit: state.commit }, ctx);
+  state.opAtHeartbeat = state.log.length;
+}
+
+/** Also repairs the loss of a StartView, a Prepare or a PrepareOk. */
+export function onCommit(state: State, { view, op, commit }: Commit, _from: NodeId, ctx: ViewCtx): void {
+  if (!hearPrimary(state, view, ctx)) return;
+  if (!isNormalIn(state, view)) return ctx.rules.requestView(state, view, ctx);
+  if (op > state.log.length) getState(view, state.log.length, ctx);
+  if (op > commit) acknowledge(state, commit, ctx);
+  else executeUpTo(state, commit, ctx);
+}
+
+/** Postpones the next view change. False if the node must ignore this primary. */
+function hearPrimary(state: State, view: number, ctx: ViewCtx): boolean {
+  if (state.status === "recovering" || view < state.view) return false;
+  ctx.setTimer("viewChange", ctx.options.viewChangeTimeout);
+  return true;
+}

@@ -1,0 +1,82 @@
+import { Log, SortedMap } from "../../sim/protocol.ts";
+import type { NodeId, Request } from "../../sim/protocol.ts";
+import { bootMachine, type Command, type Machine } from "../multi-paxos/index.ts";
+import type { DoViewChange, RecoveryResponse } from "./messages.ts";
+
+/** `term` is the view in which it was first prepared, under the name that the replay knows. */
+export interface Entry {
+  readonly term: number;
+  readonly command: Command;
+}
+
+export interface State extends Machine {
+  // Durable.
+  view: number;
+  /** Distinguishes a restart from the first start, and is the nonce of a recovery. */
+  boots: number;
+
+  // Volatile.
+  status: "normal" | "view-change" | "recovering";
+  /** Whether the status is normal in a view that this node leads. */
+  isPrimary: boolean;
+  /** The log is a prefix of the log of this view's primary. `lastNormalView <= view`. */
+  lastNormalView: number;
+  /** Its length is the op-number. */
+  log: Log<Entry>;
+  /** The operations up to this one are executed. `commit <= log.length`. */
+  commit: number;
+  /** The latest view whose state this node has requested. */
+  requestedView: number;
+
+  // Cleared with each change of view or status.
+  /** On a backup, by op-number: entries that arrived before their predecessors. */
+  early: SortedMap<number, Entry>;
+  /** On the primary, by op-number. */
+  requests: SortedMap<number, Request>;
+  /** On the primary: each backup's op-number. */
+  acknowledged: Record<NodeId, number>;
+  opAtHeartbeat: number;
+  /** The other nodes that have started this view change. */
+  changing: readonly NodeId[];
+  votes: Record<NodeId, DoViewChange>;
+  responses: Record<NodeId, RecoveryResponse>;
+}
+
+export const perView = () => ({
+  early: SortedMap.of<number, Entry>(),
+  requests: SortedMap.of<number, Request>(),
+  acknowledged: {},
+  opAtHeartbeat: 0,
+  changing: [],
+  votes: {},
+  responses: {},
+});
+
+export const boot = (): State => ({
+  view: 1,
+  boots: 0,
+  status: "recovering",
+  isPrimary: false,
+  lastNormalView: 0,
+  log: Log.of(),
+  commit: 0,
+  requestedView: 0,
+  ...perView(),
+  ...bootMachine(),
+});
+
+export const isNormalIn = (state: State, view: number): boolean => state.status === "normal" && state.view === view;
+
+/** Selectors and the replay know the roles by Raft's names. */
+const ROLES = { normal: "follower", "view-change": "candidate", recovering: "recovering" } as const;
+
+export interface Shown extends Pick<State, "lastNormalView" | "log"> {
+  readonly role: "leader" | (typeof ROLES)[State["status"]];
+  /** The view. */
+  readonly term: number;
+  readonly commitIndex: number;
+}
+
+export function inspect({ isPrimary, status, view, lastNormalView, log, commit }: State): Shown {
+  return { role: isPrimary ? "leader" : ROLES[status], term: view, lastNormalView, log, commitIndex: commit };
+}

@@ -1,0 +1,45 @@
+import type { Swarm, SwarmAction, SwarmRun } from "../../sim/protocol.ts";
+import { quorumOf, type Options } from "./context.ts";
+
+/** The faults that stop a node, which then loses its log. */
+const STOPS = ["crash", "restart", "diskFull", "diskError"];
+
+/** Whether more than f nodes may be without a log at once. A selector may pick a different node each time. */
+function mayLoseQuorum({ nodes, faults, uses }: SwarmRun<Options>): boolean {
+  if (uses("random") && STOPS.some((kind) => uses(kind))) return true;
+  const named = new Set<string>();
+  let selected = 0;
+  for (const fault of faults.filter(({ when }) => when !== "unpersisted"))
+    for (const target of STOPS.flatMap((kind) => fault[kind] ?? []) as string[]) {
+      if (nodes.includes(target)) named.add(target);
+      else if (["leader", "follower", "random", "emitter"].includes(target) && !("every" in fault)) selected += 1;
+      else return true;
+    }
+  return named.size + selected > nodes.length - quorumOf(nodes);
+}
+
+/** Restarts the same f nodes several times, so that recovery must succeed. */
+const restartMinority: SwarmAction<Options> = ({ nodes, faultsEndMs }, random) => {
+  const minority = random.shuffle(nodes).slice(quorumOf(nodes));
+  return Array.from({ length: random.whole(1, 5) }, () => ({
+    at: `${random.whole(1, Math.floor(0.8 * faultsEndMs))}ms`,
+    for: `${random.pick([1, random.whole(1, Math.floor(0.2 * faultsEndMs))])}ms`,
+    restart: random.pick(minority),
+  }));
+};
+
+/** Each retransmission on an ordered link starts a view change. */
+const isStalled = ({ options, stallNs }: SwarmRun<Options>): boolean =>
+  stallNs > 0 && options.viewChangeTimeout[0] < stallNs + options.heartbeat;
+
+export const swarm: Swarm<Options> = {
+  nodes: [3, 3, 3, 4, 5, 5],
+  without: ["powerLoss"],
+  actions: { restart: restartMinority },
+  /** Unrestricted crashes often stop the cluster for good, and such a run checks only safety. */
+  plan: (_, random) => (random.chance(0.6) ? { without: STOPS.filter((kind) => kind !== "restart") } : {}),
+  guarantees: (run) => ({
+    ...(run.uses("transactions") && { strictSerializable: true }),
+    ...(mayLoseQuorum(run) || isStalled(run) ? { progress: undefined } : { converged: { within: "3s" } }),
+  }),
+};
