@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { notedIfLarge, RecordVersion, revived, versionOf, walked } from "../../sim/data/noted-record.ts";
-import { copyState } from "../../sim/protocol.ts";
+import { changedEntries, copyState, recordValues } from "../../sim/protocol.ts";
+import { ShownTracker } from "../../sim/trace/tracker.ts";
 
 type Plain = { [key: string]: unknown };
 
@@ -97,4 +98,22 @@ test("small records, and those that nobody walks through, stay what they are", (
   walked(small, 1);
   expect([notedIfLarge(small), notedIfLarge(unseen)]).toEqual([small, unseen]);
   expect(versionOf(unseen)).toBe(unseen);
+});
+
+test("recordValues and changedEntries agree with a walk over a plain record", () => {
+  const agree = fc.property(fc.array(fc.array(step, { maxLength: 4 }), { maxLength: 8 }), (groups) => {
+    const { noted, plain } = pair();
+    const tracker = new ShownTracker();
+    tracker.look({ record: noted });
+    for (const steps of groups) {
+      const [earlier, before] = [{ ...plain }, tracker.current as { record: Plain }];
+      for (const one of steps) for (const record of [noted, plain]) act(record, one);
+      tracker.look({ record: noted });
+      expect(recordValues(noted)).toEqual(Object.values(plain));
+      const changed = Object.entries(plain).filter(([name, value]) => value !== undefined && value !== earlier[name]);
+      expect(new Map(changedEntries("record", tracker.current as typeof before, before))).toEqual(new Map(changed));
+      expect(changedEntries("record", { record: plain }, { record: earlier })).toEqual(changed);
+    }
+  });
+  fc.assert(agree);
 });
