@@ -3,7 +3,9 @@ import type { EventMetric } from "../../sim/protocol.ts";
 
 export const events = {
   "write.settled": "A coordinator finishes a write. copies: the number of replicas that acknowledged it.",
-  "write.visible": "A write's t-visibility is measured. after: the time in nanoseconds.",
+  "write.visible":
+    "A write's t-visibility is measured. after: the time in nanoseconds; missed: no replica that served the read " +
+    "had confirmed the write by then.",
   "request.unavailable": "A coordinator rejects a request because too few replicas are up. key: the request's key.",
   "replica.down": "A node's failure detector marks a peer as down. node: the peer.",
   "replica.up": "A node hears from a peer that it had marked as down. node: the peer.",
@@ -28,6 +30,7 @@ export const metrics: { readonly [name: string]: EventMetric } = {
   visibility: {
     event: "write.visible",
     field: "after",
+    lowerBoundIf: "missed",
     unit: "duration",
     harm: "values",
     summary:

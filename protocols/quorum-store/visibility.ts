@@ -14,8 +14,9 @@ export type Times = { readonly [node: NodeId]: number };
 /** An acknowledged write whose visibility is being measured. */
 export interface Traced {
   readonly acknowledgedAt: number;
-  /** When each replica applied the write. Undefined until all have. */
+  /** When each replica applied the write. Undefined until all have, or the coordinator stops waiting. */
   readonly appliedAt: Times | undefined;
+  readonly settledAt?: number;
   /** When each replica served the client's next read, relative to its start. */
   readonly servedAfter: Times | undefined;
 }
@@ -35,7 +36,7 @@ export function traceWrite(state: State, { request }: PendingWrite, ctx: StoreCt
 
 export function onAppliedEverywhere(state: State, { request, appliedAt }: PendingWrite, ctx: StoreCtx): void {
   const traced = state.traced[request.operation];
-  if (traced !== undefined) emitIfComplete(state, request.operation, { ...traced, appliedAt }, ctx);
+  if (traced !== undefined) emitIfComplete(state, request.operation, { ...traced, appliedAt, settledAt: ctx.now }, ctx);
 }
 
 export function traceRead(state: State, { request, startedAt, responses }: PendingRead, ctx: StoreCtx): void {
@@ -54,10 +55,12 @@ export function onLooked(state: State, { write, after }: Looked, _from: NodeId, 
 }
 
 function emitIfComplete(state: State, write: number, traced: Traced, ctx: StoreCtx): void {
-  const { acknowledgedAt, appliedAt, servedAfter } = traced;
+  const { acknowledgedAt, appliedAt, servedAfter, settledAt = ctx.now } = traced;
   state.traced[write] = traced;
   if (appliedAt === undefined || servedAfter === undefined) return;
   delete state.traced[write];
-  const delays = Object.keys(servedAfter).map((node) => appliedAt[node]! - acknowledgedAt - servedAfter[node]!);
-  ctx.emit("write.visible", { after: Math.max(0, Math.min(...delays)) });
+  const served = Object.keys(servedAfter);
+  const delays = served.map((node) => (appliedAt[node] ?? settledAt) - acknowledgedAt - servedAfter[node]!);
+  const missed = served.every((node) => appliedAt[node] === undefined);
+  ctx.emit("write.visible", { after: Math.max(0, Math.min(...delays)), ...(missed && { missed }) });
 }

@@ -17,6 +17,8 @@ export interface Attempts {
 /** So many attempts of a kind must have been due before their absence means anything. */
 const MIN_EXPECTED = 10;
 const MIN_ATTEMPTS = 3;
+/** An operation that has waited less may be merely in flight. */
+export const LONG_WAIT_NS = 1_000_000_000;
 
 export class ProgressByKind {
   readonly #attempts = new Map<string, Attempts>();
@@ -74,6 +76,14 @@ export class ProgressByKind {
     const before = [...this.#totals.values()].reduce((sum, count) => sum + count, 0) - after;
     const isMissed = (count: number): boolean => count >= MIN_ATTEMPTS && (count / before) * after >= MIN_EXPECTED;
     return [...this.#totals].find(([f, count]) => kinds.includes(f) && !this.#attempts.has(f) && isMissed(count))?.[0];
+  }
+
+  /** The kinds that the last fault held up. A rare operation that is simply attempted late is not among them. */
+  delayed(endNs: number): Attempts[] {
+    return [...this.#attempts.values()].filter(({ firstNs, completedNs, failedNs, failedAfterRecovery, count }) => {
+      if (failedNs >= 0) return failedAfterRecovery || (completedNs < 0 && count >= MIN_ATTEMPTS);
+      return (completedNs < 0 ? endNs : completedNs) - firstNs >= LONG_WAIT_NS;
+    });
   }
 
   /** The first kind that made no progress in time. */

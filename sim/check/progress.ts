@@ -4,11 +4,12 @@
  */
 import type { TraceEvent, TraceSink } from "../trace/event.ts";
 import type { TimeFormat } from "./convergence.ts";
-import { ProgressByKind, type Attempts } from "./progress-by-kind.ts";
+import { LONG_WAIT_NS, ProgressByKind, type Attempts } from "./progress-by-kind.ts";
 import type { Verdict } from "./verdict.ts";
 import { count, secondsText } from "./words.ts";
 
 const NS_PER_MS = 1_000_000;
+const OF_OPERATIONS: ReadonlySet<string> = new Set(["invoke", "ok", "fail", "info"]);
 
 /** One client since the last moment at which a fault began or ended. */
 interface Waiting {
@@ -30,6 +31,12 @@ interface Waiting {
   lastBeforeNs: number;
 }
 
+export interface Recovery {
+  readonly ns: number;
+  /** Set if it never ended, so that `ns` is a lower bound. A clause. */
+  readonly unfinished?: string;
+}
+
 /** How a client fared: it got on, or not in time, or nobody can say. */
 type Fate = "on" | "late" | "open";
 
@@ -40,6 +47,10 @@ export class Progress implements TraceSink {
   #sinceEvent = -1;
   #since: "start" | "fault" | "faultEnd" = "start";
   #round = 0;
+  /** The last time at which an operation started or ended in any way. */
+  #lastOperationNs = 0;
+  /** If only joins have followed the last fault: its time, and the recovery from it before the latest one. */
+  #beforeJoin: { readonly sinceNs: number; readonly recovery: Recovery | undefined } | undefined;
   /** The first operation after that moment. */
   #firstOperation = 0;
   #operations = 0;
@@ -62,6 +73,7 @@ export class Progress implements TraceSink {
   }
 
   event(event: TraceEvent): void {
+    if (OF_OPERATIONS.has(event.kind) && event.node < this.#outside) this.#lastOperationNs = event.time;
     switch (event.kind) {
       case "fault":
         if (isIdle(event)) this.#idle.add(event.fault);
@@ -103,6 +115,34 @@ export class Progress implements TraceSink {
     return lastNs - this.#sinceNs;
   }
 
+  /** The same for every kind of operation too. A join is no fault to recover from, unless it holds clients up. */
+  recovery(): Recovery | undefined {
+    const latest = this.#latestRecovery();
+    if (this.#beforeJoin === undefined) return latest;
+    const { sinceNs, recovery } = this.#beforeJoin;
+    if (latest === undefined) return recovery;
+    if (recovery === undefined || recovery.unfinished !== undefined)
+      return { ...latest, ns: latest.ns + this.#sinceNs - sinceNs };
+    return latest.unfinished !== undefined || latest.ns > Math.max(LONG_WAIT_NS, recovery.ns) ? latest : recovery;
+  }
+
+  #latestRecovery(): Recovery | undefined {
+    if (this.#since === "start") return undefined;
+    const endNs = this.#lastOperationNs;
+    const open = (unfinished: string): Recovery => ({ ns: endNs - this.#sinceNs, unfinished });
+    const stuck = this.#asked().filter(
+      ([, { answeredNs, gaveUp, firstNs }]) =>
+        answeredNs < 0 && (gaveUp || endNs - Math.max(firstNs, this.#sinceNs) >= LONG_WAIT_NS),
+    );
+    if (stuck.length > 0) return open(`${count(stuck.length, "client")} completed no operation after the last fault`);
+    const kinds = this.#kinds.delayed(endNs).filter(({ f }) => !this.#ownOperations.includes(f));
+    const down = kinds.find(({ completedNs }) => completedNs < 0);
+    if (down !== undefined) return open(`no \`${down.f}\` completed after the last fault`);
+    const ns = this.timeToRecover();
+    if (ns === null) return undefined;
+    return { ns: Math.max(ns, ...kinds.map(({ completedNs }) => completedNs - this.#sinceNs)) };
+  }
+
   /** At the run's end. `clientOf`: an endpoint's name. */
   verdict(withinNs: number, endNs: number, clientOf: (endpoint: number) => string, format: TimeFormat = secondsText): Verdict {
     const asked = this.#asked();
@@ -130,6 +170,9 @@ export class Progress implements TraceSink {
   }
 
   #begin(since: "fault" | "faultEnd", event: TraceEvent): void {
+    if (event.name !== "join") this.#beforeJoin = undefined;
+    else if (since === "fault" && this.#since !== "start")
+      this.#beforeJoin = { sinceNs: this.#beforeJoin?.sinceNs ?? this.#sinceNs, recovery: this.recovery() };
     this.#since = since;
     this.#sinceNs = event.time;
     this.#sinceEvent = event.id;

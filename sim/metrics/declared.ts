@@ -3,7 +3,8 @@ import type { Evidence } from "../check/evidence.ts";
 import type { EventMetric, Observation, Observer } from "../protocol/metric.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import { Absences } from "./absences.ts";
-import { figureEvidence, firstStale, type Measured } from "./kinds/evidence.ts";
+import type { LowerBounds } from "./bounds.ts";
+import { figureEvidence, firstStale, whyLowerBound, type Measured } from "./kinds/evidence.ts";
 import { Figure } from "./kinds/figure.ts";
 import { isOverdue, type Claim, type RunEnd } from "./kinds/gaps.ts";
 import { fieldOf, StartedIntervals, type Emitted } from "./kinds/intervals.ts";
@@ -292,6 +293,10 @@ export class Declared {
       return;
     }
     figure.values.add(scaled);
+    if (metric.lowerBoundIf !== undefined && fieldOf(event, metric.lowerBoundIf) === true) {
+      const { count = 0, least = Infinity } = figure.bounded ?? {};
+      figure.bounded = { count: count + 1, least: Math.min(least, value as number) };
+    }
     figure.cadence.sample(event.time, value as number);
     if (metric.onChange) figure.cadence.source = event.node;
     if (kindOf(metric) === "gauge" && metric.gauge !== "shared" && metric.derivedBy === undefined)
@@ -318,17 +323,17 @@ export class Declared {
     return part;
   }
 
-  report(values: MetricValues): void {
+  report(values: MetricValues, bounds: LowerBounds = {}): void {
     for (const [name, figure] of this.#figures) {
       const metric = this.#metrics[name] as EventMetric;
-      this.#report(values, name, figure, metric);
+      this.#report(values, bounds, name, figure, metric);
       if (metric.by === undefined) continue;
       // A count of 0 needs evidence that the label exists, or a misspelt one would pass `== 0`.
       for (const labels of this.#labelsLike(metric.by)) {
         values[`${seriesName(name, labels)}.count`] = 0;
         if (hasSum(metric)) values[`${seriesName(name, labels)}.sum`] = 0;
       }
-      for (const [labels, series] of figure.below()) this.#report(values, seriesName(name, labels), series, metric);
+      for (const [labels, series] of figure.below()) this.#report(values, bounds, seriesName(name, labels), series, metric);
     }
   }
 
@@ -340,7 +345,7 @@ export class Declared {
     });
   }
 
-  #report(values: MetricValues, name: string, figure: Figure, metric: EventMetric): void {
+  #report(values: MetricValues, bounds: LowerBounds, name: string, figure: Figure, metric: EventMetric): void {
     const { perNode, everywhere, detects } = metric;
     values[`${name}.count`] = countsItems(metric) ? figure.sum : figure.count;
     if (perNode === true) values[`${name}.perNode`] = figure.perNode;
@@ -356,8 +361,11 @@ export class Declared {
     });
     const [p50, p99, p999, last] = [0, 1, 2, 3].map((at) => highest(all.map((one) => one[at] ?? null)));
     const figures = { p50, p99, p999, max: figure.greatest, last, ...(hasSum(metric) && { sum: figure.sum }) };
-    for (const [statistic, value] of Object.entries(figures))
+    for (const [statistic, value] of Object.entries(figures)) {
       values[`${name}.${statistic}`] = figure.strange === undefined ? (value ?? null) : null;
+      const reason = figure.strange === undefined ? whyLowerBound(figure, value ?? 0) : undefined;
+      if (reason !== undefined) bounds[`${name}.${statistic}`] = reason;
+    }
   }
 
   /** What keeps a metric from being measured, a sentence each. */

@@ -3,8 +3,8 @@
  * are the times to detect and to repair of dependability engineering (MTTD, MTTR), of one fault: Patterson et al.,
  * “Recovery-oriented computing (ROC)”, UC Berkeley CSD-02-1175, 2002, which measures availability by fault injection.
  *
- * A fault answers for what happens from its beginning until the next fault strikes after its own end: later trouble is
- * another's. Where faults overlap, each answers for all of it, because nothing tells whose it is.
+ * A fault answers for what happens from its beginning until the next fault strikes after its own end: a later outage
+ * is another's. Where faults overlap, each answers for all of it, because nothing tells whose it is.
  */
 import { faultRecord } from "../faults/kinds.ts";
 import type { TraceEvent } from "../trace/event.ts";
@@ -52,6 +52,8 @@ type Leaders = ReadonlyMap<string, number>;
 
 interface Struck extends Suspect {
   readonly beganNs: number;
+  /** A join is no failure. It counts only if an outage starts after it. */
+  readonly isJoin: boolean;
   /** What was so at its beginning: operations begun, and pending. */
   readonly invoked: number;
   readonly pending: number;
@@ -68,6 +70,8 @@ export class FaultCosts {
   #lurking = new Map<number, readonly string[]>();
   /** The undetected ones that have yet to take effect, or have ended. */
   #watched: Struck[] = [];
+  /** By node that is down: the fault that stopped it, or -1. */
+  #down = new Map<number, number>();
   readonly #names: readonly string[];
 
   /** The names of the nodes, in the order of their numbers. */
@@ -79,6 +83,7 @@ export class FaultCosts {
   begin(event: TraceEvent, load: Load, leaders: ReadonlyMap<string, number>): void {
     const { did, amid, nodes = [] } = (event.data ?? {}) as { readonly did?: boolean; readonly amid?: string; readonly nodes?: readonly string[] };
     if (did === false || event.name === "heal") return; // To heal costs nobody anything.
+    if (event.name === "restart" && this.#repairs(nodes)) return;
     if (amid === undefined) this.#strike(event, event.name, nodes, load, leaders);
     else this.#lurking.set(event.fault, nodes);
     if (faultRecord(event.name)?.isMomentary === true) this.end(event);
@@ -86,8 +91,23 @@ export class FaultCosts {
 
   /** A node has crashed, perhaps of a fault that lay in wait. */
   crash(event: TraceEvent, load: Load, leaders: ReadonlyMap<string, number>): void {
+    this.#down.set(event.node, event.fault);
     const names = this.#lurking.get(event.fault);
     if (this.#lurking.delete(event.fault)) this.#strike(event, "crash", names ?? [], load, leaders);
+  }
+
+  boot({ node }: TraceEvent): void {
+    this.#down.delete(node);
+  }
+
+  /** A restart of nodes that faults have stopped is the end of those faults, as if they had a `for`. */
+  #repairs(names: readonly string[]): boolean {
+    const nodes = names.map((name) => this.#names.indexOf(name));
+    const causes = nodes.map((node) => this.#down.get(node) ?? -1);
+    for (const node of nodes) this.#down.delete(node);
+    const lasting = new Set(this.#down.values());
+    for (const fault of causes) if (!lasting.has(fault)) this.end({ fault });
+    return causes.length > 0 && !causes.includes(-1);
   }
 
   #strike(event: TraceEvent, kind: string, names: readonly string[], load: Load, leaders: Leaders): void {
@@ -99,7 +119,8 @@ export class FaultCosts {
     }
     const nodes = names.map((name) => this.#names.indexOf(name));
     const suspect = suspectOf(kind, names, nodes, leaders);
-    this.#open.set(event.fault, { ...suspect, beganNs: event.time, invoked, pending, detectionNs: null });
+    const [beganNs, isJoin] = [event.time, kind === "join"];
+    this.#open.set(event.fault, { ...suspect, beganNs, isJoin, invoked, pending, detectionNs: null });
     this.#watch();
   }
 
@@ -113,7 +134,7 @@ export class FaultCosts {
     this.#watched = undetected.filter(({ awaits, hasEnded }) => hasEnded === (awaits === undefined));
   }
 
-  end(event: TraceEvent): void {
+  end(event: Pick<TraceEvent, "fault">): void {
     this.#lurking.delete(event.fault);
     const struck = this.#open.get(event.fault);
     if (struck !== undefined) struck.hasEnded = true;
@@ -141,13 +162,20 @@ export class FaultCosts {
 
   costOf(fault: number, load: Load, outages: readonly Outage[]): FaultCost {
     const struck = this.#open.get(fault) ?? this.#settled.get(fault);
-    return struck === undefined ? NO_COST : costOf(struck, load, outages);
+    if (struck === undefined) return NO_COST;
+    const { isOpen, ...cost } = costOf(struck, load, outages);
+    return isOpen ? { ...cost, recoveryNs: null } : cost;
   }
 
   report(values: MetricValues, load: Load, outages: readonly Outage[]): void {
-    const costs = [...this.#settled.values(), ...this.#open.values()].map((struck) => costOf(struck, load, outages));
+    const faults = [...this.#settled.values(), ...this.#open.values()];
+    const hasFailure = faults.some(({ isJoin }) => !isJoin);
+    const costs = faults.flatMap((struck) => {
+      const cost = costOf(struck, load, outages);
+      return struck.isJoin && hasFailure && !cost.unavailableNs ? [] : [cost];
+    });
     for (const name of ["detection", "unavailable", "recovery"] as const) {
-      const times = costs.map((cost) => cost[`${name}Ns`] ?? (name === "recovery" ? cost.unavailableNs : null)).filter((ns) => ns !== null);
+      const times = costs.map((cost) => cost[`${name}Ns`]).filter((ns) => ns !== null);
       const sum = times.reduce((all, ns) => all + ns, 0);
       values[`faults.${name}.mean`] = times.length === 0 ? null : Math.round(sum / times.length);
       values[`faults.${name}.max`] = times.length === 0 ? null : times.reduce((most, ns) => Math.max(most, ns), 0);
@@ -159,19 +187,23 @@ export class FaultCosts {
     copy.#open = new Map([...this.#open].map(([fault, struck]) => [fault, { ...struck }]));
     copy.#settled = new Map(this.#settled);
     copy.#lurking = new Map(this.#lurking);
+    copy.#down = new Map(this.#down);
     copy.#watch();
     return copy;
   }
 }
 
-function costOf({ beganNs, detectionNs, invoked, pending, settled }: Struck, load: Load, outages: readonly Outage[]): FaultCost {
+/** `isOpen`: its last outage has not ended, so the times are lower bounds. */
+function costOf(struck: Struck, load: Load, outages: readonly Outage[]): FaultCost & { readonly isOpen?: boolean } {
+  const { beganNs, detectionNs, invoked, pending, settled, isJoin } = struck;
   if (pending === 0 && (settled ?? load).invoked === invoked) return { detectionNs, unavailableNs: null, recoveryNs: null };
   const untilNs = settled?.atNs ?? Infinity;
   // An outage starts with an operation that was in flight, so up to one latency before its fault.
   const isOwn = (outage: Outage): boolean => beganNs - outage.fromNs < MIN_OUTAGE_NS;
-  const own = outages.filter((outage) => outage.untilNs > beganNs && untilNs - outage.fromNs >= Math.min(MIN_OUTAGE_NS, lengthOf(outage), untilNs - beganNs));
-  const unavailableNs = own.reduce((sum, outage) => sum + overlapOf(outage, { fromNs: isOwn(outage) ? 0 : beganNs, untilNs }), 0);
+  const own = outages.filter((outage) => outage.untilNs > beganNs && untilNs - outage.fromNs >= Math.min(MIN_OUTAGE_NS, lengthOf(outage), untilNs - beganNs))
+    .filter((outage) => !isJoin || isOwn(outage));
+  const unavailableNs = own.reduce((sum, outage) => sum + overlapOf(outage, { fromNs: isOwn(outage) ? 0 : beganNs, untilNs: Infinity }), 0);
   const last = own.at(-1);
   if (last === undefined) return { detectionNs, unavailableNs, recoveryNs: 0 };
-  return { detectionNs, unavailableNs, recoveryNs: last.isOpen || last.untilNs > untilNs ? null : last.untilNs - beganNs };
+  return { detectionNs, unavailableNs, recoveryNs: last.untilNs - beganNs, isOpen: last.isOpen };
 }

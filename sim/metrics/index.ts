@@ -200,7 +200,7 @@ export class Metrics implements TraceSink {
     Object.assign(values, this.#elections.values(nowNs));
     this.#cluster.report(values);
     this.#faults.report(values, this.#outages, this.outages());
-    this.#declared.report(values);
+    this.#declared.report(values, bounds);
     this.#parts?.report(values, this.#elections, nowNs);
     reportCost(values, this.cost());
     for (const [name, value] of this.#extra) values[name] = value;
@@ -399,6 +399,7 @@ export class Metrics implements TraceSink {
         this.#clients.end();
         return this.#declared.end(event);
       case "boot":
+        this.#faults.boot(event);
         this.#elections.follow(event);
         return this.#declared.follow("boot", event);
       case "crash":

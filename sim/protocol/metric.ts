@@ -67,6 +67,8 @@ export interface EventMetric {
   readonly gauge?: true | "shared";
   /** For a shared gauge: every change is emitted, so its last sample stays current while that node is up and no fault affects it. */
   readonly onChange?: true;
+  /** A field that is true in an event whose number is only a lower bound, because what it measures had not finished. */
+  readonly lowerBoundIf?: string;
   /** The observer that derives the event, if no node or client emits it. */
   readonly derivedBy?: Observer;
   /** What it measures, in one sentence. */

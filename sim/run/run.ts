@@ -382,7 +382,8 @@ export class Run {
   #setFinalMetrics(settledNs: number): void {
     const isTooEarly = this.#isStopped && this.world.now < settledNs;
     this.#metrics.set("convergence.time", isTooEarly ? null : this.#convergence.timeToConverge(settledNs));
-    this.#metrics.set("recovery.time", this.#progress.timeToRecover());
+    const recovery = this.#progress.recovery();
+    this.#metrics.set("recovery.time", recovery?.ns ?? null, recovery?.unfinished);
     this.#metrics.set("writes.lost", this.#writesLost());
     this.#metrics.set("process.crashes", this.#services?.crashes ?? null);
     this.#metrics.set("process.defects", this.#services?.defects ?? null);

@@ -92,7 +92,7 @@ describe("the memory of the fold", () => {
     }
   }
 
-  test("does not grow with the run: 160,000 operations more take less than 300 KB more than 40,000 do", () => {
+  test("grows only by what exact staleness needs: four numbers for each of 80,000 writes, in lists that grow by half", () => {
     const fold = new Metrics({ nodes: 5, fromNs: 0, untilNs: 1 });
     feed(fold, 0, 40_000);
     const before = inUse();
@@ -100,6 +100,6 @@ describe("the memory of the fold", () => {
     const grown = inUse() - before;
     expect(fold.values()["operations.invoked"]).toBe(200_000);
     expect(fold.values()["staleness.share"]).toBeGreaterThan(0);
-    expect(grown).toBeLessThan(300_000);
+    expect(grown).toBeLessThan(300_000 + 80_000 * 4 * 8 * 1.5);
   });
 });

@@ -7,7 +7,7 @@ import { byTime } from "./events.ts";
 const config = { nodes: 1, fromNs: 0, untilNs: 1_000_000 };
 
 interface Op {
-  readonly f: "read" | "write" | "cas";
+  readonly f: string;
   readonly value: unknown;
   readonly from: number;
   readonly until: number;
@@ -70,7 +70,7 @@ describe("staleness", () => {
     expect(of(w1, cas("ok"), { ...read, value: 2 })["staleness.share"]).toBe(0);
   });
 
-  test("is unknown where nothing is written, as in a counter, and where nothing is read", () => {
+  test("is unknown where nothing is written, and where nothing is read", () => {
     expect(of({ f: "read", value: 5, from: 0, until: 1 })["staleness.time.max"]).toBeNull();
     expect(of(w1)).toMatchObject({ "staleness.share": null, "staleness.time.p50": null });
   });
@@ -95,6 +95,46 @@ describe("staleness", () => {
         expect(measured(all)["staleness.time.max"]).toBe(bruteForce(all).time);
       }),
     );
+  });
+});
+
+describe("staleness by data type", () => {
+  /** Each operation takes 5, and the n-th starts at 10 n. */
+  function last(more: object, ...steps: [f: string, value: unknown, end?: Op["end"]][]): unknown[] {
+    const fold = new Metrics({ ...config, ...more });
+    const ops = steps.map(([f, value, end = "ok"], n) => ({ f, value, end, from: 10 * n, until: 10 * n + 5 }));
+    for (const event of events(ops)) fold.event(event);
+    const { values, bounds } = fold.figures();
+    return [values["staleness.versions.max"], values["staleness.time.max"], "staleness.share" in bounds];
+  }
+
+  test("a counter misses its latest increments, and one with an unknown outcome may make up for them", () => {
+    const counter = { model: "counter" };
+    expect(last(counter, ["add", 5], ["add", 2], ["increment", 1], ["read", 5])).toEqual([2, 15, false]);
+    expect(last(counter, ["add", 5], ["decrement", 1], ["read", 5])).toEqual([1, 5, true]);
+    expect(last(counter, ["add", 5], ["decrement", 1, "info"], ["read", 4])).toEqual([0, 0, false]);
+    expect(last(counter, ["add", 5], ["decrement", 1, "fail"], ["read", 4])).toEqual([1, 15, false]);
+  });
+
+  test("a set misses additions and removals, element by element", () => {
+    const read = (result: number[]) => last({ model: "set" }, ["add", 1], ["add", 2], ["remove", 2], ["read", result]);
+    expect([read([1]), read([1, 2]), read([2])]).toEqual([[0, 0, false], [1, 5, false], [2, 25, false]]);
+  });
+
+  test("a repeated value is as fresh as its newest write, so staleness is a lower bound", () => {
+    const read = (value: number) => last({ repeatsValues: true }, ["write", 1], ["write", 2], ["write", 1], ["read", value]);
+    expect([read(1), read(2)]).toEqual([[0, 0, false], [1, 5, true]]);
+  });
+
+  test("a null comes from the delete that completed last, not the one that started last", () => {
+    const op = (f: string, value: unknown, from: number, until: number): Op => ({ f, value, from, until });
+    const ops = [op("delete", null, 0, 50), op("delete", null, 1, 2), op("write", 1, 3, 4), op("read", null, 60, 61)];
+    expect(of(...ops)["staleness.share"]).toBe(0);
+  });
+
+  test("large values and objects are compared by content", () => {
+    const [a, b] = [{ a: 1 }, "b".repeat(99)];
+    expect(last({}, ["write", a], ["write", b], ["read", { ...a }])).toEqual([1, 5, false]);
   });
 });
 

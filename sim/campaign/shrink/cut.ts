@@ -1,4 +1,6 @@
 /** Less of everything: an earlier end, fewer faults, fewer operations, fewer clients. */
+import { metricInfo } from "../../metrics/index.ts";
+import { splitSlice } from "../../metrics/slices.ts";
 import { TXN } from "../../world/clients/steps.ts";
 import { faultsOf, pinsOf, renamed, scriptOf, timeOf, timeText, without, withFaults, withPins, withScript, type Fields, type ScenarioData } from "./data.ts";
 import type { Observation } from "./observe.ts";
@@ -17,7 +19,11 @@ export const onlyWhatFails: Pass = async ({ search, observe, expectation }) => {
   const expect = (search.data["expect"] ?? {}) as Fields;
   const isOff = expectation !== "invariants" && expect["invariants"] === "off";
   const kept = { ...(isOff && { invariants: "off" }), [expectation]: expect[expectation] ?? true };
-  const only = { ...without(search.data, ...BESIDE), expect: kept };
+  // A slice needs its clients, and a warm-up its time, so either would keep the scenario from getting smaller.
+  const rest = without(search.data, ...BESIDE, ...(splitSlice(expectation).slice === undefined ? ["slices"] : []));
+  const workload = (rest["workload"] ?? {}) as Fields;
+  const dropsWarmup = workload["warmup"] !== undefined && metricInfo(expectation) === undefined;
+  const only = { ...rest, ...(dropsWarmup && { workload: without(workload, "warmup") }), expect: kept };
   const failedNs = observe(search.data)?.failedNs ?? Infinity;
   const end = roundUp(failedNs, 100 * MS);
   if (end < (timeOf(search.data["duration"]) ?? 0) && (await search.acceptsOne(endingAt(only, end)))) return;

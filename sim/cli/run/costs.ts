@@ -2,6 +2,7 @@
 import { formatDuration, formatMoney, formatTimeColumn, NOTHING } from "../../explain/index.ts";
 import type { CostLine } from "../../metrics/index.ts";
 import { targetsOf, type FaultResult, type RunResult } from "../../scenario/outcome/result.ts";
+import { windowText } from "./figures.ts";
 import type { ReportStyle } from "./report.ts";
 import { alignRows, fitRows, paragraph, width, type Paint } from "../output/terminal.ts";
 
@@ -14,10 +15,10 @@ export function faultCostLines({ faults }: RunResult, { paint, columns }: Report
   if (struck.length === 0) return [];
   const shown = dearest(struck);
   const starts = formatTimeColumn(shown.map(({ fromNs }) => fromNs));
-  const table = (room: number): string[] => alignRows([["  at", "fault", "detected in", "outage"], ...shown.map((fault, at) => faultRow(fault, starts[at] as string, room, faults))]);
+  const table = (room: number): string[] => alignRows([["  at", "fault", "detected in", "outage"], ...shown.map((fault, at) => faultRow(fault, starts[at] as string, room))]);
   const room = columns - Math.max(...table(LEAST_NAME).map(width)) + LEAST_NAME;
   const [head = "", ...rows] = table(room);
-  const lines = room >= LEAST_NAME ? [paint.dim(head), ...rows] : shown.map((fault, at) => faultSentence(faultRow(fault, starts[at] as string, Infinity, faults), columns));
+  const lines = room >= LEAST_NAME ? [paint.dim(head), ...rows] : shown.map((fault, at) => faultSentence(faultRow(fault, starts[at] as string, Infinity), columns));
   const left = struck.length - shown.length;
   return left > 0 ? [...lines, paint.dim(paragraph(`… and ${left} more with the same outage or a shorter one (see --json)`, columns, "  "))] : lines;
 }
@@ -34,14 +35,12 @@ function dearest(faults: readonly FaultResult[]): FaultResult[] {
   return byCost.slice(0, MOST_FAULTS).sort((a, b) => a.fromNs - b.fromNs);
 }
 
-function faultRow({ name, fault, nodes, to, command, untilNs, detectionNs, unavailableNs, recoveryNs }: FaultResult, start: string, room: number, all: readonly FaultResult[]): string[] {
+function faultRow({ name, fault, nodes, to, command, detectionNs, unavailableNs, recoveryNs }: FaultResult, start: string, room: number): string[] {
   // A command's `nodes` only received it.
   const subject = command === undefined ? targetsOf({ nodes, to }) : argumentText(command);
   const whole = name === fault ? `${name} ${subject}`.trimEnd() : name;
   const called = width(whole) <= room ? whole : `${[...whole].slice(0, room - 1).join("").trimEnd()}…`;
-  // A fault's effects are measured only until the next fault starts, so then its recovery is unknown.
-  const isFollowed = untilNs !== null && all.some((other) => other.did && other.fromNs >= untilNs);
-  const isOngoing = unavailableNs !== null && recoveryNs === null && !isFollowed;
+  const isOngoing = unavailableNs !== null && recoveryNs === null;
   return [`  ${start}`, called, durationOr(detectionNs), `${unavailableNs === 0 ? "none" : durationOr(unavailableNs)}${isOngoing ? ", no recovery" : ""}`];
 }
 
@@ -57,11 +56,13 @@ function durationOr(ns: number | null): string {
 }
 
 /** The bill, its total first; none where the scenario gives no prices. */
-export function billLines({ cost, virtualTimeNs }: RunResult, { paint, columns }: ReportStyle): string[] {
+export function billLines({ cost, virtualTimeNs, window }: RunResult, { paint, columns }: ReportStyle): string[] {
   if (cost === undefined) return [];
   const money = (amount: number | null): string => (amount === null ? NOTHING : formatMoney(amount, cost.currency));
+  const isWholeRun = window === undefined || window.untilNs - window.fromNs === virtualTimeNs;
+  const period = isWholeRun ? `for this ${formatDuration(virtualTimeNs)} run` : windowText(window);
   const rows = [
-    ["  per million operations", paint.bold(money(cost.perMillionOperations)), `${money(cost.total)} for this ${formatDuration(virtualTimeNs)} run`],
+    ["  per million operations", paint.bold(money(cost.perMillionOperations)), `${money(cost.total)} ${period}`],
     ...cost.items.map((line) => [`    ${words[line.item]}`, money(line.perMillionOperations), detailOf(line, cost.currency, paint)]),
   ];
   return fitRows(rows, columns);

@@ -3,9 +3,10 @@ import { countOf, formatDuration } from "../../explain/index.ts";
 import { outageSymptom } from "../../explain/outages.ts";
 import { formatMeasured, metricInfo } from "../../metrics/index.ts";
 import { lengthOf } from "../../metrics/outages/outage.ts";
+import type { Span } from "../../metrics/window.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 
-export type Figures = Pick<RunResult, "metrics"> & Partial<Pick<RunResult, "expectations" | "outages">>;
+export type Figures = Pick<RunResult, "metrics"> & Partial<Pick<RunResult, "expectations" | "outages" | "lowerBounds" | "window">>;
 
 /** Metrics by the names that they have in expectations. */
 interface Figure {
@@ -20,11 +21,12 @@ interface Figure {
   counted(name: string, noun: string, plural?: string): string[];
 }
 
-export function figuresOf({ metrics, expectations = [] }: Figures): Figure {
+export function figuresOf({ metrics, expectations = [], lowerBounds = {} }: Figures): Figure {
   const unitOf = (name: string) => metricInfo(name)?.unit ?? "number";
   const value = (name: string): number | null => metrics[unitOf(name) === "duration" ? `${name}Ns` : name] ?? null;
   const number = (name: string): number => value(name) ?? 0;
-  const text = (name: string): string => formatMeasured(name, value(name));
+  const text = (name: string): string =>
+    `${Object.hasOwn(lowerBounds, name) ? "≥" : ""}${formatMeasured(name, value(name))}`;
   const isShown = (name: string): boolean => number(name) !== 0 || (value(name) === 0 && expectations.some((one) => one.name === name));
   return {
     number, text, isShown,
@@ -41,6 +43,9 @@ const breakdown = (total: string, parts: readonly string[]): string[] => (parts.
 
 const when = (condition: boolean, text: string): string[] => (condition ? [text] : []);
 
+export const windowText = ({ fromNs, untilNs }: Span): string =>
+  `from ${formatDuration(fromNs)} to ${formatDuration(untilNs)}`;
+
 export function clientRows(result: Figures): string[][] {
   const { number, text, isShown, part } = figuresOf(result);
   if (number("operations.invoked") === 0) return [];
@@ -54,14 +59,17 @@ export function clientRows(result: Figures): string[][] {
   ];
   const resent = [...part("operations.redirects", "redirected"), ...part("operations.retries", "retried"), ...part("operations.hedges", "hedged")];
   const versions = countOf(number("staleness.versions.max"), "version");
+  const { window, lowerBounds = {} } = result;
+  const why = (name: string): string => (lowerBounds[name] === undefined ? "" : ` (${lowerBounds[name]})`);
   return [
     ...row("operations", breakdown(text("operations.invoked"), outcomes.length === 1 && number("operations.ok") > 1 ? ["all ok"] : outcomes)),
     ...row("requests", breakdown(text("operations.requests"), resent)),
     ...row("availability", [text("availability")]),
+    ...row("throughput", window === undefined ? [] : part("operations.perSecond", `per second ${windowText(window)}`)),
     ...row("outages", outageParts(result)),
     ...row("durability", when(isShown("writes.lost"), `acknowledged writes lost: ${text("writes.lost")}`)),
-    ...row("stale reads", when(number("staleness.share") > 0, `${text("staleness.share")} of reads, up to ${text("staleness.time.max")} and ${versions} behind`)),
-    ...row("latency", when(result.metrics["latency.p50Ns"] != null, `p50 ${text("latency.p50")}, p99 ${text("latency.p99")}, max ${text("latency.max")}`)),
+    ...row("stale reads", when(number("staleness.share") > 0, `${text("staleness.share")} of reads, up to ${text("staleness.time.max")} and ${versions} behind${why("staleness.share")}`)),
+    ...row("latency", when(result.metrics["latency.p50Ns"] != null, `p50 ${text("latency.p50")}, p99 ${text("latency.p99")}, max ${text("latency.max")}${why("latency.max")}`)),
   ];
 }
 

@@ -10,6 +10,7 @@ import { billLines, faultCostLines } from "./costs.ts";
 import { incidentLines } from "./incident.ts";
 import { clientRows, clusterRows } from "./figures.ts";
 import { protocolMetricLines } from "./protocol-metrics.ts";
+import { sliceLines, slicesTitle } from "./slices.ts";
 import { abortedText, expectationLines, marksOf, paintVerdict, verdictSentence } from "./verdict.ts";
 import { shellQuoted } from "../program.ts";
 import { alignRows, fitRows, paragraph, type Paint } from "../output/terminal.ts";
@@ -52,6 +53,7 @@ export function formatReport(input: ReportInput, style: ReportStyle): string {
     section("Alerts", alertLines(result, style)),
     section("Error budget", sloLines(result, style)),
     section("Clients", fitRows(clientRows(result), style.columns)),
+    section(slicesTitle(result), sliceLines(result, style)),
     section("Cluster", fitRows(clusterRows(result), style.columns)),
     section("Protocol metrics", protocolMetricLines(result, style)),
     section("Fault impact", faultCostLines(result, style)),

@@ -77,9 +77,10 @@ export class Impact implements TraceSink {
   #complete(event: TraceEvent): void {
     const completion = this.#workload.complete(event);
     if (completion === undefined) return;
-    const { tookNs, isError } = completion;
+    const { tookNs, isError, isInterrupted } = completion;
     const isSlow = tookNs - (this.#allowedNs.get(event.operation) ?? 0) > (this.#config.slo?.latencyNs ?? Infinity);
     this.#allowedNs.delete(event.operation);
+    if (isInterrupted && !isSlow) return;
     this.total += 1;
     if (isError || isSlow) this.bad += 1;
     if (!isError && isSlow) this.#slow += 1;

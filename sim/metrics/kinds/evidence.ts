@@ -1,5 +1,6 @@
 /** The evidence behind a figure of a protocol's metric, by the metric's kind. */
 import type { Evidence } from "../../check/evidence.ts";
+import { countOf, formatCount } from "../../explain/units.ts";
 import type { EventMetric } from "../../protocol/metric.ts";
 import { seriesName } from "../labels.ts";
 import type { Figure } from "./figure.ts";
@@ -40,6 +41,13 @@ export function figureEvidence(
   const isSuspect = isBlind && claim.isUpperBound && end.isFaultActive && count >= STREAM;
   const sinceNs = isSuspect ? gaps.staleSince(figure.cadence, { ...end, endNs: end.workloadEndNs }) : undefined;
   return { count, noun, gap: sinceNs === undefined ? undefined : gaps.staleText(name, sinceNs, end) };
+}
+
+/** Why a statistic with this value is only a lower bound, as a clause. */
+export function whyLowerBound({ open, bounded, values }: Figure, value: number): string | undefined {
+  if (open !== undefined && gaps.isOverdue(open)) return gaps.openText(open);
+  if (bounded === undefined || value < bounded.least) return undefined;
+  return `${formatCount(bounded.count)} of ${countOf(values.count, "measurement")} had not finished`;
 }
 
 /** The series of these gauges that went stale first. */

@@ -27,6 +27,8 @@ export class Figure {
   falseAlarms = 0;
   cadence = new Cadence();
   open: OpenIntervals | undefined;
+  /** The samples that the protocol marked as lower bounds. They can raise only figures from the least of them up. */
+  bounded: { readonly count: number; readonly least: number } | undefined;
   /** Of a gauge that each node has for itself: the last sample, by endpoint. */
   latest = new Map<number, { readonly timeNs: number; readonly value: number }>();
   /** By what is to happen everywhere: when it first did, and the nodes at which it has. */

@@ -51,7 +51,7 @@ export class ErrorPeriods {
     this.#minRatio = minRatio;
   }
 
-  fail({ id, time }: TraceEvent, tookNs: number): void {
+  fail({ id, time }: Pick<TraceEvent, "id" | "time">, tookNs: number): void {
     const fromNs = time - tookNs;
     const burst = { fromNs, untilNs: fromNs, event: id, endEvent: id, failures: 1, operations: 1, gap: this.#streak };
     const continues = this.#period !== undefined && (this.#streak < MIN_GAP || this.#bursts.length === MAX_BURSTS);
@@ -104,4 +104,29 @@ export class ErrorPeriods {
     if (share < this.#minRatio || untilNs - fromNs < MIN_PARTIAL_NS) return [];
     return [{ scope: "some", fromNs, untilNs, event, endEvent, isOpen, share }];
   }
+}
+
+/** An operation that the end of the run interrupted. */
+export interface Unanswered extends Pick<TraceEvent, "id" | "time" | "operation"> {
+  readonly tookNs: number;
+  readonly isHung: boolean;
+}
+
+/**
+ * The periods in which a share of the operations hung, as if each had timed out. Operations are numbered in the order
+ * of their invocation, so the numbers in between, up to `last`, are those that ended.
+ */
+export function hungPeriods(unanswered: readonly Unanswered[], last: number, minRatio: number): Disruption[] {
+  if (!unanswered.some(({ isHung }) => isHung)) return [];
+  const sorted = unanswered.toSorted((a, b) => a.operation - b.operation);
+  const periods = new ErrorPeriods(minRatio);
+  // Of younger operations only the successes are known, which would look like a recovery.
+  const lastHung = sorted.findLastIndex(({ isHung }) => isHung);
+  const end = sorted[lastHung + 1]?.operation ?? last + 1;
+  for (let at = 0, operation = sorted[0]!.operation; operation < end; operation += 1) {
+    const one = sorted[at]?.operation === operation ? sorted[at++] : undefined;
+    if (one === undefined) periods.succeed();
+    else if (one.isHung) periods.fail(one, one.tookNs);
+  }
+  return periods.disruptions();
 }

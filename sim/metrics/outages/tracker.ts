@@ -2,7 +2,7 @@
 import type { TraceEvent } from "../../trace/event.ts";
 import type { LongPoll, OutageClock } from "../../trace/outage.ts";
 import { isReadOnly } from "../operations.ts";
-import { ErrorPeriods } from "./errors.ts";
+import { ErrorPeriods, hungPeriods, type Unanswered } from "./errors.ts";
 import { ABNORMAL, OperationGroup } from "./group.ts";
 import { lengthOf, mergeDisruptions, MIN_PARTIAL_NS, type Disruption, type Outage } from "./outage.ts";
 import { LatencySamples, medianOf } from "./steady.ts";
@@ -31,6 +31,8 @@ export class OutageTracker {
   #groups = new Map<"reads" | "writes" | number, OperationGroup>();
   #errors: ErrorPeriods;
   #ended: Ended[] = [];
+  #unanswered: Unanswered[] = [];
+  #lastOperation = -1;
   /** By `samplesKey`. */
   #samples = new Map<number, LatencySamples>();
   /** By pending long poll: when it is due. */
@@ -49,7 +51,8 @@ export class OutageTracker {
     return this.#all.clock.pending;
   }
 
-  invoke({ node, name, id, time }: TraceEvent): void {
+  invoke({ node, name, id, time, operation }: TraceEvent): void {
+    this.#lastOperation = operation;
     this.invoked += 1;
     this.#all.clock.invoke(id, time);
     this.#group(node).clock.invoke(id, time);
@@ -86,7 +89,12 @@ export class OutageTracker {
     this.#all.fail(event, tookNs);
     this.#group(event.node).fail(event, tookNs);
     this.#group(kindOf(event.name)).fail(event, tookNs);
-    if (event.reason !== "end of run" && !this.#isStartingUp) this.#errors.fail(event, tookNs);
+    if (this.#isStartingUp) return;
+    if (event.reason !== "end of run") return this.#errors.fail(event, tookNs);
+    const { id, time, operation, node, name } = event;
+    const usualNs = medianOf(this.#samplesOf(samplesKey(kindOf(name), node)).recent);
+    const isHung = tookNs > Math.min(this.#options.slowNs ?? Infinity, Math.max(MIN_PARTIAL_NS, ABNORMAL * usualNs));
+    this.#unanswered.push({ id, time, operation, tookNs, isHung });
   }
 
   /** A fault has started. */
@@ -98,14 +106,17 @@ export class OutageTracker {
   /** In order of time and without overlaps, including the one in progress at `nowNs`. */
   outages(nowNs: number): Outage[] {
     const partial = this.#errors.disruptions();
+    const { minErrorRatio = DEFAULT_MIN_ERROR_RATIO } = this.#options;
+    const hung = hungPeriods(this.#unanswered, this.#lastOperation, minErrorRatio);
     // When the workload ends during a partial outage, the timeouts come last. They are not a total outage.
     const { pending, started } = this.#all.clock;
-    const isDraining = pending === 0 && started === 0 && partial.some(({ isOpen }) => isOpen);
+    const isDraining = pending === 0 && started === 0 && (hung.length > 0 || partial.some(({ isOpen }) => isOpen));
     const total = isDraining ? undefined : this.#all.unfinished(nowNs);
     const unfinished = [
       total && { ...total, healthyBefore: this.#healthy },
       ...Array.from(this.#groups.values(), (group) => group.unfinished(nowNs)),
       ...partial,
+      ...hung,
     ];
     const ended = this.#ended.filter(({ disruption, bookmarks }) =>
       bookmarks.every(([key, bookmark]) => !isSteady(disruption, this.#samplesOf(key).after(bookmark))),
@@ -141,6 +152,8 @@ export class OutageTracker {
     copy.#groups = new Map(Array.from(this.#groups, ([key, group]) => [key, group.copy()]));
     copy.#errors = this.#errors.copy();
     copy.#ended = this.#ended.slice();
+    copy.#unanswered = this.#unanswered.slice();
+    copy.#lastOperation = this.#lastOperation;
     copy.#samples = new Map(Array.from(this.#samples, ([key, samples]) => [key, samples.copy()]));
     copy.#dueNs = new Map(this.#dueNs);
     copy.#healthy = this.#healthy;

@@ -9,6 +9,8 @@ import type { Target } from "./target.ts";
 export interface Completion {
   readonly tookNs: number;
   readonly isError: boolean;
+  /** The end of the run interrupted it, so it has neither failed nor succeeded. */
+  readonly isInterrupted: boolean;
 }
 
 /** Pairs the workload's invocations with their completions. Final reads and operator commands are left out. */
@@ -28,12 +30,13 @@ export class Workload {
     return true;
   }
 
-  /** An operation that the end of the run interrupts has not failed, so it has no completion. */
   complete(event: TraceEvent): Completion | undefined {
     const invokedNs = this.#pending.get(event.operation);
     this.#pending.delete(event.operation);
-    if (invokedNs === undefined || event.reason === "end of run") return undefined;
-    return { tookNs: event.time - invokedNs, isError: !isAnswer(event, this.#source.refusals) };
+    if (invokedNs === undefined) return undefined;
+    const isInterrupted = event.reason === "end of run";
+    const isError = !isInterrupted && !isAnswer(event, this.#source.refusals);
+    return { tookNs: event.time - invokedNs, isError, isInterrupted };
   }
 }
 
@@ -61,7 +64,7 @@ export class RequestSeries {
 
   complete(event: TraceEvent): void {
     const completion = this.#workload.complete(event);
-    if (completion === undefined) return;
+    if (completion === undefined || completion.isInterrupted) return;
     const [target, labels] = [this.#target, { operation: event.name }];
     target.of(builtIn.inFlight, labels).add(-1);
     target.of(builtIn.requests, labels).add(1);

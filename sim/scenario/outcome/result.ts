@@ -169,7 +169,7 @@ export interface FaultResult {
   readonly answer?: { readonly by: string; readonly type: "ok" | "fail"; readonly value?: unknown; readonly error?: string } | null;
   /** From its beginning until the cluster showed that it noticed, such as by an election; null where it never did. */
   readonly detectionNs: number | null;
-  /** How long clients got no answer, until the next fault began after its end; null where nobody asked for anything. */
+  /** The outages that started before the next fault after its end; null where nobody asked for anything. */
   readonly unavailableNs: number | null;
   /** From its beginning until that was over for good; 0 where clients always got answers, null where it was not over. */
   readonly recoveryNs: number | null;
