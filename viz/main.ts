@@ -179,7 +179,7 @@ function prefixOf(wanted: Wanted): string {
 
 /** The same scenario with another seed; undefined where its protocol is a module, which the page does not have. */
 function againOf({ protocol, scenario, source, undrawn = source }: TraceHeader, wanted: Wanted): ((seed: number) => void) | undefined {
-  if (/[\\/.]/.test(protocol)) return undefined;
+  if (/[\\/.]/.test(protocol) || /\binvariants"?: *["']?\S+\.m?[jt]s\b/.test(source)) return undefined;
   if (wanted.type === "scenario") return (seed) => go({ ...wanted, seed });
   const bundled = wanted.type === "bundled" ? scenarioOf(wanted.id) : scenarios.find((each) => each.source === undrawn);
   if (bundled !== undefined) return (seed) => go({ type: "bundled", id: bundled.id, seed });

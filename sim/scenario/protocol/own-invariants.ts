@@ -28,8 +28,8 @@ export function attachInvariants(protocols: Registry, invariants: readonly Invar
   const known = attached.get(invariants) ?? new WeakMap();
   attached.set(invariants, known);
   for (const protocol of Object.values(protocols))
-    if (!known.has(protocol)) known.set(protocol, { ...protocol, [ATTACHED]: invariants });
-  return Object.fromEntries(Object.entries(protocols).map(([name, protocol]) => [name, known.get(protocol)]));
+    if (!known.has(protocol)) known.set(protocol, { ...protocol, [ATTACHED]: invariants } as AnyProtocol);
+  return Object.fromEntries(Object.entries(protocols).map(([name, protocol]) => [name, known.get(protocol)!]));
 }
 
 /** The protocol that the scenario runs. */
