@@ -50,6 +50,11 @@ export class Convergence<Shown extends string | Copies = string> {
     return this.#agree ? this.#since : null;
   }
 
+  /** False also if no replicas were compared. */
+  get isDiverged(): boolean {
+    return this.#running.size > 0 && this.convergedAt === null;
+  }
+
   /** How long after `settledNs` they came to show the same for good, in nanoseconds; null where they do not now, or already did when first compared after that. */
   timeToConverge(settledNs: number): number | null {
     const at = this.convergedAt;

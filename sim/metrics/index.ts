@@ -182,7 +182,7 @@ export class Metrics implements TraceSink {
 
   /** The same, and which of the values are only lower bounds. */
   figures(): { readonly values: MetricValues; readonly bounds: LowerBounds } {
-    const bounds = { ...this.#extraBounds };
+    const bounds = { ...this.#extraBounds, ...this.#elections.lowerBounds(this.#nowNs) };
     const values: MetricValues = {};
     for (const name in metrics) values[name] = null;
     const nowNs = this.#nowNs;

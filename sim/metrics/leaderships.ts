@@ -2,6 +2,7 @@
 import type { Evidence } from "../check/evidence.ts";
 import { formatDuration } from "../explain/units.ts";
 import type { TraceEvent } from "../trace/event.ts";
+import type { LowerBounds } from "./bounds.ts";
 import { Elections, electionValues, lastElected, openElections } from "./elections.ts";
 import type { Claim } from "./kinds/gaps.ts";
 import type { MetricMoment, MetricValues } from "./metric.ts";
@@ -114,17 +115,26 @@ export class Leaderships {
     return electionValues(this.#groupsOf(part), nowNs);
   }
 
+  /** The metrics, also those of parts, that would be higher if the open elections never ended. */
+  lowerBounds(nowNs: number): LowerBounds {
+    const bounds: LowerBounds = {};
+    for (const part of [undefined, ...Object.keys(this.#partNodes)]) {
+      const openNs = openElections(this.#groupsOf(part), nowNs);
+      if (openNs.length === 0) continue;
+      const [values, atWorst] = [this.values(nowNs, part), this.values(NEVER_NS, part)];
+      const reason = `an election was still open after ${formatDuration(Math.max(...openNs))} when the run ended`;
+      for (const name in values) if (values[name] !== atWorst[name]) bounds[part ? `${part}.${name}` : name] = reason;
+    }
+    return bounds;
+  }
+
   /** Undefined unless the claim is about the time without a leader, as `shard-2.election.time.max` is. */
-  evidence({ metric, limit, isUpperBound }: Claim, nowNs: number): Evidence | undefined {
-    const [, part, name] = /^(?:([^.]+)\.)?(election\.time(?:\.\w+)?)$/.exec(metric) ?? [];
-    if (name === undefined) return undefined;
-    const openNs = openElections(this.#groupsOf(part), nowNs);
-    const values = this.values(nowNs, part);
-    const examined = { count: (values["leader.changes"] ?? 0) + openNs.length, noun: "interval", gap: this.view?.problem };
-    const worstNs = this.values(NEVER_NS, part)[name] ?? null;
-    if (worstNs === null || worstNs === values[name]) return examined;
-    const text = `an election was still open after ${formatDuration(Math.max(...openNs))} when the run ended`;
-    return { ...examined, isLowerBound: true, [isUpperBound && worstNs >= limit ? "gap" : "note"]: text };
+  evidence({ metric }: Claim, nowNs: number): Evidence | undefined {
+    const match = /^(?:([^.]+)\.)?election\.time(?:\.\w+)?$/.exec(metric);
+    const groups = match === null ? [] : this.#groupsOf(match[1]);
+    if (groups.length === 0) return undefined;
+    const count = groups.reduce((sum, { times }) => sum + times.count, openElections(groups, nowNs).length);
+    return { count, noun: "interval", gap: this.view?.problem };
   }
 
   copy(): Leaderships {

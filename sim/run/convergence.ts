@@ -6,7 +6,7 @@ import type { AnyProtocol } from "../protocol.ts";
 import { comparedParts } from "../protocol/parts.ts";
 import type { WorldOptions } from "../world/world.ts";
 
-export type ConvergenceCheck = Pick<Convergence, "convergedAt" | "timeToConverge" | "verdict">;
+export type ConvergenceCheck = Pick<Convergence, "convergedAt" | "isDiverged" | "timeToConverge" | "verdict">;
 
 interface Wiring {
   readonly convergence: ConvergenceCheck;
@@ -27,12 +27,21 @@ export function convergenceOf(protocol: AnyProtocol, nodes: number, untilNs: num
   return { convergence, told: { onReplicated: (...shown) => void (shown[0] < untilNs && convergence.show(...shown)) } };
 }
 
+/** With a reason, the time is a lower bound. `endNs`: when the replicas were last compared. */
+export function convergenceTime(check: ConvergenceCheck, settledNs: number, endNs: number): [number | null, string?] {
+  if (!check.isDiverged || endNs <= settledNs) return [check.timeToConverge(settledNs)];
+  return [endNs - settledNs, "the replicas had not converged when the run ended"];
+}
+
 /** The system has converged when its last part has. */
 function ofAll(parts: readonly (Wiring & { readonly part: string })[]): ConvergenceCheck {
   return {
     get convergedAt() {
       const times = parts.map(({ convergence }) => convergence.convergedAt);
       return times.includes(null) ? null : Math.max(...(times as number[]));
+    },
+    get isDiverged() {
+      return parts.some(({ convergence }) => convergence.isDiverged);
     },
     timeToConverge(settledNs) {
       const times = parts.map(({ convergence }) => convergence.timeToConverge(settledNs));

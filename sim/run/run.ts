@@ -27,7 +27,7 @@ import { judgeGivenUp } from "./given-up.ts";
 import { judge, verdictOf, type Facts } from "../scenario/outcome/expectations.ts";
 import { lastOperationNs, notAskedAtEnd, type Ending } from "./calm.ts";
 import { watchLeaders } from "./cluster-view.ts";
-import { convergenceOf, type ConvergenceCheck } from "./convergence.ts";
+import { convergenceOf, convergenceTime, type ConvergenceCheck } from "./convergence.ts";
 import { FaultLog, HistoryLog } from "./logs.ts";
 import { alertEvidence } from "./alert-evidence.ts";
 import { alertMoment, Monitor, type Rerun } from "./monitor.ts";
@@ -381,7 +381,8 @@ export class Run {
 
   #setFinalMetrics(settledNs: number): void {
     const isTooEarly = this.#isStopped && this.world.now < settledNs;
-    this.#metrics.set("convergence.time", isTooEarly ? null : this.#convergence.timeToConverge(settledNs));
+    const converged = convergenceTime(this.#convergence, settledNs, Math.min(this.world.now, this.#drainedNs));
+    if (!isTooEarly) this.#metrics.set("convergence.time", ...converged);
     const recovery = this.#progress.recovery();
     this.#metrics.set("recovery.time", recovery?.ns ?? null, recovery?.unfinished);
     this.#metrics.set("writes.lost", this.#writesLost());

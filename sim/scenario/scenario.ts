@@ -144,6 +144,9 @@ export interface Experiment {
   readonly axes: readonly Axis[];
   /** Metrics, those of the plots among them; none: whoever runs it chooses. */
   readonly measure: readonly string[];
+  /** The slices in which the metrics are measured too. */
+  readonly slices?: readonly string[] | undefined;
+  readonly percentiles?: "perRun" | "pooled" | undefined;
   readonly plots: readonly Plot[];
   /** Published figures, by a bundled name or a file's. */
   readonly reference?: string | undefined;
@@ -157,8 +160,10 @@ export interface Axis {
 }
 
 export interface Plot {
-  readonly kind: "cdf" | "line" | "heat";
+  readonly kind: "cdf" | "line" | "heat" | "bars";
   readonly metric: string;
+  /** For a line: the metric on the x-axis. */
+  readonly against?: string | undefined;
   readonly by: readonly string[];
   readonly x: "linear" | "log";
   readonly y: "linear" | "log";

@@ -1,6 +1,6 @@
 /** A user's own metrics, in a protocol whose schedule is fixed, so that every figure can be worked out by hand. */
 import { expect, test } from "vitest";
-import { shownUnitOf } from "../../sim/campaign/sweep/sweep.ts";
+import { shownUnitOf } from "../../sim/campaign/sweep/names.ts";
 import { defineProtocol, ms, type AnyProtocol } from "../../sim/protocol.ts";
 import { run } from "../../sim/run/run.ts";
 import { withAnswer } from "../../sim/scenario/outcome/question.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { Page } from "playwright-core";
 import { describe, expect } from "vitest";
-import type { CellData, Figures, PlotData, SweepPage } from "../../viz/sweep/data.ts";
+import type { CellData, Figures, PlotData, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
 import { browserTest } from "./browser.ts";
 
 const template = readFileSync(new URL("../../.dist/sweep.html", import.meta.url), "utf8");

@@ -2,7 +2,7 @@
 import { bisectLeft, bisectRight, curveStepAfter, group, line, scaleLinear, scaleLog } from "d3";
 import { h, s } from "../dom.ts";
 import { curveColour } from "./colour.ts";
-import type { CellData, PlotData, Steps, SweepPage } from "./data.ts";
+import type { CellData, PlotData, Steps, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
 import { cellName, figure, percent, tick } from "./format.ts";
 import { drawBottom, drawLeft, emphasise, frame, HEIGHT, legendOf, MARGIN, markOf, pointIn, swatch, ticksOf, WIDTH, type NumberScale } from "./frame.ts";
 
@@ -60,7 +60,7 @@ function curvesOf(page: SweepPage, plot: PlotData): Curve[] {
 
 function scaleOver(curves: readonly Curve[], isLog: boolean): NumberScale {
   const all = curves.flatMap(({ steps, published }) => [...ends(steps), ...(published === undefined ? [] : ends(published))]);
-  const [from, to] = [Math.min(...all), Math.max(...all)];
+  const [from, to] = all.length === 0 ? [0, 0] : [Math.min(...all), Math.max(...all)];
   const range = [MARGIN.left, WIDTH - MARGIN.right];
   if (!isLog || from <= 0) return scaleLinear([Math.min(from, to - Math.abs(to) * 0.01), from === 0 && to === 0 ? 1 : to], range).nice();
   return scaleLog([from / 1.05, to * 1.05], range);
@@ -86,6 +86,7 @@ function quartilesOf({ values, shares }: Steps, x: NumberScale, y: NumberScale, 
 }
 
 function pathOf({ values, shares }: Steps, x: NumberScale, y: NumberScale): string {
+  if (values.length === 0) return "";
   const draw = line<number>((at) => x(at < 0 ? values[0]! : values[at]!), (at) => y(at < 0 ? 0 : shares[at]!)).curve(curveStepAfter);
   return draw([-1, ...values.map((_, at) => at)]) ?? "";
 }

@@ -1,34 +1,39 @@
 /** Numbers of a sweep in words. */
-import { formatMetric, NOTHING } from "../../sim/explain/index.ts";
-import type { CellData, Figures, SweepPage, Unit } from "./data.ts";
+import { coverage, figure, interval, percentileKinds, signed } from "../../sim/explain/estimates.ts";
+import { countOf } from "../../sim/explain/index.ts";
+import type { CellData, Figures, SweepPage, Unit } from "../../sim/campaign/sweep/page-data.ts";
 
-/** A mean of counts is no count. */
-export function figure(value: number | null, unit: Unit): string {
-  if (value === null) return NOTHING;
-  return formatMetric(value, unit === "count" && !Number.isInteger(value) ? "number" : unit);
+export { figure, interval, signed };
+
+/** What plots and the comparison show of a cell: the pooled percentile if there is one, or else the mean. */
+export interface Estimate {
+  readonly value: number;
+  readonly ci95: readonly [number | null, number | null];
+  readonly isLowerBound: boolean;
+}
+
+export const estimateOf = ({ pooled, mean, ci95, lowerBounds = 0 }: Figures): Estimate =>
+  pooled ?? { value: mean, ci95: ci95 ?? [null, null], isLowerBound: lowerBounds > 0 };
+
+export function estimateText(figures: Figures | null, unit: Unit): string {
+  const estimate = figures && estimateOf(figures);
+  return figure(estimate?.value ?? null, unit, estimate?.isLowerBound);
+}
+
+export function estimateName(page: SweepPage, metric: string): string {
+  const { kind } = page.metrics[metric]!;
+  return kind === undefined ? "mean of a cell's runs" : percentileKinds[kind];
 }
 
 /** The margin has no room for a unit such as `partition-seconds`, which the tooltip and the tables show. */
 export const tick = (value: number, unit: Unit): string => figure(value, unit).replace(/ \S+-seconds$/, "");
 
-export function interval(range: readonly [number, number] | null, unit: Unit): string {
-  return range === null ? NOTHING : `${figure(range[0], unit)} to ${figure(range[1], unit)}`;
-}
-
-/** Of a percentile, whose interval may have no end. */
-export function openInterval([low, high]: readonly [number | null, number | null], unit: Unit): string {
-  if (low === null && high === null) return "too few runs";
-  if (low === null) return `at most ${figure(high, unit)}`;
-  return high === null ? `at least ${figure(low, unit)}` : interval([low, high], unit);
-}
-
-/** `3 of 5 runs`, where not all had a value. */
+/** `3 of 5 runs` if not all had a value, and how many gave a lower bound. */
 export function shareOfRuns({ runs }: CellData, figures: Figures | null): string {
-  const measured = figures?.measured ?? 0;
-  return measured === runs ? "" : `${measured} of ${runs} runs`;
+  const { measured = 0, lowerBounds = 0 } = figures ?? {};
+  const bounds = figures && estimateOf(figures).isLowerBound ? `lower bound in ${countOf(lowerBounds, "run")}` : "";
+  return [coverage(measured, runs), bounds].filter((text) => text !== "").join(", ");
 }
-
-export const signed = (value: number, unit: Unit): string => `${value > 0 ? "+" : ""}${figure(value, unit)}`;
 
 export const percent = (share: number): string => `${Number((share * 100).toFixed(1))}%`;
 

@@ -2,8 +2,8 @@
 import { axisLeft, group as groupBy, max, min, scaleBand, scaleLinear, scaleLog, select, type ScaleBand } from "d3";
 import { h, s } from "../dom.ts";
 import { rampColour } from "./colour.ts";
-import type { CellData, PlotData, SweepPage } from "./data.ts";
-import { figure, interval, shareOfRuns } from "./format.ts";
+import type { CellData, PlotData, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
+import { estimateOf, figure, interval, shareOfRuns } from "./format.ts";
 import { CHARACTER, drawBottom, frame, HEIGHT, MARGIN, shortened, WIDTH, type Frame } from "./frame.ts";
 
 /** Smaller fields have no room for their figure. */
@@ -30,14 +30,14 @@ export function drawHeat(page: SweepPage, { metric, by, y: colours }: PlotData):
   for (const field of fields) {
     const [column, row] = [across.values[field.columns]!, up.values[field.rows]!];
     const place = { x: x(column)!, y: y(row)!, width: x.bandwidth(), height: y.bandwidth() };
-    const text = `${figure(field.mean, unit)}${field.mean === null || field.isWhole ? "" : "*"}`;
+    const text = `${figure(field.mean, unit, field.isLowerBound)}${field.mean === null || field.isWhole ? "" : "*"}`;
     const rect = drawField(box, place, field.mean === null ? undefined : shareOf(field.mean), text);
     rect.addEventListener("pointerleave", () => box.tooltip.hide());
     rect.addEventListener("pointerenter", () => {
       const [only] = field.cells as [CellData];
       const [figures, isOne] = [only.figures[metric] ?? null, field.cells.length === 1];
-      const more = isOne ? [interval(figures?.ci95 ?? null, unit), shareOfRuns(only, figures)] : [`over ${field.cells.length} cells`];
-      box.tooltip.show((place.x + place.width / 2) / WIDTH, place.y / HEIGHT, h("b", {}, figure(field.mean, unit)), h("div", {}, `${column} and ${row}`), ...more.map((one) => h("div", { class: "quiet" }, one)));
+      const more = isOne ? [interval(figures && estimateOf(figures).ci95, unit), shareOfRuns(only, figures)] : [`over ${field.cells.length} cells`];
+      box.tooltip.show((place.x + place.width / 2) / WIDTH, place.y / HEIGHT, h("b", {}, figure(field.mean, unit, field.isLowerBound)), h("div", {}, `${column} and ${row}`), ...more.map((one) => h("div", { class: "quiet" }, one)));
     });
   }
   drawBottom(box.svg, x, across.path, (value) => shortened(value, x.step()));
@@ -75,6 +75,7 @@ interface Field {
   readonly mean: number | null;
   /** Whether every run had one. */
   readonly isWhole: boolean;
+  readonly isLowerBound: boolean;
   readonly cells: readonly CellData[];
 }
 
@@ -84,8 +85,9 @@ function fieldsOf({ cells }: SweepPage, metric: string, [across, up]: readonly [
   return [...groups.values()].map((group): Field => {
     const { at } = group[0]!;
     const measured = group.flatMap(({ figures }) => figures[metric] ?? []);
-    const mean = measured.length === 0 ? null : measured.reduce((sum, one) => sum + one.mean, 0) / measured.length;
-    return { columns: at[across]!, rows: at[up]!, mean, isWhole: measured.length === group.length && measured.every(({ missing }) => missing === 0), cells: group };
+    const mean = measured.length === 0 ? null : measured.reduce((sum, one) => sum + estimateOf(one).value, 0) / measured.length;
+    const isLowerBound = measured.some((one) => estimateOf(one).isLowerBound);
+    return { columns: at[across]!, rows: at[up]!, mean, isLowerBound, isWhole: measured.length === group.length && measured.every(({ missing }) => missing === 0), cells: group };
   });
 }
 

@@ -2,8 +2,8 @@
 import { area, line, max, min, scaleLinear, scaleLog, scalePoint, type NumberValue } from "d3";
 import { h, s } from "../dom.ts";
 import { curveColour } from "./colour.ts";
-import type { AxisData, CellData, Figures, PlotData, SweepPage } from "./data.ts";
-import { cellName, figure, interval, shareOfRuns, tick } from "./format.ts";
+import type { CellData, Figures, PlotData, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
+import { cellName, estimateOf, estimateText, figure, interval, shareOfRuns, tick } from "./format.ts";
 import { drawBottom, drawLeft, emphasise, frame, HEIGHT, legendOf, MARGIN, markOf, pointIn, shortened, swatch, ticksOf, WIDTH, type Frame, type NumberScale } from "./frame.ts";
 
 interface Point {
@@ -22,59 +22,88 @@ interface Curve {
 export function drawLines(page: SweepPage, plot: PlotData): HTMLElement {
   const { unit } = page.metrics[plot.metric]!;
   const axis = page.axes[plot.by[0]!]!;
-  const across = placesOf(axis, plot.x === "log");
-  const curves = curvesOf(page, plot, across.places);
-  const isPartial = curves.some(({ points }) => points.some(hasMissing));
-  const legend = curves.length > 1 || isPartial ? legendOf(curves, (at) => emphasise(box.svg, at), isPartial ? partialNote() : undefined) : undefined;
-  const box = frame(`${plot.metric} over ${axis.path}`, legend);
+  const across = plot.against === undefined ? bySetting(page, plot) : byMetric(page, plot.against, plot.x === "log");
+  const curves = curvesOf(page, plot, across);
+  const all = curves.flatMap(({ points }) => points);
+  const notes = [...(all.some(hasMissing) ? [partialNote()] : []), ...(all.some(isLowerBound) ? [boundNote()] : [])];
+  const named = curves.length > 1 ? curves : [];
+  const legend = legendOf(named, (at) => emphasise(box.svg, at), h("span", {}, ...notes));
+  const box = frame(`${plot.metric} over ${plot.against ?? axis.path}`, legend);
 
   const y = upwards(curves, plot.y === "log");
   curves.forEach(({ points, colour }, at) => {
-    const low = ({ figures }: Point): number => y(figures!.ci95?.[0] ?? figures!.mean);
-    const high = ({ figures }: Point): number => y(figures!.ci95?.[1] ?? figures!.mean);
-    const middle = ({ figures }: Point): number => y(figures!.mean);
+    const middle = ({ figures }: Point): number => y(estimateOf(figures!).value);
+    const low = ({ figures }: Point): number => y(endsOf(figures!)[0]);
+    const high = ({ figures }: Point): number => y(endsOf(figures!)[1]);
     const x = (point: Point): number => point.x;
-    box.marks.append(s("path", { class: "band", fill: colour, d: area<Point>(x, low, high).defined(isMeasured)(points) ?? "", "data-curve": at }));
+    // Throughput can fall under overload, and a band would then cross itself.
+    if (plot.against === undefined) box.marks.append(s("path", { class: "band", fill: colour, d: area<Point>(x, low, high).defined(isMeasured)(points) ?? "", "data-curve": at }));
     box.marks.append(s("path", { class: "curve", stroke: colour, d: line<Point>(x, middle).defined(isMeasured)(points) ?? "", "data-curve": at }));
     for (const point of points.filter(isMeasured)) {
       box.marks.append(s("line", { class: "whisker", stroke: colour, x1: point.x, x2: point.x, y1: low(point), y2: high(point), "data-curve": at }));
       box.marks.append(markOf(at, colour, [point.x, middle(point)], hasMissing(point)));
+      const arrow = `M${point.x} ${middle(point)}v-18m-4 5l4 -5l4 5`;
+      if (isLowerBound(point)) box.marks.append(s("path", { class: "bound", stroke: colour, d: arrow, "data-curve": at }));
     }
   });
   drawLeft(box.svg, y, (value) => tick(value, unit), ticksOf(y, plot.y === "log", 6));
   across.draw(box.svg);
-  follow(box, page, plot, curves, across.places);
+  follow(box, page, plot, curves, all.map(({ x }) => x));
   return box.element;
 }
 
 const isMeasured = ({ figures }: Point): boolean => figures !== null;
 const hasMissing = ({ figures }: Point): boolean => figures !== null && figures.missing > 0;
 
+const isLowerBound = ({ figures }: Point): boolean => figures !== null && estimateOf(figures).isLowerBound;
+const boundNote = (): HTMLElement => h("span", { class: "legend-note" }, "↑ lower bound: the true value may be higher");
+
+function endsOf(figures: Figures): [low: number, high: number] {
+  const { value, ci95 } = estimateOf(figures);
+  return [ci95[0] ?? value, ci95[1] ?? value];
+}
+
 /** A mean of those that had a value may be far from one of all: an election that never ended took longest. */
 const partialNote = (): HTMLElement => h("span", { class: "legend-note" }, swatch(0, "currentColor", true), "hollow: some runs had no value and are excluded");
 
 interface Across {
-  /** For each value of the axis where it stands. */
-  readonly places: readonly number[];
+  /** Undefined for a cell that has no value to stand at. */
+  readonly placeOf: (cell: CellData) => number | undefined;
   readonly draw: (svg: SVGSVGElement) => void;
 }
 
+const RANGE = [MARGIN.left + 24, WIDTH - MARGIN.right - 24];
+
+function byMetric(page: SweepPage, metric: string, wantsLog: boolean): Across {
+  const valueOf = ({ figures }: CellData): number | undefined =>
+    figures[metric] ? estimateOf(figures[metric]).value : undefined;
+  const [from = 0, to = 0] = [min(page.cells, valueOf), max(page.cells, valueOf)];
+  const isLog = wantsLog && from > 0;
+  const scale: NumberScale = isLog ? scaleLog([from, to], RANGE) : scaleLinear([0, to || 1], RANGE).nice();
+  const nameOf = (value: NumberValue): string => tick(Number(value), page.metrics[metric]!.unit);
+  return {
+    placeOf: (cell) => (valueOf(cell) === undefined ? undefined : scale(valueOf(cell)!)),
+    draw: (svg) => drawBottom(svg, scale, metric, nameOf, ticksOf(scale, isLog, 9)),
+  };
+}
+
 /** Quantities stand where they belong; what is no quantity stands in the file's order. */
-function placesOf({ path, values, numbers, unit }: AxisData, isLog: boolean): Across {
-  const range = [MARGIN.left + 24, WIDTH - MARGIN.right - 24];
+function bySetting(page: SweepPage, { by: [axis = 0], x }: PlotData): Across {
+  const { path, values, numbers, unit } = page.axes[axis]!;
+  const [range, isLog] = [RANGE, x === "log"];
   if (numbers === undefined) {
     const scale = scalePoint(values.map(String), range).padding(0.2);
-    return { places: values.map((value) => scale(value)!), draw: (svg) => drawBottom(svg, scale, path, (value) => shortened(value, scale.step())) };
+    return { placeOf: ({ at }) => scale(values[at[axis]!]!), draw: (svg) => drawBottom(svg, scale, path, (value) => shortened(value, scale.step())) };
   }
   const domain = [min(numbers)!, max(numbers)!];
   const scale: NumberScale = isLog && domain[0]! > 0 ? scaleLog(domain, range) : scaleLinear(domain, range);
   // The values themselves are the ticks while they can be told apart.
   const ticks = numbers.length <= 12 ? numbers : ticksOf(scale, isLog, 9);
   const nameOf = (value: NumberValue): string => values[numbers.indexOf(Number(value))] ?? figure(Number(value), unit);
-  return { places: numbers.map((value) => scale(value)), draw: (svg) => drawBottom(svg, scale, path, nameOf, ticks) };
+  return { placeOf: ({ at }) => scale(numbers[at[axis]!]!), draw: (svg) => drawBottom(svg, scale, path, nameOf, ticks) };
 }
 
-function curvesOf(page: SweepPage, { metric, by }: PlotData, places: readonly number[]): Curve[] {
+function curvesOf(page: SweepPage, { metric, by }: PlotData, { placeOf }: Across): Curve[] {
   const [across] = by as [number];
   const others = page.axes.map((_, axis) => axis).filter((axis) => axis !== across);
   const groups = new Map<string, Point[]>();
@@ -83,17 +112,22 @@ function curvesOf(page: SweepPage, { metric, by }: PlotData, places: readonly nu
     const figures = cell.figures[metric];
     const points = groups.get(name) ?? [];
     groups.set(name, points);
-    points.push({ cell, figures: figures ?? null, x: places[cell.at[across]!]! });
+    const x = placeOf(cell);
+    if (x !== undefined) points.push({ cell, figures: figures ?? null, x });
   }
+  const order = ({ cell: { at } }: Point): number => page.axes[across]!.numbers?.[at[across]!] ?? at[across]!;
   const shown = [...groups].filter(([, points]) => points.some(isMeasured));
-  return shown.map(([name, points], at) => ({ name, colour: curveColour(at, shown.length), points: points.sort((a, b) => a.x - b.x) }));
+  return shown.map(([name, points], at) => ({ name, colour: curveColour(at, shown.length), points: points.sort((a, b) => order(a) - order(b)) }));
 }
 
 function upwards(curves: readonly Curve[], isLog: boolean): NumberScale {
-  const all = curves.flatMap(({ points }) => points.flatMap(({ figures }) => (figures === null ? [] : [figures.mean, ...(figures.ci95 ?? [])])));
+  const all = curves.flatMap(({ points }) => points.flatMap(({ figures }) => (figures === null ? [] : endsOf(figures))));
   const [from, to] = [min(all) ?? 0, max(all) ?? 1];
   const range = [HEIGHT - MARGIN.bottom, MARGIN.top];
-  if (isLog && from > 0) return scaleLog([from / 1.1, to * 1.1], range);
+  const values = curves.flatMap(({ points }) => points.filter(isMeasured).map((one) => estimateOf(one.figures!).value));
+  // An interval may reach down to 0 although no value does.
+  const floor = from > 0 ? from : (min(values) ?? 0) / 2;
+  if (isLog && floor > 0) return scaleLog([floor / 1.1, to * 1.1], range).clamp(true);
   // A scale from nothing shows how much there is; what hardly varies far from it gets one of its own.
   const fromZero = from >= 0 && from < to * 0.7;
   const room = (to - from || Math.abs(to) || 1) * 0.08;
@@ -101,7 +135,7 @@ function upwards(curves: readonly Curve[], isLog: boolean): NumberScale {
 }
 
 function follow(box: Frame, page: SweepPage, { metric }: PlotData, curves: readonly Curve[], places: readonly number[]): void {
-  const { unit } = page.metrics[metric]!;
+  const { unit, kind } = page.metrics[metric]!;
   const cursor = s("line", { class: "cursor", y1: MARGIN.top, y2: HEIGHT - MARGIN.bottom, visibility: "hidden" });
   box.svg.append(cursor);
   box.svg.addEventListener("pointerleave", () => {
@@ -110,13 +144,13 @@ function follow(box: Frame, page: SweepPage, { metric }: PlotData, curves: reado
   });
   box.svg.addEventListener("pointermove", (event) => {
     const [left] = pointIn(box.svg, event);
-    const nearest = places.reduce((best, place) => (Math.abs(place - left) < Math.abs(best - left) ? place : best));
-    const here = curves.flatMap(({ points, colour }, curve) => points.filter(({ x }) => x === nearest).map((point) => ({ ...point, colour, curve })));
+    const nearest = places.reduce((best, place) => (Math.abs(place - left) < Math.abs(best - left) ? place : best), places[0] ?? 0);
+    const here = curves.flatMap(({ points, colour }, curve) => points.filter(({ x }) => Math.abs(x - nearest) < 3).map((point) => ({ ...point, colour, curve })));
     for (const end of ["x1", "x2"]) cursor.setAttribute(end, String(nearest));
     cursor.setAttribute("visibility", "visible");
     const rows = here.map(({ cell, figures, colour, curve }) =>
-      h("tr", {}, h("td", {}, swatch(curve, colour), cellName(page, cell)), h("td", {}, figure(figures?.mean ?? null, unit)), h("td", { class: "quiet" }, interval(figures?.ci95 ?? null, unit)), h("td", { class: "quiet" }, shareOfRuns(cell, figures))),
+      h("tr", {}, h("td", {}, swatch(curve, colour), cellName(page, cell)), h("td", {}, estimateText(figures, unit)), h("td", { class: "quiet" }, interval(figures && estimateOf(figures).ci95, unit)), h("td", { class: "quiet" }, shareOfRuns(cell, figures))),
     );
-    box.tooltip.show(nearest / WIDTH, MARGIN.top / HEIGHT, h("table", {}, h("tr", { class: "quiet" }, h("td"), h("td", {}, "mean"), h("td", {}, "95 % interval")), ...rows));
+    box.tooltip.show(nearest / WIDTH, MARGIN.top / HEIGHT, h("table", {}, h("tr", { class: "quiet" }, h("td"), h("td", {}, kind === "pooled" ? "pooled" : "mean"), h("td", {}, "95 % interval")), ...rows));
   });
 }

@@ -2,8 +2,8 @@
 import { countOf } from "../../sim/explain/index.ts";
 import { h, s } from "../dom.ts";
 import { curveColour } from "./colour.ts";
-import type { Figures, SweepPage } from "./data.ts";
-import { cellName, figure, interval } from "./format.ts";
+import type { Figures, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
+import { cellName, estimateName, estimateOf, estimateText, interval, shareOfRuns } from "./format.ts";
 
 /** More do not fit beside each other. */
 const MOST_CELLS = 8;
@@ -13,20 +13,26 @@ export function isListed({ axes, cells }: SweepPage): boolean {
   return axes.some(({ path }) => path === "cell") && cells.length <= MOST_CELLS;
 }
 
+const isInBars = ({ metrics, plots }: SweepPage, name: string): boolean =>
+  plots.some(({ kind, metric }) => kind === "bars" && metric === metrics[name]!.slice?.of);
+
 export function overviewTable(page: SweepPage): HTMLElement {
   const names = page.cells.map((cell) => h("th", { scope: "col" }, cellName(page, cell)));
-  const rows = Object.entries(page.metrics).map(([metric, { unit, summary }]) => {
+  const rows = Object.keys(page.metrics).filter((metric) => !isInBars(page, metric)).map((metric) => {
+    const { unit, summary, kind } = page.metrics[metric]!;
     const all = page.cells.map(({ figures }) => figures[metric] ?? null);
-    const most = unit === "ratio" ? 1 : Math.max(...all.map((figures) => figures?.mean ?? 0));
+    const most = unit === "ratio" ? 1 : Math.max(...all.map((figures) => (figures === null ? 0 : estimateOf(figures).value)));
     const cells = all.map((figures, at) =>
       h(
         "td",
-        { title: figures === null ? "no run had a value" : `95% confidence interval: ${interval(figures.ci95, unit)}` },
-        h("b", {}, figure(figures?.mean ?? null, unit)),
+        { title: figures === null ? "no run had a value" : `95% confidence interval: ${interval(estimateOf(figures).ci95, unit)}` },
+        h("b", {}, estimateText(figures, unit)),
+        h("span", { class: "off" }, shareOfRuns(page.cells[at]!, figures)),
         bar(figures, most, at, page.cells.length),
       ),
     );
-    return h("tr", {}, h("th", { scope: "row", title: summary }, metric), ...cells);
+    const which = kind !== undefined && h("span", { class: "off" }, estimateName(page, metric));
+    return h("tr", {}, h("th", { scope: "row", title: summary }, metric, which), ...cells);
   });
   return h(
     "div",
@@ -57,7 +63,7 @@ function consistencyRows({ cells }: SweepPage): HTMLElement[] {
 
 /** As long as its mean is of the greatest beside it. */
 function bar(figures: Figures | null, most: number, at: number, count: number): Node {
-  const width = figures === null || most === 0 ? 0 : (BAR.width * figures.mean) / most;
+  const width = figures === null || most === 0 ? 0 : (BAR.width * estimateOf(figures).value) / most;
   return s(
     "svg",
     { viewBox: `0 0 ${BAR.width} ${BAR.height}`, width: BAR.width, height: BAR.height, "aria-hidden": "true" },

@@ -1,8 +1,10 @@
 /** The figures themselves, in tables. */
 import { scaleLinear } from "d3";
+import { coverage } from "../../sim/explain/estimates.ts";
+import { formatCount } from "../../sim/explain/index.ts";
 import { h, s } from "../dom.ts";
-import type { Figures, PublishedData, SweepPage, Unit } from "./data.ts";
-import { cellName, figure, interval, openInterval, percent, signed } from "./format.ts";
+import type { Figures, PublishedData, SweepPage, Unit } from "../../sim/campaign/sweep/page-data.ts";
+import { cellName, estimateText, figure, interval, percent, signed } from "./format.ts";
 
 function head(...names: (string | HTMLElement)[]): HTMLElement {
   const cells = names.map((name) => h("th", { scope: "col", class: typeof name === "string" ? undefined : name.className }, name));
@@ -11,31 +13,51 @@ function head(...names: (string | HTMLElement)[]): HTMLElement {
 
 /** A line a cell: the mean with its interval, percentiles, and how far it is from other cells. */
 export function figuresTable(page: SweepPage, metric: string): HTMLElement {
-  const { unit, extreme, percentiles } = page.metrics[metric]!;
+  const { unit, extreme, percentiles, kind } = page.metrics[metric]!;
   const all = page.cells.map(({ figures }) => figures[metric] ?? null);
   const hasMissing = all.some((figures) => figures === null || figures.missing > 0);
-  const names = [...page.axes.map(({ path }) => path), "mean", "95% CI", ...page.comparedWith, ...percentiles, extreme === "least" ? "min" : "max", "runs", ...(hasMissing ? ["no value"] : [])];
+  const hasBounds = all.some((figures) => figures?.lowerBounds);
+  const names = [
+    ...page.axes.map(({ path }) => path),
+    ...(kind === "pooled" ? ["pooled", "operations"] : []),
+    ...[kind === undefined ? "mean" : "mean of runs", "95% CI", ...page.comparedWith, ...percentiles],
+    ...[extreme === "least" ? "min" : "max", "runs"],
+    ...(hasMissing ? ["no value"] : []),
+    ...(hasBounds ? ["lower bounds"] : []),
+  ];
   const drawn = whiskers(all);
   const rows = page.cells.map((cell, at) => {
     const figures = all[at] ?? null;
     const cells = figures === null ? Array.from({ length: 6 }, () => h("td", {}, "–")) : figureCells(figures, unit, drawn(figures));
     const missing = hasMissing ? [h("td", {}, String(figures?.missing ?? cell.runs))] : [];
-    const differences = page.comparedWith.map((_, which) => h("td", { title: "The mean difference between runs with the same seed, and its 95% confidence interval" }, ...differenceParts(figures?.differences[which] ?? null, unit)));
-    return h("tr", {}, ...cell.at.map((value, axis) => h("th", { scope: "row" }, page.axes[axis]!.values[value]!)), ...cells.slice(0, 2), ...differences, ...cells.slice(2), h("td", {}, String(cell.runs)), ...missing);
+    if (hasBounds) missing.push(h("td", {}, String(figures?.lowerBounds ?? 0)));
+    const pooled = kind === "pooled" ? pooledCells(figures, unit) : [];
+    const differences = page.comparedWith.map((_, which) => h("td", { title: "The mean difference between runs with the same seed, and its 95% confidence interval" }, ...differenceParts(figures?.differences[which] ?? null, unit, cell.runs)));
+    return h("tr", {}, ...cell.at.map((value, axis) => h("th", { scope: "row" }, page.axes[axis]!.values[value]!)), ...pooled, ...cells.slice(0, 2), ...differences, ...cells.slice(2), h("td", {}, String(cell.runs)), ...missing);
   });
   return h("div", { class: "table-box" }, h("table", { class: "figures" }, head(...names), h("tbody", {}, ...rows)));
 }
 
 /** The difference, and its interval below it. */
-function differenceParts(difference: Figures["differences"][number], unit: Unit): (string | HTMLElement)[] {
-  return difference === null ? ["–"] : [signed(difference.mean, unit), h("span", { class: "off" }, interval(difference.ci95, unit))];
+function differenceParts(difference: Figures["differences"][number], unit: Unit, runs: number): (string | Node)[] {
+  if (difference === null) return ["–"];
+  const remarks = [interval(difference.ci95, unit), coverage(difference.pairs, runs)];
+  return [signed(difference, unit), ...remarks.map((text) => h("span", { class: "off" }, text))];
+}
+
+function pooledCells(figures: Figures | null, unit: Unit): HTMLElement[] {
+  const { ci95 = null, operations = 0 } = figures?.pooled ?? {};
+  return [
+    h("td", {}, h("b", {}, estimateText(figures, unit)), h("span", { class: "off" }, interval(ci95, unit))),
+    h("td", {}, formatCount(operations)),
+  ];
 }
 
 function figureCells(figures: Figures, unit: Unit, whisker: Node): HTMLElement[] {
-  const { mean, ci95, extreme } = figures;
-  const cells = [h("td", {}, h("b", {}, figure(mean, unit))), h("td", { class: "whisker-cell" }, whisker, h("span", { class: "off" }, interval(ci95, unit)))];
-  const percentiles = figures.percentiles.map((one) => h("td", { title: `95% confidence interval: ${openInterval(one.ci95, unit)}` }, figure(one.value, unit)));
-  return [...cells, ...percentiles, h("td", {}, figure(extreme.value, unit))];
+  const { mean, ci95, extreme, lowerBounds = 0 } = figures;
+  const cells = [h("td", {}, h("b", {}, figure(mean, unit, lowerBounds > 0))), h("td", { class: "whisker-cell" }, whisker, h("span", { class: "off" }, interval(ci95, unit)))];
+  const percentiles = figures.percentiles.map((one) => h("td", { title: `95% confidence interval: ${interval(one.ci95, unit)}` }, figure(one.value, unit, one.isLowerBound)));
+  return [...cells, ...percentiles, h("td", {}, figure(extreme.value, unit, extreme.isLowerBound))];
 }
 
 const WHISKER_WIDTH = 140;
@@ -74,9 +96,10 @@ export function publishedTable(page: SweepPage): HTMLElement {
 export function besideTable(page: SweepPage, { metric, rows }: PublishedData["tables"][number]): HTMLElement {
   const { unit } = page.metrics[metric]!;
   const lines = rows.map(({ cell, published, mean, ci95 }) => {
+    const isBound = (page.cells[cell]!.figures[metric]?.lowerBounds ?? 0) > 0;
     const off = unit === "ratio" ? mean - published : mean / published - 1;
     const text = Number.isFinite(off) ? `${off > 0 ? "+" : ""}${unit === "ratio" ? `${(off * 100).toFixed(1)} points` : percent(off)}` : "–";
-    return h("tr", {}, ...page.cells[cell]!.at.map((value, axis) => h("th", { scope: "row" }, page.axes[axis]!.values[value]!)), h("td", {}, figure(published, unit)), h("td", {}, h("b", {}, figure(mean, unit))), h("td", {}, interval(ci95, unit)), h("td", { class: Math.abs(off) > 0.1 ? "off is-far" : "off" }, text));
+    return h("tr", {}, ...page.cells[cell]!.at.map((value, axis) => h("th", { scope: "row" }, page.axes[axis]!.values[value]!)), h("td", {}, figure(published, unit)), h("td", {}, h("b", {}, figure(mean, unit, isBound))), h("td", {}, interval(ci95, unit)), h("td", { class: Math.abs(off) > 0.1 ? "off is-far" : "off" }, text));
   });
   return h("div", { class: "table-box" }, h("table", { class: "figures" }, head(...page.axes.map(({ path }) => path), "reference", "measured", "95% CI", "deviation"), h("tbody", {}, ...lines)));
 }
@@ -100,7 +123,7 @@ export function extremesTable(page: SweepPage, metric: string): HTMLElement {
   });
   extremes.sort((a, b) => (b.extreme.value - a.extreme.value) * (which === "least" ? -1 : 1));
   const rows = extremes.slice(0, MOST_EXTREMES).map(({ cell, extreme }) => {
-    return h("tr", {}, h("th", { scope: "row" }, cellName(page, cell)), h("td", {}, figure(extreme.value, unit)), h("td", {}, String(extreme.seed)), h("td", { class: "command" }, h("code", {}, extreme.command)));
+    return h("tr", {}, h("th", { scope: "row" }, cellName(page, cell)), h("td", {}, figure(extreme.value, unit, extreme.isLowerBound)), h("td", {}, String(extreme.seed)), h("td", { class: "command" }, h("code", {}, extreme.command)));
   });
   return h("div", { class: "table-box" }, h("table", { class: "figures" }, head("cell", which === "least" ? "min" : "max", "seed", h("span", { class: "command" }, "command")), h("tbody", {}, ...rows)));
 }

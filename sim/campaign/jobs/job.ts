@@ -9,6 +9,7 @@ import type { Override } from "../../scenario/reading/overrides.ts";
 import type { SwarmSettings } from "../swarm/plan.ts";
 import type { ClusterPlan } from "../../services/hunt/cluster.ts";
 import type { SearchPlan } from "../../services/hunt/search.ts";
+import type { RunSample } from "../statistics/pooled.ts";
 import type { Trial } from "../../services/shrink/trial.ts";
 import type { Variation } from "../hunt/variation.ts";
 
@@ -36,6 +37,8 @@ export interface CampaignPlan {
   readonly budget?: number | undefined;
   /** The metrics that outcomes carry, by the names that they have in results. None unless said otherwise. */
   readonly measure?: readonly string[] | undefined;
+  /** Set if outcomes carry the operations behind the measured percentiles. */
+  readonly pools?: true | undefined;
   /** Where the scenario's protocol is a module of the user's own. */
   readonly module?: PlannedModule | undefined;
   /** Where the scenario has a model of the user's own. */
@@ -115,6 +118,10 @@ export interface Outcome {
   /** What the run came by: moments, and whatever else is counted as covered. */
   readonly covered: readonly string[];
   readonly metrics: { readonly [name: string]: number | null };
+  /** Of a sweep's run. Journals of earlier versions lack it. */
+  readonly qualifiers?: Qualifiers | undefined;
+  /** By a percentile's name without its statistic, such as `latency.read@eu`. */
+  readonly samples?: { readonly [name: string]: RunSample } | undefined;
   /** What its clients asked, as far as it was judged. */
   readonly operations?: Operations | undefined;
   readonly outages?: GradedOutages | undefined;
@@ -128,6 +135,13 @@ export interface Outcome {
   readonly message?: string | undefined;
   /** Of an `error` that is the user's, such as a protocol that reads the machine's clock: where, and what to do. */
   readonly diagnostics?: readonly Diagnostic[] | undefined;
+}
+
+/** What limits a run's figures. The reasons are clauses, by the names that metrics have in scenarios. */
+export interface Qualifiers {
+  readonly lowerBounds?: { readonly [metric: string]: string };
+  readonly caveats?: { readonly [metric: string]: string };
+  readonly warnings?: readonly string[];
 }
 
 /** One way in which a run failed. */

@@ -28,6 +28,8 @@ import { watchRules } from "../audit/rules.ts";
 import { variedBy } from "../hunt/variation.ts";
 import { quickScenario, statedIn, swarmScenario } from "../swarm/plan.ts";
 import { usageOf } from "../swarm/untested.ts";
+import { collect } from "../sweep/collect.ts";
+import { metricOf } from "../sweep/names.ts";
 import { placeOf, Whereabouts } from "./whereabouts.ts";
 import { invariantsCovered } from "../../run/own-invariants.ts";
 
@@ -122,7 +124,8 @@ export function withoutResult({ index, seed }: Job, known: Pick<Outcome, "kind" 
 
 function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options: RunOptions): Omit<Outcome, "index" | "seed"> {
   const coverage = new Coverage(scenario.world.nodes.length, isProgram(scenario.protocol.client));
-  const { result, levels, isEndless } = runGuarded(plan, { ...scenario, protocol: watchedProtocol(scenario, means.protocols, coverage) }, means, { ...options, sinks: [coverage] });
+  const { finished, isEndless } = runGuarded(plan, { ...scenario, protocol: watchedProtocol(scenario, means.protocols, coverage) }, means, { ...options, sinks: [coverage] });
+  const { result } = finished;
   // Of a run that was cut off, what broke in it is known, and nothing that is asked of its end.
   const failures = failuresOf(result).filter(({ name }) => !isEndless || result.violations.some(({ invariant }) => invariant === name));
   const [verdict, outages] = [verdictInCampaign(result), gradedOutages(result)];
@@ -130,7 +133,6 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
   const unchecked =
     options.findsHarm === true ? (result.unchecked ?? []).filter(({ name }) => !LEFT_OUT_OF_HUNTS.includes(name)) : [];
   const findings = result.services === undefined ? [] : findingsOf(result.services);
-  const counted = Object.entries(result.metrics).filter(([name]) => plan.measure?.includes(name) === true);
   return {
     kind: failures.length > 0 ? "fail" : isEndless ? "endless" : verdict,
     digest: result.digest,
@@ -141,7 +143,7 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
     faults: coverage.faults,
     ...(hadOnlyFixedFaults(scenario, result.faults, result.services?.delayNs) && { onlyFixedFaults: true }),
     covered: [...coverage.covered, ...invariantsCovered(result), ...(result.services === undefined ? [] : servicesCovered(result, result.services, scenario)), ...(plan.swarm === undefined ? [] : usageOf(scenario)), ...(result.sometimes ?? []).flatMap(({ name, reached }) => (reached ? [`reached ${name}`] : []))].sort(),
-    metrics: { ...Object.fromEntries(counted), ...heldIn(levels) },
+    ...(isEndless ? { metrics: {} } : collect(plan, finished)),
     operations: operationsOf(result),
     ...(unfinished !== undefined && { unfinished }),
     ...(unchecked.length > 0 && { unchecked }),
@@ -164,11 +166,6 @@ function servicesCovered(
   const checked = expectations.filter(({ verdict }) => verdict !== "unknown").map(({ name }) => `checked ${name}`);
   const targets = targetsCovered(faults, deployment?.services);
   return [...checked, ...targets, ...statementsCovered(services.statements ?? []), ...findingsOf(services).map(({ key }) => `finding ${key}`)];
-}
-
-/** Levels among the metrics: 1 where it held, 0 where it did not, null where nobody can say. */
-function heldIn(levels: RunOutcome["levels"]): { readonly [level: string]: number | null } {
-  return Object.fromEntries(Object.entries(levels).map(([level, verdict]) => [level, verdict === "unknown" ? null : Number(verdict === "pass")]));
 }
 
 /** What could not be decided, and why. */
@@ -195,7 +192,7 @@ function watchedProtocol({ protocol, protocolName, mutant }: Scenario, registry:
 }
 
 /** Runs to the end, or through as many steps of the queue as there may be, and judges what there is then. */
-function runGuarded({ measure, mostEvents, budget }: CampaignPlan, scenario: Scenario, { guard = unguarded, patienceMs = Infinity, onProgress }: Means, { sinks = [], ...options }: RunOptions): { readonly result: RunResult; readonly levels: RunOutcome["levels"]; readonly isEndless: boolean } {
+function runGuarded({ measure, mostEvents, budget }: CampaignPlan, scenario: Scenario, { guard = unguarded, patienceMs = Infinity, onProgress }: Means, { sinks = [], ...options }: RunOptions): { readonly finished: RunOutcome; readonly isEndless: boolean } {
   const whereabouts = Whereabouts.of(scenario);
   const [pace, patience] = [new Pace(scenario.deployment && FIRST_STEPS_OF_SERVICES), new Patience(patienceMs)];
   let run: Run | undefined;
@@ -203,7 +200,7 @@ function runGuarded({ measure, mostEvents, budget }: CampaignPlan, scenario: Sce
   let isGoingOn = true;
   const slice = (): Run => {
     const endMs = performance.now() + SLICE_MS;
-    run ??= new Run(scenario, { ...options, sinks: [...sinks, whereabouts], budget, history: measure?.includes("writes.lost") === true, levels: measure?.filter(isLevel), measuresConvergence: measure?.some((name) => name.startsWith("convergence.time")) });
+    run ??= new Run(scenario, { ...options, sinks: [...sinks, whereabouts], budget, measure: measure?.map(metricOf), history: measure?.includes("writes.lost") === true, levels: measure?.filter(isLevel), measuresConvergence: measure?.some((name) => name.startsWith("convergence.time")) });
     for (let begunMs = performance.now(); isGoingOn && left > 0 && begunMs < endMs; begunMs = performance.now()) {
       const steps = Math.min(pace.steps, left);
       isGoingOn = run.advance(steps);
@@ -217,6 +214,6 @@ function runGuarded({ measure, mostEvents, budget }: CampaignPlan, scenario: Sce
     const current = guard(slice, () => String(whereabouts));
     if (scenario.deployment !== undefined) onProgress?.({ virtualNs: current.virtualTimeNs, hasStarted: current.world.supervisor.hasStarted });
     // Whoever judges it is no handler, and has a budget of its own.
-    if (!isGoingOn || left <= 0) return { ...current.finish(), isEndless: isGoingOn };
+    if (!isGoingOn || left <= 0) return { finished: current.finish(), isEndless: isGoingOn };
   }
 }

@@ -148,6 +148,7 @@ export function differencesOf(journal: JournalHeader, ours: JournalHeader): stri
     [journal.plan.budget !== plan.budget, "--budget"],
     [journal.plan.mostEvents !== plan.mostEvents, "--run-events"],
     [differs(journal.plan.measure, plan.measure), "the measured metrics"],
+    [journal.plan.pools !== plan.pools, "experiment.percentiles"],
     [journal.steering !== ours.steering, ours.steering?.startsWith(MATRIX) === true ? "the experiment's cells" : "the search strategy"],
     [differs(sharing(journal), sharing(ours)), "--shard, --runs or --keep-going"],
   ];

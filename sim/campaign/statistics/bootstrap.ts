@@ -28,7 +28,7 @@ const resamplesOf = (count: number): number => Math.max(LEAST_RESAMPLES, Math.mi
  * Resampled means lie between the least and the greatest number. Of a symmetric distribution these hold the true mean in half
  * of all samples of two, and in 7 of 8 of four: no interval within them could be one of 95 %.
  */
-const LEAST_NUMBERS = 5;
+export const LEAST_NUMBERS = 5;
 
 /** The 95 % interval of the mean; null for fewer numbers than can tell. */
 export function meanInterval(values: Float64Array, stream: Stream): Interval | null {
@@ -53,13 +53,21 @@ function bca(inOrder: Float64Array, estimate: number, a: number, tail: number): 
   return [at(inOrder, corrected(-tail)), at(inOrder, corrected(tail))];
 }
 
-/** How many of the resampled means' deviations the interval reaches: Student's, by the expansion of Cornish and Fisher. */
-function widened(count: number): number {
-  const freedom = count - 1;
+/** How many of the resampled means' deviations the interval reaches. */
+const widened = (count: number): number => studentQuantile(count - 1) * Math.sqrt(count / (count - 1));
+
+/** The 97.5th percentile of Student's distribution by its Cornish-Fisher expansion: within 0.001 from 4 degrees on. */
+export function studentQuantile(freedom: number): number {
   const z = inverseNormal(1 - TAIL);
   const z2 = z * z;
-  const student = z + (z * (z2 + 1)) / (4 * freedom) + (z * (5 * z2 * z2 + 16 * z2 + 3)) / (96 * freedom * freedom);
-  return student * Math.sqrt(count / freedom);
+  const terms = [
+    1,
+    (z2 + 1) / 4,
+    ((5 * z2 + 16) * z2 + 3) / 96,
+    (((3 * z2 + 19) * z2 + 17) * z2 - 15) / 384,
+    ((((79 * z2 + 776) * z2 + 1482) * z2 - 1920) * z2 - 945) / 92_160,
+  ];
+  return z * terms.reduceRight((rest, term) => term + rest / freedom);
 }
 
 /** The share of values below another; those equal to it count half. Never 0 or 1, where the inverse would be infinite. */

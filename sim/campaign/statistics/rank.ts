@@ -21,7 +21,7 @@ export function rankInterval(inOrder: Float64Array, perMille: number): OpenInter
 }
 
 /** The chance of each number of successes, from none to all: by the ratio of neighbours, which takes no logarithm. */
-function binomial(count: number, chance: number): Float64Array {
+export function binomial(count: number, chance: number): Float64Array {
   const chances = new Float64Array(count + 1);
   const odds = chance / (1 - chance);
   const likeliest = Math.floor((count + 1) * chance);

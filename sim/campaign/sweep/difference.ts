@@ -1,8 +1,12 @@
 /** How a metric differs between two cells, seed by seed, and which cells are worth comparing. */
+import type { DifferenceBound } from "../../explain/estimates.ts";
 import type { Stream } from "../../kernel/stream.ts";
-import { meanInterval, type Interval } from "../statistics/bootstrap.ts";
+import type { Interval } from "../statistics/bootstrap.ts";
+import { meanConfidence } from "../statistics/mean.ts";
 import { meanOf } from "../statistics/sample.ts";
+import { pairedShareInterval } from "../statistics/share.ts";
 import type { SweepCell } from "./matrix.ts";
+import type { Column } from "./samples.ts";
 
 type Settled = Pick<SweepCell, "settings">;
 
@@ -10,6 +14,8 @@ export interface Difference {
   /** How many seeds had a value in both cells. */
   readonly pairs: number;
   readonly mean: number;
+  /** Set if either cell has lower bounds. */
+  readonly bound?: DifferenceBound;
   readonly ci95: Interval | null;
   /** How far the two cells go together under the same seeds, from -1 to 1: the nearer to 1, the more the pairing sharpens. */
   readonly correlation: number | null;
@@ -54,14 +60,19 @@ export function comparisonsOf(cells: readonly Settled[], summary: Compared | nul
 }
 
 /** Both under the same seed, so that what is luck in both falls out. Undefined where no seed has a value in both. */
-export function differenceOf(values: readonly number[], others: readonly number[], stream: Stream): Difference | undefined {
-  const pairs = values.map((value, at) => [value, others[at] ?? NaN] as const).filter(([a, b]) => !Number.isNaN(a) && !Number.isNaN(b));
-  if (pairs.length === 0) return undefined;
+export function differenceOf(own: Column, base: Column, isShare: boolean, stream: Stream): Difference | undefined {
+  const runs = [...own.values.keys()].filter((run) => !Number.isNaN(own.values[run]! - (base.values[run] ?? NaN)));
+  if (runs.length === 0) return undefined;
+  const pairs = runs.map((run) => [own.values[run]!, base.values[run]!] as const);
   const differences = Float64Array.from(pairs, ([a, b]) => a - b);
+  const common = { pairs: pairs.length, mean: meanOf(differences) };
+  const [isOwnOpen, isBaseOpen] = [own, base].map(({ bounded }) => runs.some((run) => bounded.has(run)));
+  if (isOwnOpen || isBaseOpen)
+    return { ...common, bound: !isBaseOpen ? "lower" : isOwnOpen ? "unknown" : "upper", ci95: null, correlation: null };
+  const count = (change: number): number => differences.filter((one) => one === change).length;
   return {
-    pairs: pairs.length,
-    mean: meanOf(differences),
-    ci95: meanInterval(differences, stream),
+    ...common,
+    ci95: isShare ? pairedShareInterval(count(1), count(-1), pairs.length) : meanConfidence(differences, stream),
     correlation: correlationOf(pairs),
   };
 }

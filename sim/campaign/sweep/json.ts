@@ -1,10 +1,11 @@
 /** A sweep as `sweep --json` prints it (version 1; fields are only ever added). */
 import type { VerdictKind } from "../../check/verdict.ts";
 import type { Difference } from "./difference.ts";
+import type { Note } from "./notes.ts";
 import type { Beside, PublishedTable } from "./published.ts";
 import type { Comparison, Reference } from "./reference.ts";
-import type { Summary } from "./summary.ts";
-import { unitOf, type SweepReport, type SweptCell } from "./sweep.ts";
+import { unitOf } from "./names.ts";
+import type { SweepReport, SweptCell } from "./sweep.ts";
 
 export interface SweepJson {
   readonly version: 1;
@@ -31,6 +32,8 @@ export interface SweptCellJson {
   readonly settings: { readonly [path: string]: string };
   readonly runs: number;
   readonly verdicts: SweptCell["kinds"];
+  /** The warnings, lower bounds and caveats of its runs. */
+  readonly notes: readonly Note[];
   /** By the metric's name; null where no run had a value. Names of durations in nanoseconds end in `Ns`. */
   readonly metrics: { readonly [metric: string]: { readonly [figure: string]: unknown } | null };
 }
@@ -52,21 +55,22 @@ export interface PublishedJson {
 }
 
 export const cellsJson = (cells: readonly SweptCell[]): SweptCellJson[] =>
-  cells.map(({ settings, runs, kinds, metrics }) => ({
+  cells.map(({ settings, runs, kinds, metrics, samples }) => ({
     settings,
     runs,
     verdicts: kinds,
+    notes: [...samples.notes.values()],
     metrics: Object.fromEntries(Object.entries(metrics).map(([metric, summary]) => [metric, summary && summaryJson(summary, unitOf(metric) === "duration")])),
   }));
 
-const COUNTS = new Set(["measured", "missing", "pairs", "correlation"]);
+const COUNTS = new Set(["measured", "missing", "pairs", "correlation", "lowerBounds", "bound", "operations", "isLowerBound"]);
 
 /** Durations are whole nanoseconds under names that end in `Ns`. */
-function summaryJson(summary: Summary | Difference, isDuration: boolean): { [figure: string]: unknown } {
+function summaryJson(summary: object, isDuration: boolean): { [figure: string]: unknown } {
   const json: { [figure: string]: unknown } = {};
   for (const [figure, value] of Object.entries(summary) as [string, unknown][]) {
     if (value === undefined) continue;
-    if (figure === "difference") json[figure] = summaryJson(value as Difference, isDuration);
+    if (figure === "difference" || figure === "pooled") json[figure] = summaryJson(value as object, isDuration);
     else if (figure === "differences") json[figure] = Object.fromEntries(Object.entries(value as object).map(([path, one]) => [path, one && summaryJson(one as Difference, isDuration)]));
     else if (COUNTS.has(figure) || !isDuration) json[figure] = value;
     else json[`${figure}Ns`] = rounded(value);
@@ -95,10 +99,10 @@ export function referenceJson({ name, title, source, notes, metric }: Reference,
 }
 
 export function publishedJson({ name, title, source, notes }: PublishedTable, figures: readonly Beside[]): PublishedJson {
-  const all = figures.map(({ settings, metric, published, mean, ci95 }) => {
+  const all = figures.map(({ settings, metric, published, mean, ci95, isLowerBound }) => {
     const values = { published, mean, ci95 };
     const isDuration = unitOf(metric) === "duration";
-    return { settings, metric, ...(isDuration ? Object.fromEntries(Object.entries(values).map(([key, value]) => [`${key}Ns`, rounded(value)])) : values), ratio: published === 0 ? null : mean / published };
+    return { settings, metric, ...(isLowerBound && { isLowerBound }), ...(isDuration ? Object.fromEntries(Object.entries(values).map(([key, value]) => [`${key}Ns`, rounded(value)])) : values), ratio: published === 0 ? null : mean / published };
   });
   return { name, title, source, notes, figures: all };
 }

@@ -7,7 +7,8 @@ import { readCsv, type Cell } from "../../scenario/values/csv.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { Source } from "../../scenario/reading/document.ts";
 import { parseDuration, QuantityError } from "../../scenario/values/quantities.ts";
-import { unitOf, type SweptCell } from "./sweep.ts";
+import { unitOf } from "./names.ts";
+import type { SweptCell } from "./sweep.ts";
 
 export interface PublishedTable {
   readonly name: string;
@@ -28,6 +29,7 @@ export interface Beside {
   readonly published: number;
   /** Of all runs, and its 95 % interval; null where there are too few runs to tell. */
   readonly mean: number;
+  readonly isLowerBound?: true;
   readonly ci95: readonly [number, number] | null;
 }
 
@@ -96,7 +98,7 @@ export function besidePublished(table: PublishedTable, cells: readonly SweptCell
       const [published, summary] = [row?.figures[metric], metrics[metric]];
       return published === undefined || summary == null
         ? []
-        : [{ settings, metric, published, mean: summary.mean, ci95: summary.ci95 }];
+        : [{ settings, metric, published, mean: summary.mean, ci95: summary.ci95, ...(summary.lowerBounds && { isLowerBound: true }) }];
     }),
   );
 }

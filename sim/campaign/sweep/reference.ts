@@ -10,7 +10,8 @@ import { didYouMean, InputError } from "../../scenario/reading/diagnostics.ts";
 import { Source } from "../../scenario/reading/document.ts";
 import { criticalDistance, distance, staircaseOf, type Staircase } from "../statistics/distance.ts";
 import { percentile, sorted } from "../statistics/sample.ts";
-import { resultName, unitOf, type SweptCell } from "./sweep.ts";
+import { resultName, unitOf } from "./names.ts";
+import type { SweptCell } from "./sweep.ts";
 
 export interface Reference {
   readonly name: string;
@@ -162,7 +163,8 @@ function quantileCurves(labels: readonly string[], columns: readonly number[][],
 export function compareWith(reference: Reference, cells: readonly SweptCell[]): Comparison[] {
   return cells.flatMap((cell) => {
     const curve = curveOf(reference, cell.settings);
-    const values = cell.samples.of(resultName(reference.metric)).filter((value) => !Number.isNaN(value));
+    const { values: all, bounded } = cell.samples.column(resultName(reference.metric));
+    const values = all.filter((value, run) => !Number.isNaN(value) && !bounded.has(run));
     return curve === undefined || values.length === 0 ? [] : [compareOne(reference.metric, curve, cell, sorted(values))];
   });
 }

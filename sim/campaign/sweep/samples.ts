@@ -1,4 +1,14 @@
 import type { Outcome, OutcomeKind } from "../jobs/job.ts";
+import type { RunSample } from "../statistics/pooled.ts";
+import { metricOf } from "./names.ts";
+import { addNote, isAborted, notesOf, type Notes } from "./notes.ts";
+
+/** One metric in one cell, in the order of the seeds. */
+export interface Column {
+  readonly values: readonly number[];
+  /** The positions of the values that are lower bounds. */
+  readonly bounded: ReadonlySet<number>;
+}
 
 /** What the runs of one cell came to, by the position of their seed. Where a run has no value there is NaN. */
 export class CellSamples {
@@ -8,22 +18,36 @@ export class CellSamples {
   virtualNs = 0;
   readonly #metrics: readonly string[];
   readonly #values = new Map<string, number[]>();
+  readonly #bounded = new Map<string, Set<number>>();
+  readonly notes: Notes = new Map();
+  readonly operations: { readonly [name: string]: RunSample }[] = [];
   readonly outcomes: { readonly seed: number; readonly kind: OutcomeKind; readonly digest: string; readonly events: number }[] = [];
 
   /** `metrics`: by the names that they have in results. */
   constructor(metrics: readonly string[]) {
     this.#metrics = metrics;
     for (const metric of metrics) this.#values.set(metric, []);
+    for (const metric of metrics) this.#bounded.set(metricOf(metric), new Set());
   }
 
   /** Outcomes come in the order of their seeds. */
-  add({ seed, kind, digest, events, virtualNs, metrics }: Outcome): void {
+  add(outcome: Outcome): void {
+    const { seed, kind, digest, events, virtualNs, qualifiers, samples } = outcome;
+    // An aborted run's figures cover only its beginning, perhaps without the fault that is being studied.
+    const metrics = isAborted(outcome) ? {} : outcome.metrics;
+    for (const metric in qualifiers?.lowerBounds) this.#bounded.get(metric)?.add(this.runs);
+    for (const [key, note] of notesOf(outcome)) addNote(this.notes, key, note);
+    if (samples !== undefined) this.operations.push(samples);
     (this.kinds as { [kind in OutcomeKind]: number })[kind] += 1;
     this.runs += 1;
     this.events += events;
     this.virtualNs += virtualNs;
     this.outcomes.push({ seed, kind, digest, events });
     for (const name of this.#metrics) this.of(name).push(metrics[name] ?? NaN);
+  }
+
+  column(metric: string): Column {
+    return { values: this.of(metric), bounded: this.#bounded.get(metricOf(metric)) ?? new Set() };
   }
 
   /** A value for each run, in the order of the seeds. */

@@ -1,15 +1,15 @@
 /** An experiment: every cell of a matrix under the same seeds, and what the metrics came to in each. */
 import { Streams } from "../../kernel/stream.ts";
-import { metricInfo, shownUnit, type MetricUnit, type ShownUnit } from "../../metrics/index.ts";
-import { isLevel } from "../../scenario/format/index.ts";
 import type { Executor } from "../jobs/executor.ts";
 import { hunt, type HuntOptions } from "../hunt/hunt.ts";
 import type { OutcomeKind } from "../jobs/job.ts";
 import type { HuntReport } from "../hunt/tally.ts";
 import { matrixSteering, type SweepCell } from "./matrix.ts";
 import { basesOf, differenceOf, type Compared, type Difference } from "./difference.ts";
+import { pooledPercentile, type Pooled } from "../statistics/pooled.ts";
+import { percentileOf, resultName } from "./names.ts";
 import { CellSamples } from "./samples.ts";
-import { summarise, type Summary } from "./summary.ts";
+import { isShareOfRuns, summarise, type Summary } from "./summary.ts";
 
 export interface SweepPlan {
   readonly cells: readonly SweepCell[];
@@ -18,6 +18,8 @@ export interface SweepPlan {
   readonly firstSeed: number;
   /** Metrics by the names that they have in scenarios. */
   readonly measure: readonly string[];
+  /** Those that the user did not ask for. The report omits them if no run has a value. */
+  readonly optional?: readonly string[];
 }
 
 export interface SweptCell {
@@ -35,14 +37,6 @@ export interface SweepReport {
   readonly campaign: HuntReport;
 }
 
-/** The name that a metric has in results. */
-export const resultName = (metric: string): string => (unitOf(metric) === "duration" ? `${metric}Ns` : metric);
-
-/** Of a level of consistency it is the share of the runs in which it held. */
-export const unitOf = (metric: string): MetricUnit => metricInfo(metric)?.unit ?? (isLevel(metric) ? "ratio" : "number");
-
-export const shownUnitOf = (metric: string): ShownUnit => shownUnit(metric) ?? unitOf(metric);
-
 export async function sweep(executor: Executor, plan: SweepPlan, options: Pick<HuntOptions, "isOver" | "done" | "onOutcome">): Promise<SweepReport> {
   const { cells, measure, repeat, firstSeed } = plan;
   const samples = cells.map(() => new CellSamples(measure.map(resultName)));
@@ -59,13 +53,23 @@ export function sweptCells({ cells, measure, firstSeed }: SweepPlan, samples: re
     const own = samples[at] as CellSamples;
     const metrics: { [metric: string]: Summary | null } = {};
     for (const metric of measure) {
-      const [values, name] = [own.of(resultName(metric)), `bootstrap/${metric}/${at}`];
-      const from = (base: number): Difference | undefined => differenceOf(values, (samples[base] as CellSamples).of(resultName(metric)), streams.get(`${name}/from/${base}`));
-      const summary = summarise(values, streams, name);
+      const [column, name] = [own.column(resultName(metric)), `bootstrap/${metric}/${at}`];
+      const from = (base: number): Difference | undefined => {
+        const other = (samples[base] as CellSamples).column(resultName(metric));
+        const isShare = isShareOfRuns(metric, [...column.values, ...other.values]);
+        return differenceOf(column, other, isShare, streams.get(`${name}/from/${base}`));
+      };
+      const ofRuns = summarise(metric, column, streams.get(`${name}/mean`));
+      const summary = ofRuns && { ...ofRuns, pooled: pooledOf(metric, own) };
       metrics[metric] = summary && { ...summary, ...(at > 0 && differencesOf(bases[at] ?? {}, Object.keys(settings).length > 1, from)) };
     }
     return { settings, runs: own.runs, kinds: own.kinds, metrics, samples: own };
   });
+}
+
+function pooledOf(metric: string, { operations }: CellSamples): Pooled | undefined {
+  const { sample = "", perMille = 0 } = percentileOf(metric) ?? {};
+  return pooledPercentile(operations.flatMap((run) => run[sample] ?? []), perMille);
 }
 
 /** From the first cell, and in a matrix from those that differ in one setting: each is compared once, though it may be both. */

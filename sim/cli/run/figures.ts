@@ -106,6 +106,6 @@ export function clusterRows(result: Figures): string[][] {
     ...row("versions", counted("messages.dropped.unknown", "message").map((messages) => `${messages} dropped as unknown to the receiver's version`)),
     ...row("inboxes", [...queued("inbox"), ...part("messages.shed", "shed")]),
     ...row("disks", [...counted("disk.errors", "I/O error"), ...counted("disk.damaged", "corrupted location"), ...corruption]),
-    ...row("convergence", when(isShown("convergence.time"), `all nodes agreed ${text("convergence.time")} after the last write or fault`)),
+    ...row("convergence", when(isShown("convergence.time"), `${result.lowerBounds?.["convergence.time"] ? "nodes still differed" : "all nodes agreed"} ${text("convergence.time")} after the last write or fault`)),
   ];
 }

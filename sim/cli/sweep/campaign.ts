@@ -10,7 +10,7 @@ import type { HuntSettings } from "../hunt/options.ts";
 import { HuntProgress } from "../hunt/progress.ts";
 import { onInterrupt } from "../interrupt.ts";
 import { checkQueue, openExecutor } from "../hunt/executor.ts";
-import type { PlannedSweep } from "./plan.ts";
+import type { NamedSweep } from "./plan.ts";
 import type { Terminal } from "../output/terminal.ts";
 
 export interface SweepCampaign {
@@ -21,7 +21,7 @@ export interface SweepCampaign {
 }
 
 /** Throws a JournalError where its journal cannot be written, or is not the one to carry on, and an ExecutorError where nobody can do the runs. */
-export async function runSweep({ plan, sweep: matrix, slug }: PlannedSweep, settings: HuntSettings, terminal: Terminal): Promise<SweepCampaign> {
+export async function runSweep({ plan, sweep: matrix, slug }: NamedSweep, settings: HuntSettings, terminal: Terminal): Promise<SweepCampaign> {
   await checkQueue(settings, terminal);
   const { cells, firstSeed, repeat } = matrix;
   const name = `${slug}-seed${firstSeed}.sweep`;

@@ -1,17 +1,12 @@
 /** From a scenario on the command line to the plan of a sweep. Whatever is wrong with it is found before anything is run. */
-import { workMetric } from "../../metrics/work/balance.ts";
 import { existsSync, readdirSync } from "node:fs";
 import { resolve } from "node:path";
-import type { CampaignPlan } from "../../campaign/jobs/job.ts";
-import { scenarioOf, type Registry } from "../../campaign/jobs/run-job.ts";
-import { guaranteedLevels } from "../../campaign/sweep/held.ts";
-import { cellsOf } from "../../campaign/sweep/matrix.ts";
+import { planOf, USUAL_REPEAT, type PlannedSweep } from "../../campaign/sweep/plan.ts";
 import { isPublishedTable, readPublished, type PublishedTable } from "../../campaign/sweep/published.ts";
 import { readReference, type Reference } from "../../campaign/sweep/reference.ts";
-import { resultName, type SweepPlan } from "../../campaign/sweep/sweep.ts";
 import { didYouMean } from "../../scenario/reading/diagnostics.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
-import type { Experiment, Scenario } from "../../scenario/scenario.ts";
+import type { Experiment } from "../../scenario/scenario.ts";
 import { UsageError } from "../exit.ts";
 import { plannedModules, loadSource, type LoadedScenario, type LoadOptions } from "../load/load-scenario.ts";
 import { packagePath } from "../package.ts";
@@ -27,40 +22,13 @@ export interface SweepTarget extends Pick<LoadOptions, "images"> {
   readonly mostEvents: number;
 }
 
-export interface PlannedSweep {
-  readonly plan: CampaignPlan;
-  readonly sweep: SweepPlan;
-  /** The first cell's scenario. */
-  readonly scenario: Scenario;
-  readonly experiment: Experiment;
-  /** By name; all of them, where it is the protocol that varies. */
-  readonly protocol: string;
-  readonly registry: Registry;
-  readonly reference: Reference | undefined;
-  /** Published figures of which there is one for each cell. */
-  readonly published: PublishedTable | undefined;
-  /** For each cell, the consistency levels that its protocol guarantees. */
-  readonly guarantees: readonly (readonly string[])[];
+export interface NamedSweep extends PlannedSweep {
   /** For the names of files. */
   readonly slug: string;
 }
 
-/** Seeds a cell, where nothing says how many. */
-const USUAL_REPEAT = 100;
-
-/** Collected where the experiment names nothing; what no run has is left out of the report. */
-const USUAL_METRICS = ["availability", "latency.p50", "latency.p99", "unavailable.longest", "staleness.share", "election.time", "convergence.time", "messages.perOperation"];
-
-/** Operations succeed once work is accepted, whatever becomes of it. */
-function workMeasures({ protocol }: Scenario): string[] {
-  return Object.entries(protocol.work ?? {}).flatMap(([name, { failed, lost, held }]) => {
-    const figures = ["completed", failed && "failed", (lost ?? held) && "lost", "open"] as const;
-    return figures.flatMap((figure) => (figure === undefined ? [] : [workMetric(name, figure)]));
-  });
-}
-
 /** Throws an InputError with every mistake in the scenario, or a UsageError. */
-export async function planSweep(name: string, target: SweepTarget): Promise<PlannedSweep> {
+export async function planSweep(name: string, target: SweepTarget): Promise<NamedSweep> {
   const source = readScenario(name);
   const { overrides } = target;
   let loaded = await loadSource(source, target);
@@ -70,33 +38,15 @@ export async function planSweep(name: string, target: SweepTarget): Promise<Plan
   const experiment = scenario.experiment as Experiment;
   refuseFixed(experiment, overrides);
 
-  const cells = cellsOf(experiment.axes);
-  const { reference, published } = experiment.reference === undefined ? {} : findReference(experiment.reference, loaded.folder);
-  const measured = experiment.measure.length === 0 ? [...workMeasures(scenario), ...USUAL_METRICS] : experiment.measure;
-  const measure = [...new Set([...measured, ...(reference === undefined ? [] : [reference.metric]), ...(published?.metrics ?? [])])];
-  const plan: CampaignPlan = {
-    text: experiment.text,
+  const planned = planOf(scenario, registry, {
+    ...(experiment.reference !== undefined && findReference(experiment.reference, loaded.folder)),
     file: source.file,
-    // What a question's scenario expects holds of the run that answers it, and not of every value.
-    overrides: scenario.question !== undefined && cells.length > 1 ? [{ path: "expect", value: "{ invariants: off }" }] : [],
+    runs: target.runs,
     mostEvents: target.mostEvents,
     budget: target.budget,
-    measure: measure.map(resultName),
     ...plannedModules(loaded),
-  };
-  const firstSeed = scenario.world.seed;
-  // What is right value by value may still be wrong in combination.
-  const guarantees = cells.map((cell, index) => guaranteedLevels(scenarioOf(plan, { index, seed: firstSeed, overrides: cell.overrides }, registry)));
-  const sweep: SweepPlan = { cells, repeat: target.runs ?? experiment.repeat ?? USUAL_REPEAT, firstSeed, measure };
-  const protocol = protocolsIn(experiment).join(", ") || scenario.protocolName;
-  return { plan, sweep, scenario, experiment, protocol, registry, reference, published, guarantees, slug: slugFor(loaded) };
-}
-
-/** Those that differ between the cells. */
-function protocolsIn({ axes }: Experiment): string[] {
-  const varied = axes.find(({ path }) => path === "protocol")?.values.map(({ label }) => label);
-  const listed = axes.flatMap(({ values }) => values.flatMap(({ overrides = [] }) => overrides.filter(({ path }) => path === "protocol").map(({ value }) => JSON.parse(value) as string)));
-  return varied ?? [...new Set(listed)];
+  });
+  return { ...planned, slug: slugFor(loaded) };
 }
 
 function slugFor({ slug, scenario }: LoadedScenario): string {

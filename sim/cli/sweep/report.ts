@@ -5,13 +5,16 @@ import { consistencyOf, consistencyText } from "../../campaign/sweep/held.ts";
 import type { SweepJson } from "../../campaign/sweep/json.ts";
 import type { Beside } from "../../campaign/sweep/published.ts";
 import type { Comparison, Reference } from "../../campaign/sweep/reference.ts";
-import { tailOf, type Summary } from "../../campaign/sweep/summary.ts";
-import { shownUnitOf, type SweptCell } from "../../campaign/sweep/sweep.ts";
-import { countOf, formatCount, formatDuration, formatMetric, NOTHING } from "../../explain/index.ts";
+import { isLowerBound, tailOf, type Statistic, type Summary } from "../../campaign/sweep/summary.ts";
+import { percentileOf, shownUnitOf } from "../../campaign/sweep/names.ts";
+import type { SweptCell } from "../../campaign/sweep/sweep.ts";
+import { countOf, formatCount, formatDuration, NOTHING } from "../../explain/index.ts";
+import { coverage, figure, interval, percentileKinds, signed } from "../../explain/estimates.ts";
+import { noteTexts } from "../../campaign/sweep/notes.ts";
 import { CELL } from "../../scenario/experiment/cells.ts";
 import type { ShownUnit } from "../../metrics/index.ts";
 import type { SweepCampaign } from "./campaign.ts";
-import type { PlannedSweep } from "./plan.ts";
+import type { PlannedSweep } from "../../campaign/sweep/plan.ts";
 import { alignRows, fitRows, wrap, type Paint } from "../output/terminal.ts";
 
 /** What a report says about the experiment itself. A journal has enough for it. */
@@ -41,7 +44,7 @@ export function formatSweep(input: SweepReportInput, style: Style): string {
   const isListed = cells.some(({ settings }) => CELL in settings) && cells.length <= MOST_COLUMNS;
   const tables = isListed ? [overview(measure, cells, style), consistency(input, style)] : measure.map((metric) => table(metric, cells, style));
   if (style.isQuiet) return summaryLine(input.json);
-  const sections = [header(input, style), ...tables, outcomes(input, style), published(input, style), beside(input, style), ending(input, style)];
+  const sections = [header(input, style), ...tables, notes(input, style), outcomes(input, style), published(input, style), beside(input, style), ending(input, style)];
   return sections.filter((section) => section !== "").join("\n\n");
 }
 
@@ -72,18 +75,46 @@ const WITH_INTERVALS = 5;
 function overview(measure: readonly string[], cells: readonly SweptCell[], { paint, columns }: Style): string {
   const isWide = cells.length <= WITH_INTERVALS;
   const rows = measure.filter((metric) => cells.some(({ metrics }) => metrics[metric] != null)).map((metric) => {
-    const unit = shownUnitOf(metric);
-    return [metric, ...cells.map(({ metrics }) => {
-      const summary = metrics[metric];
-      if (summary == null) return NOTHING;
-      const { mean, ci95 } = summary;
-      return !isWide || ci95 === null || ci95[0] === ci95[1] ? figure(mean, unit) : `${figure(mean, unit)} (${intervalText(ci95, unit)})`;
-    })];
+    return [metric, ...cells.map((cell) => headline(metric, cell, isWide))];
   });
   const names = cells.map(({ settings }) => settingsOf(settings).join(", "));
   const [heading, ...lines] = alignRows([["", ...names], ...rows], isWide ? 3 : 2);
-  const legend = wrap(`Each figure is the mean over all runs${isWide ? ", with its 95% confidence interval" : ""}. For a consistency level, it is the share of runs that did not violate the level.`, columns - 2, "  ");
+  const legend = wrap(legendOf(measure, cells, isWide), columns - 2, "  ");
   return [paint.bold(paint.cyan("Comparison")), `  ${paint.bold(heading as string)}`, ...lines.map((line) => `  ${line}`), `  ${paint.dim(legend)}`].join("\n");
+}
+
+/** The mean or the pooled percentile, with its interval, and its number of runs if that is not all. */
+function headline(metric: string, { metrics, runs }: SweptCell, hasInterval: boolean): string {
+  const [summary, unit] = [metrics[metric], shownUnitOf(metric)];
+  if (summary == null) return NOTHING;
+  const shown = summary.pooled ?? { ...summary, value: summary.mean, isLowerBound: isLowerBound(summary, "mean") };
+  const range = hasInterval && shown.ci95?.[0] !== shown.ci95?.[1] ? intervalText(shown.ci95, unit) : "";
+  const remarks = [range, coverage(summary.measured, runs)].filter((text) => text !== "").join(", ");
+  return `${figure(shown.value, unit, shown.isLowerBound)}${remarks === "" ? "" : ` (${remarks})`}`;
+}
+
+function legendOf(measure: readonly string[], cells: readonly SweptCell[], hasInterval: boolean): string {
+  const [fewest, most] = [Math.min(...cells.map(({ runs }) => runs)), Math.max(...cells.map(({ runs }) => runs))];
+  const runs = `${fewest < most ? `${formatCount(fewest)} to ` : ""}${countOf(most, "run")}`;
+  const kindOf = (metric: string): string => (isPooled(metric, cells) ? "pooled" : "perRun");
+  const kinds = Object.entries(percentileKinds).flatMap(([kind, meaning]) => {
+    const example = measure.find((metric) => percentileOf(metric) !== undefined && kindOf(metric) === kind);
+    return example === undefined ? [] : [`For a metric such as ${example}, it is the ${meaning}.`];
+  });
+  return [
+    `Unless noted, a figure is the mean of ${runs}${hasInterval ? ", with its 95% confidence interval" : ""}.`,
+    ...kinds,
+    "For a consistency level, it is the share of runs that did not violate the level.",
+  ].join(" ");
+}
+
+const isPooled = (metric: string, cells: readonly SweptCell[]): boolean =>
+  cells.some(({ metrics }) => metrics[metric]?.pooled !== undefined);
+
+function notes({ planned, campaign }: SweepReportInput, { paint, columns }: Style): string {
+  const texts = noteTexts(planned.sweep, campaign.report.cells);
+  const lines = texts.map((text) => `  ${paint.yellow("!")} ${wrap(text, columns - 4, "    ")}`);
+  return lines.length === 0 ? "" : [paint.bold(paint.cyan("Warnings")), ...lines].join("\n");
 }
 
 /** A line for each cell; empty if no consistency level was measured. */
@@ -99,35 +130,55 @@ function consistency({ planned, campaign }: SweepReportInput, { paint, columns }
 function table(metric: string, cells: readonly SweptCell[], { paint }: Style): string {
   if (cells.every(({ metrics }) => metrics[metric] === null)) return "";
   const unit = shownUnitOf(metric);
-  const isMissing = cells.some(({ metrics }) => (metrics[metric]?.missing ?? 1) > 0);
   const paths = Object.keys(cells[0]?.settings ?? {});
-  const titles = [...paths, "mean", "95% CI", ...tailOf(metric), ...(isMissing ? ["no value"] : []), ...comparedWith(cells)];
+  const titles = [...paths, "mean", "95% CI", ...tailOf(metric), "runs", ...comparedWith(cells)];
   const rows = cells.map(({ settings, metrics, runs }) => {
     const summary = metrics[metric] ?? null;
     const figures = summary === null ? titles.slice(paths.length, paths.length + 5).map(() => NOTHING) : figuresOf(summary, metric);
-    return [...settingsOf(settings), ...figures, ...(isMissing ? [formatCount(summary?.missing ?? runs)] : []), ...comparisonsOf(cells, summary).map((one) => differenceText(one, unit))];
+    const differences = comparisonsOf(cells, summary).map((one) => differenceText(one, unit, runs));
+    return [...settingsOf(settings), ...figures, runsText(summary, runs), ...differences];
   });
-  const [heading, ...lines] = alignRows([titles, ...rows]);
-  return [paint.bold(paint.cyan(metric)), `  ${paint.dim(heading as string)}`, ...lines.map((line) => `  ${line}`)].join("\n");
+  const perRun = titled(metric, percentileOf(metric) && percentileKinds.perRun, [titles, ...rows], paint);
+  return isPooled(metric, cells) ? `${pooledTable(metric, cells, paint)}\n\n${perRun}` : perRun;
+}
+
+function pooledTable(metric: string, cells: readonly SweptCell[], paint: Paint): string {
+  const unit = shownUnitOf(metric);
+  const titles = [...Object.keys(cells[0]?.settings ?? {}), "pooled", "95% CI", "operations"];
+  const rows = cells.map(({ settings, metrics }) => {
+    const { value = null, isLowerBound: isBound, ci95 = null, operations = 0 } = metrics[metric]?.pooled ?? {};
+    return [...settingsOf(settings), figure(value, unit, isBound), intervalText(ci95, unit), formatCount(operations)];
+  });
+  return titled(metric, percentileKinds.pooled, [titles, ...rows], paint);
+}
+
+function titled(metric: string, kind: string | undefined, rows: string[][], paint: Paint): string {
+  const [heading, ...lines] = alignRows(rows);
+  const title = `${paint.bold(paint.cyan(metric))}${kind === undefined ? "" : paint.dim(` (${kind})`)}`;
+  return [title, `  ${paint.dim(heading as string)}`, ...lines.map((line) => `  ${line}`)].join("\n");
+}
+
+/** `20`, `7 of 20`, or `20 (13 lower bounds)`. */
+function runsText(summary: Summary | null, runs: number): string {
+  const { measured = 0, lowerBounds } = summary ?? {};
+  const bounds = lowerBounds === undefined ? "" : ` (${countOf(lowerBounds.runs, "lower bound")})`;
+  return `${formatCount(measured)}${measured === runs ? "" : ` of ${formatCount(runs)}`}${bounds}`;
 }
 
 function figuresOf(summary: Summary, metric: string): string[] {
   const unit = shownUnitOf(metric);
-  return [figure(summary.mean, unit), intervalText(summary.ci95, unit), ...tailOf(metric).map((percentile) => figure(summary[percentile], unit))];
+  const text = (name: Statistic): string => figure(summary[name], unit, isLowerBound(summary, name));
+  return [text("mean"), intervalText(summary.ci95, unit), ...tailOf(metric).map(text)];
 }
 
-/** A mean of counts is no count. */
-const figure = (value: number, unit: ShownUnit): string => formatMetric(value, unit === "count" && !Number.isInteger(value) ? "number" : unit);
-
-function intervalText(interval: readonly [number, number] | null, unit: ShownUnit): string {
-  return interval === null ? NOTHING : `${figure(interval[0], unit)}..${figure(interval[1], unit)}`;
-}
+const intervalText = (range: Parameters<typeof interval>[0], unit: ShownUnit): string => interval(range, unit, "..");
 
 /** `-1.19s (-1.26s..-1.12s)`, seed by seed. */
-function differenceText(difference: Difference | undefined, unit: ShownUnit): string {
+function differenceText(difference: Difference | undefined, unit: ShownUnit, runs: number): string {
   if (difference === undefined) return NOTHING;
-  const { mean, ci95 } = difference;
-  return `${mean > 0 ? "+" : ""}${figure(mean, unit)}${ci95 === null ? "" : ` (${intervalText(ci95, unit)})`}`;
+  const { ci95, pairs } = difference;
+  const remarks = [ci95 === null ? "" : intervalText(ci95, unit), coverage(pairs, runs)].filter((text) => text !== "");
+  return `${signed(difference, unit)}${remarks.length === 0 ? "" : ` (${remarks.join(", ")})`}`;
 }
 
 const kindWords: { readonly [Kind in OutcomeKind]: string } = {
@@ -192,8 +243,8 @@ function beside({ planned: { published: table }, besides }: SweepReportInput, { 
   const heading = [paint.bold(paint.cyan("Compared with the reference")), `  ${wrap(sourceOf(table), columns - 2, "  ")}`, ...table.notes.map((note) => `  ${wrap(note, columns - 2, "  ")}`)];
   const tables = table.metrics.flatMap((metric) => {
     const unit = shownUnitOf(metric);
-    const rows = besides.filter((one) => one.metric === metric).map(({ settings, published: figureThere, mean, ci95 }) => [
-      ...settingsOf(settings), figure(figureThere, unit), figure(mean, unit), intervalText(ci95, unit), offText(mean, figureThere, unit),
+    const rows = besides.filter((one) => one.metric === metric).map(({ settings, published: figureThere, mean, ci95, isLowerBound: isBound }) => [
+      ...settingsOf(settings), figure(figureThere, unit), figure(mean, unit, isBound), intervalText(ci95, unit), offText(mean, figureThere, unit),
     ]);
     if (rows.length === 0) return [];
     const [titles, ...lines] = alignRows([[...Object.keys(besides[0]?.settings ?? {}), "reference", "measured", "95% CI", "deviation"], ...rows]);

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { ExecutorError } from "../../campaign/jobs/executor.ts";
 import { JournalError } from "../../campaign/journal/journal.ts";
 import { cellsJson, publishedJson, referenceJson, sweepVerdict, type SweepJson } from "../../campaign/sweep/json.ts";
+import { pageData } from "../../campaign/sweep/page.ts";
 import { besidePublished, type Beside } from "../../campaign/sweep/published.ts";
 import { compareWith, type Comparison } from "../../campaign/sweep/reference.ts";
 import { tableOf } from "../../campaign/sweep/table.ts";
@@ -15,7 +16,7 @@ import { programName } from "../program.ts";
 import { parseOverride } from "../run/scenario.ts";
 import { runSweep, type SweepCampaign } from "./campaign.ts";
 import { pageOf } from "./page.ts";
-import { planSweep, type PlannedSweep } from "./plan.ts";
+import { planSweep, type NamedSweep } from "./plan.ts";
 import { formatSweep, type SweepSubject } from "./report.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { imageOptionsOf } from "../load/image-options.ts";
@@ -51,15 +52,15 @@ export function sweepExitCode({ verdict, interrupted, outcomes }: SweepJson): nu
   return verdict !== "fail" && outcomes.error > 0 ? exitCodes.internal : exitCodeOf(verdict);
 }
 
-function report(name: string, planned: PlannedSweep, campaign: SweepCampaign, settings: HuntSettings, args: Args, terminal: Terminal): SweepJson {
+function report(name: string, planned: NamedSweep, campaign: SweepCampaign, settings: HuntSettings, args: Args, terminal: Terminal): SweepJson {
   const comparisons = planned.reference === undefined ? [] : compareWith(planned.reference, campaign.report.cells);
   const besides = planned.published === undefined ? [] : besidePublished(planned.published, campaign.report.cells);
   const base = join(settings.folder, `${planned.slug}-seed${planned.sweep.firstSeed}.sweep`);
   const files = { table: `${base}.csv`, page: `${base}.html`, result: `${base}.json` };
   const json = jsonOf(planned, campaign, comparisons, besides, files);
-  const command = { program: programName(), scenario: name, args };
+  const command = { program: programName(), scenario: name, mutant: args.text("mutant"), set: args.texts("set") };
   writeWhole(files.table, tableOf(campaign.report.cells, planned.sweep.measure), "the table");
-  writeWhole(files.page, pageOf(planned, campaign, comparisons, besides, command), "the page");
+  writeWhole(files.page, pageOf(pageData(planned, campaign.report, command)), "the page");
   const text = JSON.stringify(json, null, 2);
   writeWhole(files.result, `${text}\n`, "the result");
   const style = { paint: terminal.paint, columns: terminal.columns, isQuiet: args.flag("quiet") };

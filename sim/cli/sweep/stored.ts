@@ -5,8 +5,10 @@ import { MATRIX, type Journal, type JournalHeader } from "../../campaign/journal
 import type { FoundShard } from "../../campaign/journal/merge.ts";
 import { stemOf, subjectOf } from "../../campaign/journal/subject.ts";
 import type { SweepCell } from "../../campaign/sweep/matrix.ts";
+import { USUAL_METRICS } from "../../campaign/sweep/plan.ts";
 import { CellSamples } from "../../campaign/sweep/samples.ts";
-import { resultName, sweptCells, type SweepPlan, type SweepReport } from "../../campaign/sweep/sweep.ts";
+import { metricOf, resultName } from "../../campaign/sweep/names.ts";
+import { sweptCells, type SweepPlan, type SweepReport } from "../../campaign/sweep/sweep.ts";
 import { tableOf } from "../../campaign/sweep/table.ts";
 import { UsageError } from "../exit.ts";
 import type { HuntSettings } from "../hunt/options.ts";
@@ -46,15 +48,10 @@ function sweepSubject({ header, outcomes }: Journal): SweepSubject {
   let runs = 0;
   for (const index of outcomes.keys()) runs = Math.max(runs, index + 1);
   const measure = (header.plan.measure ?? []).map(metricOf);
-  const sweep = { cells, repeat: Math.ceil(runs / cells.length), firstSeed: header.firstSeed, measure };
+  const optional = USUAL_METRICS.every((metric) => measure.includes(metric)) ? measure : [];
+  const sweep = { cells, repeat: Math.ceil(runs / cells.length), firstSeed: header.firstSeed, measure, optional };
   const protocol = protocolsOf(cells, header);
   return { scenario: subjectOf(header), sweep, protocol, reference: undefined, published: undefined, guarantees: [] };
-}
-
-/** The inverse of `resultName`. */
-function metricOf(name: string): string {
-  const metric = name.replace(/Ns$/, "");
-  return resultName(metric) === name ? metric : name;
 }
 
 function protocolsOf(cells: readonly SweepCell[], header: JournalHeader): string {

@@ -1,5 +1,6 @@
 /** The experiment of a file: what it varies, what it collects, and the text that its runs are parsed from. */
 import { isMap, Pair, Scalar, type YAMLMap } from "yaml";
+import { isSliceable } from "../../metrics/slices.ts";
 import { didYouMean, oneOf } from "../reading/diagnostics.ts";
 import type { ScenarioDocument } from "../reading/document.ts";
 import type { ScenarioFile } from "../file.ts";
@@ -17,6 +18,8 @@ export interface PlotFile {
   readonly cdf?: string;
   readonly line?: string;
   readonly heat?: string;
+  readonly bars?: string;
+  readonly against?: string;
   readonly by?: readonly string[];
   readonly x?: Plot["x"];
   readonly y?: Plot["y"];
@@ -31,6 +34,8 @@ export interface ExperimentFile {
   readonly vary?: true;
   readonly stop?: StopFile;
   readonly measure?: readonly string[];
+  readonly slices?: readonly string[];
+  readonly percentiles?: Experiment["percentiles"];
   readonly plot?: readonly PlotFile[];
   readonly reference?: string;
 }
@@ -44,14 +49,35 @@ export function checkExperiment(file: ScenarioFile, reader: Reader): void {
   (experiment.plot ?? []).forEach((plot, at) => {
     const where = reader.at(`experiment.plot.${at}`) === undefined ? "experiment.plot" : `experiment.plot.${at}`;
     metricsAt.push([metricOf(plot) ?? "", `${where}.${kindOf(plot)}`]);
+    if (plot.against !== undefined) metricsAt.push([plot.against, `${where}.against`]);
+    if (plot.against !== undefined && kindOf(plot) !== "line")
+      reader.report(reader.spotOf(`${where}.against`), "`against` applies only to a `line` plot");
     checkBy(plot, where, paths, reader);
   });
   checkFirst(experiment, reader);
+  checkSliced(experiment, metricsAt.map(([name]) => name), reader);
   if (reader.keyAt("cost") !== undefined) return;
   for (const [name, where] of metricsAt) {
     if (name.startsWith("cost.")) reader.report(reader.spotOf(where, "experiment.measure"), `${quote(name)} requires prices, but this scenario has no \`cost\``);
   }
 }
+
+function checkSliced({ slices = [] }: ExperimentFile, measured: readonly string[], reader: Reader): void {
+  for (const [at, slice] of slices.entries()) {
+    const spot = reader.spotOf(`experiment.slices.${at}`, "experiment.slices");
+    if (slice.includes("(")) reader.report(spot, `expected the name of a slice or region, found ${quote(slice)}`);
+    else reader.metrics.push({ spot, name: `availability@${slice}` });
+  }
+  if (slices.length === 0 || measured.length === 0 || measured.some(takesSlices)) return;
+  const hint = "measure a latency, a staleness, availability or operations.perSecond";
+  reader.report(reader.spotOf("experiment.slices"), "none of the measured metrics can be sliced", hint);
+}
+
+const takesSlices = (metric: string): boolean => !metric.includes("@") && isSliceable(metric);
+
+/** Each metric, followed by its slices if it can have any. */
+export const withSlices = (metrics: readonly string[], slices: readonly string[] = []): string[] =>
+  metrics.flatMap((metric) => [metric, ...(takesSlices(metric) ? slices.map((slice) => `${metric}@${slice}`) : [])]);
 
 /** The cell that is to come first is one of them. */
 function checkFirst({ cell }: ExperimentFile, reader: Reader): void {
@@ -82,20 +108,22 @@ function checkBy(plot: PlotFile, where: string, paths: readonly string[], reader
   if (plot.line !== undefined && by.length === 0) reader.report(reader.spotOf(`${where}.line`), "a line plot needs a setting for its x-axis, but the experiment varies none");
 }
 
-const kindOf = (plot: PlotFile): Plot["kind"] => (plot.cdf !== undefined ? "cdf" : plot.line !== undefined ? "line" : "heat");
-const metricOf = (plot: PlotFile): string | undefined => plot.cdf ?? plot.line ?? plot.heat;
+const KINDS = ["cdf", "line", "heat", "bars"] as const;
+const kindOf = (plot: PlotFile): Plot["kind"] => KINDS.find((kind) => plot[kind] !== undefined) ?? "line";
+const metricOf = (plot: PlotFile): string | undefined => plot[kindOf(plot)];
 
 /** Takes the experiment out of a document without mistakes, whose first cell is in its place; undefined where it has none. */
 export function takeExperiment(file: ScenarioFile, reader: Reader, varied: readonly VariedPath[], overrides: readonly Override[]): Experiment | undefined {
   if (reader.keyAt("experiment") === undefined || file.experiment === undefined) return undefined;
-  const { repeat, measure = [], plot = [], reference } = file.experiment;
+  const { repeat, measure = [], plot = [], reference, slices, percentiles } = file.experiment;
   const { document } = reader;
   const [named] = varied.filter(({ bases }) => bases !== undefined);
   const axes = varied.map(({ path, choices }): Axis => ({ path, values: choices.map(({ label, text }) => ({ label, text })) }));
   const paths = axes.map(({ path }) => path);
-  const plots = plot.map((one): Plot => ({ kind: kindOf(one), metric: metricOf(one) as string, by: one.by ?? paths, x: one.x ?? "linear", y: one.y ?? "linear" }));
+  const plots = plot.map((one): Plot => ({ kind: kindOf(one), metric: metricOf(one) as string, against: one.against, by: one.by ?? paths, x: one.x ?? "linear", y: one.y ?? "linear" }));
   removeExperiment(document);
-  const collected = { repeat, measure: [...new Set([...measure, ...plots.map(({ metric }) => metric)])], plots, reference };
+  const plotted = plots.flatMap(({ metric, against = metric }) => [metric, against]);
+  const collected = { repeat, measure: [...new Set([...measure, ...plotted])], plots, reference, slices, percentiles };
   if (named === undefined) return { text: document.text, axes, ...collected };
   const settings = named.choices.map(({ node, source }) => {
     applyNamed(document, named.bases as Bases, node, source, overrides);

@@ -31,15 +31,17 @@ export function stop(protocol: AnyProtocol | undefined): FileShape {
   };
 }
 
-const plot = (served: readonly string[] | undefined): FieldsShape => ({
+const plot = (metric: FileShape): FieldsShape => ({
   type: "fields",
   noun: "plot setting",
   summary: "A plot on the sweep's result page, such as { cdf: election.time, by: options.electionTimeout, x: log }.",
-  oneOf: [["cdf", "line", "heat"]],
+  oneOf: [["cdf", "line", "heat", "bars"]],
   fields: {
-    cdf: { type: "metric", ...(served !== undefined && { served }), summary: "Plots the cumulative distribution of this metric, one curve per cell. With `by`, one curve per value, and one chart per combination of the other settings." },
-    line: { type: "metric", ...(served !== undefined && { served }), summary: "Plots the mean of this metric and its confidence interval against one setting." },
-    heat: { type: "metric", ...(served !== undefined && { served }), summary: "Plots the mean of this metric as a heat map over two settings." },
+    cdf: { ...metric, summary: "Plots the cumulative distribution of this metric, one curve per cell. With `by`, one curve per value, and one chart per combination of the other settings." },
+    line: { ...metric, summary: "Plots the mean of this metric and its confidence interval against one setting." },
+    heat: { ...metric, summary: "Plots the mean of this metric as a heat map over two settings." },
+    bars: { ...metric, summary: "Plots this metric and its measured slices as bars, with a column for each cell." },
+    against: { ...metric, summary: "For a line: a metric for the x-axis, such as operations.perSecond." },
     by: { type: "oneOrMany", of: { type: "text" }, summary: "The settings to plot by. For a line, the first is the x-axis and the others make separate curves; a heat map takes two. Default: all varied settings." },
     x: { type: "choice", of: ["linear", "log"], default: "linear", summary: "The scale of the x-axis." },
     y: { type: "choice", of: ["linear", "log"], default: "linear", summary: "The scale of the y-axis." },
@@ -59,7 +61,20 @@ export function experiment(protocol: AnyProtocol | undefined): FieldsShape {
       vary: { type: "vary", summary: "Maps the path of each setting to a list of values, or to a map of labels to values. Every combination is run." },
       stop: stop(protocol),
       measure: { type: "oneOrMany", of: metric, summary: "The metrics to collect. Default: the outcomes of the protocol's work, availability, latency and a few more. For a consistency level, the sweep reports the fraction of runs in which it held." },
-      plot: { type: "oneOrMany", of: plot(served) },
+      slices: {
+        type: "oneOrMany",
+        of: { type: "text" },
+        summary: "Also measures latency, availability, throughput and staleness in each of these slices: [eu, during].",
+      },
+      percentiles: {
+        type: "choice",
+        of: ["perRun", "pooled"],
+        default: "perRun",
+        summary:
+          "How a percentile of latency or staleness is combined: as the mean of each run's percentile, or as the " +
+          "percentile of the operations of all runs.",
+      },
+      plot: { type: "oneOrMany", of: plot(metric) },
       reference: { type: "text", summary: "Published results to compare with: the name of a bundled reference, or a file." },
     },
   };

@@ -1,4 +1,6 @@
 /** What the page of a sweep is made from, as the command line writes it into the page. */
+import type { Pooled } from "../statistics/pooled.ts";
+import type { Difference } from "./difference.ts";
 
 export type Unit = "count" | "ratio" | "duration" | "bytes" | "money" | "number" | `${string}-seconds`;
 
@@ -11,17 +13,30 @@ export interface SweepPage {
   /** What came of how many runs, in words. */
   readonly outcomes: string;
   readonly failures: readonly string[];
+  /** What qualifies the figures, as sentences. */
+  readonly notes?: readonly string[];
   readonly axes: readonly AxisData[];
   readonly cells: readonly CellData[];
   /** With what each cell is compared: `from the first`, or `from loss 0%` and the like. */
   readonly comparedWith: readonly string[];
-  readonly metrics: { readonly [metric: string]: { readonly unit: Unit; readonly summary: string; readonly extreme: Extreme; readonly percentiles: readonly string[] } };
+  readonly metrics: { readonly [metric: string]: MetricData };
   readonly plots: readonly PlotData[];
   readonly reference?: ReferenceData | undefined;
   readonly published?: PublishedData | undefined;
   /** What makes this page again. */
   readonly command: string;
   readonly program: string;
+}
+
+export interface MetricData {
+  readonly unit: Unit;
+  readonly summary: string;
+  readonly extreme: Extreme;
+  readonly percentiles: readonly string[];
+  /** Set if the metric is itself a percentile. */
+  readonly kind?: "perRun" | "pooled";
+  /** `latency.p50@eu` is the slice `eu` of `latency.p50`. */
+  readonly slice?: { readonly of: string; readonly name: string };
 }
 
 /** Which of a metric's values is the one to look into. */
@@ -49,16 +64,19 @@ export interface CellData {
 export interface Figures {
   readonly measured: number;
   readonly missing: number;
+  /** How many runs gave only a lower bound. With any, the mean is one too. */
+  readonly lowerBounds?: number;
+  readonly pooled?: Pooled | undefined;
   readonly mean: number;
   readonly ci95: readonly [number, number] | null;
   /** Those that the metric names, with their 95 % intervals; an end is null where there are too few runs to tell of one. */
-  readonly percentiles: readonly { readonly value: number; readonly ci95: readonly [number | null, number | null] }[];
+  readonly percentiles: readonly { readonly value: number; readonly ci95: readonly [number | null, number | null]; readonly isLowerBound?: boolean }[];
   /** From other cells, by what the page calls them; null where there is none. */
-  readonly differences: readonly ({ readonly mean: number; readonly ci95: readonly [number, number] | null } | null)[];
+  readonly differences: readonly (Difference | null)[];
   /** The distribution over the runs; thinned out where there are very many. */
   readonly curve: Steps;
   /** The run with the greatest value, or the least where more is better. */
-  readonly extreme: { readonly value: number; readonly seed: number; readonly command: string };
+  readonly extreme: { readonly value: number; readonly seed: number; readonly command: string; readonly isLowerBound?: boolean };
 }
 
 /** The share of all runs that is at most a value, at each value where it rises. */
@@ -68,8 +86,10 @@ export interface Steps {
 }
 
 export interface PlotData {
-  readonly kind: "cdf" | "line" | "heat";
+  readonly kind: "cdf" | "line" | "heat" | "bars";
   readonly metric: string;
+  /** For a line: the metric on the x-axis, in place of the setting. */
+  readonly against?: string | undefined;
   /** Positions of axes. */
   readonly by: readonly number[];
   readonly x: "linear" | "log";

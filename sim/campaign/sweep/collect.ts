@@ -1,0 +1,54 @@
+/** What a sweep keeps of one run: its figures, what limits them, and the operations that are to be pooled. */
+import type { Histogram } from "../../metrics/histogram.ts";
+import type { RunOutcome } from "../../run/run.ts";
+import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { CampaignPlan, Outcome, Qualifiers } from "../jobs/job.ts";
+import { combined, type Frequencies, type RunSample } from "../statistics/pooled.ts";
+import { metricOf, percentileOf, THROUGHPUT } from "./names.ts";
+
+export function collect(
+  { measure, pools }: CampaignPlan,
+  { result, levels, sampleOf }: RunOutcome,
+): Pick<Outcome, "metrics" | "qualifiers" | "samples"> {
+  if (measure === undefined) return { metrics: {} };
+  const names = measure.map(metricOf);
+  const values = Object.entries(result.metrics).filter(([name]) => name === THROUGHPUT || measure.includes(name));
+  const held = Object.entries(levels).map(([level, is]) => [level, is === "unknown" ? null : Number(is === "pass")]);
+  return {
+    metrics: Object.fromEntries([...values, ...held]),
+    qualifiers: qualifiersOf(result, names),
+    ...(pools && { samples: samplesOf(names, sampleOf) }),
+  };
+}
+
+function qualifiersOf({ caveats = {}, lowerBounds = {}, warnings }: RunResult, names: readonly string[]): Qualifiers {
+  const bounds: Record<string, string> = {};
+  const others: Record<string, string> = {};
+  for (const name of names) {
+    const [bound, caveat] = [lowerBounds[name], caveats[name]];
+    if (bound !== undefined) bounds[name] = bound;
+    else if (caveat !== undefined) (caveat.isLowerBound ? bounds : others)[name] = caveat.text;
+  }
+  return {
+    ...(Object.keys(bounds).length > 0 && { lowerBounds: bounds }),
+    ...(Object.keys(others).length > 0 && { caveats: others }),
+    ...(warnings && { warnings }),
+  };
+}
+
+function samplesOf(names: readonly string[], sampleOf: RunOutcome["sampleOf"]): Record<string, RunSample> {
+  const samples: Record<string, RunSample> = {};
+  for (const name of names) {
+    const key = percentileOf(name)?.sample;
+    const sample = key === undefined || key in samples ? undefined : sampleOf(name);
+    if (sample) samples[key!] = { finished: rounded(sample.finished), unfinished: rounded(sample.unfinished) };
+  }
+  return samples;
+}
+
+/** Three digits are what reports print, and limit a journal to 900 values for each power of ten in a sample. */
+function rounded(histogram: Histogram): Frequencies {
+  const { values, buckets = [] } = histogram.toJSON();
+  const all: Frequencies = values?.map((value) => [value, 1]) ?? buckets;
+  return combined(all.map(([value, count]) => [Number(value.toPrecision(3)), count]));
+}

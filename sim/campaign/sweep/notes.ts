@@ -1,0 +1,85 @@
+/** What qualifies a sweep's figures: the warnings, lower bounds and caveats of its runs, each kind counted once. */
+import { templateOf } from "../../explain/free-text.ts";
+import { countOf, formatCount, listOf } from "../../explain/index.ts";
+import { metricInfo } from "../../metrics/index.ts";
+import { splitSlice } from "../../metrics/slices.ts";
+import type { Outcome } from "../jobs/job.ts";
+import type { SweepPlan, SweptCell } from "./sweep.ts";
+
+export interface Note {
+  readonly kind: "warning" | "lowerBound" | "caveat" | "aborted" | "outdated";
+  /** The metrics that it is about, if any. */
+  readonly metrics: readonly string[];
+  readonly runs: number;
+  /** The first of those runs, and what it said. */
+  readonly seed: number;
+  readonly text: string;
+}
+
+/** By what makes two notes the same. */
+export type Notes = Map<string, Note>;
+
+/** A run that reached the event limit has a message, even if it failed before that. */
+export const isAborted = ({ kind, message }: Outcome): boolean =>
+  kind === "endless" || kind === "died" || kind === "error" || (kind === "fail" && message !== undefined);
+
+export function addNote<One extends Note>(notes: Map<string, One>, key: string, note: One): void {
+  const known = notes.get(key) ?? { ...note, runs: 0 };
+  notes.set(key, { ...known, runs: known.runs + note.runs, metrics: [...new Set([...known.metrics, ...note.metrics])] });
+}
+
+export function notesOf(outcome: Outcome): Notes {
+  const { seed, qualifiers } = outcome;
+  const notes: Notes = new Map();
+  const add = (kind: Note["kind"], topic = "", text = "", metrics: string[] = []): void => {
+    const key = `${kind} ${topic}`;
+    addNote(notes, key, { kind, metrics, runs: notes.has(key) ? 0 : 1, seed, text });
+  };
+  if (isAborted(outcome)) add("aborted");
+  else if (qualifiers === undefined) add("outdated");
+  const { warnings = [], lowerBounds = {}, caveats = {} } = qualifiers ?? {};
+  for (const text of warnings) add("warning", templateOf(text), text);
+  for (const [name, text] of Object.entries(lowerBounds)) add("lowerBound", splitSlice(name).metric, text, [name]);
+  for (const [name, text] of Object.entries(caveats))
+    add("caveat", `${splitSlice(name).metric} ${templateOf(text)}`, text, [name]);
+  return notes;
+}
+
+const MOST_NAMED = 3;
+const MOST_WARNINGS = 12;
+
+function abridged(names: readonly string[]): string {
+  const more = names.length - MOST_NAMED;
+  return listOf(more > 1 ? [...names.slice(0, MOST_NAMED), `${more} more`] : names);
+}
+
+/** One sentence for each kind of note in any cell, and for each requested metric without a value. */
+export function noteTexts({ measure, optional = [] }: SweepPlan, cells: readonly SweptCell[]): string[] {
+  const all = new Map<string, Note & { readonly cell: SweptCell }>();
+  for (const cell of cells) for (const [key, note] of cell.samples.notes) addNote(all, key, { ...note, cell });
+  const total = cells.reduce((sum, { runs }) => sum + runs, 0);
+  const omitted = new Set([...all.values()].filter(({ kind }) => kind === "warning").slice(MOST_WARNINGS));
+  const unmeasured = measure.filter((name) => !optional.includes(name) && cells.every(({ metrics }) => !metrics[name]));
+  return [
+    ...unmeasured.map((name) => `${name} has no value in any run. ${metricInfo(name)?.ifUnmeasured ?? ""}`.trim()),
+    ...[...all.values()].filter((note) => !omitted.has(note)).map((note) => noteText(note, note.cell, total)),
+    ...(omitted.size > 0 ? [`The JSON result lists ${countOf(omitted.size, "more warning")}.`] : []),
+  ];
+}
+
+function noteText({ kind, metrics, runs, seed, text }: Note, { settings }: SweptCell, total: number): string {
+  const share = `${formatCount(runs)} of ${countOf(total, "run")}`;
+  const example = `${text} (${[`seed ${seed}`, ...Object.values(settings)].join(", ")})`;
+  switch (kind) {
+    case "aborted":
+      return `The figures leave out ${share}, which did not reach the end.`;
+    case "outdated":
+      return `An earlier release recorded ${share}, without lower bounds or warnings. For those, start a new sweep.`;
+    case "warning":
+      return `In ${share}: ${example}.`;
+    case "lowerBound":
+      return `Only a lower bound is known for ${abridged(metrics)} in ${share}: ${example}.`;
+    case "caveat":
+      return `${abridged(metrics)} in ${share}: ${example}.`;
+  }
+}

@@ -1,0 +1,147 @@
+/** The data from which the page of a sweep is rendered. */
+import { comparedWith, comparisonsOf } from "./difference.ts";
+import { besidePublished, type Beside, type PublishedTable } from "./published.ts";
+import { compareWith, curveOf, type Comparison, type Reference } from "./reference.ts";
+import { numbersOf } from "./scale.ts";
+import { isLowerBound, isWelcome, tailOf } from "./summary.ts";
+import { percentileOf, resultName, shownUnitOf } from "./names.ts";
+import type { SweepReport, SweptCell } from "./sweep.ts";
+import { consistencyOf } from "./held.ts";
+import { sweepVerdict } from "./json.ts";
+import { countOf, formatCount } from "../../explain/index.ts";
+import { metricInfo } from "../../metrics/index.ts";
+import { CELL } from "../../scenario/experiment/cells.ts";
+import { isLevel, levels } from "../../scenario/format/index.ts";
+import type { Override } from "../../scenario/reading/overrides.ts";
+import type { Axis } from "../../scenario/scenario.ts";
+import { VERSION } from "../../version.ts";
+import type { AxisData, CellData, Extreme, Figures, MetricData, PublishedData, ReferenceData, Steps, SweepPage } from "./page-data.ts";
+import { splitSlice } from "../../metrics/slices.ts";
+import { noteTexts } from "./notes.ts";
+import { plotsFor } from "./plots.ts";
+import type { PlannedSweep } from "./plan.ts";
+
+/** How the user called the program. */
+export interface SweepCall {
+  readonly program: string;
+  readonly scenario: string;
+  readonly mutant?: string | undefined;
+  /** The arguments of `--set`. */
+  readonly set?: readonly string[];
+}
+
+export function pageData(planned: PlannedSweep, report: SweepReport, call: SweepCall): SweepPage {
+  const { scenario, sweep, experiment, reference, published, protocol } = planned;
+  const { cells, campaign } = report;
+  const measured = sweep.measure.filter((metric) => cells.some(({ metrics }) => metrics[metric] != null));
+  const { runs, events, failures, outcomes } = campaign;
+  const mutant = scenario.mutant === undefined ? "" : ` with the mutant ${scenario.mutant}`;
+  return {
+    title: scenario.name,
+    description: scenario.description.replace(/\s+/g, " ").trim(),
+    facts: [`${protocol}${mutant}`, `${countOf(cells.length, "cell")} × ${countOf(sweep.repeat, "seed")}, starting at seed ${sweep.firstSeed}`, `${countOf(runs, "run")}, ${countOf(events, "event")}`],
+    verdict: sweepVerdict(report),
+    outcomes: outcomes.pass === runs && runs > 1 ? `all ${formatCount(runs)} runs passed` : `${formatCount(outcomes.pass)} of ${countOf(runs, "run")} passed`,
+    failures: failures.map(({ name, message, runs: times, job }) => `${name}: ${message} (${formatCount(times)} of ${countOf(runs, "run")}, first with seed ${[job.seed, ...Object.values(cells[job.index % cells.length]?.settings ?? {})].join(", ")})`),
+    notes: noteTexts(sweep, cells),
+    axes: experiment.axes.map(axisData),
+    cells: cells.map((cell, at) => ({ ...cellData(cell, planned, measured, call), consistency: consistencyOf(cell.metrics, planned.guarantees[at] ?? []) })),
+    comparedWith: comparedWith(cells),
+    metrics: Object.fromEntries(measured.map((metric) => [metric, metricData(metric, cells)])),
+    plots: plotsFor(experiment, measured),
+    reference: reference && referenceData(reference, compareWith(reference, cells), cells),
+    published: published && publishedData(published, besidePublished(published, cells), cells),
+    command: `${call.program} sweep ${quoted(call.scenario)} --runs ${sweep.repeat} --seed ${sweep.firstSeed}${givenText(call)}`,
+    program: VERSION,
+  };
+}
+
+function metricData(metric: string, cells: readonly SweptCell[]): MetricData {
+  const { metric: of, slice } = splitSlice(metric);
+  return {
+    unit: shownUnitOf(metric),
+    summary: metricInfo(of)?.summary ?? levelSummary(metric),
+    extreme: extremeOf(metric),
+    percentiles: tailOf(metric),
+    ...(percentileOf(metric) && { kind: cells.some(({ metrics }) => metrics[metric]?.pooled) ? "pooled" : "perRun" }),
+    ...(slice !== undefined && { slice: { of, name: slice } }),
+  };
+}
+
+function axisData({ path, values }: Axis): AxisData {
+  const labels = values.map(({ label }) => label);
+  const { numbers, unit } = numbersOf(labels);
+  return { path, values: labels, unit, ...(numbers !== undefined && { numbers }) };
+}
+
+function cellData(cell: SweptCell, planned: PlannedSweep, measured: readonly string[], call: SweepCall): CellData {
+  const { axes } = planned.experiment;
+  const figures = measured.map((metric): [string, Figures | null] => [metric, figuresOf(cell, metric, planned, call)]);
+  const at = axes.map(({ path, values }) => values.findIndex(({ label }) => label === cell.settings[path]));
+  return { at, runs: cell.runs, passed: cell.kinds.pass, figures: Object.fromEntries(figures) };
+}
+
+function figuresOf(cell: SweptCell, metric: string, { sweep, experiment }: PlannedSweep, call: SweepCall): Figures | null {
+  const summary = cell.metrics[metric];
+  if (summary == null) return null;
+  const { values, bounded } = cell.samples.column(resultName(metric));
+  const value = extremeOf(metric) === "least" ? summary.min : summary.max;
+  const seed = cell.samples.outcomes[values.indexOf(value)]?.seed ?? sweep.firstSeed;
+  const settings = settingsOf(experiment.axes, cell).map(({ path, value }) => ` --set ${quoted(`${path}=${plain(value)}`)}`).join("");
+  const { measured, missing, mean, ci95, pooled } = summary;
+  const percentiles = tailOf(metric).map((name) => ({ value: summary[name], ci95: summary[`${name}Ci95`], isLowerBound: isLowerBound(summary, name) }));
+  const differences = comparisonsOf(sweep.cells, summary).map((one) => one ?? null);
+  const inOrder = values.filter((value, run) => !Number.isNaN(value) && !bounded.has(run)).sort((a, b) => a - b);
+  const command = `${call.program} run ${quoted(call.scenario)} --seed ${seed}${settings}${givenText(call)}`;
+  return { measured, missing, lowerBounds: bounded.size, mean, ci95, pooled, percentiles, differences, curve: stepsOf(inOrder, cell.runs), extreme: { value, seed, command, isLowerBound: isLowerBound(summary, isWelcome(metric) ? "min" : "max") } };
+}
+
+const levelSummary = (metric: string): string => (isLevel(metric) ? `The share of runs that did not violate this level.${levels[metric] === undefined ? "" : ` ${levels[metric]}`}` : "");
+
+/** A cell as the command line says it: one that is listed goes by its name. */
+function settingsOf(axes: readonly Axis[], { settings }: SweptCell): Override[] {
+  return axes.map(({ path, values }) => (path === CELL ? { path: `experiment.${CELL}`, value: JSON.stringify(settings[path]) } : { path, value: values.find(({ label }) => label === settings[path])?.text ?? "" }));
+}
+
+const extremeOf = (metric: string): Extreme => (isWelcome(metric) ? "least" : "greatest");
+
+/** More steps than a screen has columns cannot be seen. */
+const MOST_STEPS = 1000;
+
+/** Evenly over the ranks, the last included. */
+function stepsOf(inOrder: readonly number[], total: number): Steps {
+  const count = Math.min(MOST_STEPS, inOrder.length);
+  const ranks = Array.from({ length: count }, (_, at) => Math.ceil(((at + 1) / count) * inOrder.length));
+  return { values: ranks.map((rank) => inOrder[rank - 1] as number), shares: ranks.map((rank) => rank / total) };
+}
+
+function referenceData(reference: Reference, comparisons: readonly Comparison[], cells: readonly SweptCell[]): ReferenceData {
+  const { title, source, notes, metric } = reference;
+  const shown = comparisons.flatMap(({ settings, distance, criticalDistance, quantiles, trials }) => {
+    const curve = curveOf(reference, settings);
+    const cell = cells.findIndex((one) => one.settings === settings);
+    if (curve === undefined || cell < 0) return [];
+    return [{ cell, curve: { values: [...curve.steps.values], shares: [...curve.steps.shares] }, isSparse: !curve.isWhole, trials, distance, criticalDistance, quantiles }];
+  });
+  return { title, source, notes, metric, cells: shown };
+}
+
+function publishedData({ title, source, notes, metrics }: PublishedTable, besides: readonly Beside[], cells: readonly SweptCell[]): PublishedData {
+  const tables = metrics.map((metric) => ({
+    metric,
+    rows: besides.filter((one) => one.metric === metric).map(({ settings, published, mean, ci95 }) => ({ cell: cells.findIndex((one) => one.settings === settings), published, mean, ci95 })),
+  }));
+  return { title, source, notes, tables: tables.filter(({ rows }) => rows.length > 0) };
+}
+
+/** What was given besides, as it would be typed. */
+function givenText({ mutant, set = [] }: SweepCall): string {
+  const settings = set.map((text) => ` --set ${quoted(text)}`).join("");
+  return `${mutant === undefined ? "" : ` --mutant ${quoted(mutant)}`}${settings}`;
+}
+
+/** A JSON text as YAML has it without quotes, where it needs none. */
+const plain = (value: string): string => (/^"[\w.%/()\s-]*"$/.test(value) && !/^"[-\d.]*"$|^"(true|false|null)"$/.test(value) ? value.slice(1, -1) : value);
+
+/** For a shell. */
+const quoted = (text: string): string => (/^[\w./=%,:@-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`);

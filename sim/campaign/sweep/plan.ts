@@ -1,0 +1,91 @@
+/** From a parsed experiment to the plan of its sweep. It reads no files, so it also works in a browser. */
+import { workMetric } from "../../metrics/work/balance.ts";
+import { withSlices } from "../../scenario/experiment/experiment.ts";
+import type { Axis, Experiment, Scenario } from "../../scenario/scenario.ts";
+import type { CampaignPlan } from "../jobs/job.ts";
+import { scenarioOf, type Registry } from "../jobs/run-job.ts";
+import { guaranteedLevels } from "./held.ts";
+import { cellsOf } from "./matrix.ts";
+import { resultName, THROUGHPUT } from "./names.ts";
+import type { PublishedTable } from "./published.ts";
+import type { Reference } from "./reference.ts";
+import type { SweepPlan } from "./sweep.ts";
+
+export interface SweepSettings extends Omit<CampaignPlan, "text" | "overrides" | "measure"> {
+  /** Seeds per cell, in place of the experiment's `repeat`. */
+  readonly runs?: number | undefined;
+  readonly reference?: Reference | undefined;
+  readonly published?: PublishedTable | undefined;
+}
+
+export interface PlannedSweep {
+  readonly plan: CampaignPlan;
+  readonly sweep: SweepPlan;
+  /** The first cell's scenario. */
+  readonly scenario: Scenario;
+  readonly experiment: Experiment;
+  /** By name; all of them, where it is the protocol that varies. */
+  readonly protocol: string;
+  readonly registry: Registry;
+  readonly reference: Reference | undefined;
+  /** Published figures of which there is one for each cell. */
+  readonly published: PublishedTable | undefined;
+  /** For each cell, the consistency levels that its protocol guarantees. */
+  readonly guarantees: readonly (readonly string[])[];
+}
+
+/** Seeds a cell, where nothing says how many. */
+export const USUAL_REPEAT = 100;
+
+/** Collected where the experiment names nothing; what no run has is left out of the report. */
+export const USUAL_METRICS = ["availability", "latency.p50", "latency.p99", "unavailable.longest", "staleness.share", "election.time", "convergence.time", "messages.perOperation"];
+
+/** Operations succeed once work is accepted, whatever becomes of it. */
+function workMeasures({ protocol }: Scenario): string[] {
+  return Object.entries(protocol.work ?? {}).flatMap(([name, { failed, lost, held }]) => {
+    const figures = ["completed", failed && "failed", (lost ?? held) && "lost", "open"] as const;
+    return figures.flatMap((figure) => (figure === undefined ? [] : [workMetric(name, figure)]));
+  });
+}
+
+/** Whether a setting decides how much load the clients offer. */
+export const isLoad = ({ path }: Axis): boolean => /^workload\.(rate|clients|think)$/.test(path);
+
+/** For a scenario that has an experiment. Throws an InputError if a combination of its settings is wrong. */
+export function planOf(scenario: Scenario, registry: Registry, settings: SweepSettings): PlannedSweep {
+  const { runs, reference, published, ...common } = settings;
+  const experiment = scenario.experiment as Experiment;
+  const cells = cellsOf(experiment.axes);
+  const usual = experiment.measure.length === 0 ? [...workMeasures(scenario), ...USUAL_METRICS] : [];
+  const measured = withSlices([...experiment.measure, ...usual], experiment.slices);
+  const measure = [...new Set([...measured, ...(reference === undefined ? [] : [reference.metric]), ...(published?.metrics ?? [])])];
+  const plan: CampaignPlan = {
+    ...common,
+    text: experiment.text,
+    // What a question's scenario expects holds of the run that answers it, and not of every value.
+    overrides: scenario.question !== undefined && cells.length > 1 ? [{ path: "expect", value: "{ invariants: off }" }] : [],
+    measure: measure.map(resultName),
+    ...(experiment.percentiles === "pooled" && { pools: true }),
+  };
+  const firstSeed = scenario.world.seed;
+  // What is right value by value may still be wrong in combination.
+  const guarantees = cells.map((cell, index) => guaranteedLevels(scenarioOf(plan, { index, seed: firstSeed, overrides: cell.overrides }, registry)));
+  // Every outcome has the throughput. It stays out of the plan, which a journal of an earlier release must match.
+  const throughput = usual.length > 0 && experiment.axes.some(isLoad) ? [THROUGHPUT] : [];
+  const sweep: SweepPlan = {
+    cells,
+    repeat: runs ?? experiment.repeat ?? USUAL_REPEAT,
+    firstSeed,
+    measure: [...new Set([...measure, ...throughput])],
+    optional: usual.length > 0 ? [...measured, ...throughput] : [],
+  };
+  const protocol = protocolsIn(experiment).join(", ") || scenario.protocolName;
+  return { plan, sweep, scenario, experiment, protocol, registry, reference, published, guarantees };
+}
+
+/** Those that differ between the cells. */
+function protocolsIn({ axes }: Experiment): string[] {
+  const varied = axes.find(({ path }) => path === "protocol")?.values.map(({ label }) => label);
+  const listed = axes.flatMap(({ values }) => values.flatMap(({ overrides = [] }) => overrides.filter(({ path }) => path === "protocol").map(({ value }) => JSON.parse(value) as string)));
+  return varied ?? [...new Set(listed)];
+}

@@ -1,0 +1,34 @@
+/** Chooses a sweep's plots: those that the experiment asks for, or else those that suit its settings. */
+import { metricInfo } from "../../metrics/index.ts";
+import { splitSlice } from "../../metrics/slices.ts";
+import type { Axis, Experiment, Plot } from "../../scenario/scenario.ts";
+import { THROUGHPUT } from "./names.ts";
+import type { PlotData } from "./page-data.ts";
+import { isLoad } from "./plan.ts";
+import { numbersOf } from "./scale.ts";
+
+/** `measured`: the metrics that some run has a value for. */
+export function plotsFor({ plots, axes }: Experiment, measured: readonly string[]): PlotData[] {
+  return (plots.length > 0 ? plots : measured.flatMap((metric) => usualPlots(metric, axes, measured)))
+    .filter(({ metric, against = metric }) => measured.includes(metric) && measured.includes(against))
+    .map(({ by, ...plot }) => ({ ...plot, by: by.map((path) => axes.findIndex((axis) => axis.path === path)) }));
+}
+
+const MOST_BARS = 8;
+
+function usualPlots(metric: string, axes: readonly Axis[], measured: readonly string[]): Plot[] {
+  const plot: Plot = { kind: usualKind(axes), metric, by: axes.map(({ path }) => path), x: "linear", y: "linear" };
+  const load = axes.find(isLoad);
+  const hasKnee = load !== undefined && metricInfo(metric)?.kind === "latency";
+  const knee: Plot[] = hasKnee ? [{ ...plot, kind: "line", by: [load.path], against: THROUGHPUT, y: "log" }] : [];
+  const whole = splitSlice(metric).metric;
+  const isSliced = measured.includes(whole) && measured.some((one) => one !== whole && splitSlice(one).metric === whole);
+  const cells = axes.reduce((product, { values }) => product * values.length, 1);
+  if (!isSliced || cells > MOST_BARS) return [...knee, plot];
+  return metric === whole ? [...knee, { ...plot, kind: "bars" }] : [];
+}
+
+function usualKind(axes: readonly Axis[]): Plot["kind"] {
+  if (axes.length > 1) return axes.length === 2 ? "heat" : "line";
+  return numbersOf(axes[0]?.values.map(({ label }) => label) ?? []).numbers === undefined ? "cdf" : "line";
+}

@@ -1,0 +1,37 @@
+/** A sweep's figures in words, for both the terminal and the page. */
+import { formatCount, formatMetric, NOTHING } from "./units.ts";
+
+type Unit = Parameters<typeof formatMetric>[1];
+
+/** A mean of counts is no count. */
+export function figure(value: number | null, unit: Unit, isLowerBound = false): string {
+  if (value === null) return NOTHING;
+  const text = formatMetric(value, unit === "count" && !Number.isInteger(value) ? "number" : unit);
+  return isLowerBound ? `≥ ${text}` : text;
+}
+
+/** Runs that all have the same value give no interval: a rare outcome may not have occurred in them. */
+export function interval(range: readonly [number | null, number | null] | null, unit: Unit, to = " to "): string {
+  const [low, high] = range ?? [null, null];
+  if (low === null) return high === null ? NOTHING : `at most ${figure(high, unit)}`;
+  if (high === null) return `at least ${figure(low, unit)}`;
+  return low === high ? "no variation" : `${figure(low, unit)}${to}${figure(high, unit)}`;
+}
+
+/** `lower`: the true difference is at least this much. `unknown`: both cells have lower bounds. */
+export type DifferenceBound = "lower" | "upper" | "unknown";
+
+export function signed({ mean, bound }: { mean: number; bound?: DifferenceBound | undefined }, unit: Unit): string {
+  if (bound === "unknown") return "unknown";
+  return `${bound === "lower" ? "≥ " : bound === "upper" ? "≤ " : ""}${mean > 0 ? "+" : ""}${figure(mean, unit)}`;
+}
+
+/** `7 of 20 runs`; empty if a figure covers every run. */
+export const coverage = (measured: number, runs: number): string =>
+  measured === runs ? "" : `${formatCount(measured)} of ${formatCount(runs)} runs`;
+
+/** What a sweep shows for a metric that is itself a percentile. */
+export const percentileKinds = {
+  perRun: "mean of each run's percentile",
+  pooled: "percentile of the pooled operations",
+} as const;

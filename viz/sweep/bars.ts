@@ -1,0 +1,51 @@
+/** One metric and its slices as a grid of labelled bars: a row for each slice, and a column for each cell. */
+import { max, min, scaleLinear, scaleLog } from "d3";
+import type { Figures, PlotData, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
+import { h, s } from "../dom.ts";
+import { curveColour } from "./colour.ts";
+import { cellName, estimateOf, estimateText, interval, shareOfRuns } from "./format.ts";
+import type { NumberScale } from "./frame.ts";
+
+export const slicesOf = (page: SweepPage, metric: string): string[] =>
+  Object.keys(page.metrics).filter((name) => page.metrics[name]!.slice?.of === metric);
+
+export function drawBars(page: SweepPage, plot: PlotData): HTMLElement {
+  const { unit } = page.metrics[plot.metric]!;
+  const names = [plot.metric, ...slicesOf(page, plot.metric)];
+  const all = names.flatMap((name) => page.cells.flatMap(({ figures }) => figures[name] ?? []));
+  const percent = scaleOver(all, plot.x === "log" || plot.y === "log");
+  const rows = names.map((name) => {
+    const columns = page.cells.map((cell, at) => {
+      const figures = cell.figures[name] ?? null;
+      return h(
+        "td",
+        { title: `95% confidence interval: ${interval(figures && estimateOf(figures).ci95, unit)}` },
+        h("b", {}, estimateText(figures, unit)),
+        h("span", { class: "off" }, shareOfRuns(cell, figures)),
+        figures !== null && bar(figures, percent, curveColour(at, page.cells.length)),
+      );
+    });
+    return h("tr", {}, h("th", { scope: "row" }, page.metrics[name]!.slice?.name ?? "overall"), ...columns);
+  });
+  const titles = ["slice", ...page.cells.map((cell) => cellName(page, cell))];
+  const head = h("thead", {}, h("tr", {}, ...titles.map((title) => h("th", { scope: "col" }, title))));
+  return h("div", { class: "table-box" }, h("table", { class: "figures is-bars" }, head, h("tbody", {}, ...rows)));
+}
+
+function scaleOver(all: readonly Figures[], isLog: boolean): NumberScale {
+  const ends = all.map(estimateOf).flatMap(({ value, ci95 }) => [value, ci95[1] ?? value]);
+  const [least = 1, most = 1] = [min(ends.filter((end) => end > 0)), max(ends.filter((end) => end > 0))];
+  return (isLog ? scaleLog([least / 2, most], [0, 100]) : scaleLinear([0, most], [0, 100])).clamp(true);
+}
+
+function bar(figures: Figures, percent: NumberScale, colour: string): Node {
+  const { value, ci95, isLowerBound } = estimateOf(figures);
+  const [x1, width, x2] = [ci95[0] ?? value, value, ci95[1] ?? value].map((one) => `${percent(one)}%`);
+  return s(
+    "svg",
+    { width: "100%", height: 10, "aria-hidden": "true" },
+    s("rect", { class: "bar-room", width: "100%", height: 10, rx: 2 }),
+    s("rect", { class: isLowerBound ? "bar is-bound" : "bar", width, height: 10, rx: 2, fill: colour }),
+    s("line", { class: "bar-interval", x1, x2, y1: 5, y2: 5 }),
+  );
+}
