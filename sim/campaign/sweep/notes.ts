@@ -55,21 +55,24 @@ function abridged(names: readonly string[]): string {
 
 /** One sentence for each kind of note in any cell, and for each requested metric without a value. */
 export function noteTexts({ measure, optional = [] }: SweepPlan, cells: readonly SweptCell[]): string[] {
-  const all = new Map<string, Note & { readonly cell: SweptCell }>();
-  for (const cell of cells) for (const [key, note] of cell.samples.notes) addNote(all, key, { ...note, cell });
-  const total = cells.reduce((sum, { runs }) => sum + runs, 0);
+  const all = new Map<string, Note & { readonly key: string }>();
+  for (const { samples } of cells) for (const [key, note] of samples.notes) addNote(all, key, { ...note, key });
   const omitted = new Set([...all.values()].filter(({ kind }) => kind === "warning").slice(MOST_WARNINGS));
   const unmeasured = measure.filter((name) => !optional.includes(name) && cells.every(({ metrics }) => !metrics[name]));
   return [
     ...unmeasured.map((name) => `${name} has no value in any run. ${metricInfo(name)?.ifUnmeasured ?? ""}`.trim()),
-    ...[...all.values()].filter((note) => !omitted.has(note)).map((note) => noteText(note, note.cell, total)),
+    ...[...all.values()].filter((note) => !omitted.has(note)).map((note) => noteText(note, note.key, cells)),
     ...(omitted.size > 0 ? [`The JSON result lists ${countOf(omitted.size, "more warning")}.`] : []),
   ];
 }
 
-function noteText({ kind, metrics, runs, seed, text }: Note, { settings }: SweptCell, total: number): string {
-  const share = `${formatCount(runs)} of ${countOf(total, "run")}`;
-  const example = `${text} (${[`seed ${seed}`, ...Object.values(settings)].join(", ")})`;
+function noteText({ kind, metrics, runs, seed, text }: Note, key: string, cells: readonly SweptCell[]): string {
+  const affected = cells.filter(({ samples }) => samples.notes.has(key));
+  const total = affected.reduce((sum, cell) => sum + cell.runs, 0);
+  const [first, isOne] = [`\`${Object.values(affected[0]!.settings).join(", ")}\``, affected.length === 1];
+  const where = affected.length === cells.length ? "" : ` of ${isOne ? first : countOf(affected.length, "cell")}`;
+  const share = `${formatCount(runs)} of ${countOf(total, "run")}${where}`;
+  const example = `${text} (seed ${seed}${isOne ? "" : ` of ${first}`})`;
   switch (kind) {
     case "aborted":
       return `The figures leave out ${share}, which did not reach the end.`;

@@ -12,6 +12,7 @@ import { countOf, formatCount, formatDuration, NOTHING } from "../../explain/ind
 import { coverage, figure, interval, percentileKinds, signed } from "../../explain/estimates.ts";
 import { noteTexts } from "../../campaign/sweep/notes.ts";
 import { CELL } from "../../scenario/experiment/cells.ts";
+import { isLevel } from "../../scenario/format/index.ts";
 import type { ShownUnit } from "../../metrics/index.ts";
 import type { SweepCampaign } from "./campaign.ts";
 import type { PlannedSweep } from "../../campaign/sweep/plan.ts";
@@ -104,7 +105,7 @@ function legendOf(measure: readonly string[], cells: readonly SweptCell[], hasIn
   return [
     `Unless noted, a figure is the mean of ${runs}${hasInterval ? ", with its 95% confidence interval" : ""}.`,
     ...kinds,
-    "For a consistency level, it is the share of runs that did not violate the level.",
+    ...(measure.some(isLevel) ? ["For a consistency level, it is the share of runs that did not violate it."] : []),
   ].join(" ");
 }
 
