@@ -45,10 +45,10 @@ describe("a job", () => {
     expect(outcome.covered).toEqual(expect.arrayContaining(["emit election.started", "emit election.won", "emit entry.committed"]));
   });
 
-  it("keeps of the metrics those that are measured", () => {
+  it("keeps of the metrics those that are measured, and the throughput", () => {
     expect(runJob(plan, { index: 0, seed: 1 }, { protocols }).metrics).toEqual({});
     const { metrics } = runJob({ ...plan, measure: ["operations.ok", "latency.p50Ns"] }, { index: 0, seed: 1 }, { protocols });
-    expect(Object.keys(metrics).sort()).toEqual(["latency.p50Ns", "operations.ok"]);
+    expect(Object.keys(metrics).sort()).toEqual(["latency.p50Ns", "operations.ok", "operations.perSecond"]);
   });
 
   it("may have settings of its own", () => {

@@ -77,13 +77,13 @@ test("an earlier release's outcomes count with a warning, except those of aborte
 });
 
 test("a sweep reports aborted runs, its runs' warnings, and a requested metric without a value", async () => {
-  const text = `protocol: lww-register
+  const text = `protocol: raft
 duration: 1s
-faults: [{ at: 100ms, restart: n1 }]
-experiment: { repeat: 2, vary: { workload.rate: [10/s, 5000/s] }, measure: [availability, election.time] }`;
+faults: [{ at: 100ms, crash: leader }]
+experiment: { repeat: 2, vary: { workload.rate: [10/s, 5000/s] }, measure: [availability, link.wait.max] }`;
   const { cells, page } = await swept(text, 2000);
   expect(cells.map(({ metrics }) => metrics["availability"]?.measured)).toEqual([2, undefined]);
-  expect(page.notes?.join("\n")).toMatch(/election.time has no value.*In 2 of 2 runs of `10\/s`: no fault.*leave out 2 of 2 runs of `5000\/s`/s);
+  expect(page.notes?.join("\n")).toMatch(/link.wait.max has no value.*In 2 of 2 runs of `10\/s`: no fault.*leave out 2 of 2 runs of `5000\/s`/s);
 });
 
 test("a level that always held has an exact interval, and can be plotted", async () => {

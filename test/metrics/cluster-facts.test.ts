@@ -51,7 +51,7 @@ describe("the time without a leader", () => {
 
   test("is a lower bound while an election is open, which passes only the limits that it cannot change", () => {
     const limits = `expect: { election.time.max: "< 5s", election.time: "< 10ms", election.time.p50: "< 1s" }`;
-    const { result } = raft("{ at: 2s, for: 1s, crash: leader }, { at: 5950ms, crash: leader }", limits);
+    const { result } = raft("{ at: 2s, for: 1s, crash: leader }, { at: 5500ms, crash: all }", limits);
     expect(Object.fromEntries(result.expectations.map(({ name, verdict }) => [name, verdict]))).toMatchObject({
       "election.time.max": "unknown",
       "election.time": "fail",

@@ -181,7 +181,7 @@ describe("mistakes in an experiment", () => {
     ["experiment: { measure: latency.append.p99 }", "3:24 the protocol does not support the operation `append`"],
     ["experiment: { measure: [] }", "3:24 this list is empty"],
     ["experiment: { measure: cost.total }", "3:24 `cost.total` requires prices, but this scenario has no `cost`"],
-    ["experiment: { plot: { x: log } }", "3:21 one of the keys `cdf`, `line` or `heat` is missing"],
+    ["experiment: { plot: { x: log } }", "3:21 one of the keys `cdf`, `line`, `heat` or `bars` is missing"],
     ["experiment: { plot: { cdf: availability, by: nodes } }", "3:46 the experiment does not vary `nodes`"],
     ["experiment: { vary: { nodes: [3, 5] }, plot: { heat: availability } }", "3:54 a heat map needs exactly two settings, found 1"],
     ["experiment: { plot: { line: availability } }", "3:29 a line plot needs a setting for its x-axis, but the experiment varies none"],
