@@ -349,6 +349,38 @@ const records = {
     inMaelstrom: false,
     yieldsToCommand: true,
   },
+  fireTimer: {
+    noun: "early timer",
+    isMomentary: true,
+    phrase: ({ nodes, parameter }) => `the ${parameter("timer")} timer of ${nodes} fires early`,
+    effect: "clock",
+    random: "never",
+    onRealHost: false,
+    inMaelstrom: false,
+    yieldsToCommand: true,
+  },
+  dropMessage: {
+    noun: "in-flight drop",
+    isMomentary: true,
+    phrase: ({ nodes, parameter }) =>
+      parameter("count") === "1" ? `a message to ${nodes} is dropped` : `messages to ${nodes} are dropped`,
+    effect: "messages",
+    random: "never",
+    onRealHost: false,
+    inMaelstrom: false,
+    yieldsToCommand: true,
+  },
+  delayMessage: {
+    noun: "in-flight delay",
+    isMomentary: true,
+    phrase: ({ nodes, parameter }) =>
+      parameter("count") === "1" ? `a message to ${nodes} is delayed` : `messages to ${nodes} are delayed`,
+    effect: "delay",
+    random: "never",
+    onRealHost: false,
+    inMaelstrom: false,
+    yieldsToCommand: true,
+  },
   heal: {
     noun: "heal",
     phrase: "detailed",

@@ -1,5 +1,5 @@
 /** The loop: virtual time, and the events that are to come. It knows what an event means only through its handler. */
-import { EventQueue } from "./queue.ts";
+import { EventQueue, type PendingEvent } from "./queue.ts";
 
 /** Why {@link Kernel.runWhile} ended. */
 export type RunEnd = "condition" | "empty" | "limit" | "interrupted";
@@ -41,6 +41,10 @@ export class Kernel<T> {
   /** How many events are to come. */
   get pending(): number {
     return this.#queue.size;
+  }
+
+  list(): PendingEvent<T>[] {
+    return this.#queue.list();
   }
 
   /** Virtual time of the next event; Infinity where there is none. */

@@ -32,6 +32,12 @@ const PADDING = 4;
 /** With fewer dead entries than this, compacting is not worth its while. */
 const FEW = 64;
 
+export interface PendingEvent<T> {
+  readonly time: number;
+  readonly handle: number;
+  readonly payload: T;
+}
+
 export class EventQueue<T> {
   /** Virtual time of the event that was popped last. */
   poppedTime = 0;
@@ -124,6 +130,14 @@ export class EventQueue<T> {
     this.#rootIsDead = true;
     this.#dead += 1;
     return payload;
+  }
+
+  /** The pending events, in no particular order. */
+  list(): PendingEvent<T>[] {
+    return [...this.#slots.subarray(ROOT, this.#end)].flatMap((slot, at) => {
+      const [payload, handle] = [this.#payloads[slot], this.#stamps[2 * slot + 1]! * SLOT_RANGE + slot];
+      return payload === undefined ? [] : [{ time: this.#times[ROOT + at]!, handle, payload }];
+    });
   }
 
   /** A queue of the same events under the same handles, which goes its own way from here. Payloads are shared. */

@@ -177,6 +177,10 @@ export class World {
     return this.#kernel.nextTime();
   }
 
+  pendingEvents(): ReturnType<Kernel<WorldEvent>["list"]> {
+    return this.#kernel.list();
+  }
+
   /** How many events there have been. */
   get events(): number {
     return this.recorder.events;

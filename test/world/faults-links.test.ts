@@ -156,7 +156,7 @@ describe("faults of links", () => {
 
   test("may strike clients, all of them but the ring and the swizzle", () => {
     const ofPackets = ["block", "bridge", "burst", "clog", "corrupt", "duplicate", "flaky", "isolate", "partition"];
-    expect(kinds.sort()).toEqual([...ofPackets, "slow", "hold", "reset"].sort());
+    expect(kinds.sort()).toEqual([...ofPackets, "slow", "hold", "reset", "dropMessage", "delayMessage"].sort());
   });
 
   test("a client that is named suffers: what c1 asks takes 50 ms longer, and so do the answers", () => {

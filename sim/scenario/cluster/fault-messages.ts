@@ -16,6 +16,15 @@ export function messageNamesOf(protocol: AnyProtocol): string[] | undefined {
   return [...new Set([...messageNames(protocol), ...Object.keys(protocol.onCommand ?? {}), ...ofClients, "reply"])];
 }
 
+function checkTimer(timer: string | undefined, path: string, protocol: AnyProtocol, reader: Reader): void {
+  // The timer of a part is named `config/election`.
+  if (timer === undefined || timer.includes("/") || acceptsAnyMessage(protocol)) return;
+  const known = [protocol, ...Object.values(protocol.versions ?? {})].flatMap((one) => Object.keys(one.onTimer ?? {}));
+  if (known.includes(timer)) return;
+  const why = `the protocol ${protocol.name} has no timer ${quote(timer)}${didYouMean(timer, known)}`;
+  reader.report(reader.spotOf(path), why, known.length > 0 ? `its timers are ${oneOf(known, "and")}` : undefined);
+}
+
 /** With a misspelt type the fault would do nothing, and the run would pass without it. */
 export function checkFaultMessages(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {
   const { faults = [], network } = file;
@@ -34,7 +43,11 @@ export function checkFaultMessages(file: ScenarioFile, protocol: AnyProtocol, re
     const when = item?.common["when"];
     if (typeof when === "string" && !Object.hasOwn(protocol.events ?? {}, when))
       check(MESSAGE_TRIGGER.exec(when)?.[2], `faults.${position}.when`);
-    if (item?.kind !== "clog" || item.isCommand === true) continue;
+    if (item === undefined || item.isCommand === true) continue;
+    const path = `faults.${position}.${item.kind}`;
+    if (item.kind === "fireTimer") checkTimer(item.params.value?.timer, `${path}.timer`, protocol, reader);
+    if (["dropMessage", "delayMessage"].includes(item.kind)) check(item.params.value?.message, `${path}.message`);
+    if (item.kind !== "clog") continue;
     const { message, copy } = (item.params.value ?? {}) as { message?: string; copy?: boolean };
     check(message, `faults.${position}.clog.message`);
     if (copy === true && network?.fifo === true)

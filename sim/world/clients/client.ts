@@ -61,7 +61,7 @@ export class Client {
   readonly #generate: Generator | undefined;
   readonly #think: ((stream: Stream) => number) | undefined;
   /** Its own operations, where they are given. */
-  readonly #script: readonly ScriptedOperation[] | undefined;
+  #script: readonly ScriptedOperation[] | undefined;
   /** Operations that show what others speak of. */
   readonly #showing: readonly string[];
   readonly #arrivals: Arrivals;
@@ -162,6 +162,12 @@ export class Client {
     if (this.#program?.isUp === false) this.#miss();
     else this.#invoke();
     if (this.#think === undefined) this.#scheduleNext(this.#world.postponement.now);
+  }
+
+  /** Appends an operation to a script that has run to its end, and invokes it now. */
+  inject(operation: ScriptedOperation): void {
+    this.#script = [...(this.#script ?? []), operation];
+    this.onArrival();
   }
 
   #miss(): void {

@@ -3,7 +3,7 @@ import type { Shape } from "../../protocol.ts";
 import type { SelectorWorld } from "./select.ts";
 import type { World } from "../world.ts";
 
-export type FaultWorld = SelectorWorld & Pick<World, "cause" | "clogs" | "config" | "countPresent" | "isClient" | "isUp" | "nameOf" | "network" | "node" | "nodeNamed" | "nodes" | "now" | "operator" | "post" | "protocol" | "scheduleAt" | "schedules" | "simulated" | "streams" | "supervisor" | "unclog">;
+export type FaultWorld = SelectorWorld & Pick<World, "cancel" | "pendingEvents" | "cause" | "clogs" | "config" | "countPresent" | "isClient" | "isUp" | "nameOf" | "network" | "node" | "nodeNamed" | "nodes" | "now" | "operator" | "post" | "protocol" | "scheduleAt" | "schedules" | "simulated" | "streams" | "supervisor" | "unclog">;
 
 /** The parameters of a fault as the scenario gave them: the kind's own value, and the keys beside it. */
 export interface FaultParams {

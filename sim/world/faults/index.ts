@@ -15,6 +15,7 @@ import { diskStall } from "./diskStall.ts";
 import { duplicate } from "./duplicate.ts";
 import { exec } from "./exec.ts";
 import type { FaultDefinition } from "./fault.ts";
+import { fireTimer } from "./fireTimer.ts";
 import { flaky } from "./flaky.ts";
 import { heal } from "./heal.ts";
 import { hold } from "./hold.ts";
@@ -23,6 +24,7 @@ import { join } from "./join.ts";
 import { kill } from "./kill.ts";
 import { leave } from "./leave.ts";
 import { lostWrite } from "./lostWrite.ts";
+import { delayMessage, dropMessage } from "./messages.ts";
 import { misdirected } from "./misdirected.ts";
 import { partition } from "./partition.ts";
 import { pause } from "./pause.ts";
@@ -80,5 +82,8 @@ export const faults: { readonly [kind: string]: FaultDefinition } = {
   reset,
   hold,
   stall,
+  fireTimer,
+  dropMessage,
+  delayMessage,
   heal,
 } satisfies { readonly [kind in FaultKind]: FaultDefinition };

@@ -42,8 +42,8 @@ export class Schedules {
   positions: number[] = [];
   readonly #world: ScheduleWorld;
   /** By position in the scenario: the root name of its streams, and the stream that draws its times and choices. */
-  readonly #names: readonly string[];
-  readonly #streams: readonly Stream[];
+  readonly #names: string[];
+  readonly #streams: Stream[];
   #underway = new Map<number, Underway>();
   #nextId = 0;
   /** By position: how many occurrences there have been of the event that it waits for, within its window. */
@@ -133,6 +133,13 @@ export class Schedules {
       this.#strike(index, config, definition, lasts, cause);
     }
     if (config.start.type === "every") this.#scheduleNext(config, index, occurrence + 1, this.#world.postponement.now);
+  }
+
+  /** Starts a fault that the scenario does not list, between two events. It lasts until it is healed. */
+  inject(config: FaultConfig): void {
+    const name = `faults/${config.text}`;
+    this.#streams.push(this.#world.streams.get(name));
+    this.#strike(this.#names.push(name) - 1, config, definitionOf(config), -1, -1);
   }
 
   onStep(id: number, step: number): void {

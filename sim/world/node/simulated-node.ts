@@ -316,7 +316,7 @@ export class SimulatedNode extends Node implements Host {
     this.cpu.wait({ type: "timer", timer: id, serial });
   }
 
-  get timers(): readonly { readonly name: string; readonly key: string }[] {
+  get timers(): readonly Readonly<SetTimer>[] {
     return this.#timers.all;
   }
 

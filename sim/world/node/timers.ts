@@ -11,6 +11,8 @@ export interface SetTimer {
   serial: number;
   /** When the steady part of the node's clock will have come so far. */
   due: number;
+  /** The delay that it was set with. */
+  after: number;
   /** The kernel's handle; 0 where it is due, or the clock stands still. */
   handle: number;
   /** It is due, and waits for a paused or busy node. */
@@ -38,11 +40,12 @@ export class Timers {
     const id = timerId(name, key);
     let timer = this.#timers.get(id);
     if (timer === undefined)
-      this.#timers.set(id, (timer = { name, key, serial: 0, due: 0, handle: 0, isDue: false, setBy }));
+      this.#timers.set(id, (timer = { name, key, serial: 0, due: 0, after, handle: 0, isDue: false, setBy }));
     this.#world.cancel(timer.handle);
     timer.serial = this.#serial++;
     timer.due = this.#clock.steadyAt(this.#world.now) + after;
     timer.handle = this.#schedule(id, timer.serial, after);
+    timer.after = after;
     timer.isDue = false;
     timer.setBy = setBy;
   }

@@ -1,0 +1,66 @@
+/** The faults that act on messages which are already in flight. */
+import type { Shape } from "../../protocol.ts";
+import { messagesInFlight, type InFlight } from "../network/in-flight.ts";
+import type { ActiveFault, FaultDefinition, FaultWorld, Struck } from "./fault.ts";
+import { select } from "./select.ts";
+
+const source = "Fischer, Lynch and Paterson's asynchronous model, JACM 32(2), 1985, with lossy links.";
+
+const fields: { readonly [name: string]: Shape } = {
+  from: { type: "selector", summary: "The senders." },
+  to: { type: "selector", summary: "The receivers." },
+  message: { type: "text", summary: "The message type. Default: any." },
+  nth: { type: "integer", min: 1, summary: "Only this one of the matching messages; 1 is the oldest. Default: all." },
+};
+
+function choose(world: FaultWorld, { kind, params: { value }, stream }: ActiveFault): Struck {
+  const [from, to] = [select(world, value.from, stream), select(world, value.to, stream)];
+  const matching = messagesInFlight(world.pendingEvents())
+    .filter(({ isOrdered }) => !isOrdered || kind === "delayMessage")
+    .map(({ flight }) => flight)
+    .filter((one) => from.includes(one.from) && to.includes(one.to) && one.name === (value.message ?? one.name));
+  const chosen = value.nth === undefined ? matching : matching.slice(value.nth - 1, value.nth);
+  const did = chosen.length > 0;
+  const nodes = did ? [...new Set(chosen.map((one) => one.to))] : to;
+  return { nodes, did, data: { messages: chosen.map(({ id }) => id), count: chosen.length } };
+}
+
+/** Removes the chosen messages from the event queue. */
+function take(world: FaultWorld, { data }: Struck): InFlight[] {
+  const ids = new Set(data?.["messages"] as readonly number[]);
+  const chosen = messagesInFlight(world.pendingEvents()).filter(({ flight }) => ids.has(flight.id));
+  for (const { handle } of chosen) world.cancel(handle);
+  return chosen;
+}
+
+export const dropMessage: FaultDefinition = {
+  kind: "dropMessage",
+  summary: "Drops messages that are in flight at this moment. It does not affect links with `fifo: true`.",
+  source,
+  params: { type: "fields", fields, required: ["from", "to"] },
+  strikesClients: true,
+  instant: true,
+  choose,
+  begin(world, { id }, struck) {
+    for (const { flight } of take(world, struck)) world.post.drop(flight, "loss", id);
+  },
+  end() {},
+};
+
+export const delayMessage: FaultDefinition = {
+  kind: "delayMessage",
+  summary: "Delays messages that are in flight at this moment.",
+  source,
+  params: {
+    type: "fields",
+    fields: { ...fields, by: { type: "duration", min: 1, summary: "The additional delay." } },
+    required: ["from", "to", "by"],
+  },
+  strikesClients: true,
+  instant: true,
+  choose,
+  begin(world, { params: { value } }, struck) {
+    for (const { time, payload } of take(world, struck)) world.scheduleAt(time + value.by, payload);
+  },
+  end() {},
+};
