@@ -1,0 +1,167 @@
+/** What the live page and its worker exchange. Times are virtual nanoseconds. */
+import type { CarriedModule } from "../model/navigation/carried.ts";
+
+export const MOST_SIDES = 3;
+export const KEYS = ["k1", "k2", "k3"] as const;
+/** How far one action moves a clock, and how long it delays a message. */
+export const SKEW_NS = 10e9;
+export const DELAY_NS = 100e6;
+
+/** The keys of a scenario that describe one cluster. */
+export interface Setup {
+  readonly protocol: string;
+  readonly [key: string]: unknown;
+}
+
+/** The `nth` oldest message of its type that is in flight between two endpoints. */
+export interface MessageRef {
+  readonly from: string;
+  readonly to: string;
+  readonly message: string;
+  readonly nth: number;
+}
+
+/**
+ * A slot is a node's position in every cluster of the session, with the nodes that serve clients first. An action with
+ * a `side` applies to that cluster only.
+ */
+export type Action =
+  | { readonly type: "crash" | "restart" | "pause" | "resume" | "wipe" | "skew"; readonly slot: number }
+  | { readonly type: "call"; readonly slot: number; readonly f: string; readonly key: string }
+  /** The group of each slot. A single group heals the network. */
+  | { readonly type: "partition"; readonly groups: readonly number[] }
+  | { readonly type: "fire"; readonly side: number; readonly slot: number; readonly timer: string; readonly key: string }
+  | ({ readonly type: "drop" | "delay"; readonly side: number } & MessageRef);
+
+export type TimedAction = Action & { readonly at: number };
+
+/** All that a link contains. */
+export interface Recording {
+  readonly setups: readonly Setup[];
+  readonly actions: readonly TimedAction[];
+  /** Default: once the clusters have started up. */
+  readonly now?: number | undefined;
+  readonly challenge?: string | undefined;
+}
+
+export interface TimerView {
+  readonly name: string;
+  readonly key: string;
+  readonly leftNs: number;
+  readonly lengthNs: number;
+}
+
+export interface Cell {
+  readonly index: number;
+  /** -1 if the entry has none. */
+  readonly term: number;
+  readonly text: string;
+  /** `conflict`: the newest leader has another entry at this index. */
+  readonly state: "committed" | "open" | "conflict";
+}
+
+export interface NodeView {
+  readonly name: string;
+  readonly status: "up" | "down" | "paused";
+  readonly role: string;
+  /** -1 if the node shows none. */
+  readonly term: number;
+  readonly skewNs: number;
+  /** The one to draw comes first. */
+  readonly timers: readonly TimerView[];
+  readonly operations: readonly string[];
+  /** Its value of the selected key; undefined if it is not a replica of that key. */
+  readonly value: string | undefined;
+  readonly isStale: boolean;
+  readonly cells: readonly Cell[];
+  readonly fields: string;
+}
+
+export interface MessageView extends MessageRef {
+  readonly id: number;
+  /** From 0 at the sender to 1 at the receiver. */
+  readonly progress: number;
+  readonly text: string;
+  readonly canDrop: boolean;
+}
+
+/** What a client got. `stale` and `wrong` are completed operations that a checker rejected. */
+export interface Outcome {
+  readonly state: "pending" | "ok" | "failed" | "unknown" | "stale" | "wrong" | "skipped";
+  readonly text: string;
+  readonly why?: string | undefined;
+}
+
+export interface ClientView {
+  readonly name: string;
+  /** The node that it stays with in a partition; undefined if it reaches every node. */
+  readonly slot: number | undefined;
+  readonly latest: Outcome | undefined;
+}
+
+export interface CheckView {
+  /** `invariants`, `writes.lost`, or a consistency level. */
+  readonly name: string;
+  readonly verdict: "pass" | "fail" | "unknown";
+  readonly detail: string;
+}
+
+export interface SideView {
+  readonly protocol: string;
+  /** The settings that differ from the defaults. */
+  readonly settings: string;
+  readonly termName: string;
+  /** By slot. */
+  readonly nodes: readonly NodeView[];
+  readonly clients: readonly ClientView[];
+  readonly messages: readonly MessageView[];
+  /** The median latencies between zones, each under one pair of their slots. */
+  readonly latencies: readonly (readonly [from: number, to: number, ns: number])[];
+  readonly checks: readonly CheckView[];
+  readonly violated: readonly string[];
+  readonly tally: { readonly ended: number; readonly ok: number; readonly stale: number };
+}
+
+export interface Step {
+  readonly at: number;
+  readonly kind: "action" | "event" | "violation";
+  readonly text: string;
+  readonly side?: number;
+  /** Of a call, by side. */
+  readonly outcomes?: readonly Outcome[];
+}
+
+export interface Frame {
+  readonly now: number;
+  /** The latest time that the session has reached. */
+  readonly end: number;
+  readonly key: string;
+  readonly groups: readonly number[];
+  readonly sides: readonly SideView[];
+  readonly steps: readonly Step[];
+  /** With those after `now`, which a rewound session repeats. */
+  readonly actions: readonly TimedAction[];
+}
+
+export interface Exported {
+  readonly name: string;
+  readonly source: string;
+  readonly digest: string;
+}
+
+export type Command =
+  | { readonly do: "open"; readonly recording: Recording; readonly modules: readonly CarriedModule[] }
+  | { readonly do: "act"; readonly action: Action }
+  | { readonly do: "advance"; readonly by: number }
+  | { readonly do: "seek"; readonly to: number }
+  | { readonly do: "select"; readonly key: string }
+  | { readonly do: "step" | "undo" | "export" };
+
+export type LiveAsk = Command & { readonly type: "live" };
+
+export interface LiveAnswer {
+  readonly frame?: Frame;
+  readonly problem?: string;
+  readonly protocols?: readonly string[];
+  readonly exported?: readonly Exported[];
+}

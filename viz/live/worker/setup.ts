@@ -1,0 +1,81 @@
+/** From a setup to the scenario that a live cluster starts with: no faults, and an empty script. */
+import type { Registry } from "../../../sim/campaign/jobs/run-job.ts";
+import type { ScenarioData } from "../../../sim/campaign/shrink/data.ts";
+import type { AnyProtocol } from "../../../sim/protocol.ts";
+import { isProgram } from "../../../sim/runtime/program.ts";
+import { rolesFor } from "../../../sim/scenario/cluster/roles.ts";
+import { parseScenario } from "../../../sim/scenario/parse.ts";
+import type { Scenario } from "../../../sim/scenario/scenario.ts";
+import { countedKinds } from "../../../sim/scenario/workload/client-kinds.ts";
+import { operationsOf } from "../../../sim/scenario/workload/operations.ts";
+import { singleOperations } from "../../../sim/scenario/workload/transactions.ts";
+import type { Setup } from "../wire.ts";
+
+/** An input that a live session cannot take. */
+export class LiveError extends Error {}
+
+export const MOST_NODES = 15;
+export const LONGEST_NS = 3600e9;
+
+const CLUSTER_KEYS = ["protocol", "model", "options", "nodes", "roles", "seed", "network", "clocks", "disk", "cpu"];
+
+/** Long enough to see a message travel, and well below the protocols' timeouts. */
+const LATENCY = "15ms..20ms";
+
+export const setupIn = (scenario: object): Setup =>
+  Object.fromEntries(Object.entries(scenario).filter(([key]) => CLUSTER_KEYS.includes(key))) as Setup;
+
+export interface Prepared {
+  readonly data: ScenarioData;
+  readonly scenario: Scenario;
+  /** The node in each slot. */
+  readonly slots: readonly number[];
+  /** The first so many slots serve clients. */
+  readonly servers: number;
+  readonly operations: readonly string[];
+  /** If the protocol has only transactions: the step that writes. `read` and `write` are then one-step transactions. */
+  readonly writeStep: string | undefined;
+  /** The same scenario with other keys. */
+  parseWith(keys: object): Scenario;
+}
+
+/** Throws an InputError or a LiveError. */
+export function prepare(setup: Setup, registry: Registry): Prepared {
+  const protocols = (name: string) => (Object.hasOwn(registry, name) ? registry[name] : undefined);
+  const parse = (data: object): Scenario =>
+    parseScenario(JSON.stringify(data, null, 1), { file: "the cluster", protocols, protocolNames: Object.keys(registry) });
+  const cluster = { version: 1, ...sizeOf(setup, protocols(setup.protocol)), network: { latency: LATENCY }, ...setupIn(setup) };
+  // The network may name clients, whose number is not known yet.
+  const { protocol, world } = parse({ ...cluster, network: undefined });
+  if (world.nodes.length > MOST_NODES)
+    throw new LiveError(`a live cluster has at most ${MOST_NODES} nodes, and this one has ${world.nodes.length}`);
+  const all = world.nodes.map((_, node) => node);
+  const roleOf = (node: number) => protocol.roles?.[world.roles?.[node] ?? ""];
+  const candidates = [all.filter((node) => roleOf(node)?.serves), all.filter((node) => !roleOf(node)?.parts), all];
+  const serving = candidates.find(({ length }) => length > 0) ?? [];
+  const single = singleOperations(protocol);
+  const hasOnlyTransactions = single.length === 0 && operationsOf(protocol).length > 0;
+  const writeStep = hasOnlyTransactions ? (protocol.transactions?.[0] === "rw-register" ? "w" : "append") : undefined;
+  const workload = workloadOf(protocol, serving.length);
+  const data = { ...cluster, duration: `${LONGEST_NS}ns`, workload, expect: { invariants: true } };
+  // The script decides which model the history has.
+  const sample = writeStep && { workload: { ...workload, script: [{ at: 0, client: "c1", txn: [`${writeStep} k1`] }] } };
+  const parseWith = (keys: object): Scenario => parse({ ...data, ...sample, ...keys });
+  const slots = [...new Set([...serving, ...all])];
+  const operations = hasOnlyTransactions ? ["read", "write"] : single;
+  return { data, scenario: parseWith({}), slots, servers: serving.length, operations, writeStep, parseWith };
+}
+
+function sizeOf(setup: Setup, protocol: AnyProtocol | undefined): object {
+  if ("nodes" in setup || "roles" in setup) return {};
+  return protocol?.roles === undefined ? { nodes: 5 } : { roles: rolesFor(protocol.roles, 6) };
+}
+
+/** A client follows redirects but does not retry, so that the user sees what the chosen node does. */
+function workloadOf(protocol: AnyProtocol, servers: number): NonNullable<ScenarioData["workload"]> {
+  if (operationsOf(protocol).length === 0) return {};
+  if (countedKinds(protocol).length > 0) return { script: [] };
+  if (isProgram(protocol.client)) return { clients: servers, script: [] };
+  const timeout = protocol.instances === undefined ? "500ms" : "2s";
+  return { clients: servers, timeout, retry: { attempts: 1 }, network: { latency: "5ms" }, script: [] };
+}
