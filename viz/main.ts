@@ -18,6 +18,8 @@ import "./style/seen.css";
 import "./style/summary.css";
 import "./style/source.css";
 import "./history/page.css";
+import "./live/page.css";
+import "./live/stage.css";
 import { countOf } from "../sim/explain/units.ts";
 import type { TraceHeader } from "../sim/trace/event.ts";
 import { addressBeside, besideIn, partsOf } from "./compare/address.ts";
@@ -26,6 +28,8 @@ import { Workbench } from "./edit/workbench.ts";
 import type { HistoryData } from "./history/data.ts";
 import { historyPage } from "./history/whole.ts";
 import { handleKey } from "./keys.ts";
+import { isLive } from "./live/address.ts";
+import { LivePage } from "./live/page.ts";
 import { Clock } from "./model/navigation/clock.ts";
 import { carriedBy, type CarriedModule } from "./model/navigation/carried.ts";
 import { Link, OpenError, type Origin } from "./model/link.ts";
@@ -115,6 +119,12 @@ function welcome(...notices: readonly Notice[]): void {
   workspace.clear();
   tour.leave();
   turnTo((closed) => welcomePage(actions, scenarios, notices, closed));
+}
+
+function showLive(): void {
+  workspace.clear();
+  tour.leave();
+  turnTo((closed) => new LivePage(actions, closed).element);
 }
 
 /** Opens a run in a worker of its own, and shows it beside those that are open, unless the reader has gone elsewhere meanwhile. */
@@ -220,6 +230,7 @@ async function openFiles(files: readonly File[]): Promise<void> {
 
 /** The address without the moment. */
 function identity(): string {
+  if (isLive(location.hash)) return location.hash;
   const [address, beside] = [addressOf(wantedBy(location)), besideIn(location.hash)];
   return beside === undefined ? address : addressBeside(address, beside);
 }
@@ -233,6 +244,7 @@ function bundledId(): string | undefined {
 /** Shows what the address asks for: a run, or two side by side. */
 async function start(): Promise<void> {
   const asked = (started = identity());
+  if (isLive(location.hash)) return showLive();
   const [wanted, beside] = [wantedBy(location), besideIn(location.hash)];
   if (beside === undefined || !workspace.has(addressOf(wanted))) await open(wanted);
   if (started === asked) tour.arrived(bundledId());
@@ -310,7 +322,7 @@ window.addEventListener("keydown", (event) => {
 });
 window.addEventListener("popstate", () => {
   // A change of the moment alone is the viewer's own matter.
-  if (identity() !== started) void start();
+  if (identity() !== started || isLive(location.hash)) void start();
 });
 document.body.append(filePicker, help, bench.element);
 takeDrops();

@@ -2,6 +2,8 @@
 import { Trace, TraceError } from "../sim/trace/decode.ts";
 import { compareTraces } from "./compare/compareTraces.ts";
 import type { HistoryData } from "./history/data.ts";
+import type { LiveAsk } from "./live/wire.ts";
+import { answerLive } from "./live/worker/answer.ts";
 import { Desk } from "./model/indexing/desk.ts";
 import { Indexer, type RunData } from "./model/indexing/indexer.ts";
 import { PAGE, type Rows } from "./model/rows.ts";
@@ -131,8 +133,9 @@ function compare({ a, b }: Extract<Ask, { type: "compare" }>): void {
   }
 }
 
-self.onmessage = ({ data: ask }: MessageEvent<Ask | TaskAsk | BringAsk>): void => {
+self.onmessage = ({ data: ask }: MessageEvent<Ask | TaskAsk | BringAsk | LiveAsk>): void => {
   if (ask.type === "bring") return void broughtIn(ask).then((brought) => postMessage(brought));
+  if (ask.type === "live") return postMessage(answerLive(ask));
   if (ask.type === "task") return postMessage(doTask(ask));
   if (ask.type === "compare") return compare(ask);
   if (ask.type === "open" || ask.type === "run") return void begin(ask);

@@ -67,7 +67,7 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
   },
   { floor: "sim/cli", is: /^sim\/cli\//, may: ["sim", "protocols", "protocols/index.ts", "viz", "viz/worker.ts"] },
   { floor: "sim/index.ts", is: /^sim\/(index|library|verify)\.ts$/, may: ["sim", "protocols", "protocols/index.ts"] },
-  { floor: "viz/worker.ts", is: /^viz\/(worker|history\/judged)/, may: ["viz", "sim", "protocols", "protocols/index.ts"] },
+  { floor: "viz/worker.ts", is: /^viz\/(worker|live\/worker|history\/judged)/, may: ["viz", "sim", "protocols", "protocols/index.ts"] },
   {
     floor: "viz",
     is: /^viz\//,

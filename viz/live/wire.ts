@@ -119,7 +119,7 @@ export interface SideView {
   readonly latencies: readonly (readonly [from: number, to: number, ns: number])[];
   readonly checks: readonly CheckView[];
   readonly violated: readonly string[];
-  readonly tally: { readonly ended: number; readonly ok: number; readonly stale: number };
+  readonly tally: { readonly ended: number; readonly pending: number; readonly ok: number; readonly stale: number };
 }
 
 export interface Step {

@@ -4,6 +4,7 @@ import { Pool } from "../edit/pool.ts";
 import type { BundledScenario } from "../scenarios.ts";
 import type { Problem } from "../start/brought.ts";
 import { gallery, scenarioCard } from "../start/gallery.ts";
+import { liveOffer } from "../start/liveOffer.ts";
 import { manualLink } from "../start/manualLink.ts";
 import { newScenario } from "../start/newScenario.ts";
 import { tourScenarios } from "../start/tour.ts";
@@ -52,6 +53,7 @@ export function welcomePage(actions: StartActions, scenarios: readonly BundledSc
         h("button", { type: "button", class: "primary-button", click: actions.openFile }, icon("folder"), "Open files"),
         h("span", { class: "hint" }, "or drop them anywhere on this page"),
       ),
+      liveOffer(),
       tourSection(actions, scenarios, run),
       h("div", { class: "scenario-find" }, search, found, h("label", { class: "seed-label" }, "Seed", seed), h("label", { class: "edit-label", title: "Open a scenario in the editor instead of running it" }, edits, "Edit before running")),
       all.element,

@@ -62,6 +62,7 @@ export class Side {
       violated: [...new Set(world.watch.violations.map(({ invariant }) => invariant))],
       tally: {
         ended: ended.length,
+pending: calls.length - ended.length,
         ok: ended.filter(({ kind, reason }) => kind === "ok" || reason === "mismatch").length,
         stale: stale.size,
       },

@@ -1,0 +1,30 @@
+/** A live page's address: `#live=raft,lww-register`, `#challenge=stale-read`, or a packed recording in `#session=`. */
+import { pack, unpack } from "../model/navigation/origin.ts";
+import { challengeOf } from "./challenges.ts";
+import type { Recording } from "./wire.ts";
+
+export const isLive = (hash: string): boolean => /^#(live|challenge|session)(=|$)/.test(hash);
+
+export async function fragmentOf(recording: Recording): Promise<string> {
+  const { setups, actions, now, challenge } = recording;
+  const areNames = setups.every((setup) => Object.keys(setup).length === 1 && /^[\w-]+$/.test(setup.protocol));
+  const isPlain = areNames && actions.length === 0 && (now ?? challenge) === undefined;
+  return isPlain ? `live=${setups.map(({ protocol }) => protocol).join()}` : `session=${await pack(JSON.stringify(recording))}`;
+}
+
+/** Throws an error for the user. The worker checks the recording's contents. */
+export async function recordingIn(hash: string): Promise<Recording> {
+  const parts = new URLSearchParams(hash.slice(1));
+  const [id, packed] = [parts.get("challenge"), parts.get("session")];
+  if (id !== null) {
+    const challenge = challengeOf(id);
+    if (challenge === undefined) throw new Error(`There is no challenge called ${id}.`);
+    return { setups: [challenge.setup], actions: [], challenge: id };
+  }
+  if (packed === null) return { setups: (parts.get("live") || "raft").split(",").map((protocol) => ({ protocol })), actions: [] };
+  try {
+    return JSON.parse((await unpack(packed)) ?? "");
+  } catch {
+    throw new Error("The session in this link cannot be decoded. The link may have been truncated.");
+  }
+}

@@ -1,0 +1,60 @@
+/** The messages in flight, as buttons that travel from sender to receiver. */
+import { h, setAttribute } from "../dom.ts";
+import { familyOf } from "../model/layout/palette.ts";
+import { between, distance, type Point } from "./layout.ts";
+import { placedAt } from "./node.ts";
+import { renderIfChanged } from "./render.ts";
+import type { MessageView, SideView } from "./wire.ts";
+
+const HUES = 7;
+/** A message starts and ends outside the nodes, and keeps to the right so that replies pass it. */
+const [CLEARANCE, LANE] = [36, 6];
+
+export class Messages {
+  readonly element = h("div", { class: "live-messages" });
+  readonly legend = h("div", { class: "live-legend" });
+  readonly #buttons = new Map<number, HTMLElement>();
+  /** In order of first appearance, so that each keeps its colour. */
+  readonly #families: string[] = [];
+  readonly #create: (id: number) => HTMLElement;
+
+  constructor(create: (id: number) => HTMLElement) {
+    this.#create = create;
+  }
+
+  show({ messages, clients, nodes }: SideView, places: ReadonlyMap<string, Point>, zoom: number): void {
+    const inFlight = new Set(messages.map(({ id }) => id));
+    for (const [id, button] of this.#buttons) if (!inFlight.has(id) && this.#buttons.delete(id)) button.remove();
+    for (const one of messages) {
+      const [from, to] = [places.get(one.from), places.get(one.to)];
+      if (from === undefined || to === undefined) continue;
+      const button = this.#buttons.get(one.id) ?? this.element.appendChild(this.#create(one.id));
+      this.#buttons.set(one.id, button);
+      const hue = clients.some(({ name }) => name === one.from || name === one.to) ? "client" : this.#hueOf(one);
+      const isReply = one.message === "reply" || !familyOf(one.message).endsWith(one.message.split("/").at(-1)!);
+      setAttribute(button, "class", isReply ? "live-message is-reply" : "live-message");
+      setAttribute(button, "aria-label", `${one.message} from ${one.from} to ${one.to}`);
+      setAttribute(button, "style", `${placedAt(pointOn(from, to, one.progress, zoom))};--hue:var(--message-${hue})`);
+    }
+    const timers = [...new Set(nodes.flatMap((node) => node.timers[0]?.name ?? []))].toSorted().slice(0, 2);
+    renderIfChanged(this.legend, [this.#families, timers], () => [
+      timers.length > 0 && h("span", { class: "is-timer" }, `${timers.join(" or ")} timer`),
+      ...this.#families.map((family, at) => h("span", { style: `--hue:var(--message-${at})` }, family)),
+    ]);
+  }
+
+  #hueOf({ message }: MessageView): number | "other" {
+    const family = familyOf(message);
+    if (!this.#families.includes(family) && this.#families.length < HUES) this.#families.push(family);
+    return this.#families.includes(family) ? this.#families.indexOf(family) : "other";
+  }
+}
+
+function pointOn(from: Point, to: Point, progress: number, zoom: number): Point {
+  const length = Math.max(1, distance(from, to));
+  // Between a node and its own client there is no room, so the message passes beside them.
+  const isShort = length < 2 * CLEARANCE * zoom;
+  const [margin, lane] = isShort ? [0, CLEARANCE * zoom] : [(CLEARANCE * zoom) / length, LANE];
+  const { x, y } = between(from, to, margin + progress * (1 - 2 * margin));
+  return { x: x - (lane * (to.y - from.y)) / length, y: y + (lane * (to.x - from.x)) / length };
+}

@@ -1,0 +1,111 @@
+/** The live page: one to three clusters, the story, and the time bar. */
+import { h, setAttribute } from "../dom.ts";
+import { brand, themeButton, type PageActions } from "../panels/header.ts";
+import { fragmentOf, isLive, recordingIn } from "./address.ts";
+import { Menu } from "./menu.ts";
+import { Player } from "./player.ts";
+import { renderIfChanged } from "./render.ts";
+import { share } from "./share.ts";
+import { protocolPicker, SidePanel } from "./side.ts";
+import { StoryPanel } from "./story.ts";
+import { button, transport } from "./transport.ts";
+import { KEYS, MOST_SIDES, type Frame } from "./wire.ts";
+import { sideNames } from "./words.ts";
+
+/** Browsers limit how often a page may change its address. */
+const ADDRESS_DELAY_MS = 300;
+
+export class LivePage {
+  readonly element: HTMLElement;
+  readonly #player: Player;
+  readonly #menu: Menu;
+  readonly #story: StoryPanel;
+  readonly #transport: ReturnType<typeof transport>;
+  readonly #sides = h("div", { class: "live-sides" });
+  /** A phone shows one side at a time. */
+  readonly #tabs = h("div", { class: "live-tabs" });
+  readonly #compare = h("span", { class: "live-compare" });
+  readonly #problem = h("div", { class: "live-problem callout is-bad", role: "alert" });
+  readonly #key = h("select", { class: "live-select", "aria-label": "Key" }, ...KEYS.map((key) => h("option", { value: key }, `Key ${key}`)));
+  readonly #heal = button("Heal the network", () => this.#player.send({ do: "act", action: { type: "partition", groups: [] } }), "live-heal");
+  #panels: readonly SidePanel[] = [];
+
+  constructor(actions: PageActions, closed: AbortSignal) {
+    const player = (this.#player = new Player(actions.workshop.startWorker(), actions.workshop.modulesOf));
+    this.#menu = new Menu(player);
+    this.#story = new StoryPanel(player);
+    this.#transport = transport(player, closed);
+    const sharing: HTMLElement = button("Share", () => share(player, this.#menu, sharing, actions), "is-strong");
+    this.element = h(
+      "div",
+      { class: "live is-loading" },
+      h("header", { class: "live-head" }, brand(actions.home), h("h1", {}, "Live cluster"), this.#compare, this.#key, sharing, themeButton(closed)),
+      this.#problem,
+      h("main", {}, h("div", { class: "live-clusters" }, this.#tabs, this.#sides, this.#heal), this.#story.element),
+      this.#transport.element,
+      this.#menu.element,
+    );
+    this.#key.addEventListener("change", () => void player.send({ do: "select", key: this.#key.value }));
+    player.onChange = () => this.#show();
+    addEventListener("resize", player.onChange, { signal: closed });
+    closed.addEventListener("abort", () => {
+      player.close();
+      for (const { stage } of this.#panels) stage.close();
+    });
+    document.title = "Live cluster · Splitbrain";
+    this.#start(closed).catch((error: Error) => player.fail(error.message));
+  }
+
+  /** A shared session opens paused, at the moment that it was shared. */
+  async #start(closed: AbortSignal): Promise<void> {
+    const recording = await recordingIn(location.hash);
+    if ((await this.#player.open(recording)).frame === undefined) return;
+    this.#player.play(recording.actions.length === 0 && !matchMedia("(prefers-reduced-motion)").matches);
+    const writeAddress = async (): Promise<void> => {
+      const fragment = await fragmentOf(this.#player.recording);
+      if (!closed.aborted && isLive(location.hash)) history.replaceState(null, "", `#${fragment}`);
+    };
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    this.#player.onRecorded = () => {
+      clearTimeout(timer);
+      timer = setTimeout(writeAddress, ADDRESS_DELAY_MS);
+    };
+  }
+
+  #show(): void {
+    const { frame, problem, setups } = this.#player;
+    renderIfChanged(this.#problem, problem, () =>
+      problem === undefined ? [] : [h("pre", {}, problem), frame === undefined && h("a", { class: "live-button", href: "#live" }, "Start a new session")],
+    );
+    if (frame === undefined) return;
+    setAttribute(this.element, "class", frame.sides.length > 1 ? "live is-comparing" : "live");
+    if (renderIfChanged(this.#sides, setups, () => this.#buildSides(frame))) this.#select(0);
+    for (const [side, panel] of this.#panels.entries()) panel.show(frame.sides[side]!);
+    this.#heal.hidden = new Set(frame.groups).size < 2;
+    if (document.activeElement !== this.#key) this.#key.value = frame.key;
+    this.#story.show(frame);
+    this.#transport.show(frame);
+  }
+
+  #buildSides({ sides }: Frame): HTMLElement[] {
+    const player = this.#player;
+    for (const { stage } of this.#panels) stage.close();
+    this.#panels = sides.map((_, side) => new SidePanel(player, this.#menu, side));
+    this.#compare.replaceChildren(sides.length < MOST_SIDES ? protocolPicker(player, sides.length, "Compare with…") : "");
+    const tabs = sideNames(sides).map((name, side) =>
+      button(name, () => {
+        this.#select(side);
+        this.#show();
+      }),
+    );
+    this.#tabs.replaceChildren(...(sides.length > 1 ? tabs : []));
+    return this.#panels.map(({ element }) => element);
+  }
+
+  #select(chosen: number): void {
+    for (const [side, { element }] of this.#panels.entries()) {
+      element.classList.toggle("is-selected", side === chosen);
+      this.#tabs.children[side]?.setAttribute("aria-pressed", String(side === chosen));
+    }
+  }
+}

@@ -1,0 +1,98 @@
+/** One protocol's panel: its name, its verdicts, its cluster, and each node's log or state. */
+import { h, icon, iconButton } from "../dom.ts";
+import { termToken } from "../model/layout/palette.ts";
+import type { Menu } from "./menu.ts";
+import type { Player } from "./player.ts";
+import { renderIfChanged } from "./render.ts";
+import { Stage } from "./stage.ts";
+import { checkText, sideNames } from "./words.ts";
+import type { Cell, CheckView, SideView } from "./wire.ts";
+
+const ICONS = { pass: "check", fail: "cross", unknown: "minus" } as const;
+const CELL_STATES = { committed: "committed", open: "not committed", conflict: "conflicts with the leader" };
+/** The width of a log's cell and of the node's name, in pixels. */
+const [CELL, NAME] = [76, 100];
+
+export function protocolPicker(player: Player, side: number, label: string): HTMLSelectElement {
+  const current = player.setups[side]?.protocol;
+  const options = player.protocols.toSorted().map((name) => h("option", { selected: name === current }, name));
+  const change = async (): Promise<void> => {
+    await player.setSide(side, { protocol: picker.value });
+    picker.value = current ?? "";
+  };
+  const prompt = current === undefined && h("option", { value: "", hidden: true, selected: true }, label);
+  const picker = h("select", { class: "live-select", "aria-label": label, change }, prompt, ...options);
+  return picker;
+}
+
+export class SidePanel {
+  readonly element: HTMLElement;
+  readonly stage: Stage;
+  readonly #menu: Menu;
+  readonly #checks = h("div", { class: "live-checks" });
+  readonly #state = h("div", { class: "live-state", tabindex: 0, role: "group", "aria-label": "State of each node" });
+
+  constructor(player: Player, menu: Menu, side: number) {
+    const { sides } = player.frame!;
+    const name = sideNames(sides)[side]!;
+    this.#menu = menu;
+    this.stage = new Stage(player, menu, side);
+    const head = h(
+      "div",
+      { class: "live-side-head" },
+      protocolPicker(player, side, "Protocol"),
+      h("span", { class: "live-settings", title: sides[side]!.settings }, sides[side]!.settings),
+      sides.length > 1 && iconButton("cross", `Remove ${name}`, "", () => void player.setSide(side, undefined)),
+      this.#checks,
+    );
+    this.element = h("section", { class: "live-side", "aria-label": name }, head, this.stage.element, this.stage.messages.legend, this.#state);
+  }
+
+  show(view: SideView): void {
+    const columns = Math.max(2, Math.floor((this.#state.clientWidth - NAME) / CELL));
+    this.stage.show();
+    renderIfChanged(this.#checks, view.checks, () => view.checks.map((check) => this.#chip(check)));
+    const hasLogs = view.nodes.some(({ cells }) => cells.length > 0);
+    const data = view.nodes.map(({ cells, fields }) => (hasLogs ? cells : fields));
+    renderIfChanged(this.#state, [data, columns], () => (hasLogs ? logRows(view, columns) : fieldRows(view)));
+  }
+
+  #chip(check: CheckView): HTMLElement {
+    const click = (): void => this.#menu.show(checkText(check), chip, [h("p", {}, check.detail)]);
+    const attributes = { type: "button", class: `live-check is-${check.verdict}`, "aria-haspopup": "dialog", click };
+    const chip = h("button", attributes, icon(ICONS[check.verdict]), checkText(check));
+    return chip;
+  }
+}
+
+const row = (name: string, ...contents: HTMLElement[]): HTMLElement[] => [h("strong", {}, name), h("div", {}, ...contents)];
+
+function fieldRows({ nodes }: SideView): HTMLElement[] {
+  const rows = nodes.flatMap(({ name, fields }) => row(name, h("code", { title: fields }, fields)));
+  return [h("p", {}, "State"), ...rows];
+}
+
+function logRows({ nodes, termName }: SideView, columns: number): HTMLElement[] {
+  const logs = nodes.filter(({ cells, operations }) => cells.length + operations.length > 0);
+  const lastOf = (cells: readonly Cell[]): number => cells.at(-1)?.index ?? 0;
+  const longest = logs.map(({ cells }) => cells).toSorted((a, b) => lastOf(b) - lastOf(a))[0]!.slice(-columns);
+  const rows = logs.flatMap(({ name, cells }) => {
+    if (lastOf(cells) < longest[0]!.index)
+      return row(name, h("span", { class: "hint" }, cells.length === 0 ? "empty" : `ends at entry ${lastOf(cells)}`));
+    return row(name, ...longest.map(({ index }) => cellOf(cells.find((cell) => cell.index === index), termName)));
+  });
+  const notes = [
+    longest[0]!.index === 1 ? "Logs" : `Logs from entry ${longest[0]!.index}`,
+    longest[0]!.term >= 0 && `bold: ${termName}`,
+    "dashed: not committed",
+    logs.some(({ cells }) => cells.some(({ state }) => state === "conflict")) && `red: ${CELL_STATES.conflict}`,
+  ];
+  return [h("p", {}, notes.filter(Boolean).join(" · ")), ...rows];
+}
+
+function cellOf(cell: Cell | undefined, termName: string): HTMLElement {
+  if (cell === undefined) return h("span", { class: "live-cell" });
+  const { index, term, text, state } = cell;
+  const title = `Entry ${index}${term < 0 ? "" : `, ${termName} ${term}`}: ${text} (${CELL_STATES[state]})`;
+  return h("span", { class: `live-cell is-${state}`, style: `--hue:var(${termToken(term)})`, title }, term >= 0 && h("b", {}, String(term)), text);
+}

@@ -1,0 +1,165 @@
+/** One cluster, whose nodes can be clicked, and dragged apart or together. */
+import { formatDuration } from "../../sim/explain/units.ts";
+import { h, s, setAttribute, setText } from "../dom.ts";
+import { between, distance, layOut, regrouped, type Layout, type Point } from "./layout.ts";
+import type { Menu } from "./menu.ts";
+import { Messages } from "./messages.ts";
+import { CLIENT_OFFSET, NodeFigure, placedAt, showClient } from "./node.ts";
+import type { Player } from "./player.ts";
+import { renderIfChanged } from "./render.ts";
+import type { SideView } from "./wire.ts";
+
+/** A pointer that moves less has clicked. */
+const DRAG_PIXELS = 8;
+/** For the clients that belong to no node. */
+const CLIENT_ROW = 34;
+
+export class Stage {
+  readonly element = h("div", { class: "live-stage" });
+  readonly messages = new Messages((id) => this.#messageButton(id));
+  readonly #player: Player;
+  readonly #menu: Menu;
+  readonly #side: number;
+  readonly #ground = s("svg", { class: "live-ground", "aria-hidden": "true" });
+  readonly #clients = h("div");
+  readonly #prompt = h("p", { class: "live-prompt" });
+  readonly #figures: readonly NodeFigure[];
+  readonly #observer: ResizeObserver;
+  #size = { width: 0, height: 0 };
+  #drag: { readonly slot: number; readonly at: Point } | undefined;
+
+  constructor(player: Player, menu: Menu, side: number) {
+    [this.#player, this.#menu, this.#side] = [player, menu, side];
+    this.#figures = this.#view.nodes.map((_, slot) => this.#figureOf(slot));
+    const nodes = this.#figures.map(({ element }) => element);
+    this.element.append(this.#ground, this.#clients, ...nodes, this.messages.element, this.#prompt);
+    this.#observer = new ResizeObserver(([entry]) => {
+      this.#size = entry!.contentRect;
+      this.show();
+    });
+    this.#observer.observe(this.element);
+  }
+
+  close(): void {
+    this.#observer.disconnect();
+  }
+
+  get #view(): SideView {
+    return this.#player.frame!.sides[this.#side]!;
+  }
+
+  get #layout(): Layout {
+    const [{ nodes, clients }, { width, height }] = [this.#view, this.#size];
+    const reserved = clients.some(({ slot }) => slot === undefined) ? CLIENT_ROW : 0;
+    return layOut(this.#player.frame!.groups.slice(0, nodes.length), width, height - reserved);
+  }
+
+  show(): void {
+    const { width, height } = this.#size;
+    if (width === 0 || height <= CLIENT_ROW) return;
+    const [view, layout, drag] = [this.#view, this.#layout, this.#drag];
+    const points = drag === undefined ? layout.nodes : layout.nodes.with(drag.slot, drag.at);
+    const places = new Map<string, Point>();
+    setAttribute(this.element, "style", `--zoom:${layout.zoom.toFixed(2)}`);
+    for (const [slot, node] of view.nodes.entries()) {
+      const [at, client] = [points[slot]!, view.clients.find((one) => one.slot === slot)];
+      this.#figures[slot]!.show(node, client, at, { termName: view.termName, key: this.#player.frame!.key });
+      places.set(node.name, at);
+      if (client !== undefined) places.set(client.name, { x: at.x, y: at.y - CLIENT_OFFSET * layout.zoom });
+    }
+    const free = view.clients.filter(({ slot }) => slot === undefined);
+    free.forEach(({ name }, at) => places.set(name, { x: (width * (at + 0.5)) / free.length, y: height - CLIENT_ROW / 2 }));
+    renderIfChanged(this.#clients, [free, width, height], () =>
+      free.map((client) => {
+        const label = h("span", { style: `max-width:${width / free.length - 4}px` });
+        showClient(label, client);
+        return h("div", { class: "live-free", style: placedAt(places.get(client.name)!) }, label);
+      }),
+    );
+    renderIfChanged(this.#ground, [layout, drag], () => this.#drawGround(layout, points));
+    this.messages.show(view, places, layout.zoom);
+    setText(this.#prompt, this.#promptText());
+  }
+
+  #drawGround({ islands }: Layout, points: readonly Point[]): SVGElement[] {
+    const groups = this.#dropped() ?? this.#player.frame!.groups;
+    const kind = islands.length > 1 ? "live-island is-split" : "live-island";
+    const links = points.flatMap((a, from) =>
+      points.flatMap((b, to) => (from < to && groups[from] === groups[to] ? [`M${a.x} ${a.y}L${b.x} ${b.y}`] : [])),
+    );
+    const latencies = this.#view.latencies.filter(([from, to]) => groups[from] === groups[to]);
+    return [
+      ...islands.map(({ x, y, radius }) => s("circle", { class: kind, cx: x, cy: y, r: radius })),
+      s("path", { d: links.join("") }),
+      ...latencies.map(([from, to, ns]) => s("text", { ...between(points[from]!, points[to]!, 0.5) }, formatDuration(ns))),
+    ];
+  }
+
+  /** The groups if the dragged node were released here; undefined if they would not change. */
+  #dropped(): number[] | undefined {
+    if (this.#drag === undefined) return undefined;
+    const [{ slot, at }, { groups }] = [this.#drag, this.#player.frame!];
+    const island = this.#layout.islands.find((one) => distance(one, at) <= one.radius);
+    const isAlone = groups.filter((group) => group === groups[slot]).length === 1;
+    if (island === undefined ? isAlone : island.group === groups[slot]) return undefined;
+    return regrouped(groups, slot, island?.group ?? (at.x < this.#size.width / 2 ? -1 : groups.length));
+  }
+
+  #promptText(): string {
+    if (this.#drag === undefined) return "";
+    const [{ slot }, groups, { nodes }] = [this.#drag, this.#dropped(), this.#view];
+    if (groups === undefined)
+      return this.#layout.islands.length > 1 ? "Drag into another circle to reconnect" : "Drag out of the circle to partition";
+    const others = nodes.filter((_, at) => at !== slot && groups[at] === groups[slot]).map(({ name }) => name);
+    return others.length === 0 ? `Release to isolate ${nodes[slot]!.name}` : `Release to join ${others.join(", ")}`;
+  }
+
+  #figureOf(slot: number): NodeFigure {
+    const figure = new NodeFigure();
+    const { button } = figure;
+    let pressed: Point | undefined;
+    let wasDragged = false;
+    const release = async ({ type }: PointerEvent): Promise<void> => {
+      const groups = type === "pointerup" ? this.#dropped() : undefined;
+      pressed = undefined;
+      if (groups !== undefined) await this.#player.send({ do: "act", action: { type: "partition", groups } });
+      this.#drag = undefined;
+      this.#player.hold(this, false);
+      this.show();
+    };
+    button.addEventListener("pointerdown", (event) => {
+      if (event.button !== 0) return;
+      [pressed, wasDragged] = [event, false];
+      button.setPointerCapture(event.pointerId);
+      this.#player.hold(this, true);
+    });
+    button.addEventListener("pointermove", (event) => {
+      if (pressed === undefined || !(wasDragged ||= distance(pressed, event) > DRAG_PIXELS)) return;
+      const { left, top, width, height } = this.element.getBoundingClientRect();
+      const at = { x: Math.max(0, Math.min(width, event.x - left)), y: Math.max(0, Math.min(height, event.y - top)) };
+      this.#drag = { slot, at };
+      this.show();
+    });
+    button.addEventListener("pointerup", release);
+    button.addEventListener("pointercancel", release);
+    // A click by keyboard has no detail.
+    button.addEventListener("click", ({ detail }) => (!wasDragged || detail === 0) && this.#menu.forNode(this.#side, slot, button));
+    return figure;
+  }
+
+  /** A pressed message stops, so that the click which follows still hits it. */
+  #messageButton(id: number): HTMLElement {
+    const pointerdown = (): void => {
+      const pressed = new AbortController();
+      this.#player.hold(pressed, true);
+      pressed.signal.addEventListener("abort", () => this.#player.hold(pressed, false));
+      for (const type of ["pointerup", "pointercancel"]) addEventListener(type, () => pressed.abort(), { signal: pressed.signal });
+    };
+    const click = (): void => {
+      const message = this.#view.messages.find((one) => one.id === id);
+      if (message !== undefined) this.#menu.forMessage(this.#side, message, button);
+    };
+    const button = h("button", { type: "button", "aria-haspopup": "dialog", pointerdown, click });
+    return button;
+  }
+}

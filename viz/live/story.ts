@@ -1,0 +1,109 @@
+/** The panel beside the clusters: the challenge, each action with what the clients got, and the comparison. */
+import { h, icon, setAttribute } from "../dom.ts";
+import { challengeOf, challenges, type Challenge } from "./challenges.ts";
+import type { Player } from "./player.ts";
+import { renderIfChanged, secondsText } from "./render.ts";
+import { sideNames, tallyText, tradeOff } from "./words.ts";
+import type { Frame, Outcome, Step } from "./wire.ts";
+
+/** Long enough for a client to time out. */
+export const SKIP_NS = 500e6;
+
+const tip = (what: string, rest: string): HTMLElement => h("li", {}, h("strong", {}, what), rest);
+
+export class StoryPanel {
+  readonly #player: Player;
+  readonly #challenge = h("div", { class: "live-challenge", "aria-live": "polite" });
+  readonly #tips = h(
+    "ul",
+    { class: "live-tips" },
+    tip("Click a node", " to write, read, or crash it."),
+    tip("Drag a node", " out of the circle to partition it, and back to heal."),
+    tip("Click a message", " to drop or delay it. That is easier while paused."),
+  );
+  readonly #list = h("ol");
+  readonly #steps = h("div", { class: "live-steps", role: "log", "aria-label": "What happened" }, this.#list, this.#tips);
+  readonly #summary = h("div", { class: "live-summary" });
+  readonly element = h("section", { class: "live-story", "aria-label": "Story" }, this.#challenge, h("h2", {}, "What happened"), this.#steps, this.#summary);
+  #items = new Map<string, HTMLElement>();
+  /** A later write can replace a lost one, and the challenge stays solved. */
+  #solvedAt = Infinity;
+
+  constructor(player: Player) {
+    this.#player = player;
+  }
+
+  show(frame: Frame): void {
+    const { sides, steps, actions } = frame;
+    const names = sides.length > 1 ? sideNames(sides) : [];
+    this.#tips.hidden = actions.length > 1;
+    const isSolvedNow = this.#showChallenge(frame);
+    const lost = sides.flatMap(({ checks }) => checks.filter(({ name, verdict }) => name === "writes.lost" && verdict === "fail"));
+    const isCompared = sides.length > 1 && sides.some(({ tally }) => tally.ended > 0);
+    const [tallies, verdict] = isCompared ? [sides.map(tallyText), tradeOff(sides)] : [[], lost[0]?.detail];
+    const isResized = renderIfChanged(this.#summary, [names, tallies, verdict], () => [
+      ...tallies.map((text, side) => h("p", {}, h("strong", {}, names[side]), `: ${text}`)),
+      verdict !== undefined && h("p", { class: "live-verdict" }, verdict),
+    ]);
+    if (this.#showSteps(steps, names) || isResized || isSolvedNow) this.#steps.scrollTop = this.#steps.scrollHeight;
+    if (isSolvedNow) this.element.scrollTop = 0;
+  }
+
+  /** Keeps the items that have not changed, so that a screen reader announces only news. True if there is any. */
+  #showSteps(steps: readonly Step[], names: readonly string[]): boolean {
+    const before = this.#items;
+    this.#items = new Map(
+      steps.map((step) => {
+        const key = JSON.stringify([step, names]);
+        return [key, before.get(key) ?? this.#item(step, names)];
+      }),
+    );
+    for (const [key, item] of before) if (!this.#items.has(key)) item.remove();
+    const added = [...this.#items.values()].flatMap((item, at) => (item.parentNode === null ? [{ item, at }] : []));
+    for (const { item, at } of added) this.#list.insertBefore(item, this.#list.children[at] ?? null);
+    return added.some(({ item }) => !item.classList.contains("is-event") || !this.#steps.matches(":hover"));
+  }
+
+  #item({ at, kind, text, side, outcomes = [] }: Step, names: readonly string[]): HTMLElement {
+    const click = (): void => void this.#player.seek(at - 1);
+    const time = h("button", { type: "button", class: "live-when", title: "Rewind to just before this", click }, secondsText(at));
+    const title = h("p", {}, [names[side ?? -1], text].filter(Boolean).join(": "));
+    return h("li", { class: `is-${kind}` }, title, time, ...outcomes.map((one, index) => outcomeLine(one, names[index])));
+  }
+
+  /** True if it has just been solved. */
+  #showChallenge({ sides, actions, now }: Frame): boolean {
+    const challenge = challengeOf(this.#player.challenge);
+    const applied = actions.filter(({ at }) => at <= now);
+    if (now < this.#solvedAt || applied.length === 0) this.#solvedAt = challenge?.isSolved(sides[0]!, applied) ? now : Infinity;
+    const isSolved = now >= this.#solvedAt;
+    setAttribute(this.#challenge, "class", isSolved ? "live-challenge is-solved" : "live-challenge");
+    const build = () => (challenge === undefined ? [] : isSolved ? this.#solved(challenge) : taskOf(challenge));
+    return renderIfChanged(this.#challenge, [challenge?.id, isSolved, sides.length], build) && isSolved;
+  }
+
+  #solved(challenge: Challenge): HTMLElement[] {
+    const [{ title, lesson, contrast }, player] = [challenge, this.#player];
+    const next = challenges[challenges.indexOf(challenge) + 1];
+    const click = async (): Promise<void> => {
+      await player.setSide(1, contrast!.setup);
+      await player.send({ do: "advance", by: SKIP_NS });
+    };
+    const compare = contrast && player.setups.length === 1 && h("button", { type: "button", class: "live-button is-strong", click }, `Try the same on ${contrast.name}`);
+    const onward = h("a", { class: "live-button", href: next ? `#challenge=${next.id}` : "#live=raft" }, next ? "Next challenge" : "Free play");
+    return [h("h2", {}, icon("check"), `Solved: ${title}`), h("p", {}, lesson), h("div", { class: "live-row" }, compare, onward)];
+  }
+}
+
+function taskOf(challenge: Challenge): HTMLElement[] {
+  return [
+    h("h2", {}, `Challenge ${challenges.indexOf(challenge) + 1}: ${challenge.title}`),
+    h("p", {}, challenge.task),
+    h("details", {}, h("summary", {}, "Hint"), h("p", {}, challenge.hint)),
+  ];
+}
+
+function outcomeLine({ state, text, why }: Outcome, side: string | undefined): HTMLElement {
+  const result = h("span", { class: `live-result is-${state}` }, text);
+  return h("div", { class: "live-outcome" }, side && h("b", {}, `${side} `), result, why && ` ${why}`);
+}

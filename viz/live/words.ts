@@ -1,0 +1,47 @@
+/** The wording of verdicts and comparisons. */
+import { countOf } from "../../sim/explain/units.ts";
+import { listOf } from "../../sim/explain/value.ts";
+import type { CheckView, SideView } from "./wire.ts";
+
+/** Each side is named by what sets it apart. */
+export function sideNames(sides: readonly SideView[]): string[] {
+  const names = sides.map(({ protocol, settings }) => {
+    const isShared = sides.filter((other) => other.protocol === protocol).length > 1;
+    return isShared && settings !== "" ? `${protocol} (${settings})` : protocol;
+  });
+  return names.map((name, at) => (names.indexOf(name) < at ? `${name} #${at + 1}` : name));
+}
+
+export function checkText({ name, verdict }: CheckView): string {
+  if (name === "invariants") return verdict === "fail" ? "invariant violated" : "invariants";
+  if (name === "writes.lost") return { pass: "no lost write", fail: "write lost", unknown: "durable?" }[verdict];
+  return { pass: name, fail: `not ${name}`, unknown: `${name}?` }[verdict];
+}
+
+const failuresOf = ({ checks }: SideView): CheckView[] => checks.filter(({ verdict }) => verdict === "fail");
+
+export function tallyText(side: SideView): string {
+  const { ok, ended, pending, stale } = side.tally;
+  const harm = failuresOf(side).filter(({ name }) => stale === 0 || name !== "linearizable").map(checkText);
+  const notes = [pending > 0 && `${pending} waiting`, stale > 0 && countOf(stale, "stale read"), ...harm];
+  return [`${ok} of ${ended + pending} completed`, ...notes].filter(Boolean).join(", ");
+}
+
+/** Undefined while an operation is pending, or if the sides did not get the same operations or checks. */
+export function tradeOff(sides: readonly SideView[]): string | undefined {
+  const { ended } = sides[0]!.tally;
+  if (ended === 0 || sides.some(({ tally }) => tally.pending > 0 || tally.ended !== ended)) return undefined;
+  const names = sideNames(sides);
+  const named = (some: readonly SideView[]): string => listOf(some.map((side) => names[sides.indexOf(side)]!));
+  const most = (some: readonly SideView[]): number => Math.max(...some.map(({ tally }) => tally.ok));
+  const best = sides.filter(({ tally }) => tally.ok === most(sides));
+  const broken = sides.filter((side) => failuresOf(side).length > 0);
+  const intact = sides.filter((side) => !broken.includes(side));
+  if (intact.length === 0) return "Every side failed a check.";
+  if (broken.length === 0)
+    return best.length < sides.length ? `No check has failed, and ${named(best)} completed the most.` : "No check has failed.";
+  const failed = broken.flatMap(failuresOf).filter(({ name }) => name !== "invariants");
+  if (!intact.every(({ checks }) => failed.every(({ name }) => checks.some((one) => one.name === name)))) return undefined;
+  if (most(intact) === most(sides)) return `${named(broken)} failed a check without completing more operations.`;
+  return `The trade-off: ${named(best)} completed more operations, but failed a check. ${named(intact)} gave up availability, and failed none.`;
+}

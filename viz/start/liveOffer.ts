@@ -1,0 +1,21 @@
+/** The start page's way into a live cluster and its challenges. */
+import { h, icon } from "../dom.ts";
+import { challenges } from "../live/challenges.ts";
+
+export function liveOffer(): HTMLElement {
+  const cards = challenges.map(({ id, title, setup }, at) =>
+    h("a", { href: `#challenge=${id}` }, h("span", {}, `Challenge ${at + 1}`), h("strong", {}, title), h("code", {}, setup.protocol)),
+  );
+  return h(
+    "section",
+    { class: "live-offer" },
+    h(
+      "div",
+      { class: "live-row" },
+      h("h2", {}, "Break a running cluster by hand"),
+      h("a", { class: "live-button is-strong", href: "#live=raft" }, icon("play"), "Open a live cluster"),
+      h("a", { class: "live-button", href: "#live=raft,quorum-store,lww-register" }, "Compare three stores"),
+    ),
+    h("div", { class: "live-cards" }, ...cards),
+  );
+}
