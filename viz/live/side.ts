@@ -75,14 +75,16 @@ function fieldRows({ nodes }: SideView): HTMLElement[] {
 function logRows({ nodes, termName }: SideView, columns: number): HTMLElement[] {
   const logs = nodes.filter(({ cells, operations }) => cells.length + operations.length > 0);
   const lastOf = (cells: readonly Cell[]): number => cells.at(-1)?.index ?? 0;
-  const longest = logs.map(({ cells }) => cells).toSorted((a, b) => lastOf(b) - lastOf(a))[0]!.slice(-columns);
+  const longest = logs.map(({ cells }) => cells).toSorted((a, b) => lastOf(b) - lastOf(a) || b.length - a.length)[0]!.slice(-columns);
+  const first = longest[0]!.index;
   const rows = logs.flatMap(({ name, cells }) => {
-    if (lastOf(cells) < longest[0]!.index)
+    if (first === undefined) return row(name, ...cells.slice(-columns).map((cell) => cellOf(cell, termName)));
+    if (lastOf(cells) < first)
       return row(name, h("span", { class: "hint" }, cells.length === 0 ? "empty" : `ends at entry ${lastOf(cells)}`));
     return row(name, ...longest.map(({ index }) => cellOf(cells.find((cell) => cell.index === index), termName)));
   });
   const notes = [
-    longest[0]!.index === 1 ? "Logs" : `Logs from entry ${longest[0]!.index}`,
+    first === undefined ? "Newest entries" : first === 1 ? "Logs" : `Logs from entry ${first}`,
     longest[0]!.term >= 0 && `bold: ${termName}`,
     "dashed: not committed",
     logs.some(({ cells }) => cells.some(({ state }) => state === "conflict")) && `red: ${CELL_STATES.conflict}`,
@@ -93,6 +95,6 @@ function logRows({ nodes, termName }: SideView, columns: number): HTMLElement[] 
 function cellOf(cell: Cell | undefined, termName: string): HTMLElement {
   if (cell === undefined) return h("span", { class: "live-cell" });
   const { index, term, text, state } = cell;
-  const title = `Entry ${index}${term < 0 ? "" : `, ${termName} ${term}`}: ${text} (${CELL_STATES[state]})`;
+  const title = `Entry${index ? ` ${index}` : ""}${term < 0 ? "" : `, ${termName} ${term}`}: ${text} (${CELL_STATES[state]})`;
   return h("span", { class: `live-cell is-${state}`, style: `--hue:var(${termToken(term)})`, title }, term >= 0 && h("b", {}, String(term)), text);
 }

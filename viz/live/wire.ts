@@ -52,7 +52,8 @@ export interface TimerView {
 }
 
 export interface Cell {
-  readonly index: number;
+  /** Undefined for a vertex of a graph. */
+  readonly index?: number;
   /** -1 if the entry has none. */
   readonly term: number;
   readonly text: string;

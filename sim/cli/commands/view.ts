@@ -27,6 +27,10 @@ export const viewCommand: Command = {
     seed: options.seed,
     mutant: options.mutant,
     set: options.set,
+    live: {
+      type: "boolean",
+      describe: "Run a cluster that you control by hand. Takes up to three protocols or scenarios, separated by commas",
+    },
     watch: options.watch,
     ...imageOptions,
     out: options.out,
@@ -35,9 +39,10 @@ export const viewCommand: Command = {
     quiet: { ...options.quiet, describe: "Print only the URL, without progress" },
     "log-level": options.logLevel,
   },
-  common: ["at", "seed", "set", "screenshot"],
+  common: ["live", "at", "seed", "set", "screenshot"],
   examples: [
     ["$0 view raft/leader-isolated", "Run a scenario and open its replay"],
+    ["$0 view raft --live", "Crash and partition a running cluster by hand"],
     ["$0 view run.trace --at 7.3s", "Open a trace at 7.3 seconds"],
     ["$0 view run.trace --at 7.3s --screenshot split.png", "Save a screenshot of that moment"],
   ],
@@ -45,6 +50,7 @@ export const viewCommand: Command = {
   async run(args, terminal) {
     const elsewhere = await ranWithLargerHeap(args);
     if (elsewhere !== undefined) return elsewhere;
+    if (args.flag("live")) return viewLive(args, terminal);
     if (args.flag("watch")) return viewAndWatch(args, terminal);
     const { onInterrupt } = await import("../interrupt.ts");
     const ended = new Promise<void>((resolve) => onInterrupt(resolve));
@@ -81,6 +87,22 @@ export const viewCommand: Command = {
     }
   },
 };
+
+async function viewLive(args: Args, terminal: Terminal): Promise<number> {
+  const { onInterrupt } = await import("../interrupt.ts");
+  const ended = new Promise<void>((resolve) => onInterrupt(resolve));
+  const { fragment, page } = await (await import("../view/live.ts")).liveOf(args);
+  const [{ viewerFolder }, { serve }] = [await import("../package.ts"), await import("../view/serve.ts")];
+  const where = { port: args.whole("port", 0, 65535), address: args.text("listen") };
+  const server = await serve({ viewer: viewerFolder(), trace: () => undefined, page, ...where });
+  const url = `${server.url}#${fragment}`;
+  if (args.flag("json") || args.flag("quiet")) announce(url, undefined, args, terminal);
+  else terminal.print(`The live cluster runs in your browser.\n\n  ${terminal.paint.bold(url)}\n\nPress Ctrl-C to stop.`);
+  if (mayOpen(args, terminal)) await openBrowser(url, terminal);
+  await ended;
+  await server.close();
+  return exitCodes.pass;
+}
 
 async function viewAndWatch(args: Args, terminal: Terminal): Promise<number> {
   const { pictureOf } = await import("../view/picture.ts");

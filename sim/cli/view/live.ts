@@ -22,7 +22,7 @@ export interface Live {
 }
 
 export async function liveOf(args: Args): Promise<Live> {
-  const unfit = ["at", "screenshot"].find((option) => args.isGiven(option));
+  const unfit = ["at", "screenshot", "watch"].find((option) => args.isGiven(option));
   if (unfit !== undefined) throw new UsageError(`--${unfit} cannot be used with --live`, "It needs a finished run.");
   const what = args.text("what") ?? "raft";
   const names = existsSync(what) ? [what] : what.split(",").map((name) => name.trim());

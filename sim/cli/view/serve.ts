@@ -45,13 +45,15 @@ export interface ServeOptions {
   /** In a container, a published port reaches no loopback address. Requests must name it or localhost. */
   readonly address?: string | undefined;
   readonly watch?: WatchStatus | undefined;
+  /** Served in place of the viewer's index.html. */
+  readonly page?: string | undefined;
 }
 
 /** Serves until it is closed. Throws a UsageError where the port cannot be had. */
-export async function serve({ viewer, trace, watch, port, address: given = HOST }: ServeOptions): Promise<ViewServer> {
+export async function serve({ viewer, trace, watch, page, port, address: given = HOST }: ServeOptions): Promise<ViewServer> {
   const address = given === "localhost" ? HOST : given;
   const host = hostOf(address);
-  const server = createServer((request, response) => answer(request, response, viewer, trace(), host, watch));
+  const server = createServer((request, response) => answer(request, response, viewer, trace(), host, watch, page));
   const bound = port === undefined ? await listenOnFree(server, address) : await listenOn(server, port, address);
   if (bound === undefined) throw new UsageError(portTaken(port), "Choose another with --port, or omit --port to use the first free one.");
   return {
@@ -103,7 +105,7 @@ function listenOn(server: Server, port: number, host: string): Promise<number | 
 }
 
 function answer(request: IncomingMessage, response: ServerResponse, viewer: string, trace: string | undefined, host: string,
-  watch?: WatchStatus): void {
+  watch?: WatchStatus, page?: string): void {
   if (request.method !== "GET" && request.method !== "HEAD") return refuse(response, 405);
   // A page elsewhere could let a name of its own point here, and read the trace through it.
   if (![HOST, "localhost", host].includes((request.headers.host ?? "").replace(/:\d+$/, ""))) return refuse(response, 403);
@@ -112,7 +114,7 @@ function answer(request: IncomingMessage, response: ServerResponse, viewer: stri
   if (path === "/trace" && trace !== undefined) response.setHeader(DEBUG_HEADER, encodeURIComponent(`${programName()} debug ${shellQuoted(trace)}`));
   if (path === "/trace") return trace === undefined ? refuse(response, 404) : sendFile(request, response, trace, "application/octet-stream");
   const name = path === "/" ? "/index.html" : path;
-  const text = watch && watchedText(name, viewer, watch);
+  const text = name === "/index.html" && page !== undefined ? page : watch && watchedText(name, viewer, watch);
   if (text !== undefined)
     return void response.writeHead(200, { "content-type": types[extname(name)], "cache-control": "no-store" }).end(text);
   const file = join(viewer, name);

@@ -15,7 +15,7 @@ const wait = fc.constantFrom(0, 0, 1, 4, 9, 19, 49, 120, 300, -60);
 const moves = fc.noBias(fc.array(fc.tuple(fc.nat(8), fc.nat(100_000), wait), { minLength: 20, maxLength: 30 }));
 
 function play(setups: readonly Setup[], all: readonly Move[]): void {
-  const session = new LiveSession({ setups, actions: [] }, protocols);
+  const session = new LiveSession({ setups, actions: [] }, () => protocols);
   for (const [kind, choice, waitMs] of all) {
     const action = actionFor(session.frame(), kind, choice);
     if (action !== undefined) session.act(action);
@@ -27,7 +27,7 @@ function play(setups: readonly Setup[], all: readonly Move[]): void {
     expect(result.digest, source).toBe(digest);
     expect(result.verdict === "fail", source).toBe(sides[side]!.checks.some(({ verdict }) => verdict === "fail"));
   }
-  const linked = new LiveSession(JSON.parse(JSON.stringify({ setups, actions, now })), protocols);
+  const linked = new LiveSession(JSON.parse(JSON.stringify({ setups, actions, now })), () => protocols);
   expect(linked.export()).toEqual(exported);
 }
 

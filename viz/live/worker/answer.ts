@@ -1,7 +1,7 @@
 /** Answers the live page. A worker has one session at a time. */
 import { registryWith } from "../../workerModules.ts";
 import { complaintOf } from "../../workerRun.ts";
-import type { Command, LiveAnswer } from "../wire.ts";
+import type { Command, LiveAnswer, Setup } from "../wire.ts";
 import { LiveSession } from "./session.ts";
 
 let session: LiveSession | undefined;
@@ -16,9 +16,10 @@ export function answerLive(command: Command): LiveAnswer {
 
 function answer(command: Command): LiveAnswer {
   if (command.do === "open") {
-    const registry = registryWith(command.modules);
-    session = new LiveSession(command.recording, registry);
-    return { frame: session.frame(), protocols: Object.keys(registry) };
+    // A model or an invariant applies only to the side that names it.
+    const modulesOf = (setup: Setup) => command.modules.filter(({ name }) => JSON.stringify(setup).includes(name));
+    session = new LiveSession(command.recording, (setup) => registryWith(modulesOf(setup)));
+    return { frame: session.frame(), protocols: Object.keys(registryWith(command.modules)) };
   }
   if (session === undefined) return {};
   if (command.do === "act") session.act(command.action);

@@ -42,6 +42,7 @@ export function nodeViews(cluster: LiveCluster, key: string): NodeView[] {
   return nodes.map(({ node, shown, log, role, term }, slot): NodeView => {
     const replica = attempt(() => replicaOf(node, shown, key, cluster));
     const safe = shown[drawn.log?.safe ?? "commitIndex"];
+    const ofLeader = newest !== undefined && newest.term >= term ? newest.log : undefined;
     return {
       name: node.id,
       status: node.isRunning ? "up" : node.isUp ? "paused" : "down",
@@ -52,7 +53,7 @@ export function nodeViews(cluster: LiveCluster, key: string): NodeView[] {
       operations: slot < prepared.servers ? prepared.operations : [],
       value: replica && valueText(replica.value),
       isStale: replica !== undefined && overwritten.has(replica.value ?? null),
-      cells: log === undefined ? [] : cellsOf(log, safe, newest !== undefined && newest.term >= term ? newest.log : undefined),
+      cells: drawn.graph ? vertexCells(shown, drawn.graph) : log ? cellsOf(log, safe, ofLeader) : [],
       fields: fieldsOf(shown, drawn),
     };
   });
@@ -98,6 +99,19 @@ function cellsOf(log: Log<any>, safe: unknown, ofLeader: Log<any> | undefined): 
       state: differs ? "conflict" : isCommitted ? "committed" : "open",
     };
   });
+}
+
+/** The newest vertices of a graph, such as blocks or instances. They have no index that all nodes share. */
+function vertexCells(shown: Shown, graph: NonNullable<Drawn["graph"]>): Cell[] {
+  const { field, label = "", order = "", status = "", stages } = graph;
+  const held = shown[field] ?? {};
+  const vertices: [string, any][] = held instanceof SortedMap ? [...held.entries()] : Object.entries(held);
+  const newest = vertices.toSorted(([, a], [, b]) => (a?.[order] ?? 0) - (b?.[order] ?? 0)).slice(-MOST_CELLS);
+  return newest.map(([id, vertex]) => ({
+    term: typeof vertex?.view === "number" ? vertex.view : -1,
+    text: String(vertex?.[label] ?? id),
+    state: ["committed", stages?.at(-1)].includes(vertex?.[status]) ? "committed" : "open",
+  }));
 }
 
 const entryIn = (held: any, key: string): any => (held instanceof SortedMap ? held.get(key) : held?.[key]);

@@ -1,6 +1,6 @@
 /** Up to three clusters on one clock, which all receive the user's actions. */
 import type { Registry } from "../../../sim/campaign/jobs/run-job.ts";
-import { KEYS, type Action, type Exported, type Frame, type Recording, type TimedAction } from "../wire.ts";
+import { KEYS, type Action, type Exported, type Frame, type Recording, type Setup, type TimedAction } from "../wire.ts";
 import { levelsOf } from "./checks.ts";
 import { nodeViews } from "./nodes.ts";
 import { ACTION_NS, checkRecording, MOST_ACTIONS } from "./recording.ts";
@@ -23,9 +23,9 @@ export class LiveSession {
   #end = 0;
 
   /** Throws an InputError or a LiveError. */
-  constructor(recording: Recording, registry: Registry) {
+  constructor(recording: Recording, registryOf: (setup: Setup) => Registry) {
     checkRecording(recording);
-    const prepared = recording.setups.map((setup) => prepare(setup, registry));
+    const prepared = recording.setups.map((setup) => prepare(setup, registryOf(setup)));
     this.#sides = levelsOf(prepared).map((levels, at) => new Side(prepared[at]!, levels));
     this.#actions = recording.actions;
     this.#end = (recording.actions.at(-1)?.at ?? 0) + ACTION_NS;

@@ -17,7 +17,7 @@ export class LiveError extends Error {}
 export const MOST_NODES = 15;
 export const LONGEST_NS = 3600e9;
 
-const CLUSTER_KEYS = ["protocol", "model", "options", "nodes", "roles", "seed", "network", "clocks", "disk", "cpu"];
+const CLUSTER_KEYS = ["protocol", "model", "invariants", "options", "nodes", "roles", "seed", "network", "clocks", "disk", "cpu"];
 
 /** Long enough to see a message travel, and well below the protocols' timeouts. */
 const LATENCY = "15ms..20ms";
