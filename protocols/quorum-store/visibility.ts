@@ -14,6 +14,7 @@ export type Times = { readonly [node: NodeId]: number };
 /** An acknowledged write whose visibility is being measured. */
 export interface Traced {
   readonly acknowledgedAt: number;
+  readonly replicas: readonly NodeId[];
   /** When each replica applied the write. Undefined until all have, or the coordinator stops waiting. */
   readonly appliedAt: Times | undefined;
   readonly settledAt?: number;
@@ -28,9 +29,9 @@ interface LastWrite {
 }
 
 /** Returns what the acknowledgement adds to the client's token. */
-export function traceWrite(state: State, { request }: PendingWrite, ctx: StoreCtx): { readonly last?: Value } {
+export function traceWrite(state: State, { request, replicaSets }: PendingWrite, ctx: StoreCtx): { readonly last?: Value } {
   if (ctx.options.measure !== true) return {};
-  state.traced[request.operation] = { acknowledgedAt: ctx.now, appliedAt: undefined, servedAfter: undefined };
+  state.traced[request.operation] = { acknowledgedAt: ctx.now, replicas: replicaSets.flat(), appliedAt: undefined, servedAfter: undefined };
   return { last: { write: request.operation, by: ctx.self } };
 }
 
@@ -51,7 +52,9 @@ export function traceRead(state: State, { request, startedAt, responses }: Pendi
 /** Only the first read after a write counts, so that each write gives one sample. */
 export function onLooked(state: State, { write, after }: Looked, _from: NodeId, ctx: StoreCtx): void {
   const traced = state.traced[write];
-  if (traced !== undefined) emitIfComplete(state, write, { ...traced, servedAfter: traced.servedAfter ?? after }, ctx);
+  // A read of another key may have gone to nodes that do not store this one.
+  if (traced === undefined || Object.keys(after).some((node) => !traced.replicas.includes(node))) return;
+  emitIfComplete(state, write, { ...traced, servedAfter: traced.servedAfter ?? after }, ctx);
 }
 
 function emitIfComplete(state: State, write: number, traced: Traced, ctx: StoreCtx): void {

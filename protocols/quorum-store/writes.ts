@@ -60,7 +60,8 @@ function replicate(state: State, request: Request, replicaSets: PendingWrite["re
   for (const node of contacted) if (node !== ctx.self) ctx.send(node, { type: "Put", operation, key, item });
   if (!contacted.includes(ctx.self)) return;
   applyLocally(state, key, item, ctx);
-  onPutReply(state, { type: "PutReply", operation, digest: digestOf(item) }, ctx.self, ctx);
+  const applied = ctx.options.measure && { at: ctx.now };
+  onPutReply(state, { type: "PutReply", operation, digest: digestOf(item), ...applied }, ctx.self, ctx);
 }
 
 export const onCoordinate = (state: State, { request }: Coordinate, _from: NodeId, ctx: StoreCtx): void =>

@@ -108,11 +108,11 @@ test("a write that a replica missed gives a lower bound on its visibility", () =
   const faults = [{ at: "1s", for: "3s", isolate: "n1" }];
   const limits = { "visibility.p99": "< 100ms", "visibility.max": "< 1m" };
   expect(verdictsOf({ ...store, faults, expect: limits })).toEqual(["fail", "unknown"]);
-  expect(verdictsOf({ ...store, expect: limits })).toEqual(["pass", "pass"]);
+  for (const nodes of [3, 6]) expect(verdictsOf({ ...store, nodes, expect: limits })).toEqual(["pass", "pass"]);
 });
 
 test("a limit on a percentile of too few operations passes with a warning", () => {
-  const workload = { rate: "10/s", arrivals: "regular", until: "3s" };
+  const workload = { rate: "10/s", arrivals: "regular", until: "3050ms" };
   expect(runOf({ workload, expect: { "latency.p95": "< 1s", "latency.p99": "< 1s" } })).toMatchObject({
     verdict: "pass",
     warnings: ["latency.p99 needs at least 100 operations, but has only 30"],

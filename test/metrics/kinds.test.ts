@@ -77,9 +77,9 @@ test("an interval that is open at the end counts, and leaves a higher limit unkn
   // n2 has just started a job too.
   const open = "2 intervals were still open when the run ended, the longest after 8.05s";
   expect(checks).toEqual([
-    `fail: Measured 8.05s, but expected < 5s. ${open}.`,
-    `unknown: Measured 8.05s (expected < 1m), but ${open}.`,
-    `pass: Measured 19.9 job-seconds (expected > 1s). ${open}.`,
+    `fail: Measured 8.05s or more, but expected < 5s. ${open}.`,
+    `unknown: Measured 8.05s or more (expected < 1m), but ${open}.`,
+    `pass: Measured 19.9 job-seconds or more (expected > 1s). ${open}.`,
   ]);
   expect(metrics["jobs.count"]).toBe(19 + 99);
 });

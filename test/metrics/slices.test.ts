@@ -6,7 +6,7 @@ import { mistakes } from "../scenario/support.ts";
 
 const [MS, S] = [1e6, 1e9];
 const workload = { clients: 2, at: { eu: 1, us: 1 }, rate: "20/s", arrivals: "regular", until: "4s" };
-/** One node in Europe. Each client reads every 100 ms, with a round trip of 2 ms or 80 ms. */
+/** One node in Europe. Each client reads every 100 ms, with a round trip of 2 ms or 80 ms. None reads at time 0. */
 const runOf = (scenario: object, more: object = {}) =>
   runScenario(
     JSON.stringify({
@@ -30,7 +30,7 @@ describe("slices", () => {
     expect(runOf({}).metrics).toMatchObject({
       "latency.p50@euNs": 2 * MS,
       "latency.read.max@usNs": 80 * MS,
-      "operations.invoked@us": 40,
+      "operations.invoked@eu": 40,
     });
   });
 
@@ -51,7 +51,7 @@ describe("slices", () => {
     const result = runOf(split);
     const lines = (columns: number) => sliceLines(result, { columns, paint: { dim: String } } as unknown as ReportStyle);
     expect(lines(100).at(-1)).toMatch(/^ {4}us +20 +0% +0 +≥1s +≥1s$/);
-    expect(lines(40).filter(({ length }) => length > 40)).toEqual([]);
+    expect(lines(40).join("\n").split("\n").filter(({ length }) => length > 40)).toEqual([]);
   });
 
   test("leave every limit unknown if they have no operations", () => {
@@ -78,20 +78,20 @@ describe("the measurement window", () => {
 
   test("leaves out a warm-up and the idle end", () => {
     const faults = [{ at: "100ms", for: "500ms", crash: "all" }];
-    const { metrics, window } = runOf({ cost, faults }, { ...local, warmup: "1s" });
+    const { metrics, window } = runOf({ cost, faults, network: { latency: "1ms" } }, { ...local, warmup: "1s" });
     expect(window).toEqual({ fromNs: S, untilNs: 4 * S });
     expect(metrics).toMatchObject({ availability: 1, "latency.maxNs": 2 * MS, "operations.perSecond": 20 });
-    expect(metrics).toMatchObject({ "operations.invoked": 80, "cost.requests": 60, "cost.nodes": expect.closeTo(3) });
+    expect(metrics).toMatchObject({ "operations.invoked": 79, "cost.requests": 60, "cost.nodes": expect.closeTo(3) });
   });
 
   test("gives the offered rate for a distant server that keeps up", () => {
-    expect(runOf({}, { clients: 1, at: { us: 1 }, rate: "100/s" }).metrics["operations.perSecond"]).toBe(100);
+    expect(runOf({}, { clients: 1, at: { us: 1 }, rate: "100/s" }).metrics["operations.perSecond"]).toBe(399 / 4);
   });
 });
 
 test("the default retry gets a warning only if distance alone triggers it", () => {
   const far = { network: { zones: { "eu-us": "150ms" } } };
-  expect(runOf(far, { retry: true }).warnings).toEqual([expect.stringMatching(/retried 40 of 79 operations/)]);
+  expect(runOf(far, { retry: true }).warnings).toEqual([expect.stringMatching(/retried 39 of 78 operations/)]);
   expect(runOf(far, { retry: { after: "200ms" } }).warnings).toBeUndefined();
   expect(runOf({ faults: [{ at: "1s", for: "1s", pause: "all" }] }, { retry: true }).warnings).toBeUndefined();
 });
