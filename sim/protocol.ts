@@ -18,6 +18,7 @@ import type { EventMetric } from "./protocol/metric.ts";
 import { withPartsOutside, type Answer, type PartEvent, type Role, type SystemCtx } from "./protocol/parts.ts";
 import type { Properties } from "./protocol/properties.ts";
 import type { Swarm } from "./protocol/swarm.ts";
+import type { Twins } from "./protocol/twins.ts";
 import type { Cluster, OptionProblem, Setup } from "./protocol/validate.ts";
 import type { Work } from "./protocol/work.ts";
 import { changed, replaced, type Upgrade } from "./protocol/version.ts";
@@ -44,6 +45,7 @@ export type { FinishedRun, InjectedFault, ModelLimit } from "./protocol/limits.t
 export type { Shutdown } from "./protocol/shutdown.ts";
 export type { Properties, Property, PropertyReading } from "./protocol/properties.ts";
 export type { Cluster, ClusterNode, OptionProblem, Setup } from "./protocol/validate.ts";
+export type { Twins };
 export type { Upgrade } from "./protocol/version.ts";
 export type { SucceededOperation, Work, WorkObservation, WorkObserver } from "./protocol/work.ts";
 
@@ -152,9 +154,7 @@ export interface Ctx<Message extends AnyMessage = AnyMessage, Timer extends stri
   readonly now: Nanoseconds;
   /** Files of entries, with `append(file, entry)`, `truncate(file, length)`, `sync(token)` and `read(file)`. */
   readonly disk: Disk;
-  /**
-   * Sends a message to a node or a client program, and freezes it. It waits for any earlier `persist()` of this node.
-   */
+  /** Sends a message to a node or a client program, and freezes it. It waits for any earlier `persist()` of this node. */
   send(to: NodeId | ClientId, message: Message): void;
   /** Sets or replaces the timer with this name and key. It runs on this node's clock, and a crash cancels it. */
   setTimer(name: Timer, after: DurationRange, key?: string): void;
@@ -348,9 +348,7 @@ export interface Protocol<
   readonly roles?: { readonly [role: string]: Role };
   /** Runs once the writes before `ctx.disk.sync(token)` are durable. */
   onSynced?(state: State, token: Value, ctx: C): void;
-  /**
-   * Runs when a `network.fifo` connection breaks, with the messages that were lost. They are in order, oldest first.
-   */
+  /** Runs when a `network.fifo` connection breaks, with the messages that were lost. They are in order, oldest first. */
   onDisconnect?(state: State, peer: NodeId, lost: readonly Message[], ctx: C): void;
   /**
    * For a transport that notices a lost message, as TCP does: the timer that fires on the sender once the network has
@@ -432,6 +430,8 @@ export interface Protocol<
   unfinished?(metrics: { readonly [name: string]: number | null | undefined }): string | undefined;
   /** How `splitbrain hunt PROTOCOL` may vary the cluster, the options, the workload and the faults. */
   readonly swarm?: Swarm<Options>;
+  /** How many Byzantine nodes it tolerates, and what counts as an equivocation: see {@link Twins}. */
+  readonly twins?: Twins<Message, Options>;
   /** Default bounds and reductions for `splitbrain explore`. */
   readonly explore?: Explorable<State, Options, Message>;
   /** Later versions, from 2 on, to which nodes may be upgraded during a run; each changes the one before it. */

@@ -107,4 +107,5 @@ export const multiPaxos = defineProtocol<State, Message, Timer, Options, Rules, 
   words,
   mutants,
   swarm,
+  twins: { claims: (m) => (m.type === "Accept" ? { [`slot ${m.slot} in ballot ${m.ballot}`]: m.command } : undefined) },
 });

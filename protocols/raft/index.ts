@@ -29,6 +29,7 @@ import { membershipMutants } from "./membership/mutants.ts";
 import { mayCampaign, mustProveIdentity, mustResign, onRejoin, onRemoved } from "./membership/removal.ts";
 import { words } from "./messages.ts";
 import { timeline } from "./timeline.ts";
+import { twins } from "./twins.ts";
 import type { Message } from "./messages.ts";
 import { mutants } from "./mutants.ts";
 import { confirmedRound, onReadIndex, readIndex, roundFor } from "./reads.ts";
@@ -193,6 +194,7 @@ const core = {
   explore,
   words,
   timeline,
+  twins,
   mutants: { ...mutants, ...snapshotMutants, ...membershipMutants },
 } satisfies Partial<Raft>;
 

@@ -261,6 +261,16 @@ const records = {
     onRealHost: false,
     inMaelstrom: true,
   },
+  twin: {
+    noun: "twin",
+    phrase: ({ nodes, isOne }) => `${nodes} ${isOne ? "gets" : "each get"} a twin: a second instance with the same identity`,
+    effect: "byzantine",
+    random: "never",
+    onRealHost: false,
+    inMaelstrom: false,
+    yieldsToCommand: true,
+    isMomentary: true,
+  },
   upgrade: {
     noun: "upgrade",
     phrase: ({ nodes, isOne, parameter }) =>

@@ -26,6 +26,7 @@ export interface FaultRecord {
     | "diskFailure" // Fails or loses writes while it lasts.
     | "diskDamage" // Changes stored data at once. A node that detects it may halt permanently.
     | "membership"
+    | "byzantine"
     | "repair";
   /** What its nodes must use for it to have its effect. */
   readonly needs?: Resource;

@@ -20,6 +20,7 @@ const synonyms: { readonly [kind: string]: readonly string[] | undefined } = {
   bitrot: ["disk corruption"],
   join: ["add node", "scale out"],
   leave: ["remove node", "decommission"],
+  twin: ["Byzantine", "equivocation", "lying node", "duplicate identity"],
   kill: ["SIGKILL", "kill -9", "OOM kill", "out of memory"],
   stop: ["SIGTERM", "graceful shutdown", "terminate"],
   deploy: ["rolling deploy", "rolling update", "rollout"],

@@ -9,6 +9,12 @@ export const clusterMetrics = {
     counted: { things: "node crashes" },
     summary: "Node crashes, caused by a fault or by an error in the node. Crashes of client programs are not counted.",
   },
+  "twins.equivocations": {
+    unit: "count",
+    ifUnmeasured: "It needs the fault `twin`.",
+    summary:
+      "Pairs of contradictory messages from a node and its twin, such as two votes in one view, of which both reached a correct receiver.",
+  },
   "process.crashes": { unit: "count", summary: "Times that a service's process exited or threw by itself. A clean exit after SIGTERM, or with `restart: no`, is not counted." },
   "process.defects": { unit: "count", summary: "Fatal signals, sanitizer reports, failed assertions, panics and dead threads in any process of a service; also errors such as a `TypeError` that it logged while no fault was active." },
 } as const satisfies Record<string, MetricInfo>;

@@ -9,7 +9,7 @@ export function logsOf({ nodes, protocol }: World): (readonly Logged[])[] | unde
   if (protocol.logged === undefined) return undefined;
   try {
     return withoutMachine(() => {
-      const running = nodes.flatMap(({ acting }) => acting ?? []);
+      const running = nodes.filter(({ isByzantine }) => !isByzantine).flatMap(({ acting }) => acting ?? []);
       if (running.every((node) => node.replicated() === undefined)) return undefined;
       const logs = running.map((node) => node.protocol.logged?.(node.state));
       return logs.every((log) => log !== undefined) ? logs : undefined;

@@ -6,7 +6,7 @@ import { withoutMachine } from "./guard.ts";
 export function heldBy({ nodes, protocol }: World): unknown[] | undefined {
   if (protocol.replicated === undefined) return undefined;
   try {
-    return withoutMachine(() => nodes.map((node): unknown => node.acting?.replicated())).filter(
+    return withoutMachine(() => nodes.map((node): unknown => (node.isByzantine ? undefined : node.acting?.replicated()))).filter(
       (held) => held !== undefined,
     );
   } catch {

@@ -56,6 +56,7 @@ import { missingHandlers } from "../services/verdict/warnings.ts";
 import { ServicesJudge } from "../services/verdict/judge.ts";
 import { StopWatch } from "./stop.ts";
 import { uncheckedHarm, type Aftermath } from "./unchecked.ts";
+import { twinWarnings } from "./twins.ts";
 import { WipeWatch } from "./wipes.ts";
 import { judgeWork, RunWork, workResult, type WorkDone } from "./work.ts";
 import { headerOf } from "./header.ts";
@@ -312,7 +313,7 @@ export class Run {
     const facts = this.#facts(settledNs, work, monitored?.result.alerts, bounds);
     const { expectations, notAsked } = this.#judgeExpectations(this.#ending.settledNs, facts, work);
     const lost = verdictOf(expectations) === "fail" ? lostChanges(world, scenario) : [];
-    const warnings = [...expectations.flatMap(({ warning }) => warning ?? []), ...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...(this.#services?.warnings() ?? missingHandlers(world.supervisor.notes)), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...lost.map(lostChangeText), ...(interrupted ? [] : [...ignoredFaults(world, scenario), ...unfiredFaults(world.schedules.unstarted, scenario, endNs)]), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
+    const warnings = [...expectations.flatMap(({ warning }) => warning ?? []), ...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...(this.#services?.warnings() ?? missingHandlers(world.supervisor.notes)), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...lost.map(lostChangeText), ...(interrupted ? [] : [...twinWarnings(world), ...ignoredFaults(world, scenario), ...unfiredFaults(world.schedules.unstarted, scenario, endNs)]), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
     return {
       version: 1,
       revision: RESULT_REVISION,
@@ -385,6 +386,7 @@ export class Run {
     if (!isTooEarly) this.#metrics.set("convergence.time", ...converged);
     const recovery = this.#progress.recovery();
     this.#metrics.set("recovery.time", recovery?.ns ?? null, recovery?.unfinished);
+    this.#metrics.set("twins.equivocations", this.world.post.equivocations?.count ?? null);
     this.#metrics.set("writes.lost", this.#writesLost());
     this.#metrics.set("process.crashes", this.#services?.crashes ?? null);
     this.#metrics.set("process.defects", this.#services?.defects ?? null);

@@ -43,7 +43,7 @@ class Lookups implements ContextHost {
   constructor(environment: Environment, parts: ContextHost["parts"], capture: ContextHost["capture"], place: Place) {
     const { topology, index, host, disk } = environment;
     this.#isClient = topology.isClient(index);
-    this.id = this.#isClient ? sessionName(topology.nameOf(index), host.incarnation) : topology.nameOf(index);
+    this.id = this.#isClient ? sessionName(topology.nameOf(index), host.incarnation) : topology.idOf(index);
     this.isStrict = host.isStrict;
     this.role = topology.roleOf(index);
     this.parts = parts;

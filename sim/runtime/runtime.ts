@@ -131,12 +131,12 @@ export class Runtime {
     const { body, name, operation, attempt } = envelope;
     if (body.type === "reply") {
       if (body.forwarded === undefined) return this.#parts.onReply(envelope, body.reply, event);
-      const relayed = this.#forwarder.onReply(body.forwarded, body.reply, envelope.from, event);
+      const relayed = this.#forwarder.onReply(body.forwarded, body.reply, this.#topology.identityOf(envelope.from), event);
       return relayed && this.#reply(this.#topology.clientNamed(relayed[0].client), ...relayed, event);
     }
     const origin = { event, operation, attempt };
     if (body.type === "request") return this.#host.handle({ type: "request", request: body.request }, origin);
-    const sender = this.#topology.nameOf(envelope.from);
+    const sender = this.#topology.idOf(envelope.from);
     const from = this.#topology.isClient(envelope.from) ? sessionName(sender, body.session ?? 1) : sender;
     this.#host.handle({ type: "message", message: body.message, from, name }, origin);
   }

@@ -12,6 +12,8 @@ export interface TopologyConfig {
   readonly nodes: readonly NodeId[];
   /** How many of the nodes, counted from the end, join later. */
   readonly newcomers?: number | undefined;
+  /** The nodes that have a twin. The twins are the last of the newcomers, in this order. */
+  readonly twins?: readonly string[] | undefined;
   readonly roles?: readonly string[] | undefined;
   readonly options: { readonly [name: string]: unknown };
 }
@@ -26,6 +28,9 @@ export class Topology {
   readonly founders: readonly NodeId[];
   /** Whether the protocol's clients are programs. */
   readonly hasPrograms: boolean;
+  /** For each instance of a node that has a twin: the other instance. */
+  readonly siblings: ReadonlyMap<number, number>;
+  readonly #firstTwin: number;
   readonly #roles: TopologyConfig["roles"];
   readonly #byName: ReadonlyMap<string, number>;
   readonly #placed = new Map<string, readonly NodeId[]>();
@@ -40,6 +45,28 @@ export class Topology {
     this.#roles = config.roles;
     this.#byName = new Map(this.names.map((name, index) => [name, index]));
     this.hasPrograms = this.#at(1).client !== undefined;
+    const { twins = [] } = config;
+    this.#firstTwin = this.nodeCount - twins.length;
+    const pairs = twins.map((name, at) => [this.endpoint(name), this.#firstTwin + at] as const);
+    this.siblings = new Map([...pairs, ...pairs.map(([original, twin]) => [twin, original] as const)]);
+  }
+
+  /** The endpoint that protocols and clients take this one for. It differs only for a twin. */
+  identityOf(endpoint: number): number {
+    return endpoint < this.#firstTwin || endpoint >= this.nodeCount ? endpoint : this.siblings.get(endpoint)!;
+  }
+
+  /** The name by which protocols know an endpoint. */
+  idOf(endpoint: number): string {
+    return this.nameOf(this.identityOf(endpoint));
+  }
+
+  isTwinned(endpoint: number): boolean {
+    return this.siblings.has(endpoint);
+  }
+
+  withoutTwins(nodes: readonly number[]): readonly number[] {
+    return this.siblings.size === 0 ? nodes : nodes.filter((node) => node < this.#firstTwin);
   }
 
   nameOf(endpoint: number): string {
@@ -81,7 +108,7 @@ export class Topology {
 
   /** A node that joins later runs a part only if the part supports joins. */
   runsPart(node: number, part: string): boolean {
-    if (node < this.founders.length) return this.foundersOf(part).includes(this.nameOf(node));
+    if (this.identityOf(node) < this.founders.length) return this.foundersOf(part).includes(this.idOf(node));
     const supportsJoins = this.protocol.parts?.[part]?.copes?.includes("join") === true;
     return supportsJoins && admitsNewcomer(this.protocol, part, this.roleOf(node));
   }
@@ -96,8 +123,9 @@ export class Topology {
     return nodes;
   }
 
-  /** Those of `nodes` that accept client requests: all of them, unless some role declares `serves`. */
-  serving(nodes: readonly number[]): readonly number[] {
+  /** The nodes that accept client requests: all of them, unless some role declares `serves`. */
+  serving(instances: readonly number[]): readonly number[] {
+    const nodes = this.withoutTwins(instances);
     const { roles = {} } = this.protocol;
     if (!Object.values(roles).some(({ serves }) => serves === true)) return nodes;
     return nodes.filter((node) => roles[this.roleOf(node) as string]?.serves === true);

@@ -130,6 +130,8 @@ export interface ScenarioFile {
   readonly roleOf?: readonly string[];
   /** How many of them, the last ones, join later. */
   readonly newcomers?: number;
+  /** The nodes that have a twin. The twins are the last of the newcomers, in this order. */
+  readonly twins?: readonly string[] | undefined;
   readonly seed?: number;
   readonly timing?: readonly (TimingFile | undefined)[];
   readonly schedule?: readonly (StepFile | undefined)[];

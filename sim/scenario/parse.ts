@@ -36,6 +36,7 @@ import { acceptProperties, embedProperties } from "./protocol/properties.ts";
 import { withScenarioInstances } from "./protocol/instances.ts";
 import { checkParts } from "./protocol/protocol-parts.ts";
 import { checkUpgrades, withNewcomers } from "./cluster/newcomers.ts";
+import { withTwins } from "./cluster/twins.ts";
 import { drawRandom } from "./random.ts";
 import { checkQuestion, questionOf } from "./outcome/question.ts";
 import { checkRandom } from "./random/check.ts";
@@ -154,7 +155,8 @@ function readWhole(
   const shape = scenarioShape(protocol, names, isMap(root.node) && hasServices(root.node));
   const read = reader.read(shape, root) as ScenarioFile;
   const deployed = withOperations(withServices(read, protocol, reader), protocol, reader);
-  const file = withFinal(withNewcomers(withClientKinds(withRoles(deployed, protocol, reader), protocol, reader), reader), protocol, reader);
+  const cluster = withNewcomers(withClientKinds(withRoles(deployed, protocol, reader), protocol, reader), reader);
+  const file = withFinal(withTwins(cluster, reader), protocol, reader);
   checkWhole(file, protocol, reader, context);
   const monitoringConfig = protocol && readMonitoring(file, protocol, reader);
   return { file: { ...file, monitoringConfig }, protocol, reader };
@@ -275,6 +277,7 @@ function scenario(file: ScenarioFile, protocol: AnyProtocol, reader: Reader, con
     duration: file.duration as number,
     nodes: file.nodes as readonly string[],
     ...(file.newcomers !== undefined && { newcomers: file.newcomers }),
+    ...(file.twins !== undefined && { twins: file.twins }),
     ...(file.roleOf !== undefined && { roles: file.roleOf }),
     zones: places.zones.some((zone) => zone !== "") ? places.zones : [],
     options,

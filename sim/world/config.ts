@@ -19,6 +19,8 @@ export interface WorldConfig {
   readonly nodes: readonly NodeId[];
   /** How many of them, the last ones, are not there at the start; undefined: all are. */
   readonly newcomers?: number | undefined;
+  /** The nodes that have a twin. The twins are the last of the newcomers, in this order. */
+  readonly twins?: readonly string[] | undefined;
   /** The instances of services that are real programs, and those that start only with a `join`. */
   readonly programs?: readonly string[] | undefined;
   readonly lateNodes?: readonly string[] | undefined;

@@ -469,7 +469,8 @@ export class World {
       program.install(newest, HALTED, "");
       program.releaseDown(HALTED);
     }
-    for (const node of this.serving) if (!readsItself && this.isUp(node)) this.clients[clients + node]?.lookAtAll(node);
+    const correct = this.serving.filter((node) => !this.topology.isTwinned(node));
+    for (const node of correct) if (!readsItself && this.isUp(node)) this.clients[clients + node]?.lookAtAll(node);
   }
 
   /** The workload is over: from here on it is followed whether the nodes come to show the same. */

@@ -100,6 +100,7 @@ export function clusterRows(result: Figures): string[][] {
     ...row("per operation", [...each("messages.perOperation", "message"), ...part("bytes.perOperation", "sent"), ...each("syncs.perOperation", "disk sync"), ...part("bytes.written.perOperation", "written")]),
     ...row("messages", [...part("messages.sent", "sent"), ...part("messages.dropped", "dropped")]),
     ...row("elections", [...part("elections.started", "started"), ...part("leader.changes", "won"), ...leaderless]),
+    ...row("twins", when(typeof result.metrics["twins.equivocations"] === "number", countOf(number("twins.equivocations"), "equivocation"))),
     ...row("cross-zone", part("bytes.crossZone.perOperation", "per operation")),
     ...row("cross-region", part("bytes.crossRegion.perOperation", "per operation")),
     ...row("link queues", [...queued("link.queue"), ...when(isShown("link.wait.max"), `longest wait ${text("link.wait.max")}`), ...part("messages.dropped.queue", "dropped")]),

@@ -100,9 +100,10 @@ function header({ scenario: { world }, result }: ReportInput, { paint, columns }
 }
 
 /** `5 nodes`, `4 nodes (2 more join later)` */
-function nodesText({ nodes, newcomers = 0 }: Scenario["world"]): string {
-  const first = countOf(nodes.length - newcomers, "node");
-  return newcomers === 0 ? first : `${first} (${newcomers} more ${byCount(newcomers, "joins", "join")} later)`;
+function nodesText({ nodes, newcomers = 0, twins = [] }: Scenario["world"]): string {
+  const first = countOf(nodes.length - newcomers, "node") + (twins.length === 0 ? "" : ` and ${countOf(twins.length, "twin")}`);
+  const joining = newcomers - twins.length;
+  return joining === 0 ? first : `${first} (${joining} more ${byCount(joining, "joins", "join")} later)`;
 }
 
 function answerLines({ question }: RunResult, { paint, columns }: ReportStyle): string[] {

@@ -86,7 +86,7 @@ export class Forwarder {
     const target = this.#targets.get(part);
     if (target?.node !== node || target.silentSince === undefined)
       this.#targets.set(part, { node, silentSince: this.#host.clockNow });
-    const via = Object.freeze({ node: this.#topology.nameOf(this.#index), hops });
+    const via = Object.freeze({ node: this.#topology.idOf(this.#index), hops });
     const body = { type: "request", request: Object.freeze({ ...request, via }) } as const;
     this.#host.send(node, request.f, body, cause, request.operation, request.attempt);
   }

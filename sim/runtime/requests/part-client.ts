@@ -125,7 +125,7 @@ export class PartClient {
   #owner(part: string): RequestOwner {
     return {
       index: this.#index,
-      id: sessionName(this.#topology.nameOf(this.#index), this.#host.incarnation),
+      id: sessionName(this.#topology.idOf(this.#index), this.#host.incarnation),
       token: () => null,
       retries: this.#choices(part, "retry"),
       hedges: () => this.#choices(part, "hedge"),

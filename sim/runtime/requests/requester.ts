@@ -154,8 +154,9 @@ export class Requester {
     const pending = this.#pending.get(envelope.operation);
     if (pending === undefined) return;
     if (reply.type === "redirect") return this.#onRedirect(pending, envelope, reply.to ?? undefined, event);
-    this.#targets.remember(envelope.from);
-    this.#owner.onAnswer(pending, reply, envelope.from, event);
+    const from = this.#topology.identityOf(envelope.from);
+    this.#targets.remember(from);
+    this.#owner.onAnswer(pending, reply, from, event);
   }
 
   #onRedirect(pending: PendingOperation, envelope: Envelope, to: string | undefined, event: number): void {
@@ -164,7 +165,8 @@ export class Requester {
     const next = to === undefined ? -1 : this.#topology.nodeNamed(to);
     this.#targets.remember(next);
     pending.hops += 1;
-    const isOfUse = next >= 0 && next !== envelope.from && this.#config.retry.enabled;
+    const from = this.#topology.identityOf(envelope.from);
+    const isOfUse = next >= 0 && next !== from && this.#config.retry.enabled;
     if (isOfUse && pending.hops <= this.#topology.nodeCount) {
       pending.underWay = others;
       pending.node = next;
@@ -174,7 +176,7 @@ export class Requester {
     if (others.length > 0) return void (pending.underWay = others);
     // The node may have passed the request on before it gave up: nothing is known of the operation.
     if (!this.#mayRetry(pending)) return this.#owner.onGivenUp(pending, event);
-    this.#pauseBeforeRetry(pending, isOfUse ? next : this.#another(pending, envelope.from), LEAST_PAUSE);
+    this.#pauseBeforeRetry(pending, isOfUse ? next : this.#another(pending, from), LEAST_PAUSE);
   }
 
   // Attempts

@@ -29,9 +29,10 @@ export const memberKinds: { readonly [kind: string]: DrawableKind } = {
 export const isForGood = (kind: string): boolean => Object.hasOwn(memberKinds, kind);
 
 /** What drawn scenarios have for a protocol beside the usual faults, because it says that it copes with that. */
-export const copedWith = ({ copes = [], versions }: AnyProtocol): readonly string[] => [
+export const copedWith = ({ copes = [], versions, twins }: AnyProtocol): readonly string[] => [
   ...copes,
   ...(versions === undefined ? [] : ["upgrade"]),
+  ...(twins?.tolerated === undefined ? [] : ["twin"]),
 ];
 
 /** Gives new nodes names that nobody has had, and keeps a majority of each group of nodes from leaving. */

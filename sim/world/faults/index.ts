@@ -37,6 +37,7 @@ import { slow } from "./slow.ts";
 import { stall } from "./stall.ts";
 import { stop } from "./stop.ts";
 import { swizzle } from "./swizzle.ts";
+import { twin } from "./twin.ts";
 import { upgrade } from "./upgrade.ts";
 import { slowCpu } from "./slowCpu.ts";
 
@@ -73,6 +74,7 @@ export const faults: { readonly [kind: string]: FaultDefinition } = {
   misdirected,
   join,
   leave,
+  twin,
   upgrade,
   kill,
   stop,

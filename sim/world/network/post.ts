@@ -5,6 +5,7 @@ import type { Link } from "./link.ts";
 import { contentsOf, corruptedBody, type Flight } from "./message.ts";
 import type { Network } from "./network.ts";
 import { TcpFaults } from "./tcp-faults.ts";
+import { Equivocations } from "../observe/equivocations.ts";
 import type { Recorder } from "../observe/record.ts";
 import type { World } from "../world.ts";
 
@@ -23,6 +24,7 @@ export type PostWorld = Pick<
   | "schedule"
   | "schedules"
   | "streams"
+  | "topology"
 >;
 
 /** Who sends: an endpoint, and of one that is a process its boot and its clock. */
@@ -36,13 +38,16 @@ export interface Sender {
 export class Post {
   /** Only if the scenario has a fault that acts on single connections. */
   readonly tcp: TcpFaults | undefined;
+  /** Only if the scenario has twins. */
+  readonly equivocations: Equivocations | undefined;
   readonly #world: PostWorld;
   readonly #network: Network;
   readonly #recorder: Recorder;
   readonly #triggers: MessageTriggers | undefined;
   #nextMessage = 0;
 
-  constructor(world: PostWorld) {
+  constructor(world: PostWorld, original?: Post) {
+    this.equivocations = world.config.twins && new Equivocations(world.topology, original?.equivocations);
     this.#world = world;
     this.#network = world.network;
     this.#recorder = world.recorder;
@@ -67,6 +72,26 @@ export class Post {
 
   /** Sends from a node or client; the id of the event. */
   send(
+    from: Sender,
+    to: number,
+    name: string,
+    body: Flight["body"],
+    cause: number,
+    operation: number,
+    attempt: number,
+  ): number {
+    const sibling = this.equivocations && this.#world.topology.siblings.get(to);
+    if (sibling === undefined) return this.#sendOne(from, to, name, body, cause, operation, attempt);
+    // A message to a node with a twin goes to both instances, unless one of them sends it to itself.
+    const isLocal = from.index === to || from.index === sibling;
+    const sentBy = this.#sendOne(from, isLocal ? from.index : to, name, body, cause, operation, attempt);
+    // A twin at 0s starts after the other nodes have sent their first messages.
+    if (!isLocal && (this.#world.processOf(sibling)?.isThere === true || this.#world.now === 0))
+      this.#sendOne(from, sibling, name, body, cause, operation, attempt);
+    return sentBy;
+  }
+
+  #sendOne(
     from: Sender,
     to: number,
     name: string,
@@ -165,6 +190,7 @@ export class Post {
     if (receiver === undefined) return this.#deliverReply(flight);
     if (!receiver.isUp && receiver.refuses(flight)) return;
     if (!receiver.isUp || !receiver.hears(flight)) return this.drop(flight, "down", -1);
+    this.equivocations?.onDeliver(flight);
     receiver.deliver(flight);
     if (this.#triggers !== undefined && flight.from !== flight.to)
       this.#trigger(this.#triggers.received.get(flight.name), flight, flight.to);
@@ -256,7 +282,7 @@ export class Post {
 
   /** The same in a copy of the world. */
   copy(world: PostWorld): Post {
-    const copy = new Post(world);
+    const copy = new Post(world, this);
     copy.#nextMessage = this.#nextMessage;
     return copy;
   }

@@ -12,7 +12,7 @@ import type { Flight } from "../network/message.ts";
 import type { Loss } from "../disk/store.ts";
 import type { World } from "../world.ts";
 
-export type NodeWorld = DiaryWorld & Pick<World, "cause" | "events" | "isClient" | "nameOf" | "now" | "post" | "protocol" | "schedules" | "watch">;
+export type NodeWorld = DiaryWorld & Pick<World, "cause" | "events" | "isClient" | "nameOf" | "now" | "post" | "protocol" | "schedules" | "topology" | "watch">;
 
 /** Stands for a fault among what keeps a node down: its own handler threw. */
 export const HALTED = -1;
@@ -42,6 +42,8 @@ export interface Crash {
 export abstract class Node {
   readonly index: number;
   readonly id: NodeId;
+  /** It is a twin or has one, so no check applies to it. */
+  readonly isByzantine: boolean;
   /** Counts boots, from 1; 0 before the first. */
   incarnation = 0;
   protected readonly diary: Diary;
@@ -55,6 +57,7 @@ export abstract class Node {
     this.#world = world;
     this.index = index;
     this.id = world.nameOf(index);
+    this.isByzantine = world.topology.isTwinned(index);
     this.diary = new Diary(world, this);
   }
 

@@ -364,7 +364,8 @@ export class SimulatedNode extends Node implements Host {
   #onDisconnected(news: Disconnection): void {
     const event = this.diary.disconnected(news);
     if (!this.#runtime.handles("onDisconnect")) return;
-    this.handle({ type: "disconnect", peer: this.#world.nameOf(news.peer), lost: lostMessages(news) }, originAt(event));
+    const peer = this.#world.topology.idOf(news.peer);
+    this.handle({ type: "disconnect", peer, lost: lostMessages(news) }, originAt(event));
   }
 
   #onOperation({ operation, sequence, f, key, value, invokeEvent, node }: PendingOperation): void {
@@ -445,7 +446,7 @@ export class SimulatedNode extends Node implements Host {
   }
 
   members(): readonly number[] {
-    return this.#world.present;
+    return this.#world.topology.withoutTwins(this.#world.present);
   }
 
   choices(name: string): Choices {

@@ -1,4 +1,5 @@
 import type { AnyProtocol, Breach, Reply, Request } from "../../protocol.ts";
+import { onCorrectNodes } from "../../runtime/invariants/correct-nodes.ts";
 import { Invariants, type CheckedNode } from "../../runtime/invariants/invariants.ts";
 import type { Shown } from "../../trace/change.ts";
 import type { Violation } from "../../trace/event.ts";
@@ -8,12 +9,13 @@ import type { Recorder } from "./record.ts";
 
 /** What the watch needs to know of a node. */
 export interface WatchedNode extends CheckedNode {
+  readonly isByzantine?: boolean;
   /** What runs there; undefined while the node is down. */
   readonly acting: (Keeper & { part?(part: string): Keeper | undefined }) | undefined;
 }
 
-const keeperOf = ({ acting }: WatchedNode, part: string | undefined): Keeper | undefined =>
-  part === undefined ? acting : acting?.part?.(part);
+const keeperOf = ({ acting, isByzantine }: WatchedNode, part: string | undefined): Keeper | undefined =>
+  isByzantine === true ? undefined : part === undefined ? acting : acting?.part?.(part);
 
 /**
  * Watches what the nodes show: records what changed, and evaluates the invariants on each change and reply. It never
@@ -44,9 +46,11 @@ export class Watch {
     this.#recorder = recorder;
     const onViolation = (violation: Violation): void =>
       recorder.annotate({ type: "violation", event: violation.event, violation });
+    const faulty = nodes.filter(({ isByzantine }) => isByzantine).map(({ id }) => id);
+    const invariants = (protocol.invariants ?? []).map((invariant) => onCorrectNodes(invariant, faulty));
     this.#invariants =
       original === undefined
-        ? new Invariants(evaluates ? (protocol.invariants ?? []) : [], nodes, onViolation, clients)
+        ? new Invariants(evaluates ? invariants : [], nodes, onViolation, clients)
         : original.#invariants.copy(nodes, onViolation, clients);
     this.#nodes = nodes;
   }
@@ -157,6 +161,7 @@ export class Watch {
 
   /** A handler threw: a violation of its protocol. */
   onThrow(node: WatchedNode, message: string, event: number, time: number): void {
+    if (node.isByzantine === true) return;
     this.#invariants.report("handlers return", { message, nodes: [node.id] }, event, time);
   }
 }

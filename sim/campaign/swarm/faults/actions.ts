@@ -13,10 +13,13 @@ import { factor, type Factor } from "../design.ts";
 import { DEFAULT_TIMESCALE_MS } from "../options.ts";
 import * as patterns from "./patterns.ts";
 import type { Stage } from "./patterns.ts";
+import { twinItems } from "./twins.ts";
 import type { RunKind } from "../run-kinds.ts";
 
 /** How many of the commands, actions and membership changes a run uses. */
 const ACTIONS = factor("actions", ["none", "none", "some", "some", "some"]);
+/** A Byzantine protocol exists to tolerate twins. */
+const MOSTLY = [false, true, true, true];
 const FEW_ACTIONS = 3;
 const ACTIONS_AFTER_OUTAGE = factor("actions", ["none", "some", "some", "some"]);
 
@@ -29,7 +32,7 @@ export function actionFactors(protocol: AnyProtocol, kind: RunKind): Factor<bool
   // Many actions in one run would get in each other's way.
   const isFrequent = kind === "outlasting" && names.length <= FEW_ACTIONS;
   const values = isFrequent ? [false, true, true] : [false, false, true];
-  return names.map((name) => ({ name: `actions.${name}`, values, gate }));
+  return names.map((name) => ({ name: `actions.${name}`, values: name === "twin" ? MOSTLY : values, gate }));
 }
 
 /** In an outlasting run, actions come this late in the window. */
@@ -72,6 +75,7 @@ export function actionItems(
     .flatMap((name) =>
       (name === "upgrade" ? patterns.rollingUpgrade : patterns.repeated(name, mostOf(name)))(stageFor(name)),
     );
+  if (actions.includes("twin") && swarm.actions?.["twin"] === undefined) generated.push(...twinItems(context, stage));
   const declared = actions.flatMap(
     (name) =>
       callDeclared(`actions.${name}`, () =>

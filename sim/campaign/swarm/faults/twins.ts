@@ -1,0 +1,39 @@
+/** Twins for a protocol that tolerates them, and partitions that give the two instances different inputs. */
+import { twinOf } from "../../../protocol/twins.ts";
+import type { RunContext } from "../context.ts";
+import type { Fields } from "../data.ts";
+import { DeclarationError } from "../declared.ts";
+import { fault, starts, type Stage } from "./patterns.ts";
+
+/** Most protocols start with the first node as leader, and a leader has the most to equivocate about. */
+const FIRST_NODE_SHARE = 0.5;
+/** The other partitions last until the next one starts. */
+const HEALED_SHARE = 0.25;
+const LONGEST_PARTITIONS = [100, 400, 900];
+
+function toleratedBy({ protocol, nodes, options }: RunContext): number {
+  try {
+    return Math.min(nodes.length - 1, protocol.twins?.tolerated?.({ nodes, options }) ?? 0);
+  } catch (error) {
+    throw new DeclarationError(`the protocol's \`twins.tolerated\` threw ${String(error)}`, { cause: error });
+  }
+}
+
+export function twinItems(context: RunContext, stage: Stage): Fields[] {
+  const { nodes, stated } = context;
+  const { dice, clients, until } = stage;
+  const count = toleratedBy(context);
+  if (!(count >= 1) || stated.faults?.some((item) => "twin" in item) === true) return [];
+  const order = dice.chance(FIRST_NODE_SHARE) ? nodes : dice.shuffle(nodes);
+  const [faulty, correct] = [order.slice(0, count), order.slice(count)];
+  const longest = dice.pick(LONGEST_PARTITIONS);
+  const times = stage.kinds.includes("partition") ? starts(stage, longest / 4, longest) : [];
+  const partitions = times.flatMap((at, nth) => {
+    const partition = dice.shuffle([[...faulty], faulty.map(twinOf)]);
+    for (const others of [correct, context.allows("clientFaults") ? clients : []])
+      for (const [position, name] of dice.shuffle(others).entries()) partition[position % 2]!.push(name);
+    const length = (times[nth + 1] ?? until) - at;
+    return fault(stage, at, dice.chance(HEALED_SHARE) ? length / 2 : length, { partition });
+  });
+  return [{ at: "0s", twin: faulty }, ...partitions];
+}
