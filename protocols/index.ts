@@ -9,6 +9,7 @@ import { dnsPlans } from "./dns-plans/index.ts";
 import { epaxos } from "./epaxos/index.ts";
 import { twoPhaseCommit } from "./two-phase-commit/index.ts";
 import { gossipPlumtree, gossipRumours, gossipSwim } from "./gossip/index.ts";
+import { hotStuff } from "./hotstuff/index.ts";
 import { kafka } from "./kafka/index.ts";
 import { lwwRegister } from "./lww-register/index.ts";
 import { multiPaxos } from "./multi-paxos/index.ts";
@@ -36,6 +37,7 @@ export const protocols: Readonly<Record<string, AnyProtocol>> = {
   "gossip-swim": gossipSwim,
   "quorum-store": quorumStore,
   "quorum-store-siblings": quorumStoreSiblings,
+  hotstuff: hotStuff,
   "multi-paxos": multiPaxos,
   epaxos,
   viewstamped,

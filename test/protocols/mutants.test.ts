@@ -10,6 +10,7 @@ import { chainHunts } from "./chain/hunts.ts";
 import { crdtHunts } from "./crdt/hunts.ts";
 import { gossipHunts } from "./gossip/hunts.ts";
 import { multiPaxosHunts } from "./multi-paxos/hunts.ts";
+import { hotStuffHunts } from "./hotstuff/hunts.ts";
 import { kafkaHunts } from "./kafka/hunts.ts";
 import { outboxHunts } from "./outbox/hunts.ts";
 import { primaryBackupHunts } from "./primary-backup/hunts.ts";
@@ -145,6 +146,7 @@ const hunts: { readonly [mutant: string]: Hunt } = {
   ...primaryBackupHunts,
   ...replicaSetHunts,
   ...causalStoreHunts,
+  ...hotStuffHunts,
   ...workflowHunts,
   ...multiPaxosHunts,
   ...shardedTransactionsHunts,

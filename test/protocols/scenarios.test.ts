@@ -4,7 +4,7 @@ import { faults as kinds } from "../../sim/world/faults/index.ts";
 import { bundled, load, runFile } from "./running.ts";
 import { isNightly } from "../cases.ts";
 
-const names = ["raft", "lww-register", "abd", "chain", "counter", "crdt", "gossip", "quorum-store"].flatMap(bundled);
+const names = ["raft", "lww-register", "abd", "chain", "counter", "crdt", "gossip", "quorum-store", "hotstuff"].flatMap(bundled);
 
 /** Settings that make the largest scenarios smaller. The nightly runs them as they are bundled. */
 const smaller: { readonly [name: string]: { readonly [path: string]: string } } = {

@@ -11,6 +11,7 @@ const families: { readonly [folder: string]: string } = {
   "multi-paxos": "Multi-Paxos",
   epaxos: "EPaxos",
   viewstamped: "Viewstamped Replication",
+  hotstuff: "HotStuff",
   "sharded-transactions": "Sharded transactions",
   "primary-backup": "Primary-backup replication",
   chain: "Chain replication",

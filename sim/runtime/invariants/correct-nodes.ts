@@ -1,15 +1,18 @@
 /** Restricts an invariant to the correct nodes. Nothing is required of a Byzantine one. */
-import type { Invariant, NodeId, View } from "../../protocol.ts";
+import type { Breach, Invariant, NodeId, View } from "../../protocol.ts";
 
 export function onCorrectNodes(invariant: Invariant, faulty: readonly NodeId[]): Invariant {
   if (faulty.length === 0) return invariant;
   const isCorrect = (node: NodeId): boolean => !faulty.includes(node);
   const narrowed = (view: View<unknown>): View<unknown> => ({ ...view, nodes: view.nodes.filter(isCorrect) });
+  // An invariant can still look up a faulty node by name, such as a leader's follower.
+  const unlessFaulty = (breach: Breach | undefined): Breach | undefined =>
+    breach?.nodes.every(isCorrect) === true ? breach : undefined;
   // Each of these hooks takes the memory and the source first, and the view last.
   const guarded =
     (hook: (...all: any[]) => any) =>
     (memory: unknown, source: NodeId, ...rest: any[]) =>
-      isCorrect(source) ? hook(memory, source, ...rest.slice(0, -1), narrowed(rest.at(-1))) : undefined;
+      isCorrect(source) ? unlessFaulty(hook(memory, source, ...rest.slice(0, -1), narrowed(rest.at(-1)))) : undefined;
   const onEvent = Object.entries(invariant.onEvent ?? {}).map(([event, hook]) => [event, guarded(hook)]);
   return {
     ...invariant,
@@ -18,6 +21,6 @@ export function onCorrectNodes(invariant: Invariant, faulty: readonly NodeId[]):
     ...(invariant.onClientChange && { onClientChange: guarded(invariant.onClientChange.bind(invariant)) }),
     ...(invariant.onReply && { onReply: guarded(invariant.onReply.bind(invariant)) }),
     ...(invariant.onEvent && { onEvent: Object.fromEntries(onEvent) }),
-    ...(invariant.onEnd && { onEnd: (memory, view) => invariant.onEnd?.(memory, narrowed(view)) }),
+    ...(invariant.onEnd && { onEnd: (memory, view) => unlessFaulty(invariant.onEnd?.(memory, narrowed(view))) }),
   };
 }

@@ -1,0 +1,119 @@
+/** Chained HotStuff (Yin et al., "HotStuff: BFT Consensus with Linearity and Responsiveness", 2019). */
+import { defineProtocol, type Swarm } from "../../sim/protocol.ts";
+import { applyOnce } from "../multi-paxos/index.ts";
+import { GENESIS } from "./blocks.ts";
+import { client } from "./client.ts";
+import { onSubmit } from "./commands.ts";
+import { options, safeQuorumOf, toleratedOf, validate } from "./context.ts";
+import type { HotStuffCtx, Options, Rules, Timer } from "./context.ts";
+import { invariants } from "./invariants.ts";
+import { addSigner, onBeat, onHeartbeatTimeout, onVote } from "./leader.ts";
+import { claims, words, type Message } from "./messages.ts";
+import { mutants } from "./mutants.ts";
+import { onTimeout, onViewTimeout, takeRole } from "./pacemaker.ts";
+import { onBlocks, onFetch, onFetchTimeout, onNewView, onPropose, onStatus } from "./replica.ts";
+import { isDirectChild, mayVoteIn, safeNode } from "./safety.ts";
+import { blockOf, boot, branchOf, durable, inspect, lastCommitted, mark, parentOf, STAGES } from "./state.ts";
+import type { Shown, State } from "./state.ts";
+
+function onStart(state: State, ctx: HotStuffCtx): void {
+  for (const block of [GENESIS, ...branchOf(state, lastCommitted(state), 0)]) {
+    mark(state, block, "committed");
+    for (const command of block.commands) applyOnce(state, command, ++state.applied);
+  }
+  for (const block of state.blocks.values()) {
+    mark(state, block, "proposed");
+    mark(state, parentOf(state, block), "certified");
+  }
+  mark(state, blockOf(state, state.highQC), "certified");
+  mark(state, blockOf(state, state.lockedQC), "locked");
+  takeRole(state, ctx);
+  onBeat(state, ctx);
+}
+
+/** Any input may let the leader propose, or change a certificate that must be saved. */
+function settle(state: State, ctx: HotStuffCtx): void {
+  onBeat(state, ctx);
+  ctx.persist();
+}
+
+const message =
+  <M>(handler: (state: State, m: M, from: string, ctx: HotStuffCtx) => void): typeof handler =>
+  (state, m, from, ctx) => {
+    handler(state, m, from, ctx);
+    settle(state, ctx);
+  };
+
+const timer =
+  (handler: typeof settle): typeof settle =>
+  (state, ctx) => {
+    handler(state, ctx);
+    settle(state, ctx);
+  };
+
+const swarm: Swarm<Options> = {
+  nodes: [1, 3, 4, 4, 4, 4, 4, 4, 5, 7],
+  options: { maxCommands: [16, 64], maxBlocks: [4, 64] },
+  guarantees: (run) => (run.uses("transactions") ? { strictSerializable: true } : {}),
+};
+
+export const hotStuff = defineProtocol<State, Message, Timer, Options, Rules, Shown>({
+  name: "hotstuff",
+  summary:
+    "Chained HotStuff: 3f+1 nodes agree on a chain of blocks that drives a linearizable key-value store, even if f of them equivocate.",
+  resembles: ["HotStuff", "LibraBFT", "BFT"],
+  options,
+  validate,
+  rules: { safeQuorumOf, mayVoteIn, safeNode, isDirectChild, addSigner },
+  boot,
+  onStart,
+  onMessage: {
+    Submit: message(onSubmit),
+    Propose: message(onPropose),
+    Vote: message(onVote),
+    Timeout: message(onTimeout),
+    NewView: message(onNewView),
+    Status: message(onStatus),
+    Fetch: onFetch,
+    Blocks: message(onBlocks),
+  },
+  onTimer: { view: timer(onViewTimeout), heartbeat: timer(onHeartbeatTimeout), fetch: timer(onFetchTimeout) },
+  onRequest: {},
+  client,
+  durable,
+  inspect,
+  drawn: {
+    log: { field: "committed" },
+    graph: { title: "Blocks", field: "tree", edges: "parent", label: "label", status: "status", stages: STAGES, order: "height" },
+  },
+  replicated: (state) => state.kv,
+  logged: (state) => branchOf(state, blockOf(state, state.highQC), 0).flatMap(({ commands }) => commands),
+  model: "kv",
+  transactions: ["list-append", "rw-register"],
+  promises: { linearizable: true, progress: { within: "3s" } },
+  twins: { tolerated: ({ nodes }) => toleratedOf(nodes.length), claims },
+  invariants,
+  events: {
+    "election.started": "A node enters a term that it is to lead. term: that term.",
+    "election.won": "The term's leader is ready to propose. term: its term.",
+    "leader.stepped-down": "A leader learns that a quorum has timed out. term: the term that it led.",
+    "block.certified": "The leader has a quorum of votes for its block. term, round: the block's view.",
+    "block.committed": "The leader commits a block. height: its height; commands: how many it contains.",
+  },
+  metrics: {
+    "block.commands": {
+      event: "block.committed",
+      field: "commands",
+      unit: "count",
+      summary: "The number of commands in a block that the leader commits.",
+    },
+  },
+  sometimes: {
+    "equivocation.refused": "A replica refused a second block in the view of its last vote.",
+    "lock.refused": "A replica refused a block that conflicts with its lock.",
+    "blocks.fetched": "A replica fetched blocks that it had missed.",
+  },
+  words,
+  mutants,
+  swarm,
+});

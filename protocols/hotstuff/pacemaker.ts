@@ -1,0 +1,61 @@
+/** The pacemaker: a leader stays until a quorum has timed out, and the next node then takes over. */
+import type { NodeId } from "../../sim/protocol.ts";
+import type { TimeoutCertificate } from "./blocks.ts";
+import { forward, isAbandoned, resetViewTimer } from "./commands.ts";
+import { leaderOf, quorumOf, toleratedOf, type HotStuffCtx } from "./context.ts";
+import { statusOf } from "./leader.ts";
+import type { Timeout } from "./messages.ts";
+import { termOf, type State } from "./state.ts";
+
+/** The replica keeps voting, because it may be the only one that has timed out. */
+export function onViewTimeout(state: State, ctx: HotStuffCtx): void {
+  for (const [operation, command] of state.pending.entries())
+    if (isAbandoned(state, command)) state.pending = state.pending.delete(operation);
+  const oldest = state.pending.first()?.[1];
+  if (oldest === undefined) return;
+  forward(state, oldest, ctx);
+  ctx.setTimer("view", ctx.options.viewTimeout);
+  timeOut(state, termOf(state), ctx);
+}
+
+function timeOut(state: State, term: number, ctx: HotStuffCtx): void {
+  for (const peer of ctx.peers) ctx.send(peer, { type: "Timeout", term });
+  countTimeout(state, term, ctx.self, ctx);
+}
+
+export function onTimeout(state: State, { term }: Timeout, from: NodeId, ctx: HotStuffCtx): void {
+  const isRepeated = state.timeouts[from] === term;
+  if (isRepeated) ctx.send(from, statusOf(state)); // It may have missed a commit or a change of term.
+  countTimeout(state, term, from, ctx);
+}
+
+function countTimeout(state: State, term: number, from: NodeId, ctx: HotStuffCtx): void {
+  state.timeouts[from] = Math.max(term, state.timeouts[from] ?? 0);
+  if (term < termOf(state)) return;
+  const signers = ctx.nodes.filter((node) => (state.timeouts[node] ?? 0) >= term);
+  // Among f+1 nodes one is correct, so Byzantine nodes alone cannot depose a leader.
+  if (signers.length > toleratedOf(ctx.nodes.length) && !signers.includes(ctx.self)) timeOut(state, term, ctx);
+  else if (signers.length >= quorumOf(ctx)) enterTerm(state, { term, signers }, ctx);
+}
+
+export function enterTerm(state: State, tc: TimeoutCertificate, ctx: HotStuffCtx): void {
+  if (tc.term < termOf(state)) return;
+  if (state.role === "leader") ctx.emit("leader.stepped-down", { term: termOf(state) });
+  state.highTC = tc;
+  takeRole(state, ctx);
+  resetViewTimer(state, ctx);
+  if (state.role === "follower") sendNewView(state, ctx);
+}
+
+export function takeRole(state: State, ctx: HotStuffCtx): void {
+  state.role = leaderOf(termOf(state), ctx) === ctx.self ? "candidate" : "follower";
+  state.proposal = null;
+  state.signers = [ctx.self];
+  if (state.role === "follower") return ctx.cancelTimer("heartbeat");
+  ctx.emit("election.started", { term: termOf(state) });
+  ctx.setTimer("heartbeat", ctx.options.heartbeat);
+}
+
+export function sendNewView(state: State, ctx: HotStuffCtx): void {
+  ctx.send(leaderOf(termOf(state), ctx), { type: "NewView", qc: state.highQC, tc: state.highTC });
+}

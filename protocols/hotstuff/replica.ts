@@ -1,0 +1,101 @@
+/** Proposals and certificates as they arrive, and the fetching of the blocks that they refer to. */
+import type { NodeId } from "../../sim/protocol.ts";
+import { isAfter, type Block, type QuorumCertificate } from "./blocks.ts";
+import { leaderOf, type HotStuffCtx } from "./context.ts";
+import type { Blocks, Fetch, NewView, Propose, Status } from "./messages.ts";
+import { enterTerm, sendNewView } from "./pacemaker.ts";
+import { update, vote } from "./safety.ts";
+import { branchOf, lastCommitted, store, termOf, type State } from "./state.ts";
+
+/** Without the proposals that arrive during a fetch, a replica would never catch up with a busy leader. */
+const MAX_ORPHANS = 32;
+
+export function onPropose(state: State, { block, tc }: Propose, from: NodeId, ctx: HotStuffCtx): void {
+  if (from !== leaderOf(block.term, ctx)) return;
+  enterTerm(state, tc, ctx);
+  learn(state, block.justify, from, ctx);
+  const others = state.orphans.filter(({ id }) => id !== block.id).slice(1 - MAX_ORPHANS);
+  state.orphans = [...others, block].toSorted((a, b) => a.height - b.height);
+  processProposals(state, ctx);
+}
+
+/** Votes on the proposals whose parents are stored. */
+function processProposals(state: State, ctx: HotStuffCtx): void {
+  const orphans: Block[] = [];
+  for (const block of state.orphans) {
+    if (!attach(state, block, ctx)) orphans.push(block);
+    else if (block.term === termOf(state) && vote(state, block, ctx)) {
+      ctx.persist();
+      ctx.send(leaderOf(block.term, ctx), state.lastVote);
+    }
+  }
+  state.orphans = orphans.filter(({ height }) => height > state.committed.length);
+  finishFetch(state, ctx);
+}
+
+/** False if the parent is missing. */
+function attach(state: State, block: Block, ctx: HotStuffCtx): boolean {
+  if (!state.blocks.has(block.justify.block)) return false;
+  store(state, block);
+  update(state, block.justify, ctx);
+  return true;
+}
+
+export function onNewView(state: State, m: NewView, from: NodeId, ctx: HotStuffCtx): void {
+  enterTerm(state, m.tc, ctx);
+  learn(state, m.qc, from, ctx);
+  if (state.role === "candidate" && m.tc.term === state.highTC.term)
+    state.signers = ctx.rules.addSigner(state.signers, from);
+}
+
+export function onStatus(state: State, m: Status, from: NodeId, ctx: HotStuffCtx): void {
+  enterTerm(state, m.tc, ctx);
+  learn(state, m.qc, from, ctx);
+  if (from === leaderOf(termOf(state), ctx) && (m.needsNewView || isAfter(state.highQC, m.qc))) sendNewView(state, ctx);
+}
+
+/** Applies a certificate, or fetches its block first. One fetch runs at a time. */
+function learn(state: State, qc: QuorumCertificate, from: NodeId, ctx: HotStuffCtx): void {
+  if (state.blocks.has(qc.block)) return update(state, qc, ctx);
+  if (!isAfter(qc, lastCommitted(state))) return; // Its branch has lost.
+  if (state.fetching === null) fetchFrom(from, state, { qc, above: state.committed.length }, ctx);
+  else if (isAfter(qc, state.fetching.qc)) state.fetching = { ...state.fetching, qc };
+}
+
+function fetchFrom(peer: NodeId, state: State, fetching: NonNullable<State["fetching"]>, ctx: HotStuffCtx): void {
+  state.fetching = fetching;
+  ctx.send(peer, { type: "Fetch", block: fetching.qc.block, above: fetching.above });
+  ctx.setTimer("fetch", ctx.options.heartbeat);
+}
+
+function finishFetch(state: State, ctx: HotStuffCtx): void {
+  if (state.fetching === null) return;
+  const { qc } = state.fetching;
+  if (state.blocks.has(qc.block)) update(state, qc, ctx);
+  else if (isAfter(qc, lastCommitted(state))) return;
+  state.fetching = null;
+  ctx.cancelTimer("fetch");
+}
+
+/** Every correct signer has the block on its disk. */
+export function onFetchTimeout(state: State, ctx: HotStuffCtx): void {
+  finishFetch(state, ctx);
+  if (state.fetching !== null) fetchFrom(ctx.pick(state.fetching.qc.signers), state, state.fetching, ctx);
+}
+
+export function onFetch(state: State, { block, above }: Fetch, from: NodeId, ctx: HotStuffCtx): void {
+  const tip = state.blocks.get(block);
+  if (tip === undefined) return;
+  ctx.send(from, { type: "Blocks", above, blocks: branchOf(state, tip, above).slice(0, ctx.options.maxBlocks) });
+}
+
+export function onBlocks(state: State, m: Blocks, from: NodeId, ctx: HotStuffCtx): void {
+  if (m.above !== state.fetching?.above) return;
+  ctx.sometimes("blocks.fetched");
+  const last = m.blocks.every((block) => attach(state, block, ctx)) ? m.blocks.at(-1) : undefined;
+  processProposals(state, ctx);
+  if (state.fetching === null) return;
+  // If they did not attach, the earlier pages were of another branch. The timer then starts again from the commit.
+  if (last === undefined) state.fetching = { ...state.fetching, above: state.committed.length };
+  else fetchFrom(from, state, { ...state.fetching, above: last.height }, ctx);
+}
