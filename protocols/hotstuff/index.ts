@@ -64,6 +64,7 @@ export const hotStuff = defineProtocol<State, Message, Timer, Options, Rules, Sh
   resembles: ["HotStuff", "LibraBFT", "BFT"],
   options,
   validate,
+  quorums: (_, voters, { quorum }) => [{ voters, size: quorum || safeQuorumOf(voters.length) }],
   rules: { safeQuorumOf, mayVoteIn, safeNode, isDirectChild, addSigner },
   boot,
   onStart,

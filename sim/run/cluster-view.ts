@@ -11,6 +11,13 @@ export function watchLeaders(leaderships: Leaderships, world: World, scenario: S
   const { network, clogs } = world;
   const numbers = new Map(world.nodes.map(({ id, index }) => [id, index]));
   const instances = scenario.deployment?.cluster?.instances;
+  // A voter with a twin counts once, through an instance that the leader reaches.
+  const instanceOf = (name: string, leader: number): number => {
+    const node = numbers.get(name) ?? -1;
+    const twin = world.topology.siblings.get(node);
+    if (twin === undefined || !world.node(twin).isRunning) return node;
+    return twin === leader || (view.isOpen(leader, twin) && view.isOpen(twin, leader)) ? twin : node;
+  };
   const view: ClusterView = {
     isOpen: (from, to) => network.canDeliver(from, to) && !clogs.isClogged({ from, to }),
     quorums(part, leader) {
@@ -18,7 +25,7 @@ export function watchLeaders(leaderships: Leaderships, world: World, scenario: S
         const quorums: readonly Quorum[] = instances
           ? [{ voters: instances.filter((name) => exchangesMessages(world, leader, world.endpoint(name))) }]
           : declaredQuorums(world, part, leader);
-        return quorums.map(({ voters, size }) => ({ voters: voters.map((name) => numbers.get(name) ?? -1), size }));
+        return quorums.map(({ voters, size }) => ({ voters: voters.map((name) => instanceOf(name, leader)), size }));
       } catch (error) {
         view.problem ??= `the protocol's \`quorums\` failed with ${thrownInWords(error)}`;
         return [];
