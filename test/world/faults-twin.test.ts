@@ -21,7 +21,7 @@ const broadcast: AnyProtocol = {
 };
 
 const twin = { at: "0s", twin: "n1" };
-const ownClients = [{ at: "0s", block: ["c1", "n1-twin"] }, { at: "0s", block: ["c2", "n1"] }];
+const ownClients = [{ at: "0s", block: { from: "c1", to: "n1-twin" } }, { at: "0s", block: { from: "c2", to: "n1" } }];
 const script = [1, 2].map((nth) => ({ at: `${nth}0ms`, client: `c${nth}`, write: "k1", to: "n1" }));
 
 function parse(settings: object, protocol = broadcast) {

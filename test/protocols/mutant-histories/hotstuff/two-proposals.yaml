@@ -13,5 +13,5 @@ workload:
     - { at: 700ms, client: c2, read: k1 }
 faults:
   - { at: 0s, twin: n1 }
-  - { at: 0s, for: 100ms, block: [c1, n1-twin] }
-  - { at: 0s, for: 100ms, block: [c2, n1] }
+  - { at: 0s, for: 100ms, block: { from: c1, to: n1-twin } }
+  - { at: 0s, for: 100ms, block: { from: c2, to: n1 } }
