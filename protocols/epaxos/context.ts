@@ -99,8 +99,6 @@ export interface Rules {
   ballotOfVote(instance: Instance): number;
   mayHaveBeenFast(support: number, ctx: EPaxosCtx): boolean;
   rivalsOf(state: State, id: Id, proposal: Proposal): readonly Rival[];
-  /** Whether a Waiting message proves that no rival of its instance took the fast path. */
-  excludesRivals(support: number, ctx: EPaxosCtx): boolean;
   /** The order of execution among instances that depend on each other. */
   orderCycle(ids: readonly Id[]): readonly Id[];
   sessionOf(command: Command): string;

@@ -31,7 +31,6 @@ export const epaxos = defineProtocol<State, Message, Timer, Options, Rules, Show
     ballotOfVote: recovery.ballotOfVote,
     mayHaveBeenFast: recovery.mayHaveBeenFast,
     rivalsOf: recovery.rivalsOf,
-    excludesRivals: recovery.excludesRivals,
     orderCycle: inOrder,
     sessionOf,
   },

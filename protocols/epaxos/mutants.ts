@@ -1,6 +1,8 @@
 import type { Mutant, Protocol } from "../../sim/protocol.ts";
 import type { Options, Rules, Timer } from "./context.ts";
+import { coordinatorOf } from "./dependencies.ts";
 import type { Message } from "./messages.ts";
+import { startRecovery } from "./recovery.ts";
 import type { Shown, State } from "./state.ts";
 
 export const mutants: { readonly [name: string]: Mutant<Protocol<State, Message, Timer, Options, Rules, Shown>> } = {
@@ -32,10 +34,14 @@ export const mutants: { readonly [name: string]: Mutant<Protocol<State, Message,
     summary: "Recovery commits a proposal that may have taken the fast path, without looking for conflicts that it omits.",
     rules: { rivalsOf: () => [] },
   },
-  "waiting-ignored": {
-    summary: "Nodes ignore Waiting messages, so the recoveries of two conflicting commands wait for each other.",
-    requires: "two coordinators that crash and never return",
-    rules: { excludesRivals: () => false },
+  "only-coordinator-recovers": {
+    summary: "Nodes wait for a dependency instead of recovering it, so a crashed coordinator blocks its keys.",
+    requires: "a coordinator that crashes and never returns",
+    onTimer: {
+      recover(state, ctx, id) {
+        if (coordinatorOf(id) === ctx.self) startRecovery(state, ctx, id);
+      },
+    },
   },
   "cycle-not-sorted": {
     summary: "Each node executes the commands of a dependency cycle in the order in which its search found them.",

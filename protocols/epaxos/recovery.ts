@@ -115,13 +115,11 @@ export function onValidateOK(state: State, m: ValidateOK, from: NodeId, ctx: EPa
   onWaiting(state, { type: "Waiting", id: m.id, support }, ctx.self, ctx);
 }
 
-/** Without this message, the recoveries of two rivals could wait for each other forever. */
+/** Without this message, the recoveries of two rivals could wait for each other until they time out. */
 export function onWaiting(state: State, { id, support }: Waiting, _from: NodeId, ctx: EPaxosCtx): void {
-  if (ctx.rules.excludesRivals(support, ctx)) state.wellSupported = state.wellSupported.set(id, true);
+  if (support > quorums(ctx).overlap) state.wellSupported = state.wellSupported.set(id, true);
   resumeWaiting(state, ctx);
 }
-
-export const excludesRivals = (support: number, ctx: EPaxosCtx): boolean => support > quorums(ctx).overlap;
 
 export function resumeWaiting(state: State, ctx: EPaxosCtx): void {
   for (const [id, round] of Array.from(state.rounds.entries())) {

@@ -8,6 +8,7 @@ import { ownMutants } from "../../sim/protocol/parts.ts";
 import { causalStoreHunts } from "./causal-store/hunts.ts";
 import { chainHunts } from "./chain/hunts.ts";
 import { crdtHunts } from "./crdt/hunts.ts";
+import { epaxosHunts } from "./epaxos/hunts.ts";
 import { gossipHunts } from "./gossip/hunts.ts";
 import { multiPaxosHunts } from "./multi-paxos/hunts.ts";
 import { hotStuffHunts } from "./hotstuff/hunts.ts";
@@ -18,6 +19,7 @@ import { quorumStoreHunts } from "./quorum-store/hunts.ts";
 import { replicaSetHunts } from "./replica-set/hunts.ts";
 import { isCaught, runFile } from "./running.ts";
 import { shardedTransactionsHunts } from "./sharded-transactions/hunts.ts";
+import { viewstampedHunts } from "./viewstamped/hunts.ts";
 import { workQueueHunts } from "./work-queue/hunts.ts";
 import { workflowHunts } from "./workflow/hunts.ts";
 import { isNightly, sampled } from "../cases.ts";
@@ -149,6 +151,8 @@ const hunts: { readonly [mutant: string]: Hunt } = {
   ...hotStuffHunts,
   ...workflowHunts,
   ...multiPaxosHunts,
+  ...epaxosHunts,
+  ...viewstampedHunts,
   ...shardedTransactionsHunts,
 };
 

@@ -1,0 +1,19 @@
+version: 1
+name: Viewstamped Replication survives a rolling restart, but not two restarts at once
+description: >-
+  All three nodes restart in turn, and each recovers the log from the other two. Then two nodes restart together. Each
+  needs replies from two nodes that still have their memory, so neither recovers. The cluster returns no wrong result,
+  but it never serves another request. With `--set protocol=raft`, which keeps its log on disk, service resumes.
+protocol: viewstamped
+nodes: 3
+duration: 8s
+workload: { rate: 20/s }
+faults:
+  - { at: 1s, restart: n1 }
+  - { at: 2s, restart: n2 }
+  - { at: 3s, restart: n3 }
+  - { at: 4s, restart: [n2, n3] }
+expect:
+  invariants: true
+  linearizable: true
+  unavailable.longest: "> 3s"
