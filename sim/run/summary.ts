@@ -1,6 +1,6 @@
 /** What a finished run is about, and the steps that show it. `explain` and the replay both take them from here. */
 import { stepsOfAccount } from "../explain/cluster/words.ts";
-import { stepsOfStory, storyIn } from "../explain/data/steps.ts";
+import { stepsOfStory, storyIn } from "../services/cause/steps.ts";
 import { countedIn, firstSentence, mentionsIn } from "../explain/free-text.ts";
 import { countOf, formatCount, formatDuration, formatRatio, listOf } from "../explain/index.ts";
 import { stepsOf, type MetricSubject, type RunFacts, type Subject, type Summary } from "../explain/steps/index.ts";

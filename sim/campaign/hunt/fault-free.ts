@@ -3,7 +3,7 @@ import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import type { Failure } from "../jobs/job.ts";
-import { hasOtherMessage } from "../../services/shrink/message.ts";
+import { hasOtherMessage } from "../shrink/message.ts";
 import { isSameFailure } from "../shrink/search.ts";
 import { failuresOf } from "./failures.ts";
 

@@ -1,9 +1,9 @@
 /** What a campaign adds up to, outcome by outcome in the order of their jobs. */
 import { sumOutages, type GradedOutages } from "../jobs/graded-outages.ts";
 import type { Failure, Job, Operations, Outcome, OutcomeKind } from "../jobs/job.ts";
-import { hasOtherMessage } from "../../services/shrink/message.ts";
-import { AssertionTally, type AssertionTotal } from "../../services/hunt/assertions.ts";
-import { cannotStart } from "../../services/hunt/startup.ts";
+import { hasOtherMessage } from "../shrink/message.ts";
+import { AssertionTally, type AssertionTotal } from "./assertions.ts";
+import { cannotStart } from "./startup.ts";
 
 /** A failure, with the first run that showed it and how many did. Of what breaks in one run, the first thing is its failure. */
 export interface FoundFailure extends Failure {

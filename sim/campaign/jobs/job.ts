@@ -10,7 +10,7 @@ import type { SwarmSettings } from "../swarm/plan.ts";
 import type { ClusterPlan } from "../../services/hunt/cluster.ts";
 import type { SearchPlan } from "../../services/hunt/search.ts";
 import type { RunSample } from "../statistics/pooled.ts";
-import type { Trial } from "../../services/shrink/trial.ts";
+import type { Trial } from "../shrink/trial.ts";
 import type { Variation } from "../hunt/variation.ts";
 
 /** What all runs of a campaign share. */

@@ -16,7 +16,7 @@ import { searchFaults } from "../../services/hunt/search.ts";
 import { failuresOf } from "../hunt/failures.ts";
 import { targetsCovered } from "../../services/hunt/targets.ts";
 import { statementsCovered } from "../../services/hunt/statements.ts";
-import { hasNotStarted } from "../../services/hunt/startup.ts";
+import { hasNotStarted } from "../hunt/startup.ts";
 import { hadOnlyFixedFaults } from "../fixed-faults.ts";
 import type { RunProgress } from "./executor.ts";
 import { bootOf, branchOrRepeat } from "./branches.ts";

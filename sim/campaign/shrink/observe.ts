@@ -4,7 +4,7 @@ import { promisesUnder } from "../../scenario/protocol/promises.ts";
 import type { ServicesResult } from "../../scenario/services/result.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { Run, type RunOptions } from "../../run/run.ts";
-import { advanceToEnd } from "../../run/to-end.ts";
+import { advanceToEnd } from "../../run/rerun.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { ELECTED } from "../../trace/service-names.ts";
 import { outsiders } from "../../world/endpoints.ts";

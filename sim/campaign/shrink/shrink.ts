@@ -8,7 +8,7 @@
  * input gives the same result on every machine. Passes follow each other, cheap and large cuts first, until none helps.
  */
 import { isMonitoringMetric } from "../../metrics/alerts/metrics.ts";
-import { hasRealPrograms } from "../../services/verdict/output-digest.ts";
+import { hasRealPrograms } from "../../run/output-digest.ts";
 import { outsiders } from "../../world/endpoints.ts";
 import type { Failure, Outcome } from "../jobs/job.ts";
 import type { Registry } from "../jobs/run-job.ts";
@@ -23,7 +23,7 @@ import { fairness, keepsFinalReads, keepsGuarantee, needsMutant } from "./fair.t
 import { explicitFaults, fewerVictims, plainerKinds, plainerLists, plainerWaits, singleStrikes } from "./kinds.ts";
 import { fewerDisturbed } from "./gentle.ts";
 import { shorterPeriods, smallerValues } from "./limits.ts";
-import { hasOtherMessage, MessageGuard } from "../../services/shrink/message.ts";
+import { hasOtherMessage, MessageGuard } from "./message.ts";
 import { isRetryStorm, MAX_STORM_EVENTS, shrinkMonitored } from "./monitoring.ts";
 import { observe, record, type Observation } from "./observe.ts";
 import { fewerOperations } from "./operations.ts";
@@ -32,7 +32,7 @@ import { fewerPinnedFaults, fewerPins, likelyOperations, neededPins, pinAll, rou
 import { fitsInFile, isSameFailure, Search, type Attempt, type Limit } from "./search.ts";
 import { leavesTimeForCheck, maxServicesEvents, shrinkServices, withExplicitTimes, withoutExtras } from "../../services/shrink/services.ts";
 import { inOrder, lessIdleTime, oneEarlyFault, rounderTimes, shorterFaults, shorterPauses } from "./times.ts";
-import { attemptsOf, localTrials, observationIn, type Trials } from "../../services/shrink/trial.ts";
+import { attemptsOf, localTrials, observationIn, type Trials } from "./trial.ts";
 
 export { attempter } from "./candidate.ts";
 export { isSameFailure, type Attempt } from "./search.ts";

@@ -1,5 +1,5 @@
 /** The section of a hunt's report that lists the named assertions. */
-import type { AssertionTotal } from "../../services/hunt/assertions.ts";
+import type { AssertionTotal } from "../../campaign/hunt/assertions.ts";
 import { countOf, formatCount } from "../../explain/index.ts";
 import { plainText } from "../../scenario/services/describe.ts";
 import { paragraph } from "../output/terminal.ts";

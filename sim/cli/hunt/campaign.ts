@@ -7,7 +7,7 @@ import type { CampaignPlan, Job, Outcome } from "../../campaign/jobs/job.ts";
 import { cannotResumeHint, GUIDED, JournalError, journalHeader, repeatableRuns, type JournalHeader } from "../../campaign/journal/journal.ts";
 import { commonScenario } from "../../campaign/jobs/run-job.ts";
 import { inShard, inWhole, runsOf, shardName, steeringOf as shardSteering, WHOLE, type Shard, type ShardHeader } from "../../campaign/journal/shard.ts";
-import { cannotStart } from "../../services/hunt/startup.ts";
+import { cannotStart } from "../../campaign/hunt/startup.ts";
 import type { HuntReport } from "../../campaign/hunt/tally.ts";
 import { findJournal, JournalFile, readJournalFile, type FoundJournal } from "../../campaign/workers/journal-file.ts";
 import { countOf, formatCount } from "../../explain/index.ts";
@@ -23,7 +23,7 @@ import { onInterrupt } from "../interrupt.ts";
 import { programState } from "../program-state.ts";
 import { checkQueue, openExecutor, type ShrinkWorkers } from "./executor.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { hasRealPrograms } from "../../services/verdict/output-digest.ts";
+import { hasRealPrograms } from "../../run/output-digest.ts";
 import { startCpuClock } from "../cpu-time.ts";
 
 export interface HuntCampaign {

@@ -4,15 +4,15 @@ import { reseededRuns, simultaneousRuns, type FaultFree, type FaultFreeRun } fro
 import type { Failure } from "../../campaign/jobs/job.ts";
 import { scenarioOf } from "../../campaign/jobs/run-job.ts";
 import { readData, writeData } from "../../campaign/shrink/data.ts";
-import { hasOtherMessage } from "../../services/shrink/message.ts";
+import { hasOtherMessage } from "../../campaign/shrink/message.ts";
 import { isSameFailure } from "../../campaign/shrink/shrink.ts";
-import type { Trials } from "../../services/shrink/trial.ts";
+import type { Trials } from "../../campaign/shrink/trial.ts";
 import { exceedsGuarantees } from "../../campaign/swarm/guarantees.ts";
 import { undeclaredOptions } from "../../campaign/swarm/untested.ts";
 import type { FoundFailure } from "../../campaign/hunt/tally.ts";
 import { isAsyncNode } from "../../guests/async/protocol.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
-import { hasRealPrograms } from "../../services/verdict/output-digest.ts";
+import { hasRealPrograms } from "../../run/output-digest.ts";
 import { Run } from "../../run/run.ts";
 import type { Rerun } from "../../services/cause/reruns/servers.ts";
 import { detailLines } from "../../scenario/outcome/thrown.ts";

@@ -5,7 +5,7 @@ import { sharesBoots } from "../../campaign/jobs/branches.ts";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 import { clusterPlan } from "../../services/hunt/cluster.ts";
 import { assumeBootFilesSynced, putUnderRandomFaults } from "../../campaign/hunt/storm.ts";
-import { expectRecovery } from "../../services/hunt/recovers.ts";
+import { expectRecovery } from "../../services/hunt/plan.ts";
 import { searchPlan, type SearchInput } from "../../services/hunt/search.ts";
 import { variationsOf } from "../../campaign/hunt/variation.ts";
 import { commonScenario, type Registry } from "../../campaign/jobs/run-job.ts";

@@ -4,7 +4,7 @@ import type { VerdictKind } from "../../check/verdict.ts";
 import { CONFIDENCE, failureRateBound } from "../../campaign/hunt/evidence.ts";
 import { expectationName, type AuditedMutant } from "../../campaign/audit/audit.ts";
 import type { Operations, OutcomeKind } from "../../campaign/jobs/job.ts";
-import type { AssertionTotal } from "../../services/hunt/assertions.ts";
+import type { AssertionTotal } from "../../campaign/hunt/assertions.ts";
 import { statementCoverage, type StatementCoverage } from "../../services/hunt/statements.ts";
 import { targetCoverage, type TargetCoverage } from "../../services/hunt/targets.ts";
 import type { Acted } from "../../campaign/hunt/tally.ts";

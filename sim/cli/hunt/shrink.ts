@@ -3,7 +3,7 @@ import type { Executor } from "../../campaign/jobs/executor.ts";
 import { withoutResult, type Guard } from "../../campaign/jobs/run-job.ts";
 import { attempter, isSameFailure, NotReproducedError, shrink, type Attempt, type ShrinkOptions, type ShrinkProgress } from "../../campaign/shrink/shrink.ts";
 import { faultsOf, readData } from "../../campaign/shrink/data.ts";
-import { localTrials, type Trials } from "../../services/shrink/trial.ts";
+import { localTrials, type Trials } from "../../campaign/shrink/trial.ts";
 import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { countOf } from "../../explain/index.ts";
 import { restoreMachine } from "../../run/guard.ts";

@@ -1,6 +1,6 @@
 /** `run --trace-calls`: prints the system calls of one instance. */
 import { formatCall } from "../../guests/programs/traced-calls.ts";
-import { traceCalls, type TracedCall } from "../../run/call-trace.ts";
+import { traceCalls, type TracedCall } from "../../runtime/program-settings.ts";
 import { didYouMean } from "../../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { UsageError } from "../exit.ts";

@@ -14,7 +14,7 @@ import type { RunResult } from "../../scenario/outcome/result.ts";
 import { withCure } from "../../scenario/outcome/incident.ts";
 import { withAnswer } from "../../scenario/outcome/question.ts";
 import { Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
-import { hasRealPrograms } from "../../services/verdict/output-digest.ts";
+import { hasRealPrograms } from "../../run/output-digest.ts";
 import { rerunWithServers } from "../../services/cause/reruns/servers.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Args } from "../command.ts";

@@ -4,7 +4,7 @@ import { formatInstant } from "../times.ts";
 import { countOf } from "../units.ts";
 import { listOf } from "../value.ts";
 import type { Experiment } from "../../services/cause/data/experiments.ts";
-import type { PatternName, Role } from "./patterns/match.ts";
+import type { PatternName, Role } from "../../services/cause/data/patterns/match.ts";
 import type { DataStep, DataStory, ExchangeStep } from "./story.ts";
 import { framesText, laneLetter, replyText, roughly, siteOf } from "./words.ts";
 

@@ -2,7 +2,7 @@
 import type { Access, MarkId, Moment, Operation, Reply, Work } from "./exchange.ts";
 import type { Experiment } from "../../services/cause/data/experiments.ts";
 import type { Hang } from "../../services/cause/data/hangs.ts";
-import type { PatternName, Role } from "./patterns/match.ts";
+import type { PatternName, Role } from "../../services/cause/data/patterns/match.ts";
 import type { Fault } from "../../services/cause/data/recorder.ts";
 import type { Excerpt, StepStack } from "./source.ts";
 

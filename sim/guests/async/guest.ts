@@ -13,7 +13,7 @@ import { openContext, type Context } from "./contexts.ts";
 import { environmentScript, type Script } from "./environment.ts";
 import { builtin, withTimeLimit } from "../common/machine.ts";
 import type { ServiceReport } from "./service-bridge.ts";
-import { SocketTable } from "./sockets.ts";
+import { SocketTable } from "../common/sockets.ts";
 import { Sources } from "./sources.ts";
 import { copyOut } from "./values.ts";
 

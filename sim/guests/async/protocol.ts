@@ -14,7 +14,7 @@ import { Guest, Program, type Crash, type GuestCtx, type GuestState } from "./gu
 import { builtin } from "../common/machine.ts";
 import { handlerParts, type NodeDeclaration } from "./node.ts";
 import { probe } from "./probe.ts";
-import { refuseSegment } from "./sockets.ts";
+import { refuseSegment } from "../common/sockets.ts";
 
 /** The runtime discards the effects of a handler that throws. A process's last output counts, so a timer ends it. */
 const EXIT = "exit";

@@ -1,5 +1,5 @@
 /** Decodes the record of `native/shim/inspect/trace.c`, and words it. */
-import type { TracedCall } from "../../run/call-trace.ts";
+import type { TracedCall } from "../../runtime/program-settings.ts";
 import { builtin } from "../common/machine.ts";
 import type { Report } from "./messages.ts";
 import { signalName } from "./refusals.ts";

@@ -4,7 +4,7 @@
  */
 import { seconds } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
-import { traceCalls } from "../../run/call-trace.ts";
+import { traceCalls } from "../../runtime/program-settings.ts";
 import { Run } from "../../run/run.ts";
 import { useSnapshots } from "../../run/snapshots.ts";
 import { SIGTERM } from "../../runtime/process.ts";

@@ -10,7 +10,7 @@ import { CALL, ELECTED, LOADER, SERVICES, type DeploymentOptions } from "../../s
 import { commandsOf } from "../../scenario/services/test-commands.ts";
 import type { Crash, GuestCtx, GuestState } from "../../guests/async/guest.ts";
 import { markAsync, socketWords } from "../../guests/async/protocol.ts";
-import { refuseSegment } from "../../guests/async/sockets.ts";
+import { refuseSegment } from "../../guests/common/sockets.ts";
 import { CommandDriver } from "./commands/driver.ts";
 import { resultOfFirstBoot } from "./first-boots.ts";
 import { emptyBootOf, INSPECT, inspect } from "./inspection.ts";

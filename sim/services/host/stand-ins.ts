@@ -2,7 +2,7 @@
 import type { AnyMessage } from "../../protocol.ts";
 import type { Packet } from "../../runtime/process.ts";
 import { crashFor, type Crash, type GuestCtx } from "../../guests/async/guest.ts";
-import { refuseSegment } from "../../guests/async/sockets.ts";
+import { refuseSegment } from "../../guests/common/sockets.ts";
 import type { ServiceProcess } from "../../guests/contract/kind.ts";
 
 /** A machine that waits for the services in its `after`. */

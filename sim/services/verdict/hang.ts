@@ -2,7 +2,7 @@
 import type { ExpectationResult } from "../../scenario/outcome/result.ts";
 import { RECOVERS } from "../../scenario/services/config.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
-import { LONG_WAIT_NS } from "./silences.ts";
+import { LONG_WAIT_NS } from "./waits.ts";
 import { isTooYoung, type Call, type TestCalls } from "./test-calls.ts";
 import type { Traffic } from "./traffic.ts";
 

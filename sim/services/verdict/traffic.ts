@@ -3,7 +3,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import type { DeploymentOptions } from "../../scenario/services/config.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import { outsiders } from "../../world/endpoints.ts";
-import { Silences } from "./silences.ts";
+import { Silences } from "./waits.ts";
 
 export interface Link {
   readonly from: string;

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ms, seconds } from "../../../sim/protocol.ts";
 import { hangOf, type HangFacts } from "../../../sim/services/verdict/hang.ts";
-import { Silences } from "../../../sim/services/verdict/silences.ts";
+import { Silences } from "../../../sim/services/verdict/waits.ts";
 import { TestCalls, type Call } from "../../../sim/services/verdict/test-calls.ts";
 import type { FaultResult } from "../../../sim/scenario/outcome/result.ts";
 import type { TraceEvent } from "../../../sim/trace/event.ts";

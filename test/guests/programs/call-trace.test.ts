@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { callRows } from "../../../sim/cli/reference/system-calls.ts";
 import { formatCall } from "../../../sim/guests/programs/traced-calls.ts";
-import { traceCalls, type TracedCall } from "../../../sim/run/call-trace.ts";
+import { traceCalls, type TracedCall } from "../../../sim/runtime/program-settings.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { read, ROOT } from "../../house/source.ts";
 import { projects } from "../servers/support.ts";

@@ -4,7 +4,7 @@ import { failuresOf } from "../../../sim/campaign/hunt/failures.ts";
 import { statementCoverage, statementsCovered } from "../../../sim/services/hunt/statements.ts";
 import { readData } from "../../../sim/campaign/shrink/data.ts";
 import { shrink } from "../../../sim/campaign/shrink/shrink.ts";
-import { localTrials } from "../../../sim/services/shrink/trial.ts";
+import { localTrials } from "../../../sim/campaign/shrink/trial.ts";
 import { message } from "../../../sim/services/servers/postgres/messages.ts";
 import { command } from "../../../sim/services/servers/redis/commands.ts";
 import { PostgresDecoder } from "../../../sim/wire/postgres/decoder.ts";

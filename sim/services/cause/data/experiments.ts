@@ -2,7 +2,7 @@
 import { endpointName } from "../../../explain/names.ts";
 import { itemOf, overlaps, writesOf, type Exchange, type Work } from "../../../explain/data/exchange.ts";
 import { ancestryOf, treeOf, type Focus } from "./focus.ts";
-import type { Match, PatternName } from "../../../explain/data/patterns/match.ts";
+import type { Match, PatternName } from "./patterns/match.ts";
 import type { Fault } from "./recorder.ts";
 import { faultsOn, spanOf } from "./suspects.ts";
 

@@ -2,7 +2,7 @@
 import { endpointName } from "../../../explain/names.ts";
 import { isWrite, itemOf, overlaps, writesOf, type Access, type Exchange, type Work } from "../../../explain/data/exchange.ts";
 import { ancestryOf, replyValues, treeOf, type Focus } from "./focus.ts";
-import type { Match } from "../../../explain/data/patterns/match.ts";
+import type { Match } from "./patterns/match.ts";
 import type { Fault, LoggedError } from "./recorder.ts";
 import { tokensIn } from "./tokens.ts";
 import { trailOf } from "./trails.ts";

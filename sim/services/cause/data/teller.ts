@@ -5,7 +5,7 @@ import { writesOf, type Exchange, type MarkId, type Moment, type Reply, type Wai
 import { replyValues, treeOf, type Focus } from "./focus.ts";
 import type { Hang } from "./hangs.ts";
 import { helpersIn } from "./helpers.ts";
-import type { PatternName, Role } from "../../../explain/data/patterns/match.ts";
+import type { PatternName, Role } from "./patterns/match.ts";
 import type { Fault, LoggedError, Recording } from "./recorder.ts";
 import { scriptOf } from "./scripts.ts";
 import { ESSENTIAL, ROUTINE, type DataStep, type ExchangeStep, type Lane, type StepBase } from "../../../explain/data/story.ts";

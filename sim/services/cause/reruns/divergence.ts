@@ -2,7 +2,7 @@
 import type { Scenario } from "../../../scenario/scenario.ts";
 import type { Annotation } from "../../../trace/event.ts";
 import { outsiders } from "../../../world/endpoints.ts";
-import { traceCalls, type TracedCall } from "../../../run/call-trace.ts";
+import { traceCalls, type TracedCall } from "../../../runtime/program-settings.ts";
 import { run } from "../../../run/run.ts";
 
 export type Step = { readonly instance: string } & ({ readonly call: TracedCall } | { readonly line: string });

@@ -7,7 +7,7 @@ import type { DeploymentOptions } from "../../../scenario/services/config.ts";
 import type { TestFailure } from "../../../scenario/services/result.ts";
 import type { FaultConfig } from "../../../world/config.ts";
 import { EXPLAINING, withSnapshots } from "../../../run/snapshots.ts";
-import { advanceToEnd } from "../../../run/to-end.ts";
+import { advanceToEnd } from "../../../run/rerun.ts";
 
 /** As much of `Run` as an experiment needs. */
 interface Subject {

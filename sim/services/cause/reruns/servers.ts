@@ -4,7 +4,7 @@ import type { Scenario } from "../../../scenario/scenario.ts";
 import { SERVER_STARTED } from "../../../scenario/services/servers.ts";
 import type { TraceEvent } from "../../../trace/event.ts";
 import { findDivergence, type Divergence } from "./divergence.ts";
-import { hasRealPrograms } from "../../verdict/output-digest.ts";
+import { hasRealPrograms } from "../../../run/output-digest.ts";
 import { Run } from "../../../run/run.ts";
 
 export interface Mismatch {

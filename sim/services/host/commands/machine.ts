@@ -1,6 +1,6 @@
 /** One of the test's machines. Each command that runs on it has a slot, and gets the segments of its own sockets. */
 import type { AnyMessage } from "../../../protocol.ts";
-import { refuseSegment } from "../../../guests/async/sockets.ts";
+import { refuseSegment } from "../../../guests/common/sockets.ts";
 import type { ClientCtx } from "../test-process.ts";
 import { RunningCommand, type CommandRequest, type TestSite } from "./running-command.ts";
 

@@ -2,7 +2,7 @@
 import type { Exchange, Work } from "../../../../explain/data/exchange.ts";
 import { ancestryOf, type Focus } from "../focus.ts";
 import { memoryOnly, missedWrites, unsyncedResponses, unsyncedWrites } from "./losses.ts";
-import { applied, appliedAt, type Match, type PatternName } from "../../../../explain/data/patterns/match.ts";
+import { applied, appliedAt, type Match, type PatternName } from "./match.ts";
 import { partialWrites } from "./partial.ts";
 import { expiredLocks, races, staleFills } from "./races.ts";
 import { duplicates, retries } from "./repeats.ts";

@@ -6,7 +6,7 @@ import { shortPath } from "../files.ts";
 import { replyValues, type Focus } from "../focus.ts";
 import { tokensIn } from "../tokens.ts";
 import { MAX_ELEMENTS } from "../../../../wire/redis/decoder.ts";
-import { applied, appliedAt, isEmpty, isRange, meet, readAt, selects, type Match } from "../../../../explain/data/patterns/match.ts";
+import { applied, appliedAt, isEmpty, isRange, meet, readAt, selects, type Match } from "./match.ts";
 
 const filesOn = (node: number, { recording }: Focus): Exchange[] =>
   recording.works.flatMap(({ exchanges }) => exchanges).filter((one) => one.protocol === "file" && one.client === node);

@@ -2,7 +2,7 @@
 import { endpointName } from "../../../../explain/names.ts";
 import { writesOf, type Exchange, type Work } from "../../../../explain/data/exchange.ts";
 import { treeOf, type Focus } from "../focus.ts";
-import { applied, meet, type Match } from "../../../../explain/data/patterns/match.ts";
+import { applied, meet, type Match } from "./match.ts";
 
 /** The write that follows `done` in other work, and that this work never completed. */
 export function missingStep(work: Work, done: Exchange | undefined, focus: Focus): Exchange | undefined {

@@ -13,7 +13,7 @@ import {
   selects,
   type Match,
   type PatternName,
-} from "../../../../explain/data/patterns/match.ts";
+} from "./match.ts";
 
 /** The last read before `write` of what `other` wrote, if it came too early to see that. */
 function staleRead(write: Exchange, other: Exchange): Exchange | undefined {

@@ -4,7 +4,7 @@ import { shortPath } from "../files.ts";
 import { ancestryOf, treeOf, type Focus } from "../focus.ts";
 import { tokensIn } from "../tokens.ts";
 import { hasChanged } from "../../../../wire/sql/transaction.ts";
-import { applied, isBefore, meet, type Match } from "../../../../explain/data/patterns/match.ts";
+import { applied, isBefore, meet, type Match } from "./match.ts";
 import { missingStep } from "./partial.ts";
 
 /** A server that dies before it replies may have made the write. */

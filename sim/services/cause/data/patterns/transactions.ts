@@ -2,7 +2,7 @@
 import { writesOf, type Exchange, type Work } from "../../../../explain/data/exchange.ts";
 import type { Focus } from "../focus.ts";
 import { hasChanged } from "../../../../wire/sql/transaction.ts";
-import { applied, appliedAt, isRange, readAt, selects, type Match } from "../../../../explain/data/patterns/match.ts";
+import { applied, appliedAt, isRange, readAt, selects, type Match } from "./match.ts";
 
 /** Its statement ran in a transaction that other work ended. Without origins, that may only be a wrong guess of the work. */
 export function* sharedTransactions(work: Work, focus: Focus): Generator<Match> {

@@ -1,6 +1,6 @@
 /** What a match of a pattern is, and the terms in which patterns state their conditions. */
-import { overlaps, readsOf, writesOf, type Access, type Exchange, type Work } from "../exchange.ts";
-import { replyValues } from "../../../services/cause/data/focus.ts";
+import { overlaps, readsOf, writesOf, type Access, type Exchange, type Work } from "../../../../explain/data/exchange.ts";
+import { replyValues } from "../focus.ts";
 
 export type PatternName =
   | "expired-lock"

@@ -2,7 +2,7 @@ import { COMPOSE } from "../../scenario/services/compose.ts";
 import { realKinds } from "../../scenario/services/kinds.ts";
 import { applyOverrides } from "../../scenario/reading/overrides.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
-import type { CampaignPlan } from "./job.ts";
+import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 
 /** Whether a campaign's scenario has a real server or a command. A single run's overrides can still add one. */
 export function startsServers({ text, file, overrides, module }: CampaignPlan, kinds = realKinds): boolean {

@@ -1,14 +1,14 @@
 /** A service's failure as the numbered steps of `explain` and the replay. */
 import type { Searchable } from "../../trace/lookup.ts";
-import { shorten } from "../shorten.ts";
-import type { Step, Steps, Summary } from "../steps/index.ts";
+import { shorten } from "../../explain/shorten.ts";
+import type { Step, Steps, Summary } from "../../explain/steps/index.ts";
 import { storyOf } from "../../services/cause/data/cause.ts";
 import type { FailedAssertion } from "../../services/cause/data/focus.ts";
-import { experimentOf, fixOf, headlineOf } from "./headline.ts";
+import { experimentOf, fixOf, headlineOf } from "../../explain/data/headline.ts";
 import { DataRecorder } from "../../services/cause/data/recorder.ts";
-import { actionOf } from "./report.ts";
-import { shownSteps, type DataStep, type DataStory } from "./story.ts";
-import { laneLetter, siteOf } from "./words.ts";
+import { actionOf } from "../../explain/data/report.ts";
+import { shownSteps, type DataStep, type DataStory } from "../../explain/data/story.ts";
+import { laneLetter, siteOf } from "../../explain/data/words.ts";
 
 /** The story that the run stored. Without one, it is found in the events, without lines or a pattern. */
 export function storyIn(

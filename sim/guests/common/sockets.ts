@@ -1,7 +1,7 @@
 /** A machine's view of its process's TCP connections, with which it closes them once the process is gone. */
 import type { AnyMessage } from "../../protocol.ts";
 import type { Packet } from "../../runtime/process.ts";
-import { socketTypes } from "./bridge.ts";
+import { socketTypes } from "../async/bridge.ts";
 
 interface Segment extends AnyMessage {
   readonly port: number;
