@@ -2,7 +2,7 @@
 import { isGeneratedDescription } from "../sim/explain/free-text.ts";
 import { lostChangeText } from "../sim/explain/lost-changes.ts";
 import { shorten } from "../sim/explain/shorten.ts";
-import { summaryOf } from "../sim/run/summary.ts";
+import { summaryOf } from "../sim/summary.ts";
 import type { RunResult } from "../sim/scenario/outcome/result.ts";
 import { flowText } from "../sim/scenario/reading/written.ts";
 import type { Trace } from "../sim/trace/decode.ts";

@@ -1,5 +1,5 @@
 /** What `explore` takes from a scenario: the protocol, the cluster, the operations and the properties to check. */
-import { isAsyncNode } from "../guests/async/protocol.ts";
+import { isAsyncNode } from "../guests/common/guest.ts";
 import type { Invariant } from "../protocol.ts";
 import { programOf } from "../runtime/program.ts";
 import { Topology } from "../runtime/topology.ts";

@@ -4,13 +4,11 @@ import { optionsOfPart } from "../protocol/instances.ts";
 import { fieldsOf } from "../protocol/parts.ts";
 import type { Quorum } from "../protocol/quorums.ts";
 import { thrownInWords } from "../runtime/thrown.ts";
-import type { Scenario } from "../scenario/scenario.ts";
 import type { World } from "../world/world.ts";
 
-export function watchLeaders(leaderships: Leaderships, world: World, scenario: Scenario): void {
+export function watchLeaders(leaderships: Leaderships, world: World, instances?: readonly string[]): void {
   const { network, clogs } = world;
   const numbers = new Map(world.nodes.map(({ id, index }) => [id, index]));
-  const instances = scenario.deployment?.cluster?.instances;
   // A voter with a twin counts once, through an instance that the leader reaches.
   const instanceOf = (name: string, leader: number): number => {
     const node = numbers.get(name) ?? -1;

@@ -38,13 +38,3 @@ export function readsMetrics(scenario: Scenario): boolean {
   if (sometimes.some(({ type }) => type === "metrics")) return true;
   return expectationsOf(scenario).some((one) => one.type === "metric" && one.metric !== "writes.lost");
 }
-
-/** Whether nothing that happens after the test's `check` has passed can change the verdict or the coverage. */
-export function checksOnlyTest({ deployment, expect, sometimes = [], stop, monitoring, world }: Scenario): boolean {
-  const hasOthers = sometimes.length > 0 || (stop ?? monitoring ?? world.workload.final) !== undefined;
-  return deployment !== undefined && !hasOthers && expect.every(({ type }) => type === "invariants");
-}
-
-/** Whether a lean run has the digest and the failures of a full one, so that it need not be repeated for them. */
-export const isSameWhenLean = (scenario: Scenario): boolean =>
-  scenario.deployment !== undefined && !checksOnlyTest(scenario);

@@ -19,6 +19,7 @@ import type { TraceSink } from "../trace/event.ts";
 import { outsiders } from "../world/endpoints.ts";
 import { hasEffect } from "../faults/kinds.ts";
 import { stays } from "../world/faults/index.ts";
+import { withoutFaults } from "./rerun.ts";
 
 const MS = 1_000_000;
 
@@ -107,10 +108,7 @@ export class Monitor {
     const recording = this.#newRecording();
     const unchecked = { expect: [], promised: [], sometimes: undefined, invariants: "off" } as const;
     const monitoring = { ...this.#config, rules: [], skipped: [] };
-    const result = rerun(
-      { ...scenario, ...unchecked, monitoring, world: { ...scenario.world, faults: [] } },
-      recording.sink,
-    );
+    const result = rerun({ ...withoutFaults(scenario), ...unchecked, monitoring }, recording.sink);
     return { recording, outages: result.alerts?.outages ?? [] };
   }
 

@@ -9,12 +9,6 @@ export const programLimits = {
   isInUse: false,
 };
 
-/**
- * Whether one real thread of a program may run the code of another, which is faster and does not change the run. A
- * debugger would show the wrong threads. See `../guests/programs/native/shim/threads/carriers.c`.
- */
-export const carriers = { areAllowed: true };
-
 /** Returns the limit, which also applies to the wall time of a handler. */
 export const limitPrograms = (cpuMs: number): number => (programLimits.cpuMs = cpuMs);
 

@@ -1,6 +1,8 @@
 import { HistoryError, type HistoryEvent, type Operation } from "../check/history.ts";
 import { check } from "../check/index.ts";
 import { snapshotOf, writesLost } from "../check/lost.ts";
+import { caveatsOf } from "../scenario/outcome/caveats.ts";
+import { hasRealPrograms } from "../scenario/services/real-programs.ts";
 import { ignoredFaults } from "./ignored.ts";
 import { logsOf } from "./node-logs.ts";
 import { Progress } from "../check/progress.ts";
@@ -17,10 +19,11 @@ import { outsiders } from "../world/endpoints.ts";
 import { isProgram, ownOperationsOf } from "../runtime/program.ts";
 import { thrownInWords } from "../runtime/thrown.ts";
 import { World, type WorldOptions } from "../world/world.ts";
-import { judgeAnswers, skippedSteps } from "./answers.ts";
+import { skippedSteps } from "./answers.ts";
 import { lostChangeText } from "../explain/lost-changes.ts";
 import { lostChanges } from "./lost-changes.ts";
-import { withLossCount } from "../services/verdict/lost-data.ts";
+import { repeatIfDiverged } from "./snapshots.ts";
+import { runningOf, type Judge, type Judgement, type Verdicts } from "./subject.ts";
 import { missedFaults, unfiredFaults } from "./unfired.ts";
 import { checkShown, neverDrawn } from "../scenario/protocol/drawn.ts";
 import { judgeGivenUp } from "./given-up.ts";
@@ -32,40 +35,30 @@ import { FaultLog, HistoryLog } from "./logs.ts";
 import { alertEvidence } from "./alert-evidence.ts";
 import { alertMoment, Monitor, type Rerun } from "./monitor.ts";
 import { heldBy, shownBy, shownByName } from "./node-views.ts";
-import { hasRealPrograms, OutputDigest } from "./output-digest.ts";
+import { OutputDigest } from "./output-digest.ts";
 import { expectsConvergence, metricsOf } from "./measured.ts";
 import { withNotes } from "./notes.ts";
 import { withoutMachine } from "./guard.ts";
 import { LevelVerdicts } from "./implied.ts";
 import { comparedFromNs, LastWrite } from "./last-write.ts";
-import type { Verdicts } from "../services/cause/reruns/cluster-account.ts";
 import { invocationsOf } from "./counterexample.ts";
-import { Checksum, checksOnlyTest, expectationsOf, readsMetrics } from "./lean.ts";
+import { Checksum, expectationsOf, readsMetrics } from "./lean.ts";
 import type { Luck } from "../scenario/cluster/luck.ts";
 import "./places.ts";
-import { judgePromises } from "../scenario/protocol/promises.ts";
-import { caveatsOf } from "../scenario/outcome/caveats.ts";
 import type { ExpectationResult, NotAsked, RunResult, ViolationResult } from "../scenario/outcome/result.ts";
 import { RESULT_REVISION } from "../scenario/outcome/result.ts";
 import type { Scenario, Stop } from "../scenario/scenario.ts";
 import { SometimesWatch } from "../scenario/outcome/sometimes.ts";
-import { controlOf } from "../services/verdict/controls.ts";
-import { overtimeOf, type RecoveryOvertime } from "../services/verdict/recovery/overtime.ts";
-import { withRecovery } from "../services/verdict/recovery/verdict.ts";
-import { missingHandlers } from "../services/verdict/warnings.ts";
-import { ServicesJudge } from "../services/verdict/test.ts";
 import { StopWatch } from "./stop.ts";
 import { uncheckedHarm, type Aftermath } from "./unchecked.ts";
 import { twinWarnings } from "./twins.ts";
 import { WipeWatch } from "./wipes.ts";
-import { judgeWork, RunWork, workResult, type WorkDone } from "./work.ts";
+import { RunWork, workResult, type WorkDone } from "./work.ts";
 import { headerOf } from "./header.ts";
 import { withOwnInvariants } from "./own-invariants.ts";
 
 /** Bounds the fault-free control of a monitored run, in case only a fault ended a livelock. */
 const MOST_RERUN_STEPS = 10_000_000;
-
-const NO_COST = { detectionNs: null, unavailableNs: null, recoveryNs: null };
 
 /** Runs the nodes outside the simulator. */
 export interface RunHost {
@@ -106,10 +99,12 @@ export interface RunOptions {
   /** Told every sample that a scenario's `timing` can pin. */
   readonly onSample?: WorldOptions["onSample"];
   readonly tracer?: WorldOptions["tracer"];
+  readonly programs?: WorldOptions["programs"];
   /** True: a failure of services gets a `story`. Tracing their code makes the run slower. */
   readonly explains?: boolean | undefined;
   /** Set in the run without faults that a failure of `recovers` is compared with. */
   readonly isControl?: boolean | undefined;
+  readonly isRerun?: boolean | undefined;
 }
 
 export interface RunOutcome {
@@ -142,8 +137,7 @@ export class Run {
   readonly #stop: StopWatch | undefined;
   readonly #sometimes: SometimesWatch | undefined;
   readonly #monitor: Monitor | undefined;
-  readonly #services: ServicesJudge | undefined;
-  readonly #overtime: RecoveryOvertime | undefined;
+  readonly #subject: Judge;
   readonly #levels: LevelVerdicts;
   readonly #work: RunWork;
   readonly #wipes: WipeWatch | undefined;
@@ -162,8 +156,7 @@ export class Run {
     this.#options = options;
     this.#lucks = scenario.luck ?? [];
     const skipsRoutine = options.lean === true && !readsMetrics(scenario);
-    // Services keep their digest, by which the repeat of a failure shows that real programs are deterministic.
-    const isLean = skipsRoutine && scenario.deployment === undefined;
+    const isLean = skipsRoutine && !runningOf(protocol).keepsDigest;
     this.#encoder = isLean ? new Checksum() : new TraceEncoder({ ...headerOf(scenario), ...(options.host && { host: "real" }) }, options.write);
     const delayNs = (): number => (this.world as World | undefined)?.postponement.delayNs ?? 0;
     this.#metrics = metricsOf(scenario, isLean && options.findsHarm !== true, skipsRoutine, delayNs);
@@ -180,25 +173,23 @@ export class Run {
     this.#stop = stop && new StopWatch(stop, () => (this.world as World | undefined)?.interrupt());
     this.#sometimes = scenario.sometimes && new SometimesWatch();
     this.#monitor = scenario.monitoring && new Monitor(scenario, scenario.monitoring);
-    this.#services = scenario.deployment && new ServicesJudge(scenario, () => (this.world as World | undefined)?.supervisor.notes ?? [], options.explains, options.lean !== true || options.keepsAccount === true);
+    this.#subject = runningOf(protocol).judge(this, options, this.#faults);
     this.#work = new RunWork(scenario);
     const held = (): unknown[] | undefined => heldBy(this.world)?.map(snapshotOf);
     const losesDisks = config.faults.some(({ params }) => Object(params).lose === "disk");
     this.#wipes = isHistoryKept && losesDisks ? new WipeWatch(config.nodes.length, held) : undefined;
     const optional = (sink: TraceSink | undefined): TraceSink[] => (sink === undefined ? [] : [sink]);
-    const sinks = [...optional(this.#stop), this.#encoder, this.#metrics, ...optional(this.#history), this.#faults, this.#lastWrite, this.#progress, ...this.#work.sinks, ...optional(this.#sometimes), ...optional(this.#services), ...(this.#monitor?.sinks ?? []), ...(options.sinks ?? [])];
+    const sinks = [...optional(this.#stop), this.#encoder, this.#metrics, ...optional(this.#history), this.#faults, this.#lastWrite, this.#progress, ...this.#work.sinks, ...optional(this.#sometimes), ...this.#subject.sinks, ...(this.#monitor?.sinks ?? []), ...(options.sinks ?? [])];
     this.#output = !isLean && options.host === undefined && hasRealPrograms(scenario) ? new OutputDigest() : undefined;
-    this.#overtime = overtimeOf(scenario, this.#faults, options.isControl === true);
-    sinks.push(...optional(this.#overtime), ...optional(this.#wipes), ...optional(this.#output));
+    sinks.push(...optional(this.#wipes), ...optional(this.#output));
     const { convergence, told } = convergenceOf(protocol, config.nodes.length, this.#drainedNs);
     this.#convergence = convergence;
     const isCompared = !isLean || options.findsHarm === true || asked.some(({ type }) => type === "converged");
     const watched = { ...told, replicatedFromNs: isCompared ? comparedFromNs(config, options.measuresConvergence === true || expectsConvergence(scenario)) : Infinity };
     const onMeasure = (world: World): number => (skipsRoutine ? Infinity : this.#replication.sample(world.now, shownByName(world)));
-    this.world = withoutMachine(() => new World(config, protocol, { sinks, ...watched, onSample: options.onSample, tracer: options.tracer ?? this.#services?.data, onMeasure, strict: options.strict !== false, createNode: options.host?.createNode, invariants: scenario.invariants === "on" }));
-    this.world.supervisor.isSearching = options.isSearching === true && checksOnlyTest(scenario);
-    if (this.#services) this.#overtime?.attach(this.world, this.#services.traffic);
-    if (!skipsRoutine) watchLeaders(this.#metrics.elections, this.world, scenario);
+    this.world = withoutMachine(() => new World(config, protocol, { sinks, ...watched, onSample: options.onSample, tracer: options.tracer ?? this.#subject.tracer, programs: options.programs, onMeasure, strict: options.strict !== false, createNode: options.host?.createNode, invariants: scenario.invariants === "on" }));
+    this.#subject.start?.();
+    if (!skipsRoutine) watchLeaders(this.#metrics.elections, this.world, this.#subject.voters);
     checkShown(scenario, () => shownBy(this.world));
   }
 
@@ -274,8 +265,8 @@ export class Run {
     if (notAsked.length === 0 && this.scenario.invariants === "on") withoutMachine(() => this.world.watch.onEnd(this.world.events - 1, this.world.now));
     withoutMachine(() => this.world.finish(interrupted ? "interrupted" : this.#isStopped ? "stop" : "duration"));
     for (const node of this.world.nodes) node.seal();
-    this.#services?.finish(this.#faults.results(() => NO_COST), this.world.postponement.delayNs, this.#overtime?.added[0]?.fromNs);
-    const result = withNotes(withOwnInvariants(this.#judge(interrupted, notAsked), this.world.watch.evidence), this.scenario);
+    const judged = withNotes(withOwnInvariants(this.#judge(interrupted, notAsked), this.world.watch.evidence), this.scenario);
+    const result = this.#subject.explain?.(judged) ?? judged;
     this.#encoder.finish(result, !interrupted);
     const levels = Object.fromEntries((this.#options.levels ?? []).map((level) => [level, interrupted ? "unknown" : this.#levels.of(level).verdict]));
     this.#operations = undefined;
@@ -311,9 +302,10 @@ export class Run {
     const work = this.#work.finish(this.#runEnd, measured);
     const { values } = work;
     const facts = this.#facts(settledNs, work, monitored?.result.alerts, bounds);
-    const { expectations, notAsked } = this.#judgeExpectations(this.#ending.settledNs, facts, work);
+    const judged = this.#judgeExpectations(facts, work);
+    const { expectations, notAsked } = (!this.#options.isRerun && this.#subject.control?.(judged)) || judged;
     const lost = verdictOf(expectations) === "fail" ? lostChanges(world, scenario) : [];
-    const warnings = [...expectations.flatMap(({ warning }) => warning ?? []), ...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...(this.#services?.warnings() ?? missingHandlers(world.supervisor.notes)), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...lost.map(lostChangeText), ...(interrupted ? [] : [...twinWarnings(world), ...ignoredFaults(world, scenario), ...unfiredFaults(world.schedules.unstarted, scenario, endNs)]), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
+    const warnings = [...expectations.flatMap(({ warning }) => warning ?? []), ...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...this.#subject.warnings(), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...lost.map(lostChangeText), ...(interrupted ? [] : [...twinWarnings(world), ...ignoredFaults(world, scenario), ...unfiredFaults(world.schedules.unstarted, scenario, endNs)]), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
     return {
       version: 1,
       revision: RESULT_REVISION,
@@ -337,8 +329,8 @@ export class Run {
       ...(lost.length > 0 && { lostChanges: lost }),
       ...(this.#sometimes !== undefined && { sometimes: this.#sometimes.results(scenario.sometimes ?? [], values) }),
       violations: this.#violations(),
-      ...(this.#services && { ...this.#services.notes(), services: this.#services.result(this.#verdicts(expectations), { original: this, start: (other, tracer) => new Run(other, { history: false, isSearching: tracer === undefined, tracer }) }) }),
-      ...this.#overtime?.result, faults,
+      ...this.#subject.report?.(this.#verdicts(expectations)),
+      faults,
       outages: this.#metrics.outages(),
       ...(scenario.random !== undefined && { schedule: scenario.random.schedule }),
       ...this.#figures(facts), ...this.#timeSeries(), ...monitored?.result,
@@ -360,7 +352,7 @@ export class Run {
       invariants: scenario.protocol.invariants?.length ?? 0,
       violations: world.watch.violations,
       check: (level) => this.#levels.of(level),
-      convergence: (withinNs) => this.#services?.finalReads?.verdict() ?? this.#judgeConvergence(settledNs, withinNs),
+      convergence: (withinNs) => this.#subject.convergence?.() ?? this.#judgeConvergence(settledNs, withinNs),
       progress: (withinNs) => this.#progress.verdict(withinNs, endNs, (endpoint) => world.nameOf(endpoint), formatInstant),
       metrics: values,
       lowerBounds,
@@ -375,8 +367,8 @@ export class Run {
     const isBlind = this.#encoder instanceof Checksum && this.#options.findsHarm !== true;
     if (verdictOf(judged.expectations) !== "pass" || isBlind) return {};
     const [observed, isEveryNodeDown] = [this.#metrics.observed(this.#runEnd), world.nodes.every(({ isUp }) => !isUp)];
-    const [test, wipes, ending] = [this.#services?.aftermath, this.#wipes?.wipes ?? [], this.#ending];
-    const unchecked = uncheckedHarm({ ...judged, scenario, observed, ending, isEveryNodeDown, test, wipes });
+    const [wipes, ending] = [this.#wipes?.wipes ?? [], this.#ending];
+    const unchecked = uncheckedHarm({ ...judged, scenario, observed, ending, isEveryNodeDown, wipes }, this.#subject);
     return unchecked.length === 0 ? {} : { unchecked };
   }
 
@@ -388,18 +380,24 @@ export class Run {
     this.#metrics.set("recovery.time", recovery?.ns ?? null, recovery?.unfinished);
     this.#metrics.set("twins.equivocations", this.world.post.equivocations?.count ?? null);
     this.#metrics.set("writes.lost", this.#writesLost());
-    this.#metrics.set("process.crashes", this.#services?.crashes ?? null);
-    this.#metrics.set("process.defects", this.#services?.defects ?? null);
+    const own = this.#subject.finish?.(this.#isOver && !this.#isStopped);
+    for (const name of ["process.crashes", "process.defects"]) this.#metrics.set(name, own?.[name] ?? null);
   }
 
   /** Undefined if another run would not be comparable, or this one was not allowed to finish. */
   get #rerun(): Rerun | undefined {
-    if (this.#options.host !== undefined || this.#isInterrupted || this.scenario.world.schedule !== undefined || this.scenario.deployment !== undefined) return undefined;
-    return (scenario, sink) => {
-      const other = new Run(scenario, { sinks: [sink], history: false });
-      other.advance(Math.max(MOST_RERUN_STEPS, 4 * this.events), this.world.now);
-      return other.finish().result;
-    };
+    if (this.#options.host !== undefined || this.#isInterrupted || this.scenario.world.schedule !== undefined || this.#subject.shiftsTimes) return undefined;
+    const advance = (other: Run) => other.advance(Math.max(MOST_RERUN_STEPS, 4 * this.events), this.world.now);
+    return (scenario, sink) => this.rerun(scenario, { sinks: [sink] }, advance).result;
+  }
+
+  /** Runs a changed scenario, for a control or a cause. `seen` is what `advance` returns. A rerun starts no other run. */
+  rerun<Seen>(scenario: Scenario, options: RunOptions, advance: (run: Run) => Seen): { result: RunResult; seen: Seen } {
+    const programs = { snapshots: this.#options.programs?.snapshots };
+    return repeatIfDiverged(() => {
+      const other = new Run(scenario, { history: false, programs, ...options, isRerun: true });
+      return { seen: advance(other), result: other.finish().result };
+    });
   }
 
   #figures(facts: Facts): Pick<RunResult, "metrics" | "lowerBounds" | "window" | "slices" | "caveats"> {
@@ -431,37 +429,13 @@ export class Run {
     }
   }
 
-  /** What the scenario expects, or what its protocol promises; and whether anybody was served, without which little can fail. */
-  #judgeExpectations(settledNs: number, facts: Facts, work: WorkDone): { readonly expectations: readonly ExpectationResult[]; readonly notAsked: readonly NotAsked[] } {
-    const { expect, promised = [], stop, world } = this.scenario;
+  #judgeExpectations(facts: Facts, work: WorkDone): Judgement {
+    const { expect, promised = [], stop } = this.scenario;
     if (this.#givenUp !== undefined) return { expectations: judgeGivenUp([...expect, ...promised.map(({ expectation }) => expectation)], facts), notAsked: [] };
     const own = judge(expect, facts);
-    const data = { model: this.scenario.model, operations: () => this.#history?.operations() ?? [], writesLost: facts.metrics["writes.lost"], settledNs: this.#faults.lastEndNs };
-    if (this.#services !== undefined) return withRecovery(this.#judgeServices(this.#services, withLossCount(own, data), facts), this.#overtime && this.#services.recovery(this.#overtime, () => this.#succeedsWithoutFaults));
-    const { clients } = world.workload;
     const stoppedBy = this.#isStopped ? stop?.event : undefined;
-    const { results, notAsked } = judgePromises(promised, facts, { clients, lasting: this.#faults.lasting, settledNs, endNs: this.world.now, stoppedBy });
-    const isAsked = clients > 0 && world.schedule === undefined && stoppedBy === undefined && ![...own, ...results].some(({ verdict }) => verdict === "fail");
-    const unanswered = isAsked ? judgeAnswers(facts.metrics, this.#metrics.tallies, expect.map((one, index) => [one, own[index] as ExpectationResult]), this.scenario.promised !== undefined) : undefined;
-    const isWorkAsked = this.scenario.promised !== undefined && stoppedBy === undefined && world.schedule === undefined;
-    const undone = isWorkAsked ? judgeWork(this.scenario, work, this.#runEnd) : [];
-    return { expectations: [...own, ...results, ...undone, ...(unanswered === undefined ? [] : [unanswered])], notAsked };
-  }
-
-  #judgeServices(services: ServicesJudge, own: readonly ExpectationResult[], { metrics }: Facts): ExpectationResult[] {
-    const all = services.expectations(own, metrics, this.#isOver && !this.#isStopped, (other) => run(other, { history: false, isSearching: true }).result);
-    if (services.finalReads === undefined || verdictOf(all) !== "pass") return all;
-    const judged = this.scenario.expect.map((one, index) => [one, own[index] as ExpectationResult] as const);
-    const unanswered = judgeAnswers(metrics, this.#metrics.tallies, judged, true);
-    return unanswered === undefined ? all : [...all, unanswered];
-  }
-
-  get #succeedsWithoutFaults(): boolean {
-    if (this.#options.isControl === true) return false;
-    const control = new Run(controlOf(this.scenario), { lean: true, history: false, isSearching: true, isControl: true });
-    while (control.advance(Infinity));
-    control.finish();
-    return control.#overtime?.added.some(({ isOk }) => isOk) === true;
+    const seen = { tallies: this.#metrics.tallies, operations: () => this.#history?.operations() ?? [] };
+    return this.#subject.judge({ ...seen, own, facts, work, stoppedBy, ending: this.#ending, end: this.#runEnd });
   }
 
   /** Its event has come, and it ended before its duration. */

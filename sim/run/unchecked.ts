@@ -1,6 +1,5 @@
 /** The harm in a run that no expectation covers. It qualifies a pass, and does not change the verdict. */
 import type { Wipe } from "../check/lost.ts";
-import { listOf } from "../explain/index.ts";
 import { outageSymptom } from "../explain/outages.ts";
 import { formatInstant } from "../explain/times.ts";
 import { byCount, countOf, formatCount, formatDuration, formatRatio } from "../explain/units.ts";
@@ -17,11 +16,8 @@ import type { Facts } from "../scenario/outcome/expectations.ts";
 import type { ExpectationResult, FaultResult, UncheckedHarm } from "../scenario/outcome/result.ts";
 import { promisesUnder } from "../scenario/protocol/promises.ts";
 import type { Scenario } from "../scenario/scenario.ts";
-import { DEFECTS } from "../scenario/services/config.ts";
 import { parseDuration } from "../scenario/values/quantities.ts";
 import type { Ending } from "./calm.ts";
-import { failedCalls, oversights, type TestAftermath } from "../services/verdict/oversights.ts";
-import { uncheckedDefects } from "../services/verdict/program-errors.ts";
 import { hasMissedAllFaults } from "./unfired.ts";
 import type { WorkDone } from "./work.ts";
 
@@ -35,8 +31,6 @@ export interface Aftermath {
   readonly isEveryNodeDown: boolean;
   readonly wipes: readonly Wipe[];
   readonly faults: readonly FaultResult[];
-  /** Set for a run of services. */
-  readonly test?: TestAftermath | undefined;
 }
 
 /** Faults cause outages and errors. Unless a scenario says otherwise, they are harm beyond this share. */
@@ -48,8 +42,11 @@ const BACKLOG = 0.05;
 const MIN_REFUSALS = 5;
 
 /** The most serious first. */
-export function uncheckedHarm(run: Aftermath): UncheckedHarm[] {
-  if (run.test !== undefined) return [...lostWrites(run), ...harmToServices(run.test, run), ...untested(run)];
+export function uncheckedHarm(run: Aftermath, subject: { harm(run: Aftermath): UncheckedHarm[] }): UncheckedHarm[] {
+  return [...lostWrites(run), ...subject.harm(run), ...untested(run)];
+}
+
+export function harmToProtocol(run: Aftermath): UncheckedHarm[] {
   // A scenario that demands harm has shown already that the system stalls or misbehaves. Only damage is news there.
   const isDemonstration = run.expectations.some(({ harm }) => harm === true);
   const ofService =
@@ -57,16 +54,14 @@ export function uncheckedHarm(run: Aftermath): UncheckedHarm[] {
       ? []
       : [...backlogs(run), ...downtime(run), ...refusals(run), ...anomalies(run)];
   return [
-    ...lostWrites(run),
     ...(isDemonstration ? [] : lostDisks(run)),
     ...run.work.balances.flatMap((one) => badEndings(one, run)),
     ...ofService,
     ...badEvents(run),
-    ...untested(run),
   ];
 }
 
-const expects = ({ expectations }: Aftermath, ...names: string[]): boolean =>
+export const expects = ({ expectations }: Aftermath, ...names: string[]): boolean =>
   expectations.some(({ name }) => names.includes(name));
 
 const harmIf = (isHarm: boolean, name: string, text: () => string): UncheckedHarm[] =>
@@ -87,21 +82,6 @@ function lostDisks({ wipes, facts, work }: Aftermath): UncheckedHarm[] {
 
 const untested = ({ faults, scenario, ending }: Aftermath): UncheckedHarm[] =>
   harmIf(!ending.isCutShort && hasMissedAllFaults(faults, scenario), "faults", () => "no fault affected any node");
-
-function harmToServices(test: TestAftermath, run: Aftermath): UncheckedHarm[] {
-  const isCovered = expects(run, "availability", "operations.fail", "unavailable.total");
-  const failed = failedCalls(test).filter(({ name }) => !isCovered && !expects(run, name));
-  const defects = expects(run, DEFECTS) ? [] : uncheckedDefects(test.errors);
-  return [...defects, ...oversights(test), ...test.untested, ...crashes(test, run), ...failed];
-}
-
-function crashes({ crashed, unableToStart }: TestAftermath, run: Aftermath): UncheckedHarm[] {
-  if (unableToStart.length > 0 && !expects(run, "process.crashes"))
-    return [{ name: "restart", text: `${listOf(unableToStart)} could not start again after a fault` }];
-  const times = crashed.length === 1 ? "once" : `${formatCount(crashed.length)} times`;
-  const text = (): string => `${listOf([...new Set(crashed)])} crashed ${times} while no fault was active`;
-  return harmIf(crashed.length > 0 && !expects(run, "process.crashes"), "process.crashes", text);
-}
 
 /** Whether expectations limit all of a declared metric's events. One with a label covers only its own. */
 function coversAll(family: string, { expectations, facts: { metrics: values } }: Aftermath): boolean {

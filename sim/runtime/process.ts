@@ -4,6 +4,7 @@ import type { AssertionNote } from "./assertions.ts";
 import type { Origin } from "./context.ts";
 import type { MarkTracer } from "./marks.ts";
 import type { ProcessEnding, ProgramErrorFacts } from "./program-error.ts";
+import type { ProgramSettings } from "./program-settings.ts";
 
 export interface Packet {
   readonly to: string;
@@ -58,6 +59,7 @@ export interface Orchestrator {
    */
   serving: Pick<Origin, "operation" | "attempt">;
   readonly tracer?: CodeTracer | undefined;
+  readonly programs?: ProgramSettings | undefined;
   isUp(endpoint: string): boolean;
   /** The entry file that a deploy has installed on a node. */
   deployedOn(node: string): string | undefined;

@@ -1,4 +1,4 @@
-/** The system calls of real programs, for `run --trace-calls`. Tracing does not change a run. */
+/** How a run executes its real programs. No setting changes what happens in it. */
 
 interface Place {
   /** On the instance's steady clock. */
@@ -24,15 +24,28 @@ export type TracedCall =
   | (Place & { readonly phase: "exited"; readonly status: number });
 
 export type CallListener = (call: TracedCall) => void;
-type Choice = (instance: string) => CallListener | undefined;
 
-let choice: Choice | undefined;
-
-/** Traces the instances for which `choose` returns a listener, from their next start until the result is called. */
-export function traceCalls(choose: Choice): () => void {
-  const before = choice;
-  choice = choose;
-  return () => void (choice = before);
+export interface SnapshotUse {
+  /** Whether later runs may also share what follows the setup, as attempts to shrink do. */
+  readonly keepsBranches: boolean;
+  /**
+   * For a search that is likely to be repeated in full. The `search` is saved where it begins to skip attempts of
+   * `check`, and its `repeat` resumes from there. Without this, both start at the end of the setup.
+   */
+  readonly pairing?: "search" | "repeat";
+  /** Fewer system calls than this are repeated sooner than they are saved. */
+  readonly minCalls?: number;
+  /** Programs report marks even to a run without a tracer, so that it can share the snapshots of a run with one. */
+  readonly hasMarks?: boolean;
+  /** The run boots from nothing, and only leaves snapshots for later ones. */
+  readonly isFresh?: boolean;
 }
 
-export const callListenerOf: Choice = (instance) => choice?.(instance);
+export interface ProgramSettings {
+  /** By default a run boots from nothing. */
+  readonly snapshots?: SnapshotUse | undefined;
+  /** Traces the system calls of each instance for which it returns a listener. */
+  readonly traceCalls?: (instance: string) => CallListener | undefined;
+  /** False for a debugger, which would show the wrong threads. See `shim/threads/carriers.c`. */
+  readonly usesCarriers?: boolean;
+}

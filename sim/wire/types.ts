@@ -28,3 +28,5 @@ export const REQUEST_TYPES = [
   "TCP",
 ] as const;
 export type RequestType = (typeof REQUEST_TYPES)[number];
+
+export const segmentTypes = [..."SYN SYN-ACK ACK FIN RST TCP HTTP HTTPResponse".split(" "), ...serverMessageTypes];

@@ -52,6 +52,7 @@ export interface WorldOptions {
   /** Told every sample that `timing` can pin. */
   readonly onSample?: SampleListener | undefined;
   readonly tracer?: Supervisor["tracer"];
+  readonly programs?: Supervisor["programs"];
   /** Lets a metric look at the nodes, after a handler. Returns the earliest time at which to call it again. */
   readonly onMeasure?: (world: World) => number;
   /** Creates nodes that run outside the simulator. A world with such nodes cannot be copied. */
@@ -113,7 +114,7 @@ export class World {
     this.protocol = protocol;
     this.#options = options;
     this.postponement = new Postponement(this, config.workload, config.waitsForSetup === true);
-    this.supervisor = new Supervisor(this, options.tracer);
+    this.supervisor = new Supervisor(this, options.tracer, options.programs);
     const outside = outsiders(config);
     this.topology = original?.topology ?? new Topology(config, protocol, outside);
     const { names, founders, hasPrograms } = this.topology;

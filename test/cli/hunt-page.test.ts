@@ -23,7 +23,7 @@ test("shards and their merge write a page, in which the user's text stays text",
   const env = { GITHUB_STEP_SUMMARY: summary };
   await splitbrain(["merge", ".splitbrain", "--out", "all", "--reporter", "github"], { cwd, env });
   const page = readFileSync(join(cwd, "all/s-seed1.hunt.html"), "utf8");
-  expect(page).toContain("&#60;img src=x&#62;");
+  expect(page).toContain("&lt;img src=x&gt;");
   expect(page).not.toMatch(/<(img|b>|script)/);
   expect(existsSync(join(cwd, "all", /href="([^"]+)"/.exec(page)?.[1] ?? "none"))).toBe(true);
   expect(page).toMatch(/check<\/td>.*failed in 1 run<[^]*held in 1 run</);

@@ -30,30 +30,30 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
     is: /^sim\/run\//,
     may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check", "sim/metrics", "sim/explain", "sim/scenario", "sim/version.ts"],
   },
-  { floor: "sim/guests/common", is: /^sim\/guests\/common\//, may: ["sim/run"] },
+  { floor: "sim/guests/common", is: /^sim\/guests\/common\//, may: ["sim/run", "sim/runtime", "types:sim/protocol.ts", "types:sim/scenario"] },
   { floor: "sim/guests/tcp", is: /^sim\/guests\/tcp\//, may: ["sim/explain/units.ts"] },
   { floor: "sim/guests/async", is: /^sim\/guests\/async\//, may: ["sim/guests/common", "sim/guests/tcp", "sim/guests/maelstrom", "sim/kernel", "sim/data", "sim/protocol.ts", "sim/runtime", "types:sim/check", "sim/explain/units.ts", "sim/scenario", "sim/run"] },
-  { floor: "sim/guests/contract", is: /^sim\/guests\/contract\//, may: ["types:sim/guests/async", "types:sim/protocol.ts", "types:sim/runtime", "types:sim/scenario"] },
+  { floor: "sim/guests/contract", is: /^sim\/guests\/contract\//, may: ["types:sim/guests/common", "types:sim/protocol.ts", "types:sim/runtime", "types:sim/scenario"] },
   {
     floor: "sim/services/compose",
     is: /^sim\/services\/compose\//,
-    may: ["sim/guests/common", "sim/guests/async", "sim/guests/programs", "sim/scenario", "sim/input"],
+    may: ["sim/guests/common", "sim/guests/programs", "sim/scenario", "sim/input"],
   },
-  { floor: "sim/services/host", is: /^sim\/services\/host\//, may: ["sim/explain/units.ts", "sim/guests/contract", "sim/services/images", "sim/services/compose", "sim/guests/common", "sim/guests/async", "sim/guests/programs", "sim/services/servers", "sim/run", "types:sim/trace", "sim/kernel", "sim/protocol.ts", "sim/runtime", "sim/scenario", "sim/input", "sim/version.ts"] },
+  { floor: "sim/services/host", is: /^sim\/services\/host\//, may: ["sim/services", "sim/explain/units.ts", "sim/guests/contract", "sim/services/images", "sim/services/compose", "sim/guests/common", "sim/guests/async", "sim/guests/programs", "sim/services/servers", "sim/run", "types:sim/trace", "sim/kernel", "sim/protocol.ts", "sim/runtime", "sim/scenario", "sim/input", "sim/version.ts"] },
   {
     floor: "sim/guests/programs",
     is: /^sim\/guests\/programs\//,
-    may: ["sim/guests/tcp", "sim/guests/maelstrom", "sim/guests/common", "sim/guests/async", "sim/guests/contract", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain/units.ts", "sim/scenario"],
+    may: ["sim/guests/tcp", "sim/guests/maelstrom", "sim/guests/common", "sim/guests/contract", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain/units.ts", "sim/scenario"],
   },
-  { floor: "sim/services/images", is: /^sim\/services\/images\//, may: ["sim/guests/programs", "sim/guests/common", "sim/guests/async", "sim/guests/contract", "sim/run", "sim/scenario"] },
-  { floor: "sim/services/servers", is: /^sim\/services\/servers\//, may: ["sim/guests/programs", "sim/guests/tcp", "sim/guests/common", "sim/guests/async", "sim/guests/contract", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain/units.ts", "sim/scenario", "sim/input"] },
+  { floor: "sim/services/images", is: /^sim\/services\/images\//, may: ["sim/guests/programs", "sim/guests/common", "sim/guests/contract", "sim/run", "sim/scenario"] },
+  { floor: "sim/services/servers", is: /^sim\/services\/servers\//, may: ["sim/guests/programs", "sim/guests/tcp", "sim/guests/common", "sim/guests/contract", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain/units.ts", "sim/scenario", "sim/input"] },
   { floor: "sim/assert.ts", is: /^sim\/assert\.ts$/, may: [] },
   { floor: "sim/export", is: /^sim\/export\//, may: ["sim/data", "sim/trace", "sim/runtime", "sim/metrics", "sim/explain", "sim/run", "types:sim/scenario"] },
   { floor: "sim/input", is: /^sim\/input\//, may: ["sim/check", "sim/scenario"] },
   {
     floor: "sim/campaign",
     is: /^sim\/campaign\//,
-    may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check", "sim/metrics", "sim/explain", "sim/scenario", "sim/run", "sim/version.ts"],
+    may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check", "sim/metrics", "sim/explain", "sim/scenario", "sim/run", "sim/version.ts", "types:sim/services"],
   },
   {
     floor: "sim/explore",
@@ -66,7 +66,7 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
     may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check", "sim/metrics", "sim/explain", "sim/scenario", "sim/run", "sim/campaign"],
   },
   { floor: "sim/cli", is: /^sim\/cli\//, may: ["sim", "protocols", "protocols/index.ts", "viz", "viz/worker.ts"] },
-  { floor: "sim/index.ts", is: /^sim\/(index|library|verify)\.ts$/, may: ["sim", "protocols", "protocols/index.ts"] },
+  { floor: "sim/index.ts", is: /^sim\/(index|library|verify|summary)\.ts$/, may: ["sim", "protocols", "protocols/index.ts"] },
   { floor: "viz/worker.ts", is: /^viz\/(worker|live\/worker|history\/judged)/, may: ["viz", "sim", "protocols", "protocols/index.ts"] },
   {
     floor: "viz",
@@ -83,7 +83,6 @@ function isAllowed({ from, to, typesOnly }: Import): boolean {
   if (other === undefined) return true; // A package, or a file that is not code.
   if (own.floor === "protocols" && other.floor === "protocols") return from.split("/")[1] === to.split("/")[1] || /^protocols\/[^/]+\/index\.ts$/.test(to);
   if (own.floor === other.floor) return true;
-  if (other.floor === "sim/services" && /^sim\/(explain|run|campaign|services)\//.test(from)) return true;
   if (other.floor === "sim/faults") return !/^(protocols|sim\/(kernel|data|protocol|trace|runtime))\b/.test(from);
   if (other.floor === "sim/wire") return /^(viz|sim\/(explain|scenario|run|guests|services|export|campaign|cli))\b/.test(from);
   if (from.startsWith("viz/") && other.floor === "sim/cli") return false;
@@ -114,6 +113,11 @@ test("no floor of the guests may import one that may import it, not even its typ
     for (const one of below) for (const next of importsOfFloor(one)) below.add(next);
     expect([floor, "sim/explain"].filter((one) => below.has(one))).toEqual([]);
   }
+});
+
+test("runs and campaigns never ask whether their subject is services", () => {
+  const asking = sourceFiles("sim/run", "sim/campaign").filter((file) => /deployment|\bSERVICES\b/.test(codeOf(file)));
+  expect(asking).toEqual([]);
 });
 
 test("no two classes that run services share a name", () => {

@@ -1,5 +1,6 @@
 /** Turns the README into the home page: its first sentence, a card for each route, and a replay that plays. */
 import { slug } from "github-slugger";
+import { escapeHtml } from "../../sim/explain/html.ts";
 import { addressOf } from "../model/navigation/origin.ts";
 import { PLAYGROUND } from "./paths.ts";
 import { INDEX } from "./sidebar.ts";
@@ -14,7 +15,7 @@ export const LIVE_REPLAY = `<iframe class="live-replay" title="Replay of a stale
 function firstSentence(markdown: string): string {
   const text = markdown.trim().replace(/\[([^\]]*)\]\([^)]*\)/g, "$1");
   const sentence = text.split(/(?<=\.)\s/)[0] ?? "";
-  return sentence.replace(/\s+/g, " ").replaceAll("`", "").replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+  return escapeHtml(sentence.replace(/\s+/g, " ").replaceAll("`", ""), /[&<]/g);
 }
 
 export function homePage(readme: string): string {

@@ -1,4 +1,5 @@
 /** Derives the sidebar: a page's path gives its group, its heading the label, and the index page the order. */
+import { escapeHtml } from "../../sim/explain/html.ts";
 import { isExternal, resolveLink, stagedPath } from "./paths.ts";
 
 /** Markdown texts by their path in the repository. */
@@ -42,8 +43,7 @@ export function sidebarOf(pages: Pages): SidebarGroup[] {
 }
 
 /** VitePress reads a label as HTML. */
-const labelOf = (heading: string): string =>
-  heading.replaceAll("`", "").replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+const labelOf = (heading: string): string => escapeHtml(heading.replaceAll("`", ""), /[&<]/g);
 
 /** The targets of links and pictures, in order. It may include text that only looks like a link, such as code. */
 export function linkedPaths(page: string, text: string): string[] {

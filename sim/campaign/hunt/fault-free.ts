@@ -1,15 +1,13 @@
 /** Whether a failure needs its faults, or they only make it more likely. */
+import { withoutFaults } from "../../run/rerun.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { SERVICES } from "../../scenario/services/config.ts";
 import type { Failure } from "../jobs/job.ts";
 import { hasOtherMessage } from "../shrink/message.ts";
 import { isSameFailure } from "../shrink/search.ts";
+import { huntingOf } from "../subject.ts";
 import { failuresOf } from "./failures.ts";
 
-const MOST_SEEDS = 8;
-/** Real programs take far longer for each event. */
-const MOST_SEEDS_OF_SERVICES = 3;
 /** The events of all these runs together. */
 export const MAX_FAULT_FREE_EVENTS = 60_000;
 
@@ -35,14 +33,11 @@ const hasFaults = ({ world }: Scenario): boolean => world.faults.length > 0 && w
 /** The scenario without its faults: with its own seed first, and then with a few others. */
 export function reseededRuns(scenario: Scenario): FaultFreeRun[] {
   if (!hasFaults(scenario)) return [];
-  const { world, protocolName } = scenario;
-  const count = protocolName === SERVICES ? MOST_SEEDS_OF_SERVICES : MOST_SEEDS;
+  const { world, protocol } = scenario;
+  const count = huntingOf(protocol).faultFreeSeeds;
   const others = Array.from({ length: count }, (_, at) => at + 1).filter((seed) => seed !== world.seed);
   const reseeded = others.slice(0, count - 1).map((seed) => ({ ...world, seed, timing: undefined }));
-  return [world, ...reseeded].map((one) => ({
-    scenario: { ...scenario, world: { ...one, faults: [] } },
-    how: { seed: one.seed },
-  }));
+  return [world, ...reseeded].map((one) => ({ scenario: withoutFaults(scenario, one), how: { seed: one.seed } }));
 }
 
 /** A pause or a slow link often does no more than make a script's operations overlap. This does so without a fault. */
@@ -52,8 +47,8 @@ export function simultaneousRuns(scenario: Scenario): FaultFreeRun[] {
   if (!hasFaults(scenario) || new Set(script.map(({ at }) => at)).size < 2) return [];
   const at = Math.min(...script.map((one) => one.at));
   const workload = { ...world.workload, script: script.map((one) => ({ ...one, at })) };
-  const changed = { ...world, workload, faults: [], timing: undefined };
-  return [{ scenario: { ...scenario, world: changed }, how: { seed: world.seed, simultaneous: true } }];
+  const changed = withoutFaults(scenario, { workload, timing: undefined });
+  return [{ scenario: changed, how: { seed: world.seed, simultaneous: true } }];
 }
 
 /** The first of these runs that fails, as long as they are cheap. */

@@ -1,26 +1,21 @@
 /** A scenario under random faults: what a hunt runs where the scenario itself has none. */
 import { isMap, isSeq, type YAMLMap } from "yaml";
 import { gradesOutages, isMonitoringMetric } from "../../metrics/alerts/metrics.ts";
+import { huntingOf } from "../subject.ts";
 import { longFaults } from "./long-faults.ts";
 import type { ScenarioDocument } from "../../scenario/reading/document.ts";
 import { applyOverrides } from "../../scenario/reading/overrides.ts";
 import { demandsHarm } from "../../scenario/outcome/harm.ts";
-import { DEFECTS } from "../../scenario/services/config.ts";
 import type { Expectation, Scenario } from "../../scenario/scenario.ts";
-import { realKinds } from "../../scenario/services/kinds.ts";
 
 /**
  * Adds a random schedule to the scenario's faults. What it expects of metrics was said of its own faults, and under others
  * fails without telling anything: that is taken out. Returns the names of what was.
  */
-export function putUnderRandomFaults(
-  document: ScenarioDocument,
-  { expect, monitoring, deployment }: Scenario,
-): string[] {
-  // A real cluster that is expected to lose no write must not lose one under any faults. No fault excuses a defect.
+export function putUnderRandomFaults(document: ScenarioDocument, { expect, monitoring, protocol }: Scenario): string[] {
+  const { keptMetrics = [] } = huntingOf(protocol);
   const isKept = (one: Extract<Expectation, { readonly type: "metric" }>): boolean =>
-    limitsMonitoring(one) ||
-    (deployment !== undefined && ["writes.lost", DEFECTS].includes(one.metric) && !demandsHarm(one));
+    limitsMonitoring(one) || (keptMetrics.includes(one.metric) && !demandsHarm(one));
   const leftOut = expect.flatMap((one) => (one.type === "metric" && !isKept(one) ? [one.metric] : []));
   const expectations = document.resolve(valueOf(document, "expect"));
   if (isMap(expectations)) for (const metric of leftOut) expectations.delete(metric);
@@ -35,12 +30,6 @@ export function putUnderRandomFaults(
     items.map((value, at) => ({ path: `faults.${count + at}`, value })),
   );
   return leftOut;
-}
-
-/** Production is rarely a first boot. The key goes into the scenario, so that a failure file keeps its meaning. */
-export function assumeBootFilesSynced(document: ScenarioDocument, { deployment }: Scenario): void {
-  if (deployment?.services.some(({ kind }) => realKinds.includes(kind)) !== true) return;
-  if (valueOf(document, "bootFiles") === undefined) applyOverrides(document, [{ path: "bootFiles", value: "synced" }]);
 }
 
 /** An upper bound such as `alerts.missed: "== 0"` is meant for any faults: it is what a hunt of alerts looks for. */

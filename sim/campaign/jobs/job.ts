@@ -1,6 +1,5 @@
 /** What a campaign is made of, as plain data that goes to workers and files: its plan, its jobs, and their outcomes. */
 import type { WordCounts } from "../../explain/free-text.ts";
-import type { Finding } from "../../services/verdict/findings.ts";
 import type { AssertionCount } from "../../runtime/assertions.ts";
 import type { GradedOutages } from "./graded-outages.ts";
 import type { VerdictKind } from "../../check/verdict.ts";
@@ -157,4 +156,11 @@ export interface Failure {
   readonly words?: WordCounts | undefined;
   /** The event that it points to; -1 where there is none. */
   readonly event: number;
+}
+
+export interface Finding {
+  /** The same in all runs that had it. */
+  readonly key: string;
+  /** As it was in this run. */
+  readonly text: string;
 }

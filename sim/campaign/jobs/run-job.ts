@@ -1,22 +1,17 @@
 /** One run of a campaign: from a job to its outcome. */
+import { huntingOf } from "../subject.ts";
 import { gradedOutages, verdictInCampaign } from "./graded-outages.ts";
 import type { AnyProtocol, Mutant } from "../../protocol.ts";
 import { InputError, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import { parseScenario } from "../../scenario/parse.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { isLevel } from "../../scenario/format/index.ts";
-import { findingsOf } from "../../services/verdict/findings.ts";
-import { isSameWhenLean } from "../../run/lean.ts";
 import { Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { isProgram } from "../../runtime/program.ts";
 import { Coverage } from "../guidance/coverage.ts";
 import { watchMutant } from "../audit/deeds.ts";
-import { searchFaults } from "../../services/hunt/search.ts";
 import { failuresOf } from "../hunt/failures.ts";
-import { targetsCovered } from "../../services/hunt/targets.ts";
-import { statementsCovered } from "../../services/hunt/statements.ts";
-import { hasNotStarted } from "../hunt/startup.ts";
 import { hadOnlyFixedFaults } from "../fixed-faults.ts";
 import type { RunProgress } from "./executor.ts";
 import { bootOf, branchOrRepeat } from "./branches.ts";
@@ -48,7 +43,7 @@ export interface Means {
   readonly guard?: Guard | undefined;
   /** Wall time that a hundred thousand steps of a run may take, in milliseconds; without it, a run may be as slow as it is. */
   readonly patienceMs?: number | undefined;
-  /** Called now and then during a run of services. */
+  /** Called now and then during a run. */
   readonly onProgress?: ((progress: RunProgress) => void) | undefined;
   /** What is wrong in the user's module, where an error of the run tells that. */
   readonly locate?: ((error: unknown) => readonly Diagnostic[] | undefined) | undefined;
@@ -56,8 +51,6 @@ export interface Means {
 
 /** The guard starts a thread each time, so one call covers as many steps as fit into this wall time. */
 const SLICE_MS = 50;
-/** One step of a boot can take a second. */
-const FIRST_STEPS_OF_SERVICES = 16;
 /** One seed in so many runs with every guard and metric, even if its job is lean. */
 const FULL_EVERY = 32;
 const FULL: RunOptions = {};
@@ -72,11 +65,12 @@ const unguarded: Guard = (part) => part();
 /** A job's scenario. Throws an InputError where the plan is wrong. */
 export function scenarioOf(plan: CampaignPlan, job: Job, protocols: Registry): Scenario {
   if (plan.swarm !== undefined) return swarmScenario(plan, job, protocols);
+  const faults = huntingOf(plan.module && protocols[plan.module.name]).faultsFor?.(plan, job.seed) ?? [];
   return parseScenario(plan.text, {
     file: plan.file,
     protocols: (name) => (Object.hasOwn(protocols, name) ? protocols[name] : undefined),
     protocolNames: Object.keys(protocols),
-    overrides: [...plan.overrides, ...bootOf(plan, job.seed), ...variedBy(plan, job.seed), ...searchFaults(plan.search, plan.cluster, job.seed), ...(job.overrides ?? [])],
+    overrides: [...plan.overrides, ...bootOf(plan, job.seed), ...variedBy(plan, job.seed), ...faults, ...(job.overrides ?? [])],
     seed: job.seed,
     mutant: plan.mutant,
   });
@@ -111,10 +105,12 @@ function search(plan: CampaignPlan, job: Job, means: Means): Omit<Outcome, "inde
   const early = quick && outcomeOf(plan, quick, means, options);
   if (early?.kind === "pass") return early;
   const scenario = recall(plan, job, means.protocols, scenarioOf);
-  if (scenario.world.bootSeed !== undefined)
-    return branchOrRepeat(() => outcomeOf(plan, scenario, means, options), () => outcomeOf(plan, scenario, means, { ...FULL, findsHarm }), !isLean || isSameWhenLean(scenario), plan);
-  const outcome = outcomeOf(plan, scenario, means, options);
-  return outcome.kind === "fail" && isLean && !isSameWhenLean(scenario) ? outcomeOf(plan, scenario, means, FULL) : outcome;
+  const isFinal = !isLean || huntingOf(scenario.protocol).isSameWhenLean?.(scenario) === true;
+  const attempt = (how: RunOptions) => (programs?: RunOptions["programs"]) =>
+    outcomeOf(plan, scenario, means, { ...how, findsHarm, programs });
+  if (scenario.world.bootSeed !== undefined) return branchOrRepeat(attempt(options), attempt(FULL), isFinal, plan);
+  const outcome = attempt(options)();
+  return outcome.kind === "fail" && !isFinal ? attempt(FULL)() : outcome;
 }
 
 /** The outcome of a job whose run left nothing to judge. */
@@ -132,7 +128,7 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
   const unfinished = plan.swarm !== undefined && statedIn(plan).expect === undefined ? result.unfinished : undefined;
   const unchecked =
     options.findsHarm === true ? (result.unchecked ?? []).filter(({ name }) => !LEFT_OUT_OF_HUNTS.includes(name)) : [];
-  const findings = result.services === undefined ? [] : findingsOf(result.services);
+  const { covered = [], ...own } = huntingOf(scenario.protocol).outcomeOf?.(result, scenario) ?? {};
   return {
     kind: failures.length > 0 ? "fail" : isEndless ? "endless" : verdict,
     digest: result.digest,
@@ -142,30 +138,17 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
     failures,
     faults: coverage.faults,
     ...(hadOnlyFixedFaults(scenario, result.faults, result.services?.delayNs) && { onlyFixedFaults: true }),
-    covered: [...coverage.covered, ...invariantsCovered(result), ...(result.services === undefined ? [] : servicesCovered(result, result.services, scenario)), ...(plan.swarm === undefined ? [] : usageOf(scenario)), ...(result.sometimes ?? []).flatMap(({ name, reached }) => (reached ? [`reached ${name}`] : []))].sort(),
+    covered: [...coverage.covered, ...invariantsCovered(result), ...covered, ...(plan.swarm === undefined ? [] : usageOf(scenario)), ...(result.sometimes ?? []).flatMap(({ name, reached }) => (reached ? [`reached ${name}`] : []))].sort(),
     ...(isEndless ? { metrics: {} } : collect(plan, finished)),
     operations: operationsOf(result),
+    ...own,
     ...(unfinished !== undefined && { unfinished }),
     ...(unchecked.length > 0 && { unchecked }),
-    ...(findings.length > 0 && { findings }),
-    ...(result.services?.namedAssertions !== undefined && { assertions: result.services.namedAssertions }),
     ...(outages !== undefined && { outages }),
     ...(scenario.mutant !== undefined && { acted: coverage.acted }),
     ...(verdict === "unknown" && !isEndless && { message: openText(result) }),
-    ...(verdict === "unknown" && !isEndless && hasNotStarted(result) && { hasNotStarted: true }),
     ...(isEndless && { message: `still running ${placeOf(result.events, result.virtualTimeNs)}` }),
   };
-}
-
-/** A test's exports, and with them what is checked, are known only once it has run. */
-function servicesCovered(
-  { expectations, faults }: RunResult,
-  services: NonNullable<RunResult["services"]>,
-  { deployment }: Scenario,
-): string[] {
-  const checked = expectations.filter(({ verdict }) => verdict !== "unknown").map(({ name }) => `checked ${name}`);
-  const targets = targetsCovered(faults, deployment?.services);
-  return [...checked, ...targets, ...statementsCovered(services.statements ?? []), ...findingsOf(services).map(({ key }) => `finding ${key}`)];
 }
 
 /** What could not be decided, and why. */
@@ -173,13 +156,8 @@ function openText({ expectations }: RunResult): string {
   return expectations.filter(({ verdict }) => verdict === "unknown").map(({ name, detail }) => `${name}: ${detail}`).join(" ");
 }
 
-function operationsOf({ metrics, services, recoveryCalls }: RunResult): Operations {
+function operationsOf({ metrics }: RunResult): Operations {
   const invoked = metrics["operations.invoked"] ?? 0;
-  // A call of `client` that throws may never have reached a service.
-  if (services !== undefined) {
-    const { assertions, faultsDuringCalls } = services;
-    return { invoked, answered: metrics["operations.ok"] ?? 0, assertions, faultsDuringCalls, ...(recoveryCalls && { recoveryCalls }) };
-  }
   return { invoked, answered: invoked - (metrics["operations.info"] ?? 0) };
 }
 
@@ -194,7 +172,7 @@ function watchedProtocol({ protocol, protocolName, mutant }: Scenario, registry:
 /** Runs to the end, or through as many steps of the queue as there may be, and judges what there is then. */
 function runGuarded({ measure, mostEvents, budget }: CampaignPlan, scenario: Scenario, { guard = unguarded, patienceMs = Infinity, onProgress }: Means, { sinks = [], ...options }: RunOptions): { readonly finished: RunOutcome; readonly isEndless: boolean } {
   const whereabouts = Whereabouts.of(scenario);
-  const [pace, patience] = [new Pace(scenario.deployment && FIRST_STEPS_OF_SERVICES), new Patience(patienceMs)];
+  const [pace, patience] = [new Pace(huntingOf(scenario.protocol).firstSteps), new Patience(patienceMs)];
   let run: Run | undefined;
   let left = mostEvents;
   let isGoingOn = true;
@@ -212,7 +190,7 @@ function runGuarded({ measure, mostEvents, budget }: CampaignPlan, scenario: Sce
   };
   for (;;) {
     const current = guard(slice, () => String(whereabouts));
-    if (scenario.deployment !== undefined) onProgress?.({ virtualNs: current.virtualTimeNs, hasStarted: current.world.supervisor.hasStarted });
+    onProgress?.({ virtualNs: current.virtualTimeNs, hasStarted: current.world.supervisor.hasStarted });
     // Whoever judges it is no handler, and has a budget of its own.
     if (!isGoingOn || left <= 0) return { finished: current.finish(), isEndless: isGoingOn };
   }

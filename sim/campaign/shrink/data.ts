@@ -20,7 +20,6 @@ export interface WorkloadData extends Fields {
 const order = ["version", "name", "description", "protocol", "folder",
   "compose", "services", "test", "bootFiles", "model", "invariants", "options", "nodes", "roles", "seed", "bootSeed", "duration", "network", "clocks", "disk", "cpu", "workload", "faults", "timing", "schedule", "expect", "stop"];
 
-export const isDeployment = (data: ScenarioData): boolean => "services" in data || "compose" in data;
 
 /** Throws an InputError where the text is no YAML. */
 export function readData(text: string | ScenarioData): ScenarioData {

@@ -1,6 +1,6 @@
 /** A name and a sentence for a failing scenario. */
 import type { Failure } from "../jobs/job.ts";
-import { isDeployment, faultsOf, pinsOf, type Fields, type ScenarioData } from "./data.ts";
+import { faultsOf, pinsOf, type Fields, type ScenarioData } from "./data.ts";
 import type { Observation } from "./observe.ts";
 
 const small = ["none", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
@@ -13,7 +13,6 @@ const capital = (text: string): string => text.charAt(0).toUpperCase() + text.sl
 
 /** What goes wrong, with how much. */
 export function described(data: ScenarioData, { name, message }: Failure, seen: Observation | undefined, operations: number): ScenarioData {
-  if (isDeployment(data)) return { ...data, description: `A shrunk scenario in which ${name} fails: ${seen?.message ?? message}` };
   const mutant = (data["options"] as Fields | undefined)?.["mutant"];
   const protocol = String(data["protocol"]).split("/").at(-1) as string;
   const what = mutant === undefined ? protocol : `${protocol} with the mutant ${String(mutant)}`;

@@ -2,7 +2,7 @@
 import { acceptsAnyMessage } from "../../runtime/any-message.ts";
 import { kindsRankedBy } from "../../faults/kinds.ts";
 import { faults as definitions } from "../../world/faults/index.ts";
-import { isDeployment, faultsOf, timeOf, timeText, without, withFaults, type Fields, type ScenarioData } from "./data.ts";
+import { faultsOf, timeOf, timeText, without, withFaults, type Fields, type ScenarioData } from "./data.ts";
 import type { ObservedFault } from "./observe.ts";
 import type { Pass } from "./pass.ts";
 
@@ -101,7 +101,7 @@ const plainness = kindsRankedBy("shrinkRank");
 /** Another kind that says less, with what stood beside it left out. */
 export const plainerKinds: Pass = async ({ search, seeds, protocol }) => {
   // A guest may keep nothing on disk, as most Maelstrom nodes do. A crash then fails it for another reason.
-  const mayCrash = protocol === undefined || !acceptsAnyMessage(protocol) || isDeployment(search.data);
+  const mayCrash = protocol === undefined || !acceptsAnyMessage(protocol);
   for (let position = 0; position < faultsOf(search.data).length; position += 1) {
     for (const candidate of plainer(faultsOf(search.data)[position] as Fields)) {
       if (!mayCrash && "crash" in candidate && !("crash" in (faultsOf(search.data)[position] as Fields))) continue;

@@ -13,9 +13,10 @@ import { isProgram, ownOperationsOf } from "../../runtime/program.ts";
 import { TXN } from "../../world/clients/steps.ts";
 import type { Failure } from "../jobs/job.ts";
 import type { Registry } from "../jobs/run-job.ts";
+import { subjectOf } from "../subject.ts";
 import { scenarioFrom } from "./candidate.ts";
 import { faultsOf, readData, type ScenarioData } from "./data.ts";
-import { EvidenceRecorder, type Evidence } from "../../services/shrink/evidence.ts";
+import type { Evidence, EvidenceRecorder } from "../../services/shrink/evidence.ts";
 import { Recording } from "./record.ts";
 import { isSameFailure } from "./search.ts";
 import { failuresOf } from "../hunt/failures.ts";
@@ -160,8 +161,7 @@ export function observedRun(data: ScenarioData, protocols: Registry, options: Ru
   const scenario = { ...read, world: { ...read.world, faults: read.world.faults.map((fault, position) => (isNamedByHeal(fault) ? fault : { ...fault, name: String(position) })) } };
   const { nodes, workload } = scenario.world;
   const observer = new Observer([...nodes, ...outsiders(scenario.world)], nodes.length + workload.clients, faultsOf(data).length);
-  const hasCalls = scenario.deployment?.test !== undefined && workload.servers === undefined;
-  const evidence = hasCalls ? new EvidenceRecorder(scenario) : undefined;
+  const evidence = subjectOf(scenario.protocol)?.shrinking.evidenceOf?.(scenario);
   const sinks = [observer, ...(evidence?.sinks ?? [])];
   return { run: new Run(scenario, { ...options, sinks, history: false, lean: true, keepsAccount: true }), observer, evidence };
 }
@@ -191,6 +191,6 @@ export function record(data: ScenarioData, protocols: Registry): Recording {
   const scenario = { ...scenarioFrom(data, protocols), expect: [], promised: undefined, invariants: "off" } as const;
   const run = new Run(scenario, { history: false, lean: true, onSample: recording.listener });
   advanceToEnd(run, MOST_STEPS);
-  if (scenario.deployment !== undefined) run.finish(); // Releases its servers.
+  run.world.supervisor.finish(); // Ends its real programs.
   return recording;
 }

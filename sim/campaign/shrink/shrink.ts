@@ -8,29 +8,30 @@
  * input gives the same result on every machine. Passes follow each other, cheap and large cuts first, until none helps.
  */
 import { isMonitoringMetric } from "../../metrics/alerts/metrics.ts";
-import { hasRealPrograms } from "../../run/output-digest.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
 import { outsiders } from "../../world/endpoints.ts";
 import type { Failure, Outcome } from "../jobs/job.ts";
 import type { Registry } from "../jobs/run-job.ts";
 import { calmText } from "../hunt/least-nodes.ts";
+import { subjectOf } from "../subject.ts";
 import { scenarioFrom } from "./candidate.ts";
 import { calmWorld, fewerSettings } from "./calm.ts";
 import { foldedHeals, narrowerClogs } from "./clogs.ts";
 import { asScript, earlierEnd, fewerClients, fewerFaults, fewerNodes, fewerSteps, lastOperations, lighterLoad, onlyWhatFails, plainerOperations, plainerRoles } from "./cut.ts";
-import { isDeployment, faultsOf, pinsOf, readData, scriptOf, without, withPins, writeData, type Fields, type ScenarioData } from "./data.ts";
+import { faultsOf, pinsOf, readData, scriptOf, without, withPins, writeData, type Fields, type ScenarioData } from "./data.ts";
 import { described } from "./describe.ts";
 import { fairness, keepsFinalReads, keepsGuarantee, needsMutant } from "./fair.ts";
 import { explicitFaults, fewerVictims, plainerKinds, plainerLists, plainerWaits, singleStrikes } from "./kinds.ts";
 import { fewerDisturbed } from "./gentle.ts";
 import { shorterPeriods, smallerValues } from "./limits.ts";
-import { hasOtherMessage, MessageGuard } from "./message.ts";
+import { MessageGuard } from "./message.ts";
 import { isRetryStorm, MAX_STORM_EVENTS, shrinkMonitored } from "./monitoring.ts";
-import { observe, record, type Observation } from "./observe.ts";
+import { observe, record, type Observation, type ObservedRun } from "./observe.ts";
 import { fewerOperations } from "./operations.ts";
 import type { Bench, Pass } from "./pass.ts";
 import { fewerPinnedFaults, fewerPins, likelyOperations, neededPins, pinAll, rounderPins, withoutPins } from "./pins.ts";
 import { fitsInFile, isSameFailure, Search, type Attempt, type Limit } from "./search.ts";
-import { leavesTimeForCheck, maxServicesEvents, shrinkServices, withExplicitTimes, withoutExtras } from "../../services/shrink/services.ts";
 import { inOrder, lessIdleTime, oneEarlyFault, rounderTimes, shorterFaults, shorterPauses } from "./times.ts";
 import { attemptsOf, localTrials, observationIn, type Trials } from "./trial.ts";
 
@@ -51,7 +52,7 @@ export interface ShrinkOptions {
   /** Polled before every attempt. Once it is true, the smallest scenario so far is the result. Unused attempts cost no time. */
   readonly isStopped?: ((workersCpuMs: number) => boolean) | undefined;
   readonly onProgress?: ((progress: ShrinkProgress) => void) | undefined;
-  /** For services: takes each smaller scenario. */
+  /** Takes each smaller scenario. */
   readonly onSmaller?: ((text: string) => void) | undefined;
   /** For services: the caller runs the result anyway, so it gets the outcome of its last attempt, and no further run. */
   readonly isRunByCaller?: boolean | undefined;
@@ -97,10 +98,11 @@ const last: readonly Pass[] = [fewerDisturbed, rounderTimes, plainerLists, round
 /** Throws an Error where the text does not fail in this way to begin with. */
 export async function shrink(text: string, options: ShrinkOptions): Promise<Shrunk> {
   const { protocols, target, mostAttempts, mostEvents, isStopped, onProgress } = options;
-  const isServices = isDeployment(readData(text));
-  const trials = isServices ? (options.trials ?? localTrials({ protocols })) : undefined;
+  const scenario = scenarioFrom(text, protocols);
+  const shrinking = subjectOf(scenario.protocol)?.shrinking ?? ofProtocols;
+  const trials = shrinking.usesTrials ? (options.trials ?? localTrials({ protocols })) : undefined;
   const attempt = trials === undefined ? options.attempt : attemptsOf(trials, target);
-  const { original, found, outcome: first } = await firstLook(readData(text), attempt, options);
+  const { original, found, outcome: first } = await shrinking.firstLook(readData(text), attempt, options);
   if (found === undefined) throw new NotReproducedError(`cannot shrink: this scenario does not violate “${target.name}”`);
   let [spent, workersCpuMs] = [0, 0];
   const outcomes = new WeakMap([[original, first]]);
@@ -109,35 +111,34 @@ export async function shrink(text: string, options: ShrinkOptions): Promise<Shru
     if (!observed.has(data)) observed.set(data, observe(data, target, protocols, (events) => (spent += events)));
     return observed.get(data);
   };
-  const checks = [keepsGuarantee(target, original, protocols[String(original["protocol"])]), fairness(target, original, found, look), needsMutant(original, look), ...keepsEnd(original, options)];
+  const checks = [keepsGuarantee(target, original, protocols[String(original["protocol"])]), fairness(target, original, found, look), needsMutant(original, look), ...shrinking.keepsEnd(original, options)];
   const guard = new MessageGuard(target, () => faultsOf(search.data).length + (look(search.data)?.operations.length ?? 0));
   const search: Search = new Search(original, {
     attempt,
     width: trials?.width,
-    isSlow: isServices && hasRealPrograms(scenarioFrom(original, protocols)),
+    isSlow: trials !== undefined && hasRealPrograms(scenario),
     onOutcome(candidate, outcome) {
       workersCpuMs += outcome.cpuMs ?? 0;
       if (trials !== undefined) observed.set(candidate, observationIn(outcome));
       if (options.isRunByCaller === true) outcomes.set(candidate, outcome);
     },
-    onSmaller: () => isServices && options.onSmaller?.(writeData(search.writable)),
+    onSmaller: () => options.onSmaller?.(writeData(search.writable)),
     target,
     mostAttempts,
-    mostEvents: mostEvents ?? (isServices ? maxServicesEvents(found) : isRetryStorm(found) ? MAX_STORM_EVENTS : USUAL_EVENTS),
+    mostEvents: mostEvents ?? shrinking.mostEvents(found),
     isStopped: () => isStopped?.(workersCpuMs) === true || guard.isHopeless,
     allows: (failure) => guard.allows(failure),
     otherEvents: () => spent,
     isFair: (candidate) => checks.every((check) => check(candidate)),
     onAttempt: (attempts) => onProgress?.({ attempts, mostAttempts, faults: faultsOf(search.data).length, operations: scriptOf(search.data)?.length }),
   });
-  const expects = (original["expect"] ?? {}) as object;
-  const expectation = Object.hasOwn(expects, target.name) ? target.name : "invariants";
+  const expectation = Object.hasOwn(original["expect"] ?? {}, target.name) ? target.name : "invariants";
   const bench: Bench = { search, observe: look, record: (data) => record(data, protocols), leastNodes: await leastFor(original, attempt), protocol: protocols[String(original["protocol"])], expectation, seeds: 3 };
-  const unfinished = await (isServices ? shrinkKeepingMessage(bench, target.name, guard) : isMonitoringMetric(expectation) ? shrinkMonitored(bench, protocols) : runPasses(bench));
+  const unfinished = await shrinking.runPasses(bench, options, guard);
   const stoppedBy = search.limit ?? unfinished ?? undefined;
   search.dropAhead();
   const written = async (data: ScenarioData): Promise<Shrunk> => {
-    const form = finalForm(data, look(data), options);
+    const form = finalForm(data, look(data), options, shrinking);
     const known = options.isRunByCaller === true ? outcomes.get(data) : undefined;
     return { ...form, outcome: known ?? (await attempt(form.text)), attempts: search.attempts, stoppedBy };
   };
@@ -146,19 +147,27 @@ export async function shrink(text: string, options: ShrinkOptions): Promise<Shru
   return result.outcome.failures.some((failure) => isSameFailure(failure, target)) ? result : written(original);
 }
 
-/** The checks that leave the final reads, or `check`, their time. */
-function keepsEnd(original: ScenarioData, { target, protocols }: ShrinkOptions): ((candidate: ScenarioData) => boolean)[] {
-  if (!isDeployment(original)) return [keepsFinalReads(target, original, protocols[String(original["protocol"])])];
-  return ["check", "converged", "writes.lost"].includes(target.name) ? [leavesTimeForCheck(original)] : [];
+/** A subject's part in shrinking. */
+export interface Shrinking {
+  /** Its runs are slow, so each attempt also observes. */
+  readonly usesTrials?: boolean;
+  readonly describe: typeof described;
+  evidenceOf?(scenario: Scenario): ObservedRun["evidence"];
+  firstLook(data: ScenarioData, attempt: Attempt, options: ShrinkOptions): Promise<FirstLook>;
+  /** The checks that leave the final reads, or `check`, their time. */
+  keepsEnd(original: ScenarioData, options: ShrinkOptions): ((candidate: ScenarioData) => boolean)[];
+  mostEvents(found: Observation): number;
+  runPasses(bench: Bench, options: ShrinkOptions, guard: MessageGuard): Promise<Limit | void>;
 }
 
-async function shrinkKeepingMessage(bench: Bench, failed: string, guard: MessageGuard): Promise<Limit | undefined> {
-  const limit = await shrinkServices(bench, failed);
-  if (!guard.relax()) return limit;
-  bench.search.reconsider();
-  bench.search.share = 1;
-  return shrinkServices(bench, failed);
-}
+const ofProtocols: Shrinking = {
+  describe: described,
+  firstLook: async (original, _, { target, protocols }) => ({ original, found: observe(original, target, protocols) }),
+  keepsEnd: (data, { target, protocols }) => [keepsFinalReads(target, data, protocols[String(data["protocol"])])],
+  mostEvents: (found) => (isRetryStorm(found) ? MAX_STORM_EVENTS : USUAL_EVENTS),
+  runPasses: (bench, { protocols }) =>
+    isMonitoringMetric(bench.expectation) ? shrinkMonitored(bench, protocols) : runPasses(bench),
+};
 
 interface FirstLook {
   readonly original: ScenarioData;
@@ -166,23 +175,9 @@ interface FirstLook {
   readonly outcome?: Outcome;
 }
 
-/** With services, the run that observes the failure also makes the first cut, which nearly always succeeds. */
-async function firstLook(data: ScenarioData, attempt: Attempt, { target, protocols }: ShrinkOptions): Promise<FirstLook> {
-  if (!isDeployment(data)) return { original: data, found: observe(data, target, protocols) };
-  const lookAt = async (original: ScenarioData): Promise<FirstLook> => {
-    const outcome = await attempt(original, { invariant: target.name });
-    return { original, found: observationIn(outcome), outcome };
-  };
-  const whole = withExplicitTimes(data, protocols);
-  const plain = withoutExtras(whole, target.name);
-  const first = await lookAt(plain);
-  const isChanged = first.outcome?.failures.some((one) => isSameFailure(one, target) && hasOtherMessage(one, target)) === true;
-  return (first.found !== undefined && !isChanged) || JSON.stringify(plain) === JSON.stringify(whole) ? first : lookAt(whole);
-}
-
-function finalForm(data: ScenarioData, seen: Observation | undefined, { target, protocols }: ShrinkOptions): Pick<Shrunk, "text" | "faults" | "operations" | "pins"> {
+function finalForm(data: ScenarioData, seen: Observation | undefined, { target, protocols }: ShrinkOptions, { describe }: Shrinking): Pick<Shrunk, "text" | "faults" | "operations" | "pins"> {
   const operations = (seen?.operations.length ?? 0) - (seen?.recoveryCalls ?? 0);
-  const named = described(withKnownEndpoints(data, protocols), target, seen, operations);
+  const named = describe(withKnownEndpoints(data, protocols), target, seen, operations);
   return { text: writeData(named), faults: faultsOf(named).length, operations, pins: pinsOf(named).length };
 }
 

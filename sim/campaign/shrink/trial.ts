@@ -1,5 +1,5 @@
 /** An attempt to shrink a failure of services. Their runs are slow, so each also observes, and workers can do them. */
-import { withSnapshots } from "../../run/snapshots.ts";
+import { repeatIfDiverged } from "../../run/snapshots.ts";
 import { failuresOf } from "../../campaign/hunt/failures.ts";
 import type { CampaignPlan, Failure, Job, Outcome } from "../../campaign/jobs/job.ts";
 import { withoutResult, type Means } from "../../campaign/jobs/run-job.ts";
@@ -52,19 +52,17 @@ function advance({ run }: ObservedRun, { target, isSearching }: Trial): boolean 
   return true;
 }
 
-/** An attempt that may decide what the user gets boots from nothing. */
-export function runTrial(limits: Limits, job: Job, means: Means): Observed {
-  const attempt = (): Observed => observeTrial(limits, job, means);
-  return job.trial?.isSearching === true ? withSnapshots({ keepsBranches: true }, attempt) : attempt();
-}
+export const runTrial: typeof observeTrial = (...given) => repeatIfDiverged(() => observeTrial(...given));
 
 function observeTrial({ mostEvents = DEFAULT_STEPS, budget }: Limits, job: Job, means: Means): Observed {
   const { protocols, guard = (part) => part() } = means;
   const trial = job.trial as Trial;
+  // An attempt that may decide what the user gets boots from nothing.
+  const programs = trial.isSearching ? { snapshots: { keepsBranches: true } } : {};
   try {
     let started: ObservedRun | undefined;
     const start = (): ObservedRun =>
-      (started ??= observedRun(trial.data, protocols, { budget, isSearching: trial.isSearching }));
+      (started ??= observedRun(trial.data, protocols, { budget, programs, isSearching: trial.isSearching }));
     let isGoingOn = true;
     for (let left = mostEvents; isGoingOn && left > 0; left -= SLICE)
       isGoingOn = guard(

@@ -8,7 +8,7 @@ import { poolExecutor } from "./pool.ts";
 import { campaignsIn, MOST_WORKERS_LOST, openQueue, outcomesName, planKey, removeCampaign, removeForgotten, TIMES, workersIn, type CampaignCard, type Delivery, type QueuedPlan, type WorkerCard } from "./queue-data.ts";
 import { checkRedis } from "./check-redis.ts";
 import { REFUSE_SERVERS } from "../../scenario/services/servers.ts";
-import { startsServers } from "../../scenario/services/starts-servers.ts";
+import { startsServers } from "../../scenario/services/real-programs.ts";
 import { Connection } from "./redis.ts";
 import { addressOf, refusalOf } from "./refusal.ts";
 import { PREFIX, type Register } from "./register.ts";

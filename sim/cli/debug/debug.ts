@@ -1,8 +1,7 @@
 /** `splitbrain debug`: finds the moment, runs to it, and hands the instance to a command or a debugger. */
-import { carriers } from "../../run/program-limits.ts";
 import type { Args } from "../command.ts";
 import { exitCodes } from "../exit.ts";
-import { withSnapshotsAsync } from "../load/snapshots.ts";
+import { repeatIfDivergedAsync } from "../load/snapshots.ts";
 import { subjectOf } from "../load/subject.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { budgetOf } from "../run/budget.ts";
@@ -14,7 +13,7 @@ import { debugOptionsOf, instancesOf, type DebugOptions } from "./options.ts";
 import { Rerun } from "./rerun.ts";
 import { debugServers } from "./servers.ts";
 import { printStacks } from "./stacks.ts";
-import { announce, findStop, needsCompleteRun, type Stop } from "./stop.ts";
+import { announce, findStop, programSettingsOf, type Stop } from "./stop.ts";
 import { Target } from "./target.ts";
 import { located } from "../load/load-scenario.ts";
 
@@ -36,7 +35,6 @@ async function openSession(options: DebugOptions, terminal: Terminal): Promise<S
 export async function debug(args: Args, terminal: Terminal): Promise<number> {
   const options = debugOptionsOf(args);
   budgetOf(args);
-  carriers.areAllowed = options.tool !== "gdb";
   const loaded = await subjectOf(args);
   const names = instancesOf(loaded.scenario, args.text("on"), options.tool === "stacks");
   const session = await openSession(options, terminal);
@@ -45,7 +43,7 @@ export async function debug(args: Args, terminal: Terminal): Promise<number> {
     rerun?.close();
     const stop = await findStop(loaded, options, args, terminal);
     if (stop === "interrupted") return undefined;
-    const stopped = (rerun = new Rerun(loaded.scenario));
+    const stopped = (rerun = new Rerun(loaded.scenario, programSettingsOf(options, args)));
     const awaited = stop.why === "ready" ? names[0] : undefined;
     // A failure that is found when the run is judged belongs to an event after its end.
     if (!(await stopped.advanceTo(stop.moment, terminal, awaited)) && stop.why === "asked")
@@ -55,8 +53,7 @@ export async function debug(args: Args, terminal: Terminal): Promise<number> {
     return [stop, targets];
   };
   try {
-    const hasFirstRun = needsCompleteRun(options, args);
-    const reached = await (hasFirstRun ? withSnapshotsAsync({ keepsBranches: true }, reach) : reach());
+    const reached = await repeatIfDivergedAsync(reach);
     if (reached === undefined) return exitCodes.interrupted;
     const [stop, targets] = reached;
     announce(rerun as Rerun, stop, names[0] as string, args.flag("quiet"), terminal);

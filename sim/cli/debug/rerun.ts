@@ -3,7 +3,7 @@ import { formatInstant } from "../../explain/index.ts";
 import { runningServicesOf } from "../../services/host/protocol.ts";
 import { ms } from "../../protocol.ts";
 import { withoutMachine } from "../../run/guard.ts";
-import { Run } from "../../run/run.ts";
+import { Run, type RunOptions } from "../../run/run.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
@@ -57,8 +57,9 @@ export class Rerun {
   #lastEvent = Infinity;
   #isFinished = false;
 
-  constructor(scenario: Scenario) {
-    this.run = new Run(scenario, { history: false, sinks: [this.checksums, { event: (one) => this.#onEvent(one) }] });
+  constructor(scenario: Scenario, programs?: RunOptions["programs"]) {
+    const sinks = [this.checksums, { event: (one: TraceEvent) => this.#onEvent(one) }];
+    this.run = new Run(scenario, { history: false, programs, sinks });
     this.world = this.run.world;
   }
 

@@ -79,7 +79,7 @@ function requireStartedPrograms({ verdict, expectations, services, virtualTimeNs
 }
 
 /** Only a complete run shows which failure counts, and whether it still is the run in a trace. */
-export const needsCompleteRun = ({ moment }: DebugOptions, args: Args): boolean =>
+const needsCompleteRun = ({ moment }: DebugOptions, args: Args): boolean =>
   moment === undefined || isTraceFile(args.text("what") as string);
 
 export async function findStop(
@@ -91,7 +91,8 @@ export async function findStop(
   const { moment, tool } = options;
   if (!needsCompleteRun(options, args)) return { moment, why: "asked" };
   const log = new RunLog();
-  const { result } = await runOnce(loaded, args, terminal, { sinks: [log], history: false });
+  const programs = programSettingsOf(options, args);
+  const { result } = await runOnce(loaded, args, terminal, { programs, sinks: [log], history: false });
   requireWithinBudget(result);
   if (result.interrupted === true) return "interrupted";
   mustBeRunOf(args.text("what") as string, result.digest);
@@ -152,3 +153,8 @@ export function announce(rerun: Rerun, stop: Stop, name: string, isQuiet: boolea
   terminal.say(`Stopped ${place}.${faults.length > 0 ? ` Faults in effect: ${faults.join("; ")}.` : ""}`);
   for (const line of outlook(rerun, stop, name)) terminal.say(line);
 }
+
+export const programSettingsOf = (options: DebugOptions, args: Args) => ({
+  usesCarriers: options.tool !== "gdb",
+  snapshots: needsCompleteRun(options, args) ? { keepsBranches: true } : undefined,
+});

@@ -1,5 +1,6 @@
 /** The run that is explained: of a trace what it holds; a scenario is run first, into a trace. */
 import { join } from "node:path";
+import { EXPLAINING } from "../../run/snapshots.ts";
 import { upgradedResult } from "../../run/stored-result.ts";
 import { readThrough, type Reading } from "../../explain/reading.ts";
 import { Statements } from "../../explain/services/statements.ts";
@@ -35,7 +36,11 @@ export async function evidenceOf(args: Args, terminal: Terminal): Promise<Eviden
   const path = join(folder, `${fileName(loaded)}.trace`);
   const file = new TraceFile(path);
   try {
-    const { result } = await runOnce(loaded, args, terminal, { write: file.write, explains: true });
+    const { result } = await runOnce(loaded, args, terminal, {
+      write: file.write,
+      explains: true,
+      programs: EXPLAINING,
+    });
     if (result.interrupted === true) return (file.abort(), removeFolder(), "interrupted");
     requireWithinBudget(result);
     file.finish();

@@ -6,7 +6,7 @@ import { EXPLAINING } from "../../run/snapshots.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Args } from "../command.ts";
 import { debugOfferOf, type DebugOffer } from "../debug/offer.ts";
-import { withSnapshotsAsync } from "../load/snapshots.ts";
+import { repeatIfDivergedAsync } from "../load/snapshots.ts";
 import { mustBeRunOf, requireWithinBudget, runOnce } from "../load/subject.ts";
 import type { LoadedScenario } from "../load/load-scenario.ts";
 import { withPipedProgress } from "../hunt/piped-progress.ts";
@@ -39,7 +39,7 @@ interface Tried {
 }
 
 /** Throws an error for the user where there is nothing to explain. Only its first run boots real programs. */
-export const explain: typeof explainOnce = (...given) => withSnapshotsAsync(EXPLAINING, () => explainOnce(...given));
+export const explain: typeof explainOnce = (...given) => repeatIfDivergedAsync(() => explainOnce(...given));
 
 async function explainOnce(args: Args, effort: Effort, terminal: Terminal): Promise<Explained | "interrupted"> {
   const read = await evidenceOf(args, terminal);
@@ -74,7 +74,7 @@ async function repeats(
 ): Promise<boolean | "interrupted" | InputError> {
   if (!isTraceFile(args.text("what") as string)) return true;
   try {
-    const again = (await runOnce(loaded, args, terminal, { history: false })).result;
+    const again = (await runOnce(loaded, args, terminal, { history: false, programs: EXPLAINING })).result;
     if (again.interrupted === true) return "interrupted";
     requireWithinBudget(again);
     return again.digest === result.digest;

@@ -2,6 +2,7 @@
 import { experimentOf, fixOf, headlineOf } from "../../explain/data/headline.ts";
 import { actionOf, gutterOf, legendOf } from "../../explain/data/report.ts";
 import type { DataStory } from "../../explain/data/story.ts";
+import { escapeHtml } from "../../explain/html.ts";
 import { countOf, formatTimeColumn } from "../../explain/index.ts";
 import { lostChangeText } from "../../explain/lost-changes.ts";
 import { formatStepTimes } from "../../explain/times.ts";
@@ -253,8 +254,7 @@ table{border-collapse:collapse;width:100%}th{text-align:left;font-weight:600;col
 @media(max-width:40rem){td:not(:last-child):nth-child(-n+2){white-space:normal}}@media(prefers-color-scheme:dark){body{color:#e6e8eb;background:#14171a}.facts,th{color:#9aa4af}td,th{border-color:#343a41}code{background:#23282d}}`;
 
 function asPage({ title, facts, summary, sections, commands }: Page): string {
-  const text = (value: string): string =>
-    value.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;").replaceAll('"', "&quot;");
+  const text = (value: string): string => escapeHtml(value, /[&<>"]/g);
   const cells = (tag: string, row: readonly string[]): string =>
     `<tr>${row.map((value) => `<${tag}>${text(value.trim())}</${tag}>`).join("")}</tr>`;
   const parts = sections.map(withSourceColumn).map(({ heading, columns, rows, note }) => {

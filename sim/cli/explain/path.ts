@@ -3,7 +3,7 @@ import type { Trouble } from "../../campaign/hunt/trouble.ts";
 import { describePath } from "../../explain/causal-path.ts";
 import { endpointName, formatValue } from "../../explain/index.ts";
 import { wayTo, type Told } from "../../explain/way.ts";
-import { isAsyncNode } from "../../guests/async/protocol.ts";
+import { isAsyncNode } from "../../guests/common/guest.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import { applicationsOf, appliedTwice, counterexampleOf, keysOf, type Application } from "./counterexample.ts";
 import type { Evidence } from "./evidence.ts";

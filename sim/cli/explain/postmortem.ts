@@ -8,7 +8,7 @@ import { countOf, formatCount, formatInstant, listOf } from "../../explain/index
 import { turnsBefore } from "../../explain/reading.ts";
 import type { Step, Summary } from "../../explain/steps/index.ts";
 import type { Told } from "../../explain/way.ts";
-import { summaryOf } from "../../run/summary.ts";
+import { summaryOf } from "../../summary.ts";
 import type { FaultResult, RunResult } from "../../scenario/outcome/result.ts";
 import { alertRows, alertSummary, mostImportant, sloRows } from "../run/alerts.ts";
 import { clientRows } from "../run/figures.ts";

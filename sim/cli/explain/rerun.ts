@@ -4,6 +4,7 @@ import { failsAlike } from "../../campaign/hunt/fault-free.ts";
 import { askingFor, cameAgain, remainsIn, type Remains, type Trouble } from "../../campaign/hunt/trouble.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import type { RunOptions, RunOutcome } from "../../run/run.ts";
+import { EXPLAINING } from "../../run/snapshots.ts";
 import type { CodeTracer } from "../../runtime/process.ts";
 import type { ExpectationResult, RunResult } from "../../scenario/outcome/result.ts";
 import type { Expectation, Scenario } from "../../scenario/scenario.ts";
@@ -82,7 +83,8 @@ export class Rerun {
 
   async #run(scenario: Scenario, options: RunOptions): Promise<RunOutcome | undefined> {
     if (this.isInterrupted) return undefined;
-    const outcome = await runOnce({ ...this.#loaded, scenario }, this.#args, this.#terminal, options);
+    const loaded = { ...this.#loaded, scenario };
+    const outcome = await runOnce(loaded, this.#args, this.#terminal, { ...options, programs: EXPLAINING });
     this.isInterrupted = outcome.result.interrupted === true;
     return outcome;
   }

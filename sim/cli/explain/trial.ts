@@ -1,5 +1,6 @@
 /** One more run, to see whether it has the same trouble. */
 import type { RunOutcome } from "../../run/run.ts";
+import { EXPLAINING } from "../../run/snapshots.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Args } from "../command.ts";
@@ -42,5 +43,5 @@ export async function tryRemedy(scenario: Scenario, trials: Trials): Promise<Eff
 function outcomeOf(scenario: Scenario, { trouble, loaded, args, terminal, onRun }: Trials): Promise<RunOutcome> {
   onRun?.();
   const asked = askingFor(trouble, scenario);
-  return runOnce({ ...loaded, scenario: asked.scenario }, args, terminal, asked.options);
+  return runOnce({ ...loaded, scenario: asked.scenario }, args, terminal, { ...asked.options, programs: EXPLAINING });
 }

@@ -1,7 +1,7 @@
 /** Writes a run down so that others can open it. The scenario is run here first: what cannot be run would be of no use there. */
 import { join } from "node:path";
-import { isAsyncNode } from "../../guests/async/protocol.ts";
 import type { CarriedRun } from "../../../viz/model/navigation/carried.ts";
+import { isAsyncNode } from "../../guests/common/guest.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Args } from "../command.ts";
 import type { LoadedScenario } from "../load/load-scenario.ts";

@@ -12,6 +12,7 @@ import type { HuntReport } from "../../campaign/hunt/tally.ts";
 import { findJournal, JournalFile, readJournalFile, type FoundJournal } from "../../campaign/workers/journal-file.ts";
 import { countOf, formatCount } from "../../explain/index.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
+import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
 import { VERSION } from "../../version.ts";
 import { exitCodes } from "../exit.ts";
 import type { HuntSettings } from "./options.ts";
@@ -23,7 +24,6 @@ import { onInterrupt } from "../interrupt.ts";
 import { programState } from "../program-state.ts";
 import { checkQueue, openExecutor, type ShrinkWorkers } from "./executor.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { hasRealPrograms } from "../../run/output-digest.ts";
 import { startCpuClock } from "../cpu-time.ts";
 
 export interface HuntCampaign {

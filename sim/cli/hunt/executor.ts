@@ -2,7 +2,7 @@
 import type { Executor } from "../../campaign/jobs/executor.ts";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 import { checkNamespaces } from "../../guests/programs/sandbox.ts";
-import { startsServers } from "../../scenario/services/starts-servers.ts";
+import { startsServers } from "../../scenario/services/real-programs.ts";
 import { poolExecutor } from "../../campaign/workers/pool.ts";
 import { forQueue, isDeployment } from "../../services/host/module.ts";
 import type { HuntSettings } from "./options.ts";

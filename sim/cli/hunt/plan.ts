@@ -1,11 +1,10 @@
 /** From a scenario on the command line to the plan of a hunt: the same scenario under random faults. */
 import { askingForPromises } from "../../campaign/hunt/asking.ts";
 import { asOverrides, unmetBy, type Unmet } from "../../campaign/audit/audit.ts";
-import { sharesBoots } from "../../campaign/jobs/branches.ts";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 import { clusterPlan } from "../../services/hunt/cluster.ts";
-import { assumeBootFilesSynced, putUnderRandomFaults } from "../../campaign/hunt/storm.ts";
-import { expectRecovery } from "../../services/hunt/plan.ts";
+import { putUnderRandomFaults } from "../../campaign/hunt/storm.ts";
+import { expectRecovery, assumeBootFilesSynced, sharesBoots } from "../../services/hunt/plan.ts";
 import { searchPlan, type SearchInput } from "../../services/hunt/search.ts";
 import { variationsOf } from "../../campaign/hunt/variation.ts";
 import { commonScenario, type Registry } from "../../campaign/jobs/run-job.ts";

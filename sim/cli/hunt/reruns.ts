@@ -11,15 +11,15 @@ import type { Failure, Outcome } from "../../campaign/jobs/job.ts";
 import { readData, scriptOf, timeOf, timeText, without, withScript } from "../../campaign/shrink/data.ts";
 import type { ScenarioData } from "../../campaign/shrink/data.ts";
 import type { Trials } from "../../campaign/shrink/trial.ts";
-import { hasRealPrograms } from "../../run/output-digest.ts";
 import { Run } from "../../run/run.ts";
+import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
 import { startRerun, type Rerun } from "../../services/cause/reruns/servers.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 
 /** Steps between two turns of the event loop. */
 const SLICE = { usual: 20_000, ofPrograms: 20 };
 
-const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+export const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** Runs to the end, or for `mostSteps`. False if it was abandoned, and must not be finished. */
 export async function runThrough(run: Run, mostSteps: number, isAbandoned = (): boolean => false): Promise<boolean> {

@@ -1,8 +1,8 @@
 /** A hunt from the command line's words to its report and exit code. */
 import { ExecutorError, type Executor } from "../../campaign/jobs/executor.ts";
 import { JournalError } from "../../campaign/journal/journal.ts";
-import { hasRealPrograms } from "../../run/output-digest.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
+import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { asItBegan, runCampaign, type HuntCampaign } from "./campaign.ts";

@@ -11,6 +11,7 @@ import { commandOf } from "../../runtime/process.ts";
 import type { Shrink } from "./failures.ts";
 import type { PlannedHunt } from "./plan.ts";
 import type { Terminal } from "../output/terminal.ts";
+import { nextTurn } from "./reruns.ts";
 
 /** Runs that shrinking may take; the limit on their events comes first where runs are long. */
 const MOST_ATTEMPTS = 3000;
@@ -63,9 +64,6 @@ export function shrinker({ plan, registry }: Pick<PlannedHunt, "plan" | "registr
     return shrunk({ attempt: attemptsUnder(guard), trials: { width, run: (trial) => nextTurn().then(() => run(trial)) }, target });
   };
 }
-
-/** Ctrl-C is heard between two runs. */
-const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** The indexes are negative, because the workers may still be finishing the hunt's own runs. */
 let lastIndex = 0;

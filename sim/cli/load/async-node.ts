@@ -4,7 +4,7 @@ import { dirname, resolve } from "node:path";
 import type { PlannedModule } from "../../campaign/jobs/job.ts";
 import { isNodeBundle } from "../../guests/async/bundle.ts";
 import { openNode } from "../../guests/async/define.ts";
-import { UnsupportedError } from "../../guests/async/guest.ts";
+import { UnsupportedError } from "../../guests/common/guest.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { ProtocolModule } from "./module.node.ts";
 import { isCollectingInputs, noteInput } from "./inputs.ts";

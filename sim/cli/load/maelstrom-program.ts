@@ -1,7 +1,7 @@
 /** A protocol module whose default export names a Maelstrom workload and the command that runs a node. */
 import { dirname, resolve } from "node:path";
 import type { PlannedModule } from "../../campaign/jobs/job.ts";
-import { UnsupportedError } from "../../guests/async/guest.ts";
+import { UnsupportedError } from "../../guests/common/guest.ts";
 import { workloads, type WorkloadName } from "../../guests/maelstrom/workloads/index.ts";
 import { maelstromProgram, type MaelstromProgram } from "../../guests/programs/maelstrom.ts";
 import { didYouMean, inputError, InputError } from "../../scenario/reading/diagnostics.ts";

@@ -1,5 +1,5 @@
 /** A scenario's `services`, loaded as a protocol module. */
-import { UnsupportedError } from "../../guests/async/guest.ts";
+import { UnsupportedError } from "../../guests/common/guest.ts";
 import type { Loader } from "../../services/host/loader.ts";
 import { moduleOf } from "../../services/host/module.ts";
 import { servicesProtocol } from "../../services/host/protocol.ts";

@@ -4,7 +4,7 @@ import { dirname, extname, relative, resolve, sep } from "node:path";
 import type { Loader, Plugin } from "esbuild";
 import type { PlannedModule } from "../../campaign/jobs/job.ts";
 import type { SourceFile } from "../../campaign/mutation/mutation.ts";
-import { isAsyncNode } from "../../guests/async/protocol.ts";
+import { isAsyncNode } from "../../guests/common/guest.ts";
 import { moduleExtensions } from "../../input/module-name.ts";
 import { UsageError } from "../exit.ts";
 import type { PlannedHunt } from "../hunt/plan.ts";

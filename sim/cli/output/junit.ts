@@ -1,4 +1,5 @@
 /** JUnit's XML, which most services that run tests read. */
+import { escapeHtml } from "../../explain/html.ts";
 
 /** One case of a suite. With neither a failure nor an error it passed, unless it was skipped. */
 export interface TestCase {
@@ -41,10 +42,8 @@ function testCase({ className, name, seconds, failure, error, skipped }: TestCas
 /** XML has no way to write most control characters, not even by their codes. */
 const FORBIDDEN = /[^\t\n\r\u0020-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/gu;
 
-function content(text: string): string {
-  return text.replace(FORBIDDEN, "�").replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
-}
+const content = (text: string, signs = /[&<>]/g): string => escapeHtml(text.replace(FORBIDDEN, "�"), signs);
 
 function attribute(text: string): string {
-  return `"${content(text).replaceAll('"', "&quot;").replaceAll("\n", "&#10;").replaceAll("\r", "&#13;").replaceAll("\t", "&#9;")}"`;
+  return `"${content(text, /[&<>"]/g).replaceAll("\n", "&#10;").replaceAll("\r", "&#13;").replaceAll("\t", "&#9;")}"`;
 }

@@ -1,6 +1,6 @@
 /** `run --trace-calls`: prints the system calls of one instance. */
 import { formatCall } from "../../guests/programs/traced-calls.ts";
-import { traceCalls, type TracedCall } from "../../runtime/program-settings.ts";
+import type { TracedCall, ProgramSettings } from "../../runtime/program-settings.ts";
 import { didYouMean } from "../../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { UsageError } from "../exit.ts";
@@ -13,7 +13,7 @@ export async function withCallTrace<Result>(
   instance: string | undefined,
   { world: { nodes } }: Scenario,
   terminal: Terminal,
-  run: () => Promise<Result>,
+  run: (programs?: ProgramSettings) => Promise<Result>,
 ): Promise<Result> {
   if (instance === undefined) return run();
   if (!nodes.includes(instance)) {
@@ -25,8 +25,7 @@ export async function withCallTrace<Result>(
     hasCalled = true;
     terminal.say(lineOf(call));
   };
-  const stop = traceCalls((name) => (name === instance ? print : undefined));
-  const result = await run().finally(stop);
+  const result = await run({ traceCalls: (name) => (name === instance ? print : undefined) });
   if (!hasCalled)
     terminal.say(`note: ${instance} made no system calls: it is not a real program, never started, or is a cached job`);
   return result;

@@ -14,7 +14,7 @@ import type { RunResult } from "../../scenario/outcome/result.ts";
 import { withCure } from "../../scenario/outcome/incident.ts";
 import { withAnswer } from "../../scenario/outcome/question.ts";
 import { Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
-import { hasRealPrograms } from "../../run/output-digest.ts";
+import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
 import { rerunWithServers } from "../../services/cause/reruns/servers.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Args } from "../command.ts";
@@ -89,11 +89,11 @@ async function withSecondRuns(outcome: ScenarioRun, runOther: (scenario: Scenari
   return { ...outcome, changed, result: { ...withAnswer(result, question), verdict, ...why } };
 }
 
-export type Execute = (options: Pick<RunOptions, "write" | "sinks">) => Promise<RunOutcome>;
+export type Execute = (options: Pick<RunOptions, "write" | "sinks" | "programs">) => Promise<RunOutcome>;
 
-export async function simulate(scenario: Scenario, { write, sinks = [], explains }: RunOptions, budget: Budget, progressOn: Terminal | undefined): Promise<RunOutcome> {
+export async function simulate(scenario: Scenario, { sinks = [], ...options }: RunOptions, budget: Budget, progressOn: Terminal | undefined): Promise<RunOutcome> {
   const whereabouts = Whereabouts.of(scenario);
-  const run = new Run(scenario, { write, sinks: [...sinks, whereabouts], explains });
+  const run = new Run(scenario, { ...options, sinks: [...sinks, whereabouts] });
   await advance(run, new Progress(run, progressOn), whereabouts, budget);
   return run.finish();
 }
@@ -109,7 +109,8 @@ async function runToFiles(loaded: LoadedScenario, folder: string, budget: Budget
   try {
     // A real run cannot be repeated, so no scenario is left in place of its trace.
     const texts = textsOf(loaded, folder, hasTrace || isReal);
-    const outcome = await withCallTrace(args.text("trace-calls"), loaded.scenario, terminal, () => runWith(files, loaded, texts, execute, args, terminal));
+    const outcome = await withCallTrace(args.text("trace-calls"), loaded.scenario, terminal, (programs) =>
+      runWith(files, loaded, texts, (options) => execute({ ...options, programs }), args, terminal));
     const trace = (write: RunOptions["write"]): Promise<RunOutcome> =>
       simulate(loaded.scenario, { write, explains: true }, budget, progressOn);
     return { ...outcome, result: await withStory(outcome.result, trace) };

@@ -1,8 +1,7 @@
 /** Records a real cluster's run as seen from outside: its faults, its leaders, and the test's operations. */
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { ELECTED } from "../../trace/service-names.ts";
-import type { Moment } from "../data/exchange.ts";
-import { momentOf } from "../../services/cause/data/works.ts";
+import { momentOf, type Moment } from "../data/exchange.ts";
 import type { FaultData } from "../fault.ts";
 import { endpointName, type Names } from "../names.ts";
 import { isSegment } from "../../wire/segments.ts";

@@ -1,5 +1,8 @@
 /** The records from which a service's failure is explained: what each request sent, and which data that touched. */
+import type { TraceEvent } from "../../trace/event.ts";
+import type { LostFile } from "../../trace/lost-files.ts";
 import type { Access, Moment, Operation } from "../../wire/operation.ts";
+import type { FaultData } from "../fault.ts";
 
 export { isWrite, readsOf, writesOf } from "../../wire/operation.ts";
 export type { Access, Moment, Operation, Reply } from "../../wire/operation.ts";
@@ -122,3 +125,19 @@ export function overlaps(a: Access, b: Access): boolean {
     ([column, value]) => !Object.hasOwn(b.where, column) || b.where[column] === value,
   );
 }
+
+export interface Fault {
+  /** Its position in the result's `faults`; -1 for a process that crashed by itself. */
+  readonly fault: number;
+  readonly name: string;
+  readonly nodes: readonly string[];
+  readonly data?: FaultData;
+  readonly from: Moment;
+  until?: Moment;
+  /** For a crash: whether the disk lost what was not synced. */
+  losesData?: boolean;
+  /** The files of a real program that it changed. */
+  lostFiles?: LostFile[];
+}
+
+export const momentOf = ({ id, time }: TraceEvent): Moment => ({ event: id, timeNs: time });

@@ -3,9 +3,7 @@ import { shorten } from "../shorten.ts";
 import { formatInstant } from "../times.ts";
 import { countOf } from "../units.ts";
 import { listOf } from "../value.ts";
-import type { Experiment } from "../../services/cause/data/experiments.ts";
-import type { PatternName, Role } from "../../services/cause/data/patterns/match.ts";
-import type { DataStep, DataStory, ExchangeStep } from "./story.ts";
+import type { DataStep, DataStory, ExchangeStep, PatternName, Role, Experiment } from "./story.ts";
 import { framesText, laneLetter, replyText, roughly, siteOf } from "./words.ts";
 
 /** A pattern's sentence uses only the roles that it always has, or tests for them. */

@@ -1,9 +1,5 @@
 /** A service's failure as plain data: a lane for each request, and their steps in order. A result and a trace store it. */
-import type { Access, MarkId, Moment, Operation, Reply, Work } from "./exchange.ts";
-import type { Experiment } from "../../services/cause/data/experiments.ts";
-import type { Hang } from "../../services/cause/data/hangs.ts";
-import type { PatternName, Role } from "../../services/cause/data/patterns/match.ts";
-import type { Fault } from "../../services/cause/data/recorder.ts";
+import type { Access, MarkId, Moment, Operation, Reply, Work, Fault } from "./exchange.ts";
 import type { Excerpt, StepStack } from "./source.ts";
 
 export interface Lane {
@@ -104,7 +100,7 @@ export interface DataStory {
   /** Without a pattern: how many other requests take the same steps, which one experiment cannot all change. */
   readonly repeats?: number;
   /** An instance that does not respond, and how many requests wait there. */
-  readonly hang?: { readonly node: string; readonly requests: number } & Pick<Hang, "idleNs" | "restartNs">;
+  readonly hang?: { readonly node: string; readonly requests: number; idleNs?: number; restartNs?: number };
   /** The tables, keys and services that the assertion read. */
   readonly items: readonly Pick<Access, "store" | "name">[];
   readonly lanes: readonly Lane[];
@@ -133,3 +129,48 @@ export function heaviest(steps: readonly DataStep[], count: number): DataStep[] 
 
 /** The steps that `explain` and the replay number. */
 export const shownSteps = ({ steps }: DataStory): DataStep[] => heaviest(steps, NUMBERED_STEPS);
+
+export type PatternName =
+  | "expired-lock"
+  | "shared-transaction"
+  | "outside-transaction"
+  | "skipped-row"
+  | "retry"
+  | "lost-update"
+  | "check-then-insert"
+  | "check-then-act"
+  | "write-skew"
+  | "stale-cache"
+  | "duplicate"
+  | "partial-write"
+  | "unsynced-write"
+  | "overwrite"
+  | "memory-only"
+  | "unsynced-response"
+  | "unsynced-rename"
+  | "lost-write"
+  | "failover-loss"
+  | "replica-lag";
+
+/** `read` and `write` are those of the work that is at fault. */
+export type Role =
+  | "read"
+  | "write"
+  | "otherRead"
+  | "otherWrite"
+  | "lock"
+  | "otherLock"
+  | "invalidation"
+  | "failed"
+  | "cursor"
+  | "watch"
+  | "guard"
+  | "sync"
+  | "end";
+
+/** The experiment that supports a story's pattern. */
+export interface Experiment {
+  readonly type: "sequence" | "postponed" | "lossless" | "withheld";
+  /** The control delayed an unrelated request as much. A lossless crash delays nothing, and needs no control. */
+  readonly delayNs: number;
+}

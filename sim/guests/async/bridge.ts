@@ -2,22 +2,11 @@
  * The boundary of a node's context. The environment inside it can call only the `Bridge`, and keeps both the bridge and
  * the objects that it returns away from the user's code.
  */
-import { serverMessageTypes } from "../../wire/types.ts";
+import { segmentTypes } from "../../wire/types.ts";
 import type { ServiceBoot, ServiceBridge, ServiceEntries } from "./service-bridge.ts";
 
 /** Message types that the environment uses itself. A user's message of such a type travels inside a `Message`. */
-export const socketTypes = [
-  "UDP",
-  "SYN",
-  "SYN-ACK",
-  "ACK",
-  "FIN",
-  "RST",
-  "TCP",
-  "HTTP",
-  "HTTPResponse",
-  ...serverMessageTypes,
-];
+export const socketTypes = ["UDP", ...segmentTypes];
 export const WRAPPED = "Message";
 
 export const timerKinds = ["setTimeout", "setInterval", "setImmediate", "fs", "tcp"] as const;

@@ -1,10 +1,16 @@
 /** One boot of an async node: a clean context, and the bridge between it and the runtime's `Ctx`. */
-import type { AnyMessage, Ctx, Reply, Request, Value } from "../../protocol.ts";
+import type { AnyMessage, Reply, Request, Value } from "../../protocol.ts";
 import type { CodeOrigin, CodeTracer } from "../../runtime/process.ts";
-import { endingText, type ProcessEnding } from "../../runtime/program-error.ts";
-import { ForbiddenError } from "../../runtime/forbidden.ts";
-import type { DiskFaults, Machine } from "../../runtime/host.ts";
-import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
+import type { ProcessEnding } from "../../runtime/program-error.ts";
+import type { DiskFaults } from "../../runtime/host.ts";
+import {
+  crashFor,
+  UnsupportedError,
+  type Crash,
+  type Fields,
+  type GuestCtx,
+  type GuestState,
+} from "../common/guest.ts";
 import { BUNDLE_FILE, type BootInfo, type Bridge, type Computations, type Entries } from "./bridge.ts";
 import { COMMAND_HINT } from "./builtins.ts";
 import type { NodeBundle } from "./bundle.ts";
@@ -17,48 +23,7 @@ import { SocketTable } from "../common/sockets.ts";
 import { Sources } from "./sources.ts";
 import { copyOut } from "./values.ts";
 
-export type GuestCtx = Omit<Ctx, "peers" | "rules" | "pick"> & { readonly machine: Machine };
-export type Fields = { readonly [field: string]: Value };
-
-/** All that the runtime sees of a node. Each `fsyncSync` changes `syncs`, which gives `persist()` something to save. */
-export interface GuestState {
-  shown: Fields;
-  syncs: number;
-}
-
-export interface Crash {
-  readonly ending: ProcessEnding;
-  /** The signal that was sent to stop it has ended it. */
-  readonly isRequested?: boolean;
-  /** For a real program: the `file:line` of the traceback that it printed last. */
-  readonly place?: string | undefined;
-  readonly reason: string;
-  readonly message: string;
-  readonly stack: string;
-  /** For a real program: the message with only one line of its output. */
-  readonly gist?: string | undefined;
-  /** It exited because its event loop was empty. */
-  readonly isIdle?: boolean | undefined;
-}
-
 const BY_ERROR: ProcessEnding = { type: "error" };
-
-export function crashFor(ending: ProcessEnding, message = endingText(ending)): Crash {
-  return { ending, reason: endingText(ending), message, stack: "" };
-}
-
-/** The node used something that is not simulated. It ends the run as an input error. */
-export class UnsupportedError extends ForbiddenError {
-  readonly diagnostic: Diagnostic;
-
-  constructor(diagnostic: Diagnostic) {
-    super(diagnostic.message, diagnostic.hint ?? "");
-    this.diagnostic = diagnostic;
-    this.message = `${diagnostic.file}:${diagnostic.line}:${diagnostic.column}: ${diagnostic.message}. ${this.cure}`;
-    this.handler = "";
-  }
-}
-
 /** The file of `ctx.disk` that holds the journal of the node's file system. */
 const JOURNAL = "fs";
 /** Wall time for a boot. A run's watchdog does not cover the first boots. */

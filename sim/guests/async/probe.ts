@@ -2,7 +2,8 @@
 import { Log, type Shape } from "../../protocol.ts";
 import { Stream } from "../../kernel/stream.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
-import { Guest, UnsupportedError, type GuestCtx, type Program } from "./guest.ts";
+import { UnsupportedError, type GuestCtx } from "../common/guest.ts";
+import { Guest, type Program } from "./guest.ts";
 
 type Declaration = { readonly [part: string]: unknown };
 

@@ -6,11 +6,12 @@ import { SIGTERM, SOCKETS, type SocketLayer } from "../../runtime/process.ts";
 import { ProcessExit } from "../../runtime/thrown.ts";
 import { asModel } from "../../scenario/protocol/own-model.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
+import { markAsync, type Crash, type GuestCtx, type GuestState } from "../common/guest.ts";
 import { asMaelstromGuest } from "../maelstrom/guest.ts";
 import { workloads } from "../maelstrom/workloads/index.ts";
 import { timerKinds } from "./bridge.ts";
 import type { NodeBundle } from "./bundle.ts";
-import { Guest, Program, type Crash, type GuestCtx, type GuestState } from "./guest.ts";
+import { Guest, Program } from "./guest.ts";
 import { builtin } from "../common/machine.ts";
 import { handlerParts, type NodeDeclaration } from "./node.ts";
 import { probe } from "./probe.ts";
@@ -21,14 +22,6 @@ const EXIT = "exit";
 const MAX_FRAMES = 4;
 
 const guests = new WeakMap<GuestState, Guest>();
-const boots = new WeakSet<object>();
-
-export const isAsyncNode = (protocol: AnyProtocol): boolean => boots.has(protocol.boot);
-
-export function markAsync(protocol: AnyProtocol): AnyProtocol {
-  boots.add(protocol.boot);
-  return protocol;
-}
 
 const sockets: SocketLayer = {
   close(state) {

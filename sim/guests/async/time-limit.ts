@@ -3,8 +3,8 @@ import { restoreMachine } from "../../run/guard.ts";
 import { wallLimitMs } from "../../run/program-limits.ts";
 import { Run, run, type RunOptions, type RunOutcome } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { isAsyncNode } from "../common/guest.ts";
 import { withTimeLimit } from "../common/machine.ts";
-import { isAsyncNode } from "./protocol.ts";
 
 const STEPS = 1_000;
 const LIMIT_MS = 30_000;

@@ -1,7 +1,7 @@
 /** A machine's view of its process's TCP connections, with which it closes them once the process is gone. */
 import type { AnyMessage } from "../../protocol.ts";
 import type { Packet } from "../../runtime/process.ts";
-import { socketTypes } from "../async/bridge.ts";
+import { segmentTypes } from "../../wire/types.ts";
 
 interface Segment extends AnyMessage {
   readonly port: number;
@@ -21,8 +21,8 @@ interface Connection {
   hasPeerEnded: boolean;
 }
 
-const segmentTypes = new Set(socketTypes.filter((type) => type !== "UDP"));
-const isSegment = (message: AnyMessage): message is Segment => segmentTypes.has(message.type);
+const SEGMENTS = new Set(segmentTypes);
+const isSegment = (message: AnyMessage): message is Segment => SEGMENTS.has(message.type);
 
 export class SocketTable {
   readonly #connections = new Map<string, Connection>();

@@ -3,7 +3,7 @@ import type { AnyMessage, Value } from "../../protocol.ts";
 import type { Packet, ProgramAction } from "../../runtime/process.ts";
 import type { Command, Container, ServiceConfig } from "../../scenario/services/config.ts";
 import type { FileStep } from "../../scenario/services/steps.ts";
-import type { Crash, GuestCtx, GuestState } from "../async/guest.ts";
+import type { Crash, GuestCtx, GuestState } from "../common/guest.ts";
 import type { AssertionRecord, OperationRecord } from "./records.ts";
 
 /** The folder where a scenario's paths start. Programs see it as /app. */

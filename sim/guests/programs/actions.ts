@@ -1,6 +1,6 @@
 /** Carries out the faults `exec` and `stall` in one boot of a real program. */
 import { EXEC_SUCCEEDED, type Orchestrator, type ProgramAction } from "../../runtime/process.ts";
-import type { GuestCtx } from "../async/guest.ts";
+import type { GuestCtx } from "../common/guest.ts";
 import type { Boot } from "./boot.ts";
 import { failureText } from "./health.ts";
 

@@ -1,6 +1,6 @@
 /** How the first process of a real program ended, with the output that most likely says why. */
 import { endingText, errorText, type ProcessEnding } from "../../runtime/program-error.ts";
-import { crashFor, type Crash } from "../async/guest.ts";
+import { crashFor, type Crash } from "../common/guest.ts";
 import type { Boot, Exit } from "./boot.ts";
 import { suspectCall } from "./missing-calls.ts";
 import { signalName } from "./refusals.ts";

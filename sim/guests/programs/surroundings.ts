@@ -1,9 +1,10 @@
 /** What one boot of a real program needs from the simulator, or from a server's set-up. */
 import type { AnyMessage } from "../../protocol.ts";
+import type { ProgramSettings } from "../../runtime/program-settings.ts";
 import type { FileStep } from "../../scenario/services/steps.ts";
 import type { Moment, Operation, Report } from "./messages.ts";
 
-export interface Surroundings {
+export interface Surroundings extends ProgramSettings {
   readonly name: string;
   readonly address: string;
   /** The CPU time that the program may use without waiting. */

@@ -1,7 +1,7 @@
 /** Counts the named assertions of one run, and reports those that fail. */
+import type { GuestCtx } from "../../guests/common/guest.ts";
 import type { AssertionCount } from "../../runtime/assertions.ts";
 import type { Orchestrator } from "../../runtime/process.ts";
-import type { GuestCtx } from "../../guests/async/guest.ts";
 import type { AssertionRecord } from "../../guests/contract/records.ts";
 import type { Marks } from "./code-facts.ts";
 

@@ -4,9 +4,7 @@
  */
 import { seconds } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
-import { traceCalls } from "../../runtime/program-settings.ts";
 import { Run } from "../../run/run.ts";
-import { useSnapshots } from "../../run/snapshots.ts";
 import { SIGTERM } from "../../runtime/process.ts";
 import { isSuccess } from "../../runtime/program-error.ts";
 import { parseScenario } from "../../scenario/parse.ts";
@@ -80,10 +78,5 @@ export function resultOfFirstBoot(
       run.world.supervisor.finish();
     }
   };
-  const restore = [useSnapshots(undefined), traceCalls(() => undefined)];
-  try {
-    return (findJobResult(key, "/") ?? boot()).folder;
-  } finally {
-    for (const one of restore) one();
-  }
+  return (findJobResult(key, "/") ?? boot()).folder;
 }

@@ -1,7 +1,8 @@
 /** The service kind `run`: an unchanged Node.js program in a simulated context. */
+import type { Crash } from "../../guests/common/guest.ts";
 import type { AnyMessage, LogLevel, Value } from "../../protocol.ts";
 import type { Orchestrator, Packet } from "../../runtime/process.ts";
-import { Guest, type Crash, type Program } from "../../guests/async/guest.ts";
+import { Guest, type Program } from "../../guests/async/guest.ts";
 import { builtin } from "../../guests/common/machine.ts";
 import type { ServiceBoot, ServiceReport } from "../../guests/async/service-bridge.ts";
 import { ErrorWatch } from "../../guests/programs/tracebacks/watch.ts";

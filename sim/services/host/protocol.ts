@@ -1,16 +1,18 @@
 /** Presents a scenario's services and test to the runtime as one protocol. The scenario arrives as its options. */
+import { markAsync, type Crash, type GuestCtx, type GuestState } from "../../guests/common/guest.ts";
 import { ms } from "../../kernel/time.ts";
 import type { AnyMessage, AnyProtocol, ClientProgram, Operation, Value } from "../../protocol.ts";
 import { withMachine } from "../../run/guard.ts";
+import { SUBJECT } from "../../run/subject.ts";
 import { forAnyMessage } from "../../runtime/any-message.ts";
 import { ACTION, SIGTERM, SOCKETS, type Orchestrator, type SocketLayer } from "../../runtime/process.ts";
 import { isSuccess } from "../../runtime/program-error.ts";
 import { ProcessExit } from "../../runtime/thrown.ts";
 import { CALL, ELECTED, LOADER, SERVICES, type DeploymentOptions } from "../../scenario/services/config.ts";
 import { commandsOf } from "../../scenario/services/test-commands.ts";
-import type { Crash, GuestCtx, GuestState } from "../../guests/async/guest.ts";
-import { markAsync, socketWords } from "../../guests/async/protocol.ts";
+import { socketWords } from "../../guests/async/protocol.ts";
 import { refuseSegment } from "../../guests/common/sockets.ts";
+import { servicesSubject } from "../subject.ts";
 import { CommandDriver } from "./commands/driver.ts";
 import { resultOfFirstBoot } from "./first-boots.ts";
 import { emptyBootOf, INSPECT, inspect } from "./inspection.ts";
@@ -49,6 +51,7 @@ export function servicesProtocol(loader: Loader, jobSetUp?: JobSetUp): AnyProtoc
     client: clientProgram(loader),
     [SOCKETS]: sockets,
     [LOADER]: loader,
+    [SUBJECT]: servicesSubject,
   };
   return markAsync(protocol as AnyProtocol);
 }

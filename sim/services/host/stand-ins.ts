@@ -1,7 +1,7 @@
 /** What an instance runs while its own program must not. */
+import { crashFor, type Crash, type GuestCtx } from "../../guests/common/guest.ts";
 import type { AnyMessage } from "../../protocol.ts";
 import type { Packet } from "../../runtime/process.ts";
-import { crashFor, type Crash, type GuestCtx } from "../../guests/async/guest.ts";
 import { refuseSegment } from "../../guests/common/sockets.ts";
 import type { ServiceProcess } from "../../guests/contract/kind.ts";
 

@@ -1,9 +1,9 @@
 /** Decides when the test's `setup`, `client` and `check` are called, and records how each call ends. */
+import { UnsupportedError } from "../../guests/common/guest.ts";
 import { ms, NS_PER_MS, seconds } from "../../kernel/time.ts";
 import type { AnyMessage, Completion, Operation } from "../../protocol.ts";
 import type { CallOutcome, Orchestrator, Oversights, TestStage, UserError } from "../../runtime/process.ts";
 import { DEQUEUED, LEADER_TIMER, TEST_MACHINE } from "../../scenario/services/config.ts";
-import { UnsupportedError } from "../../guests/async/guest.ts";
 import type { ServiceReport, TestError, TestOutcome } from "../../guests/async/service-bridge.ts";
 import { CHECK, CheckSchedule } from "./check-schedule.ts";
 import { factsOf } from "./code-facts.ts";

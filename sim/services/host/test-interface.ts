@@ -1,7 +1,8 @@
 /** Finds out, before any run, which operations and which model a test exports, and whether it exports `leader`. */
+import { UnsupportedError } from "../../guests/common/guest.ts";
 import type { TestInterface } from "../../scenario/services/config.ts";
 import { operationsOfModel } from "../../scenario/services/operations.ts";
-import { UnsupportedError, type Program } from "../../guests/async/guest.ts";
+import type { Program } from "../../guests/async/guest.ts";
 import { runAlone } from "../../guests/async/probe.ts";
 import type { ServiceReport } from "../../guests/async/service-bridge.ts";
 

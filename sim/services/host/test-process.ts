@@ -2,10 +2,11 @@
  * The test's one JavaScript context, spread over several machines. Clients share the module's variables, as the calls of
  * an ordinary test do, but each connection belongs to the machine whose call opened it.
  */
+import type { GuestCtx } from "../../guests/common/guest.ts";
 import { Log, type AnyMessage, type Completion, type Operation, type Value } from "../../protocol.ts";
 import { TEST_MACHINE } from "../../scenario/services/config.ts";
 import { timerKinds } from "../../guests/async/bridge.ts";
-import { Guest, type GuestCtx } from "../../guests/async/guest.ts";
+import { Guest } from "../../guests/async/guest.ts";
 import type { ServiceReport, TestFunction } from "../../guests/async/service-bridge.ts";
 import type { RunningServices } from "./run.ts";
 import { TEST_BOOT } from "./test-interface.ts";

@@ -1,14 +1,15 @@
-/** A hunt of services waits for their recovery, and fails a run in which it never comes. */
+/** What a hunt adds to a scenario of services. */
 import { RECOVERS_WITHIN } from "../../scenario/format/expect.ts";
 import type { ScenarioDocument } from "../../scenario/reading/document.ts";
 import { applyOverrides } from "../../scenario/reading/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { RECOVERS } from "../../scenario/services/config.ts";
+import { realKinds } from "../../scenario/services/kinds.ts";
 import { formatDuration } from "../../scenario/values/quantities.ts";
 
 const OF_CALLS = /^(availability|unavailable|operations|latency)\b/;
 
-/** The limit is written out, so that a failure file keeps it. */
+/** A run fails if the services never recover. The limit is written out, so that a failure file keeps it. */
 export function expectRecovery(document: ScenarioDocument, { deployment, world, random, expect }: Scenario): void {
   if (deployment?.test === undefined || world.workload.clients === 0) return;
   if (document.yaml.hasIn(["expect", RECOVERS])) return;
@@ -16,3 +17,15 @@ export function expectRecovery(document: ScenarioDocument, { deployment, world, 
   if (random !== undefined && expect.some((one) => one.type === "metric" && OF_CALLS.test(one.metric))) return;
   applyOverrides(document, [{ path: `expect.${RECOVERS}`, value: `{ within: ${formatDuration(RECOVERS_WITHIN)} }` }]);
 }
+
+/** Production is rarely a first boot. The key goes into the scenario, so that a failure file keeps its meaning. */
+export function assumeBootFilesSynced(document: ScenarioDocument, { deployment }: Scenario): void {
+  if (deployment?.services.some(({ kind }) => realKinds.includes(kind)) !== true) return;
+  if (!document.yaml.has("bootFiles")) applyOverrides(document, [{ path: "bootFiles", value: "synced" }]);
+}
+
+/** Our servers start quickly, from prepared data. A scenario's own `bootSeed` stays. */
+export const sharesBoots = ({ deployment, world }: Scenario): boolean =>
+  world.waitsForSetup === true &&
+  world.bootSeed === undefined &&
+  deployment?.services.some(({ kind, container }) => kind === "command" || container !== undefined) === true;

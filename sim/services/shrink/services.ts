@@ -2,6 +2,9 @@
  * Shrinks a scenario with `services`. Its runs are slow, so it first makes the cuts that leave the rest of a run as it
  * was. The services stay as they are, and `check` keeps all its time: with less, any test could fail.
  */
+import { hasOtherMessage } from "../../campaign/shrink/message.ts";
+import type { Shrinking } from "../../campaign/shrink/shrink.ts";
+import { observationIn } from "../../campaign/shrink/trial.ts";
 import { isReadOnly } from "../../metrics/operations.ts";
 import { isLevel } from "../../scenario/format/index.ts";
 import { commandsOf } from "../../scenario/services/test-commands.ts";
@@ -12,12 +15,19 @@ import { fewerClients, scripted } from "../../campaign/shrink/cut.ts";
 import { faultsOf, scriptOf, timeOf, timeText, without, withFaults, withScript } from "../../campaign/shrink/data.ts";
 import type { Fields, ScenarioData } from "../../campaign/shrink/data.ts";
 import type { Registry } from "../../campaign/jobs/run-job.ts";
+import { EvidenceRecorder } from "./evidence.ts";
 import { Focus, hasPins } from "./focus.ts";
-import { explicitFaults, fewerVictims, plainerLists, plainerWaits, singleStrikes } from "../../campaign/shrink/kinds.ts";
+import {
+  explicitFaults,
+  fewerVictims,
+  plainerLists,
+  plainerWaits,
+  singleStrikes,
+} from "../../campaign/shrink/kinds.ts";
 import type { Observation } from "../../campaign/shrink/observe.ts";
 import type { Bench, Pass } from "../../campaign/shrink/pass.ts";
 import { asKill, polish } from "./polish.ts";
-import type { Limit } from "../../campaign/shrink/search.ts";
+import { isSameFailure, type Limit } from "../../campaign/shrink/search.ts";
 import {
   durationOf,
   endOf,
@@ -33,7 +43,7 @@ import {
 import { inOrder, rounderTimes, shorterPauses } from "../../campaign/shrink/times.ts";
 
 /** The events of all attempts together. One run of a real cluster has tens of thousands. */
-export const maxServicesEvents = ({ operations }: Observation): number =>
+const maxServicesEvents = ({ operations }: Observation): number =>
   operations.some(({ to }) => to !== "") ? 1_000_000 : 500_000;
 /** With this few calls, other seeds are cheap enough to try. */
 const FEW_CALLS = 12;
@@ -45,7 +55,7 @@ const MAX_FOCUSED = 48;
 const [RECOVERY_NS, LEAD_NS] = [3_000 * MS, 1_000 * MS];
 
 /** The same scenario with its duration and the workload's end written out, which later cuts must not change by default. */
-export function withExplicitTimes(data: ScenarioData, protocols: Registry): ScenarioData {
+function withExplicitTimes(data: ScenarioData, protocols: Registry): ScenarioData {
   const { world, deployment } = scenarioFrom(data, protocols);
   const { duration, workload } = world;
   if (data["test"] === undefined) return { ...data, duration: timeText(duration) };
@@ -196,7 +206,7 @@ const plainerShutdowns: Pass = async ({ search }) => {
 const defaultNetwork: Pass = async ({ search }) => void (await search.accepts(without(search.data, "network")));
 
 /** Whether a candidate leaves `check` as much time as the original did. */
-export function leavesTimeForCheck(original: ScenarioData): (candidate: ScenarioData) => boolean {
+function leavesTimeForCheck(original: ScenarioData): (candidate: ScenarioData) => boolean {
   const quietNs = durationOf(original) - settledNs(original);
   return (candidate) => durationOf(candidate) - settledNs(candidate) >= quietNs;
 }
@@ -319,12 +329,12 @@ const withoutReports = (data: ScenarioData): ScenarioData =>
   without(data, "sometimes", "question", "incident", "cost", "experiment");
 
 /** Without what rarely matters to the failure of this name. */
-export function withoutExtras(data: ScenarioData, failed: string): ScenarioData {
+function withoutExtras(data: ScenarioData, failed: string): ScenarioData {
   const isRecoveryExtra = failed !== RECOVERS && RECOVERS in Object(data["expect"]);
   return withoutReports(isRecoveryExtra ? withoutRecovery(data) : data);
 }
 
-export async function shrinkServices(bench: Bench, failed: string): Promise<Limit | undefined> {
+async function shrinkServices(bench: Bench, failed: string): Promise<Limit | undefined> {
   const { search } = bench;
   const quietNs = Math.max(0, durationOf(search.data) - settledNs(search.data));
   const short = new Cuts(bench, Math.min(quietNs, 5_000 * MS));
@@ -349,3 +359,33 @@ export async function shrinkServices(bench: Bench, failed: string): Promise<Limi
   if (call !== undefined && failed !== "setup") await keepEvidence(bench, new Cuts(bench, quietNs), call);
   return limit;
 }
+
+export const servicesShrinking: Shrinking = {
+  usesTrials: true,
+  describe(data, { name, message }, seen) {
+    return { ...data, description: `A shrunk scenario in which ${name} fails: ${seen?.message ?? message}` };
+  },
+  evidenceOf: (one) => (one.deployment?.test && !one.world.workload.servers ? new EvidenceRecorder(one) : undefined),
+  /** The run that observes the failure also makes the first cut, which nearly always succeeds. */
+  async firstLook(data, attempt, { target, protocols }) {
+    const lookAt = async (original: ScenarioData) => {
+      const outcome = await attempt(original, { invariant: target.name });
+      return { original, found: observationIn(outcome), outcome };
+    };
+    const whole = withExplicitTimes(data, protocols);
+    const first = await lookAt(withoutExtras(whole, target.name));
+    const isChanged = first.outcome.failures.some((one) => isSameFailure(one, target) && hasOtherMessage(one, target));
+    const isWhole = JSON.stringify(first.original) === JSON.stringify(whole);
+    return (first.found !== undefined && !isChanged) || isWhole ? first : lookAt(whole);
+  },
+  keepsEnd: (original, { target }) =>
+    ["check", "converged", "writes.lost"].includes(target.name) ? [leavesTimeForCheck(original)] : [],
+  mostEvents: maxServicesEvents,
+  async runPasses(bench, { target }, guard) {
+    const limit = await shrinkServices(bench, target.name);
+    if (!guard.relax()) return limit;
+    bench.search.reconsider();
+    bench.search.share = 1;
+    return shrinkServices(bench, target.name);
+  },
+};

@@ -1,15 +1,9 @@
 /** What a hunt counts across its runs of services, although it fails none of them. */
+import type { Finding } from "../../campaign/jobs/job.ts";
 import type { ProcessExitResult, ServicesResult } from "../../scenario/services/result.ts";
 import { summaryOf } from "./error-summary.ts";
 import { errorKey, programErrorText } from "./program-errors.ts";
 import { withoutIds } from "./test-calls.ts";
-
-export interface Finding {
-  /** The same in all runs that had it. */
-  readonly key: string;
-  /** As it was in this run. */
-  readonly text: string;
-}
 
 /** How a process ended, on one line. Of a real program's output it has only the line that most likely says why. */
 export const exitText = ({ message, stack, gist }: Pick<ProcessExitResult, "message" | "stack" | "gist">): string =>

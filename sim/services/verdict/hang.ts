@@ -2,16 +2,15 @@
 import type { ExpectationResult } from "../../scenario/outcome/result.ts";
 import { RECOVERS } from "../../scenario/services/config.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
-import { LONG_WAIT_NS } from "./waits.ts";
-import { isTooYoung, type Call, type TestCalls } from "./test-calls.ts";
+import type { ServicesFacts } from "./facts.ts";
+import { WAIT } from "./waits.ts";
+import { isTooYoung, type Call } from "./test-calls.ts";
 import type { Traffic } from "./traffic.ts";
 
-export interface HangFacts {
+export interface HangFacts extends Pick<ServicesFacts, "notes" | "calls"> {
   readonly expectations: readonly ExpectationResult[];
   readonly endNs: number;
-  readonly notes: readonly TimedNote[];
-  readonly calls: TestCalls;
-  readonly traffic: Pick<Traffic, "links" | "listeners" | "silences">;
+  readonly traffic: Pick<Traffic, "links" | "listeners" | "waits">;
   /** The failures of the test that count. */
   readonly failures: readonly { readonly node: string; readonly atNs: number }[];
   readonly failedRestarts: readonly unknown[];
@@ -19,7 +18,7 @@ export interface HangFacts {
 
 const neverReturned = (call: Call): boolean => call.outcome === "pending" && !isTooYoung(call);
 const timedOut = ({ outcome, fromNs, untilNs }: Call): boolean =>
-  outcome === "error" && untilNs - fromNs >= LONG_WAIT_NS;
+  outcome === "error" && untilNs - fromNs >= WAIT.longNs;
 
 /** The last moment at which one of them was still waiting. */
 const lastWaitNs = (calls: readonly Call[]): number | undefined =>
@@ -47,11 +46,11 @@ function hasUnfinishedStage(notes: readonly TimedNote[]): boolean {
 }
 
 /** Undefined if nothing hangs. Calls that a fault made wait count only if they are why the run did not pass. */
-function hangAtNs(facts: HangFacts): number | undefined {
+export function hangOf(facts: HangFacts): number | undefined {
   const { expectations, endNs, notes, calls, traffic, failures } = facts;
   // A process that crashes in every boot explains what does not finish, and leaves no threads to look at.
   if (facts.failedRestarts.length > 0 || expectations.some(({ name }) => name === "startup")) return undefined;
-  const timeout = failures.find(({ node, atNs }) => traffic.silences.isWaiting(node, atNs));
+  const timeout = failures.find(({ node, atNs }) => traffic.waits.isWaiting(node, atNs));
   if (timeout !== undefined) return timeout.atNs;
   const open = expectations.filter(({ verdict }) => verdict !== "pass");
   if (open.length === 0) return lastWaitNs(calls.faultFree.filter(neverReturned));
@@ -62,9 +61,4 @@ function hangAtNs(facts: HangFacts): number | undefined {
   if (open.some(({ verdict }) => verdict === "fail")) return lastWaitNs(calls.faultFree.filter(hasWaited));
   if (hasUnfinishedStage(notes) || calls.all.some(neverReturned)) return endNs;
   return lastWaitNs(calls.faultFree.filter(timedOut));
-}
-
-export function hangOf(facts: HangFacts): { readonly hangAtNs: number } | undefined {
-  const atNs = hangAtNs(facts);
-  return atNs === undefined ? undefined : { hangAtNs: atNs };
 }

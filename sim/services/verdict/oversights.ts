@@ -2,29 +2,13 @@
 import { listOf } from "../../explain/index.ts";
 import { formatInstant } from "../../explain/times.ts";
 import { countOf, formatCount } from "../../explain/units.ts";
-import type { Oversights } from "../../runtime/process.ts";
+import { expects, type Aftermath } from "../../run/unchecked.ts";
 import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
-import type { ProgramErrorResult } from "../../scenario/services/result.ts";
-import type { Call, Stall, StuckInstance } from "./test-calls.ts";
-
-export interface TestAftermath extends Partial<Oversights> {
-  /** Whether the test sent any data during the workload. */
-  readonly hasSent: boolean;
-  /** `check` passed without an assertion that can be counted. */
-  readonly isCheckUncounted: boolean;
-  /** The calls of `client` that no fault disturbed. */
-  readonly calls: readonly Call[];
-  /** Those of them that failed, and whether one did so before the first fault. */
-  readonly failures: { readonly count: number; readonly isBeforeFaults: boolean };
-  readonly errors: readonly ProgramErrorResult[];
-  readonly untested: readonly UncheckedHarm[];
-  readonly stall: Stall | undefined;
-  readonly stuck: readonly StuckInstance[];
-  /** The process of each crash that neither startup nor a fault explains. */
-  readonly crashed: readonly string[];
-  /** The processes that have crashed in every boot since a fault. */
-  readonly unableToStart: readonly string[];
-}
+import { DEFECTS } from "../../scenario/services/config.ts";
+import type { ServicesFacts } from "./facts.ts";
+import { uncheckedDefects } from "./program-errors.ts";
+import type { Call, StuckInstance } from "./test-calls.ts";
+import { untestedIn } from "./untested.ts";
 
 const MOST = 0.5;
 
@@ -47,14 +31,10 @@ function ignoredErrors(calls: readonly Call[]): string | false {
 const named = (name: string, ...texts: (string | false)[]): UncheckedHarm[] =>
   texts.flatMap((text) => (text === false ? [] : [{ name, text }]));
 
-export function oversights({
-  swallowed = [],
-  vacuous = [],
-  uncalled = [],
-  hasSent,
-  isCheckUncounted,
-  calls,
-}: TestAftermath): UncheckedHarm[] {
+function oversights(run: ServicesFacts): UncheckedHarm[] {
+  const { swallowed = [], vacuous = [], uncalled = [], hasSent = true } = run.notesOf("overlooked")[0] ?? {};
+  // The history has the results of `operations`, where a 404 can be a read of nothing.
+  const calls = run.hasOperations ? [] : run.calls.faultFree;
   const untrue = calls.filter(({ hasReturnedFalse }) => hasReturnedFalse).length;
   return [
     ...named(
@@ -63,7 +43,7 @@ export function oversights({
       ...vacuous.map(({ place, reason }) => `the assertion at ${place} ${FLAWS[reason]}`),
       uncalled.length > 0 && `nothing calls the test's ${listOf(uncalled.map((name) => `\`${name}\``))}`,
     ),
-    ...named("check", isCheckUncounted && "`check` evaluated no assertion, so it is not known what it compared"),
+    ...named("check", run.isCheckUncounted && "`check` evaluated no assertion, so it is not known what it compared"),
     ...named(
       "client",
       calls.length > 0 && !hasSent && "no call of `client` sent data to a service",
@@ -77,13 +57,34 @@ const stuckText = ({ instance, count, fromNs, untilNs }: StuckInstance): string 
   `${instance} served none of its last ${countOf(count, "call")}, from ${formatInstant(fromNs)} to ${formatInstant(untilNs)}`;
 
 /** A hunt leaves out the harm named `availability`, which is what a slow recovery from its faults can explain. */
-export function failedCalls({ calls, failures, stall, stuck, unableToStart }: TestAftermath): UncheckedHarm[] {
-  const running = stuck.filter(({ instance }) => !unableToStart.includes(instance));
+function failedCalls({ calls: all, failedRestarts, hasOperations }: ServicesFacts): UncheckedHarm[] {
+  const { faultFree: calls, unexplained: failures, stall } = all;
+  const running = all.stuck.filter(({ instance }) => !failedRestarts.some(({ node }) => node === instance));
   if (running.length > 0) return named("progress", ...running.map(stuckText));
   if (stall !== undefined) {
     const text = `none of the last ${countOf(stall.count, "call")} succeeded, from ${formatInstant(stall.fromNs)} on`;
     return named(stall.outlastsRecovery ? "progress" : "availability", text);
   }
   const text = `${formatCount(failures.count)} of ${countOf(calls.length, "call")} failed while no fault was active`;
-  return named(failures.isBeforeFaults ? "operations.fail" : "availability", failures.count > 0 && text);
+  return named(
+    failures.isBeforeFaults ? "operations.fail" : "availability",
+    !hasOperations && failures.count > 0 && text,
+  );
+}
+
+function crashes({ exits, calls, failedRestarts }: ServicesFacts): UncheckedHarm[] {
+  const names = (all: typeof exits): string => listOf([...new Set(all.map(({ node }) => node))]);
+  if (failedRestarts.length > 0)
+    return named("restart", `${names(failedRestarts)} could not start again after a fault`);
+  const calm = exits.filter(({ isCrash, atNs }) => isCrash && calls.isCalmAt(atNs));
+  const times = calm.length === 1 ? "once" : `${formatCount(calm.length)} times`;
+  return named("process.crashes", calm.length > 0 && `${names(calm)} crashed ${times} while no fault was active`);
+}
+
+export function harmToServices(test: ServicesFacts, run: Aftermath): UncheckedHarm[] {
+  const isCovered = expects(run, "availability", "operations.fail", "unavailable.total");
+  const failed = failedCalls(test).filter(({ name }) => !isCovered && !expects(run, name));
+  const defects = expects(run, DEFECTS) ? [] : uncheckedDefects(test.errors);
+  const crashed = expects(run, "process.crashes") ? [] : crashes(test);
+  return [...defects, ...oversights(test), ...untestedIn(test), ...crashed, ...failed];
 }

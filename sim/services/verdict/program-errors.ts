@@ -2,9 +2,9 @@
 import { countOf, formatInstant } from "../../explain/index.ts";
 import { errorText, type ProgramErrorKind } from "../../runtime/program-error.ts";
 import type { ExpectationResult, UncheckedHarm } from "../../scenario/outcome/result.ts";
-import { DEFECTS, type ServiceConfig } from "../../scenario/services/config.ts";
+import { DEFECTS } from "../../scenario/services/config.ts";
 import type { ProgramErrorResult } from "../../scenario/services/result.ts";
-import type { TimedNote } from "../../world/node/supervisor.ts";
+import type { ServicesFacts } from "./facts.ts";
 import { withoutIds } from "./test-calls.ts";
 
 /** No fault excuses these. */
@@ -14,20 +14,16 @@ const ALWAYS_DEFECTS: readonly ProgramErrorKind[] = ["signal", "sanitizer", "ass
 export const errorKey = ({ service, kind, place, message }: ProgramErrorResult): string =>
   `${service} ${kind} ${place === undefined ? withoutIds(message) : `${place} ${message.split(/[\s:]/)[0]}`}`;
 
-/** Defects come first, and otherwise the earliest. `isCalmAt` is false during a fault, and just after one. */
-export function programErrorsOf(
-  notes: readonly TimedNote[],
-  services: readonly ServiceConfig[],
-  isCalmAt: (ns: number) => boolean,
-): ProgramErrorResult[] {
+/** Defects come first, and otherwise the earliest. */
+export function programErrorsOf({ notes, serviceOf, calls }: ServicesFacts): ProgramErrorResult[] {
   const groups = new Map<string, ProgramErrorResult>();
   const exits = notes.filter((note) => note.type === "exit");
   for (const note of notes) {
     if (note.type !== "error") continue;
     const { node, kind, message, stack, place, event, sinceNs: atNs } = note;
-    const service = services.find(({ instances }) => instances.includes(node))?.name;
+    const service = serviceOf(node)?.name;
     if (service === undefined) continue;
-    const defects = Number(ALWAYS_DEFECTS.includes(kind) || (kind === "bug" && isCalmAt(atNs)));
+    const defects = Number(ALWAYS_DEFECTS.includes(kind) || (kind === "bug" && calls.isCalmAt(atNs)));
     const isExit = place !== undefined && exits.some((exit) => exit.node === node && exit.place === place);
     const one = {
       service,

@@ -3,6 +3,7 @@ import { seconds } from "../../kernel/time.ts";
 import type { CallOutcome, UserError } from "../../runtime/process.ts";
 import type { FaultResult } from "../../scenario/outcome/result.ts";
 import { stays } from "../../world/faults/index.ts";
+import { WAIT } from "./waits.ts";
 
 export interface Span {
   readonly fromNs: number;
@@ -41,16 +42,14 @@ const RECOVERY_NS = seconds(2);
 /** Fewer failures between two faults can all belong to one slow recovery. */
 const MIN_FAILURES = 3;
 
-/** Fewer failures at the end, or those of a shorter time, do not show that the system has stopped. */
-const STALL = { calls: 5, ns: seconds(1) };
 /** One instance of a cluster can take many seconds to rejoin, while the others serve. */
-const STUCK_NS = seconds(20);
+const STUCK_NS = 2 * WAIT.hopelessNs;
 
 const overlap = (a: Span, b: Span): boolean => a.fromNs <= b.untilNs && b.fromNs <= a.untilNs;
 const hasFailed = ({ outcome }: Call): boolean => outcome === "error" || outcome === "pending";
 /** A call that started just before the end of the run is pending through no fault of the system. */
 export const isTooYoung = ({ outcome, fromNs, untilNs }: Call): boolean =>
-  outcome === "pending" && untilNs - fromNs < RECOVERY_NS;
+  outcome === "pending" && untilNs - fromNs < WAIT.hangNs;
 
 /** The calls to each instance, in the order of their starts. Those of `client` name no instance, and are one group. */
 function byTarget(calls: readonly Call[]): Call[][] {
@@ -118,7 +117,7 @@ export class TestCalls {
       const [instance, served] = [calls[0]?.target, calls.findLastIndex((call) => !hasFailed(call))];
       const failed = calls.slice(served + 1).filter((call) => call.fromNs >= endNs);
       const [fromNs = 0, untilNs = 0] = [failed[0]?.fromNs, failed.at(-1)?.fromNs];
-      const isLong = failed.filter((call) => this.#undisturbed.has(call)).length >= STALL.calls;
+      const isLong = failed.filter((call) => this.#undisturbed.has(call)).length >= WAIT.calls;
       if (instance === undefined || served < 0 || !isLong || untilNs - fromNs < STUCK_NS) return [];
       return [{ instance, count: failed.length, fromNs, untilNs }];
     });
@@ -160,7 +159,7 @@ export class TestCalls {
     const calls = this.all.filter((call) => !isTooYoung(call)).sort((a, b) => a.fromNs - b.fromNs);
     const failed = calls.slice(calls.findLastIndex((call) => !hasFailed(call)) + 1).filter(({ isAdded }) => !isAdded);
     const [fromNs = 0, lastNs = 0] = [failed[0]?.fromNs, failed.at(-1)?.fromNs];
-    if (failed.length < STALL.calls || lastNs - fromNs < STALL.ns) return undefined;
+    if (failed.length < WAIT.calls || lastNs - fromNs < WAIT.hangNs / 2) return undefined;
     const unexplained = failed.filter((call) => this.#undisturbed.has(call));
     return { count: failed.length, fromNs, outlastsRecovery: unexplained.length >= MIN_FAILURES };
   }

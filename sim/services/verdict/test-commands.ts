@@ -1,56 +1,45 @@
 /** What differs in the verdict on a test that is made of commands. It refines the results of `client` and `check`. */
 import { countOf, formatCount, formatInstant } from "../../explain/index.ts";
-import type { ExpectationResult, RunResult } from "../../scenario/outcome/result.ts";
-import type { Scenario } from "../../scenario/scenario.ts";
+import type { ExpectationResult } from "../../scenario/outcome/result.ts";
 import { commandsOf } from "../../scenario/services/test-commands.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
 import { summaryOf } from "./error-summary.ts";
+import type { ServicesFacts, Failed } from "./facts.ts";
 
 type Ended = Extract<TimedNote, { readonly type: "commandEnded" }>;
 
-export interface CommandsRun {
-  readonly scenario: Scenario;
-  readonly notes: readonly TimedNote[];
-  readonly firstFaultNs: number;
-}
-
-export type Rerun = (scenario: Scenario) => Pick<RunResult, "expectations">;
-
 /** The name of the result that says that a suite cannot be repeated. */
-const REPEAT = "repeat";
+export const REPEAT = "repeat";
 
 const endedIn = (notes: readonly TimedNote[], ...stages: Ended["stage"][]): Ended[] =>
   notes.filter((note): note is Ended => note.type === "commandEnded" && stages.includes(note.stage));
 
-const hasSent = ({ notes }: CommandsRun): boolean => notes.some((note) => note.type === "overlooked" && note.hasSent);
+const hasSent = ({ notes }: ServicesFacts): boolean => notes.some((note) => note.type === "overlooked" && note.hasSent);
 
 /** One more run of `client` takes the place of `check`. */
-function isSuite({ scenario }: CommandsRun): boolean {
+export function isSuite({ scenario }: ServicesFacts): boolean {
   const { client, check } = commandsOf(scenario.deployment) ?? {};
   return client !== undefined && check === undefined;
 }
 
-const isTemplate = ({ scenario }: CommandsRun): boolean => commandsOf(scenario.deployment)?.template !== undefined;
+const isTemplate = ({ scenario }: ServicesFacts): boolean => commandsOf(scenario.deployment)?.template !== undefined;
 
 /**
  * Whether a failed command fails the run, which the driver cannot know when it reports one. It must not have met a
  * fault. Unless it is a template's, it must also have run alone, or else no run of it has passed.
  */
-export function failsRun(
-  { stage, atNs }: { readonly stage: string; readonly atNs: number },
-  run: CommandsRun,
-): boolean {
-  const { scenario, notes, firstFaultNs } = run;
+export function failsRun({ stage, atNs }: Failed, run: ServicesFacts): boolean {
+  const { scenario, notes, calls } = run;
   if (stage !== "client" || commandsOf(scenario.deployment) === undefined) return true;
-  if (atNs >= firstFaultNs) return false;
+  if (atNs >= calls.firstFaultNs) return false;
   if (isTemplate(run)) return true;
   const runs = isSuite(run) ? endedIn(notes, "client", "check") : endedIn(notes, "client");
   const hasOverlapped = runs.filter(({ startedNs }) => startedNs < atNs).length > 1;
   return (isSuite(run) && !hasOverlapped) || runs.every(({ error }) => error !== undefined);
 }
 
-function unrepeatable({ notes, firstFaultNs }: CommandsRun): ExpectationResult | undefined {
-  const runs = endedIn(notes, "client", "check").filter(({ atNs }) => atNs < firstFaultNs);
+function unrepeatable({ notes, calls }: ServicesFacts): ExpectationResult | undefined {
+  const runs = endedIn(notes, "client", "check").filter(({ atNs }) => atNs < calls.firstFaultNs);
   const failed = runs.find(({ error }) => error !== undefined);
   if (failed?.error === undefined || runs.every(({ error }) => error !== undefined)) return undefined;
   const detail =
@@ -60,25 +49,8 @@ function unrepeatable({ notes, firstFaultNs }: CommandsRun): ExpectationResult |
   return { name: REPEAT, verdict: "unknown", detail };
 }
 
-/** A failure after faults shows nothing if repeating the suite is enough to cause one. */
-function problemWithRepeats(
-  results: readonly ExpectationResult[],
-  run: CommandsRun,
-  rerun: Rerun,
-): ExpectationResult | undefined {
-  const { scenario } = run;
-  const withoutFaults = { ...scenario, world: { ...scenario.world, faults: [] } };
-  const verdictOf = (name: string) => results.find((one) => one.name === name)?.verdict;
-  if (!isSuite(run) || verdictOf("client") === "fail") return undefined;
-  const isInDoubt = verdictOf("check") === "fail" && run.firstFaultNs !== Infinity;
-  return (
-    unrepeatable(run) ?? (isInDoubt ? rerun(withoutFaults).expectations.find(({ name }) => name === REPEAT) : undefined)
-  );
-}
-
-function judgeCheck(result: ExpectationResult, run: CommandsRun): ExpectationResult {
-  const { notes } = run;
-  const attempts = notes.filter((note) => (note.type === "passed" || note.type === "failed") && note.stage === "check");
+function judgeCheck(result: ExpectationResult, run: ServicesFacts): ExpectationResult {
+  const { notes, checks: attempts } = run;
   const [first, last, ended] = [attempts[0], attempts.at(-1), endedIn(notes, "check").at(-1)];
   const who = isSuite(run) ? "The last run of `client`" : ended === undefined ? "It" : `\`${ended.command}\``;
   const unknown = (detail: string): ExpectationResult => ({ ...result, verdict: "unknown", detail });
@@ -96,7 +68,7 @@ function judgeCheck(result: ExpectationResult, run: CommandsRun): ExpectationRes
 }
 
 /** Nothing if the calls say nothing, and another result does. */
-function judgeClient(result: ExpectationResult, run: CommandsRun): ExpectationResult[] {
+function judgeClient(result: ExpectationResult, run: ServicesFacts): ExpectationResult[] {
   const calls = run.notes.filter((note) => note.type === "call");
   const succeeded = calls.filter(({ outcome }) => outcome === "ok").length;
   const share = `${formatCount(succeeded)} of ${countOf(calls.length, "call")} succeeded`;
@@ -104,24 +76,20 @@ function judgeClient(result: ExpectationResult, run: CommandsRun): ExpectationRe
   if (calls.length === 0 && isTemplate(run) && hasSent(run)) return [];
   // A suite may be so long that faults affect each of its calls. Its last run shows that it works.
   const hasPassedLast = isSuite(run) && endedIn(run.notes, "check").some(({ error }) => error === undefined);
-  const isExplained = hasPassedLast && succeeded === 0 && calls.length > 0 && run.firstFaultNs !== Infinity;
+  const isExplained = hasPassedLast && succeeded === 0 && calls.length > 0 && run.calls.firstFaultNs !== Infinity;
   if (result.verdict !== "pass" && !(result.verdict === "unknown" && isExplained)) return [result];
   const tests = endedIn(run.notes, "client").reduce((sum, one) => sum + (one.error ? 0 : (one.tests ?? 0)), 0);
   const more = tests === 0 ? "" : `, and ${countOf(tests, "test")} passed in them`;
   return [{ ...result, verdict: "pass", detail: `${share}${more}.` }];
 }
 
-export function judgeCommands(
-  results: readonly ExpectationResult[],
-  run: CommandsRun,
-  rerun: Rerun,
-): readonly ExpectationResult[] {
+export function judgeCommands(results: readonly ExpectationResult[], run: ServicesFacts): readonly ExpectationResult[] {
   if (commandsOf(run.scenario.deployment) === undefined) return results;
   if (results.length === 0 && run.scenario.expect.every(({ type }) => type === "invariants"))
     return [{ name: "test", verdict: "unknown", detail: "It has no `client` and no `check`, so nothing was checked." }];
-  const problem = problemWithRepeats(results, run, rerun);
-  if (problem !== undefined) return [problem, ...results.filter(({ name }) => name !== "client" && name !== "check")];
   const hasFailedAtOnce = results.some(({ name, verdict }) => name === "client" && verdict === "fail");
+  const problem = isSuite(run) && !hasFailedAtOnce ? unrepeatable(run) : undefined;
+  if (problem !== undefined) return [problem, ...results.filter(({ name }) => name !== "client" && name !== "check")];
   return results.flatMap((result) => {
     if (result.name === "client") return judgeClient(result, run);
     if (result.name !== "check") return result;
@@ -129,7 +97,7 @@ export function judgeCommands(
   });
 }
 
-export function warningsOfCommands(run: CommandsRun): string[] {
+export function warningsOfCommands(run: ServicesFacts): string[] {
   const ended = endedIn(run.notes, "setup", "client", "check", "anytime");
   const operations = ended.reduce((sum, one) => sum + one.operations, 0);
   const isHistoryChecked = run.scenario.expect.some(({ type }) => type === "consistency");

@@ -3,7 +3,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import type { DeploymentOptions } from "../../scenario/services/config.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import { outsiders } from "../../world/endpoints.ts";
-import { Silences } from "./waits.ts";
+import { Waits } from "./waits.ts";
 
 export interface Link {
   readonly from: string;
@@ -28,26 +28,27 @@ export class Traffic {
   readonly late: Segment[] = [];
   /** The machines that have accepted a connection. */
   readonly listeners = new Set<string>();
-  readonly silences: Silences;
-  readonly #names: readonly string[];
+  readonly waits: Waits;
+  readonly names: readonly string[];
   readonly #links = new Map<number, Link>();
   readonly #lateFromNs: number;
 
   constructor({ world }: Scenario) {
-    this.#names = [...world.nodes, ...outsiders(world)];
-    this.silences = new Silences(this.#names, world.nodes.length);
+    this.names = [...world.nodes, ...outsiders(world)];
+    this.waits = new Waits(this.names, world.nodes.length, world.workload.clients);
     this.#lateFromNs = (world.options as unknown as DeploymentOptions).checkFromNs;
   }
 
   event(event: TraceEvent): void {
     const { kind, name, node, peer, time } = event;
-    this.silences.event(event);
-    if (kind === "send" && name === "SYN-ACK") this.listeners.add(this.#names[node] as string);
-    if (kind !== "send" || WITHOUT_DATA.has(name)) return;
-    const key = node * this.#names.length + peer;
+    if (kind !== "send") return this.waits.onCall(event);
+    this.waits.onSend(event);
+    if (name === "SYN-ACK") this.listeners.add(this.names[node] as string);
+    if (WITHOUT_DATA.has(name)) return;
+    const key = node * this.names.length + peer;
     let link = this.#links.get(key);
     if (link === undefined) {
-      link = { from: this.#names[node] as string, to: this.#names[peer] as string, openedNs: Infinity, lastNs: time };
+      link = { from: this.names[node] as string, to: this.names[peer] as string, openedNs: Infinity, lastNs: time };
       this.#links.set(key, link);
     }
     link.lastNs = time;

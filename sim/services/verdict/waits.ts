@@ -1,14 +1,35 @@
-/** The periods in which a machine of the test had sent data to an instance, and got nothing back. */
-import { ms } from "../../kernel/time.ts";
+/** How long the test waited, for its calls and for replies, and when a wait is a hang. */
+import { ms, seconds } from "../../kernel/time.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 
-/** Just below the shortest timeout that tests commonly use. */
-export const LONG_WAIT_NS = ms(400);
+export const WAIT = {
+  /** Just below the shortest timeout that tests commonly use. */
+  longNs: ms(400),
+  /** A call hangs after this time, or after `factor` times as long as any that succeeded. */
+  hangNs: seconds(2),
+  factor: 3,
+  /** A call that a verdict depends on gets this long. */
+  hopelessNs: seconds(10),
+  /** Fewer failed calls in a row do not show that a service has stopped. */
+  calls: 5,
+};
 /** A kernel sends these, even for a program that is stuck. */
 const HANDSHAKE = new Set(["SYN", "SYN-ACK", "ACK"]);
 const CLOSING = new Set(["FIN", "RST"]);
 
-export class Silences {
+export interface Attempt {
+  readonly fromNs: number;
+  readonly event: number;
+  untilNs?: number;
+  isOk?: boolean;
+}
+
+export class Waits {
+  /** The calls of the workload's clients. */
+  readonly attempts: Attempt[] = [];
+  hangNs = WAIT.hangNs;
+  readonly #pending = new Map<number, Attempt>();
+  readonly #clients: number;
   readonly #nodes: number;
   readonly #names: readonly string[];
   /** By the pair of machines. */
@@ -16,31 +37,51 @@ export class Silences {
   readonly #long: Silence[] = [];
 
   /** `names` are those of the `nodes` instances, followed by the test's machines. */
-  constructor(names: readonly string[], nodes: number) {
+  constructor(names: readonly string[], nodes: number, clients = 0) {
+    this.#clients = clients;
     this.#names = names;
     this.#nodes = nodes;
   }
 
-  event({ kind, name, node, peer, time }: TraceEvent): void {
+  onCall({ kind, node, operation, time, id, reason }: TraceEvent): void {
+    if (kind === "invoke" && node < this.#nodes + this.#clients) {
+      this.attempts.push({ fromNs: time, event: id });
+      this.#pending.set(operation, this.attempts.at(-1) as Attempt);
+    }
+    const attempt = kind === "ok" || kind === "fail" || kind === "info" ? this.#pending.get(operation) : undefined;
+    if (attempt === undefined || reason === "end of run") return;
+    this.#pending.delete(operation);
+    // A compare-and-set that finds another value has been served.
+    Object.assign(attempt, { untilNs: time, isOk: kind === "ok" || reason === "mismatch" });
+    if (attempt.isOk) this.hangNs = Math.max(this.hangNs, WAIT.factor * (time - attempt.fromNs));
+  }
+
+  /** The calls since the last one that succeeded. */
+  get stalled(): readonly Attempt[] {
+    return this.attempts.slice(this.attempts.findLastIndex(({ isOk }) => isOk) + 1);
+  }
+
+  onSend({ name, node, peer, time }: TraceEvent): void {
     const isFromTest = node >= this.#nodes;
-    if (kind !== "send" || HANDSHAKE.has(name) || isFromTest === peer >= this.#nodes) return;
+    if (HANDSHAKE.has(name) || isFromTest === peer >= this.#nodes) return;
     const key = Math.max(node, peer) * this.#nodes + Math.min(node, peer);
     const open = this.#open.get(key);
     if (isFromTest && open === undefined && !CLOSING.has(name))
       this.#open.set(key, { machine: this.#names[node] as string, fromNs: time, untilNs: Infinity });
     if (isFromTest || open === undefined) return;
     this.#open.delete(key);
-    if (time - open.fromNs >= LONG_WAIT_NS) this.#long.push({ ...open, untilNs: time });
+    if (time - open.fromNs >= WAIT.longNs) this.#long.push({ ...open, untilNs: time });
   }
 
   /** Whether that machine had been waiting for long at that time. */
   isWaiting(machine: string, atNs: number): boolean {
     return [...this.#long, ...this.#open.values()].some(
-      (one) => one.machine === machine && one.fromNs + LONG_WAIT_NS <= atNs && atNs < one.untilNs,
+      (one) => one.machine === machine && one.fromNs + WAIT.longNs <= atNs && atNs < one.untilNs,
     );
   }
 }
 
+/** A machine of the test had sent data to an instance, and got nothing back. */
 interface Silence {
   readonly machine: string;
   readonly fromNs: number;

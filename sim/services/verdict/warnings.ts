@@ -1,41 +1,18 @@
-/** The warnings of a run of services or of async nodes. */
+/** The warnings of a run of services. */
 import { byCount, countOf, formatInstant, listOf } from "../../explain/index.ts";
-import type { ProcessExitResult } from "../../scenario/services/result.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
+import { warningsOfRecords } from "./assertions.ts";
 import { summaryOf } from "./error-summary.ts";
+import { notesOf, type ServicesFacts } from "./facts.ts";
 import { exitText, failedRestartText } from "./findings.ts";
 import { adviceOnPorts, defaultsThatMattered } from "./programs.ts";
-import { commonErrors, type TestCalls } from "./test-calls.ts";
-
-export type NoteOf<Type extends TimedNote["type"]> = Extract<TimedNote, { readonly type: Type }>;
-
-export const notesOf = <Type extends TimedNote["type"]>(notes: readonly TimedNote[], type: Type): NoteOf<Type>[] =>
-  notes.filter((note): note is NoteOf<Type> => note.type === type);
-
-interface WarnedRun {
-  readonly notes: readonly TimedNote[];
-  readonly calls: TestCalls;
-  readonly hasOperations: boolean;
-  /** The machines that have accepted a connection. */
-  readonly listeners: ReadonlySet<string>;
-  readonly exits: readonly ProcessExitResult[];
-  readonly failedRestarts: readonly ProcessExitResult[];
-}
+import { commonErrors } from "./test-calls.ts";
+import { warningsOfCommands } from "./test-commands.ts";
 
 const MAX_WARNINGS = 3;
 
-export function missingHandlers(notes: readonly TimedNote[]): string[] {
-  const unserved = notes.filter((note) => note.type === "unserved");
-  return [...new Set(unserved.map(({ operation }) => operation))].map((operation) => {
-    const nodes = unserved.filter((note) => note.operation === operation).map(({ node }) => node);
-    const have = byCount(nodes.length, "has", "have");
-    const cure = "Clients choose among all nodes; for programs that differ, use `services`";
-    return `${listOf(nodes)} ${have} no handler for \`${operation}\`, so its requests there got no reply. ${cure}`;
-  });
-}
-
 /** Whether the test got going, and nothing failed that a slow start or a wrong port could explain. */
-function hasStartedWell({ notes, calls }: WarnedRun): boolean {
+function hasStartedWell({ notes, calls }: ServicesFacts): boolean {
   const passed = notesOf(notes, "passed").map(({ stage }) => stage);
   const hasEarlyError = calls.all.some(({ outcome, untilNs }) => outcome === "error" && untilNs < calls.firstFaultNs);
   const isServed = calls.all.length > 0 ? calls.all.some(({ outcome }) => outcome === "ok") : passed.includes("check");
@@ -46,11 +23,11 @@ function hasStartedWell({ notes, calls }: WarnedRun): boolean {
 }
 
 /** A healthy server may start slowly, and its peers may probe a port that it opens only now and then. */
-function withoutHarmless(run: WarnedRun): readonly TimedNote[] {
+function withoutHarmless(run: ServicesFacts): readonly TimedNote[] {
   if (!hasStartedWell(run)) return run.notes;
   return run.notes.filter((note) => {
     if (note.type === "refusedPort") return note.ports.includes(note.port);
-    return note.type !== "listenedLate" && !(note.type === "unready" && run.listeners.has(note.node));
+    return note.type !== "listenedLate" && !(note.type === "unready" && run.traffic.listeners.has(note.node));
   });
 }
 
@@ -66,7 +43,7 @@ function warningsOfStartup(notes: readonly TimedNote[]): string[] {
   return [`${state} when the run ended. A server must listen on 0.0.0.0. If it starts slowly, increase \`duration\``];
 }
 
-export function warningsOf(run: WarnedRun): string[] {
+export function warningsOf(run: ServicesFacts): string[] {
   const { calls, hasOperations, exits, failedRestarts } = run;
   const notes = withoutHarmless(run);
   const crashes = exits.filter(({ isCrash, node }) => isCrash && !failedRestarts.some((one) => one.node === node));
@@ -108,5 +85,7 @@ export function warningsOf(run: WarnedRun): string[] {
     ...unsettled.slice(0, MAX_WARNINGS),
     ...adviceOnPorts(notes).slice(0, MAX_WARNINGS),
     ...defaultsThatMattered(notes),
+    ...warningsOfCommands(run),
+    ...warningsOfRecords(notes),
   ];
 }

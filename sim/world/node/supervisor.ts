@@ -67,6 +67,7 @@ export class Supervisor implements Orchestrator {
   cause = -1;
   serving: Orchestrator["serving"] = { operation: -1, attempt: 0 };
   readonly tracer: CodeTracer | undefined;
+  readonly programs: Orchestrator["programs"];
   isSearching = false;
   hasSkippedChecks = false;
   /** Set once a run that is only searching has nothing left to find. */
@@ -85,7 +86,8 @@ export class Supervisor implements Orchestrator {
   #hasArrivals = false;
   #overtime: Overtime | undefined;
 
-  constructor(world: SupervisorWorld, tracer?: CodeTracer) {
+  constructor(world: SupervisorWorld, tracer?: CodeTracer, programs?: Orchestrator["programs"]) {
+    this.programs = programs;
     this.tracer = tracer;
     this.#world = world;
   }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ms, seconds } from "../../../sim/protocol.ts";
 import { hangOf, type HangFacts } from "../../../sim/services/verdict/hang.ts";
-import { Silences } from "../../../sim/services/verdict/waits.ts";
+import { Waits } from "../../../sim/services/verdict/waits.ts";
 import { TestCalls, type Call } from "../../../sim/services/verdict/test-calls.ts";
 import type { FaultResult } from "../../../sim/scenario/outcome/result.ts";
 import type { TraceEvent } from "../../../sim/trace/event.ts";
@@ -130,12 +130,12 @@ function hang(verdict: string, calls: Call[], notes: object[] = [], more: Partia
     endNs: END_NS,
     notes: notes as HangFacts["notes"],
     calls: new TestCalls(calls, [PARTITION], []),
-    traffic: { links: [], listeners: new Set<string>(), silences: new Silences([], 0) },
+    traffic: { links: [], listeners: new Set<string>(), waits: new Waits([], 0) },
     failures: [],
     failedRestarts: [],
     ...more,
   };
-  return hangOf(facts)?.hangAtNs;
+  return hangOf(facts);
 }
 
 test.each([
@@ -153,7 +153,7 @@ test.each([
 ])("the moment of a hang: %s", (_, actual, expected) => expect(actual).toBe(expected));
 
 test("the test waits from its first unanswered data until the instance sends data or closes", () => {
-  const silences = new Silences(["api", "db", "test"], 2);
+  const waits = new Waits(["api", "db", "test"], 2);
   const segments = [
     [0, 2, 1, "TCP"],
     [1, 1, 2, "FIN"],
@@ -163,6 +163,6 @@ test("the test waits from its first unanswered data until the instance sends dat
     [2000, 0, 2, "HTTP response"],
   ] as const;
   for (const [at, node, peer, name] of segments)
-    silences.event({ kind: "send", time: ms(at), node, peer, name } as TraceEvent);
-  expect([900, 1200, 1450, 2100].map((at) => silences.isWaiting("test", ms(at)))).toEqual([false, false, true, false]);
+    waits.onSend({ kind: "send", time: ms(at), node, peer, name } as TraceEvent);
+  expect([900, 1200, 1450, 2100].map((at) => waits.isWaiting("test", ms(at)))).toEqual([false, false, true, false]);
 });

@@ -1,9 +1,9 @@
 /** Builds the recording of a run from a list of steps, one for each millisecond. */
-import type { Exchange, Operation, Reply, Work } from "../../../sim/explain/data/exchange.ts";
+import type { Exchange, Operation, Reply, Work, Fault } from "../../../sim/explain/data/exchange.ts";
 import { Focus } from "../../../sim/services/cause/data/focus.ts";
 import { matchesIn } from "../../../sim/services/cause/data/patterns/index.ts";
 import { HttpDecoder } from "../../../sim/wire/http.ts";
-import type { Fault, Recording } from "../../../sim/services/cause/data/recorder.ts";
+import type { Recording } from "../../../sim/services/cause/data/recorder.ts";
 import { RedisDecoder } from "../../../sim/wire/redis/decoder.ts";
 import { storyLines } from "../../../sim/explain/data/report.ts";
 import { sqlOperation } from "../../../sim/wire/sql/statements.ts";

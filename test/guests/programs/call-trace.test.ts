@@ -1,9 +1,9 @@
 /** The table of system calls, their trace, and the assertions on the shared state. */
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { callRows } from "../../../sim/cli/reference/system-calls.ts";
 import { formatCall } from "../../../sim/guests/programs/traced-calls.ts";
-import { traceCalls, type TracedCall } from "../../../sim/runtime/program-settings.ts";
+import type { TracedCall } from "../../../sim/runtime/program-settings.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { read, ROOT } from "../../house/source.ts";
 import { projects } from "../servers/support.ts";
@@ -22,10 +22,8 @@ function built(source: string, ...flags: string[]): string {
 
 function traced(folder: string, seed: number) {
   const calls: TracedCall[] = [];
-  const stop = traceCalls(() => (call) => void calls.push(call));
-  onTestFinished(stop);
-  const { digest } = runCommand(folder, ["./main"], { seed });
-  stop();
+  const traceCalls = () => (call: TracedCall) => void calls.push(call);
+  const { digest } = runCommand(folder, ["./main"], { seed }, { programs: { traceCalls } });
   return { calls, digest };
 }
 

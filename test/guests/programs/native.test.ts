@@ -2,9 +2,8 @@
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished } from "vitest";
+import { expect } from "vitest";
 import { compile } from "../../../sim/guests/programs/build.ts";
-import { carriers } from "../../../sim/run/program-limits.ts";
 import { emptyFolder } from "../../cli/cli.ts";
 import { isNightly } from "../../cases.ts";
 import { ROOT } from "../../house/source.ts";
@@ -32,12 +31,9 @@ for (const name of names) {
 }
 
 programTest("a run is the same whether or not real threads carry each other's code", () => {
-  onTestFinished(() => void (carriers.areAllowed = true));
   for (const name of ["carriers", "threads"]) {
-    const runWith = (areAllowed: boolean) => {
-      carriers.areAllowed = areAllowed;
-      return observed(simulator(built(name)), { services: { one: { command: [`./${name}`], restart: "no" } } });
-    };
+    const services = { one: { command: [`./${name}`], restart: "no" } };
+    const runWith = (usesCarriers: boolean) => observed(simulator(built(name)), { services }, { usesCarriers });
     expect(runWith(true)).toEqual(runWith(false));
   }
 });

@@ -9,7 +9,8 @@ import { buildFolder } from "../../../sim/guests/programs/build.ts";
 import { findIn } from "../../../sim/guests/programs/search-path.ts";
 import { storedBytes } from "../../../sim/guests/programs/snapshots/store.ts";
 import { endSupervisors, Supervisor } from "../../../sim/guests/programs/supervisor.ts";
-import { snapshotCounts, snapshotUse } from "../../../sim/run/snapshots.ts";
+import { snapshotCounts } from "../../../sim/run/snapshots.ts";
+import type { ProgramSettings } from "../../../sim/runtime/program-settings.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { ROOT } from "../../house/source.ts";
 import { dockerArchive, folder as folderEntry, tarOf } from "../images/assemble.ts";
@@ -184,14 +185,9 @@ programTest("a failure that occurs only in a branch is reported as such, and doe
   const folder = project({ "test.js": "export const check = () => true;", state: "stale" });
   const simulate = simulator(folder);
   const command = "read state < state; for n in $(seq 30); do date; done; sleep 6; echo $state; sleep 99";
-  const attempt = (seed: number) => () => {
-    const { lines } = simulate({
-      services: { api: { command } },
-      test: "./test.js",
-      bootSeed: 1,
-      seed,
-      faults: [{ at: "3s", for: "1s", pause: "api" }],
-    });
+  const attempt = (seed: number) => (programs?: ProgramSettings) => {
+    const [services, faults] = [{ api: { command } }, [{ at: "3s", for: "1s", pause: "api" }]];
+    const { lines } = simulate({ services, test: "./test.js", bootSeed: 1, seed, faults }, { programs });
     return withoutResult({ index: 0, seed }, { kind: seed > 1 && lines.includes("stale") ? "fail" : "pass" });
   };
   expect(branchOrRepeat(attempt(1), attempt(1), true).kind).toBe("pass");
@@ -201,8 +197,8 @@ programTest("a failure that occurs only in a branch is reported as such, and doe
 });
 
 /** A run that ends with a failure of this shape, or passes without one. It notes how it was started. */
-const fakeRun = (log: string[], name: string, shape?: string) => () => {
-  const resumes = snapshotUse(false) !== undefined;
+const fakeRun = (log: string[], name: string, shape?: string) => (programs?: ProgramSettings) => {
+  const resumes = programs?.snapshots !== undefined;
   log.push(`${name} ${resumes ? "resumed" : "fresh"}`);
   snapshotCounts.recalled += Number(resumes);
   const failures = shape === undefined ? [] : [{ name: "check", message: shape, shape, event: -1 }];
@@ -228,8 +224,9 @@ programTest("the full repeat of a known failure does not run the search's restar
   const simulate = simulator(withState(`${TEST} export const check = async () => assert.fail("always");`));
   const command = "for n in $(seq 3000); do echo; done > /dev/null; exec ./state";
   const scenario = { ...serving(command), duration: "8s", workload: { rate: "5/s", until: "2s" }, test: "./test.js" };
-  const attempt = (seed: number, isSearching: boolean) => () => {
-    const { digest, lines } = simulate({ ...scenario, bootSeed: 1, seed, faults: crash("api") }, isSearching);
+  const attempt = (seed: number, isSearching: boolean) => (programs?: ProgramSettings) => {
+    const seeded = { ...scenario, bootSeed: 1, seed, faults: crash("api") };
+    const { digest, lines } = simulate(seeded, { isSearching, programs });
     const failures = [{ name: "check", message: lines.join(), shape: "always", event: -1 }];
     return { ...withoutResult({ index: 0, seed }, { kind: "fail" }), digest, failures };
   };

@@ -4,10 +4,11 @@ import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, vi } from "vitest";
 import { ProgramProcess } from "../../../sim/guests/programs/process.ts";
+import type { SnapshotUse } from "../../../sim/runtime/program-settings.ts";
 import { Loader } from "../../../sim/services/host/loader.ts";
 import { servicesProtocol } from "../../../sim/services/host/protocol.ts";
 import { Run } from "../../../sim/run/run.ts";
-import { EXPLAINING, withSnapshots } from "../../../sim/run/snapshots.ts";
+import { EXPLAINING } from "../../../sim/run/snapshots.ts";
 import type { Mark, MarkTracer, Stack } from "../../../sim/runtime/marks.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import { isNightly } from "../../cases.ts";
@@ -36,7 +37,7 @@ function prepared(build: string | undefined): string {
 const protocols = new Map<string, ReturnType<typeof servicesProtocol>>();
 
 /** With a tracer, it also takes every thread's stack shortly before the end. */
-function simulate(folder: string, command: string, tracer?: MarkTracer) {
+function simulate(folder: string, command: string, tracer?: MarkTracer, snapshots?: SnapshotUse) {
   const services = { one: { command }, peer: { run: "./peer.js" } };
   const text = JSON.stringify({ version: 1, name: "test", duration: "3s", services });
   const protocol = protocols.get(folder) ?? servicesProtocol(new Loader(folder));
@@ -44,7 +45,7 @@ function simulate(folder: string, command: string, tracer?: MarkTracer) {
   const scenario = parseScenario(text, { file: "test", protocols: () => protocol, protocolNames: [] });
   const boot = vi.spyOn(ProgramProcess.prototype, "boot");
   onTestFinished(() => boot.mockRestore());
-  const run = new Run(scenario, { tracer: tracer && { onOutput() {}, ...tracer } });
+  const run = new Run(scenario, { programs: { snapshots }, tracer: tracer && { onOutput() {}, ...tracer } });
   run.advance(Infinity, 2.5e9);
   const threads = tracer === undefined ? [] : (boot.mock.contexts.at(-1) as ProgramProcess).stacks();
   run.advance(Infinity);
@@ -64,8 +65,7 @@ function traced(folder: string, command: string, isHooked = false) {
     hooksNode: () => isHooked,
     onStack: (mark, stack) => void (isOfInterest(mark) && stacks.set(mark.kind, stack)),
   };
-  const rerun = (one: MarkTracer) =>
-    withSnapshots({ ...EXPLAINING, minCalls: 1 }, () => simulate(folder, command, one));
+  const rerun = (one: MarkTracer) => simulate(folder, command, one, { ...EXPLAINING.snapshots, minCalls: 1 });
   // It leaves a snapshot just before the first stack, so the stacks are those of resumed processes.
   if (isNightly && !isHooked) rerun({ onMark() {}, stacksWanted: () => wanted });
   const outcome = rerun(tracer);

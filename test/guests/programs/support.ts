@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { onTestFinished, test, vi } from "vitest";
 import { requirePlatform } from "../../../sim/guests/programs/build.ts";
 import { findIn } from "../../../sim/guests/programs/search-path.ts";
+import type { RunOptions } from "../../../sim/run/run.ts";
 import { simulator } from "../servers/support.ts";
 
 /** Without Linux, a compiler and the programs in `needs` it is skipped, or fails if SPLITBRAIN_REQUIRE_PROGRAMS=1. */
@@ -37,8 +38,8 @@ export function compileC(source: string, folder: string, name: string, ...flags:
 }
 
 /** Runs one command to its end. `output` has only what it printed. */
-export function runCommand(folder: string, command: string | string[], scenario: object = {}) {
-  const result = simulator(folder)({ services: { one: { command, restart: "no" } }, ...scenario });
+export function runCommand(folder: string, command: string | string[], scenario = {}, options?: RunOptions) {
+  const result = simulator(folder)({ services: { one: { command, restart: "no" } }, ...scenario }, options);
   return {
     ...result,
     output: result.lines.slice(0, -1).filter((line) => !line.includes("is not a node of this scenario")),

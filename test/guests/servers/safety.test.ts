@@ -4,7 +4,7 @@ import fs, { chmodSync, mkdirSync, readdirSync, readlinkSync, realpathSync, stat
 import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { startsServers } from "../../../sim/scenario/services/starts-servers.ts";
+import { startsServers } from "../../../sim/scenario/services/real-programs.ts";
 import type { CampaignPlan } from "../../../sim/campaign/jobs/job.ts";
 import { buildFolder } from "../../../sim/guests/programs/build.ts";
 import { cacheFolder } from "../../../sim/guests/programs/cache.ts";

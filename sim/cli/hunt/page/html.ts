@@ -1,4 +1,5 @@
 /** HTML in which every value is text unless it was made by `html`. */
+import { escapeHtml } from "../../../explain/html.ts";
 import { plainText } from "../../../scenario/services/describe.ts";
 
 export class Html {
@@ -11,8 +12,7 @@ export class Html {
 
 export type Content = Html | string | number | false | undefined | readonly Content[];
 
-export const escaped = (text: string): string =>
-  plainText(text).replace(/[&<>"']/g, (sign) => `&#${sign.codePointAt(0)};`);
+export const escaped = (text: string): string => escapeHtml(plainText(text));
 
 function textOf(content: Content): string {
   if (content instanceof Html) return content.text;

@@ -1,4 +1,4 @@
-/** Reads the stacks that runtimes print. Each function returns the innermost frame first. */
+/** The one parser of each language's frames, for dumps and for tracebacks. The innermost frame comes first. */
 import type { RawFrame } from "./dump.ts";
 
 /** No pattern sees a longer line. */
@@ -6,10 +6,19 @@ const MAX_LINE_LENGTH = 2_000;
 
 const linesOf = (text: string): string[] => text.split("\n").filter(({ length }) => length <= MAX_LINE_LENGTH);
 
-function framesIn(lines: readonly string[], pattern: RegExp): RawFrame[] {
+export const FRAME = {
+  python: /^[ |]*File "(?<file>[^"]+)", line (?<line>\d+)(?:,? in (?<name>.+))?$/,
+  /** Ruby 3.4 changed the quotes. */
+  ruby: /^\s*(?:from )?(?<file>[^\s:]+|(?<=from )[^:]+):(?<line>\d+):in [`'](?<name>[^']*)'(?:: |$)/,
+  node: /^ +at (?:async )?(?:(?<name>[^(]+) \()?(?<file>[^()]+):(?<line>\d+):\d+\)?(?: \{)?$/,
+  java: /^\s+at (?:[\w.@-]*\/)*(?<name>[^\s/(]+)\((?<file>[^:()]+)(?::(?<line>\d+))?\)/,
+  go: /^\t(?<file>.+?\.(?:go|s)|<\w+>):(?<line>\d+)/,
+};
+
+export function framesIn(lines: readonly string[], pattern: RegExp): RawFrame[] {
   return lines.flatMap((text) => {
     const { file, line = "0", name = "" } = pattern.exec(text)?.groups ?? {};
-    return file === undefined ? [] : [{ file, line: Number(line), name }];
+    return file === undefined ? [] : [{ file: pathOfUrl(file), line: Number(line), name }];
   });
 }
 
@@ -18,13 +27,12 @@ const unescaped = (text: string): string =>
 
 export function pythonFrames(text: string): RawFrame[] {
   const own = text.split("Current thread").slice(1).at(-1)?.split("\n\n")[0] ?? "";
-  const frames = framesIn(linesOf(own), /^ {2}File "(?<file>.*)", line (?<line>\d+) in (?<name>.*)$/);
-  return frames.map((frame) => ({ ...frame, file: unescaped(frame.file) }));
+  return framesIn(linesOf(own), FRAME.python).map((frame) => ({ ...frame, file: unescaped(frame.file) }));
 }
 
-/** Ruby 3.4 changed the quotes. A method in C has the line of its caller. */
+/** A method in C has the line of its caller. */
 export function rubyFrames(text: string): RawFrame[] {
-  const frames = framesIn(linesOf(text), /^\tfrom (?<file>.+?):(?<line>\d+):in [`'](?<name>.*)'$/).toReversed();
+  const frames = framesIn(linesOf(text), FRAME.ruby).toReversed();
   return frames.filter(({ file, line }, at) => file !== frames[at + 1]?.file || line !== frames[at + 1]?.line);
 }
 
@@ -36,20 +44,16 @@ function pathOfUrl(file: string): string {
   }
 }
 
-export function nodeFrames(text: string): RawFrame[] {
-  const pattern = /^\s+at (?:async )?(?:(?<name>.*?) \()?(?<file>[^()]+):(?<line>\d+):\d+\)?$/;
-  return framesIn(linesOf(text), pattern).map((frame) => ({ ...frame, file: pathOfUrl(frame.file) }));
-}
+export const nodeFrames = (text: string): RawFrame[] => framesIn(linesOf(text), FRAME.node);
 
 /** From `[app//shop.Store.put(Store.java:12), …]`. The file gets the folders of its package. */
 export function javaFrames(text: string): RawFrame[] {
   // A compiler's thread cannot call Java, so the JVM prints a crash report.
   if (!text.startsWith("[")) return [];
-  return linesOf(text.slice(1, -1).replaceAll("), ", ")\n")).flatMap((entry) => {
-    const [, module = "", name, file = "", line = "0"] = /^(.*\/)?([^/(]+)\(([^:]*)(?::(\d+))?\)$/.exec(entry) ?? [];
-    if (name === undefined) return [];
-    const path = line === "0" ? "" : [...name.split(".").slice(0, -2), file].join("/");
-    return [{ file: path, line: Number(line), name, isLibrary: /(^|\/)(java|jdk)\./.test(module) }];
+  const lines = linesOf(` at ${text.slice(1, -1).replaceAll("), ", ")\n at ")}`);
+  return framesIn(lines, FRAME.java).map(({ file, line, name }) => {
+    const path = line === 0 ? "" : [...name.split(".").slice(0, -2), file].join("/");
+    return { file: path, line, name, isLibrary: /^(javax?|jdk|sun|com\.sun)\./.test(name) };
   });
 }
 
@@ -61,13 +65,16 @@ export interface Goroutine {
   readonly frames: readonly (RawFrame & { readonly receiver: string | undefined })[];
 }
 
-function goFrames(lines: readonly string[], root: string | undefined): Goroutine["frames"] {
+const GO_STANDARD =
+  /^(panic$|(runtime|internal|net|sync|reflect|testing|os|io|log|database|encoding|strings|bytes|sort|time)[./])/;
+
+export function goFrames(lines: readonly string[], root?: string): Goroutine["frames"] {
   return lines.flatMap((text, at) => {
-    const [, file, line] = /^\t(.+?):(\d+)(?: |$)/.exec(text) ?? [];
+    const [, file, line] = FRAME.go.exec(text) ?? [];
     const [, name, values = ""] = /^(\S.*)\(([^()]*)\)$/.exec(lines[at - 1] ?? "") ?? [];
     if (file === undefined || name === undefined || name.startsWith("created by ")) return [];
     const [type, address] = [/^.*\(\*\w+\)/.exec(name)?.[0], /^0x[\da-f]{6,}/.exec(values)?.[0]];
-    const isLibrary = (root !== undefined && file.startsWith(root)) || file.includes("@v") || file.startsWith("<");
+    const isLibrary = (root === undefined ? GO_STANDARD.test(name) : file.startsWith(root)) || /@v|^</.test(file);
     return [{ file, line: Number(line), name, isLibrary, receiver: type && address && `${type} ${address}` }];
   });
 }

@@ -13,8 +13,8 @@ export interface ProgramFiles {
 }
 
 const PACKAGES = "site-packages|dist-packages|node_modules|gems|vendor|pkg/mod|\\.cargo|\\.rustup|\\.?venv|\\.yarn";
-const LIBRARY = new RegExp(
-  `^(/usr(/local)?/(s?bin|lib|go|share|include|bundle|cargo)|/lib|/rustc|/rust/deps|/splitbrain|library|internal)/|^(node:|<|/\\.splitbrain)|(^|/)(${PACKAGES}|lib/(python[\\d.]+|ruby))/`,
+export const LIBRARY = new RegExp(
+  `^(/usr(/local)?/(s?bin|lib|go|share|include|bundle|cargo)|/lib|/rustc|/rust/deps|/splitbrain|\\.\\./(sysdeps|csu)|library|internal)/|^(node:|<|/\\.splitbrain)|(^|/)(${PACKAGES}|libsanitizer|compiler-rt|lib/(python[\\d.]+|ruby))/`,
 );
 const SKIPPED_FOLDER = new RegExp(`^(\\..*|${PACKAGES}|target|__pycache__)$`);
 const MAX_ENTRIES = 100_000;
@@ -96,9 +96,9 @@ export class Project {
     return { file, line, name, isOwn: found !== undefined, ...found };
   }
 
-  /** The project itself may lie in a folder such as `vendor`. */
+  /** The project itself may lie in a folder such as `vendor`, and its own `internal` is not that of Go or Node.js. */
   isLibrary({ file, isLibrary }: RawFrame): boolean {
-    return isLibrary === true || file === "" || LIBRARY.test(this.#relative(file) ?? file);
+    return isLibrary === true || file === "" || LIBRARY.test(this.#relative(file)?.replace(/^/, "./") ?? file);
   }
 
   #relative(path: string): string | undefined {

@@ -1,9 +1,9 @@
 /** The tracebacks of Python, Node.js, Java, Ruby and PHP. */
-import { endOf, framesIn, kindOfException, type Format, type Traceback } from "./format.ts";
+import { framesIn, FRAME } from "../stacks/printed.ts";
+import { endOf, kindOfException, type Format, type Traceback } from "./format.ts";
 
 const PYTHON = {
   start: /Traceback \(most recent call last\):$/,
-  frame: /^[ |]*File "(?<file>[^"]+)", line (?<line>\d+)(?:,? in (?<name>.+))?$/,
   exception: /^(?: +\| )?(?<text>(?<type>[A-Za-z_][\w.<>]*)(?:: .*|:)?)$/,
   link: /^(?: +\| )?(The above exception was|During handling of the above)|^ +\+-/,
 };
@@ -17,7 +17,7 @@ function pythonException(lines: readonly string[], at: number, hasEndedThread: b
     const line = lines[next] as string;
     const { text, type } = PYTHON.exception.exec(line)?.groups ?? {};
     if (text !== undefined && type !== undefined) {
-      const frames = framesIn(lines.slice(at, next), PYTHON.frame).reverse();
+      const frames = framesIn(lines.slice(at, next), FRAME.python).reverse();
       return { kind: kindOfException(type, text, hasEndedThread), message: text, frames, end: next + 1 };
     }
     if (!line.startsWith(" ")) others += 1;
@@ -46,8 +46,8 @@ const python: Format = {
 const pythonFatal: Format = {
   start: /^Fatal Python error: /,
   read(lines, at) {
-    const end = endOf(lines, at + 1, PYTHON.frame, 3);
-    return { kind: "panic", message: lines[at] as string, frames: framesIn(lines.slice(at, end), PYTHON.frame), end };
+    const end = endOf(lines, at + 1, FRAME.python, 3);
+    return { kind: "panic", message: lines[at] as string, frames: framesIn(lines.slice(at, end), FRAME.python), end };
   },
 };
 
@@ -59,10 +59,8 @@ function messageBefore(lines: readonly string[], at: number, from: number, messa
   return { line, text, type };
 }
 
-const NODE_FRAME = /^ +at (?:async )?(?:(?<name>[^(]+) \()?(?:file:\/\/)?(?<file>[^()]+):(?<line>\d+):\d+\)?(?: \{)?$/;
-
 const node: Format = {
-  start: NODE_FRAME,
+  start: FRAME.node,
   read(lines, at, from) {
     const { text, type } = messageBefore(
       lines,
@@ -70,14 +68,13 @@ const node: Format = {
       from,
       /\b(?<text>(?<type>(?:[A-Z]\w*)?(?:Error|Exception))(?: \[\w+\])?(?:: .*|$))/,
     );
-    const frames = framesIn(lines.slice(at, endOf(lines, at, /^ +at /)), NODE_FRAME);
+    const frames = framesIn(lines.slice(at, endOf(lines, at, /^ +at /)), FRAME.node);
     const end = endOf(lines, at, /^ {2,}(at |\[cause\]|\.\.\. |\w+: |[}\]])|^Emitted 'error' event|^}$/);
     return { kind: kindOfException(type, text), message: type === "" ? "" : text, frames, end: Math.max(end, at + 1) };
   },
 };
 
 const JAVA = {
-  frame: /^\s+at (?:[\w.@-]*\/+)*(?<name>[\w$.<>]+)\((?<file>[\w$ .]+)(?::(?<line>\d+))?\)/,
   exception: /(?<![\w$.])(?<text>(?<type>(?:[a-z_][\w$]*\.)+[A-Z][\w$]*|[A-Z][\w$]*(?:Exception|Error))(?:: .*|$))/,
   library:
     /^(javax?|jakarta|jdk|sun|kotlinx?|scala|com\.(sun|fasterxml|google|zaxxer|mysql)|org\.(springframework|eclipse|postgresql|hibernate|apache\.(catalina|tomcat|coyote|commons))|io\.(netty|grpc))\./,
@@ -90,9 +87,9 @@ const java: Format = {
     const { line, ...outer } = messageBefore(lines, at, from, JAVA.exception);
     const cause = lines.slice(at, end).findIndex((one) => /^Caused by: [\w.]*AssertionError/.test(one));
     const { text, type } = cause < 0 ? outer : messageBefore(lines, at + cause + 1, at, JAVA.exception);
-    const frames = framesIn(lines.slice(at + Math.max(0, cause), end), JAVA.frame).map((frame) => ({
+    const frames = framesIn(lines.slice(at + Math.max(0, cause), end), FRAME.java).map((frame) => ({
       ...frame,
-      isLibrary: JAVA.library.test(frame.name ?? ""),
+      isLibrary: JAVA.library.test(frame.name),
     }));
     const hasEndedThread = /^Exception in thread "(?!main")/.test(line);
     return { kind: kindOfException(type, text, hasEndedThread), message: type === "" ? "" : text, frames, end };
@@ -100,7 +97,6 @@ const java: Format = {
 };
 
 const RUBY = {
-  frame: /^\s*(?:from )?(?<file>[^\s:]+):(?<line>\d+):in [`'](?<name>[^']*)'(?:: |$)/,
   exception: /^(?:\S+:\d+:in [`'][^']*': |.*? -- \S*: )?(?<text>.*) \((?<type>[A-Z][\w:]*)\):?$/,
 };
 
@@ -112,15 +108,15 @@ function endOfCallers(lines: readonly string[], at: number): number {
 
 /** Ruby prints the message after the first frame, and its `Logger` before it. */
 const ruby: Format = {
-  start: RUBY.frame,
+  start: FRAME.ruby,
   read(lines, at, from) {
     const isUncaught = RUBY.exception.test(lines[at] as string);
-    const end = isUncaught ? endOfCallers(lines, at + 1) : endOf(lines, at, RUBY.frame);
+    const end = isUncaught ? endOfCallers(lines, at + 1) : endOf(lines, at, FRAME.ruby);
     const { text, type } =
       RUBY.exception.exec(isUncaught || at > from ? (lines[isUncaught ? at : at - 1] as string) : "")?.groups ?? {};
     const message = type === undefined ? "" : `${type}: ${text}`;
     const hasEndedThread = /^#<Thread:.* terminated with exception/.test(lines[at - 1] ?? "");
-    const frames = framesIn(lines.slice(at, end), RUBY.frame);
+    const frames = framesIn(lines.slice(at, end), FRAME.ruby);
     return { kind: kindOfException(type ?? "", message, hasEndedThread), message, frames, end };
   },
 };

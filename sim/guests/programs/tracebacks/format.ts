@@ -1,19 +1,12 @@
 /** What the readers of each runtime's tracebacks share. They never see a line of more than `MAX_LINE_LENGTH`. */
 import type { ProgramErrorKind } from "../../../runtime/program-error.ts";
-
-export interface Frame {
-  /** `file:line` */
-  readonly place: string;
-  readonly name?: string | undefined;
-  /** Set if the runtime shows that by something other than the path. */
-  readonly isLibrary?: boolean;
-}
+import type { RawFrame } from "../stacks/dump.ts";
 
 export interface Traceback {
   readonly kind: ProgramErrorKind;
   readonly message: string;
   /** The innermost first. */
-  readonly frames: readonly Frame[];
+  readonly frames: readonly RawFrame[];
   /** The index after its last line. */
   readonly end: number;
 }
@@ -31,14 +24,6 @@ export function endOf(lines: readonly string[], at: number, part: RegExp, gap = 
   for (let next = at; next < lines.length && next <= end + gap; next += 1)
     if (part.test(lines[next] as string)) end = next + 1;
   return end;
-}
-
-/** `frame` has the groups `file`, `line` and optionally `name`. */
-export function framesIn(lines: readonly string[], frame: RegExp): Frame[] {
-  return lines.flatMap((text) => {
-    const { file, line, name } = frame.exec(text)?.groups ?? {};
-    return file === undefined ? [] : [{ place: line === undefined ? file : `${file}:${line}`, name }];
-  });
 }
 
 /** The errors that code raises because it is wrong, and not because its input or its peers are. */

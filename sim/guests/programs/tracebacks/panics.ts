@@ -1,31 +1,24 @@
 /** The panics of Go and Rust, the failed assertions of C and C++, and the reports of sanitizers. */
 import type { ProgramErrorKind } from "../../../runtime/program-error.ts";
-import { endOf, framesIn, isOfSurroundings, type Format, type Frame } from "./format.ts";
+import { framesIn, FRAME, goFrames } from "../stacks/printed.ts";
+import { endOf, isOfSurroundings, type Format } from "./format.ts";
 
 /** `unwrap` and `log.Panic` are how some programs exit when a connection fails. */
 const kindOfPanic = (message: string): ProgramErrorKind =>
   /^(panic: )?assert/i.test(message) ? "assertion" : isOfSurroundings(message) ? "exception" : "panic";
 
-const GO = {
-  message: /^(?:panic|fatal error): .*|(?<=\bpanic(?:ked| serving \S+| recovered)?: ).+/i,
-  place: /^\t(?<file>\S+\.(?:go|s)):(?<line>\d+)/,
-  standard:
-    /^(panic|(runtime|internal|net|sync|reflect|testing|os|io|log|database|encoding|strings|bytes|sort|time)[./])/,
-};
+const GO_MESSAGE = /^(?:panic|fatal error): .*|(?<=\bpanic(?:ked| serving \S+| recovered)?: ).+/i;
 const GO_MESSAGE_LINES = 8;
 
 /** A dump of goroutines without a panic, as `debug.PrintStack` writes, is no error. */
 const go: Format = {
   start: /^goroutine \d+ .*\[running.*\]:$/,
   read(lines, at, from) {
-    const end = endOf(lines, at + 1, GO.place, 1);
-    const line = lines.slice(Math.max(from, at - GO_MESSAGE_LINES), at).find((one) => GO.message.test(one)) ?? "";
-    const text = GO.message.exec(line)?.[0] ?? "";
+    const end = endOf(lines, at + 1, FRAME.go, 1);
+    const line = lines.slice(Math.max(from, at - GO_MESSAGE_LINES), at).find((one) => GO_MESSAGE.test(one)) ?? "";
+    const text = GO_MESSAGE.exec(line)?.[0] ?? "";
     const message = text === "" || text === line ? text : `panic: ${text}`;
-    const frames = lines.slice(at + 1, end).flatMap((one, index): Frame[] => {
-      const name = (lines[at + index] as string).replace(/\([^()]*\)$/, "");
-      return framesIn([one], GO.place).map(({ place }) => ({ place, name, isLibrary: GO.standard.test(name) }));
-    });
+    const frames = goFrames(lines.slice(at + 1, end));
     // The frames above a recovered panic are those of the handler that logged it.
     const own = frames.slice(frames.findLastIndex(({ name }) => name === "panic") + 1);
     return { kind: kindOfPanic(message), message, frames: own, end };

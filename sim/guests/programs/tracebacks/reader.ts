@@ -1,8 +1,9 @@
 /** Finds tracebacks, panics and failed assertions in a program's output, as its lines arrive. */
 import type { ProgramErrorFacts } from "../../../runtime/program-error.ts";
 import { plainText } from "../../../scenario/services/describe.ts";
+import { LIBRARY } from "../stacks/project.ts";
 import { exceptionFormats } from "./exceptions.ts";
-import type { Format, Frame, Traceback } from "./format.ts";
+import type { Format, Traceback } from "./format.ts";
 import { panicFormats } from "./panics.ts";
 
 export interface Logged extends ProgramErrorFacts {
@@ -14,8 +15,6 @@ const FORMATS = [...exceptionFormats, ...panicFormats];
 /** Every `start` needs one of these, and most lines have none. */
 const HINT =
   /Traceback|Fatal |^\s+at |:in [`']|^goroutine |panicked|Sanitizer|RACE|runtime error|Assertion|\(\): |^double |^\*\*\* |^terminate /;
-const LIBRARY =
-  /^(\/usr\/(lib|local\/(lib|go)|share|include)|\/lib|\/rustc|\.\.\/(sysdeps|csu)|node:|<|internal\/)|\/(site-packages|dist-packages|node_modules|gems|vendor|pkg\/mod|\.cargo|libsanitizer|compiler-rt|lib\/(python[\d.]+|ruby))\//;
 const MAX = { lineLength: 500, earlierLines: 40, lines: 1_000, frames: 12 };
 /** This many lines after a traceback show that it is over, whatever its format. */
 const LOOKAHEAD = 10;
@@ -23,14 +22,12 @@ const LOOKAHEAD = 10;
 const formatOf = (line: string): Format | undefined =>
   HINT.test(line) ? FORMATS.find(({ start }) => start.test(line)) : undefined;
 
-const isOwn = ({ place, isLibrary }: Frame): boolean => isLibrary !== true && !LIBRARY.test(place);
-
 function factsOf({ kind, message, frames }: Traceback): ProgramErrorFacts {
-  const own = frames.filter(isOwn);
+  const own = frames.filter(({ file, isLibrary }) => isLibrary !== true && !LIBRARY.test(file));
   const shown = (own.length > 0 ? own : frames)
     .slice(0, MAX.frames)
-    .map(({ place, name }) => ({ name, place: place.replace(/^(\/app|\.)\//, "") }));
-  const stack = shown.map(({ place, name }) => `    at ${name === undefined ? place : `${name} (${place})`}`);
+    .map(({ file, line, name }) => ({ name, place: file.replace(/^(\/app|\.)\//, "") + (line ? `:${line}` : "") }));
+  const stack = shown.map(({ place, name }) => `    at ${name === "" ? place : `${name} (${place})`}`);
   return { kind, message: message.trim(), stack: stack.join("\n"), ...(shown[0] && { place: shown[0].place }) };
 }
 

@@ -2,7 +2,7 @@
 import { ms } from "../../../protocol.ts";
 import type { Orchestrator } from "../../../runtime/process.ts";
 import { PROCESS_ERROR, PROCESS_KILLED, type ProgramErrorFacts } from "../../../runtime/program-error.ts";
-import type { Crash, GuestCtx } from "../../async/guest.ts";
+import type { Crash, GuestCtx } from "../../common/guest.ts";
 import { isOfSurroundings } from "./format.ts";
 import { TracebackReader, type Logged } from "./reader.ts";
 

@@ -1,9 +1,9 @@
 /** The reruns that test a pattern. It is named only if the run passes without it, and a control still fails. */
+import type { PatternName, Experiment } from "../../../explain/data/story.ts";
 import { endpointName } from "../../../explain/names.ts";
-import { itemOf, overlaps, writesOf, type Exchange, type Work } from "../../../explain/data/exchange.ts";
+import { itemOf, overlaps, writesOf, type Exchange, type Work, type Fault } from "../../../explain/data/exchange.ts";
 import { ancestryOf, treeOf, type Focus } from "./focus.ts";
-import type { Match, PatternName } from "./patterns/match.ts";
-import type { Fault } from "./recorder.ts";
+import type { Match } from "./patterns/match.ts";
 import { faultsOn, spanOf } from "./suspects.ts";
 
 /** From this event on, what one machine sends another arrives no earlier than `untilNs`. */
@@ -29,13 +29,6 @@ export interface Change {
 
 /** `other`: it failed with another message. `unknown`: it had no verdict, or the change could not be made. */
 export type Rerun = (change: Change) => "passed" | "same" | "other" | "unknown";
-
-/** The experiment that supports a story's pattern. */
-export interface Experiment {
-  readonly type: "sequence" | "postponed" | "lossless" | "withheld";
-  /** The control delayed an unrelated request as much. A lossless crash delays nothing, and needs no control. */
-  readonly delayNs: number;
-}
 
 type Trial = Experiment & Change;
 

@@ -1,9 +1,9 @@
 /** The requests that a running service leaves without a response, and the work that may have kept what they wait for. */
 import { faultRecord } from "../../../faults/kinds.ts";
 import { endpointName } from "../../../explain/names.ts";
-import { overlaps, writesOf, type Exchange, type Work } from "../../../explain/data/exchange.ts";
+import { overlaps, writesOf, type Exchange, type Work, type Fault } from "../../../explain/data/exchange.ts";
+import { WAIT } from "../../verdict/waits.ts";
 import { treeOf, type Focus } from "./focus.ts";
-import type { Fault } from "./recorder.ts";
 import { faultsOn, hasGoneWrong, type Suspects } from "./suspects.ts";
 
 export interface Hang {
@@ -16,8 +16,6 @@ export interface Hang {
   readonly restartNs?: number;
 }
 
-/** A younger request may only be slow. */
-const LEAST_WAIT_NS = 500e6;
 const MAX_WAITERS = 2;
 /** So many requests before the first that hangs are searched for one that may have kept a lock. */
 const MAX_PREDECESSORS = 3;
@@ -38,7 +36,7 @@ function waitingRequests({ recording: { works }, failure: { atNs }, failed }: Fo
   const oldestOn = (work: Work | undefined): Work | undefined => open.find(({ node }) => node === work?.node);
   const outer = oldestOn(open.findLast((work) => failed === undefined || treeOf(failed).includes(work)));
   const oldest = oldestOn(outer && treeOf(outer).findLast(isOpen));
-  if (oldest === undefined || atNs - oldest.start.timeNs < LEAST_WAIT_NS) return undefined;
+  if (oldest === undefined || atNs - oldest.start.timeNs < WAIT.longNs) return undefined;
   const { node, interruption } = oldest;
   const first = works.find(
     (work) => work.kind === "request" && work.node === node && work.interruption?.event === interruption?.event,
@@ -53,7 +51,7 @@ function silentRestart({ recording, failure: { atNs }, failed, reads }: Focus): 
   if (last?.interruption === undefined || reads.some(({ received }) => received !== undefined)) return undefined;
   const name = endpointName(last.node, names);
   const { until } = faults.findLast(({ losesData, nodes }) => losesData !== undefined && nodes.includes(name)) ?? {};
-  const fromNs = Math.max((until?.timeNs ?? Infinity) + LEAST_WAIT_NS, failed?.start.timeNs ?? 0);
+  const fromNs = Math.max((until?.timeNs ?? Infinity) + WAIT.longNs, failed?.start.timeNs ?? 0);
   if (until === undefined || !resets?.get(last.node)?.some((ns) => fromNs <= ns && ns <= atNs)) return undefined;
   return { node: last.node, requests: [], restartNs: until.timeNs };
 }

@@ -1,6 +1,6 @@
 /** Follows a run of services, and records each statement, command, request and file operation with the work that sent it. */
 import type { TraceEvent, TraceSink } from "../../../trace/event.ts";
-import { lostFileOf, type LostFile } from "../../../trace/lost-files.ts";
+import { lostFileOf } from "../../../trace/lost-files.ts";
 import { ELECTED } from "../../../trace/service-names.ts";
 import type { FaultData } from "../../../explain/fault.ts";
 import { endpointName, type Names } from "../../../explain/names.ts";
@@ -10,6 +10,7 @@ import type { Conversation } from "../../../wire/conversations.ts";
 import { Traffic } from "../../../explain/services/traffic.ts";
 import {
   writesOf,
+  momentOf,
   type Exchange,
   type Mark,
   type MarkId,
@@ -17,26 +18,13 @@ import {
   type Operation,
   type Origin,
   type Work,
+  type Fault,
 } from "../../../explain/data/exchange.ts";
 import { PostgresDecoder } from "../../../wire/postgres/decoder.ts";
 import { Attempts } from "./attempts.ts";
 import { fileOperation, MarkedFiles } from "./files.ts";
 import { roundsOf } from "./rounds.ts";
-import { momentOf, Works, type Output } from "./works.ts";
-
-export interface Fault {
-  /** Its position in the result's `faults`; -1 for a process that crashed by itself. */
-  readonly fault: number;
-  readonly name: string;
-  readonly nodes: readonly string[];
-  readonly data?: FaultData;
-  readonly from: Moment;
-  until?: Moment;
-  /** For a crash: whether the disk lost what was not synced. */
-  losesData?: boolean;
-  /** The files of a real program that it changed. */
-  lostFiles?: LostFile[];
-}
+import { Works, type Output } from "./works.ts";
 
 export interface LoggedError extends Moment {
   readonly node: number;

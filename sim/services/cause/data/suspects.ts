@@ -1,9 +1,18 @@
 /** The few requests and jobs that a failure is about, and the faults that affected them. */
 import { endpointName } from "../../../explain/names.ts";
-import { isWrite, itemOf, overlaps, writesOf, type Access, type Exchange, type Work } from "../../../explain/data/exchange.ts";
+import {
+  isWrite,
+  itemOf,
+  overlaps,
+  writesOf,
+  type Access,
+  type Exchange,
+  type Work,
+  type Fault,
+} from "../../../explain/data/exchange.ts";
 import { ancestryOf, replyValues, treeOf, type Focus } from "./focus.ts";
 import type { Match } from "./patterns/match.ts";
-import type { Fault, LoggedError } from "./recorder.ts";
+import type { LoggedError } from "./recorder.ts";
 import { tokensIn } from "./tokens.ts";
 import { trailOf } from "./trails.ts";
 

@@ -1,14 +1,31 @@
 /** Turns the requests and jobs that a failure is about into lanes and steps, and weighs each step. */
 import { endpointName } from "../../../explain/names.ts";
 import { abridge } from "../../../wire/bytes.ts";
-import { writesOf, type Exchange, type MarkId, type Moment, type Reply, type Wait, type Work } from "../../../explain/data/exchange.ts";
+import {
+  writesOf,
+  type Exchange,
+  type MarkId,
+  type Moment,
+  type Reply,
+  type Wait,
+  type Work,
+  type Fault,
+} from "../../../explain/data/exchange.ts";
 import { replyValues, treeOf, type Focus } from "./focus.ts";
 import type { Hang } from "./hangs.ts";
 import { helpersIn } from "./helpers.ts";
-import type { PatternName, Role } from "./patterns/match.ts";
-import type { Fault, LoggedError, Recording } from "./recorder.ts";
+import type { LoggedError, Recording } from "./recorder.ts";
 import { scriptOf } from "./scripts.ts";
-import { ESSENTIAL, ROUTINE, type DataStep, type ExchangeStep, type Lane, type StepBase } from "../../../explain/data/story.ts";
+import {
+  ESSENTIAL,
+  ROUTINE,
+  type DataStep,
+  type ExchangeStep,
+  type Lane,
+  type StepBase,
+  type PatternName,
+  type Role,
+} from "../../../explain/data/story.ts";
 import { hasGoneWrong, hasMissed, isDuring, LOG_DELAY_NS, spanOf, type Suspects } from "./suspects.ts";
 
 const MAX_TEXT = 300;

@@ -4,11 +4,17 @@
  */
 import type { TraceEvent } from "../../../trace/event.ts";
 import { Deliveries } from "./deliveries.ts";
-import type { Exchange, MarkId, Moment, Operation, Origin, Work } from "../../../explain/data/exchange.ts";
+import {
+  momentOf,
+  type Exchange,
+  type MarkId,
+  type Moment,
+  type Operation,
+  type Origin,
+  type Work,
+} from "../../../explain/data/exchange.ts";
 import { isMainThread, threadOf, Threads } from "./threads.ts";
 import { isIdentifier, tokensIn } from "./tokens.ts";
-
-export const momentOf = ({ id, time }: TraceEvent): Moment => ({ event: id, timeNs: time });
 
 /** All clients share the test's process. */
 const TEST = -1;

@@ -1,17 +1,10 @@
 /** Decides whether a failed run of services gets the account of a cluster, in place of that of its statements. */
 import { accountOf, type ClusterAccount } from "../../../explain/cluster/account.ts";
 import type { ClusterRecorder } from "../../../explain/cluster/recorder.ts";
+import type { Verdicts } from "../../../run/subject.ts";
 import { isLevel } from "../../../scenario/format/index.ts";
-import type { ExpectationResult } from "../../../scenario/outcome/result.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
-import type { TimedNote } from "../../../world/node/supervisor.ts";
-
-export interface Verdicts {
-  readonly expectations: readonly ExpectationResult[];
-  /** The events that invoked the operations of a violated level's counterexample. */
-  readonly counterexample: (level: string) => readonly number[];
-  readonly endNs: number;
-}
+import type { ServicesFacts } from "../../verdict/facts.ts";
 
 const ABOUT_DATA = ["client", "check", "always", "converged", "writes.lost"];
 
@@ -34,8 +27,7 @@ function isOpaque({ calls, protocols }: ClusterRecorder, { deployment }: Scenari
 
 export function clusterAccount(
   recorder: ClusterRecorder,
-  scenario: Scenario,
-  notes: readonly TimedNote[],
+  { scenario, notes }: ServicesFacts,
   { expectations, counterexample, endNs }: Verdicts,
 ): ClusterAccount | undefined {
   const failed = expectations.filter(({ verdict, symptom }) => verdict === "fail" && symptom !== "absent");

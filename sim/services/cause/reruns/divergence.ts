@@ -2,7 +2,7 @@
 import type { Scenario } from "../../../scenario/scenario.ts";
 import type { Annotation } from "../../../trace/event.ts";
 import { outsiders } from "../../../world/endpoints.ts";
-import { traceCalls, type TracedCall } from "../../../runtime/program-settings.ts";
+import type { TracedCall } from "../../../runtime/program-settings.ts";
 import { run } from "../../../run/run.ts";
 
 export type Step = { readonly instance: string } & ({ readonly call: TracedCall } | { readonly line: string });
@@ -22,13 +22,8 @@ function record(scenario: Scenario, onStep: (step: Step) => void): void {
   const annotation = (one: Annotation): void => {
     if (one.type === "log") onStep({ instance: names[one.node] ?? "", line: one.text });
   };
-  // A server's set-up is traced too, but only a run that finds no prepared disk has one.
-  const stop = traceCalls((instance) => (names.includes(instance) ? (call) => onStep({ instance, call }) : undefined));
-  try {
-    run(scenario, { history: false, sinks: [{ event() {}, annotation, takesAnnotations: "lines" }] });
-  } finally {
-    stop();
-  }
+  const programs = { traceCalls: (instance: string) => (call: TracedCall) => onStep({ instance, call }) };
+  run(scenario, { history: false, programs, sinks: [{ event() {}, annotation, takesAnnotations: "lines" }] });
 }
 
 /** A queue of lines. It joins them into long strings, which take less memory. */

@@ -1,32 +1,12 @@
 /** Reruns a failed scenario of services with one change, to test an explanation of its failure. */
+import type { Run } from "../../../run/run.ts";
 import type { Change, Rerun } from "../data/experiments.ts";
-import type { CodeTracer } from "../../../runtime/process.ts";
-import type { RunResult } from "../../../scenario/outcome/result.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import type { DeploymentOptions } from "../../../scenario/services/config.ts";
 import type { TestFailure } from "../../../scenario/services/result.ts";
 import type { FaultConfig } from "../../../world/config.ts";
-import { EXPLAINING, withSnapshots } from "../../../run/snapshots.ts";
+import { EXPLAINING } from "../../../run/snapshots.ts";
 import { advanceToEnd } from "../../../run/rerun.ts";
-
-/** As much of `Run` as an experiment needs. */
-interface Subject {
-  readonly scenario: Scenario;
-  readonly events: number;
-  readonly world: {
-    readonly now: number;
-    readonly schedules: { readonly positions: readonly number[] };
-    readonly postponement: { readonly delayNs: number; readonly isWaiting: boolean };
-  };
-  advance(maxSteps: number, untilNs?: number): boolean;
-  finish(): { readonly result: RunResult };
-}
-
-export interface Laboratory {
-  readonly original: Subject;
-  /** With a tracer, the run is the original's, and does not end early. */
-  readonly start: (scenario: Scenario, tracer?: CodeTracer) => Subject;
-}
 
 /** A rerun that takes this many steps more than four times the original's events is given up. */
 const EXTRA_STEPS = 100_000;
@@ -49,7 +29,7 @@ function advanced(fault: FaultConfig, node: string, atNs: number): FaultConfig {
 }
 
 /** `check` and the end wait as long as the change delays anything, and the end `extraNs` longer. */
-function changed({ scenario, world: { schedules, postponement } }: Subject, change: Change, extraNs: number): Scenario {
+function changed({ scenario, world: { schedules, postponement } }: Run, change: Change, extraNs: number): Scenario {
   const { positions } = schedules;
   const { world } = scenario;
   const { delayNs, hold } = change;
@@ -67,25 +47,25 @@ function changed({ scenario, world: { schedules, postponement } }: Subject, chan
   return { ...scenario, world: { ...world, faults, options, withheld: hold, duration: world.duration + addedNs } };
 }
 
-export function rerunOf(failure: Pick<TestFailure, "name" | "message">, { original, start }: Laboratory): Rerun {
+export function rerunOf(failure: Pick<TestFailure, "name" | "message">, original: Run): Rerun {
   const { positions } = original.world.schedules;
   let extraNs = 0;
   const rerun: Rerun = (change) => {
-    const other = start(changed(original, change, extraNs));
-    const isTooLong = advanceToEnd(other, EXTRA_STEPS + 4 * original.events);
-    const { services, expectations } = other.finish().result;
-    if (isTooLong) return "unknown";
-    const failures = services?.failures ?? [];
+    const options = { isSearching: true, programs: EXPLAINING };
+    const { result, seen } = original.rerun(changed(original, change, extraNs), options, (other) =>
+      advanceToEnd(other, EXTRA_STEPS + 4 * original.events) ? undefined : other.world.schedules.positions,
+    );
+    if (seen === undefined) return "unknown";
+    const failures = result.services?.failures ?? [];
     if (failures.length > 0) return failures.some(({ message }) => message === failure.message) ? "same" : "other";
     // A pass shows nothing if the faults that were changed never came.
     const needed = [...(change.postponed ?? []), ...(change.lossless ?? [])].map((fault) => positions[fault]);
-    const hasFaults =
-      needed.length === 0 || needed.some((position) => other.world.schedules.positions.includes(position as number));
-    const isDecided = expectations.every(({ name, verdict }) => name !== failure.name || verdict === "pass");
+    const hasFaults = needed.length === 0 || needed.some((position) => seen.includes(position as number));
+    const isDecided = result.expectations.every(({ name, verdict }) => name !== failure.name || verdict === "pass");
     if (isDecided || extraNs > 0) return hasFaults && isDecided ? "passed" : "unknown";
     // A shrunk run ends just after its failure, and a test that passes may need longer. The control gets as long.
     extraNs = original.scenario.world.duration;
     return rerun(change);
   };
-  return (change) => withSnapshots(EXPLAINING, () => rerun(change));
+  return rerun;
 }

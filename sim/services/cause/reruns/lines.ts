@@ -1,12 +1,13 @@
 /** Finds the user's lines behind the steps of real programs, in a rerun that takes a stack at each step's mark. */
+import type { Run } from "../../../run/run.ts";
+import type { CodeTracer } from "../../../runtime/process.ts";
 import { withoutEmptyLanes, withTrueLanes } from "../data/roots.ts";
 import type { DataStep, DataStory } from "../../../explain/data/story.ts";
 import type { Mark, MarkId, MarkTracer, Stack, StackFrame } from "../../../runtime/marks.ts";
 import { loaderOf, realInstances } from "../../../scenario/services/config.ts";
 import { placesIn } from "../../verdict/error-summary.ts";
 import { Excerpts, MAX_FRAMES } from "./excerpts.ts";
-import type { Laboratory } from "./experiments.ts";
-import { EXPLAINING, withSnapshots } from "../../../run/snapshots.ts";
+import { EXPLAINING } from "../../../run/snapshots.ts";
 import { withStuckThreads } from "./stuck-threads.ts";
 
 /** A rerun looks this often whether it has seen enough. */
@@ -25,19 +26,17 @@ interface Capture {
   readonly stacks: Map<string, Stack>;
 }
 
-const capture: typeof captureOnce = (...given) => withSnapshots(EXPLAINING, () => captureOnce(...given));
-
-function captureOnce(laboratory: Laboratory, wishes: MarkTracer, isDone: (seen: Capture) => boolean): Capture {
+function capture(original: Run, wishes: MarkTracer, isDone: (seen: Capture) => boolean): Capture {
   const seen: Capture = { marks: new Map(), stacks: new Map() };
-  const { scenario, events } = laboratory.original;
-  const run = laboratory.start(scenario, {
+  const tracer: CodeTracer = {
     ...wishes,
     onOutput() {},
     onMark: (mark) => void seen.marks.set(keyOf(mark), mark),
     onStack: (mark, stack) => void seen.stacks.set(keyOf(mark), stack),
+  };
+  original.rerun(original.scenario, { tracer, programs: EXPLAINING }, (run) => {
+    while (!isDone(seen) && run.events <= 2 * original.events && run.advance(SLICE));
   });
-  while (!isDone(seen) && run.events <= 2 * events && run.advance(SLICE));
-  run.finish();
   return seen;
 }
 
@@ -50,16 +49,16 @@ function hookedStack(mark: Mark, exact: Capture, hooked: Capture): Stack | undef
 }
 
 /** The stack of each step that has a mark and no line yet. */
-function stacksOf({ steps }: DataStory, laboratory: Laboratory): Map<DataStep, Stack | "diverged" | undefined> {
+function stacksOf({ steps }: DataStory, original: Run): Map<DataStep, Stack | "diverged" | undefined> {
   const marked = steps.flatMap((step) => (step.mark && step.frames.length === 0 ? { step, mark: step.mark } : []));
   const wanted = marked.map(({ mark }) => mark);
   if (wanted.length === 0) return new Map();
   const stacksWanted = (node: string, boot: number): MarkId[] =>
     wanted.filter((mark) => mark.node === node && mark.boot === boot);
-  const exact = capture(laboratory, { stacksWanted }, ({ marks }) => wanted.every((mark) => marks.has(keyOf(mark))));
+  const exact = capture(original, { stacksWanted }, ({ marks }) => wanted.every((mark) => marks.has(keyOf(mark))));
   const ofNode = wanted.filter((mark) => exact.stacks.get(keyOf(mark))?.runtime === "node");
   const hooksNode = (node: string): boolean => ofNode.some((mark) => mark.node === node);
-  const hooked = ofNode.length === 0 ? undefined : capture(laboratory, { hooksNode }, () => false);
+  const hooked = ofNode.length === 0 ? undefined : capture(original, { hooksNode }, () => false);
   const stackAt = (mark: MarkId): Stack | "diverged" | undefined => {
     const again = exact.marks.get(keyOf(mark));
     if (again?.thread !== mark.thread || again.call !== mark.call || again.atNs !== mark.atNs) return "diverged";
@@ -95,10 +94,10 @@ function framesAt(places: readonly string[], sourceOf: SourceOf): StackFrame[] {
 }
 
 /** Also stores each step's stack and the source around it, and the same for the assertion, whose stack is given. */
-export function withLines(given: DataStory, laboratory: Laboratory, assertionStack = ""): DataStory {
-  const { story, stacks: ofThreads } = withStuckThreads(given, laboratory);
-  const { deployment, protocol } = laboratory.original.scenario;
-  const stacks = new Map([...stacksOf(story, laboratory), ...ofThreads]);
+export function withLines(given: DataStory, original: Run, assertionStack = ""): DataStory {
+  const { story, stacks: ofThreads } = withStuckThreads(given, original);
+  const { deployment, protocol } = original.scenario;
+  const stacks = new Map([...stacksOf(story, original), ...ofThreads]);
   const takenAt = (step: DataStep): readonly StackFrame[] | undefined => {
     const stack = stacks.get(step);
     return stack === "diverged" ? undefined : stack?.frames;

@@ -2,9 +2,9 @@
 import type { RunResult } from "../../../scenario/outcome/result.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { SERVER_STARTED } from "../../../scenario/services/servers.ts";
+import { hasRealPrograms } from "../../../scenario/services/real-programs.ts";
 import type { TraceEvent } from "../../../trace/event.ts";
 import { findDivergence, type Divergence } from "./divergence.ts";
-import { hasRealPrograms } from "../../../run/output-digest.ts";
 import { Run } from "../../../run/run.ts";
 
 export interface Mismatch {

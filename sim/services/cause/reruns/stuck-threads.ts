@@ -1,8 +1,9 @@
 /** Finds where the threads of a service that hangs are waiting, in a rerun that takes all their stacks twice. */
 import { ESSENTIAL, type DataStep, type DataStory } from "../../../explain/data/story.ts";
+import type { Run } from "../../../run/run.ts";
 import type { ThreadFrames } from "../../../runtime/marks.ts";
-import type { Laboratory } from "./experiments.ts";
-import { EXPLAINING, withSnapshots } from "../../../run/snapshots.ts";
+import type { CodeTracer } from "../../../runtime/process.ts";
+import { EXPLAINING } from "../../../run/snapshots.ts";
 
 type StuckStep = DataStep & { type: "stuck" };
 type Hang = NonNullable<DataStory["hang"]>;
@@ -14,24 +15,24 @@ const placeOf = ({ frames }: ThreadFrames): string =>
   frames.flatMap(({ file, line, isOwn }) => (isOwn ? `${file}:${line}` : [])).join(" ");
 
 /** The threads in the user's code that are not where they were while the process was idle. */
-function movedThreads({ original, start }: Laboratory, { node, idleNs }: Hang, atNs: number): ThreadFrames[] {
+function movedThreads(original: Run, { node, idleNs }: Hang, atNs: number): ThreadFrames[] {
   let takeStacks = (): readonly ThreadFrames[] => [];
-  const run = start(original.scenario, {
+  const tracer: CodeTracer = {
     onOutput() {},
     onMark() {},
     onBoot(name, stacks) {
       if (name === node) takeStacks = stacks;
     },
-  });
-  const before = (ns: number): readonly ThreadFrames[] => {
+  };
+  const before = (run: Run, ns: number): readonly ThreadFrames[] => {
     while (run.world.now < ns - 1) if (!run.advance(SLICE, ns - 1)) return [];
     return takeStacks().filter((one) => placeOf(one) !== "");
   };
   const keyOf = (one: ThreadFrames): string => `${one.process} ${one.thread} ${placeOf(one)}`;
-  const idle = new Set(idleNs === undefined ? [] : before(idleNs).map(keyOf));
-  const moved = before(atNs).filter((one) => !idle.has(keyOf(one)));
-  run.finish();
-  return moved;
+  return original.rerun(original.scenario, { tracer, programs: EXPLAINING }, (run) => {
+    const idle = new Set(idleNs === undefined ? [] : before(run, idleNs).map(keyOf));
+    return before(run, atNs).filter((one) => !idle.has(keyOf(one)));
+  }).seen;
 }
 
 /** The library's function that the user's innermost line has called. */
@@ -43,12 +44,12 @@ function callOf({ frames, runtime }: ThreadFrames): Pick<StuckStep, "call"> {
 }
 
 /** Adds a step for each group of threads that no lane accounts for, and returns the stack of each step that has one. */
-export function withStuckThreads(story: DataStory, laboratory: Laboratory) {
+export function withStuckThreads(story: DataStory, original: Run) {
   const stacks = new Map<DataStep, ThreadFrames>();
   const last = story.steps.findLast((step) => step.type === "stuck");
   if (story.hang === undefined || last === undefined) return { story, stacks };
   const { hang } = story;
-  const others = new Set(withSnapshots(EXPLAINING, () => movedThreads(laboratory, hang, last.timeNs)));
+  const others = new Set(movedThreads(original, hang, last.timeNs));
   const located = (step: StuckStep, thread: ThreadFrames): DataStep => {
     const copy = { ...step, ...callOf(thread) };
     stacks.set(copy, thread);

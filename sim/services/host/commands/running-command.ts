@@ -1,8 +1,8 @@
 /** One command of the test, from its start to its exit. It is a real program that uses a part of a client's machine. */
+import type { Crash, GuestCtx } from "../../../guests/common/guest.ts";
 import type { AnyMessage, Value } from "../../../protocol.ts";
 import type { Orchestrator } from "../../../runtime/process.ts";
 import type { Command, ServiceConfig } from "../../../scenario/services/config.ts";
-import type { Crash, GuestCtx } from "../../../guests/async/guest.ts";
 import { timers, type ProgramProcess } from "../../../guests/programs/process.ts";
 import type { OpenService, TestCall } from "../../../guests/contract/kind.ts";
 import type { RunningServices } from "../run.ts";

@@ -1,8 +1,8 @@
 /** A primary or a streaming standby. Its agent sends or awaits heartbeats, promotes it, and makes it follow a new primary. */
+import { crashFor } from "../../../guests/common/guest.ts";
 import { valuesOf } from "../../../wire/postgres/messages.ts";
 import type { AnyMessage } from "../../../protocol.ts";
 import { PROMOTE, SIGTERM, type Orchestrator } from "../../../runtime/process.ts";
-import { crashFor } from "../../../guests/async/guest.ts";
 import { builtin } from "../../../guests/common/machine.ts";
 import { ProgramFiles } from "../../../guests/programs/disk.ts";
 import type { Host } from "../../../guests/programs/host.ts";

@@ -1,14 +1,15 @@
 /** Compares runs that branch from snapshots with the same runs from nothing. */
 import { expect, vi } from "vitest";
 import { RequestTree } from "../../../../sim/guests/programs/snapshots/tree.ts";
-import { snapshotCounts, withSnapshots } from "../../../../sim/run/snapshots.ts";
+import { snapshotCounts } from "../../../../sim/run/snapshots.ts";
+import type { ProgramSettings } from "../../../../sim/runtime/program-settings.ts";
 import { simulator } from "../../servers/support.ts";
 
 /** The run, with every byte of every reply that its programs gave. The digest does not cover those. */
-export function observed(simulate: ReturnType<typeof simulator>, scenario: object) {
+export function observed(simulate: ReturnType<typeof simulator>, scenario: object, programs?: ProgramSettings) {
   const request = vi.spyOn(RequestTree.prototype, "request");
   try {
-    const { digest, lines, verdict, problems } = simulate(scenario);
+    const { digest, lines, verdict, problems } = simulate(scenario, { programs });
     const replies = request.mock.results
       .filter((_, at) => (request.mock.calls[at]?.[1]?.seed ?? 0) !== 0)
       .map(({ value }) => JSON.stringify(value, (key, one) => (key === "bytes" ? String(Buffer.from(one)) : one)));
@@ -36,7 +37,7 @@ export function expectEqualBranches(folder: string, common: object, branches: re
   // An earlier test may have run a program that is not deterministic.
   snapshotCounts.hasDiverged = false;
   const before = snapshotCounts.resumes;
-  const branched = scenarios.map((one) => withSnapshots(use, () => observed(simulate, one))).slice(firstCompared);
+  const branched = scenarios.map((one) => observed(simulate, one, { snapshots: use })).slice(firstCompared);
   const resumes = snapshotCounts.resumes - before;
   const fresh = scenarios.slice(firstCompared).map((one) => observed(simulate, one));
   expect(snapshotCounts.hasDiverged).toBe(false);

@@ -1,8 +1,9 @@
 /** Known kinds of bugs. A match has all the conditions of one, and an experiment decides whether it is named. */
 import type { Exchange, Work } from "../../../../explain/data/exchange.ts";
+import type { PatternName } from "../../../../explain/data/story.ts";
 import { ancestryOf, type Focus } from "../focus.ts";
 import { memoryOnly, missedWrites, unsyncedResponses, unsyncedWrites } from "./losses.ts";
-import { applied, appliedAt, type Match, type PatternName } from "./match.ts";
+import { applied, appliedAt, type Match } from "./match.ts";
 import { partialWrites } from "./partial.ts";
 import { expiredLocks, races, staleFills } from "./races.ts";
 import { duplicates, retries } from "./repeats.ts";

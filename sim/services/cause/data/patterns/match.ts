@@ -1,28 +1,14 @@
 /** What a match of a pattern is, and the terms in which patterns state their conditions. */
-import { overlaps, readsOf, writesOf, type Access, type Exchange, type Work } from "../../../../explain/data/exchange.ts";
+import {
+  overlaps,
+  readsOf,
+  writesOf,
+  type Access,
+  type Exchange,
+  type Work,
+} from "../../../../explain/data/exchange.ts";
+import type { PatternName, Role } from "../../../../explain/data/story.ts";
 import { replyValues } from "../focus.ts";
-
-export type PatternName =
-  | "expired-lock"
-  | "shared-transaction"
-  | "outside-transaction"
-  | "skipped-row"
-  | "retry"
-  | "lost-update"
-  | "check-then-insert"
-  | "check-then-act"
-  | "write-skew"
-  | "stale-cache"
-  | "duplicate"
-  | "partial-write"
-  | "unsynced-write"
-  | "overwrite"
-  | "memory-only"
-  | "unsynced-response"
-  | "unsynced-rename"
-  | "lost-write"
-  | "failover-loss"
-  | "replica-lag";
 
 export interface Match {
   readonly name: PatternName;
@@ -32,22 +18,6 @@ export interface Match {
   /** A step that the first work never took, as other work took it. */
   readonly missing?: Exchange;
 }
-
-/** `read` and `write` are those of the work that is at fault. */
-export type Role =
-  | "read"
-  | "write"
-  | "otherRead"
-  | "otherWrite"
-  | "lock"
-  | "otherLock"
-  | "invalidation"
-  | "failed"
-  | "cursor"
-  | "watch"
-  | "guard"
-  | "sync"
-  | "end";
 
 export const applied = (work: Work): Exchange[] => work.exchanges.filter((one) => one.applied !== undefined);
 export const appliedAt = (one: Exchange): number => one.applied?.event ?? Infinity;

@@ -1,19 +1,9 @@
 /** Patterns of two requests or jobs that run at the same time. */
 import { readsOf, writesOf, type Exchange, type Work } from "../../../../explain/data/exchange.ts";
+import type { PatternName } from "../../../../explain/data/story.ts";
 import { replyValues, type Focus } from "../focus.ts";
 import { tokensIn } from "../tokens.ts";
-import {
-  applied,
-  appliedAt,
-  isBefore,
-  isEmpty,
-  isRange,
-  meet,
-  readAt,
-  selects,
-  type Match,
-  type PatternName,
-} from "./match.ts";
+import { applied, appliedAt, isBefore, isEmpty, isRange, meet, readAt, selects, type Match } from "./match.ts";
 
 /** The last read before `write` of what `other` wrote, if it came too early to see that. */
 function staleRead(write: Exchange, other: Exchange): Exchange | undefined {

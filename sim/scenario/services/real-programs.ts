@@ -1,11 +1,15 @@
+import { commandOf } from "../../runtime/process.ts";
 import { COMPOSE } from "../../scenario/services/compose.ts";
 import { realKinds } from "../../scenario/services/kinds.ts";
 import { applyOverrides } from "../../scenario/reading/overrides.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
-import type { CampaignPlan } from "../../campaign/jobs/job.ts";
+import type { Override } from "../reading/overrides.ts";
+import type { Scenario } from "../scenario.ts";
+
+type Planned = { text: string; file: string; overrides: readonly Override[]; module?: unknown };
 
 /** Whether a campaign's scenario has a real server or a command. A single run's overrides can still add one. */
-export function startsServers({ text, file, overrides, module }: CampaignPlan, kinds = realKinds): boolean {
+export function startsServers({ text, file, overrides, module }: Planned, kinds = realKinds): boolean {
   if (module === undefined) return false;
   const document = new ScenarioDocument(text, file);
   applyOverrides(document, overrides);
@@ -13,3 +17,8 @@ export function startsServers({ text, file, overrides, module }: CampaignPlan, k
   const services: object[] = Object.values(document.yaml.toJS()?.services ?? {});
   return services.some((service) => [...kinds, "image", "build"].some((key) => key in Object(service)));
 }
+
+export const hasRealPrograms = ({ deployment, protocol }: Scenario): boolean =>
+  deployment?.services.some(({ kind }) => realKinds.includes(kind)) === true ||
+  typeof deployment?.test === "object" ||
+  commandOf(protocol) !== undefined;

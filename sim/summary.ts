@@ -1,25 +1,25 @@
 /** What a finished run is about, and the steps that show it. `explain` and the replay both take them from here. */
-import { stepsOfAccount } from "../explain/cluster/words.ts";
-import { stepsOfStory, storyIn } from "../services/cause/steps.ts";
-import { countedIn, firstSentence, mentionsIn } from "../explain/free-text.ts";
-import { countOf, formatCount, formatDuration, formatRatio, listOf } from "../explain/index.ts";
-import { stepsOf, type MetricSubject, type RunFacts, type Subject, type Summary } from "../explain/steps/index.ts";
-import { uncheckedText } from "../explain/unchecked.ts";
-import { outagesOf } from "../explain/wait.ts";
-import { balanceText } from "../explain/work.ts";
-import { formatMeasured, metricInfo } from "../metrics/index.ts";
-import { isMeasured } from "../metrics/kinds/kind.ts";
-import { seriesName } from "../metrics/labels.ts";
-import type { Counted } from "../metrics/metric.ts";
-import { lengthOf } from "../metrics/outages/outage.ts";
-import type { AnyProtocol } from "../protocol.ts";
-import { isProgram, ownOperationsOf } from "../runtime/program.ts";
-import { isLevel } from "../scenario/format/index.ts";
-import { formatCompared } from "../scenario/outcome/expectations.ts";
-import type { ExpectationResult, RunResult } from "../scenario/outcome/result.ts";
-import { storyFor } from "../scenario/services/describe.ts";
-import type { Searchable } from "../trace/lookup.ts";
-import { missedWriteIn, type MissedWrite } from "./missed-write.ts";
+import { stepsOfAccount } from "./explain/cluster/words.ts";
+import { stepsOfStory, storyIn } from "./services/cause/steps.ts";
+import { countedIn, firstSentence, mentionsIn } from "./explain/free-text.ts";
+import { countOf, formatCount, formatDuration, formatRatio, listOf } from "./explain/index.ts";
+import { stepsOf, type MetricSubject, type RunFacts, type Subject, type Summary } from "./explain/steps/index.ts";
+import { uncheckedText } from "./explain/unchecked.ts";
+import { outagesOf } from "./explain/wait.ts";
+import { balanceText } from "./explain/work.ts";
+import { formatMeasured, metricInfo } from "./metrics/index.ts";
+import { isMeasured } from "./metrics/kinds/kind.ts";
+import { seriesName } from "./metrics/labels.ts";
+import type { Counted } from "./metrics/metric.ts";
+import { lengthOf } from "./metrics/outages/outage.ts";
+import type { AnyProtocol } from "./protocol.ts";
+import { isProgram, ownOperationsOf } from "./runtime/program.ts";
+import { isLevel } from "./scenario/format/index.ts";
+import { formatCompared } from "./scenario/outcome/expectations.ts";
+import type { ExpectationResult, RunResult } from "./scenario/outcome/result.ts";
+import { storyFor } from "./scenario/services/describe.ts";
+import type { Searchable } from "./trace/lookup.ts";
+import { missedWriteIn, type MissedWrite } from "./run/missed-write.ts";
 
 export interface SummaryOptions {
   /** Undefined if it cannot be loaded. Its events then appear by their names. */

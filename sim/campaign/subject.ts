@@ -1,0 +1,27 @@
+/** What a campaign asks of the system under test. The defaults are those of protocols. */
+import { SUBJECT, type Running } from "../run/subject.ts";
+import type { RunResult } from "../scenario/outcome/result.ts";
+import type { Override } from "../scenario/reading/overrides.ts";
+import type { Scenario } from "../scenario/scenario.ts";
+import type { CampaignPlan, Outcome } from "./jobs/job.ts";
+import type { Shrinking } from "./shrink/shrink.ts";
+
+export interface Hunting {
+  /** How many seeds are tried to see whether a failure needs its faults. */
+  readonly faultFreeSeeds: number;
+  /** The steps before the first look at the wall clock. */
+  readonly firstSteps?: number;
+  /** The metrics whose limits hold under any faults. */
+  readonly keptMetrics?: readonly string[];
+  /** What replaces the scenario's `random` item for a seed. */
+  faultsFor?(plan: CampaignPlan, seed: number): Override[];
+  /** Whether a lean run has the digest and the failures of a full one, so that it need not be repeated for them. */
+  isSameWhenLean?(scenario: Scenario): boolean;
+  /** Its own fields. `covered` is added to the common keys. */
+  outcomeOf?(result: RunResult, scenario: Scenario): Partial<Outcome>;
+}
+
+export type Subject = { readonly running: Running; readonly hunting: Hunting; readonly shrinking: Shrinking };
+
+export const subjectOf = (protocol: object = {}): Subject | undefined => Reflect.get(protocol, SUBJECT);
+export const huntingOf = (protocol?: object): Hunting => subjectOf(protocol)?.hunting ?? { faultFreeSeeds: 8 };

@@ -1,0 +1,42 @@
+/** The verdict on a run of a protocol. */
+import { byCount, listOf } from "../explain/index.ts";
+import type { ExpectationResult } from "../scenario/outcome/result.ts";
+import { judgePromises } from "../scenario/protocol/promises.ts";
+import type { Scenario } from "../scenario/scenario.ts";
+import type { TimedNote } from "../world/node/supervisor.ts";
+import { judgeAnswers } from "./answers.ts";
+import type { Judgement, RunFacts, Running } from "./subject.ts";
+import { harmToProtocol } from "./unchecked.ts";
+import { judgeWork } from "./work.ts";
+
+function missingHandlers(notes: readonly TimedNote[]): string[] {
+  const unserved = notes.filter((note) => note.type === "unserved");
+  return [...new Set(unserved.map(({ operation }) => operation))].map((operation) => {
+    const nodes = unserved.filter((note) => note.operation === operation).map(({ node }) => node);
+    const have = byCount(nodes.length, "has", "have");
+    const cure = "Clients choose among all nodes; for programs that differ, use `services`";
+    return `${listOf(nodes)} ${have} no handler for \`${operation}\`, so its requests there got no reply. ${cure}`;
+  });
+}
+
+/** What the scenario expects, or its protocol guarantees; and whether any client was served, without which little can fail. */
+function judgeProtocol(scenario: Scenario, { own, facts, work, ending, end, tallies, stoppedBy }: RunFacts): Judgement {
+  const { expect, promised, world } = scenario;
+  const { clients } = world.workload;
+  const { results, notAsked } = judgePromises(promised ?? [], facts, { ...ending, clients, stoppedBy });
+  const isWhole = world.schedule === undefined && stoppedBy === undefined;
+  const isAsked = isWhole && clients > 0 && ![...own, ...results].some(({ verdict }) => verdict === "fail");
+  const judged = expect.map((one, index) => [one, own[index] as ExpectationResult] as const);
+  const unanswered = isAsked && judgeAnswers(facts.metrics, tallies, judged, promised !== undefined);
+  const undone = isWhole && promised !== undefined ? judgeWork(scenario, work, end) : [];
+  return { expectations: [...own, ...results, ...undone, ...(unanswered ? [unanswered] : [])], notAsked };
+}
+
+export const protocolRunning: Running = {
+  judge: (run) => ({
+    sinks: [],
+    judge: (facts) => judgeProtocol(run.scenario, facts),
+    warnings: () => missingHandlers(run.world.supervisor.notes),
+    harm: harmToProtocol,
+  }),
+};

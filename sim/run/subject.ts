@@ -1,0 +1,69 @@
+/** What a run asks of the system under test: a protocol, or services. */
+import type { Operation } from "../check/history.ts";
+import type { Verdict } from "../check/verdict.ts";
+import type { Metrics, MetricValues } from "../metrics/index.ts";
+import type { RunEnd } from "../metrics/kinds/gaps.ts";
+import type { Facts } from "../scenario/outcome/expectations.ts";
+import type { ExpectationResult, NotAsked, RunResult, UncheckedHarm } from "../scenario/outcome/result.ts";
+import type { TraceSink } from "../trace/event.ts";
+import type { Ending } from "./calm.ts";
+import type { FaultLog } from "./logs.ts";
+import { protocolRunning } from "./protocol-judge.ts";
+import type { Run, RunOptions } from "./run.ts";
+import type { Aftermath } from "./unchecked.ts";
+import type { WorkDone } from "./work.ts";
+
+/** What a run has shown when it ends. */
+export interface RunFacts {
+  /** The results of the scenario's `expect`. */
+  readonly own: readonly ExpectationResult[];
+  readonly facts: Facts;
+  readonly work: WorkDone;
+  readonly ending: Ending;
+  readonly end: RunEnd;
+  readonly tallies: Metrics["tallies"];
+  readonly stoppedBy: string | undefined;
+  operations(): readonly Operation[];
+}
+
+export type Judgement = { readonly expectations: readonly ExpectationResult[]; readonly notAsked: readonly NotAsked[] };
+
+export interface Verdicts {
+  readonly expectations: readonly ExpectationResult[];
+  /** The events that invoked the operations of a violated level's counterexample. */
+  readonly counterexample: (level: string) => readonly number[];
+  readonly endNs: number;
+}
+
+/** Watches one run. Only `control` and `explain` start other runs, through `Run.rerun`. */
+export interface Judge {
+  readonly sinks: readonly TraceSink[];
+  readonly tracer?: RunOptions["tracer"];
+  /** The nodes that elect a leader, in place of the protocol's quorums. */
+  readonly voters?: readonly string[] | undefined;
+  /** Faults can postpone the end, so the times of two runs cannot be compared. */
+  readonly shiftsTimes?: boolean;
+  start?(): void;
+  /** Called before all that follows. Returns its own metrics. */
+  finish?(isComplete: boolean): MetricValues;
+  convergence?(): Verdict | undefined;
+  judge(facts: RunFacts): Judgement;
+  /** Withdraws each failure that a run without faults has too. */
+  control?(judgement: Judgement): Judgement;
+  warnings(): string[];
+  harm(aftermath: Aftermath): UncheckedHarm[];
+  report?(verdicts: Verdicts): Partial<RunResult>;
+  explain?(result: RunResult): RunResult;
+}
+
+export interface Running {
+  /** A lean run keeps its digest, by which the repeat of a failure shows that real programs are deterministic. */
+  readonly keepsDigest?: boolean;
+  /** `run` has no world yet. */
+  judge(run: Run, options: RunOptions, faults: FaultLog): Judge;
+}
+
+/** The key under which a protocol brings its own `Subject`, which `campaign/subject.ts` defines. */
+export const SUBJECT = Symbol.for("splitbrain.subject");
+
+export const runningOf = (protocol: object): Running => Reflect.get(protocol, SUBJECT)?.running ?? protocolRunning;

@@ -1,0 +1,51 @@
+/** Services as the subject of runs and campaigns. */
+import type { Outcome } from "../campaign/jobs/job.ts";
+import type { Subject } from "../campaign/subject.ts";
+import type { RunResult } from "../scenario/outcome/result.ts";
+import type { Scenario } from "../scenario/scenario.ts";
+import { DEFECTS } from "../scenario/services/config.ts";
+import { searchFaults } from "./hunt/search.ts";
+import { statementsCovered } from "./hunt/statements.ts";
+import { targetsCovered } from "./hunt/targets.ts";
+import { servicesShrinking } from "./shrink/services.ts";
+import { findingsOf } from "./verdict/findings.ts";
+import { checksOnlyTest, ServicesJudge } from "./verdict/judge.ts";
+
+/** The expectations that are unknown if a process, a health check, a job or the test's `setup` never got going. */
+const STARTUP = ["startup", "health", "jobs", "setup"];
+
+function outcomeOf(result: RunResult, { deployment }: Scenario): Partial<Outcome> {
+  const { verdict, expectations, faults, metrics, recoveryCalls, services } = result as Required<RunResult>;
+  const { assertions, faultsDuringCalls, namedAssertions, statements = [] } = services;
+  const findings = findingsOf(services);
+  // A call of `client` that throws may never have reached a service.
+  const calls = { invoked: metrics["operations.invoked"] ?? 0, answered: metrics["operations.ok"] ?? 0 };
+  const hasNotStarted = expectations.some((one) => one.verdict === "unknown" && STARTUP.includes(one.name));
+  return {
+    covered: [
+      // A test's exports, and with them what is checked, are known only once it has run.
+      ...expectations.filter((one) => one.verdict !== "unknown").map(({ name }) => `checked ${name}`),
+      ...targetsCovered(faults, deployment?.services),
+      ...statementsCovered(statements),
+      ...findings.map(({ key }) => `finding ${key}`),
+    ],
+    operations: { ...calls, assertions, faultsDuringCalls, ...(recoveryCalls && { recoveryCalls }) },
+    ...(findings.length > 0 && { findings }),
+    ...(namedAssertions !== undefined && { assertions: namedAssertions }),
+    ...(verdict === "unknown" && !result.interrupted && hasNotStarted && { hasNotStarted }),
+  };
+}
+
+export const servicesSubject: Subject = {
+  running: { keepsDigest: true, judge: (...given) => new ServicesJudge(...given) },
+  hunting: {
+    // Real programs take far longer for each event, and one step of a boot can take a second.
+    faultFreeSeeds: 3,
+    firstSteps: 16,
+    keptMetrics: ["writes.lost", DEFECTS],
+    faultsFor: ({ search, cluster }, seed) => searchFaults(search, cluster, seed),
+    isSameWhenLean: (scenario) => !checksOnlyTest(scenario),
+    outcomeOf,
+  },
+  shrinking: servicesShrinking,
+};

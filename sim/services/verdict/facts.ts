@@ -1,0 +1,140 @@
+/** What a run of services has shown. Every part of its verdict reads this record, and none starts another run. */
+import type { UserError } from "../../runtime/process.ts";
+import { FINAL } from "../../runtime/program.ts";
+import type { FaultResult } from "../../scenario/outcome/result.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { ServiceConfig } from "../../scenario/services/config.ts";
+import type { ProcessExitResult, ProgramErrorResult } from "../../scenario/services/result.ts";
+import type { TimedNote } from "../../world/node/supervisor.ts";
+import { LogLines } from "../cause/reruns/log-lines.ts";
+import { Lifetimes } from "./lifetimes.ts";
+import { programErrorsOf } from "./program-errors.ts";
+import { TestCalls, type Call } from "./test-calls.ts";
+import { failsRun } from "./test-commands.ts";
+import { Traffic } from "./traffic.ts";
+
+export type NoteOf<Type extends TimedNote["type"]> = Extract<TimedNote, { readonly type: Type }>;
+export type Failed = NoteOf<"failed">;
+
+export const notesOf = <Type extends TimedNote["type"]>(notes: readonly TimedNote[], type: Type): NoteOf<Type>[] =>
+  notes.filter((note): note is NoteOf<Type> => note.type === type);
+
+export class ServicesFacts {
+  readonly scenario: Scenario;
+  readonly services: readonly ServiceConfig[];
+  /** Whether the test exports `operations`. */
+  readonly hasOperations: boolean;
+  readonly logs: LogLines;
+  readonly lifetimes: Lifetimes;
+  readonly traffic: Traffic;
+  notes: readonly TimedNote[] = [];
+  faults: readonly FaultResult[] = [];
+  calls = new TestCalls([], [], []);
+  errors: readonly ProgramErrorResult[] = [];
+  isComplete = false;
+
+  constructor(scenario: Scenario, explains: boolean) {
+    this.scenario = scenario;
+    this.services = scenario.deployment?.services ?? [];
+    this.hasOperations = scenario.world.workload.servers !== undefined;
+    this.logs = new LogLines(explains);
+    this.traffic = new Traffic(scenario);
+    this.lifetimes = new Lifetimes(scenario.world.nodes.length);
+  }
+
+  finish(faults: readonly FaultResult[], isComplete: boolean, addedFromNs = Infinity): void {
+    // An operation is over at its timeout, whatever the test's code does after that.
+    const timeoutNs = this.hasOperations ? this.scenario.world.workload.timeout : Infinity;
+    const calls = this.notesOf("call").map((note): Call => {
+      const { startedNs: fromNs, atNs, node, target, outcome, error, ignoredStatus, hasReturnedFalse } = note;
+      const isFinal = node.startsWith(FINAL);
+      const call = { fromNs, target, isFinal, isAdded: !isFinal && fromNs >= addedFromNs };
+      return atNs - fromNs >= timeoutNs
+        ? { ...call, untilNs: fromNs + timeoutNs, outcome: "error", error: { message: "a timeout", stack: "" } }
+        : { ...call, untilNs: atNs, outcome, error, ignoredStatus, hasReturnedFalse };
+    });
+    this.calls = new TestCalls(calls, faults, this.lifetimes.downtimes, this.waitsForRecovery);
+    this.faults = faults;
+    this.isComplete = isComplete;
+    this.errors = programErrorsOf(this);
+  }
+
+  notesOf<Type extends TimedNote["type"]>(type: Type): NoteOf<Type>[] {
+    return notesOf(this.notes, type);
+  }
+
+  /** Undefined for a machine of the test. */
+  readonly serviceOf = (node: string) => this.services.find(({ instances }) => instances.includes(node));
+
+  get waitsForRecovery(): boolean {
+    return this.scenario.deployment?.recoversWithinNs !== undefined;
+  }
+
+  get failures(): Failed[] {
+    return (["setup", "client", "check", "always"] as const).flatMap((stage) => this.failure(stage) ?? []);
+  }
+
+  get exits(): ProcessExitResult[] {
+    return this.notesOf("exit").map(({ node, atNs, ending, message, stack, isCrash, gist }) => ({
+      ...{ node, atNs, ending, message, stack, isCrash },
+      ...(gist !== undefined && { gist }),
+    }));
+  }
+
+  /** The last exit of each process that a fault ended, and that has crashed in every boot since. */
+  get failedRestarts(): ProcessExitResult[] {
+    return this.scenario.world.nodes.flatMap((node, index) => {
+      const crashes = this.exits.filter((exit) => exit.node === node && exit.isCrash);
+      const sinceNs = this.lifetimes.failingSinceNs(
+        index,
+        crashes.map(({ atNs }) => atNs),
+        (life) => this.calls.isDisturbed(life),
+      );
+      return sinceNs !== undefined && sinceNs >= this.calls.firstFaultNs ? crashes.slice(-1) : [];
+    });
+  }
+
+  /** The attempts of `check` that returned or threw. */
+  get checks(): (Failed | NoteOf<"passed">)[] {
+    return this.notes.flatMap((note) =>
+      (note.type === "passed" || note.type === "failed") && note.stage === "check" ? [note] : [],
+    );
+  }
+
+  failure(stage: Failed["stage"]): Failed | undefined {
+    if (stage !== "check") return this.notesOf("failed").find((one) => one.stage === stage && failsRun(one, this));
+    const last = this.checks.at(-1);
+    return last?.type === "failed" && this.isComplete && !this.hasRaced(last) ? last : undefined;
+  }
+
+  /**
+   * Whether calls in flight may have made the last attempt of `check` fail. A fault can make a call hang for ever, so after
+   * one, a failure counts if it repeats exactly.
+   */
+  hasRaced({ racing = 0, message }: Failed): boolean {
+    const previous = this.checks.at(-2);
+    const isStable = previous?.type === "failed" && previous.message === message;
+    return racing > 0 && !(isStable && this.calls.firstFaultNs !== Infinity);
+  }
+
+  get caught(): readonly UserError[] {
+    return this.notesOf("asserted")[0]?.caught ?? [];
+  }
+
+  /** A failed assertion that the test caught is no evidence. */
+  get clientAssertions(): number {
+    return Math.max(0, (this.notesOf("asserted")[0]?.count ?? 0) - this.caught.length);
+  }
+
+  assertionsOf({ assertions }: NoteOf<"passed">): number {
+    // Without calls and faults, nothing happens after `setup`, so it may do the asserting.
+    const isIdle = this.calls.all.length === 0 && this.calls.firstFaultNs === Infinity;
+    return assertions || (isIdle ? (this.notesOf("passed")[0]?.assertions ?? 0) : 0);
+  }
+
+  /** `check` returned without an assertion, but the test has a `throw` that may stand for one. */
+  get isCheckUncounted(): boolean {
+    const last = this.checks.at(-1);
+    return last?.type === "passed" && this.assertionsOf(last) === 0 && this.notesOf("asserted")[0]?.canThrow === true;
+  }
+}

@@ -1,0 +1,162 @@
+/** Watches a run of services, and puts its verdict together. */
+import { ClusterRecorder } from "../../explain/cluster/recorder.ts";
+import { formatDuration } from "../../explain/index.ts";
+import type { MetricValues } from "../../metrics/index.ts";
+import { judgeAnswers } from "../../run/answers.ts";
+import type { FaultLog } from "../../run/logs.ts";
+import type { Run, RunOptions } from "../../run/run.ts";
+import type { Judge, Judgement, RunFacts, Verdicts } from "../../run/subject.ts";
+import type { Aftermath } from "../../run/unchecked.ts";
+import { verdictOf } from "../../scenario/outcome/expectations.ts";
+import type { ExpectationResult, RunResult } from "../../scenario/outcome/result.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { realInstances } from "../../scenario/services/config.ts";
+import { plainText } from "../../scenario/services/describe.ts";
+import type { ServicesResult } from "../../scenario/services/result.ts";
+import { SOMETIMES, type Annotation, type TraceEvent, type TraceSink } from "../../trace/event.ts";
+import { outsiders } from "../../world/endpoints.ts";
+import { DataRecorder } from "../cause/data/recorder.ts";
+import { clusterAccount, mayHaveAccount } from "../cause/reruns/cluster-account.ts";
+import { withCauses } from "../cause/causes.ts";
+import { namedAssertions } from "./assertions.ts";
+import { withControls } from "./controls.ts";
+import { MAX_LINE_LENGTH, placeIn, summaryOf } from "./error-summary.ts";
+import { ServicesFacts } from "./facts.ts";
+import { FinalReads } from "./final-reads.ts";
+import { hangOf } from "./hang.ts";
+import { withLossCount } from "./lost-data.ts";
+import { harmToServices } from "./oversights.ts";
+import { defectsIn } from "./program-errors.ts";
+import { RecoveryOvertime } from "./recovery/overtime.ts";
+import { judgeRecovery } from "./recovery/verdict.ts";
+import { statementsOf } from "./statements.ts";
+import { commonErrors } from "./test-calls.ts";
+import { judgeServices } from "./test.ts";
+import { warningsOf } from "./warnings.ts";
+
+const NO_COST = { detectionNs: null, unavailableNs: null, recoveryNs: null };
+
+/** Whether nothing that happens after the test's `check` has passed can change the verdict or the coverage. */
+export function checksOnlyTest({ expect, sometimes = [], stop, monitoring, world }: Scenario): boolean {
+  const hasOthers = sometimes.length > 0 || (stop ?? monitoring ?? world.workload.final) !== undefined;
+  return !hasOthers && expect.every(({ type }) => type === "invariants");
+}
+
+export class ServicesJudge implements Judge, TraceSink {
+  readonly takesAnnotations = "lines";
+  readonly shiftsTimes = true;
+  readonly sinks = [this];
+  readonly voters: Judge["voters"];
+  /** Set if a failure is to be explained. */
+  readonly tracer: DataRecorder | undefined;
+  readonly #run: Run;
+  readonly #faults: FaultLog;
+  readonly #facts: ServicesFacts;
+  readonly #isSearching: boolean;
+  readonly #finalReads: FinalReads | undefined;
+  readonly #cluster: ClusterRecorder | undefined;
+  readonly #overtime: RecoveryOvertime | undefined;
+  #nowNs = 0;
+
+  constructor(run: Run, { explains = false, ...options }: RunOptions, faults: FaultLog) {
+    const { scenario } = run;
+    const names = { nodes: scenario.world.nodes, clients: outsiders(scenario.world) };
+    [this.#run, this.#faults, this.#facts] = [run, faults, new ServicesFacts(scenario, explains)];
+    this.#isSearching = options.isSearching === true && checksOnlyTest(scenario);
+    this.voters = scenario.deployment?.cluster?.instances;
+    if (explains) this.tracer = new DataRecorder(names);
+    if ((!options.lean || options.keepsAccount) && mayHaveAccount(scenario))
+      this.#cluster = new ClusterRecorder(names, scenario.world.workload.clients);
+    if (this.#facts.hasOperations) this.#finalReads = new FinalReads(scenario);
+    if (this.#facts.waitsForRecovery) this.#overtime = new RecoveryOvertime(this.#facts, faults, options.isControl);
+  }
+
+  start(): void {
+    const { world } = this.#run;
+    this.#facts.notes = world.supervisor.notes;
+    world.supervisor.isSearching = this.#isSearching;
+    this.#overtime?.attach(world);
+  }
+
+  event(event: TraceEvent): void {
+    const { logs, notes, lifetimes, traffic } = this.#facts;
+    if (event.time > this.#nowNs) logs.keepBefore(notes);
+    this.#nowNs = event.time;
+    lifetimes.event(event);
+    traffic.event(event);
+    this.#finalReads?.event(event);
+    this.tracer?.event(event);
+    this.#cluster?.event(event);
+  }
+
+  annotation(annotation: Annotation): void {
+    if (annotation.type !== "log" || annotation.level === SOMETIMES) return;
+    const node = this.#facts.traffic.names[annotation.node] as string;
+    this.#facts.logs.add({ node, atNs: this.#nowNs, text: plainText(annotation.text.slice(0, MAX_LINE_LENGTH)) });
+  }
+
+  finish(isComplete: boolean): MetricValues {
+    const [facts, faults] = [this.#facts, this.#faults.results(() => NO_COST)];
+    facts.finish(faults, isComplete, this.#overtime?.added[0]?.fromNs);
+    facts.logs.keepBefore(facts.notes);
+    const crashes = facts.exits.filter(({ isCrash }) => isCrash);
+    return { "process.crashes": crashes.length, "process.defects": defectsIn(facts.errors) };
+  }
+
+  judge({ own, facts: { metrics }, tallies, operations }: RunFacts): Judgement {
+    const { model, expect } = this.#run.scenario;
+    const data = { model, operations, writesLost: metrics["writes.lost"], settledNs: this.#faults.lastEndNs };
+    const all = judgeServices(this.#facts, withLossCount(own, data), metrics);
+    const judged = expect.map((one, index) => [one, own[index] as ExpectationResult] as const);
+    const unanswered = this.#finalReads && verdictOf(all) === "pass" && judgeAnswers(metrics, tallies, judged, true);
+    const recovery = this.#overtime && judgeRecovery(this.#facts, this.#overtime);
+    const expectations = [...all, ...(unanswered ? [unanswered] : []), ...(recovery?.expectations ?? [])];
+    return { expectations, notAsked: recovery?.notAsked ?? [] };
+  }
+
+  readonly convergence = () => this.#finalReads?.verdict();
+  readonly control = (judgement: Judgement) => withControls(judgement, this.#run, this.#facts);
+  readonly warnings = () => warningsOf(this.#facts);
+  readonly harm = (aftermath: Aftermath) => harmToServices(this.#facts, aftermath);
+  readonly explain = (all: RunResult) => (this.tracer ? withCauses(all, this.#run, this.tracer, this.#facts) : all);
+
+  report(verdicts: Verdicts): Partial<RunResult> {
+    const [{ delayNs }, recoveryCalls] = [this.#run.world.postponement, this.#overtime?.added.length];
+    const cause = this.#run.scenario.deployment?.cluster?.hasLeader === true ? "the first leader" : "`setup`";
+    const what = `the workload, the faults and the end of the run were postponed by ${formatDuration(delayNs)}`;
+    const notes = delayNs > 0 && { notes: [`${what}, to wait for startup and ${cause}`] };
+    return { ...notes, services: this.#result(verdicts, delayNs), ...(recoveryCalls && { recoveryCalls }) };
+  }
+
+  #result(verdicts: Verdicts, delayNs: number): ServicesResult {
+    const facts = this.#facts;
+    const { scenario, notes, calls, traffic, failedRestarts, errors } = facts;
+    const account = this.#cluster && clusterAccount(this.#cluster, facts, verdicts);
+    const [last, programs] = [facts.checks.at(-1), realInstances(scenario.deployment)];
+    const failures = facts.failures.map((note) => {
+      const { stage: name, node, atNs, message, stack } = note;
+      return { name, node, atNs, message, stack, logs: facts.logs.before(note) };
+    });
+    const pendingCalls = calls.all.filter(({ outcome }) => outcome === "pending").length;
+    const hangAtNs = hangOf({ ...verdicts, notes, calls, traffic, failures, failedRestarts });
+    return {
+      folder: scenario.deployment?.folder ?? ".",
+      ...(programs.length > 0 && { realInstances: programs, ...(facts.isComplete && hangAtNs && { hangAtNs }) }),
+      unsettled: [...new Set(facts.notesOf("unsettled").map(({ place }) => place))],
+      exits: facts.exits,
+      ...(failedRestarts.length > 0 && { failedRestarts }),
+      ...(errors.length > 0 && { programErrors: errors }),
+      failures,
+      ...(account && { account }),
+      ...(pendingCalls > 0 && { pendingCalls }),
+      errors: commonErrors(calls.all).map((error) => ({ message: summaryOf(error), count: error.count })),
+      delayNs,
+      ...namedAssertions(notes),
+      assertions: facts.clientAssertions + (last?.type === "passed" ? last.assertions : 0),
+      caught: [...new Set(facts.caught.map(({ stack }) => placeIn(stack) ?? "an unknown place"))],
+      faultFreeCalls: calls.faultFree.length - calls.faultFreeFailures.length,
+      faultsDuringCalls: calls.faultsDuringCalls,
+      statements: statementsOf(facts.notesOf("requests")[0]?.requests ?? [], scenario, delayNs),
+    };
+  }
+}
