@@ -58,3 +58,5 @@ export function deferInterrupts(): () => void {
     release();
   };
 }
+
+export const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));

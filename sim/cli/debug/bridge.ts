@@ -11,13 +11,13 @@ import type { ProgramProcess } from "../../guests/programs/process.ts";
 import type { Connection } from "../../guests/tcp/connection.ts";
 import { seconds } from "../../protocol.ts";
 import { exitCodes, UsageError } from "../exit.ts";
-import { onInterrupt } from "../interrupt.ts";
+import { onInterrupt, nextTurn } from "../interrupt.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { Conversation } from "./conversation.ts";
 import { Inbox } from "./inbox.ts";
 import type { DebugOptions } from "./options.ts";
 import { writePythonScript } from "./python.ts";
-import { endingText, nextTurn, SLICE_STEPS } from "./rerun.ts";
+import { endingText, SLICE_STEPS } from "./rerun.ts";
 import type { DebugServer } from "./servers.ts";
 import type { Target } from "./target.ts";
 

@@ -2,10 +2,9 @@
 import { formatInstant, formatTime } from "../../explain/index.ts";
 import type { Execution, ExecutionResult } from "../../guests/programs/executions.ts";
 import { AbortedError, UsageError } from "../exit.ts";
-import { onInterrupt } from "../interrupt.ts";
+import { onInterrupt, nextTurn } from "../interrupt.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { Inbox } from "./inbox.ts";
-import { nextTurn } from "./rerun.ts";
 import type { Target } from "./target.ts";
 
 const [SIGINT, SIGPIPE] = [2, 13];

@@ -7,11 +7,11 @@ import { existsSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { findIn } from "../../guests/programs/search-path.ts";
 import { exitCodes, UsageError } from "../exit.ts";
-import { onInterrupt } from "../interrupt.ts";
+import { onInterrupt, nextTurn } from "../interrupt.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { shellQuoted } from "../program.ts";
 import type { DebugOptions } from "./options.ts";
-import { endingText, nextTurn, SLICE_STEPS } from "./rerun.ts";
+import { endingText, SLICE_STEPS } from "./rerun.ts";
 import type { ProcessEntry, Target } from "./target.ts";
 
 const POLL_MS = 20;

@@ -10,6 +10,7 @@ import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import type { WorldEvent } from "../../world/event.ts";
 import type { World } from "../../world/world.ts";
 import { UsageError } from "../exit.ts";
+import { nextTurn } from "../interrupt.ts";
 import { Progress } from "../output/progress.ts";
 import type { Terminal } from "../output/terminal.ts";
 import type { Moment } from "../view/moment.ts";
@@ -20,8 +21,6 @@ export const SLICE_STEPS = 200;
 /** Computing takes little virtual time, so only a program that sleeps or waits takes longer. */
 const LOADING_NS = ms(100);
 const READY_POLL_NS = ms(10);
-
-export const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** For each event, a checksum of the run up to it. */
 export class Checksums implements TraceSink {

@@ -6,7 +6,7 @@ import { scenarioOf } from "../../campaign/jobs/run-job.ts";
 import { readData, writeData } from "../../campaign/shrink/data.ts";
 import { hasOtherMessage } from "../../campaign/shrink/message.ts";
 import { isSameFailure } from "../../campaign/shrink/shrink.ts";
-import type { Trials } from "../../campaign/shrink/trial.ts";
+import { localTrials, type Trials } from "../../campaign/shrink/trial.ts";
 import { exceedsGuarantees } from "../../campaign/swarm/guarantees.ts";
 import { undeclaredOptions } from "../../campaign/swarm/untested.ts";
 import type { FoundFailure } from "../../campaign/hunt/tally.ts";
@@ -21,7 +21,7 @@ import { debugOfferOf } from "../debug/offer.ts";
 import { FailureFile, type GivenFile } from "./failure-file.ts";
 import type { HuntSettings } from "./options.ts";
 import type { PlannedHunt } from "./plan.ts";
-import { confirm, faultFreeHere, faultFreeIn, runThrough } from "./reruns.ts";
+import { confirm, faultFreeIn, runThrough } from "./reruns.ts";
 import type { ShrinkStop } from "./shrink.ts";
 import { loadSource } from "../load/load-scenario.ts";
 import { RunFiles } from "../output/output.ts";
@@ -82,6 +82,7 @@ interface Writing {
   readonly failure: FoundFailure;
   readonly plan: PlannedHunt["plan"];
   readonly found: Scenario;
+  readonly protocols: PlannedHunt["registry"];
   readonly file: FailureFile;
   readonly settings: FailureSettings;
   /** A run of real programs takes too long to wait for after Ctrl-C. */
@@ -94,7 +95,7 @@ export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedH
   const file = new FailureFile(found, failure.job.seed, planned, settings.folder, given);
   if (file.name !== file.usualName) settings.say?.(`note: ${file.usualName}.yaml is from another scenario file, so it is not overwritten`);
   const isAbandoned = (): boolean => hasRealPrograms(found) && settings.isInterrupted?.() === true;
-  const writing = { failure, plan: planned.plan, found, file, settings, isAbandoned };
+  const writing = { failure, plan: planned.plan, protocols: planned.registry, found, file, settings, isAbandoned };
   const isWrittenAtOnce = found.deployment !== undefined && given === undefined;
   if (isWrittenAtOnce) writeAtOnce(writing);
   const onSmaller = isWrittenAtOnce ? (text: string): void => void file.write(text) : undefined;
@@ -115,12 +116,12 @@ function writeAtOnce({ failure: { name, message, job }, found, file, settings }:
 
 /** Writes the scenario, and does what `run` does with that file, so that what is shown is what others will see. */
 async function writeResult(writing: Writing, shrunk: ShrinkResult, rerun: Rerun | undefined): Promise<WrittenFailure> {
-  const { failure, plan, found, file, settings: { folder, mostEvents }, isAbandoned } = writing;
+  const { failure, plan, protocols, found, file, settings: { folder, mostEvents }, isAbandoned } = writing;
   // A generated scenario is a single line of JSON.
   const text = file.write(plan.swarm === undefined || shrunk.text !== found.source ? shrunk.text : writeData(readData(shrunk.text)), rerun?.versions);
   const { scenario } = await loadSource({ text, file: file.path, folder, slug: file.name }, { seed: undefined, mutant: undefined, overrides: [] });
   const known = { ...failure, scenario: file.path, faults: scenario.world.faults.length, shrinkingAttempts: shrunk.attempts };
-  const runs = faultFreeRuns(scenario, found, shrunk.stopped);
+  const runs = faultFreeRuns({ ...scenario, source: shrunk.text }, found, shrunk.stopped);
   const inWorkers = shrunk.trials && faultFreeIn(shrunk.trials, runs, failure);
   inWorkers?.catch(() => undefined);
   const traced = isAbandoned() ? undefined : await writeTrace(scenario, writing);
@@ -135,7 +136,7 @@ async function writeResult(writing: Writing, shrunk: ShrinkResult, rerun: Rerun 
   const isBeyond = plan.swarm !== undefined && exceedsGuarantees(found.protocol, readData(found.source), failure.name);
   const hint = (await needsRetries(scenario, result, failure, mostEvents)) ? ` ${RETRIES}` : "";
   const message = `${again?.message ?? failure.message}${hint}${rerun?.mismatch === undefined ? "" : ` Warning: ${mismatchText(rerun.mismatch)}`}`;
-  const faultFree = again === undefined ? undefined : await (inWorkers ?? faultFreeHere(runs, again, mostEvents));
+  const faultFree = again === undefined ? undefined : await (inWorkers ?? faultFreeIn(localTrials({ protocols }, plan), runs, again));
   const operations = (result.metrics["operations.invoked"] ?? 0) - (result.recoveryCalls ?? 0);
   const original = again && keptOriginal(writing, again, rerun);
   return { ...known, original, lostChanges: result.lostChanges, ...debugOfferOf(scenario.deployment, result), faultFree, message, trace, history, operations, isReproduced: again !== undefined, ...(shrunk.stopped && { shrinkingStopped: shrunk.stopped }), ...(result.services && { details: detailLines(result, failure.name) }), ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };

@@ -1,25 +1,18 @@
 /** The runs that a failure gets besides shrinking. Workers and Ctrl-C are served meanwhile. */
-import {
-  failsAlike,
-  firstFailing,
-  isAlike,
-  type FaultFree,
-  type FaultFreeRun,
-} from "../../campaign/hunt/fault-free.ts";
+import { firstFailing, isAlike, type FaultFree, type FaultFreeRun } from "../../campaign/hunt/fault-free.ts";
 import type { FoundFailure } from "../../campaign/hunt/tally.ts";
 import type { Failure, Outcome } from "../../campaign/jobs/job.ts";
 import { readData, scriptOf, timeOf, timeText, without, withScript } from "../../campaign/shrink/data.ts";
 import type { ScenarioData } from "../../campaign/shrink/data.ts";
 import type { Trials } from "../../campaign/shrink/trial.ts";
-import { Run } from "../../run/run.ts";
+import type { Run } from "../../run/run.ts";
 import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
 import { startRerun, type Rerun } from "../../services/cause/reruns/servers.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { nextTurn } from "../interrupt.ts";
 
 /** Steps between two turns of the event loop. */
 const SLICE = { usual: 20_000, ofPrograms: 20 };
-
-export const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** Runs to the end, or for `mostSteps`. False if it was abandoned, and must not be finished. */
 export async function runThrough(run: Run, mostSteps: number, isAbandoned = (): boolean => false): Promise<boolean> {
@@ -47,20 +40,8 @@ export async function confirm(
   return (await runThrough(run, Infinity, isAbandoned)) ? finish() : undefined;
 }
 
-export const faultFreeHere = (
-  runs: readonly FaultFreeRun[],
-  failure: Failure,
-  mostSteps: number,
-): Promise<FaultFree | undefined> =>
-  firstFailing(runs, async (scenario) => {
-    const run = new Run(scenario);
-    await runThrough(run, mostSteps);
-    const { result } = run.finish();
-    return { isFailed: failsAlike(result, failure), events: result.events };
-  });
-
 function dataOf({ scenario, how: { seed, simultaneous } }: FaultFreeRun): ScenarioData {
-  const data: ScenarioData = { ...without(readData(scenario.source), "faults", "timing"), seed };
+  const data = { ...without(readData(scenario.source), "faults", ...(scenario.world.timing ? [] : ["timing"])), seed };
   const script = scriptOf(data);
   if (simultaneous !== true || script === undefined) return data;
   const at = timeText(Math.min(...script.map((call) => timeOf(call["at"]) ?? 0)));
@@ -70,7 +51,7 @@ function dataOf({ scenario, how: { seed, simultaneous } }: FaultFreeRun): Scenar
   );
 }
 
-/** As `faultFreeHere`, with as many runs at a time as there are workers. */
+/** The first of these runs that fails like the target, with as many runs at a time as there are workers. */
 export function faultFreeIn(
   trials: Trials,
   runs: readonly FaultFreeRun[],

@@ -8,10 +8,10 @@ import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { countOf } from "../../explain/index.ts";
 import { restoreMachine } from "../../run/guard.ts";
 import { commandOf } from "../../runtime/process.ts";
+import { nextTurn } from "../interrupt.ts";
 import type { Shrink } from "./failures.ts";
 import type { PlannedHunt } from "./plan.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { nextTurn } from "./reruns.ts";
 
 /** Runs that shrinking may take; the limit on their events comes first where runs are long. */
 const MOST_ATTEMPTS = 3000;

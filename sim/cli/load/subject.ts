@@ -1,7 +1,6 @@
 /** What `export` and `explain` are about: a scenario, or the one that a trace carries, which is run again. */
 import { existsSync } from "node:fs";
 import { basename, dirname, posix, resolve } from "node:path";
-import { Whereabouts } from "../../campaign/jobs/whereabouts.ts";
 import { readData } from "../../campaign/shrink/data.ts";
 import { inputError } from "../../scenario/reading/diagnostics.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
@@ -13,9 +12,8 @@ import type { Args } from "../command.ts";
 import { AbortedError, UsageError } from "../exit.ts";
 import { located, loadScenario, loadSource, type LoadedScenario } from "./load-scenario.ts";
 import { isModuleName } from "../../input/module-name.ts";
-import { Progress } from "../output/progress.ts";
 import { budgetOf } from "../run/budget.ts";
-import { advance, loadOptionsOf, notesOption } from "../run/scenario.ts";
+import { loadOptionsOf, notesOption, simulate } from "../run/scenario.ts";
 import { abortedText } from "../run/verdict.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { refuseStoredCommands } from "./stored-commands.ts";
@@ -137,18 +135,11 @@ export async function runOnce(
   { scenario, ...loaded }: LoadedScenario,
   args: Args,
   terminal: Terminal,
-  { sinks = [], ...options }: RunOptions = {},
+  options: RunOptions = {},
 ): Promise<RunOutcome> {
   try {
-    const whereabouts = Whereabouts.of(scenario);
-    const run = new Run(scenario, { ...options, sinks: [...sinks, whereabouts] });
-    await advance(
-      run,
-      new Progress(run, args.flag("quiet") || args.flag("json") ? undefined : terminal),
-      whereabouts,
-      budgetOf(args),
-    );
-    return run.finish();
+    const progressOn = args.flag("quiet") || args.flag("json") ? undefined : terminal;
+    return await simulate(scenario, options, budgetOf(args), progressOn);
   } catch (error) {
     throw located(error, loaded) ?? error;
   }

@@ -5,7 +5,7 @@ import { fragmentOf } from "../../../viz/live/address.ts";
 import { MOST_SIDES, type Setup } from "../../../viz/live/wire.ts";
 import { LiveError, prepare, setupIn } from "../../../viz/live/worker/setup.ts";
 import { readData } from "../../campaign/shrink/data.ts";
-import { isAsyncNode } from "../../guests/async/protocol.ts";
+import { isAsyncNode } from "../../guests/common/guest.ts";
 import { isModuleName } from "../../input/module-name.ts";
 import { didYouMean } from "../../scenario/reading/diagnostics.ts";
 import type { Args } from "../command.ts";

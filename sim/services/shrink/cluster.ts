@@ -4,14 +4,14 @@
  */
 import { hasEffect } from "../../faults/kinds.ts";
 import { scripted } from "../../campaign/shrink/cut.ts";
-import { faultsOf, renamed, scriptOf, timeOf, timeText, withFaults, withScript } from "../../campaign/shrink/data.ts";
+import { faultsOf, renamed, timeOf, timeText, withFaults, withScript } from "../../campaign/shrink/data.ts";
 import type { Fields, ScenarioData } from "../../campaign/shrink/data.ts";
 import type { Focus } from "./focus.ts";
 import { asItStruck, kindOf } from "../../campaign/shrink/kinds.ts";
 import type { Observation } from "../../campaign/shrink/observe.ts";
 import type { Bench } from "../../campaign/shrink/pass.ts";
 import { polish } from "./polish.ts";
-import { endOf, MS, roundUp, startOf, STEP_NS } from "./service-times.ts";
+import { endOf, MS, roundUp, startOf, STEP_NS, callsOf } from "./service-times.ts";
 
 type Change = (data: ScenarioData) => ScenarioData;
 
@@ -32,7 +32,6 @@ const MAX_NEIGHBOURS = 48;
 const DELAYS_NS = [0, 10 * MS, 20 * MS];
 const [MAX_GUESSES, POLISH_ATTEMPTS] = [9, 4];
 
-const callsOf = (data: ScenarioData): readonly Fields[] => scriptOf(data) ?? [];
 const toMs = (ns: number): string => timeText(Math.max(0, Math.round(ns / MS)) * MS);
 const moved = (items: readonly Fields[], byNs: number): Fields[] =>
   items.map((one) => ({ ...one, at: toMs(startOf(one) + byNs) }));

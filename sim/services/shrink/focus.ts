@@ -1,11 +1,11 @@
 /** Shrinks a test's calls by evidence: it tries those that the failed assertion is about, before any search. */
-import { faultsOf, scriptOf, timeOf, timeText, without, withFaults, withScript } from "../../campaign/shrink/data.ts";
+import { faultsOf, timeOf, timeText, without, withFaults, withScript } from "../../campaign/shrink/data.ts";
 import type { Fields, ScenarioData } from "../../campaign/shrink/data.ts";
 import { episodesOf, withEpisodes, type Episode } from "./episodes.ts";
 import type { Call, Evidence } from "./evidence.ts";
 import { Excerpts, type Choice } from "./excerpt.ts";
 import type { Bench } from "../../campaign/shrink/pass.ts";
-import { MS, roundUp, STEP_NS } from "./service-times.ts";
+import { MS, roundUp, STEP_NS, callsOf } from "./service-times.ts";
 
 /** A job or a retry that a call has started may go on for this long. */
 const REACH_NS = { near: 1_000 * MS, far: 5_000 * MS };
@@ -17,7 +17,6 @@ const FEW_CALLS = 4;
 const OTHER_SEEDS = [1, 2];
 const LAST_CALLS = [1, 3, 8, 24];
 
-const callsOf = (data: ScenarioData): readonly Fields[] => scriptOf(data) ?? [];
 const among = ({ calls }: Evidence, operations: readonly number[]): Call[] =>
   calls.filter(({ operation }) => operations.includes(operation));
 const closest = (evidence: Evidence): Choice[] => [{ calls: among(evidence, evidence.suspects), faults: "tied" }];

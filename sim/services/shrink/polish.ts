@@ -1,17 +1,16 @@
 /** Makes a small scenario of services easier to read. It tries all changes in one run, and only then one at a time. */
-import { faultsOf, scriptOf, timeOf, timeText, without, withFaults, withScript } from "../../campaign/shrink/data.ts";
+import { faultsOf, timeOf, timeText, without, withFaults, withScript } from "../../campaign/shrink/data.ts";
 import type { Fields, ScenarioData } from "../../campaign/shrink/data.ts";
 import { hasPins } from "./focus.ts";
 import { kindOf } from "../../campaign/shrink/kinds.ts";
 import type { Bench } from "../../campaign/shrink/pass.ts";
-import { latestOf, MS, roundUp, startOf, STEP_NS, windowOf } from "./service-times.ts";
+import { latestOf, MS, roundUp, startOf, STEP_NS, windowOf, callsOf } from "./service-times.ts";
 
 type Change = (data: ScenarioData) => ScenarioData;
 
 /** What remains of a pause in which no call starts and no fault is active. */
 const MAX_PAUSE_NS = 1_000 * MS;
 
-const callsOf = (data: ScenarioData): readonly Fields[] => scriptOf(data) ?? [];
 const eachCall =
   (change: (call: Fields) => Fields): Change =>
   (data) =>

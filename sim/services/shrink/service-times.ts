@@ -1,5 +1,5 @@
 /** When the calls and faults of a scenario with `services` start and end, in nanoseconds. */
-import { faultsOf, timeOf, type Fields, type ScenarioData } from "../../campaign/shrink/data.ts";
+import { faultsOf, timeOf, scriptOf, type Fields, type ScenarioData } from "../../campaign/shrink/data.ts";
 
 export const MS = 1_000_000;
 export const STEP_NS = 100 * MS;
@@ -24,3 +24,5 @@ export function settledNs(data: ScenarioData): number {
   const tails = unbounded.map((fault) => untilOf(data) + latestOf(fault["after"]) + latestOf(fault["for"]));
   return Math.max(untilOf(data), ...faultsOf(data).map(endOf), ...tails);
 }
+
+export const callsOf = (data: ScenarioData): readonly Fields[] => scriptOf(data) ?? [];

@@ -1,5 +1,5 @@
 /** Finds a moment at which a run of services is stuck, so that `debug --stacks` can show where its threads wait. */
-import type { ExpectationResult } from "../../scenario/outcome/result.ts";
+import type { Verdicts } from "../../run/subject.ts";
 import { RECOVERS } from "../../scenario/services/config.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
 import type { ServicesFacts } from "./facts.ts";
@@ -7,9 +7,7 @@ import { WAIT } from "./waits.ts";
 import { isTooYoung, type Call } from "./test-calls.ts";
 import type { Traffic } from "./traffic.ts";
 
-export interface HangFacts extends Pick<ServicesFacts, "notes" | "calls"> {
-  readonly expectations: readonly ExpectationResult[];
-  readonly endNs: number;
+export interface HangFacts extends Pick<ServicesFacts, "notes" | "calls">, Pick<Verdicts, "expectations" | "endNs"> {
   readonly traffic: Pick<Traffic, "links" | "listeners" | "waits">;
   /** The failures of the test that count. */
   readonly failures: readonly { readonly node: string; readonly atNs: number }[];
