@@ -7,7 +7,7 @@ type Unit = Parameters<typeof formatMetric>[1];
 export function figure(value: number | null, unit: Unit, isLowerBound = false): string {
   if (value === null) return NOTHING;
   const text = formatMetric(value, unit === "count" && !Number.isInteger(value) ? "number" : unit);
-  return isLowerBound ? `≥ ${text}` : text;
+  return isLowerBound ? `≥${text}` : text;
 }
 
 /** Runs that all have the same value give no interval: a rare outcome may not have occurred in them. */

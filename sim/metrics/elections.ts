@@ -30,6 +30,9 @@ export const electionMetrics: Readonly<Record<string, MetricInfo>> = {
   "election.time.max": { unit: "duration", summary: "The longest time without a leader that reaches a quorum, including one that lasts until the end of the run." },
 };
 
+/** NaN if the protocol's events have no numeric term. */
+const termOf = (data: unknown): number => (typeof Object(data).term === "number" ? Object(data).term : NaN);
+
 /** The elections of one group of nodes that has one leader at a time. */
 export class Elections {
   /** The winner of the last election; -1 before the first. */
@@ -46,24 +49,24 @@ export class Elections {
   absenceNs = 0;
   /** The nodes that have called an election and not heard from the leader since. */
   candidates = new Set<number>();
-  /** By node: when it last called an election. */
-  calledAtNs = new Map<number, number>();
+  /** By node: the last election that it called, until that term or a later one has a leader. */
+  calls = new Map<number, { readonly timeNs: number; readonly term: number }>();
 
-  start({ node, time }: TraceEvent): void {
+  start({ node, time, data }: TraceEvent): void {
     this.started += 1;
-    this.calledAtNs.set(node, time);
+    this.calls.set(node, { timeNs: time, term: termOf(data) });
     if (node !== this.leader) this.candidates.add(node);
   }
 
-  win({ id, node, time }: TraceEvent): void {
+  win({ id, node, time, data }: TraceEvent): void {
     this.lastWon = { event: id, timeNs: time };
-    this.lastNs = time - Math.min(this.lostAtNs ?? time, this.calledAtNs.get(node) ?? time);
+    this.lastNs = time - Math.min(this.lostAtNs ?? time, this.calls.get(node)?.timeNs ?? time);
     this.times.add(this.lastNs);
     this.leader = node;
     this.isLeading = true;
     this.lostAtNs = undefined;
     this.candidates.clear();
-    this.calledAtNs.delete(node);
+    for (const [caller, { term }] of this.calls) if (caller === node || term <= termOf(data)) this.calls.delete(caller);
   }
 
   lose({ node }: TraceEvent): void {
@@ -76,7 +79,7 @@ export class Elections {
   }
 
   copy(): Elections {
-    const nodes = { candidates: new Set(this.candidates), calledAtNs: new Map(this.calledAtNs) };
+    const nodes = { candidates: new Set(this.candidates), calls: new Map(this.calls) };
     return Object.assign(new Elections(), this, nodes, { times: this.times.copy() });
   }
 }

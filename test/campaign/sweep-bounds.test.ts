@@ -86,6 +86,15 @@ experiment: { repeat: 2, vary: { workload.rate: [10/s, 5000/s] }, measure: [avai
   expect(page.notes?.join("\n")).toMatch(/link.wait.max has no value.*In 2 of 2 runs of `10\/s`: no fault.*leave out 2 of 2 runs of `5000\/s`/s);
 });
 
+test("a sweep of a cluster that dies says so, although it measures something else", async () => {
+  const { page } = await swept(`protocol: raft
+duration: 3s
+faults: [{ at: 1s, crash: all }]
+expect: { invariants: true }
+experiment: { repeat: 2, measure: messages.sent }`);
+  expect(page.notes).toContainEqual(expect.stringMatching(/^In 2 of 2 runs: no operation .*no expectation checks/));
+});
+
 test("a level that always held has an exact interval, and can be plotted", async () => {
   const { cells, page } = await swept("protocol: raft\nduration: 1s\nexperiment: { repeat: 2, plot: { bars: linearizable } }");
   expect(cells[0]?.metrics["linearizable"]?.ci95).toEqual([expect.closeTo(Math.sqrt(0.025), 9), 1]);

@@ -55,6 +55,11 @@ describe("the time to elect", () => {
     expect(measured(won(0, 100), started(3, 800), won(3, 830), steppedDown(0, 840))["election.time"]).toBe(30);
   });
 
+  test("does not begin with a call that an earlier term answered, if leadership is later handed over", () => {
+    const events = [started(1, 90), won(0, 100), won(1, 5000)].map((one, at) => ({ ...one, data: { term: [1, 1, 2][at] } }));
+    expect(measured(...events)).toMatchObject({ "election.time": 0, "election.time.max": 100 });
+  });
+
   test("of 100 elections that took 1 … 100, the median is 50, p99 99 and the longest 100", () => {
     const events = Array.from({ length: 100 }, (_, n) => [crash(0, 1000 * n), { kind: "boot" as const, node: 0, time: 1000 * n }, won(0, 1000 * n + n + 1)]).flat();
     // The first of them begins with the run, at the same instant as its crash.

@@ -1,6 +1,6 @@
 /** What qualifies a sweep's figures: the warnings, lower bounds and caveats of its runs, each kind counted once. */
 import { templateOf } from "../../explain/free-text.ts";
-import { countOf, formatCount, listOf } from "../../explain/index.ts";
+import { countOf, formatCount } from "../../explain/index.ts";
 import { metricInfo } from "../../metrics/index.ts";
 import { splitSlice } from "../../metrics/slices.ts";
 import type { Outcome } from "../jobs/job.ts";
@@ -45,13 +45,11 @@ export function notesOf(outcome: Outcome): Notes {
   return notes;
 }
 
-const MOST_NAMED = 3;
 const MOST_WARNINGS = 12;
 
-function abridged(names: readonly string[]): string {
-  const more = names.length - MOST_NAMED;
-  return listOf(more > 1 ? [...names.slice(0, MOST_NAMED), `${more} more`] : names);
-}
+/** A note's metrics are slices of one metric. */
+const subjectOf = ([first = "", ...others]: readonly string[]): string =>
+  others.length === 0 ? first : `some slices of ${splitSlice(first).metric}`;
 
 /** One sentence for each kind of note in any cell, and for each requested metric without a value. */
 export function noteTexts({ measure, optional = [] }: SweepPlan, cells: readonly SweptCell[]): string[] {
@@ -81,8 +79,8 @@ function noteText({ kind, metrics, runs, seed, text }: Note, key: string, cells:
     case "warning":
       return `In ${share}: ${example}.`;
     case "lowerBound":
-      return `Only a lower bound is known for ${abridged(metrics)} in ${share}: ${example}.`;
+      return `Only a lower bound is known for ${subjectOf(metrics)} in ${share}: ${example}.`;
     case "caveat":
-      return `${abridged(metrics)} in ${share}: ${example}.`;
+      return `Caveat for ${subjectOf(metrics)} in ${share}: ${example}.`;
   }
 }

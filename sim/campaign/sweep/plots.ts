@@ -1,6 +1,7 @@
 /** Chooses a sweep's plots: those that the experiment asks for, or else those that suit its settings. */
 import { metricInfo } from "../../metrics/index.ts";
 import { splitSlice } from "../../metrics/slices.ts";
+import { isLevel } from "../../scenario/format/index.ts";
 import type { Axis, Experiment, Plot } from "../../scenario/scenario.ts";
 import { THROUGHPUT } from "./names.ts";
 import type { PlotData } from "./page-data.ts";
@@ -24,7 +25,8 @@ function usualPlots(metric: string, axes: readonly Axis[], measured: readonly st
   const whole = splitSlice(metric).metric;
   const isSliced = measured.includes(whole) && measured.some((one) => one !== whole && splitSlice(one).metric === whole);
   const cells = axes.reduce((product, { values }) => product * values.length, 1);
-  if (!isSliced || cells > MOST_BARS) return [...knee, plot];
+  const suitsBars = isSliced || (isLevel(metric) && plot.kind === "cdf");
+  if (!suitsBars || cells > MOST_BARS) return [...knee, plot];
   return metric === whole ? [...knee, { ...plot, kind: "bars" }] : [];
 }
 

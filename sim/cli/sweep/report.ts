@@ -273,12 +273,14 @@ function summaryLine({ verdict, cells, runs, outcomes, events, seed, interrupted
   return `sweep: verdict=${verdict} cells=${cells.length} runs=${runs} failed-runs=${outcomes.fail} without-verdict=${missing} events=${events} first-seed=${seed} ended=${interrupted === true ? "interrupted" : "runs"}`;
 }
 
-function verdictLine({ json, campaign: { report, isInterrupted } }: SweepReportInput, { paint }: Style): string {
+function verdictLine({ json, planned, campaign: { report, isInterrupted } }: SweepReportInput, { paint }: Style): string {
   const { runs, outcomes: kinds } = report.campaign;
   const colour = { pass: paint.green, fail: paint.red, unknown: paint.yellow }[json.verdict];
   const word = isInterrupted ? `INTERRUPTED, ${json.verdict}` : json.verdict.toUpperCase();
   const what = (Object.keys(kindWords) as OutcomeKind[]).filter((kind) => kinds[kind] > 0).map((kind) => `${formatCount(kinds[kind])} ${kindWords[kind]}`);
-  return paint.bold(colour(`${word}: ${runs === 0 ? "no run finished" : `${countOf(runs, "run")} (${what.join(", ")})`}`));
+  const { length } = noteTexts(planned.sweep, report.cells);
+  const warnings = length === 0 ? "" : `, with ${countOf(length, "warning")}`;
+  return paint.bold(colour(`${word}: ${runs === 0 ? "no run finished" : `${countOf(runs, "run")} (${what.join(", ")})${warnings}`}`));
 }
 
 function ending(input: SweepReportInput, style: Style): string {
