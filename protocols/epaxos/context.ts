@@ -39,7 +39,8 @@ export const options: OptionShapes<Options> = {
     type: "durationRange",
     min: ms(1),
     default: [ms(300), ms(600)],
-    summary: "How long an instance may make no progress before a node recovers it. Keep it above a quorum's round trip.",
+    summary:
+      "How long an instance may make no progress before a node recovers it. Keep it above a quorum's round trip.",
   },
   heartbeat: {
     ...duration,
@@ -83,7 +84,8 @@ export function validate(chosen: Options, { nodes: { length: nodes }, joining }:
   ] as const;
   for (const [option, size, least, reason] of ranges) {
     if (size > nodes) return error(option, `\`${option}\` is ${size}, but the cluster size is ${nodes}`);
-    if (size < least) return error(option, `\`${option}\` is ${size}, but ${nodes} nodes need at least ${least} ${reason}`);
+    if (size < least)
+      return error(option, `\`${option}\` is ${size}, but ${nodes} nodes need at least ${least} ${reason}`);
   }
   return [];
 }
@@ -100,7 +102,7 @@ export interface Rules {
   mayHaveBeenFast(support: number, ctx: EPaxosCtx): boolean;
   rivalsOf(state: State, id: Id, proposal: Proposal): readonly Rival[];
   /** The order of execution among instances that depend on each other. */
-  orderCycle(ids: readonly Id[]): readonly Id[];
+  orderCycle(ids: readonly Id[], state: State): readonly Id[];
   sessionOf(command: Command): string;
 }
 

@@ -25,7 +25,8 @@ export function union(a: Deps, b: Deps): Deps {
 
 export function difference(a: Deps, b: Deps): Id[] {
   const ids: Id[] = [];
-  for (const node in a) for (let number = (b[node] ?? 0) + 1; number <= a[node]!; number += 1) ids.push(idOf(node, number));
+  for (const node in a)
+    for (let number = (b[node] ?? 0) + 1; number <= a[node]!; number += 1) ids.push(idOf(node, number));
   return ids;
 }
 

@@ -58,7 +58,8 @@ function* edgesOf(state: State, id: Id): Generator<Id, undefined> {
   for (const [node, latest] of Object.entries(deps)) {
     yield* conflictsUpTo(state, command, node, latest);
     // After reordering, an instance can depend on a later one of its coordinator, which leads back only to itself.
-    if (node === coordinatorOf(id) && latest >= numberOf(id)) yield* conflictsUpTo(state, command, node, numberOf(id) - 1);
+    if (node === coordinatorOf(id) && latest >= numberOf(id))
+      yield* conflictsUpTo(state, command, node, numberOf(id) - 1);
   }
 }
 
@@ -78,7 +79,7 @@ function* conflictsUpTo(state: State, command: Command, node: NodeId, latest: nu
 
 function executeComponent(state: State, ids: readonly Id[], ctx: EPaxosCtx): void {
   if (ids.length > 1) ctx.sometimes("cycle.executed");
-  for (const id of ctx.rules.orderCycle(ids)) {
+  for (const id of ctx.rules.orderCycle(ids, state)) {
     const { command } = instanceOf(state, id);
     const submission = state.submissions.get(id);
     markExecuted(state, id, ctx);

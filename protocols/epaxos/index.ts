@@ -67,6 +67,15 @@ export const epaxos = defineProtocol<State, Message, Timer, Options, Rules, Show
   inspect,
   drawn: {
     fields: ["uncommitted", "blocked"],
+    graph: {
+      title: "Dependencies",
+      field: "graph",
+      edges: "deps",
+      label: "label",
+      order: "seenAt",
+      status: "status",
+      stages: ["initial", "preaccepted", "accepted", "committed", "executed"],
+    },
   },
   replicated: (state) => state.kv,
   logged: ({ instances }) => [...instances.values()].flatMap(({ command }) => command ?? []),

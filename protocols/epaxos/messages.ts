@@ -18,7 +18,19 @@ export type Waiting = About<"Waiting", { support: number }>;
 export type Heartbeat = Readonly<{ type: "Heartbeat"; known: Deps; missing: readonly Id[] }>;
 export type CatchUp = Readonly<{ type: "CatchUp"; commits: readonly Commit[] }>;
 
-export type Message = PreAccept | PreAcceptOK | Accept | AcceptOK | Commit | Recover | RecoverOK | Validate | ValidateOK | Waiting | Heartbeat | CatchUp;
+export type Message =
+  | PreAccept
+  | PreAcceptOK
+  | Accept
+  | AcceptOK
+  | Commit
+  | Recover
+  | RecoverOK
+  | Validate
+  | ValidateOK
+  | Waiting
+  | Heartbeat
+  | CatchUp;
 
 const value = ({ command, deps }: Decision): string => `${labelOf(command)} deps ${describeDeps(deps)}`;
 

@@ -35,7 +35,12 @@ const derivedBy: Observer<{ readonly coordinators: Map<Id, number>; fast: number
   },
 };
 
-const sinceProposal = { start: "command.proposed", cancel: "command.orphaned", key: "command", unit: "duration" } as const;
+const sinceProposal = {
+  start: "command.proposed",
+  cancel: "command.orphaned",
+  key: "command",
+  unit: "duration",
+} as const;
 
 export const metrics: { readonly [name: string]: EventMetric } = {
   "commit.latency": {

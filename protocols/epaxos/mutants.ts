@@ -7,7 +7,8 @@ import type { Shown, State } from "./state.ts";
 
 export const mutants: { readonly [name: string]: Mutant<Protocol<State, Message, Timer, Options, Rules, Shown>> } = {
   "single-ballot": {
-    summary: "As in the original EPaxos, one variable holds the promised and the accepted ballot, so an old vote can look new.",
+    summary:
+      "As in the original EPaxos, one variable holds the promised and the accepted ballot, so an old vote can look new.",
     rules: { ballotOfVote: ({ ballot }) => ballot },
   },
   "vote-not-persisted": {
@@ -31,7 +32,8 @@ export const mutants: { readonly [name: string]: Mutant<Protocol<State, Message,
     rules: { mayHaveBeenFast: () => false },
   },
   "no-validation": {
-    summary: "Recovery commits a proposal that may have taken the fast path, without looking for conflicts that it omits.",
+    summary:
+      "Recovery commits a proposal that may have taken the fast path, without looking for conflicts that it omits.",
     rules: { rivalsOf: () => [] },
   },
   "only-coordinator-recovers": {
@@ -44,8 +46,8 @@ export const mutants: { readonly [name: string]: Mutant<Protocol<State, Message,
     },
   },
   "cycle-not-sorted": {
-    summary: "Each node executes the commands of a dependency cycle in the order in which its search found them.",
-    rules: { orderCycle: (ids) => ids },
+    summary: "Each node executes the commands of a dependency cycle in the order in which they reached it.",
+    rules: { orderCycle: (ids, { graph }) => [...ids].sort((a, b) => graph.get(a)!.seenAt - graph.get(b)!.seenAt) },
   },
   "session-spans-keys": {
     summary: "A client has one session for all keys, so nodes disagree on which of its commands are too old to apply.",

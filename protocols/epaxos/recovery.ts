@@ -60,7 +60,9 @@ function evidentValue(id: Id, replies: Replies<Instance>): Decision | null {
 function chooseValue(state: State, id: Id, replies: Replies<Instance>, ctx: EPaxosCtx): void {
   const evident = evidentValue(id, replies);
   if (evident !== null) return startAccept(state, id, evident, ctx);
-  const unchanged = Object.values(replies).filter((one) => one.phase === "preaccepted" && equal(one.deps, one.proposal!.deps));
+  const unchanged = Object.values(replies).filter(
+    (one) => one.phase === "preaccepted" && equal(one.deps, one.proposal!.deps),
+  );
   const support = unchanged.length;
   if (!ctx.rules.mayHaveBeenFast(support, ctx)) return startAccept(state, id, NO_OP, ctx);
   const proposal = unchanged[0]!.proposal!;

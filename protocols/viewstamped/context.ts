@@ -15,7 +15,8 @@ export const options: OptionShapes<Options> = {
     type: "durationRange",
     min: ms(1),
     default: [ms(150), ms(300)],
-    summary: "How long a node waits without hearing from a primary before it moves to the next view. Sampled each time.",
+    summary:
+      "How long a node waits without hearing from a primary before it moves to the next view. Sampled each time.",
   },
   heartbeat: {
     type: "duration",

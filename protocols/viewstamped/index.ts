@@ -15,7 +15,14 @@ import { isNewView } from "./replica.ts";
 import { boot, inspect, type Shown, type State } from "./state.ts";
 import { onGetState, onNewState, requestView } from "./state-transfer.ts";
 import { swarm } from "./swarm.ts";
-import { onDoViewChange, onStartView, onStartViewChange, onViewChangeTimeout, preferred, sendViewChange } from "./view-change.ts";
+import {
+  onDoViewChange,
+  onStartView,
+  onStartViewChange,
+  onViewChangeTimeout,
+  preferred,
+  sendViewChange,
+} from "./view-change.ts";
 
 const sendPeriodically = { normal: sendCommit, "view-change": sendViewChange, recovering: sendRecovery };
 

@@ -22,7 +22,17 @@ export type Recovery = InView<"Recovery", { nonce: number }>;
 /** Only the primary sends its log. */
 export type RecoveryResponse = InView<"RecoveryResponse", { nonce: number; log: Suffix | null }>;
 
-export type Message = Prepare | PrepareOk | Commit | StartViewChange | DoViewChange | StartView | GetState | NewState | Recovery | RecoveryResponse;
+export type Message =
+  | Prepare
+  | PrepareOk
+  | Commit
+  | StartViewChange
+  | DoViewChange
+  | StartView
+  | GetState
+  | NewState
+  | Recovery
+  | RecoveryResponse;
 
 const log = ({ after, entries, commit }: Suffix): string => `op ${after + entries.length} commit ${commit}`;
 

@@ -13,7 +13,8 @@ export const events = {
 
 export const timeline: { readonly [event: string]: TimelineEntry } = {
   "recovery.completed": {
-    text: ({ view, entries }, wording) => `${wording.source} recovers ${wording.count(entries, "operation")} in view ${view}`,
+    text: ({ view, entries }, wording) =>
+      `${wording.source} recovers ${wording.count(entries, "operation")} in view ${view}`,
   },
 };
 

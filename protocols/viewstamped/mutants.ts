@@ -7,7 +7,8 @@ import { requestView } from "./state-transfer.ts";
 
 export const mutants: { readonly [name: string]: Mutant<Protocol<State, Message, Timer, Options, Rules, Shown>> } = {
   "transfer-truncates-first": {
-    summary: "As in the paper, a node truncates its log and adopts a newer view before it has received that view's log.",
+    summary:
+      "As in the paper, a node truncates its log and adopts a newer view before it has received that view's log.",
     rules: {
       requestView(state, view, ctx) {
         state.log = state.log.truncate(state.commit);
@@ -17,7 +18,8 @@ export const mutants: { readonly [name: string]: Mutant<Protocol<State, Message,
     },
   },
   "view-not-persisted": {
-    summary: "As in the paper, the view is not on disk, so a node can send DoViewChange and then recover into the old view.",
+    summary:
+      "As in the paper, the view is not on disk, so a node can send DoViewChange and then recover into the old view.",
     durable: ["boots"],
   },
   "one-backup-is-enough": {

@@ -3,7 +3,7 @@ name: Viewstamped Replication survives a rolling restart, but not two restarts a
 description: >-
   All three nodes restart in turn, and each recovers the log from the other two. Then two nodes restart together. Each
   needs replies from two nodes that still have their memory, so neither recovers. The cluster returns no wrong result,
-  but it never serves another request. With `--set protocol=raft`, which keeps its log on disk, service resumes.
+  but it never serves another request. That is the price of a log that is not on disk.
 protocol: viewstamped
 nodes: 3
 duration: 8s
@@ -17,3 +17,4 @@ expect:
   invariants: true
   linearizable: true
   unavailable.longest: "> 3s"
+  quorum.lost.count: "> 0"

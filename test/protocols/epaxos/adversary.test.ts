@@ -14,7 +14,12 @@ import { RecordingCtx, request } from "../recorder.ts";
 
 class Node extends RecordingCtx<Message, Timer, Options, Rules> {
   state = epaxos.boot(this);
-  readonly timers = { fastPath: new Set<string>(), retransmit: new Set<string>(), recover: new Set<string>(), heartbeat: new Set([""]) };
+  readonly timers = {
+    fastPath: new Set<string>(),
+    retransmit: new Set<string>(),
+    recover: new Set<string>(),
+    heartbeat: new Set([""]),
+  };
 
   override setTimer(name: Timer, _after: unknown, key = ""): void {
     this.timers[name].add(key);
@@ -40,7 +45,10 @@ class Cluster {
 
   /** Each transaction appends its number, so that the final lists show the order of execution. */
   propose(node: Node, number: number): void {
-    const steps: Step[] = [["append", `k${this.below(2)}`, number], [this.below(2) ? "r" : "append", "k0", -number]];
+    const steps: Step[] = [
+      ["append", `k${this.below(2)}`, number],
+      [this.below(2) ? "r" : "append", "k0", -number],
+    ];
     epaxos.onRequest["txn"]!(node.state, request("txn", "", steps, { client: `c${number}` }), node);
     this.#collect(node);
   }
@@ -59,6 +67,7 @@ class Cluster {
     const { from, to, message } = this.inFlight.splice(this.below(this.inFlight.length), 1)[0]!;
     const node = this.up.find(({ self }) => self === to);
     if (node === undefined || isLost(message)) return;
+    node.now += 1;
     epaxos.onMessage[message.type](node.state, message as never, from, node);
     this.#collect(node);
   }
@@ -76,7 +85,8 @@ function disturb(cluster: Cluster): void {
     if (proposed < commands && below(5) === 0) cluster.propose(node, ++proposed);
     else if (below(patience) === 0) cluster.fire(node, "recover");
     else if (below(15) === 0) cluster.fire(node, below(2) ? "fastPath" : "retransmit");
-    else if (below(60) === 0 && cluster.up.length - 1 > all.length / 2) cluster.up = cluster.up.filter((one) => one !== node);
+    else if (below(60) === 0 && cluster.up.length - 1 > all.length / 2)
+      cluster.up = cluster.up.filter((one) => one !== node);
     else cluster.deliver(({ type }) => type === "Commit" || below(10) < loss);
   }
 }
@@ -119,16 +129,20 @@ function play(protocol: AnyProtocol, size: number, seed: number): Cluster {
 
 const seeds = fc.noShrink(fc.noBias(fc.nat()));
 
-it.each([3, 5, 7])("the survivors among %i nodes execute every command, in the same order", { timeout: 600_000 }, (size) => {
-  const reached = new Set<string>();
-  const agrees = fc.property(seeds, (seed) => {
-    const cluster = play(epaxos, size, seed);
-    for (const mark of cluster.all.flatMap(({ marked }) => marked)) reached.add(mark);
-    expect(problemOf(cluster)).toBeUndefined();
-  });
-  fc.assert(agrees, { numRuns: cases(100) });
-  expect([...reached]).toEqual(expect.arrayContaining(["cycle.executed", "validation.passed", "recovery.waited"]));
-});
+it.each([3, 5, 7])(
+  "the survivors among %i nodes execute every command, in the same order",
+  { timeout: 600_000 },
+  (size) => {
+    const reached = new Set<string>();
+    const agrees = fc.property(seeds, (seed) => {
+      const cluster = play(epaxos, size, seed);
+      for (const mark of cluster.all.flatMap(({ marked }) => marked)) reached.add(mark);
+      expect(problemOf(cluster)).toBeUndefined();
+    });
+    fc.assert(agrees, { numRuns: cases(100) });
+    expect([...reached]).toEqual(expect.arrayContaining(["cycle.executed", "validation.passed", "recovery.waited"]));
+  },
+);
 
 it.each(["no-validation", "fast-commit-discarded", "cycle-not-sorted"])("the same schedules expose %s", (name) => {
   const mutant = withMutant(epaxos, name);

@@ -37,7 +37,11 @@ describe.each([
     for (let up = slow - 1; up < nodes; up += 1) {
       const crash = Array.from({ length: nodes - up }, (_, at) => `n${nodes - at}`);
       const run = scripted(nodes, [write("n1")], { faults: [{ at: "1ms", crash }] });
-      expect([up, run.sent("Commit").length > 0, run.sent("Accept").length > 0]).toEqual([up, up >= slow, up >= slow && up < fast]);
+      expect([up, run.sent("Commit").length > 0, run.sent("Accept").length > 0]).toEqual([
+        up,
+        up >= slow,
+        up >= slow && up < fast,
+      ]);
     }
   });
 });
@@ -46,10 +50,14 @@ describe.each([
 describe("in five European regions", () => {
   const roundTrips = { 12: 10, 13: 8, 14: 7, 16: 14, 23: 13, 24: 9, 26: 19, 34: 7, 36: 7, 46: 14 };
   const regions = ["west1", "west2", "west3", "west4", "west6"];
-  const zones = Object.fromEntries(Object.entries(roundTrips).map(([[a, b], time]) => [`west${a}-west${b}`, `${time / 2}ms`]));
+  const zones = Object.fromEntries(
+    Object.entries(roundTrips).map(([[a, b], time]) => [`west${a}-west${b}`, `${time / 2}ms`]),
+  );
   const world = { nodes: Object.fromEntries(regions.map((region) => [region, 1])), network: { zones } };
   const latencies = (options: object): number[] =>
-    regions.map((region) => scripted(5, [write(`${region}-1`)], { ...world, options }).result.metrics["latency.maxNs"]!);
+    regions.map(
+      (region) => scripted(5, [write(`${region}-1`)], { ...world, options }).result.metrics["latency.maxNs"]!,
+    );
 
   it("clients wait 8, 10, 7, 7 and 14 ms", () => {
     expect(latencies({})).toEqual([8, 10, 7, 7, 14].map((time) => ms(time)));
@@ -61,7 +69,10 @@ describe("in five European regions", () => {
 });
 
 it("concurrent reads do not conflict", () => {
-  const run = scripted(3, ["n1", "n2", "n3"].map((to) => ({ at: "10ms", client: "c1", to, read: "k1" })));
+  const run = scripted(
+    3,
+    ["n1", "n2", "n3"].map((to) => ({ at: "10ms", client: "c1", to, read: "k1" })),
+  );
   expect([run.sent("Commit").length, run.sent("Accept").length]).toEqual([6, 0]);
 });
 
@@ -76,7 +87,10 @@ it("quorums are refused unless n ≥ max(2e + f − 1, 2f + 1) and 0 ≤ e ≤ f
   for (const n of [4, 7, 9])
     for (let f = -1; f <= n / 2 + 1; f += 1)
       for (let e = -1; e <= f + 1 && e < n; e += 1) {
-        const read = () => parse(`{ version: 1, protocol: epaxos, nodes: ${n}, options: { fastQuorum: ${n - e}, slowQuorum: ${n - f} } }`);
+        const read = () =>
+          parse(
+            `{ version: 1, protocol: epaxos, nodes: ${n}, options: { fastQuorum: ${n - e}, slowQuorum: ${n - f} } }`,
+          );
         if (n >= Math.max(2 * e + f - 1, 2 * f + 1) && e >= 0 && e <= f) expect(read).not.toThrow();
         else expect(read).toThrow(/Quorum` is \d+, but/);
       }

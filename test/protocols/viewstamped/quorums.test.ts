@@ -21,7 +21,8 @@ describe.each([1, 2, 3])("with f = %i", (f) => {
   });
 
   it("a commit needs f backups", () => {
-    const writes = (down: number) => oneWrite(nodes, "40ms", [{ at: "5ms", crash: last(down) }]).result.metrics["operations.ok"];
+    const writes = (down: number) =>
+      oneWrite(nodes, "40ms", [{ at: "5ms", crash: last(down) }]).result.metrics["operations.ok"];
     expect([writes(f), writes(f + 1)]).toEqual([1, 0]);
   });
 
@@ -43,7 +44,10 @@ describe.each([1, 2, 3])("with f = %i", (f) => {
 });
 
 it("recovery waits for the primary, even with replies from a majority", () => {
-  const faults = [{ at: "50ms", restart: "n5" }, { at: "50ms", for: "1s", block: { from: "n1", to: "n5" } }];
+  const faults = [
+    { at: "50ms", restart: "n5" },
+    { at: "50ms", for: "1s", block: { from: "n1", to: "n5" } },
+  ];
   const { metrics } = oneWrite(5, "10ms", faults).result;
   expect(metrics["replica.recovery.count"]).toBe(1);
   expect(metrics["replica.recovery.maxNs"]).toBeGreaterThan(ms(1000));

@@ -12,7 +12,7 @@ workload:
     - { at: 100ms, client: c2, to: n2, write: k1 }
     - { at: 1s, client: c2, to: n2, read: k1 }
 faults:
-  - { at: 100ms, for: 35ms, isolate: n3 }
+  - { at: 100ms, for: 30ms, isolate: n3 }
   - { at: 132500us, for: 367ms, clog: { from: n1, to: [n2, n3] } }
   - { at: 135ms, for: 365ms, block: { from: [n2, n3], to: n1 } }
   - { at: 135ms, for: 500ms, skew: { nodes: n1, stopped: true } }
